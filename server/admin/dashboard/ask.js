@@ -7,8 +7,9 @@ export class Refused extends Error {} // another token is needed
 
 // In the node's own words; later it may be. `problem` is the whole answer.
 export class Unable extends Error {
-  constructor(problem) {
+  constructor(problem, status) {
     super(problem.detail);
+    this.status = status;
     this.problem = problem;
   }
 }
@@ -29,8 +30,14 @@ export async function ask(path, { method = "GET", body, headers = {}, signal } =
   });
   const said = await answer.json();
   if (answer.status === 401 || answer.status === 429) throw new Refused(said.detail);
-  if (!answer.ok) throw new Unable(said);
+  if (!answer.ok) throw new Unable(said, answer.status);
   return said;
+}
+
+// Asks the views, and returns their rows as objects.
+export async function sql(text) {
+  const { columns, rows } = await ask("/v1/sql", { method: "POST", body: { sql: text } });
+  return rows.map((row) => Object.fromEntries(columns.map((name, i) => [name, row[i]])));
 }
 
 // A change of what was seen as `version`; somebody else may have been faster.
@@ -39,11 +46,6 @@ export const ifMatch = (version) => ({ "If-Match": `"${version}"` });
 /* --- what the token may do --- */
 
 const ROLES = ["none", "read", "operate", "admin"];
-let role = "none";
-
-export async function learnRole() {
-  role = (await ask("/v1/access")).role;
-  return role;
-}
-
-export const may = (needed) => ROLES.indexOf(role) >= ROLES.indexOf(needed);
+export const access = { name: "", role: "none" };
+export const learnRole = async () => Object.assign(access, await ask("/v1/access"));
+export const may = (needed) => ROLES.indexOf(access.role) >= ROLES.indexOf(needed);

@@ -1,152 +1,156 @@
-// The dashboard: who may see it, which page is open, and the state of the node, anew every two seconds.
+// Runs the frame: who may see the pages, which one is open, and the status every two seconds.
 
-import { at, count, made, make, nodeLink, seconds } from "./dashboard/page.js";
-import { ask, forgetToken, hasToken, keepToken, learnRole, Refused, Unable } from "./dashboard/ask.js";
-import { onChange } from "./dashboard/change.js";
-import * as blocks from "./dashboard/blocks.js";
-import * as leases from "./dashboard/leases.js";
-import * as machine from "./dashboard/machine.js";
-import * as machines from "./dashboard/machines.js";
-import * as nodes from "./dashboard/nodes.js";
-import * as overview from "./dashboard/overview.js";
-import * as pools from "./dashboard/pools.js";
-import * as reservations from "./dashboard/reservations.js";
-import * as settings from "./dashboard/settings.js";
+import { at, draw, h, icon, link, to } from "./dashboard/dom.js";
+import { access, ask, learnRole, Refused, Unable } from "./dashboard/ask.js";
+import { frame, keep, state, where } from "./dashboard/state.js";
+import { ago, prose, sentence } from "./dashboard/words.js";
+import { openSearch } from "./dashboard/search.js";
+import * as activity from "./dashboard/page_activity.js";
+import * as cluster from "./dashboard/page_cluster.js";
+import * as enter from "./dashboard/page_enter.js";
+import * as home from "./dashboard/page_home.js";
+import * as machine from "./dashboard/page_machine.js";
+import * as machines from "./dashboard/page_machines.js";
+import * as network from "./dashboard/page_network.js";
+import * as networks from "./dashboard/page_networks.js";
+import * as settings from "./dashboard/page_settings.js";
 
 const PERIOD_MS = 2000;
-const PAGES = {
-  overview: ["Overview", overview],
-  machines: ["Machines", machines],
-  leases: ["Leases", leases],
-  pools: ["Pools", pools],
-  reservations: ["Reservations", reservations],
-  blocks: ["Blocks", blocks],
-  settings: ["Settings", settings],
-  nodes: ["Nodes", nodes],
-  machine: ["Machine", machine], // by a link alone
+const NAV = { home: "Home", networks: "Networks", machines: "Machines", activity: "Activity", cluster: "Cluster", settings: "Settings" };
+const PAGES = { home, networks, address: network, machines, machine, activity, cluster, settings };
+const ABOVE = { address: "networks", machine: "machines" };
+const MOVED = { // addresses that people may have kept from earlier versions
+  nodes: () => "cluster",
+  pools: () => "networks",
+  leases: ({ search }) => to("machines", { search }),
+  reservations: () => "machines?show=static",
+  blocks: () => "machines?show=blocked",
+  machine: ({ address }) => address && to("machine", address),
+  machines: ({ shown, search }) => shown && to("machines", { show: shown === "refused" ? "none" : shown, search }),
 };
 
-let role = null; // null: not known yet
-let last = null; // the status, as it was heard last
-let heard = 0; // when, ms
-let page = {}; // what open() of a page has returned
-let timer = 0;
+let page = null; // the open one: its module, its data, and what was drawn from them
+let heard = 0, timer = 0, round = 0;
+const drawn = {};
 
-/* --- pages --- */
-
-function openPage() {
-  const [name, query] = location.hash.slice(1).split("?");
-  const [title, module] = PAGES[name] ?? PAGES.overview;
-  page.close?.();
-  at("done").replaceChildren();
-  const place = make("div", "");
-  at("page").replaceChildren(place);
-  page = module.open(place, Object.fromEntries(new URLSearchParams(query)));
-  at("title").textContent = page.title || title;
-  for (const a of at("pages").querySelectorAll("a")) {
-    if (a.hash === `#${name || "overview"}`) a.setAttribute("aria-current", "page");
-    else a.removeAttribute("aria-current");
-  }
-  nameTab();
-  if (last !== null) page.status?.(last);
+function drawChanged(id, facts, content) {
+  if (drawn[id] !== (drawn[id] = JSON.stringify(facts))) draw(at(id), content());
 }
 
-function nameTab() {
-  const n = last?.alerts.length ?? 0;
-  document.title = `${n > 0 ? `(${n}) ` : ""}${at("title").textContent}, ${last?.cluster ?? "Leasehold"}`;
+function drawFrame() {
+  const { status } = state, above = ABOVE[page.name] ?? page.name;
+  const badges = { home: [home.problems(status).length, " need you"], machines: [machines.waitingCount(status), " without an address"] };
+  document.title = `${badges.home[0] ? `(${badges.home[0]}) ` : ""}${page.title ?? ""}, ${status.cluster}`;
+  drawChanged("bar", status.cluster, () => [
+    h("a", { href: "#home", class: "brand" }, h("span", { class: "mark" }, Array.from({ length: 6 }, () => h("i"))), status.cluster),
+    h("button", { class: "find", onclick: () => openSearch(), "aria-label": "Search", "aria-keyshortcuts": "/ Control+K" },
+      icon("search"), h("span", {}, "Search"), h("kbd", {}, "/"))]);
+  drawChanged("nav", [above, badges], () => Object.entries(NAV).map(([name, words]) => h("a",
+    { href: `#${name}`, "aria-current": name === above && "page" }, icon(name), h("span", {}, words),
+    badges[name]?.[0] > 0 && h("b", { class: "badge" }, badges[name][0], h("span", { class: "unseen" }, badges[name][1])))));
+  drawChanged("foot", [status.node, access], () => [h("p", {}, `Seen by node ${status.node}`), h("p", {}, enter.signedIn())]);
 }
 
-/* --- the state --- */
+const trouble = (error, title = error.status === 404 ? "Not found" : "This page cannot be shown") => ({ title,
+  content: h("header", { class: "lead" }, h("h1", {}, title), h("p", {}, prose(sentence(error.message)), " ", link("Go to Home", "home"))) });
 
-function show(status) {
-  last = status;
-  heard = Date.now();
-  const leader = status.leader ? `led by node ${status.leader}` : "no leader";
-  at("cluster").textContent = status.cluster;
-  at("facts").textContent = `seen by node ${status.node}, ${leader}`;
-  at("version").textContent = `Leasehold ${status.version}, settings ${status.settings_version}, `
-    + `log index ${count(status.applied_index)}, digest ${status.digest.slice(0, 16)}`;
-  at("gone").replaceChildren();
-  nameTab();
-  page.status?.(status);
+function redraw() {
+  const { title, content } = page.error ? trouble(page.error) : page.module.render(page.data, where());
+  const isFirst = page.title === undefined;
+  page.title = title;
+  document.body.className = page.module === enter ? "alone" : "";
+  if (isFirst) draw(at("content"));
+  draw(at("content"), h("div", { class: `page ${page.name}` }, content));
+  if (page.module === enter) document.title = title;
+  else drawFrame();
+  const focus = document.activeElement;
+  if (isFirst) scrollTo(0, 0);
+  if ((isFirst && !at("content").contains(focus)) || focus === document.body) at("content").focus({ preventScroll: true });
 }
 
-// The node is gone: the others have the same leases and settings.
-function showWay(why) {
-  const others = (last?.members ?? []).map((m) => (m.self ? null : nodeLink(`node ${m.node}`, m.https))).filter((a) => a !== null);
-  const way = others.flatMap((a, i) => [i > 0 ? ", " : "", a]);
-  at("gone").replaceChildren(make("p", "notice critical", `${why} `,
-    ...(way.length > 0 ? ["The other nodes show the same: continue with ", ...way, "."] : ["Its log says why. The other nodes continue without it."])));
+// Asks for the data of the page when it is due, and draws it if they differ.
+async function load(isDue) {
+  const mine = page, { module } = mine, watched = JSON.stringify(module.watch?.(state.status));
+  if (!isDue && (mine.isLoading || !(mine.error || watched !== mine.watched || Date.now() - mine.at >= module.every))) return;
+  const turn = ++mine.turn;
+  mine.isLoading = true;
+  const { data, error } = await Promise.resolve(module.load?.(where())).then((got) => ({ data: got }), (e) => ({ error: e }));
+  if (mine !== page || turn !== mine.turn) return;
+  Object.assign(mine, { isLoading: false, at: Date.now(), watched });
+  if (error && mine.title && !mine.error && error.status !== 404) return; // keeps what it shows
+  const facts = JSON.stringify([data, error?.message, watched, access]);
+  if (facts === mine.facts) return;
+  Object.assign(mine, { data, error, facts });
+  redraw();
 }
 
-function showAge(failure) {
-  at("age").className = failure === null ? "age" : "age old";
-  at("age").textContent = failure === null ? "live"
-    : heard > 0 ? `as it was ${seconds(Math.round((Date.now() - heard) / 1000) * 1000)} ago` : "";
-  if (failure !== null) showWay(failure instanceof Unable ? failure.message : "This node does not answer.");
+function open() {
+  const moved = Object.hasOwn(MOVED, where().name) && MOVED[where().name](where().query);
+  if (moved) keep(moved);
+  const { name: asked, rest } = where(), name = Object.hasOwn(PAGES, asked) ? asked : "home";
+  page = { name, module: name === "networks" && rest[0] ? network : PAGES[name], turn: 0 };
+  return load(true);
 }
 
-async function refresh() {
+function askToEnter(error) {
+  access.role = "none";
+  const isNew = page?.module !== enter || state.refusal !== error.message;
+  state.refusal = error.message;
+  if (!isNew) return;
+  document.querySelectorAll("dialog").forEach((dialog) => dialog.close());
+  draw(at("told"));
+  page = { name: "enter", module: enter };
+  redraw();
+}
+
+// Shows the way to the other nodes, which have the same leases and settings.
+function showGone(error) {
+  const words = error && (error instanceof Unable ? sentence(error.message) : "This node does not answer.");
+  const others = () => (state.status?.members ?? []).filter((m) => !m.self && m.https).map(enter.continueAt);
+  drawChanged("gone", words, () => words && h("section", { class: "verdict" }, h("strong", {}, words),
+    heard > 0 && h("p", {}, "You see the page as it was ", ago(heard), ". The other nodes show the same."), h("p", { class: "row" }, others())));
+}
+
+async function refresh(isChanged) {
+  const mine = ++round;
   clearTimeout(timer);
   try {
-    if (role === null) {
-      role = await learnRole();
-      enter();
+    if (isChanged || access.role === "none") await learnRole();
+    const status = await ask("/v1/status");
+    if (mine === round) {
+      state.status = status;
+      heard = Date.now();
     }
-    show(await ask("/v1/status"));
-    showAge(null);
+    showGone(null);
+    if (!state.status) return;
+    if (!page || page.module === enter) await open();
+    else if (isChanged) await load(true);
+    else load(false);
+    if (page.title && page.module !== enter) drawFrame();
   } catch (error) {
-    if (error instanceof Refused) {
-      askForToken(error.message);
-      return; // until there is a token
-    }
-    showAge(error);
+    if (error instanceof Refused) return showGone(null), askToEnter(error);
+    if (!(error instanceof Unable || /fetch|load|network|time/i.test(error))) reportError(error);
+    showGone(error);
   }
-  if (!document.hidden) timer = setTimeout(refresh, PERIOD_MS);
+  if (mine === round && !document.hidden) timer = setTimeout(refresh, PERIOD_MS);
 }
 
-/* --- who may see it --- */
-
-function enter() {
-  at("access").hidden = true;
-  at("state").hidden = at("pages").hidden = false;
-  at("forget").hidden = !hasToken();
-  at("role").textContent = hasToken() ? `Your token may ${{ read: "look", operate: "operate", admin: "do everything" }[role]}.` : "";
-  openPage();
-}
-
-function askForToken(why) {
-  at("refusal").textContent = hasToken() ? why : "";
-  forgetToken();
-  role = null;
-  page.close?.();
-  page = {};
-  at("page").replaceChildren();
-  at("done").replaceChildren();
-  at("age").textContent = at("role").textContent = "";
-  at("state").hidden = at("pages").hidden = at("forget").hidden = true;
-  if (at("access").hidden) {
-    at("access").hidden = false;
-    at("token").focus();
-  }
-}
-
-at("pages").append(...Object.entries(PAGES).slice(0, -1).map(([name, [title]]) => made("a", { href: `#${name}` }, title)));
-at("access").addEventListener("submit", (event) => {
+Object.assign(frame, { refresh, redraw });
+addEventListener("hashchange", async () => {
+  if (where().name === "enter") await enter.arrive().then(() => refresh(true));
+  if (state.status && page?.module !== enter) open();
+});
+addEventListener("keydown", (event) => {
+  const isTyping = event.target.matches("input, textarea, select"), key = (event.ctrlKey || event.metaKey ? "^" : "") + event.key;
+  if (document.querySelector("dialog[open], .alone")) return;
+  if (key === "^k" || (key === "/" && !isTyping)) openSearch();
+  else if (key === "^z" && !isTyping && at("undo")) at("undo").click();
+  else return;
   event.preventDefault();
-  keepToken(at("token").value.trim());
-  at("token").value = "";
-  refresh();
 });
-at("forget").addEventListener("click", () => askForToken(""));
-addEventListener("hashchange", () => {
-  if (role === null) return;
-  openPage();
-  at("title").focus();
-});
+document.querySelector(".skip").addEventListener("click", (event) => { event.preventDefault(); at("content").focus(); });
+for (const dialog of document.querySelectorAll("dialog")) {
+  dialog.addEventListener("mousedown", (event) => event.target === dialog && dialog.close());
+}
 document.addEventListener("visibilitychange", () => document.hidden || refresh());
-onChange(() => {
-  page.refresh?.();
-  refresh();
-});
-refresh();
+enter.arrive().finally(refresh);

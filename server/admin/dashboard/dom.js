@@ -1,0 +1,66 @@
+// Makes elements. Text gets into the page as text alone: names come from clients and strangers.
+
+const SVG = "http://www.w3.org/2000/svg";
+const PROPERTIES = new Set(["value", "checked", "open", "selected", "disabled"]);
+const TARGET = /^(#|blob:|https:\/\/[\d.]+:\d+\/)/; // a page, a file that it made, or another node
+const isThere = (value) => value !== null && value !== undefined && value !== false;
+const flat = (content) => content.flat(Infinity).filter((c) => isThere(c) && c !== "");
+
+function fill(element, properties, content) {
+  element.append(...flat(content)); // first, because a select takes no value that it lacks
+  for (const [name, value] of Object.entries(properties ?? {})) {
+    if (!isThere(value) || (name === "href" && !TARGET.test(value))) continue;
+    if (name.startsWith("on")) element.addEventListener(name.slice(2), value);
+    else if (name === "vars") Object.entries(value).forEach(([key, v]) => element.style.setProperty(`--${key}`, v));
+    else if (PROPERTIES.has(name)) element[name] = value;
+    else element.setAttribute(name, value === true ? "" : value);
+  }
+  return element;
+}
+
+export const at = (id) => document.getElementById(id);
+export const h = (tag, properties, ...content) => fill(document.createElement(tag), properties, content);
+export const svg = (tag, properties, ...content) => fill(document.createElementNS(SVG, tag), properties, content);
+
+export const button = (text, act, kind = "") => h("button", { type: "button", class: `button ${kind}`, onclick: act }, text);
+export const link = (text, hash, kind = "") => h("a", { href: `#${hash}`, class: kind }, text);
+export const nodeLink = (text, https, hash = "") => (https ? h("a", { href: `${https}/#${hash}` }, text) : null);
+
+// Writes the address of a page: to("machine", id), to("machines", { show: "new" }).
+export function to(...parts) {
+  const query = typeof parts.at(-1) === "object" ? Object.entries(parts.pop()).filter(([, v]) => isThere(v) && v !== "") : [];
+  return parts.map((part) => encodeURIComponent(part).replaceAll("%3A", ":")).join("/") + (query.length ? `?${new URLSearchParams(query)}` : "");
+}
+
+// Draws a place anew, and puts the focus back: on the element with the same id or words, else on
+// the one in the same place, which is "Unblock" where "Block" was.
+export function draw(place, ...content) {
+  const all = (kinds = "button, a, input, select, textarea, summary") => [...place.querySelectorAll(kinds)];
+  const name = (e) => e.id || e.getAttribute("aria-label") || e.textContent;
+  const focus = document.activeElement, index = all().indexOf(focus);
+  const twins = () => all(focus.tagName).filter((e) => name(e) === name(focus));
+  const twin = index < 0 ? 0 : twins().indexOf(focus), { selectionStart, selectionEnd } = focus ?? {};
+  const opened = all("details[open] > summary").map(name);
+  place.replaceChildren(...flat(content));
+  for (const summary of all("summary")) summary.parentNode.open ||= opened.includes(name(summary));
+  if (index < 0) return;
+  const same = place.contains(focus) ? focus : twins()[twin] ?? [all()[index]].find((e) => e?.tagName === focus.tagName);
+  same?.focus({ preventScroll: true });
+  if (isThere(selectionStart) && isThere(same?.selectionStart)) same.setSelectionRange(selectionStart, selectionEnd);
+}
+
+// Holds each icon as one line in 16 by 16 units.
+const ICONS = {
+  home: "M2.5 7 8 2.5 13.5 7v6.5h-4V10h-3v3.5h-4z",
+  networks: "M2.5 2.5h4v4h-4zM9.5 2.5h4v4h-4zM2.5 9.5h4v4h-4zM9.5 9.5h4v4h-4z",
+  machines: "M2 3h12v8H2zM5.5 13.5h5M8 11v2.5",
+  activity: "M8 2.5a5.5 5.5 0 1 1-5.5 5.5M2.5 3v3h3M8 5v3.2l2 1.3",
+  cluster: "M8 2.2a1.8 1.8 0 1 1 0 3.6 1.8 1.8 0 0 1 0-3.6zM3.5 10a1.8 1.8 0 1 1 0 3.6 1.8 1.8 0 0 1 0-3.6zM12.5 10a1.8 1.8 0 1 1 0 3.6 1.8 1.8 0 0 1 0-3.6zM7 5.7l-2.6 4.4M9 5.7l2.6 4.4M5.3 11.8h5.4",
+  settings: "M2 4.5h6M12 4.5h2M2 11.5h2M8 11.5h6M10 2.7a1.8 1.8 0 1 1 0 3.6 1.8 1.8 0 0 1 0-3.6zM6 9.7a1.8 1.8 0 1 1 0 3.6 1.8 1.8 0 0 1 0-3.6z",
+  search: "M7 2.5a4.5 4.5 0 1 1 0 9 4.5 4.5 0 0 1 0-9zM10.4 10.4l3.4 3.4",
+  next: "M6 3.5 10.5 8 6 12.5",
+  alarm: "M5.2 1.8h5.6l3.4 3.4v5.6l-3.4 3.4H5.2l-3.4-3.4V5.2zM8 4.6v4M8 10.9v.6",
+  warning: "M8 2 14.6 13.8H1.4zM8 6.3v3.6M8 11.6v.5",
+  good: "M8 1.8a6.2 6.2 0 1 1 0 12.4A6.2 6.2 0 0 1 8 1.8zM5.2 8.2l2 2 3.6-4.2",
+};
+export const icon = (name) => svg("svg", { viewBox: "0 0 16 16", class: "icon", "aria-hidden": "true" }, svg("path", { d: ICONS[name] }));

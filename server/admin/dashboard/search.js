@@ -1,0 +1,3 @@
+// Searches everything.
+
+export function openSearch() {}

@@ -1,0 +1,61 @@
+// Carries out what a person asks for: says what came of it, and how to take it back.
+
+import { at, button, draw, h } from "./dom.js";
+import { Refused } from "./ask.js";
+import { changed } from "./state.js";
+import { prose, sentence } from "./words.js";
+
+// Shows a message until the next one or until it is closed: Undo does not run away.
+export function tell(words, undo = null) {
+  const close = () => {
+    if (at("told").contains(document.activeElement)) at("content").focus({ preventScroll: true });
+    draw(at("told"));
+  };
+  const takeBack = () => {
+    close();
+    act(async () => (await undo(), { told: "Undone." }), "This cannot be undone: ");
+  };
+  draw(at("told"), h("div", { class: "told" }, h("span", {}, words),
+    undo && h("button", { id: "undo", class: "button plain", title: "Ctrl-Z", "aria-keyshortcuts": "Control+Z", onclick: takeBack }, "Undo"),
+    button("Close", close, "plain")));
+}
+
+const finish = (result) => (result?.told && tell(result.told, result.undo), changed());
+const whyNot = (error) => prose(error instanceof TypeError ? "This node does not answer." : sentence(error.message));
+
+// Does it at once. `work` returns what is to be told, and how to undo it.
+export const act = (work, failure = "") => work().catch((error) => ({ told: [failure, whyNot(error)] })).then(finish);
+
+export function field(label, properties, input = null) {
+  const id = `field-${properties.name}`;
+  input = input ? Object.assign(input, { id }, properties) : h("input", { id, autocomplete: "off", ...properties });
+  const title = h("label", { for: id }, label);
+  return input.type === "checkbox" ? h("p", { class: "check" }, input, title) : h("p", { class: "field" }, title, input);
+}
+
+// Asks first, for what cannot be undone or needs a value. A refusal stays in the dialog.
+export function propose({ title, says = [], fields = [], verb, isGrave = false, act: work }) {
+  const dialog = at("ask"), refusal = h("div", { class: "refusal", role: "alert" });
+  let isBusy = false;
+  const submit = async (event) => {
+    event.preventDefault();
+    if (isBusy) return;
+    isBusy = true;
+    draw(refusal);
+    try {
+      const named = [...event.target.elements].filter((e) => e.name);
+      const result = await work(Object.fromEntries(named.map((e) => [e.name, e.type === "checkbox" ? e.checked : e.value.trim()])));
+      dialog.close();
+      finish(result);
+    } catch (error) {
+      if (error instanceof Refused) dialog.close();
+      draw(refusal, h("p", {}, whyNot(error)), error.problem?.problems?.map((p) => h("p", {}, prose(sentence(p.text)))));
+    }
+    isBusy = false;
+  };
+  dialog.replaceChildren(h("form", { class: "asks", onsubmit: submit }, h("h2", { id: "ask-title" }, title),
+    says.map((s) => (s instanceof Node ? s : s && h("p", {}, s))), fields, refusal,
+    h("p", { class: "row end" }, button("Cancel", () => dialog.close()), h("button", { class: `button ${isGrave ? "grave" : "main"}` }, verb))));
+  dialog.showModal();
+  dialog.querySelector("input")?.select();
+}
