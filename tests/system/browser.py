@@ -11,13 +11,55 @@ from lab import PATIENCE_S, Inside
 from selenium import webdriver
 from selenium.common.exceptions import StaleElementReferenceException, WebDriverException
 from selenium.webdriver.chrome.service import Service
+from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
 OPTIONS = ("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--no-first-run",
            "--disable-extensions", "--disable-background-networking", "--disable-component-update", "--disable-sync",
-           "--ignore-certificate-errors", "--window-size=1200,900")
+           "--ignore-certificate-errors", "--window-size=1400,900")
 PICTURES = os.environ.get("LEASEHOLD_PICTURES")  # a folder for pictures of the pages
+WIDTHS = (360, 800, 1400)
+MARKUP = "<img src=x onerror=alert(1)>"
+
+# Lists the texts that differ too little from what lies behind them (WCAG 2: 4.5 to 1). A canvas mixes the colours,
+# in whatever notation the browser has them.
+FAINT = """
+const paint = new OffscreenCanvas(1, 1).getContext("2d", { willReadFrequently: true }), known = new Map();
+function light(layers) {
+  const key = layers.join();
+  if (!known.has(key)) {
+    for (const [colour, opacity] of [["white", 1], ...layers]) {
+      Object.assign(paint, { fillStyle: colour, globalAlpha: opacity }).fillRect(0, 0, 1, 1);
+    }
+    const [r, g, b] = [...paint.getImageData(0, 0, 1, 1).data].map((v) => v / 255)
+      .map((v) => (v <= 0.04045 ? v / 12.92 : ((v + 0.055) / 1.055) ** 2.4));
+    known.set(key, 0.2126 * r + 0.7152 * g + 0.0722 * b + 0.05);
+  }
+  return known.get(key);
+}
+document.getAnimations().forEach((animation) => animation.finish());
+return [...document.querySelectorAll("body *")].flatMap((e) => {
+  const text = e.value || e.placeholder || [...e.childNodes].filter((n) => n.nodeType === 3).map((n) => n.data).join("");
+  if (!String(text).trim() || !e.checkVisibility({ visibilityProperty: true }) || e.closest(":disabled, [inert], .unseen")) return [];
+  const above = [], layers = [];
+  for (let a = e; a; a = a.parentElement) above.unshift(getComputedStyle(a));
+  let opacity = 1;
+  for (const style of above) layers.push([style.backgroundColor, opacity *= style.opacity]);
+  const { color } = getComputedStyle(e, e.placeholder && !e.value ? "::placeholder" : null);
+  const back = light(layers), front = light([...layers, [color, opacity]]), ratio = Math.max(back / front, front / back);
+  return ratio < 4.5 ? [`${ratio.toFixed(2)} ${e.localName}.${e.getAttribute("class")}: ${text}`] : [];
+});
+"""
+TOO_WIDE = """
+return [document.documentElement, ...document.querySelectorAll("dialog[open]")].filter((e) => e.scrollWidth > e.clientWidth)
+  .map((e) => `${e.localName} is ${e.scrollWidth} px wide in ${e.clientWidth}`);
+"""
+FOCUS = """
+const e = document.activeElement, tidy = (text) => (text ?? "").replace(/\\s+/g, " ").trim();
+const names = e.tabIndex < 0 ? [] : [e.getAttribute("aria-label"), e.labels?.[0]?.textContent, e.innerText, e.innerText.split("\\n")[0]];
+return [names.map(tidy).filter(Boolean), tidy(e.closest("li, tr, section, dialog")?.innerText)];
+"""
 
 
 class Browser:
@@ -44,31 +86,89 @@ class Browser:
         self.driver.get("about:blank")  # else a new fragment alone is no new page
         self.driver.get(f"{node.url}#{page}")
 
-    def enter(self, node, role, page="overview"):
+    def go(self, page):
+        """Another page of the dashboard that is open, when it is drawn."""
+        self.driver.execute_script("document.querySelector('.page')?.classList.add('left');"
+                                   "if (location.hash === arguments[0]) dispatchEvent(new Event('hashchange'));"
+                                   "else location.hash = arguments[0]", f"#{page}")
+        self.until(lambda: self.driver.find_elements(By.CSS_SELECTOR, ".page:not(.left)"))
+
+    def enter(self, node, role, page="home"):
         """Shows the token of a role, as a person does."""
         self.open(node)
         self.driver.execute_script("sessionStorage.clear()")
+        self.driver.delete_all_cookies()
         self.open(node, page)
         token = self.until(lambda: self.driver.find_element(By.ID, "token"))
-        self.until(token.is_displayed)
-        token.send_keys(node.tokens[role])
-        self.click("Show")
-        self.sees("live")
+        if not token.is_displayed():
+            self.click("Use a token instead")
+        token.send_keys(node.tokens[role], Keys.ENTER)
+        self.sees("Seen by node")
 
-    def resize(self, width):
+    def resize(self, width, height=800):
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride",
-                                    {"width": width, "height": 800, "deviceScaleFactor": 1, "mobile": False})
+                                    {"width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
+
+    def in_mode(self, scheme):
+        self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia",
+                                    {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
 
     def photograph(self, name):
         """Saves the whole page as a picture, light and dark, if somebody wants to look at them."""
-        for scheme in ("light", "dark") if PICTURES else ():
+        for scheme in ("dark", "light") if PICTURES else ():
             self.driver.execute_cdp_cmd("Emulation.setScrollbarsHidden", {"hidden": True})  # a picture has none
-            self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia",
-                                        {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
-            picture = self.driver.execute_cdp_cmd("Page.captureScreenshot", {"captureBeyondViewport": True})
+            self.in_mode(scheme)
+            width, height = self.driver.execute_script("return [innerWidth, document.documentElement.scrollHeight]")
+            self.resize(width, height)  # what is fixed to the foot of the window stands at that of the page
+            picture = self.driver.execute_cdp_cmd("Page.captureScreenshot", {})
+            self.resize(width)
             os.makedirs(PICTURES, exist_ok=True)
             with open(os.path.join(PICTURES, f"{name}-{scheme}.png"), "wb") as f:
                 f.write(base64.b64decode(picture["data"]))
+
+    def looks_right(self, name):
+        """What is shown fits every screen, can be read in both modes, and has no element that a name has made."""
+        for width in WIDTHS:
+            self.resize(width)
+            self.photograph(f"{name}-{width}")
+            assert not self.driver.execute_script(TOO_WIDE), (name, width, self.driver.execute_script(TOO_WIDE))
+        for scheme in ("dark", "light"):
+            self.in_mode(scheme)
+            faint = self.driver.execute_script(FAINT)
+            assert not faint, (name, scheme, faint[:10])
+        assert not self.driver.find_elements(By.CSS_SELECTOR, "body :is(img, script, iframe)"), name
+
+    def keys(self, *keys):
+        """Types where the focus is."""
+        ActionChains(self.driver).send_keys(*keys).perform()
+
+    def control(self, key):
+        ActionChains(self.driver).key_down(Keys.CONTROL).send_keys(key).key_up(Keys.CONTROL).perform()
+
+    def focus(self):
+        """The words of what has the focus."""
+        return next(iter(self.driver.execute_script(FOCUS)[0]), "")
+
+    def tab_to(self, words, beside=""):
+        """Presses Tab until the focus is on these words, in a row or part of the page that says `beside`."""
+        def is_there():
+            names, around = self.driver.execute_script(FOCUS)
+            return words in names and beside in around
+
+        def walk():
+            return any(is_there() or self.keys(Keys.TAB) for _ in range(20))
+        self.until(walk)
+
+    def press(self, words, beside=""):
+        """A button or link, by the keyboard alone."""
+        self.tab_to(words, beside)
+        self.keys(Keys.ENTER)
+
+    def type(self, label, value):
+        """Fills in a field by the keyboard alone."""
+        self.tab_to(label)
+        self.control("a")
+        self.keys(Keys.DELETE, value)
 
     def text(self):
         return self.driver.find_element(By.TAG_NAME, "body").text
@@ -92,7 +192,7 @@ class Browser:
     def misses(self, *texts):
         self.until(lambda: not any(t in self.text() for t in texts))
 
-    def named(self, words, kinds="button a"):
+    def named(self, words, kinds="button a summary"):
         """The visible elements with exactly these words; those of a dialog alone while it is open."""
         within = "//dialog[@open]" if self.driver.find_elements(By.CSS_SELECTOR, "dialog[open]") else ""
         words = json.dumps(words, ensure_ascii=False)
