@@ -1,5 +1,6 @@
 #include "server/admin/schema.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/own.h"
@@ -11,17 +12,71 @@
 #include "server/config/settings_schema.h"
 
 /*
- * The configuration files as JSON Schema (2020-12), for the completion of editors. Made of the
- * tables that the parser goes by: a key that is not here does not exist. What a value means in
- * detail is left to `settings check`, which says it better.
+ * The configuration files as JSON Schema (2020-12), for editors and forms. Made of the tables that
+ * the parser goes by, with the texts of keys.def: a key that is not here does not exist. Whether a
+ * value is sound in detail is left to `settings check`, which says it better.
  */
 
 static json_t *of_schema(const struct schema *s);
 
-/* @what it is: editors show it, and docs/SETTINGS.md has it. */
+static const struct key_text {
+    const char *place, *name, *often, *title, *without, *description;
+} key_texts[] = {
+
+#define KEY(...) { __VA_ARGS__ },
+#include "server/config/keys.def"
+#undef KEY
+};
+
+static const struct key_text *text_of_key(const char *place, const char *name)
+{
+    const struct key_text *anywhere = NULL;
+
+    for (const struct key_text *t = key_texts; t < key_texts + ARRAY_LENGTH(key_texts); t++) {
+        if (strcmp(t->name, name) == 0 && strcmp(t->place, place) == 0) {
+            return t;
+        }
+        anywhere = strcmp(t->name, name) == 0 && t->place[0] == '\0' ? t : anywhere;
+    }
+    return anywhere;
+}
+
+/* Says what counts without the key: a value as `default`, words as `x-without`. */
+static void put_default(json_t *schema, const char *without)
+{
+    size_t n = strlen(without);
+
+    if (n > 2 && without[0] == '`' && strcspn(without + 1, "`") == n - 2) {
+        bool is_number = strspn(without + 1, "0123456789") == n - 2;
+
+        (void)json_object_set_new(
+            schema,
+            "default",
+            is_number ? json_integer(strtoll(without + 1, NULL, 10))
+                      : json_stringn(without + 1, n - 2));
+    } else if (n > 0) {
+        (void)json_object_set_new(schema, "x-without", json_string(without));
+    }
+}
+
+/* Adds the texts of @t, which may be NULL, to @schema and returns it. */
+static json_t *described(json_t *schema, const struct key_text *t, const char *place)
+{
+    if (t != NULL) {
+        (void)json_object_set_new(schema, "title", json_string(t->title));
+        (void)json_object_set_new(schema, "description", json_string(t->description));
+        (void)json_object_set_new(schema, "x-order", json_integer(t - key_texts));
+        (void)json_object_set_new(
+            schema, "x-often", json_boolean(t->often[0] == '*' || strstr(t->often, place) != NULL));
+        put_default(schema, t->without);
+    }
+    return schema;
+}
+
+/* Says in `x-form` @what it is, for docs/SETTINGS.md. */
 static json_t *of_text(const char *pattern, const char *what)
 {
-    return json_pack("{s:s, s:s, s:s}", "type", "string", "pattern", pattern, "description", what);
+    return json_pack("{s:s, s:s, s:s}", "type", "string", "pattern", pattern, "x-form", what);
 }
 
 /* Editors read what looks like a number as one, also where a text is meant. */
@@ -90,7 +145,7 @@ static json_t *of_duration(const struct field *f)
     (void)f;
     return json_pack(
         "{s:s, s:[{s:i}, {s:s, s:s}]}",
-        "description",
+        "x-form",
         "a duration, like 1h30m",
         "anyOf",
         "const",
@@ -152,25 +207,33 @@ static json_t *of_option_value(void)
         "{s:[s, s, s, s, s]}", "type", "string", "number", "boolean", "array", "object");
 }
 
-/* The names that are known; others may be defined in the file itself. */
-static json_t *of_options(const struct field *f)
+/* Says by `x-type` how docs/OPTIONS.md calls its type, and by `x-list` whether it takes several. */
+static json_t *of_option(const struct option_spec *o, const char *place)
+{
+    const struct key_text *t = text_of_key("options", o->name);
+    json_t *value = of_option_value();
+
+    (void)json_object_set_new(value, "x-type", json_string(option_type_name(o->type)));
+    if (option_type_is_list(o->type)) {
+        (void)json_object_set_new(value, "x-list", json_true());
+    }
+    return described(value, t, place);
+}
+
+/* Lists the names that are known; others may be defined in the file itself. */
+static json_t *of_options(const char *place)
 {
     json_t *names = json_object();
+    json_t *other = of_option_value();
 
-    (void)f;
+    (void)json_object_set_new(other, "x-long-form", of_schema(&settings_long_form_schema));
     for (const struct option_spec *o = option_next(NULL); o != NULL; o = option_next(o)) {
         if ((o->flags & (OPTION_SET | OPTION_PLAIN)) != 0) {
-            (void)json_object_set_new(names, o->name, of_option_value());
+            (void)json_object_set_new(names, o->name, of_option(o, place));
         }
     }
     return json_pack(
-        "{s:s, s:o, s:o}",
-        "type",
-        "object",
-        "properties",
-        names,
-        "additionalProperties",
-        of_option_value());
+        "{s:s, s:o, s:o}", "type", "object", "properties", names, "additionalProperties", other);
 }
 
 static json_t *of_limits(const struct field *f)
@@ -194,11 +257,15 @@ static json_t *of_definitions(const struct field *f)
 /* What a condition compares is left open: it can hold conditions. */
 static json_t *of_condition(const struct field *f)
 {
+    static const char place[] = "a condition";
     json_t *keys = json_object();
 
     (void)f;
     for (unsigned i = 0; settings_condition_key(i) != NULL; i++) {
-        (void)json_object_set_new(keys, settings_condition_key(i), json_object());
+        const char *name = settings_condition_key(i);
+
+        (void)json_object_set_new(
+            keys, name, described(json_object(), text_of_key(place, name), place));
     }
     return json_pack(
         "{s:s, s:o, s:b}", "type", "object", "properties", keys, "additionalProperties", false);
@@ -215,36 +282,39 @@ static const struct {
     void (*read)(struct walk *w, yaml_node_t *value, const struct field *f, void *record);
     json_t *(*make)(const struct field *f);
 } makers[] = {
-    { settings_read_limits,      of_limits         },
-    { node_read_tls,             of_tls            },
-    { settings_skip_definitions, of_definitions    },
-    { walk_read_address,         of_address        },
-    { walk_read_bool,            of_bool           },
-    { walk_read_list,            of_list           },
-    { walk_read_mapping,         of_mapping        },
-    { walk_read_ms,              of_duration       },
-    { walk_read_name,            of_name           },
-    { walk_read_number,          of_number         },
-    { walk_read_seconds,         of_duration       },
-    { walk_read_string,          of_string         },
-    { walk_read_word,            of_word           },
-    { settings_read_class_names, of_one_or_several },
-    { settings_read_condition,   of_condition      },
-    { settings_read_client_id,   of_any_scalar     },
-    { settings_read_duid,        of_any_scalar     },
-    { settings_read_excludes,    of_scalars        },
-    { settings_read_hw_address,  of_one_or_several },
-    { settings_read_hw_type,     of_number         },
-    { settings_read_lease_time,  of_lease_time     },
-    { settings_read_options,     of_options        },
-    { settings_read_prefix,      of_prefix         },
-    { settings_read_range,       of_any_scalar     },
-    { settings_read_service,     of_address        },
-    { settings_read_tags,        of_scalars        },
+    { settings_read_limits,          of_limits         },
+    { node_read_tls,                 of_tls            },
+    { settings_skip_definitions,     of_definitions    },
+    { walk_read_address,             of_address        },
+    { walk_read_bool,                of_bool           },
+    { walk_read_list,                of_list           },
+    { walk_read_mapping,             of_mapping        },
+    { walk_read_ms,                  of_duration       },
+    { walk_read_name,                of_name           },
+    { walk_read_number,              of_number         },
+    { walk_read_seconds,             of_duration       },
+    { walk_read_string,              of_string         },
+    { walk_read_word,                of_word           },
+    { settings_read_class_names,     of_one_or_several },
+    { settings_read_condition,       of_condition      },
+    { settings_read_client_id,       of_any_scalar     },
+    { settings_read_duid,            of_any_scalar     },
+    { settings_read_excludes,        of_scalars        },
+    { settings_read_hw_address,      of_one_or_several },
+    { settings_read_hw_type,         of_number         },
+    { settings_read_lease_time,      of_lease_time     },
+    { settings_read_match_client_id, of_bool           },
+    { settings_read_prefix,          of_prefix         },
+    { settings_read_range,           of_any_scalar     },
+    { settings_read_service,         of_address        },
+    { settings_read_tags,            of_scalars        },
 };
 
-static json_t *of_field(const struct field *f)
+static json_t *of_field(const struct field *f, const char *place)
 {
+    if (f->read == settings_read_options) {
+        return of_options(place);
+    }
     for (unsigned i = 0; i < ARRAY_LENGTH(makers); i++) {
         if (makers[i].read == f->read) {
             return makers[i].make(f);
@@ -264,7 +334,10 @@ static json_t *of_schema(const struct schema *s)
         if (f->read == NULL) {
             continue; /* known, and never possible */
         }
-        (void)json_object_set_new(properties, f->name, of_field(f));
+        (void)json_object_set_new(
+            properties,
+            f->name,
+            described(of_field(f, s->what), text_of_key(s->what, f->name), s->what));
         if (f->is_required) {
             (void)json_array_append_new(required, json_string(f->name));
         }

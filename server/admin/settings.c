@@ -166,57 +166,66 @@ static struct settings_file *read_settings(
 
 /* --- what settings would do --- */
 
-static json_t *examples_of(const struct forecast *f, enum forecast_fate fate)
+enum { EXAMPLES_MAX = 10 };
+
+static const char *const fate_names[FORECAST_FATES] = {
+    [FORECAST_STAYS] = "stays",     [FORECAST_UNTIL_BOOT] = "until_boot",
+    [FORECAST_MOVES] = "moves",     [FORECAST_REFUSED] = "refused",
+    [FORECAST_DROPPED] = "dropped", [FORECAST_BY_CLASS] = "by_class",
+};
+
+static json_t *hit_json(const struct forecast_hit *h)
 {
-    json_t *list = json_array();
+    char text[IP4_TEXT_MAX];
+    json_t *hit = json_pack("{s:s}", "address", ip4_format(h->address, text));
 
-    for (unsigned i = 0; i < f->n[fate] && i < FORECAST_EXAMPLES_MAX; i++) {
-        const struct forecast_example *e = &f->examples[fate][i];
-        char address[IP4_TEXT_MAX];
-        char to[IP4_TEXT_MAX];
-        json_t *example = json_pack("{s:s}", "address", ip4_format(e->address, address));
-
-        if (!ip4_is_any(e->to)) {
-            (void)json_object_set_new(example, "to", json_string(ip4_format(e->to, to)));
-        }
-        (void)json_array_append_new(list, example);
+    if (!ip4_is_any(h->to)) {
+        (void)json_object_set_new(hit, "to", json_string(ip4_format(h->to, text)));
     }
-    return list;
+    return hit;
+}
+
+/* Adds the clients of one fate to @hits, and returns the first ones as examples. */
+static json_t *list_hits(const struct forecast *f, enum forecast_fate fate, json_t *hits)
+{
+    json_t *examples = json_array();
+
+    for (unsigned i = 0; i < f->n[fate] && i < FORECAST_HITS_MAX; i++) {
+        struct bytes name = f->hits[fate][i].hostname;
+        json_t *hit = hit_json(&f->hits[fate][i]);
+
+        if (i < EXAMPLES_MAX) {
+            (void)json_array_append_new(examples, json_copy(hit));
+        }
+        (void)json_object_set_new(hit, "fate", json_string(fate_names[fate]));
+        if (name.n > 0) {
+            (void)json_object_set_new(hit, "hostname", json_stringn((const char *)name.at, name.n));
+        }
+        (void)json_array_append_new(hits, hit);
+    }
+    return examples;
 }
 
 static json_t *forecast_json(const struct forecast *f, json_t *misplaced_take, json_t *notes_take)
 {
-    return json_pack(
-        "{s:b, s:I, s:I, s:I, s:I, s:I, s:I, s:{s:o, s:o, s:o, s:o, s:o}, s:o, s:o}",
-        "dry_run",
-        true,
-        "stays",
-        (json_int_t)f->n[FORECAST_STAYS],
-        "until_boot",
-        (json_int_t)f->n[FORECAST_UNTIL_BOOT],
-        "moves",
-        (json_int_t)f->n[FORECAST_MOVES],
-        "refused",
-        (json_int_t)f->n[FORECAST_REFUSED],
-        "dropped",
-        (json_int_t)f->n[FORECAST_DROPPED],
-        "by_class",
-        (json_int_t)f->n[FORECAST_BY_CLASS],
-        "examples",
-        "until_boot",
-        examples_of(f, FORECAST_UNTIL_BOOT),
-        "moves",
-        examples_of(f, FORECAST_MOVES),
-        "refused",
-        examples_of(f, FORECAST_REFUSED),
-        "dropped",
-        examples_of(f, FORECAST_DROPPED),
-        "by_class",
-        examples_of(f, FORECAST_BY_CLASS),
-        "misplaced",
-        misplaced_take,
-        "notes",
-        notes_take);
+    json_t *told = json_pack("{s:b}", "dry_run", true);
+    json_t *examples = json_object();
+    json_t *hits = json_array();
+    bool is_whole = true;
+
+    for (enum forecast_fate fate = FORECAST_STAYS; fate < FORECAST_FATES; fate++) {
+        (void)json_object_set_new(told, fate_names[fate], json_integer((json_int_t)f->n[fate]));
+        if (fate != FORECAST_STAYS) {
+            (void)json_object_set_new(examples, fate_names[fate], list_hits(f, fate, hits));
+            is_whole = is_whole && f->n[fate] <= FORECAST_HITS_MAX;
+        }
+    }
+    (void)json_object_set_new(told, "examples", examples);
+    (void)json_object_set_new(told, "hits", hits);
+    (void)json_object_set_new(told, "hits_are_all", json_boolean(is_whole));
+    (void)json_object_set_new(told, "misplaced", misplaced_take);
+    (void)json_object_set_new(told, "notes", notes_take);
+    return told;
 }
 
 /* Lists what an operator may want to know of settings without mistakes. */

@@ -43,7 +43,7 @@ static void finish_long_form(struct walk *w, yaml_node_t *node, void *record)
     }
 }
 
-static const struct schema long_form_schema = {
+const struct schema settings_long_form_schema = {
     .what = "an option with more than its value",
     SCHEMA_FIELDS(long_form_fields),
     .size = sizeof(struct long_form),
@@ -238,7 +238,7 @@ static bool read_option(
         yaml_node_t *node = form.value;
 
         form.value = NULL;
-        walk_mapping(w, node, &long_form_schema, &form);
+        walk_mapping(w, node, &settings_long_form_schema, &form);
     }
     if (!form.send) {
         *ret_option = (struct option_value){ .code = spec->code, .withheld = true };

@@ -9,6 +9,9 @@
  * a text, a list of texts, or a mapping with `value` and `force`. */
 WALK_READER(settings_read_options);
 
+/* The keys of that mapping. */
+extern const struct schema settings_long_form_schema;
+
 /* Finds the option that @key names; NULL and a problem: there is none. */
 const struct option_spec *settings_option_of(struct walk *w, const yaml_node_t *key);
 

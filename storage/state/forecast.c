@@ -23,17 +23,24 @@ static enum forecast_fate fate_of(
     return r->judge(r->data, &r->ground, l, ret_to);
 }
 
-static void count(const struct reading *r, const struct lease *l)
+static int count(const struct reading *r, const struct lease *l)
 {
     struct forecast *f = r->f;
     struct ip4 to;
     enum forecast_fate fate = fate_of(r, l, &to);
 
-    if (f->n[fate] < FORECAST_EXAMPLES_MAX) {
-        f->examples[fate][f->n[fate]] =
-            (struct forecast_example){ l->address, fate == FORECAST_MOVES ? to : IP4_ANY };
+    if (fate != FORECAST_STAYS && f->hits[fate] == NULL) {
+        f->hits[fate] = arena_array(&f->arena, FORECAST_HITS_MAX, sizeof *f->hits[fate]);
+    }
+    if (f->hits[fate] != NULL && f->n[fate] < FORECAST_HITS_MAX) {
+        f->hits[fate][f->n[fate]] = (struct forecast_hit){
+            .address = l->address,
+            .to = fate == FORECAST_MOVES ? to : IP4_ANY,
+            .hostname = arena_copy(&f->arena, l->hostname),
+        };
     }
     f->n[fate]++;
+    return f->arena.is_exhausted ? ERR_NOMEM : 0;
 }
 
 /* Keeps leases of reserved addresses: whether another client can have one depends on them. */
@@ -77,11 +84,13 @@ static int judge_lease(const struct reading *r, const struct lease *l)
     if (!is_kept && lease_table_put(r->f->leases, l) != 0) {
         return ERR_NOMEM;
     }
-    count(r, l);
+
+    int rv = count(r, l);
+
     if (!is_kept) {
         lease_table_remove(r->f->leases, l->address);
     }
-    return 0;
+    return rv;
 }
 
 static int read_leases(
@@ -214,6 +223,7 @@ int forecast_run(
     int r = 0;
 
     *ret_forecast = (struct forecast){ .map = NULL };
+    arena_init(&ret_forecast->arena);
     r = settings_store_map(document, 1, &ret_forecast->map);
     if (r == 0) {
         r = lease_table_new(&ret_forecast->leases);
@@ -235,4 +245,5 @@ void forecast_deinit(struct forecast *f)
     f->map = network_map_free(f->map);
     f->kept = network_map_free(f->kept);
     f->leases = lease_table_free(f->leases);
+    arena_deinit(&f->arena);
 }

@@ -1,6 +1,7 @@
 #ifndef STORAGE_STATE_FORECAST_H
 #define STORAGE_STATE_FORECAST_H
 
+#include "base/arena.h"
 #include "storage/lease/table.h"
 #include "storage/settings/network.h"
 
@@ -23,7 +24,7 @@ enum forecast_fate {
     FORECAST_FATES,
 };
 
-enum { FORECAST_EXAMPLES_MAX = 10 }; /* of each fate but the first */
+enum { FORECAST_HITS_MAX = 4096 }; /* are kept of each fate but the first; all are counted */
 
 /* The facts that a client is judged by. */
 struct forecast_ground {
@@ -47,9 +48,11 @@ struct forecast {
     struct lease_table *leases;
     uint64_t n[FORECAST_FATES];
 
-    struct forecast_example {
+    struct forecast_hit {
         struct ip4 address, to; /* FORECAST_MOVES: where to */
-    } examples[FORECAST_FATES][FORECAST_EXAMPLES_MAX];
+        struct bytes hostname;
+    } *hits[FORECAST_FATES];
+    struct arena arena; /* of the hits */
 };
 
 enum forecast_outcome {
