@@ -106,6 +106,14 @@ bool ip4_prefix_parse(const char *text, struct ip4_prefix *ret_prefix)
     return true;
 }
 
+char *ip4_prefix_format(struct ip4_prefix p, char *out)
+{
+    char network[IP4_TEXT_MAX];
+
+    (void)snprintf(out, IP4_PREFIX_TEXT_MAX, "%s/%u", ip4_format(p.network, network), p.length);
+    return out;
+}
+
 struct ip4 ip4_prefix_mask(struct ip4_prefix p)
 {
     return ip4_of(p.length == 0 ? 0 : 0xffffffffu << (32 - p.length));

@@ -4,7 +4,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { IP4_TEXT_MAX = 16 }; /* "255.255.255.255" and a NUL */
+enum {
+    IP4_TEXT_MAX = 16, /* "255.255.255.255" and a NUL */
+    IP4_PREFIX_TEXT_MAX = IP4_TEXT_MAX + 4,
+};
 
 /* Ip4 - an IPv4 address, in host order everywhere but on the wire. */
 struct ip4 {
@@ -35,6 +38,7 @@ bool ip4_parse(const char *text, struct ip4 *ret_address);
 
 /* Reads "192.168.1.0/24"; host bits must be zero. */
 bool ip4_prefix_parse(const char *text, struct ip4_prefix *ret_prefix);
+char *ip4_prefix_format(struct ip4_prefix p, char *out); /* IP4_PREFIX_TEXT_MAX bytes */
 struct ip4 ip4_prefix_mask(struct ip4_prefix p);
 struct ip4 ip4_prefix_last(struct ip4_prefix p); /* the directed broadcast address */
 bool ip4_prefix_contains(struct ip4_prefix p, struct ip4 a);

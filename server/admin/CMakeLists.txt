@@ -24,6 +24,7 @@ add_custom_command(
   VERBATIM)
 
 add_library(admin STATIC
+  address_map.c
   admin.c
   alerts.c
   blocks.c
@@ -54,10 +55,13 @@ add_library(admin STATIC
   leases/list.c
   leases/search.c
   links_ahead.c
+  look.c
   machines.c
   machines_past.c
   makers.c
+  map_route.c
   metrics.c
+  network_list.c
   network_problems.c
   nodes.c
   pool_rows.c
@@ -75,6 +79,7 @@ add_library(admin STATIC
   settings.c
   status.c
   status_json.c
+  subnet_told.c
   tokens.c
   upgrade.c
   verify.c

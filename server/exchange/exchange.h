@@ -121,6 +121,9 @@ bool exchanges_keeps(struct exchanges *x, const struct claim_question *q);
 /* A machine of the cluster has @address: without a reservation it is for no client. */
 void exchanges_keep(const struct exchanges *x, struct ip4 address);
 
+/* Returns whether @address is kept so, for a node or for a relay. */
+bool exchanges_is_kept(const struct exchanges *x, struct ip4 address);
+
 /*
  * Judges again what was left to nodes that are gone, and forgets what is over; every 200 ms or so.
  */

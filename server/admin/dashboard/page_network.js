@@ -1,5 +1,130 @@
-// Shows a network.
+// Shows one network: the map of its addresses, whose each one is, and what machines are told.
 
-import { h } from "./dom.js";
+import { draw, h, link, to } from "./dom.js";
+import { toNumber, toSubnet, toText } from "./address.js";
+import { may } from "./ask.js";
+import { addressCells, askMap, blockCells, grid, legend, picture, STATES } from "./map.js";
+import { strip } from "./page_networks.js";
+import { go, keep, state } from "./state.js";
+import { useOf } from "./use.js";
+import { ago, capital, count, listed, span } from "./words.js";
 
-export const render = () => ({ title: "Network", content: h("h1", {}, "Network") });
+const addressActs = () => null;
+const WHAT = { router: "The router.", server: "A server that the settings name.", relay: "A relay, or a node's machine.",
+  service: "The service address. The node that answers first has it.", blocked: "Nobody gets it.", reserved: "Reserved. Its machine has no lease now." };
+const OPTIONS = { 3: "Router", 6: "DNS", 15: "Domain", 42: "Time" };
+
+let opened = null;
+let walked = null; // the square that had the focus last keeps the Tab stop when the page is drawn anew
+addEventListener("hashchange", () => { walked = null; });
+
+export const every = 10000;
+export const watch = (status) => [status.settings_version, status.pools?.filter((p) => p.network === opened).map((p) => p.free)];
+export const load = ({ rest: [name], query: { from } }) => askMap(name ?? "-", { details: "yes", ...from && { from } });
+
+const blockName = (address, size) => address.split(".").map((part, i) => (256 ** (3 - i) < size ? "*" : part)).join(".");
+const nameOf = (cell) => cell.label ?? cell.hostname ?? cell.hw_address ?? cell.client_id;
+
+function wordsOf(cell, { first, last }) {
+  const n = toNumber(cell.address), isEdge = last - first > 1 && (n === first || n === last);
+  if (cell.state === "held") return ["Another machine used it. Nobody gets it until ", ago(cell.held_until).title, "."];
+  if (cell.state === "stranger") return "Its machine went to a DHCP server that is not yours.";
+  if (cell.what === "node") return `Node ${cell.node}.`;
+  if (cell.state === "out") return isEdge ? (n === first ? "The network itself." : "Broadcast.") : "Outside the range that new machines get.";
+  return cell.state === "free" ? "The next new machine may get it." : !cell.renewed_at && WHAT[cell.what];
+}
+
+function about(cell, subnet) {
+  const words = wordsOf(cell, subnet), name = cell.state !== "held" && cell.name, machine = to("machine", cell.address);
+  return [h("p", { class: "address" }, cell.address),
+    h("p", { class: "row" }, h("i", { class: `swatch is-${cell.state}` }),
+      h("span", {}, cell.state === "quiet" ? "Leased" : STATES[cell.state], name && cell.renewed_at && [", heard ", ago(cell.renewed_at)])),
+    name && [h("h3", {}, link(name, machine)), h("p", { class: "quiet" }, [cell.maker, cell.hw_address].filter((text) => text && text !== name).join(", "))],
+    words && h("p", { class: cell.state === "stranger" ? "alarm" : "quiet" }, words), cell.comment && h("p", {}, h("q", {}, cell.comment)),
+    h("p", { class: "row" }, !/^(The network|Broad)/.test(words) && addressActs(cell.address, cell.state === "held" ? "quarantined" : cell.state, null))];
+}
+
+function mapOf(cells, { at, tell, ...more }, beside) {
+  const panel = h("section", { class: "told-cell card" }), index = (address) => cells.findIndex((cell) => cell.address === address);
+  let shown;
+  const show = (cell) => cell !== shown && draw(panel, tell(shown = cell));
+  at = Math.max(0, index(walked) < 0 ? index(at) : index(walked));
+  show(cells[at]);
+  const squares = grid(cells, { at, show, move: (cell) => { walked = cell.address; }, ...more });
+  return h("div", { class: "map" }, squares, h("aside", {}, panel, beside(squares)));
+}
+
+function addressesOf(map, isChosen) {
+  const all = addressCells(map), details = new Map(map.addresses.map((a) => [a.address, a])), subnet = toSubnet(map.subnet);
+  const block = Math.floor((toNumber(map.at) - toNumber(map.from)) / 256), part = (n) => all.slice(n * 256, n * 256 + 256);
+  const cells = part(block).map((cell) => {
+    const known = details.get(cell.address) ?? {}, name = nameOf(known) ?? (known.what === "reserved" ? "Its reservation" : null);
+    return { ...known, ...cell, name, label: [cell.address, STATES[cell.state], cell.state !== "held" && name].filter(Boolean).join(", ") };
+  });
+  return [all.length > 256 && h("nav", { class: "blocks", "aria-label": "Parts of the network" }, all.map(({ address }, i) => i % 256 === 0
+    && h("a", { href: `#address/${address}`, "aria-current": i / 256 === block ? "true" : null }, picture(part(i / 256), { columns: 16 }),
+      h("span", {}, blockName(address, 256)), h("small", {}, `${map.cells.slice(i, i + 256).replace(/[.fo]/g, "").length} in use`)))),
+  mapOf(cells, { at: map.at, chosen: isChosen && map.at, label: `Addresses of ${map.network}`, tell: (cell) => about(cell, subnet),
+    choose: (cell) => keep(to("address", cell.address)) }, (squares) => legend(cells, squares))];
+}
+
+const levelHash = (map, from, size) => (size < 256 ? to("address", from) : to("networks", map.network, { from, size }));
+
+function blocksOf(map, level) {
+  const words = (cell) => `${count(cell.n)} in use, ${count(cell.free)} free`, inside = (cell) => levelHash(map, cell.address, cell.size / 256);
+  const cells = blockCells(level).map((cell) => ({ ...cell, label: `${blockName(cell.address, cell.size)}, ${words(cell)}` }));
+  return mapOf(cells, { at: toText(toNumber(map.at) - toNumber(map.at) % level.size), label: `Parts of ${map.network}`, choose: (cell) => go(inside(cell)),
+    tell: (cell) => [h("p", { class: "address" }, blockName(cell.address, cell.size)), h("p", {}, words(cell)), h("p", {}, link("Open", inside(cell), "button"))] },
+  () => h("p", { class: "quiet" }, `Each square has ${count(level.size)} addresses. The fuller it is, the stronger is its colour.`));
+}
+
+// Offers the other subnets, and the way back up from a part of a large one.
+function tabsOf(map, level) {
+  const tab = (words, hash, isOn) => h("a", { href: `#${hash}`, "aria-current": isOn ? "true" : null }, words);
+  const hash = (subnet) => to("networks", map.network, { from: subnet.split("/")[0] });
+  const parts = map.blocks.filter((b) => b.size > (level?.size ?? 1)).map((b) => tab(blockName(map.at, b.size), levelHash(map, map.at, b.size / 256),
+    b.size / 256 === (level?.size ?? 1)));
+  const subnets = map.subnets.length > 8 ? [map.subnet] : map.subnets;
+  return subnets.length + parts.length + map.subnets.length > 2 && h("nav", { class: "tabs", "aria-label": "Subnets" },
+    subnets.map((subnet) => (subnet === map.subnet ? [tab(subnet, hash(subnet), !parts.length), parts] : tab(subnet, hash(subnet)))),
+    map.subnets.length > 8 && h("select", { "aria-label": "Subnet", value: map.subnet, onchange: (event) => go(hash(event.target.value)) },
+      map.subnets.map((subnet) => h("option", {}, subnet))));
+}
+
+const leaseOf = (seconds) => (seconds === null ? "for ever" : span(seconds * 1000));
+const optionName = (o) => OPTIONS[o.code] ?? o.name ?? `option ${o.code}`;
+
+function toldOf(map) {
+  const isPlain = (o) => OPTIONS[o.code] && o.values.length, others = map.options.filter((o) => !isPlain(o));
+  return h("dl", { class: "facts" }, [...map.options.filter(isPlain).map((o) => [OPTIONS[o.code], o.values.join(", ")]),
+    ["Lease", leaseOf(map.lease_s)], ["Also", others.map(optionName).join(", ")]].map(([title, value]) => value && [h("dt", {}, title), h("dd", {}, value)]));
+}
+
+function rangesOf(map) {
+  return h("section", { class: "card" }, h("h2", {}, "Ranges for new machines"), h("ul", { class: "plain-list ranges" }, map.pools.map((p) => {
+    const use = state.status.pools?.find((row) => row.first_address === p.first);
+    const own = [p.classes.length && `only for ${listed(p.classes)}`, p.lease_s !== map.lease_s && `lease ${leaseOf(p.lease_s)}`,
+      ...p.options.map((o) => `${optionName(o)} ${o.values.join(", ")}`)].filter(Boolean).join("; ");
+    return h("li", {}, h("span", {}, link(p.first, to("address", p.first)), ` to ${p.last}`), use && [strip(use.size - use.free, use.size),
+      h("small", {}, `${count(use.used)} of ${count(use.size)} used, ${use.reserved ? `${count(use.reserved)} reserved, ` : ""}${count(use.free)} free`)],
+    own && h("small", {}, capital(own)));
+  }), map.n_pools > map.pools.length && h("li", {}, `and ${count(map.n_pools - map.pools.length)} more`)));
+}
+
+export function render(map, { name, query }) {
+  const level = name === "address" ? null : map.blocks.find((b) => b.size === Number(query.size)) ?? map.blocks[0];
+  opened = map.network;
+  const { inside, outside } = map.next_free, next = outside ?? inside;
+  return { title: map.network, content: [
+    h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, map.network),
+      h("p", {}, `${map.subnet}. `, map.size ? `${count(map.free)} of ${count(map.size)} addresses are free for new machines.` : "New machines get no address here.")),
+    h("p", { class: "row" }, may("admin") && map.size > 0 && map.free === 0 && link("Add addresses", to("settings", map.network, { grow: map.subnet }), "button main"),
+      link("Its machines", to("machines", { find: map.network }), "button"), may("admin") && link("Change", to("settings", map.network), "button"))),
+    tabsOf(map, level), level ? blocksOf(map, level) : addressesOf(map, name === "address"),
+    h("div", { class: "facts-row" }, map.size > 0 && h("section", { class: "card" }, useOf(map)),
+      h("section", { class: "card" }, h("h2", {}, "For a static address"), next && h("p", { class: "address" }, link(next, to("address", next))),
+        h("p", { class: "quiet" }, outside ? "The next free one that no other machine gets by itself." : inside ? "The next free one in the range." : "No address is free."),
+        next && h("p", { class: "row" }, addressActs(next, outside ? "out" : "free", null))),
+      h("section", { class: "card" }, h("h2", {}, "Machines are told"), toldOf(map))),
+    map.n_pools > 0 && rangesOf(map)] };
+}

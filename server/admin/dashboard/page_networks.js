@@ -1,7 +1,60 @@
-// Shows all networks.
+// Shows all networks: a picture of each, or a strip where there are many.
 
-import { h } from "./dom.js";
+import { h, link, to } from "./dom.js";
+import { ask, may } from "./ask.js";
+import { askMap, cellsOf, picture } from "./map.js";
+import { changed, keep } from "./state.js";
+import { count, plural } from "./words.js";
 
-export const render = () => ({ title: "Networks", content: h("h1", {}, "Networks") });
-export const loadCards = async (most) => [];
-export const networkCards = (data) => h("div", { class: "cards" });
+const CARDS = 12, STRIPS = 100;
+
+const askList = (query) => ask(`/v1/networks?${new URLSearchParams(query)}`);
+const withMaps = (networks) => Promise.all(networks.map(async (n) => {
+  const { from, cells, blocks } = n.subnet ? await askMap(n.network).catch(() => ({})) : {}; // it may just have been removed
+  return { ...n, map: cells && { from, cells, blocks } };
+}));
+const subnets = (n) => (n.subnet ?? "no subnet") + (n.n_subnets > 1 ? ` and ${count(n.n_subnets - 1)} more` : "");
+const room = (n) => (n.size === 0 ? h("small", {}, "no range for new machines") : n.free === 0 ? h("strong", { class: "alarm" }, "Full")
+  : h("small", {}, h("b", {}, count(n.free)), ` of ${count(n.size)} free`));
+
+export const strip = (used, size) => h("span", { class: `strip ${size && used >= size ? "full" : ""}`, vars: { part: `${100 * used / (size || 1)}%` } });
+
+// Asks for all networks in the order of the settings; of many, for the fullest.
+export async function loadCards(most) {
+  const { total, networks } = await askList({ limit: CARDS });
+  return withMaps(total > CARDS ? (await askList({ sort: "fullest", limit: most })).networks : networks);
+}
+
+export const networkCards = (networks) => h("div", { class: "cards" }, networks.map((n) => h("a", { class: "card network", href: `#${to("networks", n.network)}` },
+  h("span", { class: "pair" }, h("b", {}, n.network), h("small", {}, subnets(n))), n.map && picture(cellsOf(n.map)),
+  h("span", { class: "pair" }, h("small", {}, n.size > 0 && `${count(n.used)} in use`), room(n)))));
+
+export const every = 10000;
+export const watch = (status) => status.settings_version;
+
+export async function load({ query: { search = "", offset = 0 } }) {
+  const all = await askList({ limit: CARDS });
+  if (all.total <= CARDS) return { all: all.total, networks: await withMaps(all.networks) };
+  return { all: all.total, ...await askList({ search, offset, sort: "fullest", limit: STRIPS }) };
+}
+
+const filter = h("input", { type: "search", class: "narrow", "aria-label": "Find a network", placeholder: "Name, subnet or address", oninput() {
+  keep(to("networks", { search: filter.value.trim() }));
+  changed();
+} });
+
+function strips({ total, next, networks }, { search = "", offset = 0 }) {
+  const page = (words, at) => link(words, to("networks", { search, offset: at || null }), "button");
+  if (document.activeElement !== filter) filter.value = search;
+  return [filter, total === 0 ? h("p", { class: "empty" }, "No network has this.") : h("ul", { class: "card strips" }, networks.map((n) => h("li", {},
+    h("a", { href: `#${to("networks", n.network)}` }, h("b", {}, n.network), h("small", {}, subnets(n)), strip(n.used, n.size), room(n))))),
+  total > STRIPS && h("p", { class: "row" }, offset > 0 && page("Fuller ones", Math.max(0, offset - STRIPS)), next && page("Emptier ones", next),
+    h("small", {}, `${count(+offset + 1)} to ${count(+offset + networks.length)} of ${count(total)}`))];
+}
+
+export const render = (data, { query }) => ({ title: "Networks", content: [
+  h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, "Networks"),
+    h("p", {}, data.all > CARDS ? `${plural(data.all, "network")}, the fullest first.`
+      : data.all ? "Each square is an address. Open a network to see whose it is." : "There is no network yet.")),
+  may("admin") && link("Add a network", "settings?add=1", "button main")),
+  data.all > CARDS ? strips(data, query) : networkCards(data.networks)] });

@@ -46,6 +46,11 @@ void exchanges_keep(const struct exchanges *x, struct ip4 address)
     exchange_note_member(x, address, now);
 }
 
+bool exchanges_is_kept(const struct exchanges *x, struct ip4 address)
+{
+    return client_table_find_address(x->relays, address) != NULL;
+}
+
 void exchange_learn_relays(const struct exchanges *x)
 {
     struct ip4 server = IP4_ANY;
@@ -66,5 +71,5 @@ bool exchange_is_relays(const struct exchanges *x, struct ip4 address)
     const struct request *request = &x->current->request;
 
     return ip4_equal(address, request->relay) || ip4_equal(address, request->link) ||
-           client_table_find_address(x->relays, address) != NULL;
+           exchanges_is_kept(x, address);
 }
