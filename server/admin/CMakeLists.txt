@@ -25,7 +25,9 @@ add_custom_command(
 
 add_library(admin STATIC
   address_map.c
+  activity.c
   admin.c
+  alert_list.c
   alerts.c
   blocks.c
   browser.c
@@ -37,6 +39,7 @@ add_library(admin STATIC
   edited.c
   event_query.c
   event_stream.c
+  event_words.c
   change.c
   clients.c
   file_mark.c
@@ -64,6 +67,7 @@ add_library(admin STATIC
   network_list.c
   network_problems.c
   nodes.c
+  phrase.c
   pool_rows.c
   query_gate.c
   question.c

@@ -1,97 +1,46 @@
 #include "server/admin/alerts.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-enum severity { CRITICAL, WARNING, SEVERITIES };
+#include "server/admin/alert_list.h"
 
 enum { RELAY_MS = 3600000 }; /* after the last message that it brought */
-
-struct alerts {
-    struct arena *arena;
-    struct status_alert lists[SEVERITIES][ALERTS_MAX + 1];
-    unsigned n[SEVERITIES], n_more[SEVERITIES]; /* that have found a place, and that have not */
-    long long node;                             /* whom the next ones are about; 0: no single one */
-    const char *network;                        /* NULL: none */
-};
 
 static const char *text_of(const char *text)
 {
     return text == NULL ? "" : text;
 }
 
-static void append(struct alerts *a, enum severity severity, const char *id, const char *text)
-{
-    static const char *const names[SEVERITIES] = { "critical", "warning" };
-
-    a->lists[severity][a->n[severity]++] = (struct status_alert){
-        .severity = names[severity],
-        .id = id,
-        .network = a->network,
-        .node = a->node == 0 ? -1 : a->node,
-        .text = status_print(a->arena, "%s", text),
-    };
-}
-
-static void set_subject(struct alerts *a, long long node, const char *network)
-{
-    a->node = node;
-    a->network = network;
-}
-
-/* Tells one thing. Those with the same @id, network and node are one alert in Prometheus. */
-__attribute__((format(printf, 4, 5))) static void add(
-    struct alerts *a, enum severity severity, const char *id, const char *format, ...)
-{
-    char text[ALERT_TEXT_MAX];
-    int n = a->network == NULL ? 0 : snprintf(text, sizeof text / 2, "%s: ", a->network);
-    va_list args;
-
-    va_start(args, format);
-    (void)vsnprintf(text + n, sizeof text - (size_t)n, format, args);
-    va_end(args);
-    if (a->n[severity] < ALERTS_MAX) {
-        append(a, severity, id, text);
-    } else {
-        a->n_more[severity]++;
-    }
-}
-
-#define warn(a, ...)  add(a, WARNING, __VA_ARGS__)
-#define alarm(a, ...) add(a, CRITICAL, __VA_ARGS__)
-
-static void add_rest(struct alerts *a, enum severity severity)
-{
-    unsigned n = a->n_more[severity];
-    char text[80];
-
-    (void)snprintf(text, sizeof text, "%u more like the last ones are not listed", n);
-    set_subject(a, 0, NULL);
-    if (n > 0) {
-        append(a, severity, "more", text);
-    }
-}
+#define warn(a, ...)  alerts_add(a, ALERT_WARNING, __VA_ARGS__)
+#define alarm(a, ...) alerts_add(a, ALERT_CRITICAL, __VA_ARGS__)
 
 static void look_at_node(struct alerts *a, const struct status *status)
 {
     if (status->starting) {
-        warn(a, "node-starting", "this node started a moment ago, and answers no client yet");
+        warn(
+            a, ALERT_IS_NODE_STARTING, "this node started a moment ago, and answers no client yet");
     } else if (status->disk_hangs) {
         /* told with those of the other nodes */
     } else if (!status->majority) {
-        alarm(a, "no-majority", "this node hears no majority: no new client gets an address here");
+        alarm(
+            a,
+            ALERT_IS_NO_MAJORITY,
+            "this node hears no majority: no new client gets an address here");
     } else if (status->leader == 0) {
-        warn(a, "no-leader", "no node leads; the next one does within seconds");
+        warn(a, ALERT_IS_NO_LEADER, "no node leads; the next one does within seconds");
     } else if (!status->caught_up) {
-        warn(a, "node-behind", "this node has not caught up, and leaves clients to the others");
+        warn(
+            a,
+            ALERT_IS_NODE_BEHIND,
+            "this node has not caught up, and leaves clients to the others");
     }
     if (status->disk_nearly_full) {
         warn(
             a,
-            "disk-nearly-full",
+            ALERT_IS_DISK_NEARLY_FULL,
             "the disk of this node is nearly full: it answers no client and does not lead; free "
             "some space");
     }
@@ -121,14 +70,14 @@ static void look_at_cluster(struct alerts *a, const struct status *status)
     if (count_voters(status) == 2 && status->majority) {
         warn(
             a,
-            "two-voters",
+            ALERT_IS_TWO_VOTERS,
             "only two nodes vote: if one fails, no new client gets an address; add a third with "
             "leasehold node add");
     }
     if (status->time_behind_ms > 0) {
         warn(
             a,
-            "times-early",
+            ALERT_IS_TIMES_EARLY,
             "all times are shown %lld min too early since all nodes were off: when all nodes have "
             "the new version, run leasehold upgrade finish",
             (status->time_behind_ms + 59999) / 60000);
@@ -139,13 +88,25 @@ static void look_at_cluster(struct alerts *a, const struct status *status)
     if (status->settings_coming) {
         warn(
             a,
-            "settings-coming",
+            ALERT_IS_SETTINGS_COMING,
             "this node is about to apply its network.yaml; clients are served after that");
     } else {
         alarm(
             a,
-            "no-settings",
+            ALERT_IS_NO_SETTINGS,
             "there are no settings: nobody is served before leasehold settings apply");
+    }
+}
+
+/* Names the machine of a member, as ssh takes it. */
+static void about_member(struct alerts *a, const struct status_member *member, struct instant now)
+{
+    const char *address = text_of(member->address);
+    struct bytes host = bytes_of(address, strcspn(address, ":"));
+
+    alerts_about(a, member->node, NULL, status_text(a->arena, host));
+    if (!member->fresh && member->age_ms >= 0) {
+        a->since = status_instant(a->arena, instant_add_ms(now, -member->age_ms));
     }
 }
 
@@ -156,21 +117,20 @@ static void look_at_member(struct alerts *a, const struct status_member *member,
     long long lag = index - member->applied_index;
     const char *trouble = text_of(member->trouble);
 
-    set_subject(a, node, NULL);
     if (member->self) {
         return;
     }
     if (member->digest_differs) {
         alarm(
             a,
-            "leases-differ",
+            ALERT_IS_LEASES_DIFFER,
             "node %lld has other leases than this node; see leasehold verify",
             node);
     }
     if (member->certificate_ended) {
         alarm(
             a,
-            "certificate-ends",
+            ALERT_IS_CERTIFICATE_ENDS,
             "the certificate of node %lld has ended, and nodes that do not know its key refuse it; "
             "renew it: leasehold pki renew %lld",
             node,
@@ -179,25 +139,25 @@ static void look_at_member(struct alerts *a, const struct status_member *member,
     if (!member->fresh) {
         warn(
             a,
-            "node-silent",
+            ALERT_IS_NODE_SILENT,
             "node %lld %s%s%s",
             node,
             member->age_ms < 0 ? "was not heard since this node started" : "is silent",
             trouble[0] == '\0' ? "" : ": ",
             trouble);
     } else if (member->refused) {
-        warn(a, "node-refused", "node %lld runs, and %s", node, trouble);
+        warn(a, ALERT_IS_NODE_REFUSED, "node %lld runs, and %s", node, trouble);
     } else if (lag > ALERT_LAG) {
         warn(
             a,
-            "node-behind",
+            ALERT_IS_NODE_BEHIND,
             "node %lld is %lld entries behind; check its disk and its log",
             node,
             lag);
     } else if (llabs(skew) > ALERT_SKEW_MS) {
         warn(
             a,
-            "clock-differs",
+            ALERT_IS_CLOCK_DIFFERS,
             "the clock of node %lld differs by %lld s; check the time service of both machines",
             node,
             llabs(skew) / 1000);
@@ -248,11 +208,12 @@ static void look_at_disks(struct alerts *a, const struct status *status)
         const struct status_member *member = &status->members.at[i];
         long long ms = member->disk_write_ms;
 
-        set_subject(a, member->node, NULL);
+        alerts_about(a, member->node, NULL, NULL);
         if (member->disk_hangs) {
-            add(a,
-                is_enough ? WARNING : CRITICAL,
-                "disk-hangs",
+            alerts_add(
+                a,
+                is_enough ? ALERT_WARNING : ALERT_CRITICAL,
+                ALERT_IS_DISK_HANGS,
                 "the disk of node %lld neither finishes a write nor reports an error: %s; check "
                 "the disk and what it is connected to",
                 member->node,
@@ -260,7 +221,7 @@ static void look_at_disks(struct alerts *a, const struct status *status)
         } else if (fastest != NULL && ms > ALERT_WRITE_MS && ms > 4 * least_ms) {
             warn(
                 a,
-                "disk-slow",
+                ALERT_IS_DISK_SLOW,
                 "a write to the disk of node %lld takes %lld ms, and %lld ms on node %lld; check "
                 "the disk, and what else writes to it",
                 member->node,
@@ -290,10 +251,10 @@ static void look_at_hearing(struct alerts *a, const struct status_network *netwo
         const struct status_server *node = &network->nodes.at[i];
 
         if (node->deaf) {
-            a->node = node->node;
+            alerts_about(a, node->node, network->network, NULL);
             warn(
                 a,
-                "clients-unheard",
+                ALERT_IS_CLIENTS_UNHEARD,
                 "node %lld does not hear clients that other nodes hear, or they do not hear it, so "
                 "nobody waits for it; check its switch port, VLAN, packet filters and DHCP "
                 "snooping",
@@ -310,24 +271,28 @@ static void look_at_network(
     const char *interface = network->interface;
     const char *fitting = text_of(network->fitting_network);
 
-    set_subject(a, status->node, name);
+    alerts_about(a, status->node, name, interface);
     if (status->settings_version == 0) {
         return; /* that is told for all networks together */
     }
     if (!network->configured) {
-        warn(a, "network-unknown", "this network of %s is not in the settings", interface);
+        warn(a, ALERT_IS_NETWORK_UNKNOWN, "this network of %s is not in the settings", interface);
         return;
     }
     if (network->missing) {
-        warn(a, "no-interface", "there is no interface %s; see links in node.yaml", interface);
+        warn(
+            a,
+            ALERT_IS_NO_INTERFACE,
+            "there is no interface %s; see links in node.yaml",
+            interface);
     } else if (!network->up) {
-        warn(a, "link-down", "the link %s of this node is down", interface);
+        warn(a, ALERT_IS_LINK_DOWN, "the link %s of this node is down", interface);
     } else if (!network->open) {
-        warn(a, "link-closed", "this node cannot listen on %s; its log says why", interface);
+        warn(a, ALERT_IS_LINK_CLOSED, "this node cannot listen on %s; its log says why", interface);
     } else if (network->misplaced) {
         warn(
             a,
-            "link-misplaced",
+            ALERT_IS_LINK_MISPLACED,
             "%s has no address in it%s%s: this node answers only relays there; see links in "
             "node.yaml",
             interface,
@@ -336,15 +301,15 @@ static void look_at_network(
     } else if (network->filtered) {
         warn(
             a,
-            "link-filtered",
+            ALERT_IS_LINK_FILTERED,
             "a packet filter of this machine keeps the clients on %s from the node; let UDP port "
             "67 through, also from 0.0.0.0",
             interface);
     }
     look_at_hearing(a, network);
-    set_subject(a, 0, name);
+    alerts_about(a, 0, name, NULL);
     if (status->majority && !status->starting && has_nobody(network)) {
-        alarm(a, "nobody-answers", "no node answers");
+        alarm(a, ALERT_IS_NOBODY_ANSWERS, "no node answers");
     }
 }
 
@@ -377,11 +342,15 @@ static void look_at_rogue(struct alerts *a, const struct status_rogue *rogue)
     const char *relay = text_of(rogue->relay);
     char clients[ALERT_TEXT_MAX / 2];
 
+    if (rogue->accepted_by != NULL) {
+        return;
+    }
     name_clients(rogue, clients, sizeof clients);
-    set_subject(a, 0, rogue->network);
+    alerts_about(a, 0, rogue->network, rogue->server);
+    a->since = rogue->since;
     alarm(
         a,
-        "other-server",
+        ALERT_IS_OTHER_SERVER,
         "another DHCP server, %s%s%s%s%s%s, answers clients%s; switch it off, or %s",
         rogue->server,
         hardware[0] == '\0' ? "" : " (",
@@ -396,10 +365,12 @@ static void look_at_rogue(struct alerts *a, const struct status_rogue *rogue)
 
 static void look_at_problem(struct alerts *a, const struct status_problem *problem)
 {
-    set_subject(a, 0, problem->network);
-    add(a,
-        strcmp(problem->severity, "critical") == 0 ? CRITICAL : WARNING,
-        problem->kind,
+    alerts_about(a, 0, problem->network, problem->address);
+    a->since = problem->since;
+    alerts_add(
+        a,
+        strcmp(problem->severity, "critical") == 0 ? ALERT_CRITICAL : ALERT_WARNING,
+        alert_kind_named(problem->kind),
         "%s; %s",
         problem->text,
         problem->next);
@@ -427,10 +398,11 @@ static void look_at_relays(struct alerts *a, const struct status *status)
             is_new = !has_unknown_relay(other) || strcmp(other->relay, r->relay) != 0;
         }
         if (is_new) {
-            set_subject(a, 0, r->network);
+            alerts_about(a, 0, r->network, r->relay);
+            a->since = r->first_at;
             warn(
                 a,
-                "relay-unknown",
+                ALERT_IS_RELAY_UNKNOWN,
                 "machines behind the relay %s get no address: %s; %s",
                 r->relay,
                 r->text,
@@ -453,13 +425,13 @@ static void look_at_pools(struct alerts *a, const struct status *status)
         if (i + 1 < status->pools.n && strcmp(subnet, status->pools.at[i + 1].subnet) == 0) {
             continue;
         }
-        set_subject(a, 0, pool->network);
+        alerts_about(a, 0, pool->network, subnet);
         if (n_free == 0) {
-            alarm(a, "pool-full", "no address of %s is free; enlarge its pools", subnet);
+            alarm(a, ALERT_IS_POOL_FULL, "no address of %s is free; enlarge its pools", subnet);
         } else if (n_free * ALERT_POOL_FREE_PART < size) {
             warn(
                 a,
-                "pool-full",
+                ALERT_IS_POOL_NEARLY_FULL,
                 "%lld of %lld addresses of %s are free; enlarge its pools, or shorten the lease "
                 "time",
                 n_free,
@@ -471,17 +443,22 @@ static void look_at_pools(struct alerts *a, const struct status *status)
 }
 
 static void look_at_certificate(
-    struct alerts *a, long long until_ms, struct instant now, const char *what, const char *next)
+    struct alerts *a,
+    enum alert_kind kind,
+    long long until_ms,
+    struct instant now,
+    const char *next)
 {
     char until[INSTANT_TEXT_MAX];
     long long left_ms = until_ms - now.ms;
 
     if (until_ms > 0 && left_ms < ALERT_CERTIFICATE_DAYS * 86400000LL) {
-        add(a,
-            left_ms > 0 ? WARNING : CRITICAL,
-            "certificate-ends",
-            "%s of this node %s on %.10s; %s",
-            what,
+        alerts_add(
+            a,
+            left_ms > 0 ? ALERT_WARNING : ALERT_CRITICAL,
+            kind,
+            "the %scertificate of this node %s on %.10s; %s",
+            kind == ALERT_IS_CERTIFICATE_ENDS ? "" : "HTTPS ",
             left_ms > 0 ? "ends" : "ended",
             instant_format((struct instant){ until_ms }, until),
             next);
@@ -495,8 +472,9 @@ static void look_at_certificates(struct alerts *a, const struct status *status, 
     char renew[64];
 
     (void)snprintf(renew, sizeof renew, "renew it: leasehold pki renew %lld", a->node);
-    look_at_certificate(a, own_ms, now, "the certificate", renew);
-    look_at_certificate(a, https_ms, now, "the HTTPS certificate", "put a new one in its place");
+    look_at_certificate(a, ALERT_IS_CERTIFICATE_ENDS, own_ms, now, renew);
+    look_at_certificate(
+        a, ALERT_IS_HTTPS_CERTIFICATE_ENDS, https_ms, now, "put a new one in its place");
 }
 
 static void look_at_database(struct alerts *a, const struct status *status)
@@ -506,7 +484,7 @@ static void look_at_database(struct alerts *a, const struct status *status)
     if (pages > ALERT_WAL_PAGES) {
         warn(
             a,
-            "database-held",
+            ALERT_IS_DATABASE_HELD,
             "the write-ahead log of this node's database has %lld MB: a program reads in a "
             "transaction that does not end; event=database-held in the log of this node names it",
             pages / 256);
@@ -521,7 +499,7 @@ static void look_at_hook(
     if (hook->untold) {
         warn(
             a,
-            "hook-untold",
+            ALERT_IS_HOOK_UNTOLD,
             "node %lld, which leads, passes no events on to the %s of this node; write the same "
             "hook into node.yaml on every node",
             leader,
@@ -530,7 +508,7 @@ static void look_at_hook(
     if (hook->failing) {
         warn(
             a,
-            "hook-failing",
+            ALERT_IS_HOOK_FAILING,
             "the %s does not accept events, and %lld wait; event=hook-failed in the log of this "
             "node says why",
             hook->hook,
@@ -539,7 +517,7 @@ static void look_at_hook(
     if (hook->missed > 0 && since_ms < ALERT_MISSED_DAYS * 86400000LL) {
         warn(
             a,
-            "hook-missed",
+            ALERT_IS_HOOK_MISSED,
             "the %s never got %lld events: they were deleted before it accepted them; see "
             "event=hook-missed in the log of this node, and keep more events (events: keep)",
             hook->hook,
@@ -551,10 +529,10 @@ static void look_at_all(struct alerts *a, const struct status *status, struct in
 {
     long long self = status->node;
 
-    set_subject(a, self, NULL);
+    alerts_about(a, self, NULL, NULL);
     look_at_node(a, status);
     look_at_database(a, status);
-    set_subject(a, 0, NULL);
+    alerts_about(a, 0, NULL, NULL);
     look_at_cluster(a, status);
     for (unsigned i = 0; i < status->networks.n; i++) {
         look_at_network(a, &status->networks.at[i], status);
@@ -566,13 +544,15 @@ static void look_at_all(struct alerts *a, const struct status *status, struct in
         look_at_problem(a, &status->network_problems.at[i]);
     }
     for (unsigned i = 0; i < status->members.n; i++) {
+        about_member(a, &status->members.at[i], now);
         look_at_member(a, &status->members.at[i], status->applied_index);
     }
     look_at_disks(a, status);
-    set_subject(a, self, NULL);
     for (unsigned i = 0; i < status->hooks.n; i++) {
+        alerts_about(a, self, NULL, status->hooks.at[i].hook);
         look_at_hook(a, &status->hooks.at[i], status->leader, now);
     }
+    alerts_about(a, self, NULL, NULL);
     look_at_certificates(a, status, now);
     look_at_relays(a, status);
     look_at_pools(a, status); /* there can be more than have a place */
@@ -581,20 +561,11 @@ static void look_at_all(struct alerts *a, const struct status *status, struct in
 void alerts_find(struct status *status, struct arena *arena, struct instant now)
 {
     struct alerts *a = arena_array(arena, 1, sizeof *a);
-    unsigned n = 0;
 
     if (a == NULL) {
         return;
     }
     a->arena = arena;
     look_at_all(a, status, now);
-    add_rest(a, CRITICAL);
-    add_rest(a, WARNING);
-    n = a->n[CRITICAL];
-    status->alerts.at = arena_array(arena, n + a->n[WARNING] + 1, sizeof *status->alerts.at);
-    if (status->alerts.at != NULL) {
-        memcpy(status->alerts.at, a->lists[CRITICAL], n * sizeof *status->alerts.at);
-        memcpy(status->alerts.at + n, a->lists[WARNING], a->n[WARNING] * sizeof *status->alerts.at);
-        status->alerts.n = n + a->n[WARNING];
-    }
+    alerts_finish(a, status);
 }

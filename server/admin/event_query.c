@@ -30,8 +30,9 @@ bool event_query_set(
     bool is_set = false;
 
     if (strcmp(key, "since") == 0) {
-        expected = "the number of an event, or 0";
-        is_set = values_parse_number(value, INT64_MAX, &q->since);
+        expected = "the number of an event, 0, or a time like 2026-01-02T03:04:05Z";
+        is_set =
+            values_parse_number(value, INT64_MAX, &q->since) || values_parse_time(value, &q->after);
     } else if (strcmp(key, "kind") == 0) {
         expected = "kinds of events with commas between, like bound,expired";
         is_set = is_kinds(value);
@@ -74,16 +75,21 @@ static void quote_kinds(const char *kinds, char *out)
 const char *event_query_sql(const struct event_query *q, char *out)
 {
     char quoted[2 * EVENT_QUERY_KINDS_MAX] = "";
+    char after[40] = "";
     char where[EVENT_QUERY_SQL_MAX / 2 + EVENT_QUERY_CLIENT_MAX];
 
+    if (q->after.ms != 0) {
+        (void)snprintf(after, sizeof after, " AND at_ms >= %lld", (long long)q->after.ms);
+    }
     if (q->kinds[0] != '\0') {
         quote_kinds(q->kinds, quoted);
     }
     (void)snprintf(
         where,
         sizeof where,
-        "SELECT * FROM events WHERE sequence > %llu%s%s%s%s%s%s",
+        "SELECT * FROM events WHERE sequence > %llu%s%s%s%s%s%s%s",
         (unsigned long long)q->since,
+        after,
         quoted[0] == '\0' ? "" : " AND kind IN (",
         quoted,
         quoted[0] == '\0' ? "" : ")",

@@ -4,6 +4,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/instant.h"
+
 /* Event query - which events are wanted, as a statement; pure. Every value has a strict form. */
 enum {
     EVENT_QUERY_ROWS = 1000, /* unless told */
@@ -14,8 +16,9 @@ enum {
 };
 
 struct event_query {
-    uint64_t since; /* those after this one */
-    uint32_t last;  /* of them the newest; 0: from the oldest on */
+    uint64_t since;       /* those after this one */
+    struct instant after; /* those from this time on, by the wall clock; 0: of any */
+    uint32_t last;        /* of them the newest; 0: from the oldest on */
     uint32_t limit;
     char kinds[EVENT_QUERY_KINDS_MAX];   /* "bound,expired"; empty: all */
     char client[EVENT_QUERY_CLIENT_MAX]; /* of this client id alone; empty: of all */

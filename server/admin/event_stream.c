@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "base/err.h"
+#include "server/admin/event_words.h"
 #include "server/admin/rows.h"
 
 enum { BLOCK_SIZE = 16 * 1024 };
@@ -56,6 +57,7 @@ static bool look(struct stream *s)
     json_t *event = NULL;
 
     rows_deinit(&rows);
+    event_words_add(events);
     out = json_array_size(events) > 0 ? open_memstream(&s->text, &s->n) : NULL;
     json_array_foreach(events, i, event)
     {

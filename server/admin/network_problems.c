@@ -5,6 +5,7 @@
 
 #include "base/own.h"
 #include "proto/dhcp/client_id.h"
+#include "server/admin/alert_list.h"
 
 enum {
     FOUND_MAX = 64,
@@ -14,7 +15,7 @@ enum {
 };
 
 struct problem {
-    const char *kind;
+    enum alert_kind kind;
     bool is_dire;
     struct found found;
     unsigned found_by; /* nodes */
@@ -36,13 +37,14 @@ static bool next_found(
     return true;
 }
 
-static struct status_problem status_of(const struct problem *p, struct arena *arena)
+static struct status_problem status_of(
+    const struct admin_sources *sources, const struct problem *p, struct arena *arena)
 {
     const struct finding *f = &p->found.finding;
     char card[CLIENT_CARD_TEXT_MAX];
 
     return (struct status_problem){
-        .kind = p->kind,
+        .kind = alert_kind_name(p->kind),
         .severity = p->is_dire ? "critical" : "warning",
         .network = status_text(arena, f->network),
         .address = status_address(arena, f->address),
@@ -52,6 +54,8 @@ static struct status_problem status_of(const struct problem *p, struct arena *ar
         .found_by = p->found_by,
         .text = status_print(arena, "%s", p->text),
         .next = status_print(arena, "%s", p->next),
+        .since =
+            p->kind == ALERT_IS_NO_LINK ? NULL : status_found_at(sources, arena, p->found.since),
     };
 }
 
@@ -97,7 +101,7 @@ static void describe_conflict(struct problem *p)
 
     (void)ip4_format(f->address, address);
     (void)client_id_format_card(f->hardware, card);
-    p->kind = "address-conflict";
+    p->kind = ALERT_IS_ADDRESS_CONFLICT;
     /* Clients cannot do without the others; a server may have two cards in one network, and harm
      * nobody. */
     p->is_dire = !bytes_equal(f->name, bytes_of_text("server"));
@@ -160,7 +164,7 @@ static unsigned find_leased(
         struct problem *p = &list[n++];
         char address[IP4_TEXT_MAX];
 
-        *p = (struct problem){ .kind = "leased-address", .found = f, .found_by = 1 };
+        *p = (struct problem){ .kind = ALERT_IS_LEASED_ADDRESS, .found = f, .found_by = 1 };
         (void)snprintf(
             p->text,
             sizeof p->text,
@@ -291,7 +295,7 @@ static unsigned find_lonely(
         }
         if (n_lonely++ < LONELY_SHOWN && n < FOUND_MAX) {
             last = &list[n++];
-            *last = (struct problem){ .kind = "no-link", .found_by = 1 };
+            *last = (struct problem){ .kind = ALERT_IS_NO_LINK, .found_by = 1 };
             last->found.finding.network = network->name;
             (void)snprintf(
                 last->text,
@@ -321,6 +325,7 @@ void network_problems_look(
     n = find_lonely(sources, list, n);
     status->network_problems.at = arena_array(arena, FOUND_MAX, sizeof(struct status_problem));
     for (unsigned i = 0; i < n && status->network_problems.at != NULL; i++) {
-        status->network_problems.at[status->network_problems.n++] = status_of(&list[i], arena);
+        status->network_problems.at[status->network_problems.n++] =
+            status_of(sources, &list[i], arena);
     }
 }

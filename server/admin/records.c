@@ -4,6 +4,7 @@
 
 #include "server/admin/event_query.h"
 #include "server/admin/event_stream.h"
+#include "server/admin/event_words.h"
 #include "server/admin/routes.h"
 #include "server/config/values.h"
 
@@ -67,7 +68,7 @@ static void follow_events(
     }
 }
 
-/* Waits for no gate: few rows are found at once, but those of one client only among all. */
+/* Waits for no gate: few rows are found at once, but those of a client or a time only among all. */
 static int rows_at_once(
     const struct http_request *request,
     const char *sql,
@@ -76,6 +77,18 @@ static int rows_at_once(
     struct rows *ret_rows)
 {
     return rows_run(request->database, sql, limits, shape, ret_rows);
+}
+
+/* Puts the sentence into each row. False when out of memory. */
+static bool add_words(struct rows *rows)
+{
+    json_t *events = json_loads(rows->list, 0, NULL);
+
+    event_words_add(events);
+    free(rows->list);
+    rows->list = json_dumps(events, JSON_COMPACT | JSON_ENSURE_ASCII);
+    json_decref(events);
+    return rows->list != NULL;
 }
 
 void api_list_events(const struct http_request *request, struct http_answer *answer)
@@ -94,7 +107,7 @@ void api_list_events(const struct http_request *request, struct http_answer *ans
     }
 
     const struct query_limits limits = { .rows = q.limit, .ms = ROWS_SQL_MS };
-    bool is_short = q.client[0] == '\0' && q.limit <= EVENT_QUERY_ROWS;
+    bool is_short = q.client[0] == '\0' && q.after.ms == 0 && q.limit <= EVENT_QUERY_ROWS;
     int r = (is_short ? rows_at_once : rows_through_gate)(
         request, event_query_sql(&q, sql), &limits, ROWS_AS_OBJECTS, &rows);
 
@@ -103,6 +116,8 @@ void api_list_events(const struct http_request *request, struct http_answer *ans
         return;
     }
     (void)snprintf(next, sizeof next, "%.20s", rows.last); /* a number */
-    answer_rows(answer, &rows, "events", rows.is_truncated ? next : NULL);
+    if (add_words(&rows)) {
+        answer_rows(answer, &rows, "events", rows.is_truncated ? next : NULL);
+    }
     rows_deinit(&rows);
 }

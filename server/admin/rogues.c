@@ -1,6 +1,9 @@
 #include "server/admin/rogues.h"
 
+#include <string.h>
+
 #include "proto/dhcp/client_id.h"
+#include "server/admin/makers.h"
 #include "server/admin/rows.h"
 
 /* Another node tells of the same server; who was not seen is the one that was. */
@@ -61,8 +64,7 @@ static void add_clients(
     }
 }
 
-static struct status_rogue rogue_of(
-    const struct finding *f, struct instant since, struct arena *arena)
+static struct status_rogue rogue_of(const struct finding *f, const char *since, struct arena *arena)
 {
     char server[IP4_TEXT_MAX], source[IP4_TEXT_MAX], card[CLIENT_CARD_TEXT_MAX];
 
@@ -72,7 +74,7 @@ static struct status_rogue rogue_of(
         .hw_address = status_print(arena, "%s", client_id_format_card(f->hardware, card)),
         .network = status_text(arena, f->network),
         .relay = status_address(arena, f->relay),
-        .since = status_instant(arena, since),
+        .since = since,
     };
 }
 
@@ -83,8 +85,6 @@ void rogues_look(
     struct status *status)
 {
     struct instant now = exchanges_now(sources->exchanges);
-    struct instant wall =
-        wall_of(store_wall(sources->store), replica_cluster_time(sources->replica));
     struct found list[ROGUES_SHOWN];
     unsigned n = collect(exchanges_findings(sources->exchanges), now, list);
 
@@ -92,7 +92,59 @@ void rogues_look(
     for (unsigned i = 0; i < n && status->rogue_servers.at != NULL; i++) {
         struct status_rogue *rogue = &status->rogue_servers.at[status->rogue_servers.n++];
 
-        *rogue = rogue_of(&list[i].finding, instant_add_ms(wall, list[i].since.ms - now.ms), arena);
+        *rogue = rogue_of(&list[i].finding, status_found_at(sources, arena, list[i].since), arena);
         add_clients(&list[i].finding, refused, arena, rogue);
     }
+}
+
+static bool says(const json_t *row, const char *key, const char *text)
+{
+    const char *value = json_string_value(json_object_get(row, key));
+
+    return value != NULL && strcmp(value, text) == 0;
+}
+
+static const char *copy_of(const json_t *row, const char *key, struct arena *arena)
+{
+    const char *value = json_string_value(json_object_get(row, key));
+
+    return value == NULL ? NULL : status_print(arena, "%s", value);
+}
+
+static void recognise(struct status_rogue *rogue, const json_t *accepted, struct arena *arena)
+{
+    json_t *card = json_pack("{s:s}", "hw_address", rogue->hw_address);
+
+    makers_add(card);
+    rogue->maker = copy_of(card, "maker", arena);
+    json_decref(card);
+    for (size_t i = 0; i < json_array_size(accepted); i++) {
+        const json_t *row = json_array_get(accepted, i);
+
+        if (says(row, "hw_address", rogue->hw_address) || says(row, "address", rogue->server)) {
+            rogue->accepted_by = copy_of(row, "id", arena);
+        }
+    }
+}
+
+void rogues_recognise(const char *database, struct arena *arena, struct status *status)
+{
+    static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
+    static const char sql[] = "SELECT id, address, hw_address FROM reservations"
+                              " WHERE instr(' ' || tags || ' ', ' dhcp-server ')";
+    json_t *accepted = NULL;
+    struct rows rows;
+
+    if (status->rogue_servers.n == 0) {
+        return;
+    }
+    if (rows_run(database, sql, &limits, ROWS_AS_OBJECTS, &rows) == 0) {
+        accepted = json_loads(rows.list, 0, NULL);
+        rows_deinit(&rows);
+    }
+    makers_refresh();
+    for (unsigned i = 0; i < status->rogue_servers.n; i++) {
+        recognise(&status->rogue_servers.at[i], accepted, arena);
+    }
+    json_decref(accepted);
 }

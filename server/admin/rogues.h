@@ -18,4 +18,10 @@ void rogues_look(
     struct arena *arena,
     struct status *status);
 
+/*
+ * Adds to each the maker of its card, and the reservation that accepts it: one with the tag
+ * dhcp-server, for its card or its address. Any thread but the loop's.
+ */
+void rogues_recognise(const char *database, struct arena *arena, struct status *status);
+
 #endif

@@ -9,9 +9,11 @@
 #include "base/own.h"
 #include "server/admin/alerts.h"
 #include "server/admin/edited.h"
+#include "server/admin/event_words.h"
 #include "server/admin/http.h"
 #include "server/admin/metrics.h"
 #include "server/admin/pool_rows.h"
+#include "server/admin/rogues.h"
 #include "server/config/values.h"
 
 /* The paths of the API: what each one answers. */
@@ -144,6 +146,7 @@ static struct call *ask_all(const struct http_request *request, struct http_answ
         pools = pool_rows_get(request->pools, request->database, call->status->settings_version);
         status_read_list(&status_pool_shape, pools, &call->arena, &call->status->pools);
         json_decref(pools);
+        rogues_recognise(request->database, &call->arena, call->status);
         alerts_find(call->status, &call->arena, (struct instant){ (int64_t)time(NULL) * 1000 });
     }
     return call;
@@ -160,6 +163,7 @@ static void add_events(const struct http_request *request, json_t *status)
 
     if (rows_run(request->database, sql, &some_rows, ROWS_AS_OBJECTS, &events) == 0) {
         (void)json_object_set_new(status, "events", json_loads(events.list, 0, NULL));
+        event_words_add(json_object_get(status, "events"));
         rows_deinit(&events);
     }
 }

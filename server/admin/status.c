@@ -34,6 +34,16 @@ static const char *text_of_ip4(const struct look *l, struct ip4 address)
     return status_print(l->arena, "%s", ip4_format(address, text));
 }
 
+const char *status_found_at(
+    const struct admin_sources *sources, struct arena *arena, struct instant at)
+{
+    struct instant wall =
+        wall_of(store_wall(sources->store), replica_cluster_time(sources->replica));
+
+    return status_instant(
+        arena, instant_add_ms(wall, at.ms - exchanges_now(sources->exchanges).ms));
+}
+
 /* --- members --- */
 
 static const char *role_name(const struct replica_peer *p)

@@ -93,6 +93,10 @@ __attribute__((format(printf, 2, 3))) const char *status_print(
 const char *status_address(struct arena *arena, struct ip4 address); /* NULL: of no address, too */
 const char *status_instant(struct arena *arena, struct instant at);
 
+/* Writes a time of the findings, which is monotonic, by the wall clock. */
+const char *status_found_at(
+    const struct admin_sources *sources, struct arena *arena, struct instant at);
+
 /* Adds a copy of @text to a list. */
 void status_add(struct arena *arena, struct status_texts *list, struct bytes text);
 

@@ -68,3 +68,21 @@ json_t *event_about(const json_t *row)
     json_decref(name);
     return about;
 }
+
+bool event_has_words(const json_t *row)
+{
+    return table_terminal_width(stdout) > 0 && text_of(row, "text")[0] != '\0';
+}
+
+void event_print_words(const json_t *row)
+{
+    char time[TABLE_TIME_MAX];
+    json_t *words = json_sprintf("%s (%s)", text_of(row, "text"), text_of(row, "kind"));
+    int column = printf(
+        "%5lld  %s  ",
+        (long long)json_integer_value(json_object_get(row, "sequence")),
+        table_time(text_of(row, "at"), true, time));
+
+    table_print_paragraph(words == NULL ? "" : json_string_value(words), column);
+    json_decref(words);
+}

@@ -20,4 +20,10 @@ json_t *event_fields(const json_t *row);
 /* Which lease and whose, or the fields; the caller drops it. */
 json_t *event_about(const json_t *row);
 
+/* True when a person reads, and the node has sent the event as a sentence. */
+bool event_has_words(const json_t *row);
+
+/* Prints number, local time, sentence and kind, in lines as wide as the terminal. */
+void event_print_words(const json_t *row);
+
 #endif

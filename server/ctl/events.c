@@ -19,7 +19,8 @@ struct following {
     const struct ctl_line *line;
     enum table_format format;
     uint64_t since;
-    uint32_t last; /* how many, when there is no number to begin at */
+    const char *time; /* to begin at, until an event has come; NULL: none */
+    uint32_t last;    /* how many, when there is no number to begin at */
 };
 
 static bool make_path(const struct following *f, char path[EVENTS_PATH_MAX])
@@ -30,7 +31,8 @@ static bool make_path(const struct following *f, char path[EVENTS_PATH_MAX])
 
     (void)snprintf(path, EVENTS_PATH_MAX, "/v1/events");
     (void)snprintf(number, sizeof number, "%llu", (unsigned long long)f->since);
-    fits = client_add_argument(path, EVENTS_PATH_MAX, "since", number);
+    fits = client_add_argument(
+        path, EVENTS_PATH_MAX, "since", f->since == 0 && f->time != NULL ? f->time : number);
     if (f->last > 0) {
         (void)snprintf(number, sizeof number, "%u", f->last);
         fits = fits && client_add_argument(path, EVENTS_PATH_MAX, "last", number);
@@ -127,6 +129,8 @@ static void print_lines(const json_t *events, enum table_format format)
         if (format == TABLE_JSON) {
             (void)json_dumpf(event, stdout, JSON_COMPACT | JSON_ENSURE_ASCII);
             (void)putchar('\n');
+        } else if (event_has_words(event)) {
+            event_print_words(event);
         } else {
             print_line(event);
         }
@@ -163,6 +167,8 @@ static int list(struct following *f)
     if (f->format == TABLE_JSON) {
         (void)json_dumpf(events, stdout, JSON_INDENT(1) | JSON_ENSURE_ASCII);
         (void)putchar('\n');
+    } else if (f->format == TABLE_HUMAN && event_has_words(json_array_get(events, 0))) {
+        print_lines(events, f->format);
     } else {
         print_table(events, f->format);
     }
@@ -180,8 +186,12 @@ int ctl_events(const struct ctl_line *line)
     if (!table_format_of(line, &f.format)) {
         return CTL_USAGE;
     }
-    if (since != NULL && !values_parse_number(since, INT64_MAX, &f.since)) {
-        return ctl_fail(CTL_USAGE, "--since: expected the number of an event, or 0");
+    if (since != NULL && values_parse_time(since, &(struct instant){ 0 })) {
+        f.time = since;
+    } else if (since != NULL && !values_parse_number(since, INT64_MAX, &f.since)) {
+        return ctl_fail(
+            CTL_USAGE,
+            "--since: expected the number of an event, 0, or a time like 2026-01-02T03:04:05Z");
     }
     if (limit != NULL && (!values_parse_number(limit, 10000, &n) || n == 0)) {
         return ctl_fail(CTL_USAGE, "--limit: expected a number from 1 to 10000");

@@ -107,6 +107,47 @@ static void print_alerts(const json_t *s)
     }
 }
 
+static void print_need(const json_t *alert)
+{
+    const json_t *steps = json_object_get(alert, "steps");
+    bool is_critical = strcmp(text_of(alert, "severity"), "critical") == 0;
+    int column = printf("\n%-10s", is_critical ? "CRITICAL" : "warning") - 1;
+    char since[TABLE_TIME_MAX];
+
+    if (text_of(alert, "title")[0] != '\0') { /* an older node has none */
+        table_print_paragraph(text_of(alert, "title"), column);
+        (void)printf("%*s", column, "");
+    }
+    table_print_paragraph(text_of(alert, "text"), column);
+    if (text_of(alert, "since")[0] != '\0') {
+        (void)printf("%*ssince %s\n", column, "", table_time(text_of(alert, "since"), true, since));
+    }
+    for (size_t i = 0; i < json_array_size(steps); i++) {
+        const char *step = json_string_value(json_array_get(steps, i));
+
+        table_print_paragraph(step == NULL ? "" : step, printf("%*s- ", column, ""));
+    }
+}
+
+/* Tells a person first what needs them, with the steps that mend it. */
+static void print_needs(const json_t *s)
+{
+    const json_t *alerts = json_object_get(s, "alerts");
+    size_t n = json_array_size(alerts);
+
+    if (n > 0) {
+        (void)printf("%zu %s you\n", n, n == 1 ? "thing needs" : "things need");
+    } else if (json_array_size(json_object_get(s, "refused")) > 0) {
+        (void)puts("The nodes are well, but some machines got no address: see below");
+    } else {
+        (void)puts("All is well");
+    }
+    for (size_t i = 0; i < n; i++) {
+        print_need(json_array_get(alerts, i));
+    }
+    (void)putchar('\n');
+}
+
 /* A person may think that it is in force. */
 static void print_edited(const json_t *s)
 {
@@ -294,7 +335,7 @@ static void print_pools(const json_t *s)
     free(sorted);
 }
 
-static void print_events(const json_t *s)
+static void print_event_table(const json_t *s)
 {
     static const char *const names[] = { "EVENT", "TIME", "NODE", "WHAT" };
     struct table *t = table_new(names, ARRAY_LENGTH(names));
@@ -323,6 +364,20 @@ static void print_events(const json_t *s)
     }
 }
 
+static void print_events(const json_t *s)
+{
+    const json_t *events = json_object_get(s, "events");
+
+    if (!event_has_words(json_array_get(events, 0))) {
+        print_event_table(s);
+        return;
+    }
+    (void)putchar('\n');
+    for (size_t i = 0; i < json_array_size(events); i++) {
+        event_print_words(json_array_get(events, i));
+    }
+}
+
 static int show(const struct ctl_line *line, enum table_format format)
 {
     struct client_answer answer;
@@ -338,8 +393,13 @@ static int show(const struct ctl_line *line, enum table_format format)
         (void)json_dumpf(answer.body, stdout, JSON_INDENT(2) | JSON_ENSURE_ASCII);
         (void)putchar('\n');
     } else {
-        print_head(answer.body);
-        print_alerts(answer.body);
+        if (table_terminal_width(stdout) > 0) {
+            print_needs(answer.body);
+            print_head(answer.body);
+        } else {
+            print_head(answer.body);
+            print_alerts(answer.body);
+        }
         print_edited(answer.body);
         print_members(answer.body);
         print_networks(answer.body);

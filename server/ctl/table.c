@@ -155,6 +155,23 @@ void table_tell(const char *prefix, const char *sentence)
     free(text);
 }
 
+void table_print_paragraph(const char *text, int column)
+{
+    char *plain = table_text(text);
+    int width = (int)table_terminal_width(stdout), at = column;
+
+    for (char *rest = plain; rest != NULL;) {
+        const char *word = strsep(&rest, " ");
+
+        if (at > column && at + 1 + (int)strlen(word) > width) {
+            at = printf("\n%*s", column, "") - 1;
+        }
+        at += printf("%s%s", at > column ? " " : "", word);
+    }
+    (void)putchar('\n');
+    free(plain);
+}
+
 /* --- times --- */
 
 const char *table_time(const char *text, bool is_local, char *out)
@@ -176,7 +193,7 @@ const char *table_time(const char *text, bool is_local, char *out)
 /* What the columns with times are called, in every table. */
 static bool is_of_times(const char *name)
 {
-    static const char *const names[] = { "TIME", "SINCE", "UNTIL", "FROM", "TO" };
+    static const char *const names[] = { "TIME", "SINCE", "UNTIL", "FROM", "TO", "LAST" };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(names); i++) {
         if (strcmp(name, names[i]) == 0) {

@@ -59,6 +59,9 @@ char *table_text(const char *text);
 char *table_sentence(const char *text);
 void table_tell(const char *prefix, const char *sentence);
 
+/* Prints @text likewise from @column on, where the cursor is, in lines as wide as the terminal. */
+void table_print_paragraph(const char *text, int column);
+
 /* Reads --format and --json. False, after a complaint, for an unknown one. */
 struct ctl_line;
 bool table_format_of(const struct ctl_line *line, enum table_format *ret_format);

@@ -14,11 +14,12 @@ import * as machines from "./dashboard/page_machines.js";
 import * as network from "./dashboard/page_network.js";
 import * as networks from "./dashboard/page_networks.js";
 import * as settings from "./dashboard/page_settings.js";
+import * as stranger from "./dashboard/page_stranger.js";
 
 const PERIOD_MS = 2000;
 const NAV = { home: "Home", networks: "Networks", machines: "Machines", activity: "Activity", cluster: "Cluster", settings: "Settings" };
-const PAGES = { home, networks, address: network, machines, machine, activity, cluster, settings };
-const ABOVE = { address: "networks", machine: "machines" };
+const PAGES = { home, networks, address: network, machines, machine, activity, cluster, settings, stranger };
+const ABOVE = { address: "networks", machine: "machines", stranger: "home" };
 const MOVED = { // addresses that people may have kept from earlier versions
   nodes: () => "cluster",
   pools: () => "networks",
@@ -106,6 +107,7 @@ function askToEnter(error) {
 // Shows the way to the other nodes, which have the same leases and settings.
 function showGone(error) {
   const words = error && (error instanceof Unable ? sentence(error.message) : "This node does not answer.");
+  state.isGone = !!error;
   const others = () => (state.status?.members ?? []).filter((m) => !m.self && m.https).map(enter.continueAt);
   drawChanged("gone", words, () => words && h("section", { class: "verdict" }, h("strong", {}, words),
     heard > 0 && h("p", {}, "You see the page as it was ", ago(heard), ". The other nodes show the same."), h("p", { class: "row" }, others())));
@@ -131,6 +133,7 @@ async function refresh(isChanged) {
     if (error instanceof Refused) return showGone(null), askToEnter(error);
     if (!(error instanceof Unable || /fetch|load|network|time/i.test(error))) reportError(error);
     showGone(error);
+    if (page?.module === home) load(false);
   }
   if (mine === round && !document.hidden) timer = setTimeout(refresh, PERIOD_MS);
 }

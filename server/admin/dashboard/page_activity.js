@@ -1,5 +1,42 @@
-// Shows what happened.
+// Shows what has happened and who did it.
 
-import { h } from "./dom.js";
+import { button, h, link, to } from "./dom.js";
+import { ask } from "./ask.js";
+import { changed, redraw } from "./state.js";
+import { clock, day, exact } from "./words.js";
 
-export const render = () => ({ title: "Activity", content: h("h1", {}, "Activity") });
+const STEP = 100, MOST = 1000;
+let limit = STEP, newest = null; // the time of the first row; later ones wait behind a button
+addEventListener("hashchange", () => { limit = STEP; newest = null; });
+
+function placeOf(e) {
+  if (e.kind.startsWith("settings-")) return "settings";
+  if (/^(new-client|offers-ignored|client-id-shared|blocked|reserved|labelled)$/.test(e.kind)) {
+    return e.hw_address ? to("machine", e.hw_address) : e.address ? to("address", e.address) : "machines";
+  }
+  return e.network ? to("networks", e.network) : "cluster";
+}
+
+export const eventsList = (events, time) => (events.length === 0 ? h("p", { class: "quiet" }, "Nothing has happened yet.")
+  : h("ol", { class: "events" }, events.map((e) => h("li", {},
+    h("i", { class: `who ${e.author ? "" : "dot"} ${e.warning ? "bad" : ""}`, "aria-hidden": "true" }, e.author?.replace("token ", "").charAt(0).toUpperCase()),
+    h("a", { href: `#${placeOf(e)}`, title: e.kind }, e.text), h("small", {}, time(e.at))))));
+
+export const every = 5000;
+export const load = ({ query }) => ask(`/v1/activity?limit=${limit}${query.by === "people" ? "&by=people" : ""}`);
+
+export function render({ activity, truncated }, { query }) {
+  if (!activity.some((e) => e.at <= newest)) newest = activity[0]?.at;
+  const shown = activity.filter((e) => e.at <= newest), fresh = activity.length - shown.length;
+  const tab = (words, by) => h("a", { href: `#${to("activity", { by })}`, "aria-current": (query.by === "people") === !!by && "true" }, words);
+  return { title: "Activity", content: [
+    h("header", { class: "lead" }, h("h1", {}, "Activity"), h("p", {}, "All nodes keep the same list. Blocks, names and reservations are in it while they last. ",
+      "What a machine did is on ", link("its own page", "machines"), ".")),
+    h("nav", { class: "tabs", "aria-label": "Show" }, tab("Everything"), tab("Done by people", "people"),
+      fresh > 0 && button(`${fresh} new`, () => { newest = null; redraw(); }, "main")),
+    shown.length === 0 && eventsList([]),
+    [...new Set(shown.map((e) => day(e.at)))].map((name) => h("section", {}, h("h2", { class: "label" }, name), h("div", { class: "card flat" },
+      eventsList(shown.filter((e) => day(e.at) === name), (at) => h("time", { title: exact(at) }, clock(at)))))),
+    truncated && h("p", {}, limit < MOST ? button("Show more", () => { limit += STEP; changed(); }) : ["For more, run ", h("code", {}, "leasehold events")]),
+  ] };
+}

@@ -1,5 +1,104 @@
-// Shows the nodes.
+// Shows the nodes: which one leads, which answer where, and what to do when one is in trouble.
 
-import { h } from "./dom.js";
+import { button, h, link, nodeLink, to } from "./dom.js";
+import { ask, may } from "./ask.js";
+import { state } from "./state.js";
+import { act, propose } from "./tell.js";
+import { ago, plural, prose, sentence } from "./words.js";
 
-export const render = () => ({ title: "Cluster", content: h("h1", {}, "Cluster") });
+const LAG_SHOWN = 100; // entries; a few are always on their way
+const isUp = (m) => m.self || m.fresh;
+const stateOf = (m) => (!isUp(m) ? "silent" : m.draining ? "paused" : m.role === "voter" ? "ready" : m.role);
+const lampOf = (m) => ({ silent: "silent", ready: "" }[stateOf(m)] ?? "paused");
+
+export const answers = (m) => stateOf(m) === "ready" && m.majority && m.links.length > m.unserved.length;
+export const told = (alert) => sentence(alert.text.slice(alert.network ? alert.network.length + 2 : 0));
+export const stepsOf = (alert) => h("ol", { class: "steps" }, alert.steps.map((step) => h("li", {}, prose(step))));
+
+// Says what the next failure would cost.
+export function outlook({ members, majority }) {
+  const voters = members.filter((m) => m.role === "voter"), spare = voters.filter(isUp).length - Math.floor(voters.length / 2) - 1;
+  if (!majority) return "Machines keep their addresses for now, but new ones get none.";
+  if (voters.length === 1) return "This node works alone. If it fails, nobody gets an address.";
+  return (voters.every(isUp) ? "" : "The other nodes go on. ")
+    + (spare > 0 ? `${plural(spare, "node")} may fail, and the others still give out addresses.` : "If one more fails, new machines get no address.");
+}
+
+function turnOf(network, m) {
+  const n = network.nodes.find((other) => other.node === m.node);
+  if (!isUp(m) || m.draining) return [lampOf(m), stateOf(m)];
+  if (n?.serving) return ["", (n.effective_ms ? `after ${n.effective_ms / 1000} s` : "at once") + (n.holds_service_address ? ` with ${network.service_address}` : "")];
+  return n?.deaf ? ["silent", "does not hear"] : ["paused", n?.relays_only ? "relays only" : "does not answer"];
+}
+
+export const whoAnswersFacts = ({ members, networks, leader }) => [members.map((m) => [m.node, m.node === leader ? "leads" : stateOf(m), answers(m)]),
+  [...new Map(networks.map((n) => [n.network, members.map((m) => turnOf(n, m))]))]];
+
+// Draws the nodes above, the networks beside, and in each cell whether this node answers there.
+export function whoAnswers(status, most) {
+  const [nodes, networks] = whoAnswersFacts(status);
+  return [h("table", { class: "who-answers card" },
+    h("thead", {}, h("tr", {}, h("td"), nodes.map(([node, words]) => h("th", { scope: "col", class: words }, `Node ${node}`, h("small", {}, words))))),
+    h("tbody", {}, networks.slice(0, most).map(([name, turns]) => h("tr", {}, h("th", { scope: "row" }, link(name, to("networks", name))),
+      turns.map(([lamp, words]) => h("td", { title: words }, h("i", { class: `lamp ${lamp}` }), h("small", { class: most && "unseen" }, words))))))),
+  networks.length > most && h("p", { class: "more" }, link(`All ${networks.length} networks`, "cluster"))];
+}
+
+const post = (node, verb, body = {}) => ask(`/v1/nodes/${node}:${verb}`, { method: "POST", body });
+const change = (node, verb, words, undo, body) => post(node, verb, body).then(() => ({ told: `Node ${node} ${words}.`, undo }));
+
+function pause(node) {
+  const drain = (force) => change(node, "drain", "is paused", () => post(node, "resume"), { force });
+  act(() => drain(false).catch((error) => {
+    if (error.status !== 409) throw error;
+    propose({ title: `Pause node ${node}?`, says: [sentence(error.message)], verb: "Pause anyway", isGrave: true, act: () => drain(true) });
+  }));
+}
+
+const finish = (level) => propose({ title: "Finish the upgrade", verb: "Finish the upgrade", isGrave: true,
+  says: [`When feature level ${level} is in force, older versions cannot join any more. This cannot be undone.`],
+  act: async () => ({ told: `Feature level ${(await ask("/v1/upgrade:finish", { method: "POST" })).version} is in force.` }) });
+
+function wordsOf(m) {
+  if (!isUp(m)) return m.age_ms < 0 ? "Never heard" : "Silent";
+  if (stateOf(m) !== "ready") return m.draining ? "Paused" : `Keeps a copy (${m.role})`;
+  return answers(m) ? `Answers in ${plural(m.links.length - m.unserved.length, "network")}` : "Answers no new machine";
+}
+
+const isBehind = (m, status) => isUp(m) && status.applied_index - m.applied_index > LAG_SHOWN;
+
+function card(m) {
+  const { status } = state, { node } = m, { leader } = status;
+  return h("li", { class: "card node" },
+    h("div", { class: "pair" }, h("h2", {}, h("i", { class: `lamp ${lampOf(m)}` }), `Node ${node}`), node === leader && h("span", { class: "chip" }, "Leader")),
+    h("p", {}, h("b", {}, wordsOf(m)), !isUp(m) && m.age_ms >= 0 && [", last heard ", ago(Date.now() - m.age_ms)], isBehind(m, status) && ", catching up"),
+    h("p", { class: "quiet" }, m.address, ". ", m.self ? "It shows this page." : isUp(m) && nodeLink("Its dashboard", m.https, "cluster")),
+    may("admin") && h("p", { class: "row" },
+      m.draining ? button("Resume", () => act(() => change(node, "resume", "answers again", () => post(node, "drain"))), "main")
+        : isUp(m) && button("Pause", () => pause(node)),
+      node !== leader && stateOf(m) === "ready"
+        && button("Make leader", () => act(() => change(node, "transfer", "is the leader", leader && (() => post(leader, "transfer")))))));
+}
+
+const troubles = (status) => status.alerts.filter((a) => a.node || !a.network || a.kind === "nobody-answers");
+
+export const watch = (status) => [whoAnswersFacts(status), status.members.map((m) => [wordsOf(m), isBehind(m, status), m.https]), outlook(status),
+  troubles(status).map((a) => a.text), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible];
+
+export function render() {
+  const { status } = state, { members, feature_level: level, feature_level_possible: possible } = status;
+  const n = members.filter(answers).length, all = members.filter((m) => m.role === "voter").length;
+  const part = (words, ...content) => h("section", {}, h("h2", { class: "label" }, words), content);
+  return { title: "Cluster", content: [
+    h("header", { class: "lead" }, h("h1", {}, n === 0 ? "No node answers new machines" : n < all ? `${n} of ${all} nodes answer` : all > 1 ? "All nodes answer" : "The node answers"),
+      h("p", {}, outlook(status))),
+    troubles(status).map((a) => h("section", { class: "verdict" }, h("strong", {}, a.title), `${a.title}.` !== told(a) && h("p", {}, told(a)), stepsOf(a))),
+    h("ul", { class: "cards nodes" }, members.map(card)),
+    part(`Who answers in the networks of node ${status.node}`, whoAnswers(status)),
+    status.rogue_servers.length > 0 && part("Other DHCP servers", status.rogue_servers.map((r) => h("p", {},
+      link(r.server, to("stranger", r.network, r.server)), ` in ${r.network}${r.accepted_by ? ", accepted" : ""}`))),
+    part("Version", h("p", { class: "row" }, `Node ${status.node} runs Leasehold ${status.version}. Feature level ${level} is in force`,
+      possible > level ? [`. All nodes support level ${possible}.`, may("admin") && button("Finish the upgrade", () => finish(possible))]
+        : ", the highest that all nodes support.")),
+  ] };
+}

@@ -1,6 +1,65 @@
-// Shows what needs a person.
+// Shows what needs a person, the networks as pictures, who answers, and what has changed.
 
-import { h } from "./dom.js";
+import { button, h, icon, link, to } from "./dom.js";
+import { ask, may } from "./ask.js";
+import { state } from "./state.js";
+import { explain } from "./tell.js";
+import { ago, listed, plural } from "./words.js";
+import { eventsList } from "./page_activity.js";
+import { answers, outlook, stepsOf, told, whoAnswers, whoAnswersFacts } from "./page_cluster.js";
+import { loadSummary, newToday } from "./page_machines.js";
+import { loadCards, networkCards } from "./page_networks.js";
 
-export const render = () => ({ title: "Home", content: h("h1", {}, "Home") });
-export const problems = (status) => status.alerts;
+const REFUSED_LISTED = 20; // by the status
+const TOLD_BY = { POOL_EXHAUSTED: "pool-full", UNKNOWN_RELAY: "relay-unknown" };
+
+// Leads to the place that mends a kind of alert. The others, and weaker roles, get its steps.
+function placeOf({ kind, network, subject }) {
+  if (kind === "other-server") return ["Show it", to("stranger", network, subject)];
+  if (/^(node-silent|no-majority|nobody-answers|times-early)$/.test(kind)) return ["What to do", "cluster"];
+  if (!may("admin")) return null;
+  if (kind.startsWith("pool-")) return ["Add addresses", to("settings", network, { grow: subject })];
+  const form = { "no-settings": {}, "network-unknown": { name: network, interface: subject }, "relay-unknown": { relay: subject } }[kind];
+  return form && ["Add a network", to("settings", { add: 1, ...form })];
+}
+
+// Lists the alerts, and then the machines without an address that no alert and no block explains.
+export function problems({ alerts, refused, cluster_time: now }) {
+  const names = refused.filter((r) => new Date(now) - new Date(r.at) < 3600000 && !/^(BLOCKED|STRANGER_CHOSEN)$/.test(r.reason)
+    && !alerts.some((a) => a.kind === TOLD_BY[r.reason] && a.network === r.network)).map((r) => r.hostname || r.hw_address || r.client_id);
+  return names.length === 0 ? alerts : [...alerts, { place: ["See why", "machines?show=none"],
+    title: `${refused.length < REFUSED_LISTED ? "" : "At least "}${plural(names.length, "machine")} got no address`,
+    words: `${listed(names.length > 4 ? [...names.slice(0, 3), "others"] : names)} asked in the last hour.` }];
+}
+
+function problem(p) {
+  const isGrave = p.kind === "other-server", place = p.place ?? placeOf(p);
+  return h("li", { class: isGrave ? "grave" : p.severity }, icon(p.severity === "critical" ? "alarm" : "warning"),
+    h("div", {}, h("h2", {}, p.title), h("p", {}, p.words ?? (p.kind === "node-silent" ? outlook(state.status) : told(p)),
+      p.since && [" It began ", ago(p.since), "."])),
+    place ? link(...place, `button ${isGrave ? "white" : ""}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p))));
+}
+
+export const every = 10000;
+export const watch = (status) => [state.isGone, problems(status).map((p) => [p.title, p.text, p.words]), outlook(status),
+  whoAnswersFacts(status), status.events?.[0], status.edited_settings];
+
+// Lets each part fail alone: the problems must show when the database does not answer.
+export const load = () => Promise.all([loadCards(6), loadSummary(), ask("/v1/activity?limit=7")].map((part) => part.catch(() => null)));
+
+export function render([cards, summary, recent]) {
+  const { status, isGone } = state, list = problems(status), label = (words) => h("h2", { class: "label" }, words);
+  const title = isGone ? "No word from this node" : list.length ? `${plural(list.length, "thing needs", "things need")} you` : "All is well";
+  const missing = h("p", { class: "quiet" }, "The node cannot tell this now.");
+  return { title, content: [
+    h("header", { class: "lead" }, h("h1", {}, title),
+      h("p", {}, Number.isInteger(summary?.online) && `${plural(summary.online, "machine is", "machines are")} online. `,
+        `${status.members.filter(answers).length} of ${plural(status.members.length, "node gives", "nodes give")} out addresses.`),
+      status.edited_settings && h("p", {}, `${status.edited_settings} was edited, and is not in force.`)),
+    h("ul", { class: "problems", "aria-label": "What needs you" }, list.map(problem)),
+    h("div", { class: "halves" },
+      h("section", {}, label("Networks"), cards ? networkCards(cards) : missing.cloneNode(true),
+        label("Lately"), recent ? eventsList(recent.activity, ago) : missing, h("p", { class: "more" }, link("All activity", "activity"))),
+      h("section", {}, label("Who answers"), whoAnswers(status, 6), summary && newToday(summary.fresh))),
+  ] };
+}

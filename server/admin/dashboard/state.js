@@ -1,6 +1,6 @@
 // Holds what all pages know: the status of the node, and which page is open.
 
-export const state = { status: null, refusal: "" };
+export const state = { status: null, refusal: "", isGone: false };
 export const frame = {}; // dashboard.js puts its functions here, so that no page imports it
 
 export const changed = () => frame.refresh(true);

@@ -59,3 +59,9 @@ export function propose({ title, says = [], fields = [], verb, isGrave = false, 
   dialog.showModal();
   dialog.querySelector("input")?.select();
 }
+
+export function explain(title, ...content) {
+  at("ask").replaceChildren(h("div", { class: "asks" }, h("h2", { id: "ask-title" }, title), ...content,
+    h("p", { class: "row end" }, button("Close", () => at("ask").close(), "main"))));
+  at("ask").showModal();
+}

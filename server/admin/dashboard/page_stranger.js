@@ -1,0 +1,58 @@
+// Shows a DHCP server outside the cluster: where it is, whom it has taken, and how to end that.
+
+import { button, h, link, to } from "./dom.js";
+import { ask, ifMatch, may, sql } from "./ask.js";
+import { state, where } from "./state.js";
+import { act } from "./tell.js";
+import { ago, plural } from "./words.js";
+import { stepsOf } from "./page_cluster.js";
+
+const TAG = "dhcp-server"; // of a reservation, by which all nodes accept the server
+const quoted = (text) => `'${text.replaceAll("'", "''")}'`;
+const serverOf = (status, [network, server] = where().rest) => status.rogue_servers.find((r) => r.network === network && r.server === server);
+
+// Gives a reservation the tag or takes it away, and returns how to undo that.
+async function mark(id, isAccepted) {
+  const path = `/v1/reservations/${id}`, { reservation, version } = await ask(path), { tags = [], ...rest } = reservation;
+  const others = tags.filter((tag) => tag !== TAG), now = isAccepted ? [...others, TAG] : others;
+  const isEmpty = now.length === 0 && Object.keys(rest).every((key) => /^(hw-address|subnet)$/.test(key));
+  await ask(path, { headers: ifMatch(version), ...(isEmpty ? { method: "DELETE" } : { method: "PUT", body: now.length ? { ...rest, tags: now } : rest }) });
+  return () => ask(path, { method: "PUT", body: reservation });
+}
+
+async function accept({ server, network, hw_address: card }) {
+  const told = `${server} may give out addresses beside this cluster.`;
+  const [known] = await sql(`SELECT id FROM reservations WHERE network = ${quoted(network)} AND hw_address = ${quoted(card)}`);
+  if (known) return { told, undo: await mark(known.id, true) };
+  const { subnet } = await ask(`/v1/${to("networks", network, "map")}`);
+  const { id } = await ask("/v1/reservations", { method: "POST", body: { "hw-address": card, subnet, tags: [TAG] } });
+  return { told, undo: () => mark(id, false) };
+}
+
+const reject = async (r) => ({ told: `${r.server} is a problem again.`, undo: await mark(r.accepted_by, false) });
+
+export const watch = (status) => [serverOf(status)].map((r) => r && [r.hw_address, r.relay, r.n_clients, r.accepted_by]);
+
+// Finds the machine behind it, which often has a lease of the cluster, too.
+export const load = () => serverOf(state.status)?.hw_address && ask(`/v1/${to("machines", serverOf(state.status).hw_address)}`).catch(() => null);
+
+export function render(machine, { rest: [network, server] }) {
+  const r = serverOf(state.status), title = machine?.name ?? server ?? "Another DHCP server";
+  const head = (words) => h("header", { class: "lead" }, h("h1", {}, title), h("p", {}, words));
+  if (!r) return { title, content: head(["No such DHCP server answers now. ", link("Go to Home", "home")]) };
+  const alert = state.status.alerts.find((a) => a.kind === "other-server" && a.network === network && a.subject === server);
+  const facts = { Network: link(network, to("networks", network)), Server: server, "Answers from": r.address !== server && r.address, Relay: r.relay, Port: machine?.port,
+    MAC: r.hw_address ? h("code", {}, machine ? link(r.hw_address, to("machine", r.hw_address)) : r.hw_address) : "No node has seen it", Maker: r.maker, "First heard": ago(r.since) };
+  return { title, content: [head(`A DHCP server in ${network}`),
+    h("section", { class: r.accepted_by ? "card stack" : "verdict grave" },
+      h("strong", {}, r.accepted_by ? "This DHCP server belongs here." : "This DHCP server is not yours."),
+      h("p", {}, r.n_clients ? `It has taken ${plural(r.n_clients, "machine")}.` : "It answers machines, and has taken none so far.",
+        machine?.port && [" It is plugged in at ", h("b", {}, machine.port), "."]),
+      h("p", { class: "row" }, r.clients.map((c) => link(c.hostname || c.hw_address || c.client_id, to("machine", c.hw_address || c.client_id))),
+        r.n_clients > r.clients.length && link("and more", "machines?show=none")),
+      may("operate") && h("p", { class: "row" }, r.accepted_by ? button("It does not belong here", () => act(() => reject(r)))
+        : r.hw_address && button("It belongs here", () => act(() => accept(r)), "white"))),
+    h("div", { class: "halves" }, alert && h("section", { class: "card" }, h("h2", { class: "label" }, "What to do"), stepsOf(alert)),
+      h("section", { class: "card" }, h("dl", { class: "facts" }, Object.entries(facts).map(([name, value]) => value && [h("dt", {}, name), h("dd", {}, value)])))),
+  ] };
+}
