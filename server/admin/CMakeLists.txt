@@ -51,6 +51,7 @@ add_library(admin STATIC
   lease_filter.c
   lease_import.c
   lease_routes.c
+  leases/census.c
   leases/changes.c
   leases/columns.c
   leases/copy.c
@@ -59,8 +60,12 @@ add_library(admin STATIC
   leases/search.c
   links_ahead.c
   look.c
-  machines.c
-  machines_past.c
+  machines/choose.c
+  machines/notes.c
+  machines/routes.c
+  machines/show.c
+  machines/story.c
+  machines/survey.c
   makers.c
   map_route.c
   metrics.c

@@ -16,7 +16,8 @@ void api_list_blocks(const struct http_request *request, struct http_answer *ans
 static bool prepare(struct call *call, const struct admin_sources *sources)
 {
     (void)sources; /* the command is made already */
-    return call->command.kind == COMMAND_BLOCK || call->command.kind == COMMAND_UNBLOCK;
+    return call->command.kind == COMMAND_BLOCK || call->command.kind == COMMAND_UNBLOCK ||
+           call->command.kind == COMMAND_LABEL;
 }
 
 static void explain(struct call *call, const struct admin_sources *sources)
@@ -170,25 +171,53 @@ void api_block_holder(const struct http_request *request, struct http_answer *an
     put_block(request, answer, new_holder_call(request, answer), by_card);
 }
 
-void api_label_holder(const struct http_request *request, struct http_answer *answer)
+/* Takes @call, which is NULL after a refusal. */
+static void put_label(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct call *call,
+    struct block_subject subject)
 {
     const char *text = json_string_value(json_object_get(request->object, "label"));
-    struct call *call = NULL;
     char author[HTTP_AUTHOR_MAX];
 
-    if (text == NULL || (text[0] != '\0' && !values_is_note(text))) {
-        http_problem(answer, MHD_HTTP_BAD_REQUEST, "label: expected " VALUES_NOTE_EXPECTED, NULL);
+    if (call == NULL) {
         return;
     }
-    call = new_holder_call(request, answer);
-    if (call != NULL) {
-        call->command = (struct command){
-            .kind = COMMAND_LABEL,
-            .label.text = arena_copy(&call->arena, bytes_of_text(text)),
-            .label.author = arena_copy(&call->arena, bytes_of_text(http_author(request, author))),
-        };
-        answer_change(request, answer, call);
+    if (text == NULL || (text[0] != '\0' && !values_is_note(text))) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "label: expected " VALUES_NOTE_EXPECTED, NULL);
+        (void)call_free(call);
+        return;
     }
+    call->command = (struct command){
+        .kind = COMMAND_LABEL,
+        .label.subject = subject,
+        .label.text = arena_copy(&call->arena, bytes_of_text(text)),
+        .label.author = arena_copy(&call->arena, bytes_of_text(http_author(request, author))),
+    };
+    answer_change(request, answer, call);
+}
+
+void api_label_holder(const struct http_request *request, struct http_answer *answer)
+{
+    const struct block_subject by_card = { .kind = BLOCK_HW_ADDRESS };
+
+    put_label(request, answer, new_holder_call(request, answer), by_card);
+}
+
+void api_put_label(const struct http_request *request, struct http_answer *answer)
+{
+    struct block_subject subject = { .kind = BLOCK_HW_ADDRESS };
+
+    if (strcmp(request->captures[0], block_kind_name(BLOCK_HW_ADDRESS)) != 0 &&
+        strcmp(request->captures[0], block_kind_name(BLOCK_CLIENT_ID)) != 0) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected hw-address or client-id", NULL);
+        return;
+    }
+
+    struct call *call = new_call(request, answer, &subject);
+
+    put_label(request, answer, call, subject);
 }
 
 void api_delete_block(const struct http_request *request, struct http_answer *answer)

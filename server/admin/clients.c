@@ -1,5 +1,6 @@
+#include "server/admin/clients.h"
+
 #include <string.h>
-#include <time.h>
 
 #include "proto/dhcp/option.h"
 #include "proto/option/text.h"
@@ -39,10 +40,9 @@ static json_t *parameters_json(const struct client_trace *c)
     return list;
 }
 
-static json_t *message_json(const struct traced_message *m, int64_t ms_ago)
+static json_t *message_json(const struct traced_message *m, struct instant at)
 {
     const struct reason_spec *reason = reason_spec((enum reason)m->reason);
-    const struct instant at = { (int64_t)time(NULL) * 1000 - ms_ago };
     char text[INSTANT_TEXT_MAX];
     char address[IP4_TEXT_MAX];
 
@@ -68,12 +68,15 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
     const struct client_input *input = call->input;
     const struct client_trace *c =
         exchanges_trace_of(sources->exchanges, bytes_of(input->key, input->n));
+    struct instant now =
+        wall_of(store_wall(sources->store), replica_cluster_time(sources->replica));
     json_t *messages = json_array();
 
     for (unsigned i = 0; c != NULL && i < c->n_messages; i++) {
         int64_t ms_ago = exchanges_now(sources->exchanges).ms - c->messages[i].at.ms;
 
-        (void)json_array_append_new(messages, message_json(&c->messages[i], ms_ago));
+        (void)json_array_append_new(
+            messages, message_json(&c->messages[i], instant_add_ms(now, -ms_ago)));
     }
     call->json = json_pack(
         "{s:I, s:o, s:o}",
@@ -90,34 +93,39 @@ static bool read_key(const char *hex, struct client_input *input)
 {
     struct writer out = writer_of(input->key, sizeof input->key);
 
-    if (hex[strspn(hex, "0123456789abcdefABCDEF")] != '\0' || !text_parse_hex(hex, &out)) {
+    if (hex[strspn(hex, "0123456789abcdefABCDEF")] != '\0' ||
+        (hex[0] != '\0' && !text_parse_hex(hex, &out))) {
         return false;
     }
     input->n = out.n;
     return true;
 }
 
-void api_get_client(const struct http_request *request, struct http_answer *answer)
+json_t *clients_ask(const struct http_request *request, struct http_answer *answer, const char *hex)
 {
     static const struct call_task task = { look_up, NULL };
     struct call *call = call_new(CALL_LOOK);
     struct client_input *input = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *input);
+    json_t *heard = NULL;
 
-    if (input == NULL) {
-        (void)call_free(call);
-        return;
-    }
-    if (!read_key(request->captures[0], input)) {
+    if (input != NULL && !read_key(hex, input)) {
         http_problem(
             answer, MHD_HTTP_BAD_REQUEST, "expected a client id in hex, as leases have it", NULL);
-        (void)call_free(call);
-        return;
+    } else if (input != NULL) {
+        call->input = input;
+        call->task = &task;
+        call = ask(request, call, CALL_WAIT_MS, answer);
+        heard = call == NULL ? NULL : json_incref(call->json);
     }
-    call->input = input;
-    call->task = &task;
-    call = ask(request, call, CALL_WAIT_MS, answer);
-    if (call != NULL) {
-        http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
-        (void)call_free(call);
+    (void)call_free(call);
+    return heard;
+}
+
+void api_get_client(const struct http_request *request, struct http_answer *answer)
+{
+    json_t *heard = clients_ask(request, answer, request->captures[0]);
+
+    if (heard != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, heard);
     }
 }

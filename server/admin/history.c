@@ -2,7 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/err.h"
 #include "server/admin/lease_filter.h"
+#include "server/admin/machines/machines.h"
 #include "server/admin/refused.h"
 #include "server/admin/routes.h"
 #include "server/admin/whom.h"
@@ -10,26 +12,21 @@
 
 /* History - who had which address when, and who got none */
 
-enum { HISTORY_ROWS = 100, HISTORY_SQL_MAX = 4096 + WHOM_SQL_MAX };
+enum { HISTORY_ROWS = 100, MACHINES_MAX = 1000 };
 
 /* The conditions as SQL; each is of a strict form (lease_filter.h). */
-static size_t append_conditions(const struct lease_filter *f, char *sql, size_t at)
+static void write_conditions(const struct lease_filter *f, FILE *sql)
 {
     for (unsigned i = 0; i < f->n; i++) {
         const struct lease_condition *c = &f->conditions[i];
         struct ip4 address = IP4_ANY;
 
-        at += c->column == LEASE_COLUMN_ADDRESS && ip4_parse(c->value, &address)
-                  ? (size_t)snprintf(
-                        sql + at, HISTORY_SQL_MAX - at, " AND address_n = %u", address.value)
-                  : (size_t)snprintf(
-                        sql + at,
-                        HISTORY_SQL_MAX - at,
-                        " AND %s = '%s'",
-                        lease_column_name(c->column),
-                        c->value);
+        if (c->column == LEASE_COLUMN_ADDRESS && ip4_parse(c->value, &address)) {
+            (void)fprintf(sql, " AND address_n = %u", address.value);
+        } else {
+            (void)fprintf(sql, " AND %s = '%s'", lease_column_name(c->column), c->value);
+        }
     }
-    return at;
 }
 
 /* Which rows are wanted. */
@@ -37,7 +34,9 @@ struct wanted {
     struct lease_filter filter;
     struct whom whom;
     bool has_whom; /* beside the filter */
+    json_t *found; /* the machines of a search; NULL: there is none */
     bool is_past;
+    struct instant at;
 };
 
 static bool read_whom(
@@ -74,18 +73,33 @@ static bool read_whom(
             return false;
         }
     }
-    if (f->n + w->has_whom == 0 || f->n + w->has_whom + (http_argument(request, "at") != NULL) +
-                                           (http_argument(request, "limit") != NULL) !=
-                                       http_n_arguments(request)) {
+
+    unsigned n_keys = f->n + w->has_whom + (http_argument(request, "search") != NULL);
+
+    if (n_keys == 0 || n_keys + w->is_past + (http_argument(request, "limit") != NULL) !=
+                           http_n_arguments(request)) {
         http_problem(
             answer,
             MHD_HTTP_BAD_REQUEST,
-            "expected one or more of who, address, hw-address and client-id, perhaps at and limit, "
-            "and no other key",
+            "expected one or more of who, search, address, hw-address and client-id, perhaps at "
+            "and limit, and no other key",
             NULL);
         return false;
     }
     return true;
+}
+
+static bool is_found(const json_t *machines, const json_t *refusal)
+{
+    for (size_t i = 0; i < json_array_size(machines); i++) {
+        const json_t *own = json_object_get(json_array_get(machines, i), "refused");
+
+        if (strcmp(rows_text_of(own, "client_id"), rows_text_of(refusal, "client_id")) == 0 &&
+            strcmp(rows_text_of(own, "hw_address"), rows_text_of(refusal, "hw_address")) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool is_wanted(const struct wanted *w, const json_t *row)
@@ -98,7 +112,8 @@ static bool is_wanted(const struct wanted *w, const json_t *row)
             return false;
         }
     }
-    return !w->has_whom || whom_is(&w->whom, row);
+    return (!w->has_whom || whom_is(&w->whom, row)) &&
+           (w->found == NULL || is_found(json_object_get(w->found, "machines"), row));
 }
 
 /* Those who got no address, as JSON; NULL with @answer filled in. */
@@ -144,7 +159,10 @@ static void answer_history(
             &body,
             "{\"columns\":%s,\"truncated\":%s,\"next\":null,\"history\":%s,\"refused\":%s}\n",
             rows->columns,
-            rows->is_truncated ? "true" : "false",
+            rows->is_truncated ||
+                    json_integer_value(json_object_get(w->found, "total")) > MACHINES_MAX
+                ? "true"
+                : "false",
             rows->list,
             refused) >= 0) {
         http_answer_text(answer, body);
@@ -152,22 +170,66 @@ static void answer_history(
     free(refused);
 }
 
-/* Newest first; with `at` those whose tenancy it was then. */
+/* Returns the statement, newest first; with `at` those whose tenancy it was then. NULL: out of
+ * memory. */
+static char *make_sql(const struct wanted *w)
+{
+    char whom[WHOM_SQL_MAX] = "1";
+    char *text = NULL;
+    size_t size = 0;
+    FILE *sql = open_memstream(&text, &size);
+
+    if (sql == NULL) {
+        return NULL;
+    }
+    if (w->has_whom) {
+        (void)whom_sql(&w->whom, whom);
+    }
+    (void)fprintf(sql, "SELECT * FROM history WHERE %s", whom);
+    write_conditions(&w->filter, sql);
+    if (w->found != NULL) {
+        (void)fputs(" AND ", sql);
+        machines_write_condition(sql, json_object_get(w->found, "machines"), false);
+    }
+    if (w->is_past) {
+        (void)fprintf(
+            sql,
+            " AND started_at_ms <= %lld AND (ended_at_ms IS NULL OR ended_at_ms > %lld)",
+            (long long)w->at.ms,
+            (long long)w->at.ms);
+    }
+    (void)fputs(" ORDER BY started_at_ms DESC, address_n", sql);
+    if (fclose(sql) != 0) {
+        free(text);
+        return NULL;
+    }
+    return text;
+}
+
+static bool search(const struct http_request *request, struct http_answer *answer, struct wanted *w)
+{
+    struct machine_query q = { .order = MACHINES_BY_FIT, .limit = MACHINES_MAX };
+
+    if (http_argument(request, "search") == NULL) {
+        return true;
+    }
+    q.search = machines_read_search(request, answer, "search");
+    w->found = q.search == NULL ? NULL : machines_find(request, answer, &q);
+    return w->found != NULL;
+}
+
 void api_list_history(const struct http_request *request, struct http_answer *answer)
 {
     const char *at_text = http_argument(request, "at");
     const char *limit_text = http_argument(request, "limit");
     struct wanted wanted = { .is_past = at_text != NULL };
-    char sql[HISTORY_SQL_MAX] = "SELECT * FROM history WHERE ";
     uint64_t limit = HISTORY_ROWS;
-    struct instant at = { 0 };
-    size_t n = strlen(sql);
-    struct rows rows;
+    struct rows rows = { .n = 0 };
 
     if (!read_whom(request, answer, &wanted)) {
         return;
     }
-    if ((at_text != NULL && !values_parse_time(at_text, &at)) ||
+    if ((at_text != NULL && !values_parse_time(at_text, &wanted.at)) ||
         (limit_text != NULL &&
          (!values_parse_number(limit_text, ROWS_MAX, &limit) || limit == 0))) {
         http_problem(
@@ -177,26 +239,22 @@ void api_list_history(const struct http_request *request, struct http_answer *an
             NULL);
         return;
     }
-    n += wanted.has_whom ? whom_sql(&wanted.whom, sql + n) : (size_t)sprintf(sql + n, "1");
-    n = append_conditions(&wanted.filter, sql, n);
-    if (at_text != NULL) {
-        n += (size_t)snprintf(
-            sql + n,
-            HISTORY_SQL_MAX - n,
-            " AND started_at_ms <= %lld AND (ended_at_ms IS NULL OR ended_at_ms > %lld)",
-            (long long)at.ms,
-            (long long)at.ms);
+    if (!search(request, answer, &wanted)) {
+        return;
     }
-    (void)snprintf(sql + n, HISTORY_SQL_MAX - n, " ORDER BY started_at_ms DESC, address_n");
     wait_until_fresh(request);
 
     const struct query_limits limits = { .rows = (uint32_t)limit, .ms = ROWS_LEASES_MS };
-    int r = rows_through_gate(request, sql, &limits, ROWS_AS_OBJECTS, &rows);
+    char *sql = make_sql(&wanted);
+    int r =
+        sql == NULL ? ERR_NOMEM : rows_through_gate(request, sql, &limits, ROWS_AS_OBJECTS, &rows);
 
     if (r != 0) {
         refuse_rows(answer, r, rows.error);
-        return;
+    } else {
+        answer_history(request, answer, &wanted, &rows);
+        rows_deinit(&rows);
     }
-    answer_history(request, answer, &wanted, &rows);
-    rows_deinit(&rows);
+    json_decref(wanted.found);
+    free(sql);
 }

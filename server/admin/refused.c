@@ -110,6 +110,7 @@ static struct refused refused_of(
         .client_key = arena_copy(arena, one->client_key),
         .hardware = arena_copy(arena, one->hardware),
         .hostname = arena_copy(arena, one->name),
+        .circuit_id = arena_copy(arena, one->circuit_id),
         .reason = reason,
         .address = one->address,
         .relay = one->relay,
@@ -177,7 +178,8 @@ struct call *refused_ask(
 
 struct status_refused refused_status(const struct refused *r, struct arena *arena)
 {
-    char card[CLIENT_CARD_TEXT_MAX], key[2 * CLIENT_KEY_MAX + 1];
+    char card[CLIENT_CARD_TEXT_MAX], key[2 * CLIENT_KEY_MAX + 1], port[LEASE_CELL_TEXT_MAX];
+    const struct lease_cell cell = { .kind = LEASE_CELL_TEXT, .bytes = r->circuit_id };
 
     return (struct status_refused){
         .hw_address = status_print(arena, "%s", client_id_format_card(r->hardware, card)),
@@ -187,6 +189,9 @@ struct status_refused refused_status(const struct refused *r, struct arena *aren
         .network = status_text(arena, r->network),
         .address = status_address(arena, r->address),
         .relay = status_address(arena, r->relay),
+        .circuit_id = r->circuit_id.n == 0
+                          ? NULL
+                          : status_text(arena, bytes_of(port, lease_cell_text(&cell, port))),
         .server = status_address(arena, r->server),
         .reason = r->reason->name,
         .text = r->reason->text,
@@ -209,19 +214,4 @@ json_t *refused_json(const struct refused *r)
     json = status_json(&status_refused_shape, &s);
     arena_deinit(&arena);
     return json;
-}
-
-bool refused_has_part(const struct refused *r, const char *part)
-{
-    struct arena arena;
-    struct status_refused s;
-    bool has = false;
-
-    arena_init(&arena);
-    s = refused_status(r, &arena);
-    has = !arena.is_exhausted &&
-          (strcasestr(s.hostname, part) != NULL || strcasestr(s.hw_address, part) != NULL ||
-           strcasestr(s.client_id, part) != NULL || strcasestr(s.network, part) != NULL);
-    arena_deinit(&arena);
-    return has;
 }

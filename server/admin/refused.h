@@ -18,7 +18,7 @@ struct http_answer;
 struct refused {
     struct bytes network, client_key;
     struct bytes hardware; /* type and address; may be empty */
-    struct bytes hostname;
+    struct bytes hostname, circuit_id;
     const struct reason_spec *reason;
     struct ip4 address, relay, server; /* as in struct finding */
     uint32_t node;                     /* that tells the reason */
@@ -46,8 +46,5 @@ struct call *refused_ask(
 /* As the API shows it; its texts live in @arena. */
 struct status_refused refused_status(const struct refused *r, struct arena *arena);
 json_t *refused_json(const struct refused *r);
-
-/* Some text of it contains @part, whatever the case; an empty one is in each. */
-bool refused_has_part(const struct refused *r, const char *part);
 
 #endif

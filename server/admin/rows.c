@@ -26,6 +26,20 @@ static void put(struct builder *b, const char *text, size_t n)
     }
 }
 
+const char *rows_text_of(const json_t *row, const char *name)
+{
+    const char *text = json_string_value(json_object_get(row, name));
+
+    return text == NULL ? "" : text;
+}
+
+void rows_pass_columns(void *data, unsigned n, const char *const *names)
+{
+    (void)data;
+    (void)n;
+    (void)names;
+}
+
 json_t *rows_text(const char *text)
 {
     json_t *string = json_string(text); /* NULL when it is not UTF-8 */

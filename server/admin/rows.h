@@ -47,6 +47,12 @@ void rows_deinit(struct rows *r);
 /* @text as a JSON string; bytes that are not UTF-8 are printed as \xNN first. */
 json_t *rows_text(const char *text);
 
+/* Lends the member @name of @row; "" when it is no text. */
+const char *rows_text_of(const json_t *row, const char *name);
+
+/* Ignores the names of the columns, for a query_sink that knows them. */
+void rows_pass_columns(void *data, unsigned n, const char *const *names);
+
 json_t *rows_address(struct ip4 address); /* null: none */
 
 #endif

@@ -4,6 +4,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "server/admin/rows.h"
+
 static const char hex_digits[] = "0123456789abcdefABCDEF";
 
 /* Some systems leave out zeros: "0:1c:42:0:0:9". Returns @text, or the same with them in @out. */
@@ -91,13 +93,6 @@ size_t whom_sql(const struct whom *w, char out[WHOM_SQL_MAX])
     return n < 0 ? 0 : (size_t)n;
 }
 
-static const char *text_of(const json_t *row, const char *key)
-{
-    const char *text = json_string_value(json_object_get(row, key));
-
-    return text == NULL ? "" : text;
-}
-
 static bool is_same(const char *wanted, const char *text)
 {
     return wanted[0] != '\0' && strcmp(wanted, text) == 0;
@@ -119,8 +114,8 @@ bool whom_is(const struct whom *w, const json_t *row)
     char address[IP4_TEXT_MAX];
 
     return ip4_is_any(w->address)
-               ? is_same(w->hw_address, text_of(row, "hw_address")) ||
-                     is_same(w->client_id, text_of(row, "client_id")) ||
-                     is_name(w->name, text_of(row, "hostname"))
-               : is_same(ip4_format(w->address, address), text_of(row, "address"));
+               ? is_same(w->hw_address, rows_text_of(row, "hw_address")) ||
+                     is_same(w->client_id, rows_text_of(row, "client_id")) ||
+                     is_name(w->name, rows_text_of(row, "hostname"))
+               : is_same(ip4_format(w->address, address), rows_text_of(row, "address"));
 }

@@ -335,7 +335,9 @@ const struct ctl_command ctl_commands[] = {
         .text = "show who has an address, and who had it before; or why a machine has none",
         .more = "Says from when to when, and how the lease ended. For a MAC address, in any "
                 "notation, or a host name: which addresses the machine had, and, when it got "
-                "none in the last 24 hours, why, and what to do. With --at, only who had the "
+                "none in the last 24 hours, why, and what to do. If no machine is called exactly "
+                "so, any part of a name, label, address, MAC address, maker or port will do. "
+                "With --at, only who had the "
                 "address at that time; an offset like +02:00 may follow. Shows at most 100 "
                 "rows, or --limit, the newest first.",
         .options = API | BIT(FORMAT) | BIT(JSON) | BIT(LIMIT) | BIT(AT) | BIT(HW_ADDRESS) |

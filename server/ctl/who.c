@@ -42,21 +42,20 @@ static const char *read_at(const char *text, char out[AT_MAX])
     return text;
 }
 
-static bool make_path(const struct ctl_line *line, char path[WHO_PATH_MAX])
+/* Writes the question for the word of @line as @key. */
+static bool make_path(
+    const struct ctl_line *line, const char *key, const char *at, char path[WHO_PATH_MAX])
 {
-    char at[AT_MAX];
     const char *whom = line->n_arguments > 0 ? line->arguments[0] : NULL;
-    struct ip4 address = IP4_ANY;
-    bool is_address = whom != NULL && ip4_parse(whom, &address); /* as nodes before 0.4 know it */
 
     const struct {
         const char *key, *value;
     } arguments[] = {
-        { is_address ? "address" : "who", whom },
+        { key,          whom                                },
         { "hw-address", line->values[CTL_OPTION_HW_ADDRESS] },
-        { "client-id", line->values[CTL_OPTION_CLIENT_ID] },
-        { "at", read_at(line->values[CTL_OPTION_AT], at) },
-        { "limit", line->values[CTL_OPTION_LIMIT] },
+        { "client-id",  line->values[CTL_OPTION_CLIENT_ID]  },
+        { "at",         at                                  },
+        { "limit",      line->values[CTL_OPTION_LIMIT]      },
     };
 
     (void)snprintf(path, WHO_PATH_MAX, "/v1/history");
@@ -102,6 +101,45 @@ static void print_rows(const json_t *rows, enum table_format format)
     (void)table_free(t);
 }
 
+static bool is_empty(const struct client_answer *answer)
+{
+    return json_array_size(json_object_get(answer->body, "history")) +
+               json_array_size(json_object_get(answer->body, "refused")) ==
+           0;
+}
+
+/* Returns whether the node knows a machine by @word as @key. It tells no failure. */
+static bool is_known(const struct ctl_line *line, const char *key, const char *word)
+{
+    char path[WHO_PATH_MAX] = "/v1/history?limit=1";
+    struct client_answer answer;
+    const struct client_request request = {
+        .socket = ctl_socket(line), .method = "GET", .path = path, .is_quiet = true
+    };
+
+    if (!client_add_argument(path, sizeof path, key, word) ||
+        client_ask(&request, NULL, &answer) != CTL_DONE) {
+        return false;
+    }
+
+    bool has_rows = !is_empty(&answer);
+
+    client_answer_deinit(&answer);
+    return has_rows;
+}
+
+/* Takes a word for a part only when no machine is called exactly so: "desk-1" is not "desk-10". */
+static const char *key_of(const struct ctl_line *line)
+{
+    const char *word = line->n_arguments > 0 ? line->arguments[0] : NULL;
+    struct ip4 address = IP4_ANY;
+
+    if (word == NULL || ip4_parse(word, &address)) {
+        return "address"; /* as nodes before 0.4 know it */
+    }
+    return !is_known(line, "who", word) && is_known(line, "search", word) ? "search" : "who";
+}
+
 /* Rows for a program are of leases alone. */
 static void tell_refused(const struct client_answer *answer, enum table_format format, bool is_past)
 {
@@ -112,8 +150,7 @@ static void tell_refused(const struct client_answer *answer, enum table_format f
     } else {
         refused_tell(refused);
     }
-    if (!is_past &&
-        json_array_size(json_object_get(answer->body, "history")) + json_array_size(refused) == 0) {
+    if (!is_past && is_empty(answer)) {
         table_tell("note: ", "no lease is known, and no node has refused it in the last 24 hours");
     }
 }
@@ -121,7 +158,7 @@ static void tell_refused(const struct client_answer *answer, enum table_format f
 int ctl_who(const struct ctl_line *line)
 {
     enum table_format format = TABLE_HUMAN;
-    char path[WHO_PATH_MAX];
+    char path[WHO_PATH_MAX], at[AT_MAX];
     struct client_answer answer;
     const struct client_request request = { .socket = ctl_socket(line),
                                             .method = "GET",
@@ -136,7 +173,7 @@ int ctl_who(const struct ctl_line *line)
             CTL_USAGE,
             "expected an address, hardware address or host name, --hw-address or --client-id");
     }
-    if (!make_path(line, path)) {
+    if (!make_path(line, key_of(line), read_at(line->values[CTL_OPTION_AT], at), path)) {
         return ctl_fail(CTL_USAGE, "the command line is too long");
     }
 

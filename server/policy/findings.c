@@ -20,7 +20,8 @@ enum {
 struct head {
     uint64_t hash; /* of node and subject; 0: free */
     uint32_t node;
-    uint32_t kind;
+    uint16_t kind;
+    bool is_untold; /* its own, and in no status yet */
     struct instant at;
 };
 
@@ -29,7 +30,7 @@ struct body {
     struct finding finding;
     uint8_t texts
         [NETWORK_NAME_MAX + CLIENT_KEY_MAX + FINDING_HARDWARE_SIZE + FINDING_NAME_MAX +
-         FINDING_REASON_MAX];
+         FINDING_REASON_MAX + FINDING_CIRCUIT_MAX];
 };
 
 struct findings {
@@ -116,8 +117,9 @@ static void put(struct findings *f, unsigned i, uint32_t node, const struct find
     b->finding.hardware = keep(&at, one->hardware, FINDING_HARDWARE_SIZE);
     b->finding.name = keep(&at, one->name, FINDING_NAME_MAX);
     b->finding.reason = keep(&at, one->reason, FINDING_REASON_MAX);
+    b->finding.circuit_id = keep(&at, one->circuit_id, FINDING_CIRCUIT_MAX);
     f->heads[i].node = node;
-    f->heads[i].kind = one->kind;
+    f->heads[i].kind = (uint16_t)(one->kind < UINT16_MAX ? one->kind : UINT16_MAX);
 }
 
 void findings_note(struct findings *f, const struct finding *one, struct instant now)
@@ -131,6 +133,7 @@ void findings_note(struct findings *f, const struct finding *one, struct instant
     put(f, i, 0, one);
     f->heads[i].hash = hash;
     f->heads[i].at = now;
+    f->heads[i].is_untold = !is_known || f->heads[i].is_untold;
     f->bodies[i].since = is_known ? f->bodies[i].since : now;
     f->bodies[i].finding.count = count + (count < UINT32_MAX);
 }
@@ -156,18 +159,43 @@ static void tell(const struct findings *f, unsigned i, struct instant now, struc
     ret_told->since_ms = (uint64_t)(now.ms - f->bodies[i].since.ms);
 }
 
-/* Keeps no note of what was told: a message may be lost, and who has just started knows nothing. */
+static bool is_own(const struct head *h, struct instant now)
+{
+    return h->node == 0 && counts(h, now);
+}
+
+/* Tells each newcomer once, before all repetitions: a crowd needs many messages. Returns how many
+ * are being told. */
+static unsigned tell_first(struct findings *f, struct instant now, bool was_told[FINDINGS_KEPT])
+{
+    unsigned n = 0;
+
+    for (unsigned turn = 0; turn < 2; turn++) {
+        for (unsigned i = 0; i < FINDINGS_KEPT && n < FINDINGS_MAX; i++) {
+            struct head *h = &f->heads[i];
+
+            if (is_own(h, now) && (turn == 0 ? h->kind != FINDING_REFUSED : h->is_untold)) {
+                tell(f, i, now, &f->telling[n++]);
+                h->is_untold = false;
+                was_told[i] = true;
+            }
+        }
+    }
+    return n;
+}
+
+/* Repeats what was told: a message may be lost, and who has just started knows nothing. */
 void findings_tell(struct findings *f, struct instant now, struct heard *ret_heard)
 {
     unsigned from = (unsigned)(now.ms / TURN_MS * OLD_IN_TURN % FINDINGS_KEPT);
-    unsigned n = 0, n_own = 0;
+    bool was_told[FINDINGS_KEPT] = { false };
+    unsigned n = tell_first(f, now, was_told), n_own = 0;
 
     for (unsigned i = 0; i < FINDINGS_KEPT && n < FINDINGS_MAX; i++) {
         const struct head *h = &f->heads[i];
-        bool is_own = h->node == 0 && counts(h, now);
 
-        n_own += is_own;
-        if (is_own && (h->kind != FINDING_REFUSED || now.ms - h->at.ms < NEW_MS)) {
+        n_own += is_own(h, now);
+        if (is_own(h, now) && !was_told[i] && now.ms - h->at.ms < NEW_MS) {
             tell(f, i, now, &f->telling[n++]);
         }
     }
@@ -176,7 +204,7 @@ void findings_tell(struct findings *f, struct instant now, struct heard *ret_hea
          k++) {
         const struct head *h = &f->heads[(from + k) % FINDINGS_KEPT];
 
-        if (h->node == 0 && counts(h, now)) {
+        if (is_own(h, now)) {
             tell(f, (from + k) % FINDINGS_KEPT, now, &f->telling[n++]);
             n_old++;
         }

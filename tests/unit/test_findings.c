@@ -156,6 +156,23 @@ TEST(the_other_nodes_know_at_once_what_is_new)
     assert_int_equal(found.at.ms, now.ms - STATUS_MS);
 }
 
+TEST(a_crowd_that_comes_at_once_is_told_within_seconds)
+{
+    CLEANUP(findings_freep) struct findings *from = made();
+    CLEANUP(findings_freep) struct findings *to = made();
+    struct instant now = { 100000 };
+
+    for (uint32_t i = 0; i < 300; i++) {
+        const struct finding one = refusal(i);
+
+        findings_note(from, &one, now);
+    }
+    for (unsigned i = 0; i < 300 / FINDINGS_MAX + 1; i++, now.ms += STATUS_MS) {
+        pass(from, to, now);
+    }
+    assert_int_equal(count(to, FINDING_REFUSED, now), 300);
+}
+
 TEST(a_node_that_has_just_started_is_told_all_within_minutes)
 {
     CLEANUP(findings_freep) struct findings *from = made();
@@ -200,6 +217,7 @@ int main(void)
         cmocka_unit_test(a_server_or_a_conflict_counts_only_while_it_is_found),
         cmocka_unit_test(who_was_refused_often_keeps_its_place_in_a_flood_of_others),
         cmocka_unit_test(the_other_nodes_know_at_once_what_is_new),
+        cmocka_unit_test(a_crowd_that_comes_at_once_is_told_within_seconds),
         cmocka_unit_test(a_node_that_has_just_started_is_told_all_within_minutes),
         cmocka_unit_test(what_another_node_tells_of_a_time_that_cannot_be_is_not_taken),
     };

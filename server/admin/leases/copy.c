@@ -35,6 +35,7 @@ struct lease_copy {
     struct subnet_label *subnets; /* in the order of their ids */
     unsigned n_subnets;
     struct wall wall;
+    struct census census;
 
     pthread_t thread;
     pthread_mutex_t lock; /* guards is_stopped */
@@ -53,6 +54,7 @@ static void clear(struct lease_copy *c)
         free(row_at(c, i)->texts);
     }
     slots_deinit(&c->rows);
+    census_deinit(&c->census);
 }
 
 /* The row of place @at, made when it is not there. NULL: out of memory. */
@@ -86,6 +88,7 @@ static int put(struct lease_copy *c, uint32_t at, const struct lease *l)
     if (to == NULL) {
         return ERR_NOMEM;
     }
+    census_forget(&c->census, at);
     *r = (struct row){ l->numbers, to, { 0 } };
     for (unsigned i = 0; i < LEASE_TEXTS; i++) {
         r->n[i] = (uint8_t)l->texts[i].n;
@@ -297,6 +300,36 @@ static void lend(const struct wall *wall, const struct row *r, struct lease *ret
     }
 }
 
+bool lease_copy_at(const struct lease_copy *c, uint32_t place, struct lease *ret_lease)
+{
+    if (place >= c->rows.n_made || row_at(c, place)->texts == NULL) {
+        return false;
+    }
+    lend(&c->wall, row_at(c, place), ret_lease);
+    return true;
+}
+
+uint32_t lease_copy_places(const struct lease_copy *c)
+{
+    return c->rows.n_made;
+}
+
+struct census *lease_copy_census(struct lease_copy *c)
+{
+    return &c->census;
+}
+
+const struct wall *lease_copy_wall(const struct lease_copy *c)
+{
+    return &c->wall;
+}
+
+const struct subnet_label *lease_copy_subnets(const struct lease_copy *c, unsigned *ret_n)
+{
+    *ret_n = c->n_subnets;
+    return c->subnets;
+}
+
 bool lease_copy_next(const struct lease_copy *c, uint32_t *cursor, struct lease *ret_lease)
 {
     while (*cursor < c->rows.n_slabs * SLAB_SLOTS) {
@@ -304,8 +337,7 @@ bool lease_copy_next(const struct lease_copy *c, uint32_t *cursor, struct lease 
         uint32_t place = slab * SLAB_SLOTS + *cursor % SLAB_SLOTS;
 
         *cursor += 1;
-        if (place < c->rows.n_made && row_at(c, place)->texts != NULL) {
-            lend(&c->wall, row_at(c, place), ret_lease);
+        if (lease_copy_at(c, place, ret_lease)) {
             return true;
         }
     }

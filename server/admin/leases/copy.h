@@ -2,6 +2,7 @@
 #define ADMIN_LEASES_COPY_H
 
 #include "server/admin/call.h"
+#include "server/admin/leases/census.h"
 #include "server/admin/leases/columns.h"
 
 /*
@@ -32,6 +33,15 @@ void lease_copy_leave(struct lease_copy *c);
  * the table, so that no order of them is the worst for a caller that keeps the best ones.
  */
 bool lease_copy_next(const struct lease_copy *c, uint32_t *cursor, struct lease *ret_lease);
+
+/* Lends the row at a place below lease_copy_places(); false when there is none. */
+bool lease_copy_at(const struct lease_copy *c, uint32_t place, struct lease *ret_lease);
+uint32_t lease_copy_places(const struct lease_copy *c);
+
+/* Lend what the copy keeps beside its rows. The subnets are in the order of their addresses. */
+struct census *lease_copy_census(struct lease_copy *c);
+const struct wall *lease_copy_wall(const struct lease_copy *c);
+const struct subnet_label *lease_copy_subnets(const struct lease_copy *c, unsigned *ret_n);
 
 /* Finds the subnet of @address in the settings in force, or NULL. Tries @last first, if any. */
 const struct subnet_label *lease_copy_subnet(

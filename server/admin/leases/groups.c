@@ -9,15 +9,16 @@ enum { ROOM_FIRST = 1024 };
 void groups_deinit(struct groups *g)
 {
     free(g->places);
+    free(g->hashes);
     free(g->parents);
     *g = (struct groups){ .n = 0 };
 }
 
-static struct group_place *place_of(const struct groups *g, uint64_t hash)
+static uint32_t *place_of(const struct groups *g, uint64_t hash)
 {
     uint32_t at = (uint32_t)hash & (g->n_places - 1);
 
-    while (g->places[at].hash != 0 && g->places[at].hash != hash) {
+    while (g->places[at] != 0 && g->hashes[g->places[at] - 1] != hash) {
         at = (at + 1) & (g->n_places - 1);
     }
     return &g->places[at];
@@ -27,29 +28,28 @@ static struct group_place *place_of(const struct groups *g, uint64_t hash)
 static bool grow(struct groups *g)
 {
     uint32_t room = g->room == 0 ? ROOM_FIRST : 2 * g->room;
-    struct groups larger = { .n_places = 2 * room };
 
     if (g->n < g->room) {
         return true;
     }
 
     uint32_t *parents = realloc(g->parents, room * sizeof *parents);
+    uint64_t *hashes = realloc(g->hashes, room * sizeof *hashes);
+    uint32_t *places = calloc(2 * (size_t)room, sizeof *places);
 
     g->parents = parents == NULL ? g->parents : parents;
-    larger.places = calloc(larger.n_places, sizeof *larger.places);
-    if (parents == NULL || larger.places == NULL) {
-        free(larger.places);
+    g->hashes = hashes == NULL ? g->hashes : hashes;
+    if (parents == NULL || hashes == NULL || places == NULL) {
+        free(places);
         return false;
     }
-    for (uint32_t i = 0; i < g->n_places; i++) {
-        if (g->places[i].hash != 0) {
-            *place_of(&larger, g->places[i].hash) = g->places[i];
-        }
-    }
     free(g->places);
-    g->places = larger.places;
-    g->n_places = larger.n_places;
+    g->places = places;
+    g->n_places = 2 * room;
     g->room = room;
+    for (uint32_t i = 0; i < g->n; i++) {
+        *place_of(g, g->hashes[i]) = i + 1;
+    }
     return true;
 }
 
@@ -62,7 +62,7 @@ uint32_t groups_now(const struct groups *g, uint32_t number)
     return number;
 }
 
-uint32_t groups_of(struct groups *g, enum group_mark kind, struct bytes mark)
+uint32_t groups_number(struct groups *g, enum group_mark kind, struct bytes mark)
 {
     uint64_t hash = hash64(mark, (uint64_t)kind);
 
@@ -71,14 +71,36 @@ uint32_t groups_of(struct groups *g, enum group_mark kind, struct bytes mark)
         return 0;
     }
 
-    struct group_place *place = place_of(g, hash + (hash == 0));
+    uint32_t *place = place_of(g, hash);
 
-    if (place->hash == 0) {
-        *place = (struct group_place){ hash + (hash == 0), g->n };
+    if (*place == 0) {
+        g->hashes[g->n] = hash;
         g->parents[g->n] = g->n;
-        g->n++;
+        *place = ++g->n;
     }
-    return groups_now(g, place->number);
+    return *place - 1;
+}
+
+bool groups_find(const struct groups *g, enum group_mark kind, struct bytes mark, uint32_t *ret)
+{
+    uint32_t place = g->n == 0 ? 0 : *place_of(g, hash64(mark, (uint64_t)kind));
+
+    *ret = place - 1;
+    return place != 0;
+}
+
+uint32_t groups_of(struct groups *g, enum group_mark kind, struct bytes mark)
+{
+    uint32_t number = groups_number(g, kind, mark);
+
+    return g->has_failed ? 0 : groups_now(g, number);
+}
+
+void groups_part(struct groups *g)
+{
+    for (uint32_t i = 0; i < g->n; i++) {
+        g->parents[i] = i;
+    }
 }
 
 uint32_t groups_join(struct groups *g, uint32_t one, uint32_t other)

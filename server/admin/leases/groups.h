@@ -18,12 +18,9 @@ enum group_mark {
 };
 
 struct groups {
-    struct group_place {
-        uint64_t hash; /* of the mark; 0: there is none */
-        uint32_t number;
-    } *places;
-
+    uint32_t *places;  /* the number of a mark, and one more; 0: there is none */
     uint32_t n_places; /* a power of two */
+    uint64_t *hashes;  /* of the marks, by number */
     uint32_t *parents; /* by number */
     uint32_t n, room;
     bool has_failed; /* out of memory: nothing of it counts */
@@ -33,6 +30,15 @@ void groups_deinit(struct groups *g);
 
 /* Returns the group of a mark, which joining changes; a new mark makes a new group. */
 uint32_t groups_of(struct groups *g, enum group_mark kind, struct bytes mark);
+
+/* Returns the number of a mark itself, which nothing changes; a new mark makes a new group. */
+uint32_t groups_number(struct groups *g, enum group_mark kind, struct bytes mark);
+
+/* The same for a mark that must not be added; false when it is new. */
+bool groups_find(const struct groups *g, enum group_mark kind, struct bytes mark, uint32_t *ret);
+
+/* Undoes all joining; the marks keep their numbers. */
+void groups_part(struct groups *g);
 
 /* The number that the group has now which had @number once. */
 uint32_t groups_now(const struct groups *g, uint32_t number);

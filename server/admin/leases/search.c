@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "proto/dhcp/agent_info.h"
 #include "server/admin/makers.h"
 
 /* What is wanted, worked out once for all leases. */
@@ -42,36 +43,51 @@ static bool has(const char *text, size_t n, const char *part, size_t n_part)
     return false;
 }
 
-static bool has_part(const struct lease_part *p, const char *text, size_t n)
+bool lease_part_is_in(const struct lease_part *p, struct bytes text)
 {
-    return has(text, n, p->text, p->n);
+    return has((const char *)text.at, text.n, p->text, p->n);
+}
+
+bool lease_part_is_in_address(const struct lease_part *p, struct ip4 address)
+{
+    char text[IP4_TEXT_MAX];
+
+    return p->may_be_address && lease_part_is_in(p, bytes_of_text(ip4_format(address, text)));
+}
+
+bool lease_part_is_in_card(const struct lease_part *p, struct bytes card)
+{
+    char text[LEASE_CELL_TEXT_MAX];
+
+    if (p->may_be_hardware) {
+        (void)bytes_format_hex(card, p->has_colons ? ':' : '\0', text, sizeof text);
+        if (has(text, strlen(text), p->hardware, p->n_hardware)) {
+            return true;
+        }
+    }
+    return makers_is_with(p->makers, card, p->text);
+}
+
+static bool is_in_port(const struct lease_part *p, struct bytes agent_info)
+{
+    struct agent_info_item item;
+
+    while (agent_info.n > 0 && agent_info_next(&agent_info, &item) == 0) {
+        if ((item.code == AGENT_INFO_CIRCUIT_ID || item.code == AGENT_INFO_REMOTE_ID) &&
+            lease_part_is_in(p, item.value)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool lease_has_part(
-    const struct lease_part *s, const struct lease *l, const struct subnet_label *subnet)
+    const struct lease_part *p, const struct lease *l, const struct subnet_label *subnet)
 {
-    const char *state = lease_state_name(l->state);
-    char text[LEASE_CELL_TEXT_MAX];
-
-    if (has_part(s, (const char *)l->hostname.at, l->hostname.n) ||
-        has_part(s, (const char *)l->client_hostname.at, l->client_hostname.n) ||
-        has_part(s, state, strlen(state)) ||
-        (subnet != NULL && has_part(s, subnet->network, subnet->n_network))) {
-        return true;
-    }
-    if (s->may_be_address) {
-        (void)ip4_format(l->address, text);
-        if (has_part(s, text, strlen(text))) {
-            return true;
-        }
-    }
-    if (s->may_be_hardware) {
-        (void)bytes_format_hex(l->hw_address, s->has_colons ? ':' : '\0', text, sizeof text);
-        if (has(text, strlen(text), s->hardware, s->n)) {
-            return true;
-        }
-    }
-    return makers_is_with(s->makers, l->hw_address, s->text);
+    return lease_part_is_in(p, l->hostname) || lease_part_is_in(p, l->client_hostname) ||
+           (subnet != NULL && lease_part_is_in(p, bytes_of(subnet->network, subnet->n_network))) ||
+           lease_part_is_in_address(p, l->address) || lease_part_is_in_card(p, l->hw_address) ||
+           is_in_port(p, l->agent_info);
 }
 
 static bool meets(
@@ -95,7 +111,8 @@ static bool is_wanted(
             return false;
         }
     }
-    return s->part.n == 0 || lease_has_part(&s->part, l, subnet);
+    return s->part.n == 0 || lease_has_part(&s->part, l, subnet) ||
+           lease_part_is_in(&s->part, bytes_of_text(lease_state_name(l->state)));
 }
 
 /* --- in which order --- */
@@ -182,17 +199,70 @@ static void keep(struct search *s, const struct lease *l, const struct subnet_la
     }
 }
 
+static const char separators[] = ":-. ";
+
+/* Tells whether a group of digits between two others has lost its zero: "0:1c:4:0:0:9". */
+static bool has_short_group(const char *text)
+{
+    for (const char *at = strchr(text, ':'); at != NULL; at = strchr(at + 1, ':')) {
+        if (at[1] != '\0' && at[1] != ':' && at[2] == ':') {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Writes a part of a hardware address with a colon between any two octets, if it shows where one
+ * ends: "27.eb00" and "27-eb-00" become "27:eb:00". Its first and last octet may be cut. */
+static void write_hardware(struct lease_part *p)
+{
+    bool has_lost_zeros = has_short_group(p->text);
+    char *out = p->hardware;
+
+    for (const char *at = p->text; *at != '\0';) {
+        size_t n = strcspn(at, separators);
+        size_t odd = at == p->text ? n % 2 : 0;
+
+        if (n == 1 && has_lost_zeros) {
+            *out++ = '0';
+        }
+        for (size_t i = 0; i < n; i++) {
+            if (p->has_colons && i > 0 && i % 2 == odd) {
+                *out++ = ':';
+            }
+            *out++ = *at++;
+        }
+        if (*at != '\0') {
+            *out++ = ':';
+            at++;
+        }
+    }
+    *out = '\0';
+    p->n_hardware = (size_t)(out - p->hardware);
+}
+
+/* Tells "10.12" from "0010.12": an address has at most three digits between its dots. */
+static bool has_long_group(const char *text)
+{
+    size_t n = 0;
+
+    for (; *text != '\0' && n <= 3; text++) {
+        n = *text == '.' ? 0 : n + 1;
+    }
+    return n > 3;
+}
+
 void lease_part_of(const char *text, struct lease_part *ret)
 {
     ret->n = strlen(text);
-    for (size_t i = 0; i < ret->n; i++) {
+    for (size_t i = 0; i <= ret->n; i++) {
         ret->text[i] = lower(text[i]);
-        ret->hardware[i] = (char)(ret->text[i] == '-' ? ':' : ret->text[i]);
     }
-    ret->may_be_address = strspn(text, "0123456789.") == ret->n;
-    ret->may_be_hardware = strspn(text, "0123456789abcdefABCDEF:-") == ret->n;
-    ret->has_colons = strpbrk(text, ":-") != NULL;
-    ret->text[ret->n] = '\0';
+    ret->may_be_address = strspn(text, "0123456789.") == ret->n && !has_long_group(text);
+    ret->may_be_hardware = strspn(ret->text, "0123456789abcdef:-. ") == ret->n &&
+                           !(ret->may_be_address && strchr(text, '.') != NULL);
+    ret->has_colons = strpbrk(text, separators) != NULL;
+    write_hardware(ret);
     ret->makers = ret->n == 0 ? NULL : makers_with(ret->text);
 }
 

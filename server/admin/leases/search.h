@@ -28,9 +28,9 @@ struct found_lease {
  * The caller gives it to lease_part_deinit().
  */
 struct lease_part {
-    char text[LEASE_FILTER_SEARCH_MAX];     /* in lower case */
-    char hardware[LEASE_FILTER_SEARCH_MAX]; /* the same with colons for hyphens */
-    size_t n;
+    char text[LEASE_FILTER_SEARCH_MAX];         /* in lower case */
+    char hardware[2 * LEASE_FILTER_SEARCH_MAX]; /* the same in the notation of the lists */
+    size_t n, n_hardware;
     bool may_be_address, may_be_hardware, has_colons;
     uint8_t *makers; /* makers_with() it */
 };
@@ -38,7 +38,12 @@ struct lease_part {
 void lease_part_of(const char *text, struct lease_part *ret);
 void lease_part_deinit(struct lease_part *p);
 
-/* Looks in address, hardware address, maker, names, network and state, whatever the capitals. */
+/* Look in a text whatever its capitals; in an address; in a card in any notation, and its maker. */
+bool lease_part_is_in(const struct lease_part *p, struct bytes text);
+bool lease_part_is_in_address(const struct lease_part *p, struct ip4 address);
+bool lease_part_is_in_card(const struct lease_part *p, struct bytes card);
+
+/* Looks in address, hardware address, maker, names, port and network. @subnet may be NULL. */
 bool lease_has_part(
     const struct lease_part *p, const struct lease *l, const struct subnet_label *subnet);
 

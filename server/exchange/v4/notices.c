@@ -2,6 +2,7 @@
 
 #include "base/event.h"
 #include "base/hash.h"
+#include "proto/dhcp/agent_info.h"
 #include "proto/dhcp/client_id.h"
 #include "proto/option/text.h"
 #include "server/exchange/v4/parts.h"
@@ -125,11 +126,13 @@ static void note_refusal(struct exchanges *x, const struct exchange *e, enum rea
 {
     const struct reason_spec *spec = reason_spec(reason);
     bool wants_address = e->request.kind != REQUEST_INFORM && e->request.kind != REQUEST_RELEASE;
+    struct bytes circuit_id = { .n = 0 };
     char name[TEXT_HOST_NAME_MAX];
 
     if (spec->next[0] == '\0' || !wants_address || request_is_probe(&e->request)) {
         return;
     }
+    (void)agent_info_find(e->request.agent_info, AGENT_INFO_CIRCUIT_ID, &circuit_id);
 
     const struct finding found = {
         .kind = FINDING_REFUSED,
@@ -141,6 +144,7 @@ static void note_refusal(struct exchanges *x, const struct exchange *e, enum rea
         .address = e->grant.address,
         .relay = e->request.relay,
         .server = e->request.server_id,
+        .circuit_id = circuit_id,
     };
 
     findings_note(x->findings, &found, e->head.now);

@@ -1,0 +1,59 @@
+#ifndef ADMIN_LEASES_CENSUS_H
+#define ADMIN_LEASES_CENSUS_H
+
+#include "base/instant.h"
+#include "server/admin/leases/groups.h"
+#include "storage/db/query.h"
+
+/*
+ * Census - the marks of all leases and ended tenancies, as numbers that last between questions
+ *
+ * To find a million cards in a table takes longer than a person waits. So each is looked up once,
+ * and again when its row has changed. It lives as long as the copy of the leases, and belongs to
+ * whoever has entered that. All zero is an empty one.
+ */
+struct lease_copy;
+
+/* Each is the number of a mark and one more; 0: there is none. */
+struct census_row {
+    uint32_t card; /* or the client, where that shows no card; 0: not looked up, or nobody's */
+    uint32_t duid;
+    uint32_t client_hash; /* census_hash() of its client identifier */
+};
+
+struct census_tenancy {
+    int64_t id;                /* in the table lease_history */
+    struct instant started_at; /* cluster time */
+    uint32_t mark;
+};
+
+struct census {
+    struct groups groups;
+    struct census_row *rows; /* by their places in the copy */
+    uint32_t n_rows;
+    struct census_tenancy *past; /* the oldest first */
+    size_t n_past, past_room;
+    size_t first_size; /* marks and tenancies when it was made */
+};
+
+void census_deinit(struct census *c);
+
+/* Notes that the row at @place has changed. */
+void census_forget(struct census *c, uint32_t place);
+
+/*
+ * Takes over what has changed in @copy and in the history of @database, and makes one group of the
+ * cards of each DUID. Returns 0, ERR_*, or a query_outcome with @error.
+ */
+int census_take(
+    struct census *c,
+    const struct lease_copy *copy,
+    const char *database,
+    char error[QUERY_ERROR_MAX]);
+
+/* Returns the number of the mark that a client is known by: its card, or else its identifier. */
+uint32_t census_mark(struct census *c, struct bytes card, struct bytes client_key);
+
+uint32_t census_hash(struct bytes client_key);
+
+#endif

@@ -1,0 +1,294 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "server/admin/machines/survey.h"
+#include "server/admin/makers.h"
+
+/* Show - the machines of a page as JSON */
+
+enum {
+    SHOWN_MAX = 16, /* leases, cards and names of one machine */
+    PAST_MAX = 1000,
+};
+
+static json_t *cell_json(enum lease_cell_kind kind, struct bytes b)
+{
+    const struct lease_cell cell = { .kind = kind, .bytes = b };
+    char text[LEASE_CELL_TEXT_MAX];
+
+    return b.n == 0 ? json_null() : json_stringn(text, lease_cell_text(&cell, text));
+}
+
+/* Keeps what people wrote as it is, in any script. */
+static json_t *text_json(struct bytes b)
+{
+    json_t *text = b.n == 0 ? json_null() : json_stringn((const char *)b.at, b.n);
+
+    return text != NULL ? text : cell_json(LEASE_CELL_TEXT, b);
+}
+
+static json_t *time_json(int64_t ms)
+{
+    char text[INSTANT_TEXT_MAX];
+
+    return ms == 0 ? json_null() : json_string(instant_format((struct instant){ ms }, text));
+}
+
+static json_t *id_json(const struct survey *s, const struct machine *m, struct machine_face f)
+{
+    const struct note *reserved = m->known->reserved;
+
+    if (f.card.n + f.client.n > 0) {
+        return f.card.n > 0 ? cell_json(LEASE_CELL_COLONS, f.card)
+                            : cell_json(LEASE_CELL_HEX, f.client);
+    }
+    return reserved != NULL ? json_sprintf("%016llx", (unsigned long long)reserved->id)
+                            : rows_text(s->query->id == NULL ? "" : s->query->id);
+}
+
+json_t *survey_show(struct survey *s, struct machine *m)
+{
+    if (survey_known(s, m) == NULL) {
+        return NULL;
+    }
+
+    struct machine_face f = survey_face(s, m);
+    json_t *shown = json_pack(
+        "{s:{}, s:[], s:[], s:[], s:[], s:[], s:n, s:n}",
+        "cards",
+        "names",
+        "leases",
+        "reservations",
+        "blocks",
+        "labels",
+        "refused",
+        "maker");
+
+    const struct {
+        const char *name;
+        json_t *value;
+    } members[] = {
+        { "id", id_json(s, m, f) },
+        { "name", m->known->label.n > 0 ? text_json(f.name) : cell_json(LEASE_CELL_TEXT, f.name) },
+        { "label", text_json(m->known->label) },
+        { "hw_address", cell_json(LEASE_CELL_COLONS, f.card) },
+        { "client_id", cell_json(LEASE_CELL_HEX, f.client) },
+        { "address", rows_address(f.address) },
+        { "network", cell_json(LEASE_CELL_TEXT, f.network) },
+        { "port", cell_json(LEASE_CELL_TEXT, f.port) },
+        { "online", json_boolean(m->is & MACHINE_ONLINE) },
+        { "static", json_boolean(m->is & MACHINE_STATIC) },
+        { "blocked", json_boolean(m->is & MACHINE_BLOCKED) },
+        { "waiting", json_boolean(m->is & MACHINE_WAITING) },
+        { "first_seen_at", time_json(m->first_ms) },
+        { "seen_at", time_json(m->seen_ms) },
+    };
+
+    for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+        (void)json_object_set_new(shown, members[i].name, members[i].value);
+    }
+    makers_add(shown);
+    m->known->shown = shown;
+    return shown;
+}
+
+static json_t *shown_of(const struct survey *s, uint32_t mark)
+{
+    const struct known *k = survey_machine(s, mark)->known;
+
+    return k == NULL ? NULL : k->shown;
+}
+
+static void add_once(json_t *shown, const char *name, json_t *value_take)
+{
+    json_t *list = json_object_get(shown, name);
+    bool is_new = !json_is_null(value_take) && json_array_size(list) < SHOWN_MAX;
+
+    for (size_t i = 0; is_new && i < json_array_size(list); i++) {
+        is_new = !json_equal(json_array_get(list, i), value_take);
+    }
+    if (is_new) {
+        (void)json_array_append(list, value_take);
+    }
+    json_decref(value_take);
+}
+
+static json_t *block_json(const struct survey *s, const struct block *b, const char *text_name)
+{
+    bool is_client = b->subject.kind == BLOCK_CLIENT_ID;
+
+    return json_pack(
+        "{s:s, s:o, s:o, s:o, s:o}",
+        "kind",
+        block_kind_name(b->subject.kind),
+        "value",
+        cell_json(is_client ? LEASE_CELL_HEX : LEASE_CELL_COLONS, b->subject.value),
+        text_name,
+        text_json(b->comment),
+        "author",
+        text_json(b->author),
+        "put_at",
+        time_json(wall_of(lease_copy_wall(s->copy), b->put_at).ms));
+}
+
+static void add_prefix_block(const struct survey *s, json_t *shown, struct bytes card)
+{
+    const struct block *b = block_table_of_client(s->prefixes, bytes_of(NULL, 0), card);
+
+    if (b != NULL) {
+        add_once(shown, "blocks", block_json(s, b, "comment"));
+    }
+}
+
+/* Adds the maker to @row, and its card to the machine. */
+static void add_card(const struct survey *s, json_t *shown, json_t *row, struct bytes card)
+{
+    json_t *cards = json_object_get(shown, "cards");
+
+    makers_add(row);
+    if (card.n > 0 && json_object_size(cards) < SHOWN_MAX) {
+        json_t *maker = json_object_get(row, "maker");
+
+        (void)json_object_set(
+            cards,
+            json_string_value(json_object_get(row, "hw_address")),
+            maker == NULL ? json_null() : maker);
+    }
+    add_prefix_block(s, shown, card);
+}
+
+static void show_refused(const struct survey *s)
+{
+    for (unsigned i = 0; i < s->refused->n; i++) {
+        const struct refused *r = &s->refused->at[i];
+        const struct known *k =
+            survey_machine(s, census_mark(s->census, survey_card_of(r), r->client_key))->known;
+
+        if (k != NULL && k->shown != NULL && k->refused == r) {
+            json_t *row = refused_json(r);
+
+            add_card(s, k->shown, row, survey_card_of(r));
+            add_once(k->shown, "names", cell_json(LEASE_CELL_TEXT, r->hostname));
+            (void)json_object_set_new(k->shown, "refused", row);
+        }
+    }
+}
+
+/* The lease that counts comes first, however many a machine has. */
+static void show_lease(const struct survey *s, const struct machine *m, uint32_t place)
+{
+    json_t *leases = json_object_get(m->known->shown, "leases");
+    struct lease l;
+
+    if ((place + 1 != m->lease && json_array_size(leases) >= SHOWN_MAX) ||
+        !lease_copy_at(s->copy, place, &l)) {
+        return;
+    }
+
+    json_t *row = lease_row_json(&l, lease_copy_subnet(s->copy, l.address, NULL));
+    struct bytes own = l.client_hostname.n > 0 ? l.client_hostname : l.hostname;
+
+    add_card(s, m->known->shown, row, l.hw_address);
+    add_once(m->known->shown, "names", cell_json(LEASE_CELL_TEXT, own));
+    (void)json_array_insert_new(leases, place + 1 == m->lease ? 0 : json_array_size(leases), row);
+    (void)json_array_remove(leases, SHOWN_MAX);
+}
+
+static void show_leases(const struct survey *s)
+{
+    for (uint32_t i = 0; i < s->census->n_rows; i++) {
+        uint32_t card = s->census->rows[i].card;
+
+        if (card != 0 && shown_of(s, card - 1) != NULL) {
+            show_lease(s, survey_machine(s, card - 1), i);
+        }
+    }
+}
+
+static void list_past(const struct survey *s, json_t *ids)
+{
+    for (size_t i = s->census->n_past; i > 0 && json_array_size(ids) < PAST_MAX; i--) {
+        const struct census_tenancy *t = &s->census->past[i - 1];
+
+        if (shown_of(s, t->mark) != NULL) {
+            (void)json_array_append_new(ids, json_integer(t->id));
+        }
+    }
+}
+
+/* Adds blocks and labels. Returns the machines by the ids of their reservations. */
+static json_t *show_notes(const struct survey *s)
+{
+    json_t *owners = json_object();
+
+    for (const struct note *note = s->notes; note != NULL; note = note->next) {
+        json_t *shown = shown_of(s, note->mark);
+        char id[2 * sizeof note->id + 1];
+
+        if (shown == NULL) {
+            continue;
+        }
+        add_prefix_block(s, shown, note->card);
+        if (note->kind == NOTE_RESERVATION) {
+            (void)snprintf(id, sizeof id, "%016llx", (unsigned long long)note->id);
+            (void)json_object_set(owners, id, shown);
+        } else if (note->kind == NOTE_BLOCK) {
+            add_once(shown, "blocks", block_json(s, note->block, "comment"));
+        } else {
+            add_once(shown, "labels", block_json(s, note->block, "label"));
+        }
+    }
+    return owners;
+}
+
+static int show_reservations(json_t *owners, const char *database, char error[QUERY_ERROR_MAX])
+{
+    static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
+    struct rows rows = { .n = 0 };
+    char *sql = NULL;
+    size_t n = 0;
+    FILE *out = open_memstream(&sql, &n);
+    const char *id = NULL;
+    json_t *one = NULL;
+
+    if (out == NULL) {
+        return ERR_NOMEM;
+    }
+    (void)fputs("SELECT * FROM reservations WHERE id IN (''", out);
+    json_object_foreach(owners, id, one)
+    {
+        (void)fprintf(out, ",'%s'", id);
+    }
+    (void)fputs(") ORDER BY address_n", out);
+
+    int r = fclose(out) == 0 ? rows_run(database, sql, &limits, ROWS_AS_OBJECTS, &rows) : ERR_NOMEM;
+    json_t *list = r == 0 ? json_loads(rows.list, 0, NULL) : NULL;
+
+    json_array_foreach(list, n, one)
+    {
+        json_t *shown = json_object_get(owners, rows_text_of(one, "id"));
+
+        (void)json_array_append(json_object_get(shown, "reservations"), one);
+    }
+    memcpy(error, rows.error, QUERY_ERROR_MAX);
+    json_decref(list);
+    rows_deinit(&rows);
+    free(sql);
+    return r;
+}
+
+int survey_fill_in(struct survey *s, const char *database, char error[QUERY_ERROR_MAX])
+{
+    json_t *owners = show_notes(s);
+    int r = json_object_size(owners) == 0 ? 0 : show_reservations(owners, database, error);
+
+    json_decref(owners);
+    show_refused(s);
+    show_leases(s);
+    if (s->query->past != NULL) {
+        list_past(s, s->query->past);
+    }
+    return r;
+}

@@ -1,0 +1,285 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/err.h"
+#include "server/admin/clients.h"
+#include "server/admin/machines/machines.h"
+
+/* Story - what happened to one machine, as one list, and in which hours it had an address */
+
+enum {
+    HOUR_MS = 3600 * 1000,
+    HOURS = 8 * 24, /* a week of whole days in any time zone */
+    ENTRIES_MAX = 200,
+    EVENTS_READ = 200000, /* the last ones, for no index leads to those of a machine */
+};
+
+#define WALL(column)                                                               \
+    column " + coalesce((SELECT offset_ms FROM wall WHERE since_ms <= " column " " \
+           "ORDER BY since_ms DESC LIMIT 1), 0) AS " column
+
+struct story {
+    json_t *entries;
+    json_t *renewals; /* events: `at_ms` and `address_n` */
+    int64_t now_ms, from_ms;
+    char hours[HOURS + 1];
+};
+
+static int64_t number_of(const json_t *row, const char *name)
+{
+    return json_integer_value(json_object_get(row, name));
+}
+
+/* Adds an entry with the members of @row that any entry may have. Lends it. */
+static json_t *add(struct story *s, const char *kind, const char *at, const json_t *row)
+{
+    static const char *const names[] = { "address", "node", "count", "reason", "text", "author" };
+    json_t *entry = json_pack("{s:s, s:s}", "at", at, "kind", kind);
+
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        json_t *value = json_object_get(row, names[i]);
+
+        (void)json_object_set(entry, names[i], value == NULL ? json_null() : value);
+    }
+    return json_array_append_new(s->entries, entry) == 0 ? entry : NULL;
+}
+
+/* Marks the hours from one time to another. To be heard counts before to have a lease. */
+static void mark(struct story *s, int64_t from_ms, int64_t to_ms, char letter)
+{
+    for (int64_t i = from_ms < s->from_ms ? 0 : (from_ms - s->from_ms) / HOUR_MS;
+         i < HOURS && s->from_ms + i * HOUR_MS <= to_ms;
+         i++) {
+        if (s->hours[i] != 'h') {
+            s->hours[i] = letter;
+        }
+    }
+}
+
+/* Counts the renewals of a tenancy that are still on record; its last one always is. */
+static json_int_t count_renewals(const struct story *s, const json_t *row)
+{
+    json_int_t n = 0;
+
+    for (size_t i = 0; i < json_array_size(s->renewals); i++) {
+        const json_t *event = json_array_get(s->renewals, i);
+
+        n += number_of(event, "address_n") == number_of(row, "address_n") &&
+             number_of(event, "at_ms") >= number_of(row, "started_at_ms") &&
+             number_of(event, "at_ms") <= number_of(row, "renewed_at_ms");
+    }
+    return n == 0 ? 1 : n;
+}
+
+static void add_tenancy(struct story *s, const json_t *row, int64_t until_ms)
+{
+    const struct instant started = { number_of(row, "started_at_ms") };
+    const struct instant renewed = { number_of(row, "renewed_at_ms") };
+    const char *end = rows_text_of(row, "reason");
+    bool is_renewed = renewed.ms > started.ms;
+    json_t *of =
+        json_pack("{s:o}", "address", rows_address(ip4_of((uint32_t)number_of(row, "address_n"))));
+    char at[INSTANT_TEXT_MAX];
+    json_t *last = add(s, "bound", instant_format(started, at), of);
+
+    if (is_renewed) {
+        last = add(s, "renewed", instant_format(renewed, at), of);
+        (void)json_object_set_new(last, "count", json_integer(count_renewals(s, row)));
+    }
+    (void)json_object_set(last, "node", json_object_get(row, "node")); /* it answered last */
+    if (end[0] != '\0') {
+        (void)add(s, end, instant_format((struct instant){ until_ms }, at), of);
+    }
+    mark(s, started.ms, until_ms, 'l');
+    mark(s, started.ms, started.ms, 'h');
+    mark(s, renewed.ms, renewed.ms, 'h');
+    json_decref(of);
+}
+
+static void add_leases(struct story *s, const json_t *leases)
+{
+    for (size_t i = 0; i < json_array_size(leases); i++) {
+        const json_t *row = json_array_get(leases, i);
+        const char *state = rows_text_of(row, "state");
+        int64_t end_ms = number_of(row, "expires_at_ms"); /* 0: never */
+
+        if (strcmp(state, "bound") == 0 || strcmp(state, "revoked") == 0) {
+            add_tenancy(s, row, end_ms != 0 && end_ms < s->now_ms ? end_ms : s->now_ms);
+        }
+    }
+}
+
+/* Adds who has made each row of @list; @text_name is its member with their words. */
+static void add_acts(struct story *s, const char *kind, const json_t *list, const char *text_name)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *row = json_array_get(list, i);
+        json_t *entry = add(s, kind, rows_text_of(row, "put_at"), row);
+
+        (void)json_object_set(entry, "text", json_object_get(row, text_name));
+    }
+}
+
+/* Leaves out the messages that the leases or the last refusal tell of already. */
+static void add_messages(struct story *s, const json_t *heard, const json_t *refused)
+{
+    const json_t *messages = json_object_get(heard, "messages");
+
+    for (size_t i = json_array_size(messages); i > 0; i--) {
+        const json_t *row = json_array_get(messages, i - 1);
+        const char *reason = rows_text_of(row, "reason");
+
+        if (strcmp(reason, "BOUND") != 0 && strcmp(reason, "RENEWED") != 0 &&
+            strcmp(reason, "RELEASED") != 0 &&
+            strcmp(reason, rows_text_of(refused, "reason")) != 0) {
+            json_t *entry = add(s, "message", rows_text_of(row, "at"), row);
+
+            (void)json_object_set(entry, "node", json_object_get(heard, "node"));
+        }
+    }
+}
+
+/* Puts the newest first; of two at one time, the one that was added later. */
+static void sort(json_t *entries)
+{
+    json_t *sorted = json_array();
+
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        json_t *entry = json_array_get(entries, i);
+        size_t k = 0;
+
+        while (k < json_array_size(sorted) &&
+               strcmp(rows_text_of(json_array_get(sorted, k), "at"), rows_text_of(entry, "at")) >
+                   0) {
+            k++;
+        }
+        (void)json_array_insert(sorted, k, entry);
+        (void)json_array_remove(sorted, ENTRIES_MAX);
+    }
+    (void)json_array_clear(entries);
+    (void)json_array_extend(entries, sorted);
+    json_decref(sorted);
+}
+
+/* --- what the database has --- */
+
+static void write_past(FILE *sql, const json_t *ids)
+{
+    (void)fputs(
+        "SELECT address AS address_n, node, reason, " WALL("started_at_ms") ", " WALL(
+            "renewed_at_ms") ", " WALL("ended_at_ms") " FROM lease_history WHERE id IN (0",
+        sql);
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        (void)fprintf(sql, ",%lld", (long long)json_integer_value(json_array_get(ids, i)));
+    }
+    (void)fputs(") ORDER BY id", sql);
+}
+
+static void write_renewals(FILE *sql, const json_t *machines)
+{
+    (void)fprintf(
+        sql,
+        "SELECT address AS address_n, " WALL(
+            "at_ms") " FROM event WHERE sequence > "
+                     "(SELECT max(sequence) FROM event) - %d AND kind = 'renewed' AND ",
+        EVENTS_READ);
+    machines_write_condition(sql, machines, true);
+    (void)fputs(" ORDER BY sequence DESC", sql);
+}
+
+/* Returns the rows of the statement that @write makes of @about; NULL with @answer filled in. */
+static json_t *ask_rows(
+    const struct http_request *request,
+    struct http_answer *answer,
+    void (*write)(FILE *sql, const json_t *about),
+    const json_t *about)
+{
+    static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
+    struct rows rows = { .n = 0 };
+    char *sql = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&sql, &size);
+
+    if (out == NULL) {
+        return NULL;
+    }
+    write(out, about);
+
+    int r = fclose(out) == 0 ? rows_through_gate(request, sql, &limits, ROWS_AS_OBJECTS, &rows)
+                             : ERR_NOMEM;
+    json_t *list = r == 0 ? json_loads(rows.list, 0, NULL) : NULL;
+
+    if (r != 0) {
+        refuse_rows(answer, r, rows.error);
+    }
+    rows_deinit(&rows);
+    free(sql);
+    return list;
+}
+
+static json_t *tell(struct story *s, json_t *machine, const json_t *past, const json_t *heard)
+{
+    const json_t *refused = json_object_get(machine, "refused");
+    char from[INSTANT_TEXT_MAX];
+
+    s->entries = json_array();
+    s->now_ms = (int64_t)time(NULL) * 1000;
+    s->from_ms = (s->now_ms / HOUR_MS + 1 - HOURS) * HOUR_MS;
+    memset(s->hours, '.', HOURS);
+    add_messages(s, heard, refused);
+    for (size_t i = 0; i < json_array_size(past); i++) {
+        add_tenancy(s, json_array_get(past, i), number_of(json_array_get(past, i), "ended_at_ms"));
+    }
+    add_leases(s, json_object_get(machine, "leases"));
+    for (size_t i = 0; i < json_array_size(s->renewals); i++) {
+        int64_t ms = number_of(json_array_get(s->renewals, i), "at_ms");
+
+        mark(s, ms, ms, 'h');
+    }
+    add_acts(s, "reserved", json_object_get(machine, "reservations"), "comment");
+    add_acts(s, "blocked", json_object_get(machine, "blocks"), "comment");
+    add_acts(s, "labelled", json_object_get(machine, "labels"), "label");
+    if (json_is_object(refused)) {
+        (void)add(s, "refused", rows_text_of(refused, "at"), refused);
+    }
+    sort(s->entries);
+    return json_pack(
+        "{s:O, s:o, s:s, s:s, s:O}",
+        "machine",
+        machine,
+        "story",
+        s->entries,
+        "hours_from",
+        instant_format((struct instant){ s->from_ms }, from),
+        "hours",
+        s->hours,
+        "asked_for",
+        json_object_get(heard, "asked_for"));
+}
+
+void api_get_story(const struct http_request *request, struct http_answer *answer)
+{
+    struct story s = { .entries = NULL };
+    json_t *ids = json_array();
+    json_t *machine = machines_find_one(request, answer, ids);
+    json_t *machines = machine == NULL ? NULL : json_pack("[O]", machine);
+    json_t *past = machines == NULL ? NULL : ask_rows(request, answer, write_past, ids);
+
+    s.renewals = past == NULL ? NULL : ask_rows(request, answer, write_renewals, machines);
+
+    json_t *heard = s.renewals == NULL
+                        ? NULL
+                        : clients_ask(request, answer, rows_text_of(machine, "client_id"));
+
+    if (heard != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, tell(&s, machine, past, heard));
+    }
+    json_decref(heard);
+    json_decref(s.renewals);
+    json_decref(past);
+    json_decref(machines);
+    json_decref(machine);
+    json_decref(ids);
+}

@@ -1,0 +1,376 @@
+#include "server/admin/machines/survey.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/err.h"
+#include "base/own.h"
+#include "proto/dhcp/agent_info.h"
+#include "proto/dhcp/client_id.h"
+#include "server/admin/address_map.h"
+#include "server/admin/makers.h"
+#include "server/admin/whom.h"
+
+enum { WAITING_MS = 3600 * 1000, SUBNETS_FOUND = 8 };
+
+struct known *survey_known(struct survey *s, struct machine *m)
+{
+    m->known = m->known == NULL ? arena_array(&s->arena, 1, sizeof *m->known) : m->known;
+    return m->known;
+}
+
+struct bytes survey_card_of(const struct refused *r)
+{
+    return r->hardware.n > 1 ? bytes_of(r->hardware.at + 1, r->hardware.n - 1) : bytes_of(NULL, 0);
+}
+
+static struct bytes either(struct bytes one, struct bytes other)
+{
+    return one.n > 0 ? one : other;
+}
+
+static void add_known(struct machine_face *f, const struct machine *m)
+{
+    const struct refused *refused = m->known->refused;
+    const struct note *reserved = m->known->reserved;
+
+    if (refused != NULL) {
+        f->name = either(f->name, refused->hostname);
+        f->card = either(survey_card_of(refused), f->card);
+        f->client = either(refused->client_key, f->client);
+        f->network = either(refused->network, f->network);
+        f->port = either(refused->circuit_id, f->port);
+    }
+    if (reserved != NULL) {
+        f->card = either(f->card, reserved->card);
+        f->client = either(f->client, reserved->client);
+        f->network = either(f->network, reserved->network);
+        f->port = either(f->port, reserved->port);
+        f->address = ip4_is_any(f->address) ? reserved->address : f->address;
+    }
+    f->name = either(m->known->label, either(m->known->given, f->name));
+}
+
+struct machine_face survey_face(const struct survey *s, const struct machine *m)
+{
+    struct machine_face f = { .address = IP4_ANY };
+    enum machine_order order = s->query->order;
+    struct lease l;
+
+    if (m->lease != 0 && lease_copy_at(s->copy, m->lease - 1, &l)) {
+        /* Looks the network up only for whoever needs it: it takes longer than all the rest. */
+        const struct subnet_label *subnet = order == MACHINES_BY_NETWORK || m->known != NULL
+                                                ? lease_copy_subnet(s->copy, l.address, NULL)
+                                                : NULL;
+
+        f.name = l.hostname;
+        f.card = l.hw_address;
+        f.client = l.client_key;
+        f.network = subnet == NULL ? f.network : bytes_of(subnet->network, subnet->n_network);
+        f.address = (m->is & MACHINE_LEASED) != 0 ? l.address : IP4_ANY;
+        (void)agent_info_find(l.agent_info, AGENT_INFO_CIRCUIT_ID, &f.port);
+    }
+    if (m->known != NULL) {
+        add_known(&f, m);
+    }
+    return f;
+}
+
+/* --- what is known of each --- */
+
+static void note_first(struct machine *m, int64_t ms)
+{
+    if (m->first_ms == 0 || ms < m->first_ms) {
+        m->first_ms = ms;
+    }
+}
+
+static bool is_blocked_by_prefix(const struct survey *s, struct bytes card)
+{
+    return block_table_of_client(s->prefixes, bytes_of(NULL, 0), card) != NULL;
+}
+
+/* Lists the subnets that the search finds by their address or network; true when by a network. */
+static bool find_networks(const struct survey *s)
+{
+    unsigned n = 0;
+    const struct subnet_label *subnets = lease_copy_subnets(s->copy, &n);
+    json_t *list = s->query->networks;
+    bool is_in_name = false;
+
+    for (unsigned i = 0; i < n && s->part.n > 0; i++) {
+        const struct subnet_label *one = &subnets[i];
+        const struct lease_cell cell = {
+            LEASE_CELL_SUBNET, one->length, one->id, { NULL, 0 }
+        };
+        bool is_named = lease_part_is_in(&s->part, bytes_of(one->network, one->n_network));
+        char text[LEASE_CELL_TEXT_MAX];
+
+        is_in_name = is_in_name || is_named;
+        if (list != NULL && json_array_size(list) < SUBNETS_FOUND &&
+            (lease_part_is_in(&s->part, bytes_of(text, lease_cell_text(&cell, text))) ||
+             is_named)) {
+            (void)json_array_append_new(
+                list,
+                json_pack(
+                    "{s:s#, s:s}", "name", one->network, (int)one->n_network, "subnet", text));
+        }
+    }
+    return is_in_name;
+}
+
+/* A lease that runs counts before those that are over, and else the one that was renewed last. */
+static void note_lease(const struct survey *s, struct machine *m, const struct lease *l, uint32_t i)
+{
+    bool runs =
+        (l->state == LEASE_BOUND || l->state == LEASE_REVOKED) && l->expires_at.ms > s->now_ms;
+    bool has_running = (m->is & MACHINE_LEASED) != 0;
+
+    if (runs != has_running ? runs : l->renewed_at.ms >= m->seen_ms) {
+        m->lease = i + 1;
+    }
+    m->is |= runs ? MACHINE_LEASED : 0;
+    m->is |= runs && address_map_is_heard(l, (struct instant){ s->now_ms }) ? MACHINE_ONLINE : 0;
+    m->seen_ms = l->renewed_at.ms > m->seen_ms ? l->renewed_at.ms : m->seen_ms;
+    note_first(m, l->started_at.ms);
+}
+
+/* Returns the machine that has the address of the query, or had it last; NULL: none. */
+static struct machine *note_leases(struct survey *s)
+{
+    const struct subnet_label *subnet = NULL;
+    bool needs_subnet = find_networks(s);
+    bool has_prefixes = block_table_count(s->prefixes) > 0;
+    struct machine *holder = NULL;
+    struct lease l;
+
+    for (uint32_t i = 0; i < s->census->n_rows; i++) {
+        if (s->census->rows[i].card == 0 || !lease_copy_at(s->copy, i, &l)) {
+            continue;
+        }
+
+        struct machine *m = survey_machine(s, s->census->rows[i].card - 1);
+
+        note_lease(s, m, &l, i);
+        subnet = needs_subnet ? lease_copy_subnet(s->copy, l.address, subnet) : NULL;
+        m->is |= s->part.n > 0 && lease_has_part(&s->part, &l, subnet) ? MACHINE_FOUND : 0;
+        m->is |= has_prefixes && is_blocked_by_prefix(s, l.hw_address) ? MACHINE_BLOCKED : 0;
+        holder = l.address.value == s->address.value ? m : holder;
+    }
+    return holder;
+}
+
+/* A lease alone does not tell since when a machine is here: it is begun anew when it was over. */
+static void note_past(struct survey *s)
+{
+    const struct wall *wall = lease_copy_wall(s->copy);
+
+    for (size_t i = 0; i < s->census->n_past; i++) {
+        const struct census_tenancy *t = &s->census->past[i];
+
+        note_first(survey_machine(s, t->mark), wall_of(wall, t->started_at).ms);
+    }
+}
+
+static void note_reservation(struct machine *m, const struct note *note)
+{
+    struct known *k = m->known;
+
+    if (k->reserved == NULL || ((m->is & MACHINE_STATIC) == 0 && !ip4_is_any(note->address))) {
+        k->reserved = note;
+    }
+    k->given = either(k->given, note->name);
+    m->is |= MACHINE_RESERVED | (ip4_is_any(note->address) ? 0 : MACHINE_STATIC);
+}
+
+/* Returns the machine for which the address of the query is reserved; NULL: none. */
+static struct machine *note_notes(struct survey *s)
+{
+    struct machine *owner = NULL;
+
+    for (const struct note *note = s->notes; note != NULL; note = note->next) {
+        struct machine *m = survey_machine(s, note->mark);
+        struct known *k = survey_known(s, m);
+
+        if (k == NULL) {
+            break;
+        }
+        if (note->kind == NOTE_RESERVATION) {
+            note_reservation(m, note);
+        }
+        k->reserved = k->reserved == NULL ? note : k->reserved; /* tells its card */
+        k->label = note->kind == NOTE_LABEL ? either(k->label, note->name) : k->label;
+        m->is |= note->is_found ? MACHINE_FOUND : 0;
+        m->is |=
+            note->kind == NOTE_BLOCK || is_blocked_by_prefix(s, note->card) ? MACHINE_BLOCKED : 0;
+        owner = !ip4_is_any(s->address) && ip4_equal(note->address, s->address) ? m : owner;
+    }
+    return owner;
+}
+
+static bool has_part(const struct lease_part *p, const struct refused *r)
+{
+    char key[2 * CLIENT_KEY_MAX + 1];
+
+    return p->n > 0 &&
+           (lease_part_is_in(p, r->hostname) || lease_part_is_in(p, r->network) ||
+            lease_part_is_in(p, r->circuit_id) || lease_part_is_in_card(p, survey_card_of(r)) ||
+            lease_part_is_in(
+                p, bytes_of_text(bytes_format_hex(r->client_key, '\0', key, sizeof key))));
+}
+
+/* To ask in vain is to be seen, too. */
+static void note_refused(struct survey *s)
+{
+    for (unsigned i = 0; i < s->refused->n; i++) {
+        const struct refused *r = &s->refused->at[i];
+        struct machine *m =
+            survey_machine(s, census_mark(s->census, survey_card_of(r), r->client_key));
+
+        if (r->at.ms > m->seen_ms && survey_known(s, m) != NULL) {
+            m->known->refused = r;
+            m->is |= MACHINE_REFUSED | (r->at.ms > s->now_ms - WAITING_MS ? MACHINE_WAITING : 0);
+            m->is |= has_part(&s->part, r) ? MACHINE_FOUND : 0;
+            m->is |= is_blocked_by_prefix(s, survey_card_of(r)) ? MACHINE_BLOCKED : 0;
+            m->seen_ms = r->at.ms;
+            note_first(m, r->first_at.ms);
+        }
+    }
+}
+
+/* --- the one that an id names --- */
+
+static struct machine *find_client(const struct survey *s, struct bytes key)
+{
+    uint32_t hash = census_hash(key);
+    struct lease l;
+
+    for (uint32_t i = 0; i < s->census->n_rows; i++) {
+        const struct census_row *row = &s->census->rows[i];
+
+        if (row->client_hash == hash && row->card != 0 && lease_copy_at(s->copy, i, &l) &&
+            bytes_equal(l.client_key, key)) {
+            return survey_machine(s, row->card - 1);
+        }
+    }
+    for (unsigned i = 0; i < s->refused->n; i++) {
+        const struct refused *r = &s->refused->at[i];
+
+        if (bytes_equal(r->client_key, key)) {
+            return survey_machine(s, census_mark(s->census, survey_card_of(r), key));
+        }
+    }
+    return NULL;
+}
+
+static struct machine *find_marked(const struct survey *s, const char *hex)
+{
+    static const enum group_mark kinds[] = {
+        GROUP_CARD, GROUP_CLIENT, GROUP_DUID, GROUP_RESERVATION
+    };
+
+    uint8_t octets[CLIENT_ID_MAX];
+    struct writer out = writer_of(octets, sizeof octets);
+    uint32_t mark = 0;
+
+    if (hex[0] == '\0' || !text_parse_hex(hex, &out)) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
+        struct machine *m = groups_find(&s->census->groups, kinds[i], writer_done(&out), &mark)
+                                ? survey_machine(s, mark)
+                                : NULL;
+
+        if (m != NULL && (m->first_ms != 0 || m->known != NULL)) { /* else a stale mark */
+            return m;
+        }
+    }
+    return find_client(s, writer_done(&out));
+}
+
+/* Fills in s->machines. An address is of who has it now, else of whom it is reserved for, else of
+ * who had it last. */
+static void note_all(struct survey *s)
+{
+    struct whom whom = { .address = IP4_ANY };
+
+    if (s->query->id != NULL) {
+        (void)whom_parse(s->query->id, &whom);
+    }
+    s->address = whom.address;
+
+    struct machine *holder = note_leases(s);
+    struct machine *owner = note_notes(s);
+    struct machine *one = NULL;
+
+    note_past(s);
+    note_refused(s);
+    if (ip4_is_any(s->address)) {
+        one = find_marked(s, whom.client_id);
+    } else if (holder != NULL) {
+        one =
+            owner == NULL || ip4_equal(survey_face(s, holder).address, s->address) ? holder : owner;
+    } else {
+        one = owner;
+    }
+    if (one != NULL) {
+        one->is |= MACHINE_FOUND;
+    }
+}
+
+/* Looks through the copy, which the caller has entered. Returns 0, ERR_* or a query_outcome. */
+static int look_through(
+    struct survey *s, const char *database, json_t **ret_found, char error[QUERY_ERROR_MAX])
+{
+    int r = block_table_new(&s->prefixes);
+
+    r = r == 0 ? census_take(s->census, s->copy, database, error) : r;
+    r = r == 0 ? survey_read_notes(s, database, error) : r;
+    if (r != 0) {
+        return r;
+    }
+    s->machines = calloc((size_t)s->census->groups.n + 1, sizeof *s->machines);
+    if (s->machines == NULL) {
+        return ERR_NOMEM;
+    }
+    note_all(s);
+    *ret_found = survey_choose(s);
+    r = *ret_found == NULL ? ERR_NOMEM : survey_fill_in(s, database, error);
+    return s->arena.is_exhausted ? ERR_NOMEM : r;
+}
+
+json_t *machines_find(
+    const struct http_request *request, struct http_answer *answer, const struct machine_query *q)
+{
+    struct survey s = { .query = q, .copy = request->leases };
+    struct call *call = refused_ask(request, answer, &s.refused);
+    char error[QUERY_ERROR_MAX] = "";
+    json_t *found = NULL;
+    int r = ROWS_SHUT_OUT;
+
+    if (call == NULL) {
+        return NULL;
+    }
+    makers_refresh();
+    arena_init(&s.arena);
+    lease_part_of(q->search == NULL ? "" : q->search, &s.part);
+    wait_until_fresh(request);
+    if (query_gate_wait_for_room(request->gate) == 0 && lease_copy_enter(request->leases) == 0) {
+        s.census = lease_copy_census(request->leases);
+        s.now_ms = (int64_t)time(NULL) * 1000;
+        r = look_through(&s, request->database, &found, error);
+        free(s.machines);
+        lease_copy_leave(request->leases);
+    }
+    if (r != 0) {
+        refuse_rows(answer, r, error);
+        json_decref(found);
+        found = NULL;
+    }
+    (void)block_table_free(s.prefixes);
+    lease_part_deinit(&s.part);
+    arena_deinit(&s.arena);
+    (void)call_free(call);
+    return found;
+}

@@ -1,0 +1,84 @@
+#ifndef ADMIN_MACHINES_SURVEY_H
+#define ADMIN_MACHINES_SURVEY_H
+
+#include "server/admin/leases/search.h"
+#include "server/admin/machines/machines.h"
+#include "server/admin/refused.h"
+
+/* Survey - what one question finds out about all machines, for the files of this folder */
+
+enum note_kind { NOTE_RESERVATION, NOTE_BLOCK, NOTE_LABEL };
+
+/* What people have stored about a machine. */
+struct note {
+    struct note *next;
+    enum note_kind kind;
+    uint32_t mark;
+    bool is_found;
+    struct bytes card, client; /* either may be empty */
+    struct bytes name;         /* a host name, or the label */
+    uint64_t id;               /* this and the next three: of a reservation */
+    struct ip4 address;
+    struct bytes network, port;
+    const struct block *block; /* of a block or a label */
+};
+
+/* What few of a million machines have. */
+struct known {
+    const struct refused *refused; /* it got no address the last time */
+    const struct note
+        *reserved; /* its first note; a reservation, and one with an address, before others */
+    struct bytes label, given;
+    json_t *shown; /* when it is on the page */
+};
+
+struct machine {
+    int64_t first_ms, seen_ms; /* 0: never */
+    struct known *known;       /* NULL: nothing */
+    uint32_t lease;            /* the place of the one that counts, and one more; 0: none */
+    uint32_t is;               /* enum machine_is */
+};
+
+struct survey {
+    const struct machine_query *query;
+    const struct lease_copy *copy;
+    struct census *census;
+    const struct refused_list *refused;
+    struct lease_part part; /* that somebody looks for */
+    struct ip4 address;     /* that is the id of the query; IP4_ANY: it is none */
+    int64_t now_ms;
+    struct arena arena;
+    struct note *notes;
+    struct block_table *prefixes; /* blocks of all cards that begin so */
+    struct machine *machines;     /* by group */
+};
+
+/* What a list shows and sorts by. Lends all; what is not known is empty. */
+struct machine_face {
+    struct bytes name, card, client, network, port;
+    struct ip4 address; /* that it has now, or else is reserved */
+};
+
+/* notes.c: reads the notes, and joins their marks. Returns 0, ERR_* or a query_outcome. */
+int survey_read_notes(struct survey *s, const char *database, char error[QUERY_ERROR_MAX]);
+
+/* survey.c */
+struct known *survey_known(struct survey *s, struct machine *m); /* NULL: out of memory */
+struct machine_face survey_face(const struct survey *s, const struct machine *m);
+struct bytes survey_card_of(const struct refused *r);
+
+static inline struct machine *survey_machine(const struct survey *s, uint32_t mark)
+{
+    const struct groups *g = &s->census->groups;
+
+    return &s->machines[g->parents[mark] == mark ? mark : groups_now(g, mark)];
+}
+
+/* choose.c: returns the answer of machines_find(), its machines still bare; NULL: out of memory. */
+json_t *survey_choose(struct survey *s);
+
+/* show.c: makes a machine for the page, and later adds what all those of the page have. */
+json_t *survey_show(struct survey *s, struct machine *m);
+int survey_fill_in(struct survey *s, const char *database, char error[QUERY_ERROR_MAX]);
+
+#endif
