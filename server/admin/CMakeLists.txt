@@ -85,7 +85,9 @@ add_library(admin STATIC
   rogues.c
   routes.c
   served.c
+  sessions.c
   settings.c
+  sign_in.c
   status.c
   status_json.c
   subnet_told.c

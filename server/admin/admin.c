@@ -30,6 +30,7 @@ struct admin {
     struct sockaddr_un address;
     struct http *https; /* NULL: the API is on the unix socket alone */
     struct tokens *tokens;
+    struct sessions *sessions;
 };
 
 /* Removes a socket that an earlier run left; refuses one that somebody listens on. */
@@ -129,7 +130,8 @@ static int serve(struct admin *a, const struct admin_sources *sources)
         .gate = &a->gate,
         .pools = a->pools,
         .leases = a->leases,
-        .questions = { "/proc/self/exe", a->stop_fd }
+        .questions = { "/proc/self/exe", a->stop_fd },
+        .sessions = a->sessions,
     };
 
     a->address.sun_family = AF_UNIX;
@@ -194,6 +196,8 @@ static bool serve_https(struct admin *a, const struct admin_sources *sources)
         .pools = a->pools,
         .leases = a->leases,
         .questions = { "/proc/self/exe", a->stop_fd },
+        .sessions = a->sessions,
+        .node = sources->config->node,
         .has_tls = true
     };
     int error = 0;
@@ -255,7 +259,7 @@ int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sour
         free(a);
         return ERR_NOMEM;
     }
-    error = serve(a, sources);
+    error = sessions_new(&a->sessions) == 0 ? serve(a, sources) : ENOMEM;
     if (error != 0) {
         log_error("no-api", "socket=%s reason=\"%s\"", a->address.sun_path, strerror(error));
         (void)admin_free(a);
@@ -280,12 +284,13 @@ struct admin *admin_free(struct admin *a)
     (void)eventfd_write(a->stop_fd, 1);
     lease_copy_stop(a->leases);
     a->https = http_free(a->https);
-    a->tokens = tokens_free(a->tokens);
-    certificate_close();
     if (a->http != NULL) {
         a->http = http_free(a->http);
         (void)unlink(a->address.sun_path);
     }
+    a->sessions = sessions_free(a->sessions);
+    a->tokens = tokens_free(a->tokens);
+    certificate_close();
     a->leases = lease_copy_free(a->leases);
     a->calls = calls_free(a->calls);
     deinit_gates(a);

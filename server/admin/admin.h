@@ -16,7 +16,7 @@
  * libmicrohttpd runs on threads of its own. What needs the state of the node is asked of the loop
  * thread through a queue; SQL runs on the asking thread with a connection of its own. The socket
  * is 0660, in the group `leasehold` where there is one: who may open it may do everything. Over
- * HTTPS a token says what somebody may do.
+ * HTTPS a token or a session says what somebody may do.
  */
 struct admin;
 struct mesh;

@@ -1,6 +1,7 @@
 #include "server/admin/browser.h"
 
 #include <string.h>
+#include <strings.h>
 
 #include "base/own.h"
 
@@ -39,4 +40,61 @@ bool browser_is_ours(const char *host, const char *origin)
         return false;
     }
     return origin == NULL || (site != NULL && host != NULL && strcmp(site + 3, host) == 0);
+}
+
+bool browser_is_same_origin(const char *host, const char *origin)
+{
+    static const char scheme[] = "https://";
+    size_t n = sizeof scheme - 1;
+
+    return origin == NULL ||
+           (host != NULL && strncmp(origin, scheme, n) == 0 && strcmp(origin + n, host) == 0);
+}
+
+bool browser_is_guarded_type(const char *type)
+{
+    /* Of a list of types, a browser may go by the last one. */
+    size_t n = type == NULL || strchr(type, ',') != NULL ? 0 : strcspn(type, "; ");
+
+    return n == strlen("application/json") && (strncasecmp(type, "application/json", n) == 0 ||
+                                               strncasecmp(type, "application/yaml", n) == 0);
+}
+
+/* Finds the first of @marks in @agent: a browser also names those that it imitates. */
+static const char *find_mark(const char *agent, const char *const marks[][2], size_t n)
+{
+    for (size_t i = 0; agent != NULL && i < n; i++) {
+        if (strstr(agent, marks[i][0]) != NULL) {
+            return marks[i][1];
+        }
+    }
+    return NULL;
+}
+
+const char *browser_name(const char *agent)
+{
+    static const char *const marks[][2] = {
+        { "Firefox/", "Firefox" },
+        { "FxiOS/",   "Firefox" },
+        { "Edg",      "Edge"    },
+        { "Chrome/",  "Chrome"  },
+        { "CriOS/",   "Chrome"  },
+        { "Safari/",  "Safari"  },
+        { "curl/",    "curl"    },
+    };
+
+    return find_mark(agent, marks, ARRAY_LENGTH(marks));
+}
+
+const char *browser_system(const char *agent)
+{
+    static const char *const marks[][2] = {
+        { "Android",     "Android" },
+        { "like Mac OS", "iOS"     },
+        { "Macintosh",   "macOS"   },
+        { "Windows",     "Windows" },
+        { "Linux",       "Linux"   },
+    };
+
+    return find_mark(agent, marks, ARRAY_LENGTH(marks));
 }

@@ -8,8 +8,8 @@
  * Browser - what a page may do with this API in the browser of an operator
  *
  * A page of ours loads and runs nothing but what this server sends. A page of somebody else does
- * nothing here: over HTTPS it has no token, but whoever forwards a port to the unix socket
- * (ssh -L 8080:/run/leasehold/api.sock) lets every page in his browser ask without one.
+ * nothing here. It has no token, but the browser may add the cookie of a session to its requests;
+ * and a port that leads to the unix socket (ssh -L 8080:/run/leasehold/api.sock) needs neither.
  */
 
 /* Adds the headers that say so to every answer. */
@@ -21,5 +21,15 @@ void browser_add_headers(struct MHD_Response *response);
  * asked, or that host is a name which its owner can let point here.
  */
 bool browser_is_ours(const char *host, const char *origin);
+
+/* Judges a request over HTTPS likewise. Any name will do: the cookie belongs to the name. */
+bool browser_is_same_origin(const char *host, const char *origin);
+
+/* Returns true for a Content-Type that no form, and no script of another site, can send. */
+bool browser_is_guarded_type(const char *type);
+
+/* Return a constant for the header User-Agent, like "Firefox" and "Linux"; NULL: not known. */
+const char *browser_name(const char *agent);
+const char *browser_system(const char *agent);
 
 #endif

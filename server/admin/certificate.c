@@ -3,6 +3,7 @@
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -24,6 +25,7 @@ static struct {
     struct file_mark marks[2];
     struct pem pems[2]; /* that fit together */
     int64_t until_ms;
+    uint8_t digest[CERTIFICATE_FINGERPRINT_MAX / 3];
 } shown = { .lock = PTHREAD_MUTEX_INITIALIZER };
 
 enum { CHAIN, KEY };
@@ -42,20 +44,23 @@ static gnutls_datum_t datum_of(const struct pem *p)
     return (gnutls_datum_t){ .data = p->text, .size = (unsigned)p->n };
 }
 
-/* When the first certificate of the chain ends; 0: it cannot be read. */
-static int64_t end_of(const gnutls_datum_t *chain)
+/* Notes the end and the digest of the first certificate of the chain; zeros: it cannot be read. */
+static void note_first(void)
 {
+    gnutls_datum_t chain = datum_of(&shown.pems[CHAIN]);
     gnutls_x509_crt_t crt = NULL;
+    size_t n = sizeof shown.digest;
     time_t end = 0;
 
-    if (gnutls_x509_crt_init(&crt) != 0) {
-        return 0;
+    memset(shown.digest, 0, n);
+    if (gnutls_x509_crt_init(&crt) == 0) {
+        if (gnutls_x509_crt_import(crt, &chain, GNUTLS_X509_FMT_PEM) == 0) {
+            end = gnutls_x509_crt_get_expiration_time(crt);
+            (void)gnutls_x509_crt_get_fingerprint(crt, GNUTLS_DIG_SHA256, shown.digest, &n);
+        }
+        gnutls_x509_crt_deinit(crt);
     }
-    if (gnutls_x509_crt_import(crt, chain, GNUTLS_X509_FMT_PEM) == 0) {
-        end = gnutls_x509_crt_get_expiration_time(crt);
-    }
-    gnutls_x509_crt_deinit(crt);
-    return end < 0 ? 0 : (int64_t)end * 1000;
+    shown.until_ms = end < 0 ? 0 : (int64_t)end * 1000;
 }
 
 /* Returns NULL when the two can be used together, or why they cannot. */
@@ -100,10 +105,7 @@ static int load(void)
         log_error("https-certificate", "file=%s reason=\"%s\"", file, why);
         return r < 0 ? r : CERTIFICATE_UNFIT;
     }
-
-    gnutls_datum_t chain = datum_of(&shown.pems[CHAIN]);
-
-    shown.until_ms = end_of(&chain);
+    note_first();
     log_info("https-certificate", "file=%s read", shown.paths[CHAIN]);
     return 0;
 }
@@ -149,6 +151,20 @@ int64_t certificate_until_ms(void)
 
     (void)pthread_mutex_unlock(&shown.lock);
     return until_ms;
+}
+
+const char *certificate_fingerprint(char out[CERTIFICATE_FINGERPRINT_MAX])
+{
+    size_t n = 0;
+
+    (void)pthread_mutex_lock(&shown.lock);
+    (void)refresh();
+    for (size_t i = 0; i < sizeof shown.digest; i++) {
+        n += (size_t)snprintf(
+            out + n, CERTIFICATE_FINGERPRINT_MAX - n, "%s%02X", i == 0 ? "" : ":", shown.digest[i]);
+    }
+    (void)pthread_mutex_unlock(&shown.lock);
+    return out;
 }
 
 /* Both as GnuTLS wants them, in memory that it frees. Returns 0 or an error of GnuTLS. */

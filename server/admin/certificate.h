@@ -24,6 +24,11 @@ void certificate_close(void);
 /* When the one that is shown ends, in ms since 1970; 0: there is none. */
 int64_t certificate_until_ms(void);
 
+/* Writes the SHA-256 of the one that the next handshake shows, "3F:9A:...". Returns @out. */
+enum { CERTIFICATE_FINGERPRINT_MAX = 3 * 32 };
+
+const char *certificate_fingerprint(char out[CERTIFICATE_FINGERPRINT_MAX]);
+
 /* For MHD_OPTION_HTTPS_CERT_CALLBACK2. */
 int certificate_show(
     gnutls_session_t session,

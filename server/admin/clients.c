@@ -6,19 +6,7 @@
 #include "proto/option/text.h"
 #include "server/admin/routes.h"
 
-/* Tells who asks the API; and what a client has asked this node for, with the reasons of
- * answers. */
-
-void api_get_access(const struct http_request *request, struct http_answer *answer)
-{
-    char author[HTTP_AUTHOR_MAX];
-
-    http_answer_json(
-        answer,
-        MHD_HTTP_OK,
-        json_pack(
-            "{s:s, s:s}", "role", role_name(request->role), "name", http_author(request, author)));
-}
+/* Tells what a client has asked this node for, with the reasons of answers. */
 
 struct client_input {
     uint8_t key[HTTP_CAPTURE_MAX / 2];

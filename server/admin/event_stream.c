@@ -15,7 +15,7 @@ enum { BLOCK_SIZE = 16 * 1024 };
 
 struct stream {
     const char *database;
-    struct token_shown shown;
+    struct pass pass;
     struct event_query query;
     char *text; /* what is on its way, NULL: nothing */
     size_t n, given;
@@ -93,7 +93,7 @@ static ssize_t give(void *data, uint64_t at, char *out, size_t max)
     size_t n = 0;
 
     (void)at;
-    if (!tokens_go_on(&s->shown)) {
+    if (!pass_holds(&s->pass)) {
         return MHD_CONTENT_READER_END_OF_STREAM;
     }
     if (s->text == NULL && !look(s)) {
@@ -140,7 +140,7 @@ static uint64_t newest(const char *database)
 
 int event_stream_new(
     const char *database,
-    const struct token_shown *shown,
+    const struct pass *pass,
     const struct event_query *q,
     bool begins_now,
     struct MHD_Response **ret_response)
@@ -155,7 +155,7 @@ int event_stream_new(
     s = calloc(1, sizeof *s);
     if (s != NULL) {
         s->database = database;
-        s->shown = *shown;
+        s->pass = *pass;
         s->query = *q;
         s->query.last = 0;
         s->query.limit = EVENT_STREAM_ROWS;

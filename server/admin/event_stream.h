@@ -4,7 +4,7 @@
 #include <microhttpd.h>
 
 #include "server/admin/event_query.h"
-#include "server/admin/tokens.h"
+#include "server/admin/sessions.h"
 
 /*
  * Event stream - events as they come, for a client that listens (server-sent events)
@@ -26,11 +26,11 @@ enum event_stream_outcome {
 
 /*
  * Makes a response of what @q asks for, from `since` on; @begins_now: from the newest on. It ends
- * with the token that was @shown. Returns 0, ERR_NOMEM or EVENT_STREAM_TOO_MANY.
+ * with the token or session of @pass. Returns 0, ERR_NOMEM or EVENT_STREAM_TOO_MANY.
  */
 int event_stream_new(
     const char *database,
-    const struct token_shown *shown,
+    const struct pass *pass,
     const struct event_query *q,
     bool begins_now,
     struct MHD_Response **ret_response);

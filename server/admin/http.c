@@ -25,6 +25,8 @@ struct http {
     struct lease_copy *leases;
     struct question_way questions;
     struct tokens *tokens;
+    struct sessions *sessions;
+    char cookie[32];
     struct visitors visitors; /* where tokens are wanted */
 };
 
@@ -34,15 +36,20 @@ struct incoming {
     char *body;
     size_t n;
     bool is_too_long;
-    bool is_foreign; /* a page of another site has made an operator's browser ask */
-    int access;      /* 0, or a tokens_outcome */
-    struct tokens_who who;
-    char author[HTTP_AUTHOR_MAX]; /* "token NAME"; empty: none */
+    bool is_foreign;    /* a page of another site has made an operator's browser ask */
+    int access;         /* 0, or a tokens_outcome */
+    struct grant grant; /* its author is empty on the socket */
+    struct pass pass;
 };
+
+static const char *header_of(struct MHD_Connection *connection, const char *name)
+{
+    return MHD_lookup_connection_value(connection, MHD_HEADER_KIND, name);
+}
 
 const char *http_header(const struct http_request *request, const char *name)
 {
-    return MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
+    return header_of(request->connection, name);
 }
 
 const char *http_author(const struct http_request *request, char *out)
@@ -207,6 +214,9 @@ static enum MHD_Result send_answer(
     if (answer->allow[0] != '\0') {
         (void)MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, answer->allow);
     }
+    if (answer->cookie[0] != '\0') {
+        (void)MHD_add_response_header(response, MHD_HTTP_HEADER_SET_COOKIE, answer->cookie);
+    }
     if (has_body && answer->status == MHD_HTTP_UNAUTHORIZED) {
         (void)MHD_add_response_header(
             response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer realm=\"leasehold\"");
@@ -246,25 +256,46 @@ static void know_visitor(struct http *h, struct MHD_Connection *connection, bool
     }
 }
 
-/* Finds out who asks, before anything of the body is kept. */
-static void find_who(struct http *h, struct MHD_Connection *connection, struct incoming *in)
+bool http_is_from_own_page(struct MHD_Connection *connection, bool is_change)
 {
-    if (h->tokens == NULL) {
-        know_visitor(h, connection, true);
-        in->who.role = ROLE_ADMIN;
-        in->is_foreign = !browser_is_ours(
-            MHD_lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_HOST),
-            MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Origin"));
-        return;
-    }
-    in->access = tokens_check(
-        h->tokens,
-        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_AUTHORIZATION),
-        address_of(connection),
-        monotonic_ms(),
-        &in->who);
+    const char *type = header_of(connection, MHD_HTTP_HEADER_CONTENT_TYPE);
+
+    return browser_is_same_origin(header_of(connection, "Host"), header_of(connection, "Origin")) &&
+           (!is_change || browser_is_guarded_type(type));
+}
+
+static void judge_token(struct http *h, struct MHD_Connection *connection, struct incoming *in)
+{
+    const char *shown = header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION);
+    struct tokens_who who;
+
+    in->access = tokens_check(h->tokens, shown, address_of(connection), monotonic_ms(), &who);
     if (in->access == 0) {
-        (void)snprintf(in->author, sizeof in->author, "token %s", in->who.name);
+        in->pass.token = tokens_note(h->tokens, shown);
+        in->grant.role = who.role;
+        (void)snprintf(in->grant.author, sizeof in->grant.author, "token %s", who.name);
+    }
+}
+
+/* Finds out who asks, before anything of the body is kept. */
+static void find_who(
+    struct http *h, struct MHD_Connection *connection, const char *method, struct incoming *in)
+{
+    const char *secret = MHD_lookup_connection_value(connection, MHD_COOKIE_KIND, h->cookie);
+    bool is_change = strcmp(method, "GET") != 0 && strcmp(method, "HEAD") != 0;
+
+    if (h->tokens == NULL) {
+        in->grant.role = ROLE_ADMIN;
+        in->is_foreign =
+            !browser_is_ours(header_of(connection, "Host"), header_of(connection, "Origin"));
+    } else if (secret == NULL || header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION) != NULL) {
+        judge_token(h, connection, in);
+    } else { /* counts no guess: open tabs show an old cookie after each restart */
+        in->pass = sessions_note(h->sessions, secret);
+        in->access = sessions_find(&in->pass, moment_now(), &in->grant) ? 0 : TOKENS_UNKNOWN;
+        in->is_foreign = !http_is_from_own_page(connection, is_change);
+    }
+    if (in->access == 0) {
         know_visitor(h, connection, true);
     }
 }
@@ -275,22 +306,24 @@ static bool may_ask(const struct incoming *in)
 
     return !in->is_foreign &&
            (is_for_all ||
-            (in->access == 0 && (in->route == NULL || in->who.role >= in->route->role)));
+            (in->access == 0 && (in->route == NULL || in->grant.role >= in->route->role)));
 }
 
 static void refuse_access(struct http_answer *answer, const struct incoming *in)
 {
+    bool is_session = in->pass.sessions != NULL;
     char detail[96];
 
     if (in->is_foreign) {
         http_problem(
-            answer, MHD_HTTP_FORBIDDEN, "a page of another site may not ask this node", NULL);
-    } else if (in->access == TOKENS_TOO_MANY) {
-        http_problem(
             answer,
-            MHD_HTTP_TOO_MANY_REQUESTS,
-            "too many wrong tokens from this address; try again in a minute",
+            MHD_HTTP_FORBIDDEN,
+            is_session ? HTTP_NOT_OWN_PAGE : "a page of another site may not ask this node",
             NULL);
+    } else if (in->access == TOKENS_TOO_MANY) {
+        http_problem(answer, MHD_HTTP_TOO_MANY_REQUESTS, HTTP_TOO_MANY_GUESSES, NULL);
+    } else if (in->access != 0 && is_session) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, "the session has ended; sign in again", NULL);
     } else if (in->access != 0) {
         http_problem(
             answer,
@@ -301,9 +334,10 @@ static void refuse_access(struct http_answer *answer, const struct incoming *in)
         (void)snprintf(
             detail,
             sizeof detail,
-            "this needs the role %s; the token has the role %s",
+            "this needs the role %s; the %s has the role %s",
             role_name(in->route->role),
-            role_name(in->who.role));
+            is_session ? "session" : "token",
+            role_name(in->grant.role));
         http_problem(answer, MHD_HTTP_FORBIDDEN, detail, NULL);
     }
 }
@@ -320,8 +354,12 @@ static enum MHD_Result answer_request(
         .leases = h->leases,
         .questions = &h->questions,
         .tokens = h->tokens,
-        .role = in->who.role,
-        .author = in->author[0] == '\0' ? NULL : in->author,
+        .sessions = h->sessions,
+        .cookie = h->cookie,
+        .from = address_of(connection),
+        .pass = in->pass,
+        .role = in->grant.role,
+        .author = in->grant.author[0] == '\0' ? NULL : in->grant.author,
         .body = bytes_of(in->body == NULL ? "" : in->body, in->n),
     };
     struct http_answer answer = { .status = MHD_HTTP_INTERNAL_SERVER_ERROR };
@@ -394,7 +432,7 @@ static enum MHD_Result on_request(
             return MHD_NO;
         }
         in->route = http_route_find(method, path);
-        find_who(data, connection, in);
+        find_who(data, connection, method, in);
         *request_data = in;
         return MHD_YES;
     }
@@ -496,6 +534,9 @@ int http_new(struct http **ret_http, const struct http_options *options)
     h->leases = options->leases;
     h->questions = options->questions;
     h->tokens = options->tokens;
+    h->sessions = options->sessions;
+    /* Names the node, because a browser mixes the cookies of all ports of a host. */
+    (void)snprintf(h->cookie, sizeof h->cookie, "__Host-leasehold-%u", options->node);
     if (visitors_init(&h->visitors) != 0) {
         (void)close(options->listen_fd_take);
         free(h);

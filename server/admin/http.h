@@ -8,7 +8,7 @@
 #include "server/admin/leases/copy.h"
 #include "server/admin/query_gate.h"
 #include "server/admin/question.h"
-#include "server/admin/tokens.h"
+#include "server/admin/sessions.h"
 
 /*
  * HTTP - requests of the API as values, their routes, and their answers
@@ -20,9 +20,15 @@ enum {
     HTTP_IDLE_S = 15, /* a connection that says nothing this long is closed */
     HTTP_CAPTURES_MAX = 2,
     HTTP_CAPTURE_MAX = 600, /* a client id in hex, with its NUL */
-    HTTP_AUTHOR_MAX = 65,
-    HTTP_ALLOW_MAX = 64, /* "GET, HEAD, PUT, DELETE", with a NUL */
+    HTTP_AUTHOR_MAX = SESSION_AUTHOR_MAX,
+    HTTP_COOKIE_MAX = 128, /* with its attributes */
+    HTTP_ALLOW_MAX = 64,   /* "GET, HEAD, PUT, DELETE", with a NUL */
 };
+
+#define HTTP_TOO_MANY_GUESSES \
+    "too many wrong tokens or links from this address; try again in a minute"
+#define HTTP_NOT_OWN_PAGE \
+    "a session is for this node's own page, whose changes have Content-Type: application/json"
 
 struct http_request {
     struct MHD_Connection *connection;
@@ -33,10 +39,14 @@ struct http_request {
     struct lease_copy *leases;
     const struct question_way *questions;
     struct tokens *tokens; /* NULL: none is wanted */
-    enum role role;        /* of who asks */
-    const char *author;    /* the name of the token; NULL: who is at the other end of the socket */
-    struct bytes body;     /* with a NUL after it */
-    json_t *object;        /* the body of a route that takes flags or texts; NULL: none */
+    struct sessions *sessions;
+    const char *cookie; /* the name of that of a session */
+    struct ip4 from;    /* over HTTPS */
+    struct pass pass;   /* what was shown; a session need not be known */
+    enum role role;     /* of who asks */
+    const char *author; /* of the token or session; NULL: who is at the other end of the socket */
+    struct bytes body;  /* with a NUL after it */
+    json_t *object;     /* the body of a route that takes flags or texts; NULL: none */
     char captures[HTTP_CAPTURES_MAX][HTTP_CAPTURE_MAX]; /* what the {words} of the path stand for */
 };
 
@@ -45,10 +55,11 @@ struct http_answer {
     unsigned status;
     const char *type; /* of the content */
     char *body;
-    size_t n;                    /* of a body that is no text; 0: to its NUL */
-    uint64_t etag;               /* 0: none */
-    char allow[HTTP_ALLOW_MAX];  /* the methods of a path that was asked with another one */
-    struct MHD_Response *stream; /* instead of a body; http.c destroys it */
+    size_t n;                     /* of a body that is no text; 0: to its NUL */
+    uint64_t etag;                /* 0: none */
+    char allow[HTTP_ALLOW_MAX];   /* the methods of a path that was asked with another one */
+    char cookie[HTTP_COOKIE_MAX]; /* to be set; empty: none */
+    struct MHD_Response *stream;  /* instead of a body; http.c destroys it */
 };
 
 /* A line of api.def. */
@@ -76,6 +87,9 @@ void http_route_methods(const char *path, char ret_methods[HTTP_ALLOW_MAX]);
 /* Writes the name of the user at the other end of the connection into @out, HTTP_AUTHOR_MAX
  * bytes. Returns @out. */
 const char *http_author(const struct http_request *request, char *out);
+
+/* Returns false if a page of another site may have made a browser ask over HTTPS. */
+bool http_is_from_own_page(struct MHD_Connection *connection, bool is_change);
 
 /* Lends a query argument or a header of the request, or NULL; "" is an argument without a value. */
 const char *http_argument(const struct http_request *request, const char *name);
@@ -116,7 +130,9 @@ struct http_options {
     struct lease_copy *leases;
     struct question_way questions;
     struct tokens *tokens; /* NULL: everybody who can connect may do everything */
-    bool has_tls;          /* with what certificate.h shows */
+    struct sessions *sessions;
+    uint32_t node;
+    bool has_tls; /* with what certificate.h shows */
 };
 
 struct http;

@@ -174,7 +174,7 @@ bool http_check_change(
 {
     struct judgement j = { .request = request, .route = route };
 
-    if (strcmp(route->method, "GET") == 0 || route->role <= ROLE_READ) {
+    if (strcmp(route->method, "GET") == 0 || route->role == ROLE_READ) {
         return true;
     }
     (void)MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, judge_argument, &j);

@@ -44,8 +44,6 @@ static void follow_events(
     const struct http_request *request, struct http_answer *answer, struct event_query *q)
 {
     const char *id = http_header(request, "Last-Event-ID");
-    const struct token_shown shown =
-        tokens_note(request->tokens, http_header(request, MHD_HTTP_HEADER_AUTHORIZATION));
     bool begins_now = http_argument(request, "since") == NULL;
     int r = 0;
 
@@ -56,7 +54,7 @@ static void follow_events(
     if (id != NULL && values_parse_number(id, INT64_MAX, &q->since)) {
         begins_now = false;
     }
-    r = event_stream_new(request->database, &shown, q, begins_now, &answer->stream);
+    r = event_stream_new(request->database, &request->pass, q, begins_now, &answer->stream);
     if (r == 0) {
         answer->status = MHD_HTTP_OK;
     } else if (r == EVENT_STREAM_TOO_MANY) {

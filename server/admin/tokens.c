@@ -153,10 +153,13 @@ static int judge(
     if (f->n >= TOKENS_FAILURES_MAX) {
         return TOKENS_TOO_MANY;
     }
+    if (text == NULL) { /* who shows none guesses none, and misses no file */
+        return TOKENS_UNKNOWN;
+    }
     refresh(t);
-    entry = text == NULL || !token_hash(text, hash) ? NULL : find(t, hash);
+    entry = token_hash(text, hash) ? find(t, hash) : NULL;
     if (entry == NULL) {
-        f->n += text != NULL; /* who shows none guesses none */
+        f->n++;
         return TOKENS_UNKNOWN;
     }
     ret_who->role = entry->role;
@@ -192,18 +195,36 @@ struct token_shown tokens_note(struct tokens *t, const char *authorization)
     return shown;
 }
 
-bool tokens_go_on(const struct token_shown *shown)
+enum role tokens_role(const struct token_shown *shown)
 {
     struct tokens *t = shown->tokens;
 
     if (t == NULL) {
-        return true;
+        return ROLE_ADMIN;
     }
     (void)pthread_mutex_lock(&t->lock);
     refresh(t);
 
-    bool is_known = find(t, shown->hash) != NULL;
+    const struct token_entry *entry = find(t, shown->hash);
+    enum role role = entry == NULL ? ROLE_NONE : entry->role;
 
     (void)pthread_mutex_unlock(&t->lock);
-    return is_known;
+    return role;
+}
+
+void tokens_count_guess(struct tokens *t, struct ip4 from, int64_t now_ms)
+{
+    (void)pthread_mutex_lock(&t->lock);
+    failures_of(t, from, now_ms)->n++;
+    (void)pthread_mutex_unlock(&t->lock);
+}
+
+bool tokens_shuts_out(struct tokens *t, struct ip4 from, int64_t now_ms)
+{
+    (void)pthread_mutex_lock(&t->lock);
+
+    bool is_out = failures_of(t, from, now_ms)->n >= TOKENS_FAILURES_MAX;
+
+    (void)pthread_mutex_unlock(&t->lock);
+    return is_out;
 }

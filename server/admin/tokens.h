@@ -52,8 +52,11 @@ int tokens_check(
 /* Notes the token of the header Authorization, which was judged before. @t may be NULL. */
 struct token_shown tokens_note(struct tokens *t, const char *authorization);
 
-/* True while the token is known: who has removed it wants its open connections to hear nothing
- * more. */
-bool tokens_go_on(const struct token_shown *shown);
+/* Returns what the token allows now: ROLE_NONE once it is removed, all where none is wanted. */
+enum role tokens_role(const struct token_shown *shown);
+
+/* Count a wrong code like a wrong token, and say whether @from has shown too many. */
+void tokens_count_guess(struct tokens *t, struct ip4 from, int64_t now_ms);
+bool tokens_shuts_out(struct tokens *t, struct ip4 from, int64_t now_ms);
 
 #endif

@@ -12,6 +12,7 @@ add_library(ctl STATIC
   completion.c
   csv.c
   ctl.c
+  dashboard.c
   event_text.c
   events.c
   examples.c
@@ -27,6 +28,7 @@ add_library(ctl STATIC
   init_join.c
   init_members.c
   init_parts.c
+  init_web.c
   json_out.c
   lease.c
   lease_show.c
@@ -52,6 +54,7 @@ add_library(ctl STATIC
   settings_left.c
   settings_links.c
   snapshot.c
+  spawn.c
   sql.c
   status.c
   table.c

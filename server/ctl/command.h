@@ -64,6 +64,8 @@
     X(ROUTER, "router", 0, "ADDRESS", "router of the clients, or none")                                   \
     X(DNS, "dns", 0, "ADDRESSES", "DNS servers of the clients, or none")                                  \
     X(JOIN, "join", 0, "ADDRESSES", "addresses of machines that join this machine's cluster")             \
+    X(WEB, "web", 0, "ANSWER", "the dashboard over HTTPS on the new nodes: yes, no, or its port")         \
+    X(SIGN_OUT, "sign-out", 0, NULL, "end all sessions and links of this node")                           \
     X(STANDBY, "standby", 0, NULL, "a copy that neither votes nor answers")                               \
     X(YES, "yes", 'y', NULL, "ask nothing")                                                               \
     X(HELP, "help", 'h', NULL, "this text")
@@ -183,6 +185,7 @@ __attribute__((format(printf, 2, 3))) int ctl_fail(int exit, const char *format,
 int ctl_serve(const struct ctl_line *line);
 int ctl_init(const struct ctl_line *line);
 int ctl_status(const struct ctl_line *line);
+int ctl_dashboard(const struct ctl_line *line);
 int ctl_probe(const struct ctl_line *line);
 int ctl_lease_list(const struct ctl_line *line);
 int ctl_lease_show(const struct ctl_line *line);

@@ -35,11 +35,13 @@ const struct ctl_command ctl_commands[] = {
                 "The files of this machine's node go into the folder of --config "
                 "(/etc/leasehold/node.yaml), and those of other nodes and the CA into --folder "
                 "(./pki). Existing files stay unless you add --force.\n\n"
+                "On a terminal it offers the dashboard over HTTPS, and offers to start a single "
+                "node and to sign you in. Without a terminal it opens a port only for --web.\n\n"
                 "With --join it creates the files of more nodes for the cluster of this "
                 "machine's node, for example to go from one machine to three. It also adds them "
-                "to the node.yaml of this machine.",
+                "to the node.yaml of this machine. If init gave this node HTTPS, they get it too.",
         .options = BIT(INTERFACE) | BIT(SUBNET) | BIT(NODES) | BIT(POOL) | BIT(ROUTER) | BIT(DNS) |
-                   BIT(JOIN) | BIT(CONFIG) | BIT(FOLDER) | BIT(FORCE) | BIT(JSON),
+                   BIT(JOIN) | BIT(WEB) | BIT(CONFIG) | BIT(FOLDER) | BIT(FORCE) | BIT(JSON),
         .run = ctl_init,
     },
     {
@@ -62,6 +64,17 @@ const struct ctl_command ctl_commands[] = {
                 "for a warning, and 2 for a critical problem or when the node does not answer.",
         .options = API | BIT(FORMAT) | BIT(JSON) | BIT(WATCH) | BIT(CHECK),
         .run = ctl_status,
+    },
+    {
+        .name = "dashboard",
+        .text = "print a link that opens the dashboard in a browser, and signs you in",
+        .more = "The link works once, for two minutes. The browser then stays signed in at this "
+                "node for 12 hours, or until the node restarts. It gets the role admin, or that "
+                "of --role. On a terminal the command waits and says who used the link; if "
+                "nobody does, the exit code is 1.\n\n"
+                "If the node has no HTTPS, the command shows the way through SSH.",
+        .options = API | BIT(ROLE) | BIT(SIGN_OUT) | BIT(JSON),
+        .run = ctl_dashboard,
     },
     {
         .name = "probe",
@@ -435,8 +448,9 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "NODE",
         .text = "create a key and a certificate for a node",
         .more = "The certificate is valid for 730 days, or --days. The node warns 14 days "
-                "before it expires.",
-        .options = BIT(FOLDER) | BIT(DAYS) | BIT(FORCE) | BIT(JSON),
+                "before it expires. With --address it also names this address of the node, and "
+                "fits api: https there.",
+        .options = BIT(ADDRESS) | BIT(FOLDER) | BIT(DAYS) | BIT(FORCE) | BIT(JSON),
         .run = ctl_pki_issue,
     },
     {
@@ -445,8 +459,8 @@ const struct ctl_command ctl_commands[] = {
         .text = "create a new certificate for the existing key of a node",
         .more = "Copy only the certificate, node-N.pem, to the node. It uses the new one within "
                 "a minute, or at once after SIGHUP. The old certificate stays valid until it "
-                "expires.",
-        .options = BIT(FOLDER) | BIT(DAYS) | BIT(JSON),
+                "expires. The new one names the same address, or that of --address.",
+        .options = BIT(ADDRESS) | BIT(FOLDER) | BIT(DAYS) | BIT(JSON),
         .run = ctl_pki_renew,
     },
     {

@@ -7,6 +7,8 @@ const char *const ctl_examples[] = {
     "status",
     "status --watch",
     "status --check",
+    "dashboard",
+    "dashboard --role read",
     "probe lan",
     "lease list --where network=lan --where state=bound",
     "lease list --where 'hostname=*printer*'",

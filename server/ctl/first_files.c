@@ -192,6 +192,23 @@ static void write_links(struct yaml_out *y, const struct node_config *c)
     yaml_out_list_end(y);
 }
 
+static void write_api(struct yaml_out *y, const struct node_https *https)
+{
+    if (https->address.n == 0) {
+        return;
+    }
+    yaml_out_text(y, "api");
+    yaml_out_map(y, YAML_OUT_BLOCK);
+    yaml_out_text(y, "https");
+    yaml_out_map(y, YAML_OUT_BLOCK);
+    yaml_out_pair(y, "address", node_text(https->address));
+    yaml_out_pair(y, "certificate", node_text(https->certificate));
+    yaml_out_pair(y, "key", node_text(https->key));
+    yaml_out_pair(y, "tokens", node_text(https->tokens));
+    yaml_out_map_end(y);
+    yaml_out_map_end(y);
+}
+
 char *first_files_node(const struct node_config *c)
 {
     struct yaml_out *y = yaml_out_new();
@@ -204,6 +221,7 @@ char *first_files_node(const struct node_config *c)
     yaml_out_pair(y, "data", node_text(c->data));
     write_cluster(y, c);
     write_links(y, c);
+    write_api(y, &c->https);
     yaml_out_map_end(y);
     return end(y);
 }

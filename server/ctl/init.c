@@ -7,6 +7,7 @@
 #include "server/ctl/ask_link.h"
 #include "server/ctl/init_answers.h"
 #include "server/ctl/init_parts.h"
+#include "server/ctl/init_web.h"
 #include "server/ctl/pki_order.h"
 
 /* Init - the first files of a cluster: node.yaml, network.yaml, certificates */
@@ -15,7 +16,6 @@
 #define DATA            "/var/lib/leasehold"
 
 enum {
-    PEER_PORT = 6767,
     ENDPOINT_MAX = IP4_TEXT_MAX + 8,
     OTHERS_WAIT_MS = 3500, /* some servers look for three seconds whether the address is in use */
 };
@@ -53,9 +53,10 @@ static int check(const char *network_yaml)
 
 /*
  * Warns whoever begins a cluster beside another server. It is no failure: the cluster may be meant
- * to replace that server, and this machine may be on another network than the nodes.
+ * to replace that server, and this machine may be on another network than the nodes. Returns true
+ * if the network was asked and nobody answered.
  */
-static void look_for_others(const struct init_answers *a)
+static bool look_for_others(const struct init_answers *a)
 {
     struct link_answers found;
     char address[IP4_TEXT_MAX];
@@ -89,6 +90,7 @@ static void look_for_others(const struct init_answers *a)
             "there instead; if it is to stay, start no node here",
             ip4_format(a->network.own, address));
     }
+    return error == 0 && found.n == 0;
 }
 
 static int make_ca(const struct init *i)
@@ -109,6 +111,7 @@ static int write_nodes(struct init *i, const struct init_answers *a, const char 
     char endpoints[MEMBERS_MAX][ENDPOINT_MAX];
     struct node_member members[MEMBERS_MAX];
     struct init_tls_paths paths;
+    struct init_web_texts texts;
     const struct node_link link = { .interface = bytes_of_text(a->interface),
                                     .network = bytes_of_text(FIRST_FILES_NETWORK) };
     struct node_config c = { .data = bytes_of_text(DATA),
@@ -128,12 +131,13 @@ static int write_nodes(struct init *i, const struct init_answers *a, const char 
             ENDPOINT_MAX,
             "%s:%d",
             ip4_format(a->network.nodes[k], address),
-            PEER_PORT);
+            INIT_PEER_PORT);
         members[k] = (struct node_member){ k + 1, bytes_of_text(endpoints[k]) };
     }
     for (unsigned k = 0; k < c.n_members && exit == CTL_DONE; k++) {
         c.node = members[k].id;
         c.listen = members[k].address;
+        c.https = init_web(i, &c, a->network.nodes[k], &texts);
         exit = init_write_node(i, &c, network_yaml);
         if (c.node != i->here) {
             init_next_copy(i, &c);
@@ -146,7 +150,15 @@ static int write_nodes(struct init *i, const struct init_answers *a, const char 
         init_next(
             i, "ssh root@%.*s leasehold status", (int)strcspn(endpoints[0], ":"), endpoints[0]);
     }
+    init_web_next(i, i->here != 0 ? IP4_ANY : a->network.nodes[0]);
     return exit;
+}
+
+/* Returns true where the unit would start a whole new cluster with the files that are written. */
+static bool is_all_here(const struct init *i, const struct init_answers *a)
+{
+    return i->here != 0 && a->network.n_nodes == 1 && i->line->values[CTL_OPTION_CONFIG] == NULL &&
+           i->line->values[CTL_OPTION_FORCE] == NULL;
 }
 
 static int begin_cluster(struct init *i)
@@ -166,8 +178,10 @@ static int begin_cluster(struct init *i)
     for (uint32_t node = 1; node <= a.network.n_nodes && exit == CTL_DONE; node++) {
         exit = init_check_free(i, node);
     }
+    exit = exit == CTL_DONE ? init_web_ask(i, 0) : exit;
     if (exit == CTL_DONE) {
-        look_for_others(&a);
+        i->may_start = look_for_others(&a) && is_all_here(i, &a) && i->web_port != 0 &&
+                       ctl_has_person(i->line);
         exit = make_ca(i);
     }
     exit = exit == CTL_DONE ? write_nodes(i, &a, network_yaml) : exit;

@@ -7,7 +7,7 @@
 #include "server/config/values.h"
 #include "server/ctl/json_out.h"
 
-enum { ANSWER_MAX = 512 };
+enum { ANSWER_MAX = INIT_ANSWER_MAX };
 
 /* How good a suggestion is. */
 enum suggestion {
@@ -234,29 +234,35 @@ static void list_links(const struct init_answers *a, FILE *to)
     }
 }
 
+bool init_ask(const char *question, const char *suggested, char ret_answer[INIT_ANSWER_MAX])
+{
+    bool has_one = suggested[0] != '\0';
+
+    (void)printf("%s%s%s%s: ", question, has_one ? " [" : "", suggested, has_one ? "]" : "");
+    (void)fflush(stdout);
+    if (fgets(ret_answer, INIT_ANSWER_MAX, stdin) == NULL) {
+        (void)putchar('\n');
+        return false;
+    }
+    ret_answer[strcspn(ret_answer, "\n")] = '\0';
+    if (ret_answer[0] == '\0') {
+        (void)snprintf(ret_answer, INIT_ANSWER_MAX, "%s", suggested);
+    }
+    return true;
+}
+
 /* Asks until there is an answer; false when the terminal gives none. */
 static bool ask(struct init_answers *a, const struct question *q, const char *suggested)
 {
     char answer[ANSWER_MAX];
 
-    for (;;) {
-        (void)printf(
-            "%s%s%s%s: ",
-            q->text,
-            suggested[0] == '\0' ? "" : " [",
-            suggested,
-            suggested[0] == '\0' ? "" : "]");
-        (void)fflush(stdout);
-        if (fgets(answer, sizeof answer, stdin) == NULL) {
-            (void)putchar('\n');
-            return false;
-        }
-        answer[strcspn(answer, "\n")] = '\0';
-        if (q->take(a, answer[0] == '\0' ? suggested : answer)) {
+    while (init_ask(q->text, suggested, answer)) {
+        if (q->take(a, answer)) {
             return true;
         }
         (void)printf("expected %s\n", q->expected);
     }
+    return false;
 }
 
 static int answer(

@@ -20,6 +20,11 @@ struct init_answers {
  */
 int init_answers_get(const struct ctl_line *line, struct init_answers *ret_answers);
 
+/* Asks the person at the terminal; Enter takes what is @suggested. False: the input has ended. */
+enum { INIT_ANSWER_MAX = 512 };
+
+bool init_ask(const char *question, const char *suggested, char ret_answer[INIT_ANSWER_MAX]);
+
 /* Reads addresses with commas or spaces between, each once. Returns how many, or 0. */
 unsigned init_read_addresses(const char *text, struct ip4 *out, unsigned max);
 

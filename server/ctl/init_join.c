@@ -8,6 +8,7 @@
 #include "server/ctl/init_answers.h"
 #include "server/ctl/init_members.h"
 #include "server/ctl/init_parts.h"
+#include "server/ctl/init_web.h"
 #include "server/ctl/server_file.h"
 
 /*
@@ -112,6 +113,7 @@ static int write_joining(
     char endpoints[MEMBERS_MAX][ENDPOINT_MAX];
     struct node_config c = *old;
     struct init_tls_paths paths;
+    struct init_web_texts texts;
     int exit = CTL_DONE;
 
     c.members = m->list;
@@ -124,6 +126,7 @@ static int write_joining(
         m->last = find_number(i, m->last);
         c.node = m->last;
         c.listen = bytes_of_text(endpoints[k]);
+        c.https = init_web(i, &c, addresses[k], &texts);
         m->list[m->n++] = (struct node_member){ c.node, c.listen };
         c.n_members = m->n;
         exit = write_new(i, &c, init_members_former(m, old, addresses[k]));
@@ -131,6 +134,7 @@ static int write_joining(
     c.node = old->node;
     c.listen = old->listen;
     c.tls = old->tls;
+    c.https = old->https;
     return exit == CTL_DONE ? write_own(i, own, &c) : exit;
 }
 
@@ -152,10 +156,12 @@ int init_join(struct init *i)
             CTL_REFUSED, "%s has tls: none; next step: give this node a certificate", own.path);
     }
     exit = exit == CTL_DONE ? init_members_find(&own.node->value, addresses, n, &members) : exit;
+    exit = exit == CTL_DONE ? init_web_ask(i, init_web_port_of(&own.node->value)) : exit;
     if (exit == CTL_DONE) {
         (void)snprintf(i->cluster, sizeof i->cluster, "%s", node_text(own.node->value.cluster));
         exit = write_joining(i, &own, &members, addresses, n);
         init_next(i, "leasehold node list");
+        init_web_next(i, own.node->value.https.address.n > 0 ? IP4_ANY : addresses[0]);
     }
     init_members_deinit(&members);
     own.node = node_file_free(own.node);

@@ -10,7 +10,9 @@
 
 #include "base/own.h"
 #include "server/config/read_file.h"
+#include "server/config/values.h"
 #include "server/ctl/first_files.h"
+#include "server/ctl/init_web.h"
 #include "server/ctl/json_out.h"
 #include "server/ctl/pki_order.h"
 #include "server/ctl/server_file.h"
@@ -194,6 +196,11 @@ int init_write_node(struct init *i, const struct node_config *c, const char *net
         return CTL_USAGE;
     }
 
+    uint16_t port = 0;
+
+    /* Names the address also without HTTPS, so that a line in node.yaml can switch it on. */
+    (void)values_parse_endpoint(node_text(c->listen), &o.address, &port);
+
     int r = pki_issue(&o, c->node);
 
     find_folder(i, c->node, folder);
@@ -268,11 +275,13 @@ static void print(const struct init *i)
         (void)printf("%s: the files of node %u, this machine\n", i->folder, i->here);
     }
     (void)printf(
-        "%s: the CA of cluster %s; keep it, and a copy, where nobody else can read it\n"
-        "next%s:\n",
+        "%s: the CA of cluster %s; keep it, and a copy, where nobody else can read it\n",
         i->pki,
-        i->cluster,
-        i->has_others ? ", with the package on every node" : "");
+        i->cluster);
+    if (i->may_start && init_web_start()) {
+        return;
+    }
+    (void)printf("next%s:\n", i->has_others ? ", with the package on every node" : "");
     json_array_foreach(i->next, k, command)
     {
         (void)printf("  %s\n", json_string_value(command));

@@ -9,6 +9,8 @@
 
 /* Init parts - what the ways of `leasehold init` share: the files of a node, and what to do next */
 
+enum { INIT_PEER_PORT = 6767 };
+
 struct init {
     const struct ctl_line *line;
     const char *pki;       /* where the CA is, and the files of other machines */
@@ -16,6 +18,8 @@ struct init {
     json_t *next;          /* commands, in their order */
     uint32_t here;         /* this machine's node; 0: it is none */
     bool has_others;       /* files for other machines were written */
+    uint16_t web_port;     /* of HTTPS on the new nodes; 0: they have none */
+    bool may_start; /* nothing is known that speaks against starting this machine's node at once */
     char cluster[NAME_MAX + 1];
 };
 

@@ -28,15 +28,22 @@ bool pki_order_read(const struct ctl_line *line, unsigned days, struct pki_order
 {
     const char *folder = line->values[CTL_OPTION_FOLDER];
     const char *given = line->values[CTL_OPTION_DAYS];
+    const char *https = line->values[CTL_OPTION_ADDRESS];
+    struct ip4 address = IP4_ANY;
     uint64_t n = days;
 
     if (given != NULL && (!values_parse_number(given, DAYS_MAX, &n) || n == 0)) {
         (void)ctl_fail(0, "--days: expected a whole number from 1 to %d", DAYS_MAX);
         return false;
     }
+    if (https != NULL && (!ip4_parse(https, &address) || ip4_is_any(address))) {
+        (void)ctl_fail(0, "--address: expected the address of the node, like 10.0.0.1");
+        return false;
+    }
     (void)umask(027);
     *o = (struct pki_order){
         .folder = folder == NULL ? PKI_FOLDER : folder,
+        .address = address,
         .now = wall_clock(),
         .force = line->values[CTL_OPTION_FORCE] != NULL,
     };

@@ -1,16 +1,15 @@
 #include <errno.h>
 #include <fcntl.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "server/ctl/json_out.h"
 #include "server/ctl/settings_text.h"
+#include "server/ctl/spawn.h"
 
 /* Settings compared, by diff(1): two texts in memory, which it reads as files. */
 
@@ -34,28 +33,6 @@ static int open_side(const struct side *s)
     return fd;
 }
 
-/* Runs diff with @out as its standard output. Returns its exit status, or DIFF_TROUBLE. */
-static int spawn(char *const *words, int out)
-{
-    posix_spawn_file_actions_t actions;
-    pid_t child = 0;
-    int status = 0;
-    int error = posix_spawn_file_actions_init(&actions);
-
-    if (error == 0) {
-        error = posix_spawn_file_actions_adddup2(&actions, out, STDOUT_FILENO);
-        error = error == 0 ? posix_spawnp(&child, words[0], &actions, NULL, words, environ) : error;
-        (void)posix_spawn_file_actions_destroy(&actions);
-    }
-    if (error != 0) {
-        (void)ctl_fail(0, "diff: %s", strerror(error));
-        return DIFF_TROUBLE;
-    }
-    while (waitpid(child, &status, 0) < 0 && errno == EINTR) {
-    }
-    return WIFEXITED(status) ? WEXITSTATUS(status) : DIFF_TROUBLE;
-}
-
 static int run_diff(const struct side *old, const struct side *new, int old_fd, int new_fd, int out)
 {
     char old_path[32];
@@ -70,7 +47,10 @@ static int run_diff(const struct side *old, const struct side *new, int old_fd, 
     (void)snprintf(new_path, sizeof new_path, "/dev/fd/%d", new_fd);
     (void)snprintf(old_label, sizeof old_label, "--label=%s", old->label);
     (void)snprintf(new_label, sizeof new_label, "--label=%s", new->label);
-    return spawn(words, out);
+
+    int status = ctl_spawn(words, out);
+
+    return status < 0 ? DIFF_TROUBLE : status;
 }
 
 /* The answer of --json, with what diff has written to @out. */

@@ -1,5 +1,6 @@
 #include "server/pki/make.h"
 
+#include <netinet/in.h>
 #include <openssl/bn.h>
 #include <openssl/ec.h>
 #include <openssl/x509v3.h>
@@ -62,12 +63,20 @@ static bool extend(X509 *x, const X509 *issuer, int nid, const char *value)
     return is_done;
 }
 
-static bool extend_all(X509 *x, const X509 *issuer, const char *cluster, uint32_t node)
+static bool extend_all(X509 *x, const X509 *issuer, const struct subject *s)
 {
-    char uri[NODE_URI_MAX], name[NODE_URI_MAX + 4];
-    bool is_ca = node == 0;
+    char uri[NODE_URI_MAX], address[IP4_TEXT_MAX];
+    char name[sizeof "URI:,IP:" + sizeof uri + sizeof address];
+    bool is_ca = s->node == 0;
+    bool has_address = !ip4_is_any(s->address);
 
-    (void)snprintf(name, sizeof name, "URI:%s", node_uri_format(cluster, node, uri));
+    (void)snprintf(
+        name,
+        sizeof name,
+        "URI:%s%s%s",
+        node_uri_format(s->cluster, s->node, uri),
+        has_address ? ",IP:" : "",
+        has_address ? ip4_format(s->address, address) : "");
     return extend(
                x,
                issuer,
@@ -85,11 +94,7 @@ static bool extend_all(X509 *x, const X509 *issuer, const char *cluster, uint32_
 }
 
 X509 *make_certificate(
-    const struct signer *by,
-    EVP_PKEY *key,
-    const char *cluster,
-    uint32_t node,
-    const struct life *life)
+    const struct signer *by, EVP_PKEY *key, const struct subject *subject, const struct life *life)
 {
     X509 *x = X509_new();
     const X509 *issuer = by->certificate == NULL ? x : by->certificate;
@@ -97,9 +102,9 @@ X509 *make_certificate(
     if (x != NULL && X509_set_version(x, X509_VERSION_3) == 1 && set_serial(x) &&
         set_time(X509_getm_notBefore(x), life->from) &&
         set_time(X509_getm_notAfter(x), life->until) && X509_set_pubkey(x, key) == 1 &&
-        set_subject(x, cluster, node) &&
+        set_subject(x, subject->cluster, subject->node) &&
         X509_set_issuer_name(x, X509_get_subject_name(issuer)) == 1 &&
-        extend_all(x, issuer, cluster, node) && X509_sign(x, by->key, EVP_sha256()) > 0) {
+        extend_all(x, issuer, subject) && X509_sign(x, by->key, EVP_sha256()) > 0) {
         return x;
     }
     X509_free(x);
@@ -224,6 +229,22 @@ bool make_read_names(const X509 *certificate, char *cluster, uint32_t *ret_node)
     }
     GENERAL_NAMES_free(names);
     return is_found;
+}
+
+struct ip4 make_address_of(const X509 *certificate)
+{
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    uint32_t address = 0;
+
+    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+        const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
+
+        if (name->type == GEN_IPADD && ASN1_STRING_length(name->d.iPAddress) == sizeof address) {
+            memcpy(&address, ASN1_STRING_get0_data(name->d.iPAddress), sizeof address);
+        }
+    }
+    GENERAL_NAMES_free(names);
+    return ip4_of(ntohl(address));
 }
 
 struct instant make_end_of(const X509 *certificate)

@@ -184,7 +184,8 @@ int pki_init(struct pki_order *o, const char *cluster)
     }
     ca.key = make_key();
     if (ca.key != NULL) {
-        ca.certificate = make_certificate(&ca, ca.key, cluster, 0, &life);
+        ca.certificate =
+            make_certificate(&ca, ca.key, &(struct subject){ .cluster = cluster }, &life);
     }
     r = ca.certificate != NULL ? write_ca(o, &ca) : ERR_NOMEM;
     (void)snprintf(o->cluster, sizeof o->cluster, "%s", cluster);
@@ -204,8 +205,20 @@ static int write_certificate(struct pki_order *o, uint32_t node, const X509 *cer
     return r == 0 ? written(o, path, pem_write_certificate(path.at, certificate)) : r;
 }
 
+/* Keeps the address of the last certificate, so that a renewal breaks no client of HTTPS. */
+static struct ip4 find_address(const struct pki_order *o, uint32_t node)
+{
+    X509 *last =
+        ip4_is_any(o->address) ? pem_read_certificate(path_of_node(o, node, "pem").at) : NULL;
+    struct ip4 address = last == NULL ? o->address : make_address_of(last);
+
+    X509_free(last);
+    return address;
+}
+
 static int certify(struct pki_order *o, const struct signer *ca, EVP_PKEY *key, uint32_t node)
 {
+    const struct subject subject = { o->cluster, node, find_address(o, node) };
     struct instant ca_ends = make_end_of(ca->certificate);
     struct life life = life_of(o);
     X509 *certificate;
@@ -217,7 +230,7 @@ static int certify(struct pki_order *o, const struct signer *ca, EVP_PKEY *key, 
     if (life.until.ms > ca_ends.ms) {
         life.until = ca_ends;
     }
-    certificate = make_certificate(ca, key, o->cluster, node, &life);
+    certificate = make_certificate(ca, key, &subject, &life);
     r = certificate == NULL ? ERR_NOMEM : write_certificate(o, node, certificate);
     o->ends = life.until;
     X509_free(certificate);

@@ -6,6 +6,7 @@
 #include <stdint.h>
 
 #include "base/instant.h"
+#include "base/ip4.h"
 
 /*
  * PKI - a small CA in a folder, for the certificates that nodes show each other
@@ -29,6 +30,7 @@ struct pki_order {
     const char *folder;
     struct instant now, from, until; /* wall time; the life of what is made */
     bool force;                      /* may replace existing files */
+    struct ip4 address; /* of the node's HTTPS; IP4_ANY: that of its last certificate, or none */
     /* Out: */
     char reason[PKI_REASON_MAX];
     char cluster[64];

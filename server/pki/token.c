@@ -26,6 +26,22 @@ bool token_new(char ret_text[TOKEN_TEXT_MAX])
     return true;
 }
 
+bool token_new_code(char ret_text[TOKEN_CODE_MAX])
+{
+    static const char digits[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+    uint8_t secret[TOKEN_CODE_MAX - 1];
+
+    if (getrandom(secret, sizeof secret, 0) != (ssize_t)sizeof secret) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof secret; i++) {
+        ret_text[i] = digits[secret[i] % (i == 0 ? 8 : 32)]; /* 3 bits, and 25 times 5 */
+    }
+    ret_text[sizeof secret] = '\0';
+    OPENSSL_cleanse(secret, sizeof secret);
+    return true;
+}
+
 bool token_hash(const char *text, uint8_t ret_hash[TOKEN_HASH_SIZE])
 {
     return EVP_Digest(text, strlen(text), ret_hash, NULL, EVP_sha256(), NULL) == 1;

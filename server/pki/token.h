@@ -11,11 +11,15 @@
  */
 enum {
     TOKEN_TEXT_MAX = 64, /* with its NUL */
+    TOKEN_CODE_MAX = 27, /* likewise */
     TOKEN_HASH_SIZE = 32,
 };
 
 /* Draws a token, "lht_" and 56 hex digits. Returns false if the kernel gives none. */
 bool token_new(char ret_text[TOKEN_TEXT_MAX]);
+
+/* Draws 128 bits, as 26 capitals and digits that are hard to mix up. Returns false likewise. */
+bool token_new_code(char ret_text[TOKEN_CODE_MAX]);
 
 /* Makes the SHA-256 of the text. Returns false without memory. */
 bool token_hash(const char *text, uint8_t ret_hash[TOKEN_HASH_SIZE]);

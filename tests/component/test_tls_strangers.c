@@ -56,7 +56,8 @@ static SSL_CTX *context_of_another_cluster(void)
     struct instant end = make_end_of(ca.certificate);
     struct life life = { instant_add_ms(end, -200 * 86400000L), end };
     EVP_PKEY *key = make_key();
-    X509 *forged = make_certificate(&ca, key, "home", 1, &life);
+    X509 *forged =
+        make_certificate(&ca, key, &(struct subject){ .cluster = "home", .node = 1 }, &life);
 
     require(SSL_CTX_use_certificate(context, forged) == 1);
     require(SSL_CTX_use_PrivateKey(context, key) == 1);

@@ -96,7 +96,6 @@ class Browser:
     def enter(self, node, role, page="home"):
         """Shows the token of a role, as a person does."""
         self.open(node)
-        self.driver.execute_script("sessionStorage.clear()")
         self.driver.delete_all_cookies()
         self.open(node, page)
         token = self.until(lambda: self.driver.find_element(By.ID, "token"))

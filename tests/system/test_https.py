@@ -99,7 +99,7 @@ def test_every_route_answers_who_has_its_role_or_more(node):
 
 
 def test_the_dashboard_is_for_everybody_and_tells_nothing(node):
-    files = [path for _, path, role in routes() if role == "none"]
+    files = [path for method, path, role in routes() if (method, role) == ("GET", "none")]
     assert files == ["/", "/dashboard.css", "/dashboard.js", "/dashboard/leases.js"]
     for path in [*files[:3], *(f"/dashboard/{name}" for name in scripts())]:
         status, headers, text = ask(node, "GET", path)

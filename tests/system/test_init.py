@@ -18,6 +18,7 @@ from rawclient import ACK, RawClient
 MEMBER = re.compile(r'{id: (\d+), address: "?([^"}]+)"?}')
 SSH = """#!/bin/sh
 set -e
+[ "$1" != -t ] || shift
 pid=$(sed -n "s/^${{1#root@}} //p" {folder}/addresses)
 shift
 exec nsenter -t "$pid" -m -n -r env PATH="$PATH" sh -c "$*"
@@ -188,7 +189,7 @@ def test_a_person_is_asked(office):
     terminal, inner = pty.openpty()
     process = subprocess.Popen(first.words("leasehold init"), stdin=inner, stdout=inner, stderr=inner)
     os.close(inner)
-    os.write(terminal, b"\n192.168.2.1-192.168.2.9\n192.168.1.50-192.168.1.60\nnone\n192.168.1.53\n")
+    os.write(terminal, b"\n192.168.2.1-192.168.2.9\n192.168.1.50-192.168.1.60\nnone\n192.168.1.53\nperhaps\nno\n")
     shown = b""
     try:
         while chunk := os.read(terminal, 4096):
@@ -201,3 +202,4 @@ def test_a_person_is_asked(office):
     written = first.sh("cat /etc/leasehold/network.yaml")
     assert "192.168.1.50-192.168.1.60" in written and "domain-name-servers: [192.168.1.53]" in written
     assert "routers" not in written
+    assert b"expected yes, no, or a port" in shown and "https" not in first.sh("cat /etc/leasehold/node.yaml")

@@ -22,6 +22,8 @@ MAC = "02:00:00:00:aa:01"
 REFUSED = "refused"
 COMMANDS = [
     ("status", {"cluster", "members", "networks", "pools"}),
+    ("dashboard", REFUSED),  # these nodes have no HTTPS
+    ("dashboard --sign-out", {"ended"}),
     ("lease list", {"address", "hw_address"}),
     ("lease export", {"address", "expires_at_ms"}),
     ("lease show {held}", {"address", "hostname"}),

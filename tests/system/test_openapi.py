@@ -10,6 +10,7 @@ from test_https import ask, node  # noqa: F401 (a fixture)
 with open(os.path.join(ROOT, "docs/openapi.json")) as file:
     DOCUMENT = json.load(file)
 ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
+             ("addInvitation", "409"),  # a node without HTTPS: test_json
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
              ("rejoinNode", "200")}  # one that waits outside: test_safety
 SELDOM = {"408", "429", "500", "503", "504"}  # a slow, stopped or damaged node; 429: test_https
@@ -135,6 +136,15 @@ REQUESTS = [
     ("DELETE", "/v1/reservations/192.168.77.9", None, {}, 409),
     ("DELETE", "/v1/reservations/x", None, {}, 400),
     ("GET", "/v1/access", None, {}, 200),
+    ("POST", "/v1/invitations", {"role": "read"}, {}, 200),
+    ("POST", "/v1/invitations", {"role": "king"}, {}, 400),
+    ("GET", "/v1/invitations/1", None, {}, 200),
+    ("GET", "/v1/invitations/x", None, {}, 404),
+    ("POST", "/v1/session", {"code": "A"}, {}, 409),
+    ("DELETE", "/v1/session", None, {}, 200),
+    ("DELETE", "/v1/session?all=yes", None, {}, 400),
+    ("DELETE", "/v1/sessions", None, {}, 200),
+    ("DELETE", "/v1/sessions?all=yes", None, {}, 400),
     ("GET", "/v1/clients/01020000008001", None, {}, 200),
     ("GET", "/v1/clients/x", None, {}, 400),
     ("GET", "/v1/events", None, {}, 200),
@@ -265,6 +275,13 @@ def seen(node):
         got, given, text = ask_for_text(node, method, path, body_of(body), headers)
         assert got == status, (method, path, got, text)
         found.add(check(method, path, got, given, text))
+    typed = {"Content-Type": "application/json"}
+    for method, token, headers, status in (("POST", node.tokens["read"], typed, 200), ("POST", "lht_wrong", typed, 401),
+                                           ("POST", node.tokens["read"], {}, 403),
+                                           ("DELETE", None, {"Cookie": "__Host-leasehold-1=A"}, 403)):
+        got, given, text = ask(node, method, "/v1/session", body=body_of(token and {"token": token}), headers=headers)
+        assert got == status, (method, got, text)
+        found.add(check(method, "/v1/session", got, given, text))
     for path, methods in DOCUMENT["paths"].items():
         for method, operation in methods.items():
             at = re.sub(r"\{\w+\}", "1", path)

@@ -29,12 +29,42 @@ TEST(a_name_that_its_owner_lets_point_here_is_no_name_of_ours)
     assert_false(browser_is_ours("1.2.3.4.x", NULL));
 }
 
+TEST(a_session_is_for_the_page_of_the_same_origin)
+{
+    assert_true(browser_is_same_origin("dhcp.example:8443", "https://dhcp.example:8443"));
+    assert_true(browser_is_same_origin("10.0.0.1:8443", NULL));
+    assert_false(browser_is_same_origin("10.0.0.1:8443", "https://10.0.0.1"));
+    assert_false(browser_is_same_origin("10.0.0.1:8443", "http://10.0.0.1:8443"));
+    assert_false(browser_is_same_origin("10.0.0.1:8443", "null"));
+    assert_false(browser_is_same_origin(NULL, "https://"));
+    assert_true(browser_is_guarded_type("Application/JSON; charset=utf-8"));
+    assert_true(browser_is_guarded_type("application/yaml"));
+    assert_false(browser_is_guarded_type("text/plain; application/json"));
+    assert_false(browser_is_guarded_type("application/json,text/plain"));
+    assert_false(browser_is_guarded_type("application/json; a=b, text/plain"));
+    assert_false(browser_is_guarded_type(NULL));
+}
+
+TEST(a_browser_is_not_taken_for_those_that_it_imitates)
+{
+    const char *edge = "Mozilla/5.0 (Windows NT 10.0) Chrome/120.0 Safari/537.36 Edg/120.0";
+    const char *phone = "Mozilla/5.0 (Linux; Android 10) Chrome/120.0 Mobile Safari/537.36";
+
+    assert_string_equal(browser_name(edge), "Edge");
+    assert_string_equal(browser_name(phone), "Chrome");
+    assert_string_equal(browser_system(phone), "Android");
+    assert_null(browser_name("\033[2J"));
+    assert_null(browser_system(NULL));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_program_and_the_dashboard_may_ask),
         cmocka_unit_test(a_page_of_another_site_may_not),
         cmocka_unit_test(a_name_that_its_owner_lets_point_here_is_no_name_of_ours),
+        cmocka_unit_test(a_session_is_for_the_page_of_the_same_origin),
+        cmocka_unit_test(a_browser_is_not_taken_for_those_that_it_imitates),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

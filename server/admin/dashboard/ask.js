@@ -1,9 +1,8 @@
-// Questions to the node. The token is kept for this tab, until it is closed.
+// Asks the node. Over HTTPS the browser adds the cookie of the session, which no script can read.
 
 const PATIENCE_MS = 20000;
-const TOKEN = "leasehold-token";
 
-export class Refused extends Error {} // another token is needed
+export class Refused extends Error {} // nobody is signed in
 
 // In the node's own words; later it may be. `problem` is the whole answer.
 export class Unable extends Error {
@@ -14,17 +13,12 @@ export class Unable extends Error {
   }
 }
 
-export const hasToken = () => sessionStorage.getItem(TOKEN) !== null;
-export const keepToken = (token) => sessionStorage.setItem(TOKEN, token);
-export const forgetToken = () => sessionStorage.removeItem(TOKEN);
-
 export async function ask(path, { method = "GET", body, headers = {}, signal } = {}) {
   const patience = AbortSignal.timeout(PATIENCE_MS);
-  const token = sessionStorage.getItem(TOKEN);
   const answer = await fetch(path, {
     method,
     body: body === undefined || typeof body === "string" ? body : JSON.stringify(body),
-    headers: { ...headers, ...(token ? { Authorization: `Bearer ${token}` } : {}) },
+    headers: { "Content-Type": "application/json", ...headers }, // which no other site can send
     cache: "no-store",
     signal: signal && AbortSignal.any ? AbortSignal.any([signal, patience]) : patience,
   });
@@ -43,7 +37,7 @@ export async function sql(text) {
 // A change of what was seen as `version`; somebody else may have been faster.
 export const ifMatch = (version) => ({ "If-Match": `"${version}"` });
 
-/* --- what the token may do --- */
+/* --- what the person may do --- */
 
 const ROLES = ["none", "read", "operate", "admin"];
 export const access = { name: "", role: "none" };

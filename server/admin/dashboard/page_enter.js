@@ -1,23 +1,58 @@
-// Shows the way in.
+// Signs in by a link of the command line, or by a token.
 
-import { button, h, nodeLink } from "./dom.js";
-import { access, forgetToken, hasToken, keepToken } from "./ask.js";
-import { changed, state } from "./state.js";
-import { sentence } from "./words.js";
+import { button, draw, h, nodeLink } from "./dom.js";
+import { access, ask, Refused, Unable } from "./ask.js";
+import { changed, keep, where } from "./state.js";
+import { act, tell } from "./tell.js";
+import { exact, sentence } from "./words.js";
 
-export async function arrive() {}
+const MAY = { read: "look at everything", operate: "change machines, but no settings", admin: "change everything" };
+const refusal = h("p", { class: "refusal", role: "alert" });
 
-export const signedIn = () => hasToken() && [`Signed in as ${access.name}. `, button("Sign out", () => (forgetToken(), changed()), "plain")];
+async function signIn(body) {
+  try {
+    const { name, role } = await ask("/v1/session", { method: "POST", body });
+    draw(refusal);
+    tell(`You are signed in as ${name}. You may ${MAY[role]}.`);
+    return true;
+  } catch (error) {
+    draw(refusal, error instanceof Refused || error instanceof Unable ? sentence(error.message) : "This node does not answer.");
+    return false;
+  }
+}
+
+// Takes the code out of the address first, so that no bookmark or history keeps it.
+export async function arrive() {
+  const { name, query } = where();
+  if (name !== "enter") return;
+  keep("home");
+  if (query.code && !(await signIn({ code: query.code }))) tell(refusal.textContent); // for who is signed in already
+}
+
+const signOut = () => act(async () => {
+  await ask("/v1/session", { method: "DELETE" });
+  draw(refusal);
+  return { told: "You are signed out." };
+});
+
+export const signedIn = () => access.by === "session"
+  && [h("span", { title: `Until ${exact(access.ends_at)}` }, `Signed in as ${access.name}. `), button("Sign out", signOut, "plain")];
+
 export const continueAt = (member) => nodeLink(`Continue at node ${member.node}`, member.https, location.hash.slice(1));
 
 export function render() {
-  const token = h("input", { id: "token", type: "password", autocomplete: "off", pattern: "[!-~]+", required: true });
-  const use = (event) => {
+  const token = h("input", { id: "token", type: "password", autocomplete: "current-password", required: true });
+  const use = async (event) => {
     event.preventDefault();
-    keepToken(token.value.trim());
-    changed();
+    if (await signIn({ token: token.value.trim() })) await changed();
+    else token.select();
   };
-  return { title: "Sign in", content: h("form", { class: "door", onsubmit: use }, h("h1", {}, "Sign in"),
-    h("label", { for: "token" }, "Token"), token, h("p", { class: "refusal", role: "alert" }, hasToken() && sentence(state.refusal)),
-    h("button", { class: "button main" }, "Sign in")) };
+  return { title: "Sign in", content: h("section", { class: "door" },
+    h("span", { class: "mark large", "aria-hidden": "true" }, Array.from({ length: 6 }, () => h("i"))),
+    h("h1", {}, "Sign in"), refusal,
+    h("p", {}, `Run this on the node ${location.hostname}. It prints a link that signs you in.`),
+    h("pre", {}, h("code", {}, "leasehold dashboard")),
+    h("p", { class: "quiet" }, "The link works once, for two minutes. The command then says who used it."),
+    h("details", {}, h("summary", {}, "Use a token instead"), h("form", { class: "field", onsubmit: use },
+      h("label", { for: "token" }, "Token"), token, h("button", { class: "button main" }, "Sign in")))) };
 }

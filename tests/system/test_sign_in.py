@@ -1,0 +1,272 @@
+"""The ways into the dashboard: the link of `leasehold dashboard`, a token, and `leasehold init` for a new user."""
+import hashlib
+import http.client
+import json
+import os
+import pty
+import re
+import select
+import socket
+import ssl
+import subprocess
+
+import pytest
+from browser import Browser
+from conftest import LEASEHOLD, network, no_crash
+from faults import make_skewable, skewed
+from https import PORT, ROLES, offer
+from lab import PATIENCE_S, Inside, Lab, wait_for
+from office import Office, Page, printed
+from test_https import ask
+from test_init import machine, refused
+
+JSON = {"Content-Type": "application/json"}
+BLOCK = "/v1/blocks/address/192.168.77.181"
+
+
+class Terminal:
+    """A command in front of a person."""
+
+    def __init__(self, words):
+        self.outer, inner = pty.openpty()
+        self.process = subprocess.Popen(words, stdin=inner, stdout=inner, stderr=inner)
+        os.close(inner)
+        self.unread = ""
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.process.kill()
+        self.process.wait()
+        os.close(self.outer)
+
+    def shows(self, pattern):
+        """Reads on until there is this, and returns it."""
+        while not (found := re.search(pattern, self.unread)):
+            assert select.select([self.outer], [], [], PATIENCE_S)[0], self.unread
+            try:
+                self.unread += os.read(self.outer, 4096).decode()
+            except OSError:  # its other end is closed
+                pytest.fail(f"no {pattern} in {self.unread}")
+        self.unread = self.unread[found.end():]
+        return found[0]
+
+    def answer(self, question, words=""):
+        self.shows(question + r"[^\n]*: $")
+        os.write(self.outer, f"{words}\n".encode())
+
+    def link(self):
+        return self.shows(r"https://\S+(?=\s)")
+
+    def ends(self):
+        return self.process.wait(PATIENCE_S)
+
+
+@pytest.fixture(scope="module")
+def node():
+    with Lab(LEASEHOLD, nodes=1) as lab:
+        offer(lab.nodes[1])
+        make_skewable(lab, lab.nodes[1])
+        lab.start(network())
+        yield lab.nodes[1]
+        no_crash(lab)
+
+
+def code_of(node, *words):
+    return json.loads(node.ctl("dashboard", "--json", *words))["url"].partition("#enter?code=")[2]
+
+
+def offer_of(node, source="127.0.0.1", headers=JSON, **secret):
+    return ask(node, "POST", "/v1/session", body=json.dumps(secret), source=source, headers=headers)
+
+
+def session(node, **secret):
+    """The headers of a browser that has signed in."""
+    status, headers, text = offer_of(node, **secret)
+    assert status == 200, text
+    return {**JSON, "Cookie": headers["Set-Cookie"].split(";")[0], "Origin": f"https://{node.address}"}
+
+
+def status_of(node, headers, method="GET", path="/v1/access"):
+    return ask(node, method, path, headers=headers)[0]
+
+
+def test_a_link_gives_its_role_in_the_name_of_its_maker(node):
+    for role in ROLES:
+        mine = session(node, code=code_of(node, "--role", role))
+        access = json.loads(ask(node, "GET", "/v1/access", headers=mine)[2])
+        assert (access["role"], access["name"], access["by"]) == (role, "root at 127.0.0.1", "session")
+        assert status_of(node, mine, "PUT", BLOCK) == (403 if role == "read" else 200)
+        assert status_of(node, mine, "POST", "/v1/nodes/1:resume") == (200 if role == "admin" else 403)
+        assert status_of(node, mine, "POST", "/v1/invitations") == 403
+    assert node.sql("select author from blocks") == [("root at 127.0.0.1",)]
+    assert subprocess.run([LEASEHOLD, "dashboard", "--role", "king"], capture_output=True).returncode == 2
+
+
+def test_no_script_reads_the_cookie_and_no_log_has_a_secret(node):
+    code = code_of(node)
+    _, headers, text = offer_of(node, code=code)
+    cookie, *attributes = headers["Set-Cookie"].split("; ")
+    assert cookie.startswith("__Host-")
+    assert set(attributes) == {"Path=/", "Max-Age=43200", "Secure", "HttpOnly", "SameSite=Strict"}
+    assert wait_for(lambda: "event=signed-in" in node.log_text())
+    assert not [secret for secret in (code, cookie.partition("=")[2]) if secret in text + node.log_text()]
+
+
+def test_another_site_can_use_neither_a_session_nor_a_link(node):
+    mine, code = session(node, code=code_of(node)), code_of(node)
+    path = "/v1/blocks/address/192.168.77.182"
+    for wrong in ({"Origin": "https://other.example"}, {"Origin": f"https://{node.address}:444"}, {"Origin": "null"},
+                  {"Content-Type": "text/plain"}, {"Content-Type": "application/x-www-form-urlencoded"}):
+        assert status_of(node, {**mine, **wrong}, "PUT", path) == 403, wrong
+        assert status_of(node, {**mine, **wrong}, "DELETE", "/v1/session") == 403, wrong
+        assert offer_of(node, headers={**JSON, **wrong}, code=code)[0] == 403, wrong
+    assert status_of(node, {**mine, "Origin": "https://other.example"}) == 403
+    assert "192.168.77.182" not in node.ctl("block", "list")
+    assert status_of(node, mine, "PUT", path) == 200 and session(node, code=code)
+
+
+def test_wrong_codes_lock_their_address_out_and_old_cookies_do_not(node):
+    code = code_of(node)
+    for wrong in ("", code[:-1], code + "0", "A" * 4000, "ä", *"12345"):
+        assert offer_of(node, "127.0.8.1", code=wrong)[0] == 401
+    assert offer_of(node, "127.0.8.1", code=code)[0] == 429
+    assert offer_of(node, "127.0.8.1", token=node.tokens["read"])[0] == 429
+    for wrong in ({}, {"code": 1}, {"code": code, "token": "x"}, {"code": code, "role": "admin"}):
+        assert offer_of(node, **wrong)[0] == 400
+    for _ in range(12):
+        assert status_of(node, {"Cookie": f"__Host-leasehold-1={code}"}) == 401
+    assert session(node, code=code)
+
+
+def follow(node, headers):
+    with Inside(node.namespace):
+        plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S)
+    connection = http.client.HTTPSConnection(node.address)
+    connection.sock = ssl.create_default_context(cafile=node.pem).wrap_socket(plain, server_hostname=node.address)
+    connection.request("GET", "/v1/events?follow=yes", headers=headers)
+    answer = connection.getresponse()
+    assert answer.status == 200
+    return answer
+
+
+def test_sessions_end_with_their_token_or_all_at_once(node):
+    def token(*words):
+        return subprocess.run([LEASEHOLD, "token", *words, "--tokens", node.tokens_file], check=True,
+                              capture_output=True, text=True).stdout.strip()
+    node.ctl("dashboard", "--sign-out")
+    secret = token("add", "guest", "--role", "admin")
+    passed_on = json.loads(ask(node, "POST", "/v1/invitations", secret)[2])["url"].partition("code=")[2]
+    guests, other = [session(node, token=secret), session(node, code=passed_on)], session(node, code=code_of(node))
+    token("remove", "guest")
+    assert [status_of(node, one) for one in (*guests, other)] == [401, 401, 200]
+
+    stream, unused = follow(node, other), code_of(node)
+    assert "signed out 1 browser of" in node.ctl("dashboard", "--sign-out")
+    assert status_of(node, other) == offer_of(node, "127.0.8.2", code=unused)[0] == 401
+    assert wait_for(lambda: not stream.readline(), interval=0)
+
+
+def test_a_link_ends_after_two_minutes_and_a_session_after_twelve_hours(node):
+    mine = session(node, code=code_of(node))
+    with Terminal([LEASEHOLD, "dashboard", "--socket", node.socket]) as terminal:
+        code = terminal.link().partition("code=")[2]
+        with skewed(node.lab, node, 121 * 1000):
+            assert offer_of(node, "127.0.8.3", code=code)[0] == 401
+            assert terminal.shows("nobody used the link") and terminal.ends() == 1
+            assert status_of(node, mine) == 200
+    with skewed(node.lab, node, (12 * 3600 + 1) * 1000):
+        assert status_of(node, mine) == 401
+
+
+@pytest.fixture(scope="module")
+def office():
+    with Office() as made:
+        made.first, made.second = (machine(made, n, f"192.168.1.{n + 1}") for n in (1, 2))
+        made.first.sh("mkdir -p /run/systemd/system")
+        yield made
+
+
+@pytest.fixture(scope="module")
+def browser(office):
+    made = Browser(office.lab.add_client("desk", "02:00:00:00:ee:01"), office.lab.folder)
+    office.lab.ip(office.lab.namespaces[-1], "address", "add", "192.168.1.77/24", "dev", "eth0")
+    yield made
+    made.close()
+
+
+def visit(browser, url):
+    browser.driver.get("about:blank")
+    browser.driver.get(url)
+
+
+def test_a_new_user_presses_enter_and_is_signed_in(office, browser):
+    with Terminal(office.first.words("leasehold init")) as terminal:
+        for question in ("the nodes", "to give away", "router", "DNS", "web page", "start the node"):
+            terminal.answer(question)
+        url = terminal.link()
+        shown = ssl.PEM_cert_to_DER_cert(ssl.get_server_certificate(("192.168.1.2", PORT)))
+        assert terminal.shows(r"(\w\w:){31}\w\w") == hashlib.sha256(shown).digest().hex(":").upper()
+        visit(browser, url)
+        browser.sees("Seen by node 1", "Signed in as root at 192.168.1.77", "You may change everything")
+        assert browser.driver.current_url == "https://192.168.1.2:8443/#home"
+        assert terminal.shows(r"Signed in from 192\.168\.1\.77 \(Chrome on Linux\)") and terminal.ends() == 0
+    assert browser.driver.execute_script("return document.cookie + sessionStorage.length + localStorage.length") == "00"
+    assert "level=error" not in office.first.log()
+
+    browser.driver.switch_to.new_window("tab")
+    visit(browser, "https://192.168.1.2:8443/#cluster")
+    browser.press("Sign out")
+    browser.sees("leasehold dashboard")
+    browser.driver.close()
+    browser.driver.switch_to.window(browser.driver.window_handles[0])
+    browser.sees("leasehold dashboard")
+
+    visit(browser, url)
+    browser.sees("This link was used already")
+    browser.press("Use a token instead")
+    browser.type("Token", "lht_wrong\n")
+    browser.sees("does not know the token")
+    browser.looks_right("enter")
+    browser.type("Token", office.first.sh("leasehold token add desk --role operate"))  # with its Enter
+    browser.sees("Signed in as token desk", "You may change machines")
+
+    typed = Page("DASHBOARD.md").block("leasehold dashboard").strip()
+    browser.driver.get(office.first.sh(f"{typed} --role read").split()[0])  # into the tab that is open
+    browser.sees("Signed in as root", "You may look at everything")
+    assert not browser.complaints()
+
+
+def test_a_node_that_joins_gets_the_page_too_and_a_renewal_keeps_its_address(office, browser):
+    first = office.first
+    *lines, last = printed(first.sh("leasehold init --join 192.168.1.3"))
+    assert last == "leasehold dashboard"
+    for line in lines:
+        first.sh(line)
+    assert "join: yes" in first.sh("cat /etc/leasehold/node.yaml")
+    office.second.write("/run/token", office.second.sh("leasehold token add desk --role admin"))
+    first.sh("leasehold pki renew 2")
+    office.second.sh("install -m 0644 pki/node-2.pem /etc/leasehold/node.pem")
+    far = "leasehold dashboard --node https://192.168.1.3:8443 --ca /etc/leasehold/ca.pem --token-file /run/token"
+    assert wait_for(lambda: office.second.try_(far) == 0), office.second.log()
+    visit(browser, office.second.sh(far).split()[0])
+    browser.sees("Seen by node 2", "Signed in as token desk at 192.168.1.77")
+
+
+def test_without_a_terminal_no_port_opens_unasked(office):
+    one, page = machine(office, 3, "192.168.1.4"), Page("DASHBOARD.md")
+    alone = "leasehold init --subnet 10.9.0.0/24 --folder alone"  # where no other server is looked for
+    assert "--web: expected yes, no, or a port" in refused(one, f"{alone} --web 6767")
+    with Inside(one.namespace), socket.create_server(("192.168.1.4", PORT)):
+        assert printed(one.sh(f"{alone}-2 --web yes"))[-1] == "leasehold dashboard"
+    assert "192.168.1.4:8444" in one.sh("cat /etc/leasehold/node.yaml")
+
+    assert printed(one.sh(f"{alone} --force")) == ["systemctl enable --now leasehold", "leasehold status"]
+    one.sh("systemctl start leasehold")
+    assert page.block("ssh -N").partition("root@")[0] in one.sh(page.block("leasehold dashboard"))
+    assert "no api: https" in refused(one, "leasehold dashboard --role read")
+    one.write("/etc/leasehold/node.yaml", page.block("https:").replace("192.168.1.2", "192.168.1.4"), how=">>")
+    one.sh("systemctl restart leasehold")
+    assert one.sh("leasehold dashboard").startswith("https://192.168.1.4:8443/#enter?code=")
+    page.all_used()

@@ -1,0 +1,186 @@
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "server/admin/sessions.h"
+#include "support/folder.h"
+#include "support/test.h"
+
+/* How long links and sessions last, and how many there can be. */
+
+static struct sessions *sessions;
+static const struct moment start = { 5000, 1700000000000 };
+static const struct session_guest guest = { { 0x0a000001 }, "Firefox", "Linux" };
+static const struct grant reader = { .role = ROLE_READ, .author = "root" };
+static char code[TOKEN_CODE_MAX];
+static struct grant found;
+
+static int set_up(void **state)
+{
+    (void)state;
+    return sessions_new(&sessions);
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    sessions = sessions_free(sessions);
+    return 0;
+}
+
+static struct moment after(int64_t monotonic_ms, int64_t wall_ms)
+{
+    return (struct moment){ start.monotonic_ms + monotonic_ms, start.wall_ms + wall_ms };
+}
+
+static bool redeem(const char *text, struct moment now)
+{
+    return sessions_redeem(sessions, text, &guest, now, &found);
+}
+
+static enum session_link_state state_of(uint64_t number, struct moment now)
+{
+    struct session_guest seen;
+
+    return sessions_follow(sessions, number, now, &seen);
+}
+
+static struct pass begin(struct grant grant)
+{
+    char secret[TOKEN_CODE_MAX];
+
+    assert_true(sessions_begin(sessions, &grant, start, secret));
+    return sessions_note(sessions, secret);
+}
+
+static bool is_open(struct pass pass, struct moment now)
+{
+    return sessions_find(&pass, now, &found);
+}
+
+TEST(a_link_works_once_and_tells_who_came)
+{
+    uint64_t number = sessions_invite(sessions, &reader, start, code);
+    struct session_guest seen;
+
+    assert_int_equal(strlen(code), 26);
+    assert_false(redeem("", start));
+    assert_false(redeem(code + 1, start));
+    assert_false(is_open(sessions_note(sessions, code), start)); /* a code is no cookie */
+    assert_int_equal(state_of(number, start), SESSION_LINK_WAITING);
+    assert_true(redeem(code, after(SESSION_LINK_MS - 1, SESSION_LINK_MS - 1)));
+    assert_int_equal(found.role, ROLE_READ);
+    assert_false(redeem(code, start));
+    assert_int_equal(sessions_follow(sessions, number, start, &seen), SESSION_LINK_USED);
+    assert_true(ip4_equal(seen.from, guest.from));
+    assert_int_equal(state_of(0, start), SESSION_LINK_UNKNOWN);
+    assert_int_equal(state_of(number + 1, start), SESSION_LINK_UNKNOWN);
+}
+
+TEST(either_clock_ends_links_and_sessions_for_good)
+{
+    for (int64_t is_wall = 0; is_wall < 2; is_wall++) {
+        uint64_t number = sessions_invite(sessions, &reader, start, code);
+        struct pass pass = begin(reader);
+
+        assert_false(redeem(code, after(!is_wall * SESSION_LINK_MS, is_wall * SESSION_LINK_MS)));
+        assert_false(redeem(code, start));
+        assert_int_equal(state_of(number, start), SESSION_LINK_ENDED);
+        assert_true(is_open(pass, after(SESSION_MS - 1, SESSION_MS - 1)));
+        assert_false(is_open(pass, after(!is_wall * SESSION_MS, is_wall * SESSION_MS)));
+        assert_false(is_open(pass, start));
+    }
+}
+
+TEST(one_signs_out_or_all)
+{
+    struct pass one = begin(reader);
+    struct pass other = begin(reader);
+
+    assert_int_not_equal(sessions_invite(sessions, &reader, start, code), 0);
+    assert_true(sessions_end(&one, start));
+    assert_false(sessions_end(&one, start));
+    assert_true(is_open(other, start));
+    assert_int_equal(sessions_end_all(sessions, start), 1);
+    assert_false(is_open(other, start));
+    assert_false(redeem(code, start));
+}
+
+TEST(one_too_many_ends_the_oldest)
+{
+    struct pass first = begin(reader);
+    struct pass second = begin(reader);
+    uint64_t number = sessions_invite(sessions, &reader, start, code);
+    char later[TOKEN_CODE_MAX];
+
+    for (unsigned i = 2; i <= SESSIONS_MAX; i++) {
+        assert_true(is_open(first, start));
+        (void)begin(reader);
+    }
+    assert_false(is_open(first, start));
+    assert_true(is_open(second, start));
+    for (unsigned i = 0; i < SESSION_LINKS_MAX; i++) {
+        assert_int_equal(state_of(number, start), SESSION_LINK_WAITING);
+        assert_int_not_equal(sessions_invite(sessions, &reader, start, later), 0);
+    }
+    assert_int_equal(state_of(number, start), SESSION_LINK_UNKNOWN);
+    assert_false(redeem(code, start));
+}
+
+static void write_token(const char *path, const struct token_entry *entry)
+{
+    char line[TOKEN_LINE_MAX];
+    FILE *out = fopen(path, "w");
+
+    assert_non_null(out);
+    (void)fputs(token_line(entry, line), out);
+    (void)fclose(out);
+    assert_int_equal(chmod(path, 0640), 0);
+}
+
+TEST(a_token_ends_no_sessions_but_its_own_and_takes_them_along)
+{
+    char folder[FOLDER_PATH_MAX];
+    char path[FOLDER_PATH_MAX + 16];
+    struct token_entry entry = { .name = "desk", .role = ROLE_ADMIN };
+    struct tokens *tokens = NULL;
+
+    folder_make(folder);
+    (void)snprintf(path, sizeof path, "%s/tokens", folder);
+    assert_true(token_hash("lht_desk", entry.hash));
+    write_token(path, &entry);
+    assert_int_equal(tokens_new(&tokens, path), 0);
+
+    struct grant desk = { .role = ROLE_ADMIN, .token = tokens_note(tokens, "Bearer lht_desk") };
+    struct pass other = begin(reader);
+    struct pass first = begin(desk);
+    struct pass last = first;
+
+    for (unsigned i = 0; i < SESSIONS_MAX; i++) {
+        last = begin(desk);
+    }
+    assert_false(is_open(first, start));
+    assert_true(is_open(last, start));
+    assert_int_not_equal(sessions_invite(sessions, &desk, start, code), 0);
+    entry.role = ROLE_READ;
+    write_token(path, &entry);
+    assert_false(is_open(last, start));
+    assert_false(redeem(code, start));
+    assert_true(is_open(other, start));
+    tokens = tokens_free(tokens);
+    folder_remove(folder);
+}
+
+int main(void)
+{
+#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        CASE(a_link_works_once_and_tells_who_came),
+        CASE(either_clock_ends_links_and_sessions_for_good),
+        CASE(one_signs_out_or_all),
+        CASE(one_too_many_ends_the_oldest),
+        CASE(a_token_ends_no_sessions_but_its_own_and_takes_them_along),
+    };
+
+    return cmocka_run_group_tests_name("sessions", tests, NULL, NULL);
+}
