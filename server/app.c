@@ -142,11 +142,15 @@ static unsigned own_networks(void *data, struct network_status networks[NETWORKS
 {
     struct app *a = data;
     const struct node_config *c = &a->file->value;
+    struct network_status *next = networks;
 
     for (unsigned i = 0; i < c->n_links; i++) {
         struct udp_link_status link = udp_link_status(a->udp, i);
 
-        networks[i] = (struct network_status){
+        if (node_link_is_vacant(&c->links[i])) {
+            continue;
+        }
+        *next = (struct network_status){
             .network = c->links[i].network,
             .link_up = link.is_up,
             .socket_open = link.is_open && !link.relays_only,
@@ -155,13 +159,14 @@ static unsigned own_networks(void *data, struct network_status networks[NETWORKS
             .server_id = link.local,
             .n_other_ids = link.n_others,
         };
-        memcpy(networks[i].other_ids, link.others, link.n_others * sizeof *link.others);
-        app_service_describe(a, i, &networks[i]);
+        memcpy(next->other_ids, link.others, link.n_others * sizeof *link.others);
+        app_service_describe(a, i, next);
         if (a->exchanges != NULL) { /* the host begins first */
-            exchanges_describe(a->exchanges, &networks[i]);
+            exchanges_describe(a->exchanges, next);
         }
+        next++;
     }
-    return c->n_links;
+    return (unsigned)(next - networks);
 }
 
 static void tell_heard(void *data, struct heard *ret_heard)

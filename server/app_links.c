@@ -76,7 +76,9 @@ static void tell(struct app *a, unsigned link, bool is_misplaced)
     const struct network *fitting =
         placement_fitting(store_map(a->store), state->addresses, state->n_addresses);
     struct bytes fits = fitting == NULL ? bytes_of_text("none") : fitting->name;
-    const char *next = network_map_by_name(store_map(a->store), l->network) == NULL
+    const char *next = a->file->value.links_are_auto
+                           ? "give the interface an address in the network"
+                       : network_map_by_name(store_map(a->store), l->network) == NULL
                            ? "correct `links` of node.yaml, or the name in the settings"
                            : "correct `links` of node.yaml; where it is right, add `answer: all`, "
                              "or `answer: relays`";
@@ -122,6 +124,7 @@ void app_links_tick(struct app *a)
 {
     struct instant now = app_monotonic(a);
 
+    app_auto_links_follow(a);
     for (unsigned i = 0; i < a->file->value.n_links; i++) {
         struct udp_link_status status = udp_link_status(a->udp, i);
         bool is_wrong = is_misplaced(a, i, status.relays_only);
@@ -138,7 +141,10 @@ int app_links_open(struct app *a)
     int r = addresses_new(&a->addresses);
 
     for (unsigned i = 0; i < NETWORKS_MAX; i++) {
-        a->misplaced[i] = (struct event_latch){ .on_ms = 1000, .off_ms = 1000 };
+        a->misplaced[i] = APP_MISPLACED_LATCH;
+    }
+    if (r == 0) {
+        app_auto_links_follow(a);
     }
     return r == 0 ? 0 : r == ERR_IO ? APP_REFUSED : APP_INTERNAL;
 }

@@ -49,6 +49,7 @@ static void note(
         .kind = kind,
         .network = network,
         .name = bytes_of_text(if_indextoname(own->index, interface) == NULL ? "" : interface),
+        .reason = bytes_of_text(a->file->value.links_are_auto ? FINDING_REASON_AUTO : ""),
         .address = own->address,
     };
 

@@ -153,18 +153,29 @@ static void remove_left_over(struct app *a)
     udp_refresh(a->udp);
 }
 
+static void begin(struct app *a, unsigned link)
+{
+    a->services[link] = (struct service){
+        .port = &a->service_port,
+        .link = link,
+        .node = a->file->value.node,
+        .has_it = SERVICE_LATCH,
+    };
+}
+
+void app_service_end(struct app *a, unsigned link)
+{
+    service_stop(&a->services[link], a->file->value.links[link].network);
+    begin(a, link);
+}
+
 int app_service_open(struct app *a)
 {
     a->service_port = (struct service_port){
         .data = a, .put = put, .remove = remove_address, .announce = announce
     };
-    for (unsigned i = 0; i < a->file->value.n_links; i++) {
-        a->services[i] = (struct service){
-            .port = &a->service_port,
-            .link = i,
-            .node = a->file->value.node,
-            .has_it = SERVICE_LATCH,
-        };
+    for (unsigned i = 0; i < LINKS_MAX; i++) {
+        begin(a, i);
     }
     remove_left_over(a);
     a->service_timer.data = a;
@@ -178,6 +189,6 @@ void app_service_stop(struct app *a)
 {
     (void)uv_timer_stop(&a->service_timer);
     for (unsigned i = 0; i < a->file->value.n_links; i++) {
-        service_stop(&a->services[i], a->file->value.links[i].network);
+        app_service_end(a, i);
     }
 }

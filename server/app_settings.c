@@ -148,7 +148,7 @@ static void log_links(const struct app *a)
 {
     const struct network_map *map = store_map(a->store);
 
-    for (unsigned i = 0; i < a->file->value.n_links; i++) {
+    for (unsigned i = 0; i < a->file->value.n_links && !a->file->value.links_are_auto; i++) {
         const struct node_link *link = &a->file->value.links[i];
 
         if (network_map_by_name(map, link->network) == NULL) {

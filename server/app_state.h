@@ -66,6 +66,9 @@ struct app {
     struct admin *admin;
 
     struct addresses *addresses;
+    struct node_link links[LINKS_MAX]; /* of `links: auto`; `file` lends them to all */
+    unsigned next_link;
+    struct kept_name *link_names;
     struct event_latch misplaced[NETWORKS_MAX]; /* by link */
     struct instant networks_looked_at;
     struct service_port service_port;
@@ -95,6 +98,11 @@ void app_settings_tick(struct app *a);
 /* app_links.c: checks whether the interfaces are in the networks of node.yaml */
 int app_links_open(struct app *a); /* 0 or an app_exit */
 void app_links_tick(struct app *a);
+
+#define APP_MISPLACED_LATCH ((struct event_latch){ .on_ms = 1000, .off_ms = 1000 })
+
+/* app_auto_links.c: begins and ends links under `links: auto`. Call every tick. */
+void app_auto_links_follow(struct app *a);
 
 /* Serve as functions of udp_port; @data: the app. */
 bool app_link_is_for_all(void *data, unsigned link, const struct link_state *state);
@@ -131,6 +139,7 @@ void app_networks_tick(struct app *a);
 /* app_service.c: the service addresses of the networks */
 int app_service_open(struct app *a); /* 0 or an app_exit; what a killed node left is removed */
 void app_service_stop(struct app *a);
+void app_service_end(struct app *a, unsigned link); /* before the link ends */
 void app_service_describe(struct app *a, unsigned link, struct network_status *network);
 
 /* Returns whether @address is a network's service address, and so none of this node's own. */

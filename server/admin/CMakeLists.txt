@@ -48,6 +48,7 @@ add_library(admin STATIC
   http_arguments.c
   http_route.c
   import_read.c
+  interfaces.c
   lease_filter.c
   lease_import.c
   lease_routes.c

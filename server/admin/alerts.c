@@ -283,8 +283,10 @@ static void look_at_network(
         warn(
             a,
             ALERT_IS_NO_INTERFACE,
-            "there is no interface %s; see links in node.yaml",
-            interface);
+            "there is no interface %s; %s",
+            interface,
+            status->links_auto ? "bring it back, or start the node again to serve without it"
+                               : "see links in node.yaml");
     } else if (!network->up) {
         warn(a, ALERT_IS_LINK_DOWN, "the link %s of this node is down", interface);
     } else if (!network->open) {
@@ -293,11 +295,11 @@ static void look_at_network(
         warn(
             a,
             ALERT_IS_LINK_MISPLACED,
-            "%s has no address in it%s%s: this node answers only relays there; see links in "
-            "node.yaml",
+            "%s has no address in it%s%s: this node answers only relays there; %s",
             interface,
             fitting[0] == '\0' ? "" : ", but in ",
-            fitting);
+            fitting,
+            status->links_auto ? "give it one" : "see links in node.yaml");
     } else if (network->filtered) {
         warn(
             a,

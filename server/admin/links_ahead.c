@@ -1,9 +1,12 @@
 #include "server/admin/links_ahead.h"
 
-#include "server/io/address.h"
+#include <string.h>
+
+#include "server/io/link.h"
+#include "server/policy/auto_links.h"
 #include "server/policy/placement.h"
 
-enum { SEEN_MAX = NETWORKS_MAX * MEMBERS_MAX };
+enum { SEEN_MAX = NETWORKS_MAX * (MEMBERS_MAX + 1) };
 
 struct seen_link {
     struct bytes network, interface;
@@ -15,6 +18,7 @@ struct seen_link {
 };
 
 struct seen_links {
+    bool is_auto;
     unsigned n;
     struct seen_link at[SEEN_MAX];
     struct outlook_link judged[SEEN_MAX];
@@ -63,8 +67,11 @@ static bool see(struct call *call, const struct admin_sources *sources)
     unsigned n_peers = replica_peers(sources->replica, peers);
 
     for (unsigned i = 0; i < sources->config->n_links; i++) {
-        see_own(call, sources, i);
+        if (!node_link_is_vacant(&sources->config->links[i])) {
+            see_own(call, sources, i);
+        }
     }
+    seen->is_auto = sources->config->links_are_auto;
     for (unsigned i = 0; i < n_peers; i++) {
         unsigned cursor = 0;
         struct bytes network;
@@ -126,6 +133,39 @@ static void list(struct links_ahead *l, bool is_misplaced)
     }
 }
 
+/* Puts the links that `links: auto` will choose in the place of this node's present ones. The
+ * other nodes are taken to do the same. */
+static void foresee(struct call *call, const struct network_map *map, struct addresses *kernel)
+{
+    struct seen_links *seen = call->input;
+    struct interface_addresses addresses;
+    struct auto_links before = { .n = 0 }, after;
+    unsigned n = 0;
+
+    if (link_read_addresses(kernel, &addresses) != 0) {
+        return;
+    }
+    for (unsigned i = 0; i < seen->n && seen->at[i].interface.n > 0; i++) {
+        auto_links_add(&before, seen->at[i].network, node_text(seen->at[i].interface));
+    }
+    auto_links_choose(map, &addresses, &before, &after);
+    for (unsigned i = 0; i < seen->n; i++) {
+        const struct auto_link *next = auto_links_find(&after, seen->at[i].network);
+
+        if (i >= before.n ||
+            (next != NULL && strcmp(next->interface, before.at[i].interface) == 0)) {
+            seen->at[n++] = seen->at[i];
+        }
+    }
+    seen->n = n;
+    for (unsigned i = 0; i < after.n && seen->n < SEEN_MAX; i++) {
+        if (!is_seen(seen, after.at[i].network)) {
+            seen->at[seen->n++] =
+                (struct seen_link){ .network = arena_copy(&call->arena, after.at[i].network) };
+        }
+    }
+}
+
 static void judge(struct links_ahead *l, const struct network_map *map)
 {
     struct seen_links *seen = l->call->input;
@@ -136,7 +176,9 @@ static void judge(struct links_ahead *l, const struct network_map *map)
     }
     l->is_judged = true;
     l->links.at = seen->judged;
-    (void)addresses_new(&way.routes);
+    if (addresses_new(&way.routes) == 0 && seen->is_auto) {
+        foresee(l->call, map, way.routes);
+    }
     for (unsigned i = 0; i < seen->n; i++) {
         struct seen_link *s = &seen->at[i];
         const struct placement_facts facts = {

@@ -259,8 +259,23 @@ static void describe_lonely(const struct admin_sources *sources, struct problem 
     (void)snprintf(
         p->next,
         sizeof p->next,
-        "name an interface in it below links in node.yaml, or let a relay ask the nodes");
+        "%s, or let a relay ask the nodes",
+        sources->config->links_are_auto ? "give an interface of each node an address in it"
+                                        : "name an interface in it below links in node.yaml");
     while (next_found(sources, &cursor, FINDING_FITTING, &f)) {
+        if (bytes_equal(f.finding.network, network) &&
+            bytes_equal(f.finding.reason, bytes_of_text(FINDING_REASON_AUTO))) {
+            (void)snprintf(
+                p->next,
+                sizeof p->next,
+                "node %u has %s on %.*s, which `links: auto` cannot use: it needs an interface "
+                "with broadcasts that serves no other network, and an address with a subnet",
+                f.node,
+                ip4_format(f.finding.address, address),
+                (int)f.finding.name.n,
+                (const char *)f.finding.name.at);
+            return;
+        }
         if (bytes_equal(f.finding.network, network)) {
             (void)snprintf(
                 p->next,

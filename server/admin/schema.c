@@ -247,6 +247,11 @@ static json_t *of_tls(const struct field *f)
     return json_pack("{s:[{s:[s]}, o]}", "anyOf", "enum", "none", of_schema(f->detail));
 }
 
+static json_t *of_links(const struct field *f)
+{
+    return json_pack("{s:[{s:[s]}, o]}", "anyOf", "enum", "auto", of_list(f));
+}
+
 static json_t *of_definitions(const struct field *f)
 {
     (void)f;
@@ -283,6 +288,7 @@ static const struct {
     json_t *(*make)(const struct field *f);
 } makers[] = {
     { settings_read_limits,          of_limits         },
+    { node_read_links,               of_links          },
     { node_read_tls,                 of_tls            },
     { settings_skip_definitions,     of_definitions    },
     { walk_read_address,             of_address        },

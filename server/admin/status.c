@@ -229,9 +229,20 @@ static void look_at_network(const struct look *l, unsigned i, struct status_netw
 static void look_at_networks(const struct look *l)
 {
     ROOM(l, l->status->networks, l->sources->config->n_links);
+
+    unsigned n = 0;
+
     for (unsigned i = 0; i < l->status->networks.n; i++) {
-        look_at_network(l, i, &l->status->networks.at[i]);
+        const struct node_config *c = l->sources->config;
+
+        /* Leaves out a vacant link, and one that ends with the next tick. */
+        if (!c->links_are_auto ||
+            network_map_by_name(store_map(l->sources->store), c->links[i].network) != NULL) {
+            look_at_network(l, i, &l->status->networks.at[n++]);
+        }
     }
+    l->status->networks.n = n;
+    l->status->links_auto = l->sources->config->links_are_auto;
 }
 
 /* --- what is counted --- */

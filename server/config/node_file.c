@@ -267,6 +267,26 @@ static const struct schema link_schema = {
     .n_max = LINKS_MAX,
 };
 
+WALK_READER(node_read_links)
+{
+    struct node_config *c = record;
+
+    if (value->type != YAML_SCALAR_NODE || value->data.scalar.length == 0) {
+        walk_read_list(w, value, f, record);
+    } else if (bytes_equal(
+                   bytes_of(value->data.scalar.value, value->data.scalar.length),
+                   bytes_of_text("auto"))) {
+        c->links_are_auto = true;
+    } else {
+        walk_not(w, value, "a list of links", "auto, or lines that begin with \"- \"");
+    }
+}
+
+bool node_link_is_vacant(const struct node_link *link)
+{
+    return link->network.n == 0;
+}
+
 /* clang-format off */
 static const struct field https_fields[] = {
     { .name = "address",
@@ -330,7 +350,7 @@ static const struct field node_fields[] = {
       .is_required = true },
     { .name = "cluster", .read = walk_read_mapping, .detail = &cluster_schema, .is_required = true },
     { .name = "links",
-      .read = walk_read_list,
+      .read = node_read_links,
       .offset = offsetof(struct node_config, links),
       .count = offsetof(struct node_config, n_links),
       .detail = &link_schema,

@@ -39,6 +39,9 @@ struct node_link {
     enum node_answer answer;
 };
 
+/* Returns whether this is only the place of a link that has ended. */
+bool node_link_is_vacant(const struct node_link *link);
+
 /* Paths of PEM files. */
 struct node_tls {
     struct bytes ca, certificate, key;
@@ -62,6 +65,7 @@ struct node_config {
     bool is_plain;                     /* `tls: none`: plain TCP between nodes */
     bool is_insecure;                  /* confirms that for more than this machine */
     struct node_tls tls;               /* unless it is plain */
+    bool links_are_auto; /* then the running node keeps `links`, and some may be vacant */
     unsigned n_links;
     const struct node_link *links;
     struct bytes socket; /* path of the API socket */
@@ -87,7 +91,8 @@ DEFINE_FREEP(node_file);
 
 extern const struct schema node_schema; /* the keys of node.yaml */
 
-WALK_READER(node_read_tls); /* `none`, or a mapping; struct schema */
+WALK_READER(node_read_tls);   /* `none`, or a mapping; struct schema */
+WALK_READER(node_read_links); /* `auto`, or a list; struct schema */
 
 /* Returns a text of the config as a C string. */
 const char *node_text(struct bytes text);

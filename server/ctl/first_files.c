@@ -180,6 +180,10 @@ static void write_links(struct yaml_out *y, const struct node_config *c)
         [NODE_ANSWER_RELAYS] = "relays",
     };
 
+    if (c->links_are_auto) {
+        yaml_out_pair(y, "links", "auto");
+        return;
+    }
     yaml_out_text(y, "links");
     yaml_out_list(y, YAML_OUT_BLOCK);
     for (unsigned i = 0; i < c->n_links; i++) {

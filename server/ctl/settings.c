@@ -135,12 +135,15 @@ static int check_node_file(
     int r = node_file_parse(text, problems, &file);
 
     if (r == 0 && path != NULL) {
+        char links[16];
+
+        (void)snprintf(links, sizeof links, "%u", file->value.n_links);
         (void)printf(
-            "%s: no mistakes; node %u, members: %u, links: %u\n",
+            "%s: no mistakes; node %u, members: %u, links: %s\n",
             path,
             file->value.node,
             file->value.n_members,
-            file->value.n_links);
+            file->value.links_are_auto ? "auto" : links);
         ctl_tell_of_networks(line, &file->value);
     }
     file = node_file_free(file);

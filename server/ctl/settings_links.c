@@ -150,8 +150,10 @@ void ctl_tell_of_links(const struct ctl_line *line, const struct settings *setti
     };
 
     if (client_ask(&request, NULL, &answer) == CTL_DONE) {
-        tell_of_own(settings, json_object_get(answer.body, "networks"));
-        tell_of_others(settings, json_object_get(answer.body, "members"));
+        if (!json_is_true(json_object_get(answer.body, "links_auto"))) { /* these follow names */
+            tell_of_own(settings, json_object_get(answer.body, "networks"));
+            tell_of_others(settings, json_object_get(answer.body, "members"));
+        }
         tell_of_moved(line, settings, answer.body);
         ctl_tell_of_unmatched(line, settings);
         client_answer_deinit(&answer);

@@ -147,6 +147,7 @@ static int hear_address(const struct nlmsghdr *h, void *data)
     struct listing *listing = data;
     const struct ifaddrmsg *m = mnl_nlmsg_get_payload(h);
     struct assigned as = { .index = m->ifa_index,
+                           .length = m->ifa_prefixlen,
                            .is_leased = (m->ifa_flags & IFA_F_PERMANENT) == 0 };
 
     (void)mnl_attr_parse(h, sizeof *m, hear_attribute, &as);

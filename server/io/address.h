@@ -33,6 +33,7 @@ enum { ASSIGNED_MAX = 256 };
 struct assigned {
     unsigned index; /* the interface's */
     struct ip4 address;
+    uint8_t length; /* of its prefix */
     bool is_marked; /* given by addresses_put() */
     bool is_leased; /* it ends by itself, like the address of a DHCP client */
 };

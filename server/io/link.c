@@ -41,7 +41,7 @@ static void read_interface(int fd, const char *name, struct link_state *ret_link
 
     memset(ret_link, 0, sizeof *ret_link);
     memcpy(request.ifr_name, name, IFNAMSIZ);
-    if (ioctl(fd, SIOCGIFINDEX, &request) != 0) {
+    if (name[0] == '\0' || ioctl(fd, SIOCGIFINDEX, &request) != 0) {
         return;
     }
     ret_link->index = (unsigned)request.ifr_ifindex;
@@ -51,6 +51,7 @@ static void read_interface(int fd, const char *name, struct link_state *ret_link
         const unsigned wanted = IFF_UP | IFF_RUNNING;
 
         ret_link->is_up = ((unsigned)(unsigned short)request.ifr_flags & wanted) == wanted;
+        ret_link->is_segment = (request.ifr_flags & (IFF_BROADCAST | IFF_NOARP)) == IFF_BROADCAST;
     }
     ret_link->mtu = ioctl(fd, SIOCGIFMTU, &request) == 0 && request.ifr_mtu > 0
                         ? (unsigned)request.ifr_mtu
@@ -206,6 +207,45 @@ int link_read(
     }
     (void)close(fd);
     return r;
+}
+
+_Static_assert(IFNAMSIZ == INTERFACE_NAME_MAX, "names are copied whole");
+_Static_assert((int)ASSIGNED_MAX <= (int)INTERFACE_ADDRESSES_MAX, "all that are listed have room");
+
+int link_read_addresses(struct addresses *kernel, struct interface_addresses *ret_addresses)
+{
+    struct assigned list[ASSIGNED_MAX];
+    struct link_state link = { .index = 0 };
+    unsigned n = 0;
+    int fd =
+        addresses_list(kernel, list, &n) == 0 ? socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
+
+    if (fd < 0) {
+        return ERR_IO;
+    }
+    ret_addresses->n = 0;
+    for (const struct assigned *as = list; as < list + n; as++) {
+        struct ifreq request = { .ifr_ifindex = (int)as->index };
+        struct interface_address *a = &ret_addresses->at[ret_addresses->n];
+
+        if (link.index != as->index && ioctl(fd, SIOCGIFNAME, &request) == 0) {
+            read_interface(fd, request.ifr_name, &link);
+        }
+        if (link.index == as->index) { /* else it has just gone */
+            *a = (struct interface_address){
+                .index = link.index,
+                .is_up = link.is_up,
+                .is_segment = link.is_segment && !link.is_bridge_port,
+                .is_leased = as->is_leased,
+                .address = as->address,
+                .length = as->length,
+            };
+            memcpy(a->interface, link.name, IFNAMSIZ);
+            ret_addresses->n++;
+        }
+    }
+    (void)close(fd);
+    return 0;
 }
 
 void own_addresses_free(struct own_addresses *own)

@@ -5,6 +5,8 @@
 #include <stdbool.h>
 
 #include "proto/peer.h"
+#include "server/io/address.h"
+#include "server/policy/interface_address.h"
 
 /*
  * Link - reads what the kernel says about the interfaces of node.yaml
@@ -24,6 +26,7 @@ struct link_state {
     unsigned mtu;
     bool is_ethernet;    /* then it has a `mac` */
     bool is_bridge_port; /* the bridge gets all that comes in */
+    bool is_segment;     /* with broadcasts and ARP */
     uint8_t mac[6];
     unsigned n_addresses;  /* the primary one first */
     unsigned n_lone;       /* of these, the last ones, without a subnet, as VRRP has them */
@@ -47,6 +50,9 @@ int link_read(
     unsigned n,
     struct link_state *ret_links,
     struct own_addresses *ret_own);
+
+/* Lists the addresses of this machine with their interfaces. Returns 0 or ERR_IO. */
+int link_read_addresses(struct addresses *kernel, struct interface_addresses *ret_addresses);
 
 bool own_addresses_contain(const struct own_addresses *own, struct ip4 address);
 void own_addresses_free(struct own_addresses *own);

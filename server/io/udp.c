@@ -243,10 +243,20 @@ void udp_refresh(struct udp *u)
         return; /* the old state stays, and the next refresh tries again */
     }
     for (unsigned i = 0; i < u->n_links; i++) {
-        refresh_link(&u->links[i], &states[i]);
+        if (names[i][0] != '\0') {
+            refresh_link(&u->links[i], &states[i]);
+        }
     }
     own_addresses_free(&u->own);
     u->own = own;
+}
+
+void udp_set_link(struct udp *u, unsigned number, const struct udp_link *link)
+{
+    require(number <= u->n_links && number < NETWORKS_MAX);
+    udp_close_link(&u->links[number], NULL);
+    u->links[number] = (struct link){ .udp = u, .number = number, .config = *link, .tap.fd = -1 };
+    u->n_links += number == u->n_links;
 }
 
 /* --- from the first to the last --- */
@@ -271,7 +281,7 @@ int udp_new(
     u->send_limit = (struct log_limit){ .burst = 5, .interval_ms = 10000 };
     u->batch = udp_batch_new();
     u->outbox = udp_outbox_new(u);
-    u->links = calloc(n == 0 ? 1 : n, sizeof *u->links);
+    u->links = calloc(NETWORKS_MAX, sizeof *u->links);
     if (u->batch == NULL || u->outbox == NULL || u->links == NULL) {
         goto fail;
     }
@@ -285,10 +295,8 @@ int udp_new(
         goto fail;
     }
     for (unsigned i = 0; i < n; i++) {
-        u->links[i] =
-            (struct link){ .udp = u, .number = i, .config = links[i], .tap = { .fd = -1 } };
+        udp_set_link(u, i, &links[i]);
     }
-    u->n_links = n;
     u->wall_offset_ms = udp_wall_offset_ms(u);
     udp_refresh(u);
     *ret_udp = u;

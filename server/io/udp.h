@@ -77,6 +77,10 @@ int udp_new(
 /* Closes the sockets; the memory goes when the loop has let go of them. Takes NULL. */
 struct udp *udp_free(struct udp *u);
 
+/* Closes link @number, and gives its place to @link, which the next udp_refresh() opens. One
+ * without an interface leaves it vacant. @number is one in use, or the next. */
+void udp_set_link(struct udp *u, unsigned number, const struct udp_link *link);
+
 /* Follows the state of the interfaces. Call every LINK_REFRESH_MS. */
 void udp_refresh(struct udp *u);
 

@@ -121,7 +121,7 @@ void udp_send(
     const struct link *l = &u->links[arrival->link];
     bool is_routed = route->kind == ROUTE_RELAY || route->kind == ROUTE_UNICAST;
 
-    if (l->socket == NULL) {
+    if (l->socket == NULL || !bytes_equal(l->config.network, arrival->network)) {
         count_failure(u, l, "the link is closed");
         return;
     }

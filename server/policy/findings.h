@@ -23,6 +23,9 @@ enum {
     FINDINGS_OTHER_MS = 10000,         /* all else is told again and again, while it lasts */
 };
 
+/* Stands as the `reason` of what a node with `links: auto` finds of its interfaces. */
+#define FINDING_REASON_AUTO "auto"
+
 struct found {
     uint32_t node;          /* who has found it; 0: this one */
     struct finding finding; /* lent until the next change */

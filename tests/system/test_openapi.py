@@ -48,6 +48,7 @@ REQUESTS = [
     ("GET", "/v1/leases/192.168.77.161", None, {}, 404),
     ("GET", "/v1/leases/x", None, {}, 400),
     ("GET", "/v1/networks?search=168&sort=fullest&offset=0&limit=1", None, {}, 200),
+    ("GET", "/v1/interfaces", None, {}, 200),
     ("GET", "/v1/networks?sort=name", None, {}, 400),
     ("GET", "/v1/networks/192.168.77.160/map?details=yes", None, {}, 200),
     ("GET", "/v1/networks/192.168.77.160/map?from=x", None, {}, 400),

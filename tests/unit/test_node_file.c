@@ -102,6 +102,19 @@ TEST(every_mistake_of_a_node_file_is_told_with_its_place)
 
 #define GOOD_NODE "node: 1\ndata: /d\n" GOOD_CLUSTER "links: []\n"
 
+TEST(links_are_a_list_or_the_word_auto)
+{
+    CLEANUP(node_file_freep)
+    struct node_file *f = parse("node: 1\ndata: /d\n" GOOD_CLUSTER "links: auto\n");
+    CLEANUP(node_file_freep) struct node_file *none = parse(GOOD_NODE);
+
+    assert_non_null(f);
+    assert_true(f->value.links_are_auto);
+    assert_non_null(none);
+    assert_false(none->value.links_are_auto);
+    assert_null(parse("node: 1\ndata: /d\n" GOOD_CLUSTER "links: automatic\n"));
+}
+
 TEST(a_hook_is_read)
 {
     CLEANUP(node_file_freep)
@@ -354,6 +367,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_node_file_is_read),
         cmocka_unit_test(every_mistake_of_a_node_file_is_told_with_its_place),
+        cmocka_unit_test(links_are_a_list_or_the_word_auto),
         cmocka_unit_test(a_hook_is_read),
         cmocka_unit_test(mistakes_of_a_hook_are_told),
         cmocka_unit_test(a_node_must_be_a_member_of_its_cluster),

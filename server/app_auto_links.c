@@ -1,0 +1,129 @@
+#include <string.h>
+
+#include "base/log.h"
+#include "server/app_state.h"
+#include "server/policy/auto_links.h"
+
+/*
+ * App, auto links - keeps the links of `links: auto` as the settings and the interfaces have them
+ *
+ * Exchanges that wait remember the number of their link and the name of its network. So a link
+ * keeps its place, a place that is left stays vacant, and a name lives as long as the process.
+ */
+struct kept_name {
+    struct kept_name *next;
+    struct bytes text;
+};
+
+/* Returns the one copy of @name, with a NUL after it; empty when out of memory. */
+static struct bytes keep_name(struct app *a, struct bytes name)
+{
+    for (const struct kept_name *k = a->link_names; k != NULL; k = k->next) {
+        if (bytes_equal(k->text, name)) {
+            return k->text;
+        }
+    }
+
+    struct kept_name *k = arena_array(&a->file->arena, 1, sizeof *k + name.n + 1);
+
+    if (k == NULL) {
+        return (struct bytes){ 0 };
+    }
+    *k = (struct kept_name){ a->link_names, bytes_of(memcpy(k + 1, name.at, name.n), name.n) };
+    a->link_names = k;
+    return k->text;
+}
+
+static void set_link(struct app *a, unsigned place, struct node_link link)
+{
+    struct udp_link wanted = { .network = link.network };
+
+    memcpy(wanted.interface, link.interface.at, link.interface.n);
+    a->links[place] = link;
+    a->misplaced[place] = APP_MISPLACED_LATCH;
+    if (a->udp != NULL) { /* at the start, it is opened with all links */
+        udp_set_link(a->udp, place, &wanted);
+    }
+}
+
+static void end_link(struct app *a, unsigned place, const char *why)
+{
+    const struct node_link *link = &a->links[place];
+
+    log_info(
+        "link-removed",
+        "interface=%s network=%s reason=\"%s\"",
+        node_text(link->interface),
+        node_text(link->network),
+        why);
+    app_service_end(a, place);
+    set_link(
+        a, place, (struct node_link){ .interface = bytes_of("", 0), .network = bytes_of("", 0) });
+}
+
+/* Takes the places in turn, so that what remembers an ended link seldom meets a new one there. */
+static void begin_link(struct app *a, const struct auto_link *wanted)
+{
+    struct node_config *c = &a->file->value;
+    const struct node_link link = {
+        .interface = keep_name(a, bytes_of_text(wanted->interface)),
+        .network = keep_name(a, wanted->network),
+    };
+    unsigned place = a->next_link;
+
+    if (link.interface.n == 0 || link.network.n == 0) {
+        return; /* the next tick tries again */
+    }
+    while (!node_link_is_vacant(&a->links[place])) {
+        place = (place + 1) % LINKS_MAX;
+    }
+    a->next_link = (place + 1) % LINKS_MAX;
+    c->n_links = place < c->n_links ? c->n_links : place + 1;
+    set_link(a, place, link);
+    log_info("link-added", "interface=%s network=%s", wanted->interface, node_text(link.network));
+}
+
+static void list_links(const struct app *a, struct auto_links *ret_links)
+{
+    ret_links->n = 0;
+    for (unsigned i = 0; i < a->file->value.n_links; i++) {
+        if (!node_link_is_vacant(&a->links[i])) {
+            auto_links_add(ret_links, a->links[i].network, node_text(a->links[i].interface));
+        }
+    }
+}
+
+void app_auto_links_follow(struct app *a)
+{
+    const struct network_map *map = store_map(a->store);
+    struct interface_addresses addresses;
+    struct auto_links links, wanted;
+
+    if (!a->file->value.links_are_auto || link_read_addresses(a->addresses, &addresses) != 0) {
+        return;
+    }
+    a->file->value.links = a->links;
+    list_links(a, &links);
+    auto_links_choose(map, &addresses, &links, &wanted);
+    for (unsigned i = 0; i < a->file->value.n_links; i++) {
+        const struct node_link *link = &a->links[i];
+        const struct auto_link *next = auto_links_find(&wanted, link->network);
+
+        if (next != NULL && strcmp(next->interface, node_text(link->interface)) != 0) {
+            end_link(a, i, "another interface serves the network");
+        } else if (next == NULL && !node_link_is_vacant(link)) {
+            end_link(
+                a,
+                i,
+                network_map_by_name(map, link->network) == NULL
+                    ? "the network has left the settings"
+                    : "a network that goes first needs the interface, or the link");
+        }
+    }
+    list_links(a, &links);
+    for (unsigned i = 0; i < wanted.n; i++) {
+        if (auto_links_find(&links, wanted.at[i].network) == NULL) {
+            begin_link(a, &wanted.at[i]);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+#include <stdio.h>
+
+#include "base/own.h"
+#include "server/policy/auto_links.h"
+#include "support/lan.h"
+#include "support/test.h"
+
+#define IN_LAN       0xc0a80101u /* 192.168.1.1 */
+#define IN_LAN_TOO   0xc0a80201u /* of its second subnet */
+#define IN_GUESTS    0x0a010001u
+#define ELSEWHERE    0xac1e0001u
+#define SERVICE_HOST 5
+
+#define AT(number, value, ...) \
+    { .interface = "eth" #number, .index = (number) + 1, .address = { value }, __VA_ARGS__ }
+#define UP     .is_up = true, .is_segment = true, .length = 24
+#define DOWN   .is_segment = true, .length = 24
+#define LEASED UP, .is_leased = true
+
+static struct lan lan;
+static struct network_map *map;
+
+static int setup(void **state)
+{
+    (void)state;
+    lan_init(&lan);
+    lan.networks[0].service_address = lan_address(1, SERVICE_HOST);
+    map = lan_map(&lan);
+    return map == NULL ? -1 : 0;
+}
+
+static int teardown(void **state)
+{
+    (void)state;
+    map = network_map_free(map);
+    return 0;
+}
+
+struct example {
+    const char *network, *interface; /* of the link before; NULL: there was none */
+    struct interface_address addresses[2];
+    const char *links;
+};
+
+static void check(const struct example *e)
+{
+    struct interface_addresses addresses = { .n = 0 };
+    struct auto_links before = { .n = 0 }, after;
+    char text[200] = "";
+    int n = 0;
+
+    for (; addresses.n < 2 && e->addresses[addresses.n].index != 0; addresses.n++) {
+        addresses.at[addresses.n] = e->addresses[addresses.n];
+    }
+    if (e->network != NULL) {
+        auto_links_add(&before, bytes_of_text(e->network), e->interface);
+    }
+    auto_links_choose(map, &addresses, &before, &after);
+    for (const struct auto_link *l = after.at; l < after.at + after.n; l++) {
+        n += snprintf(
+            text + n,
+            sizeof text - (size_t)n,
+            "%.*s:%s ",
+            (int)l->network.n,
+            (const char *)l->network.at,
+            l->interface);
+    }
+    assert_string_equal(text, e->links);
+}
+
+TEST(each_network_gets_one_interface_and_each_interface_one_network)
+{
+    /* clang-format off */
+    static const struct example examples[] = {
+        { NULL, NULL, { AT(0, IN_GUESTS, UP), AT(1, IN_LAN_TOO, UP) }, "lan:eth1 guests:eth0 " },
+        { NULL, NULL, { AT(0, IN_LAN, UP), AT(0, IN_LAN_TOO, UP) }, "lan:eth0 " },
+        { NULL, NULL, { AT(1, IN_LAN, UP), AT(0, IN_LAN_TOO, UP) }, "lan:eth0 " },
+        { NULL, NULL, { AT(0, IN_LAN, DOWN), AT(1, IN_LAN_TOO, UP) }, "lan:eth1 " },
+        { NULL, NULL, { AT(0, IN_LAN, LEASED), AT(1, IN_LAN_TOO, UP) }, "lan:eth1 " },
+        { NULL, NULL, { AT(0, IN_LAN, LEASED) }, "lan:eth0 " },
+        { NULL, NULL, { AT(0, IN_GUESTS, UP), AT(0, IN_LAN, UP) }, "lan:eth0 " },
+        { "lan", "eth1", { AT(0, IN_LAN, UP), AT(1, IN_LAN_TOO, LEASED) }, "lan:eth1 " },
+        { "lan", "eth1", { AT(0, IN_LAN, UP), AT(1, IN_LAN_TOO, DOWN) }, "lan:eth0 " },
+    };
+    /* clang-format on */
+
+    for (size_t i = 0; i < ARRAY_LENGTH(examples); i++) {
+        check(&examples[i]);
+    }
+}
+
+TEST(only_an_address_of_its_own_on_a_segment_makes_a_link)
+{
+    /* clang-format off */
+    static const struct example examples[] = {
+        { NULL, NULL, { AT(0, ELSEWHERE, UP) }, "" },
+        { NULL, NULL, { AT(0, IN_LAN, .is_up = true, .length = 24) }, "" },
+        { NULL, NULL, { AT(0, IN_LAN, .is_up = true, .is_segment = true, .length = 32) }, "" },
+        { NULL, NULL, { AT(0, IN_LAN - 1 + SERVICE_HOST, UP) }, "" },
+    };
+    /* clang-format on */
+
+    for (size_t i = 0; i < ARRAY_LENGTH(examples); i++) {
+        check(&examples[i]);
+    }
+}
+
+TEST(a_link_stays_until_its_network_goes_or_its_interface_is_needed)
+{
+    /* clang-format off */
+    static const struct example examples[] = {
+        { "lan", "eth0", { AT(1, ELSEWHERE, UP) }, "lan:eth0 " },
+        { "lan", "eth0", { AT(0, ELSEWHERE, UP) }, "lan:eth0 " },
+        { "lan", "eth0", { AT(0, IN_GUESTS, UP) }, "guests:eth0 " },
+        { "gone", "eth0", { AT(0, ELSEWHERE, UP) }, "" },
+    };
+    /* clang-format on */
+
+    for (size_t i = 0; i < ARRAY_LENGTH(examples); i++) {
+        check(&examples[i]);
+    }
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_network_gets_one_interface_and_each_interface_one_network),
+        cmocka_unit_test(only_an_address_of_its_own_on_a_segment_makes_a_link),
+        cmocka_unit_test(a_link_stays_until_its_network_goes_or_its_interface_is_needed),
+    };
+
+    return cmocka_run_group_tests_name("auto_links", tests, setup, teardown);
+}
