@@ -176,6 +176,11 @@ struct call *refused_ask(
 
 /* --- for people --- */
 
+bool refused_is_waiting(const struct refused *r, int64_t now_ms)
+{
+    return r->at.ms > now_ms - FINDINGS_EPISODE_MS;
+}
+
 struct status_refused refused_status(const struct refused *r, struct arena *arena)
 {
     char card[CLIENT_CARD_TEXT_MAX], key[2 * CLIENT_KEY_MAX + 1], port[LEASE_CELL_TEXT_MAX];

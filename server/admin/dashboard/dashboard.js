@@ -75,7 +75,7 @@ async function load(isDue) {
   if (!isDue && (mine.isLoading || !(mine.error || watched !== mine.watched || Date.now() - mine.at >= module.every))) return;
   const turn = ++mine.turn;
   mine.isLoading = true;
-  const { data, error } = await Promise.resolve(module.load?.(where())).then((got) => ({ data: got }), (e) => ({ error: e }));
+  const { data, error } = await Promise.resolve(module.load?.(where(), isDue)).then((got) => ({ data: got }), (e) => ({ error: e }));
   if (mine !== page || turn !== mine.turn) return;
   Object.assign(mine, { isLoading: false, at: Date.now(), watched });
   if (error && mine.title && !mine.error && error.status !== 404) return; // keeps what it shows

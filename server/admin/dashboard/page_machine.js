@@ -1,5 +1,93 @@
-// Shows a machine.
+// Shows one machine: the truth at the top, then what happened to it.
 
-import { h } from "./dom.js";
+import { h, link, to } from "./dom.js";
+import { ask } from "./ask.js";
+import { state } from "./state.js";
+import { lamp, leaseActs, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf } from "./acts.js";
+import { picture } from "./map.js";
+import { chips } from "./page_machines.js";
+import { blockedBy, code, reasonOf } from "./waiting.js";
+import { ago, clock, day, exact, plural, prose, sentence } from "./words.js";
 
-export const render = () => ({ title: "Machine", content: h("h1", {}, "Machine") });
+export const every = 10000;
+export const watch = (status) => [status.n_waiting, status.rogue_servers.map((r) => r.hw_address)];
+export const load = ({ rest: [id] }) => ask(`/v1/machines/${encodeURIComponent(id)}/story`);
+
+const verdict = (kind, title, ...content) => h("section", { class: `verdict ${kind}` }, h("strong", {}, title), content);
+
+function truth(m) {
+  const server = state.status.rogue_servers.find((r) => !r.accepted_by && r.hw_address in m.cards), r = m.refused;
+  if (server) return verdict("grave", "This is a DHCP server that is not yours.", h("p", { class: "row" }, link("Show what it does", to("stranger", server.network, server.server), "button white")));
+  if (m.blocked) return verdict("", "It gets no address.", m.blocks.map((b) => h("p", {}, blockedBy(b), ", ", ago(b.put_at), b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")));
+  if (!r) return null;
+  if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.", h("p", {}, "It gets an address when it asks again."));
+  const { title, words, cure } = reasonOf(r);
+  return verdict("", `It ${m.waiting ? "asks for an address and gets" : "asked for an address and got"} none. ${title}.`, words, cure && h("p", { class: "row" }, cure));
+}
+
+// Draws the last seven days by the clock of the browser.
+function week({ hours, hours_from: from }) {
+  const days = [6, 5, 4, 3, 2, 1, 0].map((back) => {
+    const start = new Date();
+    start.setDate(start.getDate() - back);
+    const cells = Array.from({ length: 24 }, (_, hour) => ({
+      state: { h: "used", l: "quiet", ".": "free" }[hours[Math.floor((start.setHours(hour, 0, 0, 0) - new Date(from)) / 3600000)]] ?? "out" }));
+    return [h("small", {}, start.toLocaleDateString("en", { weekday: "short" })),
+      picture(cells, { columns: 24, label: `${day(start)}: ${plural(cells.filter((c) => /used|quiet/.test(c.state)).length, "hour")}` })];
+  });
+  return h("section", { class: "card" }, h("h2", {}, "When it had an address"),
+    h("div", { class: "week" }, days, h("small"), h("p", { class: "hours", "aria-hidden": "true" }, [0, 6, 12, 18, "24 h"].map((hour) => h("small", {}, String(hour)))),
+      h("small"), h("small", { class: "row" }, h("i", { class: "swatch is-used" }), "Heard", h("i", { class: "swatch is-quiet" }), "Its lease ran")));
+}
+
+function told({ kind, address, node, count, text, author }) {
+  const by = author ? ` by ${author}.` : ".", quoted = text && h("q", {}, text), said = text && prose(sentence(text));
+  return {
+    bound: ["good", `Got ${address}${node ? ` from node ${node}` : ""}.`],
+    renewed: ["", `Renewed ${address}.`, `Node ${node} answered.${count > 1 ? ` ${count} renewals are on record.` : ""}`],
+    released: ["", `Its lease of ${address} was given back.`],
+    moved: ["", `Left ${address} for another address.`],
+    declined: ["bad", `Found ${address} in use by another machine.`],
+    revoked: ["hand", `An operator ended its lease of ${address}.`],
+    reserved: ["hand", `${address ? `${address} was reserved for it` : "Was given a reservation"}${by}`, quoted],
+    blocked: ["hand", `Was blocked${by}`, quoted],
+    labelled: ["hand", `Was renamed${by}`, quoted],
+    refused: ["bad", `Asked${count > 1 ? ` ${count} times` : ""}, and got no address.`, said],
+    message: ["", `Node ${node} heard it${address ? ` about ${address}` : ""}.`, said],
+  }[kind] ?? ["", `Its lease of ${address} ran out.`];
+}
+
+const timeline = (story) => h("ol", { class: "story" }, story.map((s, i) => {
+  const [kind, words, why] = told(s);
+  return [day(s.at) !== (i ? day(story[i - 1].at) : "Today") && h("li", { class: "day" }, day(s.at)),
+    h("li", { class: kind }, h("time", { title: exact(s.at) }, clock(s.at)), h("div", {}, h("b", {}, words), why && h("p", {}, why, " ", s.reason && code(s.reason))))];
+}));
+
+const facts = (all) => h("dl", { class: "facts" }, Object.entries(all).map(([title, value]) => value && [h("dt", {}, title), h("dd", {}, value)]));
+const when = (at) => (at === "never" ? at : ago(at));
+const mono = (text) => text && h("code", {}, text);
+const addressLink = (address) => link(address, to("address", address));
+
+const leaseRow = (l) => h("li", { class: "stack" }, facts({ Lease: [addressLink(l.address), `, ${l.state}`], Ends: when(l.expires_at), "Held until": when(l.held_until),
+  Subnet: l.subnet ?? "none of the settings", "Client id": mono(l.client_id), Relay: l.relay, Switch: l.remote_id, "Vendor class": l.vendor_class, "User class": l.user_class }),
+h("p", { class: "row" }, leaseActs(l)));
+
+export function render(data) {
+  const { machine: m, story, asked_for: options } = data, cards = Object.keys(m.cards), given = m.reservations.find((r) => r.hostname)?.hostname;
+  return { title: nameOf(m), content: [
+    h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, nameOf(m)), h("p", { class: "row" },
+      h("span", {}, lamp(m), " ", m.seen_at ? [m.refused ? "Asked " : m.online ? "Online, heard " : "Last heard ", ago(m.seen_at)] : m.first_seen_at ? "Not heard lately" : "Never seen"), chips(m))),
+    h("p", { class: "row" }, machineActs(m))),
+    truth(m),
+    h("div", { class: "halves machine-halves" },
+      h("div", { class: "stack" },
+        h("section", { class: "card" }, facts({ Address: m.address ? addressLink(m.address) : "none", Network: m.network && link(m.network, to("networks", m.network)),
+          Port: m.port, MAC: mono(cards.join(" ") || m.hw_address), Maker: makerOf(m), "Host name": given !== m.name && given,
+          "Calls itself": m.names.filter((name) => name !== m.name).join(", "), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
+        reservationsOf(m).map((r) => h("section", { class: "card pair" }, h("div", {}, h("h2", {}, r.address ? `Reserved: ${r.address}` : "Reserved without an address"),
+          h("small", {}, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
+        m.leases.length > 0 && week(data),
+        h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, m.leases.map(leaseRow),
+          options.length > 0 && h("li", {}, facts({ "It asks for": options.map((o) => `${o.name} (${o.code})`).join(", ") }))), h("p", { class: "row more" }, moreActs(m))))),
+      h("section", {}, h("h2", { class: "label" }, "What happened"), story.length ? timeline(story) : h("p", { class: "quiet" }, "Nothing is on record.")))] };
+}

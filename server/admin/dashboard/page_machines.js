@@ -1,8 +1,99 @@
-// Shows all machines.
+// Lists the machines, each once. The node searches, sorts and pages, so a million are no burden.
 
-import { h } from "./dom.js";
+import { button, h, link, to } from "./dom.js";
+import { ask, may, sql } from "./ask.js";
+import { changed, keep, where } from "./state.js";
+import { askToBlock, blockAct, KINDS, lamp, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
+import { save } from "./csv.js";
+import { blockedBy, waitingList } from "./waiting.js";
+import { ago, count, plural } from "./words.js";
 
-export const render = () => ({ title: "Machines", content: h("h1", {}, "Machines") });
-export const waitingCount = (status) => status.refused.length;
-export const loadSummary = async () => ({ online: null, waiting: [], fresh: null });
-export const newToday = (fresh) => [];
+const PAGE = 100, SAVED_MOST = 20000; // each page of a file walks all leases
+const TABS = { "": "All", online: "Online", new: "New today", static: "Static", blocked: "Blocked", none: "No address" };
+const COLUMNS = { name: "Machine", maker: "Maker", address: "Address", network: "Network", port: "Port", seen: "Heard" };
+
+const filterOf = ({ show, find, search = find ?? "", sort = "name" }) => ({ search, sort,
+  ...(/^(online|new|static|blocked|unseen)$/.test(show) && { [show]: "yes" }) });
+const choose = (more) => { keep(to("machines", { ...where().query, find: "", offset: "", ...more })); changed(); };
+
+let last = null, typing = 0;
+const narrow = h("input", { type: "search", id: "narrow", class: "narrow", maxlength: 63, autocomplete: "off", "aria-label": "Show only machines with",
+  placeholder: "Name, address, MAC, maker, port, network",
+  oninput() {
+    clearTimeout(typing);
+    typing = setTimeout(() => where().name === "machines" && choose({ search: narrow.value.trim() }), 150);
+  } });
+
+// Keeps the rows in their places when the page asks by itself: new ones wait behind a button.
+function settle(found) {
+  const now = new Map(found.machines.map((m) => [m.id, m])), isCut = found.total > now.size;
+  const machines = last.machines.map((m) => now.get(m.id) ?? (isCut && m)).filter(Boolean);
+  return machines.length ? { ...found, machines, more: found.machines.filter((m) => !machines.includes(m)).length } : found;
+}
+
+export const every = 10000;
+
+export async function load({ query }, isAsked) {
+  const isNone = query.show === "none", keys = new URLSearchParams({ ...filterOf(query), offset: query.offset ?? 0, limit: isNone ? 1000 : PAGE });
+  const [found, blocks] = await Promise.all([ask(`/v1/${isNone ? "waiting" : "machines"}?${keys}`),
+    query.show === "blocked" ? sql("select * from blocks where kind in ('address', 'hw-prefix') limit 1000") : []]);
+  last = isAsked || isNone || !last ? found : settle(found);
+  return { ...last, blocks, query };
+}
+
+const chip = (words, kind = "") => h("span", { class: `chip ${kind}` }, words);
+export const chips = (m) => [m.static && chip("static"), m.blocked && chip("blocked", "bad")];
+
+const row = (m, show) => h("tr", {},
+  h("td", { class: "name" }, lamp(m), machineLink(m), chips(m), show === "blocked" && m.blocks[0] && h("small", {}, blockedBy(m.blocks[0]))),
+  h("td", { class: "maker" }, makerOf(m)),
+  h("td", { class: "address" }, m.address ?? h("span", { class: m.waiting ? "alarm" : "quiet" }, "none")),
+  h("td", { class: "network" }, m.network && link(m.network, to("networks", m.network))), h("td", { class: "port" }, m.port),
+  h("td", { class: "seen" }, m.seen_at ? ago(m.seen_at) : "never"), show === "blocked" && h("td", {}, blockAct(m)));
+
+function table({ machines, total, query }) {
+  const { sort, search } = filterOf(query), offset = Number(query.offset ?? 0), by = sort.replace("-", "");
+  const heading = ([key, words]) => h("th", { class: key, "aria-sort": by === key && (sort === key ? "ascending" : "descending") },
+    key === "maker" ? words : button(words, () => choose({ search, sort: (by === key ? sort === key : key === "seen") ? `-${key}` : key }), "plain"));
+  const turn = (words, by) => button(words, () => choose({ search, offset: Math.max(0, offset + by) }));
+  return [machines.length === 0 ? h("p", { class: "empty" }, "No machine is like that. One appears here as soon as it asks for an address.")
+    : h("table", { class: "card machines-table", "aria-label": "Machines" },
+      h("thead", {}, h("tr", {}, Object.entries(COLUMNS).map(heading), query.show === "blocked" && h("td"))), h("tbody", {}, machines.map((m) => row(m, query.show)))),
+  h("p", { class: "row quiet" }, machines.length > 0 && h("span", { role: "status" }, `${count(offset + 1)} to ${count(offset + machines.length)} of ${plural(total, "machine")}`),
+    offset > 0 && turn("Previous", -PAGE), offset + PAGE < total && turn("Next", PAGE))];
+}
+
+const otherBlocks = (blocks) => blocks.length > 0 && h("section", { class: "card" }, h("h2", {}, "Other blocks"), h("ul", { class: "plain-list" },
+  blocks.map((b) => h("li", { class: "pair" }, h("span", {}, `${KINDS[b.kind]} ${b.value} `, h("small", {}, blockedBy(b))),
+    may("operate") && button("Unblock", () => unblock(b.value, [b]))))));
+
+export function render(data) {
+  const { counts, machines, total, more, query } = data, { show = "" } = query, filter = filterOf(query), { search } = filter, isNone = show === "none";
+  if (document.activeElement !== narrow) narrow.value = search;
+  const tab = ([key, words]) => h("a", { href: `#${to("machines", { show: key, search })}`, "aria-current": key === (show === "unseen" ? "static" : show) && "true",
+    class: key === "none" && counts.waiting ? "bad" : "" }, words, h("small", {}, count(counts[{ "": "all", none: "waiting" }[key] ?? key])));
+  return { title: isNone ? "No address" : "Machines", content: [
+    h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, isNone && total ? "Why do they get no address?" : "Machines"),
+      isNone && h("p", {}, total ? `${plural(total, "machine")} asked in the last hour, and got none.` : `No machine${search && " like that"} has asked in vain in the last hour.`)),
+    !isNone && h("p", { class: "row" }, may("operate") && [show !== "blocked" && button("Reserve an address", () => reserve()), show === "blocked" && button("Add a block", () => askToBlock())],
+      total <= SAVED_MOST && save("Save as CSV", "machines", filter), !show && save("Save the leases", "leases", search ? { search } : {}))),
+    h("nav", { class: "tabs", "aria-label": "Show" }, Object.entries(TABS).map(tab)),
+    (!isNone || search || total > 20) && h("p", { class: "row", role: "search" }, narrow, more > 0 && button(`${count(more)} new`, changed),
+      show === "static" && link("Only those that never came", to("machines", { show: "unseen", search }))),
+    isNone ? [waitingList(machines), total > machines.length && h("p", { class: "quiet" }, `These are the first ${count(machines.length)}.`)]
+      : [table(data), otherBlocks(data.blocks)]] };
+}
+
+/* --- for Home and the navigation --- */
+
+export const waitingCount = (status) => status.n_waiting;
+
+export async function loadSummary() {
+  const fresh = await ask("/v1/machines?new=yes&limit=6");
+  return { online: fresh.counts.online, fresh };
+}
+
+export const newToday = ({ machines, total }) => total > 0 && [h("h2", { class: "label" }, "New today"),
+  h("ul", { class: "plain-list first" }, machines.map((m) => h("li", { class: "pair" }, h("span", {}, lamp(m), " ", machineLink(m)),
+    h("small", { class: "row" }, [makerOf(m), m.network].filter(Boolean).join(", "), may("operate") && !m.label && button("Rename", () => rename(m), "plain"))))),
+  total > machines.length && h("p", { class: "more" }, link(`All ${count(total)}`, "machines?show=new"))];

@@ -4,6 +4,7 @@
 #include "base/own.h"
 #include "server/admin/address_map.h"
 #include "server/admin/lease_filter.h"
+#include "server/admin/look.h"
 #include "server/admin/machines/machines.h"
 #include "server/admin/whom.h"
 #include "server/config/values.h"
@@ -189,17 +190,9 @@ static json_t *find_address(
         return json_null();
     }
 
-    struct call *call = call_new(CALL_LOOK);
-    struct ip4 *input = call == NULL ? NULL : arena_alloc(&call->arena, sizeof *input);
-    json_t *found = NULL;
+    struct call *call = ask_look(request, &task, &address, sizeof address, answer);
+    json_t *found = call == NULL ? NULL : json_incref(call->json);
 
-    if (input != NULL) {
-        *input = address;
-        call->input = input;
-        call->task = &task;
-        call = ask(request, call, CALL_WAIT_MS, answer);
-        found = call == NULL ? NULL : json_incref(call->json);
-    }
     (void)call_free(call);
     return found;
 }

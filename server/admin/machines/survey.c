@@ -12,7 +12,7 @@
 #include "server/admin/makers.h"
 #include "server/admin/whom.h"
 
-enum { WAITING_MS = 3600 * 1000, SUBNETS_FOUND = 8 };
+enum { SUBNETS_FOUND = 8 };
 
 struct known *survey_known(struct survey *s, struct machine *m)
 {
@@ -230,7 +230,7 @@ static void note_refused(struct survey *s)
 
         if (r->at.ms > m->seen_ms && survey_known(s, m) != NULL) {
             m->known->refused = r;
-            m->is |= MACHINE_REFUSED | (r->at.ms > s->now_ms - WAITING_MS ? MACHINE_WAITING : 0);
+            m->is |= MACHINE_REFUSED | (refused_is_waiting(r, s->now_ms) ? MACHINE_WAITING : 0);
             m->is |= has_part(&s->part, r) ? MACHINE_FOUND : 0;
             m->is |= is_blocked_by_prefix(s, survey_card_of(r)) ? MACHINE_BLOCKED : 0;
             m->seen_ms = r->at.ms;

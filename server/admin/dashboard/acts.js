@@ -1,0 +1,168 @@
+// Offers what a person can do to a machine or an address. What can be undone is done at once.
+
+import { button, h, link, to } from "./dom.js";
+import { ask, ifMatch, may } from "./ask.js";
+import { act, field, propose } from "./tell.js";
+import { exact } from "./words.js";
+
+export const nameOf = (m) => m.name ?? m.id;
+export const machineLink = (m) => link(nameOf(m), to("machine", m.id));
+export const makerOf = (m) => m.maker ?? (/^.[26ae]:/.test(m.hw_address) ? "private MAC" : "");
+export const stateOf = (m) => (m.waiting ? "No address" : m.online ? "Online" : m.seen_at ? "Not heard lately" : "Never seen");
+export const lamp = (m) => h("i", { class: `lamp ${m.waiting ? "silent" : m.online ? "" : "away"}`, role: "img", title: stateOf(m) });
+
+const send = (method, path, body, headers) => ask(`/v1/${path}`, { method, body, headers });
+const filled = (words) => Object.fromEntries(Object.entries(words).filter(([, value]) => value));
+
+// Takes one step for each item, and returns how to undo them all. A failure undoes those before it.
+async function each(items, step) {
+  const undos = [], undo = async () => { for (const one of undos) await one(); };
+  try {
+    for (const item of items) undos.unshift(await step(item));
+  } catch (error) {
+    await undo();
+    throw error;
+  }
+  return undo;
+}
+
+function marksOf(m) {
+  const cards = [...new Set([m.hw_address, ...Object.keys(m.cards)])].filter(Boolean);
+  return cards.length ? cards.map((value) => ({ kind: "hw-address", value })) : m.client_id ? [{ kind: "client-id", value: m.client_id }] : [];
+}
+const pathOf = (list, { kind, value }) => `${list}/${kind}/${encodeURIComponent(value)}`;
+
+export function rename(m) {
+  const put = (mark, label = "") => send("PUT", pathOf("labels", mark), { label });
+  const others = marksOf(m).filter((mark) => !m.labels.some((l) => l.value === mark.value));
+  propose({ title: `Rename ${nameOf(m)}`, verb: "Rename", says: ["The name is for people. Leave it empty to go back to the host name."],
+    fields: [field("Name", { name: "label", value: m.name ?? "", maxlength: 255 })],
+    act: async ({ label }) => ({ told: label ? `${nameOf(m)} is called ${label} now.` : `${nameOf(m)} has its host name again.`,
+      undo: await each([...m.labels, ...label ? others : []], async (mark) => (await put(mark, label), () => put(mark, mark.label))) }) });
+}
+
+/* --- blocks --- */
+
+const putBlock = (b) => send("PUT", pathOf("blocks", b), filled({ comment: b.comment }));
+const dropBlock = (b) => send("DELETE", pathOf("blocks", b));
+const block = async (name, blocks, more = "") => ({ told: `${name} is blocked.${more}`,
+  undo: await each(blocks, async (b) => (await putBlock(b), () => dropBlock(b))) });
+
+export function unblock(name, blocks) {
+  const wide = blocks.find((b) => b.kind === "hw-prefix");
+  const work = async () => ({ told: `${name} is unblocked.`, undo: await each(blocks, async (b) => (await dropBlock(b), () => putBlock(b))) });
+  if (!wide) act(work);
+  else propose({ title: `Unblock ${name}`, verb: "Unblock", says: [`This lets in every machine whose MAC begins with ${wide.value}.`], act: work });
+}
+
+export const KINDS = { "hw-address": "MAC", "hw-prefix": "MACs that begin with", "client-id": "Client id, in hex", address: "Address" };
+
+export const askToBlock = (m) => propose({ title: `Block ${m ? nameOf(m) : "a machine or an address"}`, verb: "Block",
+  says: ["A blocked machine gets no address in any network. Nobody gets a blocked address."],
+  fields: [!m && [field("What", { name: "kind" }, h("select", {}, Object.entries(KINDS).map(([value, words]) => h("option", { value }, words)))),
+    field("Which", { name: "value", required: true })], field("Why?", { name: "comment", maxlength: 255 })],
+  act: (b) => (m ? block(nameOf(m), marksOf(m).map((mark) => ({ ...mark, ...b }))) : block(b.value, [b])) });
+
+/* --- reservations --- */
+
+async function add(words) {
+  const { id } = await send("POST", "reservations", filled(words));
+  return () => send("DELETE", `reservations/${id}`);
+}
+
+// Changes some words of a reservation, or removes it. Its other words stay.
+async function change(r, words) {
+  const path = `reservations/${r.id}`, { reservation: before, version } = await send("GET", path), seen = ifMatch(r.version ?? version);
+  const whole = (all) => filled({ ...all, subnet: !all.address && r.subnet });
+  const done = await (words ? send("PUT", path, whole({ ...before, ...words }), seen) : send("DELETE", path, undefined, seen));
+  return () => send("PUT", path, whole(before), words ? ifMatch(done.version) : { "If-None-Match": "*" });
+}
+
+const FIELDS = { address: "Address", "hw-address": "MAC", "client-id": "Client id, in hex", hostname: "Host name", comment: "Comment" };
+const fieldsOf = (r) => Object.entries(FIELDS).map(([name, label]) => field(label, { name, value: r[name.replace("-", "_")] ?? "", spellcheck: "false" }));
+
+export function reserve(address = "", hw_address = "") {
+  propose({ title: `Reserve ${address || "an address"}`, verb: "Reserve", says: ["Only the machine with this MAC or client id gets the address."],
+    fields: fieldsOf({ address, hw_address }), act: async (words) => ({ told: `${words.address} is reserved.`, undo: await add(words) }) });
+  if (address) document.querySelector("[name=hw-address]").focus();
+}
+
+export const reservationActs = (r) => (r.origin === "file" ? link("In the settings", to("settings", r.network ?? "")) : may("operate") && [
+  button("Change", () => propose({ title: "Change the reservation", verb: "Change", says: ["The machine gets the new values when it renews."],
+    fields: fieldsOf(r), act: async (words) => ({ told: "The reservation is changed.", undo: await change(r, words) }) })),
+  button("Remove", () => act(async () => ({ told: "The reservation is removed.", undo: await change(r) })))]);
+
+const unique = (rows, key) => [...new Map(rows.map((row) => [row[key], row])).values()];
+export const reservationsOf = (m) => unique(m.reservations, "id");
+const byHand = (m) => reservationsOf(m).filter((r) => r.origin === "command");
+
+async function fix(m, address) {
+  const l = m.leases.find((one) => one.address === address);
+  const named = byHand(m).find((r) => !r.address && r.subnet === l.subnet && r.hw_address === l.hw_address);
+  const made = named ? null : await send("POST", `leases/${address}:make-static`, {});
+  return { told: `${nameOf(m)} keeps ${address} for good.`, undo: named ? await change(named, { address }) : () => send("DELETE", `reservations/${made.id}`) };
+}
+
+const unfix = async (m) => ({ told: `${nameOf(m)} may get another address from now on.`,
+  undo: await each(byHand(m).filter((r) => r.address), (r) => change(r, r.hostname && m.seen_at && { address: "" })) });
+
+// Gives the name by a reservation for each card, so that the leases have it too.
+function giveHostName(m, cards) {
+  propose({ title: `Give ${nameOf(m)} a host name`, verb: "Give the name",
+    says: ["Its leases have this name from their next renewal on. Two machines with one host name are shown as one."],
+    fields: [field("Host name", { name: "hostname", required: true, value: byHand(m)[0]?.hostname ?? m.names[0] ?? "" })],
+    act: async (words) => ({ told: `Its host name is ${words.hostname} now.`, undo: await each([...byHand(m), ...cards],
+      (one) => (one.id ? change(one, words) : add({ subnet: one.subnet, "hw-address": one.hw_address, ...words }))) }) });
+}
+
+/* --- what cannot be undone --- */
+
+const release = (address, verb, words) => button(verb, () => propose({ title: `Free ${address}`, verb, isGrave: true, says: [words, "This cannot be undone."],
+  act: async () => (await send("POST", `leases/${address}:release`, {}), { told: `${address} is free.` }) }));
+
+export function leaseActs({ address, state }) {
+  const verb = "Stop renewing";
+  return may("operate") && [
+    state === "declined" && release(address, "End the quarantine", "Another machine used this address. Do this when it no longer does."),
+    /bound|revoked/.test(state) && release(address, "Free the address", "Do this when the machine is gone. If it is not, two machines may use one address."),
+    state === "bound" && button(verb, () => propose({ title: `${verb} ${address}`, verb, isGrave: true,
+      says: ["The machine may use the address until its lease ends, and then needs another one.", "This cannot be undone."],
+      fields: [field("Free it at once, although the machine may still use it", { name: "force", type: "checkbox" })],
+      async act({ force }) {
+        const done = await send("POST", `leases/${address}:revoke`, { force });
+        return { told: `${address} is free${force ? "" : ` from ${exact(done.free_at)} on`}.` };
+      } }))];
+}
+
+/* --- the buttons --- */
+
+export const blockAct = (m) => may("operate") && marksOf(m).length > 0 && (m.blocked ? button("Unblock", () => unblock(nameOf(m), m.blocks))
+  : button("Block", () => act(() => block(nameOf(m), marksOf(m), m.online ? " It can no longer renew its address." : ""))));
+
+export const machineActs = (m, address = m.address) => may("operate") && [marksOf(m).length > 0 && button("Rename", () => rename(m)),
+  byHand(m).some((r) => r.address) ? button("No longer static", () => act(() => unfix(m)))
+    : !m.static && address && m.leases[0].state === "bound" && button("Make static", () => act(() => fix(m, address))), blockAct(m)];
+
+export function moreActs(m) {
+  const cards = unique(m.leases.filter((l) => l.hw_address && l.subnet && !m.reservations.some((r) => r.hw_address === l.hw_address)), "hw_address");
+  return may("operate") && [cards.length + byHand(m).length > 0 && button("Give a host name", () => giveHostName(m, cards)),
+    !m.static && button("Reserve an address", () => reserve("", m.hw_address)),
+    !m.blocked && marksOf(m).length > 0 && button("Block with a reason", () => askToBlock(m))];
+}
+
+// Asks for the machine only at the click, so that a map can offer this for each square.
+export function addressActs(address, state) {
+  const own = [{ kind: "address", value: address }], machine = () => ask(`/v1/machines/${address}`);
+  const of = (words, work) => button(words, () => act(work));
+  const unblockIt = async () => {
+    const m = await machine().catch(() => null);
+    unblock(m?.blocked ? nameOf(m) : address, m?.blocked ? m.blocks : own);
+  };
+  const unfixIt = async () => {
+    const m = await machine();
+    return byHand(m).some((r) => r.address) ? unfix(m) : { told: ["The settings reserve it. ", link("Open them", to("settings", m.network ?? ""))] };
+  };
+  return may("operate") && (/free|out/.test(state) ? [button("Reserve", () => reserve(address)), of("Block the address", () => block(address, own))]
+    : /used|quiet/.test(state) ? of("Make static", async () => fix(await machine(), address))
+      : { fixed: of("No longer static", unfixIt), blocked: button("Unblock", unblockIt), quarantined: leaseActs({ address, state: "declined" }) }[state]);
+}

@@ -1,0 +1,47 @@
+// Tells why machines get no address, and offers the cure. The reasons are those of REASONS.md.
+
+import { h, link, to } from "./dom.js";
+import { may } from "./ask.js";
+import { blockAct, machineLink, makerOf } from "./acts.js";
+import { ago, plural, prose, sentence } from "./words.js";
+
+const settings = (words, ...where) => may("admin") && [words, to("settings", ...where)];
+const full = (r) => [`${r.network} is full`, settings("Add addresses", r.network, { grow: 1 })];
+const taken = (r) => ["Another machine has the address", r.address && ["Show the address", to("address", r.address)]];
+const REASONS = {
+  POOL_EXHAUSTED: full, NO_AUTO_CONFIG: full, DECLINED: taken, IN_QUARANTINE: taken, LEASED_TO_OTHER: taken,
+  BLOCKED: () => ["Blocked"],
+  OFFERS_IGNORED: () => ["Answered, but it does not hear"],
+  NO_MAJORITY: () => ["Too few nodes answer", ["Show the cluster", "cluster"]],
+  STRANGER_CHOSEN: (r) => ["Another DHCP server was chosen", r.server && ["Show it", to("stranger", r.network, r.server)]],
+  UNKNOWN_RELAY: (r) => [`No network has the relay ${r.relay}`, settings("Add a network", { add: 1, relay: r.relay })],
+  UNKNOWN_NETWORK: (r) => [`The settings lack ${r.network}`, settings("Add a network", { add: 1, name: r.network })],
+  LIMITED: (r) => [`${r.network} has reached a limit`, settings("Change the limits", r.network, { field: "new-clients" })],
+};
+
+export function reasonOf(r) {
+  const [title, cure] = REASONS[r.reason]?.(r)
+    ?? [`No address${r.network && ` in ${r.network}`}`, /BOOTP|RESERVED|SUBNET|ROOM|LEASE/.test(r.reason) && settings("Open the settings", r.network)];
+  return { title, cure: cure && link(...cure, "button main"),
+    words: [h("p", {}, prose(sentence(r.text)), " ", code(r.reason)), h("p", { class: "quiet" }, prose(sentence(r.next)))] };
+}
+
+export const code = (reason) => h("abbr", { class: "code", title: "Its name in the log and in REASONS.md" }, reason);
+export const blockedBy = (b) => `Blocked by ${b.author ?? "somebody"}${b.comment ? `: \u201c${b.comment}\u201d` : ""}`;
+
+function row(m) {
+  const { reason, count, first_at: since, at } = m.refused, isBlock = reason === "BLOCKED";
+  return h("li", { class: "pair" },
+    h("span", {}, machineLink(m), " ", h("small", {}, [makerOf(m), m.port, isBlock && m.blocks[0] && blockedBy(m.blocks[0])].filter(Boolean).join(", "))),
+    h("small", { class: "row" }, h("span", {}, count > 1 ? [`asked ${plural(count, "time")}, first `, ago(since)] : ["asked ", ago(at)]), isBlock && blockAct(m)));
+}
+
+export function waitingList(machines) {
+  const groups = {};
+  for (const m of machines) (groups[`${reasonOf(m.refused).title} ${m.refused.reason}`] ??= []).push(m);
+  return Object.values(groups).map((group) => {
+    const { title, words, cure } = reasonOf(group[0].refused);
+    return h("section", { class: "card reason" }, h("header", { class: "with-acts" }, h("div", {}, h("h2", {}, title), words), cure),
+      h("ul", { class: "plain-list" }, group.map(row)));
+  });
+}
