@@ -9,7 +9,7 @@ PORT = 8443
 def make_certificate(address, pem, key):
     subprocess.run(
         ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-         "-subj", "/CN=api", "-days", "2", "-addext", f"subjectAltName=IP:{address}",
+         "-subj", "/CN=api", "-days", "30", "-addext", f"subjectAltName=IP:{address}",
          "-keyout", key, "-out", pem], check=True, capture_output=True)
 
 

@@ -1,25 +1,27 @@
-"""What a person can do with the dashboard, in a real browser, with each role: from a cluster without settings on, until
-the node is gone."""
-import csv
+"""The frame of the dashboard, Home, Cluster and Activity, in a real browser and by the keyboard: from a cluster without
+settings on, through its problems, until the node is gone."""
 import glob
-import io
+import gzip
 import json
 import os
 import re
-import sqlite3
-import time
 
 import pytest
-from browser import Browser
-from conftest import LEASEHOLD, ROOT, ask_for_text, network, no_crash
+from browser import MARKUP, Browser, Keys
+from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, network, no_crash
 from https import offer
 from lab import Lab, wait_for
-from rawclient import ACK, RawClient
+from rawclient import DISCOVER, OFFER, REQUEST, RawClient
+from test_api import on_a_terminal
 
-MARKUP = b"<img src=x onerror=alert(1)>"
-FORMULA = b"=1+1,\"x\""
-DAY_MS = 24 * 3600 * 1000
+FILES = sorted(glob.glob(os.path.join(ROOT, "server/admin/dashboard/*")))
+SERVER, CARD = "192.168.77.66", "00:22:72:00:66:66"
 MAC = "00:22:72:00:00:{:02x}"
+
+
+def text_of(path):
+    with open(os.path.join(ROOT, path), encoding="ascii") as f:
+        return f.read()
 
 
 @pytest.fixture(scope="module")
@@ -31,6 +33,7 @@ def lab():
             node.configure(made.nodes, "")
             os.remove(os.path.join(node.folder, "network.yaml"))
             node.start()
+        made.desk = made.add_client("desk", "02:00:00:00:ee:01")
         yield made
         no_crash(made, killed=(1,))
 
@@ -42,347 +45,270 @@ def browser(lab):
     made.close()
 
 
-def client(lab, namespace, number, **more):
-    """A machine with a lease."""
-    made = RawClient(lab, namespace, mac=bytes.fromhex(MAC.format(number).replace(":", "")))
-    made.extra = [(12, f"desk-{number}".encode()), (55, bytes([1, 3, 6])), *more.get("extra", [])]
-    ack = made.obtain()
-    assert ack and ack.type == ACK
-    made.close()
-    return ack.yiaddr
-
-
-@pytest.fixture(scope="module")
-def given(lab, browser):
-    """Addresses of five machines; the settings came by the browser."""
-    assert wait_for(lambda: all(n.has_settings() and n.is_ready() for n in lab.nodes.values()), 30)
-    namespace = lab.add_client("desk", "02:00:00:00:ee:01")
-    extra = {5: [(60, MARKUP), (77, FORMULA)]}
-    return {number: client(lab, namespace, number, extra=extra.get(number, [])) for number in range(1, 6)}
-
-
-def test_an_administrator_gives_an_empty_cluster_its_first_settings(lab, browser):
-    node = lab.nodes[1]
-    assert wait_for(lambda: '"majority": true' in node.ctl("status", "--json", check=False), 60)
-    browser.enter(node, "admin", "settings")
-    browser.sees("There are no settings yet")
-    browser.write("networks:\n  - nam: lan\n")
-    browser.sees("Line 2", "name")  # the mistake, while it is typed
-    assert not browser.named("Look at the change")
-    browser.driver.find_element("tag name", "textarea").send_keys("    sub")
-    browser.click("subnets")
-    assert browser.driver.find_element("tag name", "textarea").get_property("value").endswith("\n    subnets: ")
-    browser.write(network())
-    browser.click("Look at the change")
-    browser.fill("Why (a comment)", "a beginning")
-    browser.click("Apply")
-    browser.sees("Version 1 of the settings is in force", "a beginning", "token admin")
-
-
-def test_who_may_read_finds_any_machine_and_changes_nothing(lab, browser, given):
-    browser.enter(lab.nodes[1], "read", "leases")
-    browser.sees(*given.values())
-    browser.fill("Part of an address, MAC address, maker, name, network or state", "SK-3")
-    browser.sees(given[3], "1 to 1 of 1")
-    browser.misses(given[4])
-    browser.fill("Part of an address, MAC address, maker, name, network or state", "00:22:72")
-    browser.sees("1 to 5 of 5")
-    browser.click("Name")
-    browser.click("Name \u2191")
-    browser.until(lambda: re.findall(r"desk-\d", browser.text()) == [f"desk-{n}" for n in (5, 4, 3, 2, 1)])
-    browser.click("Save as CSV")
-    rows = list(csv.DictReader(io.StringIO(browser.saved("leases.csv"))))
-    assert [row["address"] for row in rows] == [given[n] for n in (5, 4, 3, 2, 1)]
-    assert rows[0]["vendor_class"] == MARKUP.decode() and rows[0]["user_class"] == "'" + FORMULA.decode()
-    browser.click(given[5])
-    browser.sees("American Micro-Fuel Device Corp.")
-    browser.sees(MARKUP.decode(), "First seen", "subnet-mask (1)", "The client got a lease.", "bound")
-    for page in ("reservations", "blocks", "settings", "nodes", f"machine?address={given[5]}"):
-        browser.open(lab.nodes[1], page)
-        browser.sees("live")
-        for words in ("Release", "Reserve an address", "Block", "Look at the change", "Drain"):
-            assert not browser.named(words), (page, words)
+@pytest.fixture
+def page(browser):
+    """The browser, which has nothing to complain of afterwards."""
+    yield browser
     assert not browser.complaints()
 
 
-@pytest.fixture(scope="module")
-def devices(lab, given):
-    """A laptop with two cards, a phone that changes its address, and a box that boots in three stages."""
-    def obtain(mac, name, identifier=None):
-        made = RawClient(lab, f"{lab.prefix}cdesk", mac=bytes.fromhex(mac), client_id=identifier and bytes.fromhex(identifier))
-        made.extra = [(12, name)]
-        assert made.obtain()
-        made.close()
-        return made.address
-
-    duid = "00010001aabbccdd020000000a01"
-    return {"laptop": [obtain(f"020000000a0{card}", b"laptop", f"ff0000000{card}{duid}") for card in (1, 2)],
-            "phone": [obtain("020000000c01", b"phone")],
-            "box": [obtain("002272000b01", b"box", stage) for stage in ("00" + "11" * 16, "0102", None)]}
+def machine(lab, mac, name):
+    made = RawClient(lab, lab.desk, mac=bytes.fromhex(mac.replace(":", "")))
+    made.extra = [(12, name.encode())]
+    return made
 
 
-def row_of(browser, words):
-    """The text of the one row of the page's table that has these words."""
-    def found():
-        rows = [row.text for row in browser.driver.find_elements("css selector", "#page tbody tr") if words in row.text]
-        return rows[0] if len(rows) == 1 else None
-    return browser.until(found)
+def get(node, path):
+    return json.loads(ask_for_text(node, "GET", path)[2])
 
 
-def test_a_device_is_one_row_whatever_it_calls_itself(lab, browser, devices):
-    browser.enter(lab.nodes[1], "read", "machines")
-    for name, addresses in devices.items():
-        assert all(address in row_of(browser, name) for address in addresses)
-    assert "never seen" in row_of(browser, "printer")
-    assert not browser.named("That is \u2026")
-    browser.fill("Part of a name, address, MAC address, maker or comment", "micro-fuel")
-    browser.misses("laptop")
-    assert "American Micro-Fuel Device Corp." in row_of(browser, "box")
-    assert not browser.complaints()
+def kinds(node):
+    return [alert["kind"] for alert in get(node, "/v1/status")["alerts"]]
 
 
-def test_an_operator_says_who_a_new_machine_is(lab, browser, devices):
+def shown(node, *words):
+    """What a command says to a person, without its line breaks."""
+    text = re.sub("\x1b\\[[0-9]*m", "", on_a_terminal(100, *words, "--socket", node.socket))
+    return " ".join(text.split())
+
+
+def test_all_files_together_are_small_and_each_is_used():
+    assert len(gzip.compress("".join(map(text_of, FILES)).encode())) < 60000
+    used, waiting = set(), ["dashboard.html"]
+    while waiting:
+        used.add(name := waiting.pop())
+        named = re.findall(r'"\.?/(?:dashboard/)?(\w+\.(?:js|css))"', text_of(f"server/admin/dashboard/{name}"))
+        waiting += set(named) - used
+    assert used == set(map(os.path.basename, FILES))
+
+
+def test_every_class_of_the_styles_is_used():
+    styles = re.sub(r"\{[^{}]*\}|/\*.*?\*/", " ", "".join(text_of(f) for f in FILES if f.endswith(".css")), flags=re.S)
+    words = set(re.findall(r"[\w-]+", "".join(text_of(f) for f in FILES if not f.endswith(".css"))))
+    assert {name for name in re.findall(r"[.#]([a-z][\w-]*)", styles) if not {name, name.removeprefix("is-")} & words} == set()
+
+
+def test_home_leads_from_an_empty_cluster_to_its_first_network(lab, page):
     node = lab.nodes[1]
-    browser.enter(node, "operate", "machines?shown=new")
-    browser.misses("printer")  # was never seen
-    browser.fill("Part of a name, address, MAC address, maker or comment", "02:00:00:00:0a:02")
-    browser.until(lambda: len(browser.named("That is \u2026")) == 1)
-    browser.click("That is \u2026")
-    browser.fill("Name", "anna")
-    browser.fill("Comment", "<b>her</b> laptop")
-    browser.click("Give the name")
-    browser.sees("That is anna.", "calls itself laptop", "<b>her</b> laptop")
-    named = "select count(*) from reservations where hostname = 'anna' and address is null"
-    assert node.sql(named) == [(2,)]  # each card
-    browser.open(node, f"machine?address={devices['laptop'][0]}")
-    browser.sees("anna", "02:00:00:00:0a:02")
-    browser.open(node, "machines?search=anna")
-    browser.until(lambda: len(browser.named("Name anew")) == 1)
-    browser.click("Name anew")
-    browser.fill("Name", "otto")
-    browser.click("Give the name")
-    browser.sees("That is otto.")
-    browser.click("Undo")
-    browser.sees("Undone.", "anna")
-    assert node.sql(named) == [(2,)]
+    assert wait_for(lambda: node.is_ready() and kinds(node) == ["no-settings"], 60)
+    page.enter(node, "admin")
+    page.sees("1 thing needs you", "There are no settings yet")
+    page.press("Add a network", beside="There are no settings yet")
+    page.field("Subnet")
+    page.go("home")
+    apply_settings(lab, network(pool="192.168.77.100-192.168.77.102"))
+    page.sees("All is well", "3 of 3 nodes give out addresses", "applied version 1 of the settings")
+    assert page.driver.title == "All is well, lab"
+    assert shown(node, "status").startswith("All is well cluster lab")
 
 
-def test_a_new_client_is_told_and_answered_in_one_click(lab, browser, devices):
+def test_home_leads_from_a_full_pool_to_a_larger_one(lab, page):
     node = lab.nodes[1]
-    told = "select count(*) from events where kind = 'new-client' and fields like '%hardware=00:22:72:00:0b:01%'"
-    assert wait_for(lambda: node.sql(told) == [(1,)])  # once, though it has started in three stages
-    browser.enter(node, "operate")
-    browser.sees("New since yesterday")
-    box = browser.until(lambda: browser.driver.find_element("xpath", "//li[contains(., '00:22:72:00:0b:01')]//button"))
-    box.click()
-    browser.fill("Name", "till")
-    browser.click("Give the name")
-    browser.sees("That is till.")
-    browser.until(lambda: not browser.driver.find_elements("xpath", "//li[contains(., '00:22:72:00:0b:01')]"))
+    for number, name in enumerate(("desk-1", "desk-2", MARKUP), 1):
+        client = machine(lab, MAC.format(number), name)
+        assert client.obtain()
+        client.close()
+    page.sees("1 thing needs you", "lan is full")
+    assert page.driver.title == "(1) 1 thing needs you, lab"
+    assert shown(node, "status").startswith(
+        "1 thing needs you CRITICAL lan is full lan: no address of 192.168.77.0/24 is free; enlarge its pools - Enlarge")
+    assert node.ctl("status").startswith("cluster lab")  # for programs
+    page.press("Add addresses")
+    page.press("Look and apply")
+    page.press("Apply")
+    page.sees("Version 2")
+    page.press("Home")
+    page.sees("All is well")
 
 
-@pytest.mark.parametrize("span", ["day", "week", "year"])
-def test_who_may_read_sees_how_full_pools_were(lab, browser, devices, span):
-    browser.enter(lab.nodes[1], "read", "pools")
-    browser.sees("0 to 11 used")
-    browser.field("Use over the last").send_keys(span)
-    browser.sees("0 to 11 used", "too little to say when it will be full")  # the cluster is minutes old
-    assert not browser.complaints()
-
-
-def test_an_operator_makes_a_lease_static_and_takes_it_back(lab, browser, given):
+def test_home_names_a_machine_that_got_nothing_but_not_one_that_is_blocked(lab, page):
     node = lab.nodes[1]
-    browser.enter(node, "operate", f"machine?address={given[1]}")
-    browser.click("Make static")
-    browser.sees(f"a reservation for {MAC.format(1)}")
-    browser.click("Make static")
-    browser.sees(f"{given[1]} is reserved for")
-    reserved = "select hw_address, author from reservations where address = '{}'"
-    assert node.sql(reserved.format(given[1])) == [(MAC.format(1), "token operate")]
-    browser.click("Undo")
-    browser.sees("Undone.")
-    assert node.sql(reserved.format(given[1])) == []
+    node.ctl("block", "add", "--hw-address", MAC.format(2), "--comment", "f\u00fcr <b>immer</b>")
+    blocked, lost = machine(lab, MAC.format(2), "desk-2"), machine(lab, MAC.format(9), "lost")
+
+    def are_refused():
+        blocked.send(DISCOVER)
+        lost.reboot("10.9.9.9", seconds=0.2)
+        return len(get(node, "/v1/status")["refused"]) == 2
+    assert wait_for(are_refused)
+    page.sees("1 machine got no address", "lost asked in the last hour")
+    page.press("See why")
+    page.until(lambda: page.driver.current_url.endswith("#machines?show=none"))
+    assert lost.obtain()
+    for client in (blocked, lost):
+        client.close()
+    page.go("home")
+    page.sees("All is well")
 
 
-def test_an_operator_ends_leases_and_blocks_a_client(lab, browser, given):
+def test_an_operator_finds_another_server_and_accepts_it(lab, page):
+    node, other, taken = lab.nodes[1], machine(lab, CARD, "router"), machine(lab, MAC.format(7), MARKUP)
+    assert other.obtain()
+
+    def is_told():
+        other.answer(OFFER, "192.168.77.210", SERVER)
+        taken.send(REQUEST, [(50, bytes([192, 168, 77, 210])), (54, bytes([192, 168, 77, 66]))])
+        return [(r["hw_address"], r["n_clients"]) for r in get(node, "/v1/status")["rogue_servers"]] == [(CARD, 1)]
+    assert wait_for(is_told, 60, 0.3)
+    other.close()
+    taken.close()
+    alert, = get(node, "/v1/status")["alerts"]
+    assert (alert["kind"], alert["subject"]) == ("other-server", SERVER) and alert["since"]
+    page.enter(node, "operate")
+    page.sees("1 thing needs you", "Another DHCP server answers in lan")
+    page.press("Show it")
+    page.sees("router", "This DHCP server is not yours.", "It has taken 1 machine.", MARKUP, CARD, "American Micro-Fuel")
+    page.looks_right("stranger")
+    page.press("It belongs here")
+    page.sees("This DHCP server belongs here.")
+    assert page.focus() == "It does not belong here"
+    assert wait_for(lambda: not any(map(kinds, lab.nodes.values())))
+    page.control("z")
+    page.sees("Undone.", "This DHCP server is not yours.")
+    assert node.sql(f"select id from reservations where hw_address = '{CARD}'") == []
+
+
+def test_accepting_a_server_keeps_the_reservation_that_it_has(lab, page):
+    node, mine = lab.nodes[1], f"select address, tags from reservations where hw_address = '{CARD}'"
+    body = {"hw-address": CARD, "address": "192.168.77.66", "tags": ["attic"]}
+    assert ask_for_text(node, "POST", "/v1/reservations", json.dumps(body))[0] == 200
+    page.press("It belongs here")
+    assert wait_for(lambda: node.sql(mine) == [(SERVER, "attic dhcp-server")])
+    page.press("It does not belong here")
+    assert wait_for(lambda: node.sql(mine) == [(SERVER, "attic")])
+
+
+def test_activity_says_who_did_what_and_keeps_new_rows_waiting(lab, page):
     node = lab.nodes[1]
-    browser.enter(node, "operate", f"machine?address={given[2]}")
-    browser.click("Release")
-    browser.sees("cannot be undone")
-    browser.click("Release")
-    browser.sees(f"{given[2]} is free", "released")
-    browser.open(node, f"machine?address={given[3]}")
-    browser.click("Revoke")
-    browser.click("Revoke")
-    browser.sees(f"{given[3]} is free from", "revoked")
-    browser.click("Block the client")
-    browser.fill("Why (a comment)", "lost")
-    browser.click("Block")
-    browser.sees(f"{MAC.format(3)} is blocked")
-    browser.click("Blocks")
-    browser.sees(MAC.format(3), "lost")
-    browser.click("Remove")
-    browser.click("Remove")
-    browser.sees("is no longer blocked", "Nothing is blocked")
+    page.press("Activity")
+    page.sees("Today", 'blocked desk-2: "f\u00fcr <b>immer</b>".', f"New machine in lan: {MARKUP} (American Micro-Fuel",
+              f"Another DHCP server, {SERVER} (router), began to answer in lan.", f"made a reservation of {SERVER} for router.")
+    page.press("Done by people")
+    page.misses("New machine")
+    page.sees("applied version 2 of the settings")
+    node.ctl("block", "add", "--hw-address", MAC.format(0x55))
+    page.sees("1 new")
+    assert MAC.format(0x55) not in page.text()
+    page.press("1 new")
+    page.sees(f"blocked {MAC.format(0x55)}.")
 
 
-def test_an_operator_keeps_reservations_and_reads_why_one_is_refused(lab, browser, given):
+def test_events_are_sentences_for_a_person_and_begin_at_a_time(lab):
     node = lab.nodes[1]
-    browser.enter(node, "operate", "reservations")
-    browser.sees("192.168.77.9", "never seen", "in the settings")
-    browser.click("Reserve an address")
-    browser.fill("Address", given[4])
-    browser.fill("MAC address", "00:22:72:00:00:77")
-    browser.click("Reserve")
-    browser.sees(f"{given[4]} is held by client {MAC.format(4)}")  # the log's refusal, in the dialog
-    browser.fill("Address", "192.168.77.60")
-    browser.fill("Host name", "press")
-    browser.click("Reserve")
-    browser.sees("192.168.77.60 is reserved", "press")
-    browser.click("Change")
-    browser.fill("Host name", "gate")
-    browser.click("Change")
-    browser.sees("The reservation is changed", "gate")
-    browser.click("Undo")
-    browser.sees("Undone.", "press")
-    browser.click("Remove")
-    browser.click("Remove")
-    browser.sees("The reservation is removed")
-    browser.click("Undo")
-    browser.sees("Undone.", "press")
-    assert node.sql("select hostname from reservations where address = '192.168.77.60'") == [("press",)]
+    first, second = get(node, "/v1/events?kind=settings-changed")["events"]
+    assert first["text"] == f"{first['author']} applied version 1 of the settings."
+    assert get(node, f"/v1/events?kind=settings-changed&since={second['at']}")["events"] == [second]
+    said = shown(node, "events", "--since", first["at"])
+    assert re.search(r"\d\d:\d\d:\d\d [A-Z+-]\S+ desk-1 got 192.168.77.10\d in lan. \(bound\)", said), said
+    assert node.ctl("events").split()[:5] == ["NUMBER", "TIME", "EVENT", "NODE", "WHAT"]
 
 
-def test_an_administrator_sees_whom_settings_hit_and_goes_back(lab, browser, given):
+def test_every_kind_of_alert_has_a_button_that_leads_to_its_cure(lab, page):
+    """The page gets a status with all kinds. What mends one is a place that exists, or its steps."""
+    every = re.findall(r'^ALERT\(\w+, "([^"]+)"', text_of("server/admin/alerts.def"), re.M)
+    assert len(every) > 30
+    subjects = {"other-server": SERVER, "relay-unknown": "10.40.0.1", "network-unknown": "lan0"}
+    alerts = [{"kind": kind, "severity": "warning", "node": 1, "network": "lan", "since": None, "title": f"Title of {kind}.",
+               "subject": subjects.get(kind, "192.168.77.0/24"), "text": "lan: words", "steps": [f"Mend `{kind}` so."]}
+              for kind in every]
+    page.enter(lab.nodes[1], "admin")
+    page.driver.execute_script("""
+        const real = fetch;
+        window.fetch = async (path, how) => path !== "/v1/status" ? real(path, how)
+          : Response.json({ ...await (await real(path, how)).json(), alerts: arguments[0] });""", alerts)
+    page.sees(f"{len(every)} things need you")
+    cures = page.driver.execute_script("""
+        return [...document.querySelectorAll(".problems .button")].map((button) => {
+          if (button.hash) return button.hash.slice(1);
+          button.click();
+          const said = document.querySelector("dialog[open]").innerText;
+          document.querySelector("dialog[open]").close();
+          return said;
+        });""")
+    places = {kind: cure for kind, cure in zip(every, cures, strict=True) if f"Mend {kind} so." not in cure}
+    for place in set(places.values()):
+        page.go(place)
+        for kind in (kind for kind in places if places[kind] == place):
+            page.sees("Subnet" if "add=" in place else "Look and apply" if "grow=" in place else f"Mend {kind} so.")
+        page.driver.execute_script("document.querySelector('dialog[open]')?.close(); localStorage.clear()")
+    page.go("home")
+    page.press("What to do", beside="Title of node-starting.")
+    page.looks_right("steps")
+    page.keys(Keys.ESCAPE)
+    page.until(lambda: page.focus() == "What to do")
+
+
+def test_an_administrator_pauses_a_node_and_lets_another_lead(lab, page):
     node = lab.nodes[1]
-    browser.enter(node, "admin", "settings")
-    browser.sees("Version 1, in force")
-    browser.write(network(pool="192.168.77.210-192.168.77.220"))
-    browser.sees("are refused at their next renewal", given[5])
-    browser.click("Look at the change")
-    browser.sees("+         pools: [{range: 192.168.77.210-192.168.77.220}]")
-    browser.click("Apply")
-    browser.sees("Version 2 of the settings is in force")
-    browser.click("Go back")
-    browser.sees("Go back to version 1")
-    browser.click("Apply")
-    browser.sees("Version 3 of the settings is in force")
-    assert node.sql("select source from settings where in_force") == [(network(),)]
+    page.enter(node, "admin", "nodes")
+    page.sees("All nodes answer", "1 node may fail", "the highest that all nodes support")
+    page.press("Pause", beside="Node 3")
+    page.sees("Node 3 is paused.", "2 of 3 nodes answer")
+    assert page.focus() == "Resume"
+    page.keys(Keys.ENTER)
+    page.sees("Node 3 answers again.", "All nodes answer")
+    page.press("Make leader", beside="Node 3")
+    page.sees("Node 3 is the leader.")
+    page.press("Pause", beside="Node 3")
+    page.press("Undo")
+    page.sees("Undone.")
+    assert wait_for(lambda: node.sql("select node from nodes where draining") == [])
 
 
-def test_an_administrator_drains_a_node_and_lets_another_lead(lab, browser, given):
-    browser.enter(lab.nodes[1], "admin", "nodes")
-    browser.sees("Node 3")
-    card = "//li[contains(., 'Node 3')]//button[.='{}']"
-
-    def press(words):
-        browser.until(lambda: browser.driver.find_element("xpath", card.format(words)).click() or True)
-        browser.click(words)
-
-    press("Drain")
-    browser.sees("Node 3 is drained.", "drained")
-    press("Resume")
-    browser.sees("Node 3 answers again.")
-    press("Let it lead")
-    browser.sees("Node 3 leads.")
-    browser.sees("the highest that all nodes support")
-    assert not browser.complaints()
+def test_to_pause_the_last_node_takes_a_second_word_and_home_shows_the_way_back(lab, page):
+    for number in (2, 3):
+        lab.nodes[1].ctl("node", "drain", str(number))
+    page.sees("1 of 3 nodes answer")
+    page.press("Pause", beside="Node 1")
+    page.press("Pause anyway")
+    page.sees("No node answers new machines")
+    page.go("home")
+    page.press("What to do", beside="No node answers in lan")
+    for number in (1, 2, 3):
+        page.press("Resume", beside=f"Node {number}")
+        page.sees(f"Node {number} answers again.")
+    page.sees("All nodes answer")
 
 
-def test_a_pool_says_when_it_will_be_full(lab, browser, devices, tmp_path):
-    """Eight machines more each day for five days leave room for less than a week."""
-    node, now = lab.nodes[1], int(time.time() * 1000)
-    held = {address for address, in node.sql("select address from leases")}
-    free = [f"192.168.77.{i}" for i in range(100, 201) if f"192.168.77.{i}" not in held][:40]
-    leases = [{"address": address, "hw_address": f"02:00:00:01:00:{i:02x}", "client_id": f"01020000010{i:03x}",
-               "state": "bound", "expires_at_ms": now + DAY_MS,
-               "started_at_ms": now - (40 - i) * DAY_MS // 8} for i, address in enumerate(free)]
-    (tmp_path / "leases.json").write_text(json.dumps(leases))
-    node.ctl("lease", "import", "json", str(tmp_path / "leases.json"))
-    browser.enter(node, "read", "pools")
-    browser.field("Use over the last").send_keys("week")
-    days = browser.until(lambda: re.search(r"At this pace it will be full in about (\d+) days", browser.text()))
-    assert 4 <= int(days.group(1)) <= 8
+@pytest.mark.parametrize("role, buttons", [("operate", ["It belongs here"]), ("read", [])])
+def test_a_role_sees_only_the_buttons_that_it_may_use(lab, page, role, buttons):
+    page.enter(lab.nodes[1], role)
+    seen = []
+    for place in ("cluster", f"stranger/lan/{SERVER}"):
+        page.go(place)
+        seen += [button.text for button in page.driver.find_elements("css selector", "#content button")]
+    assert seen == buttons
 
 
-@pytest.mark.parametrize("n_pools", [1, 110, 3000, 9000])
-def test_the_use_of_many_pools_fits_into_an_answer(n_pools):
-    """The page asks once: the last step of every pool is what it has now, however many there are."""
-    with open(os.path.join(ROOT, "server/admin/dashboard/pools.js")) as f:
-        sql = re.search(r"const changesSince = .*?`(.*?)`;", f.read(), re.S)[1]
-    for name, value in (("from", 0), ("step - 1", 99), ("step", 100), ("STEPS", 96)):
-        sql = sql.replace(f"${{{name}}}", str(value))
-    db = sqlite3.connect(":memory:")
-    for path in sorted(glob.glob(os.path.join(ROOT, "storage/db/schema/*.sql"))):
-        with open(path) as f:
-            db.executescript(f.read())
-    for pool in range(n_pools):
-        db.execute("insert into pool values (?, 0, ?, ?)", (pool + 1, pool * 256, pool * 256 + 255))
-        for i in range(9):  # of nine tenancies, three have ended
-            address, began, ended = pool * 256 + i, 1 + (i * 977 + pool) % 9000, 9500
-            db.execute("insert into lease_history values"
-                       " (null, ?, x'01', 1, x'', null, null, null, 1, ?, 0, ?, 'expired')" if i < 3
-                       else "insert into lease (address, state, subnet_id, client_key, hw_type, hw_address, started_at_ms,"
-                            " renewed_at_ms, expires_at_ms, node, server_id, relay)"
-                            " values (?, 'bound', 0, x'01', 1, x'', ?, 0, ?, 1, 0, 0)", (address, began, ended))
-    rows = db.execute(sql).fetchall()
-    use = {}
-    for first, at, n in rows:
-        assert 0 <= at <= 96
-        use[first] = use.get(first, 0) + n
-    assert len(rows) <= 10000 and use == {pool * 256: 6 for pool in range(n_pools)}
+def test_addresses_of_earlier_versions_lead_to_their_pages(lab, page):
+    for old, words in (("overview", "1 thing needs you"), ("nodes", "All nodes answer"), ("pools", "Networks"),
+                       ("leases?search=desk-1", "Machines"), ("reservations", "Machines"), ("blocks", "Machines"),
+                       ("machines?shown=refused", "Machines"), ("machine?address=192.168.77.9", "printer"),
+                       ("constructor/%", "1 thing needs you")):
+        page.go(old)
+        assert page.driver.find_element("tag name", "h1").text == words, old
 
 
-@pytest.mark.parametrize("forgotten, expected", [([], []), ([1, 2], [(3000,)]), ([2, 5], [(6000,)]), ([1, 3, 4], [(5000,)])])
-def test_the_past_begins_after_the_last_tenancy_that_was_forgotten(forgotten, expected):
-    with open(os.path.join(ROOT, "server/admin/dashboard/pools.js")) as f:
-        sql = re.search(r"const FORGOTTEN = `(.*?)`;", f.read(), re.S)[1]
-    db = sqlite3.connect(":memory:")
-    for path in sorted(glob.glob(os.path.join(ROOT, "storage/db/schema/*.sql"))):
-        with open(path) as f:
-            db.executescript(f.read())
-    db.executemany("insert into lease_history values (?, 1, x'01', 1, x'', null, null, null, 1, 0, 0, ?, 'expired')",
-                   [(i, i * 1000) for i in range(1, 9) if i not in forgotten])
-    assert db.execute(sql).fetchall() == expected
+def test_every_page_fits_can_be_read_and_keeps_names_as_text(lab, page):
+    page.enter(lab.nodes[1], "admin")
+    for place in ("home", "activity", "cluster", "networks", "networks/lan", "machines", "machines?show=none",
+                  f"machine/{MAC.format(3)}", "settings"):
+        page.go(place)
+        page.looks_right(re.sub(r"\W+", "-", place))
+    loaded = page.driver.execute_script("return performance.getEntriesByType('resource').map((r) => r.name)")
+    assert loaded and all(name.startswith(lab.nodes[1].url) for name in loaded)
 
 
-def test_a_machine_was_first_seen_when_its_first_tenancy_began(lab, browser, given):
-    """Also after more than a page of them; and the page says that it shows a part."""
-    node, made = lab.nodes[1], RawClient(lab, f"{lab.prefix}cdesk", mac=bytes.fromhex("020000000d01"))
-    for _ in range(102):
-        path = f"/v1/leases/{made.obtain().yiaddr}:release"
-        assert wait_for(lambda: ask_for_text(node, "POST", path)[0] == 200)  # the node has the lease, too
-    made.obtain()
-    mine = "from history where hw_address = '02:00:00:00:0d:01'"
-    assert wait_for(lambda: node.sql(f"select count(*) {mine}")[0][0] > 100)
-    browser.enter(node, "read", f"machine?address={made.address}")
-    browser.sees("First seen", "The last 100")
-    shown = browser.driver.find_element("xpath", "//dt[.='First seen']/following-sibling::dd[1]/time")
-    assert shown.get_attribute("datetime") == node.sql(f"select min(started_at) {mine}")[0][0]
-
-
-def test_the_page_shows_the_way_when_its_node_is_gone(lab, browser, given):
-    browser.enter(lab.nodes[1], "read")
-    browser.sees("Who answers")
+def test_the_page_shows_the_way_when_its_node_is_gone(lab, page):
+    page.go("home")
     lab.nodes[1].kill()
-    browser.sees("This node does not answer.", "as it was")
-    browser.click("node 2")
-    browser.sees("A token of this node")
-    browser.driver.find_element("id", "token").send_keys(lab.nodes[2].tokens["read"])
-    browser.click("Show")
-    browser.sees("seen by node 2", "silent for")
-
-
-@pytest.mark.parametrize("width", [320, 768, 1200])
-def test_no_page_is_wider_than_its_window(lab, browser, given, width):
-    node = lab.nodes[2]
-    browser.resize(width)
-    for page in ("overview", "machines", "leases", "pools", "reservations", "blocks", "settings", "nodes",
-                 f"machine?address={given[5]}"):
-        browser.driver.execute_script(f"location.hash = {page!r}")
-        browser.until(lambda: browser.driver.execute_script(
-            "return document.querySelector('#page li, #page td, #page textarea, #page .quiet') !== null"))
-        assert browser.driver.execute_script(
-            "const e = document.documentElement; return e.scrollWidth <= e.clientWidth"), (page, width)
-        browser.photograph(f"{page.partition('?')[0]}-{width}")
-    assert node.is_running()
+    page.sees("This node does not answer.", "as it was", "No word from this node")
+    page.looks_right("gone")
+    page.press("Continue at node 2")
+    page.until(lambda: page.driver.current_url.startswith(lab.nodes[2].url))
+    page.enter(lab.nodes[2], "read")
+    page.sees("Seen by node 2", "Node 1 is silent", "If one more fails")
+    page.looks_right("home-troubled")
+    page.press("What to do", beside="Node 1 is silent")
+    page.sees("2 of 3 nodes answer", "leasehold node rejoin 1", "last heard")
+    page.looks_right("cluster-troubled")

@@ -15,7 +15,7 @@ from https import PORT, ROLES, make_certificate, offer
 from lab import Inside, Lab
 
 SAMPLES = {"/v1/leases/": "192.168.77.180", "/v1/settings/versions/": "1",
-           "/v1/reservations/": "0000000000000001", "/dashboard/": "leases.js", "/v1/clients/": "01020000000001",
+           "/v1/reservations/": "0000000000000001", "/dashboard/": "dom.js", "/v1/clients/": "01020000000001",
            "/v1/blocks/": "address/192.168.77.181"}
 CHANGES = {  # what would change something, were it allowed
     ("PUT", "/v1/settings"): network(lease="11m").encode(),
@@ -100,7 +100,7 @@ def test_every_route_answers_who_has_its_role_or_more(node):
 
 def test_the_dashboard_is_for_everybody_and_tells_nothing(node):
     files = [path for method, path, role in routes() if (method, role) == ("GET", "none")]
-    assert files == ["/", "/dashboard.css", "/dashboard.js", "/dashboard/leases.js"]
+    assert files == ["/", "/dashboard.css", "/dashboard.js", "/dashboard/dom.js"]
     for path in [*files[:3], *(f"/dashboard/{name}" for name in scripts())]:
         status, headers, text = ask(node, "GET", path)
         assert status == 200 and "192.168" not in text

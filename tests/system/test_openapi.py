@@ -28,7 +28,7 @@ def import_of(**more):
 
 # Method, path, body, headers, and the status that comes of it; in this order.
 REQUESTS = [
-    ("GET", "/dashboard/leases.js", None, {}, 200),
+    ("GET", "/dashboard/dom.js", None, {}, 200),
     ("GET", "/dashboard/nothing.js", None, {}, 404),
     ("GET", "/healthz", None, {}, 200),
     ("GET", "/readyz", None, {}, 200),

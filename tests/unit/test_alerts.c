@@ -1,7 +1,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/admin/alerts.h"
+#include "base/own.h"
+#include "server/admin/alert_list.h"
 #include "support/test.h"
 
 /* Alerts: one thing is wrong with a status, and one sentence says so. */
@@ -12,7 +13,8 @@ static const char sound[] =
     " 'certificate_until_ms': 1900000000000, 'https_certificate_until_ms': 0,"
     " 'members': [{'node': 1, 'role': 'voter', 'self': true}, {'node': 3, 'role': 'voter', "
     "'fresh': true, 'applied_index': 20000},"
-    "  {'node': 2, 'role': 'voter', 'fresh': true, 'age_ms': 100, 'skew_ms': -30, 'applied_index': "
+    "  {'node': 2, 'address': '10.0.0.2:6767', 'role': 'voter', 'fresh': true, 'age_ms': 100, "
+    "'skew_ms': -30, 'applied_index': "
     "19990}],"
     " 'networks': [{'network': 'lan', 'interface': 'eth0', 'configured': true, 'up': true,"
     "  'open': true, 'nodes': [{'node': 1, 'serving': false}, {'node': 2, 'serving': true}]}],"
@@ -36,6 +38,28 @@ static json_t *alerts_of(const json_t *json)
     return alerts;
 }
 
+/* A title or step that lacks its node, network or subject has a gap. */
+static void assert_whole(const json_t *words)
+{
+    const char *text = json_string_value(words);
+
+    assert_true(json_string_length(words) > 0 && text[0] != ' ' && text[strlen(text) - 1] != ' ');
+    assert_true(strstr(text, "  ") == NULL && strstr(text, " .") == NULL);
+}
+
+static void assert_cures(const json_t *alerts)
+{
+    for (size_t i = 0; i < json_array_size(alerts); i++) {
+        const json_t *steps = json_object_get(json_array_get(alerts, i), "steps");
+
+        assert_whole(json_object_get(json_array_get(alerts, i), "title"));
+        assert_true(json_array_size(steps) > 0);
+        for (size_t k = 0; k < json_array_size(steps); k++) {
+            assert_whole(json_array_get(steps, k));
+        }
+    }
+}
+
 /* The alerts of the sound status with @was in the place of @is, a line each. */
 static char *alerts_with(const char *was, const char *is)
 {
@@ -55,6 +79,7 @@ static char *alerts_with(const char *was, const char *is)
     json_t *parsed = json_loads(status, 0, NULL);
     json_t *alerts = alerts_of(parsed);
 
+    assert_cures(alerts);
     assert_non_null(parsed);
     lines[0] = '\0';
     json_array_foreach(alerts, i, one)
@@ -291,8 +316,10 @@ TEST(what_the_nodes_have_found_in_a_network_is_told_as_they_say)
         alerts_with(
             "'majority': true,",
             "'majority': true, 'network_problems': [{'severity': 'warning', 'network': 'lan', "
-            "'text': 'this', 'next': 'do that'}, {'severity': 'critical', 'network': 'far', "
-            "'text': 'worse', 'next': 'do more'}],"),
+            "'kind': 'no-link', 'text': 'this', 'next': 'do that'}, {'severity': 'critical', "
+            "'network': 'far', "
+            "'kind': 'address-conflict', 'address': '10.0.0.1', 'text': 'worse', 'next': 'do "
+            "more'}],"),
         "critical: far: worse; do more\nwarning: lan: this; do that\n");
 }
 
@@ -360,12 +387,59 @@ TEST(an_alert_names_the_network_and_the_node_that_it_is_about)
         NULL);
 
     for (size_t i = 0; i < json_array_size(alerts); i++) {
-        (void)json_object_del(json_array_get(alerts, i), "text");
+        static const char *const words[] = { "text", "kind", "subject", "since", "title", "steps" };
+
+        for (unsigned k = 0; k < ARRAY_LENGTH(words); k++) {
+            (void)json_object_del(json_array_get(alerts, i), words[k]);
+        }
     }
     assert_true(json_equal(alerts, expected));
     json_decref(expected);
     json_decref(alerts);
     json_decref(status);
+}
+
+TEST(every_kind_has_a_title_and_a_cure)
+{
+    static struct alerts all;
+    struct status status = { .node = 1 };
+    struct arena arena;
+
+    arena_init(&arena);
+    all.arena = &arena;
+    alerts_about(&all, 1, "lan", "eth0");
+    for (unsigned kind = 0; kind < ALERT_KINDS; kind++) {
+        alerts_add(&all, ALERT_WARNING, (enum alert_kind)kind, "words");
+    }
+    alerts_finish(&all, &status);
+
+    json_t *alerts = status_json_list(&status_alert_shape, &status.alerts);
+
+    assert_int_equal(json_array_size(alerts), ALERT_KINDS);
+    assert_cures(alerts);
+    json_decref(alerts);
+    arena_deinit(&arena);
+}
+
+TEST(a_silent_node_is_named_with_its_machine_and_since_when)
+{
+    struct status_member silent = { .node = 2, .address = "10.0.0.2:6767", .age_ms = 60000 };
+    struct status status = {
+        .leader = 1,
+        .majority = true,
+        .caught_up = true,
+        .settings_version = 1,
+        .members = { 1, &silent },
+    };
+    struct arena arena;
+
+    arena_init(&arena);
+    alerts_find(&status, &arena, now);
+    assert_int_equal(status.alerts.n, 1);
+    assert_string_equal(status.alerts.at[0].title, "Node 2 is silent");
+    assert_string_equal(status.alerts.at[0].subject, "10.0.0.2");
+    assert_string_equal(status.alerts.at[0].since, "2027-01-15T07:59:00.000Z");
+    arena_deinit(&arena);
 }
 
 TEST(many_full_pools_hide_nothing_else)
@@ -441,6 +515,8 @@ int main(void)
         cmocka_unit_test(settings_that_are_on_the_way_are_no_alarm),
         cmocka_unit_test(what_is_critical_stands_first),
         cmocka_unit_test(an_alert_names_the_network_and_the_node_that_it_is_about),
+        cmocka_unit_test(every_kind_has_a_title_and_a_cure),
+        cmocka_unit_test(a_silent_node_is_named_with_its_machine_and_since_when),
         cmocka_unit_test(many_full_pools_hide_nothing_else),
     };
 

@@ -1,0 +1,93 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "base/event.h"
+#include "server/admin/event_words.h"
+#include "server/admin/phrase.h"
+#include "storage/lease/lease_event.h"
+#include "support/test.h"
+
+/* Events as sentences. */
+
+static const char *said(const char *kind, const char *fields)
+{
+    static char text[4 * PHRASE_MAX];
+    json_t *rows = json_pack("[{s:s, s:i, s:s?}]", "kind", kind, "node", 2, "fields", fields);
+
+    event_words_add(rows);
+    (void)snprintf(
+        text,
+        sizeof text,
+        "%s",
+        json_string_value(json_object_get(json_array_get(rows, 0), "text")));
+    json_decref(rows);
+    return text;
+}
+
+TEST(every_kind_has_a_sentence)
+{
+    for (unsigned i = 0; i < EVENT_COUNT; i++) {
+        const char *kind = event_name((enum event_kind)i);
+
+        if (i != EVENT_ADDRESS_CONFLICT) { /* the list has it as `conflict` */
+            assert_string_not_equal(said(kind, NULL), kind);
+        }
+    }
+    for (unsigned i = LEASE_EVENT_BOUND; i <= LEASE_EVENT_CONFLICT; i++) {
+        const char *kind = lease_event_name((enum lease_event_kind)i);
+
+        assert_string_not_equal(said(kind, NULL), kind);
+    }
+}
+
+TEST(a_kind_of_a_newer_version_is_told_as_it_is)
+{
+    assert_string_equal(said("moon-rose", "peer=3"), "moon-rose: peer=3");
+}
+
+TEST(a_part_without_its_value_is_left_out)
+{
+    assert_string_equal(
+        said("clients-unheard", "peer=3 relay=10.0.0.1"),
+        "Node 3 does not hear the machines behind the relay 10.0.0.1.");
+    assert_string_equal(
+        said("settings-changed", "version=4 author=\"\" comment=\"\""),
+        "Somebody applied version 4 of the settings.");
+}
+
+TEST(words_of_a_person_get_their_letters_back_and_stay_words)
+{
+    assert_string_equal(
+        said(
+            "settings-changed",
+            "version=4 author=\"a b\" comment=\"f\\xc3\\xbcr {node}] \\x1b\\x2\""),
+        "a b applied version 4 of the settings: \"f\xc3\xbcr {node}] \\x1b\\x2\".");
+}
+
+TEST(fields_that_were_cut_are_read_as_far_as_they_go)
+{
+    assert_string_equal(said("peer-up", "peer=3 next=\"a b"), "Node 3 is back.");
+    assert_string_equal(said("peer-up", "peer=3 next="), "Node 3 is back.");
+}
+
+TEST(a_long_value_is_cut)
+{
+    char fields[2 * PHRASE_MAX] = "peer=";
+
+    memset(fields + 5, '7', PHRASE_MAX + 100);
+    assert_int_equal(strlen(said("peer-up", fields)), PHRASE_MAX - 1);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(every_kind_has_a_sentence),
+        cmocka_unit_test(a_kind_of_a_newer_version_is_told_as_it_is),
+        cmocka_unit_test(a_part_without_its_value_is_left_out),
+        cmocka_unit_test(words_of_a_person_get_their_letters_back_and_stay_words),
+        cmocka_unit_test(fields_that_were_cut_are_read_as_far_as_they_go),
+        cmocka_unit_test(a_long_value_is_cut),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
