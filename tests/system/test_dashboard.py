@@ -90,7 +90,7 @@ def test_every_class_of_the_styles_is_used():
 
 def test_home_leads_from_an_empty_cluster_to_its_first_network(lab, page):
     node = lab.nodes[1]
-    assert wait_for(lambda: node.is_ready() and kinds(node) == ["no-settings"], 60)
+    assert wait_for(lambda: node.get("/healthz") and kinds(node) == ["no-settings"], 60)
     page.enter(node, "admin")
     page.sees("1 thing needs you", "There are no settings yet")
     page.press("Add a network", beside="There are no settings yet")
