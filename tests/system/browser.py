@@ -99,8 +99,7 @@ class Browser:
         self.driver.delete_all_cookies()
         self.open(node, page)
         token = self.until(lambda: self.driver.find_element(By.ID, "token"))
-        if not token.is_displayed():
-            self.click("Use a token instead")
+        self.click("Use a token instead")
         token.send_keys(node.tokens[role], Keys.ENTER)
         self.sees("Seen by node")
 
