@@ -1,6 +1,6 @@
-// What can be written where the cursor is, by the schema of the settings file.
+// Offers what can be written where the cursor is, by the schema of the settings file.
 
-import { button, make } from "./page.js";
+import { button, draw, h } from "./dom.js";
 
 const SHOWN = 16;
 
@@ -27,8 +27,8 @@ const insides = (schema) => [schema, ...(schema.anyOf ?? []).flatMap(insides), .
 const below = (schemas, key) => schemas.flatMap(insides).map((s) => s.properties?.[key]).filter(Boolean);
 
 // The word before the cursor, and those that it can become.
-export function possible(schema, text, cursor) {
-  const lines = text.slice(0, cursor).split("\n");
+function possible(schema, text) {
+  const lines = text.split("\n");
   const line = lines.pop();
   const [word] = line.match(/[\w-]*$/);
   const before = line.slice(0, line.length - word.length);
@@ -43,27 +43,23 @@ export function possible(schema, text, cursor) {
   return { word, words: [...new Set(words.map(String))].filter((w) => w.startsWith(word) && w !== word) };
 }
 
-// Buttons below the editor; Ctrl and space take the first one.
-export function completionOf(area, schema) {
-  const place = make("div", "acts possible");
-  place.setAttribute("role", "group");
-  place.setAttribute("aria-label", "Possible here; Ctrl and space take the first");
-
+// Shows buttons below the editor. `above` gives the text that the editor leaves out at its top.
+export function completionOf(area, schema, above) {
+  const place = h("div", { class: "row possible", role: "group", "aria-label": "Possible here; Ctrl and space take the first" });
   function take(words, n) {
     area.focus();
-    area.setRangeText(words, area.selectionStart - n, area.selectionStart, "end");
-    area.dispatchEvent(new Event("input", { bubbles: true }));
+    area.setRangeText(words, area.selectionStart - n, area.selectionEnd, "end");
+    area.dispatchEvent(new Event("input"));
   }
   function show() {
-    const { word, words } = possible(schema, area.value, area.selectionStart);
-    place.replaceChildren(...words.slice(0, SHOWN).map((w) => button(w.replace(/: $/, ""), () => take(w, word.length))));
+    const { word, words } = possible(schema, above() + area.value.slice(0, area.selectionStart));
+    draw(place, words.slice(0, SHOWN).map((w) => button(w.replace(/: $/, ""), () => take(w, word.length))));
   }
   for (const event of ["input", "keyup", "click"]) area.addEventListener(event, show);
   area.addEventListener("keydown", (event) => {
-    if (event.ctrlKey && event.code === "Space" && place.firstChild) {
-      event.preventDefault();
-      place.firstChild.click();
-    }
+    if (!event.ctrlKey || event.code !== "Space") return;
+    event.preventDefault();
+    place.firstChild?.click();
   });
   return place;
 }

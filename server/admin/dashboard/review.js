@@ -1,0 +1,82 @@
+// Shows what new settings do before they do it: the machines that they hit, the map, and the lines.
+
+import { toNumber, toRange, toSubnet, toText } from "./address.js";
+import { diffOf, withLf } from "./diff.js";
+import { h } from "./dom.js";
+import { draft, put, tryOut } from "./draft.js";
+import { listOf } from "./form.js";
+import { askMap, blankCells, cellsOf, picture, withPools } from "./map.js";
+import { field, propose } from "./tell.js";
+import { count, listed, plural } from "./words.js";
+import { parse, same } from "./yaml.js";
+
+const MAPS_MAX = 4, NAMES_MAX = 6;
+const FATES = [["dropped", "loses its network", "lose their network"], ["refused", "loses its address", "lose their address"],
+  ["moves", "gets another address", "get another address"],
+  ["until_boot", "keeps its address only until it starts again", "keep their address only until they start again"],
+  ["by_class", "may lose its address, depending on its classes", "may lose their address, depending on their classes"]];
+
+export const effectOf = (forecast) => listed(FATES.filter(([fate]) => forecast[fate] > 0)
+  .map(([fate, one, many]) => plural(forecast[fate], `machine ${one}`, `machines ${many}`))) || "No machine loses its address";
+
+export const cutLinks = (forecast) => forecast.misplaced.map((l) => h("p", { class: "alarm" },
+  `This node will answer only relays on ${l.interface}: it has no address in the new subnets of ${l.network}.`));
+
+export function subnetsOf(text) {
+  try {
+    return parse(text).value.networks.flatMap((n, i) => n.subnets.map((s, j) => ({ ...s, ...toSubnet(s.subnet), network: n, path: ["networks", i, "subnets", j] })));
+  } catch {
+    return [];
+  }
+}
+
+// Returns the ranges that the pools of a subnet give out.
+const rangesOf = (subnet) => listOf(subnet?.pools).flatMap((pool) => listOf(pool.exclude).map(toRange).reduce((ranges, out) => ranges
+  .flatMap(([a, b]) => [[a, Math.min(b, out.from - 1)], [Math.max(a, out.to + 1), b]]).filter(([a, b]) => a <= b), [Object.values(toRange(pool.range))]));
+const roomOf = (subnet) => rangesOf(subnet).reduce((n, [a, b]) => n + b - a + 1, 0);
+
+async function mapOf({ subnet, old, hits }) {
+  const now = subnet ?? old, more = roomOf(subnet) - roomOf(old), name = now.network.name;
+  const cells = old ? cellsOf(await askMap(old.network.name, { from: old.subnet.split("/")[0] })) : blankCells(now.subnet);
+  const marked = new Set(hits.map(toText));
+  return h("div", {}, h("p", { class: "pair" }, h("b", {}, name, " ", h("small", {}, now.subnet)), h("small", {}, !subnet ? "is removed"
+    : more ? `${plural(Math.abs(more), "address", "addresses")} ${more > 0 ? "more" : "fewer"}` : "as many addresses as before")),
+  picture(withPools(cells, rangesOf(subnet)), { marked, label: `${name} afterwards, ${count(hits.length)} hit` }));
+}
+
+async function mapsOf(before, after, forecast) {
+  const all = new Map(subnetsOf(before).map((old) => [old.subnet, { old }])), numbers = forecast.hits.map((hit) => toNumber(hit.address));
+  for (const subnet of subnetsOf(after)) all.set(subnet.subnet, { ...all.get(subnet.subnet), subnet });
+  const touched = [...all.values()].map((t) => ({ ...t, hits: t.old ? numbers.filter((n) => n >= t.old.first && n <= t.old.last) : [] }))
+    .filter((t) => t.hits.length || !same(t.old?.pools, t.subnet?.pools) || !t.old || !t.subnet).sort((a, b) => b.hits.length - a.hits.length);
+  return [await Promise.all(touched.slice(0, MAPS_MAX).map(mapOf)),
+    touched.length > MAPS_MAX && h("small", {}, `The change touches ${plural(touched.length - MAPS_MAX, "more subnet")}.`)];
+}
+
+// `body` is the file; `done` is called when it is in force.
+export async function review(body, { title, done }) {
+  const { source, version } = draft.live, forecast = await tryOut(body), { hits } = forecast;
+  const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast);
+  const total = FATES.reduce((n, [fate]) => n + forecast[fate], 0);
+  propose({
+    title: (title ? `${title}: ` : "") + effectOf(forecast),
+    says: [...cutLinks(forecast), total > 0 && h("p", {}, hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
+      h("b", {}, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`,
+    forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
+    fields: [h("div", { class: "review stack" }, maps, diffOf(before, after)),
+      field("Why?", { name: "comment", maxlength: 255, autofocus: true, placeholder: "so that others understand it later" })],
+    verb: "Apply",
+    isGrave: forecast.misplaced.length + forecast.dropped + forecast.refused + forecast.moves > 0,
+    async act({ comment }) {
+      try {
+        const made = await put(body, comment && { comment }, version);
+        done?.();
+        return { told: `Version ${made.version} is in force.${made.lagging.length ? ` Node ${listed(made.lagging)} gets it later.` : ""}`,
+          undo: version > 0 && (() => put(source, { comment: `back to version ${version}` }, made.version)) };
+      } catch (error) {
+        if (error.status !== 412) throw error;
+        return { told: "Nothing is applied: somebody else changed the settings meanwhile. Look at them, and apply again." };
+      }
+    },
+  });
+}

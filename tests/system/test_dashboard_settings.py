@@ -1,0 +1,324 @@
+"""The page Settings in a real browser: forms that change only their characters, and a draft that is never lost."""
+import glob
+import json
+import os
+
+import pytest
+from browser import MARKUP, Browser
+from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, no_crash
+from https import offer
+from lab import Lab, wait_for
+from rawclient import DISCOVER, RawClient
+from selenium.webdriver.common.keys import Keys
+
+OFFICE = """\
+# The office
+lease-time: 8h
+networks:
+  # Desks and printers
+  - name: lan
+    subnets:
+      - subnet: 192.168.77.0/24   # ground floor
+        conflict-detection: no
+        pools: [{range: "192.168.77.100-192.168.77.102"}]  # small
+        options:
+          routers: [192.168.77.254]
+  - name: guest
+    lease-time: 1h  # they leave soon
+    subnets: [{subnet: 10.9.0.0/24}]
+"""
+
+
+@pytest.fixture(scope="module")
+def lab():
+    """One node with HTTPS and without settings."""
+    with Lab(LEASEHOLD, nodes=1) as made:
+        node = made.nodes[1]
+        offer(node)
+        node.configure(made.nodes, "")
+        os.remove(os.path.join(node.folder, "network.yaml"))
+        node.start()
+        assert wait_for(lambda: '"majority": true' in node.ctl("status", "--json", check=False))
+        yield made
+        no_crash(made)
+
+
+@pytest.fixture(scope="module")
+def browser(lab):
+    made = Browser(lab.nodes[1].namespace, lab.folder)
+    try:
+        made.enter(lab.nodes[1], "admin", "settings")
+        yield made
+    finally:
+        made.close()
+
+
+@pytest.fixture(autouse=True)
+def no_complaints(browser):
+    yield
+    assert not browser.complaints()
+
+
+def in_force(lab):
+    return json.loads(ask_for_text(lab.nodes[1], "GET", "/v1/settings")[2])
+
+
+def begin(lab, browser, text=OFFICE, page="settings/lan"):
+    """These settings are in force and shown, and there is no draft."""
+    status, _, said = ask_for_text(lab.nodes[1], "PUT", "/v1/settings", text.encode())
+    assert status == 200, said
+    browser.driver.execute_script("localStorage.clear()")
+    browser.go(page)
+    browser.sees(f"Version {json.loads(said)['version']}, by")
+
+
+def draft(browser):
+    return browser.driver.execute_script("return document.querySelector('textarea').value")
+
+
+def apply(lab, browser):
+    """Applies the draft, and returns the text that is in force then."""
+    version = in_force(lab)["version"]
+    browser.press("Look and apply")
+    browser.press("Apply")
+    browser.sees(f"Version {version + 1} is in force", f"Version {version + 1}, by")
+    return in_force(lab)["source"]
+
+
+def add(browser, what, **fields):
+    """Fills in the dialog behind a button; the names of the fields have _ for a space."""
+    browser.press(what)
+    for label, value in fields.items():
+        browser.type(label.replace("_", " "), value)
+    browser.press("Add to the draft")
+    browser.misses("Add to the draft")
+
+
+def in_page(browser, script, *arguments):
+    """The result of a script that has the modules `yaml` and `diff`."""
+    result = browser.driver.execute_async_script(
+        "Promise.all([import('/dashboard/yaml.js'), import('/dashboard/diff.js')])"
+        f".then(([yaml, diff]) => [(() => {{ {script} }})()]).catch((e) => e.stack).then(arguments[arguments.length - 1])", *arguments)
+    assert isinstance(result, list), result
+    return result[0]
+
+
+def test_an_empty_cluster_gets_its_first_network_by_one_form(lab, browser):
+    browser.sees("There are no settings yet")
+    browser.press("Add a network")
+    browser.type("Name", "Lan!")
+    browser.type("Subnet", "192.168.77.0/24")
+    browser.type("Router", "192.168.77.254")
+    browser.press("Add to the draft")
+    browser.sees("is not a name")
+    browser.looks_right("settings-add")
+    browser.type("Name", "lan")
+    browser.keys(Keys.ENTER)
+    browser.press("Look and apply")
+    browser.sees("205 addresses more")
+    browser.type("Why?", MARKUP)
+    browser.keys(Keys.ENTER)
+    browser.sees("Version 1 is in force", MARKUP, "by token admin")
+    assert in_force(lab)["source"] == """\
+networks:
+  - name: lan
+    subnets:
+      - subnet: 192.168.77.0/24
+        pools:
+          - {range: 192.168.77.50-192.168.77.254}
+        options: {routers: [192.168.77.254]}
+"""
+
+
+def test_the_text_completes_keys_and_a_mistake_has_its_place(lab, browser):
+    begin(lab, browser)
+    browser.write("networks:\n  - nam: lan")
+    browser.sees("Line 2, column 5", "name")
+    assert not browser.named("Look and apply")
+    browser.press("Line 2, column 5", beside="")
+    assert browser.driver.execute_script("return document.activeElement.selectionStart") == len("networks:\n  - ")
+    browser.keys(Keys.END, Keys.ENTER, "sub")
+    browser.control(" ")
+    assert draft(browser) == "networks:\n  - nam: lan\n    subnets: "
+    browser.write(OFFICE.replace("name: lan", "? name\n    : lan"))  # is YAML, but nobody writes it
+    browser.sees("The form cannot read line 5", "No machine loses its address")
+    browser.press("Discard")
+    browser.type("Range for new machines", "192.168.77.100-192.168.77")
+    browser.until(lambda: browser.field("Range for new machines").get_attribute("aria-invalid") == "true")
+    browser.sees("Line 9, column 25")
+    browser.looks_right("settings-mistake")
+
+
+def test_each_form_changes_its_own_characters_of_a_file_from_windows(lab, browser):
+    begin(lab, browser, "\ufeff" + OFFICE.replace("\n", "\r\n"))
+    browser.type("Range for new machines", "192.168.77.100-192.168.77.110")
+    browser.type("DNS servers", "192.168.77.53, 9.9.9.9")
+    browser.type("Lease time", "2h")
+    add(browser, "Add an option", Option="ntp-servers", Value="192.168.77.123")
+    add(browser, "Add a pool", Range_for_new_machines="192.168.77.150-192.168.77.160")
+    add(browser, "Add a reservation", Host_name="printer", MAC_address="02:00:00:00:00:99", Address="192.168.77.9")
+    browser.sees("printer, 192.168.77.9")
+    browser.looks_right("settings-draft")
+    browser.go("settings/guest?field=max")
+    browser.until(lambda: browser.focus() == "Longest lease time")
+    browser.keys("3h")
+    browser.looks_right("settings-more")
+    browser.go("settings?part=classes")
+    add(browser, "Add a class", Name="phones", MAC_address_begins_with="80:5e:c0, 00:04:13")
+    browser.type("Vendor class", "Phones, Inc. #1")
+    browser.looks_right("settings-class")
+    assert apply(lab, browser) == "\ufeff" + """\
+# The office
+lease-time: 8h
+networks:
+  # Desks and printers
+  - name: lan
+    lease-time: 2h
+    options: {ntp-servers: [192.168.77.123]}
+    subnets:
+      - subnet: 192.168.77.0/24   # ground floor
+        conflict-detection: no
+        pools: [{range: "192.168.77.100-192.168.77.110"}, {range: 192.168.77.150-192.168.77.160}]  # small
+        options:
+          routers: [192.168.77.254]
+          domain-name-servers: [192.168.77.53, 9.9.9.9]
+        reservations:
+          - {hostname: printer, hw-address: "02:00:00:00:00:99", address: 192.168.77.9}
+  - name: guest
+    lease-time: {default: 1h, max: 3h}  # they leave soon
+    subnets: [{subnet: 10.9.0.0/24}]
+classes:
+  - name: phones
+    match: {hw-address-prefix: ["80:5e:c0", "00:04:13"], vendor-class: "Phones, Inc. #1"}
+""".replace("\n", "\r\n")
+
+
+def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_whom_it_hits(lab, browser):
+    begin(lab, browser)
+    node, namespace = lab.nodes[1], lab.add_client("desk", "02:00:00:00:ee:01")
+    *served, late = clients = [RawClient(lab, namespace, mac=bytes([2, 0, 0, 0, 1, n])) for n in range(4)]
+    for n, client in enumerate(clients):
+        client.extra = [(12, f"desk-{n}".encode())]
+    addresses = [client.obtain().yiaddr for client in served]
+    late.new_transaction()
+    assert wait_for(lambda: late.send(DISCOVER) or json.loads(node.ctl("status", "--json"))["refused"], interval=0.2)
+    browser.go("settings/lan?grow=1")
+    browser.press("Look and apply")
+    browser.sees("No machine loses its address", "3 addresses more")
+    browser.press("Apply")
+    browser.sees("is in force")
+    grown = in_force(lab)
+    assert grown["source"] == OFFICE.replace("77.102", "77.105")
+    addresses.append(late.obtain().yiaddr)
+    for client in clients:
+        client.close()
+    assert wait_for(lambda: len(node.sql("select 1 from leases where state = 'bound'")) == 4)
+
+    browser.sees(f"Version {grown['version']}, by")
+    browser.type("Range for new machines", "192.168.77.102-192.168.77.105")
+    browser.sees("2 machines lose their address")
+    browser.press("Look and apply")
+    browser.sees(*(f"desk-{addresses.index(a)} {a}" for a in ("192.168.77.100", "192.168.77.101")), "2 addresses fewer")
+    assert browser.driver.find_element("css selector", "dialog .is-marked").get_attribute("d").count("M") == 2
+    browser.looks_right("settings-review")
+    browser.press("Apply")
+    browser.sees(f"Version {grown['version'] + 1}, by")
+    browser.press("Compare")
+    browser.sees('-         pools: [{range: "192.168.77.100-192.168.77.105"}]')
+    browser.keys(Keys.ESCAPE)
+    browser.press("Go back to it")
+    browser.sees(f"Back to version {grown['version']}")
+    browser.press("Apply")
+    browser.sees(f"Version {grown['version'] + 2} is in force")
+    assert in_force(lab)["source"] == grown["source"]
+
+
+def test_a_draft_survives_a_reload_and_the_changes_of_others(lab, browser):
+    begin(lab, browser, page="settings/guest")
+    browser.type("Lease time", "2h")
+    browser.driver.refresh()
+    browser.sees("Draft: 1 line changed")
+    browser.press("Look and apply")
+    browser.tab_to("Apply")
+    apply_settings(lab, OFFICE.replace("8h", "9h"))
+    browser.keys(Keys.ENTER)
+    browser.sees("Nothing is applied", "The settings changed while you wrote", "+ lease-time: 9h")
+    assert draft(browser) == OFFICE.replace("8h", "9h").replace("1h", "2h")
+
+    theirs = OFFICE.replace("8h", "9h").replace("1h", "3h").replace("The office", "Ours")
+    apply_settings(lab, theirs)
+    browser.sees("You both changed line 13")
+    assert not browser.named("Look and apply")
+    browser.looks_right("settings-collision")
+    browser.press("Keep my lines")
+    browser.press("Discard")
+    browser.misses("Draft:")
+    browser.press("Undo")
+    assert apply(lab, browser) == theirs.replace("3h", "2h")
+
+
+EDITS = [  # text, path, value, the text afterwards
+    ("a: 'x' # c\n", ["a"], "it's", "a: 'it''s' # c\n"),
+    ("a:\nb: 1", ["a"], "x: y", 'a: "x: y"\nb: 1'),
+    ("a:\n- 1 # one\n- 2 # two\n- 3\nb: 1\n", ["a"], ["1", "3"], "a:\n- 1 # one\n- 3\nb: 1\n"),
+    ("a: [\n  1, # one\n  2  # two\n]\n", ["a", 2], "3", "a: [\n  1, # one\n  2,  # two\n  3\n]\n"),
+    ("a: {b: 1, c: 2}\n", ["a", "c"], None, "a: {b: 1}\n"),
+    ("- a: 1\n  b: 2\n", [0, "a"], None, "- b: 2\n"),
+    ("a:\n  # why\n  b: 1\nc: 2\n", ["a", "b"], None, "  # why\nc: 2\n"),
+    ('{"a":"\\u00e4", "b": [1]}', ["b", 1], "2", '{"a":"\\u00e4", "b": [1, 2]}'),
+    ("---\na: [] # none\n...\n", ["a", 0], {"name": "x"}, "---\na: # none\n  - name: x\n...\n"),
+    ("a: >-\n  long\n  text\nb: 1\n", ["a"], "short", "a: short\nb: 1\n"),
+    ("a:\n  # why\n  b: 1\n", ["a"], "x", "This would take a comment away."),
+    ("a: two\n  lines\n", ["a"], "x", "The form cannot read line 2."),
+]
+
+
+def test_an_edit_keeps_style_and_comments_or_says_that_it_cannot(browser):
+    assert in_page(browser, """return arguments[0].map(([text, path, value]) => {
+        try { return yaml.set(text, path, value ?? undefined); } catch (error) { return error.message; } })""", EDITS) == [e[3] for e in EDITS]
+
+
+def test_a_form_can_change_each_value_that_an_importer_writes(browser):
+    files = [open(path).read() for path in sorted(glob.glob(os.path.join(ROOT, "tests/samples/*.yaml")))]
+    tried, wrong = in_page(browser, """
+        const paths = (v, path) => (v instanceof Object ? Object.keys(v).flatMap((k) => paths(v[k], [...path, v.map ? +k : k])) : [path]);
+        const all = arguments[0].flatMap((text) => paths(yaml.parse(text).value, []).map((path) => [text, path]));
+        return [all.length, all.filter(([text, path]) => {
+          const [before, after] = yaml.set(text, path, "qqq").split(/"?qqq"?/);
+          const old = yaml.valueAt(yaml.parse(text).value, path), cut = text.slice(before.length, text.length - after.length);
+          yaml.set(text, path);
+          return !text.startsWith(before) || !text.endsWith(after) || (cut !== old && !/^"[^]*"$/.test(cut));
+        }).map(([, path]) => path)];""", files)
+    assert tried > 500 and not wrong
+
+
+MERGES = [  # what both began with, mine, theirs, together, the lines that collide; a letter is a line
+    ("abcd", "aBcd", "abCd", "aBCd", []), ("abcd", "acd", "abcdE", "acdE", []), ("ab", "abM", "abT", "abTM", []),
+    ("abc", "aXc", "aXc", "aXc", []), ("abc", "aXbc", "aXbc", "aXbc", []), ("abc", "NaMc", "aTC", "NaMC", [3]), ("abcd", "ad", "abTd", "ad", [2]),
+]
+
+
+def test_two_changes_are_merged_unless_they_have_a_line_in_common(browser):
+    assert in_page(browser, """return arguments[0].map((row) => diff.merge(...row.slice(0, 3).map((t) => [...t].join("\\n"))))
+        .map((m) => [m.text.replaceAll("\\n", ""), m.collisions])""", MERGES) == [list(m[3:]) for m in MERGES]
+
+
+def test_a_long_file_is_shown_in_parts_and_changed_as_a_whole(lab, browser):
+    text = "networks:\n" + "".join(f"- name: n{n}\n  subnets:\n  - subnet: 10.{n // 256}.{n % 256}.0/24\n" for n in range(1100))
+    begin(lab, browser, text, "settings/n700")
+    browser.sees("lines 2102 to 2104")
+    browser.type("Lease time", "5m")
+    browser.tab_to("Text of network.yaml")
+    browser.control(Keys.END)
+    browser.keys(" # here")
+    assert apply(lab, browser) == text.replace("n700\n", "n700\n  lease-time: 5m\n").replace("10.2.188.0/24", "10.2.188.0/24 # here")
+
+
+@pytest.mark.parametrize("role", ["read", "operate"])
+def test_other_roles_read_the_settings_and_see_no_draft(lab, browser, role):
+    apply_settings(lab, OFFICE)
+    browser.enter(lab.nodes[1], role, "settings/lan?grow=1")
+    browser.sees("Only an administrator can change them", "Compare")
+    browser.type("Router", "10.0.0.1")
+    assert draft(browser) == OFFICE
+    assert not any(browser.named(words) for words in ("Add a network", "Add a pool", "Look and apply", "Go back to it"))
