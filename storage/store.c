@@ -306,6 +306,13 @@ uint64_t store_rejoins(const struct store *s, uint32_t node)
     return row == NULL ? 0 : row->rejoins;
 }
 
+struct bytes store_label(const struct store *s, struct bytes client_key, struct bytes hw_address)
+{
+    const struct block *label = block_table_of_client(s->labels, client_key, hw_address);
+
+    return label == NULL ? (struct bytes){ 0 } : label->comment;
+}
+
 bool store_is_draining(const struct store *s, uint32_t node)
 {
     const struct node_row *row = state_node(s, node);

@@ -108,6 +108,9 @@ enum store_role store_role(const struct store *s, uint32_t node);
 /* Returns the incarnation of the data folder that @node is to come back with; 0: none. */
 uint64_t store_rejoins(const struct store *s, uint32_t node);
 
+/* Lends the label of a machine, by its identifier or its card; empty: it has none. */
+struct bytes store_label(const struct store *s, struct bytes client_key, struct bytes hw_address);
+
 /* True when an operator has drained @node: others answer and lead in its place. */
 bool store_is_draining(const struct store *s, uint32_t node);
 

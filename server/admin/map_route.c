@@ -174,6 +174,8 @@ static struct detail detail_of(
             .hw_address = r == NULL ? (struct bytes){ 0 } : arena_copy(arena, r->hw_address),
         };
     }
+    d.label =
+        arena_copy(arena, store_label(m->sources->store, d.lease.client_key, d.lease.hw_address));
     if (state == ADDRESS_OWN) {
         d.what = owner_of(m, address, &d.node);
     }

@@ -3,13 +3,18 @@
 import { h, svg } from "./dom.js";
 import { toNumber, toSubnet, toText } from "./address.js";
 import { ask } from "./ask.js";
+import { state } from "./state.js";
 import { count } from "./words.js";
 
-export const STATES = { stranger: "Taken away", blocked: "Blocked", held: "Quarantined", own: "Router or node", fixed: "Static",
+export const STATES = { stranger: "Taken away", blocked: "Blocked", held: "Quarantined", own: "Router, server or node", fixed: "Static",
   used: "In use", quiet: "Leased, not heard lately", free: "Free", out: "Not given out" };
 const LETTERS = Object.fromEntries(Object.keys(STATES).map((state, i) => ["tbqosumf."[i], state]));
 
-export const askMap = (name, query = {}) => ask(`/v1/networks/${encodeURIComponent(name)}/map?${new URLSearchParams(query)}`);
+export async function askMap(name, query = {}) {
+  const map = await ask(`/v1/networks/${encodeURIComponent(name)}/map?${new URLSearchParams(query)}`);
+  const hasStranger = state.status.rogue_servers.some((s) => s.network === map.network && !s.accepted_by);
+  return hasStranger ? map : { ...map, cells: map.cells.replaceAll("t", "m") }; // an accepted server takes nothing away
+}
 
 export const addressCells = ({ from, cells }) => [...cells].map((c, i) => ({ address: toText(toNumber(from) + i), state: LETTERS[c] }));
 

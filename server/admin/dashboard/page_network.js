@@ -1,15 +1,15 @@
 // Shows one network: the map of its addresses, whose each one is, and what machines are told.
 
-import { draw, h, link, to } from "./dom.js";
+import { button, draw, h, link, to } from "./dom.js";
+import { addressActs, reserve } from "./acts.js";
 import { toNumber, toSubnet, toText } from "./address.js";
 import { may } from "./ask.js";
 import { addressCells, askMap, blockCells, grid, legend, picture, STATES } from "./map.js";
 import { strip } from "./page_networks.js";
 import { go, keep, state } from "./state.js";
 import { useOf } from "./use.js";
-import { ago, capital, count, listed, span } from "./words.js";
+import { ago, capital, count, exact, listed, span } from "./words.js";
 
-const addressActs = () => null;
 const WHAT = { router: "The router.", server: "A server that the settings name.", relay: "A relay, or a node's machine.",
   service: "The service address. The node that answers first has it.", blocked: "Nobody gets it.", reserved: "Reserved. Its machine has no lease now." };
 const OPTIONS = { 3: "Router", 6: "DNS", 15: "Domain", 42: "Time" };
@@ -25,23 +25,23 @@ export const load = ({ rest: [name], query: { from } }) => askMap(name ?? "-", {
 const blockName = (address, size) => address.split(".").map((part, i) => (256 ** (3 - i) < size ? "*" : part)).join(".");
 const nameOf = (cell) => cell.label ?? cell.hostname ?? cell.hw_address ?? cell.client_id;
 
-function wordsOf(cell, { first, last }) {
-  const n = toNumber(cell.address), isEdge = last - first > 1 && (n === first || n === last);
-  if (cell.state === "held") return ["Another machine used it. Nobody gets it until ", ago(cell.held_until).title, "."];
+function wordsOf(cell) {
+  if (cell.state === "held") return ["Another machine used it. Nobody gets it until ", exact(cell.held_until), "."];
   if (cell.state === "stranger") return "Its machine went to a DHCP server that is not yours.";
   if (cell.what === "node") return `Node ${cell.node}.`;
-  if (cell.state === "out") return isEdge ? (n === first ? "The network itself." : "Broadcast.") : "Outside the range that new machines get.";
+  if (cell.state === "out") return "Outside the range that new machines get.";
   return cell.state === "free" ? "The next new machine may get it." : !cell.renewed_at && WHAT[cell.what];
 }
 
-function about(cell, subnet) {
-  const words = wordsOf(cell, subnet), name = cell.state !== "held" && cell.name, machine = to("machine", cell.address);
+function about(cell, { first, last, size }) {
+  const edge = size > 2 && { [first]: "The network itself.", [last]: "Broadcast." }[toNumber(cell.address)];
+  const words = edge || wordsOf(cell), name = cell.state !== "held" && cell.name, machine = to("machine", cell.address);
   return [h("p", { class: "address" }, cell.address),
     h("p", { class: "row" }, h("i", { class: `swatch is-${cell.state}` }),
       h("span", {}, cell.state === "quiet" ? "Leased" : STATES[cell.state], name && cell.renewed_at && [", heard ", ago(cell.renewed_at)])),
     name && [h("h3", {}, link(name, machine)), h("p", { class: "quiet" }, [cell.maker, cell.hw_address].filter((text) => text && text !== name).join(", "))],
     words && h("p", { class: cell.state === "stranger" ? "alarm" : "quiet" }, words), cell.comment && h("p", {}, h("q", {}, cell.comment)),
-    h("p", { class: "row" }, !/^(The network|Broad)/.test(words) && addressActs(cell.address, cell.state === "held" ? "quarantined" : cell.state, null))];
+    h("p", { class: "row" }, !edge && addressActs(cell.address, cell.state === "held" ? "quarantined" : cell.state))];
 }
 
 function mapOf(cells, { at, tell, ...more }, beside) {
@@ -75,7 +75,7 @@ function blocksOf(map, level) {
   const cells = blockCells(level).map((cell) => ({ ...cell, label: `${blockName(cell.address, cell.size)}, ${words(cell)}` }));
   return mapOf(cells, { at: toText(toNumber(map.at) - toNumber(map.at) % level.size), label: `Parts of ${map.network}`, choose: (cell) => go(inside(cell)),
     tell: (cell) => [h("p", { class: "address" }, blockName(cell.address, cell.size)), h("p", {}, words(cell)), h("p", {}, link("Open", inside(cell), "button"))] },
-  () => h("p", { class: "quiet" }, `Each square has ${count(level.size)} addresses. The fuller it is, the stronger is its colour.`));
+  () => h("p", { class: "quiet" }, `Each square has ${count(level.size)} addresses. The fuller it is, the stronger its colour.`));
 }
 
 // Offers the other subnets, and the way back up from a part of a large one.
@@ -121,10 +121,10 @@ export function render(map, { name, query }) {
     h("p", { class: "row" }, may("admin") && map.size > 0 && map.free === 0 && link("Add addresses", to("settings", map.network, { grow: map.subnet }), "button main"),
       link("Its machines", to("machines", { find: map.network }), "button"), may("admin") && link("Change", to("settings", map.network), "button"))),
     tabsOf(map, level), level ? blocksOf(map, level) : addressesOf(map, name === "address"),
-    h("div", { class: "facts-row" }, map.size > 0 && h("section", { class: "card" }, useOf(map)),
+    h("div", { class: "below-map" }, map.size > 0 && h("section", { class: "card" }, useOf(map)),
       h("section", { class: "card" }, h("h2", {}, "For a static address"), next && h("p", { class: "address" }, link(next, to("address", next))),
         h("p", { class: "quiet" }, outside ? "The next free one that no other machine gets by itself." : inside ? "The next free one in the range." : "No address is free."),
-        next && h("p", { class: "row" }, addressActs(next, outside ? "out" : "free", null))),
+        next && may("operate") && h("p", { class: "row" }, button("Reserve it", () => reserve(next)))),
       h("section", { class: "card" }, h("h2", {}, "Machines are told"), toldOf(map))),
     map.n_pools > 0 && rangesOf(map)] };
 }

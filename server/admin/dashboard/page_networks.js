@@ -55,6 +55,6 @@ function strips({ total, next, networks }, { search = "", offset = 0 }) {
 export const render = (data, { query }) => ({ title: "Networks", content: [
   h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, "Networks"),
     h("p", {}, data.all > CARDS ? `${plural(data.all, "network")}, the fullest first.`
-      : data.all ? "Each square is an address. Open a network to see whose it is." : "There is no network yet.")),
+      : data.all ? "Each square is an address, or in a large network a block of them. Open a network to see whose it is." : "There is no network yet.")),
   may("admin") && link("Add a network", "settings?add=1", "button main")),
   data.all > CARDS ? strips(data, query) : networkCards(data.networks)] });

@@ -3,6 +3,7 @@
 import { draw, h, svg } from "./dom.js";
 import { toNumber, toSubnet } from "./address.js";
 import { sql } from "./ask.js";
+import { state } from "./state.js";
 import { count, sentence, span } from "./words.js";
 
 const STEPS = 96, ENOUGH = 12; // to see a pace in them
@@ -47,17 +48,21 @@ function chart(line, room) {
 }
 
 const place = h("div", {});
-const over = h("select", { "aria-label": "Use over the last", onchange: () => show() }, Object.keys(SPANS).map((name) => h("option", { value: name }, `Last ${name}`)));
-let map, past = {};
+const over = h("select", { "aria-label": "Use over the last", onchange: () => show() }, Object.keys(SPANS).map((name) => h("option", { value: name, selected: name === "week" }, `Last ${name}`)));
+const range = h("select", { "aria-label": "Range", onchange: () => show() }), title = h("h2", {});
+let whole, past = {};
 
 // Asks once for each step of the chart, and lets the page go on meanwhile: a long history takes seconds.
 function show() {
+  const pool = state.status.pools?.find((p) => p.first_address === range.value);
+  const map = pool ? { ...whole, ...pool, n_pools: 1, pools: [{ first: pool.first_address, last: pool.last_address }] } : whole;
   const step = SPANS[over.value] / STEPS, key = JSON.stringify([map.pools, step, Math.floor(Date.now() / step)]);
   if (past.key !== key) {
     const asked = past = { key };
     read(map, step).then((line) => { asked.line = line; }, (error) => { asked.failure = sentence(error.message); }).then(show);
   }
   const line = past.line && [...past.line.slice(0, -1), map.used];
+  draw(title, `${count(map.used)} of ${count(map.size)} in use`);
   draw(place, map.free === 0 ? h("p", { class: "alarm" }, "Full. The next new machine gets no address.")
     : h("p", {}, line ? outlook(map, line, step) : past.failure ?? "Reading the history\u2026"),
   line && [chart(line, map.size), h("p", { class: "pair" }, h("small", {}, `${span((line.length - 1) * step)} ago${line.length <= STEPS ? ", where the record begins" : ""}`),
@@ -65,7 +70,9 @@ function show() {
 }
 
 export function useOf(shown) {
-  map = shown;
+  const chosen = range.value;
+  whole = shown;
+  draw(range, ["All ranges", ...whole.pools.map((p) => p.first)].map((text) => h("option", { value: text, selected: text === chosen }, text.replace(/^\d/, "From $&"))));
   show();
-  return [h("div", { class: "pair" }, h("h2", {}, `${count(map.used)} of ${count(map.size)} in use`), over), place];
+  return [h("div", { class: "pair" }, title, h("span", { class: "row" }, whole.n_pools > 1 && range, over)), place];
 }
