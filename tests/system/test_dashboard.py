@@ -128,9 +128,9 @@ def test_home_names_a_machine_that_got_nothing_but_not_one_that_is_blocked(lab, 
 
     def are_refused():
         blocked.send(DISCOVER)
-        lost.reboot("10.9.9.9", seconds=0.2)
+        lost.send(REQUEST, [(50, bytes([192, 168, 77, 100]))])  # the address of another
         return len(get(node, "/v1/status")["refused"]) == 2
-    assert wait_for(are_refused)
+    assert wait_for(are_refused, interval=0.2), get(node, "/v1/status")["refused"]
     page.sees("1 machine got no address", "lost asked in the last hour")
     page.press("See why")
     page.until(lambda: page.driver.current_url.endswith("#machines?show=none"))
