@@ -54,7 +54,7 @@ def page(browser):
 
 def machine(lab, mac, name):
     made = RawClient(lab, lab.desk, mac=bytes.fromhex(mac.replace(":", "")))
-    made.extra = [(12, name.encode())]
+    made.extra = [(12, name.encode()), (60, MARKUP.encode())]
     return made
 
 
@@ -104,10 +104,11 @@ def test_home_leads_from_an_empty_cluster_to_its_first_network(lab, page):
 
 def test_home_leads_from_a_full_pool_to_a_larger_one(lab, page):
     node = lab.nodes[1]
-    for number, name in enumerate(("desk-1", "desk-2", MARKUP), 1):
-        client = machine(lab, MAC.format(number), name)
+    for number in (1, 2, 3):
+        client = machine(lab, MAC.format(number), f"desk-{number}")
         assert client.obtain()
         client.close()
+    assert ask_for_text(node, "PUT", f"/v1/labels/hw-address/{MAC.format(3)}", json.dumps({"label": MARKUP}))[0] == 200
     page.sees("1 thing needs you", "lan is full")
     assert page.driver.title == "(1) 1 thing needs you, lab"
     assert shown(node, "status").startswith(
@@ -142,7 +143,7 @@ def test_home_names_a_machine_that_got_nothing_but_not_one_that_is_blocked(lab, 
 
 
 def test_an_operator_finds_another_server_and_accepts_it(lab, page):
-    node, other, taken = lab.nodes[1], machine(lab, CARD, "router"), machine(lab, MAC.format(7), MARKUP)
+    node, other, taken = lab.nodes[1], machine(lab, CARD, "router"), machine(lab, MAC.format(7), "taken")
     assert other.obtain()
 
     def is_told():
@@ -157,7 +158,7 @@ def test_an_operator_finds_another_server_and_accepts_it(lab, page):
     page.enter(node, "operate")
     page.sees("1 thing needs you", "Another DHCP server answers in lan")
     page.press("Show it")
-    page.sees("router", "This DHCP server is not yours.", "It has taken 1 machine.", MARKUP, CARD, "American Micro-Fuel")
+    page.sees("router", "This DHCP server is not yours.", "It has taken 1 machine.\ntaken", CARD, "American Micro-Fuel")
     page.looks_right("stranger")
     page.press("It belongs here")
     page.sees("This DHCP server belongs here.")

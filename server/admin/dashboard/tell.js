@@ -5,8 +5,11 @@ import { Refused } from "./ask.js";
 import { changed } from "./state.js";
 import { prose, sentence } from "./words.js";
 
-// Shows a message until the next one or until it is closed: Undo does not run away.
-export function tell(words, undo = null) {
+const SHOWN_MS = 15000;
+let timer = 0;
+
+// Shows a message for a while. One with Undo, or of a failure, stays until the next or until closed.
+export function tell(words, undo = null, stays = undo) {
   const close = () => {
     if (at("told").contains(document.activeElement)) at("content").focus({ preventScroll: true });
     draw(at("told"));
@@ -18,13 +21,15 @@ export function tell(words, undo = null) {
   draw(at("told"), h("div", { class: "told" }, h("span", {}, words),
     undo && h("button", { id: "undo", class: "button plain", title: "Ctrl-Z", "aria-keyshortcuts": "Control+Z", onclick: takeBack }, "Undo"),
     button("Close", close, "plain")));
+  clearTimeout(timer);
+  if (!stays) timer = setTimeout(close, SHOWN_MS);
 }
 
 const finish = (result) => (result?.told && tell(result.told, result.undo), changed());
 const whyNot = (error) => prose(error instanceof TypeError ? "This node does not answer." : sentence(error.message));
 
 // Does it at once. `work` returns what is to be told, and how to undo it.
-export const act = (work, failure = "") => work().catch((error) => ({ told: [failure, whyNot(error)] })).then(finish);
+export const act = (work, failure = "") => work().catch((error) => tell([failure, whyNot(error)], null, true)).then(finish);
 
 export function field(label, properties, input = null) {
   const id = `field-${properties.name}`;
