@@ -15,7 +15,7 @@ const serverOf = (status, [network, server] = where().rest) => status.rogue_serv
 async function mark(id, isAccepted) {
   const path = `/v1/reservations/${id}`, { reservation, version } = await ask(path), { tags = [], ...rest } = reservation;
   const others = tags.filter((tag) => tag !== TAG), now = isAccepted ? [...others, TAG] : others;
-  const isEmpty = now.length === 0 && Object.keys(rest).every((key) => /^(hw-address|subnet)$/.test(key));
+  const isEmpty = now.length === 0 && Object.keys(rest).every((key) => /^(hw-address|hw-type|subnet)$/.test(key));
   await ask(path, { headers: ifMatch(version), ...(isEmpty ? { method: "DELETE" } : { method: "PUT", body: now.length ? { ...rest, tags: now } : rest }) });
   return () => ask(path, { method: "PUT", body: reservation });
 }
