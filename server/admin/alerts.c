@@ -475,8 +475,10 @@ static void look_at_certificates(struct alerts *a, const struct status *status, 
 
     (void)snprintf(renew, sizeof renew, "renew it: leasehold pki renew %lld", a->node);
     look_at_certificate(a, ALERT_IS_CERTIFICATE_ENDS, own_ms, now, renew);
-    look_at_certificate(
-        a, ALERT_IS_HTTPS_CERTIFICATE_ENDS, https_ms, now, "put a new one in its place");
+    if (https_ms != own_ms) { /* else HTTPS shows the same one */
+        look_at_certificate(
+            a, ALERT_IS_HTTPS_CERTIFICATE_ENDS, https_ms, now, "put a new one in its place");
+    }
 }
 
 static void look_at_database(struct alerts *a, const struct status *status)

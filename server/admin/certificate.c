@@ -23,8 +23,8 @@ static struct {
     pthread_mutex_t lock; /* guards all of it */
     const char *paths[2]; /* of the certificate and of the key; NULL: it is closed */
     struct file_mark marks[2];
-    struct pem pems[2]; /* that fit together */
-    int64_t until_ms;
+    struct pem pems[2];       /* that fit together */
+    _Atomic int64_t until_ms; /* the loop reads it without the lock, which may wait for a disk */
     uint8_t digest[CERTIFICATE_FINGERPRINT_MAX / 3];
 } shown = { .lock = PTHREAD_MUTEX_INITIALIZER };
 
@@ -143,22 +143,26 @@ void certificate_close(void)
     (void)pthread_mutex_unlock(&shown.lock);
 }
 
-int64_t certificate_until_ms(void)
+void certificate_follow(void)
 {
     (void)pthread_mutex_lock(&shown.lock);
-
-    int64_t until_ms = shown.until_ms;
-
+    if (shown.paths[CHAIN] != NULL) {
+        (void)refresh();
+    }
     (void)pthread_mutex_unlock(&shown.lock);
-    return until_ms;
+}
+
+int64_t certificate_until_ms(void)
+{
+    return shown.until_ms;
 }
 
 const char *certificate_fingerprint(char out[CERTIFICATE_FINGERPRINT_MAX])
 {
     size_t n = 0;
 
+    certificate_follow();
     (void)pthread_mutex_lock(&shown.lock);
-    (void)refresh();
     for (size_t i = 0; i < sizeof shown.digest; i++) {
         n += (size_t)snprintf(
             out + n, CERTIFICATE_FINGERPRINT_MAX - n, "%s%02X", i == 0 ? "" : ":", shown.digest[i]);

@@ -21,6 +21,9 @@ int certificate_open(const char *certificate, const char *key);
 /* When no thread uses it any more; also when it was never opened. */
 void certificate_close(void);
 
+/* Reads the files if they have changed, as a handshake does. Not for the loop: it may wait. */
+void certificate_follow(void);
+
 /* When the one that is shown ends, in ms since 1970; 0: there is none. */
 int64_t certificate_until_ms(void);
 

@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "base/own.h"
 #include "server/admin/alerts.h"
+#include "server/admin/certificate.h"
 #include "server/admin/edited.h"
 #include "server/admin/event_words.h"
 #include "server/admin/http.h"
@@ -139,6 +140,8 @@ void api_readyz(const struct http_request *request, struct http_answer *answer)
 /* Asks for the status, and adds how full the pools are, from the database, and the alerts. */
 static struct call *ask_all(const struct http_request *request, struct http_answer *answer)
 {
+    certificate_follow(); /* else a renewal ends its alert only at the next handshake */
+
     struct call *call = ask_status(request, CALL_WAIT_MS, answer);
     json_t *pools = NULL;
 

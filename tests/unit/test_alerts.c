@@ -176,6 +176,11 @@ TEST(a_certificate_that_ends_is_told_before_and_after_with_the_next_step)
             "'https_certificate_until_ms': 0", "'https_certificate_until_ms': 1801000000000"),
         "warning: the HTTPS certificate of this node ends on 2027-01-26; put a new one in its "
         "place\n");
+    assert_null(strstr(
+        alerts_with(
+            "1900000000000, 'https_certificate_until_ms': 0",
+            "1801000000000, 'https_certificate_until_ms': 1801000000000"),
+        "HTTPS"));
 }
 
 TEST(another_server_is_named_with_its_clients_and_what_to_do)
