@@ -3,7 +3,7 @@
 
 Usage: deploy/demo --relay [--keep]
 
-  --keep   leave the cluster up and say how to talk to it; Ctrl-C ends it
+  --keep   leave the cluster up, and print a link to its dashboard at 127.0.0.1; Ctrl-C ends it
 
 The nodes stand in network namespaces of this machine. Nothing outside of them is touched, and
 all is removed at the end, also after Ctrl-C.

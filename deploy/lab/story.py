@@ -1,7 +1,7 @@
 """What the demos share: how they tell what happens, and how they begin and end.
 
 Nothing outside the network namespaces that a demo makes is touched, and all is removed at the end,
-also after Ctrl-C.
+also after Ctrl-C. With --keep, a port of the loopback address leads to the dashboard of each node.
 """
 import re
 import signal
@@ -9,6 +9,7 @@ import socket
 import sys
 import time
 
+from doorway import Doorway
 from lab import Lab, run, wait_for
 
 
@@ -59,7 +60,7 @@ class Story:
         names = ", ".join(f"node {n.number}" for n in nodes)
         self.say(f"the same rows in leases.db on {names}")
 
-    def keep(self):
+    def keep(self, doorways):
         self.head("The cluster stays up. Ctrl-C ends it.")
         server, node = self.lab.leasehold, self.lab.nodes[2]
         self.show(f"{server} status --socket {node.socket}\n"
@@ -67,8 +68,13 @@ class Story:
                   f"sqlite3 -readonly {node.database} 'select * from active_leases'\n"
                   f"ip netns exec {self.lab.namespaces[-1]} ip address   # a client\n"
                   f"kill -9 {self.lab.nodes[1].process.pid}   # node 1\n"
-                  f"ssh -N -L 8080:{node.socket} root@{socket.gethostname()}   # then the dashboard is http://localhost:8080/\n"
                   f"logs: {self.lab.folder}/node*/log")
+        for doorway in doorways:
+            doorway.open()
+        self.head("The dashboard, for a browser on this machine:")
+        self.show(f"{node.ctl('dashboard')}"
+                  f"{server} dashboard --socket {node.socket}   # a new link\n"
+                  f"ssh -N -L 8080:{node.socket} root@{socket.gethostname()}   # from elsewhere; then open http://localhost:8080/")
         while True:
             signal.pause()
 
@@ -91,9 +97,10 @@ def run_story(words, text, kind):
     try:
         with Lab(words[-1]) as lab:
             story = kind(lab)
+            doorways = [Doorway(node) for node in lab.nodes.values() if "--keep" in words]
             story.tell()
             if "--keep" in words:
-                story.keep()
+                story.keep(doorways)
             story.head("Done. Everything is removed again.")
     except KeyboardInterrupt:
         print("\nInterrupted; everything is removed again.")
