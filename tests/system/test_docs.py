@@ -227,6 +227,7 @@ def test_a_node_is_added_and_another_one_replaced(office, install):
     first.sh("leasehold node remove 3")
     assert wait_for(lambda: serving(first, 1, 4, 6), 20)
     install.all_used("leasehold init\n", "leasehold init --join", "leasehold init --nodes",  # test_init.py does these
+                     "iface eth0.40", "name: lab",  # test_sign_in.py does these
                      "cmake --workflow", "apt-get install ./leasehold_*.deb",  # this server is the one that was built
                      "cmake --install", "systemd-sysusers", "ansible-playbook")  # tests/install does these
 
