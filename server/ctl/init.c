@@ -106,6 +106,20 @@ static int make_ca(const struct init *i)
     return r == 0 ? CTL_DONE : pki_order_refuse(&o, r);
 }
 
+/*
+ * Returns true where the nodes can find their links by their addresses. Scripts, and whoever names
+ * an interface, get a list.
+ */
+static bool suits_auto(const struct init *i, const struct init_answers *a)
+{
+    bool suits = ctl_has_person(i->line) && i->line->values[CTL_OPTION_INTERFACE] == NULL;
+
+    for (unsigned k = 0; k < a->network.n_nodes; k++) {
+        suits = suits && ip4_prefix_contains(a->network.subnet, a->network.nodes[k]);
+    }
+    return suits;
+}
+
 static int write_nodes(struct init *i, const struct init_answers *a, const char *network_yaml)
 {
     char endpoints[MEMBERS_MAX][ENDPOINT_MAX];
@@ -120,6 +134,7 @@ static int write_nodes(struct init *i, const struct init_answers *a, const char 
                              .members = members,
                              .n_links = 1,
                              .links = &link,
+                             .links_are_auto = suits_auto(i, a),
                              .tls = init_tls(i, &paths) };
     int exit = CTL_DONE;
 

@@ -9,6 +9,7 @@ import select
 import socket
 import ssl
 import subprocess
+import textwrap
 
 import pytest
 from browser import Browser
@@ -17,6 +18,7 @@ from faults import make_skewable, skewed
 from https import PORT, ROLES, offer
 from lab import PATIENCE_S, Inside, Lab, wait_for
 from office import Office, Page, printed
+from rawclient import ACK, RawClient
 from test_https import ask
 from test_init import machine, refused
 
@@ -213,7 +215,7 @@ def test_a_new_user_presses_enter_and_is_signed_in(office, browser):
         assert browser.driver.current_url == "https://192.168.1.2:8443/#home"
         assert terminal.shows(r"Signed in from 192\.168\.1\.77 \(Chrome on Linux\)") and terminal.ends() == 0
     assert browser.driver.execute_script("return document.cookie + sessionStorage.length + localStorage.length") == "00"
-    assert "level=error" not in office.first.log()
+    assert " error event=" not in office.first.log()
 
     browser.driver.switch_to.new_window("tab")
     visit(browser, "https://192.168.1.2:8443/#cluster")
@@ -255,6 +257,26 @@ def test_a_node_that_joins_gets_the_page_too_and_a_renewal_keeps_its_address(off
     browser.sees("Seen by node 2", "Signed in as token desk at 192.168.1.77")
 
 
+def test_a_vlan_needs_an_interface_and_the_settings_alone(office):
+    """INSTALL.md, on the nodes that a person has made. Their tagged interfaces are plain ones here."""
+    page, nodes = Page("INSTALL.md"), (office.first, office.second)
+    interface, address = re.search(r"iface (\S+) .*\s+address (\S+)", page.block("iface eth0.40")).groups()
+    office.lab.add_bridge("vlan")
+    for number, one in enumerate(nodes, 2):
+        office.lab.plug(one.namespace, interface, "vlan", address.replace(".2/", f".{number}/"))
+    office.first.write("both.yaml", office.first.sh("cat /etc/leasehold/network.yaml") + textwrap.dedent(page.block("name: lab")))
+    office.first.sh("leasehold settings apply both.yaml")
+    client = RawClient(office.lab, office.lab.add_client("vlan", "02:00:00:00:40:01", "vlan"))
+    assert wait_for(lambda: all(is_serving(office.first, number, "lab") for number in (1, 2))), office.second.log()
+    assert client.obtain().type == ACK and client.address.startswith("10.40.0.")
+    client.close()
+
+
+def is_serving(one, number, name):
+    return any(m["node"] == number and m["serving"] for n in json.loads(one.sh("leasehold status --json"))["networks"]
+               if n["network"] == name for m in n["nodes"])
+
+
 def test_without_a_terminal_no_port_opens_unasked(office):
     one, page = machine(office, 3, "192.168.1.4"), Page("DASHBOARD.md")
     alone = "leasehold init --subnet 10.9.0.0/24 --folder alone"  # where no other server is looked for
@@ -264,6 +286,7 @@ def test_without_a_terminal_no_port_opens_unasked(office):
     assert "192.168.1.4:8444" in one.sh("cat /etc/leasehold/node.yaml")
 
     assert printed(one.sh(f"{alone} --force")) == ["systemctl enable --now leasehold", "leasehold status"]
+    assert "{interface: eth0, network: lan}" in one.sh("cat /etc/leasehold/node.yaml")
     one.sh("systemctl start leasehold")
     assert page.block("ssh -N").partition("root@")[0] in one.sh(page.block("leasehold dashboard"))
     assert "no api: https" in refused(one, "leasehold dashboard --role read")
