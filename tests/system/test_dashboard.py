@@ -231,7 +231,7 @@ def test_every_kind_of_alert_has_a_button_that_leads_to_its_cure(lab, page):
         page.go(place)
         for kind in (kind for kind in places if places[kind] == place):
             page.sees("Subnet" if "add=" in place else "Look and apply" if "grow=" in place else f"Mend {kind} so.")
-        page.driver.execute_script("document.querySelector('dialog[open]')?.close(); localStorage.clear()")
+        page.driver.execute_script("localStorage.clear()")
     page.go("home")
     page.press("What to do", beside="Title of node-starting.")
     page.looks_right("steps")

@@ -85,9 +85,12 @@ async function load(isDue) {
   redraw();
 }
 
+const closeDialogs = () => document.querySelectorAll("dialog").forEach((dialog) => dialog.close());
+
 function open() {
   const moved = Object.hasOwn(MOVED, where().name) && MOVED[where().name](where().query);
   if (moved) keep(moved);
+  closeDialogs();
   const { name: asked, rest } = where(), name = Object.hasOwn(PAGES, asked) ? asked : "home";
   page = { name, module: name === "networks" && rest[0] ? network : PAGES[name], turn: 0 };
   return load(true);
@@ -98,7 +101,7 @@ function askToEnter(error) {
   const isNew = page?.module !== enter || state.refusal !== error.message;
   state.refusal = error.message;
   if (!isNew) return;
-  document.querySelectorAll("dialog").forEach((dialog) => dialog.close());
+  closeDialogs();
   draw(at("told"));
   page = { name: "enter", module: enter };
   redraw();
