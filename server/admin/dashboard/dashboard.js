@@ -72,12 +72,14 @@ function redraw() {
 // Asks for the data of the page when it is due, and draws it if they differ.
 async function load(isDue) {
   const mine = page, { module } = mine, watched = JSON.stringify(module.watch?.(state.status));
-  if (!isDue && (mine.isLoading || !(mine.error || watched !== mine.watched || Date.now() - mine.at >= module.every))) return;
+  if (!isDue && (mine.isLoading || document.querySelector("dialog[open]") || !(mine.error || watched !== mine.watched || Date.now() - mine.at >= module.every))) return;
   const turn = ++mine.turn;
   mine.isLoading = true;
   const { data, error } = await Promise.resolve(module.load?.(where(), isDue)).then((got) => ({ data: got }), (e) => ({ error: e }));
   if (mine !== page || turn !== mine.turn) return;
-  Object.assign(mine, { isLoading: false, at: Date.now(), watched });
+  mine.isLoading = false;
+  if (!isDue && mine.title && document.querySelector("dialog[open]")) return; // the focus goes back to what opened it
+  Object.assign(mine, { at: Date.now(), watched });
   if (error && mine.title && !mine.error && error.status !== 404) return; // keeps what it shows
   const facts = JSON.stringify([data, error?.message, watched, access]);
   if (facts === mine.facts) return;
