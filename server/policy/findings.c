@@ -11,6 +11,8 @@ enum {
     WAYS = 8, /* places that a finding may have */
     NEW_MS = 1000,
     TURN_MS = 250, /* between two status messages */
+    FIRST_TURN_MS = 350,
+    ROUNDS = 3,
     OLD_IN_TURN = 2,
     WORTH_MS = 60000, /* that each time it is found keeps it longer; */
     WORTH_MAX = 60,   /* up to so many */
@@ -21,7 +23,7 @@ struct head {
     uint64_t hash; /* of node and subject; 0: free */
     uint32_t node;
     uint16_t kind;
-    bool is_untold; /* its own, and in no status yet */
+    bool is_untold, is_in_turn; /* before and in its first turn to be told */
     struct instant at;
 };
 
@@ -35,6 +37,7 @@ struct body {
 
 struct findings {
     uint64_t seed;
+    struct instant turn_until;
     struct head heads[FINDINGS_KEPT];
     struct body bodies[FINDINGS_KEPT]; /* memory is taken as it is used */
     struct finding telling[FINDINGS_MAX];
@@ -133,7 +136,7 @@ void findings_note(struct findings *f, const struct finding *one, struct instant
     put(f, i, 0, one);
     f->heads[i].hash = hash;
     f->heads[i].at = now;
-    f->heads[i].is_untold = !is_known || f->heads[i].is_untold;
+    f->heads[i].is_untold = one->kind == FINDING_REFUSED && (!is_known || f->heads[i].is_untold);
     f->bodies[i].since = is_known ? f->bodies[i].since : now;
     f->bodies[i].finding.count = count + (count < UINT32_MAX);
 }
@@ -164,39 +167,47 @@ static bool is_own(const struct head *h, struct instant now)
     return h->node == 0 && counts(h, now);
 }
 
-/* Tells each newcomer once, before all repetitions: a crowd needs many messages. Returns how many
- * are being told. */
-static unsigned tell_first(struct findings *f, struct instant now, bool was_told[FINDINGS_KEPT])
+/* Gives up to @room refusals their turn that have had none. A turn outlasts the time between two
+ * messages, because not each status that is made is sent. */
+static void take_turn(struct findings *f, unsigned room, struct instant now)
 {
     unsigned n = 0;
 
-    for (unsigned turn = 0; turn < 2; turn++) {
-        for (unsigned i = 0; i < FINDINGS_KEPT && n < FINDINGS_MAX; i++) {
-            struct head *h = &f->heads[i];
+    for (unsigned i = 0; i < FINDINGS_KEPT; i++) {
+        struct head *h = &f->heads[i];
 
-            if (is_own(h, now) && (turn == 0 ? h->kind != FINDING_REFUSED : h->is_untold)) {
-                tell(f, i, now, &f->telling[n++]);
-                h->is_untold = false;
-                was_told[i] = true;
-            }
-        }
+        h->is_in_turn = h->is_untold && n < room && is_own(h, now);
+        h->is_untold = h->is_untold && !h->is_in_turn;
+        n += h->is_in_turn;
     }
-    return n;
+    f->turn_until = instant_add_ms(now, FIRST_TURN_MS);
+}
+
+/* Returns in which round a finding is told: all but refusals first, then those in their first turn,
+ * so that a crowd gets through, then the repeated ones. ROUNDS: in none. */
+static unsigned round_of(const struct head *h, struct instant now)
+{
+    return h->kind != FINDING_REFUSED   ? 0
+           : h->is_in_turn              ? 1
+           : now.ms - h->at.ms < NEW_MS ? 2
+                                        : ROUNDS;
 }
 
 /* Repeats what was told: a message may be lost, and who has just started knows nothing. */
 void findings_tell(struct findings *f, struct instant now, struct heard *ret_heard)
 {
     unsigned from = (unsigned)(now.ms / TURN_MS * OLD_IN_TURN % FINDINGS_KEPT);
-    bool was_told[FINDINGS_KEPT] = { false };
-    unsigned n = tell_first(f, now, was_told), n_own = 0;
+    unsigned n = 0, n_own = 0;
 
-    for (unsigned i = 0; i < FINDINGS_KEPT && n < FINDINGS_MAX; i++) {
-        const struct head *h = &f->heads[i];
-
-        n_own += is_own(h, now);
-        if (is_own(h, now) && !was_told[i] && now.ms - h->at.ms < NEW_MS) {
-            tell(f, i, now, &f->telling[n++]);
+    for (unsigned round = 0; round < ROUNDS && (round == 0 || n_own > 0); round++) {
+        if (round == 1 && !instant_before(now, f->turn_until)) {
+            take_turn(f, FINDINGS_MAX - n, now);
+        }
+        for (unsigned i = 0; i < FINDINGS_KEPT && n < FINDINGS_MAX; i++) {
+            n_own += is_own(&f->heads[i], now);
+            if (is_own(&f->heads[i], now) && round_of(&f->heads[i], now) == round) {
+                tell(f, i, now, &f->telling[n++]);
+            }
         }
     }
     for (unsigned k = 0, n_old = 0;

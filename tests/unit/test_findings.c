@@ -167,8 +167,13 @@ TEST(a_crowd_that_comes_at_once_is_told_within_seconds)
 
         findings_note(from, &one, now);
     }
-    for (unsigned i = 0; i < 300 / FINDINGS_MAX + 1; i++, now.ms += STATUS_MS) {
-        pass(from, to, now);
+    for (unsigned i = 0; i < 8000 / 50; i++, now.ms += 50) {
+        struct heard unsent;
+
+        findings_tell(from, now, &unsent);
+        if (now.ms % STATUS_MS == 0) {
+            pass(from, to, now);
+        }
     }
     assert_int_equal(count(to, FINDING_REFUSED, now), 300);
 }

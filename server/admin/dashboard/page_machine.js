@@ -40,7 +40,7 @@ function week({ hours, hours_from: from }) {
       h("small"), h("small", { class: "row" }, h("i", { class: "swatch is-used" }), "Heard", h("i", { class: "swatch is-quiet" }), "Its lease ran")));
 }
 
-function told({ kind, address, node, count, text, author }) {
+function told({ kind, address, node, count, reason, text, author }) {
   const by = author ? ` by ${author}.` : ".", quoted = text && h("q", {}, text), said = text && prose(sentence(text));
   return {
     bound: ["good", `Got ${address}${node ? ` from node ${node}` : ""}.`],
@@ -53,7 +53,7 @@ function told({ kind, address, node, count, text, author }) {
     blocked: ["hand", `Was blocked${by}`, quoted],
     labelled: ["hand", `Was renamed${by}`, quoted],
     refused: ["bad", `Asked${count > 1 ? ` ${count} times` : ""}, and got no address.`, said],
-    message: ["", `Node ${node} heard it${address ? ` about ${address}` : ""}.`, said],
+    message: reason === "OFFERED" ? ["", `Asked, and node ${node} offered ${address}.`] : ["", `Node ${node} heard it${address ? ` about ${address}` : ""}.`, said],
   }[kind] ?? ["", `Its lease of ${address} ran out.`];
 }
 
@@ -84,7 +84,7 @@ export function render(data) {
         h("section", { class: "card" }, facts({ Address: m.address ? addressLink(m.address) : "none", Network: m.network && link(m.network, to("networks", m.network)),
           Port: m.port, MAC: mono(cards.join(" ") || m.hw_address), Maker: makerOf(m), "Host name": given !== m.name && given,
           "Calls itself": m.names.filter((name) => name !== m.name).join(", "), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
-        reservationsOf(m).map((r) => h("section", { class: "card pair" }, h("div", {}, h("h2", {}, r.address ? `Reserved: ${r.address}` : "Reserved without an address"),
+        reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, r.address ? `Reserved: ${r.address}` : "Reserved without an address"),
           h("small", {}, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
         m.leases.length > 0 && week(data),
         h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, m.leases.map(leaseRow),
