@@ -2,6 +2,7 @@
 # the files as C arrays of their bytes, which no compiler limits in length and nothing needs to be escaped in.
 # They are ASCII, and each ends in a NUL. The header declares `const char *const LIST[]`, in their order, and `const unsigned COUNT`;
 # with `-D NAMES=<name>` also `const char *const NAMES[]`, what the files are called.
+# With `-D LEAN=yes`, lines that hold only a comment of JavaScript or CSS become empty: line numbers stay true.
 set(names "")
 set(titles "")
 set(text "#include \"${HEADER}\"\n")
@@ -13,6 +14,12 @@ foreach(i RANGE ${last})
     string(APPEND titles "\"${name}\",")
     string(MAKE_C_IDENTIFIER file_${name} name)
     file(READ ${CMAKE_ARGV${i}} hex HEX)
+    if(LEAN)
+      file(READ ${CMAKE_ARGV${i}} content)
+      string(REGEX REPLACE "\n *(//[^\n]*|/\\*[^*\n]*\\*/)" "\n" content "\n${content}")
+      string(SUBSTRING "${content}" 1 -1 content)
+      string(HEX "${content}" hex)
+    endif()
     string(REGEX REPLACE "(..)" "0x\\1," bytes "${hex}")
     string(APPEND text "static const char ${name}[] = {${bytes}0};\n")
     string(APPEND names "${name},")

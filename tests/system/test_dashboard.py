@@ -72,8 +72,11 @@ def shown(node, *words):
     return " ".join(text.split())
 
 
-def test_all_files_together_are_small_and_each_is_used():
-    assert len(gzip.compress("".join(map(text_of, FILES)).encode())) < 60000
+def test_all_files_together_are_small_and_each_is_used(lab):
+    assert wait_for(lambda: lab.nodes[1].get("/healthz"))
+    served = [ask_for_text(lab.nodes[1], "GET", f"/dashboard/{os.path.basename(path)}") for path in FILES]
+    assert {status for status, _, _ in served} == {200}
+    assert len(gzip.compress("".join(text for _, _, text in served).encode())) < 60000
     used, waiting = set(), ["dashboard.html"]
     while waiting:
         used.add(name := waiting.pop())
@@ -156,7 +159,7 @@ def test_an_operator_finds_another_server_and_accepts_it(lab, page):
     alert, = get(node, "/v1/status")["alerts"]
     assert (alert["kind"], alert["subject"]) == ("other-server", SERVER) and alert["since"]
     page.enter(node, "operate")
-    page.sees("1 thing needs you", "Another DHCP server answers in lan")
+    page.sees("1 thing needs you", "Another DHCP server answers in lan", "has taken 1 machine")
     page.press("Show it")
     page.sees("router", "This DHCP server is not yours.", "It has taken 1 machine.\ntaken", CARD, "American Micro-Fuel")
     page.looks_right("stranger")
@@ -284,7 +287,7 @@ def test_a_role_sees_only_the_buttons_that_it_may_use(lab, page, role, buttons):
 def test_addresses_of_earlier_versions_lead_to_their_pages(lab, page):
     for old, words in (("overview", "1 thing needs you"), ("nodes", "All nodes answer"), ("pools", "Networks"),
                        ("leases?search=desk-1", "Machines"), ("reservations", "Machines"), ("blocks", "Machines"),
-                       ("machines?shown=refused", "Machines"), ("machine?address=192.168.77.9", "printer"),
+                       ("machines?shown=refused", "Why do they get no address?"), ("machine?address=192.168.77.9", "printer"),
                        ("constructor/%", "1 thing needs you")):
         page.go(old)
         assert page.driver.find_element("tag name", "h1").text == words, old

@@ -12,7 +12,7 @@ const stateOf = (m) => (!isUp(m) ? "silent" : m.draining ? "paused" : m.role ===
 const lampOf = (m) => ({ silent: "silent", ready: "" }[stateOf(m)] ?? "paused");
 
 export const answers = (m) => stateOf(m) === "ready" && m.majority && m.links.length > m.unserved.length;
-export const told = (alert) => sentence(alert.text.slice(alert.network ? alert.network.length + 2 : 0));
+export const told = (alert) => sentence(alert.text.slice(alert.network ? alert.network.length + 2 : 0).replace(/^node \d+ is silent: /, ""));
 export const stepsOf = (alert) => h("ol", { class: "steps" }, alert.steps.map((step) => h("li", {}, prose(step))));
 
 // Says what the next failure would cost.
@@ -72,7 +72,7 @@ function card(m) {
   return h("li", { class: "card node" },
     h("div", { class: "pair" }, h("h2", {}, h("i", { class: `lamp ${lampOf(m)}` }), `Node ${node}`), node === leader && h("span", { class: "chip" }, "Leader")),
     h("p", {}, h("b", {}, wordsOf(m)), !isUp(m) && m.age_ms >= 0 && [", last heard ", ago(Date.now() - m.age_ms)], isBehind(m, status) && ", catching up"),
-    h("p", { class: "quiet" }, m.address, ". ", m.self ? "It shows this page." : isUp(m) && nodeLink("Its dashboard", m.https, "cluster")),
+    h("p", { class: "quiet" }, m.address, m.self ? ", this node" : isUp(m) && m.https && [", ", nodeLink("its dashboard", m.https, "cluster")]),
     may("admin") && h("p", { class: "row" },
       m.draining ? button("Resume", () => act(() => change(node, "resume", "answers again", () => post(node, "drain"))), "main")
         : isUp(m) && button("Pause", () => pause(node)),

@@ -32,11 +32,17 @@ export function problems({ alerts, refused, cluster_time: now }) {
     words: `${listed(names.length > 4 ? [...names.slice(0, 3), "others"] : names)} asked in the last hour.` }];
 }
 
+function wordsOf(p) {
+  const other = state.status.rogue_servers.find((r) => p.kind === "other-server" && r.network === p.network && r.server === p.subject);
+  if (!other || other.relay) return p.words ?? (p.kind === "node-silent" ? outlook(state.status) : told(p));
+  return `${other.server}${other.maker ? ` (${other.maker})` : ""} ${other.n_clients ? `has taken ${plural(other.n_clients, "machine")}` : "offers addresses"}. `
+    + "Unplug it, or turn off its DHCP server.";
+}
+
 function problem(p) {
   const isGrave = p.kind === "other-server", place = p.place ?? placeOf(p);
   return h("li", { class: isGrave ? "grave" : p.severity }, icon(p.severity === "critical" ? "alarm" : "warning"),
-    h("div", {}, h("h2", {}, p.title), h("p", {}, p.words ?? (p.kind === "node-silent" ? outlook(state.status) : told(p)),
-      p.since && [" It began ", ago(p.since), "."])),
+    h("div", {}, h("h2", {}, p.title), h("p", {}, wordsOf(p), p.since && [" It began ", ago(p.since), "."])),
     place ? link(...place, `button ${isGrave ? "white" : ""}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p))));
 }
 
@@ -53,11 +59,11 @@ export function render([cards, summary, recent]) {
   const missing = h("p", { class: "quiet" }, "The node cannot tell this now.");
   return { title, content: [
     h("header", { class: "lead" }, h("h1", {}, title),
-      h("p", {}, Number.isInteger(summary?.online) && `${plural(summary.online, "machine is", "machines are")} online. `,
+      !isGone && h("p", {}, Number.isInteger(summary?.online) && `${plural(summary.online, "machine is", "machines are")} online. `,
         `${status.members.filter(answers).length} of ${plural(status.members.length, "node gives", "nodes give")} out addresses.`),
       status.edited_settings && h("p", {}, `${status.edited_settings} was edited, and is not in force.`)),
     h("ul", { class: "problems", "aria-label": "What needs you" }, list.map(problem)),
-    h("div", { class: "halves" },
+    !isGone && h("div", { class: "halves" },
       h("section", {}, label("Networks"), cards ? networkCards(cards) : missing.cloneNode(true),
         label("Lately"), recent ? eventsList(recent.activity, ago) : missing, h("p", { class: "more" }, link("All activity", "activity"))),
       h("section", {}, label("Who answers"), whoAnswers(status, 6), summary && newToday(summary.fresh))),
