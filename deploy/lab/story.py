@@ -74,7 +74,7 @@ class Story:
         self.head("The dashboard, for a browser on this machine:")
         self.show(f"{node.ctl('dashboard')}"
                   f"{server} dashboard --socket {node.socket}   # a new link\n"
-                  f"ssh -N -L 8080:{node.socket} root@{socket.gethostname()}   # from elsewhere; then open http://localhost:8080/")
+                  f"ssh -N -L 8080:{node.socket} root@{socket.gethostname()}   # from afar; then open http://localhost:8080/")
         while True:
             signal.pause()
 

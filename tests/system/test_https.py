@@ -41,8 +41,8 @@ def routes():
 
 
 def scripts():
-    """The names of the modules of the dashboard."""
-    return [name for name in os.listdir(os.path.join(ROOT, "server/admin/dashboard")) if name.endswith(".js")]
+    """The names of the modules and styles of the dashboard."""
+    return [name for name in os.listdir(os.path.join(ROOT, "server/admin/dashboard")) if name.endswith((".js", ".css"))]
 
 
 @pytest.fixture(scope="module")
@@ -106,7 +106,7 @@ def test_the_dashboard_is_for_everybody_and_tells_nothing(node):
         assert status == 200 and "192.168" not in text
         assert "default-src 'none'" in headers["Content-Security-Policy"]
         assert not re.search(r"(?:https?:)?//(?!www\.w3\.org/2000/svg)[a-z0-9]+\.", text), "a resource from outside"
-        assert set(re.findall(r'(?:href|src)="(/[^"]*)"', text)) <= set(files)
+        assert set(re.findall(r'(?:href|src)="(/[^"]*)"', text)) <= {*files, *(f"/dashboard/{name}" for name in scripts())}
         assert set(re.findall(r'from "\./(?:dashboard/)?([^"]*)"', text)) <= set(scripts())
 
 
