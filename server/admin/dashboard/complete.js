@@ -55,7 +55,7 @@ export function completionOf(area, schema, above) {
     const { word, words } = possible(schema, above() + area.value.slice(0, area.selectionStart));
     draw(place, words.slice(0, SHOWN).map((w) => button(w.replace(/: $/, ""), () => take(w, word.length))));
   }
-  for (const event of ["input", "keyup", "click"]) area.addEventListener(event, show);
+  for (const event of ["input", "keyup", "click"]) area.addEventListener(event, ({ key }) => key === "Tab" || key === "Shift" || show());
   area.addEventListener("keydown", (event) => {
     if (!event.ctrlKey || event.code !== "Space") return;
     event.preventDefault();

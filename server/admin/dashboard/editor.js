@@ -31,7 +31,7 @@ export function editorOf(schema, chosen, typed) {
   const height = () => parseFloat(getComputedStyle(area).lineHeight);
 
   function indent(event) {
-    if (event.key !== "Enter" || form.isLocked) return;
+    if (event.key !== "Enter" || event.ctrlKey || form.isLocked) return;
     event.preventDefault();
     const line = area.value.slice(0, area.selectionStart).split("\n").at(-1);
     document.execCommand("insertText", false, `\n${line.match(/^ *(- )?/)[0].replace("-", " ")}`); // keeps Ctrl-Z working

@@ -176,7 +176,7 @@ function partsOf(schema, path, usual) {
     if (!path.length && isOften && part.items) continue; // networks and classes have tabs
     if (key === "options") {
       often.push(optionsOf(part, here, value, usual.options, /network|pool/.test(whose) ? whose : ""));
-      (isInline ? more : adds).push(optionAdder(part, here, isInline ? whose : ""));
+      (isInline ? more : adds).push(optionAdder(part, here, isInline ? whose.replace("of", "for") : ""));
     } else if (key === "lease-time") {
       const [time, ...limits] = timesOf({ ...part, title: part.title + (isInline ? whose : "") }, here, value, usual[key]);
       (isOften || value ? often : more).push(time);

@@ -115,6 +115,11 @@ export function render({ live, versions }, { rest: [name], query }) {
   }
 
   const look = attempt((text = draft.text) => review(asFile(text), { done: () => text === draft.text && write(draft.base) }));
+  function submit(event) { // Enter in a field, or Ctrl-Enter anywhere
+    if (event.key !== "Enter" || !(event.ctrlKey || event.target.matches(".field input"))) return;
+    event.preventDefault();
+    at("look")?.click();
+  }
   function discard() {
     const { text, base } = draft;
     write(base);
@@ -139,14 +144,17 @@ export function render({ live, versions }, { rest: [name], query }) {
     !draft.isKept && " This browser cannot keep the draft: leave the page open.");
     draw(found, forecast && [cutLinks(forecast), problemsOf(forecast.notes)], problems && problemsOf(problems, true));
     draw(bar, h("div", { class: `draft-bar ${error ? "bad" : ""}` }, words, button("Discard", discard),
-      !problems && !draft.collisions.length && h("button", { id: "look", class: "button main", onclick: look }, "Look and apply"), found));
+      !problems && !draft.collisions.length && h("button", { id: "look", class: "button main", title: "Enter in a field, or Ctrl-Enter", onclick: look }, "Look and apply"), found));
   }
 
   // Asks the node about the draft when the typing pauses.
   function check(first, ms = PAUSE_MS) {
     const { text } = draft;
     clearTimeout(timer);
-    if (!verdict || !isDraft()) showBar();
+    if (!verdict?.forecast || !isDraft()) {
+      verdict = null; // mistakes that may be mended are in nobody's way
+      showBar();
+    }
     timer = setTimeout(async () => {
       first?.();
       const said = isDraft() && await tryOut(text).then((forecast) => ({ forecast }), (error) => ({ error }));
@@ -171,12 +179,13 @@ export function render({ live, versions }, { rest: [name], query }) {
     else if (document.activeElement === document.body) fields.querySelector("input, summary, button")?.focus();
   };
   function focusOn(wanted) {
-    if (!at(idOf(wanted))) {
+    const first = () => [...fields.querySelectorAll("[id]")].find((e) => `${e.id}/`.startsWith(`${idOf(wanted)}/`));
+    if (!first()) {
       form.wanted = idOf(wanted);
       showForm();
       form.wanted = null;
     }
-    at(idOf(wanted))?.focus();
+    first()?.focus();
     editor.reveal(wanted);
   }
 
@@ -197,7 +206,7 @@ export function render({ live, versions }, { rest: [name], query }) {
   return { title: "Settings", content: [
     h("header", { class: "lead" }, h("h1", {}, "Settings"), h("p", {}, form.isLocked ? "Only an administrator can change them."
       : "Change them here or in the text; both are the same. Nothing takes effect before you apply it.")),
-    tabs, bar, othersOf(live), h("div", { class: "both" }, fields, editor.element), versionsOf(versions, live)] };
+    tabs, bar, othersOf(live), h("div", { class: "both", onkeydown: submit }, fields, editor.element), versionsOf(versions, live)] };
 }
 
 addEventListener("storage", ({ key }) => where().name === "settings" && key === storageKey() && redraw()); // another tab

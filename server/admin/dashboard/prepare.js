@@ -5,7 +5,7 @@ import { ask } from "./ask.js";
 import { at, button, h } from "./dom.js";
 import { draft } from "./draft.js";
 import { add, asked, listOf } from "./form.js";
-import { subnetsOf } from "./review.js";
+import { overlap, subnetsOf } from "./review.js";
 import { propose } from "./tell.js";
 import { prose } from "./words.js";
 import { parse, same, set } from "./yaml.js";
@@ -31,7 +31,7 @@ export function grown(name, which) {
 export async function addNetwork(schema, query = {}) {
   const { auto, interfaces } = await ask("/v1/interfaces").catch(() => ({ interfaces: [] })), known = subnetsOf(draft.text);
   const spare = interfaces.flatMap((i) => i.addresses.map((a) => ({ ...a, ...toSubnet(a.subnet), on: i.interface })))
-    .filter((a) => a.size > 2 && !known.some((s) => s.first <= a.last && a.first <= s.last)).sort((a, b) => a.leased - b.leased);
+    .filter((a) => a.size > 2 && !known.some((s) => overlap(s, a))).sort((a, b) => a.leased - b.leased);
   const network = schema.properties.networks.items.properties, { subnet, pools, options } = network.subnets.items.properties;
   const input = (name) => at(`field-${name}`), suggested = {};
   const suggest = (values) => Object.entries(values).forEach(([name, value]) => { // never over what was typed

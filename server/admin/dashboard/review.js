@@ -22,6 +22,8 @@ export const effectOf = (forecast) => listed(FATES.filter(([fate]) => forecast[f
 export const cutLinks = (forecast) => forecast.misplaced.map((l) => h("p", { class: "alarm" },
   `This node will answer only relays on ${l.interface}: it has no address in the new subnets of ${l.network}.`));
 
+export const overlap = (a, b) => a.first <= b.last && b.first <= a.last;
+
 export function subnetsOf(text) {
   try {
     return parse(text).value.networks.flatMap((n, i) => n.subnets.map((s, j) => ({ ...s, ...toSubnet(s.subnet), network: n, path: ["networks", i, "subnets", j] })));
@@ -36,19 +38,29 @@ const rangesOf = (subnet) => listOf(subnet?.pools).flatMap((pool) => listOf(pool
 const roomOf = (subnet) => rangesOf(subnet).reduce((n, [a, b]) => n + b - a + 1, 0);
 
 async function mapOf({ subnet, old, hits }) {
-  const now = subnet ?? old, more = roomOf(subnet) - roomOf(old), name = now.network.name;
-  const cells = old ? cellsOf(await askMap(old.network.name, { from: old.subnet.split("/")[0] })) : blankCells(now.subnet);
-  const marked = new Set(hits.map(toText));
+  const now = subnet ?? old, more = roomOf(subnet) - roomOf(old), { name } = now.network;
+  let cells = old ? cellsOf(await askMap(old.network.name, { from: toText(old.first) })) : [];
+  if (!(old?.size >= now.size)) {
+    const known = new Map(cells.map((cell) => [cell.address, cell.state]));
+    cells = blankCells(now.subnet).map((cell) => ({ ...cell, state: known.get(cell.address) ?? cell.state }));
+  }
   return h("div", {}, h("p", { class: "pair" }, h("b", {}, name, " ", h("small", {}, now.subnet)), h("small", {}, !subnet ? "is removed"
     : more ? `${plural(Math.abs(more), "address", "addresses")} ${more > 0 ? "more" : "fewer"}` : "as many addresses as before")),
-  picture(withPools(cells, rangesOf(subnet)), { marked, label: `${name} afterwards, ${count(hits.length)} hit` }));
+  picture(withPools(cells, rangesOf(subnet)), { marked: new Set(hits.map(toText)), label: `${name} afterwards, ${count(hits.length)} hit` }));
 }
 
+// Draws the subnets that have other pools or lose machines. One that changes its size stays the same one.
 async function mapsOf(before, after, forecast) {
-  const all = new Map(subnetsOf(before).map((old) => [old.subnet, { old }])), numbers = forecast.hits.map((hit) => toNumber(hit.address));
-  for (const subnet of subnetsOf(after)) all.set(subnet.subnet, { ...all.get(subnet.subnet), subnet });
-  const touched = [...all.values()].map((t) => ({ ...t, hits: t.old ? numbers.filter((n) => n >= t.old.first && n <= t.old.last) : [] }))
-    .filter((t) => t.hits.length || !same(t.old?.pools, t.subnet?.pools) || !t.old || !t.subnet).sort((a, b) => b.hits.length - a.hits.length);
+  const [olds, news] = [before, after].map(subnetsOf), numbers = forecast.hits.map((hit) => toNumber(hit.address));
+  if (!news.length || (before && !olds.length)) return null; // yaml.js cannot read them
+  const left = new Map(olds.map((old) => [old.subnet, old]));
+  const all = news.map((subnet) => {
+    const old = left.get(subnet.subnet) ?? [...left.values()].find((o) => overlap(o, subnet));
+    left.delete(old?.subnet);
+    return { subnet, old };
+  }).concat([...left.values()].map((old) => ({ old })));
+  const touched = all.map((t) => ({ ...t, hits: numbers.filter((n) => n >= t.old?.first && n <= t.old.last) }))
+    .filter(({ subnet, old, hits }) => hits.length || old?.subnet !== subnet?.subnet || !same(old.pools, subnet.pools)).sort((a, b) => b.hits.length - a.hits.length);
   return [await Promise.all(touched.slice(0, MAPS_MAX).map(mapOf)),
     touched.length > MAPS_MAX && h("small", {}, `The change touches ${plural(touched.length - MAPS_MAX, "more subnet")}.`)];
 }
@@ -62,7 +74,7 @@ export async function review(body, { title, done }) {
     title: (title ? `${title}: ` : "") + effectOf(forecast),
     says: [...cutLinks(forecast), total > 0 && h("p", {}, hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
       h("b", {}, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`,
-    forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
+    !maps ? "." : forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
     fields: [h("div", { class: "review stack" }, maps, diffOf(before, after)),
       field("Why?", { name: "comment", maxlength: 255, autofocus: true, placeholder: "so that others understand it later" })],
     verb: "Apply",
