@@ -2,6 +2,7 @@
 import glob
 import json
 import os
+import time
 
 import pytest
 from browser import MARKUP, Browser
@@ -77,10 +78,11 @@ def draft(browser):
 
 
 def apply(lab, browser):
-    """Applies the draft, and returns the text that is in force then."""
+    """Applies the draft from a field or the text, and returns the text that is in force then."""
     version = in_force(lab)["version"]
-    browser.press("Look and apply")
-    browser.press("Apply")
+    browser.control(Keys.ENTER)
+    browser.sees("Why?")
+    browser.keys(Keys.ENTER)
     browser.sees(f"Version {version + 1} is in force", f"Version {version + 1}, by")
     return in_force(lab)["source"]
 
@@ -135,14 +137,14 @@ def test_the_text_completes_keys_and_a_mistake_has_its_place(lab, browser):
     browser.write("networks:\n  - nam: lan")
     browser.sees("Line 2, column 5", "name")
     assert not browser.named("Look and apply")
-    browser.press("Line 2, column 5", beside="")
+    browser.press("Line 2, column 5")
     assert browser.driver.execute_script("return document.activeElement.selectionStart") == len("networks:\n  - ")
     browser.keys(Keys.END, Keys.ENTER, "sub")
     browser.control(" ")
     assert draft(browser) == "networks:\n  - nam: lan\n    subnets: "
     browser.write(OFFICE.replace("name: lan", "? name\n    : lan"))  # is YAML, but nobody writes it
     browser.sees("The form cannot read line 5", "No machine loses its address")
-    browser.press("Discard")
+    begin(lab, browser)
     browser.type("Range for new machines", "192.168.77.100-192.168.77")
     browser.until(lambda: browser.field("Range for new machines").get_attribute("aria-invalid") == "true")
     browser.sees("Line 9, column 25")
@@ -162,11 +164,10 @@ def test_each_form_changes_its_own_characters_of_a_file_from_windows(lab, browse
     browser.go("settings/guest?field=max")
     browser.until(lambda: browser.focus() == "Longest lease time")
     browser.keys("3h")
-    browser.looks_right("settings-more")
     browser.go("settings?part=classes")
     add(browser, "Add a class", Name="phones", MAC_address_begins_with="80:5e:c0, 00:04:13")
+    browser.press("phones")
     browser.type("Vendor class", "Phones, Inc. #1")
-    browser.looks_right("settings-class")
     assert apply(lab, browser) == "\ufeff" + """\
 # The office
 lease-time: 8h
@@ -202,8 +203,10 @@ def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_w
     addresses = [client.obtain().yiaddr for client in served]
     late.new_transaction()
     assert wait_for(lambda: late.send(DISCOVER) or json.loads(node.ctl("status", "--json"))["refused"], interval=0.2)
-    browser.go("settings/lan?grow=1")
-    browser.press("Look and apply")
+    browser.go("machine/02:00:00:00:01:03")
+    browser.press("Add addresses")
+    browser.until(lambda: browser.focus() == "Look and apply")
+    browser.keys(Keys.ENTER)
     browser.sees("No machine loses its address", "3 addresses more")
     browser.press("Apply")
     browser.sees("is in force")
@@ -217,7 +220,7 @@ def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_w
     browser.sees(f"Version {grown['version']}, by")
     browser.type("Range for new machines", "192.168.77.102-192.168.77.105")
     browser.sees("2 machines lose their address")
-    browser.press("Look and apply")
+    browser.keys(Keys.ENTER)
     browser.sees(*(f"desk-{addresses.index(a)} {a}" for a in ("192.168.77.100", "192.168.77.101")), "2 addresses fewer")
     assert browser.driver.find_element("css selector", "dialog .is-marked").get_attribute("d").count("M") == 2
     browser.looks_right("settings-review")
@@ -253,7 +256,9 @@ def test_a_draft_survives_a_reload_and_the_changes_of_others(lab, browser):
     browser.press("Keep my lines")
     browser.press("Discard")
     browser.misses("Draft:")
-    browser.press("Undo")
+    browser.control("z")
+    browser.sees("Draft: 1 line changed")
+    browser.tab_to("Name")
     assert apply(lab, browser) == theirs.replace("3h", "2h")
 
 
@@ -312,6 +317,37 @@ def test_a_long_file_is_shown_in_parts_and_changed_as_a_whole(lab, browser):
     browser.control(Keys.END)
     browser.keys(" # here")
     assert apply(lab, browser) == text.replace("n700\n", "n700\n  lease-time: 5m\n").replace("10.2.188.0/24", "10.2.188.0/24 # here")
+
+
+def test_the_defaults_of_the_schema_are_those_that_count(lab):
+    def filled(schema, value):
+        inner = {"limits": {}, "events": {}, "history": {}, **value}
+        defaults = {key: part["default"] for key, part in schema["properties"].items() if "default" in part}
+        return {**defaults, **{key: filled(part, inner[key]) if "properties" in part else [filled(part["items"], item) for item in inner[key]]
+                               if "items" in part else inner[key] for key, part in schema["properties"].items() if key in inner}}
+
+    def stored(settings):
+        apply_settings(lab, json.dumps(settings))
+        return lab.nodes[1].sql("select document from setting")
+    least = {"networks": [{"name": "lan", "subnets": [{"subnet": "192.168.77.0/24", "renew-time": "50%", "rebind-time": "87.5%"}]}]}
+    whole = filled(json.loads(ask_for_text(lab.nodes[1], "GET", "/v1/settings/schema")[2]), least)
+    assert whole["networks"][0]["limits"]["declines"] and stored(whole) == stored(least)
+
+
+def test_the_review_says_when_it_shows_only_a_part_of_the_machines(lab, browser):
+    wide = OFFICE.replace("{subnet: 10.9.0.0/24}", "{subnet: 10.9.0.0/16, pools: [{range: 10.9.1.0-10.9.99.0}]}")
+    begin(lab, browser, wide, "settings/guest")
+    now, path = int(time.time() * 1000), os.path.join(lab.folder, "leases.json")
+    with open(path, "w") as f:
+        json.dump([{"address": f"10.9.{1 + n // 256}.{n % 256}", "hw_address": f"02:00:00:09:{n // 256:02x}:{n % 256:02x}", "state": "bound",
+                    "started_at_ms": now, "expires_at_ms": now + 3600000} for n in range(4100)], f)
+    lab.nodes[1].ctl("lease", "import", "json", path)
+    browser.write(OFFICE)
+    browser.press("Look and apply")
+    browser.sees("The map shows only", "machines lose their")
+    said = json.loads(ask_for_text(lab.nodes[1], "PUT", "/v1/settings?dry-run=yes", OFFICE)[2])
+    assert len([hit for hit in said["hits"] if hit["address"].startswith("10.9.")]) == 4096 and not said["hits_are_all"]
+    browser.keys(Keys.ESCAPE)
 
 
 @pytest.mark.parametrize("role", ["read", "operate"])

@@ -64,9 +64,9 @@ export function merge(base, mine, theirs, winner = "mine") {
 export const withLf = (text) => text.replace(/\r\n?/g, "\n");
 
 export function withEndsOf(source, text) {
-  const lines = source.split(/(?<=\n|\r(?!\n))/), [end = "\n"] = source.match(/\r\n?|\n/) ?? [];
+  const lines = source.split(/(?<=\n|\r(?!\n))/), endOf = (line) => line?.match(/\r\n?|\n/)?.[0];
   const changes = changesOf(lines.map(withLf), text.split(/(?<=\n)/));
-  return patched(lines, changes.map((c) => ({ ...c, lines: c.lines.map((line) => line.replace("\n", end)) })), 0).join("");
+  return patched(lines, changes.map((c) => ({ ...c, lines: c.lines.map((line) => line.replace("\n", endOf(lines[c.from]) ?? endOf(source) ?? "\n")) })), 0).join("");
 }
 
 // Shows the lines that differ, with a few around them.

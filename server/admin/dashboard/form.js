@@ -28,7 +28,8 @@ const shown = (value) => (isWords(value) ? value.join(", ") : value instanceof O
 function typed(words, part, old) {
   if (part.type === "string" || part.title === "Comment") return words || undefined;
   if (/^[[{]/.test(words)) return parse(words).value;
-  const list = words.split(",").map((word) => word.trim()).filter(Boolean);
+  words = words.replace(/^"([^"]*)"$/, "$1"); // as the hints write it
+  const list = words.split(",").map((word) => word.trim().replaceAll('"', "")).filter(Boolean);
   const isOne = list.length === 1 && part.type !== "array" && !Array.isArray(old) && (old || !part["x-list"]);
   return !list.length ? undefined : !isOne && (isList(part, old) || /^[\da-f:./, -]+$/i.test(words)) ? list : words;
 }
@@ -201,7 +202,7 @@ function partsOf(schema, path, usual) {
     } else if (part.properties) {
       folds.push(fold(part.title, here, () => partsOf(part, here, {}).more));
     } else {
-      (isOften || (value && !schema.description) ? often : more).push(fieldOf(part, here, value, INHERITED.test(key) ? usual[key] : undefined));
+      (isOften || (value && ["match", "pools"].includes(path.findLast((step) => isNaN(step)))) ? often : more).push(fieldOf(part, here, value, INHERITED.test(key) ? usual[key] : undefined));
     }
   }
   return parts;

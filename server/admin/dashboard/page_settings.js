@@ -14,6 +14,7 @@ import { ago, listed, plural, prose, sentence } from "./words.js";
 import { isMap, parse, pathAt, Unsure } from "./yaml.js";
 
 const PAUSE_MS = 350, TABS_MAX = 12, PROBLEMS_MAX = 8;
+const OF_SUBNET = Object.fromEntries(["lease-time", "renew-time", "rebind-time", "headroom"].map((key) => [key, "that of the subnet"]));
 let schema, timer;
 
 export const watch = (status) => status.settings_version;
@@ -97,7 +98,7 @@ export function render({ live, versions }, { rest: [name], query }) {
       showTabs();
       draw(fields, !path.length ? [h("p", { class: "quiet" }, "These count in every network that says nothing else."), fieldsOf(schema, [], {})]
         : path[0] === "classes" ? [h("p", { class: "quiet" }, "A class is a kind of machines with its own options, times or pools."),
-          itemsOf(part, path, {}), h("p", {}, adder(part, path))] : fieldsOf(part, path, top, remover(part, path)));
+          itemsOf(part, path, OF_SUBNET), h("p", {}, adder(part, path))] : fieldsOf(part, path, top, remover(part, path)));
     } catch (error) {
       draw(fields, h("p", { class: "quiet" }, error instanceof Unsure ? error.message : "The form cannot read these settings.", " Go on in the text; the node checks all of it."));
     }

@@ -31,7 +31,8 @@ export function grown(name, which) {
 export async function addNetwork(schema, query = {}) {
   const { auto, interfaces } = await ask("/v1/interfaces").catch(() => ({ interfaces: [] })), known = subnetsOf(draft.text);
   const spare = interfaces.flatMap((i) => i.addresses.map((a) => ({ ...a, ...toSubnet(a.subnet), on: i.interface })))
-    .filter((a) => a.size > 2 && !known.some((s) => overlap(s, a))).sort((a, b) => a.leased - b.leased);
+    .filter((a) => a.size > 2 && !known.some((s) => overlap(s, a)));
+  (known.length ? spare.reverse() : spare).sort((a, b) => a.leased - b.leased); // a new VLAN is the last interface
   const network = schema.properties.networks.items.properties, { subnet, pools, options } = network.subnets.items.properties;
   const input = (name) => at(`field-${name}`), suggested = {};
   const suggest = (values) => Object.entries(values).forEach(([name, value]) => { // never over what was typed

@@ -158,13 +158,13 @@ function remove(text, node, item) {
 }
 
 function replace(text, parent, { node, key, start, after }, value) {
-  const isBlock = node.items && !node.isFlow, from = isBlock || node.value === null ? after : node.start;
+  const gap = (node.items && !node.isFlow) || node.value === null ? " " : "", from = gap ? after : node.start;
   if (node.items && COMMENT.test(text.slice(from, node.end))) throw new Unsure("This would take a comment away.");
   if (!parent.isFlow && isTall(value) && typeof key === "string" && !node.items?.length) {
     const end = lineEnd(text, node.end);
     return splice(text, start, end, lines(key, value, parent.indent).replace("\n", () => `${text.slice(node.end, end)}\n`));
   }
-  return splice(text, from, node.end, (from === after ? " " : "") + written(value, text[node.start]));
+  return splice(text, from, node.end, gap + written(value, text[node.start]));
 }
 
 // Changes as little as gives the path this value.
