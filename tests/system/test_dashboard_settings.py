@@ -344,9 +344,9 @@ def test_the_review_says_when_it_shows_only_a_part_of_the_machines(lab, browser)
     lab.nodes[1].ctl("lease", "import", "json", path)
     browser.write(OFFICE)
     browser.press("Look and apply")
-    browser.sees("The map shows only", "machines lose their")
+    browser.sees("The map shows only", "machines lose their address")
     said = json.loads(ask_for_text(lab.nodes[1], "PUT", "/v1/settings?dry-run=yes", OFFICE)[2])
-    assert len([hit for hit in said["hits"] if hit["address"].startswith("10.9.")]) == 4096 and not said["hits_are_all"]
+    assert len([hit for hit in said["hits"] if hit["fate"] == "refused"]) == 4096 and not said["hits_are_all"]
     browser.keys(Keys.ESCAPE)
 
 

@@ -7,7 +7,7 @@ import { state } from "./state.js";
 // `text` was made of `base`. `seen` is an earlier base, until the person has read what others changed.
 export const draft = { text: "", base: "", seen: null, collisions: [], live: null, isKept: true };
 
-export const storageKey = () => `leasehold-draft ${state.status.cluster}`;
+const storageKey = () => `leasehold-draft ${state.status.cluster}`;
 export const isDraft = () => draft.text !== draft.base;
 
 export function write(text) {
@@ -15,8 +15,8 @@ export function write(text) {
   if (!isDraft()) Object.assign(draft, { text: withLf(draft.live.source), base: withLf(draft.live.source), seen: null, collisions: [] });
   if (!may("admin")) return;
   try {
-    localStorage.removeItem(storageKey());
     if (isDraft()) localStorage.setItem(storageKey(), JSON.stringify({ text, base: draft.base, seen: draft.seen }));
+    else localStorage.removeItem(storageKey());
     draft.isKept = true;
   } catch {
     draft.isKept = !isDraft();

@@ -3,12 +3,12 @@
 import { ask, may } from "./ask.js";
 import { changesIn, diffOf, withLf } from "./diff.js";
 import { at, button, draw, h, to } from "./dom.js";
-import { asFile, draft, isDraft, meet, storageKey, tryOut, write } from "./draft.js";
+import { asFile, draft, isDraft, meet, tryOut, write } from "./draft.js";
 import { editorOf } from "./editor.js";
 import { adder, fieldsOf, form, idOf, itemsOf, listOf, remover } from "./form.js";
 import { addNetwork, grown } from "./prepare.js";
 import { cutLinks, effectOf, review } from "./review.js";
-import { go, keep, redraw, where } from "./state.js";
+import { changed, go, keep, redraw, where } from "./state.js";
 import { act, explain, tell } from "./tell.js";
 import { ago, listed, plural, prose, sentence } from "./words.js";
 import { isMap, parse, pathAt, Unsure } from "./yaml.js";
@@ -165,10 +165,10 @@ export function render({ live, versions }, { rest: [name], query }) {
     }, ms);
   }
 
-  form.change = (text, changed = path) => {
+  form.change = (text, written = path) => {
     write(text);
     editor.show();
-    editor.reveal(changed);
+    editor.reveal(written);
     showTabs();
     check();
   };
@@ -210,4 +210,10 @@ export function render({ live, versions }, { rest: [name], query }) {
     tabs, bar, othersOf(live), h("div", { class: "both", onkeydown: submit }, fields, editor.element), versionsOf(versions, live)] };
 }
 
-addEventListener("storage", ({ key }) => where().name === "settings" && key === storageKey() && redraw()); // another tab
+// Takes over what another tab wrote, when the person comes back and the settings in force are known.
+let isStale = false;
+addEventListener("storage", () => { isStale = true; });
+addEventListener("focus", () => {
+  if (isStale && where().name === "settings") changed().then(redraw);
+  isStale = false;
+});
