@@ -102,7 +102,8 @@ static char *names_sql(const json_t *entries)
     (void)fprintf(out, " LIMIT %d) WHERE hw_address IN (NULL", NAMED_LEASES);
     print_cards(out, entries);
     (void)fputs(
-        ")), named AS (SELECT hw_address, hostname FROM leases WHERE address_n IN cards)"
+        ")), named AS (SELECT hw_address, hostname FROM leases WHERE address_n IN cards"
+        " LIMIT (SELECT count(*) FROM cards))" /* ends the walk at the last of them */
         " SELECT hw_address, coalesce((SELECT label FROM labels WHERE kind = 'hw-address'"
         " AND value = hw_address), hostname) AS name FROM named",
         out);

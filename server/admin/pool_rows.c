@@ -11,7 +11,16 @@ struct pool_rows {
     struct query_gate gate;
     char *list; /* the last answer, as JSON; NULL: none yet */
     json_int_t version;
-    int64_t until_us; /* by the monotonic clock */
+    int64_t read_us, cost_us; /* when, by the monotonic clock; and how much of a core it took */
+
+    pthread_t reader;     /* reads ahead for those who keep asking */
+    const char *database; /* borrowed, for the reader */
+    bool has_reader, is_reading;
+};
+
+struct reading {
+    char *list;
+    int64_t cost_us;
 };
 
 int pool_rows_new(struct pool_rows **ret_pools)
@@ -29,6 +38,9 @@ int pool_rows_new(struct pool_rows **ret_pools)
 struct pool_rows *pool_rows_free(struct pool_rows *p)
 {
     if (p != NULL) {
+        if (p->has_reader) {
+            (void)pthread_join(p->reader, NULL);
+        }
         query_gate_deinit(&p->gate);
         free(p->list);
         free(p);
@@ -49,22 +61,60 @@ static int64_t now_us(clockid_t clock)
     return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
-static void read_anew(struct pool_rows *p, const char *database, json_int_t version)
+static struct reading read_anew(const char *database)
 {
     static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
     int64_t began = now_us(CLOCK_THREAD_CPUTIME_ID);
+    struct reading read = { .list = NULL };
     struct rows rows;
 
-    free(p->list);
-    p->list = NULL;
     if (rows_run(database, "SELECT * FROM pools", &limits, ROWS_AS_OBJECTS, &rows) == 0) {
-        p->list = rows.list;
+        read.list = rows.list;
         rows.list = NULL;
         rows_deinit(&rows);
     }
-    p->version = version;
-    p->until_us =
-        now_us(CLOCK_MONOTONIC) + (now_us(CLOCK_THREAD_CPUTIME_ID) - began) * POOL_ROWS_SHARE;
+    read.cost_us = now_us(CLOCK_THREAD_CPUTIME_ID) - began;
+    return read;
+}
+
+static void keep(struct pool_rows *p, struct reading read_take)
+{
+    free(p->list);
+    p->list = read_take.list;
+    p->cost_us = read_take.cost_us;
+    p->read_us = now_us(CLOCK_MONOTONIC);
+}
+
+static void *read_ahead(void *data)
+{
+    struct pool_rows *p = data;
+    int64_t began_us = now_us(CLOCK_MONOTONIC);
+    struct reading read = read_anew(p->database);
+
+    if (query_gate_enter(&p->gate) == 0) {
+        if (p->read_us < began_us) { /* else somebody has read for newer settings meanwhile */
+            keep(p, read);
+            read.list = NULL;
+        }
+        p->is_reading = false;
+        query_gate_leave(&p->gate);
+    }
+    free(read.list);
+    return NULL;
+}
+
+/* Returns true when a thread reads. */
+static bool begin_to_read(struct pool_rows *p, const char *database)
+{
+    if (!p->is_reading) {
+        if (p->has_reader) {
+            (void)pthread_join(p->reader, NULL);
+        }
+        p->database = database;
+        p->has_reader = pthread_create(&p->reader, NULL, read_ahead, p) == 0;
+        p->is_reading = p->has_reader;
+    }
+    return p->is_reading;
 }
 
 json_t *pool_rows_get(struct pool_rows *p, const char *database, json_int_t version)
@@ -74,8 +124,15 @@ json_t *pool_rows_get(struct pool_rows *p, const char *database, json_int_t vers
     if (query_gate_enter(&p->gate) != 0) {
         return NULL;
     }
-    if (p->list == NULL || p->version != version || now_us(CLOCK_MONOTONIC) >= p->until_us) {
-        read_anew(p, database, version);
+
+    int64_t age_us = now_us(CLOCK_MONOTONIC) - p->read_us;
+    int64_t life_us = p->cost_us * POOL_ROWS_SHARE;
+    bool may_be_late = p->cost_us >= POOL_ROWS_SLOW_MS * 1000 && age_us < 3 * life_us;
+
+    if (p->list == NULL || p->version != version ||
+        (age_us >= life_us && !(may_be_late && begin_to_read(p, database)))) {
+        keep(p, read_anew(database));
+        p->version = version;
     }
     list = p->list == NULL ? NULL : json_loads(p->list, 0, NULL);
     query_gate_leave(&p->gate);

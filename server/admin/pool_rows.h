@@ -9,8 +9,11 @@
  * Each dashboard asks every two seconds, and SQLite looks at every lease. So an answer serves for
  * POOL_ROWS_SHARE times as long as it took of a core: however many ask, reading takes no more than
  * that share. One at a time reads, and waits for nobody's SQL.
+ *
+ * Where reading takes POOL_ROWS_SLOW_MS or more, whoever comes soon after that time gets the old
+ * answer once more while a thread reads the next one. So a dashboard does not wait.
  */
-enum { POOL_ROWS_SHARE = 10 };
+enum { POOL_ROWS_SHARE = 10, POOL_ROWS_SLOW_MS = 50 };
 
 struct pool_rows;
 
@@ -21,7 +24,7 @@ struct pool_rows *pool_rows_free(struct pool_rows *p);
 void pool_rows_stop(struct pool_rows *p);
 
 /* The view `pools` as a list of objects, no older than the settings of @version. NULL: it cannot
- * be read. */
+ * be read. @database must outlive @p. */
 json_t *pool_rows_get(struct pool_rows *p, const char *database, json_int_t version);
 
 #endif

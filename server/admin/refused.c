@@ -178,7 +178,8 @@ struct call *refused_ask(
 
 bool refused_is_waiting(const struct refused *r, int64_t now_ms)
 {
-    return r->at.ms > now_ms - FINDINGS_EPISODE_MS;
+    return r->at.ms > now_ms - FINDINGS_EPISODE_MS &&
+           r->reason != reason_spec(REASON_STRANGER_CHOSEN);
 }
 
 struct status_refused refused_status(const struct refused *r, struct arena *arena)

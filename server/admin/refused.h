@@ -43,7 +43,8 @@ struct call *refused_ask(
     struct http_answer *answer,
     const struct refused_list **ret_list);
 
-/* True when it has asked within the last hour; @now_ms is of the wall clock. */
+/* True when it has asked within the last hour, and has not taken another server's address.
+ * @now_ms is of the wall clock. */
 bool refused_is_waiting(const struct refused *r, int64_t now_ms);
 
 /* As the API shows it; its texts live in @arena. */

@@ -1,3 +1,7 @@
+#include <stdbool.h>
+#include <time.h>
+#include <unistd.h>
+
 #include "server/admin/pool_rows.h"
 #include "support/files.h"
 #include "support/folder.h"
@@ -55,6 +59,40 @@ TEST(who_asks_again_at_once_gets_the_same_answer_unless_there_are_new_settings)
     folder_remove(folder);
 }
 
+static int64_t own_cpu_us(void)
+{
+    struct timespec now = { 0 };
+
+    assert_int_equal(clock_gettime(CLOCK_THREAD_CPUTIME_ID, &now), 0);
+    return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
+}
+
+TEST(who_keeps_asking_gets_a_slow_answer_anew_without_reading_it)
+{
+    struct pool_rows *p = NULL;
+    int64_t first_us = -own_cpu_us();
+    bool was_spared = false;
+
+    make_view(1000000);
+    assert_int_equal(pool_rows_new(&p), 0);
+    assert_int_equal(read_n(p, 1), 1);
+    first_us += own_cpu_us();
+    for (json_int_t n = 1; n < 10 && !was_spared;
+         n++) { /* a thread that was held up reads itself */
+        int64_t before_us = 0;
+
+        sql_write(database, "UPDATE t SET n = n + 1");
+        do {
+            (void)usleep(1000);
+            before_us = own_cpu_us();
+        } while (read_n(p, 1) == n);
+        was_spared = own_cpu_us() - before_us < first_us / 4;
+    }
+    assert_true(was_spared);
+    p = pool_rows_free(p);
+    folder_remove(folder);
+}
+
 TEST(there_is_no_answer_without_a_database_or_after_the_end)
 {
     struct pool_rows *p = NULL;
@@ -73,6 +111,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(who_asks_again_at_once_gets_the_same_answer_unless_there_are_new_settings),
+        cmocka_unit_test(who_keeps_asking_gets_a_slow_answer_anew_without_reading_it),
         cmocka_unit_test(there_is_no_answer_without_a_database_or_after_the_end),
     };
 

@@ -334,7 +334,8 @@ def test_what_cannot_be_undone_asks_first(lab, browser, given):
 
 def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(lab, browser, given):
     for n in range(sum(pool["free"] for pool in ask(lab, "status")["pools"])):
-        obtain(lab, DESK.format(100 + n), f"late-{n}")
+        address = obtain(lab, DESK.format(100 + n), f"late-{n}")
+        assert list(ask(lab, f"machines/{address}")["cards"]) == [DESK.format(100 + n)]  # some were another machine's before
     crowd = client(lab, "02:00:00:01:00:00", "guest", port("ap-7"))
     cards = {(bytes([2, 0, 0, 1]) + n.to_bytes(2, "big")).hex(":") for n in range(CROWD)}
 

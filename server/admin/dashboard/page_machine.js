@@ -16,8 +16,10 @@ export const load = ({ rest: [id] }) => ask(`/v1/machines/${encodeURIComponent(i
 const verdict = (kind, title, ...content) => h("section", { class: `verdict ${kind}` }, h("strong", {}, title), content);
 
 function truth(m) {
-  const server = state.status.rogue_servers.find((r) => !r.accepted_by && r.hw_address in m.cards), r = m.refused;
-  if (server) return verdict("grave", "This is a DHCP server that is not yours.", h("p", { class: "row" }, link("Show what it does", to("stranger", server.network, server.server), "button white")));
+  const r = m.refused, isTaken = r?.reason === "STRANGER_CHOSEN";
+  const other = state.status.rogue_servers.find((s) => (isTaken ? s.server === r.server : !s.accepted_by && s.hw_address in m.cards));
+  if (isTaken || other) return verdict(other && !other.accepted_by ? "grave" : "", isTaken ? "It chose another DHCP server." : "This is a DHCP server that is not yours.",
+    other && h("p", { class: "row" }, link("Show the server", to("stranger", other.network, other.server), "button white")));
   if (m.blocked) return verdict("", "It gets no address.", m.blocks.map((b) => h("p", {}, blockedBy(b), ", ", ago(b.put_at), b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")));
   if (!r) return null;
   if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.", h("p", {}, "It gets an address when it asks again."));

@@ -42,7 +42,7 @@ export async function load({ query }, isAsked) {
 }
 
 const chip = (words, kind = "") => h("span", { class: `chip ${kind}` }, words);
-export const chips = (m) => [m.static && chip("static"), m.blocked && chip("blocked", "bad")];
+export const chips = (m) => [m.static && chip("static"), m.blocked && chip("blocked", "bad"), m.refused?.reason === "STRANGER_CHOSEN" && chip("taken away", "bad")];
 
 const row = (m, show) => h("tr", {},
   h("td", { class: "name" }, lamp(m), machineLink(m), chips(m), show === "blocked" && m.blocks[0] && h("small", {}, blockedBy(m.blocks[0]))),

@@ -13,7 +13,6 @@ const REASONS = {
   BLOCKED: () => ["Blocked"],
   OFFERS_IGNORED: () => ["Answered, but it does not hear"],
   NO_MAJORITY: () => ["Too few nodes answer", ["Show the cluster", "cluster"]],
-  STRANGER_CHOSEN: (r) => ["Another DHCP server was chosen", r.server && ["Show it", to("stranger", r.network, r.server)]],
   UNKNOWN_RELAY: (r) => [`No network has the relay ${r.relay}`, settings("Add a network", { add: 1, relay: r.relay })],
   UNKNOWN_NETWORK: (r) => [`The settings lack ${r.network}`, settings("Add a network", { add: 1, name: r.network })],
   LIMITED: (r) => [`${r.network} has reached a limit`, settings("Change the limits", r.network, { field: "new-clients" })],

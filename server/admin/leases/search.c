@@ -1,11 +1,14 @@
 #include "server/admin/leases/search.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
 #include "proto/dhcp/agent_info.h"
 #include "server/admin/makers.h"
+
+enum { CARD_DIGITS = 12, OCTETS = 4 };
 
 /* What is wanted, worked out once for all leases. */
 struct search {
@@ -48,20 +51,43 @@ bool lease_part_is_in(const struct lease_part *p, struct bytes text)
     return has((const char *)text.at, text.n, p->text, p->n);
 }
 
+/* Compares numbers: to write a million addresses as texts takes as long as all the rest. */
 bool lease_part_is_in_address(const struct lease_part *p, struct ip4 address)
 {
-    char text[IP4_TEXT_MAX];
+    unsigned begun = 0; /* a bit for each piece up to which all fit */
 
-    return p->may_be_address && lease_part_is_in(p, bytes_of_text(ip4_format(address, text)));
+    for (int shift = 24; shift >= 0 && p->may_be_address; shift -= 8) {
+        begun = (begun << 1 | 1) & p->pieces_of[address.value >> shift & 255];
+        if ((begun >> (p->n_pieces - 1) & 1) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Rules most cards of Ethernet out by their number, for the same reason. */
+static bool may_be_in_card(const struct lease_part *p, struct bytes card)
+{
+    uint64_t mask = ((uint64_t)1 << 4 * p->n_digits) - 1;
+    uint64_t number = 0;
+    bool may = card.n != CARD_DIGITS / 2;
+
+    for (size_t i = 0; i < card.n; i++) {
+        number = number << 8 | card.at[i];
+    }
+    for (unsigned i = 0; i + p->n_digits <= CARD_DIGITS; i++) {
+        may |= (number >> 4 * i & mask) == p->digits;
+    }
+    return may;
 }
 
 bool lease_part_is_in_card(const struct lease_part *p, struct bytes card)
 {
     char text[LEASE_CELL_TEXT_MAX];
 
-    if (p->may_be_hardware) {
+    if (p->may_be_hardware && card.n > 0 && may_be_in_card(p, card)) {
         (void)bytes_format_hex(card, p->has_colons ? ':' : '\0', text, sizeof text);
-        if (has(text, strlen(text), p->hardware, p->n_hardware)) {
+        if (has(text, p->has_colons ? 3 * card.n - 1 : 2 * card.n, p->hardware, p->n_hardware)) {
             return true;
         }
     }
@@ -252,6 +278,45 @@ static bool has_long_group(const char *text)
     return n > 3;
 }
 
+static void read_digits(struct lease_part *p)
+{
+    static const char digits[] = "0123456789abcdef";
+
+    p->digits = 0;
+    p->n_digits = 0;
+    for (const char *at = p->hardware; *at != '\0' && p->n_digits < CARD_DIGITS; at++) {
+        const char *digit = strchr(digits, *at);
+
+        if (digit != NULL) {
+            p->digits = p->digits << 4 | (uint64_t)(digit - digits);
+            p->n_digits++;
+        }
+    }
+}
+
+/* Notes which octets fit each piece: "8.77.1" wants one that ends in 8, then 77, then one that
+ * begins with 1. */
+static void read_pieces(struct lease_part *p)
+{
+    memset(p->pieces_of, 0, sizeof p->pieces_of);
+    p->n_pieces = 0;
+    for (const char *at = p->text; p->may_be_address && at <= p->text + p->n; p->n_pieces++) {
+        size_t n = strcspn(at, ".");
+        size_t before = at > p->text; /* with the dots around it */
+
+        p->may_be_address = p->n_pieces < OCTETS;
+        for (unsigned octet = 0; octet < sizeof p->pieces_of; octet++) {
+            char text[sizeof ".255."];
+            size_t length = (size_t)snprintf(text, sizeof text, ".%u.", octet);
+
+            if (has(text, length, at - before, before + n + (at[n] == '.'))) {
+                p->pieces_of[octet] |= (uint8_t)(1u << p->n_pieces);
+            }
+        }
+        at += n + 1;
+    }
+}
+
 void lease_part_of(const char *text, struct lease_part *ret)
 {
     ret->n = strlen(text);
@@ -263,6 +328,8 @@ void lease_part_of(const char *text, struct lease_part *ret)
                            !(ret->may_be_address && strchr(text, '.') != NULL);
     ret->has_colons = strpbrk(text, separators) != NULL;
     write_hardware(ret);
+    read_digits(ret);
+    read_pieces(ret);
     ret->makers = ret->n == 0 ? NULL : makers_with(ret->text);
 }
 

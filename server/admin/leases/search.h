@@ -32,6 +32,10 @@ struct lease_part {
     char hardware[2 * LEASE_FILTER_SEARCH_MAX]; /* the same in the notation of the lists */
     size_t n, n_hardware;
     bool may_be_address, may_be_hardware, has_colons;
+    uint8_t pieces_of[256]; /* for each octet of an address, a bit for each piece that it fits */
+    unsigned n_pieces;      /* of the text, between its dots */
+    uint64_t digits;        /* the first hex digits of `hardware`, as a number */
+    unsigned n_digits;
     uint8_t *makers; /* makers_with() it */
 };
 

@@ -9,6 +9,7 @@
 enum {
     NEW_MS = 24 * 3600 * 1000,
     KEY_SIZE = 44,
+    KINDS = 2 * MACHINE_WAITING,
     RUN = 1024,
     LEAP = 1000003, /* runs, a prime number: so no order of the machines is the worst */
 };
@@ -34,7 +35,8 @@ struct choice {
     struct ranked *at; /* twice as many as are wanted; sorted and cut when it is full */
     size_t n, n_wanted;
     bool is_cut; /* then at[n_wanted - 1] is the worst that can be among them */
-    uint64_t total, counts[ARRAY_LENGTH(counted)];
+    uint64_t total;
+    uint32_t n_alike[KINDS]; /* by the flags that are counted */
 };
 
 static int compare(const void *a, const void *b)
@@ -144,9 +146,7 @@ static void consider(const struct survey *s, struct choice *c, uint32_t number)
     }
     m->is |= m->first_ms > s->now_ms - NEW_MS ? MACHINE_NEW : 0;
     m->is |= m->seen_ms == 0 && (m->is & MACHINE_RESERVED) != 0 ? MACHINE_UNSEEN : 0;
-    for (unsigned i = 0; i < ARRAY_LENGTH(counted); i++) {
-        c->counts[i] += (m->is & counted[i].is) == counted[i].is;
-    }
+    c->n_alike[m->is % KINDS]++;
     if ((m->is & s->query->is) != s->query->is) {
         return;
     }
@@ -185,7 +185,12 @@ json_t *survey_choose(struct survey *s)
         (void)json_array_append_new(page, survey_show(s, &s->machines[c.at[i].number]));
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(counted); i++) {
-        (void)json_object_set_new(counts, counted[i].name, json_integer((json_int_t)c.counts[i]));
+        json_int_t sum = 0;
+
+        for (unsigned is = 0; is < KINDS; is++) {
+            sum += (is & counted[i].is) == counted[i].is ? c.n_alike[is] : 0;
+        }
+        (void)json_object_set_new(counts, counted[i].name, json_integer(sum));
     }
     free(c.at);
     return json_pack(

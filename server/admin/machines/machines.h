@@ -19,6 +19,7 @@ enum machine_is {
     MACHINE_STATIC = 1 << 3,
     MACHINE_BLOCKED = 1 << 4,
     MACHINE_WAITING = 1 << 5, /* it has asked in vain within the last hour */
+    /* Answers count those above. */
     MACHINE_REFUSED = 1 << 6, /* it got no address the last time */
     MACHINE_RESERVED = 1 << 7,
     MACHINE_UNSEEN = 1 << 8, /* it is reserved, and has never come */

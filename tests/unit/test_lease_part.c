@@ -1,0 +1,91 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/admin/leases/search.h"
+#include "support/test.h"
+
+static const uint8_t card[] = { 0xb8, 0x27, 0xeb, 0x00, 0x1a, 0x09 };
+
+static bool is_in_card(const char *text)
+{
+    struct lease_part part;
+
+    lease_part_of(text, &part);
+
+    bool is_in = lease_part_is_in_card(&part, bytes_of(card, sizeof card));
+
+    lease_part_deinit(&part);
+    return is_in;
+}
+
+TEST(every_part_of_a_card_is_found_in_every_notation)
+{
+    static const char *const notations[] = {
+        "b8:27:eb:00:1a:09",
+        "B8-27-EB-00-1A-09",
+        "b827.eb00.1a09",
+        "B827EB001A09",
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(notations); i++) {
+        for (const char *from = notations[i]; *from != '\0'; from++) {
+            for (int n = 1; n <= (int)strlen(from); n++) {
+                char text[LEASE_FILTER_SEARCH_MAX];
+
+                (void)snprintf(text, sizeof text, "%.*s", n, from);
+                /* "00.1" is taken for a part of an IPv4 address */
+                assert_true(is_in_card(text) || strspn(text, "0123456789.") == strlen(text));
+            }
+        }
+    }
+    assert_true(is_in_card("b8:27:eb:0:1a:9"));
+}
+
+TEST(what_is_no_part_of_a_card_is_not_found)
+{
+    static const char *const others[] = {
+        "b8:28",         "82:7e", "b827.eb01", "09:b8", "b8:27:eb:00:1a:09:00",
+        "b827eb001a090", "00.1",  "x",
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(others); i++) {
+        assert_false(is_in_card(others[i]));
+    }
+}
+
+TEST(a_part_is_in_an_address_exactly_when_it_is_in_its_text)
+{
+    static const char *const addresses[] = {
+        "10.0.1.101", "1.1.1.1", "110.10.0.11", "0.101.11.10"
+    };
+
+    for (unsigned code = 0; code < 4 * 4 * 4 * 4 * 4 * 4; code++) { /* all short texts */
+        char text[8] = "";
+        struct lease_part part;
+
+        for (unsigned rest = code, n = 0; rest % 4 != 0; rest /= 4) {
+            text[n++] = " 01."[rest % 4];
+        }
+        lease_part_of(text, &part);
+        for (unsigned i = 0; i < ARRAY_LENGTH(addresses); i++) {
+            struct ip4 address;
+
+            assert_true(ip4_parse(addresses[i], &address));
+            assert_int_equal(
+                lease_part_is_in_address(&part, address), strstr(addresses[i], text) != NULL);
+        }
+        lease_part_deinit(&part);
+    }
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(every_part_of_a_card_is_found_in_every_notation),
+        cmocka_unit_test(what_is_no_part_of_a_card_is_not_found),
+        cmocka_unit_test(a_part_is_in_an_address_exactly_when_it_is_in_its_text),
+    };
+
+    return cmocka_run_group_tests_name("lease_part", tests, NULL, NULL);
+}
