@@ -6,8 +6,9 @@
 /*
  * Alerts - what an operator should look at, in sentences, from the status of a node
  *
- * Each is told here alone, with the cure from alerts.def. GET /v1/status, /metrics and the dashboard repeat it; the rules of
- * deploy/prometheus add patience, and what only the outside can know.
+ * Each is told here alone, with the cure from alerts.def. GET /v1/status, /metrics and the
+ * dashboard repeat it; the rules of deploy/prometheus add patience, and what only the outside can
+ * know.
  */
 enum {
     ALERTS_MAX = 50, /* of each severity; what is beyond is counted */

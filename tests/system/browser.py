@@ -95,8 +95,7 @@ class Browser:
 
     def enter(self, node, role, page="home"):
         """Shows the token of a role, as a person does."""
-        self.open(node)
-        self.driver.delete_all_cookies()
+        self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
         self.open(node, page)
         token = self.until(lambda: self.driver.find_element(By.ID, "token"))
         self.click("Use a token instead")

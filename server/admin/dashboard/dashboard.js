@@ -56,6 +56,7 @@ const trouble = (error, title = error.status === 404 ? "Not found" : "This page 
   content: h("header", { class: "lead" }, h("h1", {}, title), h("p", {}, prose(sentence(error.message)), " ", link("Go to Home", "home"))) });
 
 function redraw() {
+  if (!page.facts && page.module !== enter) return; // the page before asks, and this one has no data yet
   const { title, content } = page.error ? trouble(page.error) : page.module.render(page.data, where());
   const isFirst = page.title === undefined;
   page.title = title;
@@ -118,29 +119,30 @@ function showGone(error) {
     heard > 0 && h("p", {}, "You see the page as it was ", ago(heard), ". The other nodes show the same."), h("p", { class: "row" }, others())));
 }
 
-async function refresh(isChanged) {
-  const mine = ++round;
-  clearTimeout(timer);
+// Asks for the status, and returns why there is none.
+async function hear(isChanged, mine) {
   try {
     if (isChanged || access.role === "none") await learnRole();
     const status = await ask("/v1/status");
-    if (mine === round) {
-      state.status = status;
-      heard = Date.now();
-    }
-    showGone(null);
-    if (!state.status) return;
-    if (!page || page.module === enter) await open();
-    else if (isChanged) await load(true);
-    else load(false);
-    if (page.title && page.module !== enter) drawFrame();
+    if (mine === round || !state.status) state.status = status;
+    heard = Date.now();
+    return null;
   } catch (error) {
-    if (error instanceof Refused) return showGone(null), askToEnter(error);
-    if (!(error instanceof Unable || /fetch|load|network|time/i.test(error))) reportError(error);
-    showGone(error);
-    if (page?.module === home) load(false);
+    return error;
   }
+}
+
+async function refresh(isChanged) {
+  const mine = ++round;
+  clearTimeout(timer);
+  const error = await hear(isChanged, mine);
+  showGone(error instanceof Refused ? null : error);
+  if (error instanceof Refused) return askToEnter(error);
   if (mine === round && !document.hidden) timer = setTimeout(refresh, PERIOD_MS);
+  if (error) return page?.module === home && load(true);
+  if (!page || page.module === enter) return open();
+  if (page.title) drawFrame();
+  return load(isChanged);
 }
 
 Object.assign(frame, { refresh, redraw });

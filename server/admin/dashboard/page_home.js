@@ -51,7 +51,8 @@ export const watch = (status) => [state.isGone, problems(status).map((p) => [p.t
   whoAnswersFacts(status), status.events?.[0], status.edited_settings];
 
 // Lets each part fail alone: the problems must show when the database does not answer.
-export const load = () => Promise.all([loadCards(6), loadSummary(), ask("/v1/activity?limit=7")].map((part) => part.catch(() => null)));
+export const load = () => (state.isGone ? []
+  : Promise.all([loadCards(6), loadSummary(), ask("/v1/activity?limit=7")].map((part) => part.catch(() => null))));
 
 export function render([cards, summary, recent]) {
   const { status, isGone } = state, list = problems(status), label = (words) => h("h2", { class: "label" }, words);
