@@ -50,7 +50,7 @@
     X(TOKENS, "tokens", 0, "FILE", "the token file (default /etc/leasehold/tokens)")                      \
     X(ROLE, "role", 0, "ROLE", "read, operate or admin")                                                  \
     X(FOLLOW, "follow", 0, NULL, "also show new events as they happen")                                   \
-    X(SINCE, "since", 0, "N", "only events after number N")                                               \
+    X(SINCE, "since", 0, "N", "only events after number N, or from a time")                               \
     X(TYPE, "type", 0, "KINDS", "only these kinds, like bound,expired")                                   \
     X(AT, "at", 0, "TIME", "2026-01-02T03:04:05Z, or \"2026-01-02 03:04\" in UTC")                        \
     X(WATCH, "watch", 0, NULL, "update every two seconds until interrupted")                              \

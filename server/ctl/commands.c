@@ -59,7 +59,7 @@ const struct ctl_command ctl_commands[] = {
     {
         .name = "status",
         .text = "show the cluster on one screen: nodes, leader, networks, pools, last events",
-        .more = "It begins with the problems. --watch updates the screen every two seconds. "
+        .more = "On a terminal it begins with what needs you, and the steps that mend it. --watch updates the screen every two seconds. "
                 "--check prints one line for monitoring; the exit code is 0 if all is well, 1 "
                 "for a warning, and 2 for a critical problem or when the node does not answer.",
         .options = API | BIT(FORMAT) | BIT(JSON) | BIT(WATCH) | BIT(CHECK),
@@ -335,7 +335,7 @@ const struct ctl_command ctl_commands[] = {
         .name = "events",
         .text = "show what happened to leases and to the cluster",
         .more = "Shows the last 50 events, or --limit; with --since those after a number, which "
-                "is the same on every node. --type selects kinds, separated by commas: "
+                "is the same on every node, or from a time on, like 2026-01-02T03:04:05Z. On a terminal each event is a sentence. --type selects kinds, separated by commas: "
                 "bound,expired,peer-down. --follow also prints new events, one per line, until "
                 "you interrupt it or no node answers.",
         .options = API | BIT(FORMAT) | BIT(JSON) | BIT(LIMIT) | BIT(FOLLOW) | BIT(SINCE) |
