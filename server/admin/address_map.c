@@ -183,27 +183,32 @@ void address_map_count(
 
 /* --- free ones --- */
 
-struct ip4 address_map_next_inside(const struct address_map *m)
+static struct ip4 find_inside(const struct address_map *m, const struct pool_map *p)
 {
-    unsigned n = 0;
-    const struct pool_map *pools = pools_of(m, &n);
+    for (uint32_t i = 0; i < p->n_words; i++) {
+        uint32_t word = p->block.value + i * WORD;
 
-    for (unsigned k = 0; k < n; k++) {
-        const struct pool_map *p = &pools[k];
+        for (uint64_t bits = p->usable[i] & ~held_in(m, word); bits != 0; bits &= bits - 1) {
+            struct ip4 address = ip4_of(word + (uint32_t)__builtin_ctzll(bits));
 
-        for (uint32_t i = 0; i < p->n_words; i++) {
-            uint32_t word = p->block.value + i * WORD;
-
-            for (uint64_t bits = p->usable[i] & ~held_in(m, word); bits != 0; bits &= bits - 1) {
-                struct ip4 address = ip4_of(word + (uint32_t)__builtin_ctzll(bits));
-
-                if (state_of(m, address, true) == ADDRESS_FREE) {
-                    return address;
-                }
+            if (state_of(m, address, true) == ADDRESS_FREE) {
+                return address;
             }
         }
     }
     return IP4_ANY;
+}
+
+struct ip4 address_map_next_inside(const struct address_map *m)
+{
+    unsigned n = 0;
+    const struct pool_map *pools = pools_of(m, &n);
+    struct ip4 found = IP4_ANY;
+
+    for (unsigned i = 0; i < n && ip4_is_any(found); i++) {
+        found = find_inside(m, &pools[i]);
+    }
+    return found;
 }
 
 /* Passes over the pools with their excludes: those are of machines that were set up by hand. */

@@ -1,6 +1,6 @@
-#include <arpa/inet.h>
 #include <string.h>
 
+#include "base/reader.h"
 #include "server/admin/address_map.h"
 #include "server/admin/look.h"
 #include "server/admin/makers.h"
@@ -88,23 +88,14 @@ static struct ip4 where_to_begin(const struct address_map *m)
                : first;
 }
 
-static bool is_router(const struct address_map *m, struct ip4 address)
+static bool names_router(struct option_list options, struct ip4 address)
 {
-    const struct option_list lists[] = {
-        m->subnet->options,
-        m->network->options,
-        network_map_settings(store_map(m->sources->store))->options,
-    };
-    uint32_t wire = htonl(address.value);
+    for (unsigned i = 0; i < options.n; i++) {
+        struct reader in = reader_of(options.at[i].value);
 
-    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++) {
-        for (unsigned at = 0; at < lists[i].n; at++) {
-            const struct option_value *o = &lists[i].at[at];
-
-            for (size_t k = 0; o->code == OPTION_ROUTERS && k + 4 <= o->value.n; k += 4) {
-                if (memcmp(o->value.at + k, &wire, 4) == 0) {
-                    return true;
-                }
+        while (options.at[i].code == OPTION_ROUTERS && in.rest.n >= sizeof address.value) {
+            if (reader_u32(&in) == address.value) {
+                return true;
             }
         }
     }
@@ -130,7 +121,8 @@ static const char *owner_of(const struct address_map *m, struct ip4 address, uin
             return "node";
         }
     }
-    if (is_router(m, address)) {
+    if (names_router(m->subnet->options, address) || names_router(m->network->options, address) ||
+        names_router(network_map_settings(store_map(m->sources->store))->options, address)) {
         return "router";
     }
     return network_map_is_named(store_map(m->sources->store), address) ? "server" : "relay";

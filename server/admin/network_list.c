@@ -95,9 +95,12 @@ static json_t *page_json(const struct list *list, const char *search, uint64_t f
     uint64_t total = 0;
 
     for (unsigned i = 0; i < list->n; i++) {
-        if (matches(&list->at[i], search) && total++ >= from && total <= end) {
+        bool is_wanted = matches(&list->at[i], search);
+
+        if (is_wanted && total >= from && total < end) {
             (void)json_array_append_new(networks, listed_json(&list->at[i]));
         }
+        total += is_wanted;
     }
     return json_pack(
         "{s:I, s:o, s:o}",

@@ -1,6 +1,5 @@
 #include "server/policy/auto_links.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -38,8 +37,8 @@ void auto_links_add(struct auto_links *links, struct bytes network, const char *
 
     struct auto_link *link = &links->at[links->n++];
 
-    link->network = network;
-    (void)snprintf(link->interface, sizeof link->interface, "%s", interface);
+    *link = (struct auto_link){ .network = network };
+    memcpy(link->interface, interface, strnlen(interface, sizeof link->interface - 1));
 }
 
 static void add_if_free(struct auto_links *links, const struct network *n, const char *interface)

@@ -4,6 +4,7 @@ Node 3 has a list of links, and goes by it alone.
 """
 import json
 import os
+import subprocess
 
 import pytest
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
@@ -89,7 +90,7 @@ def test_a_relay_is_answered_by_the_link_that_it_reaches(lab):
 def test_a_second_interface_takes_over_and_the_loss_of_the_last_is_told(lab):
     first, second, _ = lab.nodes.values()
     lab.ip(first.namespace, "link", "delete", "guests0")
-    assert wait_for(lambda: any(a["id"] == "no-interface" and "node.yaml" not in a["text"] for a in get(first, "/v1/status")["alerts"]))
+    assert wait_for(lambda: "there is no interface guests0; bring it back" in first.ctl("status"))
 
     lab.plug(second.namespace, "guests1", "guests", "172.20.0.22/24")
     lab.ip(second.namespace, "link", "set", "guests0", "down")
@@ -105,12 +106,14 @@ def test_a_second_interface_takes_over_and_the_loss_of_the_last_is_told(lab):
 def test_a_network_may_be_renamed_and_the_dry_run_knows_it(lab):
     first, second, _ = lab.nodes.values()
     renamed = LAN + GUESTS.replace("guests", "visitors")
-    forecast = json.loads(ask_for_text(first, "PUT", "/v1/settings?dry-run=yes", renamed.encode())[2])
-    assert forecast == json.loads(ask_for_text(first, "PUT", "/v1/settings?dry-run=yes", (LAN + GUESTS + "# again\n").encode())[2])
+    forecast, harmless = (json.loads(ask_for_text(first, "PUT", "/v1/settings?dry-run=yes", text.encode())[2])
+                          for text in (renamed, LAN + GUESTS + "# again\n"))
+    assert forecast == harmless
     path = os.path.join(lab.folder, "renamed.yaml")
     with open(path, "w") as f:
         f.write(renamed)
-    assert "warning" not in lab.run_in(first.namespace, "sh", "-c", f"{LEASEHOLD} settings apply {path} --socket {first.socket} 2>&1")
+    done = subprocess.run([LEASEHOLD, "settings", "apply", path, "--socket", first.socket], capture_output=True, text=True)
+    assert (done.returncode, done.stderr) == (0, "")
     assert has_links(first, lan="lan0", visitors="vlan20") and has_links(second, lan="lan0", visitors="guests1")
     lease_of_a_guest(lab)
 
@@ -129,7 +132,8 @@ def test_loopback_makes_no_link_and_a_second_network_on_an_interface_is_told(lab
     lab.ip(first.namespace, "address", "add", "10.7.0.1/24", "dev", "lo")
     lab.ip(second.namespace, "address", "add", "10.6.0.2/24", "dev", "lan0")
     apply_settings(lab, LAN + "".join(
-        f"  - {{name: n{i}, subnets: [{{subnet: 10.{i}.0.0/24, pools: [{{range: 10.{i}.0.9-10.{i}.0.99}}]}}]}}\n" for i in (6, 7)))
+        f"  - {{name: n{i}, subnets: [{{subnet: 10.{i}.0.0/24, pools: [{{range: 10.{i}.0.9-10.{i}.0.99}}]}}]}}\n"
+        for i in (6, 7)))
 
     def advice():
         return {p["network"]: p["next"] for p in get(first, "/v1/status")["network_problems"] if p["kind"] == "no-link"}

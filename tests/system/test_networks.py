@@ -9,7 +9,7 @@ from browser import MARKUP, Browser
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
 from https import offer
 from lab import Lab, wait_for
-from rawclient import RawClient
+from rawclient import ACK, OFFER, REQUEST, RawClient
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
@@ -59,8 +59,8 @@ def lab():
         offer(node)
         made.start(SETTINGS)
         give(node, [
-            lease("192.168.77.100", hostname="laptop"), lease("192.168.77.101", 7.5), lease("192.168.77.102"), lease("192.168.77.117"),
-            *[lease(a) for a in ("10.11.0.2", "10.11.0.3", "11.20.7.9", "11.20.7.10", "11.39.0.1")],
+            lease("192.168.77.100", hostname="laptop"), lease("192.168.77.101", 7.5),
+            *[lease(a) for a in ("192.168.77.102", "192.168.77.117", "10.11.0.2", "10.11.0.3", "11.20.7.9", "11.20.7.10", "11.39.0.1")],
             *[lease(f"172.16.{5 + i // 200}.{i % 200}") for i in range(470)],
             *[lease(f"10.10.1.{i * 37 % 256}", (200 - i) * 0.6, 125) for i in range(200)]])
         request(node, "POST", "/v1/leases/192.168.77.102:block", {"comment": "lost"})
@@ -181,7 +181,8 @@ def test_a_network_says_when_it_will_be_full(browser):
 
 def test_many_networks_are_a_list_with_the_fullest_first(lab, browser):
     apply_settings(lab, SETTINGS + "".join(
-        f"  - {{name: site-{i}, subnets: [{{subnet: 10.99.{i}.0/24, pools: [{{range: 10.99.{i}.9-10.99.{i}.99}}]}}]}}\n" for i in range(120)))
+        f"  - {{name: site-{i}, subnets: [{{subnet: 10.99.{i}.0/24, pools: [{{range: 10.99.{i}.9-10.99.{i}.99}}]}}]}}\n"
+        for i in range(120)))
     browser.go("networks")
     browser.sees("124 networks, the fullest first", "1 to 100 of 124")
     assert re.findall(r"^(?:office|lan|campus)$", browser.text(), re.M) == ["office", "lan", "campus"]
@@ -194,3 +195,39 @@ def test_many_networks_are_a_list_with_the_fullest_first(lab, browser):
     browser.sees("91 of 91 addresses are free")
     assert not browser.complaints()
     apply_settings(lab, SETTINGS)
+
+
+def test_a_vlan_is_added_by_the_form_and_its_first_client_is_served(lab, browser):
+    node = lab.nodes[1]
+    lab.add_bridge("vlan40")
+    lab.plug(node.namespace, "lan0.40", "vlan40", "10.40.0.2/24")
+    client = RawClient(lab, lab.add_client("first", "02:00:00:00:40:01", "vlan40"))
+    client.extra = [(12, b"first-one")]
+    browser.enter(node, "admin", "networks")
+    browser.press("Add a network")
+    browser.sees("10.40.0.0/24 on lan0.40")
+    for words in ("Add to the draft", "Look and apply", "Apply"):
+        browser.press(words)
+    browser.sees("is in force")
+    ack = client.obtain()
+    client.close()
+    assert ack and ack.type == ACK and (ack.server_id, ack.options[3]) == ("10.40.0.2", bytes([10, 40, 0, 1]))
+    assert node.log_text().count("event=started") == 1
+    browser.go("networks")
+    browser.press("vlan40")
+    browser.tab_to(f"{ack.yiaddr}, In use, first-one")
+    assert not browser.complaints()
+
+
+def test_the_address_of_a_machine_that_chose_another_server_is_taken_away(lab):
+    namespace, stranger = lab.add_client("leaver", "02:00:00:00:66:01"), "192.168.77.66"
+    client = RawClient(lab, namespace)
+    at = int(client.obtain().yiaddr.split(".")[3])
+
+    def is_taken():
+        client.new_transaction()
+        client.answer(OFFER, "192.168.77.67", stranger)
+        client.send(REQUEST, [(50, bytes([192, 168, 77, 67])), (54, bytes([192, 168, 77, 66]))])
+        return request(lab.nodes[1], "GET", "/v1/networks/lan/map")["cells"].find("t") == at
+    assert wait_for(is_taken, interval=0.2)
+    client.close()

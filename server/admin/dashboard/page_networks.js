@@ -21,8 +21,8 @@ export const strip = (used, size) => h("span", { class: `strip ${size && used >=
 
 // Asks for all networks in the order of the settings; of many, for the fullest.
 export async function loadCards(most) {
-  const { total, networks } = await askList({ limit: CARDS });
-  return withMaps(total > CARDS ? (await askList({ sort: "fullest", limit: most })).networks : networks);
+  const fullest = await askList({ sort: "fullest", limit: most });
+  return withMaps((fullest.total > CARDS ? fullest : await askList({})).networks);
 }
 
 export const networkCards = (networks) => h("div", { class: "cards" }, networks.map((n) => h("a", { class: "card network", href: `#${to("networks", n.network)}` },
@@ -33,9 +33,9 @@ export const every = 10000;
 export const watch = (status) => status.settings_version;
 
 export async function load({ query: { search = "", offset = 0 } }) {
-  const all = await askList({ limit: CARDS });
-  if (all.total <= CARDS) return { all: all.total, networks: await withMaps(all.networks) };
-  return { all: all.total, ...await askList({ search, offset, sort: "fullest", limit: STRIPS }) };
+  const list = await askList({ search, offset, sort: "fullest", limit: STRIPS });
+  const all = search ? (await askList({ limit: 0 })).total : list.total;
+  return { ...list, all, ...all <= CARDS && { networks: await withMaps((await askList({})).networks) } };
 }
 
 const filter = h("input", { type: "search", class: "narrow", "aria-label": "Find a network", placeholder: "Name, subnet or address", oninput() {
