@@ -41,7 +41,8 @@ function light(layers) {
 document.getAnimations().forEach((animation) => animation.finish());
 return [...document.querySelectorAll("body *")].flatMap((e) => {
   const text = e.value || e.placeholder || [...e.childNodes].filter((n) => n.nodeType === 3).map((n) => n.data).join("");
-  if (!String(text).trim() || !e.checkVisibility({ visibilityProperty: true }) || e.closest(":disabled, [inert], .unseen")) return [];
+  if (!String(text).trim() || !e.checkVisibility({ visibilityProperty: true })) return [];
+  if (e.closest(":disabled, [inert], .unseen")) return [];
   const above = [], layers = [];
   for (let a = e; a; a = a.parentElement) above.unshift(getComputedStyle(a));
   let opacity = 1;
@@ -57,7 +58,8 @@ return [document.documentElement, ...document.querySelectorAll("dialog[open]")].
 """
 FOCUS = """
 const e = document.activeElement, tidy = (text) => (text ?? "").replace(/\\s+/g, " ").trim();
-const names = e.tabIndex < 0 ? [] : [e.getAttribute("aria-label"), e.labels?.[0]?.textContent, e.innerText, e.innerText.split("\\n")[0]];
+const names = e.tabIndex < 0 ? []
+  : [e.getAttribute("aria-label"), e.labels?.[0]?.textContent, e.innerText, e.innerText.split("\\n")[0]];
 return [names.map(tidy).filter(Boolean), tidy(e.closest("li, tr, section, dialog")?.innerText)];
 """
 
