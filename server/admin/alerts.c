@@ -14,31 +14,31 @@ static const char *text_of(const char *text)
     return text == NULL ? "" : text;
 }
 
-#define warn(a, ...)  alerts_add(a, ALERT_WARNING, __VA_ARGS__)
-#define alarm(a, ...) alerts_add(a, ALERT_CRITICAL, __VA_ARGS__)
+#define WARN(a, ...)  alerts_add(a, ALERT_WARNING, __VA_ARGS__)
+#define ALARM(a, ...) alerts_add(a, ALERT_CRITICAL, __VA_ARGS__)
 
 static void look_at_node(struct alerts *a, const struct status *status)
 {
     if (status->starting) {
-        warn(
+        WARN(
             a, ALERT_IS_NODE_STARTING, "this node started a moment ago, and answers no client yet");
     } else if (status->disk_hangs) {
         /* told with those of the other nodes */
     } else if (!status->majority) {
-        alarm(
+        ALARM(
             a,
             ALERT_IS_NO_MAJORITY,
             "this node hears no majority: no new client gets an address here");
     } else if (status->leader == 0) {
-        warn(a, ALERT_IS_NO_LEADER, "no node leads; the next one does within seconds");
+        WARN(a, ALERT_IS_NO_LEADER, "no node leads; the next one does within seconds");
     } else if (!status->caught_up) {
-        warn(
+        WARN(
             a,
             ALERT_IS_NODE_BEHIND,
             "this node has not caught up, and leaves clients to the others");
     }
     if (status->disk_nearly_full) {
-        warn(
+        WARN(
             a,
             ALERT_IS_DISK_NEARLY_FULL,
             "the disk of this node is nearly full: it answers no client and does not lead; free "
@@ -68,14 +68,14 @@ static void look_at_cluster(struct alerts *a, const struct status *status)
     /* One node alone is a choice; of two, each is needed. Without a majority there is worse to
      * tell. */
     if (count_voters(status) == 2 && status->majority) {
-        warn(
+        WARN(
             a,
             ALERT_IS_TWO_VOTERS,
             "only two nodes vote: if one fails, no new client gets an address; add a third with "
             "leasehold node add");
     }
     if (status->time_behind_ms > 0) {
-        warn(
+        WARN(
             a,
             ALERT_IS_TIMES_EARLY,
             "all times are shown %lld min too early since all nodes were off: when all nodes have "
@@ -86,12 +86,12 @@ static void look_at_cluster(struct alerts *a, const struct status *status)
         return;
     }
     if (status->settings_coming) {
-        warn(
+        WARN(
             a,
             ALERT_IS_SETTINGS_COMING,
             "this node is about to apply its network.yaml; clients are served after that");
     } else {
-        alarm(
+        ALARM(
             a,
             ALERT_IS_NO_SETTINGS,
             "there are no settings: nobody is served before leasehold settings apply");
@@ -121,14 +121,14 @@ static void look_at_member(struct alerts *a, const struct status_member *member,
         return;
     }
     if (member->digest_differs) {
-        alarm(
+        ALARM(
             a,
             ALERT_IS_LEASES_DIFFER,
             "node %lld has other leases than this node; see leasehold verify",
             node);
     }
     if (member->certificate_ended) {
-        alarm(
+        ALARM(
             a,
             ALERT_IS_CERTIFICATE_ENDS,
             "the certificate of node %lld has ended, and nodes that do not know its key refuse it; "
@@ -137,7 +137,7 @@ static void look_at_member(struct alerts *a, const struct status_member *member,
             node);
     }
     if (!member->fresh) {
-        warn(
+        WARN(
             a,
             ALERT_IS_NODE_SILENT,
             "node %lld %s%s%s",
@@ -146,16 +146,16 @@ static void look_at_member(struct alerts *a, const struct status_member *member,
             trouble[0] == '\0' ? "" : ": ",
             trouble);
     } else if (member->refused) {
-        warn(a, ALERT_IS_NODE_REFUSED, "node %lld runs, and %s", node, trouble);
+        WARN(a, ALERT_IS_NODE_REFUSED, "node %lld runs, and %s", node, trouble);
     } else if (lag > ALERT_LAG) {
-        warn(
+        WARN(
             a,
             ALERT_IS_NODE_BEHIND,
             "node %lld is %lld entries behind; check its disk and its log",
             node,
             lag);
     } else if (llabs(skew) > ALERT_SKEW_MS) {
-        warn(
+        WARN(
             a,
             ALERT_IS_CLOCK_DIFFERS,
             "the clock of node %lld differs by %lld s; check the time service of both machines",
@@ -219,7 +219,7 @@ static void look_at_disks(struct alerts *a, const struct status *status)
                 member->node,
                 is_enough ? "the other nodes serve its clients" : "no new client gets an address");
         } else if (fastest != NULL && ms > ALERT_WRITE_MS && ms > 4 * least_ms) {
-            warn(
+            WARN(
                 a,
                 ALERT_IS_DISK_SLOW,
                 "a write to the disk of node %lld takes %lld ms, and %lld ms on node %lld; check "
@@ -252,7 +252,7 @@ static void look_at_hearing(struct alerts *a, const struct status_network *netwo
 
         if (node->deaf) {
             alerts_about(a, node->node, network->network, NULL);
-            warn(
+            WARN(
                 a,
                 ALERT_IS_CLIENTS_UNHEARD,
                 "node %lld does not hear clients that other nodes hear, or they do not hear it, so "
@@ -276,11 +276,11 @@ static void look_at_network(
         return; /* that is told for all networks together */
     }
     if (!network->configured) {
-        warn(a, ALERT_IS_NETWORK_UNKNOWN, "this network of %s is not in the settings", interface);
+        WARN(a, ALERT_IS_NETWORK_UNKNOWN, "this network of %s is not in the settings", interface);
         return;
     }
     if (network->missing) {
-        warn(
+        WARN(
             a,
             ALERT_IS_NO_INTERFACE,
             "there is no interface %s; %s",
@@ -288,11 +288,11 @@ static void look_at_network(
             status->links_auto ? "bring it back, or start the node again to serve without it"
                                : "see links in node.yaml");
     } else if (!network->up) {
-        warn(a, ALERT_IS_LINK_DOWN, "the link %s of this node is down", interface);
+        WARN(a, ALERT_IS_LINK_DOWN, "the link %s of this node is down", interface);
     } else if (!network->open) {
-        warn(a, ALERT_IS_LINK_CLOSED, "this node cannot listen on %s; its log says why", interface);
+        WARN(a, ALERT_IS_LINK_CLOSED, "this node cannot listen on %s; its log says why", interface);
     } else if (network->misplaced) {
-        warn(
+        WARN(
             a,
             ALERT_IS_LINK_MISPLACED,
             "%s has no address in it%s%s: this node answers only relays there; %s",
@@ -301,7 +301,7 @@ static void look_at_network(
             fitting,
             status->links_auto ? "give it one" : "see links in node.yaml");
     } else if (network->filtered) {
-        warn(
+        WARN(
             a,
             ALERT_IS_LINK_FILTERED,
             "a packet filter of this machine keeps the clients on %s from the node; let UDP port "
@@ -311,7 +311,7 @@ static void look_at_network(
     look_at_hearing(a, network);
     alerts_about(a, 0, name, NULL);
     if (status->majority && !status->starting && has_nobody(network)) {
-        alarm(a, ALERT_IS_NOBODY_ANSWERS, "no node answers");
+        ALARM(a, ALERT_IS_NOBODY_ANSWERS, "no node answers");
     }
 }
 
@@ -350,7 +350,7 @@ static void look_at_rogue(struct alerts *a, const struct status_rogue *rogue)
     name_clients(rogue, clients, sizeof clients);
     alerts_about(a, 0, rogue->network, rogue->server);
     a->since = rogue->since;
-    alarm(
+    ALARM(
         a,
         ALERT_IS_OTHER_SERVER,
         "another DHCP server, %s%s%s%s%s%s, answers clients%s; switch it off, or %s",
@@ -402,7 +402,7 @@ static void look_at_relays(struct alerts *a, const struct status *status)
         if (is_new) {
             alerts_about(a, 0, r->network, r->relay);
             a->since = r->first_at;
-            warn(
+            WARN(
                 a,
                 ALERT_IS_RELAY_UNKNOWN,
                 "machines behind the relay %s get no address: %s; %s",
@@ -429,9 +429,9 @@ static void look_at_pools(struct alerts *a, const struct status *status)
         }
         alerts_about(a, 0, pool->network, subnet);
         if (n_free == 0) {
-            alarm(a, ALERT_IS_POOL_FULL, "no address of %s is free; enlarge its pools", subnet);
+            ALARM(a, ALERT_IS_POOL_FULL, "no address of %s is free; enlarge its pools", subnet);
         } else if (n_free * ALERT_POOL_FREE_PART < size) {
-            warn(
+            WARN(
                 a,
                 ALERT_IS_POOL_NEARLY_FULL,
                 "%lld of %lld addresses of %s are free; enlarge its pools, or shorten the lease "
@@ -486,7 +486,7 @@ static void look_at_database(struct alerts *a, const struct status *status)
     long long pages = status->counters.wal_pages;
 
     if (pages > ALERT_WAL_PAGES) {
-        warn(
+        WARN(
             a,
             ALERT_IS_DATABASE_HELD,
             "the write-ahead log of this node's database has %lld MB: a program reads in a "
@@ -501,7 +501,7 @@ static void look_at_hook(
     long long since_ms = now.ms - hook->missed_at_ms;
 
     if (hook->untold) {
-        warn(
+        WARN(
             a,
             ALERT_IS_HOOK_UNTOLD,
             "node %lld, which leads, passes no events on to the %s of this node; write the same "
@@ -510,7 +510,7 @@ static void look_at_hook(
             hook->hook);
     }
     if (hook->failing) {
-        warn(
+        WARN(
             a,
             ALERT_IS_HOOK_FAILING,
             "the %s does not accept events, and %lld wait; event=hook-failed in the log of this "
@@ -519,7 +519,7 @@ static void look_at_hook(
             hook->waiting);
     }
     if (hook->missed > 0 && since_ms < ALERT_MISSED_DAYS * 86400000LL) {
-        warn(
+        WARN(
             a,
             ALERT_IS_HOOK_MISSED,
             "the %s never got %lld events: they were deleted before it accepted them; see "
