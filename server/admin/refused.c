@@ -132,7 +132,8 @@ void refused_look(
     struct found f;
 
     *ret_list =
-        (struct refused_list){ .at = arena_array(arena, FINDINGS_KEPT, sizeof *ret_list->at) };
+        (struct refused_list){ .now = wall,
+                               .at = arena_array(arena, FINDINGS_KEPT, sizeof *ret_list->at) };
     while (ret_list->at != NULL && findings_next(findings, &cursor, FINDING_REFUSED, now, &f)) {
         int64_t age_ms = now.ms - f.at.ms;
         const struct reason_spec *reason = reason_named(f.finding.reason);

@@ -27,6 +27,7 @@ struct refused {
 };
 
 struct refused_list {
+    struct instant now; /* the wall clock of the cluster */
     unsigned n;
     struct refused *
         at; /* the last ones first, and those that were refused often before others of their time */

@@ -416,12 +416,8 @@ static void look_at_found(const struct look *l)
     for (unsigned i = 0; i < l->status->refused.n; i++) {
         l->status->refused.at[i] = refused_status(&list.at[i], l->arena);
     }
-
-    struct instant now =
-        wall_of(store_wall(l->sources->store), replica_cluster_time(l->sources->replica));
-
     for (unsigned i = 0; i < list.n; i++) {
-        l->status->n_waiting += refused_is_waiting(&list.at[i], now.ms);
+        l->status->n_waiting += refused_is_waiting(&list.at[i], list.now.ms);
     }
     rogues_look(l->sources, &list, l->arena, l->status);
     network_problems_look(l->sources, l->arena, l->status);

@@ -8,7 +8,7 @@
 #include "base/own.h"
 
 enum {
-    WAYS = 8, /* places that a finding may have */
+    WAYS = 16, /* places that a finding may have */
     NEW_MS = 1000,
     TURN_MS = 250, /* between two status messages */
     FIRST_TURN_MS = 350,

@@ -179,6 +179,7 @@ SINKS = {
     "api-machines": (get("/v1/machines"), "json"),
     "api-events": (get("/v1/events?limit=10000"), "json"),
     "api-activity": (get("/v1/activity?limit=1000"), "json"),
+    "api-search": (get("/v1/search?text=192.168."), "json"),
     "api-sql": (post_sql(VIEW), "json"),
     "api-sql-raw": (post_sql(RAW), "json"),
     "metrics": (get("/metrics"), "text"),

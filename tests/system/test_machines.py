@@ -118,6 +118,8 @@ def test_a_machine_is_one_whatever_it_is_asked_by(lab, given):
     assert (never["name"], never["address"], never["static"], never["seen_at"]) == ("printer", "192.168.77.9", True, None)
     assert ask(lab, "machines")["counts"] == {"all": 8, "online": 7, "new": 7, "static": 1, "blocked": 0, "waiting": 0}
     assert ids(ask(lab, "machines?unseen=yes")) == [RESERVED]
+    told = f"select count(*) from events where kind = 'new-client' and fields like '%hardware={BOX}%'"
+    assert wait_for(lambda: lab.nodes[1].sql(told) == [(1,)])  # once, though it has started in three stages
 
 
 def test_the_list_is_sorted_and_paged(lab, given):
@@ -318,6 +320,21 @@ def test_a_host_name_is_given_to_each_card_and_stays_when_the_address_is_made_st
         browser.click(words)
         browser.sees(told)
         assert lab.nodes[1].sql(named) == [(2, n_static)]
+
+
+def test_a_new_machine_waits_behind_a_button_and_is_named_on_home(lab, browser, given):
+    browser.go("machines?sort=-seen")
+    before = browser.until(lambda: rows_of(browser))
+    obtain(lab, DESK.format(3), "newcomer")
+    browser.driver.execute_script("const now = Date.now; Date.now = () => now() + 10000")  # so the page asks again
+    browser.sees("1 new")
+    assert rows_of(browser) == before
+    browser.click("1 new")
+    browser.until(lambda: rows_of(browser) == ["newcomer", *before])
+    browser.go("home")
+    browser.click("Rename")
+    browser.keys("till", Keys.ENTER)
+    browser.sees("newcomer is called till now.")
 
 
 def test_what_cannot_be_undone_asks_first(lab, browser, given):

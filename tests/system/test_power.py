@@ -75,10 +75,15 @@ def test_clocks_that_are_put_right_give_no_address_away(lab):
     *first, last = [RawClient(lab, namespace) for _ in range(3)]
     leases = [client.obtain() for client in first]
     assert all(lease.type == ACK for lease in leases)
+
+    def listed():
+        return [(row["held_until"],) for row in json.loads(lab.nodes[1].ctl("lease", "list", "--json"))]
+    before = listed()
     for node in nodes:
         faults.set_skew(node, 3 * faults.HOUR_MS)
     assert wait_for(lambda: all("event=clocks-put-right" in n.log_text() for n in nodes))
     assert last.obtain(5) is None
+    assert wait_for(lambda: before != listed() == lab.nodes[1].sql("select held_until from leases order by address_n"))
     for client in first:
         assert client.rebind(5).type == ACK
     assert wait_for(lambda: all(hours_ahead(n) == 3 for n in nodes))

@@ -20,8 +20,8 @@ enum {
 
 /* A lease in as little memory as it takes. Its texts stand one after the other. */
 struct row {
-    struct lease_numbers lease;
-    uint8_t *texts; /* NULL: there is no row */
+    struct lease_numbers lease; /* with the times that people read */
+    uint8_t *texts;             /* NULL: there is no row */
     uint8_t n[LEASE_TEXTS];
 };
 
@@ -90,6 +90,10 @@ static int put(struct lease_copy *c, uint32_t at, const struct lease *l)
     }
     census_forget(&c->census, at);
     *r = (struct row){ l->numbers, to, { 0 } };
+    r->lease.started_at = wall_of(&c->wall, l->started_at);
+    r->lease.renewed_at = wall_of(&c->wall, l->renewed_at);
+    r->lease.expires_at = wall_of(&c->wall, l->expires_at);
+    r->lease.held_until = wall_of(&c->wall, l->held_until);
     for (unsigned i = 0; i < LEASE_TEXTS; i++) {
         r->n[i] = (uint8_t)l->texts[i].n;
         if (l->texts[i].n > 0) {
@@ -121,10 +125,27 @@ static int take_subnets(struct lease_copy *c, const struct lease_changes *change
     return 0;
 }
 
-static int take(struct lease_copy *c, const struct lease_changes *changes)
+static bool has_other_times(const struct wall *wall, const struct lease_changes *changes)
+{
+    bool is_other = wall->n != changes->n_periods;
+
+    for (unsigned i = 0; i < wall->n && !is_other; i++) {
+        is_other = wall->at[i].since.ms != changes->periods[i].since.ms ||
+                   wall->at[i].offset_ms != changes->periods[i].offset_ms;
+    }
+    return is_other;
+}
+
+/* Begins anew when people read other times for the leases, which is seldom. */
+static int take(struct lease_copy *c, struct lease_changes *changes)
 {
     int r = take_subnets(c, changes);
 
+    if (changes->periods != NULL && changes->era == c->era && has_other_times(&c->wall, changes)) {
+        c->era = 0;
+        changes->cursor = 0;
+        return r;
+    }
     if (changes->periods != NULL) {
         memcpy(c->wall.at, changes->periods, changes->n_periods * sizeof *changes->periods);
         c->wall.n = changes->n_periods;
@@ -284,16 +305,12 @@ void lease_copy_leave(struct lease_copy *c)
     query_gate_leave(&c->gate);
 }
 
-/* Fills @ret, for a returned value would be written twice. Its times are those that people read. */
-static void lend(const struct wall *wall, const struct row *r, struct lease *ret)
+/* Fills @ret, for a returned value would be written twice. */
+static void lend(const struct row *r, struct lease *ret)
 {
     const uint8_t *at = r->texts;
 
     ret->numbers = r->lease;
-    ret->started_at = wall_of(wall, r->lease.started_at);
-    ret->renewed_at = wall_of(wall, r->lease.renewed_at);
-    ret->expires_at = wall_of(wall, r->lease.expires_at);
-    ret->held_until = wall_of(wall, r->lease.held_until);
     for (unsigned i = 0; i < LEASE_TEXTS; i++) {
         ret->texts[i] = bytes_of(at, r->n[i]);
         at += r->n[i];
@@ -305,7 +322,7 @@ bool lease_copy_at(const struct lease_copy *c, uint32_t place, struct lease *ret
     if (place >= c->rows.n_made || row_at(c, place)->texts == NULL) {
         return false;
     }
-    lend(&c->wall, row_at(c, place), ret_lease);
+    lend(row_at(c, place), ret_lease);
     return true;
 }
 

@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/err.h"
 #include "base/own.h"
@@ -358,7 +357,7 @@ json_t *machines_find(
     wait_until_fresh(request);
     if (query_gate_wait_for_room(request->gate) == 0 && lease_copy_enter(request->leases) == 0) {
         s.census = lease_copy_census(request->leases);
-        s.now_ms = (int64_t)time(NULL) * 1000;
+        s.now_ms = s.refused->now.ms;
         r = look_through(&s, request->database, &found, error);
         free(s.machines);
         lease_copy_leave(request->leases);
