@@ -174,11 +174,16 @@ static void take_turn(struct findings *f, unsigned room, struct instant now)
     unsigned n = 0;
 
     for (unsigned i = 0; i < FINDINGS_KEPT; i++) {
-        struct head *h = &f->heads[i];
+        f->heads[i].is_in_turn = false;
+    }
+    for (unsigned k = 0; k < 2 * FINDINGS_KEPT && n < room; k++) { /* the new ones, then all */
+        struct head *h = &f->heads[k % FINDINGS_KEPT];
 
-        h->is_in_turn = h->is_untold && n < room && is_own(h, now);
-        h->is_untold = h->is_untold && !h->is_in_turn;
-        n += h->is_in_turn;
+        if (h->is_untold && is_own(h, now) && (k >= FINDINGS_KEPT || now.ms - h->at.ms < NEW_MS)) {
+            h->is_untold = false;
+            h->is_in_turn = true;
+            n++;
+        }
     }
     f->turn_until = instant_add_ms(now, FIRST_TURN_MS);
 }

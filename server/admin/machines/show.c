@@ -91,14 +91,15 @@ json_t *survey_show(struct survey *s, struct machine *m)
     }
     makers_add(shown);
     m->known->shown = shown;
+    s->on_page[(m - s->machines) / 8] |= (uint8_t)(1u << (m - s->machines) % 8);
     return shown;
 }
 
 static json_t *shown_of(const struct survey *s, uint32_t mark)
 {
-    const struct known *k = survey_machine(s, mark)->known;
+    ptrdiff_t i = survey_machine(s, mark) - s->machines;
 
-    return k == NULL ? NULL : k->shown;
+    return (s->on_page[i / 8] >> i % 8 & 1) == 0 ? NULL : s->machines[i].known->shown;
 }
 
 static void add_once(json_t *shown, const char *name, json_t *value_take)

@@ -330,7 +330,8 @@ static int look_through(
         return r;
     }
     s->machines = calloc((size_t)s->census->groups.n + 1, sizeof *s->machines);
-    if (s->machines == NULL) {
+    s->on_page = arena_array(&s->arena, s->census->groups.n / 8 + 1, 1);
+    if (s->machines == NULL || s->on_page == NULL) {
         return ERR_NOMEM;
     }
     note_all(s);

@@ -51,6 +51,7 @@ struct survey {
     struct note *notes;
     struct block_table *prefixes; /* blocks of all cards that begin so */
     struct machine *machines;     /* by group */
+    uint8_t *on_page;             /* a bit for each: less to walk through than they are */
 };
 
 /* What a list shows and sorts by. Lends all; what is not known is empty. */
