@@ -100,7 +100,8 @@ def in_page(browser, script, *arguments):
     """The result of a script that has the modules `yaml` and `diff`."""
     result = browser.driver.execute_async_script(
         "Promise.all([import('/dashboard/yaml.js'), import('/dashboard/diff.js')])"
-        f".then(([yaml, diff]) => [(() => {{ {script} }})()]).catch((e) => e.stack).then(arguments[arguments.length - 1])", *arguments)
+        f".then(([yaml, diff]) => [(() => {{ {script} }})()]).catch((e) => e.stack)"
+        ".then(arguments[arguments.length - 1])", *arguments)
     assert isinstance(result, list), result
     return result[0]
 
@@ -236,6 +237,21 @@ def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_w
     assert in_force(lab)["source"] == grown["source"]
 
 
+def test_a_subnet_grows_as_one_and_what_is_removed_comes_back(lab, browser):
+    begin(lab, browser, page="settings/guest?grow=1")
+    browser.sees("No pool of guest has room to grow")
+    browser.go("settings/guest?field=bootp")
+    browser.click("Remove this network")
+    browser.until(lambda: draft(browser) == OFFICE.partition("  - name: guest")[0])
+    browser.click("Undo")
+    browser.until(lambda: draft(browser) == OFFICE)
+    browser.write(OFFICE.replace("192.168.77.0/24", "192.168.76.0/23"))
+    browser.click("Look and apply")
+    browser.sees("192.168.76.0/23", "as many addresses as before")
+    assert len(browser.driver.find_elements("css selector", "dialog .picture")) == 1
+    browser.keys(Keys.ESCAPE)
+
+
 def test_a_draft_survives_a_reload_and_the_changes_of_others(lab, browser):
     begin(lab, browser, page="settings/guest")
     browser.type("Lease time", "2h")
@@ -280,13 +296,15 @@ EDITS = [  # text, path, value, the text afterwards
 
 def test_an_edit_keeps_style_and_comments_or_says_that_it_cannot(browser):
     assert in_page(browser, """return arguments[0].map(([text, path, value]) => {
-        try { return yaml.set(text, path, value ?? undefined); } catch (error) { return error.message; } })""", EDITS) == [e[3] for e in EDITS]
+        try { return yaml.set(text, path, value ?? undefined); } catch (error) { return error.message; }
+        })""", EDITS) == [e[3] for e in EDITS]
 
 
 def test_a_form_can_change_each_value_that_an_importer_writes(browser):
     files = [open(path).read() for path in sorted(glob.glob(os.path.join(ROOT, "tests/samples/*.yaml")))]
     tried, wrong = in_page(browser, """
-        const paths = (v, path) => (v instanceof Object ? Object.keys(v).flatMap((k) => paths(v[k], [...path, v.map ? +k : k])) : [path]);
+        const paths = (v, path) => (v instanceof Object
+          ? Object.keys(v).flatMap((k) => paths(v[k], [...path, v.map ? +k : k])) : [path]);
         const all = arguments[0].flatMap((text) => paths(yaml.parse(text).value, []).map((path) => [text, path]));
         return [all.length, all.filter(([text, path]) => {
           const [before, after] = yaml.set(text, path, "qqq").split(/"?qqq"?/);
@@ -299,7 +317,8 @@ def test_a_form_can_change_each_value_that_an_importer_writes(browser):
 
 MERGES = [  # what both began with, mine, theirs, together, the lines that collide; a letter is a line
     ("abcd", "aBcd", "abCd", "aBCd", []), ("abcd", "acd", "abcdE", "acdE", []), ("ab", "abM", "abT", "abTM", []),
-    ("abc", "aXc", "aXc", "aXc", []), ("abc", "aXbc", "aXbc", "aXbc", []), ("abc", "NaMc", "aTC", "NaMC", [3]), ("abcd", "ad", "abTd", "ad", [2]),
+    ("abc", "aXc", "aXc", "aXc", []), ("abc", "aXbc", "aXbc", "aXbc", []),
+    ("abc", "NaMc", "aTC", "NaMC", [3]), ("abcd", "ad", "abTd", "ad", [2]),
 ]
 
 
@@ -316,20 +335,25 @@ def test_a_long_file_is_shown_in_parts_and_changed_as_a_whole(lab, browser):
     browser.tab_to("Text of network.yaml")
     browser.control(Keys.END)
     browser.keys(" # here")
-    assert apply(lab, browser) == text.replace("n700\n", "n700\n  lease-time: 5m\n").replace("10.2.188.0/24", "10.2.188.0/24 # here")
+    assert apply(lab, browser) == text.replace("n700\n", "n700\n  lease-time: 5m\n").replace(
+        "10.2.188.0/24", "10.2.188.0/24 # here")
 
 
 def test_the_defaults_of_the_schema_are_those_that_count(lab):
     def filled(schema, value):
-        inner = {"limits": {}, "events": {}, "history": {}, **value}
-        defaults = {key: part["default"] for key, part in schema["properties"].items() if "default" in part}
-        return {**defaults, **{key: filled(part, inner[key]) if "properties" in part else [filled(part["items"], item) for item in inner[key]]
-                               if "items" in part else inner[key] for key, part in schema["properties"].items() if key in inner}}
+        if "items" in schema:
+            return [filled(schema["items"], item) for item in value]
+        if "properties" not in schema:
+            return value
+        value = {"limits": {}, "events": {}, "history": {}, **value}
+        return {key: filled(part, value[key]) if key in value else part["default"]
+                for key, part in schema["properties"].items() if key in value or "default" in part}
 
     def stored(settings):
         apply_settings(lab, json.dumps(settings))
         return lab.nodes[1].sql("select document from setting")
-    least = {"networks": [{"name": "lan", "subnets": [{"subnet": "192.168.77.0/24", "renew-time": "50%", "rebind-time": "87.5%"}]}]}
+    moments = {"renew-time": "50%", "rebind-time": "87.5%"}  # are stored only if the file has them
+    least = {"networks": [{"name": "lan", "subnets": [{"subnet": "192.168.77.0/24", **moments}]}]}
     whole = filled(json.loads(ask_for_text(lab.nodes[1], "GET", "/v1/settings/schema")[2]), least)
     assert whole["networks"][0]["limits"]["declines"] and stored(whole) == stored(least)
 
@@ -339,8 +363,8 @@ def test_the_review_says_when_it_shows_only_a_part_of_the_machines(lab, browser)
     begin(lab, browser, wide, "settings/guest")
     now, path = int(time.time() * 1000), os.path.join(lab.folder, "leases.json")
     with open(path, "w") as f:
-        json.dump([{"address": f"10.9.{1 + n // 256}.{n % 256}", "hw_address": f"02:00:00:09:{n // 256:02x}:{n % 256:02x}", "state": "bound",
-                    "started_at_ms": now, "expires_at_ms": now + 3600000} for n in range(4100)], f)
+        json.dump([{"address": f"10.9.{1 + n // 256}.{n % 256}", "hw_address": f"02:00:00:09:{n // 256:02x}:{n % 256:02x}",
+                    "state": "bound", "started_at_ms": now, "expires_at_ms": now + 3600000} for n in range(4100)], f)
     lab.nodes[1].ctl("lease", "import", "json", path)
     browser.write(OFFICE)
     browser.press("Look and apply")

@@ -1,10 +1,10 @@
-// Keeps the draft in the browser until it is applied or discarded, also when others change the settings.
+// Keeps the draft in the browser until it is applied or discarded, whatever others apply meanwhile.
 
 import { ask, ifMatch, may } from "./ask.js";
 import { merge, withEndsOf, withLf } from "./diff.js";
 import { state } from "./state.js";
 
-// `text` was made of `base`. `seen` is an earlier base, until the person has read what others changed.
+// Holds `text`, made of `base`. `seen` is an earlier base, until the changes of others are read.
 export const draft = { text: "", base: "", seen: null, collisions: [], live: null, isKept: true };
 
 const storageKey = () => `leasehold-draft ${state.status.cluster}`;

@@ -1,4 +1,4 @@
-// Shows the text of the draft beside the form. A background that scrolls with it needs no code editor.
+// Shows the text of the draft beside the form. A background that scrolls with it marks lines.
 
 import { completionOf } from "./complete.js";
 import { changesIn } from "./diff.js";
@@ -22,7 +22,7 @@ function linesOf(path, lines) {
   }
 }
 
-// `chosen` gives the path of what the form shows, and `typed` gets the text after each key.
+// Makes the editor. `chosen` gives the path that the form shows; `typed` gets each new text.
 export function editorOf(schema, chosen, typed) {
   let above = "", below = "", isWhole = false;
   const note = h("small"), first = () => lineAt(above, Infinity) - 1;

@@ -34,7 +34,7 @@ function typed(words, part, old) {
   return !list.length ? undefined : !isOne && (isList(part, old) || /^[\da-f:./, -]+$/i.test(words)) ? list : words;
 }
 
-// `write` gives the path and value where they depend on what the text has.
+// Makes a field. `write` gives the path and value where they depend on what the text has.
 function fieldOf(part, path, value, usual, write = (text, v) => [path, v]) {
   const id = idOf(path), hint = h("small", { id: `${id}-hint` });
   let before = null, last = null; // each key is written into the text as it was before the first one

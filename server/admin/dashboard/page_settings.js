@@ -1,4 +1,4 @@
-// Shows the settings: forms on one side, the text of network.yaml on the other. Both change one draft.
+// Shows the settings: forms beside the text of network.yaml. Both change one draft.
 
 import { ask, may } from "./ask.js";
 import { changesIn, diffOf, withLf } from "./diff.js";
@@ -210,7 +210,7 @@ export function render({ live, versions }, { rest: [name], query }) {
     tabs, bar, othersOf(live), h("div", { class: "both", onkeydown: submit }, fields, editor.element), versionsOf(versions, live)] };
 }
 
-// Takes over what another tab wrote, when the person comes back and the settings in force are known.
+// Takes over what another tab wrote, when the person is back and the settings in force are known.
 let isStale = false;
 addEventListener("storage", () => { isStale = true; });
 addEventListener("focus", () => {

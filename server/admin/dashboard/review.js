@@ -49,7 +49,7 @@ async function mapOf({ subnet, old, hits }) {
   picture(withPools(cells, rangesOf(subnet)), { marked: new Set(hits.map(toText)), label: `${name} afterwards, ${count(hits.length)} hit` }));
 }
 
-// Draws the subnets that have other pools or lose machines. One that changes its size stays the same one.
+// Draws the subnets that have other pools or lose machines. One that is resized stays the same.
 async function mapsOf(before, after, forecast) {
   const [olds, news] = [before, after].map(subnetsOf), numbers = forecast.hits.map((hit) => toNumber(hit.address));
   if (!news.length || (before && !olds.length)) return null; // yaml.js cannot read them
@@ -65,7 +65,7 @@ async function mapsOf(before, after, forecast) {
     touched.length > MAPS_MAX && h("small", {}, `The change touches ${plural(touched.length - MAPS_MAX, "more subnet")}.`)];
 }
 
-// `body` is the file; `done` is called when it is in force.
+// Asks whether to apply the file `body`, and calls `done` when it is in force.
 export async function review(body, { title, done }) {
   const { source, version } = draft.live, forecast = await tryOut(body), { hits } = forecast;
   const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast);
