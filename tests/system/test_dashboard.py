@@ -303,6 +303,15 @@ def test_every_page_fits_can_be_read_and_keeps_names_as_text(lab, page):
     assert loaded and all(name.startswith(lab.nodes[1].url) for name in loaded)
 
 
+@pytest.mark.parametrize("style, value, told", [("minWidth", "400px", "px wide"), ("opacity", "0.4", "h1")])
+def test_a_page_that_is_too_wide_or_too_faint_is_noticed(page, style, value, told):
+    page.go("cluster")
+    page.driver.execute_script("document.querySelector('main').style[arguments[0]] = arguments[1]", style, value)
+    with pytest.raises(AssertionError, match=told):
+        page.looks_right("spoilt")
+    page.driver.execute_script("document.querySelector('main').style[arguments[0]] = ''", style)
+
+
 def test_the_page_shows_the_way_when_its_node_is_gone(lab, page):
     page.go("home")
     lab.nodes[1].kill()
