@@ -188,24 +188,46 @@ static void note_details(struct call *call, const struct address_map *m, const c
     }
 }
 
+static void put_use(json_t *object, struct pool_use use)
+{
+    (void)json_object_set_new(object, "size", json_integer((json_int_t)use.size));
+    (void)json_object_set_new(object, "used", json_integer((json_int_t)use.used));
+    (void)json_object_set_new(object, "free", json_integer((json_int_t)(use.size - use.used)));
+}
+
+/* Says how full the subnet is, and each pool that @json lists. */
+static void add_use(json_t *json, const struct store *store, const struct subnet *subnet)
+{
+    unsigned n = 0;
+    const struct pool_map *pools = network_map_pools(store_map(store), subnet, &n);
+    struct pool_use all = { 0, 0 };
+
+    for (unsigned i = 0; i < n; i++) {
+        json_t *listed =
+            json_array_get(json_object_get(json, "pools"), (size_t)(pools[i].pool - subnet->pools));
+        struct pool_use use = { 0, 0 };
+
+        pool_use_add(&use, &pools[i], store_leases(store));
+        all.size += use.size;
+        all.used += use.used;
+        if (listed != NULL) {
+            put_use(listed, use);
+        }
+    }
+    put_use(json, all);
+}
+
 static json_t *subnet_json(const struct address_map *m, struct ip4 first, struct bytes cells)
 {
     const struct store *store = m->sources->store;
-    struct pool_use use = pool_use_of(store_map(store), store_leases(store), m->subnet);
     char subnet[IP4_PREFIX_TEXT_MAX], from[IP4_TEXT_MAX];
     json_t *json = json_pack(
-        "{s:s%, s:s, s:I, s:I, s:I, s:s, s:s%, s:{s:o, s:o}}",
+        "{s:s%, s:s, s:s, s:s%, s:{s:o, s:o}}",
         "network",
         (const char *)m->network->name.at,
         m->network->name.n,
         "subnet",
         ip4_prefix_format(m->subnet->prefix, subnet),
-        "size",
-        (json_int_t)use.size,
-        "used",
-        (json_int_t)use.used,
-        "free",
-        (json_int_t)(use.size - use.used),
         "from",
         ip4_format(first, from),
         "cells",
@@ -218,6 +240,7 @@ static json_t *subnet_json(const struct address_map *m, struct ip4 first, struct
         rows_address(address_map_next_outside(m)));
 
     subnet_told_add(json, network_map_settings(store_map(store)), m->network, m->subnet);
+    add_use(json, store, m->subnet);
     return json;
 }
 

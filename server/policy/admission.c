@@ -183,6 +183,18 @@ bool admission_take(
 
 /* --- pools --- */
 
+void pool_use_add(
+    struct pool_use *use, const struct pool_map *pool, const struct lease_table *leases)
+{
+    for (uint32_t word = 0; word < pool->n_words; word++) {
+        struct lease_block rows = lease_table_block(leases, ip4_of(pool->block.value + word * 64));
+        uint64_t usable = pool->usable[word];
+
+        use->size += (unsigned)__builtin_popcountll(usable);
+        use->used += (unsigned)__builtin_popcountll(usable & rows.used & ~rows.remembered);
+    }
+}
+
 struct pool_use pool_use_of(
     const struct network_map *map, const struct lease_table *leases, const struct subnet *subnet)
 {
@@ -191,14 +203,7 @@ struct pool_use pool_use_of(
     const struct pool_map *pools = network_map_pools(map, subnet, &n);
 
     for (unsigned i = 0; i < n; i++) {
-        for (uint32_t word = 0; word < pools[i].n_words; word++) {
-            struct ip4 block = ip4_of(pools[i].block.value + word * 64);
-            struct lease_block rows = lease_table_block(leases, block);
-            uint64_t usable = pools[i].usable[word];
-
-            use.size += (unsigned)__builtin_popcountll(usable);
-            use.used += (unsigned)__builtin_popcountll(usable & rows.used & ~rows.remembered);
-        }
+        pool_use_add(&use, &pools[i], leases);
     }
     return use;
 }

@@ -71,6 +71,8 @@ struct pool_use {
 
 struct pool_use pool_use_of(
     const struct network_map *map, const struct lease_table *leases, const struct subnet *subnet);
+void pool_use_add(
+    struct pool_use *use, const struct pool_map *pool, const struct lease_table *leases);
 
 enum {
     POOL_LOW_SLACK_PERCENT = 5

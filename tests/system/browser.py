@@ -7,7 +7,7 @@ import json
 import os
 import time
 
-from lab import PATIENCE_S, Inside
+from lab import PATIENCE_S, Inside, run, wait_for
 from selenium import webdriver
 from selenium.common.exceptions import StaleElementReferenceException, WebDriverException
 from selenium.webdriver.chrome.service import Service
@@ -66,6 +66,8 @@ return [names.map(tidy).filter(Boolean), tidy(e.closest("li, tr, section, dialog
 
 class Browser:
     def __init__(self, namespace, folder):
+        # Chromium drops its requests when an interface gets an address, also the one that IPv6 gives it after a second.
+        wait_for(lambda: not run("ip", "-n", namespace, "-6", "address", "show", "tentative").strip())
         self.inside, self.folder = Inside(namespace), folder
         self.inside.__enter__()  # also for what the driver is asked later
         options = webdriver.ChromeOptions()

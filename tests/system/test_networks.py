@@ -58,6 +58,8 @@ def lab():
         node.links = " auto\n"
         offer(node)
         made.start(SETTINGS)
+        made.add_bridge("vlan40")
+        made.plug(node.namespace, "lan0.40", "vlan40", "10.40.0.2/24")  # not later: the browser would drop its requests
         give(node, [
             lease("192.168.77.100", hostname="laptop"), lease("192.168.77.101", 7.5),
             *[lease(a) for a in ("192.168.77.102", "192.168.77.117", "10.11.0.2", "10.11.0.3", "11.20.7.9", "11.20.7.10", "11.39.0.1")],
@@ -126,7 +128,7 @@ def test_the_keyboard_walks_the_map_and_names_stay_text(lab, browser):
     browser.keys(Keys.ENTER)
     assert browser.driver.current_url.endswith("#address/192.168.77.117")
     give(lab.nodes[1], [lease("192.168.77.199")])
-    browser.sees("93 of 99")  # the page is drawn anew, and the focus stays
+    browser.sees("93 of 99", "6 of 99 used, 93 free")  # the page is drawn anew, and the focus stays
     browser.looks_right("network")
     browser.keys(Keys.TAB)
     assert browser.focus() == MARKUP
@@ -199,8 +201,6 @@ def test_many_networks_are_a_list_with_the_fullest_first(lab, browser):
 
 def test_a_vlan_is_added_by_the_form_and_its_first_client_is_served(lab, browser):
     node = lab.nodes[1]
-    lab.add_bridge("vlan40")
-    lab.plug(node.namespace, "lan0.40", "vlan40", "10.40.0.2/24")
     client = RawClient(lab, lab.add_client("first", "02:00:00:00:40:01", "vlan40"))
     client.extra = [(12, b"first-one")]
     browser.enter(node, "admin", "networks")

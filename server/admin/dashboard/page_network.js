@@ -102,12 +102,12 @@ function toldOf(map) {
 
 function rangesOf(map) {
   return h("section", { class: "card" }, h("h2", {}, "Ranges for new machines"), h("ul", { class: "plain-list ranges" }, map.pools.map((p) => {
-    const use = state.status.pools?.find((row) => row.first_address === p.first);
+    const reserved = state.status.pools?.find((row) => row.first_address === p.first)?.reserved;
     const own = [p.classes.length && `only for ${listed(p.classes)}`, p.lease_s !== map.lease_s && `lease ${leaseOf(p.lease_s)}`,
       ...p.options.map((o) => `${optionName(o)} ${o.values.join(", ")}`)].filter(Boolean).join("; ");
-    return h("li", {}, h("span", {}, link(p.first, to("address", p.first)), ` to ${p.last}`), use && [strip(use.size - use.free, use.size),
-      h("small", {}, `${count(use.used)} of ${count(use.size)} used, ${use.reserved ? `${count(use.reserved)} reserved, ` : ""}${count(use.free)} free`)],
-    own && h("small", {}, capital(own)));
+    return h("li", {}, h("span", {}, link(p.first, to("address", p.first)), ` to ${p.last}`), strip(p.used, p.size),
+      h("small", {}, `${count(p.used)} of ${count(p.size)} used, ${count(p.free)} free`, reserved > 0 && `; ${count(reserved)} more reserved`),
+      own && h("small", {}, capital(own)));
   }), map.n_pools > map.pools.length && h("li", {}, `and ${count(map.n_pools - map.pools.length)} more`)));
 }
 

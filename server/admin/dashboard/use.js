@@ -3,7 +3,6 @@
 import { draw, h, svg } from "./dom.js";
 import { toNumber, toSubnet } from "./address.js";
 import { sql } from "./ask.js";
-import { state } from "./state.js";
 import { count, sentence, span } from "./words.js";
 
 const STEPS = 96, ENOUGH = 12; // to see a pace in them
@@ -54,9 +53,8 @@ let whole, past = {};
 
 // Asks once for each step of the chart, and lets the page go on meanwhile: a long history takes seconds.
 function show() {
-  const pool = state.status.pools?.find((p) => p.first_address === range.value);
-  const map = pool ? { ...whole, ...pool, n_pools: 1, pools: [{ first: pool.first_address, last: pool.last_address }] } : whole;
-  const step = SPANS[over.value] / STEPS, key = JSON.stringify([map.pools, step, Math.floor(Date.now() / step)]);
+  const pool = whole.pools.find((p) => p.first === range.value), map = pool ? { ...whole, ...pool, n_pools: 1, pools: [pool] } : whole;
+  const step = SPANS[over.value] / STEPS, key = JSON.stringify([map.pools.map((p) => [p.first, p.last]), step, Math.floor(Date.now() / step)]);
   if (past.key !== key) {
     const asked = past = { key };
     read(map, step).then((line) => { asked.line = line; }, (error) => { asked.failure = sentence(error.message); }).then(show);
