@@ -5,7 +5,7 @@
  * Own - scoped release of owned objects
  *
  * `CLEANUP(x_freep) struct x *x = NULL;` frees x when the scope ends, unless it was
- * handed over: `*ret_x = x; x = NULL;`. Constructors use one `fail:` label instead.
+ * handed over: `*ret = x; x = NULL;`. Constructors use one `fail:` label instead.
  */
 #define CLEANUP(fn) __attribute__((cleanup(fn)))
 
@@ -21,25 +21,25 @@
  * Defines x_new() and x_free() of a struct x that is one block of memory. It begins as zeros, and
  * its pages are taken as they are used.
  */
-#define DEFINE_BLOCK(x)                        \
-    int x##_new(struct x **ret_x)              \
-    {                                          \
-        *ret_x = calloc(1, sizeof **ret_x);    \
-        return *ret_x == NULL ? ERR_NOMEM : 0; \
-    }                                          \
+#define DEFINE_BLOCK(x)                      \
+    int x##_new(struct x **ret)              \
+    {                                        \
+        *ret = calloc(1, sizeof **ret);      \
+        return *ret == NULL ? ERR_NOMEM : 0; \
+    }                                        \
     DEFINE_BLOCK_FREE(x)
 
 /* The same with a `seed`, which keeps strangers from choosing keys that fall into one place. */
-#define DEFINE_SEEDED_BLOCK(x)                   \
-    int x##_new(struct x **ret_x, uint64_t seed) \
-    {                                            \
-        *ret_x = calloc(1, sizeof **ret_x);      \
-        if (*ret_x == NULL) {                    \
-            return ERR_NOMEM;                    \
-        }                                        \
-        (*ret_x)->seed = seed;                   \
-        return 0;                                \
-    }                                            \
+#define DEFINE_SEEDED_BLOCK(x)                 \
+    int x##_new(struct x **ret, uint64_t seed) \
+    {                                          \
+        *ret = calloc(1, sizeof **ret);        \
+        if (*ret == NULL) {                    \
+            return ERR_NOMEM;                  \
+        }                                      \
+        (*ret)->seed = seed;                   \
+        return 0;                              \
+    }                                          \
     DEFINE_BLOCK_FREE(x)
 
 #define DEFINE_BLOCK_FREE(x)        \

@@ -33,28 +33,31 @@ static bool has_link(const struct replica *r, uint32_t node, struct bytes networ
     return false;
 }
 
+/* The members, and where it is noted what each serves. */
+struct survey {
+    struct arena *arena;
+    const struct replica_peer *peers;
+    unsigned n;
+    struct served_member *members;
+};
+
 /* Notes of each member that has a link there whether it answers. */
 static void look_at(
-    const struct admin_sources *sources,
-    struct arena *arena,
-    const struct replica_peer *peers,
-    unsigned n,
-    struct bytes network,
-    struct served_member *ret)
+    const struct admin_sources *sources, struct bytes network, const struct survey *t)
 {
     struct serving_view view = { .n = 0 };
 
     replica_serving(sources->replica, network, &view);
-    for (unsigned i = 0; i < n; i++) {
+    for (unsigned i = 0; i < t->n; i++) {
         for (unsigned k = 0; k < view.n; k++) {
-            if (view.nodes[k].node != peers[i].node ||
-                !has_link(sources->replica, peers[i].node, network)) {
+            if (view.nodes[k].node != t->peers[i].node ||
+                !has_link(sources->replica, t->peers[i].node, network)) {
                 continue;
             }
             if (answers(sources, &view.nodes[k], network)) {
-                ret[i].n_served++;
+                t->members[i].n_served++;
             } else {
-                status_add(arena, &ret[i].missing, network);
+                status_add(t->arena, &t->members[i].missing, network);
             }
         }
     }
@@ -81,7 +84,7 @@ void served_look(
                 is_new = !has_link(sources->replica, peers[before].node, network);
             }
             if (is_new) {
-                look_at(sources, arena, peers, n, network, ret);
+                look_at(sources, network, &(struct survey){ arena, peers, n, ret });
             }
         }
     }

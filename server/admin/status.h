@@ -103,7 +103,7 @@ void status_add(struct arena *arena, struct status_texts *list, struct bytes tex
 /* Makes the object of @record, which has this shape. */
 json_t *status_json(const struct status_shape *shape, const void *record);
 
-json_t *status_json_list(const struct status_shape *shape, const void *list);
+json_t *status_json_list(const struct status_shape *shape, const void *value);
 
 /* Fills in @ret_record from an object with the names of its members; what lacks is 0. All of it
  * lives in @arena. */

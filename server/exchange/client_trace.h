@@ -34,7 +34,7 @@ struct client_trace {
 };
 
 int client_traces_new(struct client_traces **ret_traces, uint64_t seed);
-struct client_traces *client_traces_free(struct client_traces *t);
+struct client_traces *client_traces_free(struct client_traces *traces);
 
 /* Notes how the message of @h ended, which is of @kind and about @address. */
 void client_trace_note(

@@ -81,14 +81,13 @@ static void init_limits(struct exchanges *x)
 /* Memory is all that they can lack. */
 static int new_memory(struct exchanges *x, uint64_t seed)
 {
-#define MEMORY(type, name, arguments) \
-    if (type##_new arguments != 0) {  \
-        return ERR_NOMEM;             \
-    }
+    int failures = 0;
+
+#define MEMORY(type, name, arguments) failures += type##_new arguments != 0;
 #include "server/exchange/memory.def"
 #undef MEMORY
     x->current = calloc(1, sizeof *x->current);
-    return x->current == NULL ? ERR_NOMEM : 0;
+    return failures > 0 || x->current == NULL ? ERR_NOMEM : 0;
 }
 
 int exchanges_new(
@@ -97,23 +96,23 @@ int exchanges_new(
     const struct proposer_port *proposer,
     const struct exchange_port *port)
 {
-    struct exchanges *x = calloc(1, sizeof *x);
+    struct exchanges *x = NULL;
     uint64_t seed = 0;
-    int r = x == NULL ? ERR_NOMEM : 0;
 
-    if (r == 0 && getrandom(&seed, sizeof seed, 0) != (ssize_t)sizeof seed) {
-        r = ERR_IO;
+    if (getrandom(&seed, sizeof seed, 0) != (ssize_t)sizeof seed) {
+        return ERR_IO;
     }
-    if (r == 0) {
-        r = new_memory(x, seed);
-    }
-    if (r != 0) {
-        exchanges_free(x);
-        return r;
+    x = calloc(1, sizeof *x);
+    if (x == NULL) {
+        return ERR_NOMEM;
     }
     x->store = store;
     x->proposer = *proposer;
     x->port = *port;
+    if (new_memory(x, seed) != 0) {
+        exchanges_free(x);
+        return ERR_NOMEM;
+    }
     init_limits(x);
     exchange_learn_relays(x);
     *ret_exchanges = x;

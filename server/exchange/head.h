@@ -133,7 +133,7 @@ struct exchanges {
 /* ---- waiting.c */
 
 int waiting_table_new(struct waiting_table **ret_table, uint64_t seed);
-struct waiting_table *waiting_table_free(struct waiting_table *t);
+struct waiting_table *waiting_table_free(struct waiting_table *table);
 
 /* Finds the exchange of the same client that waits for a result of the same verdict, or NULL. */
 struct waiting *waiting_find(const struct waiting_table *t, const struct exchange_head *h);
@@ -159,7 +159,7 @@ struct deferred_message {
 };
 
 int deferred_table_new(struct deferred_table **ret_table, uint64_t seed);
-struct deferred_table *deferred_table_free(struct deferred_table *t);
+struct deferred_table *deferred_table_free(struct deferred_table *table);
 
 /* Keeps the message of @h if it was left to another node; forgets the client's earlier one. */
 void deferred_note(

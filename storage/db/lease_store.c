@@ -59,9 +59,9 @@ static bool read_state(struct db *db, enum db_statement s, enum lease_state *ret
 {
     struct bytes text = db_column_bytes(db, s, 1);
 
-    for (enum lease_state state = LEASE_BOUND; state <= LEASE_REVOKED; state++) {
-        if (bytes_equal(text, bytes_of_text(lease_state_name(state)))) {
-            *ret_state = state;
+    for (int state = LEASE_BOUND; state <= LEASE_REVOKED; state++) {
+        if (bytes_equal(text, bytes_of_text(lease_state_name((enum lease_state)state)))) {
+            *ret_state = (enum lease_state)state;
             return true;
         }
     }

@@ -305,9 +305,7 @@ static void assert_same_quarantine(
 
 static void assert_same(const struct command *a, const struct command *b)
 {
-    assert_int_equal(a->origin, b->origin);
-    assert_int_equal(a->boot_id, b->boot_id);
-    assert_int_equal(a->sequence, b->sequence);
+    assert_true(a->origin == b->origin && a->boot_id == b->boot_id && a->sequence == b->sequence);
     assert_int_equal(a->kind, b->kind);
     switch (a->kind) {
     case COMMAND_BIND:
