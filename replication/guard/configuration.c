@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "base/err.h"
 #include "replication/guard/state.h"
 
 /*
@@ -183,7 +184,7 @@ static void put_back(struct guard *g, const struct guard_configuration *c)
             &fresh, c->servers[i].id, c->servers[i].address, c->servers[i].role);
     }
     if (r != 0) {
-        guard_fatal(g, "no memory for a configuration");
+        guard_fatal(g, err_str(ERR_NOMEM));
     }
     raft_configuration_close(&g->raft->configuration);
     g->raft->configuration = fresh;

@@ -1,6 +1,8 @@
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/check.h"
+#include "base/err.h"
 #include "replication/guard/state.h"
 
 /*
@@ -88,6 +90,15 @@ static void count_once(struct guard *g, const struct guard_append *a)
     }
 }
 
+/* Ends the node. raft_uv calls it an error of the disk when the kernel has no memory for the writer
+ * of a new segment, and only its message tells. */
+static void fail_append(struct guard *g, int status, const char *reason)
+{
+    bool lacks_memory = status == RAFT_NOMEM || strstr(g->raft->io->errmsg, "memory") != NULL;
+
+    guard_fatal(g, lacks_memory ? err_str(ERR_NOMEM) : reason);
+}
+
 static void append_done(struct raft_io_append *req, int status)
 {
     struct guard_append *a = req->data;
@@ -96,7 +107,7 @@ static void append_done(struct raft_io_append *req, int status)
     struct guard *g = a->guard;
 
     if (status != 0 && g->raft->state != RAFT_UNAVAILABLE && guard_acts(g, GUARD_APPEND_FATAL)) {
-        guard_fatal(g, "a write to the Raft log failed");
+        fail_append(g, status, "a write to the Raft log failed");
     }
     take_off(&g->disk.in_flight, a);
     guard_hang_ends(g, a);
@@ -147,7 +158,7 @@ int guard_append(
         take_off(&g->disk.in_flight, a);
         put_on(&g->disk.pool, a);
         if (guard_acts(g, GUARD_APPEND_FATAL)) {
-            guard_fatal(g, r == RAFT_NOMEM ? "out of memory" : "the Raft log takes no more writes");
+            fail_append(g, r, "the Raft log takes no more writes");
         }
     }
     return r;
