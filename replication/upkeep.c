@@ -68,7 +68,8 @@ bool replica_has_majority(const struct replica *r)
 
 bool replica_is_starting(const struct replica *r)
 {
-    return !r->upkeep.has_served && instant_before(replica_now(r), r->upkeep.starting_until);
+    return !(r->upkeep.has_served && r->membership.is_formed) &&
+           instant_before(replica_now(r), r->upkeep.starting_until);
 }
 
 static void note_current(struct replica *r)

@@ -153,7 +153,9 @@ int64_t replica_time_behind(const struct replica *r)
 {
     int64_t ahead_ms = 0;
 
-    if (store_has(r->store, FEATURE_STEADY_TIME) || look(r, &ahead_ms) == 0) {
+    /* A node that lacks the newest entries knows neither cluster time nor the feature level. */
+    if (!replica_has_majority(r) || !replica_is_caught_up(r) ||
+        store_has(r->store, FEATURE_STEADY_TIME) || look(r, &ahead_ms) == 0) {
         return 0;
     }
     return ahead_ms > DIFFERS_MS * 2 ? ahead_ms : 0;
