@@ -14,6 +14,7 @@ enum { PROBES_MAX = 64 }; /* addresses looked for at one time; more are offered 
 
 struct probe_result {
     bool is_in_use;
+    bool was_cut;             /* the link went down meanwhile: silence tells nothing */
     struct hardware hardware; /* of who uses it; n == 0 when it was not seen */
 };
 

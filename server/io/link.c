@@ -34,6 +34,24 @@ static bool is_bridge_port(const char *name)
     return access(path, F_OK) == 0;
 }
 
+static unsigned flags_of(int fd, const char name[IFNAMSIZ])
+{
+    struct ifreq request = { .ifr_ifindex = 0 };
+
+    memcpy(request.ifr_name, name, IFNAMSIZ);
+    return ioctl(fd, SIOCGIFFLAGS, &request) == 0 ? (unsigned short)request.ifr_flags : 0;
+}
+
+static bool is_up(unsigned flags)
+{
+    return (flags & (IFF_UP | IFF_RUNNING)) == (IFF_UP | IFF_RUNNING);
+}
+
+bool link_is_up(int fd, const char name[IFNAMSIZ])
+{
+    return is_up(flags_of(fd, name));
+}
+
 /* Asks for all but the addresses; an interface that is not there leaves @ret_link zero. */
 static void read_interface(int fd, const char *name, struct link_state *ret_link)
 {
@@ -47,12 +65,11 @@ static void read_interface(int fd, const char *name, struct link_state *ret_link
     ret_link->index = (unsigned)request.ifr_ifindex;
     (void)ioctl(fd, SIOCGIFNAME, &request); /* addresses are told by the first name */
     memcpy(ret_link->name, request.ifr_name, IFNAMSIZ);
-    if (ioctl(fd, SIOCGIFFLAGS, &request) == 0) {
-        const unsigned wanted = IFF_UP | IFF_RUNNING;
 
-        ret_link->is_up = ((unsigned)(unsigned short)request.ifr_flags & wanted) == wanted;
-        ret_link->is_segment = (request.ifr_flags & (IFF_BROADCAST | IFF_NOARP)) == IFF_BROADCAST;
-    }
+    unsigned flags = flags_of(fd, ret_link->name);
+
+    ret_link->is_up = is_up(flags);
+    ret_link->is_segment = (flags & (IFF_BROADCAST | IFF_NOARP)) == IFF_BROADCAST;
     ret_link->mtu = ioctl(fd, SIOCGIFMTU, &request) == 0 && request.ifr_mtu > 0
                         ? (unsigned)request.ifr_mtu
                         : LINK_MTU_DEFAULT;

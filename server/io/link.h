@@ -54,6 +54,9 @@ int link_read(
 /* Lists the addresses of this machine with their interfaces. Returns 0 or ERR_IO. */
 int link_read_addresses(struct addresses *kernel, struct interface_addresses *ret_addresses);
 
+/* Asks the kernel through @fd, any socket, whether the interface is on and has a carrier now. */
+bool link_is_up(int fd, const char name[IFNAMSIZ]);
+
 bool own_addresses_contain(const struct own_addresses *own, struct ip4 address);
 void own_addresses_free(struct own_addresses *own);
 

@@ -27,6 +27,7 @@ struct question {
     uv_timer_t timer;
     struct neighbours *all;
     unsigned index; /* the interface's */
+    char name[IFNAMSIZ];
     uint8_t mac[PROBE_MAC_SIZE];
     bool is_own;      /* the address is this machine's */
     unsigned left_ms; /* the rest of the wait, when the timer ends */
@@ -236,7 +237,8 @@ static void on_timer(uv_timer_t *timer)
     if (!q->is_own && is_answered(q)) {
         return;
     }
-    if (q->left_ms > 0) {
+    result.was_cut = !q->is_own && !link_is_up(q->all->icmp, q->name);
+    if (q->left_ms > 0 && !result.was_cut) {
         ask_once(q);
         return;
     }
@@ -268,6 +270,7 @@ bool neighbours_ask(struct neighbours *n, const struct neighbour_place *place, s
     }
     q->probe = p;
     q->index = link->index;
+    memcpy(q->name, link->name, sizeof q->name);
     memcpy(q->mac, link->mac, sizeof q->mac);
     q->is_own = own_addresses_contain(place->own, p->address);
     q->left_ms = q->is_own ? 0 : p->wait_ms;

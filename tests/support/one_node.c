@@ -324,7 +324,7 @@ void one_node_confirm(struct one_node *o, bool is_current)
 void one_node_probed(struct one_node *o, const struct hardware *hardware)
 {
     struct probe *asked[PROBES_MAX];
-    struct probe_result result = { .is_in_use = hardware != NULL };
+    struct probe_result result = { .is_in_use = hardware != NULL, .was_cut = o->loses_link };
     unsigned n = o->n_probes;
 
     memcpy(asked, o->probes, n * sizeof asked[0]);

@@ -33,6 +33,7 @@ struct one_node {
 
     struct ip4 second_local; /* this node's other address on the link; IP4_ANY: none */
     bool cannot_probe;       /* the network cannot be asked */
+    bool loses_link;         /* while it asks */
     unsigned n_probes;       /* that wait for one_node_probed() */
     struct probe *probes[PROBES_MAX];
 

@@ -12,6 +12,7 @@
  *                   +-> somebody: into quarantine by the log; decided again, and asked again
  *                   +-> no time is left: silence, if several hosts have answered: the client's next
  *                   |   message goes on. One alone may answer for every address: offered unseen
+ *                   +-> the link goes down: silence, for another node to answer
  *                   +-> cannot ask: offered unseen, and counted
  *
  * One node asks, the one that answers the client, and never at a REQUEST (rule 42). What it finds
@@ -171,8 +172,12 @@ static void on_probed(struct probe *p, const struct probe_result *found)
 
     if (exchange_take_up(x, w)) {
         e->probed = w;
-        note(x, e, p, found);
-        exchange_resume(x, w);
+        if (found->was_cut) {
+            exchange_silence(e, REASON_PROBING);
+        } else {
+            note(x, e, p, found);
+            exchange_resume(x, w);
+        }
     }
     exchange_end_wait(x, x->probing, w);
 }
