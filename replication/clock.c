@@ -25,6 +25,13 @@ struct instant clock_estimate(const struct cluster_clock *c, struct instant stea
                               : instant_max(applied, moved_on(c->stamped, c->stamped_at, steady));
 }
 
+struct instant clock_next_stamp(const struct cluster_clock *c, struct instant steady)
+{
+    struct instant t = clock_estimate(c, steady);
+
+    return c->stamped.ms == 0 ? instant_max(t, instant_add_ms(c->base, 1)) : t;
+}
+
 void clock_stamped(struct cluster_clock *c, struct instant t, struct instant steady)
 {
     require(!instant_before(t, c->stamped));

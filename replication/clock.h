@@ -33,6 +33,10 @@ void clock_set(struct cluster_clock *c, struct instant cluster_time, struct inst
  * it wrote an entry, not from when a majority had it: else it would stand still under load. */
 struct instant clock_estimate(const struct cluster_clock *c, struct instant steady);
 
+/* Returns the time for a leader's next entry. The first of a term is later than all before it: a
+ * message that came during the election must be older than this entry. */
+struct instant clock_next_stamp(const struct cluster_clock *c, struct instant steady);
+
 /* Notes that this leader has put @t into an entry at @steady. */
 void clock_stamped(struct cluster_clock *c, struct instant t, struct instant steady);
 

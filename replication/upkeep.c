@@ -28,10 +28,8 @@ static struct instant first_stamp(const struct replica *r)
 
 struct instant upkeep_stamp(const struct replica *r)
 {
-    struct instant stamp = clock_estimate(&r->clock, replica_now(r));
-
     return store_cluster_time(r->store).ms == 0 ? instant_max(r->clock.stamped, first_stamp(r))
-                                                : stamp;
+                                                : clock_next_stamp(&r->clock, replica_now(r));
 }
 
 static bool has_caught_up(const struct replica *r)

@@ -71,6 +71,12 @@ sim_test(leasehold-sim office ARGS --office SEEDS 6032 6032)
 sim_test(leasehold-sim office ARGS --office SEEDS 333 333)
 # The log refuses what was on offer, and clients wait beside free addresses.
 sim_test(leasehold-sim office ARGS --office SEEDS 900444 900444)
+# A node loses its cable while it looks for the holder of an address, and takes that for silence.
+sim_test(leasehold-sim office ARGS --office SEEDS 901713 901713)
+# The cluster has lost time, and an old REQUEST ends the lease that its client has just got.
+sim_test(leasehold-sim office ARGS --office SEEDS 900705 900705)
+# The operator's blocks come into force after all nodes have started again.
+sim_test(leasehold-sim office ARGS --office SEEDS 901673 901673)
 # A node that had stood still promised more than the hold, though another one told it the time.
 sim_test(leasehold-sim clocks ARGS --clocks SEEDS 900316 900316)
 # A client chooses a member that the node has not heard since its start.

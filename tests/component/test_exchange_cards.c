@@ -135,6 +135,23 @@ TEST(rule_61_a_copy_of_a_machine_that_runs_gets_an_address_of_its_own_and_goes_o
     assert_int_equal(machine_renew(1, laptop, first), MESSAGE_ACK);
 }
 
+TEST(silence_on_a_link_that_went_down_takes_no_address_from_a_copy)
+{
+    struct ip4 first;
+
+    detect(CONFLICT_DETECTION_ARP);
+    first = machine_obtain_seen(1, laptop, NULL);
+    one_node_wait(&node, 1000);
+    node.loses_link = true;
+    machine_select(2, laptop, first);
+    assert_int_equal(node.n_probes, 1);
+    one_node_probed(&node, NULL);
+    assert_int_equal(node.n_queued + node.n_probes, 0);
+    node.loses_link = false;
+    assert_int_not_equal(machine_obtain_seen(2, laptop, &first_card).value, first.value);
+    assert_int_equal(machine_row(first)->hw_address.at[5], 1);
+}
+
 TEST(an_address_whose_holder_has_answered_is_free_again_when_his_lease_is_over)
 {
     struct ip4 only = lan_address(1, 100);
@@ -344,6 +361,54 @@ TEST(below_level_4_every_card_gets_an_address_of_its_own)
     assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
 }
 
+/* --- messages that wait while no majority is there --- */
+
+/* The next leader goes on from the last entry, and begins with a Bind that another node sent. */
+static void lose_time_and_bind(const struct lease *row, struct ip4 address, int64_t ms)
+{
+    const struct command c = {
+        .kind = COMMAND_BIND,
+        .bind = { .address = address,
+                 .client_key = row->client_key,
+                 .hw_type = row->hw_type,
+                 .hw_address = row->hw_address,
+                 .lease = { 600 },
+                 .hold = { 900 },
+                 .server_id = row->server_id },
+    };
+
+    node.cluster_time = instant_add_ms(store_cluster_time(node.store), 1);
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    one_node_wait(&node, ms);
+    one_node_commit(&node);
+    assert_int_equal(machine_row(address)->state, LEASE_BOUND);
+}
+
+TEST(an_old_request_ends_no_later_lease_when_the_cluster_has_lost_time)
+{
+    struct ip4 first = machine_obtain(1, "", IP4_ANY);
+
+    one_node_wait(&node, 10000);
+    (void)client_say(&node, client_selecting(1, first, lan_address(1, 1)));
+    assert_int_equal(node.n_queued, 1);
+    lose_time_and_bind(machine_row(first), lan_address(1, first.value % 2 ? 100 : 101), 0);
+    assert_int_equal(count_of(REASON_STALE), 1);
+}
+
+TEST(an_old_release_ends_no_later_renewal_when_the_cluster_has_lost_time)
+{
+    struct ip4 address = machine_obtain(1, "", IP4_ANY);
+    const struct client_says release = {
+        .type = MESSAGE_RELEASE, .client = 1, .ciaddr = address, .is_unicast = true
+    };
+
+    one_node_wait(&node, 2000);
+    (void)client_say(&node, release);
+    assert_int_equal(node.n_queued, 1);
+    lose_time_and_bind(machine_row(address), address, 1500);
+    assert_int_equal(count_of(REASON_STALE), 1);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -353,6 +418,7 @@ int main(void)
         CASE(a_node_that_cannot_look_takes_no_address_from_another_card),
         CASE(rule_61_a_machine_with_a_new_card_keeps_its_address_when_nobody_answers_for_it),
         CASE(rule_61_a_copy_of_a_machine_that_runs_gets_an_address_of_its_own_and_goes_on_with_it),
+        CASE(silence_on_a_link_that_went_down_takes_no_address_from_a_copy),
         CASE(an_address_whose_holder_has_answered_is_free_again_when_his_lease_is_over),
         CASE(of_many_copies_one_is_asked_whether_it_runs),
         CASE(an_address_that_a_copy_was_found_to_use_is_free_as_soon_as_that_gives_it_back),
@@ -362,6 +428,8 @@ int main(void)
         CASE(rule_61_a_machine_with_a_new_card_returns_to_the_address_that_it_has),
         CASE(
             where_nobody_can_look_a_new_card_gets_the_address_of_the_old_one_when_no_other_is_free),
+        CASE(an_old_request_ends_no_later_lease_when_the_cluster_has_lost_time),
+        CASE(an_old_release_ends_no_later_renewal_when_the_cluster_has_lost_time),
 #undef CASE
         cmocka_unit_test_setup_teardown(
             below_level_4_every_card_gets_an_address_of_its_own,

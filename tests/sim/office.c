@@ -227,12 +227,13 @@ static void hang_disk(void *data)
 
 /* ---- the end */
 
+/* Goes on to the end: nodes that replay their logs look tidy before they come to the blocks. */
 static void tidy_up(void *data)
 {
     struct world *w = data;
     struct node *n = any_alive(w);
 
-    if (office_is_tidy(w)) {
+    if (lan_is_hushed(w->lan)) {
         return;
     }
     later(w, TIDY_MS, tidy_up);
@@ -257,7 +258,8 @@ bool office_is_tidy(const struct world *w)
     bool is_tidy = true;
 
     for (unsigned i = 1; i <= w->n_nodes && is_on; i++) {
-        is_tidy = is_tidy && node_is_alive(w->nodes[i]) && is_node_tidy(w->nodes[i]);
+        is_tidy = is_tidy && node_is_alive(w->nodes[i]) &&
+                  replica_is_caught_up(node_replica(w->nodes[i])) && is_node_tidy(w->nodes[i]);
     }
     return is_tidy;
 }

@@ -113,6 +113,13 @@ static void note_bind(
 
     if (lease_table_find(store_leases(s), b->address, &l) && is_held_for_client(&l) &&
         bytes_equal(l.hw_address, b->hw_address) && !instant_before(l.expires_at, end)) {
+        world_say(
+            r->world,
+            "entry %llu of cluster time %lld binds %u to client %llu",
+            (unsigned long long)index,
+            (long long)store_cluster_time(s).ms,
+            b->address.value & 0xff,
+            (unsigned long long)client_of(b->hw_address, b->client_key));
         p->binds[p->n_binds++ % BINDS_KEPT] =
             (struct accepted){ index,
                                client_of(b->hw_address, b->client_key),

@@ -141,6 +141,7 @@ void world_say(const struct world *w, const char *format, ...)
     (void)printf("%8lld ", (long long)w->queue.now);
     (void)vprintf(format, args);
     (void)printf("\n");
+    (void)fflush(stdout); /* keeps its place among the lines of the nodes' log */
     va_end(args);
 }
 

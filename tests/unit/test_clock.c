@@ -68,6 +68,17 @@ TEST(what_was_stamped_in_another_term_is_forgotten)
     assert_int_equal(stamp(&c, 1001), 50001);
 }
 
+TEST(the_first_entry_of_a_term_is_later_than_the_last_one_and_no_other_has_to_be)
+{
+    struct cluster_clock c = clock_at_50000();
+    const struct instant now = { 1000 };
+
+    assert_int_equal(clock_next_stamp(&c, now).ms, 50001);
+    clock_stamped(&c, (struct instant){ 50001 }, now);
+    clock_set(&c, (struct instant){ 50001 }, now);
+    assert_int_equal(clock_next_stamp(&c, now).ms, 50001);
+}
+
 TEST(a_command_of_its_own_tells_a_node_how_late_it_is_at_most)
 {
     struct cluster_clock c = clock_at_50000();
@@ -124,6 +135,8 @@ int main(void)
         cmocka_unit_test(rule_69_it_does_not_go_back_when_the_steady_clock_seems_to),
         cmocka_unit_test(cluster_time_does_not_stand_still_under_load),
         cmocka_unit_test(what_was_stamped_in_another_term_is_forgotten),
+        cmocka_unit_test(
+            the_first_entry_of_a_term_is_later_than_the_last_one_and_no_other_has_to_be),
         cmocka_unit_test(a_command_of_its_own_tells_a_node_how_late_it_is_at_most),
         cmocka_unit_test(the_latest_word_counts_whatever_comes_after_it),
         cmocka_unit_test(who_has_stood_still_hears_from_another_node_how_late_it_is),

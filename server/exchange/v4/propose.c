@@ -64,6 +64,20 @@ static struct instant received_at(const struct exchange *e, struct instant clust
     return (struct instant){ cluster_time.ms - (age > 0 ? age : 0) };
 }
 
+/*
+ * Makes @received earlier than every entry that this node has not applied. Its estimate runs ahead
+ * when the cluster loses time, and an old message would then undo what the client got later. An
+ * older leader's time may catch up instead, and its holds count from the estimate.
+ */
+static struct instant before_unapplied(
+    const struct exchanges *x, const struct exchange *e, struct instant received)
+{
+    struct instant bound = instant_add_ms(store_cluster_time(x->store), 1);
+    bool is_steady = store_has(x->store, FEATURE_STEADY_TIME) || e->head.view.knows_holds;
+
+    return is_steady && instant_before(bound, received) ? bound : received;
+}
+
 static struct release_command release_of(
     const struct exchanges *x, const struct exchange *e, struct instant received)
 {
@@ -306,6 +320,7 @@ void exchange_propose(struct exchanges *x, struct exchange *e, struct instant cl
         exchange_silence(e, REASON_LIMITED);
         return;
     }
+    received = before_unapplied(x, e, received);
     if (is_bind) {
         c.kind = COMMAND_BIND;
         c.bind = bind_of(
