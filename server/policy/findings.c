@@ -38,6 +38,7 @@ struct body {
 struct findings {
     uint64_t seed;
     struct instant turn_until;
+    uint64_t noted[FINDINGS_KEPT / 64]; /* a bit for each place that may be of this node */
     struct head heads[FINDINGS_KEPT];
     struct body bodies[FINDINGS_KEPT]; /* memory is taken as it is used */
     struct finding telling[FINDINGS_MAX];
@@ -136,6 +137,8 @@ void findings_note(struct findings *f, const struct finding *one, struct instant
     put(f, i, 0, one);
     f->heads[i].hash = hash;
     f->heads[i].at = now;
+    f->noted[i / 64] |= UINT64_C(1) << i % 64;
+    f->heads[i].is_in_turn = is_known && f->heads[i].is_in_turn;
     f->heads[i].is_untold = one->kind == FINDING_REFUSED && (!is_known || f->heads[i].is_untold);
     f->bodies[i].since = is_known ? f->bodies[i].since : now;
     f->bodies[i].finding.count = count + (count < UINT32_MAX);
@@ -162,24 +165,41 @@ static void tell(const struct findings *f, unsigned i, struct instant now, struc
     ret_told->since_ms = (uint64_t)(now.ms - f->bodies[i].since.ms);
 }
 
-static bool is_own(const struct head *h, struct instant now)
+/* The places of what this node has found itself, in their order. */
+struct own {
+    unsigned n;
+    uint16_t at[FINDINGS_KEPT];
+};
+
+static void list_own(struct findings *f, struct instant now, struct own *ret_own)
 {
-    return h->node == 0 && counts(h, now);
+    ret_own->n = 0;
+    for (unsigned word = 0; word < FINDINGS_KEPT / 64; word++) {
+        for (uint64_t bits = f->noted[word]; bits != 0; bits &= bits - 1) {
+            unsigned i = word * 64 + (unsigned)__builtin_ctzll(bits);
+
+            if (f->heads[i].node == 0 && counts(&f->heads[i], now)) {
+                ret_own->at[ret_own->n++] = (uint16_t)i;
+            } else {
+                f->noted[word] &= ~(UINT64_C(1) << i % 64);
+            }
+        }
+    }
 }
 
 /* Gives up to @room refusals their turn that have had none. A turn outlasts the time between two
  * messages, because not each status that is made is sent. */
-static void take_turn(struct findings *f, unsigned room, struct instant now)
+static void take_turn(struct findings *f, const struct own *own, unsigned room, struct instant now)
 {
     unsigned n = 0;
 
-    for (unsigned i = 0; i < FINDINGS_KEPT; i++) {
-        f->heads[i].is_in_turn = false;
+    for (unsigned k = 0; k < own->n; k++) {
+        f->heads[own->at[k]].is_in_turn = false;
     }
-    for (unsigned k = 0; k < 2 * FINDINGS_KEPT && n < room; k++) { /* the new ones, then all */
-        struct head *h = &f->heads[k % FINDINGS_KEPT];
+    for (unsigned k = 0; k < 2 * own->n && n < room; k++) { /* the new ones, then all */
+        struct head *h = &f->heads[own->at[k % own->n]];
 
-        if (h->is_untold && is_own(h, now) && (k >= FINDINGS_KEPT || now.ms - h->at.ms < NEW_MS)) {
+        if (h->is_untold && (k >= own->n || now.ms - h->at.ms < NEW_MS)) {
             h->is_untold = false;
             h->is_in_turn = true;
             n++;
@@ -202,28 +222,25 @@ static unsigned round_of(const struct head *h, struct instant now)
 void findings_tell(struct findings *f, struct instant now, struct heard *ret_heard)
 {
     unsigned from = (unsigned)(now.ms / TURN_MS * OLD_IN_TURN % FINDINGS_KEPT);
-    unsigned n = 0, n_own = 0;
+    unsigned n = 0, first_old = 0;
+    struct own own;
 
-    for (unsigned round = 0; round < ROUNDS && (round == 0 || n_own > 0); round++) {
+    list_own(f, now, &own);
+    for (unsigned round = 0; round < ROUNDS && own.n > 0; round++) {
         if (round == 1 && !instant_before(now, f->turn_until)) {
-            take_turn(f, FINDINGS_MAX - n, now);
+            take_turn(f, &own, FINDINGS_MAX - n, now);
         }
-        for (unsigned i = 0; i < FINDINGS_KEPT && n < FINDINGS_MAX; i++) {
-            n_own += is_own(&f->heads[i], now);
-            if (is_own(&f->heads[i], now) && round_of(&f->heads[i], now) == round) {
-                tell(f, i, now, &f->telling[n++]);
+        for (unsigned k = 0; k < own.n && n < FINDINGS_MAX; k++) {
+            if (round_of(&f->heads[own.at[k]], now) == round) {
+                tell(f, own.at[k], now, &f->telling[n++]);
             }
         }
     }
-    for (unsigned k = 0, n_old = 0;
-         k < FINDINGS_KEPT && n_own > 0 && n_old < OLD_IN_TURN && n < FINDINGS_MAX;
-         k++) {
-        const struct head *h = &f->heads[(from + k) % FINDINGS_KEPT];
-
-        if (is_own(h, now)) {
-            tell(f, (from + k) % FINDINGS_KEPT, now, &f->telling[n++]);
-            n_old++;
-        }
+    while (first_old < own.n && own.at[first_old] < from) {
+        first_old++;
+    }
+    for (unsigned k = 0; k < own.n && k < OLD_IN_TURN && n < FINDINGS_MAX; k++) {
+        tell(f, own.at[(first_old + k) % own.n], now, &f->telling[n++]);
     }
     ret_heard->findings = f->telling;
     ret_heard->n_findings = n;

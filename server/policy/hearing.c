@@ -40,6 +40,7 @@ struct missing {
 
 struct source {
     uint64_t key;
+    bool is_taken;
     struct missing by[MEMBERS_MAX];   /* by the place of the teller */
     struct missing left[MEMBERS_MAX]; /* the same of clients that have waited for it in vain */
 };
@@ -51,6 +52,8 @@ struct hearing {
     struct message messages[HEARD_MAX]; /* in their order */
     struct teller tellers[MEMBERS_MAX];
     struct source sources[HEARING_SOURCES];
+    unsigned n_taken;
+    uint16_t taken[HEARING_SOURCES]; /* the places that have a source: mostly few */
 };
 
 int hearing_new(struct hearing **ret_hearing)
@@ -140,9 +143,9 @@ static unsigned teller_of(struct hearing *h, uint32_t node)
             place = i;
         }
     }
-    for (unsigned i = 0; i < HEARING_SOURCES && h->tellers[place].node != 0; i++) {
-        h->sources[i].by[place] = (struct missing){ .n = 0 };
-        h->sources[i].left[place] = (struct missing){ .n = 0 };
+    for (unsigned i = 0; i < h->n_taken; i++) {
+        h->sources[h->taken[i]].by[place] = (struct missing){ .n = 0 };
+        h->sources[h->taken[i]].left[place] = (struct missing){ .n = 0 };
     }
     for (unsigned i = 0; i < h->n; i++) {
         h->messages[i].heard_by &= (uint16_t)~(1u << place);
@@ -166,8 +169,11 @@ static struct source *take_place(struct hearing *h, uint64_t key)
 {
     struct source *s = &h->sources[place_of(key)];
 
-    if (s->key != key) {
-        *s = (struct source){ .key = key };
+    if (!s->is_taken) {
+        h->taken[h->n_taken++] = (uint16_t)(s - h->sources);
+    }
+    if (!s->is_taken || s->key != key) {
+        *s = (struct source){ .key = key, .is_taken = true };
     }
     return s;
 }
@@ -312,8 +318,8 @@ unsigned hearing_deaf(const struct hearing *h, uint64_t source, uint32_t nodes[M
 
 bool hearing_next_relay(const struct hearing *h, unsigned *cursor, struct ip4 *ret_relay)
 {
-    while (*cursor < HEARING_SOURCES) {
-        uint64_t key = h->sources[(*cursor)++].key;
+    while (*cursor < h->n_taken) {
+        uint64_t key = h->sources[h->taken[(*cursor)++]].key;
 
         if (is_relay(key)) {
             *ret_relay = ip4_of((uint32_t)key);
