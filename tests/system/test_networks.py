@@ -62,7 +62,8 @@ def lab():
         made.plug(node.namespace, "lan0.40", "vlan40", "10.40.0.2/24")  # not later: the browser would drop its requests
         give(node, [
             lease("192.168.77.100", hostname="laptop"), lease("192.168.77.101", 7.5),
-            *[lease(a) for a in ("192.168.77.102", "192.168.77.117", "10.11.0.2", "10.11.0.3", "11.20.7.9", "11.20.7.10", "11.39.0.1")],
+            *[lease(a) for a in ("192.168.77.102", "192.168.77.117", "10.11.0.2", "10.11.0.3",
+                                 "11.20.7.9", "11.20.7.10", "11.39.0.1")],
             *[lease(f"172.16.{5 + i // 200}.{i % 200}") for i in range(470)],
             *[lease(f"10.10.1.{i * 37 % 256}", (200 - i) * 0.6, 125) for i in range(200)]])
         request(node, "POST", "/v1/leases/192.168.77.102:block", {"comment": "lost"})
