@@ -108,36 +108,36 @@ static bool is_empty(const struct client_answer *answer)
            0;
 }
 
-/* Returns whether the node knows a machine by @word as @key. It tells no failure. */
-static bool is_known(const struct ctl_line *line, const char *key, const char *word)
+/* Asks for @path, and tells no failure. True when it has rows: then the caller frees them. */
+static bool finds(const struct ctl_line *line, const char *path, struct client_answer *ret_answer)
 {
-    char path[WHO_PATH_MAX] = "/v1/history?limit=1";
-    struct client_answer answer;
     const struct client_request request = {
         .socket = ctl_socket(line), .method = "GET", .path = path, .is_quiet = true
     };
 
-    if (!client_add_argument(path, sizeof path, key, word) ||
-        client_ask(&request, NULL, &answer) != CTL_DONE) {
+    if (client_ask(&request, NULL, ret_answer) != CTL_DONE) {
         return false;
     }
-
-    bool has_rows = !is_empty(&answer);
-
-    client_answer_deinit(&answer);
-    return has_rows;
+    if (is_empty(ret_answer)) {
+        client_answer_deinit(ret_answer);
+        return false;
+    }
+    return true;
 }
 
-/* Takes a word for a part only when no machine is called exactly so: "desk-1" is not "desk-10". */
-static const char *key_of(const struct ctl_line *line)
+/* Takes the word for a part only when no machine was ever called exactly so, whatever the options
+ * select: "desk-1" is not "desk-10". */
+static bool finds_part(
+    const struct ctl_line *line, const char *at, struct client_answer *ret_answer)
 {
-    const char *word = line->n_arguments > 0 ? line->arguments[0] : NULL;
-    struct ip4 address = IP4_ANY;
+    char path[WHO_PATH_MAX] = "/v1/history?limit=1";
 
-    if (word == NULL || ip4_parse(word, &address)) {
-        return "address"; /* as nodes before 0.4 know it */
+    if (client_add_argument(path, sizeof path, "who", line->arguments[0]) &&
+        finds(line, path, ret_answer)) {
+        client_answer_deinit(ret_answer);
+        return false;
     }
-    return !is_known(line, "who", word) && is_known(line, "search", word) ? "search" : "who";
+    return make_path(line, "search", at, path) && finds(line, path, ret_answer);
 }
 
 /* Rows for a program are of leases alone. */
@@ -158,7 +158,9 @@ static void tell_refused(const struct client_answer *answer, enum table_format f
 int ctl_who(const struct ctl_line *line)
 {
     enum table_format format = TABLE_HUMAN;
-    char path[WHO_PATH_MAX], at[AT_MAX];
+    char path[WHO_PATH_MAX], utc[AT_MAX];
+    struct ip4 address = IP4_ANY;
+    bool is_word = line->n_arguments > 0 && !ip4_parse(line->arguments[0], &address);
     struct client_answer answer;
     const struct client_request request = { .socket = ctl_socket(line),
                                             .method = "GET",
@@ -173,11 +175,16 @@ int ctl_who(const struct ctl_line *line)
             CTL_USAGE,
             "expected an address, hardware address or host name, --hw-address or --client-id");
     }
-    if (!make_path(line, key_of(line), read_at(line->values[CTL_OPTION_AT], at), path)) {
+
+    const char *at = read_at(line->values[CTL_OPTION_AT], utc);
+
+    if (!make_path(line, is_word ? "who" : "address", at, path)) { /* nodes before 0.4 lack "who" */
         return ctl_fail(CTL_USAGE, "the command line is too long");
     }
 
-    int exit = client_ask(&request, NULL, &answer);
+    int exit = is_word && (finds(line, path, &answer) || finds_part(line, at, &answer))
+                   ? CTL_DONE
+                   : client_ask(&request, NULL, &answer);
 
     if (exit != CTL_DONE) {
         return exit;

@@ -125,8 +125,8 @@ def test_a_machine_is_one_whatever_it_is_asked_by(lab, given):
 def test_the_list_is_sorted_and_paged(lab, given):
     names = ["box", "BRN0A100B", "desk-1", "desk-10", "laptop", "odd", "phone", "printer"]
     for sort, wanted in (("name", names), ("-name", names[::-1])):
-        pages = [m["name"] for offset in (0, 3, 6, 9) for m in ask(lab, f"machines?sort={sort}&limit=3&offset={offset}")["machines"]]
-        assert [name.lower() for name in pages] == [name.lower() for name in wanted]
+        pages = [ask(lab, f"machines?sort={sort}&limit=3&offset={offset}")["machines"] for offset in (0, 3, 6, 9)]
+        assert [m["name"].lower() for page in pages for m in page] == [name.lower() for name in wanted]
     assert ids(ask(lab, "machines?sort=address&limit=1")) == [RESERVED]
     assert ids(ask(lab, "machines?sort=-port&limit=2")) == [PRINTER, ODD]  # those without a port come last
     assert ids(ask(lab, "machines"))[::7] == [DESK.format(10), RESERVED]
@@ -170,16 +170,17 @@ def test_a_story_tells_leases_that_are_over_and_renewals_as_one(lab, given):
 
 def test_bad_input_gets_a_clear_answer(lab, given):
     for path, words in (("search", "text: expected"), ("search?text=", "text: expected"), (f"search?text={'x' * 64}", "1 to 63"),
-                        ("machines?sort=size", "sort: expected"), ("machines?sort=-", "sort: expected"), ("machines?online=x", "online"),
-                        ("waiting?limit=1001", "1 to 1000"), ("machines/printer", "expected an IPv4"), ("machines/%27/story", "expected"),
+                        ("machines?sort=size", "sort: expected"), ("machines?sort=-", "sort: expected"),
+                        ("machines?online=x", "online"), ("waiting?limit=1001", "1 to 1000"),
+                        ("machines/printer", "expected an IPv4"), ("machines/%27/story", "expected"),
                         ("history?search=", "search: expected")):
         assert words in ask(lab, path, 400)["detail"], path
     for text in ("%27%20OR%201--", "%25", "%ff%fe", "%5C", "1:" * 31, "a" * 62 + ".", "0.0.0.0"):
         assert ask(lab, f"search?text={text}")["total"] == 0, text
         assert ask(lab, f"history?search={text}")["history"] == []
     assert ask(lab, "machines?offset=4294967295")["machines"] == []
-    for path, body in ((f"hw-address/{PHONE}", {"label": "a\nb"}), (f"hw-address/{PHONE}", {"label": "x" * 256}), (f"hw-address/{PHONE}", {}),
-                       ("hw-address/xyz", {"label": "x"}), ("hw-prefix/02:00:00", {"label": "x"})):
+    for path, body in ((f"hw-address/{PHONE}", {"label": "a\nb"}), (f"hw-address/{PHONE}", {"label": "x" * 256}),
+                       (f"hw-address/{PHONE}", {}), ("hw-address/xyz", {"label": "x"}), ("hw-prefix/02:00:00", {"label": "x"})):
         ask(lab, f"labels/{path}", 400, "PUT", body)
 
 
@@ -190,13 +191,14 @@ def test_who_takes_a_word_for_a_part_only_when_no_machine_is_called_so(lab, give
     assert who("desk-1") == {DESK.format(1)}
     assert who("0022.720a") == who("sw-2 port") == who(given[PRINTER][-6:]) == {PRINTER}
     assert who("apto") == set(LAPTOP)
+    assert who("desk-1", "--hw-address", DESK.format(10)) == set()
     assert who("192.168.77.10") == who("nobody") == who("esk-1", "--at", "2020-01-01T00:00:00Z") == set()
 
 
 # --- the pages ---
 
 def rows_of(browser):
-    return browser.driver.execute_script("return [...document.querySelectorAll('tbody tr a[href^=\"#machine/\"]')].map((a) => a.text)")
+    return browser.driver.execute_script("return [...document.querySelectorAll('tbody .name a')].map((a) => a.text)")
 
 
 def test_who_may_read_finds_sorts_and_saves_and_changes_nothing(lab, browser, given):

@@ -79,7 +79,9 @@ async function change(r, words) {
 }
 
 const FIELDS = { address: "Address", "hw-address": "MAC", "client-id": "Client id, in hex", hostname: "Host name", comment: "Comment" };
-const fieldsOf = (r) => Object.entries(FIELDS).map(([name, label]) => field(label, { name, value: r[name.replace("-", "_")] ?? "", spellcheck: "false" }));
+const valueOf = (r, name) => r[name.replace("-", "_")] ?? "";
+const fieldsOf = (r) => Object.entries(FIELDS).map(([name, label]) => field(label, { name, value: valueOf(r, name), spellcheck: "false" }));
+const edited = (r, words) => Object.fromEntries(Object.entries(words).filter(([name, value]) => value !== valueOf(r, name))); // keeps a list of cards
 
 export function reserve(address = "", hw_address = "") {
   propose({ title: `Reserve ${address || "an address"}`, verb: "Reserve", says: ["Only the machine with this MAC or client id gets the address."],
@@ -89,7 +91,7 @@ export function reserve(address = "", hw_address = "") {
 
 export const reservationActs = (r) => (r.origin === "file" ? link("In the settings", to("settings", r.network ?? "")) : may("operate") && [
   button("Change", () => propose({ title: "Change the reservation", verb: "Change", says: ["The machine gets the new values when it renews."],
-    fields: fieldsOf(r), act: async (words) => ({ told: "The reservation is changed.", undo: await change(r, words) }) })),
+    fields: fieldsOf(r), act: async (words) => ({ told: "The reservation is changed.", undo: await change(r, edited(r, words)) }) })),
   button("Remove", () => act(async () => ({ told: "The reservation is removed.", undo: await change(r) })))]);
 
 const unique = (rows, key) => [...new Map(rows.map((row) => [row[key], row])).values()];

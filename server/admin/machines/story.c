@@ -78,6 +78,7 @@ static void add_tenancy(struct story *s, const json_t *row, int64_t until_ms)
     const struct instant started = { number_of(row, "started_at_ms") };
     const struct instant renewed = { number_of(row, "renewed_at_ms") };
     const char *end = rows_text_of(row, "reason");
+    const char *server = rows_text_of(row, "server_id");
     bool is_renewed = renewed.ms > started.ms;
     json_t *of =
         json_pack("{s:o}", "address", rows_address(ip4_of((uint32_t)number_of(row, "address_n"))));
@@ -88,7 +89,10 @@ static void add_tenancy(struct story *s, const json_t *row, int64_t until_ms)
         last = add(s, "renewed", instant_format(renewed, at), of);
         (void)json_object_set_new(last, "count", json_integer(count_renewals(s, row)));
     }
-    (void)json_object_set(last, "node", json_object_get(row, "node")); /* it answered last */
+    /* Names the node that answered last, but none that may only have imported the lease. */
+    if (is_renewed || (server[0] != '\0' && strcmp(server, "0.0.0.0") != 0)) {
+        (void)json_object_set(last, "node", json_object_get(row, "node"));
+    }
     if (end[0] != '\0') {
         (void)add(s, end, instant_format((struct instant){ until_ms }, at), of);
     }
