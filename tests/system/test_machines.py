@@ -364,7 +364,7 @@ def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(l
             crowd.new_transaction()
             crowd.send(DISCOVER)
         return all(set(ids(ask(lab, "waiting", node=n))) == cards for n in lab.nodes)
-    assert wait_for(ask_again), [ask(lab, "waiting", node=n)["total"] for n in lab.nodes]
+    assert wait_for(ask_again), [m["refused"] for m in ask(lab, "waiting")["machines"] if m["id"] not in cards]
     crowd.close()
     waiting = next(m for m in ask(lab, "waiting", node=3)["machines"] if m["refused"]["reason"] == "POOL_EXHAUSTED")
     assert (waiting["port"], waiting["network"], waiting["address"]) == ("ap-7", "lan", None)
