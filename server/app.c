@@ -272,6 +272,7 @@ static void on_tick(uv_timer_t *timer)
     app_settings_tick(a);
     event_log_tick(a->event_log);
     hooks_tick(a->hooks);
+    admin_tick(a->admin);
     exchanges_tick(a->exchanges);
 }
 

@@ -16,6 +16,7 @@
 #include "server/admin/certificate.h"
 #include "server/admin/http.h"
 #include "server/admin/pool_rows.h"
+#include "server/admin/refused.h"
 #include "server/config/values.h"
 
 enum { BACKLOG = 64, SOCKET_MODE = 0660 };
@@ -31,6 +32,8 @@ struct admin {
     struct http *https; /* NULL: the API is on the unix socket alone */
     struct tokens *tokens;
     struct sessions *sessions;
+    struct admin_sources sources;
+    struct instant next_sweep; /* monotonic */
 };
 
 /* Removes a socket that an earlier run left; refuses one that somebody listens on. */
@@ -269,8 +272,21 @@ int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sour
         (void)admin_free(a);
         return ADMIN_NO_SOCKET;
     }
+    a->sources = *sources;
     *ret_admin = a;
     return 0;
+}
+
+void admin_tick(struct admin *a)
+{
+    enum { SWEEP_MS = 2000 };
+
+    struct instant now = exchanges_now(a->sources.exchanges);
+
+    if (!instant_before(now, a->next_sweep)) {
+        a->next_sweep = instant_add_ms(now, SWEEP_MS);
+        refused_forget_served(&a->sources);
+    }
 }
 
 struct admin *admin_free(struct admin *a)

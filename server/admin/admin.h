@@ -42,6 +42,9 @@ enum admin_outcome {
 /* Begins to serve. Returns 0, ERR_NOMEM or ADMIN_NO_SOCKET. */
 int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sources *sources);
 
+/* Loop thread, now and then. */
+void admin_tick(struct admin *a);
+
 /* Answers what waits with "stopping", ends the threads and removes the socket. Takes NULL. */
 struct admin *admin_free(struct admin *a);
 

@@ -37,6 +37,23 @@ static bool is_served(const struct lease_table *leases, const struct finding *f,
            (f->hardware.n > 0 && has_lease_since(leases, f->hardware, at));
 }
 
+void refused_forget_served(const struct admin_sources *sources)
+{
+    struct findings *findings = exchanges_findings(sources->exchanges);
+    struct instant cluster_time = replica_cluster_time(sources->replica);
+    struct instant now = exchanges_now(sources->exchanges);
+    unsigned cursor = 0;
+    struct found f;
+
+    while (findings_next(findings, &cursor, FINDING_REFUSED, now, &f)) {
+        struct instant at = instant_add_ms(cluster_time, f.at.ms - now.ms);
+
+        if (is_served(store_leases(sources->store), &f.finding, at)) {
+            findings_forget(findings, cursor);
+        }
+    }
+}
+
 /* --- each machine once --- */
 
 static struct bytes machine_of(const struct refused *r)
@@ -124,13 +141,13 @@ void refused_look(
     const struct admin_sources *sources, struct arena *arena, struct refused_list *ret_list)
 {
     const struct findings *findings = exchanges_findings(sources->exchanges);
-    const struct lease_table *leases = store_leases(sources->store);
-    struct instant cluster_time = replica_cluster_time(sources->replica);
-    struct instant wall = wall_of(store_wall(sources->store), cluster_time);
+    struct instant wall =
+        wall_of(store_wall(sources->store), replica_cluster_time(sources->replica));
     struct instant now = exchanges_now(sources->exchanges);
     unsigned cursor = 0;
     struct found f;
 
+    refused_forget_served(sources);
     *ret_list =
         (struct refused_list){ .now = wall,
                                .at = arena_array(arena, FINDINGS_KEPT, sizeof *ret_list->at) };
@@ -138,8 +155,7 @@ void refused_look(
         int64_t age_ms = now.ms - f.at.ms;
         const struct reason_spec *reason = reason_named(f.finding.reason);
 
-        if (reason != NULL &&
-            !is_served(leases, &f.finding, instant_add_ms(cluster_time, -age_ms))) {
+        if (reason != NULL) {
             struct refused *r = &ret_list->at[ret_list->n++];
 
             *r = refused_of(&f, reason, sources->config->node, arena);

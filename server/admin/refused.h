@@ -33,6 +33,10 @@ struct refused_list {
         at; /* the last ones first, and those that were refused often before others of their time */
 };
 
+/* Loop thread. Forgets who has got an address since, while the lease still tells: the address may
+ * soon be another machine's. */
+void refused_forget_served(const struct admin_sources *sources);
+
 /* Loop thread. All of the list lives in @arena; it is empty when that is out of memory. */
 void refused_look(
     const struct admin_sources *sources, struct arena *arena, struct refused_list *ret_list);

@@ -269,3 +269,8 @@ bool findings_next(
     }
     return false;
 }
+
+void findings_forget(struct findings *f, unsigned cursor)
+{
+    f->heads[cursor - 1].hash = 0;
+}

@@ -54,6 +54,9 @@ bool findings_next(
     struct instant now,
     struct found *ret_found);
 
+/* Forgets the one that findings_next() has just found with @cursor. */
+void findings_forget(struct findings *f, unsigned cursor);
+
 DEFINE_FREEP(findings);
 
 #endif

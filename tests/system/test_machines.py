@@ -370,8 +370,9 @@ def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(l
     assert (waiting["port"], waiting["network"], waiting["address"]) == ("ap-7", "lan", None)
     assert ask(lab, "status", node=2)["n_waiting"] == CROWD
     browser.go("machines?show=none")
-    browser.sees(f"{CROWD} machines asked in the last hour", "lan is full")
-    assert browser.text().count("ap-7") == CROWD and not browser.named("Add addresses")  # that is for an administrator
+    text = browser.driver.execute_script("return document.body.innerText")  # WebDriver takes seconds to read so many
+    assert f"{CROWD} machines asked in the last hour" in text and "lan is full" in text and text.count("ap-7") == CROWD
+    assert "Add addresses" not in text  # that is for an administrator
     label(lab, waiting["id"], "Visitor's phone")
     browser.enter(lab.nodes[1], "admin", "machines?show=none&search=visitor%27s")
     browser.sees("1 machine asked")
@@ -382,6 +383,10 @@ def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(l
     for words in ("Add addresses", "Look and apply", "Apply"):
         browser.press(words)
     browser.sees("Version 2")
-    obtain(lab, waiting["id"], "guest")
+    address = obtain(lab, waiting["id"], "guest")
     assert not ask(lab, f"machines/{waiting['id']}")["waiting"]
+    ask(lab, f"leases/{address}:release", method="POST")
+    ask(lab, "reservations", method="POST", body={"address": address, "hw-address": DESK.format(4)})
+    assert wait_for(lambda: obtain(lab, DESK.format(4), "next") == address)
+    assert wait_for(lambda: waiting["id"] not in ids(ask(lab, "waiting")))  # although no lease tells any more that it was served
     assert not browser.complaints()
