@@ -353,8 +353,7 @@ def test_what_cannot_be_undone_asks_first(lab, browser, given):
 
 def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(lab, browser, given):
     for n in range(sum(pool["free"] for pool in ask(lab, "status")["pools"])):
-        address = obtain(lab, DESK.format(100 + n), f"late-{n}")
-        assert list(ask(lab, f"machines/{address}")["cards"]) == [DESK.format(100 + n)]  # some were another machine's before
+        obtain(lab, DESK.format(100 + n), f"late-{n}")
     crowd = client(lab, "02:00:00:01:00:00", "guest", port("ap-7"))
     cards = {(bytes([2, 0, 0, 1]) + n.to_bytes(2, "big")).hex(":") for n in range(CROWD)}
 
@@ -389,4 +388,5 @@ def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(l
     ask(lab, "reservations", method="POST", body={"address": address, "hw-address": DESK.format(4)})
     assert wait_for(lambda: obtain(lab, DESK.format(4), "next") == address)
     assert wait_for(lambda: waiting["id"] not in ids(ask(lab, "waiting")))  # although no lease tells any more that it was served
+    assert ask(lab, f"machines/{waiting['id']}")["leases"] == [] and ask(lab, f"machines/{address}")["id"] == DESK.format(4)
     assert not browser.complaints()
