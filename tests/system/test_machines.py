@@ -150,7 +150,7 @@ def test_a_story_tells_leases_that_are_over_and_renewals_as_one(lab, given):
     address = made.obtain().yiaddr
 
     def renewals():
-        made.rebind()
+        made.rebind(0.3)
         return lab.nodes[1].sql(f"select count(*) from events where kind = 'renewed' and hw_address = '{card}'")[0][0] >= 2
     assert wait_for(renewals)
     first = ask(lab, f"machines/{card}")["first_seen_at"]

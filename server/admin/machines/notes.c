@@ -28,15 +28,16 @@ enum {
     "SELECT " kind ", put_at_ms, NULL, iif(kind = 'hw-address', value, NULL), "                \
     "iif(kind = 'client-id', value, NULL), NULL, iif(kind = 'hw-prefix', value, NULL), NULL, " \
     "CAST(comment AS TEXT), CAST(author AS TEXT), NULL FROM " table " WHERE kind <> 'address'"
+#define OF_BLOCKS OF_SUBJECT("1", "block")
+#define OF_LABELS OF_SUBJECT("2", "label")
 
 /* Asks the tables, not the views: there may be hundreds of thousands. Reservations without an
- * address come first, as their names join the others. */
+ * address come first, as their names join the others; with LIMIT, SQLite must keep that order. */
 static const char sql[] =
     "SELECT * FROM (SELECT 0, r.id, r.address, r.hw_address, r.client_id, r.duid, NULL, "
     "CAST(r.hostname AS TEXT), CAST(r.comment AS TEXT), n.name, r.circuit_id FROM reservation AS r "
     "LEFT JOIN subnet AS s ON s.id = r.subnet_id LEFT JOIN network AS n ON n.id = s.network_id "
-    "ORDER BY r.address) UNION ALL " OF_SUBJECT("1", "block") " UNION ALL " OF_SUBJECT(
-        "2", "label");
+    "ORDER BY r.address LIMIT -1) UNION ALL " OF_BLOCKS " UNION ALL " OF_LABELS;
 
 struct reading {
     struct survey *survey;

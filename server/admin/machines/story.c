@@ -19,6 +19,8 @@ enum {
 #define WALL(column)                                                               \
     column " + coalesce((SELECT offset_ms FROM wall WHERE since_ms <= " column " " \
            "ORDER BY since_ms DESC LIMIT 1), 0) AS " column
+#define TENANCY_TIMES WALL("started_at_ms") ", " WALL("renewed_at_ms") ", " WALL("ended_at_ms")
+#define EVENT_TIME    WALL("at_ms")
 
 struct story {
     json_t *entries;
@@ -172,8 +174,8 @@ static void sort(json_t *entries)
 static void write_past(FILE *sql, const json_t *ids)
 {
     (void)fputs(
-        "SELECT address AS address_n, node, reason, " WALL("started_at_ms") ", " WALL(
-            "renewed_at_ms") ", " WALL("ended_at_ms") " FROM lease_history WHERE id IN (0",
+        "SELECT address AS address_n, node, reason, " TENANCY_TIMES
+        " FROM lease_history WHERE id IN (0",
         sql);
     for (size_t i = 0; i < json_array_size(ids); i++) {
         (void)fprintf(sql, ",%lld", (long long)json_integer_value(json_array_get(ids, i)));
@@ -185,9 +187,8 @@ static void write_renewals(FILE *sql, const json_t *machines)
 {
     (void)fprintf(
         sql,
-        "SELECT address AS address_n, " WALL(
-            "at_ms") " FROM event WHERE sequence > "
-                     "(SELECT max(sequence) FROM event) - %d AND kind = 'renewed' AND ",
+        "SELECT address AS address_n, " EVENT_TIME " FROM event WHERE sequence > "
+        "(SELECT max(sequence) FROM event) - %d AND kind = 'renewed' AND ",
         EVENTS_READ);
     machines_write_condition(sql, machines, true);
     (void)fputs(" ORDER BY sequence DESC", sql);
