@@ -197,6 +197,13 @@ def test_who_takes_a_word_for_a_part_only_when_no_machine_is_called_so(lab, give
 
 # --- the pages ---
 
+@pytest.fixture
+def operating(lab, browser):
+    """The browser is signed in as an operator, whichever tests ran before."""
+    if "token operate" not in browser.driver.execute_script("return document.getElementById('foot')?.textContent ?? ''"):
+        browser.enter(lab.nodes[1], "operate")
+
+
 def rows_of(browser):
     return browser.driver.execute_script("return [...document.querySelectorAll('tbody .name a')].map((a) => a.text)")
 
@@ -232,10 +239,9 @@ def test_who_may_read_finds_sorts_and_saves_and_changes_nothing(lab, browser, gi
     assert not browser.complaints()
 
 
-def test_the_printer_is_found_renamed_and_made_static_and_all_is_undone(lab, browser, given):
+def test_the_printer_is_found_renamed_and_made_static_and_all_is_undone(lab, browser, given, operating):
     node, address = lab.nodes[1], given[PRINTER]
     reserved = f"select hw_address, author from reservations where address = '{address}'"
-    browser.enter(node, "operate")
     browser.keys("/", "0022.720A", Keys.ENTER)
     browser.sees("sw-2 port 28", "Online, heard")
     browser.press("Rename")
@@ -257,7 +263,7 @@ def test_the_printer_is_found_renamed_and_made_static_and_all_is_undone(lab, bro
     assert not browser.complaints()
 
 
-def test_a_phone_is_blocked_and_unblocked(lab, browser, given):
+def test_a_phone_is_blocked_and_unblocked(lab, browser, given, operating):
     phone = client(lab, PHONE, "phone")
     browser.keys("/", "phon", Keys.ENTER)
     browser.sees(PHONE)
@@ -284,7 +290,7 @@ def test_a_phone_is_blocked_and_unblocked(lab, browser, given):
     assert lab.nodes[1].sql("select * from blocks") == []
 
 
-def test_a_free_address_is_reserved_from_the_search_and_a_refusal_stays_in_the_dialog(lab, browser, given):
+def test_a_free_address_is_reserved_from_the_search_and_a_refusal_stays_in_the_dialog(lab, browser, given, operating):
     stored = "select hostname from reservations where address = '192.168.77.60'"
     browser.keys("/", "192.168.77.60", Keys.DOWN, Keys.ENTER)
     browser.type("MAC", "00:22:72:00:00:77")
@@ -311,7 +317,7 @@ def test_a_free_address_is_reserved_from_the_search_and_a_refusal_stays_in_the_d
     assert not browser.named("No longer static")
 
 
-def test_a_host_name_is_given_to_each_card_and_stays_when_the_address_is_made_static(lab, browser, given):
+def test_a_host_name_is_given_to_each_card_and_stays_when_the_address_is_made_static(lab, browser, given, operating):
     named = "select count(*), count(address) from reservations where hostname = 'anna'"
     browser.go(f"machine/{LAPTOP[0]}")
     browser.click("Leases and more")
@@ -324,7 +330,7 @@ def test_a_host_name_is_given_to_each_card_and_stays_when_the_address_is_made_st
         assert lab.nodes[1].sql(named) == [(2, n_static)]
 
 
-def test_a_new_machine_waits_behind_a_button_and_is_named_on_home(lab, browser, given):
+def test_a_new_machine_waits_behind_a_button_and_is_named_on_home(lab, browser, given, operating):
     browser.go("machines?sort=-seen")
     before = browser.until(lambda: rows_of(browser))
     obtain(lab, DESK.format(3), "newcomer")
@@ -339,7 +345,7 @@ def test_a_new_machine_waits_behind_a_button_and_is_named_on_home(lab, browser, 
     browser.sees("newcomer is called till now.")
 
 
-def test_what_cannot_be_undone_asks_first(lab, browser, given):
+def test_what_cannot_be_undone_asks_first(lab, browser, given, operating):
     for n, words, state in ((1, "Free the address", "released"), (10, "Stop renewing", "revoked")):
         address = given[DESK.format(n)]
         browser.go(f"machine/{address}")
@@ -351,7 +357,7 @@ def test_what_cannot_be_undone_asks_first(lab, browser, given):
     assert not browser.complaints()
 
 
-def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(lab, browser, given):
+def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(lab, browser, given, operating):
     for n in range(sum(pool["free"] for pool in ask(lab, "status")["pools"])):
         obtain(lab, DESK.format(100 + n), f"late-{n}")
     crowd = client(lab, "02:00:00:01:00:00", "guest", port("ap-7"))

@@ -33,9 +33,15 @@ static char lower(char c)
 /* True when @text has the first @n_part octets of @part in it, whatever its capitals. */
 static bool has(const char *text, size_t n, const char *part, size_t n_part)
 {
+    size_t last = n_part == 0 ? 0 : n_part - 1;
+
     for (size_t i = 0; i + n_part <= n; i++) {
         size_t k = 0;
 
+        /* Tries both ends in one branch, which is seldom taken: one letter alone fits often. */
+        if (n_part > 0 && (((text[i] ^ part[0]) | (text[i + last] ^ part[last])) & ~0x20) != 0) {
+            continue;
+        }
         while (k < n_part && lower(text[i + k]) == part[k]) {
             k++;
         }
@@ -86,6 +92,9 @@ bool lease_part_is_in_card(const struct lease_part *p, struct bytes card)
     char text[LEASE_CELL_TEXT_MAX];
 
     if (p->may_be_hardware && card.n > 0 && may_be_in_card(p, card)) {
+        if (!p->has_colons && card.n == CARD_DIGITS / 2 && p->n_hardware <= CARD_DIGITS) {
+            return true; /* the number has told all */
+        }
         (void)bytes_format_hex(card, p->has_colons ? ':' : '\0', text, sizeof text);
         if (has(text, p->has_colons ? 3 * card.n - 1 : 2 * card.n, p->hardware, p->n_hardware)) {
             return true;
