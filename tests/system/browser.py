@@ -81,6 +81,12 @@ class Browser:
             self.inside.__exit__()
             raise
 
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.close()
+
     def close(self):
         self.driver.quit()
         self.inside.__exit__()

@@ -40,9 +40,8 @@ def lab():
 
 @pytest.fixture(scope="module")
 def browser(lab):
-    made = Browser(lab.nodes[1].namespace, lab.folder)
-    yield made
-    made.close()
+    with Browser(lab.nodes[1].namespace, lab.folder) as made:
+        yield made
 
 
 @pytest.fixture

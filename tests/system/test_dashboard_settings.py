@@ -46,12 +46,9 @@ def lab():
 
 @pytest.fixture(scope="module")
 def browser(lab):
-    made = Browser(lab.nodes[1].namespace, lab.folder)
-    try:
+    with Browser(lab.nodes[1].namespace, lab.folder) as made:
         made.enter(lab.nodes[1], "admin", "settings")
         yield made
-    finally:
-        made.close()
 
 
 @pytest.fixture(autouse=True)

@@ -64,9 +64,8 @@ def given(lab):
 
 @pytest.fixture(scope="module")
 def browser(lab, given):
-    made = Browser(lab.nodes[1].namespace, lab.folder)
-    yield made
-    made.close()
+    with Browser(lab.nodes[1].namespace, lab.folder) as made:
+        yield made
 
 
 def ask(lab, path, status=200, method="GET", body=None, node=1):

@@ -81,12 +81,9 @@ def lab():
 
 @pytest.fixture(scope="module")
 def browser(lab):
-    made = Browser(lab.nodes[1].namespace, lab.folder)
-    try:
+    with Browser(lab.nodes[1].namespace, lab.folder) as made:
         made.enter(lab.nodes[1], "operate")
         yield made
-    finally:
-        made.close()
 
 
 def test_a_map_says_what_each_address_is(lab):
