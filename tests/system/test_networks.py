@@ -189,7 +189,9 @@ def test_many_networks_are_a_list_with_the_fullest_first(lab, browser):
     browser.click("Emptier ones")
     browser.sees("101 to 124 of 124", "site-119")
     browser.looks_right("networks-many")
-    browser.type("Find a network", "10.99.57.33")
+    browser.type("Find a network", "10.9")
+    browser.sees("1 to 100 of 120")
+    browser.keys("9.57.33")  # the field has kept the focus and the caret while the list was drawn anew
     browser.misses("site-119", "office")
     browser.press("site-57")
     browser.sees("91 of 91 addresses are free")

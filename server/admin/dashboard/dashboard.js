@@ -57,13 +57,15 @@ const trouble = (error, title = error.status === 404 ? "Not found" : "This page 
 
 function redraw() {
   if (!page.facts && page.module !== enter) return; // the page before asks, and this one has no data yet
-  const { title, content } = page.error ? trouble(page.error) : page.module.render(page.data, where());
   const isFirst = page.title === undefined;
-  page.title = title;
   document.body.className = page.module === enter ? "alone" : "";
   if (isFirst) draw(at("content"));
-  draw(at("content"), h("div", { class: `page ${page.name}` }, content));
-  if (page.module === enter) document.title = title;
+  draw(at("content"), () => {
+    const { title, content } = page.error ? trouble(page.error) : page.module.render(page.data, where());
+    page.title = title;
+    return h("div", { class: `page ${page.name}` }, content);
+  });
+  if (page.module === enter) document.title = page.title;
   else drawFrame();
   const focus = document.activeElement;
   if (isFirst) scrollTo(0, 0);

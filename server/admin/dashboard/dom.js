@@ -33,7 +33,8 @@ export function to(...parts) {
 }
 
 // Draws a place anew, and puts the focus back: on the element with the same id or words, else on
-// the one in the same place, which is "Unblock" where "Block" was.
+// the one in the same place, which is "Unblock" where "Block" was. Content that reuses elements of
+// the place comes as a function: taking them out would lose the focus before it is noted.
 export function draw(place, ...content) {
   const all = (kinds = "button, a, input, select, textarea, summary") => [...place.querySelectorAll(kinds)];
   const name = (e) => e.id || e.getAttribute("aria-label") || e.textContent;
@@ -41,7 +42,7 @@ export function draw(place, ...content) {
   const twins = () => all(focus.tagName).filter((e) => name(e) === name(focus));
   const twin = index < 0 ? 0 : twins().indexOf(focus), { selectionStart, selectionEnd } = focus ?? {};
   const opened = all("details[open] > summary").map(name);
-  place.replaceChildren(...flat(content));
+  place.replaceChildren(...flat(content.map((c) => (typeof c === "function" ? c() : c))));
   for (const summary of all("summary")) summary.parentNode.open ||= opened.includes(name(summary));
   if (index < 0) return;
   const same = place.contains(focus) ? focus : twins()[twin] ?? [all()[index]].find((e) => e?.tagName === focus.tagName);
