@@ -388,7 +388,8 @@ void wire_read(
             is_bad = true;
         }
     }
-    w->is_bad |= is_bad || (m->is_sound != NULL && !m->is_sound(record));
+    /* Asks is_sound() only of a whole record: a list may have found no memory. */
+    w->is_bad = w->is_bad || is_bad || (m->is_sound != NULL && !m->is_sound(record));
 }
 
 unsigned wire_which(const struct wire_body *bodies, unsigned n, unsigned number)

@@ -5,6 +5,7 @@
 #include <zstd_errors.h>
 
 #include "base/err.h"
+#include "proto/command_codec.h"
 #include "proto/settings_codec.h"
 #include "storage/settings/packed.h"
 #include "support/files.h"
@@ -231,10 +232,47 @@ TEST(a_database_is_opened_or_the_node_ends)
     }
 }
 
+/* Fails the allocation after @n more, in a decoder that has no memory yet. True when one failed. */
+static bool decode_failing(struct bytes entry, int n)
+{
+    struct command_decoder *d = NULL;
+    struct batch b;
+
+    assert_int_equal(command_decoder_new(&d), 0);
+    heap_fail_once_after(n);
+
+    int r = batch_decode(d, entry, &b);
+    bool has_failed = heap_has_failed();
+
+    heap_fail_after(-1);
+    assert_int_equal(r, has_failed ? ERR_NOMEM : 0);
+    (void)command_decoder_free(d);
+    return has_failed;
+}
+
+/* Memory comes in blocks, so the size of an entry decides which of its parts finds none. */
+TEST(an_entry_of_any_size_is_decoded_or_the_node_ends)
+{
+    static uint8_t entry[BATCH_COMMANDS_MAX * 32];
+    struct bytes commands[BATCH_COMMANDS_MAX];
+
+    for (unsigned i = 0; i < BATCH_COMMANDS_MAX; i++) {
+        const struct batch b = { .cluster_time = { 1 }, .n_commands = i + 1, .commands = commands };
+        int n = 0;
+
+        commands[i] = bytes_of_text("a command");
+        while (decode_failing(bytes_of(entry, batch_encode(&b, entry)), n)) {
+            n++;
+        }
+        assert_true(n > 0);
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_entry_is_applied_or_the_node_ends),
+        cmocka_unit_test(an_entry_of_any_size_is_decoded_or_the_node_ends),
         cmocka_unit_test(a_snapshot_is_restored_or_the_node_ends),
         cmocka_unit_test(a_database_is_opened_or_the_node_ends),
     };
