@@ -29,8 +29,10 @@ class Stopwatch:
         self.lab, self.began, self.before = lab, time.monotonic(), _waited_by_task(lab)
 
     def starved(self):
-        """The seconds that nodes and caller have waited for a processor, one after the other."""
-        return sum(now - self.before.get(task, 0.0) for task, now in _waited_by_task(self.lab).items())
+        """The seconds that nodes and caller have waited for a processor, one after the other.
+
+        A node that has just ended says 0, which is less than before."""
+        return sum(max(0.0, now - self.before.get(task, 0.0)) for task, now in _waited_by_task(self.lab).items())
 
     def seconds(self):
         """Those that count."""

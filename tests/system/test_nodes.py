@@ -3,6 +3,7 @@
 No client notices any of it: each waits less than a second for every answer.
 """
 import json
+import re
 import threading
 import time
 
@@ -86,13 +87,19 @@ def bound_on(node):
     return {r[0] for r in rows(node) if r[1] == "bound"}
 
 
+def story(lab):
+    """What the nodes have logged, in one order, without the answers that came at once."""
+    return "\n".join(sorted(f"{line} (node {n})" for n, node in lab.nodes.items() for line in node.log_text().splitlines()
+                            if not re.search(r"event=exchange .*answer=(ack|offer) .* ms=\d\d? ", line))[-150:])
+
+
 def check(loads, lab, what):
     for load in loads:
         load.end()
     waits = [w for load in loads for w in load.waits]
     print(f"\n{what}: {len(waits)} answers, the longest wait {max(waits):.2f} s")
-    assert sum(load.lost for load in loads) == 0
-    assert max(waits) < LIMIT_S, sorted(waits)[-5:]
+    assert sum(load.lost for load in loads) == 0, story(lab)
+    assert max(waits) < LIMIT_S, f"{sorted(waits)[-5:]}\n{story(lab)}"
     given = [load.addresses for load in loads]
     assert all(len(addresses) == 1 for addresses in given), given
     assert len(set.union(*given)) == CLIENTS, "an address was given twice"
