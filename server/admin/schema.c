@@ -247,9 +247,15 @@ static json_t *of_tls(const struct field *f)
     return json_pack("{s:[{s:[s]}, o]}", "anyOf", "enum", "none", of_schema(f->detail));
 }
 
+/* Keeps `items` where releases have it, for programs that look up the keys of a link there. */
 static json_t *of_links(const struct field *f)
 {
-    return json_pack("{s:[{s:[s]}, o]}", "anyOf", "enum", "auto", of_list(f));
+    json_t *links = of_list(f);
+
+    (void)json_object_del(links, "type");
+    (void)json_object_set_new(
+        links, "anyOf", json_pack("[{s:[s]}, {s:s}]", "enum", "auto", "type", "array"));
+    return links;
 }
 
 static json_t *of_definitions(const struct field *f)
