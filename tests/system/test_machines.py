@@ -4,6 +4,7 @@ import io
 import json
 import re
 import urllib.parse
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from browser import MARKUP, Browser
@@ -395,3 +396,11 @@ def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(l
     assert wait_for(lambda: waiting["id"] not in ids(ask(lab, "waiting")))  # although no lease tells any more that it was served
     assert ask(lab, f"machines/{waiting['id']}")["leases"] == [] and ask(lab, f"machines/{address}")["id"] == DESK.format(4)
     assert not browser.complaints()
+
+
+def test_the_list_of_other_blocks_says_when_it_shows_a_part(lab, browser, given, operating):
+    with ThreadPoolExecutor(16) as pool:
+        list(pool.map(lambda n: ask(lab, f"blocks/address/10.8.{n // 200}.{n % 200 + 1}", method="PUT"), range(1001)))
+    total = ask(lab, "sql", method="POST", body={"sql": "select count(*) from blocks where kind in ('address', 'hw-prefix')"})
+    browser.go("machines?show=blocked")
+    assert f"These are 1,000 of {total['rows'][0][0]:,}." in browser.driver.execute_script("return document.body.innerText")

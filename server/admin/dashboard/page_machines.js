@@ -36,7 +36,7 @@ export const every = 10000;
 export async function load({ query }, isAsked) {
   const isNone = query.show === "none", keys = new URLSearchParams({ ...filterOf(query), offset: query.offset ?? 0, limit: isNone ? 1000 : PAGE });
   const [found, blocks] = await Promise.all([ask(`/v1/${isNone ? "waiting" : "machines"}?${keys}`),
-    query.show === "blocked" ? sql("select * from blocks where kind in ('address', 'hw-prefix') limit 1000") : []]);
+    query.show === "blocked" ? sql("select *, count(*) over () as total from blocks where kind in ('address', 'hw-prefix') limit 1000") : []]);
   last = isAsked || isNone || !last ? found : settle(found);
   return { ...last, blocks, query };
 }
@@ -65,7 +65,8 @@ function table({ machines, total, query }) {
 
 const otherBlocks = (blocks) => blocks.length > 0 && h("section", { class: "card" }, h("h2", {}, "Other blocks"), h("ul", { class: "plain-list" },
   blocks.map((b) => h("li", { class: "pair" }, h("span", {}, `${KINDS[b.kind]} ${b.value} `, h("small", {}, blockedBy(b))),
-    may("operate") && button("Unblock", () => unblock(b.value, [b]))))));
+    may("operate") && button("Unblock", () => unblock(b.value, [b]))))),
+blocks[0].total > blocks.length && h("p", { class: "quiet" }, `These are ${count(blocks.length)} of ${count(blocks[0].total)}. `, h("code", {}, "leasehold block list"), " shows all."));
 
 export function render(data) {
   const { counts, machines, total, more, query } = data, { show = "" } = query, filter = filterOf(query), { search } = filter, isNone = show === "none";
