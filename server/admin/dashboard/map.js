@@ -79,7 +79,7 @@ export function grid(cells, { at, chosen, show, move, choose, label }) {
     buttons.map((_, i) => i % 16 === 0 && h("div", { role: "row" }, buttons.slice(i, i + 16))));
 }
 
-// Says what the colours mean, and how many there are. Pointing at one leaves only its squares bright.
+// Explains and counts the colours. Pointing at one leaves only its squares bright.
 export function legend(cells, map) {
   const only = (state) => map.querySelectorAll(".cell").forEach((cell) => cell.classList.toggle("dim", !!state && !cell.matches(`.is-${state}`)));
   return h("ul", { class: "legend", "aria-label": "Colours" }, Object.entries(STATES).map(([state, words]) => {

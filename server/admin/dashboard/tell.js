@@ -8,7 +8,7 @@ import { prose, sentence } from "./words.js";
 const SHOWN_MS = 15000;
 let timer = 0;
 
-// Shows a message for a while. One with Undo, or of a failure, stays until the next or until closed.
+// Shows a message for a while. One with Undo or a failure stays until it is replaced or closed.
 export function tell(words, undo = null, stays = undo) {
   const close = () => {
     if (at("told").contains(document.activeElement)) at("content").focus({ preventScroll: true });

@@ -1,4 +1,4 @@
-// Shows how many addresses of a subnet were in use over time, and when it will be full at this pace.
+// Shows the use of a subnet over time, and when it will be full at this pace.
 
 import { draw, h, svg } from "./dom.js";
 import { toNumber, toSubnet } from "./address.js";
