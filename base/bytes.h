@@ -31,4 +31,10 @@ int bytes_compare(struct bytes a, struct bytes b);
  */
 char *bytes_format_hex(struct bytes b, char separator, char *out, size_t size);
 
+/* Lowers ASCII alone: tolower() depends on the locale, and asks for it at each letter. */
+static inline char ascii_lower(char c)
+{
+    return (char)(c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c);
+}
+
 #endif

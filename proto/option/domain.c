@@ -39,22 +39,14 @@ bool domain_build(const char *name, struct writer *out)
     return true;
 }
 
-static char lower(char c)
-{
-    if (c >= 'A' && c <= 'Z') {
-        return (char)(c + ('a' - 'A'));
-    }
-    return c;
-}
-
 /* Letters of either case are the same (RFC 1035 2.3.3). */
 static bool is_same_name(const char *a, const char *b)
 {
-    while (*a != '\0' && lower(*a) == lower(*b)) {
+    while (*a != '\0' && ascii_lower(*a) == ascii_lower(*b)) {
         a++;
         b++;
     }
-    return lower(*a) == lower(*b);
+    return ascii_lower(*a) == ascii_lower(*b);
 }
 
 /* Writes a pointer to @tail and returns true if @tail has been written before. */

@@ -24,12 +24,6 @@ struct search {
 
 /* --- which --- */
 
-/* Lowers ASCII alone: tolower() asks for the locale at each letter of a million leases. */
-static char lower(char c)
-{
-    return (char)(c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c);
-}
-
 /* True when @text has the first @n_part octets of @part in it, whatever its capitals. */
 static bool has(const char *text, size_t n, const char *part, size_t n_part)
 {
@@ -42,7 +36,7 @@ static bool has(const char *text, size_t n, const char *part, size_t n_part)
         if (n_part > 0 && (((text[i] ^ part[0]) | (text[i + last] ^ part[last])) & ~0x20) != 0) {
             continue;
         }
-        while (k < n_part && lower(text[i + k]) == part[k]) {
+        while (k < n_part && ascii_lower(text[i + k]) == part[k]) {
             k++;
         }
         if (k == n_part) {
@@ -330,7 +324,7 @@ void lease_part_of(const char *text, struct lease_part *ret)
 {
     ret->n = strlen(text);
     for (size_t i = 0; i <= ret->n; i++) {
-        ret->text[i] = lower(text[i]);
+        ret->text[i] = ascii_lower(text[i]);
     }
     ret->may_be_address = strspn(text, "0123456789.") == ret->n && !has_long_group(text);
     ret->may_be_hardware = strspn(ret->text, "0123456789abcdef:-. ") == ret->n &&

@@ -57,16 +57,11 @@ static bool write_number(uint8_t *out, uint64_t number, uint8_t flip)
     return number != 0;
 }
 
-static uint8_t lower(uint8_t c)
-{
-    return (uint8_t)(c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c);
-}
-
 static bool write_text(uint8_t *out, struct bytes text, uint8_t flip)
 {
     memset(out, flip, KEY_SIZE - 1);
     for (size_t i = 0; i < text.n && i < KEY_SIZE - 1; i++) {
-        out[i] = lower(text.at[i]) ^ flip;
+        out[i] = (uint8_t)ascii_lower((char)text.at[i]) ^ flip;
     }
     return text.n > 0;
 }
