@@ -1,5 +1,6 @@
 add_subdirectory(option)
 add_subdirectory(dhcp)
+add_subdirectory(dhcp6)
 add_subdirectory(dns)
 
 pkg_check_modules(PROTOBUF_C REQUIRED IMPORTED_TARGET libprotobuf-c)

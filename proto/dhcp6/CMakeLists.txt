@@ -1,0 +1,4 @@
+# The DHCPv6 wire format: pure, no input or output.
+add_library(dhcp6 STATIC duid.c)
+target_include_directories(dhcp6 PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(dhcp6 PUBLIC dhcp PRIVATE flags)
