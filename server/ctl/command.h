@@ -16,6 +16,7 @@
     X(FORMAT, "format", 'f', "FORMAT", "table (default), json or csv")                                    \
     X(JSON, "json", 'j', NULL, "one answer in JSON, for a program")                                       \
     X(WHERE, "where", 'w', "KEY=VALUE", "only leases that match; repeatable")                             \
+    X(FAMILY6, "ipv6", '6', NULL, "the leases of IPv6")                                                   \
     X(MAP, "map", 'm', "THEIRS=OURS", "rename this network; repeatable")                                  \
     X(CHARSET, "charset", 'C', "NAME", "encoding of texts that are not in UTF-8 (default windows-1252)")  \
     X(OUTPUT, "output", 'o', "FILE", "write to this file, not to standard output")                        \
@@ -81,6 +82,8 @@ enum ctl_option {
 #undef X
         CTL_OPTION_COUNT,
 };
+
+_Static_assert(CTL_OPTION_COUNT <= 64, "a command has a bit for each");
 
 enum { CTL_WHERE_MAX = 16, CTL_GIVEN_MAX = 64 };
 
@@ -191,6 +194,7 @@ int ctl_dashboard(const struct ctl_line *line);
 int ctl_probe(const struct ctl_line *line);
 int ctl_lease_list(const struct ctl_line *line);
 int ctl_lease_show(const struct ctl_line *line);
+int ctl_prefix_list(const struct ctl_line *line);
 int ctl_lease_import(const struct ctl_line *line);
 int ctl_lease_export(const struct ctl_line *line);
 int ctl_reservation_export(const struct ctl_line *line);

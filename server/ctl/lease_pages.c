@@ -8,6 +8,7 @@
 enum {
     PAGE = 10000, /* rows asked for at a time: all that a node gives; each page reads every row */
     PATH_SIZE = 4096,
+    AFTER_SIZE = 1024, /* with the key of any order */
 };
 
 /* Writes the path of the next page. False when the filters are too long. */
@@ -15,7 +16,11 @@ static bool page_path(const struct ctl_line *line, uint64_t rest, const char *af
 {
     char page[24];
 
-    (void)snprintf(path, PATH_SIZE, "/v1/leases");
+    (void)snprintf(
+        path,
+        PATH_SIZE,
+        "/v1/leases%s",
+        line->values[CTL_OPTION_FAMILY6] != NULL ? "?family=6" : "");
     (void)snprintf(page, sizeof page, "%llu", (unsigned long long)(rest < PAGE ? rest : PAGE));
     for (unsigned i = 0; i < line->n_where; i++) {
         const char *text = line->where[i];
@@ -59,7 +64,7 @@ int lease_pages(
     bool (*take)(void *data, const json_t *lease),
     void *data)
 {
-    char after[32] = "";
+    char after[AFTER_SIZE] = "";
     bool has_more = true;
     uint64_t n = 0;
 
