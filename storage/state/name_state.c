@@ -40,7 +40,6 @@ int names_add(struct store *s, const struct name_row *row)
     }
     next.version = ++s->names.head.last_version;
     rows_digest(&s->meta.digest, DIGEST_ADD, ROWS_DNS_RECORD, &next);
-    r = r == 0 ? rows_put(s->db, ROWS_DNS_RECORD, &next) : r;
     r = r == 0 ? name_table_add(s->names.table, &next) : r;
     if (r == 0) {
         tell(s, &next, false);
@@ -59,7 +58,7 @@ int names_change(struct store *s, const struct name_row *row)
     rows_digest(&s->meta.digest, DIGEST_ADD, ROWS_DNS_RECORD, &stored);
     name_table_change(s->names.table, &stored.numbers);
     tell(s, &stored, false);
-    return rows_put(s->db, ROWS_DNS_RECORD, &stored);
+    return stored.version <= s->names.written ? rows_put(s->db, ROWS_DNS_RECORD, &stored) : 0;
 }
 
 int names_drop(struct store *s, uint64_t version)
@@ -70,7 +69,7 @@ int names_drop(struct store *s, uint64_t version)
     require(s->in_transaction);
     ensure(name_table_of_version(s->names.table, version, &row));
     rows_digest(&s->meta.digest, DIGEST_SUBTRACT, ROWS_DNS_RECORD, &row);
-    r = rows_delete(s->db, ROWS_DNS_RECORD, &row);
+    r = version <= s->names.written ? rows_delete(s->db, ROWS_DNS_RECORD, &row) : 0;
     tell(s, &row, true);
     name_table_remove(s->names.table, version);
     return r;
@@ -93,11 +92,29 @@ int names_follow_map(struct store *s)
     return name_owners_new(&s->names.owners, s->map, s->names.seed);
 }
 
+/* Writes the new rows, all in one go and after their clients have the replies. */
+static int write_rows(struct store *s)
+{
+    struct store_names *n = &s->names;
+    struct name_row row;
+    int r = 0;
+
+    while (r == 0 && n->written < n->head.last_version) {
+        if (name_table_of_version(n->table, ++n->written, &row)) {
+            r = rows_put(s->db, ROWS_DNS_RECORD, &row);
+        }
+    }
+    return r;
+}
+
 int names_next_version(struct store *s, uint64_t after, uint64_t *ret_version)
 {
     enum db_statement q = STATEMENT_DNS_RECORD_NEXT;
-    int r = 0;
+    int r = write_rows(s);
 
+    if (r != 0) {
+        return r;
+    }
     db_bind_integer(s->db, q, 1, (int64_t)after);
     r = db_step(s->db, q);
     *ret_version = r == DB_ROW ? (uint64_t)db_column_integer(s->db, q, 0) : 0;
@@ -121,12 +138,13 @@ void names_close_entry(struct store *s)
     n->is_head_dirty = true;
 }
 
-int names_put_head(struct store *s)
+int names_write(struct store *s)
 {
     bool is_dirty = s->names.is_head_dirty;
+    int r = write_rows(s);
 
     s->names.is_head_dirty = false;
-    return is_dirty ? rows_put(s->db, ROWS_DNS_HEAD, &s->names.head) : 0;
+    return r == 0 && is_dirty ? rows_put(s->db, ROWS_DNS_HEAD, &s->names.head) : r;
 }
 
 int names_load_head(struct store *s)
@@ -139,6 +157,7 @@ int names_load_head(struct store *s)
     }
     rows_digest(&s->meta.digest, DIGEST_ADD, ROWS_DNS_HEAD, head);
     s->names.head_counted = *head;
+    s->names.written = head->last_version;
     return 0;
 }
 
@@ -174,6 +193,7 @@ void names_clear(struct store *s)
     n->head = (struct name_head){ .id = 0 };
     n->head_counted = n->head;
     n->is_head_dirty = false;
+    n->written = 0;
 }
 
 const struct name_table *store_names(const struct store *s)

@@ -40,6 +40,7 @@ struct store_names {
     struct name_head head_counted; /* as it is under the digest */
     bool is_head_dirty;
     /* The rest is this process's own. */
+    uint64_t written; /* the database lacks the rows with higher versions so far */
     uint64_t seed;
     uint64_t n_writes, n_compares, n_looks;
     struct name_watcher watcher;
@@ -74,9 +75,11 @@ int names_follow_map(struct store *s);
 /* Finds the lowest version after @after; 0: there is none. */
 int names_next_version(struct store *s, uint64_t after, uint64_t *ret_version);
 
-/* Put the head under the digest, and into the database. */
+/* Puts the head under the digest. */
 void names_close_entry(struct store *s);
-int names_put_head(struct store *s);
+
+/* Writes the head and the new rows, before the transaction ends. */
+int names_write(struct store *s);
 
 /*
  * Remember the row that is being read; names_count_row() in the digest alone. Return 0, ERR_*, or a

@@ -450,7 +450,7 @@ int state_commit(struct store *s)
         r = put_event_digest(s);
     }
     if (r == 0) {
-        r = names_put_head(s);
+        r = names_write(s);
     }
     if (r == 0) {
         r = state_put_meta(s);
