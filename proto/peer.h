@@ -33,6 +33,7 @@ enum {
     FINDING_NAME_MAX = 64,
     FINDING_REASON_MAX = 32,
     FINDING_CIRCUIT_MAX = 64,
+    FINDING_RELAY6_SIZE = 16,
     DNS_NOTICES_MAX = 16,         /* in a status */
     DNS_NOTICE_SUBJECT_MAX = 256, /* these three with a NUL */
     DNS_NOTICE_SERVER_MAX = 56,

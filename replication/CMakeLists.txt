@@ -23,6 +23,7 @@ add_library(replication STATIC
   reached.c
   recovery.c
   replica.c
+  serving.c
   status.c
   status_view.c
   succession.c

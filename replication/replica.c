@@ -10,7 +10,6 @@
 enum {
     ELECTION_MS = 500,
     STARTING_MS = 2000, /* a missing majority is reported after as long */
-    EARLY_MS = 30000,   /* after that: by then the other members have been heard, or are off */
     HEARTBEAT_MS = 100,
     PEER_TIMEOUT_MS = 1500,
     STATUS_MS = 250,
@@ -560,29 +559,6 @@ bool replica_next_link(
         }
     }
     return false;
-}
-
-/* Returns whether no leader lets cluster time jump, as older programs do: that ends holds early. */
-static bool all_are_steady(const struct replica *r)
-{
-    uint32_t node = 0;
-
-    return store_has(r->store, FEATURE_STEADY_TIME) ||
-           store_lowest_level(r->store, &node) >= feature_level(FEATURE_STEADY_TIME);
-}
-
-void replica_serving(const struct replica *r, struct bytes network, struct serving_view *ret_view)
-{
-    ret_view->self = r->config.node;
-    ret_view->has_majority = r->membership.is_formed && replica_may_serve(r);
-    ret_view->knows_holds = r->clock.has_own && all_are_steady(r) && replica_is_voter(r) &&
-                            !membership_is_leaving(r) && !guard_is_installing(r->guard);
-    ret_view->has_share = claim_has_share(r);
-    ret_view->is_early =
-        instant_before(replica_now(r), instant_add_ms(r->upkeep.starting_until, EARLY_MS));
-    ret_view->since = r->clock.since;
-    ret_view->latest = clock_latest(&r->clock, replica_now(r));
-    status_serving(&r->status, network, replica_now(r), ret_view);
 }
 
 const struct replica_counters *replica_counters(const struct replica *r)

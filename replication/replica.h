@@ -339,8 +339,9 @@ unsigned replica_peers(const struct replica *r, struct replica_peer peers[MEMBER
 bool replica_next_link(
     const struct replica *r, uint32_t node, unsigned *cursor, struct bytes *ret_network);
 
-/* Finds who serves @network. */
+/* Find who serves @network, by IPv4 and by IPv6. */
 void replica_serving(const struct replica *r, struct bytes network, struct serving_view *ret_view);
+void replica_serving6(const struct replica *r, struct bytes network, struct serving_view *ret_view);
 
 /* Counters for status and tests. */
 #define REPLICA_COUNTERS(X)                       \

@@ -10,6 +10,8 @@
  *
  * This is all that server/policy knows of the cluster. The nodes are sorted by their ids.
  */
+enum serving_family { SERVING_IPV4, SERVING_IPV6, SERVING_FAMILIES };
+
 struct serving_node {
     uint32_t node;
     bool is_self;

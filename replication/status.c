@@ -111,11 +111,35 @@ static struct member_network *place_for(struct member *m)
         return &m->networks[m->n_networks++];
     }
     for (unsigned i = 0; i < NETWORKS_MAX; i++) {
-        if (!m->networks[i].is_open) {
+        if (!status_has_open(&m->networks[i])) {
             return &m->networks[i];
         }
     }
     return NULL;
+}
+
+static void ipv4_heard(struct member_service *service, const struct network_status *s)
+{
+    service->is_open = s->link_up && s->socket_open && !s->draining;
+    service->relays_only = s->link_up && s->relays_only && !s->draining;
+    service->holds_service = s->holds_service;
+    service->cannot_hold_service = s->cannot_hold_service;
+    service->n_held_back = s->n_held_back;
+    memcpy(service->held_back, s->held_back, sizeof service->held_back);
+    service->n_deaf = s->n_deaf;
+    memcpy(service->deaf, s->deaf, sizeof service->deaf);
+}
+
+static void ipv6_heard(struct member_service *service, const struct network_status *s)
+{
+    service->is_open = s->link_up && s->ipv6_open && !s->draining;
+    service->relays_only = s->link_up && s->ipv6_relays_only && !s->draining;
+    service->holds_service = s->ipv6_holds_service;
+    service->cannot_hold_service = s->ipv6_cannot_hold_service;
+    service->n_held_back = s->n_ipv6_held_back;
+    memcpy(service->held_back, s->ipv6_held_back, sizeof service->held_back);
+    service->n_deaf = s->n_ipv6_deaf;
+    memcpy(service->deaf, s->ipv6_deaf, sizeof service->deaf);
 }
 
 static void network_heard(struct member *m, const struct network_status *s)
@@ -127,23 +151,27 @@ static void network_heard(struct member *m, const struct network_status *s)
         return;
     }
     if (i < 0) {
-        *network = (struct member_network){ .gone = { .off_ms = STATUS_PROVEN_MS } };
+        const struct member_service new = { .gone = { .off_ms = STATUS_PROVEN_MS } };
+
+        *network = (struct member_network){
+            .of = { new, new }
+        };
         memcpy(network->name, s->network.at, s->network.n);
     }
     network->has_link = true;
-    network->is_open = s->link_up && s->socket_open && !s->draining;
-    network->relays_only = s->link_up && s->relays_only && !s->draining;
     if (!ip4_is_any(s->server_id)) {
         network->server_id = s->server_id;
         network->n_other_ids = s->n_other_ids;
         memcpy(network->other_ids, s->other_ids, sizeof network->other_ids);
     }
-    network->holds_service = s->holds_service;
-    network->cannot_hold_service = s->cannot_hold_service;
-    network->n_held_back = s->n_held_back;
-    memcpy(network->held_back, s->held_back, sizeof network->held_back);
-    network->n_deaf = s->n_deaf;
-    memcpy(network->deaf, s->deaf, sizeof network->deaf);
+    ipv4_heard(&network->of[SERVING_IPV4], s);
+    ipv6_heard(&network->of[SERVING_IPV6], s);
+}
+
+static void forget_service(struct member_service *service)
+{
+    *service = (struct member_service){ .cannot_hold_service = service->cannot_hold_service,
+                                        .gone = service->gone };
 }
 
 /* Notes how late a message is read, by the monotonic clocks of both ends. It is compared with the
@@ -197,11 +225,8 @@ void status_heard(
     m->answered = s->answered;
     for (unsigned k = 0; k < m->n_networks; k++) {
         m->networks[k].has_link = false;
-        m->networks[k].is_open = false;
-        m->networks[k].relays_only = false;
-        m->networks[k].holds_service = false;
-        m->networks[k].n_held_back = 0;
-        m->networks[k].n_deaf = 0;
+        forget_service(&m->networks[k].of[SERVING_IPV4]);
+        forget_service(&m->networks[k].of[SERVING_IPV6]);
     }
     for (unsigned k = 0; k < s->n_networks; k++) {
         size_t length = s->networks[k].network.n;

@@ -13,12 +13,7 @@
  * Soft state: it decides who answers and what people read for cluster time, never who owns an
  * address. Pure: every time is an argument.
  */
-struct member_network {
-    char name[NETWORK_NAME_MAX];
-    struct ip4 server_id; /* kept when the member stops serving the network; so are the others */
-    unsigned n_other_ids;
-    struct ip4 other_ids[SERVER_IDS_MAX];
-    bool has_link;    /* the member has one there, as it said last */
+struct member_service {
     bool is_open;     /* link up, socket open, not draining */
     bool relays_only; /* the same, but for relays alone */
     bool holds_service, cannot_hold_service;
@@ -28,6 +23,20 @@ struct member_network {
     uint32_t deaf[MEMBERS_MAX]; /* nodes that miss clients which the member hears */
     struct event_latch gone;    /* it does not serve, or has not for long enough */
 };
+
+struct member_network {
+    char name[NETWORK_NAME_MAX];
+    struct ip4 server_id; /* kept when the member stops serving the network; so are the others */
+    unsigned n_other_ids;
+    struct ip4 other_ids[SERVER_IDS_MAX];
+    bool has_link; /* the member has one there, as it said last */
+    struct member_service of[SERVING_FAMILIES];
+};
+
+static inline bool status_has_open(const struct member_network *n)
+{
+    return n->of[SERVING_IPV4].is_open || n->of[SERVING_IPV6].is_open;
+}
 
 struct member {
     uint32_t node;
@@ -144,11 +153,16 @@ bool status_tick(struct status_table *t, struct instant monotonic);
 void status_held_back(
     const struct status_table *t, struct instant monotonic, struct network_status *network);
 
-/* Returns whether member @i said last that it serves @network: link, socket, not draining. */
+/* Returns whether member @i said last that it serves @network, by either family. */
 bool status_is_open(const struct status_table *t, unsigned i, struct bytes network);
 
-/* Finds who serves @network. The caller sets `self` and `has_majority` of the view. */
+/* Find who serves @network, by IPv4 and by IPv6. The caller sets `self` and `has_majority`. */
 void status_serving(
+    const struct status_table *t,
+    struct bytes network,
+    struct instant monotonic,
+    struct serving_view *ret_view);
+void status_serving6(
     const struct status_table *t,
     struct bytes network,
     struct instant monotonic,

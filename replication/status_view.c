@@ -2,13 +2,15 @@
 
 /* Status, view - finds who serves a network, by what the members say and for how long */
 
-/* Returns whether it says that it can answer clients of network @k of its own list. */
+/* Returns whether it says that it can answer the clients of @service, which is one of its own. */
 static bool is_able(
-    const struct status_table *t, unsigned member, unsigned k, struct instant monotonic)
+    const struct status_table *t,
+    unsigned member,
+    const struct member_service *service,
+    struct instant monotonic)
 {
-    const struct member *m = &t->members[member];
-
-    return m->networks[k].is_open && m->has_majority && status_is_fresh(t, member, monotonic);
+    return service->is_open && t->members[member].has_majority &&
+           status_is_fresh(t, member, monotonic);
 }
 
 bool status_tick(struct status_table *t, struct instant monotonic)
@@ -17,8 +19,11 @@ bool status_tick(struct status_table *t, struct instant monotonic)
 
     for (unsigned i = 0; i < t->n; i++) {
         for (unsigned k = 0; k < t->members[i].n_networks; k++) {
-            has_changed |= event_latch_note(
-                &t->members[i].networks[k].gone, !is_able(t, i, k, monotonic), monotonic);
+            for (unsigned family = 0; family < SERVING_FAMILIES; family++) {
+                struct member_service *s = &t->members[i].networks[k].of[family];
+
+                has_changed |= event_latch_note(&s->gone, !is_able(t, i, s, monotonic), monotonic);
+            }
         }
     }
     return has_changed;
@@ -27,18 +32,28 @@ bool status_tick(struct status_table *t, struct instant monotonic)
 /* A network's place in each member's list, or -1, and whether the member can serve it at @now. */
 struct places {
     struct instant now;
+    enum serving_family family;
     int of[MEMBERS_MAX];
     bool is_able[MEMBERS_MAX];
 };
 
-static struct places find_places(
-    const struct status_table *t, struct bytes network, struct instant monotonic)
+static const struct member_service *service_at(
+    const struct status_table *t, const struct places *p, unsigned i)
 {
-    struct places p = { .now = monotonic };
+    return &t->members[i].networks[p->of[i]].of[p->family];
+}
+
+static struct places find_places(
+    const struct status_table *t,
+    struct bytes network,
+    enum serving_family family,
+    struct instant monotonic)
+{
+    struct places p = { .now = monotonic, .family = family };
 
     for (unsigned i = 0; i < t->n; i++) {
         p.of[i] = status_network_of(&t->members[i], network);
-        p.is_able[i] = p.of[i] >= 0 && is_able(t, i, (unsigned)p.of[i], monotonic);
+        p.is_able[i] = p.of[i] >= 0 && is_able(t, i, service_at(t, &p, i), monotonic);
     }
     return p;
 }
@@ -48,8 +63,7 @@ static bool someone_was_there(
     const struct status_table *t, const struct places *p, struct instant since)
 {
     for (unsigned i = 0; i < t->n; i++) {
-        const struct event_latch *gone =
-            p->is_able[i] ? &t->members[i].networks[p->of[i]].gone : NULL;
+        const struct event_latch *gone = p->is_able[i] ? &service_at(t, p, i)->gone : NULL;
 
         if (gone != NULL && !gone->is_on &&
             !(gone->has_ended && instant_before(since, gone->ended_at))) {
@@ -64,23 +78,33 @@ static bool someone_was_there(
  * served for long enough would be counted alone until the next one has, too. */
 static bool is_unproven(const struct status_table *t, const struct places *p, unsigned i)
 {
-    const struct event_latch *gone = p->is_able[i] ? &t->members[i].networks[p->of[i]].gone : NULL;
+    const struct event_latch *gone = p->is_able[i] ? &service_at(t, p, i)->gone : NULL;
 
     return gone != NULL && gone->is_on &&
            someone_was_there(t, p, gone->is_turning ? gone->since : p->now);
 }
 
+static unsigned list_unproven(
+    const struct status_table *t, const struct places *p, uint32_t nodes[MEMBERS_MAX])
+{
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < t->n; i++) {
+        if (is_unproven(t, p, i)) {
+            nodes[n++] = t->members[i].node;
+        }
+    }
+    return n;
+}
+
 void status_held_back(
     const struct status_table *t, struct instant monotonic, struct network_status *network)
 {
-    struct places p = find_places(t, network->network, monotonic);
+    struct places p = find_places(t, network->network, SERVING_IPV4, monotonic);
 
-    network->n_held_back = 0;
-    for (unsigned i = 0; i < t->n; i++) {
-        if (is_unproven(t, &p, i)) {
-            network->held_back[network->n_held_back++] = t->members[i].node;
-        }
-    }
+    network->n_held_back = list_unproven(t, &p, network->held_back);
+    p = find_places(t, network->network, SERVING_IPV6, monotonic);
+    network->n_ipv6_held_back = list_unproven(t, &p, network->ipv6_held_back);
 }
 
 static bool names(const uint32_t *nodes, unsigned n, uint32_t node)
@@ -93,16 +117,10 @@ static bool names(const uint32_t *nodes, unsigned n, uint32_t node)
     return false;
 }
 
-static const struct member_network *network_at(
-    const struct status_table *t, const struct places *p, unsigned i)
-{
-    return &t->members[i].networks[p->of[i]];
-}
-
 /* Returns whether member @by, which can serve, hears clients that member @i misses. */
 static bool says_deaf(const struct status_table *t, const struct places *p, unsigned by, unsigned i)
 {
-    const struct member_network *n = p->is_able[by] ? network_at(t, p, by) : NULL;
+    const struct member_service *n = p->is_able[by] ? service_at(t, p, by) : NULL;
 
     return n != NULL && names(n->deaf, n->n_deaf, t->members[i].node);
 }
@@ -126,7 +144,7 @@ static bool is_deaf(const struct status_table *t, const struct places *p, unsign
 static bool is_held_back(const struct status_table *t, const struct places *p, unsigned i)
 {
     for (unsigned by = 0; by < t->n; by++) {
-        const struct member_network *n = p->is_able[by] ? network_at(t, p, by) : NULL;
+        const struct member_service *n = p->is_able[by] ? service_at(t, p, by) : NULL;
 
         if (by != t->self && n != NULL && names(n->held_back, n->n_held_back, t->members[i].node)) {
             return true;
@@ -170,14 +188,15 @@ static void insert_node(struct serving_view *view, const struct serving_node *n)
     view->nodes[i] = *n;
 }
 
-void status_serving(
+static void find_serving(
     const struct status_table *t,
     struct bytes network,
+    enum serving_family family,
     struct instant monotonic,
     struct serving_view *ret_view)
 {
-    const struct member_network unknown = { .server_id = IP4_ANY };
-    struct places p = find_places(t, network, monotonic);
+    static const struct member_network unknown;
+    struct places p = find_places(t, network, family, monotonic);
     bool is_choosy = someone_is_proven(t, &p);
 
     ret_view->n = 0;
@@ -185,6 +204,7 @@ void status_serving(
         const struct member *m = &t->members[i];
         bool is_known = p.of[i] >= 0 && !has_lost_address(t, &p, i);
         const struct member_network *n = is_known ? &m->networks[p.of[i]] : &unknown;
+        const struct member_service *s = &n->of[family];
         bool is_serving = p.is_able[i] && !(is_choosy && is_held_back(t, &p, i));
         bool misses_clients = is_serving && is_deaf(t, &p, i);
         const struct serving_node node = {
@@ -193,17 +213,35 @@ void status_serving(
             .is_voter = m->role == MEMBER_VOTER,
             .is_serving = is_serving && !misses_clients,
             .is_deaf = misses_clients,
-            .relays_only = n->relays_only && m->has_majority && status_is_fresh(t, i, monotonic),
+            .relays_only = s->relays_only && m->has_majority && status_is_fresh(t, i, monotonic),
             .server_id = n->server_id,
             .n_other_ids = n->n_other_ids,
             .other_ids = is_known ? n->other_ids : NULL,
             .address = m->host,
-            .holds_service = n->holds_service && status_is_fresh(t, i, monotonic),
-            .cannot_hold_service = n->cannot_hold_service,
+            .holds_service = s->holds_service && status_is_fresh(t, i, monotonic),
+            .cannot_hold_service = s->cannot_hold_service,
         };
 
         insert_node(ret_view, &node);
     }
+}
+
+void status_serving(
+    const struct status_table *t,
+    struct bytes network,
+    struct instant monotonic,
+    struct serving_view *ret_view)
+{
+    find_serving(t, network, SERVING_IPV4, monotonic, ret_view);
+}
+
+void status_serving6(
+    const struct status_table *t,
+    struct bytes network,
+    struct instant monotonic,
+    struct serving_view *ret_view)
+{
+    find_serving(t, network, SERVING_IPV6, monotonic, ret_view);
 }
 
 void serving_view_for_relay(struct serving_view *view)
@@ -219,5 +257,5 @@ bool status_is_open(const struct status_table *t, unsigned i, struct bytes netwo
 {
     int k = status_network_of(&t->members[i], network);
 
-    return k >= 0 && t->members[i].networks[k].is_open;
+    return k >= 0 && status_has_open(&t->members[i].networks[k]);
 }

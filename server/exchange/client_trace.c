@@ -35,23 +35,14 @@ void client_trace_prefetch(const struct client_traces *t, struct bytes client_ke
     __builtin_prefetch(&c->messages, 1);
 }
 
-void client_trace_note(
-    struct client_traces *t,
-    const struct exchange_head *h,
-    unsigned kind,
-    struct ip4 address,
-    struct bytes parameters)
+static struct client_trace *note(
+    struct client_traces *t, const struct exchange_head *h, unsigned kind, struct ip4 address)
 {
     uint64_t hash = hash_of(t, h->place.client);
     struct client_trace *c = &t->at[place_of(hash)];
 
-    if (c->hash != hash) {
-        *c = (struct client_trace){ .hash = hash };
-    }
-    if (parameters.n > 0) {
-        c->n_parameters =
-            (uint8_t)(parameters.n < TRACE_PARAMETERS ? parameters.n : TRACE_PARAMETERS);
-        memcpy(c->parameters, parameters.at, c->n_parameters);
+    if (c->hash != hash || c->is_ipv6 != h->arrival.is_ipv6) {
+        *c = (struct client_trace){ .hash = hash, .is_ipv6 = h->arrival.is_ipv6 };
     }
     memmove(&c->messages[1], &c->messages[0], sizeof c->messages - sizeof c->messages[0]);
     c->messages[0] = (struct traced_message){ .at = h->now,
@@ -60,6 +51,33 @@ void client_trace_note(
                                               .verdict = (uint8_t)h->decision.verdict,
                                               .reason = (uint8_t)h->decision.reason };
     c->n_messages = (uint8_t)(c->n_messages + (c->n_messages < TRACE_MESSAGES));
+    return c;
+}
+
+void client_trace_note(
+    struct client_traces *t,
+    const struct exchange_head *h,
+    unsigned kind,
+    struct ip4 address,
+    struct bytes parameters)
+{
+    struct client_trace *c = note(t, h, kind, address);
+
+    if (parameters.n > 0) {
+        c->n_parameters =
+            (uint8_t)(parameters.n < TRACE_PARAMETERS ? parameters.n : TRACE_PARAMETERS);
+        memcpy(c->parameters, parameters.at, c->n_parameters);
+    }
+}
+
+void client_trace_note6(
+    struct client_traces *t, const struct exchange_head *h, unsigned kind, struct prefix6 lease)
+{
+    struct client_trace *c = note(t, h, kind, IP4_ANY);
+
+    if (lease.length > 0) {
+        c->lease6 = lease;
+    }
 }
 
 const struct client_trace *client_trace_find(const struct client_traces *t, struct bytes client_key)

@@ -4,6 +4,7 @@
 #include "base/bytes.h"
 #include "base/instant.h"
 #include "base/ip4.h"
+#include "base/ip6.h"
 
 /*
  * Client trace - the last messages of a client, and what this node made of them; for an operator
@@ -29,7 +30,13 @@ struct traced_message {
 struct client_trace {
     uint64_t hash; /* of the client key; 0: the place is free */
     uint8_t n_messages, n_parameters;
-    uint8_t parameters[TRACE_PARAMETERS]; /* the options that it asked for last (option 55) */
+    bool is_ipv6; /* the key is a DUID, and the kinds are of enum request6_kind */
+
+    union {
+        uint8_t parameters[TRACE_PARAMETERS]; /* the options that it asked for last (option 55) */
+        struct prefix6 lease6; /* the last one that a message was about; length 0: none */
+    };
+
     struct traced_message messages[TRACE_MESSAGES]; /* the newest first */
 };
 
@@ -43,6 +50,8 @@ void client_trace_note(
     unsigned kind,
     struct ip4 address,
     struct bytes parameters);
+void client_trace_note6(
+    struct client_traces *t, const struct exchange_head *h, unsigned kind, struct prefix6 lease);
 
 /* Asks for the memory of a client. */
 void client_trace_prefetch(const struct client_traces *t, struct bytes client_key);

@@ -28,6 +28,11 @@ static void serving(void *data, struct bytes network, struct serving_view *ret_v
     replica_serving(data, network, ret_view);
 }
 
+static void serving6(void *data, struct bytes network, struct serving_view *ret_view)
+{
+    replica_serving6(data, network, ret_view);
+}
+
 static void confirm(void *data, struct confirmation *c)
 {
     replica_confirm(data, c);
@@ -56,6 +61,7 @@ struct proposer_port proposer_port_of(struct replica *r)
         .cancel = cancel,
         .cluster_time = cluster_time,
         .serving = serving,
+        .serving6 = serving6,
         .confirm = confirm,
         .cancel_confirmation = cancel_confirmation,
         .claim = claim,
@@ -108,6 +114,7 @@ int exchanges_new(
     }
     x->store = store;
     x->proposer = *proposer;
+    x->proposer.serving6 = proposer->serving6 == NULL ? proposer->serving : proposer->serving6;
     x->port = *port;
     if (new_memory(x, seed) != 0) {
         exchanges_free(x);
@@ -209,6 +216,11 @@ unsigned exchanges_n_waiting(const struct exchanges *x)
 const struct exchange_stats *exchanges_stats(const struct exchanges *x)
 {
     return &x->stats;
+}
+
+const struct exchange_stats *exchanges_stats6(const struct exchanges *x)
+{
+    return &x->stats6;
 }
 
 const struct exchange_counters *exchanges_counters(const struct exchanges *x)

@@ -30,6 +30,13 @@ struct exchange_port {
     void (*cancel_probe)(void *data, struct probe *p);
     /* This node's address in @subnet on the link of @arrival; IP4_ANY when there is none. */
     struct ip4 (*local_in)(void *data, const struct arrival *arrival, struct ip4_prefix subnet);
+
+    /* Sends @reply to @port of the source of @arrival, by the interface of that; may lose it. */
+    void (*send6)(void *data, const struct arrival *arrival, uint16_t port, struct bytes reply);
+    /* Returns whether this machine has @address. May be NULL. */
+    bool (*is_own6)(void *data, struct ip6 address);
+    /* Takes a LEASEQUERY, which may be in envelopes. NULL: it is dropped. */
+    void (*query6)(void *data, const struct arrival *arrival, struct bytes datagram);
 };
 
 /* The replicated log as exchanges see it; proposer_port_of() in production. */
@@ -40,6 +47,8 @@ struct proposer_port {
     void (*cancel)(void *data, struct proposal *p);
     struct instant (*cluster_time)(void *data);
     void (*serving)(void *data, struct bytes network, struct serving_view *ret_view);
+    /* As replica_serving6(). NULL: as `serving`. */
+    void (*serving6)(void *data, struct bytes network, struct serving_view *ret_view);
     /* As replica_confirm() and replica_cancel_confirmation(). */
     void (*confirm)(void *data, struct confirmation *c);
     void (*cancel_confirmation)(void *data, struct confirmation *c);
@@ -102,6 +111,9 @@ void exchanges_prefetch(const struct exchanges *x, struct bytes network, struct 
 
 /* Handles one datagram from port 67. Never fails on its content. */
 void exchanges_receive(struct exchanges *x, const struct arrival *arrival, struct bytes datagram);
+
+/* Handles one datagram from port 547. Never fails on its content. */
+void exchanges_receive6(struct exchanges *x, const struct arrival *arrival, struct bytes datagram);
 
 /* Raises event=rogue-server if the overheard reply of a server, from hardware @from, is a
  * stranger's. @arrival has its source and the link it passed. Never fails on its content. */
@@ -166,6 +178,9 @@ struct exchange_stats {
 };
 
 const struct exchange_stats *exchanges_stats(const struct exchanges *x);
+
+/* The same of IPv6. The rows are those of enum request6_kind, and REQUEST_KIND_COUNT as above. */
+const struct exchange_stats *exchanges_stats6(const struct exchanges *x);
 
 const struct exchange_counters *exchanges_counters(const struct exchanges *x);
 

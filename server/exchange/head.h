@@ -116,7 +116,7 @@ struct exchanges {
 #define MEMORY(type, name, arguments) struct type *name;
 #include "server/exchange/memory.def"
 #undef MEMORY
-    struct exchange_stats stats;
+    struct exchange_stats stats, stats6;
     struct exchange_counters counters;
     struct log_limit limits[LOG_DEBUG + 1];
     uint8_t reply[EXCHANGE_REPLY_MAX];

@@ -30,9 +30,10 @@ bool exchange_is_answered(const struct exchange_head *h)
     case VERDICT_ACK_IN_HOLD:
     case VERDICT_PROPOSE_BIND:
         return true;
-    case VERDICT_SILENT:
     case VERDICT_PROPOSE_RELEASE:
     case VERDICT_PROPOSE_DECLINE:
+        return h->arrival.is_ipv6;
+    case VERDICT_SILENT:
         break;
     }
     return false;
@@ -40,7 +41,7 @@ bool exchange_is_answered(const struct exchange_head *h)
 
 void exchange_count(struct exchanges *x, const struct exchange_head *h, unsigned kind)
 {
-    struct exchange_stats *stats = &x->stats;
+    struct exchange_stats *stats = h->arrival.is_ipv6 ? &x->stats6 : &x->stats;
 
     stats->counts[kind][h->decision.reason]++;
     if (exchange_is_answered(h)) {
@@ -76,7 +77,7 @@ void exchange_log(
         "exchange",
         "kind=%s answer=%s reason=%s client=%s address=%s network=%.*s%s ms=%lld suppressed=%u",
         words->kind,
-        verdict_name(h->decision.verdict),
+        (h->arrival.is_ipv6 ? verdict6_name : verdict_name)(h->decision.verdict),
         reason_spec(h->decision.reason)->name,
         words->client,
         words->address,

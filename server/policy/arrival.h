@@ -4,6 +4,7 @@
 #include "base/bytes.h"
 #include "base/instant.h"
 #include "base/ip4.h"
+#include "base/ip6.h"
 
 /*
  * Arrival - how a datagram came in: everything about it that is not in its bytes
@@ -22,6 +23,13 @@ struct arrival {
     bool was_broadcast;      /* to everybody on the link, not to an address of ours */
     unsigned mtu;            /* of the link */
     struct instant received; /* monotonic clock, when the kernel got it */
+
+    /* IPv6; `was_broadcast` stands for multicast */
+    bool is_ipv6;
+    bool has_sender;
+    uint8_t sender[6];  /* the Ethernet address in the frame */
+    unsigned interface; /* the kernel's index: a link-local address means nothing without it */
+    struct ip6 source6, destination6;
 };
 
 #endif

@@ -45,3 +45,10 @@ const char *verdict_name(enum verdict verdict)
     }
     return "";
 }
+
+const char *verdict6_name(enum verdict verdict)
+{
+    bool is_offer = verdict == VERDICT_OFFER || verdict == VERDICT_OFFER_NOTHING;
+
+    return verdict == VERDICT_SILENT ? "silent" : is_offer ? "advertise" : "reply";
+}

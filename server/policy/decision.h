@@ -54,6 +54,9 @@ enum verdict {
 /* For the log and the counters: "silent", "offer", ... */
 const char *verdict_name(enum verdict verdict);
 
+/* The same for IPv6, which answers every verdict: "silent", "advertise" or "reply". */
+const char *verdict6_name(enum verdict verdict);
+
 struct decision {
     enum verdict verdict;
     enum reason reason; /* of a PROPOSE_*: the reason when its outcome is DONE */

@@ -32,7 +32,7 @@ struct body {
     struct finding finding;
     uint8_t texts
         [NETWORK_NAME_MAX + CLIENT_KEY_MAX + FINDING_HARDWARE_SIZE + FINDING_NAME_MAX +
-         FINDING_REASON_MAX + FINDING_CIRCUIT_MAX];
+         FINDING_REASON_MAX + FINDING_CIRCUIT_MAX + FINDING_RELAY6_SIZE];
 };
 
 struct findings {
@@ -122,6 +122,7 @@ static void put(struct findings *f, unsigned i, uint32_t node, const struct find
     b->finding.name = keep(&at, one->name, FINDING_NAME_MAX);
     b->finding.reason = keep(&at, one->reason, FINDING_REASON_MAX);
     b->finding.circuit_id = keep(&at, one->circuit_id, FINDING_CIRCUIT_MAX);
+    b->finding.relay6 = keep(&at, one->relay6, FINDING_RELAY6_SIZE);
     f->heads[i].node = node;
     f->heads[i].kind = (uint16_t)(one->kind < UINT16_MAX ? one->kind : UINT16_MAX);
 }

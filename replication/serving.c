@@ -1,0 +1,38 @@
+#include "replication/replica_state.h"
+
+/* Serving - adds to who serves a network what this node itself may do */
+enum { EARLY_MS = 30000 }; /* by then the other members have been heard, or are off */
+
+/* Returns whether no leader lets cluster time jump, as older programs do: that ends holds early. */
+static bool all_are_steady(const struct replica *r)
+{
+    uint32_t node = 0;
+
+    return store_has(r->store, FEATURE_STEADY_TIME) ||
+           store_lowest_level(r->store, &node) >= feature_level(FEATURE_STEADY_TIME);
+}
+
+static void describe_self(const struct replica *r, struct serving_view *ret_view)
+{
+    ret_view->self = r->config.node;
+    ret_view->has_majority = r->membership.is_formed && replica_may_serve(r);
+    ret_view->knows_holds = r->clock.has_own && all_are_steady(r) && replica_is_voter(r) &&
+                            !membership_is_leaving(r) && !guard_is_installing(r->guard);
+    ret_view->has_share = claim_has_share(r);
+    ret_view->is_early =
+        instant_before(replica_now(r), instant_add_ms(r->upkeep.starting_until, EARLY_MS));
+    ret_view->since = r->clock.since;
+    ret_view->latest = clock_latest(&r->clock, replica_now(r));
+}
+
+void replica_serving(const struct replica *r, struct bytes network, struct serving_view *ret_view)
+{
+    describe_self(r, ret_view);
+    status_serving(&r->status, network, replica_now(r), ret_view);
+}
+
+void replica_serving6(const struct replica *r, struct bytes network, struct serving_view *ret_view)
+{
+    describe_self(r, ret_view);
+    status_serving6(&r->status, network, replica_now(r), ret_view);
+}
