@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "base/instant.h"
 #include "base/ip4.h"
+#include "base/ip6.h"
 #include "proto/class_set.h"
 #include "proto/dhcp/option.h"
 
@@ -38,6 +39,19 @@ enum {
 enum {
     LEASE_RENEW_PERMILLE = 500, /* T1 and T2 that are not set (RFC 2131 4.4.5) */
     LEASE_REBIND_PERMILLE = 875,
+};
+
+enum {
+    RESERVED6_MAX = 8,     /* addresses of IPv6 in one reservation; prefixes likewise */
+    PREFIX_LIST_MAX = 256, /* links, relays, requestors of leasequery; interface ids too */
+    FORMER_DUIDS_MAX = 8,
+    DELEGATED_LENGTH_MIN = 32,
+    DELEGATED_LENGTH_MAX = 64,
+    DELEGATION_BITS_MAX = 32,        /* a pool has at most 2^32 prefixes */
+    LEASES6_DEFAULT = 1000000,       /* max-leases of a network */
+    LEASE6_PREFERRED_PERMILLE = 750, /* of the valid lifetime, when it is not set */
+    LEASE6_RENEW_PERMILLE = 500,     /* of the preferred lifetime (RFC 9915, 21.4) */
+    LEASE6_REBIND_PERMILLE = 800,
 };
 
 enum {

@@ -40,6 +40,13 @@ static size_t lend(const struct bytes *b, ProtobufCBinaryData *to)
     return b->n;
 }
 
+static size_t lend_ip6(const struct ip6 *a, ProtobufCBinaryData *to)
+{
+    const struct bytes octets = { a->octets, ip6_is_any(*a) ? 0 : IP6_SIZE };
+
+    return lend(&octets, to);
+}
+
 /* A clock that has just begun in 1970 may tell a time before that; 0 would mean "not known". */
 static uint64_t told_ms(struct instant t)
 {
@@ -69,7 +76,8 @@ static uint32_t number_of_choice(struct wire_work *w, const struct wire_field *f
 
 static void *make_part(struct wire_work *w, const struct wire_field *f, const void *record)
 {
-    ProtobufCMessage *made = wire_new(w, f->of, record);
+    bool is_unset = f->kind == WIRE_IF_SET && !*(const bool *)record;
+    ProtobufCMessage *made = is_unset ? NULL : wire_new(w, f->of, record);
     bool is_left_out =
         made != NULL && f->kind == WIRE_OPTIONAL && protobuf_c_message_get_packed_size(made) == 0;
 
@@ -154,6 +162,8 @@ static uint64_t make_rarer(
         return *(uint32_t *)field = *(const uint16_t *)member;
     case WIRE_TEXT:
         return make_text(w, member, field);
+    case WIRE_IP6:
+        return lend_ip6(member, field);
     case WIRE_CHOICE:
     case WIRE_MODE:
         *(uint32_t *)field = number_of_choice(w, f, *(const uint32_t *)member);
@@ -161,6 +171,7 @@ static uint64_t make_rarer(
     case WIRE_PART:
     case WIRE_NEEDED:
     case WIRE_OPTIONAL:
+    case WIRE_IF_SET:
         part = make_part(w, f, member);
         memcpy(field, &part, sizeof part);
         return 0;
@@ -233,6 +244,13 @@ static size_t take(struct wire_work *w, const ProtobufCBinaryData *from, struct 
     ret_bytes->at = b.at;
     ret_bytes->n = b.n;
     return b.n;
+}
+
+static size_t take_ip6(struct wire_work *w, const ProtobufCBinaryData *from, struct ip6 *ret)
+{
+    *ret = IP6_ANY;
+    w->is_bad |= from->len > 0 && !ip6_from_bytes(bytes_of(from->data, from->len), ret);
+    return from->len;
 }
 
 static uint32_t choice_of(struct wire_work *w, const struct wire_field *f, uint32_t number)
@@ -335,6 +353,8 @@ static uint64_t read_rarer(
     case WIRE_TEXT:
         text = (ProtobufCBinaryData){ strlen(pointer_at(field)), pointer_at(field) };
         return take(w, &text, member);
+    case WIRE_IP6:
+        return take_ip6(w, field, member);
     case WIRE_CHOICE:
     case WIRE_MODE:
         *(uint32_t *)member = choice_of(w, f, *(const uint32_t *)field);
@@ -342,6 +362,7 @@ static uint64_t read_rarer(
     case WIRE_PART:
     case WIRE_NEEDED:
     case WIRE_OPTIONAL:
+    case WIRE_IF_SET:
         read_part(w, f, pointer_at(field), member);
         return 0;
     default:

@@ -5,6 +5,7 @@
 
 #include "base/arena.h"
 #include "base/instant.h"
+#include "base/ip6.h"
 #include "base/own.h"
 
 /*
@@ -24,6 +25,7 @@ enum wire_kind {
     WIRE_MODE,       /* the same, and what is not said is the first of ours */
     WIRE_BYTES,      /* struct bytes */
     WIRE_TEXT,       /* the same; a string in the message */
+    WIRE_IP6,        /* struct ip6; 16 octets in the message, or none for :: */
     WIRE_LIST,       /* pointer to records of `of`; how many is an unsigned at `count` */
     WIRE_BYTES_LIST, /* pointer to struct bytes, likewise */
     WIRE_32_LIST,    /* pointer to structs of one uint32_t, likewise */
@@ -32,6 +34,7 @@ enum wire_kind {
     WIRE_PART,       /* the record of `of` itself; what is not said is `absent`, or zeroes */
     WIRE_NEEDED,     /* the same, and it must be said */
     WIRE_OPTIONAL,   /* the same, and left out when it says nothing */
+    WIRE_IF_SET,     /* the same, and left out when its first member, a bool, is false */
 };
 
 /* One of our enum's values. */
@@ -74,6 +77,7 @@ struct wire_body {
         ((struct record *)0)->member_, \
         struct bytes: WIRE_BYTES,      \
         struct instant: WIRE_INSTANT,  \
+        struct ip6: WIRE_IP6,          \
         default: sizeof(((struct record *)0)->member_))
 
 /* Marks a list that could have @max_ items before the feature with the id @feature_ came. */

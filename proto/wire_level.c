@@ -19,6 +19,8 @@ static bool is_said(const struct wire_field *f, const uint8_t *record)
     case WIRE_BYTES:
     case WIRE_TEXT:
         return ((const struct bytes *)member)->n > 0;
+    case WIRE_IP6:
+        return !ip6_is_any(*(const struct ip6 *)member);
     case WIRE_LIST:
     case WIRE_BYTES_LIST:
     case WIRE_32_LIST:

@@ -24,12 +24,16 @@ add_library(lease STATIC
   settings/class_check.c
   settings/client_identity.c
   settings/named_addresses.c
+  settings/named_addresses6.c
   settings/names.c
   settings/names_check.c
   settings/network.c
+  settings/network6.c
+  settings/network6_reserved.c
   settings/network_operator.c
   settings/packed.c
   settings/problem_list.c
+  settings/reservation6_index.c
   settings/reservation_check.c
   settings/reservation_index.c
   settings/reservation_rules.c

@@ -114,6 +114,8 @@ static bool value_matches(const struct class_term *t, struct bytes value)
         return hardware_matches(t, value);
     case TERM_LOCAL: /* an Ethernet address */
         return value.n == 6 && (value.at[0] & 2) != 0;
+    case TERM_OPTION6:
+    case TERM_RELAY6:
     case TERM_CLASS:
     case TERM_RELAY:
     case TERM_KNOWN:
@@ -154,6 +156,9 @@ static struct truth look(
         return known(f->is_known);
     case TERM_NETWORK:
         return known(bytes_equal(f->network, t->value));
+    case TERM_OPTION6:
+    case TERM_RELAY6:
+        return known(false);
     case TERM_OPTION:
     case TERM_AGENT_INFO:
     case TERM_USER_CLASS:

@@ -127,6 +127,17 @@ const struct block *block_table_of_address(const struct block_table *t, struct i
     return find(t, BLOCK_ADDRESS, writer_done(&w));
 }
 
+const struct block *block_table_of_client6(
+    const struct block_table *t, struct bytes duid, struct bytes hw_address)
+{
+    return block_table_of_client(t, duid, hw_address);
+}
+
+const struct block *block_table_of_address6(const struct block_table *t, struct ip6 address)
+{
+    return find(t, BLOCK_ADDRESS, ip6_bytes(&address));
+}
+
 static struct bytes append(uint8_t **to, struct bytes from)
 {
     struct bytes copy = bytes_of(*to, from.n);

@@ -2,6 +2,7 @@
 #define STORAGE_SETTINGS_BLOCK_TABLE_H
 
 #include "base/instant.h"
+#include "base/ip6.h"
 #include "proto/command.h"
 
 /*
@@ -36,6 +37,9 @@ const struct block *block_table_next(const struct block_table *t, unsigned *curs
 const struct block *block_table_of_client(
     const struct block_table *t, struct bytes client_key, struct bytes hw_address);
 const struct block *block_table_of_address(const struct block_table *t, struct ip4 address);
+const struct block *block_table_of_client6(
+    const struct block_table *t, struct bytes duid, struct bytes hw_address);
+const struct block *block_table_of_address6(const struct block_table *t, struct ip6 address);
 
 /* Inserts or replaces the block of @b->subject. Copies the bytes. Returns 0 or ERR_NOMEM. */
 int block_table_put(struct block_table *t, const struct block *b);

@@ -30,6 +30,10 @@ static struct term_rule rule_of(const struct class_term *t, unsigned n_results)
         return (struct term_rule){ 1, HARDWARE_ADDRESS_MAX * 8, 1, HARDWARE_ADDRESS_MAX, false };
     case TERM_RELAY:
         return (struct term_rule){ 0, 32, 4, 4, false };
+    case TERM_OPTION6:
+        return (struct term_rule){ 0, UINT16_MAX, 0, CLASS_VALUE_MAX, true };
+    case TERM_RELAY6:
+        return (struct term_rule){ 0, IP6_BITS, IP6_SIZE, IP6_SIZE, false };
     case TERM_NETWORK:
         return (struct term_rule){ 0, 0, 1, CLASS_NAME_MAX - 1, false };
     case TERM_NOT:
@@ -75,6 +79,8 @@ static unsigned taken_by(const struct class_term *t)
     case TERM_RELAY:
     case TERM_KNOWN:
     case TERM_NETWORK:
+    case TERM_OPTION6:
+    case TERM_RELAY6:
         break;
     }
     return 0;

@@ -39,15 +39,24 @@ struct client_identity client_identity_of(
     };
 }
 
+bool reservation_has_ipv6(const struct reservation *r)
+{
+    return r->n_addresses6 > 0 || r->n_prefixes > 0 || r->options6.n > 0 || r->network.n > 0 ||
+           r->interface_id.n > 0 || r->subscriber_id.n > 0 || r->relay_id.n > 0;
+}
+
 struct client_identity client_identity_of_reservation(const struct reservation *r)
 {
+    /* Few clients of IPv4 tell the DUID that they have in IPv6. */
+    bool is_duid_of_ipv6 = r->duid.n > 0 && r->hw_address.n > 0 && reservation_has_ipv6(r);
+
     return (struct client_identity){
         .hw_type = r->hw_type,
         .marks = {
             [CLIENT_MARK_HARDWARE] = r->hw_address,
             [CLIENT_MARK_REMOTE_ID] = r->remote_id,
             [CLIENT_MARK_CIRCUIT_ID] = r->circuit_id,
-            [CLIENT_MARK_DUID] = r->duid,
+            [CLIENT_MARK_DUID] = is_duid_of_ipv6 ? (struct bytes){ 0 } : r->duid,
             [CLIENT_MARK_ID] = r->client_id,
         },
     };
@@ -66,6 +75,84 @@ struct client_identity client_identity_of_card(const struct reservation *r, unsi
     return c;
 }
 
+struct client_identity client_identity6_of(
+    struct bytes duid, uint8_t hw_type, struct bytes hw_address, const struct relay_marks *relay)
+{
+    return (struct client_identity){
+        .level = LEVEL_OF_IPV6,
+        .hw_type = hw_type,
+        .marks = {
+            [CLIENT_MARK_HARDWARE] = hw_address,
+            [CLIENT_MARK_RELAY_ID] = relay->relay_id,
+            [CLIENT_MARK_REMOTE_ID] = relay->remote_id,
+            [CLIENT_MARK_CIRCUIT_ID] = relay->interface_id,
+            [CLIENT_MARK_SUBSCRIBER_ID] = relay->subscriber_id,
+            [CLIENT_MARK_DUID] = duid,
+        },
+    };
+}
+
+unsigned client_identity6_count(const struct reservation *r)
+{
+    return 1 + r->n_other_cards + (r->hw_address.n > 0 && r->duid.n > 0);
+}
+
+struct client_identity client_identity6_of_reservation(const struct reservation *r, unsigned i)
+{
+    const struct relay_marks relay = {
+        .interface_id = r->interface_id.n > 0 ? r->interface_id : r->circuit_id,
+        .remote_id = r->remote_id,
+        .subscriber_id = r->subscriber_id,
+        .relay_id = r->relay_id,
+    };
+    const struct bytes none = { 0 };
+
+    if (r->hw_address.n == 0 || i > r->n_other_cards) {
+        return client_identity6_of(r->duid, 0, none, &relay);
+    }
+
+    struct client_identity card = client_identity_of_card(r, i);
+
+    return client_identity6_of(none, card.hw_type, card.marks[CLIENT_MARK_HARDWARE], &relay);
+}
+
+unsigned client_identity6_readings(
+    const struct client_identity *c, unsigned set, struct client_identity *ret_readings)
+{
+    enum { ENTERPRISE_SIZE = 4 };
+
+    struct bytes remote = c->marks[CLIENT_MARK_REMOTE_ID];
+    unsigned n = 0;
+
+    ret_readings[n++] = *c;
+    if ((set >> CLIENT_MARK_REMOTE_ID & 1) != 0 && remote.n > ENTERPRISE_SIZE) {
+        ret_readings[n] = *c;
+        ret_readings[n++].marks[CLIENT_MARK_REMOTE_ID] =
+            bytes_slice(remote, ENTERPRISE_SIZE, remote.n);
+    }
+    for (unsigned i = 0, n_octets = n; i < n_octets; i++) {
+        n += client_identity_text(&ret_readings[i], set, &ret_readings[n]);
+    }
+    return n;
+}
+
+bool client_identity6_matches(const struct client_identity *c, const struct reservation *r)
+{
+    for (unsigned i = 0; i < client_identity6_count(r); i++) {
+        struct client_identity wanted = client_identity6_of_reservation(r, i);
+        unsigned set = client_identity_set(&wanted);
+        struct client_identity readings[CLIENT_READINGS6_MAX];
+        unsigned n = set == 0 ? 0 : client_identity6_readings(c, set, readings);
+
+        for (unsigned k = 0; k < n; k++) {
+            if (client_identity_equal(&wanted, &readings[k], set)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 unsigned client_identity_set(const struct client_identity *c)
 {
     unsigned set = 0;
@@ -79,7 +166,11 @@ unsigned client_identity_set(const struct client_identity *c)
 bool client_identity_text(
     const struct client_identity *c, unsigned set, struct client_identity *ret_client)
 {
-    static const enum client_mark of_relay[] = { CLIENT_MARK_REMOTE_ID, CLIENT_MARK_CIRCUIT_ID };
+    static const enum client_mark of_relay[] = {
+        CLIENT_MARK_REMOTE_ID,
+        CLIENT_MARK_CIRCUIT_ID,
+        CLIENT_MARK_SUBSCRIBER_ID,
+    };
 
     bool has_any = false;
 

@@ -13,11 +13,13 @@
  * the one with more of them (rule 62).
  */
 enum client_mark {
-    CLIENT_MARK_HARDWARE,   /* hardware type and address */
-    CLIENT_MARK_REMOTE_ID,  /* option 82.2 */
-    CLIENT_MARK_CIRCUIT_ID, /* option 82.1 */
-    CLIENT_MARK_DUID,       /* of a client identifier in the form of RFC 4361, whatever its IAID */
-    CLIENT_MARK_ID,         /* the client key: option 61, else hardware type and address */
+    CLIENT_MARK_HARDWARE,      /* hardware type and address */
+    CLIENT_MARK_RELAY_ID,      /* IPv6 alone: option 53 */
+    CLIENT_MARK_REMOTE_ID,     /* option 82.2; in IPv6 option 37 */
+    CLIENT_MARK_CIRCUIT_ID,    /* option 82.1; in IPv6 option 18, the interface id */
+    CLIENT_MARK_SUBSCRIBER_ID, /* IPv6 alone: option 38 */
+    CLIENT_MARK_DUID, /* of a client identifier in the form of RFC 4361, whatever its IAID */
+    CLIENT_MARK_ID,   /* the client key: option 61, else hardware type and address */
     CLIENT_MARK_COUNT,
 };
 
@@ -35,7 +37,38 @@ struct client_identity client_identity_of(
     struct bytes agent_info,
     unsigned level);
 
-/* Returns what @r asks for: other marks are empty. Of several cards it has the first. */
+/* What the relays of an IPv6 client say: the value of each option as it came, or nothing. */
+struct relay_marks {
+    struct bytes interface_id, remote_id, subscriber_id, relay_id;
+};
+
+/* Returns what a client of IPv6 is known by. @hw_address is empty when nobody knows it. */
+struct client_identity client_identity6_of(
+    struct bytes duid, uint8_t hw_type, struct bytes hw_address, const struct relay_marks *relay);
+
+/* True when @r says something that only IPv6 has. */
+bool reservation_has_ipv6(const struct reservation *r);
+
+/*
+ * Tell what @r asks of a client of IPv6. Each of its cards is enough, and so is its DUID: a machine
+ * does not always tell both. @i is below the count.
+ */
+unsigned client_identity6_count(const struct reservation *r);
+struct client_identity client_identity6_of_reservation(const struct reservation *r, unsigned i);
+
+enum { CLIENT_READINGS6_MAX = 4 };
+
+/*
+ * Fills @ret_readings with the forms in which people write @set of the marks of @c: as they came,
+ * a remote id without its enterprise number, texts without NULs at their end. Returns how many.
+ */
+unsigned client_identity6_readings(
+    const struct client_identity *c, unsigned set, struct client_identity *ret_readings);
+
+/* True when @r asks for marks that @c, a client of IPv6, has. */
+bool client_identity6_matches(const struct client_identity *c, const struct reservation *r);
+
+/* Returns what @r asks of IPv4: other marks are empty. Of several cards it has the first. */
 struct client_identity client_identity_of_reservation(const struct reservation *r);
 
 /* The same with card number @card, below 1 + r->n_other_cards. */

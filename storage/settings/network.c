@@ -122,7 +122,7 @@ const struct ip4 *network_map_named(
 
 bool pool_admits(const struct pool *p, const struct class_set *classes)
 {
-    return class_set_is_empty(&p->classes) || class_set_meets(&p->classes, classes);
+    return classes_admit(&p->classes, classes);
 }
 
 const struct pool_map *network_map_pools(
@@ -287,7 +287,7 @@ static int fill_tables(struct network_map *m)
             return ERR_NOMEM;
         }
     }
-    return 0;
+    return network6_fill(m);
 }
 
 int network_map_new(
@@ -316,6 +316,7 @@ struct network_map *network_map_free(struct network_map *m)
     if (m != NULL) {
         m->kept = reservation_table_free(m->kept);
         m->blocks = block_table_free(m->blocks);
+        m->ipv6.reservations = reservation6_index_free(m->ipv6.reservations);
         arena_deinit(&m->arena);
         (void)settings_document_free(m->document);
         free(m);

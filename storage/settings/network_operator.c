@@ -54,10 +54,8 @@ const struct reservation *network_map_reservation_of_client(
     const struct reservation *r = NULL;
     unsigned has = client_identity_set(client);
 
-    for (unsigned set = (1u << CLIENT_MARK_COUNT) - 1; set > 0 && r == NULL; set--) {
-        if ((set & ~has) == 0) {
-            r = find(m, s, client, set);
-        }
+    for (unsigned set = has; set > 0 && r == NULL; set = (set - 1) & has) {
+        r = find(m, s, client, set);
     }
     return r;
 }
@@ -67,10 +65,9 @@ bool network_map_has_reservation(const struct network_map *m, const struct clien
     unsigned marks = client_identity_set(client);
     struct client_identity text;
 
-    for (unsigned set = (1u << CLIENT_MARK_COUNT) - 1; set > 0; set--) {
-        if ((set & ~marks) == 0 &&
-            (has(m, client, set) ||
-             (client_identity_text(client, set, &text) && has(m, &text, set)))) {
+    for (unsigned set = marks; set > 0; set = (set - 1) & marks) {
+        if (has(m, client, set) ||
+            (client_identity_text(client, set, &text) && has(m, &text, set))) {
             return true;
         }
     }

@@ -3,10 +3,12 @@
 
 #include "base/arena.h"
 #include "storage/settings/named_addresses.h"
-#include "storage/settings/network.h"
+#include "storage/settings/named_addresses6.h"
+#include "storage/settings/network6.h"
+#include "storage/settings/reservation6_index.h"
 #include "storage/settings/reservation_index.h"
 
-/* Network state - the inside of a network map, for network.c and network_operator.c alone */
+/* Network state - the inside of a network map, for the files network*.c alone */
 
 struct subnet_entry {
     struct ip4 first, last;
@@ -14,6 +16,34 @@ struct subnet_entry {
     const struct network *network;
     struct pool_map *pools;
     uint64_t **words; /* the bits of each pool, which `pools` lends as constants */
+};
+
+struct prefix_place {
+    struct prefix6 prefix;
+    struct place6 place;
+};
+
+/* By address; no two overlap. */
+struct prefix_places {
+    unsigned n;
+    struct prefix_place *at;
+};
+
+struct interface_place {
+    struct bytes id;
+    const struct network *network;
+};
+
+/* All zero where no network has IPv6. */
+struct map6 {
+    bool is_on;
+    struct prefix_places places; /* subnets and delegations */
+    struct place6 *by_id;        /* the same */
+    struct prefix_places links;
+    unsigned n_interfaces;
+    struct interface_place *interfaces;
+    struct named_addresses6 named;
+    struct reservation6_index *reservations; /* of the settings */
 };
 
 struct network_map {
@@ -26,11 +56,15 @@ struct network_map {
     struct subnet_entry *subnets;          /* by address */
     struct named_addresses named;          /* of the settings */
     struct reservation_index reservations; /* likewise */
+    struct map6 ipv6;
     struct reservation_table *kept;
     struct block_table *blocks;
 };
 
 /* Returns the entry of the subnet that contains @a, or NULL. */
 const struct subnet_entry *network_entry_of(const struct network_map *m, struct ip4 a);
+
+/* Fills m->ipv6. Returns 0 or ERR_NOMEM. */
+int network6_fill(struct network_map *m);
 
 #endif

@@ -45,7 +45,7 @@ void settings_check_options(struct problem_list *f, struct option_list options)
         const struct option_value *o = &options.at[i];
 
         f->here.option = (int)i;
-        if (o->code == 0 || o->code == UINT8_MAX) {
+        if (o->code == 0 || o->code >= UINT8_MAX) {
             problem_add(f, "option %u cannot be set: expected 1 to 254", (unsigned)o->code);
         }
         if (i > 0 && o->code <= o[-1].code) {

@@ -48,7 +48,7 @@ bool reservation_index_has_client(
 {
     uint64_t key;
 
-    if ((index->sets >> set & 1) == 0) {
+    if (!index->has_set[set]) {
         return false;
     }
     key = client_identity_hash(client, set, 0);
@@ -70,7 +70,7 @@ const struct reservation *reservation_index_of_client(
 {
     uint64_t key;
 
-    if ((index->sets >> set & 1) == 0) {
+    if (!index->has_set[set]) {
         return NULL;
     }
     key = client_identity_hash(client, set, 0);
@@ -102,7 +102,7 @@ static void add(struct reservation_index *index, uint32_t subnet_id, const struc
         struct client_identity client = client_identity_of_card(r, card);
         unsigned set = client_identity_set(&client);
 
-        index->sets |= UINT32_C(1) << set;
+        index->has_set[set] = true;
         index->by_client[index->n_clients++] =
             (struct reservation_entry){ client_identity_hash(&client, set, 0), subnet_id, card, r };
     }

@@ -22,10 +22,8 @@ struct reservation_index {
     unsigned n_addresses; /* those with an address */
     struct reservation_entry *by_client;
     struct reservation_entry *by_address;
-    uint32_t sets; /* of marks: bit i when some reservation has set i */
+    bool has_set[1u << CLIENT_MARK_COUNT]; /* some reservation asks for these marks */
 };
-
-_Static_assert(1u << CLIENT_MARK_COUNT <= 32, "a bit for each set of marks");
 
 /* Fills @ret_index from @s, which it borrows; the tables live in @arena. Returns 0 or ERR_NOMEM. */
 int reservation_index_init(

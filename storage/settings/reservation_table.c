@@ -1,5 +1,6 @@
 #include "storage/settings/reservation_table.h"
 
+#include <stddef.h>
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -20,6 +21,7 @@ enum {
 struct row {
     struct operator_reservation public; /* `id` 0: the row is free */
     struct arena arena;                 /* what it borrows */
+    uint32_t number6;                   /* in `index6`; 0: it is not there */
     uint32_t next_free;
 };
 
@@ -29,6 +31,7 @@ struct reservation_table {
     uint32_t first_free; /* row number, from 1; 0: none */
     struct row **rows;   /* row number - 1 */
     struct row_index indexes[N_INDEXES];
+    struct reservation6_index *index6;
     unsigned n_of_set[1u << CLIENT_MARK_COUNT]; /* rows by the set of marks they ask for */
 };
 
@@ -40,14 +43,15 @@ static uint32_t tag_of_id(uint64_t id)
 static uint32_t tag_of(const struct operator_reservation *row, unsigned index)
 {
     struct client_identity client = client_identity_of_reservation(&row->value);
+    unsigned set = client_identity_set(&client);
 
     switch (index) {
     case BY_ID:
         return tag_of_id(row->id);
     case BY_ADDRESS: /* rows without one are never looked for: they only have to be spread */
         return ip4_is_any(row->value.address) ? tag_of_id(row->id) : row->value.address.value;
-    default:
-        return (uint32_t)client_identity_hash(&client, client_identity_set(&client), 0);
+    default: /* and so those that IPv4 knows nothing of */
+        return set == 0 ? tag_of_id(row->id) : (uint32_t)client_identity_hash(&client, set, 0);
     }
 }
 
@@ -74,6 +78,7 @@ struct reservation_table *reservation_table_free(struct reservation_table *t)
     for (unsigned i = 0; i < N_INDEXES; i++) {
         row_index_deinit(&t->indexes[i]);
     }
+    t->index6 = reservation6_index_free(t->index6);
     free(t->rows);
     free(t);
     return NULL;
@@ -133,7 +138,18 @@ static bool is_in(const struct operator_reservation *row, struct ip4_prefix pref
                                : row->subnet_id == prefix.network.value;
 }
 
-static bool is_before(const struct operator_reservation *a, const struct operator_reservation *b)
+const struct reservation6_index *reservation_table_index6(const struct reservation_table *t)
+{
+    return t->index6;
+}
+
+const struct operator_reservation *reservation_row_of(const struct reservation *value)
+{
+    return (const void *)((const char *)value - offsetof(struct operator_reservation, value));
+}
+
+bool reservation_row_is_before(
+    const struct operator_reservation *a, const struct operator_reservation *b)
 {
     return a->version != b->version ? a->version < b->version : a->id < b->id;
 }
@@ -189,7 +205,7 @@ const struct operator_reservation *reservation_table_of_client(
     const struct operator_reservation *first = NULL;
 
     while ((row = next_of_client(t, client, set, &cursor)) != NULL) {
-        if (is_in(row, prefix) && (first == NULL || is_before(row, first))) {
+        if (is_in(row, prefix) && (first == NULL || reservation_row_is_before(row, first))) {
             first = row;
         }
     }
@@ -271,6 +287,15 @@ int reservation_table_put(struct reservation_table *t, const struct operator_res
     if (reserve(t, row) != 0 || copy(row, &fresh) != 0) {
         return ERR_NOMEM;
     }
+    if (reservation_has_ipv6(&fresh.public.value)) {
+        fresh.number6 =
+            reservation6_index_add(&t->index6, (struct reserved6){ &fresh.public.value, NULL });
+        if (fresh.number6 == 0) {
+            arena_deinit(&fresh.arena);
+            return ERR_NOMEM;
+        }
+        reservation6_index_settle(t->index6);
+    }
     if (number_of(t, row->id) != 0) {
         reservation_table_remove(t, row->id);
     }
@@ -279,6 +304,9 @@ int reservation_table_put(struct reservation_table *t, const struct operator_res
 
     t->first_free = t->rows[number - 1]->next_free;
     *t->rows[number - 1] = fresh;
+    if (fresh.number6 != 0) {
+        reservation6_index_move(t->index6, fresh.number6, &t->rows[number - 1]->public.value);
+    }
     for (unsigned i = 0; i < N_INDEXES; i++) {
         row_index_add(&t->indexes[i], tag_of(&fresh.public, i), number);
     }
@@ -298,6 +326,9 @@ void reservation_table_remove(struct reservation_table *t, uint64_t id)
 
     for (unsigned i = 0; i < N_INDEXES; i++) {
         row_index_remove(&t->indexes[i], tag_of(&row->public, i), number);
+    }
+    if (row->number6 != 0) {
+        reservation6_index_remove(t->index6, row->number6);
     }
     t->n_of_set[set_of(&row->public)]--;
     arena_deinit(&row->arena);

@@ -3,7 +3,7 @@
 
 #include "base/arena.h"
 #include "base/instant.h"
-#include "storage/settings/client_identity.h"
+#include "storage/settings/reservation6_index.h"
 
 /*
  * Reservation table - the reservations that commands have made, beside those of the settings
@@ -50,6 +50,16 @@ const struct operator_reservation *reservation_table_of_client(
 /* True when a row of some subnet asks for exactly @set of @client's marks. */
 bool reservation_table_has_client(
     const struct reservation_table *t, const struct client_identity *client, unsigned set);
+
+/* Lends the index of the rows that are for IPv6; NULL as long as there has been none. */
+const struct reservation6_index *reservation_table_index6(const struct reservation_table *t);
+
+/* Returns the row whose `value` is @value, which must be that of a row. */
+const struct operator_reservation *reservation_row_of(const struct reservation *value);
+
+/* True when @a was put before @b. */
+bool reservation_row_is_before(
+    const struct operator_reservation *a, const struct operator_reservation *b);
 
 /* Visits all rows in no order. Start with *@cursor = 0; NULL at the end. */
 const struct operator_reservation *reservation_table_next(

@@ -205,14 +205,16 @@ static struct client_identity full_client(void)
         LEVEL_FIRST);
 }
 
-/* A reservation of .60 and on for each set of that client's marks, the weakest first. */
+/* A reservation of .60 and on for each set of that client's marks. */
 static void reserve_every_set(void)
 {
     static struct reservation all[31];
     struct client_identity client = full_client();
+    unsigned marks = client_identity_set(&client);
+    unsigned n = 0;
 
-    for (unsigned set = 1; set <= 31; set++) {
-        struct reservation *r = &all[set - 1];
+    for (unsigned set = marks; set > 0; set = (set - 1) & marks) {
+        struct reservation *r = &all[n++];
 
         *r = (struct reservation){ .address = { 0x0a00003c + set } };
         if ((set >> CLIENT_MARK_HARDWARE & 1) != 0) {
@@ -247,10 +249,10 @@ TEST(rule_62_the_strongest_mark_counts_and_more_marks_before_fewer)
         CLIENT_MARK_REMOTE_ID, CLIENT_MARK_HARDWARE,
     };
 
-    unsigned set = 31;
+    unsigned set = client_identity_set(&client);
 
     reserve_every_set();
-    for (unsigned i = 0; i < CLIENT_MARK_COUNT; i++) {
+    for (unsigned i = 0; i < ARRAY_LENGTH(order); i++) {
         assert_int_equal(reserved_for(0x0a000000, &client), 0x0a00003c + set);
         client.marks[order[i]].n = 0; /* without its strongest mark */
         set &= ~(1u << order[i]);

@@ -150,6 +150,8 @@ static void satisfy_term(struct draft *d, const struct class_term *t)
         d->is_known = true;
         break;
     case TERM_NETWORK: /* it is where it is */
+    case TERM_OPTION6:
+    case TERM_RELAY6:
     case TERM_ALL:
     case TERM_ANY:
     case TERM_NOT:

@@ -64,6 +64,9 @@ static const char *write_term(struct writer_of_terms *w, const struct class_term
     case TERM_NETWORK:
         return w->network != NULL && bytes_equal(w->network->name, t->value) ? export_always
                                                                              : export_never;
+    case TERM_OPTION6:
+    case TERM_RELAY6:
+        return export_never; /* of a client of IPv4 */
     case TERM_ALL:
     case TERM_ANY:
     case TERM_NOT:

@@ -123,6 +123,8 @@ static const char *write_term(struct plan *p, const struct class_term *t)
     case TERM_NOT:
     case TERM_CLASS:
     case TERM_NETWORK:
+    case TERM_OPTION6:
+    case TERM_RELAY6:
         break;
     }
     return NULL;

@@ -1,0 +1,259 @@
+#include "storage/settings/network6.h"
+
+#include <stdlib.h>
+
+#include "base/err.h"
+#include "base/hash.h"
+#include "storage/settings/network_state.h"
+
+bool network_map_has_ipv6(const struct network_map *m)
+{
+    return m->ipv6.is_on;
+}
+
+/* Serves bsearch(): the prefixes of a table do not overlap. */
+static int find_address(const void *key, const void *item)
+{
+    const struct ip6 *a = key;
+    const struct prefix_place *e = item;
+
+    return prefix6_contains(e->prefix, *a) ? 0 : ip6_compare(*a, e->prefix.address);
+}
+
+static const struct prefix_place *entry_of(const struct prefix_places *table, struct ip6 a)
+{
+    return table->n == 0 ? NULL : bsearch(&a, table->at, table->n, sizeof *table->at, find_address);
+}
+
+const struct network *network6_of_link(const struct network_map *m, struct ip6 link_address)
+{
+    const struct prefix_place *e = entry_of(&m->ipv6.links, link_address);
+
+    if (e == NULL) {
+        e = entry_of(&m->ipv6.places, link_address);
+    }
+    return e == NULL || e->place.delegation != NULL ? NULL : e->place.network;
+}
+
+static int sort_interface_ids(const void *a, const void *b)
+{
+    const struct interface_place *x = a;
+    const struct interface_place *y = b;
+
+    return bytes_compare(x->id, y->id);
+}
+
+const struct network *network6_of_interface_id(const struct network_map *m, struct bytes id)
+{
+    const struct map6 *t = &m->ipv6;
+    const struct interface_place key = { .id = id };
+    const struct interface_place *e =
+        t->n_interfaces == 0
+            ? NULL
+            : bsearch(&key, t->interfaces, t->n_interfaces, sizeof key, sort_interface_ids);
+
+    return e == NULL ? NULL : e->network;
+}
+
+bool prefix6_list_contains(const struct prefix6 *list, unsigned n, struct ip6 a)
+{
+    for (unsigned i = 0; i < n; i++) {
+        if (prefix6_contains(list[i], a)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint64_t network6_id(struct prefix6 p)
+{
+    uint64_t id = hash64(ip6_bytes(&p.address), p.length) >> 11;
+
+    return id + (id == 0);
+}
+
+static bool pool_contains(const struct pool6 *p, struct ip6 a)
+{
+    if (!ip6_range_contains(p->range, a)) {
+        return false;
+    }
+    for (unsigned i = 0; i < p->n_excludes; i++) {
+        if (ip6_range_contains(p->excludes[i], a)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+const struct pool6 *subnet6_pool_of(const struct subnet6 *s, struct ip6 a)
+{
+    for (unsigned i = 0; i < s->n_pools; i++) {
+        if (pool_contains(&s->pools[i], a)) {
+            return &s->pools[i];
+        }
+    }
+    return NULL;
+}
+
+struct place6 network6_pool_place_of(const struct network_map *m, struct prefix6 p)
+{
+    const struct prefix_place *e = entry_of(&m->ipv6.places, p.address);
+    struct place6 place = { .network = NULL };
+
+    if (e != NULL && e->place.subnet != NULL && p.length == IP6_BITS) {
+        place = e->place;
+        place.pool = subnet6_pool_of(place.subnet, p.address);
+        place.times = place.pool == NULL ? place.times : &place.pool->times;
+    } else if (e != NULL && e->place.delegation != NULL && p.length < IP6_BITS) {
+        place = prefix6_covers(e->prefix, p) ? e->place : place;
+    }
+    return place;
+}
+
+bool network6_overlaps_place(
+    const struct network_map *m, struct prefix6 p, struct place6 *ret_place)
+{
+    for (unsigned i = 0; i < m->ipv6.places.n; i++) {
+        if (prefix6_overlaps(m->ipv6.places.at[i].prefix, p)) {
+            *ret_place = m->ipv6.places.at[i].place;
+            return true;
+        }
+    }
+    return false;
+}
+
+static int sort_ids(const void *a, const void *b)
+{
+    const struct place6 *x = a;
+    const struct place6 *y = b;
+
+    return (x->id > y->id) - (x->id < y->id);
+}
+
+struct place6 network6_place_by_id(const struct network_map *m, uint64_t id)
+{
+    const struct place6 key = { .id = id };
+    const struct place6 *found =
+        m->ipv6.places.n == 0
+            ? NULL
+            : bsearch(&key, m->ipv6.by_id, m->ipv6.places.n, sizeof key, sort_ids);
+
+    return found == NULL ? (struct place6){ .network = NULL } : *found;
+}
+
+uint64_t pool6_size(const struct pool6 *p)
+{
+    uint64_t n = ip6_range_size(p->range);
+
+    for (unsigned i = 0; i < p->n_excludes; i++) {
+        uint64_t excluded = ip6_range_size(p->excludes[i]);
+
+        n -= excluded < n ? excluded : n;
+    }
+    return n;
+}
+
+uint64_t delegation_size(const struct delegation *d)
+{
+    return prefix6_slot_count(d->prefix, d->length);
+}
+
+bool classes_admit(const struct class_set *wanted, const struct class_set *classes)
+{
+    return class_set_is_empty(wanted) || class_set_meets(wanted, classes);
+}
+
+bool delegation_excluded(
+    const struct delegation *d, struct prefix6 delegated, struct prefix6 *ret_excluded)
+{
+    enum { LINK = 64 };
+
+    if (!d->has_exclude || delegated.length >= LINK ||
+        d->exclude >= prefix6_slot_count(delegated, LINK)) {
+        return false;
+    }
+    *ret_excluded = prefix6_slot(delegated, LINK, d->exclude);
+    return true;
+}
+
+bool network6_is_named(const struct network_map *m, struct ip6 a)
+{
+    return named_addresses6_has(&m->ipv6.named, a);
+}
+
+static int sort_prefixes(const void *a, const void *b)
+{
+    const struct prefix_place *x = a;
+    const struct prefix_place *y = b;
+
+    return prefix6_compare(x->prefix, y->prefix);
+}
+
+static void add_place(struct map6 *t, struct prefix6 prefix, struct place6 place)
+{
+    place.id = network6_id(prefix);
+    t->by_id[t->places.n] = place;
+    t->places.at[t->places.n++] = (struct prefix_place){ prefix, place };
+}
+
+static void add_network(struct map6 *t, const struct network *n)
+{
+    const struct network6 *n6 = &n->ipv6;
+
+    for (unsigned i = 0; i < n6->n_subnets; i++) {
+        const struct subnet6 *s = &n6->subnets[i];
+
+        add_place(t, s->prefix, (struct place6){ .network = n, .subnet = s, .times = &s->times });
+    }
+    for (unsigned i = 0; i < n6->n_delegations; i++) {
+        const struct delegation *d = &n6->delegations[i];
+
+        add_place(
+            t, d->prefix, (struct place6){ .network = n, .delegation = d, .times = &d->times });
+    }
+    for (unsigned i = 0; i < n6->n_links; i++) {
+        t->links.at[t->links.n++] = (struct prefix_place){ n6->links[i], { .network = n } };
+    }
+    for (unsigned i = 0; i < n6->n_interface_ids; i++) {
+        t->interfaces[t->n_interfaces++] = (struct interface_place){ n6->interface_ids[i], n };
+    }
+}
+
+int network6_fill(struct network_map *m)
+{
+    const struct settings *s = network_map_settings(m);
+    struct map6 *t = &m->ipv6;
+    size_t n_places = 0;
+    size_t n_links = 0;
+    size_t n_interfaces = 0;
+
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        const struct network6 *n = &s->networks[i].ipv6;
+
+        t->is_on = t->is_on || n->is_on;
+        n_places += n->n_subnets + n->n_delegations;
+        n_links += n->n_links;
+        n_interfaces += n->n_interface_ids;
+    }
+    if (!t->is_on) {
+        return 0;
+    }
+    t->places.at = arena_array(&m->arena, n_places, sizeof *t->places.at);
+    t->by_id = arena_array(&m->arena, n_places, sizeof *t->by_id);
+    t->links.at = arena_array(&m->arena, n_links, sizeof *t->links.at);
+    t->interfaces = arena_array(&m->arena, n_interfaces, sizeof *t->interfaces);
+    if (m->arena.is_exhausted) {
+        return ERR_NOMEM;
+    }
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        add_network(t, &s->networks[i]);
+    }
+    qsort(t->places.at, t->places.n, sizeof *t->places.at, sort_prefixes);
+    qsort(t->by_id, t->places.n, sizeof *t->by_id, sort_ids);
+    qsort(t->links.at, t->links.n, sizeof *t->links.at, sort_prefixes);
+    qsort(t->interfaces, t->n_interfaces, sizeof *t->interfaces, sort_interface_ids);
+    if (named_addresses6_init(&t->named, &m->arena, m) != 0) {
+        return ERR_NOMEM;
+    }
+    return reservation6_index_of_settings(&t->reservations, s);
+}

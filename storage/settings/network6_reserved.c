@@ -1,0 +1,245 @@
+#include "storage/settings/network6.h"
+#include "storage/settings/network_state.h"
+
+/* The reservations and blocks of a network map, as IPv6 sees them. */
+
+enum { N_INDEXES = 2 };
+
+/* Those of the settings go first. */
+static const struct reservation6_index *index_of(const struct network_map *m, unsigned i)
+{
+    return i == 0 ? m->ipv6.reservations : reservation_table_index6(m->kept);
+}
+
+const struct network *operator_reservation_network(
+    const struct network_map *m, const struct operator_reservation *row)
+{
+    const struct network *n = NULL;
+
+    if (row->value.network.n > 0) {
+        return network_map_by_name(m, row->value.network);
+    }
+    (void)network_map_subnet_of(
+        m, row->subnet_id == 0 ? row->value.address : ip4_of(row->subnet_id), &n);
+    return n;
+}
+
+static const struct network *network_of(const struct network_map *m, const struct reserved6 *r)
+{
+    return r->network != NULL ? r->network
+                              : operator_reservation_network(m, reservation_row_of(r->value));
+}
+
+/* New settings can make one network of two: then the row that was put first counts. */
+static const struct reservation *first_of(const struct reservation *a, const struct reserved6 *b)
+{
+    bool is_b = a == NULL ||
+                (b->network == NULL &&
+                 reservation_row_is_before(reservation_row_of(b->value), reservation_row_of(a)));
+
+    return is_b ? b->value : a;
+}
+
+static const struct reservation *find_octets(
+    const struct network_map *m,
+    const struct network *n,
+    const struct client_identity *client,
+    unsigned set,
+    const struct reservation *but)
+{
+    const struct reservation *found = NULL;
+
+    for (unsigned i = 0; i < N_INDEXES && found == NULL; i++) {
+        const struct reserved6 *r = NULL;
+        uint32_t cursor = 0;
+
+        while ((r = reservation6_index_of_client(index_of(m, i), client, set, &cursor)) != NULL) {
+            found = r->value != but && network_of(m, r) == n ? first_of(found, r) : found;
+        }
+    }
+    return found;
+}
+
+const struct reservation *network6_reservation_like(
+    const struct network_map *m,
+    const struct network *n,
+    const struct client_identity *client,
+    const struct reservation *but)
+{
+    return find_octets(m, n, client, client_identity_set(client), but);
+}
+
+/* Finds what the hardware or the DUID has in IPv4. */
+static const struct reservation *find_in_ipv4(
+    const struct network_map *m, const struct network *n, const struct client_identity *client)
+{
+    const struct reservation *r = NULL;
+    const struct client_identity machine = {
+        .level = client->level,
+        .hw_type = client->hw_type,
+        .marks = {
+            [CLIENT_MARK_HARDWARE] = client->marks[CLIENT_MARK_HARDWARE],
+            [CLIENT_MARK_DUID] = client->marks[CLIENT_MARK_DUID],
+        },
+    };
+
+    if (n->n_subnets == 0 || !network_map_has_reservation(m, &machine)) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < n->n_subnets && r == NULL; i++) {
+        r = network_map_reservation_of_client(m, &n->subnets[i], &machine);
+    }
+    return r;
+}
+
+const struct reservation *network6_reservation_of_client(
+    const struct network_map *m, const struct network *n, const struct client_identity *client)
+{
+    const struct reservation *r = NULL;
+    unsigned marks =
+        index_of(m, 0) == NULL && index_of(m, 1) == NULL ? 0 : client_identity_set(client);
+
+    for (unsigned set = marks; set > 0 && r == NULL; set = (set - 1) & marks) {
+        struct client_identity readings[CLIENT_READINGS6_MAX];
+        unsigned n_readings = client_identity6_readings(client, set, readings);
+
+        for (unsigned i = 0; i < n_readings && r == NULL; i++) {
+            r = find_octets(m, n, &readings[i], set, NULL);
+        }
+    }
+    return r != NULL ? r : find_in_ipv4(m, n, client);
+}
+
+/* Finds who has @written; with @n, in that network alone. */
+static const struct reservation *find_address(
+    const struct network_map *m,
+    const struct network *n,
+    struct ip6 written,
+    const struct reservation *but)
+{
+    const struct reservation *found = NULL;
+
+    for (unsigned i = 0; i < N_INDEXES && found == NULL; i++) {
+        const struct reserved6 *r = NULL;
+        uint32_t cursor = 0;
+
+        while ((r = reservation6_index_of_address(index_of(m, i), written, &cursor)) != NULL) {
+            bool counts = r->value != but && (n == NULL || network_of(m, r) == n);
+
+            found = counts ? first_of(found, r) : found;
+        }
+    }
+    return found;
+}
+
+static const struct reserved6 *find_prefix(
+    const struct network_map *m, struct prefix6 p, const struct reservation *but)
+{
+    const struct reserved6 *r = reservation6_index_of_prefix(index_of(m, 0), p, but);
+
+    return r != NULL ? r : reservation6_index_of_prefix(index_of(m, 1), p, but);
+}
+
+const struct reservation *network6_other_reservation_of(
+    const struct network_map *m, struct prefix6 p, const struct reservation *but)
+{
+    if (index_of(m, 0) == NULL && index_of(m, 1) == NULL) {
+        return NULL;
+    }
+    if (p.length < IP6_BITS) {
+        const struct reserved6 *r = find_prefix(m, p, but);
+
+        return r == NULL ? NULL : r->value;
+    }
+
+    struct place6 place = network6_pool_place_of(m, p);
+    const struct reservation *r = find_address(m, NULL, p.address, but);
+    struct ip6 host;
+
+    if (r == NULL && place.subnet != NULL && subnet6_host_of(place.subnet, p.address, &host)) {
+        r = find_address(m, place.network, host, but);
+    }
+    return r;
+}
+
+const struct reservation *network6_reservation_of(const struct network_map *m, struct prefix6 p)
+{
+    return network6_other_reservation_of(m, p, NULL);
+}
+
+struct place6 network6_place_of(const struct network_map *m, struct prefix6 p)
+{
+    struct place6 place = network6_pool_place_of(m, p);
+    const struct reserved6 *r =
+        place.network == NULL && p.length < IP6_BITS ? find_prefix(m, p, NULL) : NULL;
+    const struct network *n =
+        r != NULL && reservation_has_prefix(r->value, p) ? network_of(m, r) : NULL;
+
+    return n == NULL
+               ? place
+               : (struct place6){ .network = n, .id = network6_id(p), .times = &n->ipv6.times };
+}
+
+bool address6_is_host(struct ip6 written)
+{
+    return ip6_high(written) == 0;
+}
+
+bool subnet6_host_of(const struct subnet6 *s, struct ip6 a, struct ip6 *ret_host)
+{
+    *ret_host =
+        ip6_of(ip6_high(a) ^ ip6_high(s->prefix.address), ip6_low(a) ^ ip6_low(s->prefix.address));
+    return prefix6_contains(s->prefix, a) && address6_is_host(*ret_host);
+}
+
+bool subnet6_address_of(const struct subnet6 *s, struct ip6 written, struct ip6 *ret_address)
+{
+    if (!address6_is_host(written)) {
+        *ret_address = written;
+        return prefix6_contains(s->prefix, written);
+    }
+    *ret_address = prefix6_host(s->prefix, written);
+    return ip6_is_any(ip6_cut(written, s->prefix.length));
+}
+
+bool reservation_address6(
+    const struct reservation *r, const struct subnet6 *s, struct ip6 *ret_address)
+{
+    bool is_found = false;
+
+    /* A whole address goes before one like ::10, and of equals the first. */
+    for (unsigned i = 0; i < r->n_addresses6; i++) {
+        bool is_whole = !address6_is_host(r->addresses6[i].address);
+        struct ip6 a;
+
+        if (subnet6_address_of(s, r->addresses6[i].address, &a) && (is_whole || !is_found)) {
+            *ret_address = a;
+            is_found = true;
+            if (is_whole) {
+                break;
+            }
+        }
+    }
+    return is_found;
+}
+
+bool reservation_has_prefix(const struct reservation *r, struct prefix6 p)
+{
+    for (unsigned i = 0; i < r->n_prefixes; i++) {
+        if (prefix6_equal(r->prefixes[i], p)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool network6_is_client_blocked(
+    const struct network_map *m, struct bytes duid, struct bytes hw_address)
+{
+    return block_table_of_client6(m->blocks, duid, hw_address) != NULL;
+}
+
+bool network6_is_address_blocked(const struct network_map *m, struct ip6 a)
+{
+    return block_table_of_address6(m->blocks, a) != NULL;
+}

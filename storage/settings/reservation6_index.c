@@ -1,0 +1,315 @@
+#include "storage/settings/reservation6_index.h"
+
+#include <stdlib.h>
+
+#include "base/err.h"
+#include "base/hash.h"
+#include "storage/lease/row_index.h"
+
+enum { ROOM_FIRST = 16 };
+
+struct entry {
+    struct reserved6 public;
+    uint32_t next_free;
+};
+
+struct prefix_entry {
+    struct prefix6 prefix;
+    uint32_t number;
+};
+
+struct reservation6_index {
+    unsigned n_entries, entries_room;
+    struct entry *entries; /* number - 1 */
+    uint32_t first_free;   /* 0: none */
+    unsigned n_prefixes, n_sorted, prefixes_room;
+    struct prefix_entry *prefixes;
+    struct row_index by_client, by_address;
+    unsigned n_of_set[1u << CLIENT_MARK_COUNT];
+};
+
+struct reservation6_index *reservation6_index_free(struct reservation6_index *x)
+{
+    if (x != NULL) {
+        row_index_deinit(&x->by_client);
+        row_index_deinit(&x->by_address);
+        free(x->entries);
+        free(x->prefixes);
+        free(x);
+    }
+    return NULL;
+}
+
+static uint32_t tag_of_address(struct ip6 a)
+{
+    return (uint32_t)hash64(ip6_bytes(&a), 0);
+}
+
+/* One of the ways by which a reservation is found: its identities, and then its addresses. */
+struct key {
+    struct row_index *index;
+    uint32_t tag;
+    unsigned set; /* 0: an address */
+};
+
+static unsigned n_keys(const struct reservation *r)
+{
+    return client_identity6_count(r) + r->n_addresses6;
+}
+
+static struct key key_of(struct reservation6_index *x, const struct reservation *r, unsigned i)
+{
+    unsigned n = client_identity6_count(r);
+
+    if (i >= n) {
+        return (struct key){ &x->by_address, tag_of_address(r->addresses6[i - n].address), 0 };
+    }
+
+    struct client_identity client = client_identity6_of_reservation(r, i);
+    unsigned set = client_identity_set(&client);
+
+    return (struct key){ &x->by_client, (uint32_t)client_identity_hash(&client, set, 0), set };
+}
+
+static void remove_keys(
+    struct reservation6_index *x, const struct reservation *r, unsigned n, uint32_t number)
+{
+    for (unsigned i = 0; i < n; i++) {
+        struct key key = key_of(x, r, i);
+
+        row_index_remove(key.index, key.tag, number);
+        x->n_of_set[key.set]--;
+    }
+}
+
+static bool add_keys(struct reservation6_index *x, const struct reservation *r, uint32_t number)
+{
+    for (unsigned i = 0; i < n_keys(r); i++) {
+        struct key key = key_of(x, r, i);
+
+        if (row_index_reserve(key.index, key.tag) != 0) {
+            remove_keys(x, r, i, number);
+            return false;
+        }
+        row_index_add(key.index, key.tag, number);
+        x->n_of_set[key.set]++;
+    }
+    return true;
+}
+
+/* Returns @items with room for @wanted of them, or NULL. */
+static void *grown(void *items, size_t size, unsigned wanted, unsigned *room)
+{
+    unsigned more = 2 * wanted + ROOM_FIRST;
+
+    if (items != NULL && wanted <= *room) {
+        return items;
+    }
+    items = realloc(items, more * size);
+    *room = items == NULL ? *room : more;
+    return items;
+}
+
+static bool make_room(struct reservation6_index *x, unsigned n_prefixes)
+{
+    struct entry *entries = grown(x->entries, sizeof *entries, x->n_entries + 1, &x->entries_room);
+    struct prefix_entry *prefixes =
+        grown(x->prefixes, sizeof *prefixes, x->n_prefixes + n_prefixes, &x->prefixes_room);
+
+    x->entries = entries == NULL ? x->entries : entries;
+    x->prefixes = prefixes == NULL ? x->prefixes : prefixes;
+    return entries != NULL && prefixes != NULL;
+}
+
+uint32_t reservation6_index_add(struct reservation6_index **x, struct reserved6 r)
+{
+    struct reservation6_index *to = *x == NULL ? calloc(1, sizeof *to) : *x;
+
+    *x = to;
+    if (to == NULL || !make_room(to, r.value->n_prefixes)) {
+        return 0;
+    }
+
+    uint32_t number = to->first_free != 0 ? to->first_free : to->n_entries + 1;
+
+    if (!add_keys(to, r.value, number)) {
+        return 0;
+    }
+    if (to->first_free != 0) {
+        to->first_free = to->entries[number - 1].next_free;
+    } else {
+        to->n_entries++;
+    }
+    to->entries[number - 1] = (struct entry){ .public = r };
+    for (unsigned i = 0; i < r.value->n_prefixes; i++) {
+        to->prefixes[to->n_prefixes++] = (struct prefix_entry){ r.value->prefixes[i], number };
+    }
+    return number;
+}
+
+static int sort_prefixes(const void *a, const void *b)
+{
+    const struct prefix_entry *x = a;
+    const struct prefix_entry *y = b;
+    int order = prefix6_compare(x->prefix, y->prefix);
+
+    return order != 0 ? order : (x->number > y->number) - (x->number < y->number);
+}
+
+/* Returns the place of the first of the sorted prefixes that is not before @e. */
+static unsigned place_of(const struct reservation6_index *x, const struct prefix_entry *e)
+{
+    unsigned low = 0;
+    unsigned high = x->n_sorted;
+
+    while (low < high) {
+        unsigned middle = low + (high - low) / 2;
+
+        if (sort_prefixes(&x->prefixes[middle], e) < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+void reservation6_index_settle(struct reservation6_index *x)
+{
+    if (x != NULL && x->n_prefixes - x->n_sorted > RESERVED6_MAX) {
+        qsort(x->prefixes, x->n_prefixes, sizeof *x->prefixes, sort_prefixes);
+        x->n_sorted = x->n_prefixes;
+    }
+    for (; x != NULL && x->n_sorted < x->n_prefixes; x->n_sorted++) {
+        struct prefix_entry e = x->prefixes[x->n_sorted];
+        unsigned at = place_of(x, &e);
+
+        memmove(&x->prefixes[at + 1], &x->prefixes[at], (x->n_sorted - at) * sizeof e);
+        x->prefixes[at] = e;
+    }
+}
+
+void reservation6_index_move(
+    struct reservation6_index *x, uint32_t number, const struct reservation *value)
+{
+    x->entries[number - 1].public.value = value;
+}
+
+void reservation6_index_remove(struct reservation6_index *x, uint32_t number)
+{
+    const struct reservation *r = x->entries[number - 1].public.value;
+
+    remove_keys(x, r, n_keys(r), number);
+    for (unsigned i = 0; i < r->n_prefixes; i++) {
+        struct prefix_entry e = { r->prefixes[i], number };
+        unsigned at = place_of(x, &e);
+
+        x->n_sorted = --x->n_prefixes;
+        memmove(&x->prefixes[at], &x->prefixes[at + 1], (x->n_sorted - at) * sizeof e);
+    }
+    x->entries[number - 1] = (struct entry){ .next_free = x->first_free };
+    x->first_free = number;
+}
+
+static bool add_network(struct reservation6_index **x, const struct network *n)
+{
+    bool is_done = true;
+
+    for (unsigned i = 0; i < n->n_subnets; i++) {
+        for (unsigned k = 0; is_done && k < n->subnets[i].n_reservations; k++) {
+            const struct reservation *r = &n->subnets[i].reservations[k];
+
+            is_done = !reservation_has_ipv6(r) ||
+                      reservation6_index_add(x, (struct reserved6){ r, n }) != 0;
+        }
+    }
+    for (unsigned i = 0; is_done && i < n->ipv6.n_reservations; i++) {
+        is_done = reservation6_index_add(x, (struct reserved6){ &n->ipv6.reservations[i], n }) != 0;
+    }
+    return is_done;
+}
+
+int reservation6_index_of_settings(struct reservation6_index **x, const struct settings *s)
+{
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        if (s->networks[i].ipv6.is_on && !add_network(x, &s->networks[i])) {
+            return ERR_NOMEM;
+        }
+    }
+    reservation6_index_settle(*x);
+    return 0;
+}
+
+static bool asks_for(const struct reservation *r, const struct client_identity *c, unsigned set)
+{
+    for (unsigned i = 0; i < client_identity6_count(r); i++) {
+        struct client_identity wanted = client_identity6_of_reservation(r, i);
+
+        if (client_identity_set(&wanted) == set && client_identity_equal(&wanted, c, set)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const struct reserved6 *reservation6_index_of_client(
+    const struct reservation6_index *x,
+    const struct client_identity *client,
+    unsigned set,
+    uint32_t *cursor)
+{
+    if (x == NULL || x->n_of_set[set] == 0) {
+        return NULL;
+    }
+
+    uint32_t tag = (uint32_t)client_identity_hash(client, set, 0);
+    uint32_t number = 0;
+
+    while ((number = row_index_next(&x->by_client, tag, cursor)) != 0) {
+        if (asks_for(x->entries[number - 1].public.value, client, set)) {
+            return &x->entries[number - 1].public;
+        }
+    }
+    return NULL;
+}
+
+const struct reserved6 *reservation6_index_of_address(
+    const struct reservation6_index *x, struct ip6 a, uint32_t *cursor)
+{
+    uint32_t number = 0;
+
+    while (x != NULL && (number = row_index_next(&x->by_address, tag_of_address(a), cursor)) != 0) {
+        const struct reserved6 *r = &x->entries[number - 1].public;
+
+        for (unsigned i = 0; i < r->value->n_addresses6; i++) {
+            if (ip6_equal(r->value->addresses6[i].address, a)) {
+                return r;
+            }
+        }
+    }
+    return NULL;
+}
+
+const struct reserved6 *reservation6_index_of_prefix(
+    const struct reservation6_index *x, struct prefix6 p, const struct reservation *but)
+{
+    if (x == NULL) {
+        return NULL;
+    }
+
+    unsigned at = place_of(x, &(struct prefix_entry){ p, 0 });
+
+    /* One that holds @p stands just before that place, and those that @p holds begin there. */
+    for (unsigned i = at > 0 ? at - 1 : 0; i < x->n_sorted; i++) {
+        const struct reserved6 *r = &x->entries[x->prefixes[i].number - 1].public;
+        bool overlaps = prefix6_overlaps(x->prefixes[i].prefix, p);
+
+        if (overlaps && r->value != but) {
+            return r;
+        }
+        if (!overlaps && i >= at) {
+            break;
+        }
+    }
+    return NULL;
+}
