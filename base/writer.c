@@ -73,6 +73,23 @@ void writer_fill(struct writer *w, uint8_t value, size_t n)
     }
 }
 
+size_t writer_open_u16(struct writer *w)
+{
+    writer_u16(w, 0);
+    return w->n;
+}
+
+void writer_close_u16(struct writer *w, size_t opened)
+{
+    size_t n = w->n - opened;
+
+    w->overrun = w->overrun || n > UINT16_MAX;
+    if (!w->overrun) {
+        w->at[opened - 2] = (uint8_t)(n >> 8);
+        w->at[opened - 1] = (uint8_t)n;
+    }
+}
+
 struct bytes writer_done(const struct writer *w)
 {
     return (struct bytes){ w->at, w->n };

@@ -25,6 +25,10 @@ void writer_bytes(struct writer *w, struct bytes b);
 /* Writes @n bytes of @value. */
 void writer_fill(struct writer *w, uint8_t value, size_t n);
 
+/* Leaves two octets for the length of what is written next; writer_close_u16() fills them in. */
+size_t writer_open_u16(struct writer *w);
+void writer_close_u16(struct writer *w, size_t opened);
+
 /* Lends what was written. */
 struct bytes writer_done(const struct writer *w);
 

@@ -152,7 +152,7 @@ static void choose_forced(struct plan *p)
 
         if (spec != NULL && p->candidate[option->code] == option && option->is_forced &&
             (spec->flags & OPTION_ASKED) == 0) {
-            choose_candidate(p, option->code);
+            choose_candidate(p, (uint8_t)option->code);
         }
     }
     choose_candidate(p, OPTION_RENEWAL_TIME);

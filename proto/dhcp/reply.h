@@ -13,7 +13,7 @@
  * last the forced ones. A NAK carries 53, 54, 56, 61 and 82 only. Option 82 is the last.
  */
 struct reply_option {
-    uint8_t code;
+    uint16_t code;
     bool is_forced; /* sent even when not asked for, unless the option is OPTION_ASKED */
     struct bytes value;
 };

@@ -43,6 +43,13 @@ static int parse_unsigned(const struct option_spec *spec, const char *item, uint
     return 0;
 }
 
+bool option_parse_number(const char *item, uint32_t max, uint32_t *ret_value)
+{
+    const struct option_spec spec = { .max = max };
+
+    return parse_unsigned(&spec, item, ret_value) == 0;
+}
+
 int option_build_u8(const struct option_spec *spec, const char *item, struct writer *out)
 {
     uint32_t value = 0;

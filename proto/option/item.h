@@ -31,6 +31,9 @@ option_item_builder option_build_domain;
 option_item_builder option_build_labels;
 option_item_builder option_build_hex;
 
+/* Reads a decimal number up to @max. */
+bool option_parse_number(const char *item, uint32_t max, uint32_t *ret_value);
+
 /* Writes a text, or hex after 0x. */
 int option_build_data(const char *item, struct writer *out);
 
@@ -56,6 +59,11 @@ int option_build_civic(struct option_text *text, struct writer *out);
 
 /* resolver.c */
 option_item_builder option_build_resolver;
+
+/* several.c: values of IPv6 that are sent as several options */
+option_item_builder option_build_time_source;
+int option_build_several(
+    const struct option_spec *spec, struct option_text *text, struct writer *out);
 
 /* value.c: the builder of a field of a record. */
 option_item_builder *option_item_builder_of(enum option_type type);

@@ -6,7 +6,8 @@
 /*
  * One resolver of option 162 (RFC 9463 5): its length, priority, the length of its name and the
  * name; then, unless only the name is given, the length of the addresses, the addresses, and the
- * service parameters in the order of their keys (RFC 9460 2.2).
+ * service parameters in the order of their keys (RFC 9460 2.2). In option 144 of IPv6
+ * (RFC 9463 4) all lengths have two octets.
  */
 enum {
     PARAMETERS_MAX = 8,
@@ -100,16 +101,6 @@ static bool build_parameter_value(const struct parameter *p, struct writer *out)
     return *p->value != '\0' && option_build_data(p->value, out) == 0;
 }
 
-/* Sets the two octets at @at to how many were written after them. */
-static void set_length(struct writer *out, size_t at)
-{
-    if (!out->overrun) {
-        struct writer w = writer_of(out->at + at, 2);
-
-        writer_u16(&w, (uint16_t)(out->n - at - 2));
-    }
-}
-
 static bool build_parameters(struct parameter *list, unsigned n, struct writer *out)
 {
     for (uint32_t least = 0; n > 0; n--) {
@@ -124,13 +115,12 @@ static bool build_parameters(struct parameter *list, unsigned n, struct writer *
         least = list[first].key + 1;
         writer_u16(out, (uint16_t)list[first].key);
 
-        size_t at = out->n;
+        size_t at = writer_open_u16(out);
 
-        writer_u16(out, 0);
         if (!build_parameter_value(&list[first], out)) {
             return false;
         }
-        set_length(out, at);
+        writer_close_u16(out, at);
         if (first != n - 1) {
             const char *value = list[n - 1].value;
             size_t offset = (size_t)(value - list[n - 1].text);
@@ -142,32 +132,46 @@ static bool build_parameters(struct parameter *list, unsigned n, struct writer *
     return true;
 }
 
-/* Writes addresses that have commas between, behind the number of their octets. */
-static bool build_addresses(char *addresses, struct writer *out)
+/* Sets the length that stands before @from: one octet, and in IPv6 two. */
+static bool close_length(struct writer *out, size_t from, bool is_ipv6)
 {
-    size_t at = out->n;
+    if (is_ipv6) {
+        writer_close_u16(out, from);
+    } else if (out->n - from > UINT8_MAX) {
+        return false;
+    } else if (!out->overrun) {
+        out->at[from - 1] = (uint8_t)(out->n - from);
+    }
+    return true;
+}
 
-    writer_u8(out, 0);
+static size_t open_length(struct writer *out, bool is_ipv6)
+{
+    writer_fill(out, 0, is_ipv6 ? 2 : 1);
+    return out->n;
+}
+
+/* Writes addresses that have commas between, behind the number of their octets. */
+static bool build_addresses(char *addresses, bool is_ipv6, struct writer *out)
+{
+    size_t from = open_length(out, is_ipv6);
+
     for (char *next = addresses; next != NULL;) {
         char *comma = strchr(next, ',');
 
         if (comma != NULL) {
             *comma = '\0';
         }
-        if (option_build_ip4(&any_number, next, out) != 0) {
+        if ((is_ipv6 ? option_build_ip6 : option_build_ip4)(&any_number, next, out) != 0) {
             return false;
         }
         next = comma == NULL ? NULL : comma + 1;
     }
-    if (out->overrun || out->n - at - 1 > UINT8_MAX) {
-        return false;
-    }
-    out->at[at] = (uint8_t)(out->n - at - 1);
-    return true;
+    return !out->overrun && close_length(out, from, is_ipv6);
 }
 
 /* Writes what follows the name, if anything. */
-static bool build_service(const char *rest, struct writer *out)
+static bool build_service(const char *rest, bool is_ipv6, struct writer *out)
 {
     struct parameter list[PARAMETERS_MAX];
     char addresses[PARAMETER_MAX];
@@ -176,7 +180,8 @@ static bool build_service(const char *rest, struct writer *out)
     if (*rest == '\0') {
         return true;
     }
-    if (!option_next_word(&rest, addresses, sizeof addresses) || !build_addresses(addresses, out)) {
+    if (!option_next_word(&rest, addresses, sizeof addresses) ||
+        !build_addresses(addresses, is_ipv6, out)) {
         return false;
     }
     for (; *rest != '\0'; n++) {
@@ -190,28 +195,24 @@ static bool build_service(const char *rest, struct writer *out)
 
 int option_build_resolver(const struct option_spec *spec, const char *item, struct writer *out)
 {
+    bool is_ipv6 = spec->type == OPTION_TYPE_RESOLVERS6;
     const char *rest = item;
     char word[PARAMETER_MAX];
-    size_t at = out->n;
-    size_t name_at = at + 4;
+    size_t whole = writer_open_u16(out);
+    size_t name = 0;
 
-    (void)spec;
-    writer_u16(out, 0);
     if (!option_next_word(&rest, word, sizeof word) ||
         option_build_u16(&any_number, word, out) != 0 ||
         !option_next_word(&rest, word, sizeof word)) {
         return OPTION_VALUE_NOT_A_RESOLVER;
     }
-    writer_u8(out, 0);
-    if (option_build_labels(&any_number, word, out) != 0) {
+    name = open_length(out, is_ipv6);
+    if (option_build_labels(&any_number, word, out) != 0 || !close_length(out, name, is_ipv6)) {
         return OPTION_VALUE_NOT_A_DOMAIN;
     }
-    if (!out->overrun) {
-        out->at[name_at] = (uint8_t)(out->n - name_at - 1);
-    }
-    if (!build_service(rest, out)) {
+    if (!build_service(rest, is_ipv6, out)) {
         return OPTION_VALUE_NOT_A_RESOLVER;
     }
-    set_length(out, at);
+    writer_close_u16(out, whole);
     return 0;
 }

@@ -9,7 +9,8 @@
 #include "proto/option/item.h"
 #include "proto/option/text.h"
 
-/* The order matters: from RECORD on, the types have a form of their own. */
+/* The order matters: from RECORD on, the types have a form of their own, and
+ * behind TEXT_LIST they are of IPv6. */
 static const char *const type_names[] = {
 
 #define X(id, name) [OPTION_TYPE_##id] = (name),
@@ -24,7 +25,7 @@ const char *option_type_name(enum option_type type)
 
 bool option_type_by_name(const char *name, enum option_type *ret_type)
 {
-    for (size_t i = 0; i < ARRAY_LENGTH(type_names); i++) {
+    for (size_t i = 0; i <= OPTION_TYPE_TEXT_LIST; i++) {
         if (strcmp(name, type_names[i]) == 0) {
             *ret_type = (enum option_type)i;
             return true;
@@ -56,6 +57,11 @@ bool option_type_list_of(enum option_type type, enum option_type *ret_list)
 bool option_type_is_binary(enum option_type type)
 {
     return type == OPTION_TYPE_BYTES || type >= OPTION_TYPE_RECORD;
+}
+
+bool option_type_is_several(enum option_type type)
+{
+    return type >= OPTION_TYPE_ENTERPRISE_DATA6 && type <= OPTION_TYPE_NTP_SERVERS;
 }
 
 bool option_type_is_field(enum option_type type, bool is_last)
@@ -112,6 +118,12 @@ static const struct {
     [OPTION_TYPE_LOCATION_UNCERTAINTY] = { option_build_location,    false, false },
     [OPTION_TYPE_CIVIC_ADDRESS] = { option_build_hex,         true,  false },
     [OPTION_TYPE_SUB_OPTIONS] = { option_build_hex,         false, false },
+    [OPTION_TYPE_TEXT_LIST] = { option_build_uri,         true,  false },
+    [OPTION_TYPE_ENTERPRISE_DATA6] = { option_build_hex,         true,  false },
+    [OPTION_TYPE_ENTERPRISE_OPTIONS6] = { option_build_hex,         true,  false },
+    [OPTION_TYPE_RESOLVERS6] = { option_build_resolver,    true,  false },
+    [OPTION_TYPE_NTP_SERVERS] = { option_build_time_source, true,  false },
+    [OPTION_TYPE_S46] = { option_build_hex,         false, false },
 };
 
 option_item_builder *option_item_builder_of(enum option_type type)
@@ -188,7 +200,10 @@ static int build_value(const struct option_spec *spec, struct option_text *text,
     if (spec->type == OPTION_TYPE_CIVIC_ADDRESS) {
         return option_build_civic(text, out);
     }
-    if (spec->type == OPTION_TYPE_SUB_OPTIONS) {
+    if (option_type_is_several(spec->type)) {
+        return option_build_several(spec, text, out);
+    }
+    if (spec->type == OPTION_TYPE_SUB_OPTIONS || spec->type == OPTION_TYPE_S46) {
         return OPTION_VALUE_NOT_A_MAPPING;
     }
     return build_items(spec, types[spec->type].build, text, out);
@@ -211,7 +226,8 @@ static int check_length(const struct option_spec *spec, size_t n)
 int option_value_build(const struct option_spec *spec, struct option_text *text, struct writer *out)
 {
     size_t start = out->n;
-    bool is_hex = text->n_items == 1 && strncmp(text->items[0], "0x", 2) == 0;
+    bool is_hex = text->n_items == 1 && strncmp(text->items[0], "0x", 2) == 0 &&
+                  !option_type_is_several(spec->type);
     int r = 0;
 
     text->at = 0;

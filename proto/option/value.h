@@ -37,6 +37,12 @@
  *                     and /N says 2^(8-N) degrees or 2^(21-N) metres (option 144)
  *   civic-address     WHAT COUNTRY, and then TYPE TEXT for each element (RFC 4776 3.1)
  *   sub-options       a mapping of their names to their values, built by option_sub_build()
+ *   text-list         a text, sent behind its length of two octets (RFC 5970 3.2)
+ * These are for the table of IPv6 alone, and no definition can name them:
+ *   enterprise-data, enterprise-options, resolver-list
+ *                     as above, in the forms of RFC 9915 21.16 and 21.17 and of RFC 9463 4
+ *   time-source-list  an IPv6 address, one of a multicast group, or a name (RFC 5908)
+ *   s46               a mapping, built by s46_build()
  * For every type a single item that starts with 0x is the value's bytes in hex.
  */
 #define OPTION_TYPE_MAP(X)                          \
@@ -76,7 +82,13 @@
     X(LOCATION, "location")                         \
     X(LOCATION_UNCERTAINTY, "location-uncertainty") \
     X(CIVIC_ADDRESS, "civic-address")               \
-    X(SUB_OPTIONS, "sub-options")
+    X(SUB_OPTIONS, "sub-options")                   \
+    X(TEXT_LIST, "text-list")                       \
+    X(ENTERPRISE_DATA6, "enterprise-data")          \
+    X(ENTERPRISE_OPTIONS6, "enterprise-options")    \
+    X(RESOLVERS6, "resolver-list")                  \
+    X(NTP_SERVERS, "time-source-list")              \
+    X(S46, "s46")
 
 enum option_type {
 
@@ -115,6 +127,13 @@ bool option_type_list_of(enum option_type type, enum option_type *ret_list);
 
 /* True for the types that are written as bytes where nobody knows better. */
 bool option_type_is_binary(enum option_type type);
+
+/*
+ * True for the types whose value is sent as several options, one for each enterprise, resolver or
+ * time source. In the value each of them stands behind its length of two octets. An item in hex is
+ * one of them.
+ */
+bool option_type_is_several(enum option_type type);
 
 /* True when @type can be a field of a record: its last one or (@is_last false) another. */
 bool option_type_is_field(enum option_type type, bool is_last);
@@ -158,7 +177,8 @@ struct option_text {
     X(NOT_A_LOCATION,                                                                              \
       23,                                                                                          \
       "expected LATITUDE LONGITUDE, and perhaps a height like 35m and a datum, like wgs84")        \
-    X(NOT_CIVIC, 24, "expected WHAT COUNTRY, like 2 DE, and then TYPE TEXT, like 3 Berlin")
+    X(NOT_CIVIC, 24, "expected WHAT COUNTRY, like 2 DE, and then TYPE TEXT, like 3 Berlin")        \
+    X(NOT_A_TIME_SOURCE, 25, "expected an IPv6 address or a domain name")
 
 enum option_value_outcome {
 

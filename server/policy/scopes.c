@@ -60,7 +60,7 @@ static bool is_withheld(const struct chosen *c, uint16_t code)
 static void append(struct chosen *c, uint16_t code, bool is_forced, struct bytes value)
 {
     ensure(c->n < CHOSEN_MAX);
-    c->at[c->n++] = (struct reply_option){ (uint8_t)code, is_forced, value };
+    c->at[c->n++] = (struct reply_option){ code, is_forced, value };
 }
 
 void chosen_add(struct chosen *c, uint16_t code, bool is_forced, struct bytes value)

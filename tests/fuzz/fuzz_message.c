@@ -140,7 +140,7 @@ static void check_options(const struct reply *r)
 {
     for (size_t i = 0; i < r->n_options; i++) {
         const struct reply_option *candidate = &r->options[i];
-        struct bytes sent = message_option(&answer, candidate->code);
+        struct bytes sent = message_option(&answer, (uint8_t)candidate->code);
 
         if (sent.at != NULL && (option_spec(candidate->code)->flags & OPTION_OWN) == 0) {
             require(bytes_equal(sent, candidate->value));

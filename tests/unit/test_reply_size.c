@@ -133,7 +133,7 @@ TEST(rule_16_overflow_goes_into_file_then_sname_with_option_52)
     assert_true(bytes_equal(message_option(&answer, OPTION_OVERLOAD), bytes_of("\3", 1)));
     for (size_t i = 0; i < 4; i++) {
         assert_true(bytes_equal(
-            message_option(&answer, options[i].code),
+            message_option(&answer, (uint8_t)options[i].code),
             option_text(options[i].code, options[i].value)));
     }
     assert_false(message_has(&answer, OPTION_ROOT_PATH));

@@ -1,0 +1,208 @@
+#include "proto/dhcp6/envelope.h"
+
+#include "base/hash.h"
+#include "base/reader.h"
+#include "proto/dhcp6/duid.h"
+#include "proto/dhcp6/message.h"
+#include "proto/dhcp6/option.h"
+
+/* Reads one envelope, and lends what is in it. Two messages in it would be one too many. */
+static bool read_envelope(struct bytes from, struct envelope *ret_envelope, struct bytes *ret_inner)
+{
+    struct bytes rest = bytes_slice(from, ENVELOPE_HEADER_SIZE, from.n);
+    struct run_option o;
+
+    if (from.n < ENVELOPE_HEADER_SIZE) {
+        return false;
+    }
+    ret_envelope->hops = from.at[1];
+    memcpy(ret_envelope->link.octets, from.at + 2, IP6_SIZE);
+    memcpy(ret_envelope->peer.octets, from.at + 2 + IP6_SIZE, IP6_SIZE);
+    ret_envelope->options = rest;
+    *ret_inner = (struct bytes){ 0 };
+    while (run_next(&rest, &o)) {
+        if (o.code == OPTION6_RELAY_MESSAGE) {
+            if (ret_inner->at != NULL) {
+                return false;
+            }
+            *ret_inner = o.value;
+        }
+    }
+    return rest.n == 0;
+}
+
+int envelopes_open(
+    struct bytes datagram, uint8_t type, struct envelopes *ret_envelopes, struct bytes *ret_inner)
+{
+    ret_envelopes->n = 0;
+    while (datagram.n > 0 && datagram.at[0] == type) {
+        if (ret_envelopes->n == ENVELOPES_MAX) {
+            return ENVELOPES_TOO_MANY;
+        }
+        if (!read_envelope(datagram, &ret_envelopes->at[ret_envelopes->n], &datagram)) {
+            return ENVELOPES_MALFORMED;
+        }
+        ret_envelopes->n++;
+    }
+    *ret_inner = datagram;
+    return 0;
+}
+
+struct bytes envelopes_option(const struct envelopes *e, uint16_t code)
+{
+    struct bytes value = { 0 };
+
+    for (unsigned i = e->n; i > 0 && value.at == NULL; i--) {
+        value = run_find(e->at[i - 1].options, code);
+    }
+    return value;
+}
+
+struct ip6 envelopes_link(const struct envelopes *e)
+{
+    for (unsigned i = e->n; i > 0; i--) {
+        if (!ip6_is_any(e->at[i - 1].link) && !ip6_is_link_local(e->at[i - 1].link)) {
+            return e->at[i - 1].link;
+        }
+    }
+    return IP6_ANY;
+}
+
+bool envelopes_hardware(const struct envelopes *e, struct hardware *ret_hardware)
+{
+    struct reader r = reader_of(envelopes_option(e, OPTION6_CLIENT_HARDWARE));
+    uint16_t type = reader_u16(&r);
+
+    return !r.overrun && hardware_of_link_layer(type, r.rest, ret_hardware);
+}
+
+uint64_t envelopes_path(const struct envelopes *e, uint64_t seed)
+{
+    for (const struct envelope *at = e->at; at < e->at + e->n; at++) {
+        const struct ip6 both[] = { at->link, at->peer };
+
+        seed = hash64(bytes_of(both, sizeof both), seed);
+        seed = hash64(run_find(at->options, OPTION6_INTERFACE_ID), seed);
+    }
+    return seed;
+}
+
+uint16_t envelopes_reply_port(const struct envelopes *e, uint16_t source_port)
+{
+    if (e->n == 0) {
+        return MESSAGE6_PORT_CLIENT;
+    }
+    return run_find(e->at[0].options, OPTION6_RELAY_PORT).at != NULL && source_port != 0
+               ? source_port
+               : MESSAGE6_PORT_SERVER;
+}
+
+/* --- writing --- */
+
+/* Tells whether option @code is written again. @asked is option 43 of its envelope. */
+typedef bool option_filter(uint16_t code, struct bytes asked);
+
+struct wrapping {
+    uint8_t type;
+    option_filter *is_copied;
+    unsigned first;       /* the envelopes outside of it are left out */
+    struct bytes message; /* {NULL, 0}: the innermost gets no option 9 */
+};
+
+static bool is_echoed(uint16_t code, struct bytes asked)
+{
+    return code == OPTION6_INTERFACE_ID || code == OPTION6_RELAY_PORT ||
+           (code != OPTION6_RELAY_MESSAGE && run_lists(asked, code));
+}
+
+static bool is_no_message(uint16_t code, struct bytes asked)
+{
+    (void)asked;
+    return code != OPTION6_RELAY_MESSAGE;
+}
+
+static bool tells_line(uint16_t code, struct bytes asked)
+{
+    (void)asked;
+    return code == OPTION6_INTERFACE_ID || code == OPTION6_REMOTE_ID ||
+           code == OPTION6_SUBSCRIBER_ID || code == OPTION6_RELAY_ID ||
+           code == OPTION6_CLIENT_HARDWARE || code == OPTION6_RELAY_PORT;
+}
+
+static void wrap(const struct envelopes *e, const struct wrapping *w, struct writer *out)
+{
+    size_t opened[ENVELOPES_MAX];
+    unsigned n = 0;
+
+    for (unsigned i = w->first; i < e->n; i++) {
+        struct bytes rest = e->at[i].options;
+        struct bytes asked = run_find(rest, OPTION6_ECHO);
+        struct run_option o;
+
+        writer_u8(out, w->type);
+        writer_u8(out, e->at[i].hops);
+        writer_bytes(out, ip6_bytes(&e->at[i].link));
+        writer_bytes(out, ip6_bytes(&e->at[i].peer));
+        while (run_next(&rest, &o)) {
+            if (w->is_copied(o.code, asked)) {
+                run_put(out, o.code, o.value);
+            }
+        }
+        if (i + 1 < e->n || w->message.at != NULL) {
+            opened[n++] = run_open(out, OPTION6_RELAY_MESSAGE);
+        }
+    }
+    writer_bytes(out, w->message);
+    while (n > 0) {
+        run_close(out, opened[--n]);
+    }
+}
+
+size_t envelopes_wrap_size(const struct envelopes *e)
+{
+    size_t n = 0;
+
+    for (const struct envelope *at = e->at; at < e->at + e->n; at++) {
+        struct bytes rest = at->options;
+        struct bytes asked = run_find(rest, OPTION6_ECHO);
+        struct run_option o;
+
+        n += ENVELOPE_HEADER_SIZE + RUN_HEADER_SIZE;
+        while (run_next(&rest, &o)) {
+            n += is_echoed(o.code, asked) ? RUN_HEADER_SIZE + o.value.n : 0;
+        }
+    }
+    return n;
+}
+
+void envelopes_wrap(const struct envelopes *e, struct bytes message, struct writer *out)
+{
+    const struct wrapping w = { MESSAGE6_RELAY_REPLY, is_echoed, 0, message };
+
+    wrap(e, &w, out);
+}
+
+struct bytes envelopes_keep(const struct envelopes *e, uint8_t out[ENVELOPES_KEPT_MAX])
+{
+    struct wrapping w = { .type = MESSAGE6_RELAY_FORWARD, .is_copied = is_no_message };
+
+    for (;;) {
+        struct writer kept = writer_of(out, ENVELOPES_KEPT_MAX);
+
+        wrap(e, &w, &kept);
+        if (!kept.overrun) {
+            return writer_done(&kept);
+        }
+        w.first += w.is_copied == tells_line;
+        w.is_copied = tells_line;
+    }
+}
+
+void envelopes_of_kept(struct bytes kept, struct envelopes *ret_envelopes)
+{
+    struct bytes inner = { 0 };
+
+    if (envelopes_open(kept, MESSAGE6_RELAY_FORWARD, ret_envelopes, &inner) != 0 || inner.n > 0) {
+        ret_envelopes->n = 0;
+    }
+}

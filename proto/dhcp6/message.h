@@ -1,0 +1,105 @@
+#ifndef PROTO_DHCP6_MESSAGE_H
+#define PROTO_DHCP6_MESSAGE_H
+
+#include "proto/dhcp6/envelope.h"
+#include "proto/dhcp6/run.h"
+
+/*
+ * Message6 - a DHCPv6 datagram, read (RFC 9915 8 and 9)
+ *
+ * Everything is borrowed from the datagram, which must outlive the message. It may be copied.
+ */
+enum {
+    MESSAGE6_HEADER_SIZE = 4,
+    MESSAGE6_SIZE_MAX = 4096,
+    MESSAGE6_UDP_OVERHEAD = 48, /* IPv6 and UDP headers */
+    MESSAGE6_MTU_MIN = 1280,    /* every path takes it */
+    MESSAGE6_PORT_CLIENT = 546,
+    MESSAGE6_PORT_SERVER = 547,
+};
+
+#define MESSAGE6_TO_LINK \
+    ((struct ip6){       \
+        { 0xff, 0x02, [13] = 1, [15] = 2 } \
+    }) /* ff02::1:2 */
+#define MESSAGE6_TO_SITE \
+    ((struct ip6){       \
+        { 0xff, 0x05, [13] = 1, [15] = 3 } \
+    }) /* ff05::1:3 */
+
+enum message6_type {
+    MESSAGE6_SOLICIT = 1,
+    MESSAGE6_ADVERTISE = 2,
+    MESSAGE6_REQUEST = 3,
+    MESSAGE6_CONFIRM = 4,
+    MESSAGE6_RENEW = 5,
+    MESSAGE6_REBIND = 6,
+    MESSAGE6_REPLY = 7,
+    MESSAGE6_RELEASE = 8,
+    MESSAGE6_DECLINE = 9,
+    MESSAGE6_RECONFIGURE = 10,
+    MESSAGE6_INFORMATION_REQUEST = 11,
+    MESSAGE6_RELAY_FORWARD = 12,
+    MESSAGE6_RELAY_REPLY = 13,
+    MESSAGE6_LEASEQUERY = 14,
+    MESSAGE6_LEASEQUERY_REPLY = 15,
+    MESSAGE6_LEASEQUERY_DONE = 16,
+    MESSAGE6_LEASEQUERY_DATA = 17,
+    MESSAGE6_ACTIVE_LEASEQUERY = 22,
+    MESSAGE6_STARTTLS = 23,
+};
+
+/* Values of option 13. */
+enum status6 {
+    STATUS6_SUCCESS = 0,
+    STATUS6_UNSPEC_FAIL = 1,
+    STATUS6_NO_ADDRS_AVAIL = 2,
+    STATUS6_NO_BINDING = 3,
+    STATUS6_NOT_ON_LINK = 4,
+    STATUS6_NO_PREFIX_AVAIL = 6,
+    STATUS6_UNKNOWN_QUERY_TYPE = 7,
+    STATUS6_MALFORMED_QUERY = 8,
+    STATUS6_NOT_CONFIGURED = 9,
+    STATUS6_NOT_ALLOWED = 10,
+    STATUS6_QUERY_TERMINATED = 11,
+    STATUS6_DATA_MISSING = 12,
+    STATUS6_CATCH_UP_COMPLETE = 13,
+    STATUS6_NOT_SUPPORTED = 14,
+    STATUS6_TLS_CONNECTION_REFUSED = 15,
+};
+
+struct message6 {
+    struct bytes datagram;
+    uint8_t type;         /* of the innermost message; not checked against enum message6_type */
+    uint32_t xid;         /* 24 bits */
+    struct bytes options; /* a whole run */
+    struct envelopes envelopes;
+};
+
+enum message6_parse_outcome {
+    MESSAGE6_SHORT = 1,      /* not even a header */
+    MESSAGE6_MALFORMED,      /* a length points beyond its container, or an envelope is empty */
+    MESSAGE6_TOO_MANY_RELAYS /* more than ENVELOPES_MAX */
+};
+
+/*
+ * Reads @datagram, with the RELAY-FORW around it. It does not look into options; request6_of()
+ * does. A RELAY-REPL has its type and no options. Allocates nothing.
+ *
+ * Returns 0 or an enum message6_parse_outcome; then *@ret_message holds nothing of use.
+ */
+int message6_parse(struct message6 *ret_message, struct bytes datagram);
+
+/* Does the same for an answer, with the RELAY-REPL around it. */
+int message6_parse_reply(struct message6 *ret_message, struct bytes datagram);
+
+/* Lends the value of the first option @code: {NULL, 0} if there is none, an `at` if it is empty. */
+struct bytes message6_option(const struct message6 *m, uint16_t code);
+bool message6_has(const struct message6 *m, uint16_t code);
+
+void message6_put_header(struct writer *out, uint8_t type, uint32_t xid);
+
+/* Writes option 13, with a few words for who reads the client's log. */
+void message6_put_status(struct writer *out, enum status6 status);
+
+#endif

@@ -1,0 +1,228 @@
+#include "proto/dhcp6/request.h"
+
+#include "base/check.h"
+#include "base/own.h"
+#include "base/reader.h"
+#include "proto/dhcp6/option.h"
+
+enum {
+    TIMES_SIZE = 8, /* T1 and T2, or the two lifetimes */
+    ELAPSED_UNIT_MS = 10,
+};
+
+/* --- IAs --- */
+
+/* Reads option 5 or 26. A length above 128 stays as it is. */
+static bool read_item(const struct run_option *o, struct prefix6 *ret_item)
+{
+    struct reader r = reader_of(o->value);
+
+    if (o->code == OPTION6_IA_PREFIX) {
+        (void)reader_take(&r, TIMES_SIZE);
+        ret_item->length = reader_u8(&r);
+        (void)ip6_from_bytes(reader_take(&r, IP6_SIZE), &ret_item->address);
+    } else {
+        ret_item->length = IP6_BITS;
+        (void)ip6_from_bytes(reader_take(&r, IP6_SIZE), &ret_item->address);
+        (void)reader_take(&r, TIMES_SIZE);
+    }
+    return !r.overrun && run_is_whole(r.rest);
+}
+
+static void add_item(struct request6 *q, struct request6_ia *ia, struct prefix6 said)
+{
+    struct prefix6 item = prefix6_of(said.address, said.length);
+
+    if (said.length == 0 || said.length > IP6_BITS) {
+        return;
+    }
+    if (ip6_is_any(item.address)) {
+        if (ia->kind == IA_PREFIXES && ia->wished_length == 0) {
+            ia->wished_length = item.length;
+        }
+        return;
+    }
+    for (unsigned i = ia->first_item; i < q->n_items; i++) {
+        if (prefix6_equal(q->items[i], item)) {
+            return;
+        }
+    }
+    if (q->n_items < REQUEST6_ITEMS_MAX) {
+        q->items[q->n_items++] = item;
+        ia->n_items++;
+    }
+}
+
+/* Returns NULL for an IA that does not count. */
+static struct request6_ia *add_ia(struct request6 *q, enum ia_kind kind, uint32_t iaid)
+{
+    for (unsigned i = 0; i < q->n_ias; i++) {
+        if (q->ias[i].kind == kind && q->ias[i].iaid == iaid) {
+            return NULL;
+        }
+    }
+    if (q->n_ias == REQUEST6_IAS_MAX) {
+        return NULL;
+    }
+    q->ias[q->n_ias] =
+        (struct request6_ia){ .kind = kind, .iaid = iaid, .first_item = (uint8_t)q->n_items };
+    return &q->ias[q->n_ias++];
+}
+
+static bool read_ia(struct request6 *q, enum ia_kind kind, struct bytes value)
+{
+    uint16_t item_code = kind == IA_PREFIXES ? OPTION6_IA_PREFIX : OPTION6_IA_ADDRESS;
+    struct reader r = reader_of(value);
+    struct request6_ia *ia = add_ia(q, kind, reader_u32(&r));
+    struct run_option o;
+
+    (void)reader_take(&r, TIMES_SIZE);
+    while (!r.overrun && run_next(&r.rest, &o)) {
+        struct prefix6 item = { .length = 0 };
+
+        if (o.code != item_code) {
+            continue;
+        }
+        if (!read_item(&o, &item)) {
+            return false;
+        }
+        if (ia != NULL) {
+            add_item(q, ia, item);
+        }
+    }
+    return !r.overrun && r.rest.n == 0;
+}
+
+/* --- the message --- */
+
+/* Refuses a second DUID that differs: nobody could tell whose message it is. */
+static bool read_duid(struct bytes *duid, struct bytes value)
+{
+    bool is_good = duid_is_valid(value) && (duid->n == 0 || bytes_equal(*duid, value));
+
+    *duid = value;
+    return is_good;
+}
+
+static void keep_first(struct bytes *kept, struct bytes value)
+{
+    if (kept->at == NULL) {
+        *kept = value;
+    }
+}
+
+static bool read_option(struct request6 *q, const struct run_option *o)
+{
+    switch (o->code) {
+    case OPTION6_CLIENT_ID:
+        return read_duid(&q->client, o->value);
+    case OPTION6_SERVER_ID:
+        return read_duid(&q->server, o->value);
+    case OPTION6_IA_NA:
+        return read_ia(q, IA_ADDRESSES, o->value);
+    case OPTION6_IA_PD:
+        return read_ia(q, IA_PREFIXES, o->value);
+    case OPTION6_REQUESTED:
+        keep_first(&q->parameters, o->value);
+        return true;
+    case OPTION6_FQDN:
+        keep_first(&q->fqdn, o->value);
+        return true;
+    case OPTION6_ELAPSED:
+        if (o->value.n == 2) {
+            q->elapsed_ms = (uint32_t)(o->value.at[0] << 8 | o->value.at[1]) * ELAPSED_UNIT_MS;
+        }
+        return true;
+    case OPTION6_RAPID_COMMIT:
+        q->wants_rapid_commit = q->kind == REQUEST6_SOLICIT;
+        return true;
+    default:
+        return true;
+    }
+}
+
+/* Follows RFC 9915 16.2 to 16.12. */
+static int check_parties(const struct request6 *q)
+{
+    bool is_to_all =
+        q->kind == REQUEST6_SOLICIT || q->kind == REQUEST6_CONFIRM || q->kind == REQUEST6_REBIND;
+
+    if (q->kind == REQUEST6_INFORMATION_REQUEST) {
+        return q->n_ias > 0 ? REQUEST6_HAS_IA : 0;
+    }
+    if (q->client.n == 0) {
+        return REQUEST6_NO_CLIENT;
+    }
+    if (is_to_all) {
+        return q->server.n > 0 ? REQUEST6_NAMES_SERVER : 0;
+    }
+    return q->server.n == 0 ? REQUEST6_NO_SERVER : 0;
+}
+
+bool request6_kind_of(uint8_t type, enum request6_kind *ret_kind)
+{
+    switch (type) {
+#define X(id, name)                \
+    case MESSAGE6_##id:            \
+        *ret_kind = REQUEST6_##id; \
+        return true;
+        REQUEST6_KIND_MAP(X)
+#undef X
+    default:
+        return false;
+    }
+}
+
+int request6_of(const struct message6 *m, struct request6 *ret_request)
+{
+    struct request6 *q = ret_request;
+    struct bytes rest = m->options;
+    struct run_option o;
+
+    memset(q, 0, offsetof(struct request6, ias)); /* the lists are long, and mostly unused */
+    q->n_items = 0;
+    q->message = m;
+    if (!request6_kind_of(m->type, &q->kind)) {
+        return REQUEST6_UNKNOWN_TYPE;
+    }
+    while (run_next(&rest, &o)) {
+        if (!read_option(q, &o)) {
+            return REQUEST6_MALFORMED;
+        }
+    }
+    return check_parties(q);
+}
+
+const struct prefix6 *request6_items(const struct request6 *q, const struct request6_ia *ia)
+{
+    return q->items + ia->first_item;
+}
+
+bool request6_asks_for(const struct request6 *q, uint16_t code)
+{
+    return run_lists(q->parameters, code);
+}
+
+const char *request6_kind_name(enum request6_kind kind)
+{
+    static const char *const names[] = {
+#define X(id, name) [REQUEST6_##id] = (name),
+        REQUEST6_KIND_MAP(X)
+#undef X
+    };
+
+    require((size_t)kind < ARRAY_LENGTH(names));
+    return names[kind];
+}
+
+const char *request6_outcome_name(int outcome)
+{
+    static const char *const names[] = {
+#define X(id, number, name, text) [number] = (name),
+        REQUEST6_OUTCOME_MAP(X)
+#undef X
+    };
+
+    require(outcome > 0 && (size_t)outcome < ARRAY_LENGTH(names));
+    return names[outcome];
+}

@@ -1,0 +1,51 @@
+#ifndef PROTO_OPTION_S46_H
+#define PROTO_OPTION_S46_H
+
+#include "base/ip4.h"
+#include "base/ip6.h"
+#include "base/writer.h"
+
+/* S46 - the options that carry IPv4 over a network of IPv6: MAP-E, MAP-T, lw4o6 (RFC 7598) */
+enum s46_container {
+    S46_MAP_E = 94,
+    S46_MAP_T = 95,
+    S46_LIGHTWEIGHT = 96,
+};
+
+enum {
+    S46_EA_BITS_MAX = 48,
+    S46_OFFSET_MAX = 15,
+};
+
+struct s46_rule {
+    struct ip4_prefix ip4;
+    struct prefix6 ip6;
+    uint8_t ea_bits;
+    bool is_forwarding;
+};
+
+struct s46_ports {
+    uint8_t offset;
+    uint8_t id_bits; /* 0: there is no id */
+    uint16_t id;
+};
+
+struct s46 {
+    const struct s46_rule *rules;
+    size_t n_rules;
+    const struct ip6 *relays;
+    size_t n_relays;
+    bool has_default_rule, has_bind, has_ports;
+    struct prefix6 default_rule;
+    struct ip4 bind_ip4;
+    struct prefix6 bind_ip6;
+    struct s46_ports ports; /* told in each rule, and in the binding */
+};
+
+/* Reads an id with the number of its bits: "52/8" or "0x34/8". */
+bool s46_parse_id(const char *text, struct s46_ports *ports);
+
+/* Writes the value of @container. Returns NULL, or what is wrong as a part of a sentence. */
+const char *s46_build(enum s46_container container, const struct s46 *s, struct writer *out);
+
+#endif
