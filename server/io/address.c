@@ -157,19 +157,23 @@ static int hear_address(const struct nlmsghdr *h, void *data)
     return MNL_CB_OK;
 }
 
-int addresses_list(struct addresses *a, struct assigned ret_list[ASSIGNED_MAX], unsigned *ret_n)
+static int list_family(struct addresses *a, uint8_t family, mnl_cb_t heard, void *data)
 {
     _Alignas(struct nlmsghdr) uint8_t buffer[REQUEST_MAX];
     struct nlmsghdr *h = mnl_nlmsg_put_header(buffer);
     struct rtgenmsg *m = NULL;
-    struct listing listing = { .list = ret_list };
 
     h->nlmsg_type = RTM_GETADDR;
     h->nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP;
     m = mnl_nlmsg_put_extra_header(h, sizeof *m);
-    m->rtgen_family = AF_INET;
+    m->rtgen_family = family;
+    return ask(a, h, heard, data);
+}
 
-    int error = ask(a, h, hear_address, &listing);
+int addresses_list(struct addresses *a, struct assigned ret_list[ASSIGNED_MAX], unsigned *ret_n)
+{
+    struct listing listing = { .list = ret_list };
+    int error = list_family(a, AF_INET, hear_address, &listing);
 
     if (error == 0) {
         *ret_n = listing.n;
@@ -241,4 +245,69 @@ bool addresses_reach(struct addresses *a, unsigned index, struct ip4 address)
 bool addresses_lead(struct addresses *a, unsigned index, struct ip4 address)
 {
     return find_way(a, index, address).is_there;
+}
+
+struct listing6 {
+    struct own_address6 *list;
+    unsigned n, room;
+    bool lacks_memory;
+};
+
+/* Takes IFA_LOCAL where there is one: IFA_ADDRESS is the other end of a tunnel then. */
+static int hear_own_attribute(const struct nlattr *attribute, void *data)
+{
+    struct ip6 *address = data;
+    uint16_t type = mnl_attr_get_type(attribute);
+
+    if (type == IFA_LOCAL || (type == IFA_ADDRESS && ip6_is_any(*address))) {
+        (void)ip6_from_bytes(
+            bytes_of(mnl_attr_get_payload(attribute), mnl_attr_get_payload_len(attribute)),
+            address);
+    }
+    return MNL_CB_OK;
+}
+
+static bool make_room(struct listing6 *l)
+{
+    unsigned room = 2 * l->room + 1;
+    struct own_address6 *list = reallocarray(l->list, room, sizeof *list);
+
+    if (list == NULL) {
+        l->lacks_memory = true;
+        return false;
+    }
+    l->list = list;
+    l->room = room;
+    return true;
+}
+
+/* Leaves out what is still tested for duplicates, or has failed the test. A kernel without IPv6
+ * lists the other families. */
+static int hear_own(const struct nlmsghdr *h, void *data)
+{
+    struct listing6 *l = data;
+    const struct ifaddrmsg *m = mnl_nlmsg_get_payload(h);
+    struct own_address6 own = { .index = m->ifa_index, .length = m->ifa_prefixlen };
+    bool is_tested = (m->ifa_flags & (IFA_F_TENTATIVE | IFA_F_OPTIMISTIC)) == IFA_F_TENTATIVE;
+
+    if (m->ifa_family == AF_INET6 && !is_tested &&
+        if_indextoname(own.index, own.interface) != NULL && (l->n < l->room || make_room(l))) {
+        (void)mnl_attr_parse(h, sizeof *m, hear_own_attribute, &own.address);
+        l->list[l->n++] = own;
+    }
+    return MNL_CB_OK;
+}
+
+int addresses_list6(struct addresses *a, struct own_address6 **ret_list, unsigned *ret_n)
+{
+    struct listing6 l = { .list = NULL };
+    int error = list_family(a, AF_INET6, hear_own, &l);
+
+    if (error != 0 || l.lacks_memory) {
+        free(l.list);
+        return error != 0 ? error : ENOMEM;
+    }
+    *ret_list = l.list;
+    *ret_n = l.n;
+    return 0;
 }

@@ -1,10 +1,11 @@
 #ifndef IO_ADDRESS_H
 #define IO_ADDRESS_H
 
+#include <net/if.h>
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/ip4.h"
+#include "base/ip.h"
 
 /*
  * Address - gives IPv4 addresses to interfaces, takes them back, and asks what is reached through
@@ -47,5 +48,16 @@ bool addresses_reach(struct addresses *a, unsigned index, struct ip4 address);
 
 /* Returns whether any route, also a default route, leads to @address by this interface (0: any). */
 bool addresses_lead(struct addresses *a, unsigned index, struct ip4 address);
+
+/* An IPv6 address that this machine can send from. */
+struct own_address6 {
+    char interface[IFNAMSIZ];
+    unsigned index;
+    struct ip6 address;
+    uint8_t length; /* of its prefix */
+};
+
+/* Lists all of them, in memory that the caller frees. Returns 0 or the errno. */
+int addresses_list6(struct addresses *a, struct own_address6 **ret_list, unsigned *ret_n);
 
 #endif

@@ -4,6 +4,7 @@
 
 enum {
     IP_VERSION_AND_LENGTH = 0x45, /* version 4, five words */
+    IP6_VERSION = 0x60000000,     /* without a class or a flow */
     IP_TTL = 64,                  /* RFC 1700 */
     IP_PROTOCOL_UDP = 17,
     IP_DONT_FRAGMENT = 0x4000,
@@ -96,6 +97,33 @@ void frame_build(struct writer *w, const struct frame_ends *ends, struct bytes p
     writer_u16(w, ends->destination_port);
     writer_u16(w, udp_length);
     writer_u16(w, udp_checksum(ends, udp_length, payload));
+    writer_bytes(w, payload);
+}
+
+void frame6_build(struct writer *w, const struct frame6_ends *ends, struct bytes payload)
+{
+    uint16_t length = (uint16_t)(FRAME_UDP_HEADER + payload.n);
+    /* Adds up the pseudo header and that of UDP: both have the length. */
+    uint32_t sum = IP_PROTOCOL_UDP + 2u * length + ends->source_port + ends->destination_port;
+    uint16_t checksum = 0;
+
+    if (payload.n > UINT16_MAX - FRAME_UDP_HEADER) {
+        w->overrun = true;
+        return;
+    }
+    sum = frame_checksum_add(sum, ip6_bytes(&ends->source));
+    sum = frame_checksum_add(sum, ip6_bytes(&ends->destination));
+    checksum = frame_checksum_fold(frame_checksum_add(sum, payload));
+    writer_u32(w, IP6_VERSION);
+    writer_u16(w, length);
+    writer_u8(w, IP_PROTOCOL_UDP);
+    writer_u8(w, IP_TTL);
+    writer_bytes(w, ip6_bytes(&ends->source));
+    writer_bytes(w, ip6_bytes(&ends->destination));
+    writer_u16(w, ends->source_port);
+    writer_u16(w, ends->destination_port);
+    writer_u16(w, length);
+    writer_u16(w, checksum == 0 ? 0xffff : checksum);
     writer_bytes(w, payload);
 }
 

@@ -52,8 +52,7 @@ bool link_is_up(int fd, const char name[IFNAMSIZ])
     return is_up(flags_of(fd, name));
 }
 
-/* Asks for all but the addresses; an interface that is not there leaves @ret_link zero. */
-static void read_interface(int fd, const char *name, struct link_state *ret_link)
+void link_read_interface(int fd, const char name[IFNAMSIZ], struct link_state *ret_link)
 {
     struct ifreq request = { .ifr_ifindex = 0 };
 
@@ -78,6 +77,16 @@ static void read_interface(int fd, const char *name, struct link_state *ret_link
         memcpy(ret_link->mac, request.ifr_hwaddr.sa_data, sizeof ret_link->mac);
     }
     ret_link->is_bridge_port = is_bridge_port(ret_link->name);
+}
+
+const char *link_lack(const char *name, const struct link_state *state)
+{
+    return strchr(name, ':') != NULL ? "it is the label of an address: name the interface, which "
+                                       "is before the colon"
+           : state->index == 0       ? "there is no such interface"
+           : state->is_bridge_port   ? "it is a port of a bridge, which gets all that clients say: "
+                                       "name the bridge"
+                                     : NULL;
 }
 
 /* An address may carry a label ("eth0:1"); it belongs to the interface before the colon. */
@@ -216,7 +225,7 @@ int link_read(
     *ret_own = (struct own_addresses){ 0 };
     if (fd >= 0 && getifaddrs(&all) == 0) {
         for (unsigned i = 0; i < n; i++) {
-            read_interface(fd, names[i], &ret_links[i]);
+            link_read_interface(fd, names[i], &ret_links[i]);
         }
         r = read_addresses(all, n, ret_links, ret_own);
         read_cards(all, n, ret_links, ret_own);
@@ -246,7 +255,7 @@ int link_read_addresses(struct addresses *kernel, struct interface_addresses *re
         struct interface_address *a = &ret_addresses->at[ret_addresses->n];
 
         if (link.index != as->index && ioctl(fd, SIOCGIFNAME, &request) == 0) {
-            read_interface(fd, request.ifr_name, &link);
+            link_read_interface(fd, request.ifr_name, &link);
         }
         if (link.index == as->index) { /* else it has just gone */
             *a = (struct interface_address){

@@ -51,6 +51,12 @@ int link_read(
     struct link_state *ret_links,
     struct own_addresses *ret_own);
 
+/* Asks through @fd, any socket, for all but the addresses; without the interface all is zero. */
+void link_read_interface(int fd, const char name[IFNAMSIZ], struct link_state *ret_link);
+
+/* Says why the interface @name cannot be served in any family; NULL: it can. */
+const char *link_lack(const char *name, const struct link_state *state);
+
 /* Lists the addresses of this machine with their interfaces. Returns 0 or ERR_IO. */
 int link_read_addresses(struct addresses *kernel, struct interface_addresses *ret_addresses);
 

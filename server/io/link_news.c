@@ -11,8 +11,9 @@ struct link_news {
     struct mnl_socket *socket;
 };
 
-struct link_news *link_news_new(void)
+struct link_news *link_news_new(int family)
 {
+    unsigned addresses = family == AF_INET6 ? RTMGRP_IPV6_IFADDR : RTMGRP_IPV4_IFADDR;
     struct link_news *n = calloc(1, sizeof *n);
 
     if (n == NULL) {
@@ -20,7 +21,7 @@ struct link_news *link_news_new(void)
     }
     n->socket = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC | SOCK_NONBLOCK);
     if (n->socket == NULL ||
-        mnl_socket_bind(n->socket, RTMGRP_LINK | RTMGRP_IPV4_IFADDR, MNL_SOCKET_AUTOPID) < 0) {
+        mnl_socket_bind(n->socket, RTMGRP_LINK | addresses, MNL_SOCKET_AUTOPID) < 0) {
         return link_news_free(n);
     }
     return n;

@@ -4,14 +4,14 @@
 #include <stdbool.h>
 
 /*
- * Link news - whether an interface or an IPv4 address of this machine has changed (rtnetlink)
+ * Link news - whether an interface or an address of this machine has changed (rtnetlink)
  *
  * It takes one system call to learn that nothing has, and twenty to read all again (link.h).
  */
 struct link_news;
 
-/* Returns NULL if the kernel does not tell. */
-struct link_news *link_news_new(void);
+/* Follows the addresses of @family, AF_INET or AF_INET6. NULL: the kernel does not tell. */
+struct link_news *link_news_new(int family);
 struct link_news *link_news_free(struct link_news *n);
 
 /* Returns whether something has changed since the last call; true if @n is NULL. */

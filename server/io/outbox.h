@@ -24,12 +24,13 @@ struct outgoing {
 
     union {
         struct sockaddr_in internet;
+        struct sockaddr_in6 internet6;
         struct sockaddr_ll hardware;
     } to;
 
     socklen_t n_to;
     size_t n_control; /* 0: none */
-    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(struct in_pktinfo))];
+    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(struct in6_pktinfo))];
     size_t n;
     uint8_t datagram[OUTBOX_DATAGRAM_MAX];
 };

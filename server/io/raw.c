@@ -71,7 +71,7 @@ static void address_ip(struct outgoing *o, unsigned index, const struct frame_en
     c->cmsg_type = IP_PKTINFO;
     c->cmsg_len = CMSG_LEN(sizeof info);
     memcpy(CMSG_DATA(c), &info, sizeof info);
-    o->n_control = sizeof o->control;
+    o->n_control = CMSG_SPACE(sizeof info);
 }
 
 int raw_address(

@@ -75,15 +75,19 @@ static void on_closed(uv_fs_t *request)
     free(request);
 }
 
-/* Closes it in a thread: the kernel waits for all processors before such a socket is gone. */
+void tap_close_socket(int fd, uv_loop_t *loop)
+{
+    uv_fs_t *request = fd < 0 ? NULL : malloc(sizeof *request);
+
+    if (fd >= 0 && (request == NULL || uv_fs_close(loop, request, fd, on_closed) != 0)) {
+        free(request);
+        (void)close(fd);
+    }
+}
+
 void tap_close(struct tap *t, uv_loop_t *loop)
 {
-    uv_fs_t *request = t->fd < 0 ? NULL : malloc(sizeof *request);
-
-    if (t->fd >= 0 && (request == NULL || uv_fs_close(loop, request, t->fd, on_closed) != 0)) {
-        free(request);
-        (void)close(t->fd);
-    }
+    tap_close_socket(t->fd, loop);
     *t = (struct tap){ .fd = -1 };
 }
 

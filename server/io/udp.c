@@ -3,7 +3,6 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/check.h"
 #include "base/err.h"
@@ -12,20 +11,9 @@
 #include "proto/dhcp/message.h"
 #include "server/io/udp_state.h"
 
-enum {
-    WALL_DRIFT_MS = 50,  /* between two refreshes; beyond that, the clock was set */
-    SET_ANEW_MS = 10000, /* an interface may lack its own address for so long */
-};
+enum { SET_ANEW_MS = 10000 }; /* an interface may lack its own address for so long */
 
 /* --- links that come and go --- */
-
-static void on_socket_closed(uv_handle_t *handle)
-{
-    struct open_socket *s = handle->data;
-
-    (void)close(s->fd);
-    free(s);
-}
 
 void udp_close_link(struct link *l, const char *why)
 {
@@ -36,33 +24,24 @@ void udp_close_link(struct link *l, const char *why)
         log_warning("link-closed", "interface=%s reason=\"%s\"", l->config.interface, why);
     }
     udp_flush(l->udp);
-    (void)uv_poll_stop(&l->socket->poll);
-    uv_close((uv_handle_t *)&l->socket->poll, on_socket_closed);
-    l->socket = NULL;
+    l->socket = intake_remove(l->socket);
     tap_close(&l->tap, l->udp->loop);
 }
 
 /* Returns 0, a positive errno or ERR_NOMEM. */
 static int open_socket(struct link *l)
 {
-    struct open_socket *s = calloc(1, sizeof *s);
-    int error =
-        s == NULL ? ERR_NOMEM : udp_socket_open(l->config.interface, MESSAGE_PORT_SERVER, &s->fd);
+    int fd = -1;
+    int error = udp_socket_open(l->config.interface, MESSAGE_PORT_SERVER, &fd);
 
     if (error != 0) {
-        free(s);
         return error;
     }
-    s->link = l;
-    s->poll.data = s;
-    if (uv_poll_init(l->udp->loop, &s->poll, s->fd) != 0) {
-        (void)close(s->fd);
-        free(s);
+    l->socket = intake_add(l->udp->intake, fd, l);
+    if (l->socket == NULL) {
         return ERR_NOMEM;
     }
-    l->socket = s;
     tap_open(&l->tap, l->udp->loop, l->state.index);
-    udp_read_when_readable(l);
     return 0;
 }
 
@@ -149,13 +128,9 @@ static struct link_state own_state(struct link *l, const struct link_state *read
 /* Says why the interface @name cannot be served; NULL: it can. */
 static const char *lack_of(const char *name, const struct link_state *state)
 {
-    return strchr(name, ':') != NULL ? "it is the label of an address: name the interface, which "
-                                       "is before the colon"
-           : state->index == 0       ? "there is no such interface"
-           : state->is_bridge_port   ? "it is a port of a bridge, which gets all that clients say: "
-                                       "name the bridge"
-           : state->n_addresses == 0 ? "it has no IPv4 address"
-                                     : NULL;
+    const char *lack = link_lack(name, state);
+
+    return lack == NULL && state->n_addresses == 0 ? "it has no IPv4 address" : lack;
 }
 
 static void tell_lack(struct link *l, const char *lack, bool was_open)
@@ -220,16 +195,6 @@ static void refresh_link(struct link *l, const struct link_state *read)
     look_for_filter(l);
 }
 
-/* Follows a drifting clock. One that was set counts once all older datagrams are read. */
-static void follow_wall_clock(struct udp *u)
-{
-    int64_t offset_ms = udp_wall_offset_ms(u);
-
-    if (llabs(offset_ms - u->wall_offset_ms) <= WALL_DRIFT_MS) {
-        u->wall_offset_ms = offset_ms;
-    }
-}
-
 /* Returns whether it could. */
 static bool read_interfaces(struct udp *u)
 {
@@ -254,7 +219,7 @@ static bool read_interfaces(struct udp *u)
 
 void udp_refresh(struct udp *u)
 {
-    follow_wall_clock(u);
+    intake_follow_clock(u->intake);
     if (link_news_take(u->news) || !u->is_read) {
         u->is_read = read_interfaces(u);
     }
@@ -302,15 +267,11 @@ int udp_new(
     u->loop = loop;
     u->port = *port;
     u->send_limit = (struct log_limit){ .burst = 5, .interval_ms = 10000 };
-    u->news = link_news_new();
-    u->batch = udp_batch_new();
+    u->news = link_news_new(AF_INET);
+    u->intake = udp_intake_new(u);
     u->outbox = udp_outbox_new(u);
     u->links = calloc(NETWORKS_MAX, sizeof *u->links);
-    if (u->batch == NULL || u->outbox == NULL || u->links == NULL) {
-        goto fail;
-    }
-    u->reading = udp_reading_new(u);
-    if (u->reading == NULL) {
+    if (u->intake == NULL || u->outbox == NULL || u->links == NULL) {
         goto fail;
     }
     r = raw_open(&u->raw);
@@ -321,7 +282,6 @@ int udp_new(
     for (unsigned i = 0; i < n; i++) {
         udp_set_link(u, i, &links[i]);
     }
-    u->wall_offset_ms = udp_wall_offset_ms(u);
     udp_refresh(u);
     *ret_udp = u;
     return 0;
@@ -333,13 +293,12 @@ fail:
 
 void udp_stop(struct udp *u)
 {
-    u->is_stopped = true;
-    (void)uv_timer_stop(&u->reading->timer);
-    for (unsigned i = 0; i < u->n_links; i++) {
-        if (u->links[i].socket != NULL) {
-            (void)uv_poll_stop(&u->links[i].socket->poll);
-        }
-    }
+    intake_stop(u->intake);
+}
+
+bool udp_is_in_a_hurry(const struct udp *u)
+{
+    return intake_is_in_a_hurry(u->intake);
 }
 
 struct udp *udp_free(struct udp *u)
@@ -351,10 +310,9 @@ struct udp *udp_free(struct udp *u)
     for (unsigned i = 0; i < u->n_links; i++) {
         udp_close_link(&u->links[i], NULL);
     }
-    udp_reading_free(u->reading);
+    u->intake = intake_free(u->intake);
     raw_close(&u->raw);
     u->news = link_news_free(u->news);
-    u->batch = udp_batch_free(u->batch);
     u->outbox = outbox_free(u->outbox);
     own_addresses_free(&u->own);
     free(u->links);

@@ -39,14 +39,6 @@ struct udp6_link_status {
     struct ip6 local; /* our link-local address; :: without one */
 };
 
-/* An IPv6 address that this machine can send from. */
-struct own_address6 {
-    char interface[IFNAMSIZ];
-    unsigned index;
-    struct ip6 address;
-    uint8_t length; /* of its prefix */
-};
-
 /* Opens nothing yet. Copies @port. Returns 0, ERR_NOMEM or ERR_IO; the cause is logged. */
 int udp6_new(struct udp6 **ret_udp, uv_loop_t *loop, const struct udp6_port *port);
 

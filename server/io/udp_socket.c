@@ -8,11 +8,19 @@
 #include <unistd.h>
 
 #include "base/err.h"
+#include "proto/dhcp6/message.h"
+
+enum { SEND_BUFFER6 = 4 << 20 }; /* replies wait in it while the kernel looks for a neighbour */
+
+union source {
+    struct sockaddr_in internet;
+    struct sockaddr_in6 internet6;
+};
 
 struct udp_batch {
     struct mmsghdr messages[UDP_BATCH];
     struct iovec vectors[UDP_BATCH];
-    struct sockaddr_in sources[UDP_BATCH];
+    union source sources[UDP_BATCH];
     struct udp_datagram datagrams[UDP_BATCH];
     _Alignas(struct cmsghdr) uint8_t controls[UDP_BATCH][UDP_CONTROL_MAX];
     uint8_t buffers[UDP_BATCH][UDP_DATAGRAM_MAX];
@@ -36,14 +44,22 @@ static bool set_flag(int fd, int level, int option)
     return setsockopt(fd, level, option, &on, sizeof on) == 0;
 }
 
+/* Goes on without it: a smaller buffer is no reason to serve nobody. */
+static void set_buffer(int fd, int forced_option, int option, int size)
+{
+    if (setsockopt(fd, SOL_SOCKET, forced_option, &size, sizeof size) != 0) {
+        (void)setsockopt(fd, SOL_SOCKET, option, &size, sizeof size);
+    }
+}
+
+void udp_socket_widen(int fd)
+{
+    set_buffer(fd, SO_RCVBUFFORCE, SO_RCVBUF, UDP_RECEIVE_BUFFER);
+}
+
 static bool set_options(int fd, const char *interface)
 {
-    const int buffer = UDP_RECEIVE_BUFFER;
-
-    /* A smaller buffer is no reason to serve nobody. */
-    if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &buffer, sizeof buffer) != 0) {
-        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &buffer, sizeof buffer);
-    }
+    udp_socket_widen(fd);
     return setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, interface, (socklen_t)strlen(interface)) ==
                0 &&
            set_flag(fd, SOL_SOCKET, SO_BROADCAST) && set_flag(fd, SOL_SOCKET, SO_TIMESTAMPNS) &&
@@ -69,6 +85,47 @@ int udp_socket_open(const char *interface, uint16_t port, int *ret_fd)
     return 0;
 }
 
+static bool join(int fd, unsigned index, struct ip6 group)
+{
+    struct ipv6_mreq request = { .ipv6mr_interface = index };
+
+    memcpy(&request.ipv6mr_multiaddr, group.octets, IP6_SIZE);
+    return setsockopt(fd, IPPROTO_IPV6, IPV6_JOIN_GROUP, &request, sizeof request) == 0;
+}
+
+static bool set_options6(int fd, unsigned index)
+{
+    const int off = 0;
+
+    udp_socket_widen(fd);
+    set_buffer(fd, SO_SNDBUFFORCE, SO_SNDBUF, SEND_BUFFER6);
+    return set_flag(fd, IPPROTO_IPV6, IPV6_V6ONLY) && set_flag(fd, SOL_SOCKET, SO_REUSEADDR) &&
+           set_flag(fd, SOL_SOCKET, SO_TIMESTAMPNS) &&
+           set_flag(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO) &&
+           setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_ALL, &off, sizeof off) == 0 &&
+           (index == 0 ||
+            (setsockopt(fd, SOL_SOCKET, SO_BINDTOIFINDEX, &index, sizeof index) == 0 &&
+             join(fd, index, MESSAGE6_TO_LINK) && join(fd, index, MESSAGE6_TO_SITE)));
+}
+
+int udp_socket_open6(unsigned index, uint16_t port, int *ret_fd)
+{
+    const struct sockaddr_in6 any = { .sin6_family = AF_INET6, .sin6_port = htons(port) };
+    int fd = socket(AF_INET6, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+
+    if (fd < 0) {
+        return errno;
+    }
+    if (!set_options6(fd, index) || bind(fd, (const struct sockaddr *)&any, sizeof any) != 0) {
+        int error = errno;
+
+        (void)close(fd);
+        return error;
+    }
+    *ret_fd = fd;
+    return 0;
+}
+
 static void prepare(struct udp_batch *b)
 {
     for (unsigned i = 0; i < UDP_BATCH; i++) {
@@ -84,7 +141,20 @@ static void prepare(struct udp_batch *b)
     }
 }
 
-/* Takes the destination and the receive time from the control messages. An answer would come from
+struct instant udp_socket_stamp(struct msghdr *header)
+{
+    for (struct cmsghdr *c = CMSG_FIRSTHDR(header); c != NULL; c = CMSG_NXTHDR(header, c)) {
+        if (c->cmsg_level == SOL_SOCKET && c->cmsg_type == SCM_TIMESTAMPNS) {
+            struct timespec t;
+
+            memcpy(&t, CMSG_DATA(c), sizeof t);
+            return (struct instant){ (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000 };
+        }
+    }
+    return (struct instant){ 0 };
+}
+
+/* Takes the destination from the control messages. An answer would come from
  * ipi_spec_dst: this is the destination itself if that is an address of this machine, and another
  * one after a broadcast. The broadcast address of the interface tells less: many are configured
  * without one, or with /32 and the address itself. */
@@ -97,11 +167,13 @@ static void read_controls(struct msghdr *header, struct udp_datagram *d)
             memcpy(&info, CMSG_DATA(c), sizeof info);
             d->destination = ip4_of(ntohl(info.ipi_addr.s_addr));
             d->was_broadcast = info.ipi_addr.s_addr != info.ipi_spec_dst.s_addr;
-        } else if (c->cmsg_level == SOL_SOCKET && c->cmsg_type == SCM_TIMESTAMPNS) {
-            struct timespec t;
+        } else if (c->cmsg_level == IPPROTO_IPV6 && c->cmsg_type == IPV6_PKTINFO) {
+            struct in6_pktinfo info;
 
-            memcpy(&t, CMSG_DATA(c), sizeof t);
-            d->wall = (struct instant){ (int64_t)t.tv_sec * 1000 + t.tv_nsec / 1000000 };
+            memcpy(&info, CMSG_DATA(c), sizeof info);
+            memcpy(d->destination6.octets, &info.ipi6_addr, IP6_SIZE);
+            d->interface = info.ipi6_ifindex;
+            d->was_broadcast = ip6_is_multicast(d->destination6);
         }
     }
 }
@@ -109,15 +181,21 @@ static void read_controls(struct msghdr *header, struct udp_datagram *d)
 static void read_datagram(struct udp_batch *b, unsigned i)
 {
     struct msghdr *header = &b->messages[i].msg_hdr;
-    const struct sockaddr_in *source = &b->sources[i];
+    const union source *source = &b->sources[i];
+    struct udp_datagram *d = &b->datagrams[i];
 
-    b->datagrams[i] = (struct udp_datagram){
+    *d = (struct udp_datagram){
         .bytes = { b->buffers[i], b->messages[i].msg_len },
-        .source = ip4_of(ntohl(source->sin_addr.s_addr)),
-        .source_port = ntohs(source->sin_port),
+        .source_port = ntohs(source->internet.sin_port), /* at the same place in both */
         .is_cut = (header->msg_flags & MSG_TRUNC) != 0,
+        .wall = udp_socket_stamp(header),
     };
-    read_controls(header, &b->datagrams[i]);
+    if (source->internet.sin_family == AF_INET6) {
+        memcpy(d->source6.octets, &source->internet6.sin6_addr, IP6_SIZE);
+    } else {
+        d->source = ip4_of(ntohl(source->internet.sin_addr.s_addr));
+    }
+    read_controls(header, d);
 }
 
 int udp_socket_receive(

@@ -3,10 +3,12 @@
 
 #include <net/if.h>
 #include <stdbool.h>
+#include <sys/socket.h>
 
 #include "base/bytes.h"
 #include "base/instant.h"
 #include "base/ip4.h"
+#include "base/ip6.h"
 
 /*
  * UDP socket - one port on one interface, with the facts DHCP needs of each datagram
@@ -25,6 +27,8 @@ enum {
 struct udp_datagram {
     struct bytes bytes; /* lent by the batch */
     struct ip4 source, destination;
+    struct ip6 source6, destination6; /* instead, from a socket of IPv6 */
+    unsigned interface;               /* its index; told in IPv6 alone */
     uint16_t source_port;
     bool was_broadcast;  /* by the kernel's word: @destination is no address of this machine */
     bool is_cut;         /* longer than UDP_DATAGRAM_MAX */
@@ -40,8 +44,20 @@ struct udp_batch *udp_batch_free(struct udp_batch *b);
 /* Opens a socket on @interface. Returns 0 or the errno. */
 int udp_socket_open(const char *interface, uint16_t port, int *ret_fd);
 
-/* Reads up to UDP_BATCH datagrams without waiting; leaves out other protocol families. Returns 0
- * and how many, or the errno. */
+/*
+ * Opens a socket of IPv6 on the interface with @index, in the groups of DHCPv6 servers. With 0 it
+ * is in no group, and gets the unicast of all interfaces that have no socket of their own. These
+ * sockets share the port, so it refuses only a program that does not. Returns 0 or the errno.
+ */
+int udp_socket_open6(unsigned index, uint16_t port, int *ret_fd);
+
+/* Makes room for a storm in the socket @fd, of any kind. */
+void udp_socket_widen(int fd);
+
+/* Finds when the kernel got what was read with @header, by the wall clock; 0: it has not said. */
+struct instant udp_socket_stamp(struct msghdr *header);
+
+/* Reads up to UDP_BATCH datagrams without waiting. Returns 0 and how many, or the errno. */
 int udp_socket_receive(
     int fd, struct udp_batch *batch, const struct udp_datagram **ret_datagrams, unsigned *ret_n);
 

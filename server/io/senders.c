@@ -1,0 +1,225 @@
+#include "server/io/senders.h"
+
+#include <errno.h>
+#include <linux/filter.h>
+#include <linux/if_packet.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/hash.h"
+#include "base/own.h"
+#include "base/reader.h"
+#include "proto/dhcp6/message.h"
+#include "server/io/frame.h"
+#include "server/io/tap.h"
+
+enum {
+    NEXT_HEADER_AT = 6,
+    SOURCE_AT = 8,
+    FRAGMENT_HEADER = 8,
+    HEAD_SIZE = FRAME_IP6_HEADER + FRAGMENT_HEADER + FRAME_UDP_HEADER + MESSAGE6_HEADER_SIZE,
+    AHEAD_MAX_MS = 1000,
+    NOTES = 256, /* a power of two, and some batches: processors may swap frames */
+};
+
+struct note {
+    uint64_t key; /* 0: its datagram was read */
+    uint8_t sender[ETH_ALEN];
+};
+
+struct senders {
+    int fd;
+    struct instant latest; /* the stamp of the last frame that was read */
+    size_t first, end;     /* of the notes in use, counted on and on */
+    struct note notes[NOTES];
+};
+
+/*
+ * Takes the head of what clients send: UDP, whole or as a first fragment, to port 547, and no
+ * RELAY-FORW. What has the tag of a VLAN is for another interface. Offsets are in the IP packet.
+ */
+static bool filter_clients(int fd)
+{
+    struct sock_filter code[] = {
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (unsigned)SKF_AD_OFF + SKF_AD_PROTOCOL),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETHERTYPE_IPV6, 0, 17),
+        BPF_STMT(BPF_LD | BPF_W | BPF_ABS, (unsigned)SKF_AD_OFF + SKF_AD_VLAN_TAG_PRESENT),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0, 0, 15),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, (unsigned)SKF_AD_OFF + SKF_AD_PKTTYPE),
+        BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, PACKET_OTHERHOST, 13, 0),
+        BPF_STMT(BPF_LDX | BPF_IMM, FRAME_IP6_HEADER), /* X: where UDP begins */
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, NEXT_HEADER_AT),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_FRAGMENT, 0, 4),
+        BPF_STMT(BPF_LD | BPF_H | BPF_ABS, FRAME_IP6_HEADER + 2),
+        BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 0xfff8, 8, 0),
+        BPF_STMT(BPF_LDX | BPF_IMM, FRAME_IP6_HEADER + FRAGMENT_HEADER),
+        BPF_STMT(BPF_LD | BPF_B | BPF_ABS, FRAME_IP6_HEADER),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_UDP, 0, 5),
+        BPF_STMT(BPF_LD | BPF_H | BPF_IND, 2),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, MESSAGE6_PORT_SERVER, 0, 3),
+        BPF_STMT(BPF_LD | BPF_B | BPF_IND, FRAME_UDP_HEADER),
+        BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, MESSAGE6_RELAY_FORWARD, 1, 0),
+        BPF_STMT(BPF_RET | BPF_K, HEAD_SIZE),
+        BPF_STMT(BPF_RET | BPF_K, 0),
+    };
+    const struct sock_fprog program = { ARRAY_LENGTH(code), code };
+
+    return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof program) == 0;
+}
+
+/* Hears all protocols: a socket for IPv6 alone would get its frame after the datagram. */
+struct senders *senders_new(unsigned index)
+{
+    const struct sockaddr_ll interface = { .sll_family = AF_PACKET,
+                                           .sll_protocol = htons(ETH_P_ALL),
+                                           .sll_ifindex = (int)index };
+    const int yes = 1;
+    struct senders *s = calloc(1, sizeof *s);
+    int error = 0;
+
+    if (s == NULL) {
+        return NULL;
+    }
+    s->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+    if (s->fd >= 0 && filter_clients(s->fd) &&
+        setsockopt(s->fd, SOL_SOCKET, SO_TIMESTAMPNS, &yes, sizeof yes) == 0 &&
+        setsockopt(s->fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, &yes, sizeof yes) == 0 &&
+        bind(s->fd, (const struct sockaddr *)&interface, sizeof interface) == 0) {
+        udp_socket_widen(s->fd);
+        return s;
+    }
+    error = errno;
+    if (s->fd >= 0) {
+        (void)close(s->fd);
+    }
+    free(s);
+    errno = error;
+    return NULL;
+}
+
+struct senders *senders_free(struct senders *s, uv_loop_t *loop)
+{
+    if (s != NULL) {
+        tap_close_socket(s->fd, loop);
+        free(s);
+    }
+    return NULL;
+}
+
+int senders_fd(const struct senders *s)
+{
+    return s->fd;
+}
+
+/* Hashes what frame and datagram have in common. @payload has at least the message's header. */
+static uint64_t key_of(struct bytes source, uint16_t port, size_t length, struct bytes payload)
+{
+    struct reader r = reader_of(payload);
+
+    return hash64(source, (uint64_t)reader_u32(&r) << 32 | (uint64_t)port << 16 | length) | 1;
+}
+
+static void note_frame(struct senders *s, struct bytes head, const struct sockaddr_ll *from)
+{
+    struct reader r = reader_of(head);
+    bool is_fragment = head.n > NEXT_HEADER_AT && head.at[NEXT_HEADER_AT] == IPPROTO_FRAGMENT;
+
+    (void)reader_take(&r, FRAME_IP6_HEADER + (is_fragment ? FRAGMENT_HEADER : 0u));
+
+    uint16_t port = reader_u16(&r);
+
+    (void)reader_u16(&r);
+
+    uint16_t length = reader_u16(&r);
+
+    (void)reader_u16(&r);
+    if (r.overrun || from->sll_halen != ETH_ALEN) {
+        return;
+    }
+
+    struct note *note = &s->notes[s->end % NOTES];
+
+    note->key = key_of(bytes_slice(head, SOURCE_AT, IP6_SIZE), port, length, r.rest);
+    memcpy(note->sender, from->sll_addr, ETH_ALEN);
+    s->end++;
+    s->first += s->end - s->first > NOTES;
+}
+
+/* Reads a batch of frames. Returns whether there was one. */
+static bool read_frames(struct senders *s)
+{
+    struct mmsghdr messages[UDP_BATCH];
+    struct iovec vectors[UDP_BATCH];
+    struct sockaddr_ll from[UDP_BATCH];
+    _Alignas(struct cmsghdr) uint8_t controls[UDP_BATCH][CMSG_SPACE(sizeof(struct timespec))];
+    uint8_t heads[UDP_BATCH][HEAD_SIZE];
+    int n = 0;
+
+    for (unsigned i = 0; i < UDP_BATCH; i++) {
+        vectors[i] = (struct iovec){ heads[i], HEAD_SIZE };
+        messages[i].msg_hdr = (struct msghdr){
+            .msg_name = &from[i],
+            .msg_namelen = sizeof from[i],
+            .msg_iov = &vectors[i],
+            .msg_iovlen = 1,
+            .msg_control = controls[i],
+            .msg_controllen = sizeof controls[i],
+        };
+    }
+    n = recvmmsg(s->fd, messages, UDP_BATCH, MSG_DONTWAIT, NULL);
+    if (n < 0 && errno == ENETDOWN) { /* told once, when the interface was down */
+        n = recvmmsg(s->fd, messages, UDP_BATCH, MSG_DONTWAIT, NULL);
+    }
+    for (int i = 0; i < n; i++) {
+        note_frame(s, bytes_of(heads[i], messages[i].msg_len), &from[i]);
+    }
+    if (n > 0) {
+        s->latest = udp_socket_stamp(&messages[n - 1].msg_hdr);
+    }
+    return n > 0;
+}
+
+static bool take_note(struct senders *s, uint64_t key, size_t from, uint8_t ret_sender[ETH_ALEN])
+{
+    for (size_t i = from; i != s->end; i++) {
+        struct note *note = &s->notes[i % NOTES];
+
+        if (note->key == key) {
+            memcpy(ret_sender, note->sender, ETH_ALEN);
+            note->key = 0;
+            while (s->first != s->end && s->notes[s->first % NOTES].key == 0) {
+                s->first++;
+            }
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Tells whether the frames that were read are later than @d: its own is lost then, and those of the
+ * next datagrams must not be pushed out. A clock that was set back stops the reading only shortly. */
+static bool is_past(const struct senders *s, const struct udp_datagram *d)
+{
+    int64_t ahead_ms = s->latest.ms - d->wall.ms;
+
+    return s->end - s->first > NOTES / 2 && ahead_ms > 0 && ahead_ms < AHEAD_MAX_MS;
+}
+
+bool senders_find(struct senders *s, const struct udp_datagram *d, uint8_t ret_sender[ETH_ALEN])
+{
+    uint64_t key =
+        key_of(ip6_bytes(&d->source6), d->source_port, FRAME_UDP_HEADER + d->bytes.n, d->bytes);
+    size_t from = s->first;
+
+    if (d->bytes.n == 0 || d->bytes.at[0] == MESSAGE6_RELAY_FORWARD) {
+        return false;
+    }
+    while (!take_note(s, key, from, ret_sender)) {
+        from = s->end;
+        if (is_past(s, d) || !read_frames(s)) {
+            return false;
+        }
+    }
+    return true;
+}
