@@ -6,8 +6,9 @@
 #include "proto/option/domain.h"
 
 enum {
-    HEAD_SIZE = 3, /* flags, RCODE1, RCODE2 */
-    RCODE = 255,   /* both of them, in every reply (RFC 4702 2.2) */
+    HEAD_SIZE = 3,   /* flags, RCODE1, RCODE2 */
+    RCODE = 255,     /* both of them, in every reply (RFC 4702 2.2) */
+    NO_UPDATES6 = 4, /* N of option 39, which has no E (RFC 4704 4.1) */
 };
 
 /* Takes a label off @r as text and a dot behind it: a dot or a NUL inside would make two of it. */
@@ -71,17 +72,12 @@ static int parse_ascii(struct bytes ascii, struct fqdn *f)
     return 0;
 }
 
-int fqdn_parse(struct bytes option, struct fqdn *ret_fqdn)
+static int parse(unsigned flags, struct bytes name, bool is_of_ipv6, struct fqdn *ret_fqdn)
 {
-    struct fqdn f = { 0 };
-    struct bytes name = bytes_slice(option, HEAD_SIZE, option.n);
+    struct fqdn f = { .is_of_ipv6 = is_of_ipv6 };
     int r = 0;
 
-    if (option.n < HEAD_SIZE) {
-        return FQDN_MALFORMED;
-    }
-    f.flags =
-        option.at[0] & (FQDN_SERVER_UPDATES | FQDN_OVERRIDDEN | FQDN_IN_LABELS | FQDN_NO_UPDATES);
+    f.flags = flags & (FQDN_SERVER_UPDATES | FQDN_OVERRIDDEN | FQDN_IN_LABELS | FQDN_NO_UPDATES);
     f.wants_no_records = (f.flags & FQDN_NO_UPDATES) != 0;
     if ((f.flags & FQDN_SERVER_UPDATES) != 0) {
         f.flags &= (uint8_t)~FQDN_NO_UPDATES; /* both make no sense together */
@@ -91,6 +87,25 @@ int fqdn_parse(struct bytes option, struct fqdn *ret_fqdn)
         *ret_fqdn = f;
     }
     return r;
+}
+
+int fqdn_parse(struct bytes option, struct fqdn *ret_fqdn)
+{
+    return option.n < HEAD_SIZE
+               ? FQDN_MALFORMED
+               : parse(option.at[0], bytes_slice(option, HEAD_SIZE, option.n), false, ret_fqdn);
+}
+
+int fqdn6_parse(struct bytes option, struct fqdn *ret_fqdn)
+{
+    unsigned flags = FQDN_IN_LABELS;
+
+    if (option.n == 0) {
+        return FQDN_MALFORMED;
+    }
+    flags |= option.at[0] & (unsigned)(FQDN_SERVER_UPDATES | FQDN_OVERRIDDEN);
+    flags |= (option.at[0] & NO_UPDATES6) != 0 ? FQDN_NO_UPDATES : 0;
+    return parse(flags, bytes_slice(option, 1, option.n), true, ret_fqdn);
 }
 
 static void build_name(const char *name, bool in_labels, bool is_complete, struct writer *out)
@@ -108,12 +123,15 @@ static void build_name(const char *name, bool in_labels, bool is_complete, struc
 static void write_head(const struct fqdn *client, bool makes_records, struct writer *out)
 {
     bool wanted_updates = (client->flags & FQDN_SERVER_UPDATES) != 0;
+    unsigned no_updates = client->is_of_ipv6 ? NO_UPDATES6 : FQDN_NO_UPDATES;
+    unsigned flags = (makes_records ? FQDN_SERVER_UPDATES : no_updates) |
+                     (wanted_updates != makes_records ? FQDN_OVERRIDDEN : 0);
 
-    writer_u8(
-        out,
-        (uint8_t)((makes_records ? FQDN_SERVER_UPDATES : FQDN_NO_UPDATES) |
-                  (wanted_updates != makes_records ? FQDN_OVERRIDDEN : 0) |
-                  (client->flags & FQDN_IN_LABELS)));
+    if (client->is_of_ipv6) {
+        writer_u8(out, (uint8_t)flags);
+        return;
+    }
+    writer_u8(out, (uint8_t)(flags | (client->flags & FQDN_IN_LABELS)));
     writer_u8(out, RCODE);
     writer_u8(out, RCODE);
 }

@@ -9,7 +9,8 @@
  * FQDN - option 81: the client's domain name, and who tells the DNS of it (RFC 4702)
  *
  * Option: flags, two octets without a meaning today, the name. The name is in labels or, by older
- * clients, in ASCII; it is complete when it ends with the root.
+ * clients, in ASCII; it is complete when it ends with the root. Option 39 of DHCPv6 says the same
+ * with flags and labels alone (RFC 4704). An answer has the form of what it answers.
  */
 enum fqdn_flag {
     FQDN_SERVER_UPDATES = 1, /* S: the server is to update the name's A record, or does */
@@ -24,6 +25,7 @@ struct fqdn {
     uint8_t flags;         /* of enum fqdn_flag; N is not set beside S */
     bool wants_no_records; /* N, also beside S */
     bool is_complete;
+    bool is_of_ipv6;
     char name[TEXT_HOST_NAME_MAX]; /* what is safe of it, as text_host_name(); "" asks for one */
     size_t n_said;
     uint8_t said[FQDN_NAME_MAX]; /* the name as it came, with dots between its labels */
@@ -33,8 +35,9 @@ enum fqdn_outcome {
     FQDN_MALFORMED = 1, /* too short, a label beyond the end, a pointer, or too long a name */
 };
 
-/* Reads the value of option 81. Returns 0 or FQDN_MALFORMED. */
+/* Read the value of option 81, and of option 39. Return 0 or FQDN_MALFORMED. */
 int fqdn_parse(struct bytes option, struct fqdn *ret_fqdn);
+int fqdn6_parse(struct bytes option, struct fqdn *ret_fqdn);
 
 /*
  * Writes the answer to @client of a server that makes no DNS updates: N set, S clear, O when the

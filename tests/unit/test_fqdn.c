@@ -192,6 +192,41 @@ TEST(rule_63_a_server_that_makes_records_tells_the_whole_name)
     }
 }
 
+TEST(rule_192_option_39_is_read_and_answered_in_its_own_form)
+{
+    static const struct {
+        const char *option;
+        size_t n;
+        const char *without, *with; /* the answers; NULL: malformed */
+        bool wants_no_records;
+    } rows[] = {
+        { BYTES("\1\2pc"), "\6\2pc", "\1\2pc\3lab", false },
+        { BYTES("\0\2pc"), "\4\2pc", "\3\2pc\3lab", false },
+        { BYTES("\4\2pc"), "\4\2pc", "\3\2pc\3lab", true  },
+        { BYTES("\10"),    "\4",     "\3\2pc\3lab", false },
+        { BYTES("\1\3pc"), NULL,     NULL,          false },
+        { BYTES(""),       NULL,     NULL,          false },
+    };
+
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+        uint8_t out[FQDN_ANSWER_MAX];
+        struct writer w = writer_of(out, sizeof out);
+        struct fqdn f;
+        int r = fqdn6_parse(bytes_of(rows[i].option, rows[i].n), &f);
+
+        assert_int_equal(r, rows[i].with == NULL ? FQDN_MALFORMED : 0);
+        if (r == 0) {
+            assert_int_equal(f.wants_no_records, rows[i].wants_no_records);
+            fqdn_answer(&f, bytes_of(NULL, 0), &w);
+            assert_true(bytes_equal(writer_done(&w), bytes_of_text(rows[i].without)));
+            w = writer_of(out, sizeof out);
+            fqdn_answer_with_records(&f, bytes_of_text("pc"), bytes_of_text("lab"), &w);
+            assert_true(
+                bytes_equal(writer_done(&w), bytes_of(rows[i].with, 1 + strlen(rows[i].with))));
+        }
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -202,6 +237,7 @@ int main(void)
         cmocka_unit_test(rule_63_whatever_is_in_option_81_the_name_is_safe_and_the_answer_fits),
         cmocka_unit_test(rule_63_the_longest_name_of_option_81_is_answered_whole),
         cmocka_unit_test(rule_63_a_server_that_makes_records_tells_the_whole_name),
+        cmocka_unit_test(rule_192_option_39_is_read_and_answered_in_its_own_form),
     };
 
     return cmocka_run_group_tests_name("fqdn", tests, NULL, NULL);
