@@ -44,6 +44,8 @@ enum {
 enum {
     RESERVED6_MAX = 8,     /* addresses of IPv6 in one reservation; prefixes likewise */
     PREFIX_LIST_MAX = 256, /* links, relays, requestors of leasequery; interface ids too */
+    SUBNETS6_MAX = 64,     /* of one network */
+    PLACES6_MAX = 32768,   /* subnets, delegations, links and interface ids of all networks */
     FORMER_DUIDS_MAX = 8,
     DELEGATED_LENGTH_MIN = 32,
     DELEGATED_LENGTH_MAX = 64,

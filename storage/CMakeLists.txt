@@ -29,10 +29,12 @@ add_library(lease STATIC
   settings/names_check.c
   settings/network.c
   settings/network6.c
+  settings/network6_check.c
   settings/network6_reserved.c
   settings/network_operator.c
   settings/packed.c
   settings/problem_list.c
+  settings/reservation6_check.c
   settings/reservation6_index.c
   settings/reservation_check.c
   settings/reservation_index.c
@@ -41,7 +43,7 @@ add_library(lease STATIC
   settings/service_check.c
   settings/settings_check.c
   settings/subnet_check.c)
-target_link_libraries(lease PUBLIC codec dhcp base PRIVATE flags PkgConfig::ZSTD)
+target_link_libraries(lease PUBLIC codec dhcp dhcp6 base PRIVATE flags PkgConfig::ZSTD)
 
 pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 

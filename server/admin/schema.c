@@ -5,11 +5,13 @@
 
 #include "base/own.h"
 #include "proto/dhcp/option.h"
+#include "proto/dhcp6/option.h"
 #include "server/config/node_file.h"
 #include "server/config/settings_condition.h"
 #include "server/config/settings_definitions.h"
 #include "server/config/settings_options.h"
 #include "server/config/settings_schema.h"
+#include "server/config/settings_values6.h"
 
 /*
  * The configuration files as JSON Schema (2020-12), for editors and forms. Made of the tables that
@@ -28,12 +30,21 @@ static const struct key_text {
 #undef KEY
 };
 
+/* True when @place is one of @places, which have a comma and a space between them. */
+static bool is_among(const char *places, const char *place)
+{
+    size_t n = strcspn(places, ",");
+
+    return (n == strlen(place) && strncmp(places, place, n) == 0) ||
+           (places[n] != '\0' && is_among(places + n + 2, place));
+}
+
 static const struct key_text *text_of_key(const char *place, const char *name)
 {
     const struct key_text *anywhere = NULL;
 
     for (const struct key_text *t = key_texts; t < key_texts + ARRAY_LENGTH(key_texts); t++) {
-        if (strcmp(t->name, name) == 0 && strcmp(t->place, place) == 0) {
+        if (strcmp(t->name, name) == 0 && is_among(t->place, place)) {
             return t;
         }
         anywhere = strcmp(t->name, name) == 0 && t->place[0] == '\0' ? t : anywhere;
@@ -208,9 +219,9 @@ static json_t *of_option_value(void)
 }
 
 /* Says by `x-type` how docs/OPTIONS.md calls its type, and by `x-list` whether it takes several. */
-static json_t *of_option(const struct option_spec *o, const char *place)
+static json_t *of_option(const struct option_spec *o, const char *place, bool is_ipv6)
 {
-    const struct key_text *t = text_of_key("options", o->name);
+    const struct key_text *t = text_of_key(is_ipv6 ? "options6" : "options", o->name);
     json_t *value = of_option_value();
 
     (void)json_object_set_new(value, "x-type", json_string(option_type_name(o->type)));
@@ -221,15 +232,17 @@ static json_t *of_option(const struct option_spec *o, const char *place)
 }
 
 /* Lists the names that are known; others may be defined in the file itself. */
-static json_t *of_options(const char *place)
+static json_t *of_options(const char *place, bool is_ipv6)
 {
+    const struct option_spec *(*next)(const struct option_spec *) =
+        is_ipv6 ? option6_next : option_next;
     json_t *names = json_object();
     json_t *other = of_option_value();
 
     (void)json_object_set_new(other, "x-long-form", of_schema(&settings_long_form_schema));
-    for (const struct option_spec *o = option_next(NULL); o != NULL; o = option_next(o)) {
+    for (const struct option_spec *o = next(NULL); o != NULL; o = next(o)) {
         if ((o->flags & (OPTION_SET | OPTION_PLAIN)) != 0) {
-            (void)json_object_set_new(names, o->name, of_option(o, place));
+            (void)json_object_set_new(names, o->name, of_option(o, place, is_ipv6));
         }
     }
     return json_pack(
@@ -306,6 +319,24 @@ static json_t *of_records(const struct field *f)
     return json_pack("{s:s, s:o}", "type", "object", "additionalProperties", of_one_or_several(f));
 }
 
+static json_t *of_ipv6(const struct field *f)
+{
+    (void)f;
+    return of_schema(&settings_ipv6_schema);
+}
+
+static json_t *of_address6(const struct field *f)
+{
+    (void)f;
+    return of_text("^[0-9a-fA-F.]*:[0-9a-fA-F:.]+$", "an IPv6 address");
+}
+
+static json_t *of_prefix6(const struct field *f)
+{
+    (void)f;
+    return of_text("^[0-9a-fA-F:.]+/[0-9]{1,3}$", "an IPv6 prefix, like 2001:db8:1::/64");
+}
+
 /* How the value of a reader is written. One that is not here is left to the parser. */
 static const struct {
     void (*read)(struct walk *w, yaml_node_t *value, const struct field *f, void *record);
@@ -347,13 +378,24 @@ static const struct {
     { settings_read_records,            of_records        },
     { settings_read_never,              of_one_or_several },
     { settings_read_ttl,                of_duration       },
+    { settings_skip_ipv6,               of_ipv6           },
+    { settings_read_limits6,            of_limits         },
+    { settings_read_address6,           of_address6       },
+    { settings_read_prefix6,            of_prefix6        },
+    { settings_read_range6,             of_any_scalar     },
+    { settings_read_server_duid,        of_any_scalar     },
+    { settings_read_several,            of_one_or_several },
+    { settings_read_octet,              of_number         },
+    { settings_read_excluded,           of_number         },
+    { settings_read_not,                of_bool           },
     { node_read_names_listen,           of_one_or_several },
 };
 
 static json_t *of_field(const struct field *f, const char *place)
 {
-    if (f->read == settings_read_options) {
-        return of_options(place);
+    if (f->read == settings_read_options || f->read == settings_read_shared_options ||
+        f->read == settings_read_options6) {
+        return of_options(place, f->read == settings_read_options6);
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(makers); i++) {
         if (makers[i].read == f->read) {

@@ -17,8 +17,11 @@ add_library(config STATIC
   settings_notes.c
   settings_options.c
   settings_place.c
+  settings_reservation.c
   settings_schema.c
+  settings_schema6.c
   settings_values.c
+  settings_values6.c
   token_file.c
   values.c
   walk.c
@@ -28,4 +31,4 @@ add_library(config STATIC
   yaml_pairs.c
   yaml_path.c
   yaml_text.c)
-target_link_libraries(config PUBLIC base PRIVATE flags codec dhcp lease policy PkgConfig::YAML)
+target_link_libraries(config PUBLIC base PRIVATE flags codec dhcp dhcp6 lease policy PkgConfig::YAML)

@@ -1,8 +1,10 @@
 #include <string.h>
 
 #include "proto/dhcp/agent_info.h"
+#include "proto/dhcp6/option.h"
 #include "proto/option/text.h"
 #include "server/config/condition_parts.h"
+#include "server/config/settings_definitions.h"
 #include "server/config/settings_options.h"
 #include "server/config/values.h"
 
@@ -17,7 +19,12 @@ static void read_compared(struct condition *c, const struct class_term *like, ya
     if (text == NULL) {
         return;
     }
-    if (strncmp(text, "0x", 2) != 0) {
+    if (like->kind == TERM_OPTION6 && like->number == OPTION6_CLIENT_ID) { /* it is never a text */
+        if (!text_parse_hex(text + (strncmp(text, "0x", 2) == 0 ? 2 : 0), &out) && !out.overrun) {
+            walk_not(c->w, value, "a DUID or a part of one", "hex, like \"00:03:00:01\"");
+            return;
+        }
+    } else if (strncmp(text, "0x", 2) != 0) {
         writer_bytes(&out, bytes_of_text(text));
     } else if (!text_parse_hex(text + 2, &out) && !out.overrun) {
         walk_not(c->w, value, "bytes in hex", "two digits for each, like 0x0a0b");
@@ -106,14 +113,22 @@ void condition_read_text(struct condition *c, const struct condition_key *key, y
 /* Finds the number of the name @key. Returns false after a problem. */
 typedef bool number_finder(struct walk *w, const yaml_node_t *key, uint32_t *ret_number);
 
-static bool find_option(struct walk *w, const yaml_node_t *key, uint32_t *ret_number)
+static bool number_of(const struct option_spec *spec, uint32_t *ret_number)
 {
-    const struct option_spec *spec = settings_option_of(w, key);
-
     if (spec != NULL) {
         *ret_number = spec->code;
     }
     return spec != NULL;
+}
+
+static bool find_option(struct walk *w, const yaml_node_t *key, uint32_t *ret_number)
+{
+    return number_of(settings_option_of(w, 0, key), ret_number);
+}
+
+static bool find_option6(struct walk *w, const yaml_node_t *key, uint32_t *ret_number)
+{
+    return number_of(settings_option_of(w, IN_IPV6, key), ret_number);
 }
 
 static bool find_sub_option(struct walk *w, const yaml_node_t *key, uint32_t *ret_number)
@@ -152,7 +167,9 @@ static bool find_sub_option(struct walk *w, const yaml_node_t *key, uint32_t *re
 /* Reads a mapping of names to comparisons, which must all be true. */
 void condition_read_named(struct condition *c, const struct condition_key *key, yaml_node_t *value)
 {
-    number_finder *find = key->kind == TERM_OPTION ? find_option : find_sub_option;
+    number_finder *find = key->kind == TERM_OPTION    ? find_option
+                          : key->kind == TERM_OPTION6 ? find_option6
+                                                      : find_sub_option;
     uint32_t n = 0;
 
     if (!walk_is_mapping(c->w, value, "names")) {

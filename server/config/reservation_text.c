@@ -1,8 +1,25 @@
 #include "server/config/reservation_text.h"
 
+#include "server/config/settings_values6.h"
+
+static bool is_ipv6_alone(const struct walk *w, yaml_node_t *root)
+{
+    yaml_node_t *address = walk_find(w, root, "address");
+
+    if (address != NULL || walk_find(w, root, "subnet") != NULL) {
+        return settings_is_address6(w, address);
+    }
+    return walk_find(w, root, "address6") != NULL || walk_find(w, root, "prefixes") != NULL ||
+           walk_find(w, root, "network") != NULL;
+}
+
 static int read_single(struct walk *w, yaml_node_t *root, void *data)
 {
-    walk_mapping(w, root, &single_reservation_schema, data);
+    struct single_reservation *r = data;
+    bool is_alone = is_ipv6_alone(w, root);
+
+    walk_mapping(w, root, is_alone ? &single_reservation6_schema : &single_reservation_schema, r);
+    r->is_ipv6_alone = is_alone;
     return 0;
 }
 

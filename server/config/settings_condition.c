@@ -3,7 +3,9 @@
 #include <string.h>
 
 #include "base/printable.h"
+#include "proto/dhcp/agent_info.h"
 #include "proto/dhcp/message.h"
+#include "proto/dhcp6/option.h"
 #include "proto/option/text.h"
 #include "server/config/condition_parts.h"
 #include "server/config/values.h"
@@ -101,6 +103,23 @@ static void read_flag(struct condition *c, const struct condition_key *key, yaml
     }
 }
 
+static void read_family(struct condition *c, const struct condition_key *key, yaml_node_t *value)
+{
+    static const struct word families[] = {
+        { "ipv4", 4 },
+        { "ipv6", 6 },
+        { .name = NULL }
+    };
+    const struct field as_word = { .name = key->name, .detail = families };
+    int family = 6;
+
+    walk_read_word(c->w, value, &as_word, &family);
+    condition_put(c, value, (struct class_term){ .kind = key->kind });
+    if (family == 4) {
+        condition_put(c, value, (struct class_term){ .kind = TERM_NOT });
+    }
+}
+
 /* Reads "00:11:22", or "00:11:22:30/28" for half an octet. */
 static void read_one_hardware(
     struct condition *c, const struct class_term *like, yaml_node_t *value)
@@ -150,8 +169,16 @@ static void read_one_relay(struct condition *c, const struct class_term *like, y
     uint8_t octets[4];
     struct writer out = writer_of(octets, sizeof octets);
     struct class_term term = *like;
+    struct prefix6 link;
 
     if (text == NULL) {
+        return;
+    }
+    if (prefix6_parse_short(text, &link)) {
+        term.kind = TERM_RELAY6;
+        term.number = link.length;
+        term.value = arena_copy(c->w->arena, ip6_bytes(&link.address));
+        condition_put(c, value, term);
         return;
     }
     if (!ip4_parse(text, &prefix.network) && !ip4_prefix_parse(text, &prefix)) {
@@ -305,6 +332,13 @@ static const struct condition_key keys[] = {
     { .name = "relay-agent-information", .read = condition_read_named, .kind = TERM_AGENT_INFO },
     { .name = "option", .read = condition_read_named, .kind = TERM_OPTION },
     { .name = "network", .read = read_network, .kind = TERM_NETWORK },
+    { .name = "family", .read = read_family, .kind = TERM_OPTION6 },
+    { .name = "option6", .read = condition_read_named, .kind = TERM_OPTION6 },
+    { "duid", condition_read_text, TERM_OPTION6, OPTION6_CLIENT_ID },
+    { "interface-id", condition_read_text, TERM_OPTION6, OPTION6_INTERFACE_ID },
+    { "remote-id", condition_read_text, TERM_AGENT_INFO, AGENT_INFO_REMOTE_ID },
+    { "subscriber-id", condition_read_text, TERM_AGENT_INFO, AGENT_INFO_SUBSCRIBER_ID },
+    { "relay-id", condition_read_text, TERM_AGENT_INFO, AGENT_INFO_RELAY_ID },
 };
 
 static const struct condition_key *find_key(struct condition *c, const yaml_node_t *node)

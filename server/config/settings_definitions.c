@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/printable.h"
+#include "proto/dhcp6/option.h"
 #include "server/config/values.h"
 
 /* The fields of a definition as they are read. */
@@ -11,9 +12,15 @@ struct definition_record {
     uint32_t code;
     yaml_node_t *type, *fields;
     bool is_array;
+    int family; /* 0 or IN_IPV6 */
 };
 
-static const struct number_range code_range = { 1, OPTION_END - 1 };
+static const struct number_range code_range = { 1, UINT16_MAX };
+static const struct word families[] = {
+    { "ipv4", 0 },
+    { "ipv6", IN_IPV6 },
+    { .name = NULL }
+};
 static const struct number_range name_length = { 1, 63 };
 
 static WALK_READER(read_node)
@@ -47,6 +54,10 @@ static const struct field definition_fields[] = {
       .read = walk_read_string,
       .offset = offsetof(struct definition_record, inside),
       .detail = &name_length },
+    { .name = "family",
+      .read = walk_read_word,
+      .offset = offsetof(struct definition_record, family),
+      .detail = families },
 };
 /* clang-format on */
 
@@ -119,6 +130,10 @@ static bool complete_type(
     if (!read_type(w, r->type, &spec->type)) {
         return false;
     }
+    if (r->family == IN_IPV6 && spec->type == OPTION_TYPE_SUB_OPTIONS) {
+        walk_not(w, r->type, "a type of IPv6", "bytes, or a record");
+        return false;
+    }
     is_record = spec->type == OPTION_TYPE_RECORD || spec->type == OPTION_TYPE_RECORD_LIST;
     if (is_record != (r->fields != NULL)) {
         walk_problem(
@@ -149,7 +164,20 @@ static bool complete_container(
     const char *name = inside == NULL ? NULL : walk_text(w, inside, "the name of an option");
     const struct option_spec *outer = name == NULL ? NULL : settings_find_definition(w, 0, name);
 
-    *ret_container = 0;
+    *ret_container = (uint16_t)r->family;
+    if (r->family == IN_IPV6 && inside != NULL) {
+        walk_problem(
+            w, inside, "options of IPv6 have no sub-options to define; use vendor-options");
+        return false;
+    }
+    if (r->family != IN_IPV6 && r->code >= OPTION_END) {
+        walk_problem(
+            w,
+            walk_find(w, node, "code"),
+            "code: expected a whole number from 1 to %d, or family: ipv6",
+            OPTION_END - 1);
+        return false;
+    }
     if (r->inside.n == 0) {
         return true;
     }
@@ -169,13 +197,15 @@ static bool is_free(
     struct walk *w, yaml_node_t *node, const struct definition_record *r, uint16_t container)
 {
     const yaml_node_t *name = walk_find(w, node, "name");
-    const struct option_spec *of_code = option_spec((uint8_t)r->code);
+    const struct option_spec *of_code =
+        container == IN_IPV6 ? option6_spec((uint16_t)r->code) : option_spec((uint8_t)r->code);
+    bool is_whole = container == 0 || container == IN_IPV6;
 
     if (settings_find_definition(w, container, (const char *)r->name.at) != NULL) {
         walk_problem(w, name, "there is another option \"%s\"", (const char *)r->name.at);
         return false;
     }
-    if (container == 0 && (of_code->flags & OPTION_SET) == 0) {
+    if (is_whole && of_code != NULL && (of_code->flags & OPTION_SET) == 0) {
         walk_problem(
             w,
             walk_find(w, node, "code"),
@@ -200,7 +230,7 @@ static void read_definition(
         return;
     }
     d.spec.name = (const char *)r.name.at;
-    d.spec.code = (uint8_t)r.code;
+    d.spec.code = (uint16_t)r.code;
     d.spec.flags = OPTION_SET;
     d.spec.max = UINT32_MAX;
     definitions->at[definitions->n++] = d;
@@ -233,25 +263,58 @@ WALK_READER(settings_skip_definitions)
     (void)record;
 }
 
-const struct option_spec *settings_find_definition(
+static const struct option_spec *find_own(
     const struct walk *w, uint16_t container, const char *name)
 {
     const struct settings_definitions *definitions = w->context;
-    const struct option_spec *spec =
-        container == 0 ? option_by_name(name) : option_sub_by_name(container, name);
 
-    for (unsigned i = 0; spec == NULL && definitions != NULL && i < definitions->n; i++) {
+    for (unsigned i = 0; definitions != NULL && i < definitions->n; i++) {
         const struct settings_definition *d = &definitions->at[i];
 
         if (d->container == container && strcmp(d->spec.name, name) == 0) {
-            spec = &d->spec;
+            return &d->spec;
         }
     }
-    return spec;
+    return NULL;
+}
+
+bool settings_is_option6(const struct walk *w, const char *name)
+{
+    struct option_spec row;
+
+    return option6_by_name(name, &row) || find_own(w, IN_IPV6, name) != NULL;
+}
+
+static const struct option_spec *find_row6(const struct walk *w, const char *name)
+{
+    struct option_spec row;
+    struct option_spec *kept = NULL;
+
+    if (strcmp(name, "domain-name-servers") == 0) { /* as IPv4 calls it */
+        return option6_spec(OPTION6_DNS_SERVERS);
+    }
+    kept = option6_by_name(name, &row) ? arena_alloc(w->arena, sizeof *kept) : NULL;
+    if (kept != NULL) {
+        *kept = row;
+    }
+    return kept;
+}
+
+const struct option_spec *settings_find_definition(
+    const struct walk *w, uint16_t container, const char *name)
+{
+    const struct option_spec *spec = container == 0         ? option_by_name(name)
+                                     : container == IN_IPV6 ? find_row6(w, name)
+                                                            : option_sub_by_name(container, name);
+
+    return spec != NULL ? spec : find_own(w, container, name);
 }
 
 static const struct option_spec *next_row(uint16_t container, const struct option_spec *previous)
 {
+    if (container == IN_IPV6) {
+        return option6_next(previous);
+    }
     return container == 0 ? option_next(previous) : option_sub_next(container, previous);
 }
 
@@ -275,11 +338,13 @@ void settings_no_option(
         w,
         key,
         "there is no %s \"%s\"; %s%s%s",
-        container == 0 ? "option" : "sub-option",
+        container == 0         ? "option"
+        : container == IN_IPV6 ? "IPv6 option"
+                               : "sub-option",
         printable(bytes_of_text(name), quoted, sizeof quoted),
-        nearest.best != NULL ? "did you mean \""
-        : container == 0     ? "expected a name, or option-N for code N"
-                             : "expected a name, or sub-option-N for code N",
+        nearest.best != NULL       ? "did you mean \""
+        : container % IN_IPV6 == 0 ? "expected a name, or option-N for code N"
+                                   : "expected a name, or sub-option-N for code N",
         nearest.best == NULL ? "" : nearest.best,
         nearest.best == NULL ? "" : "\"?");
 }

@@ -10,7 +10,10 @@
  * Only the reader of the file needs them: the log has the values. They are read before the rest of
  * the document, whose readers find them through the walk's context.
  */
-enum { DEFINITIONS_MAX = 256 };
+enum {
+    DEFINITIONS_MAX = 256,
+    IN_IPV6 = 256, /* stands for a container: the options of DHCPv6 */
+};
 
 struct settings_definition {
     uint16_t container; /* code of the option that it is inside of; 0: none */
@@ -20,6 +23,7 @@ struct settings_definition {
 struct settings_definitions {
     unsigned n;
     struct settings_definition *at;
+    bool has_ipv6; /* some network of the file has the key */
 };
 
 /* Reads the key `option-definitions` of @root. */
@@ -34,6 +38,9 @@ WALK_READER(settings_skip_definitions);
 /* Finds an option by the name in its row or definition; inside of @container unless that is 0. */
 const struct option_spec *settings_find_definition(
     const struct walk *w, uint16_t container, const char *name);
+
+/* True when IPv6 has an option of this name. */
+bool settings_is_option6(const struct walk *w, const char *name);
 
 /* Adds the problem that there is no option of this name; inside of @container unless it is 0. */
 void settings_no_option(

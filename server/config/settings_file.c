@@ -49,6 +49,36 @@ static int assemble_pools(struct subnet *s, struct arena *arena)
     return pools == NULL && s->n_pools > 0 ? ERR_NOMEM : 0;
 }
 
+static struct settings settings_of(
+    const struct settings_record *record, const struct network *networks)
+{
+    struct settings s = {
+        .options = record->options,
+        .boot = record->boot,
+        .n_networks = record->n_networks,
+        .networks = networks,
+        .n_classes = record->n_classes,
+        .classes = record->classes,
+        .records = {
+            .events = record->events.keep,
+            .event_age = record->events.age,
+            .history = record->history.keep,
+            .history_age = record->history.age,
+            .without_renewals = !record->events.has_renewals,
+        },
+        .names = record->names,
+        .options6 = record->options6,
+        .server_duid = record->server_duid,
+        .n_former_duids = record->n_former_duids,
+        .former_duids = record->former_duids,
+        .n_requestors = record->leasequery.n_from,
+        .requestors = record->leasequery.from,
+    };
+
+    s.names.is_off = false; /* says nothing at the top level */
+    return s;
+}
+
 /* Makes values of the records: times are inherited from the outer scopes. */
 static int assemble(struct settings_record *record, struct arena *arena, struct settings *ret_value)
 {
@@ -77,24 +107,14 @@ static int assemble(struct settings_record *record, struct arena *arena, struct 
         }
         networks[i] = n->value;
         networks[i].subnets = subnets;
+
+        const struct times6 outer = { n->times, record->preferred };
+
+        if (n->value.ipv6.is_on && settings_inherit_times6(&networks[i].ipv6, &outer, arena) != 0) {
+            return ERR_NOMEM;
+        }
     }
-    *ret_value = (struct settings){
-        .options = record->options,
-        .boot = record->boot,
-        .n_networks = record->n_networks,
-        .networks = networks,
-        .n_classes = record->n_classes,
-        .classes = record->classes,
-        .records = {
-            .events = record->events.keep,
-            .event_age = record->events.age,
-            .history = record->history.keep,
-            .history_age = record->history.age,
-            .without_renewals = !record->events.has_renewals,
-        },
-        .names = record->names,
-    };
-    ret_value->names.is_off = false; /* says nothing at the top level */
+    *ret_value = settings_of(record, networks);
     return 0;
 }
 
@@ -125,12 +145,14 @@ static unsigned count_within(
 /* Returns whether one of the first @n problems is about @node itself, not about a list below it. */
 static bool has_own_problem(struct walk *w, yaml_node_t *node, unsigned n)
 {
-    unsigned below = count_within(w->problems, n, walk_find(w, node, "classes")) +
-                     count_within(w->problems, n, walk_find(w, node, "subnets")) +
-                     count_within(w->problems, n, walk_find(w, node, "networks")) +
-                     count_within(w->problems, n, walk_find(w, node, "pools")) +
-                     count_within(w->problems, n, walk_find(w, node, "reservations"));
+    static const char *const lists[] = {
+        "classes", "subnets", "networks", "pools", "reservations", "ipv6", "delegation",
+    };
+    unsigned below = 0;
 
+    for (unsigned i = 0; i < ARRAY_LENGTH(lists); i++) {
+        below += count_within(w->problems, n, walk_find(w, node, lists[i]));
+    }
     return count_within(w->problems, n, node) > below;
 }
 
@@ -194,6 +216,17 @@ struct source {
     struct bytes text;
 };
 
+static bool has_ipv6(const struct walk *w, yaml_node_t *root)
+{
+    yaml_node_t *networks = walk_find(w, root, "networks");
+    yaml_node_t *network = walk_item(w, networks, 0);
+
+    for (int i = 1; network != NULL && walk_find(w, network, "ipv6") == NULL; i++) {
+        network = walk_item(w, networks, i);
+    }
+    return network != NULL;
+}
+
 static int read_settings(struct walk *w, yaml_node_t *root, void *data)
 {
     const struct source *source = data;
@@ -204,6 +237,7 @@ static int read_settings(struct walk *w, yaml_node_t *root, void *data)
     if (walk_is_other_file(w, root, "networks")) {
         return 0;
     }
+    definitions.has_ipv6 = has_ipv6(w, root);
     w->context = &definitions;
     settings_read_definitions(w, root, &definitions);
     walk_mapping(w, root, &settings_schema, &record);

@@ -379,7 +379,8 @@ static bool is_of_card(struct bytes client_id)
 bool settings_note_is_unmatched(const struct network *network, const struct reservation *r)
 {
     return network->ignores_client_id &&
-           (r->duid.n > 0 || (r->client_id.n > 0 && !is_of_card(r->client_id)));
+           (client_identity_of_reservation(r).marks[CLIENT_MARK_DUID].n > 0 ||
+            (r->client_id.n > 0 && !is_of_card(r->client_id)));
 }
 
 static void look_at_identifiers(struct look *l, const struct network *n, const struct subnet *s)

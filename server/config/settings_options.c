@@ -4,8 +4,10 @@
 #include <string.h>
 
 #include "proto/dhcp/option.h"
+#include "proto/dhcp6/option.h"
 #include "proto/settings.h"
 #include "server/config/settings_definitions.h"
+#include "server/config/settings_values6.h"
 
 enum { OPTION_ITEMS_MAX = 256 };
 
@@ -50,21 +52,23 @@ const struct schema settings_long_form_schema = {
     .finish = finish_long_form,
 };
 
-const struct option_spec *settings_option_of(struct walk *w, const yaml_node_t *key)
+const struct option_spec *settings_option_of(
+    struct walk *w, uint16_t family, const yaml_node_t *key)
 {
     const char *name = walk_text(w, key, "the name of an option");
-    const struct option_spec *spec = name == NULL ? NULL : settings_find_definition(w, 0, name);
+    const struct option_spec *spec =
+        name == NULL ? NULL : settings_find_definition(w, family, name);
 
     if (name != NULL && spec == NULL) {
-        settings_no_option(w, key, 0, name);
+        settings_no_option(w, key, family, name);
     }
     return spec;
 }
 
 /* Finds the option that @key names, if settings may give it a value; else NULL and a problem. */
-static const struct option_spec *find_spec(struct walk *w, const yaml_node_t *key)
+static const struct option_spec *find_spec(struct walk *w, uint16_t family, const yaml_node_t *key)
 {
-    const struct option_spec *spec = settings_option_of(w, key);
+    const struct option_spec *spec = settings_option_of(w, family, key);
 
     if (spec != NULL && (spec->flags & OPTION_SET) == 0) {
         walk_problem(
@@ -73,7 +77,9 @@ static const struct option_spec *find_spec(struct walk *w, const yaml_node_t *ke
             "option \"%s\" cannot be set: %s",
             spec->name,
             (spec->flags & OPTION_OWN) != 0 ? "the server writes it itself"
-                                            : "it is sent by clients only");
+            : family == IN_IPV6 && (spec->flags & OPTION6_RELAYS) != 0
+                ? "it is sent by relays only"
+                : "it is sent by clients only");
         return NULL;
     }
     return spec;
@@ -225,9 +231,9 @@ static bool is_long_form(struct walk *w, const struct option_spec *spec, yaml_no
 }
 
 static bool read_option(
-    struct walk *w, const yaml_node_pair_t *pair, struct option_value *ret_option)
+    struct walk *w, uint16_t family, const yaml_node_pair_t *pair, struct option_value *ret_option)
 {
-    const struct option_spec *spec = find_spec(w, walk_node(w, pair->key));
+    const struct option_spec *spec = find_spec(w, family, walk_node(w, pair->key));
     struct long_form form = { .value = walk_node(w, pair->value), .send = true };
     struct option_value option = { .code = spec == NULL ? 0 : spec->code };
 
@@ -270,37 +276,170 @@ static bool has_code(const struct option_value *options, unsigned n, uint16_t co
     return false;
 }
 
-WALK_READER(settings_read_options)
+/* Lends the name of an option; "" when it is no text. */
+static const char *name_of(const struct walk *w, const yaml_node_pair_t *pair)
 {
-    struct option_value options[OPTION_END];
-    struct option_list list = { .n = 0 };
+    const yaml_node_t *key = walk_node(w, pair->key);
 
+    return key->type == YAML_SCALAR_NODE ? (const char *)key->data.scalar.value : "";
+}
+
+static bool file_has_ipv6(const struct walk *w)
+{
+    const struct settings_definitions *definitions = w->context;
+
+    return definitions != NULL && definitions->has_ipv6;
+}
+
+/* True for an option that only IPv6 can mean: by its name, or by addresses where both have it. */
+static bool is_own6(const struct walk *w, const yaml_node_pair_t *pair)
+{
+    const char *name = name_of(w, pair);
+    yaml_node_t *value = walk_node(w, pair->value);
+    const struct option_spec *spec = NULL;
+
+    if (!file_has_ipv6(w)) {
+        return false;
+    }
+    spec = settings_find_definition(w, 0, name);
+    if (spec == NULL) {
+        return settings_is_option6(w, name);
+    }
+    value = walk_find(w, value, "value") == NULL ? value : walk_find(w, value, "value");
+    return (spec->type == OPTION_TYPE_IP4_LIST || spec->type == OPTION_TYPE_SIP_SERVERS) &&
+           settings_is_address6(w, value) && settings_find_definition(w, IN_IPV6, name) != NULL;
+}
+
+/* The options of one place, while they are read. */
+struct gathered {
+    uint16_t family;
+    unsigned n;
+    struct option_value at[UINT8_MAX];
+};
+
+/* Adds the option of @pair. The first @n_inner go before it; among the others it must be new. */
+static void gather(
+    struct walk *w, const yaml_node_pair_t *pair, unsigned n_inner, struct gathered *g)
+{
+    const yaml_node_t *key = walk_node(w, pair->key);
+    struct option_value option;
+
+    if (!read_option(w, g->family, pair, &option) || has_code(g->at, n_inner, option.code)) {
+        return;
+    }
+    if (has_code(g->at, g->n, option.code)) {
+        walk_problem(w, key, "option %u stands here twice", option.code);
+    } else if (g->n == ARRAY_LENGTH(g->at)) {
+        walk_problem(w, key, "more than %d options at one place", UINT8_MAX);
+    } else {
+        g->at[g->n++] = option;
+    }
+}
+
+static void keep(struct walk *w, struct gathered *g, struct option_list *ret_list)
+{
+    struct option_value *kept = arena_array(w->arena, g->n, sizeof *kept);
+
+    if (kept != NULL) { /* else it is latched in the arena */
+        qsort(g->at, g->n, sizeof *kept, compare_options);
+        memcpy(kept, g->at, g->n * sizeof *kept);
+        *ret_list = (struct option_list){ g->n, kept };
+    }
+}
+
+static void read_options(
+    struct walk *w, yaml_node_t *value, uint16_t family, bool is_shared, struct option_list *ret)
+{
+    struct gathered g; /* too large to clear for each reservation */
+
+    g.family = family;
+    g.n = 0;
     if (!walk_is_mapping(w, value, "options")) {
         return;
     }
     for (yaml_node_pair_t *p = value->data.mapping.pairs.start; p < value->data.mapping.pairs.top;
          p++) {
-        struct option_value option;
-
-        if (!read_option(w, p, &option)) {
-            continue;
+        if (!is_shared || !is_own6(w, p)) {
+            gather(w, p, 0, &g);
         }
-        if (has_code(options, list.n, option.code)) {
-            walk_problem(w, walk_node(w, p->key), "option %u stands here twice", option.code);
-            continue;
+    }
+    keep(w, &g, ret);
+}
+
+WALK_READER(settings_read_options)
+{
+    read_options(w, value, 0, false, walk_member(record, f->offset));
+}
+
+WALK_READER(settings_read_options6)
+{
+    read_options(w, value, IN_IPV6, false, walk_member(record, f->offset));
+}
+
+WALK_READER(settings_read_shared_options)
+{
+    read_options(w, value, 0, true, walk_member(record, f->offset));
+}
+
+/* Returns pair @i of `options` at @place, or NULL. */
+static const yaml_node_pair_t *shared_pair(const struct walk *w, yaml_node_t *place, int i)
+{
+    const yaml_node_t *options = file_has_ipv6(w) ? walk_find(w, place, "options") : NULL;
+
+    if (options == NULL || options->type != YAML_MAPPING_NODE ||
+        i >= options->data.mapping.pairs.top - options->data.mapping.pairs.start) {
+        return NULL;
+    }
+    return &options->data.mapping.pairs.start[i];
+}
+
+bool settings_have_own6(struct walk *w, yaml_node_t *place)
+{
+    const yaml_node_pair_t *p = shared_pair(w, place, 0);
+
+    for (int i = 1; p != NULL && !is_own6(w, p); i++) {
+        p = shared_pair(w, place, i);
+    }
+    return p != NULL;
+}
+
+/* Octets in hex may be compressed, which IPv6 forbids. */
+static bool is_for_both(const struct walk *w, const yaml_node_pair_t *pair)
+{
+    yaml_node_t *value = walk_node(w, pair->value);
+
+    value = walk_find(w, value, "value") == NULL ? value : walk_find(w, value, "value");
+    value = walk_item(w, value, 0) == NULL ? value : walk_item(w, value, 0);
+    return strcmp(name_of(w, pair), "domain-search") == 0 &&
+           (value->type != YAML_SCALAR_NODE ||
+            strncmp((const char *)value->data.scalar.value, "0x", 2) != 0);
+}
+
+void settings_add_shared_options(struct walk *w, yaml_node_t *place, struct option_list *options6)
+{
+    const yaml_node_pair_t *p = NULL;
+    unsigned n_inner = options6 == NULL ? 0 : options6->n;
+    struct gathered g = { .family = IN_IPV6, .n = n_inner };
+
+    for (unsigned i = 0; i < n_inner; i++) {
+        g.at[i] = options6->at[i];
+    }
+    for (int i = 0; (p = shared_pair(w, place, i)) != NULL; i++) {
+        unsigned n_problems = w->problems->n;
+
+        if (is_own6(w, p) && options6 == NULL) {
+            walk_problem(
+                w, walk_node(w, p->key), "an option of IPv6, but the network has no key \"ipv6\"");
+        } else if (is_own6(w, p)) {
+            gather(w, p, n_inner, &g);
+        } else if (is_for_both(w, p)) {
+            gather(w, p, n_inner, &g);
+            w->problems->n = n_problems; /* they were told for IPv4 */
         }
-        options[list.n++] = option;
     }
-    qsort(options, list.n, sizeof options[0], compare_options);
-
-    struct option_value *kept = arena_array(w->arena, list.n, sizeof options[0]);
-
-    if (kept == NULL) {
-        return; /* latched in the arena */
+    if (options6 != NULL && g.n > n_inner) {
+        keep(w, &g, options6);
     }
-    memcpy(kept, options, list.n * sizeof options[0]);
-    list.at = kept;
-    memcpy(walk_member(record, f->offset), &list, sizeof list);
 }
 
 yaml_node_t *settings_find_option(const struct walk *w, yaml_node_t *node, uint16_t code)

@@ -32,6 +32,45 @@ static yaml_node_t *list_item(struct walk *w, yaml_node_t *node, const char *key
     return walk_item(w, walk_find(w, node, key), i);
 }
 
+/* Counts on in the reservations of the subnets, which stand behind those of @block. */
+static yaml_node_t *reservation6(struct walk *w, yaml_node_t *block, int i)
+{
+    yaml_node_t *holder = block;
+
+    for (int subnet = 0; holder != NULL; holder = list_item(w, block, "subnets", subnet++)) {
+        yaml_node_t *list = walk_find(w, holder, "reservations");
+
+        if (walk_item(w, list, i) != NULL) {
+            return walk_item(w, list, i);
+        }
+        if (walk_item(w, list, 0) != NULL) {
+            i -= (int)(list->data.sequence.items.top - list->data.sequence.items.start);
+        }
+    }
+    return block;
+}
+
+static yaml_node_t *place_in_ipv6(struct walk *w, const struct settings_problem *p)
+{
+    yaml_node_t *root = yaml_document_get_root_node(w->document);
+    yaml_node_t *block = walk_find(w, list_item(w, root, "networks", p->network), "ipv6");
+    yaml_node_t *subnet = list_item(w, block, "subnets", p->subnet);
+    yaml_node_t *const places[] = {
+        p->reservation < 0 ? NULL : reservation6(w, block, p->reservation),
+        list_item(w, subnet, "pools", p->pool),
+        subnet,
+        list_item(w, block, "delegation", p->delegation),
+        block,
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(places); i++) {
+        if (places[i] != NULL) {
+            return places[i];
+        }
+    }
+    return root;
+}
+
 yaml_node_t *settings_place(
     struct walk *w, const struct settings *value, const struct settings_problem *p)
 {
@@ -48,6 +87,9 @@ yaml_node_t *settings_place(
 
     yaml_node_t *at = yaml_document_get_root_node(w->document);
 
+    if (p->is_in_ipv6) {
+        return place_in_ipv6(w, p);
+    }
     for (unsigned i = 0; i < ARRAY_LENGTH(steps); i++) {
         yaml_node_t *next = list_item(w, at, steps[i].key, steps[i].index);
 

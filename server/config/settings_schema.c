@@ -3,8 +3,10 @@
 #include "proto/dhcp/message.h"
 #include "server/config/settings_condition.h"
 #include "server/config/settings_definitions.h"
+#include "server/config/settings_fields.h"
 #include "server/config/settings_names.h"
 #include "server/config/settings_options.h"
+#include "server/config/settings_values6.h"
 
 enum {
     PROBATION_S = 3600,
@@ -54,7 +56,7 @@ static const struct word bootp_modes[] = {
 /* clang-format on */
 
 /* clang-format off */
-static const struct word on_move_words[] = {
+const struct word settings_on_move_words[] = {
     { "nak", ON_MOVE_NAK },
     { "shrink", ON_MOVE_SHRINK },
     { "keep", ON_MOVE_KEEP },
@@ -72,33 +74,8 @@ static const struct word class_places[] = {
 /* clang-format on */
 
 static const struct number_range node_range = { 1, UINT32_MAX };
-static const struct number_range boot_file_length = { 1, MESSAGE_FILE_SIZE - 1 };
-static const struct number_range server_name_length = { 1, MESSAGE_SNAME_SIZE - 1 };
-
-#define BOOT_FIELDS(type, member)                                                   \
-    { .name = "next-server",                                                        \
-      .read = walk_read_address,                                                    \
-      .offset = offsetof(type, member.next_server) },                               \
-        { .name = "boot-file",                                                      \
-          .read = walk_read_string,                                                 \
-          .offset = offsetof(type, member.file),                                    \
-          .detail = &boot_file_length },                                            \
-    {                                                                               \
-        .name = "server-name", .read = walk_read_string,                            \
-        .offset = offsetof(type, member.server_name), .detail = &server_name_length \
-    }
-
-#define TIMES_FIELDS(type)                                                                       \
-    { .name = "lease-time", .read = settings_read_lease_time, .offset = offsetof(type, times) }, \
-        { .name = "renew-time",                                                                  \
-          .read = settings_read_moment,                                                          \
-          .offset = offsetof(type, times.renew) },                                               \
-        { .name = "rebind-time",                                                                 \
-          .read = settings_read_moment,                                                          \
-          .offset = offsetof(type, times.rebind) },                                              \
-    {                                                                                            \
-        .name = "headroom", .read = walk_read_seconds, .offset = offsetof(type, times.headroom)  \
-    }
+const struct number_range settings_boot_file_length = { 1, MESSAGE_FILE_SIZE - 1 };
+const struct number_range settings_server_name_length = { 1, MESSAGE_SNAME_SIZE - 1 };
 
 /* clang-format off */
 static const struct field pool_fields[] = {
@@ -126,128 +103,6 @@ static const struct schema pool_schema = {
     .defaults = &pool_defaults,
 };
 
-static void check_ethernet(
-    struct walk *w, const yaml_node_t *node, const struct reservation *r, size_t n)
-{
-    if (r->hw_type == HARDWARE_ETHERNET && n > 0 && n != 6) {
-        walk_problem(w, node, "an Ethernet address has 6 octets, this one %zu", n);
-    }
-}
-
-static void finish_reservation(struct walk *w, yaml_node_t *node, void *record)
-{
-    static const char *const marks[] = {
-        "hw-address", "client-id", "duid", "circuit-id", "remote-id",
-    };
-    struct reservation *r = record;
-    yaml_node_t *cards = walk_find(w, node, "hw-address");
-    bool has_mark = false;
-
-    for (unsigned i = 0; i < ARRAY_LENGTH(marks); i++) {
-        has_mark |= walk_find(w, node, marks[i]) != NULL;
-    }
-    if (!has_mark) {
-        walk_problem(
-            w,
-            node,
-            "a reservation needs at least one of the keys \"hw-address\", \"client-id\", "
-            "\"duid\", \"circuit-id\" and \"remote-id\"");
-    }
-    if (cards != NULL && cards->type == YAML_SEQUENCE_NODE) {
-        settings_read_other_cards(w, cards, r);
-    }
-    check_ethernet(w, cards, r, r->hw_address.n);
-    for (unsigned i = 0; i < r->n_other_cards; i++) {
-        check_ethernet(w, cards, r, r->other_cards[i].n - 1);
-    }
-    if (r->hw_address.n == 0) {
-        r->hw_type = 0;
-    }
-}
-
-/* clang-format off */
-#define RESERVATION_FIELDS                                                                    \
-    { .name = "hw-address", .read = settings_read_hw_address },                               \
-    { .name = "hw-type",                                                                      \
-      .read = settings_read_hw_type,                                                          \
-      .offset = offsetof(struct reservation, hw_type) },                                      \
-    { .name = "client-id", .read = settings_read_client_id },                                 \
-    { .name = "duid", .read = settings_read_duid },                                           \
-    { .name = "circuit-id",                                                                   \
-      .read = settings_read_agent_id,                                                         \
-      .offset = offsetof(struct reservation, circuit_id) },                                   \
-    { .name = "remote-id",                                                                    \
-      .read = settings_read_agent_id,                                                         \
-      .offset = offsetof(struct reservation, remote_id) },                                    \
-    { .name = "address",                                                                      \
-      .read = walk_read_address,                                                              \
-      .offset = offsetof(struct reservation, address) },                                      \
-    { .name = "hostname",                                                                     \
-      .read = settings_read_hostname,                                                         \
-      .offset = offsetof(struct reservation, hostname) },                                     \
-    { .name = "options",                                                                      \
-      .read = settings_read_options,                                                          \
-      .offset = offsetof(struct reservation, options) },                                      \
-    BOOT_FIELDS(struct reservation, boot),                                                    \
-    { .name = "classes",                                                                      \
-      .read = settings_read_tags,                                                             \
-      .offset = offsetof(struct reservation, classes) },                                      \
-    { .name = "comment",                                                                      \
-      .read = settings_read_comment,                                                          \
-      .offset = offsetof(struct reservation, comment) },                                      \
-    { .name = "tags",                                                                         \
-      .read = settings_read_tags,                                                             \
-      .offset = offsetof(struct reservation, tags) }
-
-static const struct field reservation_fields[] = { RESERVATION_FIELDS };
-/* clang-format on */
-
-static const struct reservation reservation_defaults = { .hw_type = HARDWARE_ETHERNET };
-static const struct single_reservation single_defaults = {
-    .value = { .hw_type = HARDWARE_ETHERNET },
-};
-
-/* A single reservation, for the API. Its record begins with a struct reservation. */
-static const struct field single_fields[] = {
-    RESERVATION_FIELDS,
-    { .name = "subnet",
-      .read = settings_read_prefix,
-      .offset = offsetof(struct single_reservation, subnet) },
-};
-
-static void finish_single(struct walk *w, yaml_node_t *node, void *record)
-{
-    const struct single_reservation *r = record;
-    bool has_subnet = walk_find(w, node, "subnet") != NULL;
-
-    finish_reservation(w, node, record);
-    if (ip4_is_any(r->value.address) != has_subnet) {
-        walk_problem(
-            w,
-            node,
-            "%s",
-            has_subnet ? "the subnet follows from the address; leave one of the two keys out"
-                       : "a reservation without an address needs the key \"subnet\"");
-    }
-}
-
-const struct schema single_reservation_schema = {
-    .what = "a reservation",
-    SCHEMA_FIELDS(single_fields),
-    .size = sizeof(struct single_reservation),
-    .defaults = &single_defaults,
-    .finish = finish_single,
-};
-
-static const struct schema reservation_schema = {
-    .what = "a reservation",
-    SCHEMA_FIELDS(reservation_fields),
-    .size = sizeof(struct reservation),
-    .n_max = RESERVATIONS_MAX,
-    .defaults = &reservation_defaults,
-    .finish = finish_reservation,
-};
-
 /* clang-format off */
 static const struct field subnet_fields[] = {
     { .name = "subnet",
@@ -263,7 +118,7 @@ static const struct field subnet_fields[] = {
       .read = walk_read_list,
       .offset = offsetof(struct subnet, reservations),
       .count = offsetof(struct subnet, n_reservations),
-      .detail = &reservation_schema },
+      .detail = &settings_reservation_schema },
     { .name = "options",
       .read = settings_read_options,
       .offset = offsetof(struct subnet, options) },
@@ -366,9 +221,9 @@ static const struct field network_fields[] = {
     { .name = "on-move",
       .read = walk_read_word,
       .offset = offsetof(struct network_record, value.on_move),
-      .detail = on_move_words },
+      .detail = settings_on_move_words },
     { .name = "options",
-      .read = settings_read_options,
+      .read = settings_read_shared_options,
       .offset = offsetof(struct network_record, value.options) },
     TIMES_FIELDS(struct network_record),
     BOOT_FIELDS(struct network_record, value.boot),
@@ -376,8 +231,8 @@ static const struct field network_fields[] = {
       .read = walk_read_list,
       .offset = offsetof(struct network_record, value.subnets),
       .count = offsetof(struct network_record, value.n_subnets),
-      .detail = &subnet_schema,
-      .is_required = true },
+      .detail = &subnet_schema },
+    { .name = "ipv6", .read = settings_skip_ipv6 },
     { .name = "service-address",
       .read = settings_read_service,
       .offset = offsetof(struct network_record, value.service_address) },
@@ -406,6 +261,10 @@ static void finish_network(struct walk *w, yaml_node_t *node, void *record)
     if (!ip4_is_any(n->service_address) && walk_find(w, node, "server-identifier") == NULL) {
         n->server_id_mode = SERVER_ID_SHARED;
     }
+    if (walk_find(w, node, "subnets") == NULL && walk_find(w, node, "ipv6") == NULL) {
+        walk_problem(w, node, "a network needs the key \"subnets\", or \"ipv6\"");
+    }
+    settings_read_ipv6(w, node, n);
 }
 
 static const struct schema network_schema = {
@@ -432,8 +291,11 @@ static const struct field class_fields[] = {
       .read = walk_read_bool,
       .offset = offsetof(struct client_class, is_blocked) },
     { .name = "options",
-      .read = settings_read_options,
+      .read = settings_read_shared_options,
       .offset = offsetof(struct client_class, options) },
+    { .name = "options6",
+      .read = settings_read_options6,
+      .offset = offsetof(struct client_class, options6) },
     TIMES_FIELDS(struct client_class),
     BOOT_FIELDS(struct client_class, boot),
 };
@@ -441,8 +303,14 @@ static const struct field class_fields[] = {
 
 static const struct client_class class_defaults = { .times = TIMES_NONE };
 
+static void finish_class(struct walk *w, yaml_node_t *node, void *record)
+{
+    settings_add_shared_options(w, node, &((struct client_class *)record)->options6);
+}
+
 static const struct schema class_schema = {
     .what = "a class",
+    .finish = finish_class,
     SCHEMA_FIELDS(class_fields),
     .size = sizeof(struct client_class),
     .n_max = CLASSES_MAX,
@@ -517,8 +385,14 @@ static const struct field settings_fields[] = {
       .detail = &network_schema,
       .is_required = true },
     { .name = "options",
-      .read = settings_read_options,
+      .read = settings_read_shared_options,
       .offset = offsetof(struct settings_record, options) },
+    { .name = "options6",
+      .read = settings_read_options6,
+      .offset = offsetof(struct settings_record, options6) },
+    { .name = "preferred",
+      .read = settings_read_preferred,
+      .offset = offsetof(struct settings_record, preferred) },
     TIMES_FIELDS(struct settings_record),
     BOOT_FIELDS(struct settings_record, boot),
     { .name = "classes",
@@ -538,6 +412,21 @@ static const struct field settings_fields[] = {
     { .name = "names",
       .read = settings_read_names,
       .offset = offsetof(struct settings_record, names) },
+    { .name = "server-duid",
+      .read = settings_read_server_duid,
+      .offset = offsetof(struct settings_record, server_duid) },
+    { .name = "former-duids",
+      .read = settings_read_several,
+      .offset = offsetof(struct settings_record, former_duids),
+      .count = offsetof(struct settings_record, n_former_duids),
+      .detail = &settings_duids },
+    { .name = "leasequery",
+      .read = walk_read_mapping,
+      .offset = offsetof(struct settings_record, leasequery),
+      .detail = &settings_leasequery_schema },
+    { .name = "prefixes",
+      .detail = "this version has no named prefixes; write each prefix in `ipv6` of its network" },
+    { .name = "ipv6", .detail = "it stands in a network; options for all networks are \"options6\"" },
 };
 /* clang-format on */
 
@@ -547,8 +436,14 @@ static const struct settings_record settings_defaults = {
     .history = HISTORY_KEPT,
 };
 
+static void finish_settings(struct walk *w, yaml_node_t *node, void *record)
+{
+    settings_add_shared_options(w, node, &((struct settings_record *)record)->options6);
+}
+
 const struct schema settings_schema = {
     .what = "a settings file",
+    .finish = finish_settings,
     SCHEMA_FIELDS(settings_fields),
     .size = sizeof(struct settings_record),
     .defaults = &settings_defaults,

@@ -1,6 +1,8 @@
 #ifndef CONFIG_SETTINGS_SCHEMA_H
 #define CONFIG_SETTINGS_SCHEMA_H
 
+#include "server/config/settings_reservation.h"
+#include "server/config/settings_schema6.h"
 #include "server/config/settings_values.h"
 
 /*
@@ -32,15 +34,14 @@ struct settings_record {
     struct client_class *classes;
     struct kept_record events, history;
     struct names_settings names;
-};
-
-/* A reservation by itself; `value` comes first. */
-struct single_reservation {
-    struct reservation value;
-    struct ip4_prefix subnet; /* for a reservation without an address */
+    struct option_list options6;
+    struct lease_moment preferred;
+    struct bytes server_duid;
+    unsigned n_former_duids;
+    const struct bytes *former_duids;
+    struct leasequery_record leasequery;
 };
 
 extern const struct schema settings_schema;
-extern const struct schema single_reservation_schema;
 
 #endif

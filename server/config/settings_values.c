@@ -23,6 +23,10 @@ WALK_READER(settings_read_prefix)
     if (text == NULL) {
         return;
     }
+    if (prefix6_parse(text, &(struct prefix6){ .length = 0 })) {
+        walk_problem(w, value, "a subnet of IPv6 stands in its network as ipv6: {subnets: [...]}");
+        return;
+    }
     if (!ip4_prefix_parse(text, &prefix)) {
         walk_not(w, value, "a network", expected);
         return;

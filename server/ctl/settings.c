@@ -91,6 +91,8 @@ void ctl_print_notes(const struct config_problems *notes, const char *path)
 static void print_summary(const struct settings *s, const char *path)
 {
     unsigned n_subnets = 0;
+    unsigned n_subnets6 = 0;
+    unsigned n_delegations = 0;
     unsigned n_reservations = 0;
     uint64_t n_addresses = 0;
 
@@ -98,6 +100,9 @@ static void print_summary(const struct settings *s, const char *path)
         const struct network *n = &s->networks[i];
 
         n_subnets += n->n_subnets;
+        n_subnets6 += n->ipv6.n_subnets;
+        n_delegations += n->ipv6.n_delegations;
+        n_reservations += n->ipv6.n_reservations;
         for (unsigned j = 0; j < n->n_subnets; j++) {
             n_reservations += n->subnets[j].n_reservations;
             for (unsigned k = 0; k < n->subnets[j].n_pools; k++) {
@@ -106,12 +111,16 @@ static void print_summary(const struct settings *s, const char *path)
         }
     }
     (void)printf(
-        "%s: no mistakes; networks: %u, subnets: %u, addresses in pools: %llu, reservations: %u\n",
+        "%s: no mistakes; networks: %u, subnets: %u, addresses in pools: %llu, reservations: %u",
         path,
         s->n_networks,
         n_subnets,
         (unsigned long long)n_addresses,
         n_reservations);
+    if (n_subnets6 + n_delegations > 0) {
+        (void)printf(", IPv6 subnets: %u, pools of prefixes: %u", n_subnets6, n_delegations);
+    }
+    (void)putchar('\n');
 }
 
 static int print_json(const struct config_problems *problems, const struct config_problems *notes)

@@ -32,7 +32,7 @@ static bool option_matches(const struct class_term *t, struct bytes value)
 }
 
 /* A text may come as it is, or as the octets that people write it by. */
-static bool text_matches(const struct class_term *t, struct bytes value)
+bool classify_text_matches(const struct class_term *t, struct bytes value)
 {
     return value.at != NULL && (compare(t, value) || compare(t, text_of_octets(value)));
 }
@@ -53,7 +53,7 @@ static bool user_class_matches(const struct class_term *t, struct bytes value)
 {
     struct bytes class = { 0 };
 
-    if (value.n > 0 && text_matches(t, value)) {
+    if (value.n > 0 && classify_text_matches(t, value)) {
         return true;
     }
     while (next_user_class(&value, &class)) {
@@ -98,14 +98,13 @@ static bool relay_matches(const struct class_term *t, struct ip4 relay)
     return !ip4_is_any(relay) && ip4_prefix_contains(prefix, relay);
 }
 
-/* Compares what the client says with @t. */
-static bool value_matches(const struct class_term *t, struct bytes value)
+bool classify_value_matches(const struct class_term *t, struct bytes value)
 {
     switch (t->kind) {
     case TERM_OPTION:
         return option_matches(t, value);
     case TERM_AGENT_INFO:
-        return text_matches(t, value);
+        return classify_text_matches(t, value);
     case TERM_USER_CLASS:
         return user_class_matches(t, value);
     case TERM_ARCHITECTURE:
@@ -158,7 +157,7 @@ static struct truth look(
         return known(bytes_equal(f->network, t->value));
     case TERM_OPTION6:
     case TERM_RELAY6:
-        return known(false);
+        return known(f->matches != NULL && f->matches(f->message, t));
     case TERM_OPTION:
     case TERM_AGENT_INFO:
     case TERM_USER_CLASS:
@@ -170,7 +169,10 @@ static struct truth look(
     case TERM_NOT:
         break;
     }
-    return f->read(f->message, t, &value) ? known(value_matches(t, value))
+    if (f->matches != NULL) {
+        return known(f->matches(f->message, t));
+    }
+    return f->read(f->message, t, &value) ? known(classify_value_matches(t, value))
                                           : (struct truth){ false, true };
 }
 

@@ -13,6 +13,8 @@
 struct classify_facts {
     /* Reads what a term looks at. False: nobody knows, for a lease does not remember it. */
     bool (*read)(const void *message, const struct class_term *term, struct bytes *ret_value);
+    /* Judges such a term instead, for a client of IPv6; else NULL. */
+    bool (*matches)(const void *message, const struct class_term *term);
     const void *message;
     struct bytes network;   /* its name */
     struct ip4 relay;       /* of the message, or of the lease it renews; IP4_ANY: none */
@@ -30,6 +32,10 @@ struct class_set classify_sure(
     const struct settings *settings,
     const struct classify_facts *facts,
     struct class_set *ret_possible);
+
+/* Compare @value with @term: as its kind wants, or as a text that may end with NULs. */
+bool classify_value_matches(const struct class_term *term, struct bytes value);
+bool classify_text_matches(const struct class_term *term, struct bytes value);
 
 /* Adds the classes that @reservation names; a name that is no class is none. */
 void classify_add_given(

@@ -20,6 +20,8 @@ struct settings_problem {
     int network, subnet, pool, reservation, client_class, option;
     bool is_in_names; /* of the network, or of the top level */
     char text[300];   /* a sentence: what is wrong, and what was expected */
+    bool is_in_ipv6;  /* of the network: so are subnet, pool and reservation then */
+    int delegation;
 };
 
 /*

@@ -12,25 +12,27 @@ bool network_map_has_ipv6(const struct network_map *m)
 }
 
 /* Serves bsearch(): the prefixes of a table do not overlap. */
-static int find_address(const void *key, const void *item)
+static int find_prefix(const void *key, const void *item)
 {
-    const struct ip6 *a = key;
+    const struct prefix6 *p = key;
     const struct prefix_place *e = item;
 
-    return prefix6_contains(e->prefix, *a) ? 0 : ip6_compare(*a, e->prefix.address);
+    return prefix6_overlaps(e->prefix, *p) ? 0 : ip6_compare(p->address, e->prefix.address);
 }
 
-static const struct prefix_place *entry_of(const struct prefix_places *table, struct ip6 a)
+/* Returns an entry that overlaps @p, or NULL. */
+static const struct prefix_place *entry_of(const struct prefix_places *table, struct prefix6 p)
 {
-    return table->n == 0 ? NULL : bsearch(&a, table->at, table->n, sizeof *table->at, find_address);
+    return table->n == 0 ? NULL : bsearch(&p, table->at, table->n, sizeof *table->at, find_prefix);
 }
 
 const struct network *network6_of_link(const struct network_map *m, struct ip6 link_address)
 {
-    const struct prefix_place *e = entry_of(&m->ipv6.links, link_address);
+    const struct prefix6 link = { link_address, IP6_BITS };
+    const struct prefix_place *e = entry_of(&m->ipv6.links, link);
 
     if (e == NULL) {
-        e = entry_of(&m->ipv6.places, link_address);
+        e = entry_of(&m->ipv6.places, link);
     }
     return e == NULL || e->place.delegation != NULL ? NULL : e->place.network;
 }
@@ -97,7 +99,7 @@ const struct pool6 *subnet6_pool_of(const struct subnet6 *s, struct ip6 a)
 
 struct place6 network6_pool_place_of(const struct network_map *m, struct prefix6 p)
 {
-    const struct prefix_place *e = entry_of(&m->ipv6.places, p.address);
+    const struct prefix_place *e = entry_of(&m->ipv6.places, p);
     struct place6 place = { .network = NULL };
 
     if (e != NULL && e->place.subnet != NULL && p.length == IP6_BITS) {
@@ -113,13 +115,12 @@ struct place6 network6_pool_place_of(const struct network_map *m, struct prefix6
 bool network6_overlaps_place(
     const struct network_map *m, struct prefix6 p, struct place6 *ret_place)
 {
-    for (unsigned i = 0; i < m->ipv6.places.n; i++) {
-        if (prefix6_overlaps(m->ipv6.places.at[i].prefix, p)) {
-            *ret_place = m->ipv6.places.at[i].place;
-            return true;
-        }
+    const struct prefix_place *e = entry_of(&m->ipv6.places, p);
+
+    if (e != NULL) {
+        *ret_place = e->place;
     }
-    return false;
+    return e != NULL;
 }
 
 static int sort_ids(const void *a, const void *b)

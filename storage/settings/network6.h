@@ -37,7 +37,7 @@ struct place6 network6_place_of(const struct network_map *m, struct prefix6 p);
 /* Does the same without looking at reservations. */
 struct place6 network6_pool_place_of(const struct network_map *m, struct prefix6 p);
 
-/* Tells a subnet or a delegation that overlaps @p. False: there is none. Looks at all of them. */
+/* Tells a subnet or a delegation that overlaps @p. False: there is none. */
 bool network6_overlaps_place(
     const struct network_map *m, struct prefix6 p, struct place6 *ret_place);
 

@@ -8,7 +8,10 @@ enum { N_INDEXES = 2 };
 /* Those of the settings go first. */
 static const struct reservation6_index *index_of(const struct network_map *m, unsigned i)
 {
-    return i == 0 ? m->ipv6.reservations : reservation_table_index6(m->kept);
+    if (i == 0) {
+        return m->ipv6.reservations;
+    }
+    return m->kept == NULL ? NULL : reservation_table_index6(m->kept);
 }
 
 const struct network *operator_reservation_network(

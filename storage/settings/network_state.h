@@ -8,7 +8,7 @@
 #include "storage/settings/reservation6_index.h"
 #include "storage/settings/reservation_index.h"
 
-/* Network state - the inside of a network map, for the files network*.c alone */
+/* Network state - the inside of a network map, for the files that make it up alone */
 
 struct subnet_entry {
     struct ip4 first, last;
@@ -57,7 +57,7 @@ struct network_map {
     struct named_addresses named;          /* of the settings */
     struct reservation_index reservations; /* likewise */
     struct map6 ipv6;
-    struct reservation_table *kept;
+    struct reservation_table *kept; /* NULL while settings are checked */
     struct block_table *blocks;
 };
 

@@ -7,7 +7,7 @@
 
 struct settings_problem problem_nowhere(void)
 {
-    return (struct settings_problem){ -1, -1, -1, -1, -1, -1, false, "" };
+    return (struct settings_problem){ -1, -1, -1, -1, -1, -1, false, "", false, -1 };
 }
 
 void problem_add(struct problem_list *f, const char *format, ...)

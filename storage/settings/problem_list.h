@@ -29,6 +29,12 @@ void settings_check_names(struct problem_list *f);
 void settings_check_reservation(
     struct problem_list *f, const struct subnet *s, const struct reservation *r);
 
+/* Checks what a reservation has whatever its family: lengths, notes, classes. */
+void settings_check_reservation_rest(struct problem_list *f, const struct reservation *r);
+
+/* Checks times that are all set. */
+void settings_check_times(struct problem_list *f, const struct lease_times *t);
+
 /* Returns how many addresses the pools of @s have. */
 uint64_t settings_check_subnet(struct problem_list *f, const struct subnet *s);
 
@@ -52,5 +58,20 @@ struct address_text address_text_of(struct ip4 a);
 
 /* True for an address that a host can have: not 0/8, 127/8, multicast or above. */
 bool address_is_unicast(struct ip4 a);
+
+/* An IPv6 prefix as text, an address without its length. */
+struct prefix_text {
+    char text[PREFIX6_TEXT_MAX];
+};
+
+struct prefix_text prefix_text_of(struct prefix6 p);
+
+/* Checks all that the settings say about IPv6. */
+void settings_check_ipv6(struct problem_list *f);
+void settings_check_options6(struct problem_list *f, struct option_list options);
+void settings_check_reservations6(struct problem_list *f);
+
+/* True for a prefix that clients can get addresses of; else it adds a problem. */
+bool settings_check_prefix6(struct problem_list *f, struct prefix6 p);
 
 #endif

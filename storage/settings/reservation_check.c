@@ -18,6 +18,8 @@ static const struct {
     [CLIENT_MARK_HARDWARE] = { "hardware address", 1,               HW_ADDRESS_MAX       },
     [CLIENT_MARK_REMOTE_ID] = { "remote id",        1,               AGENT_INFO_VALUE_MAX },
     [CLIENT_MARK_CIRCUIT_ID] = { "circuit id",       1,               AGENT_INFO_VALUE_MAX },
+    [CLIENT_MARK_RELAY_ID] = { "relay id",         1,               AGENT_INFO_VALUE_MAX },
+    [CLIENT_MARK_SUBSCRIBER_ID] = { "subscriber id",    1,               AGENT_INFO_VALUE_MAX },
     [CLIENT_MARK_DUID] = { "DUID",             CLIENT_DUID_MIN, CLIENT_DUID_MAX      },
     [CLIENT_MARK_ID] = { "client id",        CLIENT_ID_MIN,   CLIENT_ID_MAX        },
 };
@@ -26,11 +28,11 @@ static void check_marks(struct problem_list *f, const struct reservation *r)
 {
     struct client_identity client = client_identity_of_reservation(r);
 
-    if (client_identity_set(&client) == 0) {
-        problem_add(
-            f,
-            "the reservation names no client: expected a hardware address, client id, DUID, "
-            "circuit id or remote id");
+    client.marks[CLIENT_MARK_DUID] = r->duid;
+    client.marks[CLIENT_MARK_RELAY_ID] = r->relay_id;
+    client.marks[CLIENT_MARK_SUBSCRIBER_ID] = r->subscriber_id;
+    if (r->interface_id.n > AGENT_INFO_VALUE_MAX) {
+        problem_add(f, "the interface id: expected at most %d octets", AGENT_INFO_VALUE_MAX);
     }
     for (unsigned i = 0; i < CLIENT_MARK_COUNT; i++) {
         size_t n = client.marks[i].n;
@@ -120,15 +122,8 @@ static void check_classes(struct problem_list *f, const struct reservation *r)
     }
 }
 
-void settings_check_reservation(
-    struct problem_list *f, const struct subnet *s, const struct reservation *r)
+void settings_check_reservation_rest(struct problem_list *f, const struct reservation *r)
 {
-    if (!ip4_is_any(r->address) && !subnet_has_host(s, r->address)) {
-        problem_add(
-            f,
-            "reserved %s: expected a host address of the subnet",
-            address_text_of(r->address).text);
-    }
     check_marks(f, r);
     check_other_cards(f, r);
     if (r->hostname.n > HOSTNAME_MAX) {
@@ -136,6 +131,26 @@ void settings_check_reservation(
     }
     check_notes(f, r);
     check_classes(f, r);
+}
+
+void settings_check_reservation(
+    struct problem_list *f, const struct subnet *s, const struct reservation *r)
+{
+    struct client_identity client = client_identity_of_reservation(r);
+
+    if (!ip4_is_any(r->address) && !subnet_has_host(s, r->address)) {
+        problem_add(
+            f,
+            "reserved %s: expected a host address of the subnet",
+            address_text_of(r->address).text);
+    }
+    if (client_identity_set(&client) == 0) {
+        problem_add(
+            f,
+            "the reservation names no client: expected a hardware address, client id, DUID, "
+            "circuit id or remote id");
+    }
+    settings_check_reservation_rest(f, r);
     settings_check_options(f, r->options);
     settings_check_boot(f, &r->boot);
 }

@@ -86,7 +86,7 @@ static void check_thresholds(struct problem_list *f, const struct network *n)
 static void check_no_duids(struct problem_list *f, const struct subnet *s)
 {
     for (unsigned i = 0; i < s->n_reservations; i++) {
-        if (s->reservations[i].duid.n > 0) {
+        if (client_identity_of_reservation(&s->reservations[i]).marks[CLIENT_MARK_DUID].n > 0) {
             f->here.reservation = (int)i;
             problem_add(f, "a DUID matches nobody where client identifiers are not matched");
         }
@@ -192,6 +192,7 @@ static bool totals_are_good(
     }
     for (unsigned i = 0; i < s->n_networks; i++) {
         n_subnets += s->networks[i].n_subnets;
+        n_reservations += s->networks[i].ipv6.n_reservations;
         for (unsigned k = 0; k < s->networks[i].n_subnets && n_subnets <= SUBNETS_MAX; k++) {
             n_reservations += s->networks[i].subnets[k].n_reservations;
         }
@@ -229,6 +230,7 @@ int settings_check(
         check_same_names(&f, s);
         settings_check_names(&f);
         check_overlaps(&f, s, n_subnets);
+        settings_check_ipv6(&f);
     }
     f.here = problem_nowhere();
     if (n_addresses > SETTINGS_ADDRESSES_MAX) {

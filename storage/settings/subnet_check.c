@@ -25,7 +25,7 @@ static void check_prefix(struct problem_list *f, struct ip4_prefix p)
     }
 }
 
-static void check_times(struct problem_list *f, const struct lease_times *t)
+void settings_check_times(struct problem_list *f, const struct lease_times *t)
 {
     if (t->min.value == 0) {
         problem_add(f, "the shortest lease time is 0: expected at least one second");
@@ -105,7 +105,7 @@ static uint64_t check_pool(struct problem_list *f, const struct subnet *s, unsig
     check_classes_of_pool(f, p);
     settings_check_options(f, p->options);
     if (p->times.default_.value > 0) {
-        check_times(f, &p->times);
+        settings_check_times(f, &p->times);
     }
     return ip4_range_size(p->range);
 }
@@ -140,7 +140,7 @@ uint64_t settings_check_subnet(struct problem_list *f, const struct subnet *s)
         n = check_pools(f, s);
         settings_check_reservations(f, s);
     }
-    check_times(f, &s->times);
+    settings_check_times(f, &s->times);
     settings_check_options(f, s->options);
     settings_check_boot(f, &s->boot);
     return n;

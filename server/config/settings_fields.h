@@ -1,0 +1,43 @@
+#ifndef CONFIG_SETTINGS_FIELDS_H
+#define CONFIG_SETTINGS_FIELDS_H
+
+#include "server/config/settings_values.h"
+
+/* Settings fields - the keys that several schemas of network.yaml have */
+
+extern const struct number_range settings_boot_file_length;
+extern const struct number_range settings_server_name_length;
+extern const struct word settings_on_move_words[];
+
+/* clang-format off */
+#define BOOT_FIELDS(type, member)                        \
+    { .name = "next-server",                             \
+      .read = walk_read_address,                         \
+      .offset = offsetof(type, member.next_server) },    \
+    { .name = "boot-file",                               \
+      .read = walk_read_string,                          \
+      .offset = offsetof(type, member.file),             \
+      .detail = &settings_boot_file_length },            \
+    { .name = "server-name",                             \
+      .read = walk_read_string,                          \
+      .offset = offsetof(type, member.server_name),      \
+      .detail = &settings_server_name_length }
+
+#define TIMES_FIELDS_AT(type, member)                    \
+    { .name = "lease-time",                              \
+      .read = settings_read_lease_time,                  \
+      .offset = offsetof(type, member) },                \
+    { .name = "renew-time",                              \
+      .read = settings_read_moment,                      \
+      .offset = offsetof(type, member.renew) },          \
+    { .name = "rebind-time",                             \
+      .read = settings_read_moment,                      \
+      .offset = offsetof(type, member.rebind) },         \
+    { .name = "headroom",                                \
+      .read = walk_read_seconds,                         \
+      .offset = offsetof(type, member.headroom) }
+/* clang-format on */
+
+#define TIMES_FIELDS(type) TIMES_FIELDS_AT(type, times)
+
+#endif

@@ -1,0 +1,202 @@
+#include "server/config/settings_reservation.h"
+
+#include "proto/dhcp/message.h"
+#include "server/config/settings_fields.h"
+#include "server/config/settings_options.h"
+#include "server/config/settings_values6.h"
+
+static void check_ethernet(
+    struct walk *w, const yaml_node_t *node, const struct reservation *r, size_t n)
+{
+    if (r->hw_type == HARDWARE_ETHERNET && n > 0 && n != 6) {
+        walk_problem(w, node, "an Ethernet address has 6 octets, this one %zu", n);
+    }
+}
+
+static void finish_cards(struct walk *w, yaml_node_t *node, struct reservation *r)
+{
+    yaml_node_t *cards = walk_find(w, node, "hw-address");
+
+    if (cards != NULL && cards->type == YAML_SEQUENCE_NODE) {
+        settings_read_other_cards(w, cards, r);
+    }
+    check_ethernet(w, cards, r, r->hw_address.n);
+    for (unsigned i = 0; i < r->n_other_cards; i++) {
+        check_ethernet(w, cards, r, r->other_cards[i].n - 1);
+    }
+    if (r->hw_address.n == 0) {
+        r->hw_type = 0;
+    }
+}
+
+/* True when the mapping @node has one of @keys, which end with NULL. */
+static bool has_any(struct walk *w, yaml_node_t *node, const char *const *keys)
+{
+    while (*keys != NULL && walk_find(w, node, *keys) == NULL) {
+        keys++;
+    }
+    return *keys != NULL;
+}
+
+static void finish_reservation(struct walk *w, yaml_node_t *node, void *record)
+{
+    static const char *const marks[] = {
+        "hw-address", "client-id", "duid", "circuit-id", "remote-id", NULL,
+    };
+    struct reservation *r = record;
+
+    if (!has_any(w, node, marks)) {
+        walk_problem(
+            w,
+            node,
+            "a reservation needs at least one of the keys \"hw-address\", \"client-id\", "
+            "\"duid\", \"circuit-id\" and \"remote-id\"");
+    }
+    finish_cards(w, node, r);
+    if (r->n_addresses6 + r->n_prefixes + r->options6.n > 0 || settings_have_own6(w, node)) {
+        settings_add_shared_options(w, node, &r->options6);
+    }
+}
+
+static void finish_reservation6(struct walk *w, yaml_node_t *node, void *record)
+{
+    static const char *const marks[] = {
+        "duid", "hw-address", "interface-id", "remote-id", "subscriber-id", "relay-id", NULL,
+    };
+
+    if (!has_any(w, node, marks)) {
+        walk_problem(
+            w,
+            node,
+            "a reservation needs at least one of the keys \"duid\", \"hw-address\", "
+            "\"interface-id\", \"remote-id\", \"subscriber-id\" and \"relay-id\"");
+    }
+    if (walk_find(w, node, "address") != NULL && walk_find(w, node, "address6") != NULL) {
+        walk_problem(w, node, "\"address\" and \"address6\" mean the same here; leave one out");
+    }
+    finish_cards(w, node, record);
+}
+
+/* clang-format off */
+#define AT(member) offsetof(struct reservation, member)
+
+#define COMMON_FIELDS                                             \
+    { .name = "hw-address", .read = settings_read_hw_address },   \
+    { .name = "hw-type", .read = settings_read_hw_type,           \
+      .offset = AT(hw_type) },                                    \
+    { .name = "duid", .read = settings_read_duid },               \
+    { .name = "remote-id", .read = settings_read_agent_id,        \
+      .offset = AT(remote_id) },                                  \
+    { .name = "interface-id", .read = settings_read_agent_id,     \
+      .offset = AT(interface_id) },                               \
+    { .name = "subscriber-id", .read = settings_read_agent_id,    \
+      .offset = AT(subscriber_id) },                              \
+    { .name = "relay-id", .read = settings_read_agent_id,         \
+      .offset = AT(relay_id) },                                   \
+    { .name = "address6", .read = settings_read_several,          \
+      .offset = AT(addresses6),                                   \
+      .count = AT(n_addresses6),                                  \
+      .detail = &settings_addresses6 },                           \
+    { .name = "prefixes", .read = settings_read_several,          \
+      .offset = AT(prefixes),                                     \
+      .count = AT(n_prefixes),                                    \
+      .detail = &settings_prefixes6 },                            \
+    { .name = "hostname", .read = settings_read_hostname,         \
+      .offset = AT(hostname) },                                   \
+    { .name = "classes", .read = settings_read_tags,              \
+      .offset = AT(classes) },                                    \
+    { .name = "comment", .read = settings_read_comment,           \
+      .offset = AT(comment) },                                    \
+    { .name = "tags", .read = settings_read_tags,                 \
+      .offset = AT(tags) }
+
+#define BOTH_FIELDS                                               \
+    COMMON_FIELDS,                                                \
+    { .name = "client-id", .read = settings_read_client_id },     \
+    { .name = "circuit-id", .read = settings_read_agent_id,       \
+      .offset = AT(circuit_id) },                                 \
+    { .name = "address", .read = walk_read_address,               \
+      .offset = AT(address) },                                    \
+    { .name = "options", .read = settings_read_shared_options,    \
+      .offset = AT(options) },                                    \
+    { .name = "options6", .read = settings_read_options6,         \
+      .offset = AT(options6) },                                   \
+    BOOT_FIELDS(struct reservation, boot)
+
+#define IPV6_FIELDS                                               \
+    COMMON_FIELDS,                                                \
+    { .name = "address", .read = settings_read_several,           \
+      .offset = AT(addresses6),                                   \
+      .count = AT(n_addresses6),                                  \
+      .detail = &settings_addresses6 },                           \
+    { .name = "options", .read = settings_read_options6,          \
+      .offset = AT(options6) }
+
+static const struct field reservation_fields[] = { BOTH_FIELDS };
+static const struct field reservation6_fields[] = { IPV6_FIELDS };
+
+static const struct field single_fields[] = {
+    BOTH_FIELDS,
+    { .name = "subnet",
+      .read = settings_read_prefix,
+      .offset = offsetof(struct single_reservation, subnet) },
+};
+
+static const struct field single6_fields[] = {
+    IPV6_FIELDS,
+    { .name = "options6", .read = settings_read_options6, .offset = AT(options6) },
+    { .name = "network", .read = walk_read_name, .offset = AT(network) },
+};
+/* clang-format on */
+
+static const struct single_reservation defaults = { .value = { .hw_type = HARDWARE_ETHERNET } };
+
+static void finish_single(struct walk *w, yaml_node_t *node, void *record)
+{
+    const struct single_reservation *r = record;
+    bool has_subnet = walk_find(w, node, "subnet") != NULL;
+
+    finish_reservation(w, node, record);
+    if (ip4_is_any(r->value.address) != has_subnet) {
+        walk_problem(
+            w,
+            node,
+            "%s",
+            has_subnet ? "the subnet follows from the address; leave one of the two keys out"
+                       : "a reservation without an address needs the key \"subnet\"");
+    }
+}
+
+const struct schema single_reservation_schema = {
+    .what = "a reservation",
+    SCHEMA_FIELDS(single_fields),
+    .size = sizeof(struct single_reservation),
+    .defaults = &defaults,
+    .finish = finish_single,
+};
+
+const struct schema single_reservation6_schema = {
+    .what = "an IPv6 reservation",
+    SCHEMA_FIELDS(single6_fields),
+    .size = sizeof(struct single_reservation),
+    .defaults = &defaults,
+    .finish = finish_reservation6,
+};
+
+const struct schema settings_reservation_schema = {
+    .what = "a reservation",
+    SCHEMA_FIELDS(reservation_fields),
+    .size = sizeof(struct reservation),
+    .n_max = RESERVATIONS_MAX,
+    .defaults = &defaults,
+    .finish = finish_reservation,
+};
+
+const struct schema settings_reservation6_schema = {
+    .what = "an IPv6 reservation",
+    SCHEMA_FIELDS(reservation6_fields),
+    .size = sizeof(struct reservation),
+    .n_max = RESERVATIONS_MAX,
+    .defaults = &defaults,
+    .finish = finish_reservation6,
+};

@@ -1,0 +1,419 @@
+#include "server/config/settings_schema6.h"
+
+#include <string.h>
+
+#include "base/err.h"
+#include "server/config/settings_condition.h"
+#include "server/config/settings_fields.h"
+#include "server/config/settings_options.h"
+#include "server/config/settings_reservation.h"
+#include "server/config/settings_values6.h"
+#include "storage/settings/network6.h"
+
+enum { LINK_LENGTH = 64 };
+
+static const char no_named_prefixes[] =
+    "this version has no named prefixes; write the prefix itself";
+static const char not_yet[] = "this version cannot do it; leave the key out";
+
+static const struct number_range any_octet = { 0, UINT8_MAX };
+static const struct number_range delegated_length = { DELEGATED_LENGTH_MIN, DELEGATED_LENGTH_MAX };
+static const struct number_range any_number = { 0, UINT32_MAX };
+static const struct number_range lease_count = { 1, 100000000 };
+
+/* clang-format off */
+#define SCOPE6_FIELDS(type, value_)                                                           \
+    { .name = "options", .read = settings_read_options6, .offset = offsetof(type, value_ options) }, \
+    TIMES_FIELDS_AT(type, value_ times.valid),                                                \
+    { .name = "preferred",                                                                    \
+      .read = settings_read_preferred,                                                        \
+      .offset = offsetof(type, value_ times.preferred) }
+
+static const struct field pool_fields[] = {
+    { .name = "range",
+      .read = settings_read_range6,
+      .offset = offsetof(struct pool6, range),
+      .is_required = true },
+    { .name = "exclude",
+      .read = settings_read_several,
+      .offset = offsetof(struct pool6, excludes),
+      .count = offsetof(struct pool6, n_excludes),
+      .detail = &settings_ranges6 },
+    { .name = "classes",
+      .read = settings_read_class_names,
+      .offset = offsetof(struct pool6, classes) },
+    SCOPE6_FIELDS(struct pool6, ),
+};
+/* clang-format on */
+
+static const struct pool6 pool_defaults = { .times.valid = TIMES_NONE };
+
+static const struct schema pool_schema = {
+    .what = "an IPv6 pool",
+    SCHEMA_FIELDS(pool_fields),
+    .size = sizeof(struct pool6),
+    .n_max = POOLS_MAX,
+    .defaults = &pool_defaults,
+};
+
+struct subnet6_record {
+    struct subnet6 value;
+    struct pool6 pool; /* the only one, of a subnet without `pools` */
+    unsigned n_reservations;
+    const struct reservation *reservations;
+};
+
+/* clang-format off */
+static const struct field subnet_fields[] = {
+    { .name = "subnet",
+      .read = settings_read_prefix6,
+      .offset = offsetof(struct subnet6_record, value.prefix),
+      .is_required = true },
+    { .name = "range",
+      .read = settings_read_range6,
+      .offset = offsetof(struct subnet6_record, pool.range) },
+    { .name = "exclude",
+      .read = settings_read_several,
+      .offset = offsetof(struct subnet6_record, pool.excludes),
+      .count = offsetof(struct subnet6_record, pool.n_excludes),
+      .detail = &settings_ranges6 },
+    { .name = "pools",
+      .read = walk_read_list,
+      .offset = offsetof(struct subnet6_record, value.pools),
+      .count = offsetof(struct subnet6_record, value.n_pools),
+      .detail = &pool_schema },
+    { .name = "reservations",
+      .read = walk_read_list,
+      .offset = offsetof(struct subnet6_record, reservations),
+      .count = offsetof(struct subnet6_record, n_reservations),
+      .detail = &settings_reservation6_schema },
+    SCOPE6_FIELDS(struct subnet6_record, value.),
+    { .name = "number", .detail = no_named_prefixes },
+    { .name = "retire", .detail = not_yet },
+};
+/* clang-format on */
+
+/* Makes a whole address of one like ::10. What does not fit into @s stays, for the check to tell. */
+static struct ip6 in_subnet(const struct subnet6 *s, struct ip6 written)
+{
+    struct ip6 a;
+
+    return subnet6_address_of(s, written, &a) ? a : written;
+}
+
+static struct ip6_range range_in_subnet(const struct subnet6 *s, struct ip6_range r)
+{
+    return (struct ip6_range){ in_subnet(s, r.first), in_subnet(s, r.last) };
+}
+
+static void place_pools(struct walk *w, struct subnet6 *s)
+{
+    struct pool6 *pools = arena_array(w->arena, s->n_pools, sizeof *pools);
+
+    for (unsigned i = 0; pools != NULL && i < s->n_pools; i++) {
+        const struct pool6 *read = &s->pools[i];
+        struct ip6_range *excludes = arena_array(w->arena, read->n_excludes, sizeof *excludes);
+
+        for (unsigned k = 0; excludes != NULL && k < read->n_excludes; k++) {
+            excludes[k] = range_in_subnet(s, read->excludes[k]);
+        }
+        pools[i] = *read;
+        pools[i].range = range_in_subnet(s, read->range);
+        pools[i].excludes = excludes;
+    }
+    s->pools = pools;
+}
+
+static void finish_subnet(struct walk *w, yaml_node_t *node, void *record)
+{
+    struct subnet6_record *r = record;
+    struct subnet6 *s = &r->value;
+    bool has_range = walk_find(w, node, "range") != NULL;
+
+    if (walk_find(w, node, "pools") == NULL) {
+        unsigned length = s->prefix.length > LINK_LENGTH ? s->prefix.length : LINK_LENGTH;
+
+        if (!has_range) {
+            r->pool.range = prefix6_range(prefix6_of(s->prefix.address, length));
+            r->pool.range.first = ip6_add(r->pool.range.first, 1); /* that is the routers' */
+        }
+        s->n_pools = 1;
+        s->pools = &r->pool;
+    } else if (has_range || walk_find(w, node, "exclude") != NULL) {
+        walk_problem(w, node, "with \"pools\", the keys \"range\" and \"exclude\" stand in a pool");
+    }
+    place_pools(w, s);
+}
+
+static const struct subnet6_record subnet_defaults = {
+    .value.times.valid = TIMES_NONE,
+    .pool.times.valid = TIMES_NONE,
+};
+
+static const struct schema subnet_schema = {
+    .what = "an IPv6 subnet",
+    SCHEMA_FIELDS(subnet_fields),
+    .size = sizeof(struct subnet6_record),
+    .n_max = SUBNETS6_MAX,
+    .defaults = &subnet_defaults,
+    .finish = finish_subnet,
+};
+
+WALK_READER(settings_read_excluded)
+{
+    ((struct delegation *)record)->has_exclude = true;
+    walk_read_number(w, value, f, record);
+}
+
+/* clang-format off */
+static const struct field delegation_fields[] = {
+    { .name = "prefix",
+      .read = settings_read_prefix6,
+      .offset = offsetof(struct delegation, prefix),
+      .is_required = true },
+    { .name = "length",
+      .read = settings_read_octet,
+      .offset = offsetof(struct delegation, length),
+      .detail = &delegated_length,
+      .is_required = true },
+    { .name = "exclude",
+      .read = settings_read_excluded,
+      .offset = offsetof(struct delegation, exclude),
+      .detail = &any_number },
+    { .name = "classes",
+      .read = settings_read_class_names,
+      .offset = offsetof(struct delegation, classes) },
+    SCOPE6_FIELDS(struct delegation, ),
+    { .name = "from", .detail = no_named_prefixes },
+};
+/* clang-format on */
+
+static const struct delegation delegation_defaults = { .times.valid = TIMES_NONE };
+
+static const struct schema delegation_schema = {
+    .what = "a delegation",
+    SCHEMA_FIELDS(delegation_fields),
+    .size = sizeof(struct delegation),
+    .n_max = POOLS_MAX,
+    .defaults = &delegation_defaults,
+};
+
+struct network6_record {
+    struct network6 value;
+    unsigned n_subnets;
+    const struct subnet6_record *subnets;
+};
+
+WALK_READER(settings_read_limits6)
+{
+    struct schema over = settings_limits_schema;
+
+    over.defaults = NULL;
+    walk_mapping(w, value, &over, walk_member(record, f->offset));
+}
+
+/* clang-format off */
+static const struct word routes_modes[] = {
+    { "no", ROUTES_NO },
+    { "kernel", ROUTES_KERNEL },
+    { .name = NULL },
+};
+
+#define AT(member) offsetof(struct network6_record, value.member)
+
+static const struct field network_fields[] = {
+    { .name = "subnets",
+      .read = walk_read_list,
+      .offset = offsetof(struct network6_record, subnets),
+      .count = offsetof(struct network6_record, n_subnets),
+      .detail = &subnet_schema },
+    { .name = "delegation",
+      .read = walk_read_list,
+      .offset = AT(delegations),
+      .count = AT(n_delegations),
+      .detail = &delegation_schema },
+    { .name = "reservations",
+      .read = walk_read_list,
+      .offset = AT(reservations),
+      .count = AT(n_reservations),
+      .detail = &settings_reservation6_schema },
+    { .name = "links",
+      .read = settings_read_several,
+      .offset = AT(links),
+      .count = AT(n_links),
+      .detail = &settings_places6 },
+    { .name = "interface-ids",
+      .read = settings_read_several,
+      .offset = AT(interface_ids),
+      .count = AT(n_interface_ids),
+      .detail = &settings_interface_ids },
+    { .name = "relays",
+      .read = settings_read_several,
+      .offset = AT(relays),
+      .count = AT(n_relays),
+      .detail = &settings_places6 },
+    SCOPE6_FIELDS(struct network6_record, value.),
+    { .name = "preference",
+      .read = settings_read_octet,
+      .offset = AT(preference),
+      .detail = &any_octet },
+    { .name = "rapid-commit", .read = walk_read_bool, .offset = AT(rapid_commit) },
+    { .name = "authoritative", .read = walk_read_bool, .offset = AT(is_authoritative) },
+    { .name = "on-move",
+      .read = walk_read_word,
+      .offset = AT(on_move),
+      .detail = settings_on_move_words },
+    { .name = "routes", .read = walk_read_word, .offset = AT(routes), .detail = routes_modes },
+    { .name = "max-leases",
+      .read = walk_read_number,
+      .offset = AT(max_leases),
+      .detail = &lease_count },
+    { .name = "service-address", .read = settings_read_address6, .offset = AT(service_address) },
+    { .name = "match-duid", .read = settings_read_not, .offset = AT(ignores_duid) },
+    { .name = "limits", .read = settings_read_limits6, .offset = AT(limits) },
+    { .name = "reconfigure", .detail = not_yet },
+    { .name = "registration", .detail = not_yet },
+};
+
+#undef AT
+/* clang-format on */
+
+/* Makes @r, which stands in the subnet @s, a reservation of the network. */
+static struct reservation lifted(struct walk *w, const struct subnet6 *s, struct reservation r)
+{
+    struct prefix6 *addresses = arena_array(w->arena, r.n_addresses6, sizeof *addresses);
+
+    for (unsigned i = 0; addresses != NULL && i < r.n_addresses6; i++) {
+        addresses[i] = prefix6_of(in_subnet(s, r.addresses6[i].address), IP6_BITS);
+    }
+    r.addresses6 = addresses;
+    return r;
+}
+
+/* Puts the reservations of the subnets behind those of the network, as settings_place() knows. */
+static void finish_network(struct walk *w, yaml_node_t *node, void *record)
+{
+    struct network6_record *r = record;
+    struct network6 *n = &r->value;
+    struct subnet6 *subnets = arena_array(w->arena, r->n_subnets, sizeof *subnets);
+    size_t n_all = n->n_reservations;
+
+    (void)node;
+    for (unsigned i = 0; subnets != NULL && i < r->n_subnets; i++) {
+        subnets[n->n_subnets++] = r->subnets[i].value;
+        n_all += r->subnets[i].n_reservations;
+    }
+    n->subnets = subnets;
+
+    struct reservation *all =
+        n_all == n->n_reservations ? NULL : arena_array(w->arena, n_all, sizeof *all);
+
+    if (all == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < n->n_reservations; i++) {
+        all[i] = n->reservations[i];
+    }
+    for (const struct subnet6_record *s = r->subnets; s < r->subnets + r->n_subnets; s++) {
+        for (unsigned i = 0; i < s->n_reservations; i++) {
+            all[n->n_reservations++] = lifted(w, &s->value, s->reservations[i]);
+        }
+    }
+    n->reservations = all;
+}
+
+const struct schema settings_ipv6_schema = {
+    .what = "ipv6",
+    SCHEMA_FIELDS(network_fields),
+    .size = sizeof(struct network6_record),
+    .finish = finish_network,
+};
+
+WALK_READER(settings_skip_ipv6)
+{
+    (void)w;
+    (void)value;
+    (void)f;
+    (void)record;
+}
+
+void settings_read_ipv6(struct walk *w, yaml_node_t *node, struct network *n)
+{
+    yaml_node_t *block = walk_find(w, node, "ipv6");
+    struct network6_record r = {
+        .value = {
+            .is_on = true,
+            .times.valid = TIMES_NONE,
+            .rapid_commit = n->rapid_commit,
+            .max_leases = LEASES6_DEFAULT,
+            .limits = n->limits,
+            .is_authoritative = n->authoritative != AUTHORITATIVE_NO,
+            .on_move = n->on_move,
+        },
+    };
+
+    if (block != NULL) {
+        walk_mapping(w, block, &settings_ipv6_schema, &r);
+        n->ipv6 = r.value;
+    }
+    settings_add_shared_options(w, node, block == NULL ? NULL : &n->ipv6.options);
+}
+
+static void inherit(struct times6 *t, const struct times6 *outer)
+{
+    times_inherit(&t->valid, &outer->valid);
+    if (t->preferred.time.value == 0 && t->preferred.permille == 0) {
+        t->preferred = outer->preferred;
+    }
+}
+
+static void complete(struct times6 *t, const struct times6 *outer)
+{
+    inherit(t, outer);
+    times_complete(&t->valid);
+}
+
+int settings_inherit_times6(struct network6 *n, const struct times6 *outer, struct arena *arena)
+{
+    struct subnet6 *subnets = arena_array(arena, n->n_subnets, sizeof *subnets);
+    struct delegation *delegations = arena_array(arena, n->n_delegations, sizeof *delegations);
+
+    inherit(&n->times, outer);
+    for (unsigned i = 0; subnets != NULL && i < n->n_subnets; i++) {
+        struct pool6 *pools = arena_array(arena, n->subnets[i].n_pools, sizeof *pools);
+
+        subnets[i] = n->subnets[i];
+        inherit(&subnets[i].times, &n->times);
+        for (unsigned k = 0; pools != NULL && k < subnets[i].n_pools; k++) {
+            pools[k] = subnets[i].pools[k];
+            complete(&pools[k].times, &subnets[i].times);
+        }
+        subnets[i].pools = pools;
+        times_complete(&subnets[i].times.valid);
+    }
+    for (unsigned i = 0; delegations != NULL && i < n->n_delegations; i++) {
+        delegations[i] = n->delegations[i];
+        complete(&delegations[i].times, &n->times);
+    }
+    times_complete(&n->times.valid);
+    n->subnets = subnets;
+    n->delegations = delegations;
+    return arena->is_exhausted ? ERR_NOMEM : 0;
+}
+
+/* clang-format off */
+static const struct field leasequery_fields[] = {
+    { .name = "from",
+      .read = settings_read_several,
+      .offset = offsetof(struct leasequery_record, from),
+      .count = offsetof(struct leasequery_record, n_from),
+      .detail = &settings_places6,
+      .is_required = true },
+};
+/* clang-format on */
+
+const struct schema settings_leasequery_schema = {
+    .what = "leasequery",
+    SCHEMA_FIELDS(leasequery_fields),
+    .size = sizeof(struct leasequery_record),
+};

@@ -1,0 +1,177 @@
+#include "server/config/settings_values6.h"
+
+#include <string.h>
+
+#include "proto/dhcp6/duid.h"
+#include "server/config/settings_values.h"
+#include "server/config/values.h"
+
+static bool read_address(
+    struct walk *w, const yaml_node_t *value, const char *expected, struct ip6 *ret_address)
+{
+    const char *text = walk_text(w, value, expected);
+
+    if (text != NULL && (!ip6_parse(text, ret_address) || ip6_is_any(*ret_address))) {
+        walk_not(w, value, "an address", expected);
+        return false;
+    }
+    return text != NULL;
+}
+
+WALK_READER(settings_read_address6)
+{
+    (void)read_address(
+        w, value, "an IPv6 address like \"2001:db8::10\"", walk_member(record, f->offset));
+}
+
+static WALK_READER(read_reserved)
+{
+    static const char expected[] =
+        "an IPv6 address like \"2001:db8::10\", or \"::10\" for that host in each subnet";
+    struct prefix6 *p = walk_member(record, f->offset);
+
+    p->length = read_address(w, value, expected, &p->address) ? IP6_BITS : 0;
+}
+
+WALK_READER(settings_read_prefix6)
+{
+    static const char expected[] =
+        "a prefix like \"2001:db8:1::/64\", with zeroes after its length";
+    const char *text = walk_text(w, value, expected);
+    struct prefix6 prefix = { .length = 0 };
+
+    if (text == NULL) {
+        return;
+    }
+    if (prefix6_parse(text, &prefix)) {
+        memcpy(walk_member(record, f->offset), &prefix, sizeof prefix);
+    } else if (text[0] >= 'a' && values_is_name(text)) {
+        walk_not(w, value, "a prefix, and this version has no named prefixes", expected);
+    } else {
+        walk_not(w, value, "an IPv6 prefix", expected);
+    }
+}
+
+static WALK_READER(read_place)
+{
+    static const char expected[] = "an IPv6 address, or a prefix like \"2001:db8::/48\"";
+    const char *text = walk_text(w, value, expected);
+
+    if (text != NULL && !prefix6_parse_short(text, walk_member(record, f->offset))) {
+        walk_not(w, value, "an IPv6 address or prefix", expected);
+    }
+}
+
+WALK_READER(settings_read_range6)
+{
+    static const char expected[] =
+        "a first and a last address like \"::1000-::1fff\", a prefix, or one address";
+    const char *text = walk_text(w, value, expected);
+    struct ip6_range *range = walk_member(record, f->offset);
+    struct prefix6 prefix;
+
+    if (text == NULL || ip6_range_parse(text, range)) {
+        return;
+    }
+    if (prefix6_parse_short(text, &prefix)) {
+        *range = prefix6_range(prefix);
+    } else {
+        walk_not(w, value, "a range of IPv6 addresses", expected);
+    }
+}
+
+WALK_READER(settings_read_preferred)
+{
+    struct lease_moment *moment = walk_member(record, f->offset);
+    const char *text =
+        value->type == YAML_SCALAR_NODE ? (const char *)value->data.scalar.value : "";
+
+    if (strcmp(text, "100%") == 0 || strcmp(text, "infinite") == 0) {
+        *moment = (struct lease_moment){ .permille = 1000 };
+    } else {
+        settings_read_moment(w, value, f, record);
+    }
+}
+
+WALK_READER(settings_read_octet)
+{
+    const struct field as_number = { .name = f->name, .detail = f->detail };
+    uint8_t *octet = walk_member(record, f->offset);
+    uint32_t number = *octet;
+
+    walk_read_number(w, value, &as_number, &number);
+    *octet = (uint8_t)number;
+}
+
+WALK_READER(settings_read_not)
+{
+    bool *is_not = walk_member(record, f->offset);
+
+    walk_read_bool(w, value, f, record);
+    *is_not = !*is_not;
+}
+
+WALK_READER(settings_read_server_duid)
+{
+    static const char expected[] = "3 to 130 octets in hex, like \"00:03:00:01:02:00:00:00:00:01\"";
+    const char *text = walk_text(w, value, expected);
+    struct bytes *to = walk_member(record, f->offset);
+    struct duid duid;
+
+    if (text != NULL && duid_parse(text, &duid)) {
+        *to = arena_copy(w->arena, duid_bytes(&duid));
+    } else if (text != NULL) {
+        walk_not(w, value, "a DUID", expected);
+    }
+}
+
+const struct several settings_addresses6 = { read_reserved, sizeof(struct prefix6), RESERVED6_MAX };
+const struct several settings_prefixes6 = { settings_read_prefix6,
+                                            sizeof(struct prefix6),
+                                            RESERVED6_MAX };
+const struct several settings_places6 = { read_place, sizeof(struct prefix6), PREFIX_LIST_MAX };
+const struct several settings_ranges6 = { settings_read_range6,
+                                          sizeof(struct ip6_range),
+                                          EXCLUDES_MAX };
+const struct several settings_duids = { settings_read_server_duid,
+                                        sizeof(struct bytes),
+                                        FORMER_DUIDS_MAX };
+const struct several settings_interface_ids = { settings_read_agent_id,
+                                                sizeof(struct bytes),
+                                                PREFIX_LIST_MAX };
+
+WALK_READER(settings_read_several)
+{
+    const struct several *kind = f->detail;
+    const struct field item = { .name = f->name };
+    bool is_list = value->type == YAML_SEQUENCE_NODE;
+    size_t n =
+        is_list ? (size_t)(value->data.sequence.items.top - value->data.sequence.items.start) : 1;
+    unsigned n_read = 0;
+
+    if (n > kind->max) {
+        walk_problem(w, value, "%s: %zu values; at most %u are possible", f->name, n, kind->max);
+        return;
+    }
+
+    uint8_t *items = arena_array(w->arena, n, kind->size);
+
+    for (size_t i = 0; items != NULL && i < n; i++) {
+        unsigned n_before = w->problems->n;
+
+        kind->read(
+            w, is_list ? walk_item(w, value, (int)i) : value, &item, items + n_read * kind->size);
+        n_read += w->problems->n == n_before;
+    }
+    memcpy(walk_member(record, f->offset), &items, sizeof items);
+    memcpy(walk_member(record, f->count), &n_read, sizeof n_read);
+}
+
+bool settings_is_address6(const struct walk *w, yaml_node_t *node)
+{
+    yaml_node_t *first = walk_item(w, node, 0) != NULL ? walk_item(w, node, 0) : node;
+    struct ip6 a;
+
+    return first != NULL && first->type == YAML_SCALAR_NODE &&
+           ip6_parse((const char *)first->data.scalar.value, &a);
+}

@@ -1,0 +1,39 @@
+#ifndef CONFIG_SETTINGS_VALUES6_H
+#define CONFIG_SETTINGS_VALUES6_H
+
+#include "proto/settings.h"
+#include "server/config/walk.h"
+
+/* Settings values6 - readers of the values that IPv6 has in network.yaml */
+
+WALK_READER(settings_read_address6);    /* struct ip6, not :: */
+WALK_READER(settings_read_prefix6);     /* struct prefix6 */
+WALK_READER(settings_read_range6);      /* struct ip6_range, perhaps like ::1000-::1fff */
+WALK_READER(settings_read_preferred);   /* struct lease_moment */
+WALK_READER(settings_read_octet);       /* uint8_t; struct number_range */
+WALK_READER(settings_read_not);         /* bool: the opposite of what is said */
+WALK_READER(settings_read_server_duid); /* struct bytes */
+
+/*
+ * Reads one value or a list of them: a pointer, and an unsigned at `count`. `detail` is one of the
+ * kinds below.
+ */
+WALK_READER(settings_read_several);
+
+struct several {
+    WALK_READER((*read));
+    size_t size;
+    unsigned max;
+};
+
+extern const struct several settings_addresses6;    /* struct prefix6 of length 128 */
+extern const struct several settings_prefixes6;     /* struct prefix6 of a reservation */
+extern const struct several settings_places6;       /* struct prefix6; an address has length 128 */
+extern const struct several settings_ranges6;       /* struct ip6_range */
+extern const struct several settings_duids;         /* struct bytes */
+extern const struct several settings_interface_ids; /* struct bytes */
+
+/* True when @node is a text with an IPv6 address, or a list that begins with one. */
+bool settings_is_address6(const struct walk *w, yaml_node_t *node);
+
+#endif
