@@ -6,6 +6,8 @@
 #include "base/bytes.h"
 #include "base/instant.h"
 #include "base/ip4.h"
+#include "base/ip6.h"
+#include "proto/dhcp6/duid_size.h"
 #include "proto/lease_said.h"
 
 /*
@@ -41,6 +43,14 @@ enum {
     NAME_ADDRESSES_MAX = 16, /* under one name */
     NAMES_DONE_MAX = 600,    /* rows in one NamesDone that are done, */
     NAMES_UNDONE_MAX = 128,  /* and of each other outcome */
+};
+
+enum {
+    ITEMS6_MAX = 16,       /* leases in one Bind6, Release6 or Decline6 */
+    EXPIRE6_MAX = 224,     /* in one Expire6 */
+    RELAY_KEPT_MAX = 1024, /* octets that a lease keeps of what relays have said */
+    RELAY_ID_MAX = 255,    /* of one of the ids in there */
+    ADDRESS_KEY_SIZE = 32,
 };
 
 #define IMPORT_INSTANT_MAX_MS INT64_C(253402300799999) /* the end of the year 9999 */
@@ -126,6 +136,12 @@ struct packed_label label_pack(struct bytes label);
 /* Writes the letters into @room, and lends them; empty: there is no label. */
 struct bytes label_unpack(const struct packed_label *p, uint8_t room[NAME_LABEL_MAX]);
 
+/* The outcomes of the items of a command: an octet for each, four to a number. */
+struct item_outcomes {
+    unsigned n; /* numbers; 0: the command as a whole was refused */
+    uint32_t at[ITEMS6_MAX / 4];
+};
+
 /* The answer to one command. TIMEOUT and OVERLOADED are local and never in the log. */
 struct result {
     enum outcome outcome;
@@ -134,6 +150,21 @@ struct result {
     struct instant expires_at; /* Bind DONE: the promise */
     struct instant held_until; /* Bind DONE */
     struct packed_label name;  /* Bind DONE: what the lease is called in DNS */
+    /* Bind6, Release6 and Decline6 are DONE when one item is. Else they have the first one's. */
+    struct item_outcomes items;
+    struct instant bound_at; /* Bind6 DONE: each item's `lease` counts from here at least */
 };
+
+/* Returns what became of item @i. */
+enum outcome result_of_item(const struct result *r, unsigned i);
+
+/* Notes it, and what follows for the whole command. Items are noted in their order. */
+void result_set_item(struct result *r, unsigned i, enum outcome outcome);
+
+/* Lends the prefixes of @c. */
+const struct prefix6 *expire6_prefixes(const struct expire6_command *c, unsigned *ret_n);
+
+/* Returns "link", "relay" or "duid"; NULL for none. */
+const char *hw_source_name(enum hw_source source);
 
 #endif

@@ -95,6 +95,74 @@ static bool take_name_is_sound(const void *record)
     return true;
 }
 
+static bool is_leased(struct prefix6 p)
+{
+    return prefix6_is_valid(p) && !ip6_is_any(p.address);
+}
+
+static bool bind6_is_sound(const void *record)
+{
+    const struct bind6_command *c = record;
+
+    for (unsigned i = 0; i < c->n_items; i++) {
+        if (!is_leased(c->items[i].prefix) || c->items[i].lease.value > c->items[i].hold.value) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool are_leased(const struct named_lease6 *items, unsigned n)
+{
+    for (unsigned i = 0; i < n; i++) {
+        if (!is_leased(items[i].prefix)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool release6_is_sound(const void *record)
+{
+    const struct release6_command *c = record;
+
+    return are_leased(c->items, c->n_items);
+}
+
+static bool decline6_is_sound(const void *record)
+{
+    const struct decline6_command *c = record;
+
+    return are_leased(c->items, c->n_items);
+}
+
+static bool expire6_is_sound(const void *record)
+{
+    const struct expire6_command *c = record;
+    unsigned n = 0;
+    const struct prefix6 *prefixes = expire6_prefixes(c, &n);
+
+    for (unsigned i = 0; i < n; i++) {
+        if (!is_leased(prefixes[i])) {
+            return false;
+        }
+    }
+    return c->prefixes.n == n * sizeof *prefixes;
+}
+
+static bool revoke_lease6_is_sound(const void *record)
+{
+    return is_leased(((const struct revoke_lease6_command *)record)->prefix);
+}
+
+static bool import_lease6_is_sound(const void *record)
+{
+    const struct import_lease6_command *c = record;
+
+    return is_leased(c->prefix) &&
+           (c->expires_at.ms <= IMPORT_INSTANT_MAX_MS || instant_is_never(c->expires_at));
+}
+
 static bool batch_is_sound(const void *record)
 {
     const struct batch *b = record;

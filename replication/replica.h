@@ -66,6 +66,8 @@ struct replica_port {
     struct instant (*wall)(void *data);
     /* Returns whether the wall clock follows a time server. NULL: never. */
     bool (*has_time_server)(void *data);
+    /* Fills @out with random octets; false: not now. NULL: the kernel does. */
+    bool (*draw)(void *data, uint8_t *out, size_t n);
     /* Sends a status, forward or results message to @node; may lose it. Copies what it needs. */
     void (*send)(void *data, uint32_t node, const struct peer_message *message);
     /* Fills in this node's own networks for its status messages. Returns how many. */

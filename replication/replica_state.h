@@ -65,8 +65,9 @@ struct role {
 struct upkeep {
     bool has_served; /* since the start */
     struct instant starting_until;
-    struct proposal expire, node, prune, names;
-    bool is_expire_busy, is_node_busy, is_prune_busy, is_names_busy;
+    struct proposal expire, expire6, identity, node, prune, names;
+    bool is_expire_busy, is_expire6_busy, is_identity_busy;
+    bool is_node_busy, is_prune_busy, is_names_busy;
     struct instant node_not_before, prune_not_before;
     bool is_leader_new; /* since the last command of this node came back */
     struct instant status_due;

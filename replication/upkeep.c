@@ -1,9 +1,12 @@
+#include <sys/random.h>
+
 #include "base/err.h"
 #include "base/event.h"
 #include "base/hash.h"
 #include "base/log.h"
 #include "replication/raft/long_log.h"
 #include "replication/replica_state.h"
+#include "storage/store6.h"
 #include "storage/store_names.h"
 
 /*
@@ -246,6 +249,56 @@ static void expire(struct replica *r)
         c.expire.n > 0 && proposer_add(r, &r->upkeep.expire, &c, UPKEEP_TIMEOUT_MS) == 0;
 }
 
+static void expire6_done(struct proposal *p, const struct result *result)
+{
+    struct replica *r = p->data;
+
+    (void)result;
+    r->upkeep.is_expire6_busy = false;
+}
+
+static void expire6(struct replica *r)
+{
+    struct prefix6 at[EXPIRE6_MAX];
+    struct command c = { .kind = COMMAND_EXPIRE6 };
+
+    if (!replica_is_ready_leader(r) || r->upkeep.is_expire6_busy ||
+        lease6_table_count(store6_leases(r->store)) == 0 || !r->port.has_space(r->port.data)) {
+        return;
+    }
+    c.expire6.prefixes = bytes_of(at, store6_expired(r->store, upkeep_stamp(r), at) * sizeof *at);
+    r->upkeep.is_expire6_busy =
+        c.expire6.prefixes.n > 0 && proposer_add(r, &r->upkeep.expire6, &c, UPKEEP_TIMEOUT_MS) == 0;
+}
+
+static void identity_done(struct proposal *p, const struct result *result)
+{
+    struct replica *r = p->data;
+
+    (void)result;
+    r->upkeep.is_identity_busy = false;
+}
+
+/* Draws the server DUID and the address key when the settings first have IPv6. */
+static void draw_identity(struct replica *r)
+{
+    uint8_t drawn[DUID_UUID_SIZE + ADDRESS_KEY_SIZE];
+    struct command c = { .kind = COMMAND_PUT_IDENTITY };
+    struct duid duid;
+
+    if (!store6_lacks_identity(r->store) || !replica_is_ready_leader(r) ||
+        r->upkeep.is_identity_busy ||
+        !(r->port.draw != NULL
+              ? r->port.draw(r->port.data, drawn, sizeof drawn)
+              : getrandom(drawn, sizeof drawn, GRND_NONBLOCK) == (ssize_t)sizeof drawn)) {
+        return;
+    }
+    duid = duid_of_random(drawn);
+    c.put_identity.server_duid = duid_bytes(&duid);
+    c.put_identity.address_key = bytes_of(drawn + DUID_UUID_SIZE, ADDRESS_KEY_SIZE);
+    r->upkeep.is_identity_busy = proposer_add(r, &r->upkeep.identity, &c, UPKEEP_TIMEOUT_MS) == 0;
+}
+
 static void names_done(struct proposal *p, const struct result *result)
 {
     struct replica *r = p->data;
@@ -393,6 +446,8 @@ static void compare_digest(struct replica *r, struct member *m)
 void upkeep_init(struct replica *r)
 {
     r->upkeep.expire = (struct proposal){ .done = expire_done, .data = r };
+    r->upkeep.expire6 = (struct proposal){ .done = expire6_done, .data = r };
+    r->upkeep.identity = (struct proposal){ .done = identity_done, .data = r };
     r->upkeep.node = (struct proposal){ .done = node_done, .data = r };
     r->upkeep.prune = (struct proposal){ .done = prune_done, .data = r };
     r->upkeep.names = (struct proposal){ .done = names_done, .data = r };
@@ -424,6 +479,8 @@ void upkeep_tick(struct replica *r)
     succession_tick(r, now);
     membership_tick(r, now);
     expire(r);
+    expire6(r);
+    draw_identity(r);
     name_leases(r);
     prune(r);
     if (store_count_leases(r->store) != 0) {

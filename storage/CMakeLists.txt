@@ -1,4 +1,5 @@
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
+pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 
 # The lease rules and the settings in force: pure, without SQLite.
 add_library(lease STATIC
@@ -17,6 +18,12 @@ add_library(lease STATIC
   lease/tally.c
   lease/tenure.c
   lease/transition.c
+  lease6/choose.c
+  lease6/judge.c
+  lease6/lease.c
+  lease6/table.c
+  lease6/transition.c
+  lease6/tree.c
   names/owners.c
   names/row.c
   names/table.c
@@ -43,9 +50,7 @@ add_library(lease STATIC
   settings/service_check.c
   settings/settings_check.c
   settings/subnet_check.c)
-target_link_libraries(lease PUBLIC codec dhcp dhcp6 base PRIVATE flags PkgConfig::ZSTD)
-
-pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
+target_link_libraries(lease PUBLIC codec dhcp dhcp6 base PRIVATE flags PkgConfig::ZSTD PkgConfig::CRYPTO)
 
 add_library(dhcid STATIC names/dhcid.c)
 target_link_libraries(dhcid PUBLIC lease PRIVATE flags PkgConfig::CRYPTO)
@@ -54,7 +59,7 @@ pkg_check_modules(SQLITE REQUIRED IMPORTED_TARGET sqlite3)
 
 # The schema becomes part of the program: the numbered files in their order, then the views.
 file(GLOB schema_files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/db/schema/[0-9]*.sql)
-list(APPEND schema_files ${CMAKE_CURRENT_SOURCE_DIR}/db/schema/views.sql)
+list(APPEND schema_files ${CMAKE_CURRENT_SOURCE_DIR}/db/schema/views.sql ${CMAKE_CURRENT_SOURCE_DIR}/db/schema/views6.sql)
 add_custom_command(
   OUTPUT schema.c
   COMMAND ${CMAKE_COMMAND} -D OUT=schema.c -D HEADER=storage/db/schema.h -D LIST=schema_files -D COUNT=schema_n_files
@@ -74,12 +79,14 @@ add_library(store STATIC
   db/lease_store.c
   db/lock_holder.c
   db/migrate.c
+  db/place6_store.c
   db/query.c
   db/query_heap.c
   db/settings_store.c
   db/wal_length.c
   db/write_lock.c
   state/apply.c
+  state/apply6.c
   state/apply_client.c
   state/apply_event.c
   state/apply_level.c
@@ -104,10 +111,12 @@ add_library(store STATIC
   state/rows.c
   state/snapshot.c
   state/state.c
+  state/state6.c
   state/thin.c
   state/wall.c
   state/wall_state.c
   store.c
+  store6.c
   ${CMAKE_CURRENT_BINARY_DIR}/schema.c)
 target_link_libraries(store
   PUBLIC lease

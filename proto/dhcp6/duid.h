@@ -3,6 +3,7 @@
 
 #include "base/bytes.h"
 #include "proto/dhcp/message.h"
+#include "proto/dhcp6/duid_size.h"
 
 /*
  * Duid - what a client or a server of DHCPv6 is known by (RFC 9915 11)
@@ -10,8 +11,6 @@
  * It is compared as a whole, with bytes_equal(), whatever its type says.
  */
 enum {
-    DUID_MIN = 3, /* its type, and one octet more */
-    DUID_MAX = 130,
     DUID_TEXT_MAX = DUID_MAX * 3, /* "00:03:aa" and a NUL */
     DUID_UUID_SIZE = 16,
 };

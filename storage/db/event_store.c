@@ -4,27 +4,25 @@
 #include "base/err.h"
 #include "storage/db/lease_store.h"
 
-static void bind_no_lease(struct db *db)
+static void bind_no_lease(struct db *db, struct bytes fields)
 {
-    for (int at = 5; at <= 14; at++) {
+    for (int at = 7; at <= 14; at++) {
         db_bind_null(db, STATEMENT_EVENT_PUT, at);
     }
+    db_bind_text(db, STATEMENT_EVENT_PUT, 15, fields);
+    db_bind_null(db, STATEMENT_EVENT_PUT, 16);
 }
 
-static void bind_lease(struct db *db, const struct lease *l)
+static void bind_lease(struct db *db, const struct event_row *row)
 {
     enum db_statement s = STATEMENT_EVENT_PUT;
+    const struct tenant tenant = lease_store_tenant(row->lease, row->lease6);
 
-    db_bind_integer(db, s, 5, l->address.value);
-    db_bind_integer(db, s, 6, l->subnet_id);
-    db_bind_blob(db, s, 7, l->client_key);
-    db_bind_integer(db, s, 8, l->hw_type);
-    db_bind_blob(db, s, 9, l->hw_address);
-    db_bind_optional(db, s, 10, l->hostname);
-    db_bind_optional(db, s, 11, lease_store_circuit_id(l));
-    db_bind_optional(db, s, 12, lease_store_remote_id(l));
-    db_bind_integer(db, s, 13, l->started_at.ms);
-    db_bind_instant(db, s, 14, l->expires_at);
+    lease_store_bind_tenant(db, s, 7, &tenant);
+    db_bind_integer(db, s, 13, tenant.tenure->started_at.ms);
+    db_bind_instant(db, s, 14, tenant.tenure->expires_at);
+    db_bind_null(db, s, 15);
+    db_bind_optional(db, s, 16, tenant.client_hostname);
 }
 
 int event_store_put(struct db *db, const struct event_row *row)
@@ -35,16 +33,19 @@ int event_store_put(struct db *db, const struct event_row *row)
     db_bind_integer(db, s, 2, row->at.ms);
     db_bind_text(db, s, 3, row->kind);
     db_bind_integer(db, s, 4, row->node);
-    if (row->lease == NULL) {
-        bind_no_lease(db);
-        db_bind_text(db, s, 15, row->fields);
+    if (row->lease != NULL) {
+        db_bind_integer(db, s, 5, row->lease->address.value);
+        db_bind_integer(db, s, 6, row->lease->subnet_id);
     } else {
-        bind_lease(db, row->lease);
-        db_bind_null(db, s, 15);
+        db_bind_null(db, s, 5);
+        db_bind_null(db, s, 6);
     }
-    db_bind_optional(
-        db, s, 16, row->lease == NULL ? bytes_of(NULL, 0) : row->lease->client_hostname);
-    return db_run(db, s);
+    if (row->lease != NULL || row->lease6 != NULL) {
+        bind_lease(db, row);
+    } else {
+        bind_no_lease(db, row->fields);
+    }
+    return lease_store_run_with(db, s, row->lease6);
 }
 
 int event_store_knows(struct db *db, const struct event_row *row, bool *ret_known)

@@ -4,6 +4,7 @@
 #include "proto/command.h"
 #include "storage/db/db.h"
 #include "storage/lease/lease.h"
+#include "storage/lease6/lease.h"
 
 /*
  * Event store - the events that operators are told, and how far the hooks are; for storage/ alone
@@ -18,8 +19,9 @@ struct event_row {
     struct instant at;
     struct bytes kind;
     uint32_t node;             /* that told it */
-    const struct lease *lease; /* NULL: it is about no lease */
-    struct bytes fields;       /* of one that is about no lease */
+    const struct lease *lease; /* one of the two, or none: it is about no lease */
+    const struct lease6 *lease6;
+    struct bytes fields; /* of one that is about no lease */
 };
 
 /* Adds a row. Returns 0 or ERR_*. */

@@ -111,24 +111,78 @@ int64_t lease_store_slot(struct db *db)
         db, STATEMENT_LEASE_LOAD, db_column_count(db, STATEMENT_LEASE_LOAD) - 1);
 }
 
+struct tenant lease_store_tenant(const struct lease *l, const struct lease6 *l6)
+{
+    enum { ENTERPRISE = 4 }; /* octets with which a remote id begins (RFC 4649 3) */
+
+    if (l != NULL) {
+        return (struct tenant){
+            .client_key = l->client_key,
+            .hw_type = l->hw_type,
+            .hw_address = l->hw_address,
+            .hostname = l->hostname,
+            .circuit_id = lease_store_circuit_id(l),
+            .remote_id = lease_store_remote_id(l),
+            .client_hostname = l->client_hostname,
+            .tenure = &l->tenure,
+        };
+    }
+
+    const struct bytes remote = l6->client.remote_id;
+
+    return (struct tenant){
+        .client_key = l6->client.duid,
+        .hw_type = l6->client.hw_type,
+        .hw_address = l6->client.hw_address,
+        .hostname = l6->hostname,
+        .circuit_id = l6->client.interface_id,
+        .remote_id = remote.n > ENTERPRISE ? bytes_slice(remote, ENTERPRISE, remote.n - ENTERPRISE)
+                                           : bytes_of(NULL, 0),
+        .client_hostname = l6->client_hostname,
+        .tenure = &l6->tenure,
+    };
+}
+
+void lease_store_bind_tenant(struct db *db, enum db_statement s, int at, const struct tenant *t)
+{
+    db_bind_blob(db, s, at, t->client_key);
+    db_bind_integer(db, s, at + 1, t->hw_type);
+    db_bind_blob(db, s, at + 2, t->hw_address);
+    db_bind_optional(db, s, at + 3, t->hostname);
+    db_bind_optional(db, s, at + 4, t->circuit_id);
+    db_bind_optional(db, s, at + 5, t->remote_id);
+}
+
+int lease_store_run_with(struct db *db, enum db_statement s, const struct lease6 *l6)
+{
+    const int at = db_parameter_count(db, s) - LEASE6_COLUMNS + 1;
+    char text[IP6_TEXT_MAX];
+
+    for (int i = 0; l6 == NULL && i < LEASE6_COLUMNS; i++) {
+        db_bind_null(db, s, at + i);
+    }
+    if (l6 != NULL) {
+        db_bind_text(db, s, at, bytes_of_text(ip6_format(l6->prefix.address, text)));
+        db_bind_integer(db, s, at + 1, l6->prefix.length);
+        db_bind_integer(db, s, at + 2, l6->iaid);
+        db_bind_text(db, s, at + 3, l6->network);
+    }
+    return db_run(db, s);
+}
+
 int lease_store_put_history(struct db *db, const struct ended_tenancy *t)
 {
     enum db_statement s = STATEMENT_HISTORY_PUT;
-    const struct lease *l = t->lease;
+    const struct tenant tenant = lease_store_tenant(t->lease, t->lease6);
 
     require(t->end != TENANCY_GOES_ON && !instant_is_never(t->at));
     db_bind_integer(db, s, 1, (int64_t)t->number);
-    db_bind_integer(db, s, 2, l->address.value);
-    db_bind_blob(db, s, 3, l->client_key);
-    db_bind_integer(db, s, 4, l->hw_type);
-    db_bind_blob(db, s, 5, l->hw_address);
-    db_bind_optional(db, s, 6, l->hostname);
-    db_bind_optional(db, s, 7, lease_store_circuit_id(l));
-    db_bind_optional(db, s, 8, lease_store_remote_id(l));
-    db_bind_integer(db, s, 9, l->node);
-    db_bind_integer(db, s, 10, l->started_at.ms);
-    db_bind_integer(db, s, 11, l->renewed_at.ms);
+    db_bind_integer(db, s, 2, t->lease == NULL ? 0 : t->lease->address.value);
+    lease_store_bind_tenant(db, s, 3, &tenant);
+    db_bind_integer(db, s, 9, tenant.tenure->node);
+    db_bind_integer(db, s, 10, tenant.tenure->started_at.ms);
+    db_bind_integer(db, s, 11, tenant.tenure->renewed_at.ms);
     db_bind_integer(db, s, 12, t->at.ms);
     db_bind_text(db, s, 13, bytes_of_text(tenancy_end_name(t->end)));
-    return db_run(db, s);
+    return lease_store_run_with(db, s, t->lease6);
 }

@@ -7,12 +7,12 @@
 
 enum {
     FIRST_VERSION = 15, /* that of the first release, and of the first file */
+    VIEW_FILES = 2,     /* the last ones */
 };
 
-/* The last of the files holds the views. */
 static unsigned n_steps(void)
 {
-    return schema_n_files - 1;
+    return schema_n_files - VIEW_FILES;
 }
 
 static unsigned latest(void)

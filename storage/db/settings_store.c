@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/own.h"
 #include "storage/db/operator_store.h"
+#include "storage/db/place6_store.h"
 #include "storage/settings/names.h"
 
 static int put_version(struct db *db, const struct setting_row *row)
@@ -266,7 +267,8 @@ static int clear(struct db *db)
 {
     static const enum db_statement all[] = {
         STATEMENT_NETWORK_CLEAR, STATEMENT_SUBNET_CLEAR,      STATEMENT_POOL_CLEAR,
-        STATEMENT_EXCLUDE_CLEAR, STATEMENT_NAME_RECORD_CLEAR,
+        STATEMENT_EXCLUDE_CLEAR, STATEMENT_NAME_RECORD_CLEAR, STATEMENT_SUBNET6_CLEAR,
+        STATEMENT_POOL6_CLEAR,   STATEMENT_EXCLUDE6_CLEAR,
     };
 
     int r = 0;
@@ -293,6 +295,7 @@ static int put_map(struct db *db, const struct network_map *map)
         for (unsigned j = 0; r == 0 && j < n->n_subnets; j++) {
             r = put_subnet(&d, &n->subnets[j]);
         }
+        r = r == 0 ? place6_store_put(db, &n->ipv6, d.network_id) : r;
     }
     return r == 0 ? put_records(db, all) : r;
 }

@@ -33,29 +33,16 @@ static void tell(struct lease_events *e, enum lease_event_kind kind, const struc
     e->n++;
 }
 
-/* Tells how the tenancy of @old ended. */
-static void tell_end(struct lease_events *e, enum tenancy_end end, const struct lease *old)
+enum lease_event_kind lease_event_of_end(enum tenancy_end end)
 {
-    switch (end) {
-    case TENANCY_GOES_ON:
-        break;
-    case TENANCY_RELEASED:
-        tell(e, LEASE_EVENT_RELEASED, old);
-        break;
-    case TENANCY_EXPIRED:
-    case TENANCY_TAKEN:
-        tell(e, LEASE_EVENT_EXPIRED, old);
-        break;
-    case TENANCY_DECLINED:
-        tell(e, LEASE_EVENT_DECLINED, old);
-        break;
-    case TENANCY_MOVED:
-        tell(e, LEASE_EVENT_MOVED, old);
-        break;
-    case TENANCY_REVOKED:
-        tell(e, LEASE_EVENT_REVOKED, old);
-        break;
-    }
+    static const enum lease_event_kind kinds[] = {
+        [TENANCY_RELEASED] = LEASE_EVENT_RELEASED, [TENANCY_EXPIRED] = LEASE_EVENT_EXPIRED,
+        [TENANCY_DECLINED] = LEASE_EVENT_DECLINED, [TENANCY_MOVED] = LEASE_EVENT_MOVED,
+        [TENANCY_TAKEN] = LEASE_EVENT_EXPIRED,     [TENANCY_REVOKED] = LEASE_EVENT_REVOKED,
+    };
+
+    require(end != TENANCY_GOES_ON);
+    return kinds[end];
 }
 
 struct lease_events lease_events_of(
@@ -67,7 +54,9 @@ struct lease_events lease_events_of(
     struct lease_events e = { .n = 0 };
     bool was_bound = old != NULL && old->state == LEASE_BOUND;
 
-    tell_end(&e, end, old);
+    if (end != TENANCY_GOES_ON) {
+        tell(&e, lease_event_of_end(end), old);
+    }
     if (new->state == LEASE_BOUND) {
         bool goes_on = was_bound && end == TENANCY_GOES_ON;
 

@@ -23,6 +23,9 @@ enum lease_event_kind {
 /* Returns "bound", "renewed", ...; never NULL. */
 const char *lease_event_name(enum lease_event_kind kind);
 
+/* Returns what is told when a tenancy ends with @end, which is not GOES_ON. */
+enum lease_event_kind lease_event_of_end(enum tenancy_end end);
+
 enum { LEASE_EVENTS_MAX = 2 };
 
 struct lease_events {

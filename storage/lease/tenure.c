@@ -35,6 +35,14 @@ bool tenure_is_held(const struct tenure *t, struct instant now)
     return holds && instant_before(now, t->held_until);
 }
 
+bool tenure_outdates(const struct tenure *t, struct instant received_at, struct instant now)
+{
+    enum { AHEAD_MS = 1000 }; /* a message may seem to have come so much after its entry */
+
+    return !instant_before(t->renewed_at, received_at) ||
+           instant_before(instant_add_ms(now, AHEAD_MS), received_at);
+}
+
 struct tenure tenure_in_quarantine(struct instant now, struct seconds probation, uint32_t node)
 {
     return (struct tenure){

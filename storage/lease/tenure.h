@@ -45,6 +45,16 @@ bool tenure_is_sound(const struct tenure *t);
 /* True when it keeps its address from every other client at @now. */
 bool tenure_is_held(const struct tenure *t, struct instant now);
 
+/*
+ * True when a client's message of @received_at is too old to end @t at @now: it is from before the
+ * last renewal, or from the same millisecond. Of one that seems to be later than @now, which came
+ * while cluster time was late, nobody can tell.
+ */
+bool tenure_outdates(const struct tenure *t, struct instant received_at, struct instant now);
+
+/* For a declined address whose network has left the settings. */
+enum { PROBATION_DEFAULT_S = 3600 };
+
 /* Returns a tenure that begins at @now in quarantine. @node says so. */
 struct tenure tenure_in_quarantine(struct instant now, struct seconds probation, uint32_t node);
 

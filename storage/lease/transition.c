@@ -2,8 +2,6 @@
 
 #include "base/check.h"
 
-enum { AHEAD_MS = 1000 }; /* a message may seem to have come so much after its entry */
-
 /*
  *                 Bind by anyone                    Bind by its client
  *        +-----------------------------+              +--------+
@@ -213,9 +211,9 @@ static bool is_stale(
         ip4_is_any(server_id) || (facts->level >= LEVEL_OF_SAME_CARD && ip4_is_any(old->server_id));
     bool other_server = !is_any && !ip4_equal(server_id, old->server_id);
 
-    return other_server || !instant_before(old->renewed_at, received_at) ||
-           (facts->level >= LEVEL_OF_STEADY_TIME &&
-            instant_before(instant_add_ms(facts->now, AHEAD_MS), received_at));
+    return other_server || (facts->level >= LEVEL_OF_STEADY_TIME
+                                ? tenure_outdates(&old->tenure, received_at, facts->now)
+                                : !instant_before(old->renewed_at, received_at));
 }
 
 static struct lease ended(

@@ -93,9 +93,12 @@ static int apply_whole(
  */
 static void answer_repeated(const struct application *a, struct result *result)
 {
-    result->outcome = apply_is_in_force(a) ? OUTCOME_DONE : OUTCOME_REPEATED;
+    result->outcome =
+        apply_is_in_force(a) || apply6_is_in_force(a) ? OUTCOME_DONE : OUTCOME_REPEATED;
     if (a->c->kind == COMMAND_BIND) {
         apply_bind_again(a, result);
+    } else if (a->c->kind == COMMAND_BIND6) {
+        apply_bind6_again(a, result);
     }
 }
 

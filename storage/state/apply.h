@@ -21,11 +21,13 @@ COMMAND_MAP(X)
 
 /* Answers a Bind that was applied before, while the client still has the lease. */
 void apply_bind_again(const struct application *a, struct result *result);
+void apply_bind6_again(const struct application *a, struct result *result);
 
 /* True when some reservation that a command has made does not go with @fresh, new settings. */
 bool apply_has_misfit(const struct application *a, const struct network_map *fresh);
 
 /* True when the state is as an operator's command, which was applied before, would leave it. */
 bool apply_is_in_force(const struct application *a);
+bool apply6_is_in_force(const struct application *a);
 
 #endif

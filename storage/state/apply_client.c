@@ -9,9 +9,6 @@
 
 /* Apply client - brings what clients ask for, and what nodes see of them, to the leases */
 
-/* For a declined address whose network has left the settings. */
-enum { PROBATION_DEFAULT_S = 3600 };
-
 /* For so long, a message of a client and the answer to an earlier one may pass each other. */
 enum { CROSSING_MS = 60000 };
 

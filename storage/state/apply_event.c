@@ -1,9 +1,8 @@
 #include "storage/state/apply_event.h"
 
-#include "storage/lease/lease_event.h"
 #include "storage/state/naming.h"
 
-static bool is_wanted(const struct application *a, enum lease_event_kind kind)
+bool apply_wants_event(const struct application *a, enum lease_event_kind kind)
 {
     return kind != LEASE_EVENT_RENEWED ||
            !network_map_settings(a->s->map)->records.without_renewals;
@@ -16,7 +15,7 @@ int apply_lease(const struct application *a, const struct lease *old, const stru
     int r = 0;
 
     for (unsigned i = 0; i < e.n && r == 0; i++) { /* before @old, which is lent, is replaced */
-        if (is_wanted(a, e.at[i].kind)) {
+        if (apply_wants_event(a, e.at[i].kind)) {
             r = state_put_event(
                 a->s,
                 &(struct event_row){

@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "base/writer.h"
+#include "storage/state/rows.h"
 
 /* A member in the making: its letter, which is never used again, and its content. */
 struct form {
@@ -96,6 +97,11 @@ void digest_tell(struct digest *told, const struct event_row *row)
     write_counted(&f, row->kind);
     if (row->lease != NULL) {
         f.w.n += lease_digest_form(row->lease, f.at + f.w.n);
+    } else if (row->lease6 != NULL) {
+        struct digest of_lease = { 0, 0 };
+
+        rows_digest(&of_lease, DIGEST_ADD, ROWS_LEASE6, row->lease6);
+        write_digest(&f, of_lease);
     } else {
         writer_bytes(&f.w, row->fields);
     }

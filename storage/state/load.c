@@ -25,6 +25,7 @@ int state_clear(struct store *s)
     s->map = none;
     store_expect(s, NULL); /* they were compared with other reservations */
     lease_table_clear(s->leases);
+    state6_clear(&s->six);
     names_clear(s);
     s->levels = (struct levels){ .since = { 0 } };
     s->wall.n = 0;
@@ -260,9 +261,8 @@ static int load_events(struct store *s)
     return r;
 }
 
-/* Reads all but the leases; the names by @name. */
-static int load_head(
-    struct store *s, struct digest *ret_stored, int (*name)(struct store *s, enum row_table t))
+/* Reads all but the leases of IPv4. Unless it @is_whole, large tables count for the digest alone. */
+static int load_head(struct store *s, struct digest *ret_stored, bool is_whole)
 {
     const struct loading tables[] = {
 #define ROWS(id, row) { STATEMENT_##id##_SELECT, row, ROWS_##id }
@@ -280,7 +280,9 @@ static int load_head(
         ROWS(REJOIN, state_load_node),
         ROWS(ORIGIN, load_origin),
         ROWS(DNS_HEAD, load_name_head),
-        ROWS(DNS_RECORD, name),
+        ROWS(DNS_RECORD, is_whole ? load_name : count_name),
+        ROWS(IDENTITY, state_load_identity),
+        ROWS(LEASE6, is_whole ? state_load_lease6 : state_count_lease6),
         { STATEMENT_EVENT_DIGEST_SELECT, load_event_digest, ROW_TABLES },
 #undef ROWS
     };
@@ -297,14 +299,14 @@ static int load_head(
 
 int state_load_head(struct store *s, struct digest *ret_stored)
 {
-    return load_head(s, ret_stored, count_name);
+    return load_head(s, ret_stored, false);
 }
 
 int state_load(struct store *s)
 {
     static const struct loading leases = { STATEMENT_LEASE_LOAD, load_lease, ROW_TABLES };
     struct digest stored = { 0, 0 };
-    int r = load_head(s, &stored, load_name);
+    int r = load_head(s, &stored, true);
 
     if (r == 0) {
         r = load_table(s, &leases);

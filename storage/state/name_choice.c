@@ -57,7 +57,7 @@ static struct bytes card_mark(const struct client_identity *who, uint8_t room[NA
     return writer_done(&w);
 }
 
-static struct bytes duid_of(const struct client_identity *who)
+static struct bytes duid_in(const struct client_identity *who)
 {
     struct bytes duid = who->marks[CLIENT_MARK_DUID];
 
@@ -66,8 +66,8 @@ static struct bytes duid_of(const struct client_identity *who)
 
 static struct bytes machine_of(struct name_bid *c, const struct client_identity *who)
 {
-    if (duid_of(who).n > 0) {
-        return mark(NAME_MARK_DUID, duid_of(who), c->machine);
+    if (duid_in(who).n > 0) {
+        return mark(NAME_MARK_DUID, duid_in(who), c->machine);
     }
     if (who->marks[CLIENT_MARK_HARDWARE].n > 0) {
         return card_mark(who, c->machine);
@@ -83,8 +83,8 @@ static struct bytes identity_of(
 {
     struct bytes id = who->marks[CLIENT_MARK_ID];
 
-    if (duid_of(who).n > 0) {
-        return mark(NAME_MARK_DUID, duid_of(who), c->identity);
+    if (duid_in(who).n > 0) {
+        return mark(NAME_MARK_DUID, duid_in(who), c->identity);
     }
     if (who->marks[CLIENT_MARK_HARDWARE].n > 0 && (has_no_id || id.n == 0)) {
         return card_mark(who, c->identity);

@@ -8,9 +8,9 @@
 #include "base/writer.h"
 #include "storage/state/state.h"
 
-enum { ROW_DIGEST_MAX = 1024 };
+enum { ROW_DIGEST_MAX = 4096, IP6_COLUMNS_MAX = 4 };
 
-enum kind { NUMBER, BYTES, OPTIONAL, ARRAY, ADDRESS, BLOCK_KIND };
+enum kind { NUMBER, BYTES, OPTIONAL, ARRAY, ADDRESS, BLOCK_KIND, IP6, COPY };
 
 /* Bytes stand under the digest as they are, behind their length, or by their hash. */
 enum form { FORM_BARE, FORM_COUNTED, FORM_HASH };
@@ -104,7 +104,7 @@ static bool save(int64_t value, void *at, unsigned size)
 
 static struct bytes bytes_at(const struct column *c, const void *at)
 {
-    if (c->kind == ARRAY) {
+    if (c->kind == ARRAY || c->kind == IP6 || c->kind == COPY) {
         return bytes_of(at, c->size);
     }
     return c->kind == ADDRESS ? node_address(at) : *(const struct bytes *)at;
@@ -125,7 +125,11 @@ static void bind(struct db *db, enum db_statement s, int i, const struct column 
     case BYTES:
     case ARRAY:
     case ADDRESS:
+    case COPY:
         db_bind_blob(db, s, i, bytes_at(c, at));
+        break;
+    case IP6: /* unless run() has made its text */
+        db_bind_null(db, s, i);
         break;
     }
 }
@@ -133,8 +137,20 @@ static void bind(struct db *db, enum db_statement s, int i, const struct column 
 /* Binds as many columns as the statement has parameters; the key stands first. */
 static int run(struct db *db, enum db_statement s, const struct table *t, const void *row)
 {
-    for (int i = 0; i < db_parameter_count(db, s); i++) {
-        bind(db, s, i + 1, &t->columns[i], (const char *)row + t->columns[i].offset);
+    char texts[IP6_COLUMNS_MAX][IP6_TEXT_MAX];
+    unsigned n_texts = 0;
+
+    for (int i = 0, n = db_parameter_count(db, s); i < n; i++) {
+        const struct column *c = &t->columns[i];
+        const void *at = (const char *)row + c->offset;
+
+        if (c->kind == IP6 && !ip6_is_any(*(const struct ip6 *)at)) {
+            require(n_texts < IP6_COLUMNS_MAX);
+            db_bind_text(
+                db, s, i + 1, bytes_of_text(ip6_format(*(const struct ip6 *)at, texts[n_texts++])));
+        } else {
+            bind(db, s, i + 1, c, at);
+        }
     }
     return db_run(db, s);
 }
@@ -160,8 +176,27 @@ static bool read_kind(struct bytes name, enum block_kind *ret_kind)
     return false;
 }
 
+static bool read_ip6(struct bytes b, struct ip6 *ret_address)
+{
+    char text[IP6_TEXT_MAX];
+
+    *ret_address = IP6_ANY;
+    if (b.n == 0 || b.n >= sizeof text) {
+        return b.n == 0;
+    }
+    memcpy(text, b.at, b.n);
+    text[b.n] = '\0';
+    return ip6_parse(text, ret_address);
+}
+
 static bool read_bytes(const struct column *c, struct bytes b, void *at)
 {
+    if (c->kind == IP6) {
+        return read_ip6(b, at);
+    }
+    if (c->kind == COPY) {
+        return bytes_equal(b, bytes_at(c, at));
+    }
     if (c->kind == ARRAY) {
         if (b.n == c->size) {
             memcpy(at, b.at, b.n);

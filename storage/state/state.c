@@ -37,6 +37,12 @@ static void require_sound_change(
     require(implies(goes_on, !instant_before(new->held_until, old->held_until)));
 }
 
+uint64_t state_next_tenancy(struct store *s)
+{
+    s->history.first = s->history.first == 0 ? 1 : s->history.first;
+    return ++s->history.last;
+}
+
 static int put_history(
     struct store *s, const struct lease *old, enum tenancy_end end, struct instant now)
 {
@@ -44,15 +50,13 @@ static int put_history(
         return 0;
     }
     struct ended_tenancy tenancy = {
-        .number = s->history.last + 1,
+        .number = state_next_tenancy(s),
         .lease = old,
         .end = end,
         /* Where the client did nothing, the tenancy ended with its hold. */
         .at = lease_is_held(old, now) ? now : old->held_until,
     };
 
-    s->history.last++;
-    s->history.first = s->history.first == 0 ? 1 : s->history.first;
     return lease_store_put_history(s->db, &tenancy);
 }
 

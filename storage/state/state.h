@@ -14,6 +14,7 @@
 #include "storage/state/name_state.h"
 #include "storage/state/origins.h"
 #include "storage/state/rows.h"
+#include "storage/state/state6.h"
 #include "storage/state/wall.h"
 #include "storage/store.h"
 
@@ -65,6 +66,11 @@ struct node_row {
 
 enum { NODES_MAX = 4096 }; /* that ever joined */
 
+enum {
+    EXPIRE_ROUND = 512,   /* calls of store_expired() for a walk through all rows, */
+    EXPIRE_STEP_MIN = 64, /* but not fewer rows than this in one call */
+};
+
 struct store {
     struct db *db;
     char *path;
@@ -73,6 +79,7 @@ struct store {
     struct store_work work;
     struct meta meta;
     struct lease_table *leases;
+    struct state6 six;
     struct network_map *map;
     struct block_table *labels; /* of machines; the text is the comment */
     struct store_names names;
@@ -112,6 +119,9 @@ int state_put_lease(
     const struct lease *new,
     enum tenancy_end end,
     struct instant now);
+
+/* Returns the number of the next row of the history. */
+uint64_t state_next_tenancy(struct store *s);
 
 /* Tells an event, and gives it its number. Returns 0 or ERR_*. */
 int state_put_event(struct store *s, const struct event_row *row);
@@ -223,7 +233,7 @@ enum state_load_outcome {
 /* Reads everything from the database into the empty memory. Returns 0, ERR_*, or an outcome. */
 int state_load(struct store *s);
 
-/* Reads all but the leases, and names for the digest alone. *@ret_stored is that of all rows. */
+/* Reads all but the leases of IPv4, and names and those of IPv6 for the digest alone. *@ret_stored is that of all rows. */
 int state_load_head(struct store *s, struct digest *ret_stored);
 
 #endif

@@ -130,6 +130,13 @@ static void touch(struct touched *t, const struct command *c)
     case COMMAND_TAKE_NAME:
     case COMMAND_NAMES_DONE:
     case COMMAND_NAME_LEASES:
+    case COMMAND_PUT_IDENTITY:
+    case COMMAND_BIND6:
+    case COMMAND_RELEASE6:
+    case COMMAND_DECLINE6:
+    case COMMAND_EXPIRE6:
+    case COMMAND_REVOKE_LEASE6:
+    case COMMAND_IMPORT_LEASE6:
         break;
     default:
         t->is_everything = true;

@@ -127,6 +127,7 @@ FROM (
     SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
         renewed_at_ms, ended_at_ms, reason, hw_address
     FROM lease_history
+    WHERE address6 IS NULL
     UNION ALL
     SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
         renewed_at_ms, NULL, NULL, hw_address
@@ -341,8 +342,8 @@ SELECT
     strftime('%Y-%m-%dT%H:%M:%fZ', e.at_wall / 1000.0, 'unixepoch') AS at,
     e.kind,
     e.node,
-    (e.address >> 24) || '.' || (e.address >> 16 & 255) || '.' || (e.address >> 8 & 255) || '.' || (e.address & 255) AS address,
-    n.name AS network,
+    coalesce(e.address6, (e.address >> 24) || '.' || (e.address >> 16 & 255) || '.' || (e.address >> 8 & 255) || '.' || (e.address & 255)) AS address,
+    coalesce(e.network, n.name) AS network,
     iif(length(e.hw_hex) = 12, -- Ethernet: a third of the work
         substr(e.hw_hex, 1, 2) || ':' || substr(e.hw_hex, 3, 2) || ':' || substr(e.hw_hex, 5, 2) || ':' || substr(e.hw_hex, 7, 2)
         || ':' || substr(e.hw_hex, 9, 2) || ':' || substr(e.hw_hex, 11, 2),
@@ -360,14 +361,18 @@ SELECT
     iif(instr(e.remote_id, x'00') OR CAST(e.remote_id AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(e.remote_id)), CAST(e.remote_id AS TEXT)) AS remote_id,
     strftime('%Y-%m-%dT%H:%M:%fZ', e.started_at_wall / 1000.0, 'unixepoch') AS started_at,
-    iif(e.address IS NULL, NULL,
+    iif(e.client_key IS NULL, NULL,
         coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', e.expires_at_wall / 1000.0, 'unixepoch'), 'never')) AS expires_at,
     e.fields,
     e.at_wall AS at_ms,
     e.started_at_wall AS started_at_ms,
     e.expires_at_wall AS expires_at_ms,
     iif(instr(e.client_hostname, x'00') OR CAST(e.client_hostname AS TEXT) GLOB '*[^ -~]*',
-        '0x' || lower(hex(e.client_hostname)), CAST(e.client_hostname AS TEXT)) AS client_hostname
+        '0x' || lower(hex(e.client_hostname)), CAST(e.client_hostname AS TEXT)) AS client_hostname,
+    CASE WHEN e.address6 IS NOT NULL THEN 6 WHEN e.address IS NOT NULL THEN 4 END AS family,
+    e.prefix_length,
+    iif(e.address6 IS NULL, NULL, lower(hex(e.client_key))) AS duid,
+    e.iaid
 FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
     at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS at_wall,
     started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,

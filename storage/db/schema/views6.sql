@@ -1,0 +1,202 @@
+-- The views of IPv6, and those of both families; views.sql says how they show things.
+DROP VIEW IF EXISTS leases6;
+DROP VIEW IF EXISTS active_leases6;
+DROP VIEW IF EXISTS history6;
+DROP VIEW IF EXISTS pools6;
+DROP VIEW IF EXISTS pool6_use;
+DROP VIEW IF EXISTS routes6;
+DROP VIEW IF EXISTS addresses;
+DROP VIEW IF EXISTS machines;
+
+-- Every row, also those that only remember their last client.
+CREATE VIEW leases6 AS
+SELECT
+    l.address,
+    l.length AS prefix_length,
+    iif(l.length = 128, 'address', 'prefix') AS kind,
+    coalesce(
+        (SELECT iif(l.address_n <= s.last_n, (SELECT n.name FROM network AS n WHERE n.id = s.network_id), NULL) FROM subnet6 AS s
+        WHERE s.is_delegation = (l.length < 128) AND s.first_n <= l.address_n ORDER BY s.first_n DESC LIMIT 1),
+        (SELECT n.name FROM network AS n WHERE n.name = CAST(l.network AS TEXT))) AS network,
+    (SELECT iif(l.address_n <= s.last_n, s.prefix, NULL) FROM subnet6 AS s
+        WHERE s.is_delegation = (l.length < 128) AND s.first_n <= l.address_n ORDER BY s.first_n DESC LIMIT 1) AS subnet,
+    CASE l.state WHEN 1 THEN 'bound' WHEN 2 THEN 'released' WHEN 3 THEN 'expired' WHEN 4 THEN 'declined' ELSE 'revoked' END AS state,
+    lower(hex(l.duid)) AS duid,
+    l.iaid,
+    iif(length(l.hw_hex) = 12, -- Ethernet: a third of the work
+        printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', l.hw_hex, substr(l.hw_hex, 3), substr(l.hw_hex, 5), substr(l.hw_hex, 7), substr(l.hw_hex, 9), substr(l.hw_hex, 11)),
+        nullif(rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+            l.hw_hex, substr(l.hw_hex, 3), substr(l.hw_hex, 5), substr(l.hw_hex, 7), substr(l.hw_hex, 9), substr(l.hw_hex, 11),
+            substr(l.hw_hex, 13), substr(l.hw_hex, 15), substr(l.hw_hex, 17), substr(l.hw_hex, 19), substr(l.hw_hex, 21),
+            substr(l.hw_hex, 23), substr(l.hw_hex, 25), substr(l.hw_hex, 27), substr(l.hw_hex, 29), substr(l.hw_hex, 31)), ':'), '')) AS hw_address,
+    l.hw_type,
+    CASE l.hw_source WHEN 1 THEN 'duid' WHEN 2 THEN 'relay' WHEN 3 THEN 'link' END AS hw_source,
+    iif(instr(l.hostname, x'00') OR CAST(l.hostname AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(l.hostname)), CAST(l.hostname AS TEXT)) AS hostname,
+    strftime('%Y-%m-%dT%H:%M:%fZ', l.started_at_wall / 1000.0, 'unixepoch') AS started_at,
+    strftime('%Y-%m-%dT%H:%M:%fZ', l.renewed_at_wall / 1000.0, 'unixepoch') AS renewed_at,
+    coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', l.expires_at_wall / 1000.0, 'unixepoch'), 'never') AS expires_at,
+    coalesce(strftime('%Y-%m-%dT%H:%M:%fZ', l.held_until_wall / 1000.0, 'unixepoch'), 'never') AS held_until,
+    l.node,
+    l.next_hop,
+    l.link_address AS relay,
+    l.relay_address,
+    iif(instr(l.interface_id, x'00') OR CAST(l.interface_id AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(l.interface_id)), CAST(l.interface_id AS TEXT)) AS interface_id,
+    iif(instr(l.remote, x'00') OR CAST(l.remote AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(l.remote)), CAST(l.remote AS TEXT)) AS remote_id,
+    iif(instr(l.subscriber_id, x'00') OR CAST(l.subscriber_id AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(l.subscriber_id)), CAST(l.subscriber_id AS TEXT)) AS subscriber_id,
+    nullif(lower(hex(l.relay_id)), '') AS relay_id,
+    iif(instr(l.vendor_class, x'00') OR CAST(l.vendor_class AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(l.vendor_class)), CAST(l.vendor_class AS TEXT)) AS vendor_class,
+    iif(instr(l.user_class, x'00') OR CAST(l.user_class AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(l.user_class)), CAST(l.user_class AS TEXT)) AS user_class,
+    l.started_at_wall AS started_at_ms,
+    l.renewed_at_wall AS renewed_at_ms,
+    l.expires_at_wall AS expires_at_ms,
+    l.held_until_wall AS held_until_ms,
+    lower(hex(l.address_n)) AS address_hex,
+    iif(instr(l.client_hostname, x'00') OR CAST(l.client_hostname AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(l.client_hostname)), CAST(l.client_hostname AS TEXT)) AS client_hostname,
+    (SELECT printf('%s.%s', d.label, d.zone) FROM dns_record AS d
+        WHERE d.address = l.address_n AND length(d.address) = 16 AND d.state = 1) AS dns_name
+FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
+    nullif(substr(remote_id, 5), x'') AS remote, -- behind its enterprise number
+    started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
+    renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS renewed_at_wall,
+    min(nullif(expires_at_ms, 9223372036854775807) + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
+        iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), 9223372036854775807, (SELECT cluster_time_ms FROM cluster))) AS expires_at_wall,
+    nullif(held_until_ms, 9223372036854775807) + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= held_until_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS held_until_wall
+    FROM lease6) AS l;
+
+CREATE VIEW active_leases6 AS
+SELECT *
+FROM leases6
+WHERE state = 'bound'
+    AND (expires_at_ms IS NULL OR expires_at_ms > (SELECT cluster_time_ms FROM cluster));
+
+CREATE VIEW history6 AS
+SELECT
+    h.address,
+    h.prefix_length,
+    iif(h.prefix_length = 128, 'address', 'prefix') AS kind,
+    h.network,
+    lower(hex(h.duid)) AS duid,
+    h.iaid,
+    iif(length(h.hw_hex) = 12, -- Ethernet: a third of the work
+        printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', h.hw_hex, substr(h.hw_hex, 3), substr(h.hw_hex, 5), substr(h.hw_hex, 7), substr(h.hw_hex, 9), substr(h.hw_hex, 11)),
+        nullif(rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+            h.hw_hex, substr(h.hw_hex, 3), substr(h.hw_hex, 5), substr(h.hw_hex, 7), substr(h.hw_hex, 9), substr(h.hw_hex, 11),
+            substr(h.hw_hex, 13), substr(h.hw_hex, 15), substr(h.hw_hex, 17), substr(h.hw_hex, 19), substr(h.hw_hex, 21),
+            substr(h.hw_hex, 23), substr(h.hw_hex, 25), substr(h.hw_hex, 27), substr(h.hw_hex, 29), substr(h.hw_hex, 31)), ':'), '')) AS hw_address,
+    iif(instr(h.hostname, x'00') OR CAST(h.hostname AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(h.hostname)), CAST(h.hostname AS TEXT)) AS hostname,
+    iif(instr(h.interface_id, x'00') OR CAST(h.interface_id AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(h.interface_id)), CAST(h.interface_id AS TEXT)) AS interface_id,
+    iif(instr(h.remote_id, x'00') OR CAST(h.remote_id AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(h.remote_id)), CAST(h.remote_id AS TEXT)) AS remote_id,
+    h.node,
+    strftime('%Y-%m-%dT%H:%M:%fZ', h.started_at_wall / 1000.0, 'unixepoch') AS started_at,
+    strftime('%Y-%m-%dT%H:%M:%fZ', h.renewed_at_wall / 1000.0, 'unixepoch') AS renewed_at,
+    strftime('%Y-%m-%dT%H:%M:%fZ', h.ended_at_wall / 1000.0, 'unixepoch') AS ended_at,
+    h.reason,
+    h.started_at_wall AS started_at_ms,
+    h.renewed_at_wall AS renewed_at_ms,
+    h.ended_at_wall AS ended_at_ms,
+    (SELECT CAST(b.comment AS TEXT) FROM label AS b
+        WHERE (b.kind = 'hw-address' AND b.value = h.hw_address) OR (b.kind = 'client-id' AND b.value = h.duid)
+        ORDER BY b.kind DESC LIMIT 1) AS label
+FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
+    started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
+    renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS renewed_at_wall,
+    ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS ended_at_wall
+FROM (
+    SELECT address6 AS address, prefix_length, network, client_key AS duid, iaid, hw_address, hostname, circuit_id AS interface_id,
+        remote_id, node, started_at_ms, renewed_at_ms, ended_at_ms, reason
+    FROM lease_history
+    WHERE address6 IS NOT NULL
+    UNION ALL
+    SELECT address, length, CAST(network AS TEXT), duid, iaid, hw_address, hostname, interface_id,
+        nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms, NULL, NULL
+    FROM lease6
+    WHERE state = 1 OR state = 5
+)) AS h;
+
+CREATE VIEW pools6 AS
+SELECT network, subnet, kind, first_address, last_address, prefix_length, size, used, reserved,
+    max(size - used - reserved, 0) AS free,
+    round(100.0 * (used + reserved) / max(size, 1), 1) AS used_percent
+FROM (
+    SELECT
+        n.name AS network,
+        p.subnet,
+        iif(p.is_delegation, 'prefix', 'address') AS kind,
+        p.first AS first_address,
+        p.last AS last_address,
+        p.length AS prefix_length,
+        CAST(p.size AS NUMERIC) AS size,
+        coalesce(u.used, 0) AS used,
+        0 AS reserved
+    FROM pool6 AS p
+    JOIN network AS n ON n.id = p.network_id
+    LEFT JOIN pool6_use AS u ON u.is_delegation = p.is_delegation AND u.first_n = p.first_n
+);
+
+-- For the view of the pools.
+CREATE VIEW pool6_use AS
+SELECT is_delegation, first_n, count(*) AS used
+FROM (
+    SELECT l.length < 128 AS is_delegation,
+        (SELECT iif(l.address_n <= p.last_n, p.first_n, NULL) FROM pool6 AS p
+            WHERE p.is_delegation = (l.length < 128) AND p.first_n <= l.address_n ORDER BY p.first_n DESC LIMIT 1) AS first_n
+    FROM lease6 AS l
+    WHERE (l.state = 1 OR l.state >= 4) AND l.held_until_ms > (SELECT cluster_time_ms FROM meta)
+        AND NOT EXISTS (SELECT 1 FROM pool6_exclude AS e WHERE l.address_n BETWEEN e.first_n AND e.last_n)
+)
+GROUP BY is_delegation, first_n;
+
+-- What a router needs for each delegated prefix. The route lasts as long as the hold.
+CREATE VIEW routes6 AS
+SELECT
+    printf('%s/%d', address, prefix_length) AS prefix,
+    next_hop,
+    network,
+    relay,
+    interface_id,
+    duid,
+    expires_at,
+    held_until,
+    expires_at_ms,
+    held_until_ms
+FROM leases6
+WHERE prefix_length < 128 AND state = 'bound'
+    AND (held_until_ms IS NULL OR held_until_ms > (SELECT cluster_time_ms FROM cluster));
+
+-- The rows of both families.
+CREATE VIEW addresses AS
+SELECT 4 AS family, address, 32 AS prefix_length, 'address' AS kind, network, hw_address, client_id, hostname, dns_name, state,
+    started_at, renewed_at, expires_at, held_until, node, started_at_ms, renewed_at_ms, expires_at_ms, held_until_ms
+FROM leases
+UNION ALL
+SELECT 6, address, prefix_length, kind, network, hw_address, duid, hostname, dns_name, state,
+    started_at, renewed_at, expires_at, held_until, node, started_at_ms, renewed_at_ms, expires_at_ms, held_until_ms
+FROM leases6;
+
+-- A row for each hardware address that has an active lease. Lists have a space between their items.
+CREATE VIEW machines AS
+SELECT
+    hw_address,
+    max(hostname) AS hostname,
+    max(dns_name) AS dns_name,
+    group_concat(iif(family = 4, address, NULL), ' ') AS addresses,
+    group_concat(iif(family = 6 AND kind = 'address', address, NULL), ' ') AS addresses6,
+    group_concat(iif(kind = 'prefix', printf('%s/%d', address, prefix_length), NULL), ' ') AS prefixes,
+    replace(group_concat(DISTINCT iif(family = 6, client_id, NULL)), ',', ' ') AS duids,
+    replace(group_concat(DISTINCT network), ',', ' ') AS networks,
+    max(renewed_at) AS renewed_at,
+    max(renewed_at_ms) AS renewed_at_ms
+FROM addresses
+WHERE hw_address IS NOT NULL AND state = 'bound'
+    AND (expires_at_ms IS NULL OR expires_at_ms > (SELECT cluster_time_ms FROM cluster))
+GROUP BY hw_address;

@@ -1,0 +1,303 @@
+/* SHA256() looks its algorithm up at every call, which takes five times as long as the hash. */
+#define OPENSSL_SUPPRESS_DEPRECATED
+
+#include "storage/lease6/choose.h"
+
+#include <limits.h>
+#include <openssl/sha.h>
+
+#include "base/check.h"
+#include "base/reader.h"
+#include "base/writer.h"
+
+/* A choice in the making. */
+struct search {
+    const struct ground6 *g;
+    const struct choice6_request *r;
+    struct bind6_command bind; /* of a client that knows all its leases */
+    struct choice6 *choice;
+    struct verdict6 refusal; /* LIMITED: a candidate has met a limit, so all would */
+};
+
+/* A pool of either kind: slots of one length, side by side. */
+struct pool_view {
+    struct prefix6 home; /* the subnet, or the pool of prefixes */
+    struct ip6_range range;
+    uint8_t length;
+    const struct class_set *classes;
+    const struct ip6_range *excludes;
+    unsigned n_excludes;
+};
+
+static unsigned count_pools(const struct ia_place *ia)
+{
+    return ia->subnet != NULL ? ia->subnet->n_pools : ia->network->ipv6.n_delegations;
+}
+
+static struct pool_view pool_at(const struct ia_place *ia, unsigned i)
+{
+    if (ia->subnet != NULL) {
+        const struct pool6 *p = &ia->subnet->pools[i];
+
+        return (struct pool_view){ ia->subnet->prefix, p->range,    IP6_BITS,
+                                   &p->classes,        p->excludes, p->n_excludes };
+    }
+
+    const struct delegation *d = &ia->network->ipv6.delegations[i];
+
+    return (
+        struct pool_view){ d->prefix, prefix6_range(d->prefix), d->length, &d->classes, NULL, 0 };
+}
+
+static bool is_admitted(const struct search *s, const struct verdict6 *v)
+{
+    const struct place6 *p = &v->place;
+
+    return v->is_reserved ||
+           (v->in_pool &&
+            classes_admit(
+                p->pool != NULL ? &p->pool->classes : &p->delegation->classes, s->r->classes));
+}
+
+/* Makes @p the choice, if the log would bind it. */
+static bool take(struct search *s, struct prefix6 p, enum choice6_source source)
+{
+    const struct ia_place *ia = &s->r->ia;
+    const struct bind6_item item = { .prefix = p, .iaid = ia->iaid, .others = OTHERS_STAY };
+    struct verdict6 v;
+
+    if (s->r->is_kept != NULL && s->r->is_kept(s->r->data, p)) {
+        return false;
+    }
+    if (judge6_bind(s->g, &s->bind, &item, &v) == OUTCOME_LIMITED) {
+        s->refusal = v;
+    }
+    if (v.outcome != OUTCOME_DONE || v.place.network != ia->network || !is_admitted(s, &v) ||
+        (ia->subnet == NULL ? lease6_kind_of(p) != LEASE6_PREFIX : v.place.subnet != ia->subnet)) {
+        return false;
+    }
+    if (v.is_passed && v.has_other && bytes_equal(v.old.client.duid, ia->client->duid)) {
+        return false; /* two IAs of one client would take it from each other at each renewal */
+    }
+    *s->choice = (struct choice6){ .prefix = p, .source = source, .verdict = v };
+    return true;
+}
+
+static bool take_reserved(struct search *s)
+{
+    const struct ia_place *ia = &s->r->ia;
+    const struct reservation *r = judge6_reservation_of(s->g->map, ia->network, ia->client);
+    struct ip6 address;
+
+    if (r != NULL && ia->subnet != NULL) {
+        return reservation_address6(r, ia->subnet, &address) &&
+               take(s, prefix6_of(address, IP6_BITS), CHOICE6_RESERVATION);
+    }
+    for (unsigned i = 0; r != NULL && i < r->n_prefixes; i++) {
+        if (take(s, r->prefixes[i], CHOICE6_RESERVATION)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Takes the newest lease that the IA has (@is_bound), or had, of @length; 0: of any. */
+static bool take_own(struct search *s, bool is_bound, unsigned length)
+{
+    struct instant newest = { INT64_MIN };
+    bool is_taken = false;
+    uint64_t cursor = 0;
+    struct lease6 l;
+
+    while (judge6_next_of_ia(s->g, &s->r->ia, &cursor, &l)) {
+        if ((is_bound ? l.state == LEASE_BOUND : lease_state_is_remembered(l.state)) &&
+            (length == 0 || l.prefix.length == length) && instant_before(newest, l.started_at) &&
+            take(s, l.prefix, is_bound ? CHOICE6_CURRENT : CHOICE6_REMEMBERED)) {
+            newest = l.started_at;
+            is_taken = true;
+        }
+    }
+    return is_taken;
+}
+
+static bool take_wanted(struct search *s)
+{
+    const struct prefix6 wanted = s->r->wanted;
+
+    return !ip6_is_any(wanted.address) && prefix6_is_valid(wanted) &&
+           take(s, wanted, CHOICE6_WANTED);
+}
+
+/* Returns candidate @i of the client in @p: F of RFC 7943 3, modulo the size. */
+static struct prefix6 candidate(const struct search *s, const struct pool_view *p, unsigned i)
+{
+    const struct ia_place *ia = &s->r->ia;
+    uint8_t room[IP6_SIZE + 1 + DUID_MAX + HW_ADDRESS_MAX + 2 * 4 + ADDRESS_KEY_SIZE];
+    uint8_t digest[SHA256_DIGEST_LENGTH];
+    struct writer w = writer_of(room, sizeof room);
+    struct reader r = reader_of(bytes_of(digest, sizeof digest));
+    SHA256_CTX sha;
+
+    writer_bytes(&w, ip6_bytes(&p->home.address));
+    writer_u8(&w, (uint8_t)ia->client->duid.n);
+    writer_bytes(&w, ia->client->duid);
+    if (ia->network->ipv6.ignores_duid) {
+        writer_bytes(&w, ia->client->hw_address);
+    }
+    writer_u32(&w, ia->iaid);
+    writer_u32(&w, i);
+    writer_bytes(&w, s->r->address_key);
+    ensure(!w.overrun);
+    ensure(SHA256_Init(&sha) && SHA256_Update(&sha, room, w.n) && SHA256_Final(digest, &sha));
+    return p->length == IP6_BITS ? prefix6_of(ip6_range_pick(p->range, reader_u64(&r)), IP6_BITS)
+                                 : prefix6_slot(p->home, p->length, reader_u64(&r));
+}
+
+static bool is_limited(const struct search *s)
+{
+    return s->refusal.outcome == OUTCOME_LIMITED;
+}
+
+/* Returns the last address of the run that is of no use since @slot is of none. */
+static struct ip6 end_of_useless(
+    const struct search *s, const struct pool_view *p, struct prefix6 slot)
+{
+    const struct reservation *r = network6_reservation_of(s->g->map, slot);
+
+    for (unsigned i = 0; i < p->n_excludes; i++) {
+        if (ip6_range_contains(p->excludes[i], slot.address)) {
+            return p->excludes[i].last;
+        }
+    }
+    for (unsigned i = 0; r != NULL && i < r->n_prefixes; i++) {
+        if (prefix6_covers(r->prefixes[i], slot)) {
+            return prefix6_last(r->prefixes[i]);
+        }
+    }
+    return prefix6_last(slot);
+}
+
+/* Takes the first slot in @range of @p that has none of @which rows. */
+static bool take_next(
+    struct search *s, const struct pool_view *p, struct ip6_range range, enum tree_rows which)
+{
+    struct prefix6 slot = { range.first, p->length };
+
+    for (unsigned i = 0; i < CHOICE6_PASSED_MAX && !is_limited(s) &&
+                         lease6_table_next_free(s->g->leases, &slot, range.last, which);
+         i++) {
+        if (take(s, slot, CHOICE6_NEW)) {
+            return true;
+        }
+
+        struct ip6 last = end_of_useless(s, p, slot);
+
+        if (ip6_compare(last, range.last) >= 0) {
+            break;
+        }
+        slot.address = ip6_add(last, 1);
+    }
+    return false;
+}
+
+static bool take_free(struct search *s, const struct pool_view *p, enum tree_rows which)
+{
+    const struct prefix6 first = candidate(s, p, 0);
+
+    for (unsigned i = 0; i < CHOICE6_HASHES; i++) {
+        struct ip6 a = i == 0 ? first.address : candidate(s, p, i).address;
+
+        if (take_next(s, p, (struct ip6_range){ a, a }, which)) {
+            return true;
+        }
+    }
+    return take_next(s, p, (struct ip6_range){ first.address, p->range.last }, which) ||
+           take_next(s, p, (struct ip6_range){ p->range.first, first.address }, which);
+}
+
+enum { RANK_NONE = INT_MAX };
+
+/* Returns the length that the client asks for; 0: any. */
+static unsigned length_wanted(const struct search *s)
+{
+    return s->r->ia.subnet == NULL ? s->r->wanted.length : 0;
+}
+
+/* Tells how well a pool suits the client: the lower, the better. */
+static int rank_of(const struct search *s, const struct pool_view *p)
+{
+    const int wanted = (int)length_wanted(s);
+    const int distance = wanted == 0           ? 0
+                         : p->length <= wanted ? wanted - p->length
+                                               : UINT8_MAX + p->length - wanted;
+
+    return classes_admit(p->classes, s->r->classes) ? 2 * distance + class_set_is_empty(p->classes)
+                                                    : RANK_NONE;
+}
+
+/* Returns the best rank above @after that a pool has, and the length that this one gives. */
+static int next_rank(const struct search *s, int after, unsigned *ret_length)
+{
+    int best = RANK_NONE;
+
+    for (unsigned i = 0; i < count_pools(&s->r->ia); i++) {
+        const struct pool_view p = pool_at(&s->r->ia, i);
+        const int rank = rank_of(s, &p);
+
+        if (rank > after && rank < best) {
+            best = rank;
+            *ret_length = p.length;
+        }
+    }
+    return best;
+}
+
+static bool take_of_rank(struct search *s, int rank, enum tree_rows which)
+{
+    for (unsigned i = 0; i < count_pools(&s->r->ia) && !is_limited(s); i++) {
+        const struct pool_view p = pool_at(&s->r->ia, i);
+
+        if (rank_of(s, &p) == rank && take_free(s, &p, which)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool take_of_pools(struct search *s)
+{
+    unsigned length = 0;
+
+    for (int rank = next_rank(s, -1, &length); rank != RANK_NONE;
+         rank = next_rank(s, rank, &length)) {
+        if (take_own(s, false, length_wanted(s) == 0 ? 0 : length) ||
+            take_of_rank(s, rank, TREE_ALL) || take_of_rank(s, rank, TREE_HOLDING)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+enum outcome lease6_choose(
+    const struct ground6 *g, const struct choice6_request *request, struct choice6 *ret_choice)
+{
+    const struct client6 *client = request->ia.client;
+    struct search s = {
+        .g = g,
+        .r = request,
+        .bind = { .client = *client,
+                 .received_at = INSTANT_NEVER,
+                 .settings_version = network_map_version(g->map) },
+        .choice = ret_choice,
+    };
+
+    if (network6_is_client_blocked(g->map, client->duid, client->hw_address)) {
+        s.refusal.outcome = OUTCOME_BLOCKED;
+    } else if (take_reserved(&s) || take_own(&s, true, 0) || take_wanted(&s) || take_of_pools(&s)) {
+        return OUTCOME_DONE;
+    } else if (!is_limited(&s)) {
+        s.refusal.outcome = OUTCOME_UNAVAILABLE;
+    }
+    *ret_choice = (struct choice6){ .verdict = s.refusal };
+    return s.refusal.outcome;
+}

@@ -1,0 +1,332 @@
+#include "storage/lease6/judge.h"
+
+#include "storage/settings/client_identity.h"
+
+/* In a larger pool two hashes seldom meet. */
+enum { REMEMBERED_POOL_MAX = 65536 };
+
+const struct reservation *judge6_reservation_of(
+    const struct network_map *map, const struct network *n, const struct client6 *c)
+{
+    const struct relay_marks relay = {
+        c->interface_id, c->remote_id, c->subscriber_id, c->relay_id
+    };
+    const struct client_identity client =
+        client_identity6_of(c->duid, c->hw_type, c->hw_address, &relay);
+
+    return network6_reservation_of_client(map, n, &client);
+}
+
+bool judge6_is_remembered(const struct network_map *map, struct prefix6 p)
+{
+    const struct pool6 *pool = NULL;
+
+    if (lease6_kind_of(p) == LEASE6_PREFIX) {
+        return true;
+    }
+    pool = network6_place_of(map, p).pool;
+    return pool != NULL && ip6_range_size(pool->range) <= REMEMBERED_POOL_MAX;
+}
+
+static bool is_in_place(const struct ground6 *g, const struct ia_place *ia, const struct lease6 *l)
+{
+    if (lease6_kind_of(l->prefix) == LEASE6_ADDRESS) {
+        return ia->subnet != NULL && prefix6_contains(ia->subnet->prefix, l->prefix.address);
+    }
+    return ia->subnet == NULL && network6_place_of(g->map, l->prefix).network == ia->network;
+}
+
+bool judge6_next_of_ia(
+    const struct ground6 *g, const struct ia_place *ia, uint64_t *cursor, struct lease6 *ret_lease)
+{
+    while (lease6_table_next_of_duid(g->leases, ia->client->duid, cursor, ret_lease)) {
+        if (lease6_is_of(ret_lease, ia->client, ia->iaid, ia->network->ipv6.ignores_duid) &&
+            is_in_place(g, ia, ret_lease)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* An IA that asks for a prefix. */
+struct claim {
+    const struct ground6 *g;
+    struct ia_place ia;
+    struct prefix6 prefix;
+    const struct reservation *reservation; /* of the prefix, whosever it is */
+};
+
+static bool is_bound(const struct lease6 *l, struct instant now)
+{
+    return l->state == LEASE_BOUND && lease6_is_held(l, now);
+}
+
+/* Finds what the settings and the row of the prefix say. False when it is in no network. */
+static bool look(struct claim *c, struct verdict6 *v)
+{
+    const struct ground6 *g = c->g;
+    const struct place6 place = network6_place_of(g->map, c->prefix);
+    const bool is_address = lease6_kind_of(c->prefix) == LEASE6_ADDRESS;
+
+    *v = (struct verdict6){ .outcome = OUTCOME_UNAVAILABLE, .place = place };
+    v->has_old = lease6_table_find(g->leases, c->prefix, &v->old);
+    if (place.network == NULL || (is_address && place.subnet == NULL)) {
+        return false;
+    }
+    c->ia.network = place.network;
+    c->ia.subnet = is_address ? place.subnet : NULL;
+    c->reservation = network6_reservation_of(g->map, c->prefix);
+    v->in_pool = is_address
+                     ? place.pool != NULL && !ip6_has_reserved_id(c->prefix.address)
+                     : place.delegation != NULL && place.delegation->length == c->prefix.length;
+    v->is_reserved = c->reservation != NULL &&
+                     c->reservation == judge6_reservation_of(g->map, place.network, c->ia.client) &&
+                     (is_address || reservation_has_prefix(c->reservation, c->prefix));
+    v->is_own = v->has_old && v->old.state == LEASE_BOUND &&
+                lease6_is_of(&v->old, c->ia.client, c->ia.iaid, place.network->ipv6.ignores_duid);
+    return true;
+}
+
+static enum outcome judge_by_settings(const struct claim *c, const struct verdict6 *v)
+{
+    const struct network_map *map = c->g->map;
+    const struct client6 *client = c->ia.client;
+    const bool is_address = c->ia.subnet != NULL;
+    const bool holds = v->is_own && lease6_is_held(&v->old, c->g->now);
+    const bool may_stay = v->is_own && c->ia.network->ipv6.on_move == ON_MOVE_KEEP;
+
+    if (!v->in_pool && c->reservation == NULL && !may_stay) {
+        return OUTCOME_UNAVAILABLE;
+    }
+    if (network6_is_client_blocked(map, client->duid, client->hw_address) ||
+        (is_address && network6_is_address_blocked(map, c->prefix.address))) {
+        return OUTCOME_BLOCKED;
+    }
+    if (c->reservation != NULL) {
+        return v->is_reserved ? OUTCOME_DONE : OUTCOME_RESERVED;
+    }
+    return is_address && !holds && network6_is_named(map, c->prefix.address) ? OUTCOME_UNAVAILABLE
+                                                                             : OUTCOME_DONE;
+}
+
+/* Finds the lease that the IA has got last beside the prefix. */
+static void find_other(const struct claim *c, struct verdict6 *v)
+{
+    uint64_t cursor = 0;
+    struct lease6 l;
+
+    while (judge6_next_of_ia(c->g, &c->ia, &cursor, &l)) {
+        if (is_bound(&l, c->g->now) && !prefix6_equal(l.prefix, c->prefix) &&
+            (!v->has_other || instant_before(v->other.started_at, l.started_at))) {
+            v->other = l;
+            v->has_other = true;
+        }
+    }
+}
+
+/* Looks for a row that is held and overlaps the prefix, and makes it `old`. */
+static enum outcome judge_by_rows(const struct claim *c, struct verdict6 *v)
+{
+    struct lease6_walk walk = { .range = prefix6_range(c->prefix), .which = TREE_HOLDING };
+    bool is_held = v->has_old && lease6_is_held(&v->old, c->g->now);
+    struct lease6 l;
+
+    if (v->is_own || v->is_passed) {
+        return OUTCOME_DONE;
+    }
+    while (!v->has_old && lease6_table_next(c->g->leases, &walk, &l)) {
+        if (lease6_is_held(&l, c->g->now)) {
+            v->old = l;
+            v->has_old = true;
+            is_held = true;
+        }
+    }
+    return !is_held                         ? OUTCOME_DONE
+           : v->old.state == LEASE_DECLINED ? OUTCOME_DECLINED
+                                            : OUTCOME_TAKEN;
+}
+
+static enum limit6 limit_of_duid(const struct claim *c)
+{
+    const struct client6 *client = c->ia.client;
+    const bool by_hardware = c->ia.network->ipv6.ignores_duid;
+    unsigned n_all = 0, n_own = 0;
+    uint64_t cursor = 0;
+    struct lease6 l;
+
+    while (lease6_table_next_of_duid(c->g->leases, client->duid, &cursor, &l)) {
+        if (lease6_kind_of(l.prefix) == lease6_kind_of(c->prefix) &&
+            lease6_is_held(&l, c->g->now)) {
+            n_all++;
+            n_own += lease6_is_of(&l, client, l.iaid, by_hardware);
+        }
+    }
+    return n_own >= LEASES6_OF_CLIENT_MAX || n_all >= LEASES6_OF_DUID_MAX ? LIMIT6_DUID
+                                                                          : LIMIT6_NONE;
+}
+
+static bool is_network_full(const struct lease6_table *t, const struct network6 *n)
+{
+    uint64_t held = 0;
+
+    if (n->max_leases == 0 ||
+        lease6_table_count(t) - lease6_table_count_remembered(t) < n->max_leases) {
+        return false;
+    }
+    for (unsigned i = 0; i < n->n_subnets; i++) {
+        held += lease6_table_count_holding(t, prefix6_range(n->subnets[i].prefix));
+    }
+    for (unsigned i = 0; i < n->n_delegations; i++) {
+        held += lease6_table_count_holding(t, prefix6_range(n->delegations[i].prefix));
+    }
+    return held >= n->max_leases;
+}
+
+/* A lease that takes the place of another one is none more for its card and its circuit. */
+static enum limit6 limit_of(const struct claim *c, const struct verdict6 *v)
+{
+    const struct lease6_table *t = c->g->leases;
+    const struct network_limits *limits = &c->ia.network->ipv6.limits;
+
+    if (!v->has_other && limits->leases_per_hardware > 0 &&
+        lease6_table_count_of_card(t, c->ia.client, c->prefix) >= limits->leases_per_hardware) {
+        return LIMIT6_CARD;
+    }
+    if (!v->has_other && limits->leases_per_circuit > 0 &&
+        lease6_table_count_of_circuit(t, c->ia.client, c->prefix) >= limits->leases_per_circuit) {
+        return LIMIT6_CIRCUIT;
+    }
+    return is_network_full(t, &c->ia.network->ipv6) ? LIMIT6_NETWORK : limit_of_duid(c);
+}
+
+/*
+ * True when the lease passes from one stage of a machine's boot to the next. A message from before
+ * the holder's last renewal is that of an earlier stage, read late.
+ */
+static bool is_passed(const struct claim *c, const struct verdict6 *v, struct instant received_at)
+{
+    return v->is_reserved && !v->is_own && v->has_old && is_bound(&v->old, c->g->now) &&
+           c->reservation->hw_address.n > 0 &&
+           client6_has_same_card(&v->old.client, c->ia.client) &&
+           instant_before(v->old.renewed_at, received_at);
+}
+
+/* Every node would give the same reservation, so that one needs no order. */
+static bool is_overtaken(
+    const struct bind6_command *c, const struct bind6_item *item, const struct verdict6 *v)
+{
+    if (!v->has_other || v->is_own || v->is_reserved) {
+        return false;
+    }
+    return item->others == OTHERS_NONE ||
+           !instant_before(
+               item->others == OTHERS_END ? v->other.renewed_at : v->other.started_at,
+               c->received_at);
+}
+
+static bool is_for_classes(const struct verdict6 *v)
+{
+    return v->in_pool && !v->is_reserved &&
+           !class_set_is_empty(
+               v->place.pool != NULL ? &v->place.pool->classes : &v->place.delegation->classes);
+}
+
+static enum outcome judge_bind(
+    const struct claim *claim,
+    const struct bind6_command *c,
+    const struct bind6_item *item,
+    struct verdict6 *v)
+{
+    enum outcome outcome = judge_by_settings(claim, v);
+
+    if (outcome != OUTCOME_DONE) {
+        return outcome;
+    }
+    find_other(claim, v);
+    if (is_overtaken(c, item, v)) {
+        return OUTCOME_STALE;
+    }
+    v->is_passed = is_passed(claim, v, c->received_at);
+    outcome = judge_by_rows(claim, v);
+    if (outcome != OUTCOME_DONE) {
+        return outcome;
+    }
+    v->limit = v->is_own || v->is_reserved ? LIMIT6_NONE : limit_of(claim, v);
+    if (v->limit != LIMIT6_NONE) {
+        return OUTCOME_LIMITED;
+    }
+    return is_for_classes(v) && c->settings_version != network_map_version(claim->g->map)
+               ? OUTCOME_STALE
+               : OUTCOME_DONE;
+}
+
+enum outcome judge6_bind(
+    const struct ground6 *g,
+    const struct bind6_command *c,
+    const struct bind6_item *item,
+    struct verdict6 *ret_verdict)
+{
+    struct claim claim = {
+        .g = g, .ia = { .client = &c->client, .iaid = item->iaid },
+             .prefix = item->prefix
+    };
+
+    if (look(&claim, ret_verdict)) {
+        ret_verdict->outcome = judge_bind(&claim, c, item, ret_verdict);
+    }
+    return ret_verdict->outcome;
+}
+
+/* A lease that is over is news only where no row is, or an older memory of the same prefix. */
+static enum outcome judge_memory(
+    const struct claim *claim, const struct import_lease6_command *c, const struct verdict6 *v)
+{
+    struct lease6_walk walk = { .range = prefix6_range(c->prefix) };
+    struct instant end =
+        instant_before(claim->g->now, c->expires_at) ? claim->g->now : c->expires_at;
+    struct lease6 l;
+
+    if (v->has_old) {
+        bool is_older =
+            lease_state_is_remembered(v->old.state) && instant_before(v->old.expires_at, end);
+
+        return is_older ? OUTCOME_DONE : OUTCOME_STALE;
+    }
+    return lease6_table_next(claim->g->leases, &walk, &l) ? OUTCOME_STALE : OUTCOME_DONE;
+}
+
+static enum outcome judge_import(
+    const struct claim *claim, const struct import_lease6_command *c, struct verdict6 *v)
+{
+    enum outcome outcome = judge_by_settings(claim, v);
+
+    outcome = outcome == OUTCOME_DONE ? judge_by_rows(claim, v) : outcome;
+    if (outcome != OUTCOME_DONE) {
+        return outcome;
+    }
+    if (v->is_own && lease6_is_held(&v->old, claim->g->now)) {
+        return instant_before(v->old.expires_at, c->expires_at) ? OUTCOME_DONE : OUTCOME_STALE;
+    }
+    find_other(claim, v);
+    return v->has_other && !v->is_reserved ? OUTCOME_CONFLICT : OUTCOME_DONE;
+}
+
+enum outcome judge6_import(
+    const struct ground6 *g, const struct import_lease6_command *c, struct verdict6 *ret_verdict)
+{
+    struct claim claim = {
+        .g = g, .ia = { .client = &c->client, .iaid = c->iaid },
+             .prefix = c->prefix
+    };
+
+    if (look(&claim, ret_verdict)) {
+        ret_verdict->outcome = import6_is_over(c, g->now) ? judge_memory(&claim, c, ret_verdict)
+                                                          : judge_import(&claim, c, ret_verdict);
+    }
+    return ret_verdict->outcome;
+}
+
+bool import6_is_over(const struct import_lease6_command *c, struct instant now)
+{
+    return c->is_released || !instant_before(now, c->expires_at);
+}

@@ -1,0 +1,52 @@
+#include "storage/lease6/lease.h"
+
+const char *lease6_kind_name(enum lease6_kind kind)
+{
+    return kind == LEASE6_ADDRESS ? "address" : "prefix";
+}
+
+bool lease6_is_held(const struct lease6 *l, struct instant now)
+{
+    return tenure_is_held(&l->tenure, now);
+}
+
+static bool names_same_card(const struct client6 *a, const struct client6 *b)
+{
+    return a->hw_type == b->hw_type && bytes_equal(a->hw_address, b->hw_address);
+}
+
+/* A lease of another server may lack its card: it belongs to the first client with its DUID. */
+bool lease6_is_of(const struct lease6 *l, const struct client6 *c, uint32_t iaid, bool by_hardware)
+{
+    bool lacks_card = l->client.hw_source < HW_SOURCE_RELAY && ip6_is_any(l->next_hop);
+
+    return l->iaid == iaid && bytes_equal(l->client.duid, c->duid) &&
+           (!by_hardware || lacks_card || names_same_card(&l->client, c));
+}
+
+static bool are_seen(const struct client6 *a, const struct client6 *b)
+{
+    return a->hw_source >= HW_SOURCE_RELAY && a->hw_address.n > 0 &&
+           b->hw_source >= HW_SOURCE_RELAY && b->hw_address.n > 0;
+}
+
+bool client6_has_same_card(const struct client6 *a, const struct client6 *b)
+{
+    return are_seen(a, b) && names_same_card(a, b);
+}
+
+bool client6_has_other_card(const struct client6 *a, const struct client6 *b)
+{
+    return are_seen(a, b) && !names_same_card(a, b);
+}
+
+bool lease6_is_sound(const struct lease6 *l)
+{
+    bool fits = l->client.duid.n >= DUID_MIN && (unsigned)l->client.hw_source <= HW_SOURCE_LINK;
+
+#define FIT(member, max) fits = fits && l->member.n <= (max);
+    LEASE6_TEXT_MAP(FIT)
+#undef FIT
+    return fits && tenure_is_sound(&l->tenure) && prefix6_is_valid(l->prefix) &&
+           !ip6_is_any(l->prefix.address);
+}

@@ -1,0 +1,443 @@
+#include "storage/lease6/table.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/err.h"
+#include "storage/lease/row_index.h"
+#include "storage/lease/tally.h"
+
+#define COUNT(...) +1
+
+enum { TEXTS = 0 LEASE6_TEXT_MAP(COUNT) };
+
+struct row {
+    struct prefix6 prefix; /* first, for the tree */
+    uint8_t hw_type, hw_source;
+    uint32_t iaid;
+    uint64_t id;
+    struct tenure tenure;
+    struct ip6 next_hop, link_address, relay_address;
+    uint32_t next;     /* of the same DUID, by prefix; 0: none */
+    uint16_t n[TEXTS]; /* octets of each text */
+    uint8_t *texts;    /* one after the other, the DUID first; NULL in a free place */
+};
+
+_Static_assert(sizeof(struct row) <= 160, "a million rows stay below 350 MB with all indexes");
+
+struct lease6_table {
+    struct slots rows; /* marked: changed since the keeper of a copy saw them */
+    struct tree by_prefix;
+    struct row_index by_duid; /* tag: its hash; the first row of each */
+    struct tally bound;       /* by card and by circuit */
+    uint32_t n_of[LEASE6_KINDS][LEASE_REVOKED + 1];
+    uint64_t n;
+    uint64_t seed;
+    uint64_t era;
+};
+
+int lease6_table_new(struct lease6_table **ret_table, uint64_t seed)
+{
+    struct lease6_table *t = calloc(1, sizeof *t);
+
+    if (t == NULL) {
+        return ERR_NOMEM;
+    }
+    t->rows.size = sizeof(struct row);
+    tree_init(&t->by_prefix, &t->rows);
+    t->bound.seed = seed;
+    t->seed = seed;
+    t->era = 1;
+    *ret_table = t;
+    return 0;
+}
+
+struct lease6_table *lease6_table_free(struct lease6_table *t)
+{
+    if (t != NULL) {
+        lease6_table_clear(t);
+        free(t);
+    }
+    return NULL;
+}
+
+static struct row *row_at(const struct lease6_table *t, uint32_t number)
+{
+    return slots_at(&t->rows, number, sizeof(struct row));
+}
+
+void lease6_table_clear(struct lease6_table *t)
+{
+    for (uint32_t number = 1; number <= t->rows.n_made; number++) {
+        free(row_at(t, number)->texts);
+    }
+    slots_deinit(&t->rows);
+    tree_deinit(&t->by_prefix);
+    row_index_deinit(&t->by_duid);
+    tally_deinit(&t->bound);
+    memset(t->n_of, 0, sizeof t->n_of);
+    t->n = 0;
+    t->era++;
+}
+
+/* ---- a row and its lease */
+
+static void lend(const struct row *r, struct lease6 *l)
+{
+    const uint8_t *at = r->texts;
+    const uint16_t *n = r->n;
+
+    l->prefix = r->prefix;
+    l->iaid = r->iaid;
+    l->id = r->id;
+    l->tenure = r->tenure;
+    l->client.hw_type = r->hw_type;
+    l->client.hw_source = (enum hw_source)r->hw_source;
+    l->client.link_address = r->link_address;
+    l->next_hop = r->next_hop;
+    l->relay_address = r->relay_address;
+#define LEND(member, max)                 \
+    l->member = (struct bytes){ at, *n }; \
+    at += *n++;
+    LEASE6_TEXT_MAP(LEND)
+#undef LEND
+    (void)at;
+}
+
+static void append(uint8_t **at, uint16_t *n, struct bytes text)
+{
+    *n = (uint16_t)text.n;
+    if (text.n > 0) {
+        memcpy(*at, text.at, text.n);
+        *at += text.n;
+    }
+}
+
+/* Makes the row of @l, with a copy of its texts. False when memory is short. */
+static bool pack(const struct lease6 *l, struct row *r)
+{
+#define LENGTH(member, max) +l->member.n
+    uint8_t *at = malloc(0 LEASE6_TEXT_MAP(LENGTH));
+#undef LENGTH
+    uint16_t *n = r->n;
+
+    *r = (struct row){
+        .prefix = l->prefix,
+        .hw_type = l->client.hw_type,
+        .hw_source = (uint8_t)l->client.hw_source,
+        .iaid = l->iaid,
+        .id = l->id,
+        .tenure = l->tenure,
+        .next_hop = l->next_hop,
+        .link_address = l->client.link_address,
+        .relay_address = l->relay_address,
+        .texts = at,
+    };
+    if (at == NULL) {
+        return false;
+    }
+#define APPEND(member, max) append(&at, n++, l->member);
+    LEASE6_TEXT_MAP(APPEND)
+#undef APPEND
+    return true;
+}
+
+static bool lend_number(const struct lease6_table *t, uint32_t number, struct lease6 *ret_lease)
+{
+    if (number != 0) {
+        lend(row_at(t, number), ret_lease);
+    }
+    return number != 0;
+}
+
+/* ---- by prefix */
+
+static uint32_t find_around(const struct lease6_table *t, struct ip6 a)
+{
+    return tree_first(&t->by_prefix, (struct ip6_range){ a, a }, TREE_ALL);
+}
+
+static uint32_t find(const struct lease6_table *t, struct prefix6 p)
+{
+    uint32_t number = find_around(t, p.address);
+
+    return number != 0 && row_at(t, number)->prefix.length == p.length ? number : 0;
+}
+
+bool lease6_table_find(const struct lease6_table *t, struct prefix6 p, struct lease6 *ret_lease)
+{
+    return lend_number(t, find(t, p), ret_lease);
+}
+
+bool lease6_table_find_around(const struct lease6_table *t, struct ip6 a, struct lease6 *ret_lease)
+{
+    return lend_number(t, find_around(t, a), ret_lease);
+}
+
+bool lease6_table_next(
+    const struct lease6_table *t, struct lease6_walk *w, struct lease6 *ret_lease)
+{
+    if (w->is_over || !lend_number(t, tree_first(&t->by_prefix, w->range, w->which), ret_lease)) {
+        return false;
+    }
+
+    struct ip6 last = prefix6_last(ret_lease->prefix);
+
+    w->is_over = ip6_compare(last, w->range.last) >= 0;
+    w->range.first = ip6_add(last, 1);
+    return true;
+}
+
+bool lease6_table_next_free(
+    const struct lease6_table *t, struct prefix6 *block, struct ip6 last, enum tree_rows which)
+{
+    return tree_next_free(&t->by_prefix, block, last, which);
+}
+
+/* ---- by DUID */
+
+static struct bytes duid_at(const struct lease6_table *t, uint32_t number)
+{
+    const struct row *r = row_at(t, number);
+
+    return bytes_of(r->texts, r->n[0]);
+}
+
+static uint32_t tag_of_duid(const struct lease6_table *t, struct bytes duid)
+{
+    return (uint32_t)hash64(duid, t->seed);
+}
+
+static uint32_t first_of_duid(const struct lease6_table *t, struct bytes duid, uint32_t tag)
+{
+    uint32_t cursor = 0;
+    uint32_t number = 0;
+
+    do {
+        number = row_index_next(&t->by_duid, tag, &cursor);
+    } while (number != 0 && !bytes_equal(duid_at(t, number), duid));
+    return number;
+}
+
+bool lease6_table_next_of_duid(
+    const struct lease6_table *t, struct bytes duid, uint64_t *cursor, struct lease6 *ret_lease)
+{
+    uint64_t number = *cursor == 0 ? first_of_duid(t, duid, tag_of_duid(t, duid)) : *cursor;
+
+    if (number == 0 || number == UINT64_MAX) {
+        return false;
+    }
+
+    const struct row *r = row_at(t, (uint32_t)number);
+
+    *cursor = r->next == 0 ? UINT64_MAX : r->next;
+    lend(r, ret_lease);
+    return true;
+}
+
+/* Returns the link from *@first on that leads to the row of @p, or to where that belongs. */
+static uint32_t *link_to(const struct lease6_table *t, uint32_t *first, struct prefix6 p)
+{
+    uint32_t *link = first;
+
+    while (*link != 0 && prefix6_compare(row_at(t, *link)->prefix, p) < 0) {
+        link = &row_at(t, *link)->next;
+    }
+    return link;
+}
+
+/* Puts row @number among those of its DUID, or (@is_there false) takes it out. */
+static void relink(struct lease6_table *t, uint32_t number, bool is_there)
+{
+    struct row *r = row_at(t, number);
+    uint32_t tag = tag_of_duid(t, duid_at(t, number));
+    const uint32_t was = first_of_duid(t, duid_at(t, number), tag);
+    uint32_t first = was;
+    uint32_t *link = link_to(t, &first, r->prefix);
+
+    if (is_there) {
+        r->next = *link;
+    }
+    *link = is_there ? number : r->next;
+    if (was == 0) {
+        row_index_add(&t->by_duid, tag, first);
+    } else if (first == 0) {
+        row_index_remove(&t->by_duid, tag, was);
+    } else if (first != was) {
+        row_index_replace(&t->by_duid, tag, was, first);
+    }
+}
+
+/* ---- counting */
+
+/* Tags are the same on every node, as those of storage/lease/tally.h; 0: there is none. */
+static uint64_t tag_like(struct prefix6 p, struct bytes value, uint64_t seed)
+{
+    uint64_t scope = lease6_kind_of(p) == LEASE6_ADDRESS ? ip6_high(p.address) : 0;
+
+    return value.n == 0 ? 0 : hash64(value, scope ^ seed) | 1;
+}
+
+static uint64_t tag_of_card(const struct client6 *c, struct prefix6 p)
+{
+    const uint8_t type[] = { 'c', c->hw_type };
+
+    return tag_like(p, c->hw_address, hash64(bytes_of(type, sizeof type), 0));
+}
+
+static uint64_t tag_of_circuit(const struct client6 *c, struct prefix6 p)
+{
+    return tag_like(p, c->interface_id, hash64(ip6_bytes(&c->link_address), 0));
+}
+
+/* Counts the row @r from now on, or (@is_there false) no longer. */
+static void count(struct lease6_table *t, const struct row *r, bool is_there)
+{
+    struct lease6 l;
+
+    lend(r, &l);
+    t->n_of[lease6_kind_of(l.prefix)][l.state] += is_there ? 1 : UINT32_MAX;
+    if (l.state == LEASE_BOUND) {
+        (is_there ? tally_add_tag : tally_remove_tag)(&t->bound, tag_of_card(&l.client, l.prefix));
+        (is_there ? tally_add_tag : tally_remove_tag)(
+            &t->bound, tag_of_circuit(&l.client, l.prefix));
+    }
+}
+
+uint64_t lease6_table_count(const struct lease6_table *t)
+{
+    return t->n;
+}
+
+uint32_t lease6_table_count_of(
+    const struct lease6_table *t, enum lease6_kind kind, enum lease_state state)
+{
+    return t->n_of[kind][state];
+}
+
+uint32_t lease6_table_count_remembered(const struct lease6_table *t)
+{
+    return (uint32_t)t->n - t->by_prefix.root.n_holding;
+}
+
+uint32_t lease6_table_count_holding(const struct lease6_table *t, struct ip6_range range)
+{
+    return tree_count(&t->by_prefix, range);
+}
+
+uint32_t lease6_table_count_of_card(
+    const struct lease6_table *t, const struct client6 *c, struct prefix6 p)
+{
+    return tally_count(&t->bound, tag_of_card(c, p));
+}
+
+uint32_t lease6_table_count_of_circuit(
+    const struct lease6_table *t, const struct client6 *c, struct prefix6 p)
+{
+    return tally_count(&t->bound, tag_of_circuit(c, p));
+}
+
+/* ---- changing */
+
+/* Does everything that can fail, before anything changes. */
+static bool reserve(struct lease6_table *t, const struct lease6 *l)
+{
+    return slots_reserve(&t->rows) == 0 && tree_reserve(&t->by_prefix) == 0 &&
+           row_index_reserve(&t->by_duid, tag_of_duid(t, l->client.duid)) == 0 &&
+           tally_reserve_tag(&t->bound, tag_of_card(&l->client, l->prefix)) == 0 &&
+           tally_reserve_tag(&t->bound, tag_of_circuit(&l->client, l->prefix)) == 0;
+}
+
+/* Takes row @number out of all but the tree. */
+static void empty(struct lease6_table *t, uint32_t number)
+{
+    struct row *r = row_at(t, number);
+
+    relink(t, number, false);
+    count(t, r, false);
+    free(r->texts);
+    t->n--;
+}
+
+int lease6_table_put(struct lease6_table *t, const struct lease6 *l)
+{
+    uint32_t number = find(t, l->prefix);
+    struct row fresh;
+
+    require(lease6_is_sound(l));
+    if (!reserve(t, l) || !pack(l, &fresh)) {
+        return ERR_NOMEM;
+    }
+    if (number == 0) {
+        number = slots_take(&t->rows);
+    } else {
+        empty(t, number); /* @l may have borrowed from it */
+    }
+    *row_at(t, number) = fresh;
+    tree_put(&t->by_prefix, number, !lease_state_is_remembered(fresh.tenure.state));
+    relink(t, number, true);
+    count(t, &fresh, true);
+    slots_mark(&t->rows, number);
+    t->n++;
+    return 0;
+}
+
+void lease6_table_remove(struct lease6_table *t, struct prefix6 p)
+{
+    uint32_t number = find(t, p);
+
+    if (number != 0) {
+        tree_remove(&t->by_prefix, number);
+        empty(t, number);
+        slots_give_back(&t->rows, number);
+        slots_mark(&t->rows, number);
+    }
+}
+
+/* ---- following */
+
+bool lease6_table_next_slot(
+    const struct lease6_table *t, uint64_t *cursor, uint64_t end, struct lease6 *ret_lease)
+{
+    while (*cursor < end && *cursor < t->rows.n_made) {
+        *cursor += 1; /* rows are counted from 1 */
+
+        const struct row *r = row_at(t, (uint32_t)*cursor);
+
+        if (r->texts != NULL) {
+            lend(r, ret_lease);
+            return true;
+        }
+    }
+    return false;
+}
+
+uint64_t lease6_table_slots(const struct lease6_table *t)
+{
+    return t->rows.n_made;
+}
+
+bool lease6_table_next_change(
+    const struct lease6_table *t, uint64_t *cursor, struct lease6 *ret_lease)
+{
+    uint32_t number = slots_next_marked(&t->rows, (uint32_t)*cursor);
+
+    if (number == 0) {
+        return false;
+    }
+    *cursor = number - 1;
+    if (!lease6_table_next_slot(t, cursor, number, ret_lease)) {
+        *ret_lease = (struct lease6){ .id = 0 };
+    }
+    return true;
+}
+
+void lease6_table_change_all(const struct lease6_table *t)
+{
+    slots_mark_all(&t->rows);
+}
+
+uint64_t lease6_table_era(const struct lease6_table *t)
+{
+    return t->era;
+}

@@ -1,0 +1,183 @@
+#include "storage/lease6/transition.h"
+
+static struct bytes either(struct bytes first, struct bytes second)
+{
+    return first.n > 0 ? first : second;
+}
+
+/* Goes on with a tenancy: what this message did not carry stays, as in IPv4. */
+static void carry_over(const struct lease6 *old, struct lease6 *row)
+{
+    row->tenure = tenure_prolonged(&old->tenure, &row->tenure);
+    if (row->client.hw_source < HW_SOURCE_RELAY && row->client.hw_source < old->client.hw_source) {
+        row->client.hw_type = old->client.hw_type;
+        row->client.hw_address = old->client.hw_address;
+        row->client.hw_source = old->client.hw_source;
+    }
+    if (row->hostname.n == 0) {
+        row->hostname = either(old->client_hostname, old->hostname);
+    } else if (bytes_equal(row->hostname, old->hostname)) {
+        row->client_hostname = either(row->client_hostname, old->client_hostname);
+    }
+    row->vendor_class = either(row->vendor_class, old->vendor_class);
+    row->user_class = either(row->user_class, old->user_class);
+}
+
+struct lease6 transition6_bind(
+    const struct verdict6 *v,
+    const struct bind6_command *c,
+    const struct bind6_item *item,
+    struct change6 by)
+{
+    struct lease6 row = {
+        .prefix = item->prefix,
+        .iaid = item->iaid,
+        .id = v->has_old ? v->old.id : 0,
+        .tenure = {
+            .started_at = by.now,
+            .renewed_at = by.now,
+            .expires_at = instant_add_seconds(by.now, item->lease),
+            .held_until = instant_add_seconds(instant_max(by.now, c->received_at), item->hold),
+            .node = by.node,
+            .state = LEASE_BOUND,
+        },
+        .client = c->client,
+        .network = v->place.network->name,
+        .next_hop = c->next_hop,
+        .relay_address = c->relay_address,
+        .relay = c->relay,
+        .hostname = c->hostname,
+        .client_hostname = c->client_hostname,
+        .vendor_class = c->vendor_class,
+        .user_class = c->user_class,
+    };
+
+    if (v->is_own) {
+        carry_over(&v->old, &row);
+    } else if (v->is_passed) { /* what the machine was promised before still counts */
+        row.tenure = tenure_prolonged(&v->old.tenure, &row.tenure);
+        row.started_at = by.now;
+    }
+    return row;
+}
+
+static struct instant earlier(struct instant a, struct instant b)
+{
+    return instant_before(a, b) ? a : b;
+}
+
+struct lease6 transition6_import(
+    const struct verdict6 *v, const struct import_lease6_command *c, struct change6 by)
+{
+    const bool is_over = import6_is_over(c, by.now);
+    const struct instant end = is_over ? earlier(by.now, c->expires_at) : c->expires_at;
+    const struct instant start =
+        earlier(earlier(by.now, end), c->started_at.ms == 0 ? by.now : c->started_at);
+    struct lease6 row = {
+        .prefix = c->prefix,
+        .iaid = c->iaid,
+        .id = v->has_old ? v->old.id : 0,
+        .tenure = { start, start, end, end, by.node, LEASE_BOUND },
+        .client = c->client,
+        .network = v->place.network->name,
+        .hostname = c->hostname,
+    };
+
+    if (is_over) {
+        row.state = c->is_released ? LEASE_RELEASED : LEASE_EXPIRED;
+    } else if (v->is_own) {
+        row = v->old;
+        row.expires_at = instant_max(row.expires_at, end);
+        row.held_until = instant_max(row.held_until, end);
+    }
+    return row;
+}
+
+struct lease6 transition6_end(const struct lease6 *old, enum lease_state state, struct instant now)
+{
+    struct lease6 row = *old;
+
+    row.state = state;
+    if (lease6_is_held(old, now)) {
+        row.tenure = tenure_ended(&old->tenure, state, now);
+    }
+    return row;
+}
+
+enum outcome transition6_may_end(
+    const struct ground6 *g, const struct word6 *word, struct lease6 *ret_old)
+{
+    if (!lease6_table_find(g->leases, word->item->prefix, ret_old) ||
+        (ret_old->state != LEASE_BOUND && ret_old->state != LEASE_REVOKED) ||
+        !lease6_is_of(ret_old, word->client, word->item->iaid, false)) {
+        return OUTCOME_UNKNOWN;
+    }
+
+    const struct network *n = network6_place_of(g->map, ret_old->prefix).network;
+    const bool by_hardware = n != NULL && n->ipv6.ignores_duid;
+
+    return client6_has_other_card(&ret_old->client, word->client) ||
+                   !lease6_is_of(ret_old, word->client, word->item->iaid, by_hardware) ||
+                   tenure_outdates(&ret_old->tenure, word->received_at, g->now)
+               ? OUTCOME_STALE
+               : OUTCOME_DONE;
+}
+
+static unsigned count_quarantined(const struct ground6 *g, struct bytes duid)
+{
+    uint64_t cursor = 0;
+    unsigned n = 0;
+    struct lease6 l;
+
+    while (lease6_table_next_of_duid(g->leases, duid, &cursor, &l)) {
+        n += l.state == LEASE_DECLINED && lease6_is_held(&l, g->now);
+    }
+    return n;
+}
+
+enum outcome transition6_decline(
+    const struct ground6 *g,
+    const struct word6 *word,
+    struct lease6 *ret_old,
+    struct lease6 *ret_new)
+{
+    const struct network *n = network6_place_of(g->map, word->item->prefix).network;
+    const uint32_t most = n == NULL ? 0 : n->ipv6.limits.declines;
+    const enum outcome outcome = transition6_may_end(g, word, ret_old);
+
+    if (outcome == OUTCOME_UNKNOWN || ret_old->state != LEASE_BOUND ||
+        lease6_kind_of(ret_old->prefix) != LEASE6_ADDRESS) {
+        return OUTCOME_UNKNOWN;
+    }
+    if (outcome != OUTCOME_DONE) {
+        return outcome;
+    }
+    if (most > 0 && count_quarantined(g, word->client->duid) >= most) {
+        return OUTCOME_LIMITED;
+    }
+    *ret_new = *ret_old;
+    ret_new->tenure = tenure_ended(&ret_old->tenure, LEASE_DECLINED, g->now);
+    ret_new->held_until = instant_add_seconds(
+        g->now, n == NULL ? (struct seconds){ PROBATION_DEFAULT_S } : n->probation);
+    return OUTCOME_DONE;
+}
+
+enum outcome transition6_revoke(
+    const struct lease6 *old,
+    const struct revoke_lease6_command *c,
+    struct instant now,
+    struct lease6 *ret_new)
+{
+    if (old == NULL || !lease6_is_held(old, now) || !bytes_equal(old->client.duid, c->duid) ||
+        (old->state == LEASE_DECLINED) != (c->how == REVOCATION_END_QUARANTINE)) {
+        return OUTCOME_UNKNOWN;
+    }
+    if (c->how == REVOCATION_AFTER_HOLD) {
+        *ret_new = *old;
+        ret_new->state = LEASE_REVOKED;
+    } else {
+        *ret_new = transition6_end(
+            old, c->how == REVOCATION_RELEASE ? LEASE_RELEASED : LEASE_EXPIRED, now);
+    }
+    return OUTCOME_DONE;
+}

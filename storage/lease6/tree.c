@@ -1,0 +1,306 @@
+#include "storage/lease6/tree.h"
+
+#include "base/check.h"
+
+enum {
+    NO_GAP = UINT8_MAX,
+    DEPTH_MAX = IP6_BITS + 2,
+};
+
+/* An address as a number: a way down compares it some forty times. */
+struct key {
+    uint64_t high, low;
+};
+
+struct span {
+    struct key first, last;
+};
+
+struct fork {
+    struct key first; /* of the prefix that all in it share; the next bit tells its sides apart */
+    struct branch sides[2];
+};
+
+static struct key key_of(struct ip6 a)
+{
+    return (struct key){ ip6_high(a), ip6_low(a) };
+}
+
+static bool is_before(struct key a, struct key b)
+{
+    return a.high != b.high ? a.high < b.high : a.low < b.low;
+}
+
+static unsigned bit_at(struct key k, unsigned i)
+{
+    return (unsigned)((i < 64 ? k.high : k.low) >> (63 - i % 64)) & 1;
+}
+
+/* Returns the block of @length that has @k. */
+static struct span span_of(struct key k, unsigned length)
+{
+    uint64_t high = length >= 64 ? 0 : UINT64_MAX >> length;
+    uint64_t low = length >= IP6_BITS ? 0 : length <= 64 ? UINT64_MAX : UINT64_MAX >> (length - 64);
+
+    return (struct span){
+        { k.high & ~high, k.low & ~low },
+        { k.high | high,  k.low | low  }
+    };
+}
+
+static unsigned shared_length(struct key a, struct key b)
+{
+    if (a.high != b.high) {
+        return (unsigned)__builtin_clzll(a.high ^ b.high);
+    }
+    return a.low == b.low ? IP6_BITS : 64 + (unsigned)__builtin_clzll(a.low ^ b.low);
+}
+
+static struct fork *fork_at(const struct tree *t, uint32_t number)
+{
+    return slots_at(&t->forks, number, sizeof(struct fork));
+}
+
+static const struct prefix6 *prefix_at(const struct tree *t, uint32_t number)
+{
+    return slots_at(t->rows, number, t->rows->size);
+}
+
+static struct key first_of(const struct tree *t, const struct branch *b)
+{
+    return b->is_row ? key_of(prefix_at(t, b->number)->address) : fork_at(t, b->number)->first;
+}
+
+void tree_init(struct tree *t, const struct slots *rows)
+{
+    *t = (struct tree){ .rows = rows, .forks.size = sizeof(struct fork) };
+}
+
+void tree_deinit(struct tree *t)
+{
+    slots_deinit(&t->forks);
+    t->root = (struct branch){ .number = 0 };
+}
+
+int tree_reserve(struct tree *t)
+{
+    return slots_reserve(&t->forks);
+}
+
+/* ---- changing */
+
+/* Returns the largest free block in a half of a fork. @b is all that the half has. */
+static uint8_t gap_of_half(const struct branch *b, unsigned length, enum tree_rows which)
+{
+    if (which == TREE_HOLDING && b->n_holding == 0) {
+        return (uint8_t)length;
+    }
+    return b->length > length ? (uint8_t)(length + 1) : b->gap[which];
+}
+
+static void sum_up(const struct tree *t, struct branch *b)
+{
+    const struct branch *sides = fork_at(t, b->number)->sides;
+
+    b->n_holding = sides[0].n_holding + sides[1].n_holding;
+    for (enum tree_rows which = TREE_ALL; which <= TREE_HOLDING; which++) {
+        uint8_t left = gap_of_half(&sides[0], b->length + 1u, which);
+        uint8_t right = gap_of_half(&sides[1], b->length + 1u, which);
+
+        b->gap[which] = left < right ? left : right;
+    }
+}
+
+/* The forks that have a key, from the root down, and the branch where that ends. */
+struct way {
+    unsigned n;
+    struct branch *forks[DEPTH_MAX];
+    struct branch *end;
+};
+
+static void go_down(struct tree *t, struct key k, struct way *w)
+{
+    w->n = 0;
+    w->end = &t->root;
+    while (w->end->number != 0 && !w->end->is_row) {
+        struct fork *f = fork_at(t, w->end->number);
+
+        if (shared_length(f->first, k) < w->end->length) {
+            break;
+        }
+        w->forks[w->n++] = w->end;
+        w->end = &f->sides[bit_at(k, w->end->length)];
+    }
+}
+
+static void go_up(const struct tree *t, struct way *w)
+{
+    while (w->n > 0) {
+        sum_up(t, w->forks[--w->n]);
+    }
+}
+
+/* Puts a fork in the place of @b, with @b on one side and @row, which begins at @k, on the other. */
+static void split(struct tree *t, struct branch *b, const struct branch *row, struct key k)
+{
+    unsigned length = shared_length(first_of(t, b), k);
+    uint32_t number = slots_take(&t->forks);
+    struct fork *f = fork_at(t, number);
+
+    require(length < b->length && length < row->length); /* or they overlap */
+    f->first = span_of(k, length).first;
+    f->sides[bit_at(k, length)] = *row;
+    f->sides[1 - bit_at(k, length)] = *b;
+    *b = (struct branch){ .number = number, .length = (uint8_t)length };
+    sum_up(t, b);
+}
+
+void tree_put(struct tree *t, uint32_t number, bool holds)
+{
+    const struct prefix6 *p = prefix_at(t, number);
+    const struct key k = key_of(p->address);
+    const struct branch row = {
+        .number = number,
+        .n_holding = holds,
+        .length = p->length,
+        .gap = { NO_GAP, NO_GAP },
+        .is_row = true
+    };
+    struct way w;
+
+    go_down(t, k, &w);
+    if (w.end->number == 0 || (w.end->is_row && w.end->number == number)) {
+        *w.end = row;
+    } else {
+        split(t, w.end, &row, k);
+    }
+    go_up(t, &w);
+}
+
+void tree_remove(struct tree *t, uint32_t number)
+{
+    struct way w;
+
+    go_down(t, key_of(prefix_at(t, number)->address), &w);
+    require(w.end->is_row && w.end->number == number);
+    if (w.n == 0) {
+        t->root = (struct branch){ .number = 0 };
+        return;
+    }
+
+    struct branch *above = w.forks[--w.n];
+    uint32_t fork = above->number;
+    const struct branch *sides = fork_at(t, fork)->sides;
+
+    *above = sides[w.end == &sides[0]];
+    slots_give_back(&t->forks, fork);
+    go_up(t, &w);
+}
+
+/* ---- looking */
+
+/* The branches that are yet to be looked at, the leftmost on top. */
+struct walk {
+    const struct tree *t;
+    enum tree_rows which;
+    unsigned n;
+    const struct branch *at[DEPTH_MAX];
+};
+
+static void walk_begin(struct walk *w, const struct tree *t, enum tree_rows which)
+{
+    w->t = t;
+    w->which = which;
+    w->n = t->root.number != 0;
+    w->at[0] = &t->root;
+}
+
+/* Returns the next branch that has an address of @wanted, with all it spans; or NULL. */
+static const struct branch *walk_next(struct walk *w, const struct span *wanted, struct span *ret)
+{
+    while (w->n > 0) {
+        const struct branch *b = w->at[--w->n];
+
+        if (w->which == TREE_HOLDING && b->n_holding == 0) {
+            continue;
+        }
+        *ret = span_of(first_of(w->t, b), b->length);
+        if (is_before(wanted->last, ret->first)) {
+            break;
+        }
+        if (!is_before(ret->last, wanted->first)) {
+            return b;
+        }
+    }
+    return NULL;
+}
+
+/* Goes into the fork @b, which spans @s. Its left side is not fetched when it ends before @from. */
+static void walk_into(struct walk *w, const struct branch *b, const struct span *s, struct key from)
+{
+    const struct branch *sides = fork_at(w->t, b->number)->sides;
+
+    w->at[w->n++] = &sides[1];
+    if (is_before(from, s->first) || bit_at(from, b->length) == 0) {
+        w->at[w->n++] = &sides[0];
+    }
+}
+
+uint32_t tree_first(const struct tree *t, struct ip6_range range, enum tree_rows which)
+{
+    const struct span wanted = { key_of(range.first), key_of(range.last) };
+    const struct branch *b = NULL;
+    struct span s;
+    struct walk w;
+
+    walk_begin(&w, t, which);
+    while ((b = walk_next(&w, &wanted, &s)) != NULL && !b->is_row) {
+        walk_into(&w, b, &s, wanted.first);
+    }
+    return b == NULL ? 0 : b->number;
+}
+
+uint32_t tree_count(const struct tree *t, struct ip6_range range)
+{
+    const struct span wanted = { key_of(range.first), key_of(range.last) };
+    const struct branch *b = NULL;
+    uint32_t n = 0;
+    struct span s;
+    struct walk w;
+
+    walk_begin(&w, t, TREE_HOLDING);
+    while ((b = walk_next(&w, &wanted, &s)) != NULL) {
+        if (b->is_row || (!is_before(s.first, wanted.first) && !is_before(wanted.last, s.last))) {
+            n += b->n_holding;
+        } else {
+            walk_into(&w, b, &s, wanted.first);
+        }
+    }
+    return n;
+}
+
+bool tree_next_free(
+    const struct tree *t, struct prefix6 *block, struct ip6 last, enum tree_rows which)
+{
+    const struct key end = key_of(last);
+    struct span wanted = span_of(key_of(block->address), block->length);
+    const struct branch *b = NULL;
+    struct span s;
+    struct walk w;
+
+    walk_begin(&w, t, which);
+    while ((b = walk_next(&w, &wanted, &s)) != NULL) {
+        struct key k = is_before(s.last, wanted.last) ? wanted.last : s.last;
+
+        if (b->gap[which] <= block->length) {
+            walk_into(&w, b, &s, wanted.first);
+        } else if (is_before(k, end)) {
+            k.high += ++k.low == 0;
+            wanted = span_of(k, block->length);
+        } else {
+            return false;
+        }
+    }
+    block->address = ip6_of(wanted.first.high, wanted.first.low);
+    return !is_before(end, wanted.first);
+}

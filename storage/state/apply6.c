@@ -1,0 +1,394 @@
+#include <stdio.h>
+
+#include "base/check.h"
+#include "base/log.h"
+#include "storage/lease6/transition.h"
+#include "storage/state/apply.h"
+#include "storage/state/apply_event.h"
+
+/* Apply6 - brings the commands of IPv6 to its leases and to the identity */
+
+static struct ground6 ground_of(const struct application *a)
+{
+    return store6_ground(a->s, a->now);
+}
+
+static struct change6 change_of(const struct application *a)
+{
+    return (struct change6){ .now = a->now, .node = a->c->origin };
+}
+
+static int tell(const struct application *a, enum lease_event_kind kind, const struct lease6 *l)
+{
+    const struct event_row row = {
+        .at = a->now,
+        .kind = bytes_of_text(lease_event_name(kind)),
+        .node = a->c->origin,
+        .lease6 = l,
+    };
+
+    return apply_wants_event(a, kind) ? state_put_event(a->s, &row) : 0;
+}
+
+/* Puts or removes a row, with its events. Every change of a lease of IPv6 comes through here. */
+static int apply_lease6(const struct application *a, const struct step6 *step)
+{
+    int r = step->end == TENANCY_GOES_ON ? 0 : tell(a, lease_event_of_end(step->end), step->old);
+
+    if (r == 0 && step->new != NULL && step->new->state == LEASE_BOUND) {
+        bool goes_on =
+            step->old != NULL && step->old->state == LEASE_BOUND && step->end == TENANCY_GOES_ON;
+
+        r = tell(a, goes_on ? LEASE_EVENT_RENEWED : LEASE_EVENT_BOUND, step->new);
+    }
+    return r == 0 ? state_put_lease6(a->s, step, a->index, a->now) : r;
+}
+
+/* ---- ending */
+
+/* Tells how the tenancy of @old ends when its hold does; a quarantine or a memory has none. */
+static enum tenancy_end end_by_time(const struct lease6 *old)
+{
+    return old->state == LEASE_BOUND     ? TENANCY_EXPIRED
+           : old->state == LEASE_REVOKED ? TENANCY_REVOKED
+                                         : TENANCY_GOES_ON;
+}
+
+static int forget(const struct application *a, const struct lease6 *old)
+{
+    return apply_lease6(a, &(struct step6){ .old = old, .end = end_by_time(old) });
+}
+
+/* Forgets the oldest memory of a DUID that has too many, but not @fresh. */
+static int trim_memories(const struct application *a, struct prefix6 fresh)
+{
+    const struct lease6_table *t = a->s->six.leases;
+    struct lease6 own, l;
+    struct lease6 oldest = { .expires_at = INSTANT_NEVER };
+    uint64_t cursor = 0;
+    unsigned n = 0;
+
+    ensure(lease6_table_find(t, fresh, &own));
+    while (lease6_table_next_of_duid(t, own.client.duid, &cursor, &l)) {
+        if (lease_state_is_remembered(l.state) && l.id != own.id) {
+            oldest = n++ == 0 || instant_before(l.expires_at, oldest.expires_at) ? l : oldest;
+        }
+    }
+    return n >= LEASES6_OF_CLIENT_MAX ? forget(a, &oldest) : 0;
+}
+
+/* Makes @step, after which a row that does not hold stays only where it is of use. */
+static int settle(const struct application *a, struct step6 step)
+{
+    const struct prefix6 p = step.new->prefix;
+    int r = 0;
+
+    if (!lease_state_is_remembered(step.new->state)) {
+        return apply_lease6(a, &step);
+    }
+    if (!judge6_is_remembered(a->s->map, p) || /* the leader forgets them before this is reached */
+        lease6_table_count_remembered(a->s->six.leases) >= MEMORIES6_MAX + MEMORIES6_MAX / 8) {
+        step.new = NULL;
+        return step.old == NULL ? 0 : apply_lease6(a, &step);
+    }
+    r = apply_lease6(a, &step);
+    return r == 0 ? trim_memories(a, p) : r;
+}
+
+static int end_lease(const struct application *a, const struct lease6 *old, enum tenancy_end end)
+{
+    const struct lease6 row =
+        transition6_end(old, end == TENANCY_RELEASED ? LEASE_RELEASED : LEASE_EXPIRED, a->now);
+
+    return settle(a, (struct step6){ old, &row, end });
+}
+
+/* ---- binding */
+
+/* Puts @row, for which @v is DONE. Rows of other lengths, which hold no more, make room. */
+static int put_judged(
+    const struct application *a, const struct verdict6 *v, const struct lease6 *row)
+{
+    struct lease6_walk walk = { .range = prefix6_range(row->prefix), .is_over = v->has_old };
+    struct step6 step = { .old = v->has_old ? &v->old : NULL, .new = row };
+    struct lease6 l;
+    int r = 0;
+
+    while (r == 0 && lease6_table_next(a->s->six.leases, &walk, &l)) {
+        ensure(!lease6_is_held(&l, a->now)); /* invariant 1 */
+        r = forget(a, &l);
+    }
+    if (v->has_old && !v->is_own) {
+        step.end = v->is_passed                  ? TENANCY_MOVED
+                   : v->old.state == LEASE_BOUND ? TENANCY_TAKEN
+                                                 : end_by_time(&v->old);
+    }
+    return r == 0 ? settle(a, step) : r;
+}
+
+static bool is_item(const struct bind6_command *c, struct prefix6 p)
+{
+    for (unsigned i = 0; i < c->n_items; i++) {
+        if (prefix6_equal(c->items[i].prefix, p)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Ends what the IA has beside the items, unless it was renewed after the message came. */
+static int end_others(
+    const struct application *a, const struct bind6_item *item, const struct place6 *place)
+{
+    const struct bind6_command *c = &a->c->bind6;
+    const struct ground6 g = ground_of(a);
+    const struct ia_place ia = {
+        &c->client,
+        item->iaid,
+        place->network,
+        lease6_kind_of(item->prefix) == LEASE6_ADDRESS ? place->subnet : NULL,
+    };
+    uint64_t cursor = 0;
+    struct lease6 l;
+    int r = 0;
+
+    while (r == 0 && judge6_next_of_ia(&g, &ia, &cursor, &l)) {
+        if (l.state == LEASE_BOUND && lease6_is_held(&l, a->now) && !is_item(c, l.prefix) &&
+            !tenure_outdates(&l.tenure, c->received_at, a->now)) {
+            r = end_lease(a, &l, TENANCY_MOVED);
+            cursor = 0; /* a memory may have gone too */
+        }
+    }
+    return r;
+}
+
+/* Notes the earliest promise and hold of the items. */
+static void promise(const struct lease6 *l, struct result *result)
+{
+    if (result->expires_at.ms == 0 || instant_before(l->expires_at, result->expires_at)) {
+        result->expires_at = l->expires_at;
+    }
+    if (result->held_until.ms == 0 || instant_before(l->held_until, result->held_until)) {
+        result->held_until = l->held_until;
+    }
+}
+
+static int bind_item(const struct application *a, unsigned i, struct result *result)
+{
+    const struct bind6_command *c = &a->c->bind6;
+    const struct bind6_item *item = &c->items[i];
+    const struct ground6 g = ground_of(a);
+    struct verdict6 v;
+
+    result_set_item(result, i, judge6_bind(&g, c, item, &v));
+    if (v.outcome != OUTCOME_DONE) {
+        return 0;
+    }
+
+    const struct lease6 row = transition6_bind(&v, c, item, change_of(a));
+    int r = put_judged(a, &v, &row);
+
+    promise(&row, result);
+    return r == 0 && v.has_other && item->others == OTHERS_END ? end_others(a, item, &v.place) : r;
+}
+
+int apply_bind6(const struct application *a, struct result *result)
+{
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < a->c->bind6.n_items; i++) {
+        r = bind_item(a, i, result);
+    }
+    result->bound_at = a->now;
+    return r;
+}
+
+/* Returns from when on the lease of @item is promised by @l, but no later than @latest. */
+static struct instant promised_from(
+    const struct lease6 *l, const struct bind6_item *item, struct instant latest)
+{
+    struct instant from = instant_is_never(l->expires_at)
+                              ? latest
+                              : instant_add_ms(l->expires_at, -(int64_t)item->lease.value * 1000);
+
+    return instant_before(from, latest) ? from : latest;
+}
+
+void apply_bind6_again(const struct application *a, struct result *result)
+{
+    const struct bind6_command *c = &a->c->bind6;
+    const struct ground6 g = ground_of(a);
+    struct result again = { .index = a->index, .at = a->now, .bound_at = a->now };
+
+    for (unsigned i = 0; i < c->n_items; i++) {
+        struct verdict6 v;
+        enum outcome outcome = judge6_bind(&g, c, &c->items[i], &v);
+
+        if (outcome == OUTCOME_DONE && (!v.is_own || !instant_before(a->now, v.old.expires_at))) {
+            outcome = OUTCOME_REPEATED;
+        } else if (outcome == OUTCOME_DONE) {
+            promise(&v.old, &again);
+            again.bound_at = promised_from(&v.old, &c->items[i], again.bound_at);
+        }
+        result_set_item(&again, i, outcome);
+    }
+    if (again.outcome == OUTCOME_DONE && again.bound_at.ms > 0) {
+        *result = again;
+    }
+}
+
+/* ---- the word of clients */
+
+int apply_release6(const struct application *a, struct result *result)
+{
+    const struct release6_command *c = &a->c->release6;
+    const struct ground6 g = ground_of(a);
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < c->n_items; i++) {
+        struct lease6 old;
+        enum outcome outcome = transition6_may_end(
+            &g, &(struct word6){ &c->client, &c->items[i], c->received_at }, &old);
+
+        result_set_item(result, i, outcome);
+        r = outcome == OUTCOME_DONE ? end_lease(a, &old, TENANCY_RELEASED) : 0;
+    }
+    return r;
+}
+
+int apply_decline6(const struct application *a, struct result *result)
+{
+    const struct decline6_command *c = &a->c->decline6;
+    const struct ground6 g = ground_of(a);
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < c->n_items; i++) {
+        struct lease6 old, row;
+        enum outcome outcome = transition6_decline(
+            &g, &(struct word6){ &c->client, &c->items[i], c->received_at }, &old, &row);
+
+        result_set_item(result, i, outcome);
+        r = outcome == OUTCOME_DONE ? settle(a, (struct step6){ &old, &row, TENANCY_DECLINED }) : 0;
+    }
+    return r;
+}
+
+/* ---- the leader and operators */
+
+static int expire_one(const struct application *a, struct prefix6 p, struct result *result)
+{
+    const struct lease6_table *t = a->s->six.leases;
+    struct lease6 old;
+
+    if (!lease6_table_find(t, p, &old)) {
+        return 0;
+    }
+
+    const bool is_memory = lease_state_is_remembered(old.state);
+    const struct instant then = instant_add_ms(a->now, wall_passed(&a->s->wall, old.renewed_at));
+
+    if (is_memory ? lease6_table_count_remembered(t) <= MEMORIES6_MAX
+                  : lease6_is_held(&old, then)) {
+        return 0;
+    }
+    result->outcome = OUTCOME_DONE;
+    return is_memory ? forget(a, &old) : end_lease(a, &old, end_by_time(&old));
+}
+
+/* DONE when one row has changed. */
+int apply_expire6(const struct application *a, struct result *result)
+{
+    unsigned n = 0;
+    const struct prefix6 *prefixes = expire6_prefixes(&a->c->expire6, &n);
+    int r = 0;
+
+    result->outcome = OUTCOME_STALE;
+    for (unsigned i = 0; r == 0 && i < n; i++) {
+        r = expire_one(a, prefixes[i], result);
+    }
+    return r;
+}
+
+int apply_revoke_lease6(const struct application *a, struct result *result)
+{
+    static const enum tenancy_end ends[REVOCATION_END_QUARANTINE + 1] = {
+        [REVOCATION_AT_ONCE] = TENANCY_REVOKED,
+        [REVOCATION_RELEASE] = TENANCY_RELEASED,
+    };
+    const struct revoke_lease6_command *c = &a->c->revoke_lease6;
+    struct lease6 old, row;
+    const bool is_there = lease6_table_find(a->s->six.leases, c->prefix, &old);
+
+    result->outcome = transition6_revoke(is_there ? &old : NULL, c, a->now, &row);
+    if (result->outcome != OUTCOME_DONE) {
+        return 0;
+    }
+    promise(&row, result);
+    return settle(a, (struct step6){ &old, &row, ends[c->how] });
+}
+
+int apply_import_lease6(const struct application *a, struct result *result)
+{
+    const struct import_lease6_command *c = &a->c->import_lease6;
+    const struct ground6 g = ground_of(a);
+    struct verdict6 v;
+
+    result->outcome = judge6_import(&g, c, &v);
+    if (result->outcome != OUTCOME_DONE) {
+        return 0;
+    }
+
+    const struct lease6 row = transition6_import(&v, c, change_of(a));
+
+    promise(&row, result);
+    return put_judged(a, &v, &row);
+}
+
+/* Tells who has replaced the identity, and never what it is. */
+static int tell_identity(const struct application *a, struct bytes author)
+{
+    char quoted[4 * AUTHOR_MAX + 8];
+    char fields[EVENT_TEXT_MAX];
+
+    (void)snprintf(
+        fields, sizeof fields, "author=\"%s\"", log_sentence(author, quoted, sizeof quoted));
+    return apply_tell(a, "address-key-changed", fields);
+}
+
+int apply_put_identity(const struct application *a, struct result *result)
+{
+    const struct put_identity_command *c = &a->c->put_identity;
+    struct identity6 identity = { .version = a->index, .server_duid = duid_of(c->server_duid) };
+    int r = 0;
+
+    if (c->expected_version != a->s->six.identity.version) {
+        result->outcome = OUTCOME_STALE;
+        return 0;
+    }
+    result->outcome = OUTCOME_DONE;
+    memcpy(identity.address_key, c->address_key.at, ADDRESS_KEY_SIZE);
+    r = state_put_identity(a->s, &identity);
+    return r == 0 && c->expected_version != 0 ? tell_identity(a, c->author) : r;
+}
+
+bool apply6_is_in_force(const struct application *a)
+{
+    const struct command *c = a->c;
+    const struct lease6_table *t = a->s->six.leases;
+    struct lease6 l;
+
+    if (c->kind == COMMAND_PUT_IDENTITY) {
+        return bytes_equal(
+            c->put_identity.address_key,
+            bytes_of(a->s->six.identity.address_key, ADDRESS_KEY_SIZE));
+    }
+    if (c->kind == COMMAND_REVOKE_LEASE6) {
+        const struct revoke_lease6_command *r = &c->revoke_lease6;
+
+        return !lease6_table_find(t, r->prefix, &l) || !bytes_equal(l.client.duid, r->duid) ||
+               l.state != (r->how == REVOCATION_END_QUARANTINE ? LEASE_DECLINED : LEASE_BOUND);
+    }
+    return c->kind == COMMAND_IMPORT_LEASE6 && lease6_table_find(t, c->import_lease6.prefix, &l) &&
+           lease6_is_of(&l, &c->import_lease6.client, c->import_lease6.iaid, false) &&
+           !instant_before(l.expires_at, c->import_lease6.expires_at);
+}

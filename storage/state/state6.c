@@ -1,0 +1,153 @@
+#include "base/check.h"
+#include "storage/db/lease_store.h"
+#include "storage/state/state.h"
+
+/* No entry makes more rows than this, so ids follow from the log alone. */
+enum { IDS_OF_ENTRY = BATCH_COMMANDS_MAX * ITEMS6_MAX };
+
+void state6_clear(struct state6 *six)
+{
+    lease6_table_clear(six->leases);
+    six->identity = (struct identity6){ .version = 0 };
+    six->last_id = 0;
+    six->expire_cursor = 0;
+}
+
+/* ---- leases */
+
+/* Checks invariants 1 and 4 of docs/internals/PROTOCOL.md; the table refuses what overlaps. */
+static void require_sound_step(const struct step6 *step, struct instant now)
+{
+    const struct lease6 *old = step->old;
+    const struct lease6 *new = step->new;
+
+    if (old == NULL || new == NULL || new->state != LEASE_BOUND) {
+        return;
+    }
+
+    bool goes_on = old->state == LEASE_BOUND && lease6_is_held(old, now);
+
+    require(prefix6_equal(old->prefix, new->prefix));
+    require(goes_on == lease6_is_held(old, now));
+    require(implies(
+        goes_on,
+        lease6_is_of(old, &new->client, new->iaid, false) ||
+            client6_has_same_card(&old->client, &new->client)));
+    require(implies(goes_on, !instant_before(new->expires_at, old->expires_at)));
+    require(implies(goes_on, !instant_before(new->held_until, old->held_until)));
+}
+
+static int put_history(struct store *s, const struct step6 *step, struct instant now)
+{
+    const struct ended_tenancy tenancy = {
+        .number = state_next_tenancy(s),
+        .lease6 = step->old,
+        .end = step->end,
+        .at = lease6_is_held(step->old, now) ? now : step->old->held_until,
+    };
+
+    return lease_store_put_history(s->db, &tenancy);
+}
+
+static uint64_t next_id(struct state6 *six, uint64_t index)
+{
+    six->last_id = six->last_id < index * IDS_OF_ENTRY ? index * IDS_OF_ENTRY : six->last_id + 1;
+    return six->last_id;
+}
+
+int state_put_lease6(struct store *s, const struct step6 *step, uint64_t index, struct instant now)
+{
+    struct lease6 row = step->new == NULL ? *step->old : *step->new;
+    int r = step->end == TENANCY_GOES_ON ? 0 : put_history(s, step, now);
+
+    require(s->in_transaction);
+    require_sound_step(step, now);
+    if (r != 0) {
+        return r;
+    }
+    row.id = step->old != NULL ? step->old->id : next_id(&s->six, index);
+    if (s->six.watcher != NULL) {
+        s->six.watcher(s->six.watcher_data, step->old, step->new == NULL ? NULL : &row);
+    }
+    if (step->old != NULL) {
+        rows_digest(&s->meta.digest, DIGEST_SUBTRACT, ROWS_LEASE6, step->old);
+    }
+    if (step->new == NULL) {
+        r = rows_delete(s->db, ROWS_LEASE6, &row);
+        lease6_table_remove(s->six.leases, row.prefix);
+        return r;
+    }
+    rows_digest(&s->meta.digest, DIGEST_ADD, ROWS_LEASE6, &row);
+    r = rows_put(s->db, ROWS_LEASE6, &row);
+    return r == 0 ? lease6_table_put(s->six.leases, &row) : r;
+}
+
+static bool read_lease(struct store *s, struct lease6 *ret_lease)
+{
+    if (!rows_read(s->db, ROWS_LEASE6, ret_lease) || !lease6_is_sound(ret_lease)) {
+        return false;
+    }
+    rows_digest(&s->meta.digest, DIGEST_ADD, ROWS_LEASE6, ret_lease);
+    return true;
+}
+
+int state_count_lease6(struct store *s, enum row_table table)
+{
+    struct lease6 l;
+
+    (void)table;
+    return read_lease(s, &l) ? 0 : STATE_DAMAGED;
+}
+
+int state_load_lease6(struct store *s, enum row_table table)
+{
+    struct lease6 l, other;
+
+    (void)table;
+    if (!read_lease(s, &l) ||
+        lease6_table_next(
+            s->six.leases, &(struct lease6_walk){ .range = prefix6_range(l.prefix) }, &other)) {
+        return STATE_DAMAGED;
+    }
+    return lease6_table_put(s->six.leases, &l);
+}
+
+/* ---- the identity */
+
+static struct stored_identity stored(const struct identity6 *i)
+{
+    return (struct stored_identity){
+        1, i->version, duid_bytes(&i->server_duid), bytes_of(i->address_key, ADDRESS_KEY_SIZE)
+    };
+}
+
+int state_put_identity(struct store *s, const struct identity6 *identity)
+{
+    const struct stored_identity old = stored(&s->six.identity);
+    const struct stored_identity new = stored(identity);
+
+    require(s->in_transaction);
+    if (old.version != 0) {
+        rows_digest(&s->meta.digest, DIGEST_SUBTRACT, ROWS_IDENTITY, &old);
+    }
+    if (new.version != 0) {
+        rows_digest(&s->meta.digest, DIGEST_ADD, ROWS_IDENTITY, &new);
+    }
+    s->six.identity = *identity;
+    return (new.version == 0 ? rows_delete : rows_put)(s->db, ROWS_IDENTITY, &new);
+}
+
+int state_load_identity(struct store *s, enum row_table table)
+{
+    struct stored_identity row;
+
+    if (!rows_read(s->db, table, &row) || row.version == 0 || !duid_is_valid(row.server_duid) ||
+        row.address_key.n != ADDRESS_KEY_SIZE) {
+        return STATE_DAMAGED;
+    }
+    rows_digest(&s->meta.digest, DIGEST_ADD, table, &row);
+    s->six.identity.version = row.version;
+    s->six.identity.server_duid = duid_of(row.server_duid);
+    memcpy(s->six.identity.address_key, row.address_key.at, ADDRESS_KEY_SIZE);
+    return 0;
+}
