@@ -1,0 +1,92 @@
+#include "base/check.h"
+#include "fuzz.h"
+#include "support/packet6.h"
+
+/*
+ * The envelopes of relays: opened, asked, wrapped around an answer, and kept as a lease does. An
+ * input that begins with no envelope is a plan for a chain: random octets seldom nest.
+ */
+static struct envelopes came, again;
+
+static void check_same(const struct envelopes *inner)
+{
+    require(inner->n <= came.n);
+    for (unsigned i = 0; i < inner->n; i++) {
+        const struct envelope *a = &came.at[came.n - inner->n + i];
+        const struct envelope *b = &inner->at[i];
+
+        require(a->hops == b->hops && ip6_equal(a->link, b->link) && ip6_equal(a->peer, b->peer));
+        require(bytes_equal(
+            run_find(a->options, OPTION6_INTERFACE_ID),
+            run_find(b->options, OPTION6_INTERFACE_ID)));
+    }
+}
+
+static void check_way_back(void)
+{
+    static uint8_t buffer[2 * MESSAGE6_SIZE_MAX];
+    const struct bytes message = bytes_of_text("answer");
+    struct writer out = writer_of(buffer, sizeof buffer);
+    struct bytes inner = { 0 };
+    int r = 0;
+
+    envelopes_wrap(&came, message, &out);
+    require(!out.overrun && out.n == message.n + envelopes_wrap_size(&came));
+    r = envelopes_open(writer_done(&out), MESSAGE6_RELAY_REPLY, &again, &inner);
+    require(r == 0 && again.n == came.n && bytes_equal(inner, message));
+    check_same(&again);
+}
+
+static void check_kept(size_t size)
+{
+    static uint8_t first[ENVELOPES_KEPT_MAX];
+    static uint8_t second[ENVELOPES_KEPT_MAX];
+    struct bytes kept = envelopes_keep(&came, first);
+
+    envelopes_of_kept(kept, &again);
+    require(size > ENVELOPES_KEPT_MAX || again.n == came.n);
+    check_same(&again);
+    require(bytes_equal(envelopes_keep(&again, second), kept));
+}
+
+/* Reads @plan as a run: option 9 begins the next envelope, and the others go into it. */
+static struct bytes follow(struct bytes plan)
+{
+    static struct packet6 packet;
+    struct run_option o;
+
+    packet6_begin(&packet, MESSAGE6_SOLICIT, 1);
+    while (run_next(&plan, &o) && packet.n + o.value.n + 64 < sizeof packet.octets) {
+        struct ip6 link = IP6_ANY;
+
+        if (o.code == OPTION6_RELAY_MESSAGE) {
+            (void)ip6_from_bytes(o.value, &link);
+            packet6_relay(&packet, link, ip6_of(0, packet.n));
+        } else {
+            packet6_add(&packet, o.code, o.value);
+        }
+    }
+    return packet6_bytes(&packet);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct bytes datagram = bytes_slice(bytes_of(data, size), 0, MESSAGE6_SIZE_MAX);
+    struct bytes inner = { 0 };
+    struct hardware hardware = { .n = 0 };
+
+    if (size > 0 && data[0] != MESSAGE6_RELAY_FORWARD) {
+        datagram = follow(datagram);
+    }
+    envelopes_of_kept(datagram, &again);
+    if (envelopes_open(datagram, MESSAGE6_RELAY_FORWARD, &came, &inner) != 0) {
+        require(again.n == 0);
+        return 0;
+    }
+    require(came.n <= ENVELOPES_MAX && !ip6_is_link_local(envelopes_link(&came)));
+    require(envelopes_hardware(&came, &hardware) == (hardware.n > 0));
+    require(envelopes_reply_port(&came, 0) != 0);
+    check_way_back();
+    check_kept(datagram.n);
+    return 0;
+}
