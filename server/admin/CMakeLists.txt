@@ -48,6 +48,7 @@ add_library(admin STATIC
   clients.c
   file_mark.c
   history.c
+  history_sql.c
   http.c
   http_arguments.c
   http_route.c
@@ -56,17 +57,23 @@ add_library(admin STATIC
   lease_filter.c
   lease_import.c
   lease_routes.c
+  leases/address.c
   leases/census.c
   leases/changes.c
   leases/columns.c
   leases/copy.c
   leases/groups.c
   leases/list.c
+  leases/named.c
+  leases/one.c
+  leases/part.c
   leases/pool_count.c
   leases/search.c
+  link_alerts.c
   links_ahead.c
   look.c
   machines/choose.c
+  machines/find.c
   machines/notes.c
   machines/routes.c
   machines/show.c
@@ -96,6 +103,7 @@ add_library(admin STATIC
   sign_in.c
   status.c
   status_json.c
+  status_six.c
   subnet_told.c
   tokens.c
   upgrade.c
@@ -105,4 +113,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base io
-  PRIVATE flags config events exchange codec names pki rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags config events exchange codec dhcp6 names pki rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

@@ -21,6 +21,7 @@
 struct admin;
 struct answers;
 struct mesh;
+struct udp6;
 struct updates;
 
 /* What the API shows and changes; borrowed, and touched on the loop thread only. */
@@ -31,6 +32,7 @@ struct admin_sources {
     struct replica *replica;
     const struct mesh *mesh;
     struct udp *udp;
+    struct udp6 *const *udp6; /* where the app keeps it, which is NULL without IPv6; may be NULL */
     struct exchanges *exchanges;
     const struct event_log *event_log;
     const struct hooks *hooks;

@@ -8,6 +8,8 @@
 #include "server/admin/alert_list.h"
 #include "server/admin/dns_port.h"
 #include "server/admin/dns_status.h"
+#include "server/admin/link_alerts.h"
+#include "server/admin/status_six.h"
 
 enum { RELAY_MS = 3600000 }; /* after the last message that it brought */
 
@@ -231,89 +233,6 @@ static void look_at_disks(struct alerts *a, const struct status *status)
                 least_ms,
                 fastest->node);
         }
-    }
-}
-
-/* Where it is wanted, that only relays are answered is nothing to tell. */
-static bool has_nobody(const struct status_network *network)
-{
-    for (unsigned i = 0; i < network->nodes.n; i++) {
-        const struct status_server *node = &network->nodes.at[i];
-
-        if (node->serving || (node->relays_only && !network->misplaced)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static void look_at_hearing(struct alerts *a, const struct status_network *network)
-{
-    for (unsigned i = 0; i < network->nodes.n; i++) {
-        const struct status_server *node = &network->nodes.at[i];
-
-        if (node->deaf) {
-            alerts_about(a, node->node, network->network, NULL);
-            WARN(
-                a,
-                ALERT_IS_CLIENTS_UNHEARD,
-                "node %lld does not hear clients that other nodes hear, or they do not hear it, so "
-                "nobody waits for it; check its switch port, VLAN, packet filters and DHCP "
-                "snooping",
-                node->node);
-        }
-    }
-}
-
-/* A node that is cut off does not know who else answers. */
-static void look_at_network(
-    struct alerts *a, const struct status_network *network, const struct status *status)
-{
-    const char *name = network->network;
-    const char *interface = network->interface;
-    const char *fitting = text_of(network->fitting_network);
-
-    alerts_about(a, status->node, name, interface);
-    if (status->settings_version == 0) {
-        return; /* that is told for all networks together */
-    }
-    if (!network->configured) {
-        WARN(a, ALERT_IS_NETWORK_UNKNOWN, "this network of %s is not in the settings", interface);
-        return;
-    }
-    if (network->missing) {
-        WARN(
-            a,
-            ALERT_IS_NO_INTERFACE,
-            "there is no interface %s; %s",
-            interface,
-            status->links_auto ? "bring it back, or start the node again to serve without it"
-                               : "see links in node.yaml");
-    } else if (!network->up) {
-        WARN(a, ALERT_IS_LINK_DOWN, "the link %s of this node is down", interface);
-    } else if (!network->open) {
-        WARN(a, ALERT_IS_LINK_CLOSED, "this node cannot listen on %s; its log says why", interface);
-    } else if (network->misplaced) {
-        WARN(
-            a,
-            ALERT_IS_LINK_MISPLACED,
-            "%s has no address in it%s%s: this node answers only relays there; %s",
-            interface,
-            fitting[0] == '\0' ? "" : ", but in ",
-            fitting,
-            status->links_auto ? "give it one" : "see links in node.yaml");
-    } else if (network->filtered) {
-        WARN(
-            a,
-            ALERT_IS_LINK_FILTERED,
-            "a packet filter of this machine keeps the clients on %s from the node; let UDP port "
-            "67 through, also from 0.0.0.0",
-            interface);
-    }
-    look_at_hearing(a, network);
-    alerts_about(a, 0, name, NULL);
-    if (status->majority && !status->starting && has_nobody(network)) {
-        ALARM(a, ALERT_IS_NOBODY_ANSWERS, "no node answers");
     }
 }
 
@@ -541,7 +460,7 @@ static void look_at_all(struct alerts *a, const struct status *status, struct in
     alerts_about(a, 0, NULL, NULL);
     look_at_cluster(a, status);
     for (unsigned i = 0; i < status->networks.n; i++) {
-        look_at_network(a, &status->networks.at[i], status);
+        link_alerts(a, &status->networks.at[i], status);
     }
     for (unsigned i = 0; i < status->rogue_servers.n; i++) {
         look_at_rogue(a, &status->rogue_servers.at[i]);
@@ -564,6 +483,7 @@ static void look_at_all(struct alerts *a, const struct status *status, struct in
     dns_port_alerts(a, status);
     look_at_relays(a, status);
     look_at_pools(a, status); /* there can be more than have a place */
+    status_six_alerts(a, status);
 }
 
 void alerts_find(struct status *status, struct arena *arena, struct instant now)

@@ -3,7 +3,7 @@
 
 #include "base/writer.h"
 #include "proto/option/text.h"
-#include "server/admin/routes.h"
+#include "server/admin/leases/one.h"
 #include "server/config/values.h"
 
 /* Blocks of clients and addresses, and labels, which name machines as blocks do. */
@@ -87,13 +87,14 @@ static struct call *new_call(
 /* Finds the card of the machine, which stays when the machine calls itself otherwise. */
 static bool prepare_holder(struct call *call, const struct admin_sources *sources)
 {
-    const struct ip4 *address = call->input;
+    const struct lease_address *address = call->input;
     bool is_label = call->command.kind == COMMAND_LABEL;
-    struct lease l;
+    struct one_lease one;
+    const struct lease *l = &one.lease;
 
-    if (!lease_table_find(store_leases(sources->store), *address, &l) ||
+    if (!one_lease_find(sources->store, address, &one) ||
         (!is_label &&
-         (l.state != LEASE_BOUND || !lease_is_held(&l, replica_cluster_time(sources->replica))))) {
+         (l->state != LEASE_BOUND || !lease_is_held(l, replica_cluster_time(sources->replica))))) {
         call->result.outcome = OUTCOME_UNKNOWN;
         (void)snprintf(
             call->detail,
@@ -102,12 +103,12 @@ static bool prepare_holder(struct call *call, const struct admin_sources *source
         return false;
     }
 
-    bool has_card = l.hw_address.n > 0;
+    bool has_card = l->hw_address.n > 0;
 
     call->command.block.subject = (struct block_subject){
         /* a label begins with the same */
         .kind = has_card ? BLOCK_HW_ADDRESS : BLOCK_CLIENT_ID,
-        .value = arena_copy(&call->arena, has_card ? l.hw_address : l.client_key),
+        .value = arena_copy(&call->arena, has_card ? l->hw_address : l->client_key),
     };
     return true;
 }
@@ -153,10 +154,10 @@ void api_put_block(const struct http_request *request, struct http_answer *answe
 static struct call *new_holder_call(const struct http_request *request, struct http_answer *answer)
 {
     struct call *call = call_new(CALL_PROPOSE);
-    struct ip4 *address = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *address);
+    struct lease_address *address =
+        call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *address);
 
-    if (address == NULL || !ip4_parse(request->captures[0], address)) {
-        http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected an IPv4 address in the path", NULL);
+    if (address == NULL || !one_lease_read(request, answer, address)) {
         return call_free(call);
     }
     call->input = address;

@@ -260,7 +260,7 @@ static json_t *done(const struct call *call, uint64_t version)
         "lagging",
         lagging);
 
-    if (call->command.kind == COMMAND_REVOKE_LEASE) {
+    if (call->command.kind == COMMAND_REVOKE_LEASE || call->command.kind == COMMAND_REVOKE_LEASE6) {
         (void)json_object_set_new(
             body, "free_at", json_string(instant_format(call->result.held_until, instant)));
     }

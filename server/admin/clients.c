@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "proto/dhcp/option.h"
+#include "proto/dhcp6/request.h"
 #include "proto/option/text.h"
 #include "server/admin/routes.h"
 
@@ -28,26 +29,32 @@ static json_t *parameters_json(const struct client_trace *c)
     return list;
 }
 
-static json_t *message_json(const struct traced_message *m, struct instant at)
+static json_t *message_json(
+    const struct client_trace *c, const struct traced_message *m, struct instant at)
 {
     const struct reason_spec *reason = reason_spec((enum reason)m->reason);
     char text[INSTANT_TEXT_MAX];
-    char address[IP4_TEXT_MAX];
+    char address[PREFIX6_TEXT_MAX];
+    bool has_six = c->is_ipv6 && c->lease6.length != 0 && m == &c->messages[0];
 
     return json_pack(
         "{s:s, s:s, s:s, s:s, s:s, s:s?}",
         "at",
         instant_format(at, text),
         "kind",
-        request_kind_name((enum request_kind)m->kind),
+        c->is_ipv6 ? request6_kind_name((enum request6_kind)m->kind)
+                   : request_kind_name((enum request_kind)m->kind),
         "answer",
-        verdict_name((enum verdict)m->verdict),
+        c->is_ipv6 ? verdict6_name((enum verdict)m->verdict)
+                   : verdict_name((enum verdict)m->verdict),
         "reason",
         reason->name,
         "text",
         reason->text,
         "address",
-        ip4_is_any(m->address) ? NULL : ip4_format(m->address, address));
+        has_six                  ? prefix6_format_short(c->lease6, address)
+        : ip4_is_any(m->address) ? NULL
+                                 : ip4_format(m->address, address));
 }
 
 /* On the loop thread. */
@@ -64,14 +71,14 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
         int64_t ms_ago = exchanges_now(sources->exchanges).ms - c->messages[i].at.ms;
 
         (void)json_array_append_new(
-            messages, message_json(&c->messages[i], instant_add_ms(now, -ms_ago)));
+            messages, message_json(c, &c->messages[i], instant_add_ms(now, -ms_ago)));
     }
     call->json = json_pack(
         "{s:I, s:o, s:o}",
         "node",
         (json_int_t)sources->config->node,
         "asked_for",
-        c == NULL ? json_array() : parameters_json(c),
+        c == NULL || c->is_ipv6 ? json_array() : parameters_json(c),
         "messages",
         messages);
     return false;

@@ -19,15 +19,14 @@ enum { ASKED_MAX = 512 }; /* in one turn of the loop */
 
 struct asked {
     size_t n;
-    struct ip4 at[ASKED_MAX];
+    struct ip at[ASKED_MAX];
 };
 
-json_t *dns_name_of(const struct store *s, struct ip4 address)
+json_t *dns_name_of(const struct store *s, struct ip address)
 {
-    uint8_t octets[4];
     struct name_row row;
 
-    return name_table_of_address(store_names(s), name_address_of(address, octets), &row) &&
+    return address.n > 0 && name_table_of_address(store_names(s), ip_bytes(&address), &row) &&
                    row.state == NAME_LIVE && row.lease_slot != 0
                ? json_sprintf("%.*s.%.*s", TEXT(row.label), TEXT(row.zone))
                : json_null();
@@ -48,7 +47,7 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
 json_t *dns_names_ask(
     const struct http_request *request,
     struct http_answer *answer,
-    const struct ip4 *addresses,
+    const struct ip *addresses,
     size_t n)
 {
     static const struct call_task task = { look_up, NULL };
@@ -81,13 +80,17 @@ json_t *dns_names_ask(
 bool dns_names_add(const struct http_request *request, struct http_answer *answer, json_t *leases)
 {
     size_t n = json_array_size(leases);
-    struct ip4 *addresses = calloc(n + 1, sizeof *addresses);
+    struct ip *addresses = calloc(n + 1, sizeof *addresses);
 
     if (addresses == NULL) {
         return false;
     }
     for (size_t i = 0; i < n; i++) {
-        (void)ip4_parse(rows_text_of(json_array_get(leases, i), "address"), &addresses[i]);
+        const json_t *row = json_array_get(leases, i);
+
+        if (strcmp(rows_text_of(row, "kind"), "prefix") != 0) {
+            (void)ip_parse(rows_text_of(row, "address"), &addresses[i]);
+        }
     }
 
     json_t *names = dns_names_ask(request, answer, addresses, n);

@@ -1,6 +1,7 @@
 #ifndef ADMIN_DNS_NAMES_H
 #define ADMIN_DNS_NAMES_H
 
+#include "base/ip.h"
 #include "server/admin/routes.h"
 
 /*
@@ -12,13 +13,13 @@
 #define DNS_NAME_COLUMN "dns_name"
 
 /* Returns the whole name of the lease of @address, or null. On the loop thread. */
-json_t *dns_name_of(const struct store *s, struct ip4 address);
+json_t *dns_name_of(const struct store *s, struct ip address);
 
 /* Returns an array of the same for @n addresses. NULL with @answer filled in, or out of memory. */
 json_t *dns_names_ask(
     const struct http_request *request,
     struct http_answer *answer,
-    const struct ip4 *addresses,
+    const struct ip *addresses,
     size_t n);
 
 /* Adds it to each of @leases, which have an `address`. Fails like dns_names_ask(). */

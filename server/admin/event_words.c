@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip6.h"
 #include "base/own.h"
 #include "server/admin/phrase.h"
 #include "server/admin/rows.h"
@@ -58,9 +59,14 @@ json_t *event_values(const json_t *row)
 {
     json_t *values = json_deep_copy(row);
     const char *fields = json_string_value(json_object_get(row, "fields"));
+    json_int_t length = json_integer_value(json_object_get(row, "prefix_length"));
 
     if (fields != NULL) {
         add_fields(values, fields);
+    }
+    if (length > 0 && length < IP6_BITS) {
+        (void)json_object_set_new(
+            values, "address", json_sprintf("%s/%d", rows_text_of(row, "address"), (int)length));
     }
     return values;
 }
@@ -81,8 +87,8 @@ static json_t *author_of(const json_t *values)
 
 json_t *event_sentence(const json_t *values)
 {
-    static const char *const names[] = { "name",      "hostname", "hw_address",
-                                         "client_id", "value",    NULL };
+    static const char *const names[] = { "name", "hostname", "hw_address", "client_id",
+                                         "duid", "value",    NULL };
     const char *kind = json_string_value(json_object_get(values, "kind"));
     const char *phrase = "{kind}[: {fields}]";
     json_t *all = json_deep_copy(values), *author = author_of(values);

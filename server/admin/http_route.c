@@ -6,14 +6,16 @@
 
 /* HTTP route - which handler a request is for */
 
-/* Copies what a {word} stands for: up to @end, which is not of it. Returns its length, 0: none. */
+/*
+ * Copies what a {word} stands for: up to the last @end before a slash, as an IPv6 address has
+ * colons of its own. Returns its length, 0: none.
+ */
 static size_t capture(const char *path, char end, char *out)
 {
-    size_t n = 0;
+    size_t n = strcspn(path, "/");
+    const char *last = memrchr(path, end, n);
 
-    while (path[n] != '\0' && path[n] != '/' && path[n] != end) {
-        n++;
-    }
+    n = last == NULL ? n : (size_t)(last - path);
     if (n == 0 || n >= HTTP_CAPTURE_MAX) {
         return 0;
     }

@@ -14,9 +14,27 @@
 
 static bool is_address(const char *value)
 {
-    struct ip4 a = IP4_ANY;
+    struct lease_address a;
 
-    return ip4_parse(value, &a);
+    return lease_address_parse(value, &a);
+}
+
+unsigned lease_families_parse(const char *text)
+{
+    return strcmp(text, "4") == 0     ? LEASE_IPV4
+           : strcmp(text, "6") == 0   ? LEASE_IPV6
+           : strcmp(text, "all") == 0 ? LEASE_IPV4 | LEASE_IPV6
+                                      : 0;
+}
+
+static bool is_family(const char *value)
+{
+    return lease_families_parse(value) != 0;
+}
+
+static bool is_kind(const char *value)
+{
+    return strcmp(value, "address") == 0 || strcmp(value, "prefix") == 0;
 }
 
 static bool is_state(const char *value)
@@ -77,57 +95,71 @@ static const struct {
     bool (*is_good)(const char *value);
     enum lease_column column; /* LEASE_COLUMN_COUNT: no condition */
 } checks[] = {
-    { is_address,     LEASE_COLUMN_ADDRESS      },
-    { values_is_name, LEASE_COLUMN_NETWORK      },
-    { is_state,       LEASE_COLUMN_STATE        },
-    { is_hex,         LEASE_COLUMN_HW_ADDRESS   },
-    { is_hex,         LEASE_COLUMN_CLIENT_ID    },
-    { is_text,        LEASE_COLUMN_HOSTNAME     },
-    { is_node,        LEASE_COLUMN_NODE         },
-    { is_text,        LEASE_COLUMN_SUBNET       },
-    { is_node,        LEASE_COLUMN_HW_TYPE      },
-    { is_text,        LEASE_COLUMN_STARTED_AT   },
-    { is_text,        LEASE_COLUMN_RENEWED_AT   },
-    { is_text,        LEASE_COLUMN_EXPIRES_AT   },
-    { is_text,        LEASE_COLUMN_HELD_UNTIL   },
-    { is_address,     LEASE_COLUMN_SERVER_ID    },
-    { is_address,     LEASE_COLUMN_RELAY        },
-    { is_text,        LEASE_COLUMN_CIRCUIT_ID   },
-    { is_text,        LEASE_COLUMN_REMOTE_ID    },
-    { is_text,        LEASE_COLUMN_VENDOR_CLASS },
-    { is_text,        LEASE_COLUMN_USER_CLASS   },
-    { is_part,        LEASE_COLUMN_COUNT        },
-    { is_sort,        LEASE_COLUMN_COUNT        },
-    { is_limit,       LEASE_COLUMN_COUNT        },
-    { is_rank,        LEASE_COLUMN_COUNT        },
+    { is_address,     LEASE_COLUMN_ADDRESS       },
+    { values_is_name, LEASE_COLUMN_NETWORK       },
+    { is_state,       LEASE_COLUMN_STATE         },
+    { is_hex,         LEASE_COLUMN_HW_ADDRESS    },
+    { is_hex,         LEASE_COLUMN_CLIENT_ID     },
+    { is_text,        LEASE_COLUMN_HOSTNAME      },
+    { is_node,        LEASE_COLUMN_NODE          },
+    { is_text,        LEASE_COLUMN_SUBNET        },
+    { is_node,        LEASE_COLUMN_HW_TYPE       },
+    { is_text,        LEASE_COLUMN_STARTED_AT    },
+    { is_text,        LEASE_COLUMN_RENEWED_AT    },
+    { is_text,        LEASE_COLUMN_EXPIRES_AT    },
+    { is_text,        LEASE_COLUMN_HELD_UNTIL    },
+    { is_address,     LEASE_COLUMN_SERVER_ID     },
+    { is_address,     LEASE_COLUMN_RELAY         },
+    { is_text,        LEASE_COLUMN_CIRCUIT_ID    },
+    { is_text,        LEASE_COLUMN_REMOTE_ID     },
+    { is_text,        LEASE_COLUMN_VENDOR_CLASS  },
+    { is_text,        LEASE_COLUMN_USER_CLASS    },
+    { is_text,        LEASE_COLUMN_DNS_NAME      },
+    { is_hex,         LEASE_COLUMN_DUID          },
+    { is_node,        LEASE_COLUMN_IAID          },
+    { is_kind,        LEASE_COLUMN_KIND          },
+    { is_node,        LEASE_COLUMN_PREFIX_LENGTH },
+    { is_text,        LEASE_COLUMN_INTERFACE_ID  },
+    { is_family,      LEASE_COLUMN_COUNT         },
+    { is_part,        LEASE_COLUMN_COUNT         },
+    { is_sort,        LEASE_COLUMN_COUNT         },
+    { is_limit,       LEASE_COLUMN_COUNT         },
+    { is_rank,        LEASE_COLUMN_COUNT         },
 };
 
 #define OR_PART " (* stands for anything)"
 const struct lease_filter_key lease_filter_keys[] = {
-    { "address",      "an IPv4 address" OR_PART                                           },
-    { "network",      "the name of a network" OR_PART                                     },
-    { "state",        "bound, released, expired, declined or revoked" OR_PART             },
-    { "hw-address",   "a hardware address like 02:00:00:00:00:01" OR_PART                 },
-    { "client-id",    "a client identifier in hex" OR_PART                                },
-    { "hostname",     "a host name" OR_PART                                               },
-    { "node",         "the number of a node" OR_PART                                      },
-    { "subnet",       "a subnet like 192.168.1.0/24" OR_PART                              },
-    { "hw-type",      "the number of a hardware type" OR_PART                             },
-    { "started-at",   "a time as the rows have it, like 2026-01-02*"                      },
-    { "renewed-at",   "a time as the rows have it, like 2026-01-02*"                      },
-    { "expires-at",   "a time as the rows have it, like 2026-01-02*"                      },
-    { "held-until",   "a time as the rows have it, like 2026-01-02*"                      },
-    { "server-id",    "an IPv4 address" OR_PART                                           },
-    { "relay",        "an IPv4 address" OR_PART                                           },
-    { "circuit-id",   "a text as the rows have it" OR_PART                                },
-    { "remote-id",    "a text as the rows have it" OR_PART                                },
-    { "vendor-class", "a text as the rows have it" OR_PART                                },
-    { "user-class",   "a text as the rows have it" OR_PART                                },
-    { "search",       "part of an address, hardware address, host name, network or state" },
-    { "sort",         "the name of a column, with - before it to begin with the last"     },
-    { "limit",        "a number from 1 to 10000"                                          },
-    { "after",        "what \"next\" of an answer says"                                   },
-    { NULL,           NULL                                                                },
+    { "address",       LEASE_ADDRESS_EXPECTED OR_PART                                      },
+    { "network",       "the name of a network" OR_PART                                     },
+    { "state",         "bound, released, expired, declined or revoked" OR_PART             },
+    { "hw-address",    "a hardware address like 02:00:00:00:00:01" OR_PART                 },
+    { "client-id",     "a client identifier in hex" OR_PART                                },
+    { "hostname",      "a host name" OR_PART                                               },
+    { "node",          "the number of a node" OR_PART                                      },
+    { "subnet",        "a subnet like 192.168.1.0/24" OR_PART                              },
+    { "hw-type",       "the number of a hardware type" OR_PART                             },
+    { "started-at",    "a time as the rows have it, like 2026-01-02*"                      },
+    { "renewed-at",    "a time as the rows have it, like 2026-01-02*"                      },
+    { "expires-at",    "a time as the rows have it, like 2026-01-02*"                      },
+    { "held-until",    "a time as the rows have it, like 2026-01-02*"                      },
+    { "server-id",     "an IPv4 address" OR_PART                                           },
+    { "relay",         "an address" OR_PART                                                },
+    { "circuit-id",    "a text as the rows have it" OR_PART                                },
+    { "remote-id",     "a text as the rows have it" OR_PART                                },
+    { "vendor-class",  "a text as the rows have it" OR_PART                                },
+    { "user-class",    "a text as the rows have it" OR_PART                                },
+    { "dns-name",      "a whole name in DNS" OR_PART                                       },
+    { "duid",          "a DUID in hex" OR_PART                                             },
+    { "iaid",          "a number" OR_PART                                                  },
+    { "kind",          "address or prefix"                                                 },
+    { "prefix-length", "a number" OR_PART                                                  },
+    { "interface-id",  "a text as the rows have it" OR_PART                                },
+    { "family",        "4, 6 or all"                                                       },
+    { "search",        "part of an address, hardware address, host name, network or state" },
+    { "sort",          "the name of a column, with - before it to begin with the last"     },
+    { "limit",         "a number from 1 to 10000"                                          },
+    { "after",         "what \"next\" of an answer says"                                   },
+    { NULL,            NULL                                                                },
 };
 
 _Static_assert(ARRAY_LENGTH(checks) + 1 == ARRAY_LENGTH(lease_filter_keys), "a check for each key");
@@ -177,7 +209,7 @@ static bool parse_rank(const char *value, struct lease_rank *ret)
     for (size_t i = 0; i < n / 2; i++) {
         ret->key[i] = (uint8_t)(digit_of(value[2 * i]) << 4 | digit_of(value[2 * i + 1]));
     }
-    return ip4_parse(at == NULL ? value : at + 1, &ret->address);
+    return lease_address_parse(at == NULL ? value : at + 1, &ret->address);
 }
 
 const char *lease_rank_text(const struct lease_rank *rank, char out[LEASE_RANK_TEXT_MAX])
@@ -188,7 +220,12 @@ const char *lease_rank_text(const struct lease_rank *rank, char out[LEASE_RANK_T
     if (n > 0) {
         out[n++] = '@';
     }
-    (void)ip4_format(rank->address, out + n);
+
+    char *slash = strchr(lease_address_format(&rank->address, out + n), '/');
+
+    if (slash != NULL) {
+        *slash = '_';
+    }
     return out;
 }
 
@@ -215,11 +252,18 @@ static void normalise_hex(const char *value, bool has_colons, char *out)
 static void add_condition(struct lease_filter *f, enum lease_column column, const char *value)
 {
     struct lease_condition *c = &f->conditions[f->n++];
+    bool is_address = column == LEASE_COLUMN_ADDRESS || column == LEASE_COLUMN_RELAY;
 
     c->column = column;
+    c->address = (struct lease_address){ .four = IP4_ANY };
     c->is_pattern = strpbrk(value, "*?[") != NULL;
-    if (!c->is_pattern && (column == LEASE_COLUMN_HW_ADDRESS || column == LEASE_COLUMN_CLIENT_ID)) {
+    f->is_about_six = f->is_about_six || !lease_column_is_of(column, LEASE_IPV4) ||
+                      (is_address && strchr(value, ':') != NULL);
+    if (!c->is_pattern && (column == LEASE_COLUMN_HW_ADDRESS || column == LEASE_COLUMN_CLIENT_ID ||
+                           column == LEASE_COLUMN_DUID)) {
         normalise_hex(value, column == LEASE_COLUMN_HW_ADDRESS, c->value);
+    } else if (is_address && lease_address_parse(value, &c->address)) {
+        (void)lease_address_format(&c->address, c->value);
     } else {
         (void)snprintf(c->value, sizeof c->value, "%s", value);
     }
@@ -235,6 +279,9 @@ static void set_page(struct lease_filter *f, const char *key, const char *value)
     } else if (strcmp(key, "sort") == 0) {
         f->is_backward = value[0] == '-';
         f->sort = column_of(value + f->is_backward);
+        f->is_about_six = f->is_about_six || !lease_column_is_of(f->sort, LEASE_IPV4);
+    } else if (strcmp(key, "family") == 0) {
+        f->families = lease_families_parse(value);
     } else if (strcmp(key, "search") == 0) {
         (void)snprintf(f->search, sizeof f->search, "%s", value);
     } else if (values_parse_number(value, ROWS_MAX, &limit)) {
@@ -256,6 +303,21 @@ static unsigned place_of(const char *key)
 bool lease_filter_has(const char *key)
 {
     return place_of(key) < ARRAY_LENGTH(checks);
+}
+
+unsigned lease_filter_families(const struct lease_filter *f)
+{
+    return f->families != 0 ? f->families : f->is_about_six ? LEASE_IPV6 : LEASE_IPV4;
+}
+
+bool lease_filter_reads(const struct lease_filter *f, enum lease_column column)
+{
+    bool reads = f->sort == column;
+
+    for (unsigned i = 0; i < f->n; i++) {
+        reads = reads || f->conditions[i].column == column;
+    }
+    return reads;
 }
 
 const char *lease_filter_unknown(const char *key, char error[LEASE_FILTER_ERROR_MAX])

@@ -1,6 +1,7 @@
 #ifndef ADMIN_LEASE_FILTER_H
 #define ADMIN_LEASE_FILTER_H
 
+#include "server/admin/leases/address.h"
 #include "server/admin/leases/columns.h"
 
 /*
@@ -13,7 +14,7 @@ enum {
     LEASE_FILTER_VALUE_MAX = 520, /* a client id in hex */
     LEASE_FILTER_KEYS_MAX = 8,
     LEASE_FILTER_SEARCH_MAX = 64,
-    LEASE_FILTER_ERROR_MAX = 400,
+    LEASE_FILTER_ERROR_MAX = 480,
     LEASE_FILTER_LIMIT_DEFAULT = 1000,
 };
 
@@ -21,11 +22,12 @@ struct lease_condition {
     enum lease_column column;
     bool is_pattern;
     char value[LEASE_FILTER_VALUE_MAX]; /* as the column shows it */
+    struct lease_address address;       /* that the value is, if any */
 };
 
 /* The place of a lease in the order that was asked for: what it is sorted by, and its address. */
 struct lease_rank {
-    struct ip4 address;
+    struct lease_address address;
     uint16_t n_key;
     /* After an octet that says whether there is anything; none: by address alone. */
     uint8_t key[LEASE_KEY_MAX + 1];
@@ -38,6 +40,9 @@ struct lease_filter {
         [LEASE_FILTER_SEARCH_MAX]; /* part of address, hardware address, host name, network or state */
     enum lease_column sort;
     bool is_backward, has_after;
+    unsigned families;       /* that somebody has named: enum lease_family */
+    bool is_about_six;       /* a key or a value makes sense for IPv6 alone */
+    bool is_for_held;        /* no lease that is over */
     unsigned limit;          /* 0: the default */
     struct lease_rank after; /* only those that come after it: `next` of the answer before */
 };
@@ -52,6 +57,15 @@ extern const struct lease_filter_key lease_filter_keys[];
 
 bool lease_filter_has(const char *key);
 
+/* Returns the families that @f wants. Unless it tells, that is IPv4 alone. */
+unsigned lease_filter_families(const struct lease_filter *f);
+
+/* True when it filters or sorts by @column. */
+bool lease_filter_reads(const struct lease_filter *f, enum lease_column column);
+
+/* Reads "4", "6" or "all" as enum lease_family; 0: it is something else. */
+unsigned lease_families_parse(const char *text);
+
 /* Writes that there is no such key, and which one was probably meant, or all of them. Returns
  * @error. */
 const char *lease_filter_unknown(const char *key, char error[LEASE_FILTER_ERROR_MAX]);
@@ -65,7 +79,7 @@ bool lease_filter_set(
 bool lease_pattern_matches(const char *pattern, const char *text);
 
 /* Writes what `after` takes into @out: "192.168.1.5", or with the key before it, in hex. */
-enum { LEASE_RANK_TEXT_MAX = 2 * (LEASE_KEY_MAX + 1) + 24 };
+enum { LEASE_RANK_TEXT_MAX = 2 * (LEASE_KEY_MAX + 1) + 1 + PREFIX6_TEXT_MAX };
 
 const char *lease_rank_text(const struct lease_rank *rank, char out[LEASE_RANK_TEXT_MAX]);
 

@@ -1,12 +1,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/admin/routes.h"
+#include "server/admin/leases/one.h"
 
 /* The end of a lease by an operator. */
 
 struct end_input {
-    struct ip4 address;
+    struct lease_address address;
     enum revocation how;
 };
 
@@ -16,23 +16,31 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 {
     const struct end_input *input = call->input;
     bool is_release = input->how == REVOCATION_RELEASE;
-    struct lease l;
+    struct one_lease one;
 
-    if (!lease_table_find(store_leases(sources->store), input->address, &l) ||
-        (l.state == LEASE_DECLINED && !is_release) ||
-        !lease_is_held(&l, replica_cluster_time(sources->replica))) {
+    if (!one_lease_find(sources->store, &input->address, &one) ||
+        (one.lease.state == LEASE_DECLINED && !is_release) ||
+        !lease_is_held(&one.lease, replica_cluster_time(sources->replica))) {
         call->result.outcome = OUTCOME_UNKNOWN;
         (void)snprintf(call->detail, sizeof call->detail, "no client holds this address");
         return false;
     }
-    call->command = (struct command){
-        .kind = COMMAND_REVOKE_LEASE,
-        .revoke_lease = {
-            .address = input->address,
-            .client_key = arena_copy(&call->arena, l.client_key),
-            .how = l.state == LEASE_DECLINED ? REVOCATION_END_QUARANTINE : input->how,
-        },
-    };
+
+    struct bytes key = arena_copy(&call->arena, one.lease.client_key);
+    enum revocation how =
+        one.lease.state == LEASE_DECLINED ? REVOCATION_END_QUARANTINE : input->how;
+
+    if (lease_address_is_six(&input->address)) {
+        call->command = (struct command){
+            .kind = COMMAND_REVOKE_LEASE6,
+            .revoke_lease6 = { .prefix = input->address.six, .duid = key, .how = how },
+        };
+    } else {
+        call->command = (struct command){
+            .kind = COMMAND_REVOKE_LEASE,
+            .revoke_lease = { .address = input->address.four, .client_key = key, .how = how },
+        };
+    }
     return true;
 }
 
@@ -51,8 +59,7 @@ static void end_lease(
     input->how = how;
     call->input = input;
     call->task = &end_task;
-    if (!ip4_parse(request->captures[0], &input->address)) {
-        http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected an IPv4 address in the path", NULL);
+    if (!one_lease_read(request, answer, &input->address)) {
         (void)call_free(call);
         return;
     }

@@ -400,11 +400,12 @@ static json_t *detail_json(const struct detail *d)
         d->node == 0 ? NULL : json_integer(d->node));
 
     add_cell(row, "hostname", (struct lease_cell){ .kind = LEASE_CELL_TEXT, .bytes = d->name });
-    add_cell(row, "hw_address", lease_cell_of(LEASE_COLUMN_HW_ADDRESS, &d->lease, NULL));
+    add_cell(row, "hw_address", lease_cell_of(LEASE_COLUMN_HW_ADDRESS, &d->lease, NULL, NULL));
     add_note(row, "label", d->label);
     add_note(row, "comment", d->comment);
     for (size_t i = 0; d->has_lease && i < sizeof of_lease / sizeof *of_lease; i++) {
-        add_cell(row, lease_column_name(of_lease[i]), lease_cell_of(of_lease[i], &d->lease, NULL));
+        add_cell(
+            row, lease_column_name(of_lease[i]), lease_cell_of(of_lease[i], &d->lease, NULL, NULL));
     }
     makers_add(row);
     return row;

@@ -34,6 +34,7 @@ struct scrape {
     const struct metric *metric;
     const struct status_field *outer; /* the first key of the record around; NULL: of the status */
     const char *outer_record;
+    bool has_families; /* else the series stay those of a cluster that knows IPv4 alone */
 };
 
 static void print_escaped(FILE *out, const char *text)
@@ -90,7 +91,8 @@ static void print_series(
         print_label(s->out, s->outer, s->outer_record, &separator);
     }
     for (unsigned i = 0; i < shape->n && has_keys; i++) {
-        if (shape->fields[i].is_key) {
+        if (shape->fields[i].is_key &&
+            (s->has_families || strcmp(shape->fields[i].name, "family") != 0)) {
             print_label(s->out, &shape->fields[i], record, &separator);
         }
     }
@@ -204,7 +206,9 @@ char *metrics_render(const struct status *status)
         (void)fprintf(out, "# HELP %s %s\n", m->name, m->help);
         (void)fprintf(out, "# TYPE %s %s\n", m->name, type_names[m->type]);
         print_within(
-            &(struct scrape){ .out = out, .metric = m }, &status_shape, (const char *)status);
+            &(struct scrape){ .out = out, .metric = m, .has_families = status->ipv6 },
+            &status_shape,
+            (const char *)status);
     }
 
     bool has_failed = ferror(out) != 0;

@@ -2,12 +2,13 @@
 #include <string.h>
 
 #include "server/admin/look.h"
+#include "server/admin/status_six.h"
 #include "server/config/values.h"
 #include "server/policy/admission.h"
 
 /* Lists the networks of the settings, with how full each is. */
 
-enum { LIMIT_USUAL = 100 };
+enum { LIMIT_USUAL = 100, SUBNETS6_SHOWN = 16 };
 
 struct listed {
     unsigned place; /* in the settings */
@@ -15,12 +16,31 @@ struct listed {
     unsigned n_subnets;
     struct ip4_prefix subnet; /* the first */
     struct pool_use use;
+    bool has_six;
+    unsigned n_subnets6;
+    struct prefix6 *subnets6; /* and the pools of prefixes */
+    struct use6 use6;
 };
 
 struct list {
     unsigned n;
     struct listed *at;
 };
+
+static void look_at_six(
+    struct arena *arena, const struct store *s, const struct network *network, struct listed *l)
+{
+    const struct network6 *n = &network->ipv6;
+
+    l->has_six = true;
+    l->use6 = status_six_use(s, network);
+    l->subnets6 =
+        arena_array(arena, (size_t)n->n_subnets + n->n_delegations + 1, sizeof *l->subnets6);
+    for (unsigned i = 0; l->subnets6 != NULL && i < n->n_subnets + n->n_delegations; i++) {
+        l->subnets6[l->n_subnets6++] =
+            i < n->n_subnets ? n->subnets[i].prefix : n->delegations[i - n->n_subnets].prefix;
+    }
+}
 
 /* Runs on the loop thread, and costs as much as its own count of the pools once a second. */
 static bool look(struct call *call, const struct admin_sources *sources)
@@ -45,6 +65,9 @@ static bool look(struct call *call, const struct admin_sources *sources)
             l->use.size += use.size;
             l->use.used += use.used;
         }
+        if (network->ipv6.is_on) {
+            look_at_six(&call->arena, sources->store, network, l);
+        }
     }
     return false;
 }
@@ -55,7 +78,43 @@ static int fullest_first(const void *a, const void *b)
     uint64_t ours = one->use.used * (other->use.size + (other->use.size == 0));
     uint64_t theirs = other->use.used * (one->use.size + (one->use.size == 0));
 
+    if (one->use6.is_full != other->use6.is_full) {
+        return one->use6.is_full ? -1 : 1;
+    }
     return ours != theirs ? (ours > theirs ? -1 : 1) : (int)one->place - (int)other->place;
+}
+
+static bool matches_six(const struct listed *l, const char *search)
+{
+    char text[PREFIX6_TEXT_MAX];
+    struct prefix6 wanted;
+    bool is_prefix = l->has_six && prefix6_parse_short(search, &wanted);
+
+    for (unsigned i = 0; i < l->n_subnets6; i++) {
+        if (strcasestr(prefix6_format(l->subnets6[i], text), search) != NULL ||
+            (is_prefix && prefix6_overlaps(l->subnets6[i], wanted))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static json_t *six_json(const struct listed *l)
+{
+    json_t *subnets = json_array();
+    char text[PREFIX6_TEXT_MAX];
+
+    for (unsigned i = 0; i < l->n_subnets6 && i < SUBNETS6_SHOWN; i++) {
+        (void)json_array_append_new(subnets, json_string(prefix6_format(l->subnets6[i], text)));
+    }
+    return json_pack(
+        "{s:o, s:I, s:b}",
+        "subnets",
+        subnets,
+        "used",
+        (json_int_t)l->use6.used,
+        "full",
+        l->use6.is_full);
 }
 
 static bool matches(const struct listed *l, const char *search)
@@ -63,7 +122,7 @@ static bool matches(const struct listed *l, const char *search)
     char subnet[IP4_PREFIX_TEXT_MAX];
     struct ip4 address;
 
-    return search == NULL || strcasestr(l->name, search) != NULL ||
+    return search == NULL || strcasestr(l->name, search) != NULL || matches_six(l, search) ||
            (l->n_subnets > 0 &&
             (strstr(ip4_prefix_format(l->subnet, subnet), search) != NULL ||
              (ip4_parse(search, &address) && ip4_prefix_contains(l->subnet, address))));
@@ -74,7 +133,7 @@ static json_t *listed_json(const struct listed *l)
     char subnet[IP4_PREFIX_TEXT_MAX];
 
     return json_pack(
-        "{s:s, s:s?, s:i, s:I, s:I, s:I}",
+        "{s:s, s:s?, s:i, s:I, s:I, s:I, s:o*}",
         "network",
         l->name,
         "subnet",
@@ -86,7 +145,9 @@ static json_t *listed_json(const struct listed *l)
         "used",
         (json_int_t)l->use.used,
         "free",
-        (json_int_t)(l->use.size - l->use.used));
+        (json_int_t)(l->use.size - l->use.used),
+        "ipv6",
+        l->has_six ? six_json(l) : NULL);
 }
 
 static json_t *page_json(const struct list *list, const char *search, uint64_t from, uint64_t end)

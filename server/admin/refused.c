@@ -6,6 +6,7 @@
 #include "proto/dhcp/client_id.h"
 #include "server/admin/call.h"
 #include "server/admin/routes.h"
+#include "storage/store6.h"
 
 enum {
     SAME_TIME_MS = 60000, /* messages of one client that belong together */
@@ -30,9 +31,28 @@ static bool has_lease_since(
     return false;
 }
 
-/* A card that gives itself no other name is known by its own address. @at: in cluster time. */
-static bool is_served(const struct lease_table *leases, const struct finding *f, struct instant at)
+static bool has_lease6_since(
+    const struct lease6_table *leases, struct bytes duid, struct instant at)
 {
+    uint64_t cursor = 0;
+    struct lease6 row;
+
+    while (lease6_table_next_of_duid(leases, duid, &cursor, &row)) {
+        if (!instant_before(row.renewed_at, instant_add_ms(at, -LATE_MS))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A card that gives itself no other name is known by its own address. @at: in cluster time. */
+static bool is_served(const struct store *s, const struct finding *f, struct instant at)
+{
+    const struct lease_table *leases = store_leases(s);
+
+    if (f->is_ipv6) {
+        return has_lease6_since(store6_leases(s), f->client_key, at);
+    }
     return has_lease_since(leases, f->client_key, at) ||
            (f->hardware.n > 0 && has_lease_since(leases, f->hardware, at));
 }
@@ -48,7 +68,7 @@ void refused_forget_served(const struct admin_sources *sources)
     while (findings_next(findings, &cursor, FINDING_REFUSED, now, &f)) {
         struct instant at = instant_add_ms(cluster_time, f.at.ms - now.ms);
 
-        if (is_served(store_leases(sources->store), &f.finding, at)) {
+        if (is_served(sources->store, &f.finding, at)) {
             findings_forget(findings, cursor);
         }
     }
@@ -84,12 +104,13 @@ static int by_rank(const void *a, const void *b)
 }
 
 /* All nodes hear the same messages. The reasons stand in the order in which a node comes to
- * them. */
+ * them, and those of IPv4 go first. */
 static void merge(struct refused *r, const struct refused *other)
 {
     bool is_later = instant_before(instant_add_ms(r->at, SAME_TIME_MS), other->at);
     bool is_as_late = !instant_before(other->at, instant_add_ms(r->at, -SAME_TIME_MS));
-    struct refused best = is_later || (is_as_late && other->reason > r->reason) ? *other : *r;
+    bool is_better = r->is_ipv6 != other->is_ipv6 ? r->is_ipv6 : other->reason > r->reason;
+    struct refused best = is_later || (is_as_late && is_better) ? *other : *r;
 
     best.first_at = instant_before(other->first_at, r->first_at) ? other->first_at : r->first_at;
     best.at = instant_before(r->at, other->at) ? other->at : r->at;
@@ -121,7 +142,9 @@ static struct refused refused_of(
     const struct found *f, const struct reason_spec *reason, uint32_t self, struct arena *arena)
 {
     const struct finding *one = &f->finding;
+    struct ip6 relay6 = IP6_ANY;
 
+    (void)ip6_from_bytes(one->relay6, &relay6);
     return (struct refused){
         .network = arena_copy(arena, one->network),
         .client_key = arena_copy(arena, one->client_key),
@@ -132,6 +155,8 @@ static struct refused refused_of(
         .address = one->address,
         .relay = one->relay,
         .server = one->server,
+        .is_ipv6 = one->is_ipv6,
+        .relay6 = relay6,
         .node = f->node == 0 ? self : f->node,
         .count = one->count,
     };
@@ -202,6 +227,7 @@ bool refused_is_waiting(const struct refused *r, int64_t now_ms)
 struct status_refused refused_status(const struct refused *r, struct arena *arena)
 {
     char card[CLIENT_CARD_TEXT_MAX], key[2 * CLIENT_KEY_MAX + 1], port[LEASE_CELL_TEXT_MAX];
+    char relay[IP6_TEXT_MAX];
     const struct lease_cell cell = { .kind = LEASE_CELL_TEXT, .bytes = r->circuit_id };
 
     return (struct status_refused){
@@ -211,7 +237,8 @@ struct status_refused refused_status(const struct refused *r, struct arena *aren
         .hostname = status_text(arena, r->hostname),
         .network = status_text(arena, r->network),
         .address = status_address(arena, r->address),
-        .relay = status_address(arena, r->relay),
+        .relay = ip6_is_any(r->relay6) ? status_address(arena, r->relay)
+                                       : status_print(arena, "%s", ip6_format(r->relay6, relay)),
         .circuit_id = r->circuit_id.n == 0
                           ? NULL
                           : status_text(arena, bytes_of(port, lease_cell_text(&cell, port))),
@@ -223,6 +250,7 @@ struct status_refused refused_status(const struct refused *r, struct arena *aren
         .first_at = status_instant(arena, r->first_at),
         .at = status_instant(arena, r->at),
         .node = r->node,
+        .family = r->is_ipv6 ? 6 : 4,
     };
 }
 

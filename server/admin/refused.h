@@ -21,7 +21,9 @@ struct refused {
     struct bytes hostname, circuit_id;
     const struct reason_spec *reason;
     struct ip4 address, relay, server; /* as in struct finding */
-    uint32_t node;                     /* that tells the reason */
+    bool is_ipv6; /* then the key is a DUID, and `relay6` stands for those three */
+    struct ip6 relay6;
+    uint32_t node; /* that tells the reason */
     uint32_t count;
     struct instant first_at, at; /* wall clock */
 };

@@ -6,7 +6,7 @@
 
 /* Finds when the clients of reservations were last seen, and who made their cards, in one walk. */
 
-/* Marks that a lease shows are looked for; a reservation by DUID alone goes by its address. */
+/* Marks that a lease shows are looked for; one of IPv4 by DUID alone goes by its address. */
 static const struct mark {
     const char *name;
     enum lease_column column;
@@ -16,6 +16,7 @@ static const struct mark {
     { "circuit_id", LEASE_COLUMN_CIRCUIT_ID },
     { "remote_id",  LEASE_COLUMN_REMOTE_ID  },
     { "address",    LEASE_COLUMN_ADDRESS    },
+    { "duid",       LEASE_COLUMN_DUID       },
 };
 
 static const struct mark *mark_of(const json_t *row)
@@ -38,13 +39,13 @@ struct wanted {
     json_t *seen[ARRAY_LENGTH(marks)];
 };
 
-static void note(struct wanted *w, const struct lease *l)
+static void note(struct wanted *w, const struct lease *l, const struct lease_six *six)
 {
     char text[LEASE_CELL_TEXT_MAX];
 
     for (unsigned i = 0; i < ARRAY_LENGTH(marks); i++) {
         if (json_object_size(w->seen[i]) > 0) {
-            struct lease_cell cell = lease_cell_of(marks[i].column, l, NULL);
+            struct lease_cell cell = lease_cell_of(marks[i].column, l, six, NULL);
 
             (void)lease_cell_text(&cell, text);
 
@@ -62,7 +63,6 @@ void reservations_add_seen(const struct lease_copy *copy, json_t *rows)
     struct wanted w = { .seen = { NULL } };
     size_t i = 0;
     json_t *row = NULL;
-    uint32_t cursor = 0;
     struct lease l;
 
     for (unsigned k = 0; k < ARRAY_LENGTH(marks); k++) {
@@ -74,8 +74,10 @@ void reservations_add_seen(const struct lease_copy *copy, json_t *rows)
             (void)json_object_set_new(w.seen[mark_of(row) - marks], value_of(row), json_integer(0));
         }
     }
-    while (lease_copy_next(copy, &cursor, &l)) {
-        note(&w, &l);
+    for (uint32_t place = 0; place < lease_copy_places(copy); place++) {
+        if (lease_copy_at(copy, place, &l)) {
+            note(&w, &l, lease_copy_six(copy, place));
+        }
     }
     json_array_foreach(rows, i, row)
     {

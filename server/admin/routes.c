@@ -106,7 +106,8 @@ static const char *why_not_ready(const struct status *status)
     for (unsigned i = 0; i < status->networks.n; i++) {
         const struct status_network *network = &status->networks.at[i];
 
-        if (network->up && network->open && network->configured) {
+        if (network->up && network->configured &&
+            ((network->open && network->ipv4) || network->open6)) {
             return NULL;
         }
     }

@@ -14,10 +14,33 @@ static bool is_shut(const struct admin_sources *sources, struct bytes network)
     return false;
 }
 
-static bool answers(
-    const struct admin_sources *sources, const struct serving_node *n, struct bytes network)
+bool served_has(const struct network *n, enum serving_family family)
 {
-    return (n->is_serving || n->relays_only) && !(n->is_self && is_shut(sources, network));
+    return family == SERVING_IPV6 ? n->ipv6.is_on : n->n_subnets > 0 || !n->ipv6.is_on;
+}
+
+/* Finds who serves @family in @n, where this node counts only if it hears the clients. */
+static void view_of(
+    const struct admin_sources *sources,
+    const struct network *n,
+    enum serving_family family,
+    struct serving_view *ret)
+{
+    if (family == SERVING_IPV6) {
+        replica_serving6(sources->replica, n->name, ret);
+        return;
+    }
+    replica_serving(sources->replica, n->name, ret);
+    for (struct serving_node *s = ret->nodes; s < ret->nodes + ret->n; s++) {
+        if (s->is_self && is_shut(sources, n->name)) {
+            s->is_serving = s->relays_only = false;
+        }
+    }
+}
+
+static bool answers(const struct serving_node *n)
+{
+    return n->is_serving || n->relays_only;
 }
 
 static bool has_link(const struct replica *r, uint32_t node, struct bytes network)
@@ -41,24 +64,33 @@ struct survey {
     struct served_member *members;
 };
 
-/* Notes of each member that has a link there whether it answers. */
+/* Notes of each member that has a link there whether it answers, in all families of @network. */
 static void look_at(
-    const struct admin_sources *sources, struct bytes network, const struct survey *t)
+    const struct admin_sources *sources, const struct network *network, const struct survey *t)
 {
-    struct serving_view view = { .n = 0 };
+    bool is_there[MEMBERS_MAX] = { false }, is_missing[MEMBERS_MAX] = { false };
 
-    replica_serving(sources->replica, network, &view);
+    for (enum serving_family family = 0; family < SERVING_FAMILIES; family++) {
+        struct serving_view view = { .n = 0 };
+
+        if (served_has(network, family)) {
+            view_of(sources, network, family, &view);
+        }
+        for (unsigned i = 0; i < t->n; i++) {
+            for (unsigned k = 0; k < view.n; k++) {
+                is_there[i] |= view.nodes[k].node == t->peers[i].node;
+                is_missing[i] |= view.nodes[k].node == t->peers[i].node && !answers(&view.nodes[k]);
+            }
+        }
+    }
     for (unsigned i = 0; i < t->n; i++) {
-        for (unsigned k = 0; k < view.n; k++) {
-            if (view.nodes[k].node != t->peers[i].node ||
-                !has_link(sources->replica, t->peers[i].node, network)) {
-                continue;
-            }
-            if (answers(sources, &view.nodes[k], network)) {
-                t->members[i].n_served++;
-            } else {
-                status_add(t->arena, &t->members[i].missing, network);
-            }
+        if (!is_there[i] || !has_link(sources->replica, t->peers[i].node, network->name)) {
+            continue;
+        }
+        if (is_missing[i]) {
+            status_add(t->arena, &t->members[i].missing, network->name);
+        } else {
+            t->members[i].n_served++;
         }
     }
 }
@@ -78,13 +110,14 @@ void served_look(
         struct bytes network;
 
         while (replica_next_link(sources->replica, peers[i].node, &cursor, &network)) {
-            bool is_new = network_map_by_name(store_map(sources->store), network) != NULL;
+            const struct network *known = network_map_by_name(store_map(sources->store), network);
+            bool is_new = known != NULL;
 
             for (unsigned before = 0; before < i && is_new; before++) {
                 is_new = !has_link(sources->replica, peers[before].node, network);
             }
             if (is_new) {
-                look_at(sources, network, &(struct survey){ arena, peers, n, ret });
+                look_at(sources, known, &(struct survey){ arena, peers, n, ret });
             }
         }
     }
@@ -92,23 +125,29 @@ void served_look(
 
 /* Finds whether nobody else would do there what @node does: answer clients, or those behind
  * relays. */
-static bool is_alone(const struct admin_sources *sources, uint32_t node, struct bytes network)
+static bool is_alone(
+    const struct admin_sources *sources,
+    uint32_t node,
+    const struct network *network,
+    enum serving_family family)
 {
     struct serving_view view = { .n = 0 };
     bool serves = false, is_for_relays = false, has_other = false;
 
-    replica_serving(sources->replica, network, &view);
+    if (served_has(network, family)) {
+        view_of(sources, network, family, &view);
+    }
     for (unsigned i = 0; i < view.n; i++) {
         if (view.nodes[i].node == node) {
-            serves = answers(sources, &view.nodes[i], network);
+            serves = answers(&view.nodes[i]);
             is_for_relays = !view.nodes[i].is_serving;
         }
     }
     for (unsigned i = 0; i < view.n; i++) {
         const struct serving_node *n = &view.nodes[i];
 
-        has_other = has_other || (n->node != node && (n->is_serving || is_for_relays) &&
-                                  answers(sources, n, network));
+        has_other =
+            has_other || (n->node != node && (n->is_serving || is_for_relays) && answers(n));
     }
     return serves && !has_other;
 }
@@ -119,8 +158,10 @@ struct bytes served_alone(const struct admin_sources *sources, uint32_t node)
     struct bytes network;
 
     while (replica_next_link(sources->replica, node, &cursor, &network)) {
-        if (network_map_by_name(store_map(sources->store), network) != NULL &&
-            is_alone(sources, node, network)) {
+        const struct network *known = network_map_by_name(store_map(sources->store), network);
+
+        if (known != NULL && (is_alone(sources, node, known, SERVING_IPV4) ||
+                              is_alone(sources, node, known, SERVING_IPV6))) {
             return network;
         }
     }

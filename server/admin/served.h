@@ -26,4 +26,7 @@ void served_look(
 /* The first network in which only @node answers clients; empty: there is none. */
 struct bytes served_alone(const struct admin_sources *sources, uint32_t node);
 
+/* True when clients of @family get something in @n. */
+bool served_has(const struct network *n, enum serving_family family);
+
 #endif

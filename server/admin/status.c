@@ -2,6 +2,7 @@
 
 #include "base/err.h"
 #include "base/own.h"
+#include "proto/dhcp6/request.h"
 #include "replication/peer/mesh.h"
 #include "server/admin/certificate.h"
 #include "server/admin/dns_port.h"
@@ -9,7 +10,9 @@
 #include "server/admin/network_problems.h"
 #include "server/admin/rogues.h"
 #include "server/admin/served.h"
+#include "server/admin/status_six.h"
 #include "server/admin/upgrade.h"
+#include "server/io/udp6.h"
 #include "server/policy/decision.h"
 #include "server/policy/order.h"
 #include "server/policy/placement.h"
@@ -132,6 +135,11 @@ static void look_at_members(const struct look *l)
 
 /* --- networks --- */
 
+static const struct udp6 *udp6_of(const struct admin_sources *sources)
+{
+    return sources->udp6 == NULL ? NULL : *sources->udp6;
+}
+
 static uint32_t threshold_of(const struct network *n, uint32_t node)
 {
     return n == NULL ? 0 : order_threshold(n, node);
@@ -188,6 +196,37 @@ static void look_at_servers(
     }
 }
 
+static void look_at_servers6(
+    const struct look *l, const struct network *n, struct status_network *ret)
+{
+    struct serving_view view = { .n = 0 };
+    char text[IP6_TEXT_MAX];
+
+    replica_serving6(l->sources->replica, n->name, &view);
+
+    uint32_t fastest = fastest_of(n, &view);
+
+    ret->ipv6 = true;
+    ret->service_address6 =
+        ip6_is_any(n->ipv6.service_address)
+            ? NULL
+            : status_print(l->arena, "%s", ip6_format(n->ipv6.service_address, text));
+    ROOM(l, ret->nodes6, view.n);
+    for (unsigned i = 0; i < ret->nodes6.n; i++) {
+        const struct serving_node *s = &view.nodes[i];
+        uint32_t threshold = threshold_of(n, s->node);
+
+        ret->nodes6.at[i] = (struct status_server6){
+            .node = s->node,
+            .serving = s->is_serving,
+            .relays_only = s->relays_only,
+            .deaf = s->is_deaf,
+            .holds_service_address = s->holds_service,
+            .effective_ms = threshold > fastest ? threshold - fastest : 0,
+        };
+    }
+}
+
 /* Names the network in which the interface of a link is by its addresses, when that is another
  * one. */
 static const char *fitting_network(const struct look *l, const struct link_state *state)
@@ -205,7 +244,9 @@ static void look_at_network(const struct look *l, unsigned i, struct status_netw
     const struct link_state *state = udp_link_state(l->sources->udp, i);
     const struct network *network =
         network_map_by_name(store_map(l->sources->store), link->network);
-    bool is_misplaced = status.is_open && status.relays_only && link->answer == NODE_ANSWER_FITTING;
+    bool has_four = network != NULL && served_has(network, SERVING_IPV4);
+    bool is_misplaced = (has_four || network == NULL) && status.is_open && status.relays_only &&
+                        link->answer == NODE_ANSWER_FITTING;
     struct serving_view view = { .n = 0 };
 
     replica_serving(l->sources->replica, link->network, &view);
@@ -224,8 +265,14 @@ static void look_at_network(const struct look *l, unsigned i, struct status_netw
         .misplaced = is_misplaced,
         .filtered = status.is_filtered && !status.relays_only,
         .fitting_network = is_misplaced ? fitting_network(l, state) : NULL,
+        .ipv4 = has_four,
     };
     look_at_servers(l, network, &view, ret);
+    if (network != NULL && network->ipv6.is_on) {
+        ret->open6 =
+            udp6_of(l->sources) != NULL && udp6_link_status(udp6_of(l->sources), i).is_open;
+        look_at_servers6(l, network, ret);
+    }
 }
 
 static void look_at_networks(const struct look *l)
@@ -254,6 +301,8 @@ static void look_at_counters(const struct admin_sources *sources, struct status_
     const struct replica_counters *replica = replica_counters(sources->replica);
     const struct mesh_counters *mesh = mesh_counters(sources->mesh);
     const struct udp_counters *udp = udp_counters(sources->udp);
+    const struct udp_counters *udp6 =
+        udp6_of(sources) == NULL ? NULL : udp6_counters(udp6_of(sources));
     const struct exchange_counters *exchanges = exchanges_counters(sources->exchanges);
     const struct event_log_counters *events = event_log_counters(sources->event_log);
     const struct store_work work = store_work(sources->store);
@@ -272,7 +321,7 @@ static void look_at_counters(const struct admin_sources *sources, struct status_
 #define X(name) ret->events_##name = (int64_t)events->name;
     EVENT_LOG_COUNTERS(X)
 #undef X
-#define X(name) ret->datagrams_##name = (int64_t)udp->name;
+#define X(name) ret->datagrams_##name = (int64_t)(udp->name + (udp6 == NULL ? 0 : udp6->name));
     UDP_COUNTERS(X)
 #undef X
 #define X(name) ret->peers_##name = (int64_t)mesh->name;
@@ -280,31 +329,48 @@ static void look_at_counters(const struct admin_sources *sources, struct status_
 #undef X
 }
 
-/* Lists how often each kind of message came to each reason; what never happened is left out. */
-static void look_at_messages(const struct look *l, const struct exchange_stats *stats)
+static const char *kind_name(int family, unsigned kind)
 {
-    unsigned n = 0;
+    return kind == REQUEST_KIND_COUNT ? "none"
+           : family == 4              ? request_kind_name(kind)
+                                      : request6_kind_name(kind);
+}
 
-    ROOM(l, l->status->messages, (REQUEST_KIND_COUNT + 1) * REASON_COUNT);
-    for (unsigned i = 0; i < l->status->messages.n; i++) {
+/* Lists how often each kind of message came to each reason; what never happened is left out. */
+static void add_messages(const struct look *l, int family, const struct exchange_stats *stats)
+{
+    for (unsigned i = 0; i < (REQUEST_KIND_COUNT + 1) * REASON_COUNT; i++) {
         unsigned kind = i / REASON_COUNT, reason = i % REASON_COUNT;
 
         if (stats->counts[kind][reason] > 0) {
-            l->status->messages.at[n++] = (struct status_message){
-                .kind = kind == REQUEST_KIND_COUNT ? "none" : request_kind_name(kind),
+            l->status->messages.at[l->status->messages.n++] = (struct status_message){
+                .kind = kind_name(family, kind),
                 .reason = reason_spec((enum reason)reason)->name,
+                .family = family,
                 .count = (int64_t)stats->counts[kind][reason],
             };
         }
     }
-    l->status->messages.n = n;
+}
+
+static void look_at_messages(const struct look *l)
+{
+    ROOM(l, l->status->messages, (1 + l->status->ipv6) * (REQUEST_KIND_COUNT + 1) * REASON_COUNT);
+    if (l->status->messages.n > 0) {
+        l->status->messages.n = 0;
+        add_messages(l, 4, exchanges_stats(l->sources->exchanges));
+        if (l->status->ipv6) {
+            add_messages(l, 6, exchanges_stats6(l->sources->exchanges));
+        }
+    }
 }
 
 static struct status_latency latency_of(
-    const struct look *l, const char *path, const struct latency *latency)
+    const struct look *l, int family, const char *path, const struct latency *latency)
 {
     struct status_latency ret = {
         .from = path,
+        .family = family,
         .sum_ms = (int64_t)latency->sum_ms,
         .count = (int64_t)latency->count,
     };
@@ -319,12 +385,16 @@ static struct status_latency latency_of(
     return ret;
 }
 
-static void look_at_answers(const struct look *l, const struct exchange_stats *stats)
+static void look_at_answers(const struct look *l)
 {
-    ROOM(l, l->status->answers, 2);
-    if (l->status->answers.n > 0) {
-        l->status->answers.at[0] = latency_of(l, "memory", &stats->from_memory);
-        l->status->answers.at[1] = latency_of(l, "log", &stats->from_log);
+    ROOM(l, l->status->answers, l->status->ipv6 ? 4 : 2);
+    for (unsigned i = 0; i < l->status->answers.n; i += 2) {
+        int family = i == 0 ? 4 : 6;
+        const struct exchange_stats *stats = i == 0 ? exchanges_stats(l->sources->exchanges)
+                                                    : exchanges_stats6(l->sources->exchanges);
+
+        l->status->answers.at[i] = latency_of(l, family, "memory", &stats->from_memory);
+        l->status->answers.at[i + 1] = latency_of(l, family, "log", &stats->from_log);
     }
 }
 
@@ -427,7 +497,6 @@ static void look_at_found(const struct look *l)
 
 struct status *status_look(const struct admin_sources *sources, struct arena *arena)
 {
-    const struct exchange_stats *stats = exchanges_stats(sources->exchanges);
     const struct look l = {
         .sources = sources,
         .arena = arena,
@@ -444,8 +513,9 @@ struct status *status_look(const struct admin_sources *sources, struct arena *ar
     look_at_hooks(&l);
     dns_port_look(sources, arena, l.status);
     dns_status_look(sources, arena, l.status);
-    look_at_messages(&l, stats);
+    status_six_look(sources->store, arena, l.status);
+    look_at_messages(&l);
     look_at_found(&l);
-    look_at_answers(&l, stats);
+    look_at_answers(&l);
     return arena->is_exhausted ? NULL : l.status;
 }

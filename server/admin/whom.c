@@ -61,17 +61,20 @@ static void read_name(const char *text, struct whom *w)
 
 bool whom_parse(const char *text, struct whom *ret_whom)
 {
-    *ret_whom = (struct whom){ .address = IP4_ANY };
-    if (ip4_parse(text, &ret_whom->address)) {
+    struct lease_address address;
+    bool is_address = lease_address_parse(text, &address);
+
+    *ret_whom = (struct whom){ .address = address.four, .six = address.six };
+    if (is_address && !lease_address_is_six(&address)) {
         return true;
     }
     read_octets(text, ret_whom);
     read_name(text, ret_whom);
-    return ret_whom->client_id[0] != '\0' || ret_whom->name[0] != '\0';
+    return is_address || ret_whom->client_id[0] != '\0' || ret_whom->name[0] != '\0';
 }
 
 /* Each text is of letters that need no quotes in SQL. */
-size_t whom_sql(const struct whom *w, char out[WHOM_SQL_MAX])
+size_t whom_sql(const struct whom *w, const char *id_column, char out[WHOM_SQL_MAX])
 {
     size_t n_label = strcspn(w->name, ".");
     int n =
@@ -80,9 +83,10 @@ size_t whom_sql(const struct whom *w, char out[WHOM_SQL_MAX])
             : snprintf(
                   out,
                   WHOM_SQL_MAX,
-                  "(hw_address = '%s' OR client_id = '%s' OR (hostname <> '' AND hostname COLLATE "
+                  "(hw_address = '%s' OR %s = '%s' OR (hostname <> '' AND hostname COLLATE "
                   "NOCASE IN ('%s', '%.*s')) OR substr(hostname, 1, %zu) = '%s.' COLLATE NOCASE)",
                   w->hw_address,
+                  id_column,
                   w->client_id,
                   w->name,
                   (int)n_label,

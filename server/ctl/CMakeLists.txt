@@ -46,6 +46,7 @@ add_library(ctl STATIC
   names_zones.c
   node.c
   pki.c
+  pools6.c
   probe.c
   reservation.c
   reservation_export.c

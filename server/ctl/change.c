@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/ip6.h"
 #include "base/own.h"
 #include "server/ctl/json_out.h"
 #include "server/ctl/table.h"
@@ -172,14 +173,16 @@ static const char *why_no_part(const char *word, const char *argument)
         size_t max;
         const char *expected;
     } parts[] = {
-        { "{node}",    "0123456789",                                           10,  "the number of a node" },
-        { "{address}", "0123456789.",                                          15,  "an IPv4 address"      },
+        { "{node}",    "0123456789",                                           10,               "the number of a node" },
+        { "{address}",
+         "0123456789abcdefABCDEF.:/_",                                         PREFIX6_TEXT_MAX,
+         "an IPv4 address, or an IPv6 address or prefix"                                                                },
         { "{name}",
          "0123456789abcdef.",                                                  64,
-         "the address of a reservation, or its id of 16 hex digits"                                        },
+         "the address of a reservation, or its id of 16 hex digits"                                                     },
         { "{",
          "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.:_-", 100,
-         "a name"                                                                                          },
+         "a name"                                                                                                       },
     };
 
     size_t n = strlen(argument);
@@ -212,6 +215,12 @@ bool ctl_path(const struct ctl_line *line, char path[CTL_PATH_MAX])
         pattern,
         word == NULL ? "" : line->arguments[0],
         word == NULL ? "" : strchr(word, '}') + 1);
+
+    char *slash = word == NULL ? NULL : memchr(path + n, '/', strlen(line->arguments[0]));
+
+    if (slash != NULL) {
+        *slash = '_'; /* as a path spells the length of a prefix */
+    }
     return true;
 }
 

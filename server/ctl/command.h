@@ -28,7 +28,7 @@
     X(HW_TYPE, "hw-type", 0, "N", "its type, if it is not Ethernet")                                      \
     X(HW_PREFIX, "hw-prefix", 0, "PREFIX", "hardware addresses that begin like this, 02:00:00")           \
     X(CLIENT_ID, "client-id", 0, "HEX", "client identifier (option 61)")                                  \
-    X(DUID, "duid", 0, "HEX", "DUID of a client identifier (RFC 4361)")                                   \
+    X(DUID, "duid", 0, "HEX", "DUID of DHCPv6, or in a client identifier")                                \
     X(CIRCUIT_ID, "circuit-id", 0, "ID", "circuit id from the relay (option 82.1)")                       \
     X(REMOTE_ID, "remote-id", 0, "ID", "remote id from the relay (option 82.2)")                          \
     X(HOSTNAME, "hostname", 0, "NAME", "host name for the client")                                        \

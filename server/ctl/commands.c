@@ -264,9 +264,11 @@ const struct ctl_command ctl_commands[] = {
                 "so, any part of a name, label, address, MAC address, maker or port will do. "
                 "With --at, only who had the "
                 "address at that time; an offset like +02:00 may follow. Shows at most 100 "
-                "rows, or --limit, the newest first.",
+                "rows, or --limit, the newest first.\n\n"
+                "An IPv6 address, a prefix or a DUID will do, too. An address finds the prefix "
+                "around it. Of a machine with IPv6, the table ends with all that it has now.",
         .options = API | BIT(FORMAT) | BIT(JSON) | BIT(LIMIT) | BIT(AT) | BIT(HW_ADDRESS) |
-                   BIT(CLIENT_ID),
+                   BIT(CLIENT_ID) | BIT(DUID),
         .run = ctl_who,
     },
     {

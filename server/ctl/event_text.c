@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip6.h"
 #include "server/ctl/table.h"
 
 json_t *row_time(const json_t *row, const char *key)
@@ -30,6 +31,24 @@ static const char *text_of(const json_t *row, const char *key)
     return text == NULL ? "" : text;
 }
 
+json_t *row_address(const json_t *row)
+{
+    json_int_t length = json_integer_value(json_object_get(row, "prefix_length"));
+
+    return length == 0 || length == IP6_BITS
+               ? json_string(text_of(row, "address"))
+               : json_sprintf("%s/%d", text_of(row, "address"), (int)length);
+}
+
+json_t *row_client(const json_t *row)
+{
+    return json_object_get(
+        row,
+        text_of(row, "hw_address")[0] != '\0' ? "hw_address"
+        : text_of(row, "duid")[0] != '\0'     ? "duid"
+                                              : "client_id");
+}
+
 json_t *row_name(const json_t *row)
 {
     const char *given = text_of(row, "hostname");
@@ -51,20 +70,23 @@ json_t *event_about(const json_t *row)
 {
     json_t *name = row_name(row);
     const char *hostname = json_string_value(name);
-    const char *hardware = text_of(row, "hw_address");
-
+    const char *client = json_string_value(row_client(row));
     json_t *about = NULL;
 
     if (json_is_null(json_object_get(row, "address"))) {
         json_decref(name);
         return event_fields(row);
     }
+
+    json_t *address = row_address(row);
+
     about = json_sprintf(
         "%s %s%s%s",
-        text_of(row, "address"),
-        hardware[0] == '\0' ? text_of(row, "client_id") : hardware,
+        address == NULL ? "" : json_string_value(address),
+        client == NULL ? "" : client,
         hostname == NULL || hostname[0] == '\0' ? "" : " ",
         hostname == NULL ? "" : hostname);
+    json_decref(address);
     json_decref(name);
     return about;
 }

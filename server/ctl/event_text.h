@@ -11,6 +11,12 @@
 json_t *event_time(const json_t *row);
 json_t *row_time(const json_t *row, const char *key);
 
+/* Makes the address of a lease, or its prefix with the length; the caller drops it. */
+json_t *row_address(const json_t *row);
+
+/* Lends the hardware address, else the DUID or client identifier. */
+json_t *row_client(const json_t *row);
+
 /* Makes the name of a client, then its own if people call it otherwise; the caller drops it. */
 json_t *row_name(const json_t *row);
 

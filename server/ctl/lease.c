@@ -3,15 +3,21 @@
 
 #include "base/own.h"
 #include "server/config/values.h"
+#include "server/ctl/client.h"
 #include "server/ctl/event_text.h"
 #include "server/ctl/lease_pages.h"
+#include "server/ctl/pools6.h"
 #include "server/ctl/table.h"
 
 /* What a person sees of a lease; CSV has all but the last. JSON has everything. */
 static const char *const headings[] = { "ADDRESS", "CLIENT", "HOSTNAME",
                                         "STATE",   "UNTIL",  "DNS NAME" };
 
+static const char *const headings6[] = { "ADDRESS", "CLIENT", "HOSTNAME", "STATE",
+                                         "UNTIL",   "DUID",   "IAID",     "DNS NAME" };
+
 struct listing {
+    bool is_six;
     enum table_format format;
     uint64_t n; /* printed so far */
     struct table *table;
@@ -19,21 +25,23 @@ struct listing {
 
 static bool add_lease(struct listing *l, const json_t *lease)
 {
-    json_t *hardware = json_object_get(lease, "hw_address");
-    bool has_hardware = json_string_length(hardware) > 0;
+    json_t *address = row_address(lease);
     json_t *until = row_time(lease, "expires_at");
     json_t *name = l->format == TABLE_HUMAN ? row_name(lease)
                                             : json_incref(json_object_get(lease, "hostname"));
-    json_t *const values[ARRAY_LENGTH(headings)] = {
-        json_object_get(lease, "address"),
-        has_hardware ? hardware : json_object_get(lease, "client_id"),
+    json_t *const values[ARRAY_LENGTH(headings6)] = {
+        address,
+        row_client(lease),
         name,
         json_object_get(lease, "state"),
         until,
+        json_object_get(lease, l->is_six ? "duid" : "dns_name"),
+        json_object_get(lease, "iaid"),
         json_object_get(lease, "dns_name"),
     };
     bool is_added = table_add(l->table, values);
 
+    json_decref(address);
     json_decref(until);
     json_decref(name);
     return is_added;
@@ -67,20 +75,17 @@ static void finish(const struct listing *l)
     }
 }
 
-int ctl_lease_list(const struct ctl_line *line)
+static int list(const struct ctl_line *line, struct listing l)
 {
-    struct listing l = { .n = 0 };
     uint64_t limit_of_rows = UINT64_MAX;
     const char *limit = line->values[CTL_OPTION_LIMIT];
 
-    if (!table_format_of(line, &l.format)) {
-        return CTL_USAGE;
-    }
     if (limit != NULL &&
         (!values_parse_number(limit, UINT64_MAX, &limit_of_rows) || limit_of_rows == 0)) {
         return ctl_fail(CTL_USAGE, "--limit: expected a number above zero");
     }
-    l.table = table_new(headings, ARRAY_LENGTH(headings));
+    l.table = l.is_six ? table_new(headings6, ARRAY_LENGTH(headings6))
+                       : table_new(headings, ARRAY_LENGTH(headings));
     if (l.table == NULL) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
@@ -91,5 +96,32 @@ int ctl_lease_list(const struct ctl_line *line)
         finish(&l);
     }
     l.table = table_free(l.table);
+    return exit;
+}
+
+int ctl_lease_list(const struct ctl_line *line)
+{
+    struct listing l = { .is_six = line->values[CTL_OPTION_FAMILY6] != NULL };
+
+    return table_format_of(line, &l.format) ? list(line, l) : CTL_USAGE;
+}
+
+int ctl_prefix_list(const struct ctl_line *line)
+{
+    const struct client_request request = { .socket = ctl_socket(line),
+                                            .method = "GET",
+                                            .path = "/v1/prefixes?limit=1" };
+    struct listing l = { .is_six = true };
+    struct client_answer answer;
+    int exit = table_format_of(line, &l.format) ? list(line, l) : CTL_USAGE;
+
+    if (exit != CTL_DONE || l.format != TABLE_HUMAN) {
+        return exit;
+    }
+    exit = client_ask(&request, NULL, &answer);
+    if (exit == CTL_DONE) {
+        pools6_print(json_object_get(answer.body, "pools"));
+        client_answer_deinit(&answer);
+    }
     return exit;
 }

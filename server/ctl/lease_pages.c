@@ -11,6 +11,11 @@ enum {
     AFTER_SIZE = 1024, /* with the key of any order */
 };
 
+static bool is_of_prefixes(const struct ctl_line *line)
+{
+    return line->command->run == ctl_prefix_list;
+}
+
 /* Writes the path of the next page. False when the filters are too long. */
 static bool page_path(const struct ctl_line *line, uint64_t rest, const char *after, char *path)
 {
@@ -19,7 +24,8 @@ static bool page_path(const struct ctl_line *line, uint64_t rest, const char *af
     (void)snprintf(
         path,
         PATH_SIZE,
-        "/v1/leases%s",
+        "%s%s",
+        is_of_prefixes(line) ? "/v1/prefixes" : "/v1/leases",
         line->values[CTL_OPTION_FAMILY6] != NULL ? "?family=6" : "");
     (void)snprintf(page, sizeof page, "%llu", (unsigned long long)(rest < PAGE ? rest : PAGE));
     for (unsigned i = 0; i < line->n_where; i++) {
@@ -43,12 +49,12 @@ static bool page_path(const struct ctl_line *line, uint64_t rest, const char *af
 }
 
 static bool take_page(
-    const json_t *page, bool (*take)(void *data, const json_t *lease), void *data, uint64_t *n)
+    const json_t *leases, bool (*take)(void *data, const json_t *lease), void *data, uint64_t *n)
 {
     size_t i = 0;
     json_t *lease = NULL;
 
-    json_array_foreach(json_object_get(page, "leases"), i, lease)
+    json_array_foreach(leases, i, lease)
     {
         if (!take(data, lease)) {
             return false;
@@ -86,9 +92,11 @@ int lease_pages(
         }
 
         const char *next = json_string_value(json_object_get(answer.body, "next"));
-        bool is_taken = take_page(answer.body, take, data, &n);
+        const json_t *leases =
+            json_object_get(answer.body, is_of_prefixes(line) ? "prefixes" : "leases");
+        bool is_taken = take_page(leases, take, data, &n);
 
-        has_more = next != NULL && json_array_size(json_object_get(answer.body, "leases")) > 0;
+        has_more = next != NULL && json_array_size(leases) > 0;
         (void)snprintf(after, sizeof after, "%s", next == NULL ? "" : next);
         client_answer_deinit(&answer);
         if (!is_taken) {

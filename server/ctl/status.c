@@ -7,6 +7,7 @@
 #include "server/ctl/client.h"
 #include "server/ctl/command.h"
 #include "server/ctl/event_text.h"
+#include "server/ctl/pools6.h"
 #include "server/ctl/refused.h"
 #include "server/ctl/table.h"
 
@@ -89,6 +90,12 @@ static void print_head(const json_t *s)
         (void)printf("settings %lld\n", number_of(s, "settings_version"));
     }
     print_level(s);
+    if (is_set(s, "ipv6")) {
+        (void)printf(
+            "IPv6: %lld lease rows, server DUID %s\n",
+            number_of(s, "lease6_rows"),
+            text_of(s, "server_duid")[0] == '\0' ? "not drawn yet" : text_of(s, "server_duid"));
+    }
 }
 
 /* What is wrong, before everything else. */
@@ -204,15 +211,16 @@ static void print_members(const json_t *s)
 }
 
 /* "1 with 192.168.1.2, 2 after 10.0 s": the nodes that serve, when, and who has the address. */
-static json_t *answering(const json_t *network)
+static json_t *answering(const json_t *network, bool is_six)
 {
-    const char *service = json_string_value(json_object_get(network, "service_address"));
+    const char *service = json_string_value(
+        json_object_get(network, is_six ? "service_address6" : "service_address"));
     char text[200] = "";
     size_t at = 0;
     size_t i = 0;
     json_t *n = NULL;
 
-    json_array_foreach(json_object_get(network, "nodes"), i, n)
+    json_array_foreach(json_object_get(network, is_six ? "nodes6" : "nodes"), i, n)
     {
         long long ms = number_of(n, "effective_ms");
         bool is_for_relays = is_set(n, "relays_only");
@@ -255,6 +263,25 @@ static const char *link_state(const json_t *network)
     return is_set(network, "configured") ? "open" : "not in the settings";
 }
 
+static void add_six(struct table *t, const json_t *network)
+{
+    json_t *const values[] = {
+        json_object_get(network, "network"),
+        json_object_get(network, "interface"),
+        json_string(
+            !is_set(network, "up")     ? "down"
+            : is_set(network, "open6") ? "open"
+                                       : "closed"),
+        json_string("IPv6"),
+        answering(network, true),
+    };
+
+    (void)table_add(t, values);
+    for (unsigned i = 2; i < ARRAY_LENGTH(values); i++) {
+        json_decref(values[i]);
+    }
+}
+
 static void print_networks(const json_t *s)
 {
     static const char *const names[] = { "NETWORK", "INTERFACE", "LINK", "ADDRESS", "ANSWERS" };
@@ -265,18 +292,19 @@ static void print_networks(const json_t *s)
     json_array_foreach(json_object_get(s, "networks"), i, n)
     {
         json_t *const values[] = {
-            json_object_get(n, "network"),
-            json_object_get(n, "interface"),
-            json_string(link_state(n)),
-            json_object_get(n, "address"),
-            answering(n),
+            json_object_get(n, "network"), json_object_get(n, "interface"),
+            json_string(link_state(n)),    json_object_get(n, "address"),
+            answering(n, false),
         };
 
-        if (t != NULL) {
+        if (t != NULL && (is_set(n, "ipv4") || !is_set(n, "ipv6"))) {
             (void)table_add(t, values);
         }
         json_decref(values[2]);
         json_decref(values[4]);
+        if (t != NULL && is_set(n, "ipv6")) {
+            add_six(t, n);
+        }
     }
     print_section(t);
 }
@@ -401,6 +429,7 @@ static int show(const struct ctl_line *line, enum table_format format)
         print_members(answer.body);
         print_networks(answer.body);
         print_pools(answer.body);
+        pools6_print(json_object_get(answer.body, "pools6"));
         refused_print(json_object_get(answer.body, "refused"), true);
         print_events(answer.body);
     }

@@ -1,8 +1,9 @@
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
-#include "base/ip4.h"
+#include "base/ip.h"
 #include "base/own.h"
 #include "server/ctl/client.h"
 #include "server/ctl/event_text.h"
@@ -55,6 +56,7 @@ static bool make_path(
         { key,          whom                                },
         { "hw-address", line->values[CTL_OPTION_HW_ADDRESS] },
         { "client-id",  line->values[CTL_OPTION_CLIENT_ID]  },
+        { "duid",       line->values[CTL_OPTION_DUID]       },
         { "at",         at                                  },
         { "limit",      line->values[CTL_OPTION_LIMIT]      },
     };
@@ -77,12 +79,11 @@ static void print_rows(const json_t *rows, enum table_format format)
 
     json_array_foreach(rows, i, row)
     {
-        json_t *hardware = json_object_get(row, "hw_address");
         json_t *label = json_object_get(row, "label");
         bool has_ended = json_is_string(json_object_get(row, "ended_at"));
         json_t *const values[ARRAY_LENGTH(headings)] = {
-            json_object_get(row, "address"),
-            json_string_length(hardware) > 0 ? hardware : json_object_get(row, "client_id"),
+            row_address(row),
+            row_client(row),
             format == TABLE_HUMAN && json_is_string(label) ? label
                                                            : json_object_get(row, "hostname"),
             row_time(row, "started_at"),
@@ -94,6 +95,7 @@ static void print_rows(const json_t *rows, enum table_format format)
         if (t != NULL) {
             (void)table_add(t, values);
         }
+        json_decref(values[0]);
         json_decref(values[3]);
         json_decref(values[4]);
     }
@@ -158,12 +160,99 @@ static void tell_refused(const struct client_answer *answer, enum table_format f
     }
 }
 
+/* Lends the card or identifier of the machine that has the running ones of @rows; NULL: of none,
+ * or of several. */
+static const char *only_holder(const json_t *rows)
+{
+    json_t *holder = NULL;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        if (!json_is_string(json_object_get(row, "ended_at"))) {
+            if (holder != NULL && !json_equal(holder, row_client(row))) {
+                return NULL;
+            }
+            holder = row_client(row);
+        }
+    }
+    return json_string_value(holder);
+}
+
+static void print_fact(const char *title, const json_t *value)
+{
+    char *text = json_is_string(value) ? table_text(json_string_value(value)) : NULL;
+
+    if (text != NULL) {
+        (void)printf("%-8s %s\n", title, text);
+    }
+    free(text);
+}
+
+/* Prints all that the machine has now, if some of it is of IPv6. */
+static void print_machine(const struct ctl_line *line, const char *id)
+{
+    static const char *const facts[][2] = {
+        { "machine", "name"       },
+        { "MAC",     "hw_address" },
+        { "DUID",    "duids"      },
+        { "network", "network"    },
+        { "IPv4",    "address"    },
+        { "IPv6",    "addresses6" },
+        { "prefix",  "prefixes"   },
+    };
+
+    char path[WHO_PATH_MAX];
+    const struct client_request request = {
+        .socket = ctl_socket(line), .method = "GET", .path = path, .is_quiet = true
+    };
+    struct client_answer answer;
+
+    (void)snprintf(path, sizeof path, "/v1/machines/%s", id);
+    if (client_ask(&request, NULL, &answer) != CTL_DONE) {
+        return;
+    }
+    if (json_array_size(json_object_get(answer.body, "duids")) > 0) {
+        (void)putchar('\n');
+        for (unsigned i = 0; i < ARRAY_LENGTH(facts); i++) {
+            const json_t *value = json_object_get(answer.body, facts[i][1]);
+
+            print_fact(facts[i][0], value);
+            for (size_t k = 0; k < json_array_size(value); k++) {
+                print_fact(facts[i][0], json_array_get(value, k));
+            }
+        }
+    }
+    client_answer_deinit(&answer);
+}
+
+static void print_answer(
+    const struct ctl_line *line, const struct client_answer *answer, enum table_format format)
+{
+    const json_t *rows = json_object_get(answer->body, "history");
+    bool is_past = line->values[CTL_OPTION_AT] != NULL;
+
+    if (format == TABLE_JSON) {
+        (void)json_dumpf(rows, stdout, JSON_INDENT(1) | JSON_ENSURE_ASCII);
+        (void)putchar('\n');
+    } else {
+        print_rows(rows, format);
+    }
+    if (format == TABLE_HUMAN && !is_past && json_is_true(json_object_get(answer->body, "ipv6")) &&
+        only_holder(rows) != NULL) {
+        print_machine(line, only_holder(rows));
+    }
+    tell_refused(answer, format, is_past);
+}
+
 int ctl_who(const struct ctl_line *line)
 {
     enum table_format format = TABLE_HUMAN;
     char path[WHO_PATH_MAX], utc[AT_MAX];
     struct ip4 address = IP4_ANY;
+    struct prefix6 six;
     bool is_word = line->n_arguments > 0 && !ip4_parse(line->arguments[0], &address);
+    bool may_be_part = is_word && !prefix6_parse_short(line->arguments[0], &six);
     struct client_answer answer;
     const struct client_request request = { .socket = ctl_socket(line),
                                             .method = "GET",
@@ -173,10 +262,11 @@ int ctl_who(const struct ctl_line *line)
         return CTL_USAGE;
     }
     if (line->n_arguments == 0 && line->values[CTL_OPTION_HW_ADDRESS] == NULL &&
-        line->values[CTL_OPTION_CLIENT_ID] == NULL) {
+        line->values[CTL_OPTION_CLIENT_ID] == NULL && line->values[CTL_OPTION_DUID] == NULL) {
         return ctl_fail(
             CTL_USAGE,
-            "expected an address, hardware address or host name, --hw-address or --client-id");
+            "expected an address, hardware address or host name, --hw-address, --client-id or "
+            "--duid");
     }
 
     const char *at = read_at(line->values[CTL_OPTION_AT], utc);
@@ -185,21 +275,14 @@ int ctl_who(const struct ctl_line *line)
         return ctl_fail(CTL_USAGE, "the command line is too long");
     }
 
-    int exit = is_word && (finds(line, path, &answer) || finds_part(line, at, &answer))
+    int exit = may_be_part && (finds(line, path, &answer) || finds_part(line, at, &answer))
                    ? CTL_DONE
                    : client_ask(&request, NULL, &answer);
 
     if (exit != CTL_DONE) {
         return exit;
     }
-    if (format == TABLE_JSON) {
-        (void)json_dumpf(
-            json_object_get(answer.body, "history"), stdout, JSON_INDENT(1) | JSON_ENSURE_ASCII);
-        (void)putchar('\n');
-    } else {
-        print_rows(json_object_get(answer.body, "history"), format);
-    }
-    tell_refused(&answer, format, line->values[CTL_OPTION_AT] != NULL);
+    print_answer(line, &answer, format);
     client_answer_deinit(&answer);
     return CTL_DONE;
 }

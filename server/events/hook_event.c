@@ -25,6 +25,10 @@ static const struct variable variables[] = {
     { "REMOTE_ID",       "remote_id"       },
     { "STARTED_AT",      "started_at"      },
     { "EXPIRES_AT",      "expires_at"      },
+    { "FAMILY",          "family"          },
+    { "PREFIX_LENGTH",   "prefix_length"   },
+    { "IAID",            "iaid"            },
+    { "DUID",            "duid"            },
 };
 
 _Static_assert(ARRAY_LENGTH(variables) + 3 <= HOOK_VARIABLES_MAX, "and PATH, CLUSTER, BOUND");

@@ -142,7 +142,7 @@ static void check_machine(const json_t *machine)
     char shown[128];
     FILE *out = fmemopen(condition, sizeof condition, "w");
 
-    machines_write_condition(out, machines, false);
+    machines_write_condition(out, machines, MACHINES_IN_VIEW);
     assert_int_equal(fclose(out), 0);
     json_decref(machines);
     if (n_leases == 0 || has(machine, "reservations") || has(machine, "blocks") ||

@@ -281,8 +281,8 @@ def test_the_pages_of_every_order_meet(hostile):
     lab, _ = hostile
     node = lab.nodes[1]
     every = json.loads(get("/v1/leases?limit=10000")(lab, node))
-    assert ask_for_text(node, "GET", "/v1/leases?sort=dns_name")[0] == 400, "/v1/names has this order"
-    for column in set(every["columns"]) - {"dns_name"}:
+    assert len({row["dns_name"] for row in every["leases"]}) > 2
+    for column in every["columns"]:
         orders = {}
         for sign in ("", "-"):
             rows, after = [], ""

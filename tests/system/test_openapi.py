@@ -48,6 +48,8 @@ REQUESTS = [
     ("GET", "/v1/leases/192.168.77.160", None, {}, 200),
     ("GET", "/v1/leases/192.168.77.161", None, {}, 404),
     ("GET", "/v1/leases/x", None, {}, 400),
+    ("GET", "/v1/prefixes", None, {}, 200),
+    ("GET", "/v1/prefixes?limit=0", None, {}, 400),
     ("GET", "/v1/networks?search=168&sort=fullest&offset=0&limit=1", None, {}, 200),
     ("GET", "/v1/interfaces", None, {}, 200),
     ("GET", "/v1/networks?sort=name", None, {}, 400),

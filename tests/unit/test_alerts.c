@@ -521,6 +521,34 @@ TEST(many_full_pools_hide_nothing_else)
     json_decref(status);
 }
 
+TEST(each_family_of_a_network_has_its_own_alerts)
+{
+    static const char four[] =
+        "'open': true, 'nodes': [{'node': 1, 'serving': false}, {'node': 2, 'serving': true}]";
+
+    assert_string_equal(
+        alerts_with(four, "'ipv6': true, 'open6': true, 'nodes6': [{'serving': true}]"), "");
+    assert_string_equal(
+        alerts_with("'open': true", "'open': true, 'ipv4': true, 'ipv6': true"),
+        "critical: lan: no node answers clients of IPv6\n"
+        "warning: lan: this node cannot listen for IPv6 on eth0; its log says why\n");
+}
+
+TEST(pools_of_ipv6_are_full_when_those_that_stand_in_for_them_are)
+{
+    assert_string_equal(
+        alerts_with(
+            "'hooks'",
+            "'pools6': [{'network': 'a', 'kind': 'prefix', 'length': 56, 'size': 4},"
+            " {'network': 'a', 'kind': 'prefix', 'length': 56, 'size': 4, 'free': 1},"
+            " {'network': 'a', 'kind': 'prefix', 'subnet': 'fd00::/46', 'length': 48, 'size': 4},"
+            " {'network': 'b', 'kind': 'address', 'subnet': 'fd01::/64', 'length': 128,"
+            " 'size': 256, 'free': 2}], 'hooks'"),
+        "critical: a: no prefix of fd00::/46 is free; add a pool of prefixes\n"
+        "warning: b: 2 of 256 addresses of fd01::/64 are free; enlarge its pools, or shorten the "
+        "lease time\n");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -550,6 +578,8 @@ int main(void)
         cmocka_unit_test(every_kind_has_a_title_and_a_cure),
         cmocka_unit_test(a_silent_node_is_named_with_its_machine_and_since_when),
         cmocka_unit_test(many_full_pools_hide_nothing_else),
+        cmocka_unit_test(each_family_of_a_network_has_its_own_alerts),
+        cmocka_unit_test(pools_of_ipv6_are_full_when_those_that_stand_in_for_them_are),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -17,6 +17,8 @@ TEST(a_word_of_a_path_stands_for_what_is_up_to_the_next_character_and_no_slash)
         { "/v1/leases/{a}:revoke", "/v1/leases/10.0.0.1:revoke",  "10.0.0.1",   ""      },
         { "/v1/leases/{a}:revoke", "/v1/leases/10.0.0.1:release", NULL,         NULL    },
         { "/v1/leases/{a}:revoke", "/v1/leases/:revoke",          NULL,         NULL    },
+        { "/v1/leases/{a}:revoke", "/v1/leases/fd00:::revoke",    "fd00::",     ""      },
+        { "/v1/leases/{a}:revoke", "/v1/leases/fd00::5",          NULL,         NULL    },
         { "/v1/blocks/{a}/{b}",    "/v1/blocks/hw-address/02:00", "hw-address", "02:00" },
         { "/v1/blocks/{a}/{b}",    "/v1/blocks/hw-address",       NULL,         NULL    },
     };

@@ -45,6 +45,10 @@ TEST(values_of_another_form_are_refused)
     } rows[] = {
         { "address",    "10.0.0.1' OR 1=1"     },
         { "address",    "10.0.0.300"           },
+        { "address",    "2001:db8::1/56"       },
+        { "address",    "::"                   },
+        { "family",     "5"                    },
+        { "kind",       "lease"                },
         { "state",      "bound' --"            },
         { "network",    "lan'"                 },
         { "hw-address", "02'00"                },
@@ -112,7 +116,7 @@ TEST(no_more_conditions_than_there_is_room_for)
 
 TEST(the_place_of_a_page_survives_its_text)
 {
-    struct lease_rank rank = { .address = ip4_of(0x0a000001), .n_key = LEASE_KEY_MAX + 1 };
+    struct lease_rank rank = { .address.four = ip4_of(0x0a000001), .n_key = LEASE_KEY_MAX + 1 };
     struct lease_filter f = { .limit = 0 };
     char text[LEASE_RANK_TEXT_MAX];
 
@@ -121,9 +125,37 @@ TEST(the_place_of_a_page_survives_its_text)
     assert_true(f.has_after);
     assert_int_equal(f.after.n_key, rank.n_key);
     assert_memory_equal(f.after.key, rank.key, sizeof rank.key);
-    assert_int_equal(f.after.address.value, 0x0a000001);
+    assert_int_equal(f.after.address.four.value, 0x0a000001);
     rank.n_key = 0;
     assert_string_equal(lease_rank_text(&rank, text), "10.0.0.1");
+    assert_true(prefix6_parse("2001:db8:8000::/56", &rank.address.six));
+    assert_string_equal(lease_rank_text(&rank, text), "2001:db8:8000::_56");
+    assert_true(lease_filter_set(&f, "after", text, error));
+    assert_true(prefix6_equal(f.after.address.six, rank.address.six));
+}
+
+TEST(the_family_is_ipv4_unless_a_key_or_a_value_tells_another)
+{
+    static const struct {
+        const char *key, *value;
+        unsigned families;
+    } rows[] = {
+        { "hostname", "nas",         LEASE_IPV4              },
+        { "address",  "10.0.*",      LEASE_IPV4              },
+        { "address",  "2001:DB8::1", LEASE_IPV6              },
+        { "address",  "2001:db8:*",  LEASE_IPV6              },
+        { "duid",     "00:03:00:01", LEASE_IPV6              },
+        { "sort",     "-iaid",       LEASE_IPV6              },
+        { "family",   "6",           LEASE_IPV6              },
+        { "family",   "all",         LEASE_IPV4 | LEASE_IPV6 },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
+        struct lease_filter f = { .limit = 0 };
+
+        assert_true(lease_filter_set(&f, rows[i].key, rows[i].value, error));
+        assert_int_equal(lease_filter_families(&f), rows[i].families);
+    }
 }
 
 int main(void)
@@ -136,6 +168,7 @@ int main(void)
         cmocka_unit_test(a_pattern_matches_as_in_a_shell),
         cmocka_unit_test(no_more_conditions_than_there_is_room_for),
         cmocka_unit_test(the_place_of_a_page_survives_its_text),
+        cmocka_unit_test(the_family_is_ipv4_unless_a_key_or_a_value_tells_another),
     };
 
     return cmocka_run_group_tests_name("lease_filter", tests, NULL, NULL);

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/admin/leases/search.h"
+#include "server/admin/leases/part.h"
 #include "support/test.h"
 
 static const uint8_t card[] = { 0xb8, 0x27, 0xeb, 0x00, 0x1a, 0x09 };
@@ -101,6 +101,68 @@ TEST(a_part_is_found_at_each_place_of_a_text_of_any_length)
     lease_part_deinit(&part);
 }
 
+static bool is_in_six(const char *text, const char *lease)
+{
+    struct lease_part part;
+    struct prefix6 six;
+
+    assert_true(prefix6_parse_short(lease, &six));
+    lease_part_of(text, &part);
+
+    bool is_in = lease_part_is_in_six(&part, six);
+
+    lease_part_deinit(&part);
+    return is_in;
+}
+
+TEST(every_part_of_an_ipv6_lease_is_found_and_what_it_holds)
+{
+    static const char *const leases[] = { "2001:db8:0:a0::f0c:1", "fd5a:1:80:ff00::/56" };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(leases); i++) {
+        for (const char *from = leases[i]; strchr("/", *from) == NULL; from++) {
+            for (int n = 1; n <= (int)strlen(from); n++) {
+                char text[LEASE_FILTER_SEARCH_MAX];
+
+                (void)snprintf(text, sizeof text, "%.*s", n, from);
+                assert_true(is_in_six(text, leases[i]));
+            }
+        }
+    }
+    assert_true(is_in_six("2001:0DB8:0000:00A0:0:0:0F0C:0001", leases[0]));
+    assert_true(is_in_six("2001:db8::/48", leases[0]));
+    assert_true(is_in_six("fd5a:1:80:ff07::9", leases[1]));
+    assert_false(is_in_six("fd5a:1:80:fe07::9", leases[1]));
+    assert_false(is_in_six("0f0c", leases[0]));
+    assert_false(is_in_six("/48", leases[1]));
+}
+
+TEST(a_duid_is_found_by_six_digits_or_more_wherever_they_begin)
+{
+    static const uint8_t duid[] = { 0, 4, 0x12, 0x34, 0x56, 0x78, 0x9a, 0xbc };
+
+    static const struct {
+        const char *text;
+        bool is_in;
+    } rows[] = {
+        { "000412",                  true  },
+        { "004123",                  true  },
+        { "789ABC",                  true  },
+        { "2:34:56:7",               true  },
+        { "00-04-12-34-56-78-9a-bc", true  },
+        { "1234",                    false },
+        { "023456",                  false },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
+        struct lease_part part;
+
+        lease_part_of(rows[i].text, &part);
+        assert_int_equal(lease_part_is_in_duid(&part, bytes_of(duid, sizeof duid)), rows[i].is_in);
+        lease_part_deinit(&part);
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -108,6 +170,8 @@ int main(void)
         cmocka_unit_test(a_part_is_found_at_each_place_of_a_text_of_any_length),
         cmocka_unit_test(what_is_no_part_of_a_card_is_not_found),
         cmocka_unit_test(a_part_is_in_an_address_exactly_when_it_is_in_its_text),
+        cmocka_unit_test(every_part_of_an_ipv6_lease_is_found_and_what_it_holds),
+        cmocka_unit_test(a_duid_is_found_by_six_digits_or_more_wherever_they_begin),
     };
 
     return cmocka_run_group_tests_name("lease_part", tests, NULL, NULL);

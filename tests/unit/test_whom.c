@@ -72,10 +72,10 @@ TEST(the_longest_name_and_the_longest_identifier_fit_into_the_condition)
 
     memset(text, 'a', sizeof text - 1);
     assert_true(whom_parse(text, &w));
-    assert_in_range(whom_sql(&w, sql), 1, WHOM_SQL_MAX - 1);
+    assert_in_range(whom_sql(&w, "client_id", sql), 1, WHOM_SQL_MAX - 1);
     text[TEXT_HOST_NAME_MAX - 1] = '\0';
     assert_true(whom_parse(text, &w));
-    assert_in_range(whom_sql(&w, sql), 1, WHOM_SQL_MAX - 1);
+    assert_in_range(whom_sql(&w, "client_id", sql), 1, WHOM_SQL_MAX - 1);
 }
 
 int main(void)

@@ -8,10 +8,13 @@ import { exact } from "./words.js";
 export const nameOf = (m) => m.name ?? m.id;
 export const machineLink = (m) => link(nameOf(m), to("machine", m.id));
 export const makerOf = (m) => m.maker ?? (/^.[26ae]:/.test(m.hw_address) ? "private MAC" : "");
+export const addressOf = (m) => m.address ?? m.addresses6[0] ?? m.prefixes[0];
+export const leasedOf = (l) => (l.kind === "prefix" ? `${l.address}/${l.prefix_length}` : l.address);
 export const stateOf = (m) => (m.waiting ? "No address" : m.online ? "Online" : m.seen_at ? "Not heard lately" : "Never seen");
 export const lamp = (m) => h("i", { class: `lamp ${m.waiting ? "silent" : m.online ? "" : "away"}`, role: "img", title: stateOf(m) });
 
 const send = (method, path, body, headers) => ask(`/v1/${path}`, { method, body, headers });
+const end = (address, how, body = {}) => send("POST", `leases/${address.replace("/", "_")}:${how}`, body);
 const filled = (words) => Object.fromEntries(Object.entries(words).filter(([, value]) => value));
 
 // Takes one step for each item, and returns how to undo them all. A failure undoes those before it.
@@ -120,10 +123,10 @@ function giveHostName(m, cards) {
 /* --- what cannot be undone --- */
 
 const release = (address, verb, words) => button(verb, () => propose({ title: `Free ${address}`, verb, isGrave: true, says: [words, "This cannot be undone."],
-  act: async () => (await send("POST", `leases/${address}:release`, {}), { told: `${address} is free.` }) }));
+  act: async () => (await end(address, "release"), { told: `${address} is free.` }) }));
 
-export function leaseActs({ address, state }) {
-  const verb = "Stop renewing";
+export function leaseActs(lease) {
+  const verb = "Stop renewing", address = leasedOf(lease), { state } = lease;
   return may("operate") && [
     state === "declined" && release(address, "End the quarantine", "Another machine used this address. Do this when it no longer does."),
     /bound|revoked/.test(state) && release(address, "Free the address", "Do this when the machine is gone. If it is not, two machines may use one address."),
@@ -131,7 +134,7 @@ export function leaseActs({ address, state }) {
       says: ["The machine may use the address until its lease ends, and then needs another one.", "This cannot be undone."],
       fields: [field("Free it at once, although the machine may still use it", { name: "force", type: "checkbox" })],
       async act({ force }) {
-        const done = await send("POST", `leases/${address}:revoke`, { force });
+        const done = await end(address, "revoke", { force });
         return { told: `${address} is free${force ? "" : ` from ${exact(done.free_at)} on`}.` };
       } }))];
 }

@@ -6,7 +6,7 @@ import { act, tell } from "./tell.js";
 import { count } from "./words.js";
 
 const COLUMNS = {
-  machines: "name address hw_address maker network port online static blocked first_seen_at seen_at",
+  machines: "name address hw_address maker network port online static blocked first_seen_at seen_at addresses6 prefixes duids",
   leases: "address hw_address maker hostname network state client_id started_at renewed_at expires_at node relay circuit_id remote_id vendor_class user_class",
 };
 

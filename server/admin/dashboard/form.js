@@ -132,6 +132,15 @@ function optionAdder(part, path, whose) {
     } }));
 }
 
+function sixAdder({ properties: { subnets, delegation, options } }, path) {
+  const { prefix, length } = delegation.items.properties, title = "Turn IPv6 on";
+  return offer(title, () => propose({ title, verb: "Add to the draft", says: ["Machines ask for an address when the router announces the flag M."],
+    fields: [asked(subnets.items.properties.subnet, "subnet", { required: true }), asked(options.properties["dns-servers"], "dns"),
+      asked({ ...prefix, title: "Pool of prefixes for routers" }, "prefix"), asked(length, "bits", { value: 56 })],
+    act: (v) => add(path, { subnets: [{ subnet: v.subnet }], ...(v.prefix && { delegation: [{ prefix: v.prefix, length: v.bits }] }),
+      ...(v.dns && { options: { "dns-servers": v.dns.split(/[\s,]+/) } }) }) }));
+}
+
 function optionsOf(part, path, values, usual, whose) {
   const often = keysOf(part).filter(([, p]) => p["x-often"]).map(([name]) => name);
   return [...new Set([...often, ...Object.keys(isMap(values) ? values : {})])].map((name) => {
@@ -149,7 +158,7 @@ function timesOf(part, path, value, usual) {
     (text, v, old = read(path, text)) => (isMap(old) && !isMap(v) ? [[...path, key], v] : [path, !i ? v : v ? { ...whole(old), [key]: v } : old])));
 }
 
-const nameOf = (item) => ["name", "hostname", "subnet", "range", "address", "hw-address", "client-id", "duid", "circuit-id", "node"]
+const nameOf = (item) => ["name", "hostname", "subnet", "prefix", "range", "address", "hw-address", "client-id", "duid", "circuit-id", "node"]
   .map((key) => shown(item?.[key])).filter(Boolean).slice(0, 2).join(", ");
 
 export function itemsOf(schema, path, usual) {
@@ -178,6 +187,9 @@ function partsOf(schema, path, usual) {
     if (key === "options") {
       often.push(optionsOf(part, here, value, usual.options, /network|pool/.test(whose) ? whose : ""));
       (isInline ? more : adds).push(optionAdder(part, here, isInline ? whose.replace("of", "for") : ""));
+    } else if (key === "ipv6") {
+      if (value) lists.push(h("div", { class: "form part" }, h("h2", {}, part.title), fieldsOf(part, here, { ...within, options: usual.options6 }, null, "More of IPv6")));
+      else adds.push(sixAdder(part, here));
     } else if (key === "lease-time") {
       const [time, ...limits] = timesOf({ ...part, title: part.title + (isInline ? whose : "") }, here, value, usual[key]);
       (isOften || value ? often : more).push(time);
@@ -200,7 +212,7 @@ function partsOf(schema, path, usual) {
     } else if (part.properties && isOften) {
       often.push(h("div", { class: "form part" }, h("p", {}, h("b", {}, part.title, ". "), hintOf(part)), fieldsOf(part, here, {}, null, "More conditions")));
     } else if (part.properties) {
-      folds.push(fold(part.title, here, () => partsOf(part, here, {}).more));
+      folds.push(fold(part.title, here, () => ["often", "more"].map((kind) => partsOf(part, here, {})[kind])));
     } else {
       (isOften || (value && ["match", "pools"].includes(path.findLast((step) => isNaN(step)))) ? often : more).push(fieldOf(part, here, value, INHERITED.test(key) ? usual[key] : undefined));
     }

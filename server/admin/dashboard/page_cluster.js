@@ -25,9 +25,10 @@ export function outlook({ members, majority }) {
 }
 
 function turnOf(network, m) {
-  const n = network.nodes.find((other) => other.node === m.node);
+  const [four, six] = [network.nodes, network.nodes6].map((nodes) => nodes.find((other) => other.node === m.node)), n = network.ipv4 || !network.ipv6 ? four : six;
   if (!isUp(m) || m.draining) return [lampOf(m), stateOf(m)];
-  if (n?.serving) return ["", (n.effective_ms ? `after ${n.effective_ms / 1000} s` : "at once") + (n.holds_service_address ? ` with ${network.service_address}` : "")];
+  if (network.ipv4 && network.ipv6 && four?.serving !== six?.serving) return ["paused", `IPv${four?.serving ? 4 : 6} only`];
+  if (n?.serving) return ["", (n.effective_ms ? `after ${n.effective_ms / 1000} s` : "at once") + (n.holds_service_address ? ` with ${n === four ? network.service_address : network.service_address6}` : "")];
   return n?.deaf ? ["silent", "does not hear"] : ["paused", n?.relays_only ? "relays only" : "does not answer"];
 }
 

@@ -18,7 +18,7 @@ function placeOf({ kind, network, subject }) {
   if (kind === "other-server") return ["Show it", to("stranger", network, subject)];
   if (/^(node-silent|no-majority|nobody-answers|times-early)$/.test(kind)) return ["What to do", "cluster"];
   if (!may("admin")) return null;
-  if (kind.startsWith("pool-")) return ["Add addresses", to("settings", network, { grow: subject })];
+  if (kind.startsWith("pool-")) return subject.includes(":") ? ["Open the settings", to("settings", network)] : ["Add addresses", to("settings", network, { grow: subject })];
   const form = { "no-settings": {}, "network-unknown": { name: network, interface: subject }, "relay-unknown": { relay: subject } }[kind];
   return form && ["Add a network", to("settings", { add: 1, ...form })];
 }

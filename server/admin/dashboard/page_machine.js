@@ -3,7 +3,7 @@
 import { h, link, to } from "./dom.js";
 import { ask } from "./ask.js";
 import { state } from "./state.js";
-import { lamp, leaseActs, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf } from "./acts.js";
+import { lamp, leaseActs, leasedOf, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf } from "./acts.js";
 import { picture } from "./map.js";
 import { chips } from "./page_machines.js";
 import { blockedBy, code, reasonOf } from "./waiting.js";
@@ -68,14 +68,16 @@ const timeline = (story) => h("ol", { class: "story" }, story.map((s, i) => {
 const facts = (all) => h("dl", { class: "facts" }, Object.entries(all).map(([title, value]) => value && [h("dt", {}, title), h("dd", {}, value)]));
 const when = (at) => (at === "never" ? at : ago(at));
 const mono = (text) => text && h("code", {}, text);
-const addressLink = (address) => link(address, to("address", address));
+const addressLink = (address) => (address.includes(":") ? address : link(address, to("address", address)));
+const lines = (texts) => texts.length > 0 && texts.map((text) => h("div", {}, text));
 
-const leaseRow = (l) => h("li", { class: "stack" }, facts({ Lease: [addressLink(l.address), `, ${l.state}`], Ends: when(l.expires_at), "Held until": when(l.held_until),
-  Subnet: l.subnet ?? "none of the settings", "Client id": mono(l.client_id), Relay: l.relay, Switch: l.remote_id, "Vendor class": l.vendor_class, "User class": l.user_class }),
+const leaseRow = (l) => h("li", { class: "stack" }, facts({ Lease: [addressLink(leasedOf(l)), `, ${l.state}`], Ends: when(l.expires_at), "Held until": when(l.held_until),
+  Subnet: l.subnet ?? "none of the settings", "Client id": mono(l.client_id), IAID: l.iaid?.toString(), "Next hop": l.next_hop, Relay: l.relay, Switch: l.remote_id, "Vendor class": l.vendor_class, "User class": l.user_class }),
 h("p", { class: "row" }, leaseActs(l)));
 
 export function render(data) {
-  const { machine: m, story, asked_for: options } = data, cards = Object.keys(m.cards), given = m.reservations.find((r) => r.hostname)?.hostname;
+  const { machine: m, story, asked_for: options } = data, cards = Object.keys(m.cards), leases = [...m.leases, ...m.leases6],
+    given = m.reservations.find((r) => r.hostname)?.hostname;
   return { title: nameOf(m), content: [
     h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, nameOf(m)), h("p", { class: "row" },
       h("span", {}, lamp(m), " ", m.seen_at ? [m.refused ? "Asked " : m.online ? "Online, heard " : "Last heard ", ago(m.seen_at)] : m.first_seen_at ? "Not heard lately" : "Never seen"), chips(m))),
@@ -83,13 +85,15 @@ export function render(data) {
     truth(m),
     h("div", { class: "halves machine-halves" },
       h("div", { class: "stack" },
-        h("section", { class: "card" }, facts({ Address: m.address ? addressLink(m.address) : "none", Network: m.network && link(m.network, to("networks", m.network)),
-          "DNS name": mono(m.leases[0]?.dns_name), Port: m.port, MAC: mono(cards.join(" ") || m.hw_address), Maker: makerOf(m), "Host name": given !== m.name && given,
+        h("section", { class: "card" }, facts({ Address: m.address ? addressLink(m.address) : !m.addresses6.length && "none", IPv6: lines(m.addresses6), Prefix: lines(m.prefixes),
+          Network: m.network && link(m.network, to("networks", m.network)),
+          "DNS name": mono(leases.find((l) => l.dns_name)?.dns_name), Port: m.port, MAC: mono(cards.join(" ") || m.hw_address), DUID: lines(m.duids.map(mono)), Maker: makerOf(m),
+          "Host name": given !== m.name && given,
           "Calls itself": m.names.filter((name) => name !== m.name).join(", "), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
         reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, r.address ? `Reserved: ${r.address}` : "Reserved without an address"),
           h("small", {}, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
-        m.leases.length > 0 && week(data),
-        h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, m.leases.map(leaseRow),
+        leases.length > 0 && week(data),
+        h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, leases.map(leaseRow),
           options.length > 0 && h("li", {}, facts({ "It asks for": options.map((o) => `${o.name} (${o.code})`).join(", ") }))), h("p", { class: "row more" }, moreActs(m))))),
       h("section", {}, h("h2", { class: "label" }, "What happened"), story.length ? timeline(story) : h("p", { class: "quiet" }, "Nothing is on record.")))] };
 }

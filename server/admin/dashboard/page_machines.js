@@ -3,7 +3,7 @@
 import { button, h, link, to } from "./dom.js";
 import { ask, may, sql } from "./ask.js";
 import { changed, keep, where } from "./state.js";
-import { askToBlock, blockAct, KINDS, lamp, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
+import { addressOf, askToBlock, blockAct, KINDS, lamp, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
 import { save } from "./csv.js";
 import { blockedBy, waitingList } from "./waiting.js";
 import { ago, count, plural } from "./words.js";
@@ -47,7 +47,8 @@ export const chips = (m) => [m.static && chip("static"), m.blocked && chip("bloc
 const row = (m, show) => h("tr", {},
   h("td", { class: "name" }, lamp(m), machineLink(m), chips(m), show === "blocked" && m.blocks[0] && h("small", {}, blockedBy(m.blocks[0]))),
   h("td", { class: "maker" }, makerOf(m)),
-  h("td", { class: "address" }, m.address ?? h("span", { class: m.waiting ? "alarm" : "quiet" }, "none")),
+  h("td", { class: "address" }, addressOf(m) ?? h("span", { class: m.waiting ? "alarm" : "quiet" }, "none"),
+    [m.addresses6[0], m.prefixes[0]].map((more) => more && more !== addressOf(m) && h("small", {}, more))),
   h("td", { class: "network" }, m.network && link(m.network, to("networks", m.network))), h("td", { class: "port" }, m.port),
   h("td", { class: "seen" }, m.seen_at ? ago(m.seen_at) : "never"), show === "blocked" && h("td", {}, blockAct(m)));
 

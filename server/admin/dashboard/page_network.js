@@ -5,22 +5,31 @@ import { addressActs, reserve } from "./acts.js";
 import { toNumber, toSubnet, toText } from "./address.js";
 import { may } from "./ask.js";
 import { addressCells, askMap, blockCells, grid, legend, picture, STATES } from "./map.js";
-import { strip } from "./page_networks.js";
+import { askList, strip } from "./page_networks.js";
 import { go, keep, state } from "./state.js";
 import { useOf } from "./use.js";
 import { ago, capital, count, exact, listed, span } from "./words.js";
 
 const WHAT = { router: "The router.", server: "A server that the settings name.", relay: "A relay, or a node's machine.",
   service: "The service address. The node that answers first has it.", blocked: "Nobody gets it.", reserved: "Reserved. Its machine has no lease now." };
+const POOLS_SHOWN = 64;
 const OPTIONS = { 3: "Router", 6: "DNS", 15: "Domain", 42: "Time" };
 
 let opened = null;
+const poolsOfSix = () => state.status.pools6.filter((p) => p.network === opened);
 let walked = null; // the square that had the focus last keeps the Tab stop when the page is drawn anew
 addEventListener("hashchange", () => { walked = null; });
 
 export const every = 10000;
-export const watch = (status) => [status.settings_version, status.pools?.filter((p) => p.network === opened).map((p) => p.free)];
-export const load = ({ rest: [name], query: { from } }) => askMap(name ?? "-", { details: "yes", ...from && { from } });
+export const watch = (status) => [status.settings_version, status.pools?.filter((p) => p.network === opened).map((p) => p.free), poolsOfSix().map((p) => p.used)];
+
+// Finds a network without IPv4, which has no map, in the list.
+export async function load({ rest: [name = "-"], query: { from } }) {
+  const map = await askMap(name, { details: "yes", ...from && { from } }).catch((error) => ({ error, network: name }));
+  const row = state.status.ipv6 && (await askList({ search: map.network, limit: 10000 })).networks.find((n) => n.network === map.network);
+  if (map.error && (!row || row.subnet)) throw map.error;
+  return { ...map, ipv6: row?.ipv6 };
+}
 
 const blockName = (address, size) => address.split(".").map((part, i) => (256 ** (3 - i) < size ? "*" : part)).join(".");
 const nameOf = (cell) => cell.label ?? cell.hostname ?? cell.hw_address ?? cell.client_id;
@@ -111,20 +120,36 @@ function rangesOf(map) {
   }), map.n_pools > map.pools.length && h("li", {}, `and ${count(map.n_pools - map.pools.length)} more`)));
 }
 
+// Draws no strip for a whole /64, which never fills.
+function poolOfSix(p) {
+  const isPrefix = p.kind === "prefix", isVast = p.size > 1e12;
+  return h("li", {}, h("span", {}, p.pool.replace("-", " to ")), isVast ? h("span") : strip(p.size - p.free, p.size),
+    h("small", { class: p.free ? "" : "alarm" }, isVast ? count(p.used) : `${count(p.used)} of ${count(p.size)}`,
+      isPrefix ? ` prefixes of /${p.length} used` : " addresses used", !isVast && `, ${count(p.free)} free`));
+}
+
+function sixOf({ ipv6 }, pools = poolsOfSix()) {
+  return ipv6 && h("section", { class: "card" }, h("h2", {}, "IPv6"), h("p", { class: "quiet" }, listed(ipv6.subnets) || "No subnet"),
+    h("ul", { class: "plain-list ranges" }, pools.slice(0, POOLS_SHOWN).map(poolOfSix),
+      pools.length > POOLS_SHOWN && h("li", {}, `and ${count(pools.length - POOLS_SHOWN)} more`)));
+}
+
+const headOf = (map, ...words) => h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, map.network), h("p", {}, words)),
+  h("p", { class: "row" }, may("admin") && map.size > 0 && map.free === 0 && link("Add addresses", to("settings", map.network, { grow: map.subnet }), "button main"),
+    link("Its machines", to("machines", { find: map.network }), "button"), may("admin") && link("Change", to("settings", map.network), "button")));
+
 export function render(map, { name, query }) {
-  const level = name === "address" ? null : map.blocks.find((b) => b.size === Number(query.size)) ?? map.blocks[0];
   opened = map.network;
+  if (map.error) return { title: opened, content: [headOf(map, "This network has no IPv4."), sixOf(map)] };
+  const level = name === "address" ? null : map.blocks.find((b) => b.size === Number(query.size)) ?? map.blocks[0];
   const { inside, outside } = map.next_free, next = outside ?? inside;
   return { title: map.network, content: [
-    h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, map.network),
-      h("p", {}, `${map.subnet}. `, map.size ? `${count(map.free)} of ${count(map.size)} addresses are free for new machines.` : "New machines get no address here.")),
-    h("p", { class: "row" }, may("admin") && map.size > 0 && map.free === 0 && link("Add addresses", to("settings", map.network, { grow: map.subnet }), "button main"),
-      link("Its machines", to("machines", { find: map.network }), "button"), may("admin") && link("Change", to("settings", map.network), "button"))),
+    headOf(map, `${map.subnet}. `, map.size ? `${count(map.free)} of ${count(map.size)} addresses are free for new machines.` : "New machines get no address here."),
     tabsOf(map, level), level ? blocksOf(map, level) : addressesOf(map, name === "address"),
     h("div", { class: "below-map" }, map.size > 0 && h("section", { class: "card" }, useOf(map)),
       h("section", { class: "card" }, h("h2", {}, "For a static address"), next && h("p", { class: "address" }, link(next, to("address", next))),
         h("p", { class: "quiet" }, outside ? "The next free one that no other machine gets by itself." : inside ? "The next free one in the range." : "No address is free."),
         next && may("operate") && h("p", { class: "row" }, button("Reserve it", () => reserve(next)))),
       h("section", { class: "card" }, h("h2", {}, "Machines are told"), toldOf(map))),
-    map.n_pools > 0 && rangesOf(map)] };
+    map.n_pools > 0 && rangesOf(map), sixOf(map)] };
 }

@@ -8,13 +8,14 @@ import { count, plural } from "./words.js";
 
 const CARDS = 12, STRIPS = 100;
 
-const askList = (query) => ask(`/v1/networks?${new URLSearchParams(query)}`);
+export const askList = (query) => ask(`/v1/networks?${new URLSearchParams(query)}`);
 const withMaps = (networks) => Promise.all(networks.map(async (n) => {
   const { from, cells, blocks } = n.subnet ? await askMap(n.network).catch(() => ({})) : {}; // it may just have been removed
   return { ...n, map: cells && { from, cells, blocks } };
 }));
-const subnets = (n) => (n.subnet ?? "no subnet") + (n.n_subnets > 1 ? ` and ${count(n.n_subnets - 1)} more` : "");
-const room = (n) => (n.size === 0 ? h("small", {}, "no range for new machines") : n.free === 0 ? h("strong", { class: "alarm" }, "Full")
+const subnets = (n) => (n.subnet ?? n.ipv6?.subnets[0] ?? "no subnet") + (n.n_subnets > 1 ? ` and ${count(n.n_subnets - 1)} more` : "") + (n.subnet && n.ipv6 ? ", IPv6" : "");
+const room = (n) => ((n.size && !n.free) || n.ipv6?.full ? h("strong", { class: "alarm" }, n.free ? "IPv6 is full" : "Full")
+  : n.size === 0 ? h("small", {}, n.ipv6 && !n.subnet ? "IPv6 only" : "no range for new machines")
   : h("small", {}, h("b", {}, count(n.free)), ` of ${count(n.size)} free`));
 
 export const strip = (used, size) => h("span", { class: `strip ${size && used >= size ? "full" : ""}`, vars: { part: `${100 * used / (size || 1)}%` } });
@@ -27,7 +28,7 @@ export async function loadCards(most) {
 
 export const networkCards = (networks) => h("div", { class: "cards" }, networks.map((n) => h("a", { class: "card network", href: `#${to("networks", n.network)}` },
   h("span", { class: "pair" }, h("b", {}, n.network), h("small", {}, subnets(n))), n.map && picture(cellsOf(n.map)),
-  h("span", { class: "pair" }, h("small", {}, n.size > 0 && `${count(n.used)} in use`), room(n)))));
+  h("span", { class: "pair" }, h("small", {}, [n.size > 0 && `${count(n.used)} in use`, n.ipv6 && `${plural(n.ipv6.used, "lease")} of IPv6`].filter(Boolean).join(", ")), room(n)))));
 
 export const every = 10000;
 export const watch = (status) => status.settings_version;

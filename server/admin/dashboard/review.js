@@ -26,7 +26,7 @@ export const overlap = (a, b) => a.first <= b.last && b.first <= a.last;
 
 export function subnetsOf(text) {
   try {
-    return parse(text).value.networks.flatMap((n, i) => n.subnets.map((s, j) => ({ ...s, ...toSubnet(s.subnet), network: n, path: ["networks", i, "subnets", j] })));
+    return parse(text).value.networks.flatMap((n, i) => listOf(n.subnets).map((s, j) => ({ ...s, ...toSubnet(s.subnet), network: n, path: ["networks", i, "subnets", j] })));
   } catch {
     return [];
   }

@@ -3,7 +3,7 @@
 import { at, draw, h, to } from "./dom.js";
 import { ask, may } from "./ask.js";
 import { go } from "./state.js";
-import { makerOf, nameOf, reserve, stateOf } from "./acts.js";
+import { addressOf, makerOf, nameOf, reserve, stateOf } from "./acts.js";
 import { addressCells, STATES } from "./map.js";
 import { reasonOf } from "./waiting.js";
 import { count, plural, sentence } from "./words.js";
@@ -23,9 +23,9 @@ async function find(text) {
   if (!text) return pages;
   const { total, machines, networks, address } = await ask(`/v1/search?${new URLSearchParams({ text })}`), kind = plural(total, "machine");
   return [address && machines[0]?.address !== text && ofAddress(address),
-    machines.map((m) => ({ kind, title: nameOf(m), side: m.address ?? "no address", hash: to("machine", m.id),
+    machines.map((m) => ({ kind, title: nameOf(m), side: addressOf(m) ?? "no address", hash: to("machine", m.id),
       words: [m.blocked ? "Blocked" : m.waiting ? reasonOf(m.refused).title : stateOf(m), makerOf(m), m.network, m.port].filter(Boolean).join(" \u00b7 "),
-      state: m.blocked || m.waiting ? "blocked" : m.static ? "fixed" : m.online ? "used" : m.address ? "quiet" : "free" })),
+      state: m.blocked || m.waiting ? "blocked" : m.static ? "fixed" : m.online ? "used" : addressOf(m) ? "quiet" : "free" })),
     total > machines.length && { kind, title: `Show all ${count(total)}`, hash: to("machines", { search: text }) },
     networks.map((n) => ({ kind: "Networks", title: n.name, side: n.subnet, hash: to("networks", n.name) })), pages].flat().filter(Boolean);
 }

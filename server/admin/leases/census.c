@@ -27,9 +27,11 @@ void census_deinit(struct census *c)
     *c = (struct census){ .n_rows = 0 };
 }
 
-void census_forget(struct census *c, uint32_t place)
+void census_forget(struct census *c, enum lease_family family, uint32_t number)
 {
-    if (place < c->n_rows) {
+    uint32_t place = family == LEASE_IPV4 ? number : c->n_rows4 + number;
+
+    if (place < (family == LEASE_IPV4 ? c->n_rows4 : c->n_rows)) {
         c->rows[place] = (struct census_row){ .card = 0 };
     }
 }
@@ -60,7 +62,7 @@ static void look_up(struct census *c, const struct lease_copy *copy, uint32_t pl
     struct lease l;
 
     if (lease_copy_at(copy, place, &l) && l.hw_address.n + l.client_key.n > 0) {
-        struct bytes duid = client_id_duid(l.client_key);
+        struct bytes duid = place < c->n_rows4 ? client_id_duid(l.client_key) : l.client_key;
         struct census_row *row = &c->rows[place];
 
         row->card = 1 + census_mark(c, l.hw_address, l.client_key);
@@ -79,9 +81,15 @@ static int take_rows(struct census *c, const struct lease_copy *copy)
         if (rows == NULL) {
             return ERR_NOMEM;
         }
-        memset(rows + c->n_rows, 0, (n - c->n_rows) * sizeof *rows);
+
+        uint32_t n4 = lease_copy_places4(copy), kept6 = c->n_rows - c->n_rows4;
+
+        memmove(rows + n4, rows + c->n_rows4, kept6 * sizeof *rows);
+        memset(rows + c->n_rows4, 0, (n4 - c->n_rows4) * sizeof *rows);
+        memset(rows + n4 + kept6, 0, (n - n4 - kept6) * sizeof *rows);
         c->rows = rows;
         c->n_rows = n;
+        c->n_rows4 = n4;
     }
     groups_part(&c->groups);
     for (uint32_t i = 0; i < c->n_rows; i++) {

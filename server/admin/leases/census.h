@@ -2,6 +2,7 @@
 #define ADMIN_LEASES_CENSUS_H
 
 #include "base/instant.h"
+#include "server/admin/leases/columns.h"
 #include "server/admin/leases/groups.h"
 #include "storage/db/query.h"
 
@@ -29,8 +30,8 @@ struct census_tenancy {
 
 struct census {
     struct groups groups;
-    struct census_row *rows; /* by their places in the copy */
-    uint32_t n_rows;
+    struct census_row *rows;     /* by their places in the copy */
+    uint32_t n_rows, n_rows4;    /* the second: of IPv4, which come first */
     struct census_tenancy *past; /* the oldest first */
     size_t n_past, past_room;
     int64_t *firsts; /* by mark: when its first tenancy began; 0: it had none */
@@ -43,8 +44,8 @@ struct census {
 
 void census_deinit(struct census *c);
 
-/* Notes that the row at @place has changed. */
-void census_forget(struct census *c, uint32_t place);
+/* Notes that a row has changed; @number counts those of its family from 0. */
+void census_forget(struct census *c, enum lease_family family, uint32_t number);
 
 /*
  * Takes over what has changed in @copy and in the history of @database, and makes one group of the

@@ -3,12 +3,27 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "storage/store6.h"
+
+#define CURSOR_OF_SIX (UINT64_C(1) << 32) /* the places of IPv6 are visited after all of IPv4 */
+
 static int compare_labels(const void *a, const void *b)
 {
-    uint32_t one = ((const struct subnet_label *)a)->id;
-    uint32_t other = ((const struct subnet_label *)b)->id;
+    const struct subnet_label *one = a, *other = b;
+    int order = prefix6_compare(one->six, other->six);
 
-    return one < other ? -1 : one > other;
+    return order != 0 ? order : (one->id > other->id) - (one->id < other->id);
+}
+
+static void list_subnets6(struct lease_changes *c, const struct network *n)
+{
+    for (unsigned k = 0; k < n->ipv6.n_subnets; k++) {
+        c->subnets[c->n_subnets + c->n_subnets6++] = subnet_label_of6(n, n->ipv6.subnets[k].prefix);
+    }
+    for (unsigned k = 0; k < n->ipv6.n_delegations; k++) {
+        c->subnets[c->n_subnets + c->n_subnets6++] =
+            subnet_label_of6(n, n->ipv6.delegations[k].prefix);
+    }
 }
 
 static void list_subnets(struct call *call, const struct network_map *map)
@@ -22,7 +37,8 @@ static void list_subnets(struct call *call, const struct network_map *map)
     }
     c->settings_version = network_map_version(map);
     for (unsigned i = 0; i < s->n_networks; i++) {
-        n += s->networks[i].n_subnets;
+        n += s->networks[i].n_subnets + s->networks[i].ipv6.n_subnets +
+             s->networks[i].ipv6.n_delegations;
     }
     c->subnets = n == 0 ? NULL : arena_array(&call->arena, n, sizeof *c->subnets);
     for (unsigned i = 0; i < s->n_networks && c->subnets != NULL; i++) {
@@ -31,8 +47,11 @@ static void list_subnets(struct call *call, const struct network_map *map)
                 subnet_label_of(&s->networks[i], &s->networks[i].subnets[k]);
         }
     }
+    for (unsigned i = 0; i < s->n_networks && c->subnets != NULL; i++) {
+        list_subnets6(c, &s->networks[i]);
+    }
     if (c->subnets != NULL) {
-        qsort(c->subnets, c->n_subnets, sizeof *c->subnets, compare_labels);
+        qsort(c->subnets, n, sizeof *c->subnets, compare_labels);
     }
 }
 
@@ -58,10 +77,35 @@ static struct lease copy_of(struct arena *a, const struct lease *l)
     return copy;
 }
 
+static void take_changes6(struct call *call, const struct lease6_table *table)
+{
+    struct lease_changes *c = call->input;
+    uint64_t cursor = c->cursor < CURSOR_OF_SIX ? 0 : c->cursor - CURSOR_OF_SIX;
+    uint8_t line[LEASE_LINE_MAX];
+    struct lease6 row;
+    struct lease l;
+
+    while (c->n < LEASE_CHANGES_MAX && lease6_table_next_change(table, &cursor, &row)) {
+        if (c->sixes == NULL) {
+            c->sixes = arena_alloc(&call->arena, LEASE_CHANGES_MAX * sizeof *c->sixes);
+        }
+        if (c->sixes == NULL) {
+            return;
+        }
+        lease_of_six(&row, line, &l, &c->sixes[c->n - c->n4]);
+        c->sixes[c->n - c->n4].network = arena_copy(&call->arena, row.network);
+        c->places[c->n] = (uint32_t)cursor - 1;
+        c->leases[c->n++] = copy_of(&call->arena, &l);
+    }
+    c->cursor = CURSOR_OF_SIX + cursor;
+}
+
 /* On the loop thread. */
 static bool take_changes(struct call *call, const struct admin_sources *sources)
 {
     const struct lease_table *table = store_leases(sources->store);
+    const struct lease6_table *table6 = store6_leases(sources->store);
+    uint64_t era = lease_table_era(table) + lease6_table_era(table6); /* neither ever falls */
     struct lease_changes *c = call->input;
     struct lease l;
 
@@ -70,14 +114,20 @@ static bool take_changes(struct call *call, const struct admin_sources *sources)
     if (c->cursor == 0) {
         list_periods(call, store_wall(sources->store));
     }
-    if (c->era != lease_table_era(table)) {
-        c->era = lease_table_era(table);
+    if (c->era != era) {
+        c->era = era;
         c->cursor = 0;
         lease_table_change_all(table);
+        lease6_table_change_all(table6);
     }
-    while (c->n < LEASE_CHANGES_MAX && lease_table_next_change(table, &c->cursor, &l)) {
+    while (c->cursor < CURSOR_OF_SIX && c->n < LEASE_CHANGES_MAX &&
+           lease_table_next_change(table, &c->cursor, &l)) {
         c->places[c->n] = (uint32_t)c->cursor - 1;
         c->leases[c->n++] = copy_of(&call->arena, &l);
+    }
+    c->n4 = c->n;
+    if (c->n < LEASE_CHANGES_MAX) {
+        take_changes6(call, table6);
     }
     c->cursor = c->n < LEASE_CHANGES_MAX ? LEASE_CHANGES_OVER : c->cursor;
     return false; /* there is nothing to propose */
@@ -95,11 +145,12 @@ struct call *lease_changes_call(uint64_t era, uint64_t cursor, uint64_t settings
     c->era = era;
     c->cursor = cursor;
     c->settings_version = settings_version;
-    c->n_subnets = 0;
+    c->n_subnets = c->n_subnets6 = 0;
     c->subnets = NULL;
     c->n_periods = 0;
     c->periods = NULL;
     c->n = 0;
+    c->sixes = NULL;
     call->input = c;
     call->task = &task;
     return call;

@@ -6,17 +6,105 @@
 #include <string.h>
 
 #include "base/printable.h"
+#include "base/writer.h"
 #include "proto/dhcp/agent_info.h"
+
+enum { ENTERPRISE_SIZE = 4 }; /* the number with which a remote id of IPv6 begins (RFC 4649) */
 
 const char *lease_column_name(enum lease_column column)
 {
     static const char *const names[] = {
-#define COLUMN(id, name, cell) name,
+#define COLUMN(id, name, ...) name,
 #include "server/admin/leases/columns.def"
 #undef COLUMN
     };
 
     return names[column];
+}
+
+bool lease_column_is_of(enum lease_column column, unsigned families)
+{
+    static const uint8_t of[] = {
+#define COLUMN(id, name, families, cell) families,
+#include "server/admin/leases/columns.def"
+#undef COLUMN
+    };
+
+    return (of[column] & families) != 0;
+}
+
+static void write_item(struct writer *out, uint8_t code, struct bytes value)
+{
+    if (value.n > 0) {
+        writer_u8(out, code);
+        writer_u8(out, (uint8_t)value.n);
+        writer_bytes(out, value);
+    }
+}
+
+void lease_of_six(
+    const struct lease6 *row,
+    uint8_t line[LEASE_LINE_MAX],
+    struct lease *ret_lease,
+    struct lease_six *ret_six)
+{
+    struct writer out = writer_of(line, LEASE_LINE_MAX);
+    struct bytes remote = row->client.remote_id;
+
+    _Static_assert(RELAY_ID_MAX <= UINT8_MAX, "an item has one octet for its length");
+    write_item(&out, AGENT_INFO_CIRCUIT_ID, row->client.interface_id);
+    if (remote.n > ENTERPRISE_SIZE) {
+        write_item(
+            &out,
+            AGENT_INFO_REMOTE_ID,
+            bytes_of(remote.at + ENTERPRISE_SIZE, remote.n - ENTERPRISE_SIZE));
+    }
+    write_item(&out, AGENT_INFO_SUBSCRIBER_ID, row->client.subscriber_id);
+    write_item(&out, AGENT_INFO_RELAY_ID, row->client.relay_id);
+    *ret_lease = (struct lease){
+        .tenure = row->tenure,
+        .hw_type = row->client.hw_type,
+        .client_key = row->client.duid,
+        .hw_address = row->client.hw_address,
+        .hostname = row->hostname,
+        .agent_info = writer_done(&out),
+        .vendor_class = row->vendor_class,
+        .user_class = row->user_class,
+        .client_hostname = row->client_hostname,
+    };
+    *ret_six = (struct lease_six){
+        .prefix = row->prefix,
+        .hw_source = (uint8_t)row->client.hw_source,
+        .iaid = row->iaid,
+        .next_hop = row->next_hop,
+        .relay = row->relay_address,
+        .link_address = row->client.link_address,
+        .network = row->network,
+    };
+}
+
+void lease_set_wall(struct tenure *t, const struct wall *wall)
+{
+    t->started_at = wall_of(wall, t->started_at);
+    t->renewed_at = wall_of(wall, t->renewed_at);
+    t->expires_at = wall_of(wall, t->expires_at);
+    t->held_until = wall_of(wall, t->held_until);
+}
+
+struct subnet_label subnet_label_of6(const struct network *n, struct prefix6 p)
+{
+    struct subnet_label label = { .six = p, .n_network = (uint8_t)n->name.n };
+
+    memcpy(label.network, n->name.at, n->name.n);
+    return label;
+}
+
+struct bytes lease_network(const struct lease_six *six, const struct subnet_label *subnet)
+{
+    if (subnet != NULL) {
+        return bytes_of(subnet->network, subnet->n_network);
+    }
+    return six == NULL ? bytes_of(NULL, 0) : six->network;
 }
 
 struct subnet_label subnet_label_of(const struct network *n, const struct subnet *s)
@@ -56,35 +144,56 @@ static struct lease_cell octets(enum lease_cell_kind kind, struct bytes b)
     return (struct lease_cell){ .kind = b.n == 0 ? LEASE_CELL_NONE : kind, .bytes = b };
 }
 
-static struct lease_cell agent_item(const struct lease *l, uint8_t code)
+static struct lease_cell word(const char *text)
+{
+    return octets(LEASE_CELL_TEXT, bytes_of_text(text));
+}
+
+static struct lease_cell address6(const struct ip6 *a)
+{
+    return ip6_is_any(*a) ? nothing
+                          : (struct lease_cell){ .kind = LEASE_CELL_SIX,
+                                                 .length = IP6_BITS,
+                                                 .bytes = ip6_bytes(a) };
+}
+
+static struct lease_cell agent_item(const struct lease *l, enum lease_cell_kind kind, uint8_t code)
 {
     struct bytes value = { .n = 0 };
 
     (void)agent_info_find(l->agent_info, code, &value);
-    return octets(LEASE_CELL_TEXT, value);
+    return octets(kind, value);
 }
 
-static struct lease_cell network(const struct subnet_label *subnet)
+struct lease_cell subnet_label_cell(const struct subnet_label *subnet)
 {
-    return subnet == NULL ? nothing
-                          : octets(LEASE_CELL_TEXT, bytes_of(subnet->network, subnet->n_network));
-}
-
-static struct lease_cell prefix(const struct subnet_label *subnet)
-{
-    return subnet == NULL ? nothing
-                          : (struct lease_cell){ .kind = LEASE_CELL_SUBNET,
-                                                 .number = subnet->id,
-                                                 .length = subnet->length };
+    if (subnet->six.length != 0) {
+        return (struct lease_cell){ .kind = LEASE_CELL_SIX,
+                                    .length = subnet->six.length,
+                                    .bytes = ip6_bytes(&subnet->six.address) };
+    }
+    return (struct lease_cell){ .kind = LEASE_CELL_SUBNET,
+                                .length = subnet->length,
+                                .number = subnet->id };
 }
 
 struct lease_cell lease_cell_of(
-    enum lease_column column, const struct lease *l, const struct subnet_label *subnet)
+    enum lease_column column,
+    const struct lease *l,
+    const struct lease_six *six,
+    const struct subnet_label *subnet)
 {
+    static const char *const sources[] = {
+        [HW_SOURCE_NONE] = "",
+        [HW_SOURCE_DUID] = "duid",
+        [HW_SOURCE_RELAY] = "relay",
+        [HW_SOURCE_LINK] = "link",
+    };
+
     switch (column) {
-#define COLUMN(id, name, cell) \
-    case LEASE_COLUMN_##id:    \
-        return cell;
+#define COLUMN(id, name, families, cell) \
+    case LEASE_COLUMN_##id:              \
+        return ((families) & (six == NULL ? LEASE_IPV4 : LEASE_IPV6)) == 0 ? nothing : (cell);
 #include "server/admin/leases/columns.def"
 #undef COLUMN
     case LEASE_COLUMN_COUNT:
@@ -128,6 +237,12 @@ size_t lease_cell_text(const struct lease_cell *cell, char *out)
         return strlen(bytes_format_hex(cell->bytes, 0, out, LEASE_CELL_TEXT_MAX));
     case LEASE_CELL_COLONS:
         return strlen(bytes_format_hex(cell->bytes, ':', out, LEASE_CELL_TEXT_MAX));
+    case LEASE_CELL_SIX: {
+        struct prefix6 p = { .length = cell->length };
+
+        (void)ip6_from_bytes(cell->bytes, &p.address);
+        return strlen(prefix6_format_short(p, out));
+    }
     }
     return 0;
 }
@@ -154,13 +269,18 @@ size_t lease_cell_key(const struct lease_cell *cell, uint8_t *out)
     return n;
 }
 
-json_t *lease_row_json(const struct lease *l, const struct subnet_label *subnet)
+json_t *lease_row_json(
+    const struct lease *l, const struct lease_six *six, const struct subnet_label *subnet)
 {
     json_t *row = json_object();
     char text[LEASE_CELL_TEXT_MAX];
 
     for (unsigned i = 0; i < LEASE_COLUMN_COUNT && row != NULL; i++) {
-        struct lease_cell cell = lease_cell_of((enum lease_column)i, l, subnet);
+        if (!lease_column_is_of((enum lease_column)i, six == NULL ? LEASE_IPV4 : LEASE_IPV6)) {
+            continue;
+        }
+
+        struct lease_cell cell = lease_cell_of((enum lease_column)i, l, six, subnet);
         json_t *value = cell.kind == LEASE_CELL_NONE ? json_null()
                         : cell.kind == LEASE_CELL_NUMBER
                             ? json_integer((json_int_t)cell.number)

@@ -30,17 +30,25 @@ struct row {
     uint8_t n[LEASE_TEXTS];
 };
 
+/* Its agent information may be longer than any of IPv4, so it follows the texts. */
+struct row6 {
+    struct row row;
+    struct lease_six six;
+    uint16_t n_line;
+};
+
 struct lease_copy {
     struct calls *calls;
     const char *database;
     _Atomic uint32_t n_whole; /* places, when it was last up to date; 0: there is no copy */
     struct query_gate gate;   /* who is in has all that follows */
     struct slots rows;        /* by their places in the loop's table */
-    uint64_t era;             /* of the loop's table; 0: there is no copy yet */
-    int64_t kept_until;       /* monotonic */
+    struct slots rows6;
+    uint64_t era;       /* of the loop's table; 0: there is no copy yet */
+    int64_t kept_until; /* monotonic */
     uint64_t settings_version;
-    struct subnet_label *subnets; /* in the order of their ids */
-    unsigned n_subnets;
+    struct subnet_label *subnets; /* in the order of their addresses, IPv4 first */
+    unsigned n_subnets, n_subnets6;
     uint32_t *hints; /* the subnet that was found last, by a hash of the one that a lease names */
     struct wall wall;
     struct instant now; /* cluster time */
@@ -54,65 +62,99 @@ struct lease_copy {
     bool is_woken, is_stopped;
 };
 
+static struct row6 *row6_at(const struct lease_copy *c, uint32_t place)
+{
+    return slots_at(&c->rows6, place - c->rows.n_made + 1, sizeof(struct row6));
+}
+
 static struct row *row_at(const struct lease_copy *c, uint32_t place)
 {
-    return slots_at(&c->rows, place + 1, sizeof(struct row));
+    return place < c->rows.n_made ? slots_at(&c->rows, place + 1, sizeof(struct row))
+                                  : &row6_at(c, place)->row;
 }
 
 static void clear(struct lease_copy *c)
 {
-    for (uint32_t i = 0; i < c->rows.n_made; i++) {
+    for (uint32_t i = 0; i < lease_copy_places(c); i++) {
         free(row_at(c, i)->texts);
     }
     slots_deinit(&c->rows);
+    slots_deinit(&c->rows6);
     census_deinit(&c->census);
     c->n_whole = 0;
 }
 
 /* The row of place @at, made when it is not there. NULL: out of memory. */
-static struct row *reserve(struct lease_copy *c, uint32_t at)
+static void *reserve(struct slots *rows, uint32_t at)
 {
-    while (at >= c->rows.n_made) {
-        if (slots_reserve(&c->rows) != 0) {
+    while (at >= rows->n_made) {
+        if (slots_reserve(rows) != 0) {
             return NULL;
         }
-        *row_at(c, slots_take(&c->rows) - 1) = (struct row){ .texts = NULL };
+        memset(slots_at(rows, slots_take(rows), rows->size), 0, rows->size);
     }
-    return row_at(c, at);
+    return slots_at(rows, at + 1, rows->size);
+}
+
+static uint8_t *append(uint8_t *to, struct bytes text)
+{
+    return text.n == 0 ? to : (uint8_t *)memcpy(to, text.at, text.n) + text.n;
+}
+
+/* Returns where @n_more octets may follow the texts; NULL: out of memory. */
+static uint8_t *fill(const struct wall *wall, struct row *r, const struct lease *l, size_t n_more)
+{
+    size_t n = n_more;
+
+    for (unsigned i = 0; i < LEASE_TEXTS; i++) {
+        n += l->texts[i].n;
+    }
+
+    uint8_t *to = realloc(r->texts, n + (n == 0));
+
+    if (to == NULL) {
+        return NULL;
+    }
+    *r = (struct row){ l->numbers, to, { 0 } };
+    lease_set_wall(&r->lease.tenure, wall);
+    for (unsigned i = 0; i < LEASE_TEXTS; i++) {
+        r->n[i] = (uint8_t)l->texts[i].n;
+        to = append(to, l->texts[i]);
+    }
+    return to;
 }
 
 static int put(struct lease_copy *c, uint32_t at, const struct lease *l)
 {
-    struct row *r = reserve(c, at);
-    size_t before = 0;
-    size_t n = 0;
+    struct row *r = reserve(&c->rows, at);
 
-    for (unsigned i = 0; i < LEASE_TEXTS; i++) {
-        before += r == NULL ? 0 : r->n[i];
-        n += l->texts[i].n;
-    }
-    if (r == NULL) {
-        return ERR_NOMEM;
-    }
+    census_forget(&c->census, LEASE_IPV4, at);
+    return r == NULL || fill(&c->wall, r, l, 0) == NULL ? ERR_NOMEM : 0;
+}
 
-    uint8_t *to = r->texts != NULL && n == before ? r->texts : realloc(r->texts, n);
+static int put6(struct lease_copy *c, uint32_t at, struct lease l, const struct lease_six *six)
+{
+    struct row6 *r = reserve(&c->rows6, at);
+    struct bytes line = l.agent_info;
+
+    census_forget(&c->census, LEASE_IPV6, at);
+    if (r != NULL && l.state == 0) {
+        free(r->row.texts);
+        r->row.texts = NULL;
+        return 0;
+    }
+    l.agent_info.n = 0;
+
+    uint8_t *to = r == NULL ? NULL : fill(&c->wall, &r->row, &l, line.n + six->network.n);
 
     if (to == NULL) {
         return ERR_NOMEM;
     }
-    census_forget(&c->census, at);
-    *r = (struct row){ l->numbers, to, { 0 } };
-    r->lease.started_at = wall_of(&c->wall, l->started_at);
-    r->lease.renewed_at = wall_of(&c->wall, l->renewed_at);
-    r->lease.expires_at = wall_of(&c->wall, l->expires_at);
-    r->lease.held_until = wall_of(&c->wall, l->held_until);
-    for (unsigned i = 0; i < LEASE_TEXTS; i++) {
-        r->n[i] = (uint8_t)l->texts[i].n;
-        if (l->texts[i].n > 0) {
-            memcpy(to, l->texts[i].at, l->texts[i].n);
-            to += l->texts[i].n;
-        }
-    }
+    r->six = *six;
+    r->n_line = (uint16_t)line.n;
+    to = append(to, line);
+    r->six.network.at = to;
+    (void)append(to, six->network);
     return 0;
 }
 
@@ -122,17 +164,19 @@ static int take_subnets(struct lease_copy *c, const struct lease_changes *change
         return 0;
     }
 
-    struct subnet_label *subnets = malloc((changes->n_subnets + 1) * sizeof *subnets);
+    size_t n = (size_t)changes->n_subnets + changes->n_subnets6;
+    struct subnet_label *subnets = malloc((n + 1) * sizeof *subnets);
 
     if (subnets == NULL) {
         return ERR_NOMEM;
     }
-    if (changes->n_subnets > 0) {
-        memcpy(subnets, changes->subnets, changes->n_subnets * sizeof *subnets);
+    if (n > 0) {
+        memcpy(subnets, changes->subnets, n * sizeof *subnets);
     }
     free(c->subnets);
     c->subnets = subnets;
     c->n_subnets = changes->n_subnets;
+    c->n_subnets6 = changes->n_subnets6;
     c->settings_version = changes->settings_version;
     return 0;
 }
@@ -168,7 +212,9 @@ static int take(struct lease_copy *c, struct lease_changes *changes)
         c->era = changes->era;
     }
     for (unsigned i = 0; i < changes->n && r == 0; i++) {
-        r = put(c, changes->places[i], &changes->leases[i]);
+        r = i < changes->n4
+                ? put(c, changes->places[i], &changes->leases[i])
+                : put6(c, changes->places[i], changes->leases[i], &changes->sixes[i - changes->n4]);
     }
     return r;
 }
@@ -287,6 +333,7 @@ int lease_copy_new(struct lease_copy **ret_copy, struct calls *calls, const char
     c->database = database;
     c->hints = hints;
     c->rows.size = sizeof(struct row);
+    c->rows6.size = sizeof(struct row6);
     c->settings_version = UINT64_MAX;
     if (pthread_create(&c->thread, NULL, run, c) != 0) {
         query_gate_deinit(&c->gate);
@@ -379,11 +426,21 @@ static void lend(const struct row *r, struct lease *ret)
 
 bool lease_copy_at(const struct lease_copy *c, uint32_t place, struct lease *ret_lease)
 {
-    if (place >= c->rows.n_made || row_at(c, place)->texts == NULL) {
+    if (place >= lease_copy_places(c) || row_at(c, place)->texts == NULL) {
         return false;
     }
     lend(row_at(c, place), ret_lease);
+    if (place >= c->rows.n_made) {
+        const struct row6 *r = row6_at(c, place);
+
+        ret_lease->agent_info = bytes_of(r->six.network.at - r->n_line, r->n_line);
+    }
     return true;
+}
+
+const struct lease_six *lease_copy_six(const struct lease_copy *c, uint32_t place)
+{
+    return place < c->rows.n_made ? NULL : &row6_at(c, place)->six;
 }
 
 const struct lease_numbers *lease_copy_numbers(const struct lease_copy *c, uint32_t place)
@@ -399,6 +456,11 @@ struct instant lease_copy_time(const struct lease_copy *c)
 }
 
 uint32_t lease_copy_places(const struct lease_copy *c)
+{
+    return c->rows.n_made + c->rows6.n_made;
+}
+
+uint32_t lease_copy_places4(const struct lease_copy *c)
 {
     return c->rows.n_made;
 }
@@ -419,18 +481,42 @@ const struct subnet_label *lease_copy_subnets(const struct lease_copy *c, unsign
     return c->subnets;
 }
 
-bool lease_copy_next(const struct lease_copy *c, uint32_t *cursor, struct lease *ret_lease)
+const struct subnet_label *lease_copy_subnets6(const struct lease_copy *c, unsigned *ret_n)
 {
-    while (*cursor < c->rows.n_slabs * SLAB_SLOTS) {
-        uint32_t slab = (uint32_t)((uint64_t)(*cursor / SLAB_SLOTS) * LEAP % c->rows.n_slabs);
-        uint32_t place = slab * SLAB_SLOTS + *cursor % SLAB_SLOTS;
+    *ret_n = c->n_subnets6;
+    return c->subnets + c->n_subnets;
+}
+
+bool lease_copy_next(
+    const struct lease_copy *c, enum lease_family family, uint32_t *cursor, uint32_t *ret_place)
+{
+    const struct slots *rows = family == LEASE_IPV4 ? &c->rows : &c->rows6;
+
+    while (*cursor < rows->n_slabs * SLAB_SLOTS) {
+        uint32_t slab = (uint32_t)((uint64_t)(*cursor / SLAB_SLOTS) * LEAP % rows->n_slabs);
+        uint32_t at = slab * SLAB_SLOTS + *cursor % SLAB_SLOTS;
 
         *cursor += 1;
-        if (lease_copy_at(c, place, ret_lease)) {
+        *ret_place = family == LEASE_IPV4 ? at : c->rows.n_made + at;
+        if (at < rows->n_made && row_at(c, *ret_place)->texts != NULL) {
             return true;
         }
     }
     return false;
+}
+
+static int compare_six(const void *prefix, const void *label)
+{
+    const struct prefix6 *p = prefix, *of = &((const struct subnet_label *)label)->six;
+
+    return prefix6_covers(*of, *p) ? 0 : prefix6_compare(*p, *of);
+}
+
+const struct subnet_label *lease_copy_subnet6(
+    const struct lease_copy *c, const struct lease_six *six)
+{
+    return bsearch(
+        &six->prefix, c->subnets + c->n_subnets, c->n_subnets6, sizeof *c->subnets, compare_six);
 }
 
 static bool contains(const struct subnet_label *s, struct ip4 address)

@@ -36,14 +36,22 @@ int lease_copy_enter_large(struct lease_copy *c, uint32_t n);
 void lease_copy_expect(struct lease_copy *c);
 
 /*
- * Lends the next row until lease_copy_leave(); start with *@cursor = 0. Rows come in leaps through
+ * Finds the place of the next row of @family; start with *@cursor = 0. Rows come in leaps through
  * the table, so that no order of them is the worst for a caller that keeps the best ones.
  */
-bool lease_copy_next(const struct lease_copy *c, uint32_t *cursor, struct lease *ret_lease);
+bool lease_copy_next(
+    const struct lease_copy *c, enum lease_family family, uint32_t *cursor, uint32_t *ret_place);
 
-/* Lends the row at a place below lease_copy_places(); false when there is none. */
+/*
+ * Lends the row at a place below lease_copy_places() until lease_copy_leave(); false when there is
+ * none. The first lease_copy_places4() are of IPv4.
+ */
 bool lease_copy_at(const struct lease_copy *c, uint32_t place, struct lease *ret_lease);
 uint32_t lease_copy_places(const struct lease_copy *c);
+uint32_t lease_copy_places4(const struct lease_copy *c);
+
+/* Lends the rest of the row at @place; NULL when that is of IPv4. */
+const struct lease_six *lease_copy_six(const struct lease_copy *c, uint32_t place);
 
 /* Lends the numbers alone, likewise; NULL when there is no row. */
 const struct lease_numbers *lease_copy_numbers(const struct lease_copy *c, uint32_t place);
@@ -56,5 +64,10 @@ const struct subnet_label *lease_copy_subnets(const struct lease_copy *c, unsign
 
 /* Finds the subnet of @l in the settings in force, or NULL. */
 const struct subnet_label *lease_copy_subnet(const struct lease_copy *c, const struct lease *l);
+const struct subnet_label *lease_copy_subnet6(
+    const struct lease_copy *c, const struct lease_six *six);
+
+/* Lends the subnets and the pools of prefixes of IPv6, likewise in their order. */
+const struct subnet_label *lease_copy_subnets6(const struct lease_copy *c, unsigned *ret_n);
 
 #endif

@@ -4,8 +4,9 @@
 
 #include "server/admin/dns_names.h"
 #include "server/admin/leases/search.h"
+#include "server/admin/look.h"
 #include "server/admin/makers.h"
-#include "server/admin/routes.h"
+#include "server/admin/status_six.h"
 
 /* The leases that somebody asks for, out of the copy. */
 
@@ -38,14 +39,15 @@ static bool read_filter(
     return true;
 }
 
-static json_t *names(void)
+static json_t *names(unsigned families)
 {
     json_t *list = json_array();
 
     for (unsigned i = 0; i < LEASE_COLUMN_COUNT; i++) {
-        (void)json_array_append_new(list, json_string(lease_column_name((enum lease_column)i)));
+        if (lease_column_is_of((enum lease_column)i, families)) {
+            (void)json_array_append_new(list, json_string(lease_column_name((enum lease_column)i)));
+        }
     }
-    (void)json_array_append_new(list, json_string(DNS_NAME_COLUMN));
     return list;
 }
 
@@ -53,13 +55,13 @@ static json_t *names(void)
 static json_t *dns_names_of(
     const struct http_request *request, struct http_answer *answer, const struct lease_page *page)
 {
-    struct ip4 *addresses = calloc((size_t)page->n + 1, sizeof *addresses);
+    struct ip *addresses = calloc((size_t)page->n + 1, sizeof *addresses);
 
     if (addresses == NULL) {
         return NULL;
     }
     for (unsigned i = 0; i < page->n; i++) {
-        addresses[i] = page->at[i].lease.address;
+        addresses[i] = lease_address_ip(&page->at[i].rank.address);
     }
 
     json_t *found = dns_names_ask(request, answer, addresses, page->n);
@@ -68,11 +70,32 @@ static json_t *dns_names_of(
     return found;
 }
 
+/* What is asked for, and how the answer calls it. */
+struct listing {
+    struct lease_filter filter;
+    const char *member;
+    json_t *pools; /* NULL: the answer has none */
+};
+
+static json_t *row_of(
+    const struct found_lease *found, const struct lease_filter *f, json_t *dns_name)
+{
+    json_t *row = lease_row_json(&found->lease, found->six, found->subnet);
+
+    (void)json_object_set(row, DNS_NAME_COLUMN, dns_name);
+    if (found->six != NULL || f->families != 0) {
+        (void)json_object_set_new(row, "family", json_integer(found->six == NULL ? 4 : 6));
+    }
+    makers_add(row);
+    return row;
+}
+
 /*
  * The page as text, row after row: as one JSON value it would take twenty times as much, for each
  * of those who ask at a time. NULL: out of memory.
  */
-static char *page_text(const struct lease_page *page, const json_t *dns_names)
+static char *page_text(
+    const struct listing *l, const struct lease_page *page, const json_t *dns_names)
 {
     static const size_t flags = JSON_COMPACT | JSON_ENSURE_ASCII;
     const char *quote = page->is_truncated ? "\"" : "";
@@ -80,7 +103,7 @@ static char *page_text(const struct lease_page *page, const json_t *dns_names)
     char *text = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
-    json_t *columns = names();
+    json_t *columns = names(lease_filter_families(&l->filter));
 
     if (page->is_truncated) {
         (void)lease_rank_text(&page->at[page->n - 1].rank, next);
@@ -90,23 +113,23 @@ static char *page_text(const struct lease_page *page, const json_t *dns_names)
                     json_dumpf(columns, out, flags) == 0 &&
                     fprintf(
                         out,
-                        ",\"truncated\":%s,\"next\":%s%s%s,\"total\":%u,\"leases\":[",
+                        ",\"truncated\":%s,\"next\":%s%s%s,\"total\":%u,\"%s\":[",
                         page->is_truncated ? "true" : "false",
                         quote,
                         next,
                         quote,
-                        page->n_all) > 0;
+                        page->n_all,
+                        l->member) > 0;
 
     json_decref(columns);
     for (unsigned i = 0; i < page->n && is_whole; i++) {
-        json_t *row = lease_row_json(&page->at[i].lease, page->at[i].subnet);
+        json_t *row = row_of(&page->at[i], &l->filter, json_array_get(dns_names, i));
 
-        (void)json_object_set(row, DNS_NAME_COLUMN, json_array_get(dns_names, i));
-        makers_add(row);
         is_whole = fputs(i == 0 ? "" : ",", out) >= 0 && json_dumpf(row, out, flags) == 0;
         json_decref(row);
     }
-    is_whole = is_whole && fputs("]}", out) >= 0;
+    is_whole = is_whole && fputs(l->pools == NULL ? "]" : "],\"pools\":", out) >= 0 &&
+               (l->pools == NULL || json_dumpf(l->pools, out, flags) == 0) && fputs("}", out) >= 0;
     is_whole = out != NULL && fclose(out) == 0 && is_whole;
     if (!is_whole) {
         free(text);
@@ -118,7 +141,10 @@ static char *page_text(const struct lease_page *page, const json_t *dns_names)
 /* The page as text, made while the copy stands still; NULL with @answer filled in, or when out
  * of memory. */
 static char *look_through(
-    const struct http_request *request, struct http_answer *answer, const struct lease_filter *f)
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct listing *l,
+    const struct named *named)
 {
     struct lease_page page;
     char *text = NULL;
@@ -128,10 +154,10 @@ static char *look_through(
         refuse_rows(answer, ROWS_SHUT_OUT, NULL);
         return NULL;
     }
-    if (lease_search(request->leases, f, &page) == 0) {
+    if (lease_search(request->leases, &l->filter, named, &page) == 0) {
         json_t *dns_names = dns_names_of(request, answer, &page);
 
-        text = dns_names == NULL ? NULL : page_text(&page, dns_names);
+        text = dns_names == NULL ? NULL : page_text(l, &page, dns_names);
         json_decref(dns_names);
         lease_page_deinit(&page);
     }
@@ -139,63 +165,88 @@ static char *look_through(
     return text;
 }
 
+static int read_names(
+    const struct http_request *request, struct named *ret, char error[QUERY_ERROR_MAX])
+{
+    wait_until_fresh(request);
+    if (query_gate_enter(request->gate) != 0) {
+        return ROWS_SHUT_OUT;
+    }
+
+    int r = named_read(ret, request->database, error);
+
+    query_gate_leave(request->gate);
+    return r;
+}
+
+static void answer_listing(
+    const struct http_request *request, struct http_answer *answer, const struct listing *l)
+{
+    struct named named = { .n = 0 };
+    char error[QUERY_ERROR_MAX] = "";
+    int r = lease_filter_reads(&l->filter, LEASE_COLUMN_DNS_NAME)
+                ? read_names(request, &named, error)
+                : 0;
+    char *text = r == 0 ? look_through(request, answer, l, &named) : NULL;
+
+    if (r != 0) {
+        refuse_rows(answer, r, error);
+    } else if (text != NULL) {
+        http_answer_text(answer, text);
+    }
+    named_deinit(&named);
+}
+
 void api_list_leases(const struct http_request *request, struct http_answer *answer)
 {
-    struct lease_filter filter = { .limit = 0 };
-    char *text =
-        read_filter(request, answer, &filter) ? look_through(request, answer, &filter) : NULL;
+    struct listing l = { .member = "leases" };
 
-    if (text != NULL) {
-        http_answer_text(answer, text);
+    if (read_filter(request, answer, &l.filter)) {
+        answer_listing(request, answer, &l);
     }
 }
 
-/* On the loop thread, whose table finds an address at once. */
-static bool look_up(struct call *call, const struct admin_sources *sources)
+/* On the loop thread. */
+static bool look_at_pools(struct call *call, const struct admin_sources *sources)
 {
-    const struct ip4 *address = call->input;
-    const struct network_map *map = store_map(sources->store);
-    const struct network *network = NULL;
-    struct subnet_label label;
-    struct lease l;
+    struct status *status = call->input;
 
-    if (lease_table_find(store_leases(sources->store), *address, &l)) {
-        const struct subnet *s = network_map_subnet_of(map, l.address, &network);
-
-        if (s != NULL) {
-            label = subnet_label_of(network, s);
-        }
-        call->json = lease_row_json(&l, s != NULL ? &label : NULL);
-        (void)json_object_set_new(
-            call->json, DNS_NAME_COLUMN, dns_name_of(sources->store, l.address));
-    }
+    status_six_look_at_pools(sources->store, &call->arena, status);
     return false;
 }
 
-void api_get_lease(const struct http_request *request, struct http_answer *answer)
+static json_t *pools_of_prefixes(const struct status *status)
 {
-    static const struct call_task task = { look_up, NULL };
-    struct call *call = call_new(CALL_LOOK);
-    struct ip4 *address = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *address);
+    json_t *list = json_array();
 
-    if (address == NULL) {
-        (void)call_free(call);
+    for (unsigned i = 0; i < status->pools6.n; i++) {
+        if (status->pools6.at[i].length != IP6_BITS) {
+            (void)json_array_append_new(
+                list, status_json(&status_pool6_shape, &status->pools6.at[i]));
+        }
+    }
+    return list;
+}
+
+void api_list_prefixes(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { look_at_pools, NULL };
+    static const struct status empty;
+    struct listing l = { .member = "prefixes" };
+    char error[LEASE_FILTER_ERROR_MAX];
+
+    (void)lease_filter_set(&l.filter, "kind", "prefix", error);
+    if (!read_filter(request, answer, &l.filter)) {
         return;
     }
-    if (!ip4_parse(request->captures[0], address)) {
-        http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected an IPv4 address in the path", NULL);
-        (void)call_free(call);
-        return;
+    l.filter.is_for_held = http_argument(request, "state") == NULL;
+
+    struct call *call = ask_look(request, &task, &empty, sizeof empty, answer);
+
+    l.pools = call == NULL ? NULL : pools_of_prefixes(call->input);
+    if (l.pools != NULL) {
+        answer_listing(request, answer, &l);
     }
-    call->input = address;
-    call->task = &task;
-    call = ask(request, call, CALL_WAIT_MS, answer);
-    if (call != NULL && call->json != NULL) {
-        makers_refresh();
-        makers_add(call->json);
-        http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
-    } else if (call != NULL) {
-        http_problem(answer, MHD_HTTP_NOT_FOUND, "nobody ever had this address", NULL);
-    }
+    json_decref(l.pools);
     (void)call_free(call);
 }

@@ -93,7 +93,7 @@ static void count_leases(const struct counting *c, const struct lease_copy *copy
 {
     struct instant now = lease_copy_time(copy);
 
-    for (uint32_t place = 0; place < lease_copy_places(copy); place++) {
+    for (uint32_t place = 0; place < lease_copy_places4(copy); place++) {
         const struct lease_numbers *l = lease_copy_numbers(copy, place);
         struct pool_held *p =
             l != NULL && tenure_is_held(&l->tenure, now) ? pool_of(c, l->address.value) : NULL;

@@ -26,10 +26,10 @@ static const struct {
 
 /* What is compared, in this order. An order has either a number or a text. */
 struct ranked {
-    unsigned tier; /* those without anything in the column come last, in both directions */
-    int sign;      /* of the next two; -1: backward */
-    uint64_t number;
-    struct bytes text; /* lent */
+    unsigned tier;        /* those without anything in the column come last, in both directions */
+    int sign;             /* of the next two; -1: backward */
+    uint64_t number, low; /* the second: of an IPv6 address */
+    struct bytes text;    /* lent */
     uint32_t group;
 };
 
@@ -68,6 +68,9 @@ static inline int compare(const void *a, const void *b)
     if (one->number != other->number) {
         return one->number < other->number ? -one->sign : one->sign;
     }
+    if (one->low != other->low) {
+        return one->low < other->low ? -one->sign : one->sign;
+    }
 
     int order = compare_texts(one->text, other->text) * one->sign;
 
@@ -87,6 +90,9 @@ static uint8_t best_fit(const struct lease_part *p, const struct machine_face *f
                              ? of_name
                              : !ip4_equal(f->address, p->address);
 
+    if (p->six.length != 0 && f->address6 != NULL && prefix6_covers(*f->address6, p->six)) {
+        return 0;
+    }
     return of_name < of_address ? of_name : of_address;
 }
 
@@ -96,13 +102,17 @@ static void rank(
     *r = (struct ranked){ .sign = s->query->is_backward ? -1 : 1 };
     switch (s->query->order) {
     case MACHINES_BY_SEEN:
-        r->number = (uint64_t)m->seen_ms;
+        r->number = (uint64_t)machine_seen_ms(m);
         break;
     case MACHINES_BY_NAME:
         r->text = f->name;
         break;
     case MACHINES_BY_ADDRESS:
         r->number = f->address.value;
+        if (r->number == 0 && f->address6 != NULL) {
+            r->number = ip6_high(f->address6->address);
+            r->low = ip6_low(f->address6->address);
+        }
         break;
     case MACHINES_BY_NETWORK:
         r->text = f->network;
@@ -113,7 +123,7 @@ static void rank(
     case MACHINES_BY_FIT:
         r->tier = best_fit(&s->part, f);
         r->sign = -1;
-        r->number = (uint64_t)m->seen_ms;
+        r->number = (uint64_t)machine_seen_ms(m);
         return;
     }
     r->tier = r->number == 0 && r->text.n == 0;
@@ -134,7 +144,7 @@ static bool is_found(const struct survey *s, const struct machine *m)
 {
     return s->query->id != NULL || s->part.n > 0
                ? (m->is & MACHINE_FOUND) != 0
-               : m->seen_ms > 0 || (m->is & (MACHINE_RESERVED | MACHINE_BLOCKED)) != 0;
+               : machine_seen_ms(m) > 0 || (m->is & (MACHINE_RESERVED | MACHINE_BLOCKED)) != 0;
 }
 
 /* Counts it; true when the question wants it. */
@@ -146,7 +156,7 @@ static bool count(const struct survey *s, struct choice *c, const struct machine
         return false;
     }
     is |= m->first_ms > s->now_ms - NEW_MS ? MACHINE_NEW : 0;
-    is |= m->seen_ms == 0 && (is & MACHINE_RESERVED) != 0 ? MACHINE_UNSEEN : 0;
+    is |= machine_seen_ms(m) == 0 && (is & MACHINE_RESERVED) != 0 ? MACHINE_UNSEEN : 0;
     c->n_alike[is % KINDS]++;
     return (is & s->query->is) == s->query->is;
 }

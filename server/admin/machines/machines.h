@@ -23,7 +23,8 @@ enum machine_is {
     MACHINE_REFUSED = 1 << 6, /* it got no address the last time */
     MACHINE_RESERVED = 1 << 7,
     MACHINE_UNSEEN = 1 << 8, /* it is reserved, and has never come */
-    MACHINE_LEASED = 1 << 9, /* a lease of it runs */
+    MACHINE_LEASED = 1 << 9, /* a lease of IPv4 runs */
+    MACHINE_LEASED6 = 1 << 10,
 };
 
 enum machine_order {
@@ -58,8 +59,11 @@ json_t *machines_find_one(
 const char *machines_read_search(
     const struct http_request *request, struct http_answer *answer, const char *name);
 
+/* A table has cards and identifiers as blobs, a view as texts. */
+enum machines_in { MACHINES_IN_TABLE, MACHINES_IN_VIEW, MACHINES_IN_VIEW6 };
+
 /* Writes a condition for the rows of @machines: their `hw_address` is one of the cards, or they
- * have none and one of the identifiers. The table has them as blobs, a view as texts. */
-void machines_write_condition(FILE *sql, const json_t *machines, bool is_table);
+ * have one of the DUIDs, or no card and one of the identifiers. */
+void machines_write_condition(FILE *sql, const json_t *machines, enum machines_in where);
 
 #endif

@@ -131,8 +131,9 @@ json_t *machines_find_one(
     const struct machine_query q = { .id = request->captures[0], .limit = 1, .past = past };
     struct whom whom;
 
-    if (!whom_parse(q.id, &whom) || (ip4_is_any(whom.address) && whom.client_id[0] == '\0')) {
-        refuse(answer, "expected an IPv4 address, a hardware address or an identifier in hex");
+    if (!whom_parse(q.id, &whom) ||
+        (ip4_is_any(whom.address) && whom.six.length == 0 && whom.client_id[0] == '\0')) {
+        refuse(answer, "expected an address, a prefix, a hardware address or an identifier in hex");
         return NULL;
     }
 
@@ -143,7 +144,8 @@ json_t *machines_find_one(
         http_problem(answer, MHD_HTTP_NOT_FOUND, "no such machine is known", NULL);
     }
     json_decref(found);
-    if (one != NULL && !dns_names_add(request, answer, json_object_get(one, "leases"))) {
+    if (one != NULL && (!dns_names_add(request, answer, json_object_get(one, "leases")) ||
+                        !dns_names_add(request, answer, json_object_get(one, "leases6")))) {
         json_decref(one);
         return NULL;
     }
@@ -233,8 +235,10 @@ static void write_value(FILE *sql, const char *hex, bool is_table)
     (void)fputc('\'', sql);
 }
 
-void machines_write_condition(FILE *sql, const json_t *machines, bool is_table)
+void machines_write_condition(FILE *sql, const json_t *machines, enum machines_in where)
 {
+    static const char *const ids[] = { "client_key", "client_id", "duid" };
+    bool is_table = where == MACHINES_IN_TABLE;
     size_t i = 0;
     json_t *m = NULL;
 
@@ -252,11 +256,17 @@ void machines_write_condition(FILE *sql, const json_t *machines, bool is_table)
             write_value(sql, card, is_table);
         }
     }
-    (void)fprintf(sql, ") OR %s IN (NULL", is_table ? "client_key" : "client_id");
+    (void)fprintf(sql, ") OR %s IN (NULL", ids[where]);
     json_array_foreach(machines, i, m)
     {
         if (rows_text_of(m, "hw_address")[0] == '\0' && rows_text_of(m, "client_id")[0] != '\0') {
             write_value(sql, rows_text_of(m, "client_id"), is_table);
+        }
+
+        const json_t *duids = json_object_get(m, "duids");
+
+        for (size_t k = 0; k < json_array_size(duids); k++) {
+            write_value(sql, json_string_value(json_array_get(duids, k)), is_table);
         }
     }
     (void)fputs("))", sql);

@@ -58,10 +58,14 @@ json_t *survey_show(struct survey *s, uint32_t group)
 
     struct machine_face f = survey_face(s, m);
     json_t *shown = json_pack(
-        "{s:{}, s:[], s:[], s:[], s:[], s:[], s:n, s:n}",
+        "{s:{}, s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:n, s:n}",
         "cards",
         "names",
         "leases",
+        "leases6",
+        "addresses6",
+        "prefixes",
+        "duids",
         "reservations",
         "blocks",
         "labels",
@@ -85,7 +89,7 @@ json_t *survey_show(struct survey *s, uint32_t group)
         { "blocked", json_boolean(m->is & MACHINE_BLOCKED) },
         { "waiting", json_boolean(m->is & MACHINE_WAITING) },
         { "first_seen_at", time_json(m->first_ms) },
-        { "seen_at", time_json(m->seen_ms) },
+        { "seen_at", time_json(machine_seen_ms(m)) },
     };
 
     for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
@@ -179,23 +183,50 @@ static void show_refused(struct survey *s)
     }
 }
 
+/* Adds what runs, the one that counts first, and the DUID. */
+static void add_six(
+    json_t *shown, const struct lease *l, const struct prefix6 *running, bool counts)
+{
+    char text[PREFIX6_TEXT_MAX];
+
+    add_once(shown, "duids", cell_json(LEASE_CELL_HEX, l->client_key));
+    if (running != NULL) {
+        json_t *list =
+            json_object_get(shown, running->length == IP6_BITS ? "addresses6" : "prefixes");
+
+        (void)json_array_insert_new(
+            list,
+            counts ? 0 : json_array_size(list),
+            json_string(prefix6_format_short(*running, text)));
+        (void)json_array_remove(list, SHOWN_MAX);
+    }
+}
+
 /* The lease that counts comes first, however many a machine has. */
 static void show_lease(const struct survey *s, const struct machine *m, uint32_t place)
 {
-    json_t *leases = json_object_get(m->known->shown, "leases");
+    const struct lease_six *six = lease_copy_six(s->copy, place);
+    json_t *leases = json_object_get(m->known->shown, six == NULL ? "leases" : "leases6");
+    bool counts = place + 1 == (six == NULL ? m->lease : m->lease6);
     struct lease l;
 
-    if ((place + 1 != m->lease && json_array_size(leases) >= SHOWN_MAX) ||
-        !lease_copy_at(s->copy, place, &l)) {
+    if (!lease_copy_at(s->copy, place, &l)) {
+        return;
+    }
+    if (six != NULL) {
+        add_six(m->known->shown, &l, survey_runs(s, &l) ? &six->prefix : NULL, counts);
+    }
+    if (!counts && json_array_size(leases) >= SHOWN_MAX) {
         return;
     }
 
-    json_t *row = lease_row_json(&l, lease_copy_subnet(s->copy, &l));
+    json_t *row = lease_row_json(
+        &l, six, six == NULL ? lease_copy_subnet(s->copy, &l) : lease_copy_subnet6(s->copy, six));
     struct bytes own = l.client_hostname.n > 0 ? l.client_hostname : l.hostname;
 
     add_card(s, m->known->shown, row, l.hw_address);
     add_once(m->known->shown, "names", cell_json(LEASE_CELL_TEXT, own));
-    (void)json_array_insert_new(leases, place + 1 == m->lease ? 0 : json_array_size(leases), row);
+    (void)json_array_insert_new(leases, counts ? 0 : json_array_size(leases), row);
     (void)json_array_remove(leases, SHOWN_MAX);
 }
 

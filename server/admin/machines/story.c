@@ -24,7 +24,7 @@ enum {
 
 struct story {
     json_t *entries;
-    json_t *renewals; /* events: `at_ms` and `address_n` */
+    json_t *renewals; /* events: `at_ms`, and the address as in the rows */
     int64_t now_ms, from_ms;
     char hours[HOURS + 1];
 };
@@ -60,6 +60,18 @@ static void mark(struct story *s, int64_t from_ms, int64_t to_ms, char letter)
     }
 }
 
+/* Makes the address or prefix of a lease, a tenancy or an event. */
+static json_t *address_of(const json_t *row)
+{
+    int length = (int)number_of(row, "prefix_length");
+    const char *text = rows_text_of(row, "address");
+
+    if (length == 0) {
+        return rows_address(ip4_of((uint32_t)number_of(row, "address_n")));
+    }
+    return length == IP6_BITS ? json_string(text) : json_sprintf("%s/%d", text, length);
+}
+
 /* Counts the renewals of a tenancy that are still on record; its last one always is. */
 static json_int_t count_renewals(const struct story *s, const json_t *row)
 {
@@ -69,6 +81,8 @@ static json_int_t count_renewals(const struct story *s, const json_t *row)
         const json_t *event = json_array_get(s->renewals, i);
 
         n += number_of(event, "address_n") == number_of(row, "address_n") &&
+             (number_of(row, "prefix_length") == 0 ||
+              strcmp(rows_text_of(event, "address"), rows_text_of(row, "address")) == 0) &&
              number_of(event, "at_ms") >= number_of(row, "started_at_ms") &&
              number_of(event, "at_ms") <= number_of(row, "renewed_at_ms");
     }
@@ -82,8 +96,7 @@ static void add_tenancy(struct story *s, const json_t *row, int64_t until_ms)
     const char *end = rows_text_of(row, "reason");
     const char *server = rows_text_of(row, "server_id");
     bool is_renewed = renewed.ms > started.ms;
-    json_t *of =
-        json_pack("{s:o}", "address", rows_address(ip4_of((uint32_t)number_of(row, "address_n"))));
+    json_t *of = json_pack("{s:o}", "address", address_of(row));
     char at[INSTANT_TEXT_MAX];
     json_t *last = add(s, "bound", instant_format(started, at), of);
 
@@ -174,8 +187,8 @@ static void sort(json_t *entries)
 static void write_past(FILE *sql, const json_t *ids)
 {
     (void)fputs(
-        "SELECT address AS address_n, node, reason, " TENANCY_TIMES
-        " FROM lease_history WHERE id IN (0",
+        "SELECT address AS address_n, address6 AS address, prefix_length, node, "
+        "reason, " TENANCY_TIMES " FROM lease_history WHERE id IN (0",
         sql);
     for (size_t i = 0; i < json_array_size(ids); i++) {
         (void)fprintf(sql, ",%lld", (long long)json_integer_value(json_array_get(ids, i)));
@@ -187,10 +200,11 @@ static void write_renewals(FILE *sql, const json_t *machines)
 {
     (void)fprintf(
         sql,
-        "SELECT address AS address_n, " EVENT_TIME " FROM event WHERE sequence > "
+        "SELECT address AS address_n, address6 AS address, " EVENT_TIME
+        " FROM event WHERE sequence > "
         "(SELECT max(sequence) FROM event) - %d AND kind = 'renewed' AND ",
         EVENTS_READ);
-    machines_write_condition(sql, machines, true);
+    machines_write_condition(sql, machines, MACHINES_IN_TABLE);
     (void)fputs(" ORDER BY sequence DESC", sql);
 }
 
@@ -238,6 +252,7 @@ static json_t *tell(struct story *s, json_t *machine, const json_t *past, const 
         add_tenancy(s, json_array_get(past, i), number_of(json_array_get(past, i), "ended_at_ms"));
     }
     add_leases(s, json_object_get(machine, "leases"));
+    add_leases(s, json_object_get(machine, "leases6"));
     for (size_t i = 0; i < json_array_size(s->renewals); i++) {
         int64_t ms = number_of(json_array_get(s->renewals, i), "at_ms");
 

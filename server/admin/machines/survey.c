@@ -51,11 +51,13 @@ static void add_known(struct machine_face *f, const struct machine *m)
     f->name = either(m->known->label, either(m->known->given, f->name));
 }
 
-static struct bytes network_of(const struct survey *s, const struct lease *l)
+static struct bytes network_of(
+    const struct survey *s, const struct lease *l, const struct lease_six *six)
 {
-    const struct subnet_label *subnet = lease_copy_subnet(s->copy, l);
+    const struct subnet_label *subnet =
+        six == NULL ? lease_copy_subnet(s->copy, l) : lease_copy_subnet6(s->copy, six);
 
-    return subnet == NULL ? bytes_of(NULL, 0) : bytes_of(subnet->network, subnet->n_network);
+    return lease_network(six, subnet);
 }
 
 /* Looks for network and port only for whoever needs them: that takes longer than all the rest. */
@@ -66,17 +68,41 @@ void survey_lone_face(
     struct machine_face *ret)
 {
     enum machine_order order = s->query->order;
+    const struct lease_six *six = m->lease == 0 ? lease_copy_six(s->copy, m->lease6 - 1) : NULL;
 
     ret->name = l->hostname;
     ret->card = l->hw_address;
     ret->client = l->client_key;
     ret->address = (m->is & MACHINE_LEASED) != 0 ? l->address : IP4_ANY;
-    ret->network =
-        order == MACHINES_BY_NETWORK || m->known != NULL ? network_of(s, l) : bytes_of(NULL, 0);
+    ret->address6 = (m->is & MACHINE_LEASED6) != 0 && six != NULL ? &six->prefix : NULL;
+    ret->network = order == MACHINES_BY_NETWORK || m->known != NULL ? network_of(s, l, six)
+                                                                    : bytes_of(NULL, 0);
     ret->port = bytes_of(NULL, 0);
     if (order == MACHINES_BY_PORT || m->known != NULL) {
         (void)agent_info_find(l->agent_info, AGENT_INFO_CIRCUIT_ID, &ret->port);
     }
+}
+
+/* IPv4 tells who and where a machine is, unless only a lease of IPv6 runs. */
+static void add_six(const struct survey *s, const struct machine *m, struct machine_face *f)
+{
+    struct machine alone = *m;
+    struct machine_face of6;
+    struct lease l;
+
+    if (!lease_copy_at(s->copy, m->lease6 - 1, &l)) {
+        return;
+    }
+    alone.lease = 0;
+    survey_lone_face(s, &alone, &l, &of6);
+    if (m->lease == 0 || (m->is & (MACHINE_LEASED | MACHINE_LEASED6)) == MACHINE_LEASED6) {
+        f->network = of6.network;
+        f->port = of6.port;
+    }
+    f->name = either(f->name, of6.name);
+    f->card = either(f->card, of6.card);
+    f->client = either(f->client, of6.client);
+    f->address6 = of6.address6;
 }
 
 struct machine_face survey_face(const struct survey *s, const struct machine *m)
@@ -86,6 +112,9 @@ struct machine_face survey_face(const struct survey *s, const struct machine *m)
 
     if (m->lease != 0 && lease_copy_at(s->copy, m->lease - 1, &l)) {
         survey_lone_face(s, m, &l, &f);
+    }
+    if (m->lease6 != 0) {
+        add_six(s, m, &f);
     }
     if (m->known != NULL) {
         add_known(&f, m);
@@ -107,26 +136,22 @@ static bool is_blocked_by_prefix(const struct survey *s, struct bytes card)
     return s->has_prefixes && block_table_of_client(s->prefixes, bytes_of(NULL, 0), card) != NULL;
 }
 
-/* Lists the subnets that the search finds by their address or network; true when by a network. */
-static bool find_networks(const struct survey *s)
+/* Lists those of @subnets that the search finds by address or network; true when by a network. */
+static bool find_subnets(const struct survey *s, const struct subnet_label *subnets, unsigned n)
 {
-    unsigned n = 0;
-    const struct subnet_label *subnets = lease_copy_subnets(s->copy, &n);
     json_t *list = s->query->networks;
     bool is_in_name = false;
 
     for (unsigned i = 0; i < n && s->part.n > 0; i++) {
         const struct subnet_label *one = &subnets[i];
-        const struct lease_cell cell = {
-            LEASE_CELL_SUBNET, one->length, one->id, { NULL, 0 }
-        };
+        const struct lease_cell cell = subnet_label_cell(one);
         bool is_named = lease_part_is_in(&s->part, bytes_of(one->network, one->n_network));
         char text[LEASE_CELL_TEXT_MAX];
 
         is_in_name = is_in_name || is_named;
         if (list != NULL && json_array_size(list) < SUBNETS_FOUND &&
-            (lease_part_is_in(&s->part, bytes_of(text, lease_cell_text(&cell, text))) ||
-             is_named)) {
+            (lease_part_is_in(&s->part, bytes_of(text, lease_cell_text(&cell, text))) || is_named ||
+             (one->six.length != 0 && lease_part_is_in_six(&s->part, one->six)))) {
             (void)json_array_append_new(
                 list,
                 json_pack(
@@ -136,25 +161,73 @@ static bool find_networks(const struct survey *s)
     return is_in_name;
 }
 
-/* A lease that runs counts before those that are over, and else the one that was renewed last. */
-static void note_lease(const struct survey *s, struct machine *m, const struct lease *l, uint32_t i)
+static bool find_networks(const struct survey *s)
 {
-    bool runs =
-        (l->state == LEASE_BOUND || l->state == LEASE_REVOKED) && l->expires_at.ms > s->now_ms;
+    unsigned n = 0, n6 = 0;
+    const struct subnet_label *subnets = lease_copy_subnets(s->copy, &n);
+    const struct subnet_label *subnets6 = lease_copy_subnets6(s->copy, &n6);
+    bool is_in_name = find_subnets(s, subnets, n);
+
+    return find_subnets(s, subnets6, n6) || is_in_name;
+}
+
+/* A lease that runs counts before those that are over, and else the one that was renewed last. */
+static void note_four(const struct survey *s, struct machine *m, const struct lease *l, uint32_t i)
+{
+    bool runs = survey_runs(s, l);
     bool has_running = (m->is & MACHINE_LEASED) != 0;
 
     if (runs != has_running ? runs : l->renewed_at.ms >= m->seen_ms) {
         m->lease = i + 1;
     }
     m->is |= runs ? MACHINE_LEASED : 0;
-    m->is |= runs && address_map_is_heard(l, (struct instant){ s->now_ms }) ? MACHINE_ONLINE : 0;
     m->seen_ms = l->renewed_at.ms > m->seen_ms ? l->renewed_at.ms : m->seen_ms;
-    note_first(m, l->started_at.ms);
-    m->is |= is_blocked_by_prefix(s, l->hw_address) ? MACHINE_BLOCKED : 0;
     if (s->part.n > 0 &&
         lease_has_part(&s->part, l, s->is_in_network ? lease_copy_subnet(s->copy, l) : NULL)) {
         m->is |= MACHINE_FOUND;
     }
+}
+
+/* Of two that run, an address counts before a prefix, and then the lower: a GUA before a ULA. */
+static bool counts_before(const struct lease_six *one, const struct lease_six *other)
+{
+    return one->prefix.length != other->prefix.length
+               ? one->prefix.length > other->prefix.length
+               : prefix6_compare(one->prefix, other->prefix) < 0;
+}
+
+static void note_six(const struct survey *s, struct machine *m, const struct lease *l, uint32_t i)
+{
+    const struct lease_six *six = lease_copy_six(s->copy, i);
+    bool runs = survey_runs(s, l);
+    bool has_running = (m->is & MACHINE_LEASED6) != 0;
+
+    if (runs != has_running ? runs
+        : runs              ? counts_before(six, lease_copy_six(s->copy, m->lease6 - 1))
+                            : l->renewed_at.ms >= m->seen6_ms) {
+        m->lease6 = i + 1;
+    }
+    m->is |= runs ? MACHINE_LEASED6 : 0;
+    m->seen6_ms = l->renewed_at.ms > m->seen6_ms ? l->renewed_at.ms : m->seen6_ms;
+    if (s->part.n > 0 &&
+        lease6_has_part(
+            &s->part, l, six, s->is_in_network ? lease_copy_subnet6(s->copy, six) : NULL)) {
+        m->is |= MACHINE_FOUND;
+    }
+}
+
+static void note_lease(const struct survey *s, struct machine *m, const struct lease *l, uint32_t i)
+{
+    if (i < s->n_places4) {
+        note_four(s, m, l, i);
+    } else {
+        note_six(s, m, l, i);
+    }
+    m->is |= survey_runs(s, l) && address_map_is_heard(l, (struct instant){ s->now_ms })
+                 ? MACHINE_ONLINE
+                 : 0;
+    m->is |= is_blocked_by_prefix(s, l->hw_address) ? MACHINE_BLOCKED : 0;
+    note_first(m, l->started_at.ms);
 }
 
 /* A lease alone does not tell since when a machine is here: it is begun anew when it was over. */
@@ -207,19 +280,6 @@ static void note_leases(struct survey *s)
             note_lease(s, survey_machine(s, group), &l, i);
         }
     }
-}
-
-/* Returns the machine that has the address of the query, or had it last; NULL: none. */
-static struct machine *find_holder(struct survey *s)
-{
-    for (uint32_t i = 0; !ip4_is_any(s->address) && i < s->census->n_rows; i++) {
-        uint32_t card = s->census->rows[i].card;
-
-        if (card != 0 && ip4_equal(lease_copy_numbers(s->copy, i)->address, s->address)) {
-            return survey_machine(s, card - 1);
-        }
-    }
-    return NULL;
 }
 
 /* Adds the past of the marks that have joined another. */
@@ -288,66 +348,18 @@ static void note_refused(struct survey *s)
         const struct refused *r = &s->refused->at[i];
         struct machine *m =
             survey_machine(s, census_mark(s->census, survey_card_of(r), r->client_key));
+        int64_t *seen_ms = r->is_ipv6 ? &m->seen6_ms : &m->seen_ms;
 
-        if (r->at.ms > m->seen_ms && survey_known(s, m) != NULL) {
+        if (r->at.ms > *seen_ms && survey_known(s, m) != NULL &&
+            (m->known->refused == NULL || !r->is_ipv6)) {
             m->known->refused = r;
             m->is |= MACHINE_REFUSED | (refused_is_waiting(r, s->now_ms) ? MACHINE_WAITING : 0);
             m->is |= has_part(&s->part, r) ? MACHINE_FOUND : 0;
             m->is |= is_blocked_by_prefix(s, survey_card_of(r)) ? MACHINE_BLOCKED : 0;
-            m->seen_ms = r->at.ms;
+            *seen_ms = r->at.ms;
             note_first(m, r->first_at.ms);
         }
     }
-}
-
-/* --- the one that an id names --- */
-
-static struct machine *find_client(struct survey *s, struct bytes key)
-{
-    uint32_t hash = census_hash(key);
-    struct lease l;
-
-    for (uint32_t i = 0; i < s->census->n_rows; i++) {
-        const struct census_row *row = &s->census->rows[i];
-
-        if (row->client_hash == hash && row->card != 0 && lease_copy_at(s->copy, i, &l) &&
-            bytes_equal(l.client_key, key)) {
-            return survey_machine(s, row->card - 1);
-        }
-    }
-    for (unsigned i = 0; i < s->refused->n; i++) {
-        const struct refused *r = &s->refused->at[i];
-
-        if (bytes_equal(r->client_key, key)) {
-            return survey_machine(s, census_mark(s->census, survey_card_of(r), key));
-        }
-    }
-    return NULL;
-}
-
-static struct machine *find_marked(struct survey *s, const char *hex)
-{
-    static const enum group_mark kinds[] = {
-        GROUP_CARD, GROUP_CLIENT, GROUP_DUID, GROUP_RESERVATION
-    };
-
-    uint8_t octets[CLIENT_ID_MAX];
-    struct writer out = writer_of(octets, sizeof octets);
-    uint32_t mark = 0;
-
-    if (hex[0] == '\0' || !text_parse_hex(hex, &out)) {
-        return NULL;
-    }
-    for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
-        struct machine *m = groups_find(&s->census->groups, kinds[i], writer_done(&out), &mark)
-                                ? survey_machine(s, mark)
-                                : NULL;
-
-        if (m != NULL && (m->first_ms != 0 || m->known != NULL)) { /* else a stale mark */
-            return m;
-        }
-    }
-    return find_client(s, writer_done(&out));
 }
 
 /* Fills in the seats. An address is of who has it now, else of whom it is reserved for, else of
@@ -365,14 +377,15 @@ static void note_all(struct survey *s)
     s->is_in_network = find_networks(s);
     note_leases(s);
 
-    struct machine *holder = find_holder(s);
+    struct machine *holder = survey_find_holder(s);
     struct machine *owner = note_notes(s);
     struct machine *one = NULL;
 
     note_past(s);
     note_refused(s);
     if (ip4_is_any(s->address)) {
-        one = find_marked(s, whom.client_id);
+        one = survey_find_holder6(s, whom.six);
+        one = one != NULL ? one : survey_find_marked(s, whom.client_id);
     } else if (holder != NULL) {
         one =
             owner == NULL || ip4_equal(survey_face(s, holder).address, s->address) ? holder : owner;
@@ -414,6 +427,7 @@ int survey_run(
     char error[QUERY_ERROR_MAX])
 {
     s->copy = copy;
+    s->n_places4 = lease_copy_places4(copy);
     s->census = lease_copy_census(copy);
     s->now_ms = s->refused->now.ms;
     s->machines.size = sizeof(struct machine);

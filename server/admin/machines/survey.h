@@ -45,7 +45,14 @@ struct machine {
     struct known *known;       /* NULL: nothing */
     uint32_t lease;            /* the place of the one that counts, and one more; 0: none */
     uint32_t is;               /* enum machine_is */
+    int64_t seen6_ms;          /* this and the next: the same of IPv6 */
+    uint32_t lease6;
 };
+
+static inline int64_t machine_seen_ms(const struct machine *m)
+{
+    return m->seen_ms > m->seen6_ms ? m->seen_ms : m->seen6_ms;
+}
 
 struct survey {
     const struct machine_query *query;
@@ -54,6 +61,7 @@ struct survey {
     const struct refused_list *refused;
     struct lease_part part; /* that somebody looks for */
     struct ip4 address;     /* that is the id of the query; IP4_ANY: it is none */
+    uint32_t n_places4;     /* of the copy */
     int64_t now_ms;
     struct arena arena;
     struct note *notes;
@@ -70,7 +78,8 @@ struct survey {
 /* What a list shows and sorts by. Lends all; what is not known is empty. */
 struct machine_face {
     struct bytes name, card, client, network, port;
-    struct ip4 address; /* that it has now, or else is reserved */
+    struct ip4 address;             /* that it has now, or else is reserved */
+    const struct prefix6 *address6; /* that it has now, or else a prefix; NULL: none */
 };
 
 /* notes.c: reads the notes, and joins their marks. Returns 0, ERR_* or a query_outcome. */
@@ -112,6 +121,19 @@ static inline uint32_t survey_group(const struct survey *s, uint32_t mark)
 
     return g->parents[mark] == mark ? mark : groups_now(g, mark);
 }
+
+static inline bool survey_runs(const struct survey *s, const struct lease *l)
+{
+    return (l->state == LEASE_BOUND || l->state == LEASE_REVOKED) && l->expires_at.ms > s->now_ms;
+}
+
+/*
+ * find.c: return the machine that has s->address or had it last; the one whose address or prefix
+ * covers @wanted, likewise; and the one with a card or identifier. NULL: there is none.
+ */
+struct machine *survey_find_holder(struct survey *s);
+struct machine *survey_find_holder6(struct survey *s, struct prefix6 wanted);
+struct machine *survey_find_marked(struct survey *s, const char *hex);
 
 /* choose.c: returns the answer of machines_find(), its machines still bare; NULL: out of memory. */
 json_t *survey_choose(struct survey *s);

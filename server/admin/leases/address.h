@@ -1,0 +1,38 @@
+#ifndef ADMIN_LEASES_ADDRESS_H
+#define ADMIN_LEASES_ADDRESS_H
+
+#include "base/ip.h"
+
+/* Lease address - what a lease of either family is known by; pure */
+struct lease_address {
+    struct ip4 four;
+    struct prefix6 six; /* an address has the length 128; 0: it is of IPv4 */
+};
+
+#define LEASE_ADDRESS_EXPECTED "an IPv4 address, or an IPv6 address or prefix"
+
+static inline bool lease_address_is_six(const struct lease_address *a)
+{
+    return a->six.length != 0;
+}
+
+/* Reads "10.0.0.1", "2001:db8::1" or "2001:db8:8000::/56", which a path spells with "_56". */
+bool lease_address_parse(const char *text, struct lease_address *ret);
+
+/* Writes it into @out, PREFIX6_TEXT_MAX bytes, with a slash before a length. Returns @out. */
+char *lease_address_format(const struct lease_address *a, char *out);
+
+/* Returns IP_NONE for a prefix, which has no name in DNS. */
+struct ip lease_address_ip(const struct lease_address *a);
+
+/* Orders as numbers, IPv4 first. */
+static inline int lease_address_compare(
+    const struct lease_address *a, const struct lease_address *b)
+{
+    if (lease_address_is_six(a) || lease_address_is_six(b)) {
+        return prefix6_compare(a->six, b->six);
+    }
+    return (a->four.value > b->four.value) - (a->four.value < b->four.value);
+}
+
+#endif

@@ -1,0 +1,80 @@
+#include "server/admin/leases/named.h"
+
+#include <stdlib.h>
+
+#include "base/err.h"
+#include "proto/option/text.h"
+#include "server/admin/rows.h"
+
+enum { FIRST_ROOM = 1024 };
+
+struct named_lease {
+    struct ip address;
+    struct bytes name;
+};
+
+static int compare(const void *a, const void *b)
+{
+    const struct named_lease *one = a, *other = b;
+
+    return ip_compare(one->address, other->address);
+}
+
+static bool keep(void *data, unsigned n_cells, const struct query_cell *cells)
+{
+    struct named *n = data;
+
+    (void)n_cells;
+    if (n->n == n->room) {
+        size_t room = n->room == 0 ? FIRST_ROOM : 2 * n->room;
+        struct named_lease *at = realloc(n->at, room * sizeof *at);
+
+        if (at == NULL) {
+            return false;
+        }
+        n->at = at;
+        n->room = room;
+    }
+
+    struct named_lease *one = &n->at[n->n++];
+    struct writer out = writer_of(one->address.at, sizeof one->address.at);
+
+    *one = (struct named_lease){ .name = arena_copy(&n->arena, bytes_of_text(cells[1].text)) };
+    (void)text_parse_hex(cells[0].text, &out);
+    one->address.n = (uint8_t)out.n;
+    return !n->arena.is_exhausted;
+}
+
+int named_read(struct named *ret, const char *database, char error[QUERY_ERROR_MAX])
+{
+    static const char sql[] = "SELECT address, printf('%s.%s', label, zone) FROM dns_record "
+                              "WHERE +lease_slot <> 0 AND state = 1";
+    static const struct query_limits limits = { .rows = UINT32_MAX, .ms = ROWS_LEASES_MS };
+    const struct query_sink sink = { ret, rows_pass_columns, keep };
+
+    *ret = (struct named){ .n = 0 };
+    arena_init(&ret->arena);
+
+    int r = query_run(database, sql, &limits, &sink, error);
+
+    if (ret->n > 0) {
+        qsort(ret->at, ret->n, sizeof *ret->at, compare);
+    }
+    return r == QUERY_TRUNCATED ? ERR_NOMEM : r;
+}
+
+void named_deinit(struct named *n)
+{
+    arena_deinit(&n->arena);
+    free(n->at);
+    n->at = NULL;
+}
+
+struct bytes named_find(const struct named *n, const struct lease_address *address)
+{
+    const struct named_lease wanted = { .address = lease_address_ip(address) };
+    const struct named_lease *found =
+        n->n == 0 ? NULL : bsearch(&wanted, n->at, n->n, sizeof *n->at, compare);
+
+    return found == NULL ? bytes_of(NULL, 0) : found->name;
+}

@@ -1,0 +1,108 @@
+#include "server/admin/leases/one.h"
+
+#include "server/admin/dns_names.h"
+#include "server/admin/look.h"
+#include "server/admin/makers.h"
+#include "storage/settings/network6.h"
+#include "storage/store6.h"
+
+bool one_lease_read(
+    const struct http_request *request, struct http_answer *answer, struct lease_address *ret)
+{
+    if (!lease_address_parse(request->captures[0], ret)) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "expected an IPv4 address in the path, an IPv6 address, or a prefix like 2001:db8::_56",
+            NULL);
+        return false;
+    }
+    return true;
+}
+
+bool one_lease_find(
+    const struct store *s, const struct lease_address *address, struct one_lease *ret)
+{
+    struct lease6 row;
+
+    ret->six = (struct lease_six){ .iaid = 0 };
+    if (!lease_address_is_six(address)) {
+        return lease_table_find(store_leases(s), address->four, &ret->lease);
+    }
+    if (!lease6_table_find(store6_leases(s), address->six, &row)) {
+        return false;
+    }
+    lease_of_six(&row, ret->line, &ret->lease, &ret->six);
+    return true;
+}
+
+static bool find_label(
+    const struct network_map *map, const struct lease_address *a, struct subnet_label *ret)
+{
+    if (lease_address_is_six(a)) {
+        struct place6 place = network6_place_of(map, a->six);
+
+        if (place.subnet != NULL || place.delegation != NULL) {
+            *ret = subnet_label_of6(
+                place.network,
+                place.subnet != NULL ? place.subnet->prefix : place.delegation->prefix);
+        }
+        return place.subnet != NULL || place.delegation != NULL;
+    }
+
+    const struct network *network = NULL;
+    const struct subnet *s = network_map_subnet_of(map, a->four, &network);
+
+    if (s != NULL) {
+        *ret = subnet_label_of(network, s);
+    }
+    return s != NULL;
+}
+
+static bool look_up(struct call *call, const struct admin_sources *sources)
+{
+    const struct lease_address *address = call->input;
+    const struct wall *wall = store_wall(sources->store);
+    bool is_six = lease_address_is_six(address);
+    struct subnet_label label;
+    struct one_lease one;
+
+    if (!one_lease_find(sources->store, address, &one)) {
+        return false;
+    }
+    lease_set_wall(&one.lease.tenure, wall);
+    call->json = lease_row_json(
+        &one.lease,
+        is_six ? &one.six : NULL,
+        find_label(store_map(sources->store), address, &label) ? &label : NULL);
+    (void)json_object_set_new(
+        call->json, DNS_NAME_COLUMN, dns_name_of(sources->store, lease_address_ip(address)));
+    if (is_six) {
+        (void)json_object_set_new(call->json, "family", json_integer(6));
+    }
+    return false;
+}
+
+void api_get_lease(const struct http_request *request, struct http_answer *answer)
+{
+    static const struct call_task task = { look_up, NULL };
+    struct lease_address address;
+    struct call *call = one_lease_read(request, answer, &address)
+                            ? ask_look(request, &task, &address, sizeof address, answer)
+                            : NULL;
+
+    if (call != NULL && call->json != NULL) {
+        makers_refresh();
+        makers_add(call->json);
+        http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
+    } else if (call != NULL) {
+        http_problem(
+            answer,
+            MHD_HTTP_NOT_FOUND,
+            lease_address_is_six(&address)
+                ? "there is no such lease; `leasehold who` tells who had it"
+                : "nobody ever had this address",
+            NULL);
+    }
+    (void)call_free(call);
+}

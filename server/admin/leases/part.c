@@ -1,0 +1,364 @@
+#include "server/admin/leases/part.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/dhcp/agent_info.h"
+#include "server/admin/makers.h"
+
+enum {
+    CARD_DIGITS = 12,
+    OCTETS = 4,
+    GROUP_DIGITS = 4,
+    DUID_DIGITS_MIN = 6, /* fewer are in too many of them by chance */
+};
+
+/* Tries both ends of a part at eight places at once. */
+static bool may_have_at(const char *text, const char *part, size_t last)
+{
+    const uint64_t ones = UINT64_MAX / UINT8_MAX;
+    uint64_t firsts = 0, lasts = 0;
+
+    memcpy(&firsts, text, sizeof firsts);
+    memcpy(&lasts, text + last, sizeof lasts);
+
+    uint64_t unlike = ((firsts ^ ones * (uint8_t)part[0]) | (lasts ^ ones * (uint8_t)part[last])) &
+                      ~(ones * 0x20);
+
+    return ((unlike - ones) & ~unlike & ones * 0x80) != 0; /* an octet of it is zero */
+}
+
+/* Rules out most texts that have 8 to 16 places for the part. */
+static bool may_have(const char *text, size_t n, const char *part, size_t n_part)
+{
+    size_t n_places = n - n_part + 1;
+
+    return n_part == 0 || n_places < 8 || n_places > 16 || may_have_at(text, part, n_part - 1) ||
+           may_have_at(text + n_places - 8, part, n_part - 1);
+}
+
+/* True when @text has the first @n_part octets of @part in it, whatever its capitals. */
+static bool has(const char *text, size_t n, const char *part, size_t n_part)
+{
+    size_t last = n_part == 0 ? 0 : n_part - 1;
+
+    if (n < n_part || !may_have(text, n, part, n_part)) {
+        return false;
+    }
+    for (size_t i = 0; i + n_part <= n; i++) {
+        size_t k = 0;
+
+        /* Tries both ends in one branch, which is seldom taken: one letter alone fits often. */
+        if (n_part > 0 && (((text[i] ^ part[0]) | (text[i + last] ^ part[last])) & ~0x20) != 0) {
+            continue;
+        }
+        while (k < n_part && ascii_lower(text[i + k]) == part[k]) {
+            k++;
+        }
+        if (k == n_part) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool lease_part_is_in(const struct lease_part *p, struct bytes text)
+{
+    return has((const char *)text.at, text.n, p->text, p->n);
+}
+
+/* Compares numbers: to write a million addresses as texts takes as long as all the rest. */
+bool lease_part_is_in_address(const struct lease_part *p, struct ip4 address)
+{
+    unsigned begun = 0; /* a bit for each piece up to which all fit */
+
+    for (int shift = 24; shift >= 0 && p->may_be_address; shift -= 8) {
+        begun = (begun << 1 | 1) & p->pieces_of[address.value >> shift & 255];
+        if ((begun >> (p->n_pieces - 1) & 1) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool lease_part_begins_address(const struct lease_part *p, struct ip4 address)
+{
+    bool fits = p->may_be_address && p->begins[address.value >> 24];
+
+    for (unsigned i = 1; fits && i < p->n_pieces && i < OCTETS; i++) {
+        fits = (p->pieces_of[address.value >> (24 - 8 * i) & 255] >> i & 1) != 0;
+    }
+    return fits;
+}
+
+/* Returns the highest bit of each hex digit of @number that is @digit. */
+static uint64_t places_of_digit(uint64_t number, uint64_t digit)
+{
+    const uint64_t ones = UINT64_C(0x111111111111);
+    uint64_t unlike = number ^ ones * digit;
+
+    return ~(((unlike & ones * 7) + ones * 7) | unlike) & ones * 8;
+}
+
+/* Rules most cards of Ethernet out by their number, for the same reason. */
+static bool may_be_in_card(const struct lease_part *p, struct bytes card)
+{
+    if (card.n != CARD_DIGITS / 2 || p->n_digits == 0) {
+        return true;
+    }
+
+    const uint8_t *at = card.at;
+    uint32_t low = (uint32_t)at[2] << 24 | (uint32_t)at[3] << 16 | (uint32_t)at[4] << 8 | at[5];
+    uint64_t number = ((uint64_t)at[0] << 8 | at[1]) << 32 | low;
+    uint64_t ends = UINT64_MAX; /* the places at which the part may end */
+
+    for (unsigned i = 0; i < p->n_digits && (i < 3 || ends != 0); i++) {
+        ends &= places_of_digit(number, p->digits >> 4 * i & 15) >> 4 * i;
+    }
+    return ends != 0;
+}
+
+static bool is_in_hex(const struct lease_part *p, struct bytes octets)
+{
+    char text[LEASE_CELL_TEXT_MAX];
+
+    (void)bytes_format_hex(octets, p->has_colons ? ':' : '\0', text, sizeof text);
+    return has(text, p->has_colons ? 3 * octets.n - 1 : 2 * octets.n, p->hardware, p->n_hardware);
+}
+
+bool lease_part_is_in_card(const struct lease_part *p, struct bytes card)
+{
+    if (p->may_be_hardware && card.n > 0 && may_be_in_card(p, card)) {
+        if (!p->has_colons && card.n == CARD_DIGITS / 2 && p->n_hardware <= CARD_DIGITS) {
+            return true; /* the number has told all */
+        }
+        if (is_in_hex(p, card)) {
+            return true;
+        }
+    }
+    return makers_is_with(p->makers, card, p->text);
+}
+
+/* Rules most DUIDs out by two whole octets of the part, however it is cut. */
+static bool may_be_in_duid(const struct lease_part *p, struct bytes duid)
+{
+    uint64_t even = p->digits & UINT16_MAX, odd = p->digits >> 4 & UINT16_MAX;
+
+    for (size_t i = 1; i < duid.n; i++) {
+        uint64_t pair = (uint64_t)duid.at[i - 1] << 8 | duid.at[i];
+
+        if (pair == even || pair == odd) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool lease_part_is_in_duid(const struct lease_part *p, struct bytes duid)
+{
+    return p->may_be_hardware && p->n_digits >= DUID_DIGITS_MIN && may_be_in_duid(p, duid) &&
+           is_in_hex(p, duid);
+}
+
+/* Rules most addresses out by their groups, before they are written. */
+static bool may_be_in_six(const struct lease_part *p, const struct ip6 *a)
+{
+    unsigned mask = (1u << 4 * p->n_group) - 1;
+    bool fits = false;
+
+    for (unsigned i = 0; i < IP6_SIZE; i += 2) {
+        unsigned group = (unsigned)a->octets[i] << 8 | a->octets[i + 1];
+
+        for (unsigned at = 0; at + p->n_group <= GROUP_DIGITS; at++) {
+            fits |= (group >> 4 * at & mask) == p->group;
+        }
+    }
+    return fits;
+}
+
+bool lease_part_is_in_six(const struct lease_part *p, struct prefix6 six)
+{
+    char text[PREFIX6_TEXT_MAX];
+
+    if (p->six.length != 0 && prefix6_overlaps(p->six, six)) {
+        return true;
+    }
+    return p->may_be_six && may_be_in_six(p, &six.address) &&
+           lease_part_is_in(p, bytes_of_text(prefix6_format_short(six, text)));
+}
+
+static bool is_in_port(const struct lease_part *p, struct bytes agent_info)
+{
+    struct agent_info_item item;
+
+    while (agent_info.n > 0 && agent_info_next(&agent_info, &item) == 0) {
+        if ((item.code == AGENT_INFO_CIRCUIT_ID || item.code == AGENT_INFO_REMOTE_ID) &&
+            lease_part_is_in(p, item.value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool lease_has_part(
+    const struct lease_part *p, const struct lease *l, const struct subnet_label *subnet)
+{
+    return lease_part_is_in(p, l->hostname) || lease_part_is_in(p, l->client_hostname) ||
+           (subnet != NULL && lease_part_is_in(p, bytes_of(subnet->network, subnet->n_network))) ||
+           lease_part_is_in_address(p, l->address) || lease_part_is_in_card(p, l->hw_address) ||
+           is_in_port(p, l->agent_info);
+}
+
+bool lease6_has_part(
+    const struct lease_part *p,
+    const struct lease *l,
+    const struct lease_six *six,
+    const struct subnet_label *subnet)
+{
+    return lease_part_is_in(p, l->hostname) || lease_part_is_in(p, l->client_hostname) ||
+           lease_part_is_in(p, lease_network(six, subnet)) ||
+           lease_part_is_in_six(p, six->prefix) || lease_part_is_in_card(p, l->hw_address) ||
+           lease_part_is_in_duid(p, l->client_key) || is_in_port(p, l->agent_info);
+}
+
+static const char separators[] = ":-. ";
+
+/* Tells whether a group of digits between two others has lost its zero: "0:1c:4:0:0:9". */
+static bool has_short_group(const char *text)
+{
+    for (const char *at = strchr(text, ':'); at != NULL; at = strchr(at + 1, ':')) {
+        if (at[1] != '\0' && at[1] != ':' && at[2] == ':') {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Writes a part of a hardware address with a colon between any two octets, if it shows where one
+ * ends: "27.eb00" and "27-eb-00" become "27:eb:00". Its first and last octet may be cut. */
+static void write_hardware(struct lease_part *p)
+{
+    bool has_lost_zeros = has_short_group(p->text);
+    char *out = p->hardware;
+
+    for (const char *at = p->text; *at != '\0';) {
+        size_t n = strcspn(at, separators);
+        size_t odd = at == p->text ? n % 2 : 0;
+
+        if (n == 1 && has_lost_zeros) {
+            *out++ = '0';
+        }
+        for (size_t i = 0; i < n; i++) {
+            if (p->has_colons && i > 0 && i % 2 == odd) {
+                *out++ = ':';
+            }
+            *out++ = *at++;
+        }
+        if (*at != '\0') {
+            *out++ = ':';
+            at++;
+        }
+    }
+    *out = '\0';
+    p->n_hardware = (size_t)(out - p->hardware);
+}
+
+/* Tells "10.12" from "0010.12": an address has at most three digits between its dots. */
+static bool has_long_group(const char *text)
+{
+    size_t n = 0;
+
+    for (; *text != '\0' && n <= 3; text++) {
+        n = *text == '.' ? 0 : n + 1;
+    }
+    return n > 3;
+}
+
+static void read_digits(struct lease_part *p)
+{
+    static const char digits[] = "0123456789abcdef";
+
+    p->digits = 0;
+    p->n_digits = 0;
+    for (const char *at = p->hardware; *at != '\0' && p->n_digits < CARD_DIGITS; at++) {
+        const char *digit = strchr(digits, *at);
+
+        if (digit != NULL) {
+            p->digits = p->digits << 4 | (uint64_t)(digit - digits);
+            p->n_digits++;
+        }
+    }
+}
+
+/* Notes which octets fit each piece: "8.77.1" wants one that ends in 8, then 77, then one that
+ * begins with 1. */
+static void read_pieces(struct lease_part *p)
+{
+    memset(p->pieces_of, 0, sizeof p->pieces_of);
+    p->n_pieces = 0;
+    for (const char *at = p->text; p->may_be_address && at <= p->text + p->n; p->n_pieces++) {
+        size_t n = strcspn(at, ".");
+        size_t before = at > p->text; /* with the dots around it */
+
+        p->may_be_address = p->n_pieces < OCTETS;
+        for (unsigned octet = 0; octet < sizeof p->pieces_of; octet++) {
+            char text[sizeof ".255."];
+            size_t length = (size_t)snprintf(text, sizeof text, ".%u.", octet);
+
+            if (has(text, length, at - before, before + n + (at[n] == '.'))) {
+                p->pieces_of[octet] |= (uint8_t)(1u << p->n_pieces);
+            }
+            if (before == 0) {
+                p->begins[octet] = strncmp(text + 1, at, n + (at[n] == '.')) == 0;
+            }
+        }
+        at += n + 1;
+    }
+}
+
+static void read_six(struct lease_part *p)
+{
+    struct lease_address whole;
+    size_t n = strcspn(p->text, "/");
+
+    p->six = lease_address_parse(p->text, &whole) ? whole.six : (struct prefix6){ .length = 0 };
+    p->may_be_six = strspn(p->text, "0123456789abcdef:") == n;
+    p->group = p->n_group = 0;
+    for (const char *at = p->text; p->may_be_six && at < p->text + n; at++) {
+        size_t run = strcspn(at, ":/");
+
+        p->may_be_six = run <= GROUP_DIGITS;
+        if (run > 0 && run >= p->n_group) { /* the last is the least common */
+            p->group = (unsigned)strtoul(at, NULL, 16);
+            p->n_group = (unsigned)run;
+        }
+        at += run;
+    }
+}
+
+void lease_part_of(const char *text, struct lease_part *ret)
+{
+    ret->n = strlen(text);
+    for (size_t i = 0; i <= ret->n; i++) {
+        ret->text[i] = ascii_lower(text[i]);
+    }
+    ret->may_be_address = strspn(text, "0123456789.") == ret->n && !has_long_group(text);
+    ret->may_be_hardware = strspn(ret->text, "0123456789abcdef:-. ") == ret->n &&
+                           !(ret->may_be_address && strchr(text, '.') != NULL);
+    ret->has_colons = strpbrk(text, separators) != NULL;
+    write_hardware(ret);
+    read_digits(ret);
+    read_pieces(ret);
+    read_six(ret);
+    if (!ip4_parse(text, &ret->address)) {
+        ret->address = IP4_ANY;
+    }
+    ret->makers = ret->n == 0 ? NULL : makers_with(ret->text);
+}
+
+void lease_part_deinit(struct lease_part *p)
+{
+    free(p->makers);
+    p->makers = NULL;
+}

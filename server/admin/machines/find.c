@@ -1,0 +1,84 @@
+#include "base/own.h"
+#include "proto/dhcp/client_id.h"
+#include "proto/option/text.h"
+#include "server/admin/machines/survey.h"
+
+/* Find - the machine that an address, a card or an identifier names */
+
+struct machine *survey_find_holder(struct survey *s)
+{
+    for (uint32_t i = 0; !ip4_is_any(s->address) && i < s->n_places4; i++) {
+        uint32_t card = s->census->rows[i].card;
+
+        if (card != 0 && ip4_equal(lease_copy_numbers(s->copy, i)->address, s->address)) {
+            return survey_machine(s, card - 1);
+        }
+    }
+    return NULL;
+}
+
+struct machine *survey_find_holder6(struct survey *s, struct prefix6 wanted)
+{
+    const struct lease_numbers *best = NULL;
+    uint32_t best_card = 0;
+
+    for (uint32_t i = s->n_places4; wanted.length != 0 && i < s->census->n_rows; i++) {
+        uint32_t card = s->census->rows[i].card;
+
+        if (card != 0 && prefix6_covers(lease_copy_six(s->copy, i)->prefix, wanted) &&
+            (best == NULL ||
+             instant_before(best->renewed_at, lease_copy_numbers(s->copy, i)->renewed_at))) {
+            best = lease_copy_numbers(s->copy, i);
+            best_card = card;
+        }
+    }
+    return best == NULL ? NULL : survey_machine(s, best_card - 1);
+}
+
+static struct machine *find_client(struct survey *s, struct bytes key)
+{
+    uint32_t hash = census_hash(key);
+    struct lease l;
+
+    for (uint32_t i = 0; i < s->census->n_rows; i++) {
+        const struct census_row *row = &s->census->rows[i];
+
+        if (row->client_hash == hash && row->card != 0 && lease_copy_at(s->copy, i, &l) &&
+            bytes_equal(l.client_key, key)) {
+            return survey_machine(s, row->card - 1);
+        }
+    }
+    for (unsigned i = 0; i < s->refused->n; i++) {
+        const struct refused *r = &s->refused->at[i];
+
+        if (bytes_equal(r->client_key, key)) {
+            return survey_machine(s, census_mark(s->census, survey_card_of(r), key));
+        }
+    }
+    return NULL;
+}
+
+struct machine *survey_find_marked(struct survey *s, const char *hex)
+{
+    static const enum group_mark kinds[] = {
+        GROUP_CARD, GROUP_CLIENT, GROUP_DUID, GROUP_RESERVATION
+    };
+
+    uint8_t octets[CLIENT_ID_MAX];
+    struct writer out = writer_of(octets, sizeof octets);
+    uint32_t mark = 0;
+
+    if (hex[0] == '\0' || !text_parse_hex(hex, &out)) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
+        struct machine *m = groups_find(&s->census->groups, kinds[i], writer_done(&out), &mark)
+                                ? survey_machine(s, mark)
+                                : NULL;
+
+        if (m != NULL && (m->first_ms != 0 || m->known != NULL)) { /* else a stale mark */
+            return m;
+        }
+    }
+    return find_client(s, writer_done(&out));
+}
