@@ -226,7 +226,12 @@ static int make_image(
     int r = open_scratch(node, &s);
 
     if (r == 0) {
-        r = recluster(s, image);
+        r = recluster(s, image, node->identity);
+    }
+    if (r == 0 && node->identity == RECLUSTER_NEW_IDENTITY &&
+        network_map_settings(store_map(s))->server_duid.n > 0) {
+        log_warning(
+            "recovery", "server-duid=kept next=\"the settings name it: take it out of them\"");
     }
     if (r == 0) {
         r = build_image(s, ret_image, ret_n);

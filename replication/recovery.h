@@ -2,6 +2,7 @@
 #define REPLICATION_RECOVERY_H
 
 #include "replication/replica.h"
+#include "storage/state/recluster.h"
 
 /*
  * Recovery - a snapshot from the data folder of a stopped node, and data folders from a snapshot
@@ -15,6 +16,7 @@ struct recovery_node {
     unsigned n_members;
     const struct replica_member *members;
     struct instant wall;
+    enum recluster_identity identity; /* for recovery_restore() */
 };
 
 enum recovery_outcome {

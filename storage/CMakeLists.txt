@@ -95,6 +95,7 @@ add_library(store STATIC
   state/apply_wall.c
   state/digest.c
   state/forecast.c
+  state/forecast6.c
   state/image_read.c
   state/image_write.c
   state/levels.c

@@ -25,6 +25,7 @@ add_custom_command(
   VERBATIM)
 
 add_library(admin STATIC
+  address_key.c
   address_map.c
   activity.c
   admin.c

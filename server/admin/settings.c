@@ -176,9 +176,16 @@ static const char *const fate_names[FORECAST_FATES] = {
 
 static json_t *hit_json(const struct forecast_hit *h)
 {
-    char text[IP4_TEXT_MAX];
-    json_t *hit = json_pack("{s:s}", "address", ip4_format(h->address, text));
+    char text[PREFIX6_TEXT_MAX];
+    json_t *hit = json_pack(
+        "{s:s}",
+        "address",
+        h->prefix.length > 0 ? prefix6_format_short(h->prefix, text)
+                             : ip4_format(h->address, text));
 
+    if (h->to_prefix.length > 0) {
+        (void)json_object_set_new(hit, "to", json_string(prefix6_format_short(h->to_prefix, text)));
+    }
     if (!ip4_is_any(h->to)) {
         (void)json_object_set_new(hit, "to", json_string(ip4_format(h->to, text)));
     }
@@ -219,6 +226,13 @@ static json_t *forecast_json(const struct forecast *f, json_t *misplaced_take, j
             (void)json_object_set_new(examples, fate_names[fate], list_hits(f, fate, hits));
             is_whole = is_whole && f->n[fate] <= FORECAST_HITS_MAX;
         }
+    }
+    if (f->n_rebinding > 0) {
+        char duid[DUID_TEXT_MAX];
+
+        (void)json_object_set_new(told, "rebinds", json_integer((json_int_t)f->n_rebinding));
+        (void)json_object_set_new(
+            told, "lost_duid", json_string(duid_format(duid_bytes(&f->lost_duid), duid)));
     }
     (void)json_object_set_new(told, "examples", examples);
     (void)json_object_set_new(told, "hits", hits);

@@ -56,6 +56,7 @@ add_library(ctl STATIC
   serve.c
   server_file.c
   settings.c
+  settings_address_key.c
   settings_apply.c
   settings_diff.c
   settings_dns.c

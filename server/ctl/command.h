@@ -70,6 +70,7 @@
     X(SIGN_OUT, "sign-out", 0, NULL, "end all sessions and links of this node")                           \
     X(ASK, "ask", 0, "ADDRESS", "ask this resolver, 10.0.0.1 or 10.0.0.1:5353")                           \
     X(STANDBY, "standby", 0, NULL, "a copy that neither votes nor answers")                               \
+    X(NEW_IDENTITY, "new-identity", 0, NULL, "for a copy: draw another server DUID and address key")      \
     X(YES, "yes", 'y', NULL, "ask nothing")                                                               \
     X(HELP, "help", 'h', NULL, "this text")
 
@@ -228,6 +229,7 @@ int ctl_settings_schema(const struct ctl_line *line);
 int ctl_settings_history(const struct ctl_line *line);
 int ctl_settings_export(const struct ctl_line *line);
 int ctl_settings_diff(const struct ctl_line *line);
+int ctl_settings_address_key(const struct ctl_line *line);
 int ctl_settings_rollback(const struct ctl_line *line);
 
 #endif

@@ -298,8 +298,10 @@ const struct ctl_command ctl_commands[] = {
                 "remaining nodes, restore the same FILE on every member of the new cluster, and "
                 "start them. --config names the member's node.yaml, and this the folder, which "
                 "must be missing or empty. Nodes of the old cluster cannot join the new one. If "
-                "you run the command as root, the new files get the same owner as the folder.",
-        .options = BIT(CONFIG) | BIT(JSON),
+                "you run the command as root, the new files get the same owner as the folder.\n\n"
+                "The new cluster keeps the server DUID, so clients of IPv6 go on renewing. For a "
+                "copy that runs beside the original, add --new-identity on every member.",
+        .options = BIT(CONFIG) | BIT(NEW_IDENTITY) | BIT(JSON),
         .run = ctl_snapshot_restore,
     },
     {
@@ -461,6 +463,15 @@ const struct ctl_command ctl_commands[] = {
                 "earlier settings, the command is refused.",
         .options = API | BIT(JSON) | BIT(COMMENT) | BIT(DRY_RUN) | BIT(YES),
         .run = ctl_settings_rollback,
+    },
+    {
+        .name = "settings address-key",
+        .arguments = "[KEY]",
+        .text = "show or replace the secret by which addresses of IPv6 are chosen",
+        .more = "KEY is new for a random one, or 64 hex digits. Leases stay, and clients without "
+                "one get other addresses than before. --json adds the server DUID.",
+        .options = API | BIT(JSON),
+        .run = ctl_settings_address_key,
     },
 #define X(format, files, what, ...)                                      \
     {                                                                    \

@@ -44,6 +44,7 @@ const char *const ctl_examples[] = {
     "settings apply network.yaml --comment 'more room for guests'",
     "settings diff network.yaml",
     "settings rollback 7",
+    "settings address-key new",
     "import kea /etc/kea/kea-dhcp4.conf --output network.yaml",
     "import dhcpd /etc/dhcp/dhcpd.conf --output network.yaml",
     "names check --ask 192.168.1.1",

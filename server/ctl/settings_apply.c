@@ -87,6 +87,13 @@ static void print_forecast(const json_t *forecast, const char *begin)
             "tell\n",
             n_by_class);
     }
+    if (number_of(forecast, "rebinds") > 0) {
+        (void)printf(
+            "the server DUID changes: the clients of %lld leases of IPv6 renew in vain until they "
+            "rebind; to spare them that, add %s to former-duids\n",
+            number_of(forecast, "rebinds"),
+            json_string_value(json_object_get(forecast, "lost_duid")));
+    }
     print_examples(forecast, "moves", "moves to");
     print_examples(forecast, "refused", "is refused");
     print_examples(forecast, "dropped", "is no longer served");
@@ -142,7 +149,7 @@ static int ask_person(const struct client_request *request, const char *file, FI
     }
 
     long long n_hit = number_of(answer.body, "moves") + number_of(answer.body, "refused") +
-                      number_of(answer.body, "dropped");
+                      number_of(answer.body, "dropped") + number_of(answer.body, "rebinds");
     bool is_cut_off = json_array_size(json_object_get(answer.body, "misplaced")) > 0;
 
     if (is_cut_off ||

@@ -311,19 +311,22 @@ static int restore_image(
     if (r != 0) {
         return ctl_fail(CTL_REFUSED, "%s was not made", node->folder);
     }
-    return print_restored(line, node, recluster_id(image));
+    return print_restored(line, node, recluster_id(image, node->identity));
 }
 
 static int restore(const struct ctl_line *line, const struct node_file *file)
 {
     const char *path = line->arguments[0];
     struct replica_member members[MEMBERS_MAX];
-    const struct recovery_node node = node_of(file, members);
+    struct recovery_node node = node_of(file, members);
     struct store_image head = { .applied_index = 0 };
     uint8_t *image = NULL;
     size_t n = 0;
     int exit = read_image(path, &image, &n, &head);
 
+    if (line->values[CTL_OPTION_NEW_IDENTITY] != NULL) {
+        node.identity = RECLUSTER_NEW_IDENTITY;
+    }
     if (exit == CTL_DONE && strcmp(head.cluster, node.cluster) != 0) {
         exit = ctl_fail(
             CTL_REFUSED,

@@ -40,12 +40,14 @@ static int authorize(
     void *data, int action, const char *one, const char *two, const char *database, const char *by)
 {
     (void)data;
-    (void)one;
     (void)database;
     (void)by;
     switch (action) {
+    case SQLITE_READ: /* the role `read` may ask too, so the secret is NULL */
+        return sqlite3_stricmp(one, "identity") == 0 && sqlite3_stricmp(two, "address_key") == 0
+                   ? SQLITE_IGNORE
+                   : SQLITE_OK;
     case SQLITE_SELECT:
-    case SQLITE_READ:
     case SQLITE_RECURSIVE:
         return SQLITE_OK;
     case SQLITE_FUNCTION:

@@ -5,6 +5,7 @@
 #include "storage/db/lease_store.h"
 #include "storage/db/settings_store.h"
 #include "storage/settings/reservation_rules.h"
+#include "storage/state/forecast6.h"
 #include "storage/state/levels.h"
 #include "storage/state/rows.h"
 
@@ -23,24 +24,30 @@ static enum forecast_fate fate_of(
     return r->judge(r->data, &r->ground, l, ret_to);
 }
 
-static int count(const struct reading *r, const struct lease *l)
+int forecast_note(struct forecast *f, enum forecast_fate fate, struct forecast_hit hit)
 {
-    struct forecast *f = r->f;
-    struct ip4 to;
-    enum forecast_fate fate = fate_of(r, l, &to);
-
     if (fate != FORECAST_STAYS && f->hits[fate] == NULL) {
         f->hits[fate] = arena_array(&f->arena, FORECAST_HITS_MAX, sizeof *f->hits[fate]);
     }
     if (f->hits[fate] != NULL && f->n[fate] < FORECAST_HITS_MAX) {
-        f->hits[fate][f->n[fate]] = (struct forecast_hit){
-            .address = l->address,
-            .to = fate == FORECAST_MOVES ? to : IP4_ANY,
-            .hostname = arena_copy(&f->arena, l->hostname),
-        };
+        hit.hostname = arena_copy(&f->arena, hit.hostname);
+        f->hits[fate][f->n[fate]] = hit;
     }
     f->n[fate]++;
     return f->arena.is_exhausted ? ERR_NOMEM : 0;
+}
+
+static int count(const struct reading *r, const struct lease *l)
+{
+    struct ip4 to;
+    enum forecast_fate fate = fate_of(r, l, &to);
+    const struct forecast_hit hit = {
+        .address = l->address,
+        .to = fate == FORECAST_MOVES ? to : IP4_ANY,
+        .hostname = l->hostname,
+    };
+
+    return forecast_note(r->f, fate, hit);
 }
 
 /* Keeps leases of reserved addresses: whether another client can have one depends on them. */
@@ -209,7 +216,7 @@ static int read_all(struct reading *r)
         vacate_reserved(r);
         rv = read_leases(r, judge_lease);
     }
-    return rv;
+    return rv == 0 ? forecast6_count(f, r->db, r->ground.now) : rv;
 }
 
 int forecast_run(

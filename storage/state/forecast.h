@@ -2,6 +2,7 @@
 #define STORAGE_STATE_FORECAST_H
 
 #include "base/arena.h"
+#include "proto/dhcp6/duid.h"
 #include "storage/lease/table.h"
 #include "storage/settings/network.h"
 
@@ -49,10 +50,13 @@ struct forecast {
     uint64_t n[FORECAST_FATES];
 
     struct forecast_hit {
-        struct ip4 address, to; /* FORECAST_MOVES: where to */
+        struct ip4 address, to;           /* FORECAST_MOVES: where to */
+        struct prefix6 prefix, to_prefix; /* instead, in IPv6; else their length is 0 */
         struct bytes hostname;
     } *hits[FORECAST_FATES];
-    struct arena arena; /* of the hits */
+    struct duid lost_duid; /* that clients of IPv6 know, and nobody would answer under; or none */
+    uint64_t n_rebinding;  /* leases whose renewals are in vain for that, until T2 */
+    struct arena arena;    /* of the hits */
 };
 
 enum forecast_outcome {

@@ -40,9 +40,9 @@ int store_image_read(struct bytes image, struct store_image *ret_image)
     return r == IMAGE_END ? 0 : r > 0 ? STORE_IMAGE_MALFORMED : r;
 }
 
-uint64_t recluster_id(struct bytes image)
+uint64_t recluster_id(struct bytes image, enum recluster_identity identity)
 {
-    return hash64(image, 0) | 1;
+    return hash64(image, identity) | 1;
 }
 
 /* Forgets what belongs to the nodes of the old cluster. */
@@ -59,7 +59,7 @@ static void forget_nodes(struct store *s)
     }
 }
 
-int recluster(struct store *s, struct bytes image)
+int recluster(struct store *s, struct bytes image, enum recluster_identity identity)
 {
     static const enum row_table of_nodes[] = { ROWS_NODE,   ROWS_NODE_LEVEL, ROWS_DRAINED,
                                                ROWS_MEMBER, ROWS_REJOIN,     ROWS_ORIGIN };
@@ -72,9 +72,12 @@ int recluster(struct store *s, struct bytes image)
     for (unsigned i = 0; r == 0 && i < ARRAY_LENGTH(of_nodes); i++) {
         r = db_run(s->db, rows_statements(of_nodes[i]).clear);
     }
+    if (r == 0 && identity == RECLUSTER_NEW_IDENTITY) {
+        r = state_put_identity(s, &(struct identity6){ .version = 0 });
+    }
     if (r == 0) {
         forget_nodes(s);
-        state_put_cluster_id(s, recluster_id(image));
+        state_put_cluster_id(s, recluster_id(image, identity));
         r = store_commit(s);
     }
     return r;

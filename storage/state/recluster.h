@@ -28,10 +28,16 @@ struct store_image {
  * the outcome. */
 int store_image_read(struct bytes image, struct store_image *ret_image);
 
-/* Returns the id of the cluster that begins with @image: the same on every node. */
-uint64_t recluster_id(struct bytes image);
+/* What becomes of the server DUID and the address key of IPv6. */
+enum recluster_identity {
+    RECLUSTER_SAME_IDENTITY,
+    RECLUSTER_NEW_IDENTITY, /* they go, and the first leader draws others */
+};
+
+/* Returns the id of the cluster that begins with @image: the same on every node that is made alike. */
+uint64_t recluster_id(struct bytes image, enum recluster_identity identity);
 
 /* Fills an empty store with @image, as a new cluster of the same name. Returns 0 or ERR_*. */
-int recluster(struct store *s, struct bytes image);
+int recluster(struct store *s, struct bytes image, enum recluster_identity identity);
 
 #endif

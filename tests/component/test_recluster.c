@@ -128,9 +128,9 @@ TEST(the_new_cluster_keeps_what_was_promised_and_no_node)
     struct store *to = new_store(folder, "to.db");
     struct store_image head;
 
-    assert_int_equal(recluster(to, whole()), 0);
+    assert_int_equal(recluster(to, whole(), RECLUSTER_SAME_IDENTITY), 0);
     assert_int_equal(store_image_read(whole(), &head), 0);
-    assert_true(store_cluster_id(to) == recluster_id(whole()));
+    assert_true(store_cluster_id(to) == recluster_id(whole(), RECLUSTER_SAME_IDENTITY));
     assert_true(store_cluster_id(to) != head.cluster_id);
     for (unsigned i = 0; i < sizeof same / sizeof same[0]; i++) {
         char *before = strdup(sql_text(file_in(folder, "from.db"), same[i]));
@@ -157,8 +157,8 @@ TEST(every_node_makes_the_same_cluster_of_one_image)
     struct store *one = new_store(folder, "one.db");
     struct store *two = new_store(folder, "two.db");
 
-    assert_int_equal(recluster(one, whole()), 0);
-    assert_int_equal(recluster(two, whole()), 0);
+    assert_int_equal(recluster(one, whole(), RECLUSTER_SAME_IDENTITY), 0);
+    assert_int_equal(recluster(two, whole(), RECLUSTER_SAME_IDENTITY), 0);
     assert_true(digest_equal(store_digest(one), store_digest(two)));
     assert_true(store_cluster_id(one) == store_cluster_id(two));
     one = store_free(one);

@@ -1,0 +1,170 @@
+#include "storage/state/forecast6.h"
+
+#include "base/err.h"
+#include "storage/state/state6.h"
+
+static const struct class_set *classes_of(const struct place6 *p)
+{
+    return p->pool != NULL         ? &p->pool->classes
+           : p->delegation != NULL ? &p->delegation->classes
+                                   : NULL;
+}
+
+static bool has_class(const struct settings *s, const struct class_set *classes, struct bytes name)
+{
+    for (unsigned i = class_set_next(classes, 0); i < CLASSES_MAX;
+         i = class_set_next(classes, i + 1)) {
+        if (bytes_equal(s->classes[i].name, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True when the pool at @after admits every class that the one of @p did before. */
+static bool admits_as_before(const struct forecast *f, struct prefix6 p, const struct place6 *after)
+{
+    const struct place6 before = network6_place_of(f->kept, p);
+    const struct class_set *was = classes_of(&before);
+    const struct class_set *is = classes_of(after);
+
+    if (is == NULL || class_set_is_empty(is)) {
+        return true;
+    }
+    if (was == NULL || class_set_is_empty(was)) {
+        return false;
+    }
+    for (unsigned i = class_set_next(was, 0); i < CLASSES_MAX; i = class_set_next(was, i + 1)) {
+        if (!has_class(
+                network_map_settings(f->map), is, network_map_settings(f->kept)->classes[i].name)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Finds what is reserved for the client of @l in its place. */
+static bool find_reserved(
+    const struct network_map *map,
+    const struct lease6 *l,
+    const struct verdict6 *v,
+    struct prefix6 *ret_to)
+{
+    const struct network *n =
+        v->place.network != NULL ? v->place.network : network_map_by_name(map, l->network);
+    const struct reservation *r = n == NULL ? NULL : judge6_reservation_of(map, n, &l->client);
+
+    if (r != NULL && lease6_kind_of(l->prefix) == LEASE6_PREFIX && r->n_prefixes > 0) {
+        *ret_to = r->prefixes[0];
+        return true;
+    }
+    ret_to->length = IP6_BITS;
+    return r != NULL && v->place.subnet != NULL &&
+           reservation_address6(r, v->place.subnet, &ret_to->address);
+}
+
+/* @g has no row but @l. Settings are not to blame for a block, which stands beside them. */
+static enum forecast_fate fate_of(
+    const struct forecast *f,
+    const struct ground6 *g,
+    const struct lease6 *l,
+    struct prefix6 *ret_to)
+{
+    const struct bind6_command c = { .client = l->client,
+                                     .settings_version = network_map_version(g->map) };
+    const struct network *named = network_map_by_name(g->map, l->network);
+    struct verdict6 v;
+
+    (void)judge6_bind(g, &c, &(struct bind6_item){ .prefix = l->prefix, .iaid = l->iaid }, &v);
+    if (v.is_reserved || v.outcome == OUTCOME_BLOCKED) {
+        return FORECAST_STAYS;
+    }
+    if (v.place.network == NULL && (named == NULL || !named->ipv6.is_on)) {
+        return FORECAST_DROPPED;
+    }
+
+    const bool is_awaited = find_reserved(g->map, l, &v, ret_to);
+
+    if (v.outcome != OUTCOME_DONE) {
+        return is_awaited ? FORECAST_MOVES : FORECAST_REFUSED;
+    }
+    if (v.place.network != NULL && v.place.network->ipv6.on_move == ON_MOVE_KEEP) {
+        return is_awaited || !v.in_pool ? FORECAST_UNTIL_BOOT : FORECAST_STAYS;
+    }
+    return is_awaited                                 ? FORECAST_MOVES
+           : admits_as_before(f, l->prefix, &v.place) ? FORECAST_STAYS
+                                                      : FORECAST_BY_CLASS;
+}
+
+static int count_lease(
+    struct forecast *f, struct lease6_table *alone, const struct lease6 *l, struct instant now)
+{
+    const struct ground6 g = { f->map, alone, now };
+    struct forecast_hit hit = { .prefix = l->prefix, .hostname = l->hostname };
+    struct prefix6 to = { .length = 0 };
+    enum forecast_fate fate = FORECAST_STAYS;
+
+    if (lease6_table_put(alone, l) != 0) {
+        return ERR_NOMEM;
+    }
+    fate = fate_of(f, &g, l, &to);
+    lease6_table_remove(alone, l->prefix);
+    if (fate == FORECAST_MOVES) {
+        hit.to_prefix = to;
+    }
+    return forecast_note(f, fate, hit);
+}
+
+/* True when the DUID under which clients know the cluster is not answered any more. */
+static bool loses_duid(const struct forecast *f, struct bytes drawn)
+{
+    const struct settings *before = network_map_settings(f->kept);
+    const struct settings *after = network_map_settings(f->map);
+    const struct bytes known = before->server_duid.n > 0 ? before->server_duid : drawn;
+
+    for (unsigned i = 0; i < after->n_former_duids; i++) {
+        if (bytes_equal(after->former_duids[i], known)) {
+            return false;
+        }
+    }
+    return !bytes_equal(after->server_duid.n > 0 ? after->server_duid : drawn, known);
+}
+
+static int read_identity(struct forecast *f, struct db *db)
+{
+    struct stored_identity row;
+    int r = db_step(db, STATEMENT_IDENTITY_SELECT);
+
+    if (r != DB_ROW) {
+        return r;
+    }
+    r = rows_read(db, ROWS_IDENTITY, &row) ? 0 : ERR_CORRUPT;
+    if (r == 0 && loses_duid(f, row.server_duid)) {
+        const struct bytes said = network_map_settings(f->kept)->server_duid;
+
+        f->lost_duid = duid_of(said.n > 0 ? said : row.server_duid);
+    }
+    db_reset(db, STATEMENT_IDENTITY_SELECT);
+    return r;
+}
+
+int forecast6_count(struct forecast *f, struct db *db, struct instant now)
+{
+    struct lease6_table *alone = NULL;
+    struct lease6 l;
+    int r = read_identity(f, db);
+
+    r = r == 0 ? lease6_table_new(&alone, 0) : r;
+    while (r == 0 && (r = db_step(db, STATEMENT_LEASE6_SELECT)) == DB_ROW) {
+        r = rows_read(db, ROWS_LEASE6, &l) && lease6_is_sound(&l) ? 0 : ERR_CORRUPT;
+        if (r == 0 && l.state == LEASE_BOUND && lease6_is_held(&l, now)) {
+            f->n_rebinding += f->lost_duid.n > 0;
+            r = count_lease(f, alone, &l, now);
+        }
+        if (r != 0) {
+            db_reset(db, STATEMENT_LEASE6_SELECT);
+        }
+    }
+    (void)lease6_table_free(alone);
+    return r;
+}
