@@ -15,6 +15,7 @@ add_library(exchange STATIC
   exchange/deferred.c
   exchange/exchange.c
   exchange/hearing.c
+  exchange/names.c
   exchange/report.c
   exchange/stand_in.c
   exchange/v4/claims.c

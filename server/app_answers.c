@@ -1,5 +1,5 @@
+#include "base/ip.h"
 #include "server/app_state.h"
-#include "storage/names/row.h"
 
 /* App, answers - tells the DNS server where it listens, and where the other nodes do */
 
@@ -14,11 +14,12 @@ static void add(struct endpoints *list, struct bytes address, uint16_t port)
 static void add_link(const struct app *a, unsigned link, struct endpoints *list)
 {
     const struct link_state *state = udp_link_state(a->udp, link);
-    uint8_t room[4];
 
     for (unsigned i = 0; i < state->n_addresses; i++) {
+        const struct ip address = ip_of4(state->addresses[i]);
+
         if (!app_is_service_address(a, state->addresses[i])) {
-            add(list, name_address_of(state->addresses[i], room), DNS_PORT);
+            add(list, ip_bytes(&address), DNS_PORT);
         }
     }
 }

@@ -100,7 +100,7 @@ add_library(store STATIC
   state/image_write.c
   state/levels.c
   state/load.c
-  state/name_choice.c
+  state/name_choice.c state/name_lease.c
   state/name_state.c
   state/naming.c
   state/node_state.c

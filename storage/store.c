@@ -403,7 +403,7 @@ unsigned store_expired(struct store *s, struct instant now, struct ip4 *out)
         struct instant then = instant_add_ms(now, wall_passed(&s->wall, l.renewed_at));
 
         if (!lease_is_held(&l, then) ||
-            (!instant_before(then, l.expires_at) && name_is_over(s, l.address, now))) {
+            (!instant_before(then, l.expires_at) && name_is_over(s, ip_of4(l.address), now))) {
             out[n++] = l.address;
         }
     }

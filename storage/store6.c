@@ -1,6 +1,6 @@
 #include "storage/store6.h"
 
-#include "storage/state/state.h"
+#include "storage/state/name_lease.h"
 
 const struct lease6_table *store6_leases(const struct store *s)
 {
@@ -46,9 +46,14 @@ unsigned store6_expired(struct store *s, struct instant now, struct prefix6 *out
     unsigned n = 0;
 
     while (n < EXPIRE6_MAX && lease6_table_next_slot(t, &s->six.expire_cursor, end, &l)) {
+        const struct instant then = instant_add_ms(now, wall_passed(&s->wall, l.renewed_at));
+        const bool may_lose_name =
+            lease6_kind_of(l.prefix) == LEASE6_ADDRESS && !instant_before(then, l.expires_at);
+
         if (lease_state_is_remembered(l.state)
                 ? forgets
-                : !lease6_is_held(&l, instant_add_ms(now, wall_passed(&s->wall, l.renewed_at)))) {
+                : !lease6_is_held(&l, then) ||
+                      (may_lose_name && name_is_over(s, ip_of6(l.prefix.address), now))) {
             out[n++] = l.prefix;
         }
     }

@@ -42,15 +42,26 @@ void store_names_watch(struct store *s, struct name_watcher watcher);
 enum { NAME_LOOKS_KEPT = 256 };
 
 struct name_look {
-    struct instant at;  /* of the entry that brought the lease */
-    struct ip4 address; /* of the lease */
-    uint64_t version;   /* this and the label are for TakeName */
+    struct instant at; /* of the entry that brought the lease */
+    struct ip address; /* of the lease */
+    uint64_t version;  /* this and the label are for TakeName */
     struct packed_label label;
     bool
         is_own; /* they are the machine's own: each that is silent loses the name. Else all must be */
     unsigned n_holders;
-    struct ip4 holders[NAME_ADDRESSES_MAX];
+    struct ip4 holders[NAME_ADDRESSES_MAX]; /* each answers for those of IPv6 in its network too */
 };
+
+/* Room for what a TakeName lends. */
+struct name_look_room {
+    struct ip address, silent[NAME_ADDRESSES_MAX];
+    struct bytes texts[NAME_ADDRESSES_MAX];
+    uint8_t label[NAME_LABEL_MAX];
+};
+
+/* Says that the holders of @look have been silent since its `at`. */
+struct take_name_command name_look_command(
+    const struct name_look *look, struct name_look_room *room);
 
 /* Finds the next one that still has a point, from *@cursor = 0 on. False: none is left for now. */
 bool store_next_name_look(const struct store *s, uint64_t *cursor, struct name_look *ret_look);

@@ -1,51 +1,78 @@
 #include "proto/dns/reverse.h"
 
-#include <string.h>
+#include <stdio.h>
 
 #include "base/check.h"
 #include "proto/dns/name.h"
 
-static const uint8_t arpa[] = "\7in-addr\4arpa";
+enum { OCTET = 8, NIBBLE = 4 };
 
-static uint8_t zone_length(struct ip4_prefix subnet)
+static const uint8_t arpa4[] = "\7in-addr\4arpa";
+static const uint8_t arpa6[] = "\3ip6\4arpa";
+
+unsigned dns_reverse_step(struct ip a)
 {
-    return subnet.length <= 8 ? 8 : subnet.length <= 16 ? 16 : 24;
+    return ip_is6(a) ? NIBBLE : OCTET;
 }
 
-unsigned dns_reverse_n_zones(struct ip4_prefix subnet)
+/* Returns how far the part of @a that begins at @bit is from the end of its octet. */
+static unsigned shift_of(struct ip a, unsigned bit)
 {
-    return subnet.length >= 24 ? 1 : 1U << (unsigned)(zone_length(subnet) - subnet.length);
+    return OCTET - dns_reverse_step(a) - bit % OCTET;
 }
 
-struct ip4_prefix dns_reverse_zone(struct ip4_prefix subnet, unsigned i)
+static unsigned part_at(struct ip a, unsigned bit)
 {
-    unsigned shift = 32U - zone_length(subnet);
+    return ((unsigned)a.at[bit / OCTET] >> shift_of(a, bit)) & ((1U << dns_reverse_step(a)) - 1);
+}
+
+static void add_part(struct ip *a, unsigned bit, unsigned part)
+{
+    a->at[bit / OCTET] |= (uint8_t)(part << shift_of(*a, bit));
+}
+
+static unsigned zone_length(struct ip_prefix subnet)
+{
+    unsigned step = dns_reverse_step(subnet.network);
+    unsigned longest = OCTET * (unsigned)subnet.network.n - step;
+    unsigned length = subnet.length == 0 ? step : (subnet.length + step - 1) / step * step;
+
+    return length < longest ? length : longest;
+}
+
+unsigned dns_reverse_n_zones(struct ip_prefix subnet)
+{
+    return subnet.length >= zone_length(subnet) ? 1 : 1U << (zone_length(subnet) - subnet.length);
+}
+
+struct ip_prefix dns_reverse_zone(struct ip_prefix subnet, unsigned i)
+{
+    struct ip_prefix zone = ip_prefix_of(subnet.network, zone_length(subnet));
 
     require(i < dns_reverse_n_zones(subnet));
-    return (struct ip4_prefix){ ip4_of(((subnet.network.value >> shift) + i) << shift),
-                                zone_length(subnet) };
+    add_part(&zone.network, zone.length - dns_reverse_step(zone.network), i);
+    return zone;
 }
 
-char *dns_reverse_format(struct ip4_prefix p, char out[DNS_REVERSE_TEXT_MAX])
+char *dns_reverse_format(struct ip_prefix p, char out[DNS_REVERSE_TEXT_MAX])
 {
-    char turned[IP4_TEXT_MAX];
-    const char *from = ip4_format(ip4_of(__builtin_bswap32(p.network.value)), turned);
+    unsigned step = dns_reverse_step(p.network);
+    bool is6 = ip_is6(p.network);
     size_t n = 0;
 
-    require(p.length >= 8 && p.length % 8 == 0);
-    for (unsigned length = 32; length > p.length; length -= 8) {
-        from += strcspn(from, ".") + 1;
+    require(p.length >= step && p.length % step == 0 && p.length <= OCTET * p.network.n);
+    for (unsigned end = p.length; end > 0; end -= step) {
+        n += (size_t)snprintf(
+            out + n, DNS_REVERSE_TEXT_MAX - n, is6 ? "%x." : "%u.", part_at(p.network, end - step));
     }
-    n = strlen(from);
-    memcpy(out, from, n + 1);
-    memcpy(out + n, ".in-addr.arpa", sizeof ".in-addr.arpa");
+    (void)snprintf(out + n, DNS_REVERSE_TEXT_MAX - n, "%s.arpa", is6 ? "ip6" : "in-addr");
     return out;
 }
 
 /* Reads a number from 0 to 255 in its one spelling, without zeroes before it. */
-static bool read_octet(struct bytes label, uint32_t *ret_octet)
+static bool read_octet(struct bytes label, unsigned *ret_octet)
 {
-    uint32_t value = 0;
+    unsigned value = 0;
 
     if (label.n > 3 || (label.n > 1 && label.at[0] == '0')) {
         return false;
@@ -54,30 +81,43 @@ static bool read_octet(struct bytes label, uint32_t *ret_octet)
         if (label.at[i] < '0' || label.at[i] > '9') {
             return false;
         }
-        value = value * 10 + (uint32_t)(label.at[i] - '0');
+        value = value * 10 + (unsigned)(label.at[i] - '0');
     }
     *ret_octet = value;
     return value <= UINT8_MAX;
 }
 
+static bool read_nibble(struct bytes label, unsigned *ret_nibble)
+{
+    static const char digits[] = "0123456789abcdef";
+    const char *digit = label.n == 1 ? memchr(digits, label.at[0], sizeof digits - 1) : NULL;
+
+    *ret_nibble = digit == NULL ? 0 : (unsigned)(digit - digits);
+    return digit != NULL;
+}
+
 bool dns_reverse_read(struct bytes name, struct dns_reverse *ret_reverse)
 {
-    struct dns_reverse r = { 0 };
+    bool is6 = dns_name_is_in(name, bytes_of(arpa6, sizeof arpa6));
+    struct dns_reverse r = { .prefix.network = is6 ? ip_of6(IP6_ANY) : ip_of4(IP4_ANY) };
+    unsigned step = dns_reverse_step(r.prefix.network);
+    struct bytes labels[DNS_NAME_MAX / 2];
+    unsigned n = 0;
+    unsigned part = 0;
 
-    if (!dns_name_is_in(name, bytes_of(arpa, sizeof arpa))) {
+    if (!is6 && !dns_name_is_in(name, bytes_of(arpa4, sizeof arpa4))) {
         return false;
     }
-    for (; name.n > sizeof arpa; name = dns_name_parent(name)) {
-        uint32_t octet = 0;
-
-        if (!read_octet(dns_name_label(name), &octet)) {
-            r = (struct dns_reverse){ .has_more = true };
-            continue;
-        }
-        r.has_more = r.has_more || r.prefix.length == 32;
-        r.prefix.network.value = r.prefix.network.value >> 8U | octet << 24U;
-        r.prefix.length = r.prefix.length == 32 ? 32 : (uint8_t)(r.prefix.length + 8);
+    for (; name.n > (is6 ? sizeof arpa6 : sizeof arpa4); name = dns_name_parent(name)) {
+        labels[n++] = dns_name_label(name);
     }
+    for (; n > 0 && r.prefix.length < OCTET * r.prefix.network.n &&
+           (is6 ? read_nibble : read_octet)(labels[n - 1], &part);
+         n--) {
+        add_part(&r.prefix.network, r.prefix.length, part);
+        r.prefix.length = (uint8_t)(r.prefix.length + step);
+    }
+    r.has_more = n > 0;
     *ret_reverse = r;
     return true;
 }

@@ -109,11 +109,15 @@ bool dns_names_add(const struct http_request *request, struct http_answer *answe
 
 void api_list_names(const struct http_request *request, struct http_answer *answer)
 {
-    answer_list(request, answer, "SELECT * FROM names ORDER BY zone, name, address_n", "names");
+    answer_list(
+        request,
+        answer,
+        "SELECT * FROM names ORDER BY zone, name, address_n NULLS LAST, address",
+        "names");
 }
 
 struct take_input {
-    struct ip4 address;
+    struct ip address;
     char name[TEXT_HOST_NAME_MAX + 1];
 };
 
@@ -133,7 +137,6 @@ static bool prepare_take(struct call *call, const struct admin_sources *sources)
     const struct take_input *input = call->input;
     const struct names_settings *names =
         network_map_names_of(store_map(sources->store), input->address);
-    uint8_t octets[4];
     uint8_t room[NAME_LABEL_MAX];
 
     if (names == NULL) {
@@ -156,7 +159,7 @@ static bool prepare_take(struct call *call, const struct admin_sources *sources)
     }
     call->command = (struct command){
         .kind = COMMAND_TAKE_NAME,
-        .take_name.address = arena_copy(&call->arena, name_address_of(input->address, octets)),
+        .take_name.address = arena_copy(&call->arena, ip_bytes(&input->address)),
         .take_name.label = arena_copy(&call->arena, label),
     };
     return true;
@@ -179,10 +182,11 @@ static void explain_take(struct call *call, const struct admin_sources *sources)
 void api_take_name(const struct http_request *request, struct http_answer *answer)
 {
     static const struct call_task task = { prepare_take, explain_take };
-    struct take_input input = { .address = IP4_ANY };
+    struct take_input input = { .address = IP_NONE };
 
-    if (!ip4_parse(rows_text_of(request->object, "address"), &input.address)) {
-        http_problem(answer, MHD_HTTP_BAD_REQUEST, "address: expected an IPv4 address", NULL);
+    if (!ip_parse(rows_text_of(request->object, "address"), &input.address)) {
+        http_problem(
+            answer, MHD_HTTP_BAD_REQUEST, "address: expected an IPv4 or IPv6 address", NULL);
         return;
     }
     if (strlen(request->captures[0]) >= sizeof input.name) {

@@ -17,7 +17,7 @@ static void look_at_listen(
             continue;
         }
 
-        struct ip4 address = name_address_ip4(names->listen[i].address);
+        struct ip4 address = ip_as4(ip_of_bytes(names->listen[i].address));
         struct address_text text = address_text_of(address);
 
         status->dns_port = names->listen[i].port;

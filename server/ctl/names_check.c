@@ -3,6 +3,7 @@
 
 #include "base/monotonic.h"
 #include "base/own.h"
+#include "proto/option/text.h"
 #include "server/config/values.h"
 #include "server/ctl/json_out.h"
 #include "server/ctl/names.h"
@@ -52,14 +53,12 @@ bool ctl_read_dns_server(const char *text, struct update_server *ret_server)
 {
     struct ip4 address;
     uint16_t port = DNS_PORT;
-    uint8_t room[4];
 
     if (text == NULL ||
         !(ip4_parse(text, &address) || values_parse_endpoint(text, &address, &port))) {
         return false;
     }
-    *ret_server =
-        update_server_of(&(struct names_endpoint){ name_address_of(address, room), port });
+    *ret_server = (struct update_server){ .address = ip_of4(address), .port = port };
     return true;
 }
 
@@ -97,8 +96,9 @@ static void note(struct check *c, const struct question *q)
     const struct update_answer *a = &q->errand.answer;
     bool is_ptr = m->form == UPDATE_ASK_PTR;
     char name[UPDATE_TEXT_MAX];
-    char address[IP4_TEXT_MAX];
+    char address[IP_TEXT_MAX];
     char server[UPDATE_SERVER_TEXT_MAX];
+    const char *type = ip_is6(m->addresses[0]) ? "AAAA" : "A";
     const char *found = a->word == UPDATE_NOERROR ? "nothing" : update_word_text(a->word);
 
     (void)json_array_append_new(
@@ -108,9 +108,9 @@ static void note(struct check *c, const struct question *q)
             columns[0],
             update_name_format(is_ptr ? &m->target : &m->name, name),
             columns[1],
-            ip4_format(name_address_ip4(bytes_of(m->addresses[0].at, m->addresses[0].n)), address),
+            ip_format(m->addresses[0], address),
             columns[2],
-            is_ptr ? "PTR" : "A",
+            is_ptr ? "PTR" : type,
             columns[3],
             update_server_format(&q->errand.server, server),
             columns[4],
@@ -174,18 +174,27 @@ static void ask_for(
     errand_begin(&q->errand, &way->servers[0], &q->message, NULL, now());
 }
 
-/* Asks for the name of an address, and for its PTR record. Returns the exit code. */
-static int check_name(struct check *c, const char *name, struct ip4 address)
+static const struct names_settings *names_of(const struct settings *s, struct ip address)
 {
-    const struct settings *settings = &c->settings->value;
-    const struct network *network = NULL;
-    const struct names_settings *names = ctl_subnet_of(settings, address, &network) == NULL
-                                             ? NULL
-                                             : settings_names(settings, network);
+    const struct ip_prefix alone = ip_prefix_of(address, 8U * address.n);
+
+    for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
+        for (unsigned i = 0; i < names_n_subnets(n); i++) {
+            if (ip_prefix_overlaps(names_subnet(n, i), alone)) {
+                return settings_names(s, n);
+            }
+        }
+    }
+    return NULL;
+}
+
+/* Asks for the name of an address, and for its PTR record. Returns the exit code. */
+static int check_name(struct check *c, const char *name, struct ip address)
+{
+    const struct names_settings *names = names_of(&c->settings->value, address);
     struct update_message m = { .form = UPDATE_ASK_ADDRESS, .n_addresses = 1 };
     struct update_target t;
     bool is_answered = !update_target_of(names, &t);
-    uint8_t room[4];
 
     if (names == NULL || !dns_name_make(bytes_of_text(name), (struct bytes){ 0 }, &m.name)) {
         return CTL_DONE; /* the settings have changed meanwhile */
@@ -200,14 +209,23 @@ static int check_name(struct check *c, const char *name, struct ip4 address)
         t.reverse = t.forward;
     }
     c->n_names++;
-    m.addresses[0] = update_address_of(name_address_of(address, room));
+    m.addresses[0] = address;
     ask_for(c, &m, &t.forward, is_answered);
     m.form = UPDATE_ASK_PTR;
     m.target = m.name;
-    if (!names->without_reverse && update_reverse_name(&m.addresses[0], 32, &m.name)) {
+    if (!names->without_reverse) {
+        update_reverse_name(address, &m.name);
         ask_for(c, &m, &t.reverse, is_answered);
     }
     return CTL_DONE;
+}
+
+static struct ip address_of(const char *hex)
+{
+    uint8_t octets[IP6_SIZE];
+    struct writer w = writer_of(octets, sizeof octets);
+
+    return text_parse_hex(hex, &w) ? ip_of_bytes(writer_done(&w)) : IP_NONE;
 }
 
 /* Checks the names after the version *@after, which is 0 at the end. Returns the exit code. */
@@ -221,7 +239,7 @@ static int check_page(struct check *c, json_int_t *after)
         body,
         sizeof body,
         "{\"limit\": %d, \"sql\": \"SELECT version, printf('%%s.%%s', label, zone), hex(address) "
-        "FROM dns_record WHERE version > %lld AND state = %d AND length(address) = 4 "
+        "FROM dns_record WHERE version > %lld AND state = %d "
         "ORDER BY version LIMIT %d\"}",
         PAGE_ROWS,
         (long long)*after,
@@ -242,7 +260,7 @@ static int check_page(struct check *c, json_int_t *after)
     for (size_t i = 0; exit == CTL_DONE && c->n_silences < SILENCES_MAX &&
                        json_unpack(json_array_get(rows, i), "[Iss]", after, &name, &hex) == 0;
          i++) {
-        exit = check_name(c, name, (struct ip4){ (uint32_t)strtoul(hex, NULL, 16) });
+        exit = check_name(c, name, address_of(hex));
     }
     client_answer_deinit(&answer);
     return exit;

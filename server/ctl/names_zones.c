@@ -33,14 +33,14 @@ static bool add_network(
         return false;
     }
     memcpy(zone->name, names->zone.at, names->zone.n);
-    for (unsigned i = 0; i < n->n_subnets && !names->without_reverse; i++) {
-        for (unsigned k = 0; k < dns_reverse_n_zones(n->subnets[i].prefix); k++) {
+    for (unsigned i = 0; i < names_n_subnets(n) && !names->without_reverse; i++) {
+        for (unsigned k = 0; k < dns_reverse_n_zones(names_subnet(n, i)); k++) {
             zone = add(z, names);
             if (zone == NULL) {
                 return false;
             }
             zone->is_reverse = true;
-            (void)dns_reverse_format(dns_reverse_zone(n->subnets[i].prefix, k), zone->name);
+            (void)dns_reverse_format(dns_reverse_zone(names_subnet(n, i), k), zone->name);
         }
     }
     return true;

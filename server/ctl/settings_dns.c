@@ -51,7 +51,7 @@ static void tell_of_server(
     const struct names_settings *n, const struct names_endpoint *server, const json_t *status)
 {
     json_int_t node = server->address.n == sizeof(uint32_t)
-                          ? node_at(status, name_address_ip4(server->address))
+                          ? node_at(status, ip_as4(ip_of_bytes(server->address)))
                           : 0;
 
     if (node != 0) {

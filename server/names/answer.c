@@ -43,7 +43,7 @@ static bool find_place(const struct zones *zones, struct bytes name, struct plac
     } else if (dns_reverse_read(name, &p.reverse)) {
         p.is_reverse = true;
         p.zone = zones_find_reverse(zones, p.reverse.prefix, &length);
-        p.apex = dns_name_tail(name, 2 + length / 8U);
+        p.apex = dns_name_tail(name, 2 + length / dns_reverse_step(p.reverse.prefix.network));
     }
     *ret_place = p;
     return p.zone != NULL && p.zone->is_answered;
@@ -107,7 +107,7 @@ static enum lookup look_at_reverse(struct search *s)
     if (r->has_more) {
         return NO_NAME;
     }
-    if (r->prefix.length < 32) {
+    if (r->prefix.length < 8 * r->prefix.network.n) {
         return NO_DATA; /* NXDOMAIN would deny all addresses below it (RFC 8020) */
     }
     if (!s->rows->name(s->rows->data, r->prefix.network, &name, &ttl)) {
@@ -129,15 +129,6 @@ static bool add_address(struct search *s, struct bytes address, uint32_t ttl)
         dns_reply_add_data(&s->reply, head_of(s, type, ttl), address);
     }
     return type == s->type;
-}
-
-static bool add_ip4(struct search *s, struct ip4 address, uint32_t ttl)
-{
-    uint8_t octets[4];
-    struct writer w = writer_of(octets, sizeof octets);
-
-    writer_u32(&w, address.value);
-    return add_address(s, writer_done(&w), ttl);
 }
 
 static enum lookup look_at_record(struct search *s, const struct zone_entry *e)
@@ -163,7 +154,11 @@ static enum lookup look_at_server(struct search *s, struct bytes label)
     if (i >= s->rows->n_servers) {
         return NO_NAME;
     }
-    return !ip4_is_any(s->rows->servers[i]) && add_ip4(s, s->rows->servers[i], s->place.zone->ttl)
+
+    const struct ip address = ip_of4(s->rows->servers[i]);
+
+    return !ip4_is_any(s->rows->servers[i]) &&
+                   add_address(s, ip_bytes(&address), s->place.zone->ttl)
                ? FOUND
                : NO_DATA;
 }
@@ -176,7 +171,7 @@ static enum lookup look_at_machine(struct search *s)
 
     s->rows->addresses(s->rows->data, s->place.zone, label, &found);
     for (unsigned i = 0; i < found.n; i++) {
-        lookup = add_ip4(s, found.at[i], found.ttl) ? FOUND : lookup;
+        lookup = add_address(s, ip_bytes(&found.at[i]), found.ttl) ? FOUND : lookup;
     }
     return found.n > 0 ? lookup : look_at_server(s, label);
 }

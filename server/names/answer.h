@@ -14,7 +14,7 @@ enum {
 struct answer_addresses {
     unsigned n;
     uint32_t ttl;
-    struct ip4 at[ANSWER_ADDRESSES_MAX];
+    struct ip at[ANSWER_ADDRESSES_MAX];
 };
 
 /* What a node knows beside the settings. */
@@ -24,7 +24,7 @@ struct answer_rows {
     void (*addresses)(
         void *data, const struct zone *zone, struct bytes label, struct answer_addresses *out);
     /* Finds the name that the PTR record of @address has. */
-    bool (*name)(void *data, struct ip4 address, struct dns_name *ret_name, uint32_t *ret_ttl);
+    bool (*name)(void *data, struct ip address, struct dns_name *ret_name, uint32_t *ret_ttl);
     uint32_t serial;
     unsigned n_servers;              /* ns1, ns2, ...: the members, one at least */
     struct ip4 servers[MEMBERS_MAX]; /* IP4_ANY: not known */

@@ -56,7 +56,7 @@ struct answers {
 static const struct names_settings *settings_of(const struct answers *a, const struct name_row *row)
 {
     const struct names_settings *n =
-        network_map_names_of(store_map(a->config.store), name_address_ip4(row->address));
+        network_map_names_of(store_map(a->config.store), ip_of_bytes(row->address));
     bool is_ours = n != NULL && n->n_servers == 0 && bytes_equal(n->zone, row->zone);
 
     return is_ours && store_name_lasts(a->config.store, row, a->now) ? n : NULL;
@@ -76,20 +76,19 @@ static void find_addresses(
             uint32_t ttl = names_ttl(names, rows[i].lease).value;
 
             out->ttl = out->n == 0 || ttl < out->ttl ? ttl : out->ttl;
-            out->at[out->n++] = name_address_ip4(rows[i].address);
+            out->at[out->n++] = ip_of_bytes(rows[i].address);
         }
     }
 }
 
-static bool find_name(void *data, struct ip4 address, struct dns_name *ret_name, uint32_t *ret_ttl)
+static bool find_name(void *data, struct ip address, struct dns_name *ret_name, uint32_t *ret_ttl)
 {
     const struct answers *a = data;
     const struct names_settings *names = NULL;
     struct dns_name zone;
     struct name_row row;
-    uint8_t room[4];
 
-    if (name_table_of_address(store_names(a->config.store), name_address_of(address, room), &row)) {
+    if (name_table_of_address(store_names(a->config.store), ip_bytes(&address), &row)) {
         names = settings_of(a, &row);
     }
     if (names == NULL || !zones_have_reverse(names)) {

@@ -5,8 +5,11 @@
 
 #include "base/check.h"
 #include "base/hash.h"
+#include "base/ip.h"
 #include "base/own.h"
 #include "base/reader.h"
+#include "proto/dhcp6/option.h"
+#include "storage/settings/names.h"
 
 enum {
     SECOND_US = 1000000,
@@ -38,54 +41,80 @@ struct bytes asker_ip4(const struct asker *a)
 
 struct asker_map {
     unsigned n_subnets, n_resolvers;
-    struct ip4_range at[]; /* the subnets, then the resolvers; each sorted */
+    struct prefix6
+        at[]; /* the subnets, then the resolvers; each sorted, and mapped as askers are */
 };
 
-/* Orders ranges; those that overlap are equal. */
+/* Orders prefixes; those that overlap are equal. */
 static int compare(const void *a, const void *b)
 {
-    const struct ip4_range *x = a;
-    const struct ip4_range *y = b;
+    const struct prefix6 *x = a;
+    const struct prefix6 *y = b;
 
-    return (x->first.value > y->last.value) - (x->last.value < y->first.value);
+    return prefix6_overlaps(*x, *y) ? 0 : prefix6_compare(*x, *y);
 }
 
-/* Adds the DNS servers of @options to @n others at @at, which may be NULL. Returns the sum. */
-static unsigned add_resolvers(struct ip4_range *at, unsigned n, struct option_list options)
+static struct prefix6 prefix_of(struct bytes address, unsigned length)
 {
+    struct ip6 a;
+
+    memcpy(a.octets, asker_of(address).at, sizeof a.octets);
+    return prefix6_of(a, length + 8 * (unsigned)(sizeof a.octets - address.n));
+}
+
+/* The DNS servers that options name. */
+struct resolvers {
+    struct prefix6 *at; /* NULL: they are only counted */
+    unsigned n;
+};
+
+static void add_resolvers(struct resolvers *list, struct option_list options, bool is_ipv6)
+{
+    const unsigned code = is_ipv6 ? OPTION6_DNS_SERVERS : OPTION_DOMAIN_NAME_SERVERS;
+    const unsigned size = is_ipv6 ? IP6_SIZE : 4;
+
     for (unsigned i = 0; i < options.n; i++) {
         struct reader r = reader_of(options.at[i].value);
 
-        for (; options.at[i].code == OPTION_DOMAIN_NAME_SERVERS && r.rest.n >= 4; n++) {
-            struct ip4 address = ip4_of(reader_u32(&r));
+        for (; options.at[i].code == code && r.rest.n >= size; list->n++) {
+            const struct prefix6 address = prefix_of(reader_take(&r, size), 8 * size);
 
-            if (at != NULL) {
-                at[n] = (struct ip4_range){ address, address };
+            if (list->at != NULL) {
+                list->at[list->n] = address;
             }
         }
     }
-    return n;
 }
 
-static unsigned list_resolvers(struct ip4_range *at, const struct settings *s)
+static void add_network(struct resolvers *list, const struct network *n)
 {
-    unsigned n = add_resolvers(at, 0, s->options);
-
-    for (unsigned i = 0; i < s->n_classes; i++) {
-        n = add_resolvers(at, n, s->classes[i].options);
-    }
-    for (unsigned i = 0; i < s->n_networks; i++) {
-        n = add_resolvers(at, n, s->networks[i].options);
-        for (unsigned k = 0; k < s->networks[i].n_subnets; k++) {
-            const struct subnet *subnet = &s->networks[i].subnets[k];
-
-            n = add_resolvers(at, n, subnet->options);
-            for (unsigned p = 0; p < subnet->n_pools; p++) {
-                n = add_resolvers(at, n, subnet->pools[p].options);
-            }
+    add_resolvers(list, n->options, false);
+    add_resolvers(list, n->ipv6.options, true);
+    for (unsigned i = 0; i < n->n_subnets; i++) {
+        add_resolvers(list, n->subnets[i].options, false);
+        for (unsigned k = 0; k < n->subnets[i].n_pools; k++) {
+            add_resolvers(list, n->subnets[i].pools[k].options, false);
         }
     }
-    return n;
+    for (unsigned i = 0; i < n->ipv6.n_subnets; i++) {
+        add_resolvers(list, n->ipv6.subnets[i].options, true);
+    }
+}
+
+static unsigned list_resolvers(struct prefix6 *at, const struct settings *s)
+{
+    struct resolvers list = { at, 0 };
+
+    add_resolvers(&list, s->options, false);
+    add_resolvers(&list, s->options6, true);
+    for (unsigned i = 0; i < s->n_classes; i++) {
+        add_resolvers(&list, s->classes[i].options, false);
+        add_resolvers(&list, s->classes[i].options6, true);
+    }
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        add_network(&list, &s->networks[i]);
+    }
+    return list.n;
 }
 
 struct asker_map *asker_map_new(const struct settings *s)
@@ -94,17 +123,17 @@ struct asker_map *asker_map_new(const struct settings *s)
     struct asker_map *m = NULL;
 
     for (unsigned i = 0; i < s->n_networks; i++) {
-        n += s->networks[i].n_subnets;
+        n += names_n_subnets(&s->networks[i]);
     }
     m = calloc(1, sizeof *m + n * sizeof *m->at);
     if (m == NULL) {
         return NULL;
     }
     for (unsigned i = 0; i < s->n_networks; i++) {
-        for (unsigned k = 0; k < s->networks[i].n_subnets; k++) {
-            struct ip4_prefix p = s->networks[i].subnets[k].prefix;
+        for (unsigned k = 0; k < names_n_subnets(&s->networks[i]); k++) {
+            const struct ip_prefix p = names_subnet(&s->networks[i], k);
 
-            m->at[m->n_subnets++] = (struct ip4_range){ p.network, ip4_prefix_last(p) };
+            m->at[m->n_subnets++] = prefix_of(ip_bytes(&p.network), p.length);
         }
     }
     m->n_resolvers = list_resolvers(m->at + m->n_subnets, s);
@@ -113,40 +142,27 @@ struct asker_map *asker_map_new(const struct settings *s)
     return m;
 }
 
-static bool has(const struct ip4_range *at, unsigned n, struct ip4 address)
+static bool has(const struct prefix6 *at, unsigned n, struct prefix6 address)
 {
-    const struct ip4_range key = { address, address };
-
-    return bsearch(&key, at, n, sizeof key, compare) != NULL;
+    return bsearch(&address, at, n, sizeof address, compare) != NULL;
 }
 
-static enum asker_kind find_ip6(const struct asker *a)
-{
-    static const struct asker loopback = { { [15] = 1 } };
-    bool is_unique_local = (a->at[0] & 0xfeU) == 0xfc;
-    bool is_link_local = a->at[0] == 0xfe && (a->at[1] & 0xc0U) == 0x80;
-
-    if (memcmp(a, &loopback, sizeof *a) == 0) {
-        return ASKER_RESOLVER;
-    }
-    return is_unique_local || is_link_local ? ASKER_OWN : ASKER_STRANGER;
-}
+#define MAPPED(a, b, length) { { { [10] = 0xff, 0xff, a, b } }, 96 + (length) }
 
 enum asker_kind asker_map_find(const struct asker_map *m, const struct asker *a)
 {
-    static const struct ip4_range private[] = {
-        { { 0x0a000000 }, { 0x0affffff } }, /* 10/8 */
-        { { 0xa9fe0000 }, { 0xa9feffff } }, /* 169.254/16 */
-        { { 0xac100000 }, { 0xac1fffff } }, /* 172.16/12 */
-        { { 0xc0a80000 }, { 0xc0a8ffff } }, /* 192.168/16 */
+    static const struct prefix6 loopback[] = {
+        { { { [15] = 1 } }, 128 },
+        MAPPED(127, 0, 8)
     };
-    struct reader r = reader_of(asker_ip4(a));
-    struct ip4 address = ip4_of(reader_u32(&r));
+    static const struct prefix6 private[] = {
+        MAPPED(10, 0, 8),     MAPPED(169, 254, 16), MAPPED(172, 16, 12),
+        MAPPED(192, 168, 16), { { { 0xfc } },       7  },
+           { { { 0xfe, 0x80 } }, 10 },
+    };
+    const struct prefix6 address = prefix_of(bytes_of(a->at, sizeof a->at), IP6_BITS);
 
-    if (r.overrun) {
-        return find_ip6(a);
-    }
-    if (address.value >> 24U == 127) {
+    if (has(loopback, ARRAY_LENGTH(loopback), address)) {
         return ASKER_RESOLVER;
     }
     if (!has(private, ARRAY_LENGTH(private), address) && !has(m->at, m->n_subnets, address)) {

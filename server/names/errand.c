@@ -47,7 +47,7 @@ void errand_end(struct errand *e, enum update_word word)
 
 static bool open_socket(struct errand *e, int type)
 {
-    const struct update_address *a = &e->server.address;
+    const struct ip *a = &e->server.address;
     struct sockaddr_in v4 = { .sin_family = AF_INET, .sin_port = htons(e->server.port) };
     struct sockaddr_in6 v6 = { .sin6_family = AF_INET6, .sin6_port = v4.sin_port };
     bool is_v4 = a->n == sizeof v4.sin_addr;

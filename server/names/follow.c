@@ -60,24 +60,14 @@ static void on_result(struct proposal *p, const struct result *result)
 static bool propose(struct search *s)
 {
     const struct follow_port *port = &s->all->port;
-    uint8_t label[NAME_LABEL_MAX];
-    uint8_t octets[1 + NAME_ADDRESSES_MAX][4];
-    struct bytes silent[NAME_ADDRESSES_MAX];
-    const struct command c = {
-        .kind = COMMAND_TAKE_NAME,
-        .take_name = {
-            .address = name_address_of(s->look.address, octets[0]),
-            .label = label_unpack(&s->look.label, label),
-            .version = s->look.version,
-            .n_silent = s->n_silent,
-            .silent = silent,
-            .looked_at = s->began,
-        },
-    };
+    struct name_look silent = s->look;
+    struct name_look_room room;
+    struct command c = { .kind = COMMAND_TAKE_NAME };
 
-    for (unsigned i = 0; i < s->n_silent; i++) {
-        silent[i] = name_address_of(s->silent[i], octets[1 + i]);
-    }
+    silent.at = s->began;
+    silent.n_holders = s->n_silent;
+    memcpy(silent.holders, s->silent, sizeof s->silent);
+    c.take_name = name_look_command(&silent, &room);
     s->proposal = (struct proposal){ .done = on_result, .data = s };
     return port->propose(port->data, &s->proposal, &c, PROPOSE_MS) == 0;
 }

@@ -108,8 +108,8 @@ static bool is_in_settings(const struct notice *notice, const struct settings *s
         const struct names_settings *names = settings_names(settings, network);
         bool has_zone = names != NULL && bytes_equal(names->zone, bytes_of_text(notice->subject));
 
-        for (unsigned k = 0; k < network->n_subnets && is_of_addresses; k++) {
-            has_zone |= ip4_prefix_overlaps(network->subnets[k].prefix, reverse.prefix);
+        for (unsigned k = 0; k < names_n_subnets(network) && is_of_addresses; k++) {
+            has_zone |= ip_prefix_overlaps(names_subnet(network, k), reverse.prefix);
         }
         if (has_zone && update_target_of(names, &t) &&
             is_of_way(notice, is_of_addresses ? &t.reverse : &t.forward)) {

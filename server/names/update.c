@@ -102,7 +102,7 @@ static void put(struct update_packet *p, struct role role, ldns_rr_type type, st
 
 static struct bytes address_of(const struct update_message *m, unsigned i)
 {
-    return bytes_of(m->addresses[i].at, m->addresses[i].n);
+    return ip_bytes(&m->addresses[i]);
 }
 
 static ldns_rr_type family_of(const struct update_message *m)

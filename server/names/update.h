@@ -39,18 +39,13 @@ enum {
     UPDATE_TEXT_MAX = 256,
 };
 
-struct update_address {
-    uint8_t n; /* 4 or 16 */
-    uint8_t at[NAME_ADDRESS_MAX];
-};
-
 struct update_message {
     enum update_form form;
     struct dns_name zone;   /* of an update */
     struct dns_name name;   /* whose records are meant */
     struct dns_name target; /* of a PTR record */
     unsigned n_addresses;   /* of one family; the first is the one that the message is about */
-    struct update_address addresses[NAME_ADDRESSES_MAX];
+    struct ip addresses[NAME_ADDRESSES_MAX];
     uint8_t dhcid[DHCID_SIZE];
     char mark[UPDATE_MARK_SIZE]; /* goes with an adoption; may be empty */
     uint32_t ttl;

@@ -1,28 +1,18 @@
 #include "server/names/update_target.h"
 
-#include <arpa/inet.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "base/log.h"
 #include "proto/dns/reverse.h"
 
 enum { DNS_PORT = 53 };
 
-struct update_address update_address_of(struct bytes address)
-{
-    struct update_address a = { .n = (uint8_t)bytes_slice(address, 0, sizeof a.at).n };
-
-    if (a.n > 0) {
-        memcpy(a.at, address.at, a.n);
-    }
-    return a;
-}
-
 struct update_server update_server_of(const struct names_endpoint *endpoint)
 {
     return (struct update_server){
-        .address = update_address_of(endpoint->address),
+        .address = ip_of_bytes(endpoint->address),
         .port = endpoint->port,
     };
 }
@@ -65,10 +55,10 @@ bool update_target_of(const struct names_settings *names, struct update_target *
 
 char *update_server_format(const struct update_server *s, char out[UPDATE_SERVER_TEXT_MAX])
 {
-    char address[INET6_ADDRSTRLEN] = "";
-    bool is_v4 = s->address.n == 4;
+    char address[IP_TEXT_MAX];
+    bool is_v4 = !ip_is6(s->address);
 
-    (void)inet_ntop(is_v4 ? AF_INET : AF_INET6, s->address.at, address, sizeof address);
+    (void)ip_format(s->address, address);
     if (s->port == DNS_PORT) {
         (void)snprintf(out, UPDATE_SERVER_TEXT_MAX, "%s", address);
     } else {
@@ -77,14 +67,22 @@ char *update_server_format(const struct update_server *s, char out[UPDATE_SERVER
     return out;
 }
 
-bool update_reverse_name(const struct update_address *a, uint8_t bits, struct dns_name *ret_name)
+static void make_reverse(struct ip a, unsigned length, struct dns_name *ret_name)
 {
     char text[DNS_REVERSE_TEXT_MAX];
-    const struct ip4_prefix prefix = { name_address_ip4(bytes_of(a->at, a->n)), bits };
 
-    return a->n == 4 &&
-           dns_name_make(
-               bytes_of_text(dns_reverse_format(prefix, text)), (struct bytes){ 0 }, ret_name);
+    (void)dns_reverse_format(ip_prefix_of(a, length), text);
+    ensure(dns_name_make(bytes_of_text(text), (struct bytes){ 0 }, ret_name));
+}
+
+void update_reverse_name(struct ip a, struct dns_name *ret_name)
+{
+    make_reverse(a, 8U * a.n, ret_name);
+}
+
+void update_reverse_zone(struct ip a, struct dns_name *ret_name)
+{
+    make_reverse(a, ip_is6(a) ? 64 : 24, ret_name);
 }
 
 char *update_name_format(const struct dns_name *name, char out[UPDATE_TEXT_MAX])

@@ -13,7 +13,7 @@
 enum { UPDATE_SERVER_TEXT_MAX = 56 };
 
 struct update_server {
-    struct update_address address;
+    struct ip address;
     uint8_t unused;
     uint16_t port;
 };
@@ -35,14 +35,14 @@ struct update_target {
 /* False: these `names`, which may be NULL, have no server. */
 bool update_target_of(const struct names_settings *names, struct update_target *ret_target);
 
-struct update_address update_address_of(struct bytes address);
 struct update_server update_server_of(const struct names_endpoint *endpoint);
 
 /* Writes "192.168.1.53", with a port only if that is not 53. Returns @out. */
 char *update_server_format(const struct update_server *s, char out[UPDATE_SERVER_TEXT_MAX]);
 
-/* Makes the name below in-addr.arpa of the first @bits of @a. False: it has none. */
-bool update_reverse_name(const struct update_address *a, uint8_t bits, struct dns_name *ret_name);
+/* Make the name of the PTR record of @a, and the one at which the search for its zone begins. */
+void update_reverse_name(struct ip a, struct dns_name *ret_name);
+void update_reverse_zone(struct ip a, struct dns_name *ret_name);
 
 /* Writes @name without its last dot, as one word of a log. Returns @out. */
 char *update_name_format(const struct dns_name *name, char out[UPDATE_TEXT_MAX]);

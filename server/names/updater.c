@@ -7,7 +7,6 @@
 enum {
     ROUND_MS = 3600000, /* in which every name is compared with DNS */
     COMPARE_MS = 200,   /* at least, for the three questions about one */
-    REVERSE_BITS = 24,
 };
 
 int updater_new(struct updater **ret_updater, const struct updater_port *port, uint64_t seed)
@@ -245,8 +244,10 @@ int updater_put(struct updater *u, const struct update_row *row)
     }
 
     const struct update_target *t = row->target;
-    bool has_ptr =
-        t->reverse.n_servers > 0 && update_reverse_name(&row->address, REVERSE_BITS, &name);
+    bool has_ptr = t->reverse.n_servers > 0;
+
+    update_reverse_zone(row->address, &name);
+
     struct update_zone *forward = zone_get(u, &t->zone, &t->forward, false);
     struct update_zone *reverse = has_ptr ? zone_get(u, &name, &t->reverse, true) : NULL;
 

@@ -25,7 +25,7 @@ struct update_row {
     bool is_gone;   /* then nothing but the version counts */
     bool is_wanted; /* else it is to be removed */
     enum name_dns dns;
-    struct update_address address;
+    struct ip address;
     uint8_t n_label, label[DNS_LABEL_MAX];
     bool has_twin;
     uint8_t dhcids[2][DHCID_SIZE]; /* dhcid_of(), dhcid_twin() */

@@ -24,7 +24,7 @@ static uint32_t name_tag(const struct updater *u, const struct update_row *row)
 
 static uint32_t address_tag(const struct updater *u, const struct update_row *row)
 {
-    return (uint32_t)hash64(bytes_of(row->address.at, row->address.n), u->seed);
+    return (uint32_t)hash64(ip_bytes(&row->address), u->seed);
 }
 
 struct update_entry *entry_find(const struct updater *u, uint64_t version)
@@ -136,8 +136,7 @@ struct update_entry *entry_next_of_address(
     while ((number = row_index_next(&u->by_address, address_tag(u, &e->row), cursor)) != 0) {
         struct update_entry *other = u->entries[number];
 
-        if (other != e &&
-            memcmp(&other->row.address, &e->row.address, sizeof e->row.address) == 0) {
+        if (other != e && ip_equal(other->row.address, e->row.address)) {
             return other;
         }
     }

@@ -134,8 +134,7 @@ bool step_is_needless(const struct updater *u, const struct update_entry *e)
     }
     for (uint32_t cursor = 0;
          !e->row.is_wanted && (other = entry_next_of_name(u, e, &cursor)) != NULL;) {
-        if (is_wanted(other) &&
-            memcmp(&other->row.address, &e->row.address, sizeof e->row.address) == 0 &&
+        if (is_wanted(other) && ip_equal(other->row.address, e->row.address) &&
             (step_is_reverse(e) || has_same_owner(other, e))) {
             return true;
         }
@@ -159,7 +158,7 @@ void step_message(const struct updater *u, const struct update_entry *e, struct 
         bytes_of(row->label, row->n_label), dns_name_bytes(&row->target->zone), &m->name);
     if (step_is_reverse(e)) {
         m->target = m->name;
-        (void)update_reverse_name(&row->address, 32, &m->name);
+        update_reverse_name(row->address, &m->name);
         return;
     }
     memcpy(m->dhcid, row->dhcids[e->uses_twin], DHCID_SIZE);

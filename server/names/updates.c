@@ -141,7 +141,7 @@ static const struct update_target *target_of(struct updates *u, const struct nam
 static const struct update_target *target_of_row(struct updates *u, const struct name_row *row)
 {
     const struct names_settings *names =
-        network_map_names_of(store_map(u->config.store), name_address_ip4(row->address));
+        network_map_names_of(store_map(u->config.store), ip_of_bytes(row->address));
     struct dns_name zone;
 
     if (names != NULL && names->n_servers > 0 && bytes_equal(names->zone, row->zone)) {
@@ -212,7 +212,7 @@ static void fill_row(const struct name_row *row, struct update_row *copy)
     copy->ttl = names_ttl(&ttl, row->lease.value == 0 ? NO_LEASE : row->lease).value;
     copy->is_wanted = row->state == NAME_LIVE;
     copy->dns = row->dns;
-    copy->address = update_address_of(row->address);
+    copy->address = ip_of_bytes(row->address);
     copy->n_label = (uint8_t)bytes_slice(row->label, 0, sizeof copy->label).n;
     memcpy(copy->label, row->label.at, copy->n_label);
     dhcid_of(row, copy->dhcids[0]);

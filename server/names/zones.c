@@ -11,7 +11,7 @@
 /* Reverse zones of one length, one after the other. */
 struct cut {
     uint8_t length;
-    struct ip4_range range;
+    struct ip_prefix around; /* all of them */
     unsigned rank; /* of the subnet: where two have a zone in common, the first one counts */
     const struct zone *zone;
 };
@@ -178,8 +178,9 @@ static int compare_places(const void *a, const void *b)
     if (x->length != y->length) {
         return x->length < y->length ? -1 : 1;
     }
-    return (x->range.first.value > y->range.last.value) -
-           (x->range.last.value < y->range.first.value);
+    return ip_prefix_overlaps(x->around, y->around)
+               ? 0
+               : ip_compare(x->around.network, y->around.network);
 }
 
 static int compare_cuts(const void *a, const void *b)
@@ -192,14 +193,11 @@ static int compare_cuts(const void *a, const void *b)
 }
 
 static void add_cut(
-    struct zones *z, struct ip4_prefix subnet, uint8_t length, const struct zone *of)
+    struct zones *z, struct ip_prefix subnet, unsigned length, const struct zone *of)
 {
-    uint32_t rest = UINT32_MAX >> length;
-
     z->cuts[z->n_cuts] = (struct cut){
-        .length = length,
-        .range = { ip4_of(subnet.network.value & ~rest),
-                  ip4_of(ip4_prefix_last(subnet).value | rest) },
+        .length = (uint8_t)length,
+        .around = ip_prefix_of(subnet.network, subnet.length < length ? subnet.length : length),
         .rank = z->n_cuts,
         .zone = of,
     };
@@ -213,13 +211,14 @@ static void add_cuts(struct zones *z, const struct network *network, const struc
     if (zones_have_reverse(n)) {
         apex = enter(z, n->zone, (struct bytes){ 0 });
     }
-    for (unsigned i = 0; apex != NULL && i < network->n_subnets; i++) {
-        struct ip4_prefix subnet = network->subnets[i].prefix;
-        uint8_t length = dns_reverse_zone(subnet, 0).length;
+    for (unsigned i = 0; apex != NULL && i < names_n_subnets(network); i++) {
+        struct ip_prefix subnet = names_subnet(network, i);
+        unsigned length = dns_reverse_zone(subnet, 0).length;
+        unsigned step = dns_reverse_step(subnet.network);
 
         add_cut(z, subnet, length, apex->apex_of);
-        if (dns_reverse_n_zones(subnet) > 1 && length > 8) {
-            add_cut(z, subnet, (uint8_t)(length - 8), apex->apex_of);
+        if (dns_reverse_n_zones(subnet) > 1 && length > step) {
+            add_cut(z, subnet, length - step, apex->apex_of);
         }
     }
 }
@@ -238,13 +237,12 @@ static void sort_cuts(struct zones *z)
 }
 
 const struct zone *zones_find_reverse(
-    const struct zones *z, struct ip4_prefix p, uint8_t *ret_length)
+    const struct zones *z, struct ip_prefix p, uint8_t *ret_length)
 {
-    struct cut key = {
-        .length = p.length < 24 ? p.length : 24, .range = { p.network, p.network }
-    };
+    unsigned step = dns_reverse_step(p.network);
+    struct cut key = { .length = p.length, .around = p };
 
-    for (; key.length > 0; key.length = (uint8_t)(key.length - 8)) {
+    for (; key.length > 0; key.length = (uint8_t)(key.length - step)) {
         const struct cut *found = bsearch(&key, z->cuts, z->n_cuts, sizeof key, compare_places);
 
         if (found != NULL) {
@@ -263,7 +261,7 @@ static void fill(struct zones *z, const struct settings *s)
     size_t n_subnets = 0;
 
     for (unsigned i = 0; i < s->n_networks; i++) {
-        n_subnets += s->networks[i].n_subnets;
+        n_subnets += names_n_subnets(&s->networks[i]);
     }
     z->n_places = count_places(s);
     z->places = (struct zone_entry **)arena_array(&z->arena, z->n_places, sizeof(void *));

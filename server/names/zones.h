@@ -1,6 +1,7 @@
 #ifndef NAMES_ZONES_H
 #define NAMES_ZONES_H
 
+#include "base/ip.h"
 #include "proto/dns/name.h"
 #include "proto/settings.h"
 
@@ -46,11 +47,11 @@ const struct zone *zones_find(const struct zones *z, struct bytes name);
 const struct zone_entry *zones_entry(const struct zones *z, struct bytes name);
 
 /*
- * Finds the innermost reverse zone that has @p, a prefix of whole octets: its length, and the zone
+ * Finds the innermost reverse zone that has @p, a prefix of whole labels: its length, and the zone
  * of its names. NULL: there is none. Beside the zones of dns_reverse_zone() there is the one around
  * them, for a resolver that forwards all of 10.in-addr.arpa to reach a /12.
  */
 const struct zone *zones_find_reverse(
-    const struct zones *z, struct ip4_prefix p, uint8_t *ret_length);
+    const struct zones *z, struct ip_prefix p, uint8_t *ret_length);
 
 #endif

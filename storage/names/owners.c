@@ -2,13 +2,17 @@
 
 #include <stdlib.h>
 
+#include "base/check.h"
 #include "base/err.h"
 #include "storage/lease/address_bits.h"
 #include "storage/lease/name.h"
+#include "storage/settings/network6.h"
 
 struct name_owners {
     struct tally names;
     struct address_bits addresses;
+    size_t n6, capacity6;
+    struct ip6 *addresses6; /* in their order */
 };
 
 struct owned_name owned_name_of(const struct names_settings *names, const struct reservation *r)
@@ -18,7 +22,28 @@ struct owned_name owned_name_of(const struct names_settings *names, const struct
     if (names != NULL && r != NULL) {
         name.zone = names->zone;
         name.n = name_label(r->hostname, names->zone, name.label).n;
-        name.address = name.n == 0 || names->without_reservations ? IP4_ANY : r->address;
+    }
+    return name;
+}
+
+static struct owned_name owned_name_in(
+    const struct network_map *m, const struct network *network, const struct reservation *r)
+{
+    const struct names_settings *names = network_map_names(m, network);
+    struct owned_name name = owned_name_of(names, r);
+    struct ip6 a;
+
+    if (name.n == 0 || names->without_reservations) {
+        return name;
+    }
+    if (!ip4_is_any(r->address)) {
+        name.addresses[name.n_addresses++] = ip_of4(r->address);
+    }
+    for (unsigned i = 0; i < network->ipv6.n_subnets && name.n_addresses < NAME_ADDRESSES_MAX;
+         i++) {
+        if (reservation_address6(r, &network->ipv6.subnets[i], &a)) {
+            name.addresses[name.n_addresses++] = ip_of6(a);
+        }
     }
     return name;
 }
@@ -26,12 +51,11 @@ struct owned_name owned_name_of(const struct names_settings *names, const struct
 struct owned_name owned_name_of_row(
     const struct network_map *m, const struct operator_reservation *row)
 {
-    const struct subnet *subnet =
-        row == NULL || !network_map_has_names(m) ? NULL : operator_reservation_subnet(m, row);
+    bool counts = row != NULL && network_map_has_names(m) &&
+                  (row->value.network.n > 0 || operator_reservation_subnet(m, row) != NULL);
+    const struct network *network = counts ? operator_reservation_network(m, row) : NULL;
 
-    return subnet == NULL
-               ? owned_name_of(NULL, NULL)
-               : owned_name_of(network_map_names_of(m, subnet->prefix.network), &row->value);
+    return network == NULL ? owned_name_of(NULL, NULL) : owned_name_in(m, network, &row->value);
 }
 
 struct bytes owned_name_label(const struct owned_name *name)
@@ -56,42 +80,118 @@ static int add_name(struct name_owners *o, struct bytes zone, struct bytes label
     return r;
 }
 
-int name_owners_add(struct name_owners *o, const struct owned_name *name)
+/* Returns how many of the addresses of IPv6 are not after @a. */
+static size_t count_through(const struct name_owners *o, struct ip6 a)
 {
-    if (!ip4_is_any(name->address)) {
-        if (address_bits_reserve(&o->addresses, name->address) != 0) {
+    size_t low = 0;
+
+    for (size_t high = o->n6; low < high;) {
+        size_t middle = low + (high - low) / 2;
+
+        if (ip6_compare(o->addresses6[middle], a) <= 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+static int add_address6(struct name_owners *o, struct ip6 a, size_t at)
+{
+    if (o->n6 == o->capacity6) {
+        struct ip6 *more = reallocarray(o->addresses6, 2 * o->n6 + 16, sizeof *more);
+
+        if (more == NULL) {
             return ERR_NOMEM;
         }
-        address_bits_set(&o->addresses, name->address, true, false);
+        o->addresses6 = more;
+        o->capacity6 = 2 * o->n6 + 16;
     }
-    return name->n == 0 ? 0 : add_name(o, name->zone, owned_name_label(name));
+    memmove(o->addresses6 + at + 1, o->addresses6 + at, (o->n6++ - at) * sizeof a);
+    o->addresses6[at] = a;
+    return 0;
+}
+
+static int add_address(struct name_owners *o, struct ip4 a)
+{
+    int r = address_bits_reserve(&o->addresses, a);
+
+    if (r == 0) {
+        address_bits_set(&o->addresses, a, true, false);
+    }
+    return r;
+}
+
+/* Without @is_in_order, the caller sorts the addresses of IPv6 when it has added all. */
+static int add(struct name_owners *o, const struct owned_name *name, bool is_in_order)
+{
+    int r = name->n == 0 ? 0 : add_name(o, name->zone, owned_name_label(name));
+
+    for (unsigned i = 0; r == 0 && i < name->n_addresses; i++) {
+        const struct ip a = name->addresses[i];
+
+        r = ip_is6(a)
+                ? add_address6(o, ip_as6(a), is_in_order ? count_through(o, ip_as6(a)) : o->n6)
+                : add_address(o, ip_as4(a));
+    }
+    return r;
+}
+
+int name_owners_add(struct name_owners *o, const struct owned_name *name)
+{
+    return add(o, name, true);
 }
 
 void name_owners_remove(struct name_owners *o, const struct owned_name *name)
 {
-    if (!ip4_is_any(name->address)) {
-        address_bits_set(&o->addresses, name->address, false, false);
+    for (unsigned i = 0; i < name->n_addresses; i++) {
+        const struct ip a = name->addresses[i];
+
+        if (ip_is6(a)) {
+            size_t n = count_through(o, ip_as6(a));
+
+            ensure(n > 0);
+            memmove(o->addresses6 + n - 1, o->addresses6 + n, (o->n6-- - n) * sizeof(struct ip6));
+        } else {
+            address_bits_set(&o->addresses, ip_as4(a), false, false);
+        }
     }
     if (name->n > 0) {
         tally_remove_tag(&o->names, tag_of(name->zone, owned_name_label(name)));
     }
 }
 
-static int add_network(
-    struct name_owners *o, const struct names_settings *names, const struct network *network)
+static int add_list(
+    struct name_owners *o,
+    const struct network_map *m,
+    const struct network *network,
+    const struct reservation *list,
+    unsigned n)
 {
     int r = 0;
 
-    for (unsigned i = 0; names != NULL && i < network->n_subnets; i++) {
-        const struct subnet *subnet = &network->subnets[i];
+    for (unsigned i = 0; r == 0 && i < n; i++) {
+        const struct owned_name name = owned_name_in(m, network, &list[i]);
 
-        for (unsigned j = 0; r == 0 && j < subnet->n_reservations; j++) {
-            const struct owned_name name = owned_name_of(names, &subnet->reservations[j]);
-
-            r = name_owners_add(o, &name);
-        }
+        r = add(o, &name, false);
     }
     return r;
+}
+
+static int add_network(struct name_owners *o, const struct network_map *m, const struct network *n)
+{
+    int r = add_list(o, m, n, n->ipv6.reservations, n->ipv6.n_reservations);
+
+    for (unsigned i = 0; r == 0 && i < n->n_subnets; i++) {
+        r = add_list(o, m, n, n->subnets[i].reservations, n->subnets[i].n_reservations);
+    }
+    return r;
+}
+
+static int by_address(const void *a, const void *b)
+{
+    return ip6_compare(*(const struct ip6 *)a, *(const struct ip6 *)b);
 }
 
 static int add_all(struct name_owners *o, const struct network_map *m)
@@ -103,7 +203,7 @@ static int add_all(struct name_owners *o, const struct network_map *m)
     int r = 0;
 
     for (unsigned i = 0; r == 0 && i < all->n_networks; i++) {
-        r = add_network(o, network_map_names(m, &all->networks[i]), &all->networks[i]);
+        r = add_network(o, m, &all->networks[i]);
     }
     while ((names = settings_next_names(all, &cursor)) != NULL) {
         for (unsigned i = 0; r == 0 && i < names->n_records; i++) {
@@ -114,7 +214,10 @@ static int add_all(struct name_owners *o, const struct network_map *m)
     while (r == 0 && (row = reservation_table_next(operator_reservations(m), &cursor)) != NULL) {
         const struct owned_name name = owned_name_of_row(m, row);
 
-        r = name_owners_add(o, &name);
+        r = add(o, &name, false);
+    }
+    if (o->n6 > 0) {
+        qsort(o->addresses6, o->n6, sizeof *o->addresses6, by_address);
     }
     return r;
 }
@@ -143,6 +246,7 @@ struct name_owners *name_owners_free(struct name_owners *o)
     if (o != NULL) {
         tally_deinit(&o->names);
         address_bits_deinit(&o->addresses);
+        free(o->addresses6);
         free(o);
     }
     return NULL;
@@ -156,4 +260,15 @@ bool name_owners_have(const struct name_owners *o, struct bytes zone, struct byt
 bool name_owners_next(const struct name_owners *o, uint64_t *from, struct ip4 *ret_address)
 {
     return o != NULL && address_bits_next_used(&o->addresses, from, ret_address);
+}
+
+bool name_owners_next6(const struct name_owners *o, struct ip6 after, struct ip6 *ret_address)
+{
+    size_t at = o == NULL ? 0 : count_through(o, after);
+
+    if (o == NULL || at == o->n6) {
+        return false;
+    }
+    *ret_address = o->addresses6[at];
+    return true;
 }

@@ -1,6 +1,7 @@
 #ifndef STORAGE_NAMES_OWNERS_H
 #define STORAGE_NAMES_OWNERS_H
 
+#include "proto/command.h"
 #include "storage/settings/names.h"
 
 /*
@@ -13,12 +14,13 @@ struct name_owners;
 /* The name that a reservation has in DNS. Its zone is lent by the settings. */
 struct owned_name {
     struct bytes zone;
-    struct ip4 address; /* IP4_ANY: none that is in DNS without a lease */
-    size_t n;           /* 0: it has no name */
+    size_t n; /* 0: it has no name */
     uint8_t label[NAME_LABEL_MAX];
+    unsigned n_addresses; /* that are in DNS without a lease */
+    struct ip addresses[NAME_ADDRESSES_MAX];
 };
 
-/* @names, of its network, and @r may be NULL. */
+/* Tells no addresses. @names, of its network, and @r may be NULL. */
 struct owned_name owned_name_of(const struct names_settings *names, const struct reservation *r);
 struct owned_name owned_name_of_row(
     const struct network_map *m, const struct operator_reservation *row);
@@ -36,5 +38,8 @@ bool name_owners_have(const struct name_owners *o, struct bytes zone, struct byt
 
 /* Finds the first address at or after *@from that has a name without a lease, and moves on. */
 bool name_owners_next(const struct name_owners *o, uint64_t *from, struct ip4 *ret_address);
+
+/* Finds the first such address of IPv6 after @after. */
+bool name_owners_next6(const struct name_owners *o, struct ip6 after, struct ip6 *ret_address);
 
 #endif

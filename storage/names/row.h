@@ -1,6 +1,7 @@
 #ifndef STORAGE_NAMES_ROW_H
 #define STORAGE_NAMES_ROW_H
 
+#include "base/ip.h"
 #include "proto/command.h"
 
 /*
@@ -41,6 +42,9 @@ enum name_mark {
 
 enum { NAME_MARK_MAX = 1 + CLIENT_KEY_MAX };
 
+/* The `lease_slot` of every lease of IPv6: their places differ from node to node. */
+#define NAME_SLOT6 UINT32_MAX
+
 #define NAME_NUMBERS                                                                            \
     uint64_t version;           /* of this wish alone: grows in the order of the log, from 1 */ \
     struct instant since;       /* the address has this name */                                 \
@@ -69,7 +73,7 @@ struct name_row {
 
     union {
         struct {
-            struct bytes address; /* 4 octets, in the order of the wire */
+            struct bytes address; /* 4 or 16 octets, in the order of the wire */
             struct bytes label;   /* empty when UNWANTED */
             struct bytes zone;
             struct bytes wanted;   /* the label that its client asks for */
@@ -79,12 +83,6 @@ struct name_row {
         struct bytes texts[NAME_TEXTS];
     };
 };
-
-/* Writes @a into @room as a row has it, and lends that. */
-struct bytes name_address_of(struct ip4 a, uint8_t room[4]);
-
-/* Returns IP4_ANY for an address of another family. */
-struct ip4 name_address_ip4(struct bytes address);
 
 /* True when this program could have written @row. */
 bool name_row_is_sound(const struct name_row *row);

@@ -175,7 +175,9 @@ unsigned name_table_of_name(
         unsigned i = n++;
 
         /* The order in the index is this process's own. */
-        for (; i > 0 && bytes_compare(ret_rows[i - 1].address, row.address) > 0; i--) {
+        for (; i > 0 &&
+               ip_compare(ip_of_bytes(ret_rows[i - 1].address), ip_of_bytes(row.address)) > 0;
+             i--) {
             ret_rows[i] = ret_rows[i - 1];
         }
         ret_rows[i] = row;

@@ -16,7 +16,7 @@ int name_table_new(struct name_table **ret_table, uint64_t seed);
 struct name_table *name_table_free(struct name_table *t);
 void name_table_clear(struct name_table *t);
 
-/* Lends the LIVE rows of a name, by their addresses; both in small letters. Returns how many. */
+/* Lends the LIVE rows of a name, both parts in small letters, as ip_compare() orders them. */
 unsigned name_table_of_name(
     const struct name_table *t,
     struct bytes zone,

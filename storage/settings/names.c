@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "proto/option/text.h"
+#include "storage/settings/network6.h"
 #include "storage/settings/network_state.h"
 
 enum {
@@ -24,11 +25,34 @@ const struct names_settings *network_map_names(const struct network_map *m, cons
     return m->has_names ? settings_names(network_map_settings(m), n) : NULL;
 }
 
-const struct names_settings *network_map_names_of(const struct network_map *m, struct ip4 a)
+const struct network *names_network_of(const struct network_map *m, struct ip a)
 {
-    const struct subnet_entry *entry = m->has_names ? network_entry_of(m, a) : NULL;
+    const struct network *n = NULL;
 
-    return entry == NULL ? NULL : network_map_names(m, entry->network);
+    if (ip_is6(a)) {
+        const struct place6 place = network6_pool_place_of(m, prefix6_of(ip_as6(a), IP6_BITS));
+
+        return place.subnet == NULL ? NULL : place.network;
+    }
+    return network_map_subnet_of(m, ip_as4(a), &n) == NULL ? NULL : n;
+}
+
+const struct names_settings *network_map_names_of(const struct network_map *m, struct ip a)
+{
+    const struct network *n = m->has_names ? names_network_of(m, a) : NULL;
+
+    return n == NULL ? NULL : network_map_names(m, n);
+}
+
+unsigned names_n_subnets(const struct network *n)
+{
+    return n->n_subnets + n->ipv6.n_subnets;
+}
+
+struct ip_prefix names_subnet(const struct network *n, unsigned i)
+{
+    return i < n->n_subnets ? ip_prefix_of4(n->subnets[i].prefix)
+                            : ip_prefix_of6(n->ipv6.subnets[i - n->n_subnets].prefix);
 }
 
 bool network_map_has_names(const struct network_map *m)

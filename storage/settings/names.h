@@ -1,6 +1,7 @@
 #ifndef STORAGE_SETTINGS_NAMES_H
 #define STORAGE_SETTINGS_NAMES_H
 
+#include "base/ip.h"
 #include "storage/settings/network.h"
 
 /* Names - what the settings say about names in DNS for a network */
@@ -10,8 +11,13 @@ const struct names_settings *settings_names(const struct settings *s, const stru
 const struct names_settings *network_map_names(
     const struct network_map *m, const struct network *n);
 
-/* Returns those of the network that has address @a, or NULL. */
-const struct names_settings *network_map_names_of(const struct network_map *m, struct ip4 a);
+/* Return the network that has @a in a subnet, and its `names`; or NULL. */
+const struct network *names_network_of(const struct network_map *m, struct ip a);
+const struct names_settings *network_map_names_of(const struct network_map *m, struct ip a);
+
+/* Count and return the subnets of @n, in which addresses have names; those of IPv4 come first. */
+unsigned names_n_subnets(const struct network *n);
+struct ip_prefix names_subnet(const struct network *n, unsigned i);
 
 /* True when some network has names. Costs the same however many there are. */
 bool network_map_has_names(const struct network_map *m);

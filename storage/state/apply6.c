@@ -5,6 +5,7 @@
 #include "storage/lease6/transition.h"
 #include "storage/state/apply.h"
 #include "storage/state/apply_event.h"
+#include "storage/state/naming.h"
 
 /* Apply6 - brings the commands of IPv6 to its leases and to the identity */
 
@@ -30,18 +31,27 @@ static int tell(const struct application *a, enum lease_event_kind kind, const s
     return apply_wants_event(a, kind) ? state_put_event(a->s, &row) : 0;
 }
 
+/* Returns the address that may have a name; none for a prefix (rule 195). */
+static struct ip named(struct prefix6 p)
+{
+    return lease6_kind_of(p) == LEASE6_ADDRESS ? ip_of6(p.address) : IP_NONE;
+}
+
 /* Puts or removes a row, with its events. Every change of a lease of IPv6 comes through here. */
 static int apply_lease6(const struct application *a, const struct step6 *step)
 {
+    const struct ip address = named(step->new != NULL ? step->new->prefix : step->old->prefix);
+    const bool is_bound = step->new != NULL && step->new->state == LEASE_BOUND;
     int r = step->end == TENANCY_GOES_ON ? 0 : tell(a, lease_event_of_end(step->end), step->old);
 
-    if (r == 0 && step->new != NULL && step->new->state == LEASE_BOUND) {
+    if (r == 0 && is_bound) {
         bool goes_on =
             step->old != NULL && step->old->state == LEASE_BOUND && step->end == TENANCY_GOES_ON;
 
         r = tell(a, goes_on ? LEASE_EVENT_RENEWED : LEASE_EVENT_BOUND, step->new);
     }
-    return r == 0 ? state_put_lease6(a->s, step, a->index, a->now) : r;
+    r = r == 0 ? state_put_lease6(a->s, step, a->index, a->now) : r;
+    return r == 0 && (step->end != TENANCY_GOES_ON || !is_bound) ? naming_end(a, address) : r;
 }
 
 /* ---- ending */
@@ -185,11 +195,23 @@ static int bind_item(const struct application *a, unsigned i, struct result *res
         return 0;
     }
 
+    const struct name_word word = { c->name_wish, c->name_label, c->is_arriving, false };
     const struct lease6 row = transition6_bind(&v, c, item, change_of(a));
     int r = put_judged(a, &v, &row);
 
     promise(&row, result);
-    return r == 0 && v.has_other && item->others == OTHERS_END ? end_others(a, item, &v.place) : r;
+    r = r == 0 && v.has_other && item->others == OTHERS_END ? end_others(a, item, &v.place) : r;
+    return r == 0 ? naming_follow(a, named(item->prefix), &word) : r;
+}
+
+/* Tells the name of the first address that the client has got. */
+static void tell_name(const struct application *a, struct result *result)
+{
+    for (unsigned i = 0; i < a->c->bind6.n_items && result->name.n == 0; i++) {
+        if (result_of_item(result, i) == OUTCOME_DONE) {
+            result->name = naming_label(a->s, named(a->c->bind6.items[i].prefix));
+        }
+    }
 }
 
 int apply_bind6(const struct application *a, struct result *result)
@@ -200,6 +222,7 @@ int apply_bind6(const struct application *a, struct result *result)
         r = bind_item(a, i, result);
     }
     result->bound_at = a->now;
+    tell_name(a, result);
     return r;
 }
 
@@ -234,6 +257,7 @@ void apply_bind6_again(const struct application *a, struct result *result)
     }
     if (again.outcome == OUTCOME_DONE && again.bound_at.ms > 0) {
         *result = again;
+        tell_name(a, result);
     }
 }
 
@@ -286,12 +310,16 @@ static int expire_one(const struct application *a, struct prefix6 p, struct resu
 
     const bool is_memory = lease_state_is_remembered(old.state);
     const struct instant then = instant_add_ms(a->now, wall_passed(&a->s->wall, old.renewed_at));
+    const bool stays =
+        is_memory ? lease6_table_count_remembered(t) <= MEMORIES6_MAX : lease6_is_held(&old, then);
 
-    if (is_memory ? lease6_table_count_remembered(t) <= MEMORIES6_MAX
-                  : lease6_is_held(&old, then)) {
+    if (stays && !name_is_over(a->s, named(p), a->now)) {
         return 0;
     }
     result->outcome = OUTCOME_DONE;
+    if (stays) {
+        return naming_end(a, named(p));
+    }
     return is_memory ? forget(a, &old) : end_lease(a, &old, end_by_time(&old));
 }
 
@@ -339,9 +367,10 @@ int apply_import_lease6(const struct application *a, struct result *result)
     }
 
     const struct lease6 row = transition6_import(&v, c, change_of(a));
+    int r = put_judged(a, &v, &row);
 
     promise(&row, result);
-    return put_judged(a, &v, &row);
+    return r == 0 ? naming_follow(a, named(c->prefix), NULL) : r;
 }
 
 /* Tells who has replaced the identity, and never what it is. */

@@ -218,8 +218,13 @@ int apply_bind(const struct application *a, struct result *result)
         r = apply_lease(a, old, &row);
     }
     r = r == 0 ? move_others(a, b, network) : r;
-    r = r == 0 ? naming_follow(a, b->address, b) : r;
-    result->name = naming_label(a->s, b->address);
+
+    const struct name_word word = {
+        b->name_wish, b->name_label, b->is_arriving, b->has_no_client_id
+    };
+
+    r = r == 0 ? naming_follow(a, ip_of4(b->address), &word) : r;
+    result->name = naming_label(a->s, ip_of4(b->address));
     return r;
 }
 
@@ -231,7 +236,7 @@ void apply_bind_again(const struct application *a, struct result *result)
     if (lease_table_find(a->s->leases, a->c->bind.address, &l) && l.state == LEASE_BOUND &&
         lease_is_of(&l, &client) && instant_before(a->now, l.expires_at)) {
         promise(&l, result);
-        result->name = naming_label(a->s, l.address);
+        result->name = naming_label(a->s, ip_of4(l.address));
     }
 }
 
@@ -312,9 +317,9 @@ int apply_expire(const struct application *a, struct result *result)
 
         facts.passed_ms = old == NULL ? 0 : wall_passed(&a->s->wall, old->renewed_at);
         result->outcome = transition_expire(old, &facts, &row);
-        if (result->outcome == OUTCOME_DONE || name_is_over(a->s, address, a->now)) {
+        if (result->outcome == OUTCOME_DONE || name_is_over(a->s, ip_of4(address), a->now)) {
             int r = result->outcome == OUTCOME_DONE ? apply_lease(a, old, &row)
-                                                    : naming_end(a, address);
+                                                    : naming_end(a, ip_of4(address));
 
             if (r != 0) {
                 return r;

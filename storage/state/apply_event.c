@@ -28,7 +28,7 @@ int apply_lease(const struct application *a, const struct lease *old, const stru
     }
     r = r == 0 ? state_put_lease(a->s, old, new, end, a->now) : r;
     return r == 0 && (end != TENANCY_GOES_ON || new->state != LEASE_BOUND)
-               ? naming_end(a, new->address)
+               ? naming_end(a, ip_of4(new->address))
                : r;
 }
 

@@ -4,6 +4,7 @@
 #include "storage/lease/name.h"
 #include "storage/state/apply_event.h"
 #include "storage/state/naming.h"
+#include "storage/store6.h"
 
 /* Apply names - the commands that are about names alone */
 
@@ -16,29 +17,63 @@ enum {
 
 /* --- NameLeases --- */
 
-/* Finds the next address of the round; IP4_ANY: nothing to do for this one. False at its end. */
-static bool next_of_round(struct store *s, struct ip4 *ret_address, int *ret_error)
+static bool next_lease6(struct store *s, struct ip *ret_address)
+{
+    struct ip6 *after = &s->names.head.cursor6;
+    struct lease6_walk walk = {
+        .range = { ip6_add(*after, 1), ip6_of(UINT64_MAX, UINT64_MAX) },
+        .which = TREE_HOLDING,
+    };
+    struct lease6 l;
+
+    if (ip6_is_any(walk.range.first) || !lease6_table_next(store6_leases(s), &walk, &l)) {
+        return false;
+    }
+    *after = prefix6_last(l.prefix);
+    *ret_address = lease6_kind_of(l.prefix) == LEASE6_ADDRESS ? ip_of6(*after) : IP_NONE;
+    return true;
+}
+
+/* Finds the next address of the round; none: nothing to do for this one. False at its end. */
+static bool next_of_round(struct store *s, struct ip *ret_address, int *ret_error)
 {
     struct name_head *head = &s->names.head;
     struct name_row row;
-    struct lease l;
+    struct lease l = { .address = IP4_ANY };
+    bool is_found = false;
 
-    if (head->round == NAME_ROUND_RESERVATIONS) {
-        return name_owners_next(s->names.owners, &head->cursor, ret_address);
-    }
-    if (head->round == NAME_ROUND_ROWS) {
+    switch (head->round) {
+    case NAME_ROUND_RESERVATIONS:
+        is_found = name_owners_next(s->names.owners, &head->cursor, &l.address);
+        *ret_address = ip_of4(l.address);
+        break;
+    case NAME_ROUND_RESERVATIONS6:
+        is_found = name_owners_next6(s->names.owners, head->cursor6, &head->cursor6);
+        *ret_address = ip_of6(head->cursor6);
+        break;
+    case NAME_ROUND_ROWS:
         *ret_error = names_next_version(s, head->cursor, &head->cursor);
-        if (!name_table_of_version(s->names.table, head->cursor, &row)) {
-            return false;
-        }
-        *ret_address = row.state == NAME_LEAVING ? IP4_ANY : name_address_ip4(row.address);
-        return true;
+        is_found = name_table_of_version(s->names.table, head->cursor, &row);
+        *ret_address = is_found && row.state != NAME_LEAVING ? ip_of_bytes(row.address) : IP_NONE;
+        break;
+    case NAME_ROUND_LEASES:
+        is_found = s->names.owners != NULL && lease_table_next(s->leases, &head->cursor, &l);
+        *ret_address = l.state == LEASE_BOUND ? ip_of4(l.address) : IP_NONE;
+        break;
+    case NAME_ROUND_LEASES6:
+        is_found = s->names.owners != NULL && next_lease6(s, ret_address);
+        break;
+    case NAME_ROUND_NONE:
+        break;
     }
-    if (s->names.owners == NULL || !lease_table_next(s->leases, &head->cursor, &l)) {
-        return false;
-    }
-    *ret_address = l.state == LEASE_BOUND ? l.address : IP4_ANY;
-    return true;
+    return is_found;
+}
+
+static void begin_round(struct name_head *head, enum name_round round)
+{
+    head->round = round > NAME_ROUND_LEASES6 ? NAME_ROUND_NONE : round;
+    head->cursor = 0;
+    head->cursor6 = IP6_ANY;
 }
 
 static int step(const struct application *a)
@@ -50,13 +85,11 @@ static int step(const struct application *a)
     for (uint64_t work = 0; r == 0 && n->head.round != NAME_ROUND_NONE &&
                             work + (n->n_writes - n_writes) * WRITE_WORK < STEP_WORK;
          work++) {
-        struct ip4 address = IP4_ANY;
+        struct ip address = IP_NONE;
 
         if (!next_of_round(a->s, &address, &r)) {
-            n->head.round =
-                n->head.round == NAME_ROUND_LEASES ? NAME_ROUND_NONE : n->head.round + 1;
-            n->head.cursor = 0;
-        } else if (!ip4_is_any(address)) {
+            begin_round(&n->head, n->head.round + 1);
+        } else if (address.n > 0) {
             r = naming_follow(a, address, NULL);
         }
     }
@@ -73,8 +106,7 @@ int naming_follow_settings(const struct application *a)
         return r;
     }
     names_touch(a->s, a->index);
-    n->head.round = NAME_ROUND_RESERVATIONS;
-    n->head.cursor = 0;
+    begin_round(&n->head, NAME_ROUND_RESERVATIONS);
     return step(a);
 }
 
@@ -102,7 +134,7 @@ static bool is_silent(const struct take_name_command *t, const struct name_row *
 /* Who loses the name. */
 struct losers {
     unsigned n;
-    struct ip4 at[NAME_ADDRESSES_MAX];
+    struct ip at[NAME_ADDRESSES_MAX];
 };
 
 /* Judges the end of a look: nobody must have come, or come back, since it began. */
@@ -112,17 +144,23 @@ static enum outcome judge_look(
     struct name_row rows[NAME_ADDRESSES_MAX];
     unsigned n = name_bid_holders(c, t->label, rows);
     bool is_own = bytes_equal(c->row.label, t->label);
-    struct lease l;
+    struct ip4 silent[NAME_ADDRESSES_MAX];
+    unsigned n_silent = 0;
+    struct name_lease l;
 
     if (c->row.version != t->version || c->row.state != NAME_LIVE ||
         !(is_own || (bytes_equal(c->row.wanted, t->label) && name_bid_is_allowed(c, t->label)))) {
         return OUTCOME_STALE;
     }
-    for (unsigned i = 0; i < n; i++) {
-        if (is_silent(t, &rows[i]) && rows[i].source == NAME_OF_CLIENT &&
-            name_lease_of(c->s, name_address_ip4(rows[i].address), c->now, &l) &&
-            !instant_before(t->looked_at, l.renewed_at)) {
-            ret_losers->at[ret_losers->n++] = l.address;
+    for (unsigned i = 0; i < n; i++) { /* those of IPv4 come first */
+        const struct ip address = ip_of_bytes(rows[i].address);
+
+        if ((is_silent(t, &rows[i]) || name_is_beside(c->s, address, silent, n_silent)) &&
+            rows[i].source == NAME_OF_CLIENT && name_lease_of(c->s, address, c->now, &l) &&
+            !instant_before(t->looked_at, l.tenure.renewed_at)) {
+            ret_losers->at[ret_losers->n++] = address;
+            silent[n_silent] = ip_as4(address);
+            n_silent += !ip_is6(address);
         }
     }
     return (is_own ? ret_losers->n > 0 : ret_losers->n == n) ? OUTCOME_DONE : OUTCOME_STALE;
@@ -140,7 +178,7 @@ static enum outcome judge_word(
     }
     for (unsigned i = 0; i < n; i++) {
         if (!bytes_equal(rows[i].machine, c->row.machine)) {
-            ret_losers->at[ret_losers->n++] = name_address_ip4(rows[i].address);
+            ret_losers->at[ret_losers->n++] = ip_of_bytes(rows[i].address);
         }
     }
     return n - ret_losers->n < NAME_ADDRESSES_MAX ? OUTCOME_DONE : OUTCOME_LIMITED;
@@ -149,8 +187,8 @@ static enum outcome judge_word(
 static int tell_moved(
     const struct application *a, const struct name_bid *c, const struct losers *from)
 {
-    char address[IP4_TEXT_MAX];
-    char former[IP4_TEXT_MAX];
+    char address[IP_TEXT_MAX];
+    char former[IP_TEXT_MAX];
     char fields[EVENT_TEXT_MAX];
 
     (void)snprintf(
@@ -161,9 +199,9 @@ static int tell_moved(
         (const char *)c->row.label.at,
         (int)c->row.zone.n,
         (const char *)c->row.zone.at,
-        ip4_format(c->lease.address, address),
+        ip_format(c->address, address),
         from->n == 0 ? "" : " from=",
-        from->n == 0 ? "" : ip4_format(from->at[0], former));
+        from->n == 0 ? "" : ip_format(from->at[0], former));
     return apply_tell(a, "name-moved", fields);
 }
 
@@ -176,10 +214,9 @@ static int take(const struct application *a, struct name_bid *c, const struct lo
     int r = 0;
 
     for (unsigned i = 0; r == 0 && i < losers->n; i++) {
-        uint8_t room[4];
         struct name_row row;
 
-        if (name_table_of_address(a->s->names.table, name_address_of(losers->at[i], room), &row)) {
+        if (name_table_of_address(a->s->names.table, ip_bytes(&losers->at[i]), &row)) {
             r = naming_silence(a, &row);
         }
     }
@@ -226,7 +263,7 @@ int apply_take_name(const struct application *a, struct result *result)
 
     if (!name_is_label(t->label)) {
         result->outcome = OUTCOME_INVALID;
-    } else if (!name_bid_init(&c, a->s, name_address_ip4(t->address), a->now, false)) {
+    } else if (!name_bid_init(&c, a->s, ip_of_bytes(t->address), a->now, false)) {
         result->outcome = OUTCOME_UNKNOWN;
     } else if (c.row.source != NAME_OF_CLIENT) {
         result->outcome = OUTCOME_RESERVED;
@@ -248,7 +285,7 @@ static int refuse(const struct application *a, struct name_row *row)
     int r = 0;
 
     if (row->source == NAME_OF_CLIENT && row->n_refused < REFUSALS_MAX && row->wanted.n > 0 &&
-        name_bid_init(&c, a->s, name_address_ip4(row->address), a->now, false) && c.has_lease) {
+        name_bid_init(&c, a->s, ip_of_bytes(row->address), a->now, false) && c.has_lease) {
         c.row.zone = row->zone;
         c.row.wanted = row->wanted;
         c.row.machine = row->machine;

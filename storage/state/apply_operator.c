@@ -234,7 +234,7 @@ int apply_import_lease(const struct application *a, struct result *result)
     result->held_until = v.row.held_until;
     r = apply_lease(a, v.has_old ? &v.old : NULL, &v.row);
     r = r == 0 && v.ends_other ? end_other(a, v.other.address) : r;
-    return r == 0 ? naming_follow(a, c->address, NULL) : r;
+    return r == 0 ? naming_follow(a, ip_of4(c->address), NULL) : r;
 }
 
 /* True when another member has @address, or will have it. */
@@ -465,7 +465,7 @@ static bool is_labelled(const struct application *a, const struct label_command 
 
 static bool is_taken(const struct application *a, const struct take_name_command *c)
 {
-    const struct packed_label label = naming_label(a->s, name_address_ip4(c->address));
+    const struct packed_label label = naming_label(a->s, ip_of_bytes(c->address));
     uint8_t room[NAME_LABEL_MAX];
 
     return bytes_equal(label_unpack(&label, room), c->label);

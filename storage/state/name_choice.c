@@ -1,40 +1,14 @@
 #include "storage/state/name_choice.h"
 
 #include "base/writer.h"
-#include "proto/dhcp/client_id.h"
 #include "storage/lease/name.h"
+#include "storage/settings/network6.h"
+#include "storage/store6.h"
 
 enum {
     NUMBERS_IN_TURN = 16, /* are tried one by one */
     NUMBER_MAX = 1 << 30,
 };
-
-bool name_lease_of(
-    const struct store *s, struct ip4 address, struct instant now, struct lease *ret_lease)
-{
-    return lease_table_find(s->leases, address, ret_lease) && ret_lease->state == LEASE_BOUND &&
-           instant_before(
-               instant_add_ms(now, wall_passed(&s->wall, ret_lease->renewed_at)),
-               ret_lease->expires_at);
-}
-
-bool store_name_lasts(const struct store *s, const struct name_row *row, struct instant now)
-{
-    struct lease l;
-
-    return row->state == NAME_LIVE && (row->source == NAME_OF_RESERVATION ||
-                                       name_lease_of(s, name_address_ip4(row->address), now, &l));
-}
-
-bool name_is_over(const struct store *s, struct ip4 address, struct instant now)
-{
-    uint8_t room[4];
-    struct name_row row;
-    struct lease l;
-
-    return name_table_of_address(s->names.table, name_address_of(address, room), &row) &&
-           row.lease_slot != 0 && !name_lease_of(s, address, now, &l);
-}
 
 /* --- who it is --- */
 
@@ -57,17 +31,10 @@ static struct bytes card_mark(const struct client_identity *who, uint8_t room[NA
     return writer_done(&w);
 }
 
-static struct bytes duid_in(const struct client_identity *who)
-{
-    struct bytes duid = who->marks[CLIENT_MARK_DUID];
-
-    return duid.n > 0 ? duid : client_id_duid(who->marks[CLIENT_MARK_ID]);
-}
-
 static struct bytes machine_of(struct name_bid *c, const struct client_identity *who)
 {
-    if (duid_in(who).n > 0) {
-        return mark(NAME_MARK_DUID, duid_in(who), c->machine);
+    if (name_duid_of(who).n > 0) {
+        return mark(NAME_MARK_DUID, name_duid_of(who), c->machine);
     }
     if (who->marks[CLIENT_MARK_HARDWARE].n > 0) {
         return card_mark(who, c->machine);
@@ -83,8 +50,8 @@ static struct bytes identity_of(
 {
     struct bytes id = who->marks[CLIENT_MARK_ID];
 
-    if (duid_in(who).n > 0) {
-        return mark(NAME_MARK_DUID, duid_in(who), c->identity);
+    if (name_duid_of(who).n > 0) {
+        return mark(NAME_MARK_DUID, name_duid_of(who), c->identity);
     }
     if (who->marks[CLIENT_MARK_HARDWARE].n > 0 && (has_no_id || id.n == 0)) {
         return card_mark(who, c->identity);
@@ -92,54 +59,49 @@ static struct bytes identity_of(
     return mark(NAME_MARK_CLIENT_ID, id.n > 0 ? id : c->row.address, c->identity);
 }
 
-static struct client_identity client_of(const struct name_bid *c, struct bytes agent_info)
-{
-    const struct lease *l = &c->lease;
-
-    return client_identity_of(l->client_key, l->hw_type, l->hw_address, agent_info, LEVEL_OF_NAMES);
-}
-
-static const struct reservation *reservation_of(
-    const struct name_bid *c, struct ip4 address, struct bytes agent_info)
-{
-    const struct client_identity client = client_of(c, agent_info);
-    const struct subnet *subnet = network_map_subnet_of(c->s->map, address, NULL);
-
-    return subnet == NULL ? NULL : network_map_reservation_of_client(c->s->map, subnet, &client);
-}
-
 /* @r is the reservation that counts for the address, or NULL. */
 static void identify(struct name_bid *c, const struct reservation *r, bool has_no_client_id)
 {
     const struct client_identity reserved =
         r == NULL ? (struct client_identity){ .level = 0 } : client_identity_of_reservation(r);
-    const struct client_identity who = c->has_lease ? client_of(c, c->lease.agent_info) : reserved;
+    const struct client_identity who = c->has_lease ? name_lease_client(&c->lease, true) : reserved;
     bool is_one = r != NULL && (c->reserved.n > 0 || r->n_other_cards > 0);
 
     c->row.machine = machine_of(c, is_one ? &reserved : &who);
     c->row.identity = identity_of(c, &who, has_no_client_id);
     if (c->has_lease) {
-        c->row.lease_slot = lease_table_number(c->s->leases, c->lease.address);
-        c->row.lease = instant_seconds_until(c->lease.expires_at, c->lease.renewed_at);
+        c->row.lease_slot =
+            ip_is6(c->address) ? NAME_SLOT6 : lease_table_number(c->s->leases, ip_as4(c->address));
+        c->row.lease =
+            instant_seconds_until(c->lease.tenure.expires_at, c->lease.tenure.renewed_at);
     }
+}
+
+static const struct reservation *reservation_at(const struct network_map *m, struct ip address)
+{
+    return ip_is6(address) ? network6_reservation_of(m, prefix6_of(ip_as6(address), IP6_BITS))
+                           : network_map_reservation_of_address(m, ip_as4(address));
 }
 
 bool name_bid_init(
     struct name_bid *c,
     const struct store *s,
-    struct ip4 address,
+    struct ip address,
     struct instant now,
     bool has_no_client_id)
 {
-    const struct reservation *r = network_map_reservation_of_address(s->map, address);
+    const struct reservation *r = reservation_at(s->map, address);
     const struct reservation *of_client = NULL;
+    bool needs_lease = false;
 
     c->s = s;
     c->now = now;
+    c->address = address;
     c->names = network_map_names_of(s->map, address);
     c->has_lease = name_lease_of(s, address, now, &c->lease);
     c->reserved = owned_name_of(c->names, r);
-    if (c->names == NULL || (!c->has_lease && ip4_is_any(c->reserved.address))) {
+    needs_lease = c->names == NULL || c->reserved.n == 0 || c->names->without_reservations;
+    if (c->names == NULL || (needs_lease && !c->has_lease)) {
         return false;
     }
     c->row = (struct name_row){
@@ -149,10 +111,10 @@ bool name_bid_init(
         .since = now,
         .waits_since = now,
     };
-    c->row.address = name_address_of(address, c->address);
+    c->row.address = ip_bytes(&c->address);
     c->row.zone = c->names->zone;
-    of_client = c->has_lease ? reservation_of(c, address, c->lease.agent_info) : NULL;
-    if (ip4_is_any(c->reserved.address)) {
+    of_client = c->has_lease ? name_lease_reservation(s, &c->lease, address, true) : NULL;
+    if (needs_lease) {
         r = of_client;
         c->reserved = owned_name_of(c->names, r);
         c->row.source = c->reserved.n > 0 ? NAME_OF_RESERVED_LEASE : NAME_OF_CLIENT;
@@ -186,10 +148,11 @@ unsigned name_bid_holders(
 }
 
 /* Goes by the machine alone: what a relay says of a port means nothing in another network. */
-bool name_bid_has_reserved(const struct name_bid *c, struct bytes label, struct ip4 address)
+bool name_bid_has_reserved(const struct name_bid *c, struct bytes label, struct ip address)
 {
     const struct owned_name name = owned_name_of(
-        network_map_names_of(c->s->map, address), reservation_of(c, address, bytes_of(NULL, 0)));
+        network_map_names_of(c->s->map, address),
+        name_lease_reservation(c->s, &c->lease, address, false));
 
     return bytes_equal(owned_name_label(&name), label) && bytes_equal(name.zone, c->row.zone);
 }
@@ -201,7 +164,7 @@ static bool is_reserved_for(const struct name_bid *c, struct bytes label)
 
     for (unsigned i = 0; i < n; i++) {
         if (rows[i].source != NAME_OF_CLIENT &&
-            name_bid_has_reserved(c, label, name_address_ip4(rows[i].address))) {
+            name_bid_has_reserved(c, label, ip_of_bytes(rows[i].address))) {
             return true;
         }
     }
@@ -288,11 +251,66 @@ static bool is_full(const struct name_bid *c, struct bytes label)
     return name_bid_holders(c, label, rows) == NAME_ADDRESSES_MAX;
 }
 
+struct bytes name_bid_wish_of_card(const struct name_bid *c)
+{
+    const struct client6 *client = &c->lease.v6.client;
+    uint8_t key[1 + HW_ADDRESS_MAX];
+    struct writer w = writer_of(key, sizeof key);
+    struct name_row row;
+    struct lease l;
+
+    writer_u8(&w, client->hw_type);
+    writer_bytes(&w, client->hw_address);
+    for (uint64_t cursor = 0;
+         client->hw_address.n > 0 &&
+         lease_table_next_of_client(c->s->leases, writer_done(&w), &cursor, &l);) {
+        const struct ip address = ip_of4(l.address);
+
+        if (name_is_beside(c->s, c->address, &l.address, 1) &&
+            name_table_of_address(c->s->names.table, ip_bytes(&address), &row) &&
+            store_name_lasts(c->s, &row, c->now)) {
+            return row.wanted;
+        }
+    }
+    return bytes_of(NULL, 0);
+}
+
+/*
+ * Takes the mark by which a holder of the wanted name, with one of the first numbers, knows the
+ * same machine: IPv4 goes by the card where IPv6 goes by the DUID.
+ */
+static void join_kin(struct name_bid *c)
+{
+    struct name_row rows[NAME_ADDRESSES_MAX];
+    uint8_t label[NAME_LABEL_MAX];
+    struct name_lease l;
+    unsigned n_empty = 0;
+
+    for (uint32_t number = 1; number <= NUMBERS_IN_TURN && n_empty < 2; number++) {
+        unsigned n = name_bid_holders(c, name_numbered(c->row.wanted, number, label), rows);
+
+        n_empty = n == 0 ? n_empty + 1 : 0;
+        for (unsigned i = 0; i < n; i++) {
+            if (rows[i].source == NAME_OF_CLIENT &&
+                name_lease_of(c->s, ip_of_bytes(rows[i].address), c->now, &l) &&
+                name_leases_are_kin(&c->lease, &l)) {
+                memcpy(c->machine, rows[i].machine.at, rows[i].machine.n);
+                c->row.machine = bytes_of(c->machine, rows[i].machine.n);
+                return;
+            }
+        }
+    }
+}
+
 bool name_bid_choose(struct name_bid *c)
 {
     struct name_row other;
-    bool has_other = name_table_numbered(c->s->names.table, &c->row, &other);
+    bool has_other = false;
 
+    if (lease6_table_count(store6_leases(c->s)) > 0) {
+        join_kin(c);
+    }
+    has_other = name_table_numbered(c->s->names.table, &c->row, &other);
     if (has_other && name_bid_is_open(c, other.label, 1)) {
         name_bid_set(c, other.label, other.number);
         c->row.n_refused = other.n_refused;
@@ -310,16 +328,6 @@ bool name_bid_choose(struct name_bid *c)
 
 /* --- whom to look for --- */
 
-static bool is_in_same_network(const struct name_bid *c, struct ip4 address)
-{
-    const struct network *own = NULL;
-    const struct network *other = NULL;
-
-    (void)network_map_subnet_of(c->s->map, c->lease.address, &own);
-    (void)network_map_subnet_of(c->s->map, address, &other);
-    return own == other;
-}
-
 static bool make_look(const struct store *s, const struct noted_look *noted, struct name_look *look)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
@@ -327,31 +335,55 @@ static bool make_look(const struct store *s, const struct noted_look *noted, str
     struct name_bid c;
 
     if (!name_table_of_version(s->names.table, noted->version, &row) ||
-        !name_bid_init(&c, s, name_address_ip4(row.address), s->meta.cluster_time, false) ||
+        !name_bid_init(&c, s, ip_of_bytes(row.address), s->meta.cluster_time, false) ||
         !c.has_lease) {
         return false;
     }
 
     struct bytes label = noted->is_own ? row.label : row.wanted;
     unsigned n = name_bid_holders(&c, label, rows);
+    unsigned n_found = 0;
 
     *look = (struct name_look){
         .at = noted->at,
-        .address = c.lease.address,
+        .address = c.address,
         .version = row.version,
         .label = label_pack(label),
         .is_own = noted->is_own,
     };
-    for (unsigned i = 0; i < n; i++) {
-        struct ip4 address = name_address_ip4(rows[i].address);
+    for (unsigned i = 0; i < n; i++) { /* those of IPv4 come first */
+        struct ip address = ip_of_bytes(rows[i].address);
 
-        if (rows[i].source == NAME_OF_CLIENT &&
-            !(noted->is_own && is_in_same_network(&c, address))) {
-            look->holders[look->n_holders++] = address;
+        if (rows[i].source != NAME_OF_CLIENT ||
+            (noted->is_own &&
+             names_network_of(s->map, address) == names_network_of(s->map, c.address))) {
+            continue;
         }
+        if (!ip_is6(address)) {
+            look->holders[look->n_holders++] = ip_as4(address);
+        }
+        n_found += !ip_is6(address) || name_is_beside(s, address, look->holders, look->n_holders);
     }
     return look->n_holders > 0 &&
-           (noted->is_own || (look->n_holders == n && name_bid_is_allowed(&c, label)));
+           (noted->is_own || (n_found == n && name_bid_is_allowed(&c, label)));
+}
+
+struct take_name_command name_look_command(
+    const struct name_look *look, struct name_look_room *room)
+{
+    room->address = look->address;
+    for (unsigned i = 0; i < look->n_holders; i++) {
+        room->silent[i] = ip_of4(look->holders[i]);
+        room->texts[i] = ip_bytes(&room->silent[i]);
+    }
+    return (struct take_name_command){
+        .address = ip_bytes(&room->address),
+        .label = label_unpack(&look->label, room->label),
+        .version = look->version,
+        .n_silent = look->n_holders,
+        .silent = room->texts,
+        .looked_at = look->at,
+    };
 }
 
 bool store_next_name_look(const struct store *s, uint64_t *cursor, struct name_look *ret_look)

@@ -1,16 +1,9 @@
 #ifndef STORAGE_STATE_NAME_CHOICE_H
 #define STORAGE_STATE_NAME_CHOICE_H
 
-#include "storage/state/state.h"
+#include "storage/state/name_lease.h"
 
 /* Name choice - which name an address may have, and whose a name is; changes nothing */
-
-/* Lends the lease of @address, if it is bound and its promise not over at @now. */
-bool name_lease_of(
-    const struct store *s, struct ip4 address, struct instant now, struct lease *ret_lease);
-
-/* True when the row of @address still counts on a lease whose promise is over at @now. */
-bool name_is_over(const struct store *s, struct ip4 address, struct instant now);
 
 /* An address that may get a name. It must not be copied: `row` lends from it. */
 struct name_bid {
@@ -18,9 +11,9 @@ struct name_bid {
     struct instant now;
     const struct names_settings *names;
     bool has_lease;
-    struct lease lease;
+    struct name_lease lease;
     struct name_row row; /* as it would be, without a label so far */
-    uint8_t address[4];
+    struct ip address;
     uint8_t label[NAME_LABEL_MAX], wanted[NAME_LABEL_MAX];
     uint8_t machine[NAME_MARK_MAX], identity[NAME_MARK_MAX];
     struct owned_name reserved; /* of its reservation, if that counts now */
@@ -33,7 +26,7 @@ struct name_bid {
 bool name_bid_init(
     struct name_bid *c,
     const struct store *s,
-    struct ip4 address,
+    struct ip address,
     struct instant now,
     bool has_no_client_id);
 
@@ -44,7 +37,7 @@ void name_bid_set(struct name_bid *c, struct bytes label, uint32_t number);
 bool name_bid_is_allowed(const struct name_bid *c, struct bytes label);
 
 /* True when the client of @c is one of a reservation that has @label in the subnet of @address. */
-bool name_bid_has_reserved(const struct name_bid *c, struct bytes label, struct ip4 address);
+bool name_bid_has_reserved(const struct name_bid *c, struct bytes label, struct ip address);
 
 /* Lends the rows of other addresses that have @label, and whose promise is not over. */
 unsigned name_bid_holders(
@@ -55,6 +48,9 @@ bool name_bid_is_open(const struct name_bid *c, struct bytes label, unsigned n);
 
 /* Sets a free name with a number above @after for what the client wants. False: there is none. */
 bool name_bid_number(struct name_bid *c, uint32_t after);
+
+/* Returns the wish of the lease that the card of @c, a client of IPv6, has in IPv4; or nothing. */
+struct bytes name_bid_wish_of_card(const struct name_bid *c);
 
 /* Sets the name that its machine has, else the one that it wants, else one with a number. */
 bool name_bid_choose(struct name_bid *c);

@@ -152,7 +152,7 @@ int names_load_head(struct store *s)
     struct name_head *head = &s->names.head;
 
     if (!rows_read(s->db, ROWS_DNS_HEAD, head) || head->id != 1 ||
-        head->round > NAME_ROUND_LEASES) {
+        head->round > NAME_ROUND_LEASES6) {
         return STATE_DAMAGED;
     }
     rows_digest(&s->meta.digest, DIGEST_ADD, ROWS_DNS_HEAD, head);

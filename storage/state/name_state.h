@@ -14,9 +14,11 @@
 /* New settings are followed in steps: each of these in its order, from `cursor` on. */
 enum name_round {
     NAME_ROUND_NONE,
-    NAME_ROUND_RESERVATIONS, /* by address */
-    NAME_ROUND_ROWS,         /* by version */
-    NAME_ROUND_LEASES,       /* by address */
+    NAME_ROUND_RESERVATIONS,  /* by address */
+    NAME_ROUND_RESERVATIONS6, /* by address, after `cursor6` */
+    NAME_ROUND_ROWS,          /* by version */
+    NAME_ROUND_LEASES,        /* by address */
+    NAME_ROUND_LEASES6,       /* by address, after `cursor6` */
 };
 
 /* One row, or none in a cluster that never had names. */
@@ -24,6 +26,7 @@ struct name_head {
     uint32_t id; /* 0: there is no row */
     enum name_round round;
     uint64_t cursor;
+    struct ip6 cursor6;
     uint64_t last_version, serial;
 };
 

@@ -4,6 +4,7 @@
 
 #include "storage/lease/name.h"
 #include "storage/state/apply_event.h"
+#include "storage/store6.h"
 
 /* With so many more removals that wait than leases, clients get no new names: memory would end. */
 enum { LEAVING_MAX = 1 << 18 };
@@ -15,12 +16,11 @@ static bool has_nothing(const struct store *s)
 }
 
 /* Returns a copy of the row of @address, or NULL. */
-static struct name_row *find(const struct store *s, struct ip4 address, struct name_copy *copy)
+static struct name_row *find(const struct store *s, struct ip address, struct name_copy *copy)
 {
-    uint8_t room[4];
     struct name_row row;
 
-    return name_table_of_address(s->names.table, name_address_of(address, room), &row)
+    return name_table_of_address(s->names.table, ip_bytes(&address), &row)
                ? name_copy_of(copy, &row)
                : NULL;
 }
@@ -103,7 +103,7 @@ static int join(const struct application *a, const struct name_row *row)
 int naming_put(const struct application *a, const struct name_row *row)
 {
     struct name_copy copy;
-    struct name_row *old = find(a->s, name_address_ip4(row->address), &copy);
+    struct name_row *old = find(a->s, ip_of_bytes(row->address), &copy);
     int r = 0;
 
     if (old != NULL && is_same_record(old, row)) {
@@ -150,7 +150,7 @@ int naming_silence(const struct application *a, const struct name_row *row)
 int naming_tell_taken(
     const struct application *a, const struct name_row *row, struct bytes label, const char *holder)
 {
-    char address[IP4_TEXT_MAX];
+    char address[IP_TEXT_MAX];
     char fields[EVENT_TEXT_MAX];
 
     (void)snprintf(
@@ -161,7 +161,7 @@ int naming_tell_taken(
         (const char *)label.at,
         (int)row->zone.n,
         (const char *)row->zone.at,
-        ip4_format(name_address_ip4(row->address), address),
+        ip_format(ip_of_bytes(row->address), address),
         holder,
         bytes_equal(row->label, label) ? "" : " got=",
         bytes_equal(row->label, label) ? 0 : (int)row->label.n,
@@ -173,13 +173,20 @@ int naming_tell_taken(
 
 /* Returns the label that the client asks for, by what it has said last. */
 static struct bytes wanted_of(
-    struct name_bid *c, const struct name_row *old, const struct bind_command *bind)
+    struct name_bid *c, const struct name_row *old, const struct name_word *word)
 {
-    const struct lease *l = &c->lease;
-    enum name_wish wish = bind == NULL ? NAME_WISH_UNSAID : bind->name_wish;
+    enum name_wish wish = word == NULL ? NAME_WISH_UNSAID : word->wish;
 
-    if (wish == NAME_WISH_NAME && name_is_label(bind->name_label)) {
-        return bind->name_label;
+    if (wish == NAME_WISH_NAME && name_is_label(word->label)) {
+        return word->label;
+    }
+    if (wish == NAME_WISH_UNSAID && ip_is6(c->address) && c->lease.hostname.n == 0 &&
+        (old == NULL || old->state != NAME_UNWANTED)) {
+        struct bytes of_card = name_bid_wish_of_card(c);
+
+        if (of_card.n > 0) {
+            return name_numbered(of_card, 1, c->wanted);
+        }
     }
     if (wish != NAME_WISH_NONE && old != NULL && old->source == NAME_OF_CLIENT) {
         return old->wanted;
@@ -187,17 +194,16 @@ static struct bytes wanted_of(
     if (wish != NAME_WISH_UNSAID) {
         return bytes_of(NULL, 0);
     }
-    return name_label(
-        l->client_hostname.n > 0 ? l->client_hostname : l->hostname, c->row.zone, c->wanted);
+    return name_label(c->lease.hostname, c->row.zone, c->wanted);
 }
 
 /* Sets the name of @old, if the client may keep it. */
-static bool keep(struct name_bid *c, const struct name_row *old, const struct bind_command *bind)
+static bool keep(struct name_bid *c, const struct name_row *old, const struct name_word *word)
 {
     struct bytes machine = c->row.machine;
 
     if (old == NULL || old->state != NAME_LIVE || old->source != NAME_OF_CLIENT ||
-        (bind != NULL && bind->name_wish == NAME_WISH_NONE) ||
+        (word != NULL && word->wish == NAME_WISH_NONE) ||
         !bytes_equal(old->wanted, c->row.wanted) || !bytes_equal(old->zone, c->row.zone)) {
         return false;
     }
@@ -215,10 +221,10 @@ static bool keep(struct name_bid *c, const struct name_row *old, const struct bi
 static int tell_number(const struct application *a, const struct name_bid *c)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
-    char holder[IP4_TEXT_MAX] = "nobody";
+    char holder[IP_TEXT_MAX] = "nobody";
 
     if (name_bid_holders(c, c->row.wanted, rows) > 0) {
-        (void)ip4_format(name_address_ip4(rows[0].address), holder);
+        (void)ip_format(ip_of_bytes(rows[0].address), holder);
     } else if (name_owners_have(a->s->names.owners, c->row.zone, c->row.wanted)) {
         (void)snprintf(holder, sizeof holder, "settings");
     }
@@ -273,38 +279,39 @@ static int leave_nameless(
 static bool has_room(const struct name_bid *c)
 {
     return c->row.dns == NAME_DNS_NONE || name_table_counts(c->s->names.table).leaving <
-                                              LEAVING_MAX + lease_table_count(c->s->leases);
+                                              LEAVING_MAX + lease_table_count(c->s->leases) +
+                                                  lease6_table_count(store6_leases(c->s));
 }
 
 static int name_client(
     const struct application *a,
     struct name_bid *c,
     const struct name_row *old,
-    const struct bind_command *bind)
+    const struct name_word *word)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
     bool is_kept = false;
     int r = 0;
 
-    c->row.wanted = wanted_of(c, old, bind);
-    is_kept = keep(c, old, bind);
+    c->row.wanted = wanted_of(c, old, word);
+    is_kept = keep(c, old, word);
     if (!is_kept && (c->row.wanted.n == 0 || !has_room(c) || !name_bid_choose(c))) {
-        return leave_nameless(a, c, old, bind != NULL && bind->name_wish != NAME_WISH_UNSAID);
+        return leave_nameless(a, c, old, word != NULL && word->wish != NAME_WISH_UNSAID);
     }
     if (!is_kept && c->row.number > 1 && name_bid_holders(c, c->row.label, rows) == 0) {
         r = tell_number(a, c);
     }
     r = r == 0 ? naming_put(a, &c->row) : r;
-    if (r == 0 && bind != NULL) {
+    if (r == 0 && word != NULL) {
         r = promote(a, c);
-        if (!is_kept || bind->is_arriving) {
+        if (!is_kept || word->is_arriving) {
             note_looks(a, c);
         }
     }
     return r;
 }
 
-int naming_revive(const struct application *a, struct ip4 address)
+int naming_revive(const struct application *a, struct ip address)
 {
     struct name_copy copy;
     const struct name_row *old = find(a->s, address, &copy);
@@ -322,7 +329,7 @@ int naming_revive(const struct application *a, struct ip4 address)
 static int evict(const struct application *a, const struct name_bid *reserved)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
-    struct ip4 strangers[NAME_ADDRESSES_MAX];
+    struct ip strangers[NAME_ADDRESSES_MAX];
     unsigned n_rows = name_bid_holders(reserved, reserved->row.label, rows);
     unsigned n = 0;
     int r = 0;
@@ -330,10 +337,10 @@ static int evict(const struct application *a, const struct name_bid *reserved)
     for (unsigned i = 0; i < n_rows; i++) {
         struct name_bid c;
 
-        strangers[n] = name_address_ip4(rows[i].address);
+        strangers[n] = ip_of_bytes(rows[i].address);
         n += rows[i].source == NAME_OF_CLIENT &&
              !(name_bid_init(&c, a->s, strangers[n], a->now, false) &&
-               name_bid_has_reserved(&c, rows[i].label, name_address_ip4(reserved->row.address)));
+               name_bid_has_reserved(&c, rows[i].label, ip_of_bytes(reserved->row.address)));
     }
     for (unsigned i = 0; r == 0 && i < n; i++) {
         r = naming_revive(a, strangers[i]);
@@ -341,63 +348,66 @@ static int evict(const struct application *a, const struct name_bid *reserved)
     return r;
 }
 
-int naming_follow(const struct application *a, struct ip4 address, const struct bind_command *bind)
+int naming_follow(const struct application *a, struct ip address, const struct name_word *word)
 {
     const struct name_row *old = NULL;
     struct name_copy copy;
     struct name_bid c;
     int r = 0;
 
-    if (has_nothing(a->s)) {
+    if (has_nothing(a->s) || address.n == 0) {
         return 0;
     }
     old = find(a->s, address, &copy);
-    if (!name_bid_init(&c, a->s, address, a->now, bind != NULL && bind->has_no_client_id)) {
+    if (!name_bid_init(&c, a->s, address, a->now, word != NULL && word->has_no_client_id)) {
         return old == NULL ? 0 : end(a, old);
     }
     if (c.row.source == NAME_OF_CLIENT) {
-        bool stays = old != NULL && old->state == NAME_SILENT && bind == NULL;
+        bool stays = old != NULL && old->state == NAME_SILENT && word == NULL;
 
-        return stays ? 0 : name_client(a, &c, old, bind);
+        return stays ? 0 : name_client(a, &c, old, word);
     }
     name_bid_set(&c, owned_name_label(&c.reserved), 1);
     r = evict(a, &c);
     return r == 0 ? naming_put(a, &c.row) : r;
 }
 
-int naming_end(const struct application *a, struct ip4 address)
+int naming_end(const struct application *a, struct ip address)
 {
     struct name_copy copy;
     const struct name_row *old = has_nothing(a->s) ? NULL : find(a->s, address, &copy);
     int r = old == NULL || old->source == NAME_OF_RESERVATION ? 0 : end(a, old);
-    struct lease l;
+    struct name_lease l;
 
     return r != 0 || old == NULL || name_lease_of(a->s, address, a->now, &l)
                ? r
                : naming_follow(a, address, NULL);
 }
 
-struct packed_label naming_label(const struct store *s, struct ip4 address)
+struct packed_label naming_label(const struct store *s, struct ip address)
 {
-    uint8_t room[4];
     struct name_row row;
     bool has_name = !has_nothing(s) &&
-                    name_table_of_address(s->names.table, name_address_of(address, room), &row) &&
+                    name_table_of_address(s->names.table, ip_bytes(&address), &row) &&
                     row.state == NAME_LIVE && row.lease_slot != 0;
 
     return has_name ? label_pack(row.label) : (struct packed_label){ .n = 0 };
 }
 
-/* Follows the address of @name, and all that have this name. */
+/* Follows the addresses of @name, and all that have this name. */
 static int follow_name(const struct application *a, const struct owned_name *name)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
-    struct ip4 addresses[NAME_ADDRESSES_MAX];
-    int r = ip4_is_any(name->address) ? 0 : naming_follow(a, name->address, NULL);
-    unsigned n = name_table_of_name(a->s->names.table, name->zone, owned_name_label(name), rows);
+    struct ip addresses[NAME_ADDRESSES_MAX];
+    unsigned n = 0;
+    int r = 0;
 
+    for (unsigned i = 0; r == 0 && i < name->n_addresses; i++) {
+        r = naming_follow(a, name->addresses[i], NULL);
+    }
+    n = name_table_of_name(a->s->names.table, name->zone, owned_name_label(name), rows);
     for (unsigned i = 0; i < n; i++) {
-        addresses[i] = name_address_ip4(rows[i].address);
+        addresses[i] = ip_of_bytes(rows[i].address);
     }
     for (unsigned i = 0; r == 0 && i < n; i++) {
         r = naming_follow(a, addresses[i], NULL);

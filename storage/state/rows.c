@@ -10,7 +10,7 @@
 
 enum { ROW_DIGEST_MAX = 4096, IP6_COLUMNS_MAX = 4 };
 
-enum kind { NUMBER, BYTES, OPTIONAL, ARRAY, ADDRESS, BLOCK_KIND, IP6, COPY };
+enum kind { NUMBER, BYTES, OPTIONAL, ARRAY, ADDRESS, BLOCK_KIND, IP6, COPY, TEXT6 };
 
 /* Bytes stand under the digest as they are, behind their length, or by their hash. */
 enum form { FORM_BARE, FORM_COUNTED, FORM_HASH };
@@ -129,9 +129,21 @@ static void bind(struct db *db, enum db_statement s, int i, const struct column 
         db_bind_blob(db, s, i, bytes_at(c, at));
         break;
     case IP6: /* unless run() has made its text */
+    case TEXT6:
         db_bind_null(db, s, i);
         break;
     }
+}
+
+/* Returns the address that the column has as text; :: if it has none. */
+static struct ip6 ip6_at(const struct column *c, const void *at)
+{
+    struct ip6 address = IP6_ANY;
+
+    if (c->kind == IP6 || c->kind == TEXT6) {
+        (void)ip6_from_bytes(bytes_at(c, at), &address);
+    }
+    return address;
 }
 
 /* Binds as many columns as the statement has parameters; the key stands first. */
@@ -144,10 +156,9 @@ static int run(struct db *db, enum db_statement s, const struct table *t, const 
         const struct column *c = &t->columns[i];
         const void *at = (const char *)row + c->offset;
 
-        if (c->kind == IP6 && !ip6_is_any(*(const struct ip6 *)at)) {
+        if (!ip6_is_any(ip6_at(c, at))) {
             require(n_texts < IP6_COLUMNS_MAX);
-            db_bind_text(
-                db, s, i + 1, bytes_of_text(ip6_format(*(const struct ip6 *)at, texts[n_texts++])));
+            db_bind_text(db, s, i + 1, bytes_of_text(ip6_format(ip6_at(c, at), texts[n_texts++])));
         } else {
             bind(db, s, i + 1, c, at);
         }
@@ -193,6 +204,11 @@ static bool read_bytes(const struct column *c, struct bytes b, void *at)
 {
     if (c->kind == IP6) {
         return read_ip6(b, at);
+    }
+    if (c->kind == TEXT6) {
+        struct ip6 address;
+
+        return read_ip6(b, &address) && ip6_equal(address, ip6_at(c, at));
     }
     if (c->kind == COPY) {
         return bytes_equal(b, bytes_at(c, at));

@@ -38,28 +38,19 @@ static const char *get_by_duid(unsigned card, uint32_t address, const char *labe
 /* Says that all holders of @l were silent since @looked_at. */
 static enum outcome take(const struct name_look *l, struct instant looked_at)
 {
-    uint8_t rooms[2][4];
-    uint8_t label[NAME_LABEL_MAX];
-    const struct bytes silent = name_address_of(l->holders[0], rooms[0]);
-    struct command c = { .kind = COMMAND_TAKE_NAME };
+    struct name_look_room room;
+    struct command c = { .kind = COMMAND_TAKE_NAME, .take_name = name_look_command(l, &room) };
 
-    c.take_name = (struct take_name_command){
-        name_address_of(l->address, rooms[1]),
-        label_unpack(&l->label, label),
-        l->version,
-        1,
-        &silent,
-        looked_at,
-    };
+    c.take_name.looked_at = looked_at;
     return named_apply(c).outcome;
 }
 
 static enum outcome give(const char *label, uint32_t address)
 {
-    uint8_t room[4];
+    const struct ip at = ip_of4(ip4_of(address));
     struct command c = { .kind = COMMAND_TAKE_NAME };
 
-    c.take_name.address = name_address_of(ip4_of(address), room);
+    c.take_name.address = ip_bytes(&at);
     c.take_name.label = bytes_of_text(label);
     return named_apply(c).outcome;
 }

@@ -50,22 +50,10 @@ static void look(struct node *n, unsigned number)
     struct name_look l;
 
     while (node_is_alive(n) && store_next_name_look(node_store(n), &names.cursors[number], &l)) {
-        uint8_t addresses[1 + NAME_ADDRESSES_MAX][4];
-        struct bytes silent[NAME_ADDRESSES_MAX];
-        uint8_t label[NAME_LABEL_MAX];
-        struct command c = { .kind = COMMAND_TAKE_NAME };
+        struct name_look_room room;
+        struct command c = { .kind = COMMAND_TAKE_NAME, .take_name = name_look_command(&l, &room) };
 
-        for (unsigned i = 0; i < l.n_holders; i++) {
-            silent[i] = name_address_of(l.holders[i], addresses[1 + i]);
-        }
-        c.take_name = (struct take_name_command){
-            .address = name_address_of(l.address, addresses[0]),
-            .label = label_unpack(&l.label, label),
-            .version = random_chance(&names.chance, 200) ? 0 : l.version,
-            .n_silent = l.n_holders,
-            .silent = silent,
-            .looked_at = l.at,
-        };
+        c.take_name.version = random_chance(&names.chance, 200) ? 0 : l.version;
         if (!names.is_calm && random_chance(&names.chance, 300)) {
             node_propose(n, &c);
         }

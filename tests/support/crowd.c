@@ -362,13 +362,14 @@ static struct command end(
 
 struct command crowd_take_name(struct crowd *c, const struct store *s)
 {
-    static uint8_t rooms[1 + NAME_ADDRESSES_MAX][4];
+    static struct ip rooms[1 + NAME_ADDRESSES_MAX];
     static struct bytes silent[NAME_ADDRESSES_MAX];
     struct command command = { .kind = COMMAND_TAKE_NAME };
     struct take_name_command *t = &command.take_name;
     struct name_row row;
 
-    t->address = name_address_of(crowd_address(below(c, CROWD_ADDRESSES)), rooms[0]);
+    rooms[0] = ip_of4(crowd_address(below(c, CROWD_ADDRESSES)));
+    t->address = ip_bytes(&rooms[0]);
     t->label = bytes_of_text(below(c, 4) == 0 ? "anna-2" : "anna");
     t->looked_at = earlier(c, 3000);
     t->silent = silent;
@@ -376,7 +377,8 @@ struct command crowd_take_name(struct crowd *c, const struct store *s)
         t->version = row.version;
     }
     for (unsigned i = 0; i < CROWD_ADDRESSES; i++) {
-        silent[t->n_silent] = name_address_of(crowd_address(i), rooms[1 + i]);
+        rooms[1 + i] = ip_of4(crowd_address(i));
+        silent[t->n_silent] = ip_bytes(&rooms[1 + i]);
         t->n_silent += below(c, 5) != 0;
     }
     return command;

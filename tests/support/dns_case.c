@@ -23,6 +23,9 @@ static const char settings[] =
     "      - subnet: 192.168.1.0/25\n"
     "      - subnet: 192.168.1.128/26\n"
     "      - {subnet: 198.51.100.0/24, options: {domain-name-servers: [198.51.100.53]}}\n"
+    "    ipv6:\n"
+    "      subnets: [{subnet: '2001:db8:a::/64'}]\n"
+    "      options: {dns-servers: ['2001:db8:a::53']}\n"
     "  - name: lab\n"
     "    names: {zone: lab.site.office.example, ttl: 2s}\n"
     "    subnets: [{subnet: 10.1.4.0/22}, {subnet: 10.2.0.0/16}]\n"
@@ -39,6 +42,12 @@ static const char settings[] =
 enum { TTL_S = 60 };
 
 static const uint32_t anna = 0xc0a80164;
+
+/* Returns the IPv6 address of the machine "two". */
+static struct ip two(void)
+{
+    return ip_of6(ip6_of(0x20010db8000a0000, 0xbeef));
+}
 
 static void find_addresses(
     void *data, const struct zone *zone, struct bytes label, struct answer_addresses *out)
@@ -58,18 +67,23 @@ static void find_addresses(
         if (bytes_equal(zone->text, bytes_of_text("office.example")) &&
             bytes_equal(label, bytes_of_text(machines[i].label))) {
             for (out->ttl = TTL_S; out->n < machines[i].n; out->n++) {
-                out->at[out->n] = ip4_of(anna + machines[i].first + out->n);
+                out->at[out->n] = ip_of4(ip4_of(anna + machines[i].first + out->n));
             }
         }
     }
+    if (out->n == 2) {
+        out->at[out->n++] = two();
+    }
 }
 
-static bool find_name(void *data, struct ip4 address, struct dns_name *ret_name, uint32_t *ret_ttl)
+static bool find_name(void *data, struct ip address, struct dns_name *ret_name, uint32_t *ret_ttl)
 {
+    const char *name = ip_is6(address) ? "two.office.example" : "anna.office.example";
+
     (void)data;
     *ret_ttl = TTL_S;
-    return address.value == anna &&
-           dns_name_make(bytes_of_text("anna.office.example"), (struct bytes){ 0 }, ret_name);
+    return (ip_as4(address).value == anna || ip_equal(address, two())) &&
+           dns_name_make(bytes_of_text(name), (struct bytes){ 0 }, ret_name);
 }
 
 const struct dns_case *dns_case(void)

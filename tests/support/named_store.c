@@ -70,6 +70,8 @@ void named_settings(void)
     struct command c = { .kind = COMMAND_PUT_SETTINGS };
     struct subnet subnets[2];
     struct pool pools[2];
+    struct subnet6 subnets6[2];
+    struct pool6 pools6[2];
     uint8_t *document = NULL;
     size_t n = 0;
 
@@ -84,6 +86,23 @@ void named_settings(void)
         subnets[i].pools = &pools[i];
         networks[i].n_subnets = 1;
         networks[i].subnets = &subnets[i];
+        subnets6[i] = (struct subnet6){
+            .prefix = { ip6_of(UINT64_C(0x20010db800010000) + i * 0x10000U, 0), 64 },
+            .times.valid = subnets[i].times,
+            .n_pools = 1,
+            .pools = &pools6[i],
+        };
+        pools6[i] = (struct pool6){ .range = prefix6_range(subnets6[i].prefix),
+                                    .times = subnets6[i].times };
+        if (named.has_ipv6) {
+            networks[i].ipv6 = (struct network6){
+                .is_on = true,
+                .n_subnets = 1,
+                .subnets = &subnets6[i],
+                .times = subnets6[i].times,
+                .max_leases = 1000000,
+            };
+        }
     }
     subnets[0].n_reservations = named.n_reservations;
     subnets[0].reservations = named.reservations;
@@ -163,5 +182,6 @@ const char *named_ask(const char *sql)
 
 const char *named_all(void)
 {
-    return named_ask("SELECT name || ' ' || address FROM names ORDER BY address_n");
+    return named_ask(
+        "SELECT name || ' ' || address FROM names ORDER BY address_n NULLS LAST, address");
 }

@@ -7,6 +7,7 @@
 /*
  * Named store - one store with the networks 10.1.0.0/16 and 10.2.0.0/16, for tests of names
  *
+ * With `has_ipv6` they also have 2001:db8:1::/64 and 2001:db8:2::/64.
  * Client N has the card 02:00:00:00:N/256:N%256. A lease lasts for a minute, and is held for two.
  */
 #define NAMED_LAN  UINT32_C(0x0a010000)
@@ -17,6 +18,7 @@ struct named_store {
     int64_t s; /* cluster time of the next entry, in seconds from its start */
     /* These go into the next named_settings(). */
     struct names_settings names;
+    bool has_ipv6;
     unsigned n_reservations;
     const struct reservation *reservations; /* of the first network */
 };

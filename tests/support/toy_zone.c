@@ -3,13 +3,15 @@
 #include "base/check.h"
 #include "storage/lease/name.h"
 #include "storage/settings/names.h"
+#include "storage/settings/network6.h"
+#include "storage/state/name_lease.h"
 
 static struct toy_record record_of(const struct name_row *row)
 {
     return (struct toy_record){
         .name = hash64(row->label, hash64(row->zone, 0)),
         .identity = hash64(row->identity, 0),
-        .address = name_address_ip4(row->address),
+        .address = ip_of_bytes(row->address),
     };
 }
 
@@ -18,7 +20,7 @@ static unsigned place_of(const struct toy_zone *z, const struct toy_record *r)
     unsigned i = 0;
 
     while (i < z->n && !(z->at[i].name == r->name && z->at[i].identity == r->identity &&
-                         ip4_equal(z->at[i].address, r->address))) {
+                         ip_equal(z->at[i].address, r->address))) {
         i++;
     }
     return i;
@@ -117,19 +119,19 @@ const char *toy_zone_fault(const struct toy_zone *z, const struct store *s)
 
 /* --- what must hold of the rows --- */
 
-static bool has_reservation(const struct store *s, const struct lease *l)
+static bool has_reservation(const struct store *s, const struct name_lease *l)
 {
-    const struct client_identity who =
-        client_identity_of(l->client_key, l->hw_type, l->hw_address, l->agent_info, store_level(s));
+    const struct client_identity who = name_lease_client(l, true);
 
-    return network_map_has_reservation(store_map(s), &who);
+    return network_map_has_reservation(store_map(s), &who) ||
+           name_lease_reservation(s, l, l->address, true) != NULL;
 }
 
 /* True when the client of @l may share its name with the row @other. */
 static bool is_one_owner(
     const struct store *s,
     const struct name_row *row,
-    const struct lease *l,
+    const struct name_lease *l,
     const struct name_row *other)
 {
     return bytes_equal(row->machine, other->machine) ||
@@ -137,7 +139,7 @@ static bool is_one_owner(
 }
 
 static const char *client_fault(
-    const struct store *s, const struct name_row *row, const struct lease *l)
+    const struct store *s, const struct name_row *row, const struct name_lease *l)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
     unsigned n = name_table_of_name(store_names(s), row->zone, row->label, rows);
@@ -156,12 +158,15 @@ static const char *client_fault(
 
 static const char *row_fault(const struct store *s, const struct name_row *row)
 {
-    struct ip4 address = name_address_ip4(row->address);
+    struct ip address = ip_of_bytes(row->address);
     const struct names_settings *names = network_map_names_of(store_map(s), address);
-    const struct reservation *r = network_map_reservation_of_address(store_map(s), address);
+    const struct reservation *r =
+        ip_is6(address)
+            ? network6_reservation_of(store_map(s), prefix6_of(ip_as6(address), IP6_BITS))
+            : network_map_reservation_of_address(store_map(s), ip_as4(address));
     bool is_reserved = r != NULL && r->hostname.n > 0;
     struct name_row found;
-    struct lease l;
+    struct name_lease l;
 
     if (!name_table_of_address(store_names(s), row->address, &found) ||
         found.version != row->version) {
@@ -178,8 +183,9 @@ static const char *row_fault(const struct store *s, const struct name_row *row)
                    ? NULL
                    : "a name is not that of its reservation";
     }
-    if (!lease_table_find(store_leases(s), address, &l) || l.state != LEASE_BOUND ||
-        row->lease_slot != lease_table_number(store_leases(s), address)) {
+    if (!name_lease_find(s, address, &l) || l.tenure.state != LEASE_BOUND ||
+        row->lease_slot !=
+            (ip_is6(address) ? NAME_SLOT6 : lease_table_number(store_leases(s), ip_as4(address)))) {
         return "a name has outlived its lease";
     }
     return row->state == NAME_LIVE && row->source == NAME_OF_CLIENT ? client_fault(s, row, &l)

@@ -12,7 +12,7 @@ enum { TOY_RECORDS_MAX = 256, TOY_UPDATES_MAX = 16 };
 
 struct toy_record {
     uint64_t name, identity; /* hashes */
-    struct ip4 address;
+    struct ip address;
 };
 
 struct toy_zone {

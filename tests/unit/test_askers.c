@@ -83,6 +83,8 @@ TEST(own_networks_private_addresses_and_loopback_are_answered)
         { "fd00::1",         ASKER_OWN      },
         { "fe80::1",         ASKER_OWN      },
         { "2001:db8::a00:1", ASKER_STRANGER },
+        { "2001:db8:a::1",   ASKER_OWN      },
+        { "2001:db8:a::53",  ASKER_RESOLVER },
     };
     struct asker_map *map = asker_map_new(&dns_case()->file->value);
 

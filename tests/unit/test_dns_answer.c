@@ -111,6 +111,22 @@ TEST(a_machine_has_its_addresses_and_an_address_its_name)
         "NOERROR aa | 100.1.168.192.in-addr.arpa. 60 IN PTR anna." OFFICE);
 }
 
+#define LINK6 "0.0.0.0.a.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa."
+#define HIGH6 ".0.0.0.0.0.0.0.0.0.0.0.0." LINK6
+
+TEST(ipv6_addresses_have_names_too)
+{
+    ASK("two." OFFICE, "AAAA", "NOERROR aa | two." OFFICE " 60 IN AAAA 2001:db8:a::beef");
+    ASK("f.E.e.b" HIGH6, "PTR", "NOERROR aa | f.E.e.b" HIGH6 " 60 IN PTR two." OFFICE);
+    ASK("e.e.b" HIGH6, "PTR", "NOERROR aa" SOA_OF(LINK6, "5"));
+    ASK("0.e.e.b" HIGH6, "PTR", "NXDOMAIN aa" SOA_OF(LINK6, "5"));
+    ASK("0f.e.e.b" HIGH6, "PTR", "NXDOMAIN aa" SOA_OF(LINK6, "5"));
+    ASK("0.f.e.e.b" HIGH6, "PTR", "NXDOMAIN aa" SOA_OF(LINK6, "5"));
+    ASK("1.0.0.0.a.0.0.0.8.b.d.0.1.0.0.2.ip6.arpa.", "SOA", "REFUSED");
+    ASK("1.0.8.a.0.c.ip6.arpa.", "SOA", "REFUSED"); /* the bits of 192.168.1 */
+    ASK("ip6.arpa.", "SOA", "REFUSED");
+}
+
 TEST(the_question_comes_back_as_it_was_spelled)
 {
     struct bytes q = question("aNnA.OFFice.examplE.", "A", 0);
@@ -210,8 +226,10 @@ TEST(an_address_has_one_spelling)
 
 TEST(a_subnet_names_its_reverse_zones)
 {
-    const struct ip4_prefix wide = { ip4_of(0x0a010400), 22 }, narrow = { ip4_of(0xc0a80180), 26 };
-    const struct ip4_prefix ten = { ip4_of(0x0a000000), 8 };
+    const struct ip_prefix wide = { ip_of4(ip4_of(0x0a010400)), 22 };
+    const struct ip_prefix narrow = { ip_of4(ip4_of(0xc0a80180)), 26 };
+    const struct ip_prefix ten = { ip_of4(ip4_of(0x0a000000)), 8 };
+    const struct ip_prefix site = { ip_of6(ip6_of(0x20010db800c00000, 0)), 42 };
     char text[DNS_REVERSE_TEXT_MAX];
 
     assert_int_equal(dns_reverse_n_zones(wide), 4);
@@ -220,6 +238,9 @@ TEST(a_subnet_names_its_reverse_zones)
     assert_string_equal(
         dns_reverse_format(dns_reverse_zone(narrow, 0), text), "1.168.192.in-addr.arpa");
     assert_string_equal(dns_reverse_format(dns_reverse_zone(ten, 0), text), "10.in-addr.arpa");
+    assert_int_equal(dns_reverse_n_zones(site), 4);
+    assert_string_equal(
+        dns_reverse_format(dns_reverse_zone(site, 3), text), "f.0.0.8.b.d.0.1.0.0.2.ip6.arpa");
 }
 
 TEST(what_others_answer_for_is_refused)
@@ -313,6 +334,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_machine_has_its_addresses_and_an_address_its_name),
+        cmocka_unit_test(ipv6_addresses_have_names_too),
         cmocka_unit_test(the_question_comes_back_as_it_was_spelled),
         cmocka_unit_test(a_name_without_the_type_is_not_denied),
         cmocka_unit_test(what_does_not_exist_is_denied_for_five_seconds_at_most),

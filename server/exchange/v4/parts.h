@@ -4,6 +4,7 @@
 #include "proto/dhcp/fqdn.h"
 #include "proto/dhcp/reply.h"
 #include "server/exchange/head.h"
+#include "server/exchange/names.h"
 #include "server/policy/choose.h"
 #include "server/policy/classify.h"
 #include "server/policy/responder.h"
@@ -176,11 +177,6 @@ void exchange_say_name(
     const struct exchange *e,
     uint8_t room[NAME_LABEL_MAX],
     struct bind_command *bind);
-
-struct told_name {
-    uint8_t label[NAME_LABEL_MAX];
-    uint8_t fqdn[FQDN_ANSWER_MAX];
-};
 
 /* Puts the client's name into its choice, and option 81 into @reply. Both borrow from @room. */
 void exchange_tell_name(

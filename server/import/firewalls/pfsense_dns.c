@@ -56,7 +56,8 @@ static void take_section(struct pfsense_import *in, struct tree *n, struct plan_
                  .domain = domain,
                  .is_updated = true },
         .zone = domain,
-        .reverse_zone = dns_reverse_format(dns_reverse_zone(subnet->prefix, 0), reverse),
+        .reverse_zone =
+            dns_reverse_format(dns_reverse_zone(ip_prefix_of4(subnet->prefix), 0), reverse),
         .servers = { tree_text(n, "ddnsdomainprimary"), tree_text(n, "ddnsdomainsecondary") },
         .ports = { tree_text(n, "ddnsdomainprimaryport"), tree_text(n, "ddnsdomainsecondaryport") },
         .key = { .line = n->line,

@@ -52,7 +52,7 @@ static void settle_reverse(struct plan *p, const struct plan_network *n, struct 
     char name[DNS_REVERSE_TEXT_MAX];
 
     for (const struct plan_subnet *s = n->subnets; s != NULL && z == NULL; s = s->next) {
-        z = zone_of(p, dns_reverse_format((struct ip4_prefix){ s->prefix.network, 32 }, name));
+        z = zone_of(p, dns_reverse_format(ip_prefix_of(ip_of4(s->prefix.network), 32), name));
     }
     if (z == NULL) {
         dns->reverse = "no";

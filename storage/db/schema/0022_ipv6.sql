@@ -50,6 +50,8 @@ ALTER TABLE event ADD COLUMN prefix_length INTEGER;
 ALTER TABLE event ADD COLUMN iaid INTEGER;
 ALTER TABLE event ADD COLUMN network TEXT;
 
+ALTER TABLE dns_head ADD COLUMN cursor6 BLOB NOT NULL DEFAULT x'00000000000000000000000000000000';
+ALTER TABLE dns_record ADD COLUMN address6 TEXT;
 CREATE INDEX dns_record_of_address6 ON dns_record (address) WHERE length(address) = 16;
 
 -- The tables below are derived from the settings, for the views alone. What ends in _n has 16 octets.

@@ -230,7 +230,7 @@ CREATE VIEW names AS
 SELECT
     CAST(d.label AS TEXT) AS name,
     CAST(d.zone AS TEXT) AS zone,
-    printf('%d.%d.%d.%d', d.n >> 24, d.n >> 16 & 255, d.n >> 8 & 255, d.n & 255) AS address,
+    coalesce(d.address6, printf('%d.%d.%d.%d', d.n >> 24, d.n >> 16 & 255, d.n >> 8 & 255, d.n & 255)) AS address,
     CASE substr(d.machine, 1, 1) -- a hardware address, or a client identifier or DUID
         WHEN x'00' THEN rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
             d.hex, substr(d.hex, 3), substr(d.hex, 5), substr(d.hex, 7), substr(d.hex, 9), substr(d.hex, 11), substr(d.hex, 13), substr(d.hex, 15),
@@ -238,15 +238,18 @@ SELECT
             substr(d.hex, 31)), ':')
         WHEN x'03' THEN NULL
         ELSE lower(hex(substr(d.machine, 2))) END AS machine,
-    (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id
-            AND d.n >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length))
-        FROM subnet AS s WHERE s.id <= d.n ORDER BY s.id DESC LIMIT 1) AS network,
+    iif(d.address6 IS NULL,
+        (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id
+                AND d.n >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length))
+            FROM subnet AS s WHERE s.id <= d.n ORDER BY s.id DESC LIMIT 1),
+        (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id AND d.address <= s.last_n)
+            FROM subnet6 AS s WHERE s.is_delegation = 0 AND s.first_n <= d.address ORDER BY s.first_n DESC LIMIT 1)) AS network,
     d.dns = 0 OR d.dns = 2 AS in_dns,
     iif(d.source = 1, 'lease', 'reservation') AS source,
     NULL AS target,
     strftime('%Y-%m-%dT%H:%M:%fZ', d.since_wall / 1000.0, 'unixepoch') AS since,
     d.since_wall AS since_ms,
-    d.n AS address_n
+    iif(d.address6 IS NULL, d.n, NULL) AS address_n
 FROM (
     SELECT r.*, lower(hex(substr(r.machine, 3))) AS hex,
         since_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= r.since_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS since_wall,

@@ -60,7 +60,7 @@ SELECT
     iif(instr(l.client_hostname, x'00') OR CAST(l.client_hostname AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(l.client_hostname)), CAST(l.client_hostname AS TEXT)) AS client_hostname,
     (SELECT printf('%s.%s', d.label, d.zone) FROM dns_record AS d
-        WHERE d.address = l.address_n AND length(d.address) = 16 AND d.state = 1) AS dns_name
+        WHERE d.address = l.address_n AND length(d.address) = 16 AND d.lease_slot <> 0 AND d.state = 1) AS dns_name
 FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
     nullif(substr(remote_id, 5), x'') AS remote, -- behind its enterprise number
     started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,

@@ -1,0 +1,126 @@
+#include "storage/state/name_lease.h"
+
+#include "proto/dhcp/client_id.h"
+#include "storage/settings/network6.h"
+#include "storage/store6.h"
+
+bool name_lease_find(const struct store *s, struct ip address, struct name_lease *l)
+{
+    struct bytes own = { .n = 0 };
+
+    l->address = address;
+    if (!ip_is6(address) && lease_table_find(s->leases, ip_as4(address), &l->v4)) {
+        l->tenure = l->v4.tenure;
+        l->hostname = l->v4.hostname;
+        own = l->v4.client_hostname;
+    } else if (
+        ip_is6(address) &&
+        lease6_table_find(store6_leases(s), prefix6_of(ip_as6(address), IP6_BITS), &l->v6)) {
+        l->tenure = l->v6.tenure;
+        l->hostname = l->v6.hostname;
+        own = l->v6.client_hostname;
+    } else {
+        return false;
+    }
+    l->hostname = own.n > 0 ? own : l->hostname;
+    return true;
+}
+
+bool name_lease_of(
+    const struct store *s, struct ip address, struct instant now, struct name_lease *ret_lease)
+{
+    const struct tenure *t = &ret_lease->tenure;
+
+    return name_lease_find(s, address, ret_lease) && t->state == LEASE_BOUND &&
+           instant_before(instant_add_ms(now, wall_passed(&s->wall, t->renewed_at)), t->expires_at);
+}
+
+bool store_name_lasts(const struct store *s, const struct name_row *row, struct instant now)
+{
+    struct name_lease l;
+
+    return row->state == NAME_LIVE && (row->source == NAME_OF_RESERVATION ||
+                                       name_lease_of(s, ip_of_bytes(row->address), now, &l));
+}
+
+bool name_is_over(const struct store *s, struct ip address, struct instant now)
+{
+    struct name_row row;
+    struct name_lease l;
+
+    return name_table_of_address(s->names.table, ip_bytes(&address), &row) && row.lease_slot != 0 &&
+           !name_lease_of(s, address, now, &l);
+}
+
+struct client_identity name_lease_client(const struct name_lease *l, bool has_line)
+{
+    const struct client6 *c = &l->v6.client;
+    struct relay_marks line = { .interface_id.n = 0 };
+
+    if (!ip_is6(l->address)) {
+        return client_identity_of(
+            l->v4.client_key,
+            l->v4.hw_type,
+            l->v4.hw_address,
+            has_line ? l->v4.agent_info : bytes_of(NULL, 0),
+            LEVEL_OF_NAMES);
+    }
+    if (has_line) {
+        line = (struct relay_marks){ c->interface_id, c->remote_id, c->subscriber_id, c->relay_id };
+    }
+    return client_identity6_of(c->duid, c->hw_type, c->hw_address, &line);
+}
+
+struct bytes name_duid_of(const struct client_identity *who)
+{
+    struct bytes duid = who->marks[CLIENT_MARK_DUID];
+
+    return duid.n > 0 ? duid : client_id_duid(who->marks[CLIENT_MARK_ID]);
+}
+
+const struct reservation *name_lease_reservation(
+    const struct store *s, const struct name_lease *l, struct ip address, bool has_line)
+{
+    struct client_identity who = name_lease_client(l, has_line);
+    const struct network *network = NULL;
+
+    if (!ip_is6(address) && !ip_is6(l->address)) {
+        const struct subnet *subnet = network_map_subnet_of(s->map, ip_as4(address), NULL);
+
+        return subnet == NULL ? NULL : network_map_reservation_of_client(s->map, subnet, &who);
+    }
+    if (!ip_is6(l->address)) {
+        who = client_identity6_of(
+            name_duid_of(&who),
+            who.hw_type,
+            who.marks[CLIENT_MARK_HARDWARE],
+            &(struct relay_marks){ .interface_id.n = 0 });
+    }
+    network = names_network_of(s->map, address);
+    return network == NULL ? NULL : network6_reservation_of_client(s->map, network, &who);
+}
+
+static bool share(struct bytes a, struct bytes b)
+{
+    return a.n > 0 && bytes_equal(a, b);
+}
+
+bool name_leases_are_kin(const struct name_lease *a, const struct name_lease *b)
+{
+    const struct client_identity x = name_lease_client(a, false);
+    const struct client_identity y = name_lease_client(b, false);
+
+    return share(name_duid_of(&x), name_duid_of(&y)) ||
+           (ip_is6(a->address) != ip_is6(b->address) &&
+            share(x.marks[CLIENT_MARK_HARDWARE], y.marks[CLIENT_MARK_HARDWARE]));
+}
+
+bool name_is_beside(const struct store *s, struct ip address, const struct ip4 *list, unsigned n)
+{
+    for (unsigned i = 0; ip_is6(address) && i < n; i++) {
+        if (names_network_of(s->map, ip_of4(list[i])) == names_network_of(s->map, address)) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,217 @@
+#include <stdio.h>
+
+#include "base/own.h"
+#include "storage/store6.h"
+#include "support/named_store.h"
+#include "support/test.h"
+#include "support/toy_zone.h"
+
+/* One machine has one name in both families. */
+
+#define LAN  NAMED_LAN
+#define WIFI NAMED_WIFI
+
+static struct prefix6 address_of(const char *text)
+{
+    struct prefix6 p;
+
+    assert_true(prefix6_parse_short(text, &p));
+    return p;
+}
+
+/* Lends the client with DUID @duid, and with the card of client @card of IPv4. */
+static struct client6 client_of(unsigned duid, unsigned card)
+{
+    static uint8_t id[] = { 0, 4, 7, 7, 0 };
+    static uint8_t hw[6] = { 2 };
+
+    id[4] = (uint8_t)duid;
+    hw[4] = (uint8_t)(card >> 8);
+    hw[5] = (uint8_t)card;
+    return (struct client6){
+        .duid = bytes_of(id, sizeof id),
+        .hw_type = 1,
+        .hw_address = bytes_of(hw, sizeof hw),
+        .hw_source = HW_SOURCE_LINK,
+    };
+}
+
+static const char *bind(struct client6 client, struct prefix6 address, const char *label)
+{
+    const struct bind6_item item = {
+        .prefix = address, .iaid = 1, .lease = { 60 }, .hold = { 120 }
+    };
+    struct command c = { .kind = COMMAND_BIND6 };
+
+    c.bind6 = (struct bind6_command){
+        .client = client,
+        .n_items = 1,
+        .items = &item,
+        .received_at = named_now(),
+        .hostname = bytes_of_text(label == NULL ? "" : label),
+        .name_wish = label == NULL ? NAME_WISH_UNSAID : NAME_WISH_NAME,
+    };
+    c.bind6.name_label = c.bind6.hostname;
+    return named_ack(c);
+}
+
+static const char *get6(unsigned duid, unsigned card, const char *address, const char *label)
+{
+    return bind(client_of(duid, card), address_of(address), label);
+}
+
+static void begin(void)
+{
+    named.has_ipv6 = true;
+    named_settings();
+}
+
+static void expect(const char *all)
+{
+    assert_string_equal(named_all(), all);
+    assert_null(names_fault(named.store));
+    named_open_again();
+    assert_string_equal(named_all(), all);
+}
+
+TEST(rule_198_a_card_has_one_name_whichever_family_comes_first)
+{
+    begin();
+    assert_string_equal(named_get(1, LAN + 10, "anna"), "anna");
+    assert_string_equal(get6(1, 1, "2001:db8:1::a", "anna"), "anna");
+    assert_string_equal(get6(2, 2, "2001:db8:1::b", "anna"), "anna-2");
+    assert_string_equal(named_get(2, LAN + 11, "anna"), "anna-2");
+    assert_string_equal(get6(1, 3, "2001:db8:2::c", "anna"), "anna"); /* its other card */
+    expect("anna 10.1.0.10;anna-2 10.1.0.11;anna 2001:db8:1::a;anna-2 2001:db8:1::b;"
+           "anna 2001:db8:2::c");
+    assert_string_equal(named_ask("SELECT count(DISTINCT identity) FROM dns_record"), "2");
+    assert_string_equal(
+        named_ask(
+            "SELECT n.network || ' ' || l.dns_name FROM names n JOIN leases6 l USING (address) "
+            "WHERE address = '2001:db8:2::c'"),
+        named_ask("SELECT network || ' anna.office.example' FROM leases6 WHERE address LIKE '%c'"));
+}
+
+TEST(rule_198_who_says_no_name_has_that_of_its_card_in_the_network)
+{
+    begin();
+    assert_string_equal(get6(1, 1, "2001:db8:1::a", NULL), "");
+    (void)named_get(1, LAN + 10, "anna");
+    assert_string_equal(get6(1, 1, "2001:db8:1::a", NULL), "anna");
+    assert_string_equal(get6(1, 1, "2001:db8:2::a", NULL), "");
+    assert_string_equal(get6(2, 2, "2001:db8:1::b", NULL), "");
+    (void)named_get(1, LAN + 10, "berta");
+    assert_string_equal(get6(1, 1, "2001:db8:1::a", NULL), "berta");
+    expect("berta 10.1.0.10;berta 2001:db8:1::a");
+}
+
+TEST(rule_191_a_name_of_ipv6_ends_with_a_release_and_with_the_promise)
+{
+    const struct prefix6 second = address_of("2001:db8:1::b");
+    const struct named_lease6 first = { address_of("2001:db8:1::a"), 1 };
+    struct command c = { .kind = COMMAND_RELEASE6 };
+    struct prefix6 due[EXPIRE6_MAX];
+
+    begin();
+    (void)get6(1, 1, "2001:db8:1::a", "anna");
+    (void)get6(2, 2, "2001:db8:1::b", "berta");
+    named.s++;
+    c.release6 = (struct release6_command){ client_of(1, 1), 1, &first, named_now() };
+    assert_int_equal(named_apply(c).outcome, OUTCOME_DONE);
+    expect("berta 2001:db8:1::b");
+    assert_int_equal(store6_expired(named.store, named_now(), due), 0);
+    named.s = 61;
+    assert_int_equal(store6_expired(named.store, named_now(), due), 1);
+    c = (struct command){ .kind = COMMAND_EXPIRE6,
+                          .expire6 = { bytes_of(&second, sizeof second) } };
+    assert_int_equal(named_apply(c).outcome, OUTCOME_DONE);
+    expect("");
+    assert_string_equal(named_ask("SELECT state FROM leases6"), "bound");
+    assert_int_equal(store6_expired(named.store, named_now(), due), 0);
+}
+
+TEST(rule_197_a_reservation_has_its_name_in_both_families_without_a_lease)
+{
+    const struct prefix6 host = address_of("::10");
+    const struct reservation nas = {
+        .hw_type = 1,
+        .hw_address = bytes_of("\2\0\0\0\0\1", 6),
+        .address = { LAN + 5 },
+        .hostname = bytes_of_text("nas"),
+        .n_addresses6 = 1,
+        .addresses6 = &host,
+    };
+
+    begin();
+    assert_string_equal(get6(2, 2, "2001:db8:1::b", "nas"), "nas");
+    named.n_reservations = 1;
+    named.reservations = &nas;
+    named_settings();
+    expect("nas 10.1.0.5;nas 2001:db8:1::10;nas-2 2001:db8:1::b");
+    assert_string_equal(get6(1, 1, "2001:db8:1::10", "other"), "nas");
+    named.n_reservations = 0;
+    named_settings();
+    assert_string_equal(named_ask("SELECT count(*) FROM names WHERE source = 'reservation'"), "0");
+}
+
+TEST(rule_201_who_is_silent_in_ipv4_loses_the_name_in_both_families)
+{
+    struct name_look look;
+    struct name_look_room room;
+    struct command c = { .kind = COMMAND_TAKE_NAME };
+    uint64_t cursor = 0;
+
+    begin();
+    (void)get6(1, 1, "2001:db8:1::a", "anna");
+    (void)get6(2, 2, "2001:db8:2::b", "anna");
+    assert_false(store_next_name_look(named.store, &cursor, &look)); /* nobody can ask there */
+    (void)named_get(1, LAN + 10, "anna");
+    (void)named_get(2, WIFI + 10, "anna");
+    assert_true(store_next_name_look(named.store, &cursor, &look));
+    assert_true(!look.is_own && look.n_holders == 1);
+    c.take_name = name_look_command(&look, &room);
+    assert_int_equal(named_apply(c).outcome, OUTCOME_DONE);
+    expect("anna 10.2.0.10;anna 2001:db8:2::b");
+}
+
+TEST(leases_of_ipv6_get_their_names_in_steps_when_the_settings_bring_names)
+{
+    struct command c = { .kind = COMMAND_NAME_LEASES };
+    unsigned n_steps = 0;
+    char label[16];
+
+    named.names.zone = bytes_of(NULL, 0);
+    begin();
+    for (unsigned i = 0; i < 3000; i++) {
+        struct client6 client = client_of(0, i);
+
+        (void)snprintf(label, sizeof label, "pc%u", i);
+        client.duid = bytes_of_text(label);
+        (void)bind(client, prefix6_of(ip6_of(0x20010db800010000, 1 + i), IP6_BITS), label);
+    }
+    named.names.zone = bytes_of_text("office.example");
+    named_settings();
+    for (; store_names_are_due(named.store); n_steps++) {
+        named_open_again();
+        c.name_leases.settings_version = network_map_version(store_map(named.store));
+        assert_int_equal(named_apply(c).outcome, OUTCOME_DONE);
+    }
+    assert_true(n_steps > 0);
+    assert_string_equal(named_ask("SELECT count(dns_name) FROM leases6"), "3000");
+}
+
+#define CASE(f) cmocka_unit_test_setup_teardown(f, named_set_up, named_tear_down)
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        CASE(rule_198_a_card_has_one_name_whichever_family_comes_first),
+        CASE(rule_198_who_says_no_name_has_that_of_its_card_in_the_network),
+        CASE(rule_191_a_name_of_ipv6_ends_with_a_release_and_with_the_promise),
+        CASE(rule_197_a_reservation_has_its_name_in_both_families_without_a_lease),
+        CASE(rule_201_who_is_silent_in_ipv4_loses_the_name_in_both_families),
+        CASE(leases_of_ipv6_get_their_names_in_steps_when_the_settings_bring_names),
+    };
+
+    return cmocka_run_group_tests_name("store_names6", tests, NULL, NULL);
+}
