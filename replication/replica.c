@@ -99,16 +99,17 @@ static void set_defaults(struct replica_config *c)
     set_default(&c->snapshot_trailing, SNAPSHOT_TRAILING);
 }
 
-/* Returns whether a file of the log ends too early: libraft words that so. For a file that the
- * disk refuses to read, it gives the errno. */
-static bool is_cut_short(const struct replica *r, int rv)
+/* Knows libraft's words for a wrong checksum, a wrong head of a snapshot, and a file that ends too
+ * early. For a file that the disk refuses to read, it gives the errno. */
+static bool is_damage(const struct replica *r, int rv)
 {
-    return rv == RAFT_IOERR && strstr(raft_errmsg(raft_of(r)), "short read") != NULL;
+    return rv == RAFT_CORRUPT || rv == RAFT_MALFORMED ||
+           (rv == RAFT_IOERR && strstr(raft_errmsg(raft_of(r)), "short read") != NULL);
 }
 
 static int raft_failed(struct replica *r, const char *what, int rv)
 {
-    bool is_damaged = rv == RAFT_CORRUPT || is_cut_short(r, rv);
+    bool is_damaged = is_damage(r, rv);
     const char *reason = raft_errmsg(&r->raft); /* not all that fails leaves one */
     const char *next = is_damaged ? "its log is damaged; the next lines say what the node does"
                        : rv == RAFT_IOERR

@@ -97,6 +97,13 @@ def closed(node):
     return next(f for f in sorted(os.listdir(raft(node, ""))) if f[0].isdigit())
 
 
+def put_snapshot(node, head):
+    """No checksum covers the first word of its head, which is the number of the format."""
+    for name, content in (("snapshot-1-1-1", b"x"), ("snapshot-1-1-1.meta", head.ljust(64, b"\0"))):
+        with open(raft(node, name), "wb") as f:
+            f.write(content)
+
+
 ASIDE = ("log-set-aside", "start it again")
 
 # what is damaged, how, and what the node says of it
@@ -110,6 +117,7 @@ DAMAGES = [
      lambda n: faults.flip(raft(n, "open-1"), n=200, first=64, last=2000),
      ASIDE),  # its entries are gone, or it seems to be cut short
     ("the open segment cut short", lambda n: os.truncate(raft(n, "open-1"), 100), ("open-1", *ASIDE)),
+    ("a flipped bit at the head of a snapshot", lambda n: put_snapshot(n, b"\x11"), ASIDE),
     ("no log", lambda n: shutil.rmtree(raft(n, "")), ("it is gone", *ASIDE)),
     ("a damaged identity", lambda n: os.truncate(os.path.join(n.folder, "data", "identity"), 20),
      ("identity", "join: yes")),
