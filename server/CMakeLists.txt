@@ -31,6 +31,14 @@ add_library(exchange STATIC
   exchange/v4/reply.c
   exchange/v4/rogue.c
   exchange/v4/turn.c
+  exchange/v6/decide.c
+  exchange/v6/handle.c
+  exchange/v6/names.c
+  exchange/v6/notices.c
+  exchange/v6/propose.c
+  exchange/v6/read.c
+  exchange/v6/reply.c
+  exchange/v6/turn.c
   exchange/waiting.c)
 target_include_directories(exchange PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(exchange PUBLIC policy store replication PRIVATE flags)
@@ -47,8 +55,8 @@ target_link_libraries(journal PUBLIC base PRIVATE flags)
 # The one program.
 pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv)
 
-add_executable(leasehold app.c app_addresses.c app_answers.c app_auto_links.c app_conflicts.c app_follow.c app_links.c
-  app_load.c app_networks.c app_service.c app_settings.c app_soles.c app_updates.c main.c notify.c process.c)
+add_executable(leasehold app.c app_addresses.c app_answers.c app_auto_links.c app_conflicts.c app_exchanges.c app_follow.c
+  app_ipv6.c app_links.c app_load.c app_networks.c app_service.c app_settings.c app_soles.c app_updates.c main.c notify.c process.c)
 target_link_libraries(leasehold PRIVATE flags admin config ctl events exchange io journal names replication service store updates PkgConfig::UV)
 install(TARGETS leasehold RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 

@@ -43,12 +43,12 @@ struct instant app_cluster_time(void *data)
     return replica_cluster_time(host_replica(((struct app *)data)->host));
 }
 
-static struct instant wall(void *data)
+struct instant app_wall(void *data)
 {
     return turn_clock_wall(&((struct app *)data)->clock);
 }
 
-static void read_clocks(void *data)
+void app_read_clocks(void *data)
 {
     turn_clock_read(&((struct app *)data)->clock);
 }
@@ -71,31 +71,18 @@ static void receive(void *data, const struct arrival *arrival, struct bytes data
     exchanges_receive(((struct app *)data)->exchanges, arrival, datagram);
 }
 
-static void reply(
-    void *data, const struct arrival *arrival, const struct route *route, struct bytes bytes)
+static void send_replies(struct app *a)
 {
-    udp_send(((struct app *)data)->udp, arrival, route, bytes);
+    udp_flush(a->udp);
+    if (a->udp6 != NULL) {
+        udp6_flush(a->udp6);
+    }
 }
 
 static void flush(void *data)
 {
-    udp_flush(((struct app *)data)->udp);
+    send_replies(data);
     app_load_turn(data);
-}
-
-static bool ask(void *data, const struct arrival *arrival, struct probe *p)
-{
-    return app_probe(data, arrival->link, p);
-}
-
-static void withdraw(void *data, struct probe *p)
-{
-    neighbours_withdraw(((struct app *)data)->neighbours, p);
-}
-
-static struct ip4 local_in(void *data, const struct arrival *arrival, struct ip4_prefix subnet)
-{
-    return udp_local_in(((const struct app *)data)->udp, arrival->link, subnet);
 }
 
 /* Passes on what another server says on a link of node.yaml where this node answers clients. */
@@ -165,6 +152,7 @@ static unsigned own_networks(void *data, struct network_status networks[NETWORKS
             .n_other_ids = link.n_others,
         };
         memcpy(next->other_ids, link.others, link.n_others * sizeof *link.others);
+        app_ipv6_describe(a, i, next);
         app_service_describe(a, i, next);
         if (a->exchanges != NULL) { /* the host begins first */
             exchanges_describe(a->exchanges, next);
@@ -212,7 +200,7 @@ static void finish(struct app *a)
 {
     int r = 0;
 
-    udp_flush(a->udp);
+    send_replies(a);
     a->admin = admin_free(a->admin);
     a->hooks = hooks_free(a->hooks);
     r = store_is_dirty(a->store) ? store_commit(a->store) : 0;
@@ -249,6 +237,9 @@ static void on_signal(uv_signal_t *handle, int number)
     app_service_stop(a);
     replica_tell(host_replica(a->host)); /* others take our place now, not in a second */
     udp_stop(a->udp);
+    if (a->udp6 != NULL) {
+        udp6_stop(a->udp6);
+    }
     (void)replica_step_down(host_replica(a->host));
     (void)uv_timer_set_repeat(&a->tick, TICK_MS / 5);
     (void)uv_timer_again(&a->tick);
@@ -275,6 +266,7 @@ static void on_tick(uv_timer_t *timer)
     udp_refresh(a->udp);
     app_load_tick(a);
     app_links_tick(a);
+    app_ipv6_tick(a);
     app_addresses_tick(a);
     app_conflicts_tick(a);
     app_networks_tick(a);
@@ -373,8 +365,8 @@ static int open_udp(struct app *a)
         .prefetch = prefetch,
         .receive = receive,
         .monotonic = app_monotonic,
-        .wall = wall,
-        .read_clocks = read_clocks,
+        .wall = app_wall,
+        .read_clocks = app_read_clocks,
         .is_of_network = is_of_network,
         .is_service_address = is_service_address,
         .is_for_all = app_link_is_for_all,
@@ -477,25 +469,6 @@ static int open_hooks(struct app *a)
     return hooks_new(&a->hooks, &config) == 0 ? 0 : APP_INTERNAL;
 }
 
-static int open_exchanges(struct app *a)
-{
-    const struct proposer_port proposer = proposer_port_of(host_replica(a->host));
-    const struct exchange_port port = {
-        .data = a,
-        .send = reply,
-        .monotonic = app_monotonic,
-        .probe = ask,
-        .cancel_probe = withdraw,
-        .local_in = local_in,
-    };
-
-    if (exchanges_new(&a->exchanges, a->store, &proposer, &port) != 0) {
-        return APP_INTERNAL;
-    }
-    app_addresses_open(a);
-    return 0;
-}
-
 static int open_watch(struct app *a)
 {
     const struct watch_port port = { .data = a, .heard = overhear };
@@ -513,6 +486,7 @@ static int open_admin(struct app *a)
         .replica = host_replica(a->host),
         .mesh = host_mesh(a->host),
         .udp = a->udp,
+        .udp6 = &a->udp6,
         .exchanges = a->exchanges,
         .event_log = a->event_log,
         .hooks = a->hooks,
@@ -549,10 +523,10 @@ static int start_loop(struct app *a)
 static int build(struct app *a)
 {
     int (*const steps[])(struct app *) = {
-        open_store,         app_settings_open, app_links_open, open_udp,
-        app_conflicts_open, open_host,         open_event_log, open_hooks,
-        app_updates_open,   open_exchanges,    open_watch,     app_answers_open,
-        app_service_open,   app_follow_open,   open_admin,     start_loop,
+        open_store,         app_settings_open,  app_links_open, open_udp,
+        app_conflicts_open, open_host,          open_event_log, open_hooks,
+        app_updates_open,   app_exchanges_open, open_watch,     app_answers_open,
+        app_service_open,   app_follow_open,    open_admin,     start_loop,
     };
     int exit = uv_loop_init(&a->loop) == 0 ? 0 : APP_INTERNAL;
 

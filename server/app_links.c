@@ -123,7 +123,8 @@ static bool is_misplaced(const struct app *a, unsigned link, bool relays_only)
 void app_links_tick(struct app *a)
 {
     struct instant now = app_monotonic(a);
-    uint64_t changes = udp_n_readings(a->udp) + network_map_version(store_map(a->store));
+    uint64_t changes = udp_n_readings(a->udp) + (a->udp6 == NULL ? 0 : udp6_n_readings(a->udp6)) +
+                       network_map_version(store_map(a->store));
 
     if (changes != a->links_follow && app_auto_links_follow(a)) {
         a->links_follow = changes;

@@ -24,5 +24,7 @@ void app_load_turn(struct app *a)
 
 void app_load_tick(struct app *a)
 {
-    process_take_large_pages(udp_is_in_a_hurry(a->udp) || exchanges_have_backlog(a->exchanges));
+    process_take_large_pages(
+        udp_is_in_a_hurry(a->udp) || (a->udp6 != NULL && udp6_is_in_a_hurry(a->udp6)) ||
+        exchanges_have_backlog(a->exchanges));
 }

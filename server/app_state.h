@@ -13,6 +13,7 @@
 #include "server/io/address.h"
 #include "server/io/neighbour.h"
 #include "server/io/udp.h"
+#include "server/io/udp6.h"
 #include "server/io/watch.h"
 #include "server/names/answers.h"
 #include "server/names/follow.h"
@@ -61,6 +62,7 @@ struct app {
 
     struct store *store;
     struct udp *udp;
+    struct udp6 *udp6; /* NULL until the settings have IPv6 */
     struct neighbours *neighbours;
     struct app_conflicts *conflicts;
     struct watch *watch;
@@ -96,6 +98,8 @@ struct app {
 };
 
 struct instant app_monotonic(void *data); /* @data: the app */
+struct instant app_wall(void *data);
+void app_read_clocks(void *data);
 struct instant app_cluster_time(void *data);
 int app_propose(void *data, struct proposal *p, const struct command *c, unsigned timeout_ms);
 
@@ -110,6 +114,13 @@ int app_links_open(struct app *a); /* 0 or an app_exit */
 void app_links_tick(struct app *a);
 
 #define APP_MISPLACED_LATCH ((struct event_latch){ .on_ms = 1000, .off_ms = 1000 })
+
+/* app_ipv6.c: opens and closes the sockets of DHCPv6, and says so in this node's status */
+void app_ipv6_tick(struct app *a);
+void app_ipv6_describe(const struct app *a, unsigned link, struct network_status *network);
+
+/* app_exchanges.c: joins the exchanges to the sockets and to the log */
+int app_exchanges_open(struct app *a); /* 0 or an app_exit */
 
 /* app_load.c: works off a backlog, and chooses the size of pages. Returns 0 or libuv's error. */
 int app_load_open(struct app *a);

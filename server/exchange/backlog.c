@@ -125,7 +125,7 @@ static void fill(struct backlogged *m, enum backlog_line line, const struct exch
         .line = line,
         .arrival = h->arrival,
         .elapsed_ms = h->turn.elapsed_ms,
-        .place = { bytes_of(m->bytes, h->place.client.n), h->place.network },
+        .place = { bytes_of(m->bytes, h->place.client.n), exchange_on_path(h).network },
         .datagram = bytes_of(datagram, h->datagram.n),
     };
     memcpy(m->bytes, h->place.client.at, h->place.client.n);
@@ -138,7 +138,7 @@ struct backlogged *backlog_put(
     size_t max = is_of_known(line) ? BACKLOG_BYTES_MAX : BACKLOG_BYTES_MAX / 4 * 3;
     size_t size = size_of(h->place, h->datagram);
     struct backlogged *m = b->n_bytes + size > max ? NULL : malloc(size);
-    struct client_note *note = m == NULL ? NULL : client_table_touch(b->clients, h->place, h->now);
+    struct client_note *note = m == NULL ? NULL : client_table_touch(b->clients, exchange_on_path(h), h->now);
 
     if (note == NULL) {
         free(m);

@@ -11,16 +11,18 @@
  *
  * A node that dies is noticed after the peers' timeout; a client that asked it in the meantime
  * repeats itself only seconds later. So what all nodes heard and this one left to others is kept
- * for DEFERRED_MS, and judged again when the serving nodes have changed. One message per slot: a
- * later one of the client, or of another client with the same slot, takes its place.
+ * for DEFERRED_MS, and judged again when the serving nodes have changed, or when its family
+ * says so. One message per slot: a later one of the client, or of another client with the same slot, takes its place.
  */
 enum {
     DEFERRED_SLOTS = 1024,
     DEFERRED_MS = 5000, /* by then every client has repeated itself (RFC 2131 4.1) */
+    DEFERRED6_MS = 12000, /* RENEW and REBIND come again after ten seconds (RFC 9915 7.6) */
 };
 
 struct deferred {
     struct instant until; /* 0: empty */
+    struct instant due;   /* when it is judged again, whoever serves; 0: never */
     struct instant since; /* cluster time */
     uint64_t serving;     /* hash of who served when it was left to others */
     struct exchange_way way;
@@ -65,20 +67,23 @@ static bool was_left_to_others(enum reason reason)
 void deferred_note(
     struct deferred_table *t, const struct exchange_head *h, struct instant cluster_time)
 {
-    uint64_t client = hash_of_client(t, h->place);
+    uint64_t client = hash_of_client(t, exchange_on_path(h));
     unsigned slot = (unsigned)(client % DEFERRED_SLOTS);
     struct deferred *d = &t->slots[slot];
     bool is_for_all = h->arrival.was_broadcast || h->way.is_relayed;
 
-    if (!is_for_all || !was_left_to_others(h->turn.reason)) {
+    if (!is_for_all || h->datagram.n > sizeof d->datagram || !was_left_to_others(h->turn.reason)) {
         if (t->clients[slot] == client) {
             t->clients[slot] = 0;
             d->until.ms = 0;
         }
         return;
     }
-    d->until = instant_add_ms(h->now, DEFERRED_MS);
-    t->until = d->until;
+    d->until = h->arrival.is_ipv6 ? instant_add_ms(h->arrival.received, DEFERRED6_MS)
+                                  : instant_add_ms(h->now, DEFERRED_MS);
+    t->until = instant_max(t->until, d->until);
+    d->due = instant_add_ms(h->arrival.received, h->again_ms);
+    d->due.ms = h->again_ms > 0 && instant_before(h->now, d->due) ? d->due.ms : 0;
     d->since = cluster_time;
     t->clients[slot] = client;
     d->serving = hash_of_serving(&h->view);
@@ -105,7 +110,7 @@ bool deferred_next(
             continue;
         }
         exchange_serving(x, &d->arrival, &d->way, &view);
-        if (hash_of_serving(&view) == d->serving) {
+        if (hash_of_serving(&view) == d->serving && (d->due.ms == 0 || instant_before(now, d->due))) {
             continue;
         }
         d->until.ms = 0;

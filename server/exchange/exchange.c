@@ -5,6 +5,7 @@
 
 #include "base/err.h"
 #include "server/exchange/v4/parts.h"
+#include "server/exchange/v6/entry.h"
 
 /* ---- The port to the log */
 
@@ -69,6 +70,24 @@ struct proposer_port proposer_port_of(struct replica *r)
     };
 }
 
+/* ---- The times of a message */
+
+struct instant exchange_received_at(const struct exchange_head *h, struct instant cluster_time)
+{
+    int64_t age = h->now.ms - h->arrival.received.ms;
+
+    return (struct instant){ cluster_time.ms - (age > 0 ? age : 0) };
+}
+
+struct instant exchange_before_unapplied(
+    const struct exchanges *x, const struct exchange_head *h, struct instant received)
+{
+    struct instant bound = instant_add_ms(store_cluster_time(x->store), 1);
+    bool is_steady = store_has(x->store, FEATURE_STEADY_TIME) || h->view.knows_holds;
+
+    return is_steady && instant_before(bound, received) ? bound : received;
+}
+
 /* ---- From the start to the end */
 
 static void init_limits(struct exchanges *x)
@@ -131,7 +150,9 @@ static void withdraw_all(struct exchanges *x)
     struct waiting *w = NULL;
 
     while ((w = waiting_any(x->waiting)) != NULL) {
-        x->proposer.cancel(x->proposer.data, &w->proposal);
+        if (!w->is_copy) {
+            x->proposer.cancel(x->proposer.data, &w->proposal);
+        }
         waiting_end(x->waiting, w);
     }
     while ((w = waiting_any(x->confirming)) != NULL) {
@@ -162,6 +183,7 @@ struct exchanges *exchanges_free(struct exchanges *x)
 #define MEMORY(type, name, arguments) x->name = type##_free(x->name);
 #include "server/exchange/memory.def"
 #undef MEMORY
+    x->six = exchanges6_free(x->six);
     free(x->current);
     free(x);
     return NULL;
@@ -173,6 +195,28 @@ void exchanges_receive(struct exchanges *x, const struct arrival *arrival, struc
     exchange_handle(x, arrival, datagram, (struct instant){ -1 });
 }
 
+void exchanges_receive6(struct exchanges *x, const struct arrival *arrival, struct bytes datagram)
+{
+    if (x->six != NULL || exchanges6_new(&x->six, x->waiting->seed) == 0) {
+        backlog_note(x->backlog, arrival->received, exchanges_now(x));
+        exchange6_handle(x, arrival, datagram, (struct instant){ -1 });
+    }
+}
+
+void exchanges_catch_up(struct exchanges *x)
+{
+    struct instant now = exchanges_now(x);
+    struct backlogged *b = NULL;
+    bool is_too_old = false;
+
+    for (unsigned n = backlog_step(x->backlog);
+         n > 0 && (b = backlog_take(x, now, &is_too_old)) != NULL;
+         n--) {
+        (b->arrival.is_ipv6 ? exchange6_leave_line : exchange_leave_line)(x, b, is_too_old);
+        free(b);
+    }
+}
+
 /* Judges again what was left to a node that is gone. */
 static void look_at_deferred(struct exchanges *x, struct instant now)
 {
@@ -180,7 +224,7 @@ static void look_at_deferred(struct exchanges *x, struct instant now)
     unsigned cursor = 0;
 
     while (deferred_next(x, now, &cursor, &message)) {
-        exchange_handle(x, &message.arrival, bytes_of(message.datagram, message.n), message.since);
+        (message.arrival.is_ipv6 ? exchange6_handle : exchange_handle)(x, &message.arrival, bytes_of(message.datagram, message.n), message.since);
     }
 }
 
@@ -201,6 +245,9 @@ void exchanges_tick(struct exchanges *x)
     offers_tick(x->offers, now);
     observed_tick(x->observed, now);
     observed_tick(x->choosing, now);
+    if (x->six != NULL) {
+        exchanges6_tick(x->six, now);
+    }
 }
 
 bool exchanges_is_quiet(const struct exchanges *x)

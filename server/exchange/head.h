@@ -37,6 +37,7 @@ enum {
 /* The way that a message came: it tells which nodes have the message, too. */
 struct exchange_way {
     uint64_t source;     /* a relay, or the link itself (hearing_source()) */
+    uint64_t path;       /* tells apart the copies of a message that each want a reply; IPv4: 0 */
     bool is_relayed;     /* `source` is a relay */
     bool names_link;     /* of the client: who answers relays alone serves it, too */
     bool is_to_one_node; /* it was sent to an address that the nodes have by turns */
@@ -55,7 +56,14 @@ struct exchange_head {
     struct turn turn;
     struct decision decision;
     bool has_waited; /* for the log, or for a majority */
+    int64_t again_ms; /* after its arrival it is judged again, if it was left to others; 0: no */
 };
+
+/* Returns the client of @h, once for each path. */
+static inline struct client_in_network exchange_on_path(const struct exchange_head *h)
+{
+    return (struct client_in_network){ h->place.client, h->place.network ^ h->way.path };
+}
 
 enum { PROBES_OF_ONE_MAX = 4 }; /* addresses looked for before one OFFER, when one host answers */
 
@@ -76,6 +84,13 @@ struct waiting {
     uint16_t n_client, n_datagram;
     uint8_t client[CLIENT_KEY_MAX];
     uint8_t datagram[EXCHANGE_DATAGRAM_MAX];
+    uint8_t *long_datagram; /* owns one that has no room there, or is NULL */
+
+    /* IPv6 */
+    uint64_t client_hash, transaction, path;
+    struct waiting *copy; /* the next one that came by another path, and waits for the same result */
+    bool is_copy;
+    unsigned n_tries;
 
     /* IPv4 */
     struct grant grant;
@@ -120,6 +135,7 @@ struct exchanges {
     struct exchange_counters counters;
     struct log_limit limits[LOG_DEBUG + 1];
     uint8_t reply[EXCHANGE_REPLY_MAX];
+    struct exchanges6 *six; /* NULL until the first message of IPv6 */
 
     /* IPv4 */
     struct exchange *current;
@@ -139,11 +155,17 @@ struct waiting_table *waiting_table_free(struct waiting_table *table);
 /* Finds the exchange of the same client that waits for a result of the same verdict, or NULL. */
 struct waiting *waiting_find(const struct waiting_table *t, const struct exchange_head *h);
 
+/* Finds the next such one after @w, or NULL. */
+struct waiting *waiting_next(const struct waiting *w, const struct exchange_head *h);
+
 /* Takes a slot for @h; NULL: EXCHANGES_MAX are waiting, or STRANGERS_MAX and it is of one. */
 struct waiting *waiting_begin(struct waiting_table *t, const struct exchange_head *h);
 
 /* Sends the reply to this message instead: the client has asked again. */
 void waiting_replace(struct waiting *w, const struct exchange_head *h);
+
+/* Lends the message of @w. */
+struct bytes waiting_datagram(const struct waiting *w);
 
 void waiting_end(struct waiting_table *t, struct waiting *w);
 
@@ -213,7 +235,8 @@ struct deferred_table *deferred_table_free(struct deferred_table *table);
 void deferred_note(
     struct deferred_table *t, const struct exchange_head *h, struct instant cluster_time);
 
-/* Takes the next message whose serving nodes are not those of then. Start with *@cursor = 0. */
+/* Takes the next message that is due, or whose serving nodes are not those of then. Start with
+ * *@cursor = 0. */
 bool deferred_next(
     const struct exchanges *x,
     struct instant now,
@@ -225,6 +248,10 @@ bool deferred_next(
 int deaf_nodes_new(struct deaf_nodes **ret_nodes);
 struct deaf_nodes *deaf_nodes_free(struct deaf_nodes *d);
 
+/* Asks the log who serves @network by one family. */
+void exchange_ask_serving(
+    const struct exchanges *x, bool is_ipv6, struct bytes network, struct serving_view *ret_view);
+
 /* Asks the log who serves a message that came by @arrival and @way. */
 void exchange_serving(
     const struct exchanges *x,
@@ -232,8 +259,24 @@ void exchange_serving(
     const struct exchange_way *way,
     struct serving_view *ret_view);
 
+/* Remembers the address of the relay that brought @h, to name it if some node does not hear it. */
+void exchange_note_relay6(struct exchanges *x, const struct exchange_head *h);
+
 /* Judges who misses what, and tells it. */
 void exchange_hearing_tick(struct exchanges *x, struct instant now);
+
+/* ---- times of a message, in exchange.c */
+
+/* Says when the message came, in cluster time: not when it was read from the socket (STALE). */
+struct instant exchange_received_at(const struct exchange_head *h, struct instant cluster_time);
+
+/*
+ * Makes @received earlier than every entry that this node has not applied. Its estimate runs ahead
+ * when the cluster loses time, and an old message would then undo what the client got later. An
+ * older leader's time may catch up instead, and its holds count from the estimate.
+ */
+struct instant exchange_before_unapplied(
+    const struct exchanges *x, const struct exchange_head *h, struct instant received);
 
 /* ---- admission.c */
 

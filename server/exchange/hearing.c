@@ -21,13 +21,19 @@ static void count_alone(struct serving_view *view)
     }
 }
 
+void exchange_ask_serving(
+    const struct exchanges *x, bool is_ipv6, struct bytes network, struct serving_view *ret_view)
+{
+    (is_ipv6 ? x->proposer.serving6 : x->proposer.serving)(x->proposer.data, network, ret_view);
+}
+
 void exchange_serving(
     const struct exchanges *x,
     const struct arrival *arrival,
     const struct exchange_way *way,
     struct serving_view *ret_view)
 {
-    x->proposer.serving(x->proposer.data, arrival->network, ret_view);
+    exchange_ask_serving(x, arrival->is_ipv6, arrival->network, ret_view);
     if (way->names_link) {
         serving_view_for_relay(ret_view);
     }
@@ -61,33 +67,42 @@ void exchanges_describe(const struct exchanges *x, struct network_status *networ
 {
     network->n_deaf =
         hearing_deaf(x->hearing, hearing_source(network->network, IP4_ANY), network->deaf);
+    network->n_ipv6_deaf = hearing_deaf(x->hearing, hearing_link6(network->network), network->ipv6_deaf);
 }
 
 /* ---- Who is told to be deaf to the clients on a link, or behind a relay */
 
-enum { TOLD_MAX = 64, AGAIN_MS = 1000 };
+enum { TOLD_MAX = 64, AGAIN_MS = 1000, RELAYS6_MAX = 256 };
 
 struct deaf_node {
     char network[NETWORK_NAME_MAX];
     uint32_t node;
-    struct ip4 relay; /* IP4_ANY: the link itself */
+    char relay[IP6_TEXT_MAX]; /* "": the link itself */
     bool is_deaf;     /* at the last look */
     struct event_latch latch;
+};
+
+/* Hearing knows a relay of IPv6 by a hash alone. */
+struct relay6 {
+    uint64_t source; /* 0: none */
+    struct ip6 address;
+    char network[NETWORK_NAME_MAX];
 };
 
 struct deaf_nodes {
     struct instant looked_at;
     unsigned n;
     struct deaf_node at[TOLD_MAX];
+    struct relay6 relays6[RELAYS6_MAX]; /* another with the same place takes it */
 };
 
 DEFINE_BLOCK(deaf_nodes);
 
-static void note(struct deaf_nodes *d, struct bytes network, struct ip4 relay, uint32_t node)
+static void note(struct deaf_nodes *d, struct bytes network, const char *relay, uint32_t node)
 {
     unsigned i = 0;
 
-    while (i < d->n && (d->at[i].node != node || !ip4_equal(d->at[i].relay, relay) ||
+    while (i < d->n && (d->at[i].node != node || strcmp(d->at[i].relay, relay) != 0 ||
                         !bytes_equal(bytes_of_text(d->at[i].network), network))) {
         i++;
     }
@@ -96,20 +111,21 @@ static void note(struct deaf_nodes *d, struct bytes network, struct ip4 relay, u
     }
     if (i == d->n) {
         d->at[d->n++] =
-            (struct deaf_node){ .node = node, .relay = relay, .latch = { .off_ms = AGAIN_MS } };
+            (struct deaf_node){ .node = node, .latch = { .off_ms = AGAIN_MS } };
         memcpy(d->at[i].network, network.at, network.n);
+        memcpy(d->at[i].relay, relay, strlen(relay) + 1);
     }
     d->at[i].is_deaf = true;
 }
 
-static void look(struct exchanges *x, struct bytes network)
+static void look(struct exchanges *x, bool is_ipv6, struct bytes network)
 {
     struct serving_view view;
 
-    x->proposer.serving(x->proposer.data, network, &view);
+    exchange_ask_serving(x, is_ipv6, network, &view);
     for (unsigned i = 0; i < view.n; i++) {
         if (view.nodes[i].is_deaf) {
-            note(x->deaf_nodes, network, IP4_ANY, view.nodes[i].node);
+            note(x->deaf_nodes, network, "", view.nodes[i].node);
         }
     }
 }
@@ -135,29 +151,48 @@ static void look_at_relays(struct exchanges *x)
     unsigned cursor = 0;
 
     while (hearing_next_relay(x->hearing, &cursor, &relay)) {
+        char text[IP4_TEXT_MAX];
         uint32_t nodes[MEMBERS_MAX];
         unsigned n = hearing_deaf(x->hearing, relay.value, nodes);
         bool is_inside = network_map_subnet_of(store_map(x->store), relay, &network) != NULL;
 
         for (unsigned i = 0; i < n; i++) {
-            note(x->deaf_nodes, is_inside ? network->name : bytes_of("", 0), relay, nodes[i]);
+            note(x->deaf_nodes, is_inside ? network->name : bytes_of("", 0), ip4_format(relay, text), nodes[i]);
         }
+    }
+}
+
+void exchange_note_relay6(struct exchanges *x, const struct exchange_head *h)
+{
+    struct relay6 *r = &x->deaf_nodes->relays6[h->way.source % RELAYS6_MAX];
+
+    if (r->source != h->way.source) {
+        *r = (struct relay6){ .source = h->way.source, .address = h->arrival.source6 };
+        memcpy(r->network, h->network->name.at, h->network->name.n);
+    }
+}
+
+static void look_at_relay6(struct exchanges *x, const struct relay6 *r)
+{
+    char text[IP6_TEXT_MAX];
+    uint32_t nodes[MEMBERS_MAX];
+    unsigned n = r->source == 0 ? 0 : hearing_deaf(x->hearing, r->source, nodes);
+
+    for (unsigned i = 0; i < n; i++) {
+        note(x->deaf_nodes, bytes_of_text(r->network), ip6_format(r->address, text), nodes[i]);
     }
 }
 
 static void tell(const struct deaf_node *n)
 {
-    char relay[IP4_TEXT_MAX] = "";
-    bool is_relay = !ip4_is_any(n->relay);
-
     event_raise(
         n->latch.is_on ? EVENT_CLIENTS_UNHEARD : EVENT_CLIENTS_HEARD,
         "peer=%u%s%s%s%s",
         n->node,
         n->network[0] != '\0' ? " network=" : "",
         n->network,
-        is_relay ? " relay=" : "",
-        is_relay ? ip4_format(n->relay, relay) : "");
+        n->relay[0] != '\0' ? " relay=" : "",
+        n->relay);
 }
 
 void exchange_hearing_tick(struct exchanges *x, struct instant now)
@@ -174,7 +209,13 @@ void exchange_hearing_tick(struct exchanges *x, struct instant now)
         d->at[i].is_deaf = false;
     }
     for (unsigned i = 0; i < s->n_networks; i++) {
-        look(x, s->networks[i].name);
+        look(x, false, s->networks[i].name);
+        if (x->six != NULL) {
+            look(x, true, s->networks[i].name);
+        }
+    }
+    for (unsigned i = 0; x->six != NULL && i < RELAYS6_MAX; i++) {
+        look_at_relay6(x, &d->relays6[i]);
     }
     if (!has_service_address(s)) {
         look_at_relays(x);

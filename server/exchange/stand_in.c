@@ -86,7 +86,7 @@ void exchange_note_stand_in(struct exchanges *x, const struct exchange_head *h)
     if (h->network == NULL || h->network->n_thresholds == 0) {
         return;
     }
-    x->proposer.serving(x->proposer.data, h->network->name, &view);
+    exchange_ask_serving(x, h->arrival.is_ipv6, h->network->name, &view);
     if (has_faster(h->network, &view)) {
         s = find(x->stand_ins, exchange_network_index(x, h), h->network->name);
     }

@@ -19,11 +19,9 @@ static struct waiting **bucket_of(struct waiting_table *t, uint64_t hash)
     return &t->buckets[hash & (EXCHANGE_BUCKETS - 1)];
 }
 
-struct waiting *waiting_find(const struct waiting_table *t, const struct exchange_head *h)
+static struct waiting *find_from(struct waiting *w, uint64_t hash, const struct exchange_head *h)
 {
-    uint64_t hash = hash_of(t, h);
-
-    for (struct waiting *w = t->buckets[hash & (EXCHANGE_BUCKETS - 1)]; w != NULL; w = w->next) {
+    for (; w != NULL; w = w->next) {
         if (w->hash == hash && w->network == h->place.network &&
             w->decision.verdict == h->decision.verdict &&
             bytes_equal(bytes_of(w->client, w->n_client), h->place.client)) {
@@ -31,6 +29,18 @@ struct waiting *waiting_find(const struct waiting_table *t, const struct exchang
         }
     }
     return NULL;
+}
+
+struct waiting *waiting_find(const struct waiting_table *t, const struct exchange_head *h)
+{
+    uint64_t hash = hash_of(t, h);
+
+    return find_from(t->buckets[hash & (EXCHANGE_BUCKETS - 1)], hash, h);
+}
+
+struct waiting *waiting_next(const struct waiting *w, const struct exchange_head *h)
+{
+    return find_from(w->next, w->hash, h);
 }
 
 /* A slot that was used before, or the next that never was: so few pages are touched. */
@@ -46,14 +56,27 @@ static struct waiting *take_slot(struct waiting_table *t)
     return w;
 }
 
+static void keep_message(struct waiting *w, const struct exchange_head *h, uint8_t *room)
+{
+    w->arrival = h->arrival;
+    w->n_datagram = (uint16_t)h->datagram.n;
+    memcpy(room, h->datagram.at, h->datagram.n);
+}
+
 struct waiting *waiting_begin(struct waiting_table *t, const struct exchange_head *h)
 {
     bool is_stranger = !h->decision.is_known;
-    struct waiting *w = is_stranger && t->n_strangers >= STRANGERS_MAX ? NULL : take_slot(t);
+    bool is_long = h->datagram.n > EXCHANGE_DATAGRAM_MAX;
+    uint8_t *room = is_long ? malloc(h->datagram.n) : NULL;
+    bool is_shut = (is_long && room == NULL) || (is_stranger && t->n_strangers >= STRANGERS_MAX);
+    struct waiting *w = is_shut ? NULL : take_slot(t);
 
     if (w == NULL) {
+        free(room);
         return NULL;
     }
+    w->long_datagram = room;
+    w->is_copy = false;
     w->is_stranger = is_stranger;
     t->n_strangers += is_stranger;
     require(h->place.client.n <= sizeof w->client);
@@ -64,7 +87,7 @@ struct waiting *waiting_begin(struct waiting_table *t, const struct exchange_hea
     w->network = h->place.network;
     w->n_client = (uint16_t)h->place.client.n;
     memcpy(w->client, h->place.client.at, h->place.client.n);
-    waiting_replace(w, h);
+    keep_message(w, h, is_long ? room : w->datagram);
     w->next = *bucket_of(t, w->hash);
     *bucket_of(t, w->hash) = w;
     t->n++;
@@ -73,10 +96,13 @@ struct waiting *waiting_begin(struct waiting_table *t, const struct exchange_hea
 
 void waiting_replace(struct waiting *w, const struct exchange_head *h)
 {
-    require(h->datagram.n <= sizeof w->datagram);
-    w->arrival = h->arrival;
-    w->n_datagram = (uint16_t)h->datagram.n;
-    memcpy(w->datagram, h->datagram.at, h->datagram.n);
+    require(h->datagram.n <= sizeof w->datagram && w->long_datagram == NULL);
+    keep_message(w, h, w->datagram);
+}
+
+struct bytes waiting_datagram(const struct waiting *w)
+{
+    return bytes_of(w->long_datagram != NULL ? w->long_datagram : w->datagram, w->n_datagram);
 }
 
 void waiting_end(struct waiting_table *t, struct waiting *w)
@@ -87,6 +113,7 @@ void waiting_end(struct waiting_table *t, struct waiting *w)
         at = &(*at)->next;
     }
     *at = w->next;
+    free(w->long_datagram);
     w->next = t->free;
     t->free = w;
     t->n--;

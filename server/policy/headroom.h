@@ -34,4 +34,8 @@ bool headroom_is_sure(
 /* The longest promise that ends safely before the hold of @row; 0: none. */
 struct seconds headroom_room(const struct headroom_facts *facts, const struct lease *row);
 
+/* Do the same for a lease of any family whose client renews. */
+bool headroom_knows(const struct headroom_facts *facts, const struct tenure *t);
+struct seconds headroom_left(const struct headroom_facts *facts, const struct tenure *t);
+
 #endif

@@ -12,8 +12,12 @@ enum {
     CALM_MS = 4000,   /* until more of the marks are told again */
     ARRIVAL_MS = 100, /* between the nodes that a relay sends a message to */
     FINENESS_MAX = 24,
-    LINK = 1, /* the seed for a link; relays are numbers of 32 bits */
+    LINK = 1, /* the seeds of sources; relays of IPv4 are numbers of 32 bits */
+    LINK6,
+    RELAY6,
 };
+
+static const uint64_t link_bit = UINT64_C(1) << 63;
 
 /* A message that is not judged yet. */
 struct message {
@@ -76,7 +80,17 @@ struct hearing *hearing_free(struct hearing *h)
 
 uint64_t hearing_source(struct bytes network, struct ip4 relay)
 {
-    return ip4_is_any(relay) ? hash64(network, LINK) | UINT64_C(1) << 63 : relay.value;
+    return ip4_is_any(relay) ? hash64(network, LINK) | link_bit : relay.value;
+}
+
+uint64_t hearing_link6(struct bytes network)
+{
+    return hash64(network, LINK6) | link_bit;
+}
+
+uint64_t hearing_relay6(struct ip6 relay)
+{
+    return hash64(ip6_bytes(&relay), RELAY6) >> 1 | link_bit >> 1;
 }
 
 uint32_t hearing_mark(struct bytes client, uint32_t xid, uint16_t secs)
@@ -180,7 +194,7 @@ static struct source *take_place(struct hearing *h, uint64_t key)
 
 static bool is_relay(uint64_t source)
 {
-    return source > 0 && source <= UINT32_MAX; /* else it is none, or a link */
+    return source > 0 && (source & link_bit) == 0; /* else it is none, or a link */
 }
 
 void hearing_told(struct hearing *h, uint32_t node, const struct heard *heard, struct instant now)
@@ -321,7 +335,7 @@ bool hearing_next_relay(const struct hearing *h, unsigned *cursor, struct ip4 *r
     while (*cursor < h->n_taken) {
         uint64_t key = h->sources[h->taken[(*cursor)++]].key;
 
-        if (is_relay(key)) {
+        if (is_relay(key) && key <= UINT32_MAX) {
             *ret_relay = ip4_of((uint32_t)key);
             return true;
         }

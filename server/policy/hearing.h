@@ -1,6 +1,7 @@
 #ifndef SERVER_POLICY_HEARING_H
 #define SERVER_POLICY_HEARING_H
 
+#include "base/ip6.h"
 #include "proto/peer.h"
 #include "replication/serving.h"
 
@@ -39,6 +40,10 @@ struct hearing *hearing_free(struct hearing *h);
 /* Where a message came from: a relay or, with IP4_ANY, the link of @network itself. */
 uint64_t hearing_source(struct bytes network, struct ip4 relay);
 
+/* The same for IPv6: a node may hear one family alone. */
+uint64_t hearing_link6(struct bytes network);
+uint64_t hearing_relay6(struct ip6 relay);
+
 /* The same on every node that gets the message. */
 uint32_t hearing_mark(struct bytes client, uint32_t xid, uint16_t secs);
 
@@ -66,7 +71,7 @@ bool hearing_is_deaf(const struct hearing *h, uint64_t source, uint32_t node);
 /* Lists who is deaf to @source. Returns how many. */
 unsigned hearing_deaf(const struct hearing *h, uint64_t source, uint32_t nodes[MEMBERS_MAX]);
 
-/* The next relay that this node has heard, from *@cursor = 0 on; false: none is left. */
+/* The next relay of IPv4 that this node has heard, from *@cursor = 0 on; false: none is left. */
 bool hearing_next_relay(const struct hearing *h, unsigned *cursor, struct ip4 *ret_relay);
 
 /*

@@ -1,5 +1,7 @@
 #include "server/policy/placement.h"
 
+#include "storage/settings/network6.h"
+
 static bool has_address_in(const struct placement_facts *f, const struct network *network)
 {
     for (unsigned i = 0; i < f->n; i++) {
@@ -47,4 +49,11 @@ const struct network *placement_fitting(
         }
     }
     return NULL;
+}
+
+const struct network *placement_fitting6(const struct network_map *map, struct ip6 address)
+{
+    const struct network *n = network6_place_of(map, prefix6_of(address, IP6_BITS)).network;
+
+    return n != NULL && !ip6_equal(n->ipv6.service_address, address) ? n : NULL;
 }

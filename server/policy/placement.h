@@ -29,4 +29,7 @@ bool placement_is_right(const struct placement_facts *f);
 const struct network *placement_fitting(
     const struct network_map *map, const struct ip4 *addresses, unsigned n);
 
+/* The network of whose link the IPv6 @address is, or NULL. A service address tells none. */
+const struct network *placement_fitting6(const struct network_map *map, struct ip6 address);
+
 #endif

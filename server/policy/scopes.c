@@ -16,7 +16,9 @@ static void visit_classes(
         const struct client_class *class = &s->settings->classes[i];
 
         if ((int)class->place == (int)behind) {
-            visit(data, SCOPE_CLASS, &(struct scope_words){ class->options, &class->boot });
+            struct option_list options = s->is_ipv6 ? class->options6 : class->options;
+
+            visit(data, SCOPE_CLASS, &(struct scope_words){ options, &class->boot });
         }
     }
 }

@@ -59,14 +59,10 @@ static const struct lease_times *times_without_classes(
     return pool != NULL && pool->times.default_.value > 0 ? &pool->times : &subnet->times;
 }
 
-struct lease_times times_with_classes(
-    const struct subnet *subnet,
-    struct ip4 address,
-    const struct settings *settings,
-    const struct class_set *classes)
+static struct lease_times with_classes(
+    const struct lease_times *outer, const struct settings *settings, const struct class_set *classes)
 {
     static const struct seconds unset = { TIMES_UNSET_S };
-    const struct lease_times *outer = times_without_classes(subnet, address);
     struct lease_times said = { .min = unset, .default_ = unset, .max = unset, .headroom = unset };
     struct lease_times times;
 
@@ -90,6 +86,24 @@ struct lease_times times_with_classes(
     fill_in_moment(&times.rebind, outer->rebind);
     put_in_order(&times, &said);
     return times;
+}
+
+struct lease_times times_with_classes(
+    const struct subnet *subnet,
+    struct ip4 address,
+    const struct settings *settings,
+    const struct class_set *classes)
+{
+    return with_classes(times_without_classes(subnet, address), settings, classes);
+}
+
+struct times6 times6_with_classes(
+    const struct times6 *outer, const struct settings *settings, const struct class_set *classes)
+{
+    if (settings->n_classes == 0) {
+        return *outer;
+    }
+    return (struct times6){ with_classes(&outer->valid, settings, classes), outer->preferred };
 }
 
 struct seconds times_hold(const struct lease_times *times, struct seconds lease)
@@ -138,4 +152,42 @@ struct times_renewal times_renewal(
         return (struct times_renewal){ { 0 }, { 0 } };
     }
     return (struct times_renewal){ { t1 }, { t2 } };
+}
+
+/* Takes no part of for ever, which is no number (RFC 9915 7.7). */
+static uint32_t moment6_of(
+    struct lease_moment moment, struct seconds whole, uint32_t limit, uint32_t permille)
+{
+    if (seconds_is_infinite(whole)) {
+        return moment.time.value > 0 ? smaller(moment.time.value, limit) : limit;
+    }
+    return smaller(moment_of(moment, whole, limit + 1, permille), limit);
+}
+
+struct lifetimes6 times6_of(const struct times6 *times, struct seconds valid)
+{
+    struct lifetimes6 l = { .valid = valid };
+    uint32_t preferred =
+        moment6_of(times->preferred, valid, valid.value, LEASE6_PREFERRED_PERMILLE);
+
+    l.preferred.value = preferred > 0 ? preferred : valid.value;
+    l.t2.value =
+        moment6_of(times->valid.rebind, l.preferred, l.preferred.value, LEASE6_REBIND_PERMILLE);
+    l.t1.value = moment6_of(times->valid.renew, l.preferred, l.t2.value, LEASE6_RENEW_PERMILLE);
+    if (l.t1.value == l.t2.value && !seconds_is_infinite(l.t1)) {
+        l.t1.value /= 2;
+    }
+    return l;
+}
+
+struct times_renewal times6_spread(struct times_renewal renewal, struct bytes duid)
+{
+    uint32_t earlier = 0;
+
+    if (!seconds_is_infinite(renewal.t1)) {
+        earlier = (uint32_t)(hash64(duid, 0) % (renewal.t1.value / 16 + 1));
+    }
+    renewal.t1.value -= earlier;
+    renewal.t2.value -= seconds_is_infinite(renewal.t2) ? 0 : earlier;
+    return renewal;
 }

@@ -41,4 +41,20 @@ struct times_renewal {
 struct times_renewal times_renewal(
     const struct lease_times *times, struct seconds lease, struct bytes client, struct ip4 address);
 
+/* Puts the times of the client's @classes in the place of @outer, as times_with_classes() does. */
+struct times6 times6_with_classes(
+    const struct times6 *outer, const struct settings *settings, const struct class_set *classes);
+
+struct lifetimes6 {
+    struct seconds preferred, valid;
+    struct seconds t1, t2; /* if it were the client's only lease */
+};
+
+/* Says what follows from a @valid lifetime. A time of the settings that lies beyond its whole gives
+ * way to the usual part of it (RFC 9915 21.4). */
+struct lifetimes6 times6_of(const struct times6 *times, struct seconds valid);
+
+/* Makes T1 and T2 a little earlier by the client alone, the same on every node. */
+struct times_renewal times6_spread(struct times_renewal renewal, struct bytes duid);
+
 #endif

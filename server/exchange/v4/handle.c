@@ -1,5 +1,3 @@
-#include <stdlib.h>
-
 #include "proto/dhcp/client_id.h"
 #include "server/exchange/v4/parts.h"
 
@@ -250,25 +248,16 @@ static bool stands_in_line(struct exchanges *x, struct exchange *e)
     return true;
 }
 
-void exchanges_catch_up(struct exchanges *x)
+void exchange_leave_line(struct exchanges *x, const struct backlogged *b, bool is_too_old)
 {
-    struct instant now = exchanges_now(x);
-    struct backlogged *b = NULL;
-    bool is_too_old = false;
+    bool is_read = exchange_read(x, &b->arrival, b->datagram);
 
-    for (unsigned n = backlog_step(x->backlog);
-         n > 0 && (b = backlog_take(x, now, &is_too_old)) != NULL;
-         n--) {
-        bool is_read = exchange_read(x, &b->arrival, b->datagram);
-
-        if (is_read && is_too_old) {
-            exchange_silence(x->current, REASON_OVERLOADED);
-        } else if (is_read) {
-            resume(x, b->elapsed_ms, b->server_id);
-        }
-        end(x);
-        free(b);
+    if (is_read && is_too_old) {
+        exchange_silence(x->current, REASON_OVERLOADED);
+    } else if (is_read) {
+        resume(x, b->elapsed_ms, b->server_id);
     }
+    end(x);
 }
 
 /* ---- The whole way */

@@ -60,6 +60,9 @@ void exchange_handle(
     struct bytes datagram,
     struct instant held_since);
 
+/* Goes on with a message of the backlog. */
+void exchange_leave_line(struct exchanges *x, const struct backlogged *b, bool is_too_old);
+
 void exchange_silence(struct exchange *e, enum reason reason);
 
 /* Does what was decided. */

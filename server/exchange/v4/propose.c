@@ -56,28 +56,6 @@ static struct bind_command bind_of(
     };
 }
 
-/* When the message came, in cluster time: not when it was read from the socket (STALE). */
-static struct instant received_at(const struct exchange *e, struct instant cluster_time)
-{
-    int64_t age = e->head.now.ms - e->head.arrival.received.ms;
-
-    return (struct instant){ cluster_time.ms - (age > 0 ? age : 0) };
-}
-
-/*
- * Makes @received earlier than every entry that this node has not applied. Its estimate runs ahead
- * when the cluster loses time, and an old message would then undo what the client got later. An
- * older leader's time may catch up instead, and its holds count from the estimate.
- */
-static struct instant before_unapplied(
-    const struct exchanges *x, const struct exchange *e, struct instant received)
-{
-    struct instant bound = instant_add_ms(store_cluster_time(x->store), 1);
-    bool is_steady = store_has(x->store, FEATURE_STEADY_TIME) || e->head.view.knows_holds;
-
-    return is_steady && instant_before(bound, received) ? bound : received;
-}
-
 static struct release_command release_of(
     const struct exchanges *x, const struct exchange *e, struct instant received)
 {
@@ -311,7 +289,7 @@ void exchange_propose(struct exchanges *x, struct exchange *e, struct instant cl
 {
     char hostname[TEXT_HOST_NAME_MAX];
     uint8_t label[NAME_LABEL_MAX];
-    struct instant received = received_at(e, cluster_time);
+    struct instant received = exchange_received_at(&e->head, cluster_time);
     bool is_bind = e->head.decision.verdict == VERDICT_PROPOSE_BIND;
     struct command c = { 0 };
 
@@ -322,7 +300,7 @@ void exchange_propose(struct exchanges *x, struct exchange *e, struct instant cl
         exchange_silence(e, REASON_LIMITED);
         return;
     }
-    received = before_unapplied(x, e, received);
+    received = exchange_before_unapplied(x, &e->head, received);
     if (is_bind) {
         c.kind = COMMAND_BIND;
         c.bind = bind_of(

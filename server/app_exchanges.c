@@ -1,0 +1,55 @@
+#include "server/app_state.h"
+
+/* App, exchanges - their port to the sockets */
+
+static void reply(
+    void *data, const struct arrival *arrival, const struct route *route, struct bytes bytes)
+{
+    udp_send(((struct app *)data)->udp, arrival, route, bytes);
+}
+
+static bool ask(void *data, const struct arrival *arrival, struct probe *p)
+{
+    return app_probe(data, arrival->link, p);
+}
+
+static void withdraw(void *data, struct probe *p)
+{
+    neighbours_withdraw(((struct app *)data)->neighbours, p);
+}
+
+static struct ip4 local_in(void *data, const struct arrival *arrival, struct ip4_prefix subnet)
+{
+    return udp_local_in(((const struct app *)data)->udp, arrival->link, subnet);
+}
+
+static void reply6(void *data, const struct arrival *arrival, uint16_t port, struct bytes bytes)
+{
+    udp6_send(((struct app *)data)->udp6, arrival, port, bytes);
+}
+
+static bool is_own6(void *data, struct ip6 address)
+{
+    return udp6_is_own(((const struct app *)data)->udp6, address);
+}
+
+int app_exchanges_open(struct app *a)
+{
+    const struct proposer_port proposer = proposer_port_of(host_replica(a->host));
+    const struct exchange_port port = {
+        .data = a,
+        .send = reply,
+        .monotonic = app_monotonic,
+        .probe = ask,
+        .cancel_probe = withdraw,
+        .local_in = local_in,
+        .send6 = reply6,
+        .is_own6 = is_own6,
+    };
+
+    if (exchanges_new(&a->exchanges, a->store, &proposer, &port) != 0) {
+        return APP_INTERNAL;
+    }
+    app_addresses_open(a);
+    return 0;
+}

@@ -1,0 +1,177 @@
+#include "base/hash.h"
+#include "server/exchange/v6/parts.h"
+#include "server/policy/classify6.h"
+
+/* Exchange, decide - the question to the policy, with what this node alone knows */
+
+/* ---- What is known of the client */
+
+void exchange6_classify(const struct exchanges *x, struct exchange6 *e)
+{
+    const struct network_map *map = store_map(x->store);
+    struct asker6 *a = &e->asker;
+
+    if (e->is_classified || a->client.duid.n == 0) {
+        return;
+    }
+    e->is_classified = true;
+    a->reservation = judge6_reservation_of(map, a->network, &a->client);
+    if (network_map_settings(map)->n_classes > 0) {
+        const struct client6_facts facts = { &e->message, e->hardware, a->network, a->reservation };
+
+        a->classes = classify6(network_map_settings(map), &facts);
+    }
+}
+
+bool exchange6_knows(const struct exchanges *x, struct exchange6 *e, struct instant *ret_renewed)
+{
+    const struct ground6 ground = store6_ground(x->store, store_cluster_time(x->store));
+
+    exchange6_classify(x, e);
+    return decide6_knows(&ground, &e->asker, ret_renewed);
+}
+
+/* An entry may follow the client's word by as long as a command may wait. */
+static struct instant given_up_at(const struct exchanges *x, const struct exchange6 *e)
+{
+    const struct client_note *known = client_table_find(x->given_up, e->head.place);
+    const struct client_note *unknown = client_table_find(x->given_up_unknown, e->head.place);
+    struct instant last = { INT64_MIN };
+
+    last = known == NULL ? last : known->since_cluster;
+    last = unknown == NULL ? last : instant_max(last, unknown->since_cluster);
+    return instant_add_ms(last, EXCHANGE_TIMEOUT_MS);
+}
+
+/* ---- Who keeps a lease from the client */
+
+static uint64_t hash_of_lease(const struct exchanges6 *six, const struct prefix6 *p)
+{
+    return hash64(ip6_bytes(&p->address), six->seed + p->length);
+}
+
+void exchange6_set_pending(
+    struct exchanges6 *six, const struct plan6 *plan, uint64_t client, bool is_pending)
+{
+    for (unsigned i = 0; i < plan->n; i++) {
+        if (!plan->at[i].is_new) {
+            continue;
+        }
+
+        uint64_t lease = hash_of_lease(six, &plan->at[i].prefix);
+        struct pending6 *p = &six->pending[lease & (PENDING6_MAX - 1)];
+
+        if (is_pending) {
+            *p = (struct pending6){ lease, client };
+        } else if (p->lease == lease && p->client == client) {
+            *p = (struct pending6){ 0 };
+        }
+    }
+}
+
+/* This node or the client's relay has the address @p. */
+static bool is_owned(const struct exchanges *x, const struct exchange6 *e, struct prefix6 p)
+{
+    return p.length == IP6_BITS &&
+           (ip6_equal(p.address, e->asker.client.link_address) ||
+            (x->port.is_own6 != NULL && x->port.is_own6(x->port.data, p.address)));
+}
+
+/* Passes over what waits for the log too: of the last slots of a pool, many would choose the same.
+ * Where a row or a reservation says whose it is, that counts. */
+static bool is_kept(void *data, struct prefix6 p)
+{
+    const struct exchanges *x = data;
+    const struct exchange6 *e = &x->six->current;
+    uint64_t lease = hash_of_lease(x->six, &p);
+    const struct pending6 *pending = &x->six->pending[lease & (PENDING6_MAX - 1)];
+    struct lease6 row;
+
+    return ((pending->lease == lease && pending->client != e->client) || is_owned(x, e, p)) &&
+           network6_reservation_of(store_map(x->store), p) == NULL &&
+           !(lease6_table_find(store6_leases(x->store), p, &row) && row.state == LEASE_BOUND);
+}
+
+/* ---- The decision */
+
+void exchange6_decide(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    const struct serving_view *view = &e->head.view;
+    enum request6_kind kind = e->request.kind;
+    bool may_bind = kind != REQUEST6_SOLICIT || e->request.wants_rapid_commit;
+    const struct decide6_facts facts = {
+        .asker = &e->asker,
+        .ground = store6_ground(x->store, cluster_time),
+        .address_key = bytes_of(store6_identity(x->store)->address_key, ADDRESS_KEY_SIZE),
+        .is_alone = e->head.turn.is_alone,
+        .headroom = { .is_known = view->knows_holds, .since = view->since, .latest = view->latest },
+        .given_up_at = kind == REQUEST6_SOLICIT ? cluster_time : given_up_at(x, e),
+        .seen_after = may_bind ? exchange6_transaction(x, e)->seen_after : cluster_time,
+        .is_kept = is_kept,
+        .data = x,
+    };
+
+    exchange6_classify(x, e);
+    decide6(&facts, &e->head.decision, &e->plan);
+    if (e->head.decision.verdict == VERDICT_PROPOSE_BIND) {
+        exchange6_look_for_twin(x, e, cluster_time);
+    }
+}
+
+/* ---- Strangers */
+
+/* Counts by `max-leases`: it is memory that runs out, and seldom the addresses. */
+static bool is_low(const struct exchanges *x, const struct network6 *n)
+{
+    const struct lease6_table *leases = store6_leases(x->store);
+    struct pool_use use = { .size = n->max_leases, .used = lease6_table_count(leases) };
+
+    if (!pool_use_is_low(use, n->limits.low_percent, false)) {
+        return false; /* even with the leases of all networks */
+    }
+    use.used = 0;
+    for (unsigned i = 0; i < n->n_subnets; i++) {
+        use.used += lease6_table_count_holding(leases, prefix6_range(n->subnets[i].prefix));
+    }
+    for (unsigned i = 0; i < n->n_delegations; i++) {
+        use.used += lease6_table_count_holding(leases, prefix6_range(n->delegations[i].prefix));
+    }
+    use.used = use.used < use.size ? use.used : use.size;
+    return pool_use_is_low(use, n->limits.low_percent, false);
+}
+
+static struct admission_rates rates_of(const struct exchanges *x, const struct exchange6 *e)
+{
+    const struct network6 *n = &e->head.network->ipv6;
+
+    return admission_rates_of(&n->limits, n->limits.new_clients_when_low > 0 && is_low(x, n));
+}
+
+bool exchange6_admits(struct exchanges *x, const struct exchange6 *e, struct instant cluster_time)
+{
+    const struct admission_rates rates = rates_of(x, e);
+    struct stranger stranger = {
+        .relay = e->head.way.is_relayed ? (uint32_t)e->head.way.source | 1 : 0,
+        .circuit = e->asker.client.interface_id,
+        .hardware = &e->hardware,
+    };
+
+    return !admission_is_limited(&rates) || exchange_was_admitted(x, &e->head) ||
+           exchange_admit(x, &e->head, &stranger, &rates, cluster_time);
+}
+
+void exchange6_count_heard(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    enum reason reason = e->head.turn.reason;
+    struct admission_rates rates;
+    struct instant renewed;
+
+    if (e->request.kind != REQUEST6_SOLICIT || e->head.held_since.ms >= 0 ||
+        (reason != REASON_NOT_MY_TURN && reason != REASON_BELOW_THRESHOLD)) {
+        return;
+    }
+    rates = rates_of(x, e);
+    if (admission_is_limited(&rates) && !exchange6_knows(x, e, &renewed)) {
+        (void)exchange6_admits(x, e, cluster_time);
+    }
+}

@@ -1,0 +1,283 @@
+#include <stdlib.h>
+
+#include "base/err.h"
+#include "server/exchange/v6/parts.h"
+
+/*
+ *   datagram -> read -> turn -> decide -+-> silent, ADVERTISE, a REPLY of the settings alone
+ *                                       |
+ *                                       +-> a REPLY inside the holds, without a majority
+ *                                       |
+ *                                       +-> whatever takes a lease away or tells one again: decided
+ *                                       |   anew when a majority says that no row is old
+ *                                       |
+ *                                       +-> propose -> result -+-> DONE: REPLY
+ *                                                              +-> refused: decided anew, likewise
+ *                                                              +-> no result: silent
+ *
+ * In a storm, a message waits in the backlog between turn and decide. Each way ends in a report. A
+ * REPLY that gives or extends a lease leaves from the result alone (propose.c), unless committed
+ * rows cover what it says.
+ */
+
+int exchanges6_new(struct exchanges6 **ret_six, uint64_t seed)
+{
+    struct exchanges6 *six = calloc(1, sizeof *six);
+
+    if (six == NULL || client_table_new(&six->advertised, OBSERVED_MAX, seed) != 0 ||
+        client_table_new(&six->told, TOLD6_MAX, seed) != 0) {
+        exchanges6_free(six);
+        return ERR_NOMEM;
+    }
+    six->seed = seed;
+    six->told_limit = (struct log_limit){ .burst = 10, .interval_ms = 60000 };
+    *ret_six = six;
+    return 0;
+}
+
+struct exchanges6 *exchanges6_free(struct exchanges6 *six)
+{
+    if (six != NULL) {
+        six->advertised = client_table_free(six->advertised);
+        six->told = client_table_free(six->told);
+        free(six);
+    }
+    return NULL;
+}
+
+void exchanges6_tick(struct exchanges6 *six, struct instant now)
+{
+    client_table_forget(six->advertised, instant_add_ms(now, -OFFER_LIFE_MS));
+    client_table_forget(six->told, instant_add_ms(now, -TOLD6_MS));
+}
+
+void exchange6_silence(struct exchange6 *e, enum reason reason)
+{
+    e->head.decision.verdict = VERDICT_SILENT;
+    e->head.decision.reason = reason;
+}
+
+void exchange6_end(struct exchanges *x, const struct exchange6 *e)
+{
+    if (!e->waits) {
+        exchange6_report(x, e);
+    }
+}
+
+/* ---- Doing what was decided */
+
+static bool needs_confirming(const struct exchange6 *e)
+{
+    enum verdict verdict = e->head.decision.verdict;
+
+    return !e->is_confirmed && verdict != VERDICT_SILENT &&
+           (e->plan.takes_away || verdict == VERDICT_REPEAT_ACK);
+}
+
+static void advertise(struct exchanges *x, struct exchange6 *e)
+{
+    if (!exchange6_is_first(e)) {
+        (void)client_table_touch(x->six->advertised, e->head.place, e->head.now);
+    }
+    exchange6_reply(x, e);
+}
+
+static void act(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    const struct decision *d = &e->head.decision;
+    bool is_entry = d->verdict == VERDICT_PROPOSE_BIND || d->verdict == VERDICT_PROPOSE_RELEASE ||
+                    d->verdict == VERDICT_PROPOSE_DECLINE;
+    bool is_stranger =
+        !d->is_known && (d->verdict == VERDICT_OFFER || d->verdict == VERDICT_PROPOSE_BIND);
+
+    if (e->is_overdue && !is_entry) {
+        exchange6_silence(e, REASON_SERVED_MEANWHILE); /* such an answer leaves no trace */
+    } else if (is_stranger && !exchange6_admits(x, e, cluster_time)) {
+        exchange6_silence(e, REASON_LIMITED);
+    } else if (needs_confirming(e)) {
+        exchange6_confirm(x, e);
+    } else if (is_entry) {
+        exchange6_propose(x, e, cluster_time);
+    } else if (d->verdict == VERDICT_OFFER) {
+        advertise(x, e);
+    } else if (d->verdict != VERDICT_SILENT) {
+        exchange6_reply(x, e);
+    }
+}
+
+static void decide_and_act(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    exchange6_decide(x, e, cluster_time);
+    act(x, e, cluster_time);
+}
+
+/* ---- Waiting for an answer */
+
+struct waiting *exchange6_wait(
+    struct exchanges *x, struct waiting_table *t, struct exchange6 *e, struct waiting **ret_first)
+{
+    struct waiting *w = waiting_find(t, &e->head);
+    unsigned n = 0;
+
+    *ret_first = NULL;
+    for (; w != NULL && n < OF_ONE_CLIENT_MAX; w = waiting_next(w, &e->head), n++) {
+        if (w->transaction == e->transaction && w->path == e->head.way.path) {
+            exchange6_silence(e, REASON_WAITING);
+            return NULL;
+        }
+        if (w->transaction == e->transaction && !w->is_copy) {
+            *ret_first = w;
+        }
+    }
+    w = n < OF_ONE_CLIENT_MAX ? waiting_begin(t, &e->head) : NULL;
+    if (w == NULL) {
+        exchange6_silence(e, REASON_OVERLOADED);
+        return NULL;
+    }
+    w->all = x;
+    w->transaction = e->transaction;
+    w->path = e->head.way.path;
+    w->copy = NULL;
+    w->n_tries = e->n_tries;
+    e->waits = true;
+    return w;
+}
+
+bool exchange6_take_up(struct exchanges *x, const struct waiting *w)
+{
+    struct exchange6 *e = &x->six->current;
+
+    if (!exchange6_read(x, &w->arrival, waiting_datagram(w))) {
+        return false;
+    }
+    e->head.has_waited = true;
+    e->head.turn.elapsed_ms = w->elapsed_ms;
+    e->n_tries = w->n_tries;
+    return true;
+}
+
+void exchange6_give_up(struct exchanges *x, struct exchange6 *e, enum reason reason)
+{
+    struct exchange_head *h = &e->head;
+    bool is_renewal = e->request.kind == REQUEST6_RENEW || e->request.kind == REQUEST6_REBIND;
+
+    exchange6_silence(e, reason);
+    exchange_serving(x, &h->arrival, &h->way, &h->view);
+    if (is_renewal && !h->view.has_majority && h->view.knows_holds) {
+        h->turn.is_alone = true;
+        decide_and_act(x, e, x->proposer.cluster_time(x->proposer.data));
+    }
+}
+
+/* Decides once more, for much may have changed since, and acts. */
+static void resume(struct exchanges *x, struct exchange6 *e)
+{
+    exchange_serving(x, &e->head.arrival, &e->head.way, &e->head.view);
+    if (e->head.view.has_majority) {
+        decide_and_act(x, e, x->proposer.cluster_time(x->proposer.data));
+    } else {
+        exchange6_give_up(x, e, REASON_NO_MAJORITY);
+    }
+}
+
+static void on_confirmed(struct confirmation *c, bool is_current)
+{
+    struct waiting *w = c->data;
+    struct exchanges *x = w->all;
+    struct exchange6 *e = &x->six->current;
+    bool is_read = exchange6_take_up(x, w);
+
+    if (is_read && is_current) {
+        e->is_confirmed = true;
+        resume(x, e);
+    } else if (is_read) {
+        exchange6_give_up(x, e, REASON_UNCONFIRMED);
+    }
+    exchange6_end(x, e);
+    waiting_end(x->confirming, w);
+}
+
+void exchange6_confirm(struct exchanges *x, struct exchange6 *e)
+{
+    struct waiting *first = NULL;
+    struct waiting *w = exchange6_wait(x, x->confirming, e, &first);
+
+    if (w != NULL) {
+        w->confirmation = (struct confirmation){ .done = on_confirmed, .data = w };
+        x->proposer.confirm(x->proposer.data, &w->confirmation);
+    }
+}
+
+/* ---- Storms */
+
+static enum backlog_line line_of(const struct exchanges *x, struct exchange6 *e)
+{
+    bool is_search = e->request.kind == REQUEST6_SOLICIT;
+    struct instant renewed;
+
+    if (exchange6_knows(x, e, &renewed)) {
+        return is_search ? BACKLOG_KNOWN_SEARCH : BACKLOG_KNOWN_REQUEST;
+    }
+    return is_search ? BACKLOG_STRANGER_SEARCH : BACKLOG_STRANGER_REQUEST;
+}
+
+/* Returns whether @e goes on later, or is over because too many do. A client that asks again is in
+ * the line of its first node, which may be as far behind as ours. */
+static bool stands_in_line(struct exchanges *x, struct exchange6 *e)
+{
+    bool is_search = e->request.kind == REQUEST6_SOLICIT;
+
+    if ((!is_search && e->request.kind != REQUEST6_REQUEST) || !backlog_stops(x, BACKLOG_LINES - 1)) {
+        return false;
+    }
+
+    enum backlog_line line = line_of(x, e);
+    bool is_ours = exchange6_is_first(e) ||
+                   (!is_search && client_table_find(x->six->advertised, e->head.place) != NULL);
+
+    if (!backlog_stops(x, line)) {
+        return false;
+    }
+    exchange6_silence(e, REASON_OVERLOADED);
+    e->waits = is_ours && backlog_put(x->backlog, line, &e->head) != NULL;
+    return true;
+}
+
+void exchange6_leave_line(struct exchanges *x, const struct backlogged *b, bool is_too_old)
+{
+    struct exchange6 *e = &x->six->current;
+    bool is_read = exchange6_read(x, &b->arrival, b->datagram);
+
+    if (is_read && is_too_old) {
+        exchange6_silence(e, REASON_OVERLOADED);
+    } else if (is_read) {
+        e->head.turn.elapsed_ms = b->elapsed_ms;
+        resume(x, e);
+    }
+    exchange6_end(x, e);
+}
+
+/* ---- The whole way */
+
+void exchange6_handle(
+    struct exchanges *x,
+    const struct arrival *arrival,
+    struct bytes datagram,
+    struct instant held_since)
+{
+    struct exchange6 *e = &x->six->current;
+    struct instant cluster_time = x->proposer.cluster_time(x->proposer.data);
+    bool is_read = exchange6_read(x, arrival, datagram);
+
+    e->head.held_since = held_since;
+    if (is_read && exchange6_take_turn(x, e, cluster_time) && !stands_in_line(x, e)) {
+        decide_and_act(x, e, cluster_time);
+    } else if (e->head.decision.reason == REASON_STRANGER_CHOSEN) {
+        exchange6_tell_of_server(x, e);
+    }
+    exchange6_end(x, e);
+    if (e->head.network != NULL) {
+        held_since = held_since.ms < 0 ? exchange_received_at(&e->head, cluster_time) : held_since;
+        deferred_note(x->deferred, &e->head, held_since);
+    }
+}

@@ -1,0 +1,180 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "base/event.h"
+#include "server/exchange/v6/parts.h"
+
+/* Exchange, notices - what operators are told of exchanges and of the clients in them */
+
+enum {
+    RELAY_TEXT_MAX = sizeof " relay= link=" + 2 * IP6_TEXT_MAX,
+    HARDWARE_TEXT_MAX = HW_ADDRESS_MAX * 3 + 1,
+    TOLD_SERVER = 1,
+    TOLD_TWIN,
+};
+
+static const char *format_hardware(struct bytes address, char out[HARDWARE_TEXT_MAX])
+{
+    return address.n == 0 ? "unknown" : bytes_format_hex(address, ':', out, HARDWARE_TEXT_MAX);
+}
+
+/* ---- Other servers, and copies of machines */
+
+/* Returns whether an event may name @duid: once an hour, and few of a flood. */
+static bool is_news(
+    struct exchanges *x,
+    const struct exchange6 *e,
+    struct client_in_network duid,
+    unsigned *ret_suppressed)
+{
+    if (client_table_find(x->six->told, duid) != NULL ||
+        !log_limit_pass(&x->six->told_limit, e->head.now.ms, ret_suppressed)) {
+        return false;
+    }
+    return client_table_touch(x->six->told, duid, e->head.now) != NULL;
+}
+
+/* All nodes hear it, and the first one for that server tells it. */
+void exchange6_tell_of_server(struct exchanges *x, const struct exchange6 *e)
+{
+    struct serving_view view;
+    const struct order order = { e->head.network, &view, e->request.server, false };
+    const struct client_in_network server = { e->request.server, TOLD_SERVER };
+    char duid[DUID_TEXT_MAX];
+    unsigned suppressed = 0;
+
+    if (e->request.kind != REQUEST6_REQUEST && e->request.kind != REQUEST6_RENEW) {
+        return;
+    }
+    exchange_serving(x, &e->head.arrival, &e->head.way, &view);
+    if (order_by_place(&order, 0, 0) == REASON_NOT_MY_TURN || !is_news(x, e, server, &suppressed)) {
+        return;
+    }
+    event_raise(
+        EVENT_ROGUE_SERVER,
+        "network=%.*s family=6 suppressed=%u server=%s",
+        (int)e->head.network->name.n,
+        (const char *)e->head.network->name.at,
+        suppressed,
+        duid_format(e->request.server, duid));
+}
+
+void exchange6_look_for_twin(struct exchanges *x, const struct exchange6 *e, struct instant now)
+{
+    const struct ground6 ground = store6_ground(x->store, now);
+    const struct client_in_network client = { e->request.client, TOLD_TWIN };
+    char hardware[HARDWARE_TEXT_MAX], other[HARDWARE_TEXT_MAX];
+    char address[PREFIX6_TEXT_MAX], duid[DUID_TEXT_MAX];
+    unsigned suppressed = 0;
+    struct lease6 row;
+
+    if (!decide6_find_twin(&ground, &e->asker, &row) || !is_news(x, e, client, &suppressed)) {
+        return;
+    }
+    event_raise(
+        EVENT_DUID_SHARED,
+        "hardware=%s other-hardware=%s other-address=%s network=%.*s iaid=%u suppressed=%u duid=%s",
+        format_hardware(e->asker.client.hw_address, hardware),
+        format_hardware(row.client.hw_address, other),
+        prefix6_format_short(row.prefix, address),
+        (int)e->head.network->name.n,
+        (const char *)e->head.network->name.at,
+        row.iaid,
+        suppressed,
+        duid_format(e->request.client, duid));
+}
+
+/* ---- Clients that get nothing */
+
+/* Notes it if there is something to do about the reason. */
+static void note_refusal(struct exchanges *x, const struct exchange6 *e)
+{
+    const struct reason_spec *spec = reason_spec(e->head.decision.reason);
+    const struct client6 *c = &e->asker.client;
+    enum request6_kind kind = e->request.kind;
+    uint8_t hardware[FINDING_HARDWARE_SIZE] = { c->hw_type };
+
+    if (spec->next[0] == '\0' || e->request.n_ias == 0 || kind == REQUEST6_RELEASE ||
+        kind == REQUEST6_CONFIRM ||
+        (kind == REQUEST6_RENEW && e->head.decision.verdict == VERDICT_NAK &&
+         e->head.decision.reason == REASON_UNKNOWN_LEASE)) {
+        return;
+    }
+    memcpy(hardware + 1, e->hardware.address, e->hardware.n);
+
+    const struct finding found = {
+        .kind = FINDING_REFUSED,
+        .network = e->head.network != NULL ? e->head.network->name : e->head.arrival.network,
+        .client_key = c->duid,
+        .hardware = bytes_of(hardware, e->hardware.n > 0 ? 1u + e->hardware.n : 0),
+        .reason = bytes_of_text(spec->name),
+        .circuit_id = c->interface_id,
+        .is_ipv6 = true,
+        .relay6 = !e->head.way.is_relayed       ? bytes_of(NULL, 0)
+                  : ip6_is_any(c->link_address) ? ip6_bytes(&e->head.arrival.source6)
+                                                : ip6_bytes(&c->link_address),
+    };
+
+    findings_note(x->findings, &found, e->head.now);
+}
+
+/* ---- Every exchange */
+
+/* Finds the first lease that it is about; length 0: none. */
+static struct prefix6 lease_of(const struct exchange6 *e)
+{
+    if (e->plan.n > 0) {
+        return e->plan.at[0].prefix;
+    }
+    return e->has_request && e->request.n_items > 0 ? e->request.items[0]
+                                                    : (struct prefix6){ .length = 0 };
+}
+
+static const char *format_relay(const struct exchange6 *e, char out[RELAY_TEXT_MAX])
+{
+    char relay[IP6_TEXT_MAX], link[IP6_TEXT_MAX];
+
+    if (!e->has_message || e->message.envelopes.n == 0) {
+        return "";
+    }
+    (void)snprintf(
+        out,
+        RELAY_TEXT_MAX,
+        " relay=%s link=%s",
+        ip6_format(e->head.arrival.source6, relay),
+        ip6_format(envelopes_link(&e->message.envelopes), link));
+    return out;
+}
+
+static void write_line(const struct exchange6 *e, unsigned suppressed)
+{
+    const struct prefix6 lease = lease_of(e);
+    char client[DUID_TEXT_MAX], address[PREFIX6_TEXT_MAX], relay[RELAY_TEXT_MAX];
+    bool has_client = e->has_request && e->request.client.n > 0;
+    const struct exchange_words words = {
+        .kind = e->kind < REQUEST6_KIND_COUNT ? request6_kind_name(e->kind) : "none",
+        .client = has_client ? duid_format(e->request.client, client) : "none",
+        .address = lease.length > 0 ? prefix6_format_short(lease, address) : "::",
+        .relay = format_relay(e, relay),
+    };
+
+    exchange_log(&e->head, &words, suppressed);
+}
+
+void exchange6_report(struct exchanges *x, const struct exchange6 *e)
+{
+    enum verdict verdict = e->head.decision.verdict;
+    unsigned suppressed = 0;
+
+    exchange_count(x, &e->head, e->kind);
+    if (e->has_request && e->request.client.n > 0) {
+        client_trace_note6(x->traces, &e->head, e->kind, lease_of(e));
+        note_refusal(x, e);
+    }
+    if (verdict == VERDICT_OFFER || verdict == VERDICT_PROPOSE_BIND) {
+        exchange_note_stand_in(x, &e->head);
+    }
+    if (exchange_is_logged(x, &e->head, &suppressed)) {
+        write_line(e, suppressed);
+    }
+}

@@ -1,0 +1,174 @@
+#ifndef SERVER_EXCHANGE_V6_PARTS_H
+#define SERVER_EXCHANGE_V6_PARTS_H
+
+#include "proto/dhcp/fqdn.h"
+#include "proto/dhcp6/reply.h"
+#include "server/exchange/v6/entry.h"
+#include "server/policy/choose6.h"
+#include "server/policy/responder6.h"
+#include "storage/store6.h"
+
+/*
+ * Exchange of IPv6 - what its files share, and nobody else
+ *
+ *   handle.c   one datagram from its arrival to its answer, also when that has to wait
+ *   read.c     from bytes to a request, its client, and the network that it is about
+ *   turn.c     is it this node's turn?
+ *   decide.c   the question to the policy, with what this node alone knows; strangers
+ *   propose.c  the commands to the log, and what their results lead to
+ *   reply.c    the reply
+ *   names.c    what a client says of its name, and what it is told
+ *   notices.c  what is told of an exchange
+ */
+enum {
+    TRANSACTIONS6_MAX = 65536, /* that are remembered; a power of two */
+    PENDING6_MAX = 8192,       /* places for new leases that wait for the log; likewise */
+    TOLD6_MAX = 1024,          /* DUIDs that an event has named within TOLD6_MS */
+    TOLD6_MS = 3600000,
+    TRIES6_MAX = 5,        /* commands for one message: the first, and four replacements */
+    OF_ONE_CLIENT_MAX = 8, /* messages that wait at a time, their copies included */
+};
+
+/* When this node first saw a message that its client may repeat. A later one takes its place. */
+struct transaction6 {
+    uint64_t hash;
+    struct instant seen_at;    /* monotonic */
+    struct instant seen_after; /* cluster time of the last entry then */
+};
+
+/* A new lease that waits for the log. A later one takes its place. */
+struct pending6 {
+    uint64_t lease, client; /* hashes */
+};
+
+/* One datagram in work. Borrows from the datagram, the map in force and itself. */
+struct exchange6 {
+    struct exchange_head head;
+    unsigned kind;    /* its row in struct exchange_stats */
+    bool has_message; /* `message` is valid */
+    bool has_request; /* and `request`, and the client of `asker` */
+    struct message6 message;
+    struct request6 request;
+    struct hardware hardware;
+    struct asker6 asker; /* whole after exchange6_classify() */
+    bool is_classified;
+    struct bytes server;          /* the DUID of the answer */
+    uint64_t client, transaction; /* hashes: of the place; and of that, kind and id */
+    const struct result *result;  /* of its Bind6, when that is done; else NULL */
+    unsigned n_tries;             /* commands that the log has refused a part of */
+    bool is_overdue;              /* as struct responder6_verdict says */
+    bool is_confirmed;            /* a majority says that this node's rows are not old */
+    bool waits;                   /* for an answer, and goes on then */
+    struct plan6 plan;
+};
+
+/* All of it is soft, and takes memory as it is used. */
+struct exchanges6 {
+    uint64_t seed;
+    struct exchange6 current;
+    struct client_table *advertised; /* to whom, in the place of another node */
+    struct client_table *told;
+    struct log_limit told_limit;
+    struct chosen chosen;
+    uint8_t reply[REPLY6_SIZE_MAX];
+    struct pending6 pending[PENDING6_MAX];
+    struct transaction6 transactions[TRANSACTIONS6_MAX];
+    struct plan6 plans[EXCHANGES_MAX]; /* of those that wait for the log, by their places */
+};
+
+/* ---- handle.c */
+
+void exchange6_silence(struct exchange6 *e, enum reason reason);
+
+/* Reads the message of @w again, for the answer is there. False: it is over, with its reason. */
+bool exchange6_take_up(struct exchanges *x, const struct waiting *w);
+
+/* Keeps @e in @t until an answer is there; NULL: it is over, with its reason. *@ret_first is the
+ * copy of it that has come by another path and began to wait first, or NULL. */
+struct waiting *exchange6_wait(
+    struct exchanges *x, struct waiting_table *t, struct exchange6 *e, struct waiting **ret_first);
+
+/* Decides @e anew when a majority has confirmed this node's rows. */
+void exchange6_confirm(struct exchanges *x, struct exchange6 *e);
+
+/* Answers @e inside its holds, if this node has lost the majority since it began to wait. */
+void exchange6_give_up(struct exchanges *x, struct exchange6 *e, enum reason reason);
+
+/* Reports how @e ended, unless it waits. */
+void exchange6_end(struct exchanges *x, const struct exchange6 *e);
+
+/* ---- read.c */
+
+/* Reads @datagram into the exchange in work. False when that is the end of it, with its reason. */
+bool exchange6_read(struct exchanges *x, const struct arrival *arrival, struct bytes datagram);
+
+/* Returns the client's own address on its link. */
+struct ip6 exchange6_next_hop(const struct exchange6 *e);
+
+/* ---- turn.c */
+
+/* Is it this node's turn? False: the end of it, with its reason. */
+bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instant cluster_time);
+
+/* Returns whether this node answers the client of @e without waiting for another. */
+bool exchange6_is_first(const struct exchange6 *e);
+
+/* Finds or begins the note of the transaction of @e. */
+const struct transaction6 *exchange6_transaction(struct exchanges *x, const struct exchange6 *e);
+
+/* ---- decide.c */
+
+/* Finds the reservation and the classes of the client, once. */
+void exchange6_classify(const struct exchanges *x, struct exchange6 *e);
+
+/* Returns whether the client is no stranger in its network; *@ret_renewed as decide6_knows(). */
+bool exchange6_knows(const struct exchanges *x, struct exchange6 *e, struct instant *ret_renewed);
+
+void exchange6_decide(struct exchanges *x, struct exchange6 *e, struct instant cluster_time);
+
+/* Counts the client of @e as a stranger, and lets it in; false: a limit makes it wait. */
+bool exchange6_admits(struct exchanges *x, const struct exchange6 *e, struct instant cluster_time);
+
+/* Counts the client of @e, if it is a stranger that another node is to answer. */
+void exchange6_count_heard(struct exchanges *x, struct exchange6 *e, struct instant cluster_time);
+
+/* Keeps the new leases of @plan from other clients than @client, or ends that. */
+void exchange6_set_pending(
+    struct exchanges6 *six, const struct plan6 *plan, uint64_t client, bool is_pending);
+
+/* ---- propose.c: sends the command of a PROPOSE_* decision. */
+void exchange6_propose(struct exchanges *x, struct exchange6 *e, struct instant cluster_time);
+
+/* ---- reply.c: builds and sends what the decision and the plan say. */
+void exchange6_reply(struct exchanges *x, struct exchange6 *e);
+
+/* ---- names.c */
+
+struct said_name6 {
+    struct fqdn fqdn;
+    uint8_t label[NAME_LABEL_MAX];
+};
+
+/* Adds to @bind what the client is called, and what it wants of DNS. Lends from @room. */
+void exchange6_say_name(
+    const struct exchanges *x,
+    const struct exchange6 *e,
+    struct said_name6 *room,
+    struct bind6_command *bind);
+
+/* Writes option 39 of a reply that gives a lease into @out, and lends it; empty: there is none. */
+struct bytes exchange6_tell_name(
+    const struct exchanges *x, const struct exchange6 *e, uint8_t out[FQDN_ANSWER_MAX]);
+
+/* ---- notices.c */
+
+/* Counts, notes and logs how @e ended. */
+void exchange6_report(struct exchanges *x, const struct exchange6 *e);
+
+/* Tells of the server outside the cluster that the client of @e names (behaviour 112). */
+void exchange6_tell_of_server(struct exchanges *x, const struct exchange6 *e);
+
+/* Tells if another machine has the DUID and an IAID of the client of @e (behaviour 126). */
+void exchange6_look_for_twin(struct exchanges *x, const struct exchange6 *e, struct instant now);
+
+#endif

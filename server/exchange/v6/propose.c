@@ -1,0 +1,240 @@
+#include "base/reader.h"
+#include "proto/dhcp6/option.h"
+#include "server/exchange/v6/parts.h"
+
+/* Exchange, propose - one command for one message, and what its result leads to */
+
+static struct plan6 *plan_of(const struct exchanges *x, const struct waiting *w)
+{
+    return &x->six->plans[w - x->waiting->at];
+}
+
+/* ---- Results */
+
+static enum reason reason_of(enum outcome outcome)
+{
+    switch (outcome) {
+    case OUTCOME_UNAVAILABLE:
+        return REASON_NOT_IN_POOL;
+    case OUTCOME_RESERVED:
+        return REASON_RESERVED_FOR_OTHER;
+    case OUTCOME_TAKEN:
+        return REASON_LEASED_TO_OTHER;
+    case OUTCOME_DECLINED:
+        return REASON_IN_QUARANTINE;
+    case OUTCOME_BLOCKED:
+        return REASON_BLOCKED;
+    case OUTCOME_UNKNOWN:
+        return REASON_UNKNOWN_LEASE;
+    case OUTCOME_STALE:
+    case OUTCOME_REPEATED:
+        return REASON_STALE;
+    case OUTCOME_LIMITED:
+        return REASON_LIMITED;
+    case OUTCOME_OVERLOADED:
+        return REASON_OVERLOADED;
+    case OUTCOME_DONE:
+        return REASON_NONE;
+    case OUTCOME_INVALID:
+    case OUTCOME_CONFLICT:
+    case OUTCOME_UNSUPPORTED:
+    case OUTCOME_TIMEOUT:
+        break;
+    }
+    return REASON_NO_RESULT;
+}
+
+/* Marks what the log has refused. Returns why it has refused the last one, or REASON_NONE. */
+static enum reason mark_refused(struct plan6 *plan, const struct result *result)
+{
+    enum reason reason = REASON_NONE;
+    unsigned item = 0;
+
+    for (unsigned i = 0; i < plan->n; i++) {
+        enum outcome outcome = plan->at[i].is_item ? result_of_item(result, item++) : OUTCOME_DONE;
+
+        plan->at[i].is_refused = outcome != OUTCOME_DONE;
+        reason = outcome == OUTCOME_DONE ? reason : reason_of(outcome);
+    }
+    return reason;
+}
+
+/* Returns whether each lifetime still ends inside its hold, if the client hears it at @now. */
+static bool is_in_time(const struct plan6 *plan, const struct result *result, struct instant now)
+{
+    int64_t passed_ms = now.ms - result->bound_at.ms;
+
+    for (unsigned i = 0; i < plan->n; i++) {
+        const struct planned6 *l = &plan->at[i];
+
+        if (l->is_item && !l->is_refused && !seconds_is_infinite(l->hold) &&
+            passed_ms > (int64_t)(l->hold.value - l->times.valid.value) * 1000) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* What the log refuses is replaced: this node catches up with it, and decides anew (127). */
+static void on_bind(struct exchanges *x, struct exchange6 *e, const struct result *result)
+{
+    enum reason refusal = mark_refused(&e->plan, result);
+    bool has_time = e->head.now.ms - e->head.arrival.received.ms < BACKLOG_MS;
+
+    if (refusal != REASON_NONE && ++e->n_tries < TRIES6_MAX && has_time) {
+        exchange6_confirm(x, e);
+    } else if (!is_in_time(&e->plan, result, x->proposer.cluster_time(x->proposer.data))) {
+        exchange6_silence(e, REASON_NO_RESULT);
+    } else {
+        if (result->outcome != OUTCOME_DONE) {
+            e->head.decision.verdict = VERDICT_NAK;
+            e->head.decision.reason = refusal;
+        }
+        plan6_tell_empty(&e->plan, &e->request);
+        e->result = result->outcome == OUTCOME_DONE ? result : NULL;
+        exchange6_reply(x, e);
+    }
+}
+
+static void conclude(
+    struct exchanges *x, struct exchange6 *e, const struct waiting *w, const struct result *result)
+{
+    enum reason reason = reason_of(result->outcome);
+    bool is_bind = w->decision.verdict == VERDICT_PROPOSE_BIND;
+
+    /* A node that was stopped finds the result when it wakes, and the client has gone on since. */
+    if (is_bind && e->head.now.ms - w->began.ms > EXCHANGE_TIMEOUT_MS) {
+        reason = REASON_NO_RESULT;
+    }
+    if (reason == REASON_NO_RESULT || reason == REASON_OVERLOADED) {
+        exchange6_give_up(x, e, reason); /* the command may still apply */
+    } else if (is_bind) {
+        on_bind(x, e, result);
+    } else {
+        e->head.decision.reason = reason == REASON_NONE ? w->decision.reason : reason;
+        exchange6_reply(x, e);
+    }
+}
+
+/* Answers each copy of the message. The settings may have changed: all is looked up again. */
+static void on_result(struct proposal *p, const struct result *result)
+{
+    struct waiting *first = p->data;
+    struct exchanges *x = first->all;
+    struct exchange6 *e = &x->six->current;
+
+    exchange6_set_pending(x->six, plan_of(x, first), first->client_hash, false);
+    for (const struct waiting *w = first; w != NULL; w = w->copy) {
+        if (exchange6_take_up(x, w)) {
+            e->head.decision = first->decision;
+            plan6_copy(&e->plan, plan_of(x, first));
+            conclude(x, e, first, result);
+        }
+        exchange6_end(x, e);
+    }
+    for (struct waiting *w = first, *next = NULL; w != NULL; w = next) {
+        next = w->copy;
+        waiting_end(x->waiting, w);
+    }
+}
+
+/* ---- Commands */
+
+/* Lends the first text of a list of lengths and texts that begins at @offset (RFC 9915 21.15). */
+static struct bytes first_class(struct bytes option, size_t offset)
+{
+    struct reader r = reader_of(bytes_slice(option, offset, option.n));
+    size_t n = reader_u16(&r);
+
+    return bytes_slice(option, offset + 2, n < CLASS_TEXT_MAX ? n : CLASS_TEXT_MAX);
+}
+
+static int send(struct exchanges *x, struct waiting *w, const struct command *c)
+{
+    w->proposal = (struct proposal){ .done = on_result, .data = w };
+    return x->proposer.propose(x->proposer.data, &w->proposal, c, EXCHANGE_TIMEOUT_MS);
+}
+
+static int send_bind(
+    struct exchanges *x, const struct exchange6 *e, struct waiting *w, struct instant received)
+{
+    struct bind6_item items[ITEMS6_MAX];
+    uint8_t envelopes[ENVELOPES_KEPT_MAX];
+    struct said_name6 name;
+    struct command c = { .kind = COMMAND_BIND6 };
+
+    c.bind6 = (struct bind6_command){
+        .client = e->asker.client,
+        .items = items,
+        .received_at = received,
+        .settings_version = network_map_version(store_map(x->store)),
+        .next_hop = exchange6_next_hop(e),
+        .relay_address = e->head.way.is_relayed ? e->head.arrival.source6 : IP6_ANY,
+        .relay = envelopes_keep(&e->message.envelopes, envelopes),
+        .vendor_class = first_class(message6_option(&e->message, OPTION6_VENDOR_CLASS), 4),
+        .user_class = first_class(message6_option(&e->message, OPTION6_USER_CLASS), 0),
+    };
+    for (const struct planned6 *l = e->plan.at; l < e->plan.at + e->plan.n; l++) {
+        if (l->is_item) {
+            items[c.bind6.n_items++] = (struct bind6_item){ .prefix = l->prefix,
+                                                            .iaid = e->request.ias[l->ia].iaid,
+                                                            .lease = l->times.valid,
+                                                            .hold = l->hold,
+                                                            .others = l->others };
+        }
+    }
+    exchange6_say_name(x, e, &name, &c.bind6);
+    return send(x, w, &c);
+}
+
+static int send_back(
+    struct exchanges *x, const struct exchange6 *e, struct waiting *w, struct instant received)
+{
+    struct named_lease6 items[ITEMS6_MAX];
+    struct command c = { .kind = COMMAND_RELEASE6 };
+    unsigned n = 0;
+
+    for (; n < e->plan.n; n++) {
+        items[n] = (struct named_lease6){ .prefix = e->plan.at[n].prefix,
+                                          .iaid = e->request.ias[e->plan.at[n].ia].iaid };
+    }
+    if (e->request.kind == REQUEST6_RELEASE) {
+        c.release6 = (struct release6_command){
+            .client = e->asker.client, .items = items, .n_items = n, .received_at = received
+        };
+    } else {
+        c.kind = COMMAND_DECLINE6;
+        c.decline6 = (struct decline6_command){
+            .client = e->asker.client, .items = items, .n_items = n, .received_at = received
+        };
+    }
+    return send(x, w, &c);
+}
+
+void exchange6_propose(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    struct instant received =
+        exchange_before_unapplied(x, &e->head, exchange_received_at(&e->head, cluster_time));
+    bool is_bind = e->head.decision.verdict == VERDICT_PROPOSE_BIND;
+    struct waiting *first = NULL;
+    struct waiting *w = exchange6_wait(x, x->waiting, e, &first);
+
+    if (w == NULL) {
+        return;
+    }
+    if (first != NULL) { /* each relay learns the route from its own reply (behaviour 150) */
+        w->is_copy = true;
+        w->copy = first->copy;
+        first->copy = w;
+        return;
+    }
+    w->client_hash = e->client;
+    plan6_copy(plan_of(x, w), &e->plan);
+    if ((is_bind ? send_bind : send_back)(x, e, w, received) == 0) {
+        exchange6_set_pending(x->six, &e->plan, e->client, true);
+    } else {
+        waiting_end(x->waiting, w);
+        e->waits = false;
+        exchange6_silence(e, REASON_OVERLOADED);
+    }
+}

@@ -1,0 +1,313 @@
+#include "base/hash.h"
+#include "proto/dhcp6/option.h"
+#include "server/exchange/v6/parts.h"
+
+/* Exchange, read - from bytes to a request, its client, and the network that it is about */
+
+_Static_assert((int)REQUEST6_KIND_COUNT <= (int)REQUEST_KIND_COUNT, "the counters have its rows");
+
+enum { PLACE_OF_IPV6 = 6 }; /* sets its notes apart from those of IPv4 */
+
+/* ---- From bytes to a request */
+
+static enum reason reason_of_message(int outcome)
+{
+    return outcome == MESSAGE6_SHORT             ? REASON_TOO_SHORT
+           : outcome == MESSAGE6_TOO_MANY_RELAYS ? REASON_TOO_MANY_RELAYS
+                                                 : REASON_MALFORMED;
+}
+
+static enum reason reason_of_request(int outcome)
+{
+    switch ((enum request6_outcome)outcome) {
+    case REQUEST6_UNKNOWN_TYPE:
+        return REASON_UNKNOWN_TYPE;
+    case REQUEST6_NO_CLIENT:
+        return REASON_NO_DUID;
+    case REQUEST6_NO_SERVER:
+    case REQUEST6_NAMES_SERVER:
+    case REQUEST6_HAS_IA:
+        return REASON_BREAKS_RULES;
+    case REQUEST6_MALFORMED:
+        break;
+    }
+    return REASON_MALFORMED;
+}
+
+/* Returns why there is no request, or REASON_NONE. */
+static enum reason parse(const struct exchanges *x, struct exchange6 *e)
+{
+    enum request6_kind kind = REQUEST6_SOLICIT;
+    int r = 0;
+
+    if (e->head.datagram.n > MESSAGE6_SIZE_MAX) {
+        return REASON_TOO_LONG;
+    }
+    r = message6_parse(&e->message, e->head.datagram);
+    if (r != 0) {
+        return reason_of_message(r);
+    }
+    e->has_message = true;
+    if (e->message.type == MESSAGE6_LEASEQUERY && x->port.query6 != NULL) {
+        x->port.query6(x->port.data, &e->head.arrival, e->head.datagram);
+        return REASON_LEASEQUERY;
+    }
+    if (request6_kind_of(e->message.type, &kind)) {
+        e->kind = kind;
+    }
+    r = request6_of(&e->message, &e->request);
+    return r == 0 ? REASON_NONE : reason_of_request(r);
+}
+
+/* ---- Who the client is */
+
+/* Believes the frame, then the relay, and the DUID last (behaviour 123). */
+static enum hw_source find_hardware(const struct exchange6 *e, struct hardware *ret_hardware)
+{
+    const struct arrival *a = &e->head.arrival;
+
+    if (e->message.envelopes.n == 0 && a->has_sender) {
+        (void)hardware_of_link_layer(
+            HARDWARE_ETHERNET, bytes_of(a->sender, sizeof a->sender), ret_hardware);
+        return HW_SOURCE_LINK;
+    }
+    if (envelopes_hardware(&e->message.envelopes, ret_hardware)) {
+        return HW_SOURCE_RELAY;
+    }
+    if (duid_hardware(e->request.client, ret_hardware)) {
+        return HW_SOURCE_DUID;
+    }
+    *ret_hardware = (struct hardware){ .n = 0 };
+    return HW_SOURCE_NONE;
+}
+
+/* Takes none that is too long for the log: a part of it would be the id of another line. */
+static struct bytes relay_id_of(const struct envelopes *envelopes, uint16_t code, size_t max)
+{
+    struct bytes id = envelopes_option(envelopes, code);
+
+    return id.n <= max ? id : bytes_of(NULL, 0);
+}
+
+struct ip6 exchange6_next_hop(const struct exchange6 *e)
+{
+    const struct envelopes *envelopes = &e->message.envelopes;
+
+    return envelopes->n > 0 ? envelopes->at[envelopes->n - 1].peer : e->head.arrival.source6;
+}
+
+static void know_client(struct exchange6 *e)
+{
+    const struct envelopes *envelopes = &e->message.envelopes;
+    enum hw_source source = find_hardware(e, &e->hardware);
+    struct client6 *c = &e->asker.client;
+
+    e->asker = (struct asker6){
+        .request = &e->request,
+        .client = { .duid = e->request.client,
+                   .hw_type = e->hardware.type,
+                   .hw_address = hardware_address(&e->hardware),
+                   .hw_source = source },
+    };
+    if (envelopes->n > 0) {
+        c->link_address = envelopes_link(envelopes);
+        c->interface_id = relay_id_of(envelopes, OPTION6_INTERFACE_ID, RELAY_ID_MAX);
+        c->remote_id = relay_id_of(envelopes, OPTION6_REMOTE_ID, RELAY_ID_MAX);
+        c->subscriber_id = relay_id_of(envelopes, OPTION6_SUBSCRIBER_ID, RELAY_ID_MAX);
+        c->relay_id = relay_id_of(envelopes, OPTION6_RELAY_ID, DUID_MAX);
+    }
+    e->head.place.client = c->duid;
+    if (c->duid.n == 0) {
+        e->head.place.client = ip6_bytes(
+            envelopes->n > 0 ? &envelopes->at[envelopes->n - 1].peer : &e->head.arrival.source6);
+    }
+    e->has_request = true;
+}
+
+/* ---- From a request to its network */
+
+/* Finds the link by the relays' words, else by where the message came in (behaviour 147). */
+static enum reason find_network(const struct network_map *map, struct exchange6 *e)
+{
+    const struct client6 *c = &e->asker.client;
+    const struct network *network = NULL;
+
+    if (!ip6_is_any(c->link_address)) {
+        network = network6_of_link(map, c->link_address);
+    } else if (c->interface_id.n > 0) {
+        network = network6_of_interface_id(map, c->interface_id);
+    }
+    e->head.way = (struct exchange_way){ .is_relayed = e->message.envelopes.n > 0,
+                                         .names_link = network != NULL };
+    if (network == NULL && !ip6_is_any(c->link_address)) {
+        return REASON_UNKNOWN_RELAY;
+    }
+    if (network == NULL && e->head.arrival.relays_only) {
+        return e->head.way.is_relayed ? REASON_UNKNOWN_RELAY : REASON_RELAYS_ONLY;
+    }
+    network = network != NULL ? network : network_map_by_name(map, e->head.arrival.network);
+    if (network == NULL || !network->ipv6.is_on) {
+        return network == NULL ? REASON_UNKNOWN_NETWORK : REASON_NO_IPV6;
+    }
+    e->head.network = network;
+    e->asker.network = network;
+    return REASON_NONE;
+}
+
+static bool is_service_address(const struct settings *s, struct ip6 address)
+{
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        if (ip6_equal(s->networks[i].ipv6.service_address, address)) {
+            return !ip6_is_any(address);
+        }
+    }
+    return false;
+}
+
+/* Takes in what the message asks for: its copies share one plan, which goes by their IAs. */
+static uint64_t hash_of_transaction(const struct exchange6 *e)
+{
+    const struct request6 *q = &e->request;
+    uint64_t said[1 + REQUEST6_IAS_MAX];
+
+    said[0] = (uint64_t)e->message.xid << 8 | q->kind;
+    for (unsigned i = 0; i < q->n_ias; i++) {
+        const struct request6_ia *ia = &q->ias[i];
+
+        said[1 + i] = (uint64_t)ia->iaid << 32 | (unsigned)ia->n_items << 16 |
+                      (unsigned)ia->wished_length << 8 | ia->kind;
+    }
+    return hash64(
+        bytes_of(q->items, q->n_items * sizeof *q->items),
+        hash64(bytes_of(said, (1 + q->n_ias) * sizeof *said), e->client));
+}
+
+static void find_place(const struct exchanges *x, struct exchange6 *e)
+{
+    struct exchange_head *h = &e->head;
+    const struct client6 *c = &e->asker.client;
+    uint64_t seed = x->six->seed;
+
+    h->place.network = hash64(h->network->name, PLACE_OF_IPV6);
+    if (h->network->ipv6.ignores_duid) {
+        h->place.network = hash64(c->hw_address, h->place.network);
+    }
+    e->client = hash64(h->place.client, seed ^ h->place.network);
+    e->transaction = hash_of_transaction(e);
+    h->way.source =
+        h->way.is_relayed ? hearing_relay6(h->arrival.source6) : hearing_link6(h->arrival.network);
+    h->way.path = hash64(ip6_bytes(&h->arrival.source6), seed + h->arrival.interface);
+    if (h->way.is_relayed) {
+        h->way.path = envelopes_path(&e->message.envelopes, h->way.path);
+        h->way.is_to_one_node =
+            is_service_address(network_map_settings(store_map(x->store)), h->arrival.destination6);
+    }
+}
+
+/* ---- Whether it may have come as it did */
+
+/* A link-local address says nothing: a relay may have the same one on another link. */
+static bool is_ours(const struct exchanges *x, const struct exchange6 *e, struct ip6 address)
+{
+    return !ip6_is_any(address) && !ip6_is_link_local(address) &&
+           (ip6_equal(address, e->head.network->ipv6.service_address) ||
+            (x->port.is_own6 != NULL && x->port.is_own6(x->port.data, address)));
+}
+
+/* Behaviour 149. */
+static enum reason judge_relays(const struct exchanges *x, const struct exchange6 *e)
+{
+    const struct network6 *n = &e->head.network->ipv6;
+    const struct envelopes *envelopes = &e->message.envelopes;
+
+    if (n->n_relays > 0 &&
+        !prefix6_list_contains(n->relays, n->n_relays, e->head.arrival.source6)) {
+        return REASON_STRANGE_RELAY;
+    }
+    for (unsigned i = 0; i < envelopes->n; i++) {
+        if (is_ours(x, e, envelopes->at[i].link) || is_ours(x, e, envelopes->at[i].peer)) {
+            return REASON_RELAY_LOOP;
+        }
+    }
+    return REASON_NONE;
+}
+
+/* Finds the DUID to answer under: the one that the client names, if that is or was ours (111). */
+static enum reason judge_server(const struct exchanges *x, struct exchange6 *e)
+{
+    const struct settings *s = network_map_settings(store_map(x->store));
+    struct bytes named = e->request.server;
+
+    e->server = store6_server_duid(x->store);
+    if (store6_identity(x->store)->version == 0) {
+        return REASON_NO_IDENTITY;
+    }
+    if (named.n == 0 || bytes_equal(named, e->server)) {
+        return REASON_NONE;
+    }
+    e->server = named;
+    for (unsigned i = 0; i < s->n_former_duids; i++) {
+        if (bytes_equal(named, s->former_duids[i])) {
+            return REASON_NONE;
+        }
+    }
+    return REASON_STRANGER_CHOSEN;
+}
+
+/* Only a former server can have told the client to use unicast, and only where it names one. */
+static bool may_be_unicast(const struct network_map *map, const struct request6 *q)
+{
+    return network_map_settings(map)->n_former_duids > 0 && q->server.n > 0;
+}
+
+/* Returns why it cannot be answered, or REASON_NONE. */
+static enum reason place(const struct exchanges *x, struct exchange6 *e)
+{
+    const struct network_map *map = store_map(x->store);
+    enum reason reason = REASON_NONE;
+
+    know_client(e);
+    reason = find_network(map, e);
+    if (reason != REASON_NONE) {
+        return reason;
+    }
+    find_place(x, e);
+    if (e->head.way.is_relayed) {
+        reason = judge_relays(x, e);
+    } else if (!e->head.arrival.was_broadcast && !may_be_unicast(map, &e->request)) {
+        reason = REASON_UNICAST;
+    }
+    return reason == REASON_NONE ? judge_server(x, e) : reason;
+}
+
+bool exchange6_read(struct exchanges *x, const struct arrival *arrival, struct bytes datagram)
+{
+    struct exchange6 *e = &x->six->current;
+    enum reason reason = REASON_NONE;
+
+    e->head.arrival = *arrival;
+    e->head.datagram = datagram;
+    e->head.now = x->port.monotonic(x->port.data);
+    e->head.held_since = (struct instant){ -1 };
+    e->head.has_waited = false;
+    e->head.again_ms = 0;
+    e->head.network = NULL;
+    e->head.turn = (struct turn){ .reason = REASON_NONE };
+    e->head.decision = (struct decision){ .verdict = VERDICT_SILENT };
+    e->kind = REQUEST_KIND_COUNT;
+    e->has_message = false;
+    e->has_request = false;
+    e->is_classified = false;
+    e->result = NULL;
+    e->n_tries = 0;
+    e->is_overdue = false;
+    e->is_confirmed = false;
+    e->waits = false;
+    plan6_clear(&e->plan);
+    reason = parse(x, e);
+    reason = reason == REASON_NONE ? place(x, e) : reason;
+    if (reason != REASON_NONE) {
+        exchange6_silence(e, reason);
+    }
+    return reason == REASON_NONE;
+}

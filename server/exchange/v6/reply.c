@@ -1,0 +1,103 @@
+#include "server/exchange/v6/parts.h"
+
+/* Exchange, reply - what the client is told */
+
+struct told_ias {
+    unsigned n_leases;
+    struct reply6_ia ias[REQUEST6_IAS_MAX];
+    struct reply6_lease leases[PLAN6_LEASES_MAX];
+};
+
+static struct reply6_lease lease_of(const struct network_map *map, const struct planned6 *l)
+{
+    struct reply6_lease lease = { .prefix = l->prefix,
+                                  .preferred = l->times.preferred,
+                                  .valid = l->times.valid };
+    const struct delegation *d = NULL;
+
+    if (l->prefix.length < IP6_BITS && planned6_is_given(l)) {
+        d = network6_place_of(map, l->prefix).delegation;
+    }
+    if (d != NULL && !delegation_excluded(d, l->prefix, &lease.excluded)) {
+        lease.excluded.length = 0;
+    }
+    return lease;
+}
+
+/* Leaves out an IA of which there is nothing to say: its client goes on with what it has. */
+static void add_ias(
+    const struct exchanges *x,
+    const struct exchange6 *e,
+    struct told_ias *room,
+    struct reply6 *reply)
+{
+    const struct plan6 *plan = &e->plan;
+    const struct times_renewal renewal = plan6_renewal(plan, e->request.client);
+    bool tells_leases = !plan->has_status;
+
+    room->n_leases = 0;
+    reply->ias = room->ias;
+    for (unsigned i = 0, k = 0; i < e->request.n_ias; i++) {
+        struct reply6_ia ia = {
+            .kind = e->request.ias[i].kind,
+            .iaid = e->request.ias[i].iaid,
+            .t1 = renewal.t1,
+            .t2 = renewal.t2,
+            .status = (enum status6)plan->ia_statuses[i],
+            .leases = &room->leases[room->n_leases],
+        };
+
+        for (; tells_leases && k < plan->n && plan->at[k].ia == i; k++) {
+            if (!plan->at[k].is_refused) {
+                room->leases[room->n_leases++] = lease_of(store_map(x->store), &plan->at[k]);
+                ia.n_leases++;
+            }
+        }
+        if (ia.n_leases > 0 || ia.status != STATUS6_SUCCESS) {
+            room->ias[reply->n_ias++] = ia;
+        }
+    }
+}
+
+void exchange6_reply(struct exchanges *x, struct exchange6 *e)
+{
+    struct exchanges6 *six = x->six;
+    enum verdict verdict = e->head.decision.verdict;
+    bool is_offer = verdict == VERDICT_OFFER || verdict == VERDICT_OFFER_NOTHING;
+    bool gets_nothing = verdict == VERDICT_OFFER_NOTHING || verdict == VERDICT_NAK;
+    struct reply6 reply = {
+        .request = &e->request,
+        .type = is_offer ? MESSAGE6_ADVERTISE : MESSAGE6_REPLY,
+        .server = e->server,
+        .has_status = e->plan.has_status,
+        .status = e->plan.status,
+        .preference = e->head.network->ipv6.preference,
+        .mtu = e->head.arrival.mtu,
+        .is_bare = gets_nothing && e->request.n_ias > 0,
+    };
+    struct reply6_missed missed;
+    struct told_ias ias;
+    uint8_t fqdn[FQDN_ANSWER_MAX];
+    size_t n = 0;
+
+    add_ias(x, e, &ias, &reply);
+    if (!e->plan.has_status) { /* CONFIRM, RELEASE and DECLINE get no settings */
+        exchange6_classify(x, e);
+        choose6(store_map(x->store), &e->asker, &e->plan, &six->chosen);
+        reply.options = six->chosen.at;
+        reply.n_options = six->chosen.n;
+    }
+    if (!e->plan.has_status && !gets_nothing && e->plan.n > 0) {
+        reply.fqdn = exchange6_tell_name(x, e, fqdn);
+    }
+    if (reply6_build(&reply, six->reply, &n, &missed) != 0) {
+        exchange6_silence(e, REASON_NO_ROOM);
+        return;
+    }
+    x->counters.replies_shortened += missed.n > 0;
+    x->port.send6(
+        x->port.data,
+        &e->head.arrival,
+        envelopes_reply_port(&e->message.envelopes, e->head.arrival.source_port),
+        bytes_of(six->reply, n));
+}

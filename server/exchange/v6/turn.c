@@ -1,0 +1,132 @@
+#include "server/exchange/v6/parts.h"
+
+/* Exchange, turn - is a message for this node, and now? With the soft state that this needs */
+
+const struct transaction6 *exchange6_transaction(struct exchanges *x, const struct exchange6 *e)
+{
+    struct transaction6 *t = &x->six->transactions[e->transaction & (TRANSACTIONS6_MAX - 1)];
+
+    if (t->hash != e->transaction || e->head.now.ms - t->seen_at.ms > OBSERVED_QUIET_MS) {
+        *t = (struct transaction6){ e->transaction, e->head.now, store_cluster_time(x->store) };
+    }
+    return t;
+}
+
+/* Notes that this node got a message that is for all, unless it reads it much later than others. */
+static void note_hearing(struct exchanges *x, const struct exchange6 *e)
+{
+    const struct exchange_head *h = &e->head;
+
+    if (h->view.n > 1 && !h->way.is_to_one_node && (h->way.is_relayed || h->arrival.was_broadcast) &&
+        !backlog_was_behind(x->backlog, h->now)) {
+        uint32_t mark =
+            hearing_mark(h->place.client, e->message.xid, (uint16_t)(e->request.elapsed_ms / 10));
+
+        /* A node that hears one of two relays shall not seem to hear both. */
+        hearing_note(x->hearing, h->way.source, mark ^ (uint32_t)h->way.source, h->now);
+        if (h->way.is_relayed) {
+            exchange_note_relay6(x, h);
+        }
+    }
+}
+
+/* From now on the client may be without its leases, whether or not it comes to anything. */
+static void note_given_up(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    struct instant renewed;
+    struct client_table *t = exchange6_knows(x, e, &renewed) ? x->given_up : x->given_up_unknown;
+    struct client_note *note = client_table_touch(t, e->head.place, e->head.now);
+
+    if (note != NULL) {
+        note->since_cluster = cluster_time;
+    }
+    client_table_remove(x->admitted, e->head.place);
+}
+
+/* Another node has served the client since the message was left to it. */
+static bool is_served(const struct exchanges *x, struct exchange6 *e)
+{
+    struct instant renewed;
+
+    return exchange6_knows(x, e, &renewed) && !instant_before(renewed, e->head.held_since);
+}
+
+/* Follows a client that searches through all its transactions: some begin anew each time. */
+static int64_t observe_search(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    struct observed_moment moment = { .now = e->head.now, .cluster_time = cluster_time };
+
+    (void)exchange6_knows(x, e, &moment.last_committed);
+    return observed_note(x->observed, e->head.place, moment);
+}
+
+static struct responder6_facts facts_of(const struct exchange6 *e)
+{
+    const struct exchange_head *h = &e->head;
+    bool is_for_all = h->way.is_relayed ? !h->way.is_to_one_node : h->arrival.was_broadcast;
+
+    return (struct responder6_facts){
+        .request = &e->request,
+        .network = h->network,
+        .view = &h->view,
+        .kept_ms = h->held_since.ms < 0 ? 0 : h->now.ms - h->arrival.received.ms,
+        .is_to_self = !is_for_all || h->arrival.network.n == 0,
+    };
+}
+
+bool exchange6_is_first(const struct exchange6 *e)
+{
+    const struct responder6_facts facts = facts_of(e);
+
+    return responder6_is_first(&facts);
+}
+
+static struct responder6_verdict judge(
+    struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    struct responder6_facts facts = facts_of(e);
+    struct responder6_verdict verdict;
+
+    if (e->request.kind != REQUEST6_SOLICIT) {
+        facts.observed_ms = e->head.now.ms - exchange6_transaction(x, e)->seen_at.ms;
+    }
+    verdict = responder6_decide(&facts);
+    if (verdict.turn.reason == REASON_NONE) {
+        return verdict; /* the first node of a client needs no notes of it */
+    }
+    if (e->request.kind == REQUEST6_SOLICIT) {
+        facts.observed_ms = observe_search(x, e, cluster_time);
+    } else if (e->request.kind == REQUEST6_REQUEST) {
+        facts.has_advertised = client_table_find(x->six->advertised, e->head.place) != NULL;
+        observed_remove(x->observed, e->head.place);
+    }
+    return responder6_decide(&facts);
+}
+
+bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    struct exchange_head *h = &e->head;
+    bool is_new = h->held_since.ms < 0;
+    bool gives_up = e->request.kind == REQUEST6_RELEASE || e->request.kind == REQUEST6_DECLINE;
+    struct responder6_verdict verdict;
+
+    exchange_serving(x, &h->arrival, &h->way, &h->view);
+    if (is_new) {
+        note_hearing(x, e);
+    } else if (is_served(x, e)) {
+        exchange6_silence(e, REASON_SERVED_MEANWHILE);
+        return false;
+    }
+    if (is_new && gives_up) {
+        note_given_up(x, e, cluster_time);
+    }
+    verdict = judge(x, e, cluster_time);
+    h->turn = verdict.turn;
+    h->again_ms = verdict.again_ms;
+    e->is_overdue = verdict.is_overdue;
+    if (h->turn.reason != REASON_NONE) {
+        exchange6_count_heard(x, e, cluster_time);
+        exchange6_silence(e, h->turn.reason);
+    }
+    return h->turn.reason == REASON_NONE;
+}

@@ -1,0 +1,19 @@
+#ifndef SERVER_POLICY_CHOOSE6_H
+#define SERVER_POLICY_CHOOSE6_H
+
+#include "server/policy/decide6.h"
+#include "server/policy/scopes.h"
+
+/*
+ * Choose6 - which options a client of IPv6 may get
+ *
+ * The pools and subnets of all leases in @plan count, in their order. A client without an address
+ * gets the options of the subnet of its link. The reply says which of them are sent. Pure.
+ */
+void choose6(
+    const struct network_map *map,
+    const struct asker6 *asker,
+    const struct plan6 *plan,
+    struct chosen *ret_chosen);
+
+#endif

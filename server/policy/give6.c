@@ -1,0 +1,459 @@
+#include "server/policy/give6.h"
+
+static const struct request6_ia *ia_of(const struct giving6 *g)
+{
+    return &g->f->asker->request->ias[g->ia];
+}
+
+static const struct network6 *ipv6_of(const struct giving6 *g)
+{
+    return &g->f->asker->network->ipv6;
+}
+
+static bool is_renewal(const struct giving6 *g)
+{
+    enum request6_kind kind = g->f->asker->request->kind;
+
+    return kind == REQUEST6_RENEW || kind == REQUEST6_REBIND;
+}
+
+/* ---- What the IA has */
+
+static bool is_record(const struct giving6 *g, const struct lease6 *row)
+{
+    const struct request6_ia *ia = ia_of(g);
+
+    return (row->state == LEASE_BOUND || row->state == LEASE_REVOKED) &&
+           (lease6_kind_of(row->prefix) == LEASE6_ADDRESS) == (ia->kind == IA_ADDRESSES) &&
+           lease6_is_of(row, &g->f->asker->client, ia->iaid, ipv6_of(g)->ignores_duid);
+}
+
+bool give6_find_own(const struct giving6 *g, struct prefix6 p, struct lease6 *ret_row)
+{
+    return lease6_table_find(g->f->ground.leases, p, ret_row) && is_record(g, ret_row);
+}
+
+bool give6_has_record(const struct giving6 *g)
+{
+    uint64_t cursor = 0;
+    struct lease6 row;
+
+    while (
+        lease6_table_next_of_duid(g->f->ground.leases, g->f->asker->client.duid, &cursor, &row)) {
+        if (is_record(g, &row)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool give6_is_off_link(const struct giving6 *g, struct prefix6 p)
+{
+    const struct network *here = g->f->asker->network;
+    bool is_address = ia_of(g)->kind == IA_ADDRESSES;
+    const struct network *there = is_address ? network6_of_link(g->f->ground.map, p.address)
+                                             : network6_place_of(g->f->ground.map, p).network;
+    struct lease6 row;
+
+    if (there != NULL) {
+        return there != here;
+    }
+    /* The pool of a prefix may have left the settings while its link has stayed. */
+    if (give6_find_own(g, p, &row)) {
+        return is_address || !bytes_equal(row.network, here->name);
+    }
+    return is_address ? here->ipv6.n_subnets > 0 : here->ipv6.n_delegations > 0;
+}
+
+/* ---- Times */
+
+static struct times6 times_of(const struct giving6 *g, const struct place6 *place)
+{
+    return times6_with_classes(
+        place->times != NULL ? place->times : &ipv6_of(g)->times,
+        network_map_settings(g->f->ground.map),
+        &g->f->asker->classes);
+}
+
+static struct seconds shorter(struct seconds a, struct seconds b)
+{
+    return a.value < b.value ? a : b;
+}
+
+/* Counts a second that has begun, as the first reply did: a copy of it shall say the same. */
+static struct seconds promise_left(const struct giving6 *g, const struct lease6 *row)
+{
+    return instant_seconds_until(row->expires_at, instant_add_ms(g->f->headroom.latest, -999));
+}
+
+static bool is_sure(const struct giving6 *g, const struct lease6 *row)
+{
+    return headroom_knows(&g->f->headroom, &row->tenure) &&
+           instant_before(g->f->given_up_at, row->renewed_at);
+}
+
+/* Returns whether @row was stored for an earlier copy of the message. */
+static bool is_repeat(const struct giving6 *g, const struct lease6 *row, struct seconds due)
+{
+    const struct decide6_facts *f = g->f;
+
+    return instant_before(f->seen_after, row->renewed_at) && row->state == LEASE_BOUND &&
+           f->headroom.is_known && f->headroom.latest.ms - row->renewed_at.ms < DECIDE6_REPEAT_MS &&
+           promise_left(g, row).value > due.value / 2;
+}
+
+void give6_repeat(struct giving6 *g)
+{
+    for (unsigned i = 0; i < g->plan->n; i++) {
+        struct planned6 *l = &g->plan->at[i];
+        struct lease6 row;
+
+        if (l->is_item && lease6_table_find(g->f->ground.leases, l->prefix, &row)) {
+            const struct place6 place = network6_place_of(g->f->ground.map, l->prefix);
+            const struct times6 times = times_of(g, &place);
+
+            l->times = times6_of(&times, shorter(l->times.valid, promise_left(g, &row)));
+            l->is_item = false;
+        }
+    }
+    g->plan->n_items = 0;
+}
+
+/* ---- Giving */
+
+/* Ends the IA's other leases only if a REQUEST shows that the client does not use them. */
+static enum other_leases others_of(const struct giving6 *g, const struct verdict6 *v)
+{
+    bool is_unused = g->f->asker->request->kind == REQUEST6_REQUEST && !v->is_own;
+    const struct prefix6 *items = request6_items(g->f->asker->request, ia_of(g));
+    struct lease6 row;
+
+    if (!v->has_other) {
+        return OTHERS_NONE;
+    }
+    for (unsigned i = 0; is_unused && i < ia_of(g)->n_items; i++) {
+        is_unused = !give6_find_own(g, items[i], &row) ||
+                    (v->place.subnet != NULL &&
+                     !prefix6_contains(v->place.subnet->prefix, items[i].address));
+    }
+    return is_unused ? OTHERS_END : OTHERS_STAY;
+}
+
+static void bind(struct giving6 *g, struct prefix6 p, const struct verdict6 *v)
+{
+    const struct times6 times = times_of(g, &v->place);
+    const struct seconds valid = times.valid.default_;
+    const struct planned6 lease = {
+        .prefix = p,
+        .ia = (uint8_t)g->ia,
+        .is_item = true,
+        .is_new = !v->is_own,
+        .others = others_of(g, v),
+        .times = times6_of(&times, valid),
+        .hold = times_hold(&times.valid, valid),
+    };
+
+    g->has_new |= !v->is_own;
+    g->is_known |= v->is_own || v->is_reserved;
+    g->is_repeat = g->is_repeat && v->is_own && is_repeat(g, &v->old, valid);
+    plan6_add(g->plan, &lease);
+}
+
+static bool is_kept(void *data, struct prefix6 p)
+{
+    const struct giving6 *g = data;
+
+    return plan6_gives(g->plan, p) || prefix6_equal(g->passed, p) ||
+           (g->f->is_kept != NULL && g->f->is_kept(g->f->data, p));
+}
+
+static enum outcome choose(
+    struct giving6 *g,
+    const struct subnet6 *subnet,
+    struct prefix6 wanted,
+    struct choice6 *ret_choice)
+{
+    const struct asker6 *a = g->f->asker;
+    const struct choice6_request request = {
+        .ia = { &a->client, ia_of(g)->iaid, a->network, subnet },
+        .classes = &a->classes,
+        .address_key = g->f->address_key,
+        .wanted = wanted,
+        .is_kept = is_kept,
+        .data = g,
+    };
+
+    return lease6_choose(&g->f->ground, &request, ret_choice);
+}
+
+/* Finds what the client names in @subnet, or (NULL) as its prefix; else the length that it wishes. */
+static struct prefix6 wanted_in(const struct giving6 *g, const struct subnet6 *subnet)
+{
+    const struct request6_ia *ia = ia_of(g);
+    const struct prefix6 *items = request6_items(g->f->asker->request, ia);
+
+    for (unsigned i = 0; i < ia->n_items; i++) {
+        if (subnet == NULL || prefix6_contains(subnet->prefix, items[i].address)) {
+            return items[i];
+        }
+    }
+    return (struct prefix6){ .length = subnet == NULL ? ia->wished_length : 0 };
+}
+
+static enum outcome judge(const struct giving6 *g, struct prefix6 p, struct verdict6 *ret_verdict)
+{
+    const struct bind6_item item = { .prefix = p, .iaid = ia_of(g)->iaid, .others = OTHERS_STAY };
+    const struct bind6_command c = {
+        .client = g->f->asker->client,
+        .received_at = g->f->ground.now,
+        .settings_version = network_map_version(g->f->ground.map),
+    };
+
+    return judge6_bind(&g->f->ground, &c, &item, ret_verdict);
+}
+
+/* Extends what the client renews, whatever it would get today (`on-move: keep`). */
+static bool keeps(struct giving6 *g, struct prefix6 p)
+{
+    struct lease6 row;
+    struct verdict6 v;
+
+    if (!is_renewal(g) || ipv6_of(g)->on_move != ON_MOVE_KEEP || !give6_find_own(g, p, &row) ||
+        row.state != LEASE_BOUND || give6_is_off_link(g, p) || judge(g, p, &v) != OUTCOME_DONE) {
+        return false;
+    }
+    bind(g, p, &v);
+    return true;
+}
+
+/* Puts a prefix of the length that the client asks for in the place of the one that it has, if
+ * there is one (RFC 8168 3.5). */
+static void follow_wish(struct giving6 *g, struct choice6 *c)
+{
+    const struct prefix6 wish = { .length = ia_of(g)->wished_length };
+    struct choice6 other;
+
+    if (!is_renewal(g) || wish.length == 0 || c->source != CHOICE6_CURRENT ||
+        c->prefix.length == wish.length) {
+        return;
+    }
+    g->passed = c->prefix;
+    if (choose(g, NULL, wish, &other) == OUTCOME_DONE && other.prefix.length == wish.length) {
+        *c = other;
+    }
+    g->passed = (struct prefix6){ .length = 0 };
+}
+
+/* Gives the last IA_PD of a message the reserved prefixes that no other has got. */
+static void add_reserved(struct giving6 *g)
+{
+    const struct request6 *q = g->f->asker->request;
+    struct choice6 c;
+
+    for (unsigned i = g->ia + 1; i < q->n_ias; i++) {
+        if (q->ias[i].kind == IA_PREFIXES) {
+            return;
+        }
+    }
+    while (plan6_has_room(g->plan) &&
+           choose(g, NULL, (struct prefix6){ .length = 0 }, &c) == OUTCOME_DONE &&
+           c.source == CHOICE6_RESERVATION) {
+        bind(g, c.prefix, &c.verdict);
+        g->plan->at[g->plan->n - 1].others = OTHERS_STAY;
+    }
+}
+
+static bool has_pools(const struct giving6 *g, const struct subnet6 *subnet)
+{
+    return subnet != NULL ? subnet->n_pools > 0 : ipv6_of(g)->n_delegations > 0;
+}
+
+/* Gives the IA its address in @subnet, or (NULL) its prefix. Returns why not, or REASON_NONE. */
+static enum reason give_in(struct giving6 *g, const struct subnet6 *subnet)
+{
+    struct prefix6 wanted = wanted_in(g, subnet);
+    enum outcome outcome = OUTCOME_LIMITED;
+    struct choice6 c;
+
+    if (plan6_has_room(g->plan)) {
+        outcome = choose(g, subnet, wanted, &c);
+    }
+    if ((outcome != OUTCOME_DONE || c.source != CHOICE6_CURRENT) && keeps(g, wanted)) {
+        return REASON_NONE;
+    }
+    if (outcome != OUTCOME_DONE) {
+        return outcome == OUTCOME_LIMITED ? REASON_LIMITED
+               : has_pools(g, subnet)     ? REASON_POOL_EXHAUSTED
+                                          : REASON_NO_POOL;
+    }
+    follow_wish(g, &c);
+    g->is_known |= c.source == CHOICE6_REMEMBERED;
+    bind(g, c.prefix, &c.verdict);
+    if (subnet == NULL && c.source == CHOICE6_RESERVATION) {
+        add_reserved(g);
+    }
+    return REASON_NONE;
+}
+
+/* ---- Taking away */
+
+void give6_take_away(struct giving6 *g, struct prefix6 p, enum reason why)
+{
+    plan6_add(g->plan, &(struct planned6){ .prefix = p, .ia = (uint8_t)g->ia });
+    g->plan->takes_away = true;
+    g->loss = why;
+}
+
+/* Finds what the IA gets in the place of @p, or NULL. */
+static const struct planned6 *successor_of(const struct giving6 *g, const struct verdict6 *v)
+{
+    for (unsigned i = 0; i < g->plan->n; i++) {
+        const struct planned6 *l = &g->plan->at[i];
+
+        if (l->ia == g->ia && l->is_item &&
+            (v->place.subnet == NULL ||
+             prefix6_contains(v->place.subnet->prefix, l->prefix.address))) {
+            return l;
+        }
+    }
+    return NULL;
+}
+
+static bool admits(const struct giving6 *g, const struct place6 *place)
+{
+    const struct class_set *wanted = place->pool != NULL         ? &place->pool->classes
+                                     : place->delegation != NULL ? &place->delegation->classes
+                                                                 : NULL;
+
+    return wanted == NULL || classes_admit(wanted, &g->f->asker->classes);
+}
+
+/* Says why the IA shall give up a lease that it holds; REASON_NONE: it has asked for another. */
+static enum reason why_moved(const struct giving6 *g, const struct verdict6 *v)
+{
+    const struct planned6 *next = successor_of(g, v);
+
+    if (v->outcome == OUTCOME_RESERVED) {
+        return REASON_RESERVED_FOR_OTHER;
+    }
+    if (!v->in_pool && !v->is_reserved) {
+        return REASON_NOT_IN_POOL;
+    }
+    if (!v->is_reserved && !admits(g, &v->place)) {
+        return REASON_OTHER_CLASS;
+    }
+    return next != NULL && network6_reservation_of(g->f->ground.map, next->prefix) != NULL
+               ? REASON_MOVED
+               : REASON_NONE;
+}
+
+/* Tells what is left of a promise that is not extended. Beside a successor it is not preferred. */
+static bool let_run_out(struct giving6 *g, const struct lease6 *row, bool has_successor)
+{
+    const struct seconds left = shorter(
+        instant_seconds_until(row->expires_at, g->f->ground.now),
+        headroom_left(&g->f->headroom, &row->tenure));
+    const struct seconds preferred = { has_successor ? 0 : left.value };
+    const struct planned6 lease = {
+        .prefix = row->prefix,
+        .ia = (uint8_t)g->ia,
+        .times = { .preferred = preferred, .valid = left, .t1 = left, .t2 = left },
+    };
+
+    if (left.value == 0 || seconds_is_infinite(left) || !is_sure(g, row)) {
+        return false;
+    }
+    plan6_add(g->plan, &lease);
+    g->plan->takes_away = true;
+    g->is_known = true;
+    return true;
+}
+
+/* Says what becomes of a lease of the IA that it names, and does not get again. */
+static void part_with(struct giving6 *g, const struct lease6 *row)
+{
+    struct verdict6 v;
+    enum reason why = REASON_NONE;
+
+    if (judge(g, row->prefix, &v) == OUTCOME_BLOCKED || row->state == LEASE_REVOKED) {
+        give6_take_away(
+            g, row->prefix, row->state == LEASE_REVOKED ? REASON_REVOKED : REASON_BLOCKED);
+        return;
+    }
+    why = why_moved(g, &v);
+    if ((why != REASON_NONE && ipv6_of(g)->on_move == ON_MOVE_NAK) ||
+        !let_run_out(g, row, successor_of(g, &v) != NULL)) {
+        give6_take_away(g, row->prefix, why == REASON_NONE ? REASON_MOVED : why);
+    }
+}
+
+static void answer_named(struct giving6 *g, struct prefix6 p)
+{
+    struct lease6 row;
+    bool is_own = give6_find_own(g, p, &row);
+
+    if (!is_own && !is_renewal(g)) {
+        return; /* it was a wish */
+    }
+    if (give6_is_off_link(g, p)) {
+        give6_take_away(g, p, REASON_WRONG_NETWORK);
+    } else if (is_own) {
+        part_with(g, &row);
+    } else {
+        give6_take_away(g, p, REASON_UNKNOWN_LEASE);
+    }
+}
+
+void give6_leases(struct giving6 *g)
+{
+    const struct request6 *q = g->f->asker->request;
+    const struct request6_ia *ia = ia_of(g);
+    const struct prefix6 *items = request6_items(q, ia);
+    unsigned n_before = g->plan->n_items;
+    enum reason lack = ia->kind == IA_PREFIXES ? give_in(g, NULL) : REASON_NO_POOL;
+
+    for (unsigned i = 0; ia->kind == IA_ADDRESSES && i < ipv6_of(g)->n_subnets; i++) {
+        enum reason reason = give_in(g, &ipv6_of(g)->subnets[i]);
+
+        lack = reason == REASON_NO_POOL || reason == REASON_NONE ? lack : reason;
+    }
+    if (g->plan->n_items == n_before && (g->lack == REASON_NONE || lack != REASON_NO_POOL)) {
+        g->lack = lack;
+    }
+    for (unsigned i = 0; q->kind != REQUEST6_SOLICIT && i < ia->n_items; i++) {
+        if (!plan6_tells(g->plan, g->ia, items[i])) {
+            answer_named(g, items[i]);
+        }
+    }
+}
+
+/* ---- Without a majority */
+
+void give6_in_hold(struct giving6 *g)
+{
+    const struct prefix6 *items = request6_items(g->f->asker->request, ia_of(g));
+
+    for (unsigned i = 0; i < ia_of(g)->n_items; i++) {
+        struct lease6 row;
+        struct verdict6 v;
+
+        if (!give6_find_own(g, items[i], &row) || !is_sure(g, &row) ||
+            give6_is_off_link(g, items[i]) || judge(g, items[i], &v) != OUTCOME_DONE) {
+            continue;
+        }
+
+        const struct times6 times = times_of(g, &v.place);
+        const struct seconds room = headroom_left(&g->f->headroom, &row.tenure);
+        const struct planned6 lease = {
+            .prefix = items[i],
+            .ia = (uint8_t)g->ia,
+            .times = times6_of(&times, shorter(times.valid.default_, room)),
+        };
+
+        g->is_known = true;
+        if (room.value > 0 &&
+            !(v.has_other && instant_before(row.renewed_at, v.other.renewed_at))) {
+            plan6_add(g->plan, &lease);
+        }
+    }
+}
