@@ -17,13 +17,18 @@ const char *change_describe_client(const struct reservation *r, char out[CHANGE_
         const char *name;
         char separator;
     } marks[] = {
-        { CLIENT_MARK_HARDWARE,   "",              ':' },
-        { CLIENT_MARK_ID,         "client id ",    0   },
-        { CLIENT_MARK_DUID,       "DUID ",         0   },
-        { CLIENT_MARK_CIRCUIT_ID, "circuit id 0x", 0   },
-        { CLIENT_MARK_REMOTE_ID,  "remote id 0x",  0   },
+        { CLIENT_MARK_HARDWARE,      "",                 ':' },
+        { CLIENT_MARK_ID,            "client id ",       0   },
+        { CLIENT_MARK_DUID,          "DUID ",            0   },
+        { CLIENT_MARK_CIRCUIT_ID,    "circuit id 0x",    0   },
+        { CLIENT_MARK_REMOTE_ID,     "remote id 0x",     0   },
+        { CLIENT_MARK_SUBSCRIBER_ID, "subscriber id 0x", 0   },
+        { CLIENT_MARK_RELAY_ID,      "relay id 0x",      0   },
     };
-    struct client_identity client = client_identity_of_reservation(r);
+
+    bool is_ipv6_alone = ip4_is_any(r->address) && reservation_has_ipv6(r);
+    struct client_identity client =
+        is_ipv6_alone ? client_identity6_of_reservation(r, 0) : client_identity_of_reservation(r);
     size_t at = 0;
 
     out[0] = '\0';
@@ -37,7 +42,8 @@ const char *change_describe_client(const struct reservation *r, char out[CHANGE_
                 CHANGE_WHO_MAX - at,
                 "%s%s%s",
                 at == 0 ? "" : " and ",
-                marks[i].name,
+                is_ipv6_alone && marks[i].mark == CLIENT_MARK_CIRCUIT_ID ? "interface id 0x"
+                                                                         : marks[i].name,
                 bytes_format_hex(value, marks[i].separator, hex, sizeof hex));
         }
     }
@@ -75,6 +81,33 @@ static void explain_reserved(
         is_address ? "is reserved for" : "has in this subnet reserved",
         is_address ? who : what,
         where_is(v->other_id, where));
+}
+
+static void explain_reserved6(const struct reservation_verdict *v, char *detail)
+{
+    char what[PREFIX6_TEXT_MAX];
+    char who[CHANGE_WHO_MAX];
+    char where[64];
+
+    (void)change_describe_client(v->other, who);
+    (void)where_is(v->other_id, where);
+    if (v->fault == RESERVATION_CLIENT_RESERVED) {
+        (void)snprintf(
+            detail,
+            CALL_DETAIL_MAX,
+            "%s has a reservation for IPv6 in this network, %s",
+            who,
+            where);
+        return;
+    }
+    (void)snprintf(
+        detail,
+        CALL_DETAIL_MAX,
+        "%s %s reserved for %s %s",
+        prefix6_format_short(v->what6, what),
+        v->what6.length == IP6_BITS ? "is" : "overlaps what is",
+        who,
+        where);
 }
 
 static void explain_leased(const struct reservation_verdict *v, char *detail)
@@ -127,7 +160,11 @@ void change_explain_verdict(
         break;
     case RESERVATION_ADDRESS_RESERVED:
     case RESERVATION_CLIENT_RESERVED:
-        explain_reserved(row, v, detail);
+        if (v->is_of_ipv6) {
+            explain_reserved6(v, detail);
+        } else {
+            explain_reserved(row, v, detail);
+        }
         break;
     case RESERVATION_ADDRESS_LEASED:
         explain_leased(v, detail);

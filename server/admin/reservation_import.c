@@ -6,6 +6,7 @@
 #include "server/admin/change.h"
 #include "server/admin/reservation_task.h"
 #include "server/config/reservation_text.h"
+#include "storage/settings/reservation6_check.h"
 
 /* Many reservations in one request: all of them are put, in one turn, or none. */
 
@@ -13,6 +14,7 @@
 struct wanted {
     struct operator_reservation row;
     const char *network; /* that it must be of; NULL: any */
+    bool is_ipv6_alone;
 };
 
 static bool is_same_client(const struct reservation *a, const struct reservation *b)
@@ -21,6 +23,22 @@ static bool is_same_client(const struct reservation *a, const struct reservation
     const struct client_identity right = client_identity_of_reservation(b);
 
     return left.hw_type == right.hw_type && client_identity_compare(&left, &right) == 0;
+}
+
+/* Tells it of one that is for IPv6 alone. */
+static bool is_there6(const struct network_map *map, const struct operator_reservation *row)
+{
+    const struct reservation *r = &row->value;
+    const struct network *n = operator_reservation_network(map, row);
+    struct client_identity client = client_identity6_of_reservation(r, 0);
+    const struct reservation *like = network6_reservation_like(map, n, &client, NULL);
+    const struct operator_reservation *kept =
+        like == NULL ? NULL : reservation_table_row6(operator_reservations(map), like);
+
+    if (kept != NULL) {
+        return bytes_equal(kept->encoded, row->encoded);
+    }
+    return like != NULL && reservation6_gives_the_same(like, r);
 }
 
 /* It is there: put by a command just so, or for the same client in the settings. */
@@ -33,14 +51,19 @@ static bool is_there(const struct network_map *map, const struct operator_reserv
     const struct reservation *of_address =
         network_map_reservation_of_address(map, row->value.address);
 
+    if (row->value.network.n > 0) {
+        return is_there6(map, row);
+    }
     if (kept != NULL) {
         return bytes_equal(kept->encoded, row->encoded) && kept->subnet_id == row->subnet_id;
     }
-    return of_address != NULL && is_same_client(of_address, &row->value);
+    return of_address != NULL && is_same_client(of_address, &row->value) &&
+           (!reservation_has_ipv6(&row->value) ||
+            reservation6_gives_the_same(of_address, &row->value));
 }
 
 /* Another of the same request that is in its way; NULL when none is. */
-static const char *rival_of(struct call *call, unsigned number)
+static const char *rival_of(struct call *call, const struct network_map *map, unsigned number)
 {
     const struct bulk_input *input = call->input;
     const struct wanted *wanted = input->more;
@@ -56,7 +79,11 @@ static const char *rival_of(struct call *call, unsigned number)
         if (!ip4_is_any(r->address) && ip4_equal(r->address, before->address)) {
             return "this request reserves the same address before";
         }
-        if (wanted[i].row.subnet_id == wanted[number].row.subnet_id && is_same_client(r, before)) {
+        if (reservation6_rows_clash(map, &wanted[i].row, &wanted[number].row)) {
+            return "this request reserves the same in IPv6 before, or for the same client";
+        }
+        if (r->network.n == 0 && before->network.n == 0 &&
+            wanted[i].row.subnet_id == wanted[number].row.subnet_id && is_same_client(r, before)) {
             return bulk_sentence(
                 &call->arena,
                 "this request reserves %s for the same client",
@@ -70,11 +97,9 @@ static const char *rival_of(struct call *call, unsigned number)
 static void judge_network(
     const struct network_map *map, struct arena *arena, struct call_item *item, struct wanted *w)
 {
-    const struct network *network = NULL;
-    const struct ip4 inside =
-        ip4_is_any(w->row.value.address) ? ip4_of(w->row.subnet_id) : w->row.value.address;
+    const struct network *network = operator_reservation_network(map, &w->row);
 
-    if (network_map_subnet_of(map, inside, &network) == NULL) {
+    if (network == NULL) {
         return;
     }
     item->network =
@@ -86,6 +111,34 @@ static void judge_network(
     }
 }
 
+/* Makes the command of @w. False when it is too long, or memory is short. */
+static bool encode(struct arena *arena, struct wanted *w, struct call_item *item)
+{
+    int r = reservation_encode(&w->row.value, arena, &w->row.encoded);
+
+    item->command = (struct command){
+        .kind = COMMAND_PUT_RESERVATION,
+        .put_reservation = { .id = w->row.id,
+                            .reservation = w->row.encoded,
+                            .author = w->row.author,
+                            .subnet_id = w->row.subnet_id },
+    };
+    return r == 0 && w->row.encoded.n <= RESERVATION_ENCODED_MAX;
+}
+
+/* Finds the network of one that is for IPv6 alone. False: @item is refused. */
+static bool place(
+    const struct network_map *map, struct arena *arena, struct call_item *item, struct wanted *w)
+{
+    w->row.value.network = bytes_of_text(w->network == NULL ? "" : w->network);
+    item->result.outcome = OUTCOME_INVALID;
+    item->detail = reservation_find_network(&w->row.value, map, arena);
+    if (item->detail == NULL && !encode(arena, w, item)) {
+        item->detail = "the reservation and its options are too long";
+    }
+    return item->detail == NULL;
+}
+
 static void judge(struct call *call, const struct admin_sources *sources, unsigned number)
 {
     struct bulk_input *input = call->input;
@@ -95,6 +148,9 @@ static void judge(struct call *call, const struct admin_sources *sources, unsign
     struct reservation_verdict verdict;
     char detail[CALL_DETAIL_MAX];
 
+    if (w->is_ipv6_alone && !place(map, &call->arena, item, w)) {
+        return;
+    }
     item->result.outcome = OUTCOME_STALE;
     if (!is_there(map, &w->row)) {
         verdict = reservation_judge(
@@ -107,7 +163,7 @@ static void judge(struct call *call, const struct admin_sources *sources, unsign
         item->result.outcome = verdict.fault == RESERVATION_FITS ? OUTCOME_DONE : OUTCOME_CONFLICT;
         change_explain_verdict(&w->row, &verdict, detail);
         item->detail = verdict.fault == RESERVATION_FITS
-                           ? rival_of(call, number)
+                           ? rival_of(call, map, number)
                            : bulk_sentence(&call->arena, "%s", detail);
         if (item->detail != NULL) {
             item->result.outcome = OUTCOME_CONFLICT;
@@ -166,18 +222,12 @@ static int read_one(
         .subnet_id = r.subnet.network.value,
         .value = r.value,
     };
-    if (reservation_encode(&w->row.value, &call->arena, &w->row.encoded) != 0) {
-        return ERR_NOMEM;
-    }
+    w->is_ipv6_alone = r.is_ipv6_alone;
     call->items[number].address = w->row.value.address;
-    call->items[number].command = (struct command){
-        .kind = COMMAND_PUT_RESERVATION,
-        .put_reservation = { .id = w->row.id,
-                            .reservation = w->row.encoded,
-                            .author = w->row.author,
-                            .subnet_id = w->row.subnet_id },
-    };
-    return w->row.encoded.n > RESERVATION_ENCODED_MAX ? RESERVATION_TEXT_INVALID : 0;
+    if (!encode(&call->arena, w, &call->items[number])) {
+        return call->arena.is_exhausted ? ERR_NOMEM : RESERVATION_TEXT_INVALID;
+    }
+    return 0;
 }
 
 /* False with @answer filled in when one has mistakes. */

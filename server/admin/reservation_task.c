@@ -8,6 +8,20 @@
 
 #include "server/admin/change.h"
 #include "server/config/settings_notes.h"
+#include "storage/settings/network6.h"
+
+static bool parse_six(const char *text, struct prefix6 *ret_six)
+{
+    char copy[PREFIX6_TEXT_MAX];
+    size_t n = strcspn(text, "_");
+
+    if (strlen(text) >= sizeof copy) {
+        return false;
+    }
+    (void)snprintf(copy, sizeof copy, "%s", text);
+    copy[n] = text[n] == '\0' ? '\0' : '/';
+    return prefix6_parse_short(copy, ret_six) && ret_six->length > 0;
+}
 
 bool reservation_name_parse(const char *text, struct reservation_name *ret_name)
 {
@@ -18,7 +32,9 @@ bool reservation_name_parse(const char *text, struct reservation_name *ret_name)
         if (name.id == 0 || name.id > INT64_MAX) {
             return false;
         }
-    } else if (!ip4_parse(text, &name.address) || ip4_is_any(name.address)) {
+    } else if (
+        strchr(text, ':') != NULL ? !parse_six(text, &name.six)
+                                  : !ip4_parse(text, &name.address) || ip4_is_any(name.address)) {
         return false;
     }
     *ret_name = name;
@@ -45,6 +61,29 @@ static bool refuse(struct call *call, enum outcome outcome, const char *detail)
     return false;
 }
 
+const char *reservation_find_network(
+    struct reservation *r, const struct network_map *map, struct arena *arena)
+{
+    const struct network *n = r->network.n > 0 ? NULL : reservation6_network(map, r);
+
+    if (n != NULL) {
+        r->network = arena_copy(arena, n->name);
+    }
+    return r->network.n > 0 ? NULL
+           : network_map_has_ipv6(map)
+               ? "no subnet or pool of the settings tells the network of this reservation; name "
+                 "its network"
+               : "no network of the settings has IPv6; add the key ipv6 there first";
+}
+
+/* Finds the reservation of exactly this address or prefix. */
+static const struct reservation *find_six(const struct network_map *map, struct prefix6 six)
+{
+    const struct reservation *r = network6_reservation_of(map, six);
+
+    return r != NULL && (six.length == IP6_BITS || reservation_has_prefix(r, six)) ? r : NULL;
+}
+
 /* The row that is meant; NULL with *@ret_is_of_settings when the settings have it. */
 static const struct operator_reservation *find(
     const struct reservation_input *input,
@@ -53,6 +92,16 @@ static const struct operator_reservation *find(
 {
     const struct network_map *map = store_map(sources->store);
     const struct reservation_table *kept = operator_reservations(map);
+
+    if (input->name.six.length > 0) {
+        const struct reservation *r = find_six(map, input->name.six);
+        const struct operator_reservation *of_r =
+            r == NULL ? NULL : reservation_table_row6(kept, r);
+
+        *ret_is_of_settings = r != NULL && of_r == NULL;
+        return of_r;
+    }
+
     const struct operator_reservation *row =
         input->name.id != 0 ? reservation_table_find(kept, input->name.id)
                             : reservation_table_of_address(kept, input->name.address);
@@ -131,6 +180,15 @@ static bool prepare_put(struct call *call, const struct admin_sources *sources)
     }
     if (input->name.id == 0 && row == NULL) {
         return refuse(call, OUTCOME_UNKNOWN, "no reservation has this address");
+    }
+
+    const char *why =
+        input->is_ipv6_alone
+            ? reservation_find_network(&input->value, store_map(sources->store), &call->arena)
+            : NULL;
+
+    if (why != NULL) {
+        return refuse(call, OUTCOME_INVALID, why);
     }
     if (input->expected_version != UINT64_MAX) {
         version = input->expected_version;

@@ -10,9 +10,10 @@
 struct reservation_name {
     uint64_t id; /* 0: by address */
     struct ip4 address;
+    struct prefix6 six; /* instead of `address`, unless its length is 0 */
 };
 
-/* Reads 16 hex digits or an address; false when it is neither. */
+/* Reads 16 hex digits, an address, or a prefix like 2001:db8::_48; false when it is none. */
 bool reservation_name_parse(const char *text, struct reservation_name *ret_name);
 
 struct reservation_input {
@@ -20,6 +21,7 @@ struct reservation_input {
     uint64_t expected_version; /* UINT64_MAX: whatever is there; 0: there must be none */
     struct reservation value;  /* of a put */
     uint32_t subnet_id;        /* of one without an address */
+    bool is_ipv6_alone;
     struct bytes author;
     bool by_client_id; /* of make-static: match by the client id, not by the hardware address */
 };
@@ -29,6 +31,13 @@ extern const struct call_task reservation_delete_task;
 
 /* Makes a reservation of the lease of name.address; `value` gives its notes. */
 extern const struct call_task reservation_make_static_task;
+
+/*
+ * Gives @r, which is for IPv6 alone, its network if it names none; the name lives in @arena. Returns
+ * NULL, or why that cannot be done.
+ */
+const char *reservation_find_network(
+    struct reservation *r, const struct network_map *map, struct arena *arena);
 
 /* A new id; never 0. */
 uint64_t reservation_new_id(void);

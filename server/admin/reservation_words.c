@@ -32,25 +32,50 @@ static void clean_comment(json_t *words)
     free(clean);
 }
 
+static void add_options(json_t *words, const char *key, const json_t *cell)
+{
+    if (json_is_string(cell)) {
+        (void)json_object_set_new(words, key, json_loads(json_string_value(cell), 0, NULL));
+    }
+}
+
+static void add_lists(json_t *words, const json_t *row)
+{
+    static const char *const keys[] = { "tags", "classes", "address6", "prefixes" };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
+        const char *text = json_string_value(json_object_get(row, keys[i]));
+
+        if (text != NULL) {
+            (void)json_object_set_new(words, keys[i], words_of(text));
+        }
+    }
+}
+
 json_t *reservation_words(const json_t *row)
 {
     static const struct {
         const char *column, *key;
     } texts[] = {
-        { "address",     "address"     },
-        { "hw_address",  "hw-address"  },
-        { "client_id",   "client-id"   },
-        { "duid",        "duid"        },
-        { "circuit_id",  "circuit-id"  },
-        { "remote_id",   "remote-id"   },
-        { "hostname",    "hostname"    },
-        { "next_server", "next-server" },
-        { "boot_file",   "boot-file"   },
-        { "server_name", "server-name" },
-        { "comment",     "comment"     },
+        { "address",       "address"       },
+        { "hw_address",    "hw-address"    },
+        { "client_id",     "client-id"     },
+        { "duid",          "duid"          },
+        { "circuit_id",    "circuit-id"    },
+        { "remote_id",     "remote-id"     },
+        { "interface_id",  "interface-id"  },
+        { "subscriber_id", "subscriber-id" },
+        { "relay_id",      "relay-id"      },
+        { "hostname",      "hostname"      },
+        { "next_server",   "next-server"   },
+        { "boot_file",     "boot-file"     },
+        { "server_name",   "server-name"   },
+        { "comment",       "comment"       },
     };
 
     json_t *words = json_object();
+    const char *families = json_string_value(json_object_get(row, "families"));
+    bool is_ipv6_alone = families != NULL && strcmp(families, "ipv6") == 0;
 
     for (unsigned i = 0; i < ARRAY_LENGTH(texts); i++) {
         json_t *value = json_object_get(row, texts[i].column);
@@ -59,26 +84,17 @@ json_t *reservation_words(const json_t *row)
             (void)json_object_set(words, texts[i].key, value);
         }
     }
-    if (json_object_get(words, "address") == NULL) { /* else the subnet follows from it */
+    if (is_ipv6_alone) {
+        (void)json_object_set(words, "network", json_object_get(row, "network"));
+    } else if (json_object_get(words, "address") == NULL) { /* else the subnet follows from it */
         (void)json_object_set(words, "subnet", json_object_get(row, "subnet"));
     }
     if (json_integer_value(json_object_get(row, "hw_type")) > 0) {
         (void)json_object_set(words, "hw-type", json_object_get(row, "hw_type"));
     }
-
-    const char *options = json_string_value(json_object_get(row, "options"));
-    const char *tags = json_string_value(json_object_get(row, "tags"));
-    const char *classes = json_string_value(json_object_get(row, "classes"));
-
-    if (options != NULL) {
-        (void)json_object_set_new(words, "options", json_loads(options, 0, NULL));
-    }
-    if (tags != NULL) {
-        (void)json_object_set_new(words, "tags", words_of(tags));
-    }
-    if (classes != NULL) {
-        (void)json_object_set_new(words, "classes", words_of(classes));
-    }
+    add_options(words, "options", json_object_get(row, "options"));
+    add_options(words, is_ipv6_alone ? "options" : "options6", json_object_get(row, "options6"));
+    add_lists(words, row);
     clean_comment(words);
     return words;
 }

@@ -83,13 +83,23 @@ void api_get_reservation(const struct http_request *request, struct http_answer 
     if (!read_name(request, answer, &name)) {
         return;
     }
-    /* Strict forms both: neither can be anything but a value. */
-    (void)snprintf(
-        sql,
-        sizeof sql,
-        "SELECT * FROM reservations WHERE %s = '%s' LIMIT 1",
-        name.id != 0 ? "id" : "address",
-        request->captures[0]);
+    /* Strict forms all: none can be anything but a value. */
+    if (name.six.length > 0) {
+        char text[PREFIX6_TEXT_MAX];
+
+        (void)snprintf(
+            sql,
+            sizeof sql,
+            "SELECT * FROM reservations WHERE instr(' ' || reserved6 || ' ', ' %s ') LIMIT 1",
+            prefix6_format_short(name.six, text));
+    } else {
+        (void)snprintf(
+            sql,
+            sizeof sql,
+            "SELECT * FROM reservations WHERE %s = '%s' LIMIT 1",
+            name.id != 0 ? "id" : "address",
+            request->captures[0]);
+    }
 
     json_t *row = find_row(request, answer, sql, "there is no such reservation");
 
@@ -137,6 +147,7 @@ static bool read_body(
             problem_list(problems));
     }
     input->value = r.value;
+    input->is_ipv6_alone = r.is_ipv6_alone;
     input->subnet_id = r.subnet.network.value;
     free(problems);
     return rv == 0;

@@ -1,5 +1,6 @@
 #include "server/config/reservation_text.h"
 
+#include "server/config/settings_definitions.h"
 #include "server/config/settings_values6.h"
 
 static bool is_ipv6_alone(const struct walk *w, yaml_node_t *root)
@@ -17,8 +18,14 @@ static int read_single(struct walk *w, yaml_node_t *root, void *data)
 {
     struct single_reservation *r = data;
     bool is_alone = is_ipv6_alone(w, root);
+    struct settings_definitions definitions = {
+        .has_ipv6 =
+            walk_find(w, root, "address6") != NULL || walk_find(w, root, "prefixes") != NULL,
+    };
 
+    w->context = &definitions;
     walk_mapping(w, root, is_alone ? &single_reservation6_schema : &single_reservation_schema, r);
+    w->context = NULL;
     r->is_ipv6_alone = is_alone;
     return 0;
 }

@@ -144,7 +144,6 @@ static const struct field single_fields[] = {
 
 static const struct field single6_fields[] = {
     IPV6_FIELDS,
-    { .name = "options6", .read = settings_read_options6, .offset = AT(options6) },
     { .name = "network", .read = walk_read_name, .offset = AT(network) },
 };
 /* clang-format on */

@@ -43,6 +43,7 @@ static bool subject_path(const struct ctl_line *line, char path[BLOCK_PATH_MAX])
         { CTL_OPTION_CLIENT_ID,  "client-id"  },
         { CTL_OPTION_HW_ADDRESS, "hw-address" },
         { CTL_OPTION_HW_PREFIX,  "hw-prefix"  },
+        { CTL_OPTION_DUID,       "duid"       },
         { CTL_OPTION_ADDRESS,    "address"    },
     };
 
@@ -59,8 +60,9 @@ static bool subject_path(const struct ctl_line *line, char path[BLOCK_PATH_MAX])
     if (n != 1 || value[0] == '\0' || strspn(value, "0123456789abcdefABCDEF:-.") != strlen(value)) {
         (void)ctl_fail(
             0,
-            "expected one of --client-id, --hw-address and --hw-prefix with hex, or --address with "
-            "an IPv4 address");
+            "expected one of --client-id, --hw-address, --hw-prefix and --duid with hex, or "
+            "--address with "
+            "an address");
         return false;
     }
     return true;

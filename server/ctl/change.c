@@ -178,7 +178,7 @@ static const char *why_no_part(const char *word, const char *argument)
          "0123456789abcdefABCDEF.:/_",                                         PREFIX6_TEXT_MAX,
          "an IPv4 address, or an IPv6 address or prefix"                                                                },
         { "{name}",
-         "0123456789abcdef.",                                                  64,
+         "0123456789abcdefABCDEF.:/_",                                         64,
          "the address of a reservation, or its id of 16 hex digits"                                                     },
         { "{",
          "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ.:_-", 100,

@@ -22,7 +22,7 @@
     X(OUTPUT, "output", 'o', "FILE", "write to this file, not to standard output")                        \
     X(LIMIT, "limit", 'n', "N", "at most N rows")                                                         \
     X(LOG_LEVEL, "log-level", 'l', "LEVEL", "error, warning, info (default) or debug")                    \
-    X(ADDRESS, "address", 0, "ADDRESS", "an IPv4 address")                                                \
+    X(ADDRESS, "address", 0, "ADDRESS", "an address, IPv4 or IPv6")                                       \
     X(SUBNET, "subnet", 0, "SUBNET", "subnet to serve")                                                   \
     X(HW_ADDRESS, "hw-address", 0, "ADDRESS", "hardware address, 02:00:00:00:00:01")                      \
     X(HW_TYPE, "hw-type", 0, "N", "its type, if it is not Ethernet")                                      \
@@ -31,6 +31,12 @@
     X(DUID, "duid", 0, "HEX", "DUID of DHCPv6, or in a client identifier")                                \
     X(CIRCUIT_ID, "circuit-id", 0, "ID", "circuit id from the relay (option 82.1)")                       \
     X(REMOTE_ID, "remote-id", 0, "ID", "remote id from the relay (option 82.2)")                          \
+    X(ADDRESS6, "address6", 0, "ADDRESS", "IPv6 address, or ::10 in each subnet; repeatable")             \
+    X(PREFIX, "prefix", 0, "PREFIX", "IPv6 prefix to delegate; repeatable")                               \
+    X(INTERFACE_ID, "interface-id", 0, "ID", "interface id from the relay (DHCPv6 option 18)")            \
+    X(SUBSCRIBER_ID, "subscriber-id", 0, "ID", "subscriber id from the relay (DHCPv6 option 38)")         \
+    X(RELAY_ID, "relay-id", 0, "ID", "DUID of the relay, after 0x (DHCPv6 option 53)")                    \
+    X(NETWORK, "network", 0, "NAME", "network of a reservation for IPv6 alone")                           \
     X(HOSTNAME, "hostname", 0, "NAME", "host name for the client")                                        \
     X(OPTION, "option", 0, "NAME=VALUE", "a DHCP option; [A, B] is a list; repeatable")                   \
     X(NEXT_SERVER, "next-server", 0, "ADDRESS", "boot server of the client (siaddr)")                     \
@@ -64,6 +70,7 @@
     X(POOL, "pool", 0, "RANGE", "addresses to give out, 10.0.0.100-10.0.0.200")                           \
     X(ROUTER, "router", 0, "ADDRESS", "router of the clients, or none")                                   \
     X(DNS, "dns", 0, "ADDRESSES", "DNS servers of the clients, or none")                                  \
+    X(SUBNET6, "subnet6", 0, "PREFIXES", "IPv6 subnets to serve too; yes: those of the interface")        \
     X(JOIN, "join", 0, "ADDRESSES", "addresses of machines that join this machine's cluster")             \
     X(WEB, "web", 0, "ANSWER", "the dashboard over HTTPS on the new nodes: yes, no, or its port")         \
     X(NAMES, "names", 0, "ANSWER", "take over names in DNS: yes or no")                                    \
@@ -84,7 +91,13 @@ enum ctl_option {
         CTL_OPTION_COUNT,
 };
 
-_Static_assert(CTL_OPTION_COUNT <= 64, "a command has a bit for each");
+/* The place of an option's bit in a command. Those from ADDRESS6 to NETWORK come together. */
+#define CTL_OPTION_PLACE(option)                            \
+    ((option) <= CTL_OPTION_ADDRESS6  ? (option)            \
+     : (option) <= CTL_OPTION_NETWORK ? CTL_OPTION_ADDRESS6 \
+                                      : (option) - (CTL_OPTION_NETWORK - CTL_OPTION_ADDRESS6))
+
+_Static_assert(CTL_OPTION_PLACE(CTL_OPTION_COUNT) <= 64, "a command has a bit for each");
 
 enum { CTL_WHERE_MAX = 16, CTL_GIVEN_MAX = 64 };
 

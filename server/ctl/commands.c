@@ -3,15 +3,15 @@
 #include "server/ctl/names.h"
 #include "server/import/import.h"
 
-#define BIT(id)       (UINT64_C(1) << CTL_OPTION_##id)
+#define BIT(id)       (UINT64_C(1) << CTL_OPTION_PLACE(CTL_OPTION_##id))
 #define REQUEST(name) &ctl_requests[CTL_REQUEST_##name]
 #define API           (BIT(SOCKET) | BIT(NODE) | BIT(TOKEN_FILE) | BIT(CA))
 #define RESERVATION_OPTIONS                                                                        \
     (API | BIT(JSON) | BIT(SUBNET) | BIT(HW_ADDRESS) | BIT(HW_TYPE) | BIT(CLIENT_ID) | BIT(DUID) | \
      BIT(CIRCUIT_ID) | BIT(REMOTE_ID) | BIT(HOSTNAME) | BIT(OPTION) | BIT(NEXT_SERVER) |           \
-     BIT(BOOT_FILE) | BIT(SERVER_NAME) | BIT(CLASS) | BIT(COMMENT) | BIT(TAG))
+     BIT(BOOT_FILE) | BIT(SERVER_NAME) | BIT(CLASS) | BIT(COMMENT) | BIT(TAG) | BIT(ADDRESS6))
 #define BLOCK_OPTIONS \
-    (API | BIT(JSON) | BIT(CLIENT_ID) | BIT(HW_ADDRESS) | BIT(HW_PREFIX) | BIT(ADDRESS))
+    (API | BIT(JSON) | BIT(CLIENT_ID) | BIT(HW_ADDRESS) | BIT(HW_PREFIX) | BIT(ADDRESS) | BIT(DUID))
 
 /* clang-format off */
 static const char import_more[] =
@@ -35,7 +35,8 @@ const struct ctl_command ctl_commands[] = {
         .more = "Creates node.yaml, network.yaml and the certificates, and prints the commands "
                 "that come next. On a terminal it asks for everything that you do not give as "
                 "an option, and suggests what fits this machine. Otherwise it uses the "
-                "suggestions. CLUSTER is office by default.\n\n"
+                "suggestions. CLUSTER is office by default. Without a terminal it serves IPv6 only "
+                "for --subnet6.\n\n"
                 "The files of this machine's node go into the folder of --config "
                 "(/etc/leasehold/node.yaml), and those of other nodes and the CA into --folder "
                 "(./pki). Existing files stay unless you add --force.\n\n"
@@ -45,7 +46,7 @@ const struct ctl_command ctl_commands[] = {
                 "machine's node, for example to go from one machine to three. It also adds them "
                 "to the node.yaml of this machine. If init gave this node HTTPS, they get it too.",
         .options = BIT(INTERFACE) | BIT(SUBNET) | BIT(NODES) | BIT(POOL) | BIT(ROUTER) | BIT(DNS) |
-                   BIT(JOIN) | BIT(WEB) | BIT(NAMES) | BIT(CONFIG) | BIT(FOLDER) | BIT(FORCE) | BIT(JSON),
+                   BIT(SUBNET6) | BIT(JOIN) | BIT(WEB) | BIT(NAMES) | BIT(CONFIG) | BIT(FOLDER) | BIT(FORCE) | BIT(JSON),
         .run = ctl_init,
     },
     {
@@ -116,7 +117,10 @@ const struct ctl_command ctl_commands[] = {
                 "--client-id, --duid, --circuit-id, --remote-id. Without an address, --subnet "
                 "says where the client gets its host name and options. When the command "
                 "returns, every node knows the reservation; if a serving node has not confirmed "
-                "this within three seconds, the command names it.",
+                "this within three seconds, the command names it.\n\n"
+                "With --address6 or --prefix the reservation is for IPv6 too, or without an IPv4 "
+                "address and --subnet for IPv6 alone. There, one of --hw-address and --duid is "
+                "enough to match.",
         .options = RESERVATION_OPTIONS,
         .run = ctl_reservation_add,
     },
@@ -150,7 +154,7 @@ const struct ctl_command ctl_commands[] = {
         .name = "block add",
         .request = REQUEST(put_block),
         .done = "blocked",
-        .more = "Give one of --client-id, --hw-address, --hw-prefix, --address. A blocked "
+        .more = "Give one of --client-id, --hw-address, --hw-prefix, --duid, --address. A blocked "
                 "client keeps its address until its lease ends.",
         .options = BLOCK_OPTIONS | BIT(COMMENT),
         .run = ctl_block_change,

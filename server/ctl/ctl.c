@@ -94,7 +94,7 @@ enum { HELP_COLUMN = 24, OVERVIEW_COLUMN = 30, HELP_WIDTH = 88 };
 
 bool ctl_has_option(const struct ctl_command *c, unsigned i)
 {
-    return i == CTL_OPTION_HELP || (c->options & UINT64_C(1) << i) != 0;
+    return i == CTL_OPTION_HELP || (c->options & UINT64_C(1) << CTL_OPTION_PLACE(i)) != 0;
 }
 
 const char *ctl_option_text(const struct ctl_command *c, unsigned option)

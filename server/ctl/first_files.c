@@ -97,6 +97,34 @@ static void write_options(struct yaml_out *y, const struct first_network *n)
     yaml_out_map_end(y);
 }
 
+static void write_ipv6(struct yaml_out *y, const struct first_network *n)
+{
+    char text[PREFIX6_TEXT_MAX];
+
+    yaml_out_text(y, "ipv6");
+    yaml_out_map(y, YAML_OUT_FLOW);
+    yaml_out_text(y, "subnets");
+    yaml_out_list(y, YAML_OUT_FLOW);
+    for (unsigned i = 0; i < n->n_subnets6; i++) {
+        yaml_out_map(y, YAML_OUT_FLOW);
+        yaml_out_pair(y, "subnet", prefix6_format(n->subnets6[i], text));
+        yaml_out_map_end(y);
+    }
+    yaml_out_list_end(y);
+    if (n->n_resolvers6 > 0) {
+        yaml_out_text(y, "options");
+        yaml_out_map(y, YAML_OUT_FLOW);
+        yaml_out_text(y, "dns-servers");
+        yaml_out_list(y, YAML_OUT_FLOW);
+        for (unsigned i = 0; i < n->n_resolvers6; i++) {
+            yaml_out_text(y, ip6_format(n->resolvers6[i], text));
+        }
+        yaml_out_list_end(y);
+        yaml_out_map_end(y);
+    }
+    yaml_out_map_end(y);
+}
+
 static char *end(struct yaml_out *y)
 {
     char *text = yaml_out_end(y);
@@ -138,6 +166,9 @@ char *first_files_network(const struct first_network *n)
     write_options(y, n);
     yaml_out_map_end(y);
     yaml_out_list_end(y);
+    if (n->n_subnets6 > 0) {
+        write_ipv6(y, n);
+    }
     yaml_out_map_end(y);
     yaml_out_list_end(y);
     yaml_out_map_end(y);

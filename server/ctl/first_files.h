@@ -19,6 +19,10 @@ struct first_network {
     struct ip4 resolvers[MACHINE_RESOLVERS_MAX];
     unsigned n_resolvers;
     char zone[NAMES_ZONE_MAX + 1]; /* of the names of machines; empty: they get none */
+    struct prefix6 subnets6[MACHINE_SUBNETS6_MAX];
+    unsigned n_subnets6; /* 0: no IPv6 */
+    struct ip6 resolvers6[MACHINE_RESOLVERS_MAX];
+    unsigned n_resolvers6;
 };
 
 /* The upper half of a subnet, of a large one a part of that. */

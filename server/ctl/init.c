@@ -201,6 +201,12 @@ static int begin_cluster(struct init *i)
         exit = make_ca(i);
     }
     exit = exit == CTL_DONE ? write_nodes(i, &a, network_yaml) : exit;
+    if (exit == CTL_DONE && a.network.n_subnets6 > 0) {
+        (void)ctl_fail(
+            0,
+            "clients ask for an IPv6 address only if the router announces the subnet with the flag "
+            "M (managed)");
+    }
     free(network_yaml);
     return exit;
 }

@@ -14,6 +14,7 @@ enum { ANSWER_MAX = INIT_ANSWER_MAX };
 enum suggestion {
     NOTHING, /* somebody has to say it */
     UNSURE,  /* one of several: taken only where a person sees it */
+    OFFERED, /* taken only where a person sees it; else the answer is no */
     USUAL,   /* taken where nobody can be asked */
     CERTAIN, /* nobody is asked */
 };
@@ -216,6 +217,64 @@ static enum suggestion suggest_zone(const struct init_answers *a, char *out)
     return USUAL;
 }
 
+/* --- IPv6 --- */
+
+static bool read_subnets6(struct first_network *n, const char *text)
+{
+    for (text += strspn(text, ", "); *text != '\0'; text += strspn(text, ", ")) {
+        size_t length = strcspn(text, ", ");
+        char one[PREFIX6_TEXT_MAX];
+
+        (void)snprintf(one, sizeof one, "%.*s", (int)length, text);
+        if (n->n_subnets6 == MACHINE_SUBNETS6_MAX || length >= sizeof one ||
+            !prefix6_parse(one, &n->subnets6[n->n_subnets6++])) {
+            return false;
+        }
+        text += length;
+    }
+    return true;
+}
+
+/* Takes this machine's resolvers too, unless the clients are to get others in IPv4. */
+static bool take_subnets6(struct init_answers *a, const char *text)
+{
+    struct first_network *n = &a->network;
+    struct machine_subnet6 own[MACHINE_SUBNETS6_MAX];
+    struct ip4 resolvers[MACHINE_RESOLVERS_MAX];
+    bool are_own = machine_resolvers(resolvers) == n->n_resolvers &&
+                   memcmp(resolvers, n->resolvers, n->n_resolvers * sizeof *resolvers) == 0;
+
+    n->n_resolvers6 = are_own ? machine_resolvers6(n->resolvers6) : 0;
+    n->n_subnets6 = strcmp(text, "yes") == 0 ? machine_subnets6(a->interface, own) : 0;
+    for (unsigned i = 0; i < n->n_subnets6; i++) {
+        n->subnets6[i] = own[i].prefix;
+    }
+    return n->n_subnets6 > 0 || strcmp(text, "no") == 0 || strcmp(text, "none") == 0 ||
+           (read_subnets6(n, text) && n->n_subnets6 > 0);
+}
+
+/* Suggests no prefix that a provider may change: clients would go on getting dead addresses. */
+static enum suggestion suggest_subnets6(const struct init_answers *a, char *out)
+{
+    struct machine_subnet6 own[MACHINE_SUBNETS6_MAX];
+    unsigned n = machine_subnets6(a->interface, own);
+    char text[PREFIX6_TEXT_MAX];
+    size_t at = 0;
+
+    (void)snprintf(out, ANSWER_MAX, "no");
+    for (unsigned i = 0; i < n; i++) {
+        if (own[i].is_lasting) {
+            at += (size_t)snprintf(
+                out + at,
+                ANSWER_MAX - at,
+                "%s%s",
+                at == 0 ? "" : ",",
+                prefix6_format(own[i].prefix, text));
+        }
+    }
+    return n == 0 ? CERTAIN : OFFERED;
+}
+
 /* In their order: each may go by the answers before it. */
 static const struct question questions[] = {
     { CTL_OPTION_INTERFACE,
@@ -236,6 +295,9 @@ static const struct question questions[] = {
     { CTL_OPTION_DNS,
      "the clients' DNS servers",                                   "up to three addresses with commas between, or none",
      take_resolvers, suggest_resolvers },
+    { CTL_OPTION_SUBNET6,
+     "IPv6 subnets to serve by DHCPv6, if they stay the same",     "up to four subnets like 2001:db8:1::/64, yes for those of the interface, or no",
+     take_subnets6,  suggest_subnets6  },
     { CTL_OPTION_NAMES,
      "a domain in which machines get names, like office.internal", "a domain with a dot, like office.internal or home.arpa, or no",
      take_zone,      suggest_zone      },
@@ -307,6 +369,9 @@ static int answer(
         }
         return ask(a, q, suggested) ? CTL_DONE
                                     : ctl_fail(CTL_REFUSED, "no answer; nothing was written");
+    }
+    if (how == OFFERED) {
+        return CTL_DONE;
     }
     if (how >= USUAL && q->take(a, suggested)) {
         if (strcmp(suggested, "none") == 0) {

@@ -2,9 +2,12 @@
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>
+#include <linux/if_addr.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "proto/option/text.h"
 
 /* The longest prefix of a network with a router, this server and a client. */
 enum { LENGTH_MAX = 29 };
@@ -83,18 +86,89 @@ bool machine_router(struct ip4_prefix subnet, struct ip4 *ret_router)
     return is_found;
 }
 
+/* Reads the address of the next resolver. At the end it closes @file, which may be NULL. */
+static bool next_resolver(FILE *file, char ret_address[IP6_TEXT_MAX])
+{
+    char line[256];
+
+    while (file != NULL && fgets(line, sizeof line, file) != NULL) {
+        if (sscanf(line, " nameserver %45s", ret_address) == 1) {
+            return true;
+        }
+    }
+    if (file != NULL) {
+        (void)fclose(file);
+    }
+    return false;
+}
+
 unsigned machine_resolvers(struct ip4 out[MACHINE_RESOLVERS_MAX])
 {
     static const struct ip4_prefix loopback = { { 0x7f000000 }, 8 };
     FILE *file = fopen("/etc/resolv.conf", "re");
-    char line[256];
-    char address[IP4_TEXT_MAX];
+    char address[IP6_TEXT_MAX];
     unsigned n = 0;
 
-    while (file != NULL && n < MACHINE_RESOLVERS_MAX && fgets(line, sizeof line, file) != NULL) {
-        if (sscanf(line, " nameserver %15s", address) == 1 && ip4_parse(address, &out[n]) &&
-            !ip4_prefix_contains(loopback, out[n])) {
-            n++;
+    while (next_resolver(file, address)) {
+        n += n < MACHINE_RESOLVERS_MAX && ip4_parse(address, &out[n]) &&
+             !ip4_prefix_contains(loopback, out[n]);
+    }
+    return n;
+}
+
+unsigned machine_resolvers6(struct ip6 out[MACHINE_RESOLVERS_MAX])
+{
+    FILE *file = fopen("/etc/resolv.conf", "re");
+    char address[IP6_TEXT_MAX];
+    unsigned n = 0;
+
+    while (next_resolver(file, address)) {
+        n += n < MACHINE_RESOLVERS_MAX && ip6_parse(address, &out[n]) && ip6_high(out[n]) != 0 &&
+             !ip6_is_link_local(out[n]);
+    }
+    return n;
+}
+
+/* Reads "20010db8... 02 40 00 80 eth0": address, index, length, scope, flags and interface. */
+static bool read_subnet6(const char *line, const char *interface, struct machine_subnet6 *ret)
+{
+    char hex[2 * IP6_SIZE + 1];
+    char length[3];
+    char flags[9];
+    char name[IF_NAMESIZE];
+    struct ip6 a = IP6_ANY;
+    struct writer octets = writer_of(a.octets, sizeof a.octets);
+
+    if (sscanf(line, "%32s %*s %2s %*s %8s %15s", hex, length, flags, name) != 4 ||
+        strcmp(name, interface) != 0 || strcmp(length, "40") != 0 ||
+        !text_parse_hex(hex, &octets) || ip6_is_link_local(a)) {
+        return false;
+    }
+    ret->prefix = prefix6_of(a, 64);
+    ret->is_lasting = (strtoul(flags, NULL, 16) & IFA_F_PERMANENT) != 0 || ip6_is_unique_local(a);
+    return (strtoul(flags, NULL, 16) & IFA_F_DEPRECATED) == 0;
+}
+
+unsigned machine_subnets6(const char *interface, struct machine_subnet6 out[MACHINE_SUBNETS6_MAX])
+{
+    FILE *file = fopen("/proc/net/if_inet6", "re");
+    char line[256];
+    unsigned n = 0;
+
+    while (file != NULL && fgets(line, sizeof line, file) != NULL) {
+        struct machine_subnet6 s;
+        unsigned i = 0;
+
+        if (!read_subnet6(line, interface, &s)) {
+            continue;
+        }
+        while (i < n && !prefix6_equal(out[i].prefix, s.prefix)) {
+            i++;
+        }
+        if (i < n) {
+            out[i].is_lasting = out[i].is_lasting || s.is_lasting;
+        } else if (n < MACHINE_SUBNETS6_MAX) {
+            out[n++] = s;
         }
     }
     if (file != NULL) {

@@ -23,7 +23,8 @@ static json_t *text_of(const json_t *row, const char *key)
 static json_t *client_of(const json_t *row)
 {
     static const char *const marks[] = {
-        "hw_address", "client_id", "duid", "circuit_id", "remote_id",
+        "hw_address", "client_id",    "duid",          "circuit_id",
+        "remote_id",  "interface_id", "subscriber_id", "relay_id",
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(marks); i++) {
@@ -36,9 +37,19 @@ static json_t *client_of(const json_t *row)
     return json_string("");
 }
 
+/* All that is reserved, of both families. */
+static json_t *addresses_of(const json_t *row)
+{
+    const char *address = json_string_value(json_object_get(row, "address"));
+    const char *six = json_string_value(json_object_get(row, "reserved6"));
+
+    return address != NULL && six != NULL ? json_sprintf("%s %s", address, six)
+                                          : text_of(row, six != NULL ? "reserved6" : "address");
+}
+
 static void cells(const json_t *row, json_t **ret_cells)
 {
-    ret_cells[0] = text_of(row, "address");
+    ret_cells[0] = addresses_of(row);
     ret_cells[1] = client_of(row);
     ret_cells[2] = text_of(row, "hostname");
     ret_cells[3] = text_of(row, "origin");
@@ -66,23 +77,30 @@ static const struct {
     enum ctl_option option;
     const char *key;
 } simple[] = {
-    { CTL_OPTION_ADDRESS,     "address"     },
-    { CTL_OPTION_SUBNET,      "subnet"      },
-    { CTL_OPTION_HW_ADDRESS,  "hw-address"  },
-    { CTL_OPTION_HW_TYPE,     "hw-type"     },
-    { CTL_OPTION_CLIENT_ID,   "client-id"   },
-    { CTL_OPTION_DUID,        "duid"        },
-    { CTL_OPTION_CIRCUIT_ID,  "circuit-id"  },
-    { CTL_OPTION_REMOTE_ID,   "remote-id"   },
-    { CTL_OPTION_HOSTNAME,    "hostname"    },
-    { CTL_OPTION_NEXT_SERVER, "next-server" },
-    { CTL_OPTION_BOOT_FILE,   "boot-file"   },
-    { CTL_OPTION_SERVER_NAME, "server-name" },
-    { CTL_OPTION_COMMENT,     "comment"     },
+    { CTL_OPTION_ADDRESS,       "address"       },
+    { CTL_OPTION_SUBNET,        "subnet"        },
+    { CTL_OPTION_HW_ADDRESS,    "hw-address"    },
+    { CTL_OPTION_HW_TYPE,       "hw-type"       },
+    { CTL_OPTION_CLIENT_ID,     "client-id"     },
+    { CTL_OPTION_DUID,          "duid"          },
+    { CTL_OPTION_CIRCUIT_ID,    "circuit-id"    },
+    { CTL_OPTION_REMOTE_ID,     "remote-id"     },
+    { CTL_OPTION_INTERFACE_ID,  "interface-id"  },
+    { CTL_OPTION_SUBSCRIBER_ID, "subscriber-id" },
+    { CTL_OPTION_RELAY_ID,      "relay-id"      },
+    { CTL_OPTION_NETWORK,       "network"       },
+    { CTL_OPTION_HOSTNAME,      "hostname"      },
+    { CTL_OPTION_NEXT_SERVER,   "next-server"   },
+    { CTL_OPTION_BOOT_FILE,     "boot-file"     },
+    { CTL_OPTION_SERVER_NAME,   "server-name"   },
+    { CTL_OPTION_COMMENT,       "comment"       },
 };
 
 static void set(json_t *words, const char *key, const char *value)
 {
+    if (strcmp(key, "address") == 0 && strchr(value, ':') != NULL) {
+        key = strchr(value, '/') != NULL ? "prefixes" : "address6";
+    }
     if (value[0] == '\0') {
         (void)json_object_del(words, key);
     } else {
@@ -142,8 +160,10 @@ static const struct {
     enum ctl_option option;
     const char *key;
 } lists[] = {
-    { CTL_OPTION_TAG,   "tags"    },
-    { CTL_OPTION_CLASS, "classes" },
+    { CTL_OPTION_TAG,      "tags"     },
+    { CTL_OPTION_CLASS,    "classes"  },
+    { CTL_OPTION_ADDRESS6, "address6" },
+    { CTL_OPTION_PREFIX,   "prefixes" },
 };
 
 /* Those that are given take the place of those that were there; an empty one stands for none. */
@@ -171,6 +191,8 @@ static void set_list(const struct ctl_line *line, unsigned list, json_t *words)
 /* Brings what the command line says into @words. False after a complaint. */
 static bool take_options(const struct ctl_line *line, json_t *words)
 {
+    bool was_ipv6_alone = json_object_get(words, "network") != NULL;
+
     for (unsigned i = 0; i < ARRAY_LENGTH(simple); i++) {
         if (line->values[simple[i].option] != NULL) {
             set(words, simple[i].key, line->values[simple[i].option]);
@@ -178,6 +200,12 @@ static bool take_options(const struct ctl_line *line, json_t *words)
     }
     if (json_object_get(words, "address") != NULL && line->values[CTL_OPTION_SUBNET] == NULL) {
         (void)json_object_del(words, "subnet"); /* it follows from the address that it has now */
+    }
+    if (was_ipv6_alone &&
+        (json_object_get(words, "address") != NULL || json_object_get(words, "subnet") != NULL)) {
+        (void)json_object_del(words, "network"); /* it is for both families now */
+        (void)json_object_set(words, "options6", json_object_get(words, "options"));
+        (void)json_object_del(words, "options");
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(lists); i++) {
         set_list(line, i, words);

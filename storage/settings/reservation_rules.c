@@ -2,7 +2,9 @@
 
 #include <stdio.h>
 
-#include "storage/settings/problem_list.h"
+#include "storage/settings/reservation6_check.h"
+
+static const char one_card[] = "several cards: expected in the settings alone";
 
 bool reservation_check(
     const struct settings *settings,
@@ -17,7 +19,7 @@ bool reservation_check(
 
     settings_check_reservation(&f, s, r);
     if (f.n > 0) {
-        (void)snprintf(text, sizeof problem.text, "%s", problem.text);
+        (void)snprintf(text, RESERVATION_TEXT_MAX, "%.*s", RESERVATION_TEXT_MAX - 1, problem.text);
     }
     return f.n == 0;
 }
@@ -71,15 +73,13 @@ static void judge_others(
     }
 }
 
-/* Judges all but the leases. */
-static void judge(
+static void judge_ipv4(
     const struct network_map *map,
     const struct operator_reservation *row,
     struct reservation_verdict *v)
 {
     const struct subnet *subnet = operator_reservation_subnet(map, row);
 
-    *v = (struct reservation_verdict){ .fault = RESERVATION_FITS };
     if (subnet == NULL || ip4_is_any(row->value.address) != (row->subnet_id != 0)) {
         v->fault = RESERVATION_NO_SUBNET;
     } else if (
@@ -88,9 +88,107 @@ static void judge(
         v->fault = RESERVATION_UNSOUND;
     } else if (row->value.n_other_cards > 0) {
         v->fault = RESERVATION_UNSOUND;
-        (void)snprintf(v->text, sizeof v->text, "several cards: expected in the settings alone");
+        (void)snprintf(v->text, sizeof v->text, "%s", one_card);
     } else {
         judge_others(map, subnet, row, v);
+    }
+}
+
+const struct network *reservation6_network(
+    const struct network_map *map, const struct reservation *r)
+{
+    const struct settings *s = network_map_settings(map);
+    const struct network *found = NULL;
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < r->n_addresses6 + r->n_prefixes; i++) {
+        struct prefix6 p =
+            i < r->n_addresses6 ? r->addresses6[i] : r->prefixes[i - r->n_addresses6];
+
+        found = network6_pool_place_of(map, p).network;
+        if (found != NULL) {
+            return found;
+        }
+    }
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        found = s->networks[i].ipv6.is_on ? &s->networks[i] : found;
+        n += s->networks[i].ipv6.is_on;
+    }
+    return n == 1 ? found : NULL;
+}
+
+static void check_ipv6(
+    struct problem_list *f, const struct network_map *map, const struct operator_reservation *row)
+{
+    const struct reservation *r = &row->value;
+    const struct network *n = operator_reservation_network(map, row);
+
+    if (n == NULL) {
+        problem_add(
+            f,
+            "there is no network %.*s",
+            settings_name_is_good(r->network) ? (int)r->network.n : 0,
+            (const char *)r->network.at);
+        return;
+    }
+    reservation6_check(f, map, n, r);
+    if (r->network.n > 0) {
+        reservation6_check_alone(f, r);
+    }
+    if (r->n_other_cards > 0 || (r->network.n > 0 && row->subnet_id != 0)) {
+        problem_add(f, "%s", r->n_other_cards > 0 ? one_card : "expected a subnet or a network");
+    }
+}
+
+static void judge_ipv6(
+    const struct network_map *map,
+    const struct operator_reservation *row,
+    struct reservation_verdict *v)
+{
+    const struct reservation_table *kept = operator_reservations(map);
+    const struct operator_reservation *former = reservation_table_find(kept, row->id);
+    struct settings_problem problem;
+    struct problem_list f = { .settings = network_map_settings(map),
+                              .problems = &problem,
+                              .max = 1,
+                              .here = problem_nowhere() };
+
+    check_ipv6(&f, map, row);
+    if (f.n > 0) {
+        v->fault = RESERVATION_UNSOUND;
+        (void)snprintf(v->text, sizeof v->text, "%.*s", RESERVATION_TEXT_MAX - 1, problem.text);
+        return;
+    }
+
+    struct reservation6_clash c = reservation6_clash_of(
+        map,
+        operator_reservation_network(map, row),
+        &row->value,
+        former == NULL ? NULL : &former->value);
+
+    if (c.other != NULL) {
+        const struct operator_reservation *other = reservation_table_row6(kept, c.other);
+
+        v->fault = c.what.length == 0 ? RESERVATION_CLIENT_RESERVED : RESERVATION_ADDRESS_RESERVED;
+        v->is_of_ipv6 = true;
+        v->what6 = c.what;
+        v->other = c.other;
+        v->other_id = other == NULL ? 0 : other->id;
+    }
+}
+
+/* Judges all but the leases. */
+static void judge(
+    const struct network_map *map,
+    const struct operator_reservation *row,
+    struct reservation_verdict *v)
+{
+    *v = (struct reservation_verdict){ .fault = RESERVATION_FITS };
+    if (row->value.network.n == 0) {
+        judge_ipv4(map, row, v);
+    }
+    if (v->fault == RESERVATION_FITS && reservation_has_ipv6(&row->value)) {
+        judge_ipv6(map, row, v);
     }
 }
 

@@ -26,6 +26,8 @@ struct reservation_verdict {
     const struct reservation *other;
     uint64_t other_id; /* 0: it is of the settings */
     struct lease lease;
+    bool is_of_ipv6;      /* the fault is */
+    struct prefix6 what6; /* that is reserved or leased then */
     char text[RESERVATION_TEXT_MAX];
 };
 
@@ -52,6 +54,13 @@ const struct operator_reservation *reservation_misfit(
     const struct reservation_table *kept,
     unsigned *cursor,
     struct reservation_verdict *ret_verdict);
+
+/*
+ * Finds the network of @r, which is for IPv6 alone and names none: that of an address or a prefix,
+ * else the only one with IPv6. NULL: nothing tells.
+ */
+const struct network *reservation6_network(
+    const struct network_map *map, const struct reservation *r);
 
 /* Checks @r by itself. False with a sentence in @text, which has RESERVATION_TEXT_MAX bytes. */
 bool reservation_check(

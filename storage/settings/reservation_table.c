@@ -148,6 +148,22 @@ const struct operator_reservation *reservation_row_of(const struct reservation *
     return (const void *)((const char *)value - offsetof(struct operator_reservation, value));
 }
 
+const struct operator_reservation *reservation_table_row6(
+    const struct reservation_table *t, const struct reservation *value)
+{
+    struct client_identity client = client_identity6_of_reservation(value, 0);
+    unsigned set = client_identity_set(&client);
+    const struct reserved6 *r = NULL;
+    uint32_t cursor = 0;
+
+    while ((r = reservation6_index_of_client(t->index6, &client, set, &cursor)) != NULL) {
+        if (r->value == value) {
+            return reservation_row_of(value);
+        }
+    }
+    return NULL;
+}
+
 bool reservation_row_is_before(
     const struct operator_reservation *a, const struct operator_reservation *b)
 {

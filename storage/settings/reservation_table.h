@@ -54,6 +54,10 @@ bool reservation_table_has_client(
 /* Lends the index of the rows that are for IPv6; NULL as long as there has been none. */
 const struct reservation6_index *reservation_table_index6(const struct reservation_table *t);
 
+/* Returns the row of @value, a reservation for IPv6; NULL when it is not one of the table. */
+const struct operator_reservation *reservation_table_row6(
+    const struct reservation_table *t, const struct reservation *value);
+
 /* Returns the row whose `value` is @value, which must be that of a row. */
 const struct operator_reservation *reservation_row_of(const struct reservation *value);
 
