@@ -36,12 +36,12 @@ static int find_obstacle(struct app *a, unsigned index, struct ip4 address)
     return error;
 }
 
-static int put(void *data, unsigned link, struct ip4 address)
+static int put(void *data, unsigned link, struct ip address)
 {
     struct app *a = data;
     unsigned index = udp_link_state(a->udp, link)->index;
-    bool is_prolonged = ip4_equal(a->services[link].address, address);
-    int error = is_prolonged ? 0 : find_obstacle(a, index, address);
+    bool is_prolonged = ip_equal(a->services[link].address, address);
+    int error = is_prolonged ? 0 : find_obstacle(a, index, ip_as4(address));
 
     if (error == 0) {
         error = addresses_put(a->addresses, index, address, SERVICE_LIFE_S);
@@ -52,7 +52,7 @@ static int put(void *data, unsigned link, struct ip4 address)
     return error;
 }
 
-static int remove_address(void *data, unsigned link, struct ip4 address)
+static int remove_address(void *data, unsigned link, struct ip address)
 {
     struct app *a = data;
     int error = addresses_remove(a->addresses, udp_link_state(a->udp, link)->index, address);
@@ -61,27 +61,27 @@ static int remove_address(void *data, unsigned link, struct ip4 address)
     return error == EADDRNOTAVAIL ? 0 : error;
 }
 
-static void announce(void *data, unsigned link, struct ip4 address)
+static void announce(void *data, unsigned link, struct ip address)
 {
     const struct app *a = data;
 
-    neighbours_announce(a->neighbours, udp_link_state(a->udp, link), address);
+    neighbours_announce(a->neighbours, udp_link_state(a->udp, link), ip_as4(address));
 }
 
 /* --- choosing the node that has it --- */
 
-static struct ip4 wanted(const struct app *a, unsigned link)
+static struct ip wanted(const struct app *a, unsigned link)
 {
     const struct network *network = network_of(a, link);
     struct serving_view view;
     bool has_it = false;
 
     if (network == NULL || ip4_is_any(network->service_address)) {
-        return IP4_ANY;
+        return IP_NONE;
     }
-    has_it = ip4_equal(a->services[link].address, network->service_address);
+    has_it = ip_equal(a->services[link].address, ip_of4(network->service_address));
     replica_serving(host_replica(a->host), network->name, &view);
-    return holder_is_me(network, &view, has_it) ? network->service_address : IP4_ANY;
+    return holder_is_me(network, &view, has_it) ? ip_of4(network->service_address) : IP_NONE;
 }
 
 static void on_tick(uv_timer_t *timer)
@@ -93,7 +93,8 @@ static void on_tick(uv_timer_t *timer)
         const struct service_wish wish = {
             .network = c->links[i].network,
             .address = wanted(a, i),
-            .is_there = own_addresses_contain(udp_own_addresses(a->udp), a->services[i].address),
+            .is_there =
+                own_addresses_contain(udp_own_addresses(a->udp), ip_as4(a->services[i].address)),
         };
 
         service_tick(&a->services[i], &wish, app_monotonic(a));
@@ -105,9 +106,9 @@ void app_service_describe(struct app *a, unsigned link, struct network_status *n
     const struct network *settings = network_of(a, link);
     const struct service *s = &a->services[link];
 
-    network->holds_service = !ip4_is_any(s->address);
+    network->holds_service = s->address.n != 0;
     network->cannot_hold_service =
-        settings != NULL && service_cannot(s, settings->service_address, app_monotonic(a));
+        settings != NULL && service_cannot(s, ip_of4(settings->service_address), app_monotonic(a));
 }
 
 bool app_is_service_address(const struct app *a, struct ip4 address)
@@ -115,7 +116,7 @@ bool app_is_service_address(const struct app *a, struct ip4 address)
     const struct network *network = NULL;
 
     for (unsigned i = 0; i < a->file->value.n_links; i++) {
-        if (ip4_equal(a->services[i].address, address)) {
+        if (ip4_equal(ip_as4(a->services[i].address), address)) {
             return true;
         }
     }
@@ -140,7 +141,7 @@ static void remove_left_over(struct app *a)
             char address[IP4_TEXT_MAX];
 
             if (udp_link_state(a->udp, k)->index == list[i].index) {
-                error = addresses_remove(a->addresses, list[i].index, list[i].address);
+                error = addresses_remove(a->addresses, list[i].index, ip_of4(list[i].address));
                 log_warning(
                     "service-address-left-over",
                     "interface=%s address=%s reason=\"%s\"",

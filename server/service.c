@@ -11,7 +11,7 @@ static const int64_t announce_after_ms[] = { 0, 100, 300, 1000, 2000, 3000, 5000
 
 static void tell(struct service *s, struct bytes network, enum event_kind kind)
 {
-    char address[IP4_TEXT_MAX];
+    char address[IP_TEXT_MAX];
 
     event_raise(
         kind,
@@ -19,14 +19,14 @@ static void tell(struct service *s, struct bytes network, enum event_kind kind)
         (int)network.n,
         (const char *)network.at,
         s->node,
-        ip4_format(s->told, address));
+        ip_format(s->told, address));
 }
 
 static void tell_failure(
-    const struct service *s, struct bytes network, struct ip4 address, int error)
+    const struct service *s, struct bytes network, struct ip address, int error)
 {
     const char *next = "see what the system says, and why";
-    char text[IP4_TEXT_MAX];
+    char text[IP_TEXT_MAX];
 
     if (error == EBUSY) {
         next = "a client holds the address: it is taken when the hold has ended";
@@ -42,7 +42,7 @@ static void tell_failure(
         (int)network.n,
         (const char *)network.at,
         s->node,
-        ip4_format(address, text),
+        ip_format(address, text),
         strerror(error),
         next);
 }
@@ -53,7 +53,7 @@ static void take(struct service *s, const struct service_wish *wish, struct inst
     int error = s->port->put(s->port->data, s->link, wish->address);
 
     if (error != 0) {
-        if (!ip4_equal(s->failed, wish->address)) {
+        if (!ip_equal(s->failed, wish->address)) {
             tell_failure(s, wish->network, wish->address, error);
         }
         s->failed = wish->address;
@@ -61,7 +61,7 @@ static void take(struct service *s, const struct service_wish *wish, struct inst
         return;
     }
     s->address = wish->address;
-    s->failed = IP4_ANY;
+    s->failed = IP_NONE;
     s->n_announced = 0;
     s->taken_at = now;
     s->prolong_at = instant_add_ms(now, SERVICE_PROLONG_MS);
@@ -71,7 +71,7 @@ static void take(struct service *s, const struct service_wish *wish, struct inst
 static void drop(struct service *s)
 {
     (void)s->port->remove(s->port->data, s->link, s->address);
-    s->address = IP4_ANY;
+    s->address = IP_NONE;
 }
 
 static void keep(struct service *s, struct instant now)
@@ -89,9 +89,9 @@ static void keep(struct service *s, struct instant now)
 
 static void note(struct service *s, struct bytes network, struct instant now)
 {
-    bool has_it = !ip4_is_any(s->address);
+    bool has_it = s->address.n != 0;
 
-    if (has_it && s->has_it.is_on && !ip4_equal(s->told, s->address)) {
+    if (has_it && s->has_it.is_on && !ip_equal(s->told, s->address)) {
         tell(s, network, EVENT_SERVICE_ADDRESS_DROPPED);
         s->told = s->address;
         tell(s, network, EVENT_SERVICE_ADDRESS_TAKEN);
@@ -102,25 +102,23 @@ static void note(struct service *s, struct bytes network, struct instant now)
     }
 }
 
-bool service_cannot(const struct service *s, struct ip4 address, struct instant now)
+bool service_cannot(const struct service *s, struct ip address, struct instant now)
 {
-    return !ip4_is_any(address) && ip4_equal(s->failed, address) &&
-           instant_before(now, s->retry_at);
+    return address.n != 0 && ip_equal(s->failed, address) && instant_before(now, s->retry_at);
 }
 
 void service_tick(struct service *s, const struct service_wish *wish, struct instant now)
 {
     if (!wish->is_there) {
-        s->address = IP4_ANY;
+        s->address = IP_NONE;
     }
-    if (!ip4_is_any(s->address) && !ip4_equal(s->address, wish->address)) {
+    if (s->address.n != 0 && !ip_equal(s->address, wish->address)) {
         drop(s);
     }
-    if (ip4_is_any(s->address) && !ip4_is_any(wish->address) &&
-        !service_cannot(s, wish->address, now)) {
+    if (s->address.n == 0 && wish->address.n != 0 && !service_cannot(s, wish->address, now)) {
         take(s, wish, now);
     }
-    if (!ip4_is_any(s->address)) {
+    if (s->address.n != 0) {
         keep(s, now);
     }
     note(s, wish->network, now);
@@ -128,7 +126,7 @@ void service_tick(struct service *s, const struct service_wish *wish, struct ins
 
 void service_stop(struct service *s, struct bytes network)
 {
-    if (!ip4_is_any(s->address)) {
+    if (s->address.n != 0) {
         drop(s);
     }
     if (s->has_it.is_on) {

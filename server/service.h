@@ -3,10 +3,10 @@
 
 #include "base/bytes.h"
 #include "base/event.h"
-#include "base/ip4.h"
+#include "base/ip.h"
 
 /*
- * Service - the service address of one network, on one interface of this node
+ * Service - the service address of one network and family, on one interface of this node
  *
  * Takes it, prolongs it, announces it and drops it, as it is wished, and tells of it as events.
  * server/policy/holder decides which node has it; the port puts it on the interface.
@@ -20,11 +20,11 @@ enum {
 struct service_port {
     void *data;
     /* Gives @address to interface @link for SERVICE_LIFE_S, or prolongs it. 0 or the errno. */
-    int (*put)(void *data, unsigned link, struct ip4 address);
+    int (*put)(void *data, unsigned link, struct ip address);
     /* Returns 0, also when it is not there, or the errno. */
-    int (*remove)(void *data, unsigned link, struct ip4 address);
-    /* Tells the link that the address is here (gratuitous ARP). */
-    void (*announce)(void *data, unsigned link, struct ip4 address);
+    int (*remove)(void *data, unsigned link, struct ip address);
+    /* Tells the link that the address is here (gratuitous ARP, or a neighbour advertisement). */
+    void (*announce)(void *data, unsigned link, struct ip address);
 };
 
 /* Zero-initialise all but the first three, and set `has_it` to SERVICE_LATCH. */
@@ -34,17 +34,17 @@ struct service {
     const struct service_port *port;
     unsigned link;
     uint32_t node;
-    struct ip4 address; /* that we have put on the interface; IP4_ANY: none */
-    struct ip4 failed;  /* the one that it could not get, until `retry_at` */
+    struct ip address; /* that we have put on the interface; IP_NONE: none */
+    struct ip failed;  /* the one that it could not get, until `retry_at` */
     unsigned n_announced;
     struct instant taken_at, prolong_at, retry_at; /* monotonic */
     struct event_latch has_it;
-    struct ip4 told; /* the address that the last event was about */
+    struct ip told; /* the address that the last event was about */
 };
 
 struct service_wish {
     struct bytes network; /* its name */
-    struct ip4 address;   /* IP4_ANY: none */
+    struct ip address;    /* IP_NONE: none */
     bool is_there;        /* `service.address` is on the interface still */
 };
 
@@ -55,6 +55,6 @@ void service_tick(struct service *s, const struct service_wish *wish, struct ins
 void service_stop(struct service *s, struct bytes network);
 
 /* Returns whether the system has lately refused @address to this node. */
-bool service_cannot(const struct service *s, struct ip4 address, struct instant now);
+bool service_cannot(const struct service *s, struct ip address, struct instant now);
 
 #endif

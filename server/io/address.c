@@ -86,7 +86,7 @@ static int ask(struct addresses *a, struct nlmsghdr *request, mnl_cb_t heard, vo
 }
 
 static struct nlmsghdr *begin_request(
-    uint8_t buffer[REQUEST_MAX], uint16_t type, unsigned index, struct ip4 address)
+    uint8_t buffer[REQUEST_MAX], uint16_t type, unsigned index, struct ip address)
 {
     struct nlmsghdr *h = mnl_nlmsg_put_header(buffer);
     struct ifaddrmsg *m = NULL;
@@ -94,28 +94,34 @@ static struct nlmsghdr *begin_request(
     h->nlmsg_type = type;
     h->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
     m = mnl_nlmsg_put_extra_header(h, sizeof *m);
-    m->ifa_family = AF_INET;
-    m->ifa_prefixlen = PREFIX_LENGTH;
+    m->ifa_family = ip_is6(address) ? AF_INET6 : AF_INET;
+    m->ifa_prefixlen = ip_is6(address) ? IP6_BITS : PREFIX_LENGTH;
     m->ifa_scope = RT_SCOPE_UNIVERSE;
     m->ifa_index = index;
-    mnl_attr_put_u32(h, IFA_LOCAL, htonl(address.value));
-    mnl_attr_put_u32(h, IFA_ADDRESS, htonl(address.value));
+    mnl_attr_put(h, IFA_LOCAL, address.n, address.at);
+    mnl_attr_put(h, IFA_ADDRESS, address.n, address.at);
     return h;
 }
 
-int addresses_put(struct addresses *a, unsigned index, struct ip4 address, uint32_t life_s)
+/* One of IPv6 is deprecated, so that the machine's own connections do not begin at it. It is not
+ * tested for duplicates: the former holder may still have it. */
+int addresses_put(struct addresses *a, unsigned index, struct ip address, uint32_t life_s)
 {
     _Alignas(struct nlmsghdr) uint8_t buffer[REQUEST_MAX];
-    const struct ifa_cacheinfo life = { .ifa_prefered = life_s, .ifa_valid = life_s };
+    const struct ifa_cacheinfo life = { .ifa_prefered = ip_is6(address) ? 0 : life_s,
+                                        .ifa_valid = life_s };
     struct nlmsghdr *h = begin_request(buffer, RTM_NEWADDR, index, address);
 
     h->nlmsg_flags |= NLM_F_CREATE | NLM_F_REPLACE;
     mnl_attr_put(h, IFA_CACHEINFO, sizeof life, &life);
     mnl_attr_put_u8(h, IFA_PROTO, MARK);
+    if (ip_is6(address)) {
+        mnl_attr_put_u32(h, IFA_FLAGS, IFA_F_NODAD | IFA_F_NOPREFIXROUTE);
+    }
     return ask(a, h, NULL, NULL);
 }
 
-int addresses_remove(struct addresses *a, unsigned index, struct ip4 address)
+int addresses_remove(struct addresses *a, unsigned index, struct ip address)
 {
     _Alignas(struct nlmsghdr) uint8_t buffer[REQUEST_MAX];
 
@@ -177,6 +183,49 @@ int addresses_list(struct addresses *a, struct assigned ret_list[ASSIGNED_MAX], 
 
     if (error == 0) {
         *ret_n = listing.n;
+    }
+    return error;
+}
+
+struct search6 {
+    struct ip6 address;
+    struct holders6 holders;
+    bool is_it; /* of the address that is being read */
+    struct assigned as;
+};
+
+static int hear_attribute6(const struct nlattr *attribute, void *data)
+{
+    struct search6 *s = data;
+
+    if (mnl_attr_get_type(attribute) == IFA_ADDRESS &&
+        mnl_attr_get_payload_len(attribute) == IP6_SIZE) {
+        s->is_it = memcmp(mnl_attr_get_payload(attribute), s->address.octets, IP6_SIZE) == 0;
+    }
+    return hear_attribute(attribute, &s->as);
+}
+
+static int hear_address6(const struct nlmsghdr *h, void *data)
+{
+    struct search6 *s = data;
+    const struct ifaddrmsg *m = mnl_nlmsg_get_payload(h);
+
+    s->is_it = false;
+    s->as.is_marked = false;
+    (void)mnl_attr_parse(h, sizeof *m, hear_attribute6, s);
+    if (s->is_it) {
+        *(s->as.is_marked ? &s->holders.marked : &s->holders.other) = m->ifa_index;
+    }
+    return MNL_CB_OK;
+}
+
+int addresses_find6(struct addresses *a, struct ip6 address, struct holders6 *ret_holders)
+{
+    struct search6 s = { .address = address };
+    int error = list_family(a, AF_INET6, hear_address6, &s);
+
+    if (error == 0) {
+        *ret_holders = s.holders;
     }
     return error;
 }

@@ -8,7 +8,7 @@
 #include "base/ip.h"
 
 /*
- * Address - gives IPv4 addresses to interfaces, takes them back, and asks what is reached through
+ * Address - gives addresses to interfaces, takes them back, and asks what is reached through
  * them (rtnetlink)
  *
  * An address that is given ends by itself when it is not prolonged: the kernel takes it back from
@@ -24,10 +24,10 @@ struct addresses *addresses_free(struct addresses *a);
 
 /* Gives @address to the interface with @index for @life_s seconds, or prolongs it. Returns 0 or
  * the errno: EPERM without CAP_NET_ADMIN. */
-int addresses_put(struct addresses *a, unsigned index, struct ip4 address, uint32_t life_s);
+int addresses_put(struct addresses *a, unsigned index, struct ip address, uint32_t life_s);
 
 /* Takes it back. Returns 0 or the errno: EADDRNOTAVAIL when it is not there. */
-int addresses_remove(struct addresses *a, unsigned index, struct ip4 address);
+int addresses_remove(struct addresses *a, unsigned index, struct ip address);
 
 enum { ASSIGNED_MAX = 256 };
 
@@ -41,6 +41,15 @@ struct assigned {
 
 /* Lists the addresses of this machine, ASSIGNED_MAX at most. Returns 0 or the errno. */
 int addresses_list(struct addresses *a, struct assigned ret_list[ASSIGNED_MAX], unsigned *ret_n);
+
+/* The interfaces that have an IPv6 address; 0: none. */
+struct holders6 {
+    unsigned marked; /* by addresses_put() */
+    unsigned other;
+};
+
+/* Finds who has @address, among any number of addresses. Returns 0 or the errno. */
+int addresses_find6(struct addresses *a, struct ip6 address, struct holders6 *ret_holders);
 
 /* Returns whether a route says that @address is on the link of the interface with @index, without
  * a router between. A route to everywhere says nothing. */

@@ -7,17 +7,21 @@
 
 /* An interface that does as it is told, and what was told to operators. */
 static struct {
-    struct ip4 has;
+    struct ip has;
     int refuses; /* the errno of put(); 0: nothing */
     unsigned n_put, n_announced;
     char events[512];
 } scene;
 
-static const struct ip4 first = { 0xc0a84d02 };
-static const struct ip4 second = { 0xc0a84d03 };
+static const struct ip first = {
+    4, { 192, 168, 77, 2 }
+};
+static const struct ip second = {
+    4, { 192, 168, 77, 3 }
+};
 static struct service service;
 
-static int put(void *data, unsigned link, struct ip4 address)
+static int put(void *data, unsigned link, struct ip address)
 {
     (void)data;
     assert_int_equal(link, 4);
@@ -26,20 +30,20 @@ static int put(void *data, unsigned link, struct ip4 address)
     return scene.refuses;
 }
 
-static int take_away(void *data, unsigned link, struct ip4 address)
+static int take_away(void *data, unsigned link, struct ip address)
 {
     (void)data;
     assert_int_equal(link, 4);
-    assert_int_equal(address.value, scene.has.value);
-    scene.has = IP4_ANY;
+    assert_true(ip_equal(address, scene.has));
+    scene.has = IP_NONE;
     return 0;
 }
 
-static void announce(void *data, unsigned link, struct ip4 address)
+static void announce(void *data, unsigned link, struct ip address)
 {
     (void)data;
     assert_int_equal(link, 4);
-    assert_int_equal(address.value, scene.has.value);
+    assert_true(ip_equal(address, scene.has));
     scene.n_announced++;
 }
 
@@ -71,12 +75,12 @@ static int fresh(void **state)
     return 0;
 }
 
-static void tick(int64_t at, struct ip4 address)
+static void tick(int64_t at, struct ip address)
 {
     const struct service_wish wish = {
         .network = bytes_of_text("lan"),
         .address = address,
-        .is_there = ip4_equal(scene.has, service.address),
+        .is_there = ip_equal(scene.has, service.address),
     };
 
     service_tick(&service, &wish, (struct instant){ at });
@@ -84,19 +88,19 @@ static void tick(int64_t at, struct ip4 address)
 
 TEST(it_is_taken_announced_several_times_and_dropped)
 {
-    tick(0, IP4_ANY);
+    tick(0, IP_NONE);
     assert_int_equal(scene.n_put, 0);
     tick(1000, first);
-    assert_int_equal(scene.has.value, first.value);
+    assert_true(ip_equal(scene.has, first));
     assert_int_equal(scene.n_announced, 1);
     for (int64_t at = 1050; at <= 7000; at += 50) {
         tick(at, first);
     }
     assert_int_equal(scene.n_announced, 7);
     assert_string_equal(scene.events, "taken 192.168.77.2 ");
-    tick(7050, IP4_ANY);
-    assert_true(ip4_is_any(scene.has));
-    tick(8050, IP4_ANY);
+    tick(7050, IP_NONE);
+    assert_true(scene.has.n == 0);
+    tick(8050, IP_NONE);
     assert_string_equal(scene.events, "taken 192.168.77.2 dropped 192.168.77.2 ");
 }
 
@@ -117,9 +121,9 @@ TEST(it_is_prolonged_before_its_life_ends)
 TEST(one_that_was_taken_away_is_taken_again_and_announced)
 {
     tick(0, first);
-    scene.has = IP4_ANY; /* by an administrator, or by the kernel from a node that hung */
+    scene.has = IP_NONE; /* by an administrator, or by the kernel from a node that hung */
     tick(50, first);
-    assert_int_equal(scene.has.value, first.value);
+    assert_true(ip_equal(scene.has, first));
     assert_int_equal(scene.n_announced, 2);
     assert_string_equal(scene.events, "taken 192.168.77.2 ");
 }
@@ -128,7 +132,7 @@ TEST(new_settings_move_it_at_once)
 {
     tick(0, first);
     tick(50, second);
-    assert_int_equal(scene.has.value, second.value);
+    assert_true(ip_equal(scene.has, second));
     assert_string_equal(
         scene.events, "taken 192.168.77.2 dropped 192.168.77.2 taken 192.168.77.3 ");
 }
@@ -145,7 +149,7 @@ TEST(a_failure_is_told_once_and_tried_again_later)
     assert_false(service_cannot(&service, second, (struct instant){ 50 }));
     scene.refuses = 0;
     tick(4 * (int64_t)SERVICE_RETRY_MS, first);
-    assert_int_equal(scene.has.value, first.value);
+    assert_true(ip_equal(scene.has, first));
     assert_false(service_cannot(&service, first, (struct instant){ 4 * SERVICE_RETRY_MS }));
 }
 
@@ -155,13 +159,13 @@ TEST(other_settings_are_tried_at_once_after_a_failure)
     tick(0, first);
     scene.refuses = 0;
     tick(50, second);
-    assert_int_equal(scene.has.value, second.value);
+    assert_true(ip_equal(scene.has, second));
 }
 
 TEST(one_that_comes_and_goes_is_not_told_each_time)
 {
     for (int64_t at = 0; at < 3600000; at += 1000) {
-        tick(at, at / 1000 % 4 < 2 ? first : IP4_ANY);
+        tick(at, at / 1000 % 4 < 2 ? first : IP_NONE);
     }
     assert_true(strlen(scene.events) <= strlen("taken 192.168.77.2 dropped 192.168.77.2 ") * 12);
 }
@@ -170,7 +174,7 @@ TEST(a_node_that_stops_drops_it_and_says_so)
 {
     tick(0, first);
     service_stop(&service, bytes_of_text("lan"));
-    assert_true(ip4_is_any(scene.has));
+    assert_true(scene.has.n == 0);
     assert_string_equal(scene.events, "taken 192.168.77.2 dropped 192.168.77.2 ");
 }
 
