@@ -7,6 +7,7 @@ add_subdirectory(io)
 add_subdirectory(names)
 add_subdirectory(pki)
 add_subdirectory(policy)
+add_subdirectory(routes)
 
 add_library(exchange STATIC
   exchange/admission.c

@@ -62,6 +62,7 @@ add_library(ctl STATIC
   settings_dns.c
   settings_export.c
   settings_left.c
+  settings_radvd.c
   settings_links.c
   snapshot.c
   spawn.c
@@ -73,4 +74,4 @@ add_library(ctl STATIC
   who.c
   verify.c)
 target_compile_definitions(ctl PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(ctl PUBLIC base PRIVATE flags config dhcp dns import io pki replication rows schema store update PkgConfig::CURL PkgConfig::JANSSON)
+target_link_libraries(ctl PUBLIC base PRIVATE flags config dhcp dns import io pki policy replication rows schema store update PkgConfig::CURL PkgConfig::JANSSON)

@@ -241,6 +241,7 @@ int ctl_completion(const struct ctl_line *line);
 int ctl_settings_schema(const struct ctl_line *line);
 int ctl_settings_history(const struct ctl_line *line);
 int ctl_settings_export(const struct ctl_line *line);
+int ctl_settings_radvd(const struct ctl_line *line);
 int ctl_settings_diff(const struct ctl_line *line);
 int ctl_settings_address_key(const struct ctl_line *line);
 int ctl_settings_rollback(const struct ctl_line *line);

@@ -460,6 +460,15 @@ const struct ctl_command ctl_commands[] = {
         .run = ctl_settings_export,
     },
     {
+        .name = "settings radvd",
+        .arguments = "NETWORK [FILE]",
+        .text = "print router advertisements that fit a network, for radvd",
+        .more = "The flags and prefixes follow from the settings in force; or from FILE, a "
+                "network.yaml, which needs no server.",
+        .options = API,
+        .run = ctl_settings_radvd,
+    },
+    {
         .name = "settings rollback",
         .arguments = "VERSION",
         .text = "apply an earlier version of the settings again, as a new version",

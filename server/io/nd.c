@@ -1,0 +1,165 @@
+#include "server/io/nd.h"
+
+#include <errno.h>
+#include <netinet/icmp6.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "server/io/nd_packet.h"
+#include "server/io/poll_again.h"
+
+enum {
+    READS_PER_TURN = 16,
+    PACKET_MAX = 9216,
+    ALL_NODES = 1, /* ff02::1 */
+    ALL_ROUTERS = 2,
+};
+
+struct nd {
+    int fd;
+    uv_poll_t poll;
+    struct nd_port port;
+};
+
+static int hop_limit_of(struct msghdr *m)
+{
+    int limit = 0;
+
+    for (struct cmsghdr *c = CMSG_FIRSTHDR(m); c != NULL; c = CMSG_NXTHDR(m, c)) {
+        if (c->cmsg_level == IPPROTO_IPV6 && c->cmsg_type == IPV6_HOPLIMIT) {
+            memcpy(&limit, CMSG_DATA(c), sizeof limit);
+        }
+    }
+    return limit;
+}
+
+/* Returns false when nothing waits. The scope of a link-local source is its interface. */
+static bool read_one(const struct nd *n)
+{
+    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(int))];
+    uint8_t packet[PACKET_MAX];
+    struct sockaddr_in6 from = { .sin6_family = AF_INET6 };
+    struct iovec part = { packet, sizeof packet };
+    struct msghdr m = {
+        .msg_name = &from,
+        .msg_namelen = sizeof from,
+        .msg_iov = &part,
+        .msg_iovlen = 1,
+        .msg_control = control,
+        .msg_controllen = sizeof control,
+    };
+    ssize_t length = recvmsg(n->fd, &m, MSG_DONTWAIT);
+    struct advertisement heard;
+    struct ip6 source;
+
+    if (length < 0) {
+        return false;
+    }
+    memcpy(source.octets, &from.sin6_addr, IP6_SIZE);
+    if (nd_advertisement_parse(
+            bytes_of(packet, (size_t)length), source, hop_limit_of(&m), &heard)) {
+        n->port.heard(n->port.data, from.sin6_scope_id, &heard);
+    }
+    return true;
+}
+
+static void on_readable(uv_poll_t *handle, int status, int events)
+{
+    bool has_more = poll_goes_on(handle, status, on_readable);
+
+    (void)events;
+    for (unsigned i = 0; i < READS_PER_TURN && has_more; i++) {
+        has_more = read_one(handle->data);
+    }
+}
+
+static bool set(int fd, int option, int value)
+{
+    return setsockopt(fd, IPPROTO_IPV6, option, &value, sizeof value) == 0;
+}
+
+static bool open_socket(int *ret_fd)
+{
+    struct icmp6_filter filter;
+
+    memset(&filter, UINT8_MAX, sizeof filter); /* a bit that is set blocks its type */
+    filter.icmp6_filt[ND_ROUTER_ADVERTISEMENT / 32] &= ~(1U << ND_ROUTER_ADVERTISEMENT % 32);
+    *ret_fd = socket(AF_INET6, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_ICMPV6);
+    return *ret_fd >= 0 &&
+           setsockopt(*ret_fd, IPPROTO_ICMPV6, ICMP6_FILTER, &filter, sizeof filter) == 0 &&
+           set(*ret_fd, IPV6_RECVHOPLIMIT, 1) && set(*ret_fd, IPV6_MULTICAST_HOPS, ND_HOP_LIMIT);
+}
+
+int nd_new(struct nd **ret_nd, uv_loop_t *loop, const struct nd_port *port)
+{
+    struct nd *n = calloc(1, sizeof *n);
+
+    if (n == NULL) {
+        return ENOMEM;
+    }
+
+    int error = open_socket(&n->fd) ? -uv_poll_init(loop, &n->poll, n->fd) : errno;
+
+    if (error != 0) {
+        if (n->fd >= 0) {
+            (void)close(n->fd);
+        }
+        free(n);
+        return error;
+    }
+    n->port = *port;
+    n->poll.data = n;
+    (void)uv_poll_start(&n->poll, UV_READABLE, on_readable);
+    *ret_nd = n;
+    return 0;
+}
+
+static void on_closed(uv_handle_t *handle)
+{
+    struct nd *n = handle->data;
+
+    (void)close(n->fd);
+    free(n);
+}
+
+struct nd *nd_free(struct nd *n)
+{
+    if (n != NULL) {
+        uv_close((uv_handle_t *)&n->poll, on_closed);
+    }
+    return NULL;
+}
+
+/* Only a solicitation comes back to this machine: the router may be here. The kernel would take
+ * its own announcement for that of a second machine. */
+static bool send_to(const struct nd *n, unsigned index, uint8_t group, struct bytes packet)
+{
+    const struct sockaddr_in6 to = {
+        .sin6_family = AF_INET6,
+        .sin6_addr.s6_addr = { 0xff, 0x02, [IP6_SIZE - 1] = group },
+        .sin6_scope_id = index,
+    };
+
+    return set(n->fd, IPV6_MULTICAST_LOOP, group == ALL_ROUTERS) &&
+           sendto(n->fd, packet.at, packet.n, 0, (const struct sockaddr *)&to, sizeof to) >= 0;
+}
+
+static const uint8_t *mac_of(const struct link_state *link)
+{
+    return link->is_ethernet ? link->mac : NULL;
+}
+
+bool nd_solicit(const struct nd *n, const struct link_state *link)
+{
+    uint8_t packet[ND_PACKET_MAX];
+
+    return send_to(n, link->index, ALL_ROUTERS, nd_solicitation_build(packet, mac_of(link)));
+}
+
+void nd_announce(const struct nd *n, const struct link_state *link, struct ip6 address)
+{
+    uint8_t packet[ND_PACKET_MAX];
+
+    (void)send_to(n, link->index, ALL_NODES, nd_announcement_build(packet, mac_of(link), address));
+}

@@ -1,0 +1,119 @@
+#include "server/io/nd_packet.h"
+
+#include "base/reader.h"
+#include "base/writer.h"
+
+enum {
+    ROUTER_SOLICITATION = 133,
+    NEIGHBOUR_ADVERTISEMENT = 136,
+    OPTION_SOURCE_MAC = 1,
+    OPTION_TARGET_MAC = 2,
+    OPTION_PREFIX = 3,
+    OPTION_UNIT = 8,
+    OPTION_HEADER = 2,
+    FLAG_MANAGED = 0x80,
+    FLAG_OTHER = 0x40,
+    FLAG_ON_LINK = 0x80,
+    FLAG_AUTONOMOUS = 0x40,
+    FLAG_DELEGATION = 0x10,
+    FLAG_OVERRIDE = 0x20,
+};
+
+/* Passes over a prefix that hosts ignore, or that the router takes back. */
+static void read_prefix(struct bytes value, struct advertisement *a)
+{
+    struct reader r = reader_of(value);
+    uint8_t length = reader_u8(&r);
+    uint8_t flags = reader_u8(&r);
+    uint32_t valid_s = reader_u32(&r);
+    uint32_t preferred_s = reader_u32(&r);
+    bool is_autonomous = (flags & FLAG_AUTONOMOUS) != 0;
+    struct ip6 address = IP6_ANY;
+
+    (void)reader_u32(&r);
+    if (ip6_from_bytes(reader_take(&r, IP6_SIZE), &address) && length <= IP6_BITS && valid_s > 0 &&
+        (preferred_s > 0 || !is_autonomous) && !ip6_is_link_local(address) &&
+        a->n_prefixes < ADVERTISED_PREFIXES_MAX) {
+        a->prefixes[a->n_prefixes++] = (struct advertised_prefix){
+            .prefix = prefix6_of(address, length),
+            .is_on_link = (flags & FLAG_ON_LINK) != 0,
+            .is_autonomous = is_autonomous,
+            .prefers_delegation = (flags & FLAG_DELEGATION) != 0,
+        };
+    }
+}
+
+bool nd_advertisement_parse(
+    struct bytes packet, struct ip6 source, int hop_limit, struct advertisement *ret_heard)
+{
+    struct reader r = reader_of(packet);
+    struct advertisement a = { .router = source };
+    uint8_t type = reader_u8(&r);
+    uint8_t code = reader_u8(&r);
+
+    (void)reader_take(&r, 3); /* checksum, and the hop limit for hosts */
+
+    uint8_t flags = reader_u8(&r);
+
+    a.is_managed = (flags & FLAG_MANAGED) != 0;
+    a.has_other = (flags & FLAG_OTHER) != 0;
+    a.lifetime_s = reader_u16(&r);
+    (void)reader_u64(&r); /* two timers */
+    while (!r.overrun && r.rest.n > 0) {
+        uint8_t option = reader_u8(&r);
+        size_t size = (size_t)reader_u8(&r) * OPTION_UNIT;
+
+        if (size == 0) {
+            return false;
+        }
+
+        struct bytes value = reader_take(&r, size - OPTION_HEADER);
+
+        if (option == OPTION_PREFIX) {
+            read_prefix(value, &a);
+        }
+    }
+    if (r.overrun || type != ND_ROUTER_ADVERTISEMENT || code != 0 || hop_limit != ND_HOP_LIMIT ||
+        !ip6_is_link_local(source)) {
+        return false;
+    }
+    *ret_heard = a;
+    return true;
+}
+
+static struct writer begin(uint8_t out[ND_PACKET_MAX], uint8_t type, uint8_t flags)
+{
+    struct writer w = writer_of(out, ND_PACKET_MAX);
+
+    writer_u8(&w, type);
+    writer_fill(&w, 0, 3); /* the code, and the checksum, which the kernel makes */
+    writer_u8(&w, flags);
+    writer_fill(&w, 0, 3);
+    return w;
+}
+
+static struct bytes end_with(struct writer *w, uint8_t option, const uint8_t *mac)
+{
+    if (mac != NULL) {
+        writer_u8(w, option);
+        writer_u8(w, (OPTION_HEADER + ND_MAC_SIZE) / OPTION_UNIT);
+        writer_bytes(w, bytes_of(mac, ND_MAC_SIZE));
+    }
+    return writer_done(w);
+}
+
+struct bytes nd_solicitation_build(uint8_t out[ND_PACKET_MAX], const uint8_t *mac)
+{
+    struct writer w = begin(out, ROUTER_SOLICITATION, 0);
+
+    return end_with(&w, OPTION_SOURCE_MAC, mac);
+}
+
+struct bytes nd_announcement_build(
+    uint8_t out[ND_PACKET_MAX], const uint8_t *mac, struct ip6 address)
+{
+    struct writer w = begin(out, NEIGHBOUR_ADVERTISEMENT, FLAG_OVERRIDE);
+
+    writer_bytes(&w, ip6_bytes(&address));
+    return end_with(&w, OPTION_TARGET_MAC, mac);
+}

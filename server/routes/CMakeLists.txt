@@ -1,0 +1,7 @@
+# What routers need: the kernel's routes of delegated prefixes, and a check of their advertisements.
+pkg_check_modules(MNL REQUIRED IMPORTED_TARGET libmnl)
+find_package(Threads REQUIRED)
+
+add_library(routes STATIC advertisements.c fit_words.c keeper.c kernel.c ledger.c routes.c)
+target_include_directories(routes PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(routes PUBLIC policy store PRIVATE flags PkgConfig::MNL Threads::Threads)

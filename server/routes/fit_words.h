@@ -1,0 +1,12 @@
+#ifndef ROUTES_FIT_WORDS_H
+#define ROUTES_FIT_WORDS_H
+
+#include "server/policy/advertisement.h"
+
+/* Fit words - says in one sentence why the routers' advertisements do not fit the settings */
+enum { FIT_WORDS_MAX = 320 };
+
+/* Writes what follows "the router ...", without a full stop. Returns @out. */
+char *fit_words(const struct fit *fit, char out[FIT_WORDS_MAX]);
+
+#endif

@@ -1,0 +1,183 @@
+#include "base/own.h"
+#include "server/io/nd_packet.h"
+#include "server/routes/fit_words.h"
+#include "support/test.h"
+
+enum { M = 0x80, O = 0x40, L = 0x80, A = 0x40, P = 0x10 };
+
+enum { FLAGS_AT = 5, OPTION_LENGTH_AT = 17, PREFIX_FLAGS_AT = 19, VALID_AT = 22, SUBNET_AT = 37 };
+
+enum { ADDRESSES = 1, OPTIONS = 2, ROUTERS = 4, DEVICES = 8 };
+
+/* Lives for 600 s, and has the prefix 2001:db8:1::/64 for 256 s. */
+static const uint8_t usual[] = {
+    134,  0, 0,    0,    64, 0, 2, 0x58, 0, 0, 0, 0, 0, 0, 0, 0, /* the header */
+    3,    4, 64,   L,    0,  0, 1, 0,    0, 0, 1, 0, 0, 0, 0, 0, /* the option */
+    0x20, 1, 0x0d, 0xb8, 0,  1, 0, 0,    0, 0, 0, 0, 0, 0, 0, 0,
+};
+
+static struct ip6 router(unsigned number)
+{
+    return ip6_of(0xfe80000000000000, number);
+}
+
+static bool parses(const uint8_t *packet, size_t n, struct advertisement *ret)
+{
+    return nd_advertisement_parse(bytes_of(packet, n), router(1), ND_HOP_LIMIT, ret);
+}
+
+static struct advertisement heard(uint8_t flags, uint8_t prefix_flags, uint8_t subnet)
+{
+    uint8_t packet[sizeof usual];
+    struct advertisement a;
+
+    memcpy(packet, usual, sizeof usual);
+    packet[FLAGS_AT] = flags;
+    packet[PREFIX_FLAGS_AT] = prefix_flags;
+    packet[SUBNET_AT] = subnet;
+    assert_true(parses(packet, sizeof packet, &a));
+    return a;
+}
+
+static struct fit judge(const struct advertisers *a, unsigned gives)
+{
+    static const struct pool6 pool;
+    static const struct option_value option = { .code = 23 };
+    const struct subnet6 subnet = { .prefix = heard(0, L, 1).prefixes[0].prefix,
+                                    .pools = &pool,
+                                    .n_pools = (gives & ADDRESSES) != 0 };
+    const struct delegation delegation = { .length = (gives & DEVICES) != 0 ? 64 : 56 };
+    const struct network network = { .ipv6 = {
+                                         .is_on = true,
+                                         .subnets = &subnet,
+                                         .n_subnets = 1,
+                                         .delegations = &delegation,
+                                         .n_delegations = (gives & (ROUTERS | DEVICES)) != 0,
+                                         .options = { .at = &option, .n = (gives & OPTIONS) != 0 },
+                                     } };
+
+    return advertisement_judge(a, &(struct settings){ 0 }, &network);
+}
+
+static struct fit judge_one(struct advertisement one, unsigned gives)
+{
+    struct advertisers a = { .n = 0 };
+
+    advertisers_hear(&a, &one, (struct instant){ 0 });
+    return judge(&a, gives);
+}
+
+TEST(rule_162_flags_are_compared_with_what_the_settings_give)
+{
+    static const struct {
+        unsigned gives;
+        uint8_t flags, prefix_flags;
+        unsigned misfits;
+    } cases[] = {
+        { ADDRESSES,                     M,     L,     0                      },
+        { ADDRESSES | OPTIONS | ROUTERS, M,     L | A, 0                      },
+        { ADDRESSES,                     O,     L | A, 1 << MISFIT_NO_M       },
+        { ADDRESSES | OPTIONS | ROUTERS, 0,     L,     1 << MISFIT_NO_M       },
+        { OPTIONS,                       O,     L | A, 0                      },
+        { OPTIONS,                       M | O, L | A, 1 << MISFIT_M_IN_VAIN  },
+        { OPTIONS,                       0,     L | A, 1 << MISFIT_NO_O       },
+        { OPTIONS,                       O,     L,     1 << MISFIT_NO_ADDRESS },
+        { ROUTERS,                       O,     L,     0                      },
+        { ROUTERS,                       M,     L,     0                      },
+        { ROUTERS,                       0,     L | A, 1 << MISFIT_DELEGATION },
+        { ADDRESSES | DEVICES,           M,     L | P, 0                      },
+        { ADDRESSES | DEVICES,           M,     L | A, 1 << MISFIT_NO_P       },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(cases); i++) {
+        struct fit fit = judge_one(heard(cases[i].flags, cases[i].prefix_flags, 1), cases[i].gives);
+
+        assert_int_equal(i << 8 | fit.misfits, i << 8 | cases[i].misfits);
+    }
+}
+
+TEST(rule_162_all_that_does_not_fit_is_one_sentence)
+{
+    struct fit fit = judge_one(heard(0, L | A, 9), ADDRESSES);
+    char words[FIT_WORDS_MAX];
+
+    assert_string_equal(
+        fit_words(&fit, words),
+        "does not set the M flag (managed), so no machine asks for an address and each makes its "
+        "own; it announces a prefix that the settings do not have: 2001:db8:9::/64");
+    fit = judge_one(heard(0, L, 9), OPTIONS | DEVICES);
+    assert_non_null(strstr(fit_words(&fit, words), "2001:db8:9::/64"));
+}
+
+TEST(rule_162_one_router_that_sets_a_flag_is_enough_while_it_lives)
+{
+    struct advertisers a = { .n = 0 };
+    struct advertisement managing = heard(M, L, 1);
+    struct advertisement other = heard(0, L, 1);
+
+    other.router = router(2);
+    assert_int_equal(judge(&a, ADDRESSES).misfits, 0);
+    advertisers_hear(&a, &managing, (struct instant){ 0 });
+    advertisers_hear(&a, &other, (struct instant){ 5000 });
+    advertisers_forget(&a, (struct instant){ 600000 });
+    assert_int_equal(judge(&a, ADDRESSES).misfits, 0);
+    advertisers_forget(&a, (struct instant){ 600001 });
+    assert_int_equal(judge(&a, ADDRESSES).misfits, 1 << MISFIT_NO_M);
+    assert_true(ip6_equal(judge(&a, ADDRESSES).router, router(2)));
+    other.lifetime_s = 0;
+    advertisers_hear(&a, &other, (struct instant){ 600002 });
+    assert_int_equal(a.n, 0);
+}
+
+TEST(a_flood_of_routers_stays_in_the_table)
+{
+    struct advertisers a = { .n = 0 };
+    struct advertisement one = heard(M, L, 1);
+
+    for (unsigned i = 0; i < 100; i++) {
+        one.router = router(i);
+        advertisers_hear(&a, &one, (struct instant){ i });
+    }
+    assert_int_equal(a.n, ADVERTISERS_MAX);
+}
+
+TEST(what_a_host_would_drop_is_dropped)
+{
+    uint8_t packet[sizeof usual];
+    struct bytes whole = bytes_of(usual, sizeof usual);
+    struct advertisement a;
+
+    assert_false(nd_advertisement_parse(whole, router(1), ND_HOP_LIMIT - 1, &a));
+    assert_false(nd_advertisement_parse(whole, ip6_of(0x20010db800000000, 1), ND_HOP_LIMIT, &a));
+    for (size_t n = 0; n < sizeof usual; n++) {
+        assert_int_equal(parses(usual, n, &a), n == 16);
+    }
+    memcpy(packet, usual, sizeof usual);
+    packet[OPTION_LENGTH_AT] = 0;
+    assert_false(parses(packet, sizeof packet, &a));
+}
+
+TEST(a_prefix_that_is_taken_back_does_not_count)
+{
+    uint8_t packet[sizeof usual];
+    struct advertisement a;
+
+    memcpy(packet, usual, sizeof usual);
+    packet[VALID_AT] = 0;
+    assert_true(parses(packet, sizeof packet, &a));
+    assert_int_equal(a.n_prefixes, 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(rule_162_flags_are_compared_with_what_the_settings_give),
+        cmocka_unit_test(rule_162_all_that_does_not_fit_is_one_sentence),
+        cmocka_unit_test(rule_162_one_router_that_sets_a_flag_is_enough_while_it_lives),
+        cmocka_unit_test(a_flood_of_routers_stays_in_the_table),
+        cmocka_unit_test(what_a_host_would_drop_is_dropped),
+        cmocka_unit_test(a_prefix_that_is_taken_back_does_not_count),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
