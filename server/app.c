@@ -370,6 +370,7 @@ static int open_udp(struct app *a)
         .is_of_network = is_of_network,
         .is_service_address = is_service_address,
         .is_for_all = app_link_is_for_all,
+        .is_ipv6_only = app_link_is_ipv6_only,
         .leads_to = app_link_leads_to,
     };
 

@@ -9,6 +9,7 @@
 #include "proto/option/text.h"
 #include "replication/folder_file.h"
 #include "server/app_state.h"
+#include "server/policy/placement.h"
 
 /*
  * App, addresses - keeps the addresses of the cluster's own machines from clients
@@ -41,6 +42,43 @@ static struct machine *machine_of(struct machines *all, uint32_t node)
     return &all->at[i];
 }
 
+static struct bytes own_addresses6(struct app *a)
+{
+    const struct own_address6 *own = NULL;
+    unsigned n_own = a->udp6 == NULL ? 0 : udp6_own_addresses(a->udp6, &own);
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < n_own && n < HEARD_ADDRESSES_MAX; i++) {
+        if (placement_fitting6(store_map(a->store), own[i].address) != NULL) {
+            a->told_addresses6[n++] = own[i].address;
+        }
+    }
+    return bytes_of(a->told_addresses6, n * sizeof *a->told_addresses6);
+}
+
+static bool is_member(const struct app *a, uint32_t node)
+{
+    struct replica_peer peers[MEMBERS_MAX];
+    unsigned n = replica_peers(host_replica(a->host), peers);
+
+    while (n > 0 && peers[n - 1].node != node) {
+        n--;
+    }
+    return n > 0;
+}
+
+bool app_addresses_have6(const struct app *a, struct ip6 address)
+{
+    for (const struct machine *m = a->machines.at; m < a->machines.at + MEMBERS_MAX; m++) {
+        for (unsigned i = 0; i < m->n6; i++) {
+            if (ip6_equal(m->at6[i], address) && is_member(a, m->node)) {
+                return true;
+            }
+        }
+    }
+    return udp6_is_own(a->udp6, address);
+}
+
 void app_addresses_tell(struct app *a, struct heard *ret_heard)
 {
     const struct own_addresses *own = udp_own_addresses(a->udp);
@@ -55,6 +93,7 @@ void app_addresses_tell(struct app *a, struct heard *ret_heard)
     keep(a, &m);
     ret_heard->n_addresses = m.n;
     memcpy(ret_heard->addresses, m.at, sizeof m.at);
+    ret_heard->addresses6 = own_addresses6(a);
     ret_heard->cards = bytes_of(own->cards, (size_t)own->n_cards * CARD_SIZE);
 }
 
@@ -62,13 +101,17 @@ void app_addresses_told(struct app *a, uint32_t node, const struct heard *heard)
 {
     struct machine m = { .node = node,
                          .n = heard->n_addresses,
+                         .n6 = (unsigned)heard->addresses6.n / IP6_SIZE,
                          .n_cards = (unsigned)heard->cards.n / CARD_SIZE };
     struct machine *known = NULL;
 
-    if (m.n == 0) {
+    if (m.n == 0 && m.n6 == 0) {
         return; /* an older program, or there are no settings yet */
     }
     memcpy(m.at, heard->addresses, m.n * sizeof *m.at);
+    if (m.n6 > 0) {
+        memcpy(m.at6, heard->addresses6.at, m.n6 * sizeof *m.at6);
+    }
     if (m.n_cards > 0) {
         memcpy(m.cards, heard->cards.at, m.n_cards * sizeof *m.cards);
     }
@@ -81,13 +124,9 @@ void app_addresses_told(struct app *a, uint32_t node, const struct heard *heard)
 /* ---- The file */
 
 enum {
-    CARD_TEXT_MAX = 3 * CARD_SIZE,
-    LINE_SIZE =
-        12 + CARD_TEXT_MAX + 1, /* a number, a space, an address of either kind, a newline */
-    LINES_MAX = MEMBERS_MAX * (HEARD_ADDRESSES_MAX + HEARD_CARDS_MAX),
+    LINE_SIZE = 12 + IP6_TEXT_MAX + 1, /* a number, a space, an address of any kind, a newline */
+    LINES_MAX = MEMBERS_MAX * (2 * HEARD_ADDRESSES_MAX + HEARD_CARDS_MAX),
 };
-
-_Static_assert((int)CARD_TEXT_MAX >= (int)IP4_TEXT_MAX, "the longer one has room");
 
 static size_t print_line(char *out, uint32_t node, const char *address)
 {
@@ -96,11 +135,14 @@ static size_t print_line(char *out, uint32_t node, const char *address)
 
 static size_t print_machine(char *out, const struct machine *m)
 {
-    char text[CARD_TEXT_MAX];
+    char text[IP6_TEXT_MAX];
     size_t n = 0;
 
     for (unsigned i = 0; i < m->n; i++) {
         n += print_line(out + n, m->node, ip4_format(m->at[i], text));
+    }
+    for (unsigned i = 0; i < m->n6; i++) {
+        n += print_line(out + n, m->node, ip6_format(m->at6[i], text));
     }
     for (unsigned i = 0; i < m->n_cards; i++) {
         struct bytes card = bytes_of(m->cards[i], CARD_SIZE);
@@ -150,19 +192,28 @@ static void read_line(struct app *a, char *line)
     unsigned long node = strtoul(line, &at, 10);
     struct machine *m = NULL;
     struct ip4 address;
-    bool is_address = false;
+    struct ip6 address6;
 
     at[strcspn(at, "\n")] = '\0';
-    is_address = *at == ' ' && ip4_parse(at + 1, &address);
-    if (node == 0 || node > UINT32_MAX || *at != ' ' ||
-        (!is_address && (!text_parse_hex(at + 1, &card) || writer_done(&card).n != CARD_SIZE))) {
+    if (node == 0 || node > UINT32_MAX || *at != ' ') {
+        return;
+    }
+
+    bool is_ipv4 = ip4_parse(at + 1, &address);
+    bool is_ipv6 = ip6_parse(at + 1, &address6);
+    bool is_card =
+        !is_ipv4 && !is_ipv6 && text_parse_hex(at + 1, &card) && writer_done(&card).n == CARD_SIZE;
+
+    if (!is_ipv4 && !is_ipv6 && !is_card) {
         return;
     }
     m = machine_of(&a->machines, (uint32_t)node);
     m->node = (uint32_t)node;
-    if (is_address && m->n < HEARD_ADDRESSES_MAX) {
+    if (is_ipv4 && m->n < HEARD_ADDRESSES_MAX) {
         m->at[m->n++] = address;
-    } else if (!is_address && m->n_cards < HEARD_CARDS_MAX) {
+    } else if (is_ipv6 && m->n6 < HEARD_ADDRESSES_MAX) {
+        m->at6[m->n6++] = address6;
+    } else if (is_card && m->n_cards < HEARD_CARDS_MAX) {
         memcpy(m->cards[m->n_cards++], octets, CARD_SIZE);
     }
 }

@@ -30,7 +30,7 @@ static void reply6(void *data, const struct arrival *arrival, uint16_t port, str
 
 static bool is_own6(void *data, struct ip6 address)
 {
-    return udp6_is_own(((const struct app *)data)->udp6, address);
+    return app_addresses_have6(data, address);
 }
 
 int app_exchanges_open(struct app *a)

@@ -44,6 +44,15 @@ bool app_link_is_for_all(void *data, unsigned link, const struct link_state *sta
                                             : l->answer == NODE_ANSWER_ALL;
 }
 
+bool app_link_is_ipv6_only(void *data, unsigned link)
+{
+    const struct app *a = data;
+    const struct network *n =
+        network_map_by_name(store_map(a->store), a->file->value.links[link].network);
+
+    return n != NULL && n->ipv6.is_on && n->n_subnets == 0;
+}
+
 bool app_link_leads_to(void *data, unsigned index, struct ip4 address)
 {
     struct app *a = data;

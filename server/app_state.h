@@ -39,6 +39,8 @@ struct machine {
     uint32_t node; /* 0: none */
     unsigned n;
     struct ip4 at[HEARD_ADDRESSES_MAX];
+    unsigned n6;
+    struct ip6 at6[HEARD_ADDRESSES_MAX];
     unsigned n_cards; /* 0: they are not known */
     uint8_t cards[HEARD_CARDS_MAX][CARD_SIZE];
 };
@@ -86,6 +88,7 @@ struct app {
     uv_timer_t service_timer;
 
     struct machines machines, written_machines; /* the other nodes'; the latter is a worker's */
+    struct ip6 told_addresses6[HEARD_ADDRESSES_MAX]; /* this machine's, lent to its status */
     uv_work_t writing_machines;
     bool has_new_machines, is_writing_machines;
 
@@ -132,6 +135,7 @@ bool app_auto_links_follow(struct app *a); /* false: it must be tried again */
 
 /* Serve as functions of udp_port; @data: the app. */
 bool app_link_is_for_all(void *data, unsigned link, const struct link_state *state);
+bool app_link_is_ipv6_only(void *data, unsigned link);
 bool app_link_leads_to(void *data, unsigned index, struct ip4 address);
 
 /* app_addresses.c: the addresses of the nodes' machines, which are for no client */
@@ -139,6 +143,7 @@ void app_addresses_open(struct app *a); /* after the exchanges */
 void app_addresses_tell(struct app *a, struct heard *ret_heard);
 void app_addresses_told(struct app *a, uint32_t node, const struct heard *heard);
 void app_addresses_tick(struct app *a);
+bool app_addresses_have6(const struct app *a, struct ip6 address); /* this machine, or a member's */
 
 struct sole_list {
     unsigned n;

@@ -1,6 +1,7 @@
 #ifndef SERVER_EXCHANGE_EXCHANGE_H
 #define SERVER_EXCHANGE_EXCHANGE_H
 
+#include "base/ip.h"
 #include "proto/dhcp/route.h"
 #include "replication/replica.h"
 #include "server/exchange/client_trace.h"
@@ -33,7 +34,7 @@ struct exchange_port {
 
     /* Sends @reply to @port of the source of @arrival, by the interface of that; may lose it. */
     void (*send6)(void *data, const struct arrival *arrival, uint16_t port, struct bytes reply);
-    /* Returns whether this machine has @address. May be NULL. */
+    /* Returns whether a machine of the cluster has @address. May be NULL. */
     bool (*is_own6)(void *data, struct ip6 address);
     /* Takes a LEASEQUERY, which may be in envelopes. NULL: it is dropped. */
     void (*query6)(void *data, const struct arrival *arrival, struct bytes datagram);
@@ -128,6 +129,17 @@ void exchanges_overhear(
 void exchanges_tell_heard(const struct exchanges *x, struct heard *ret_heard);
 void exchanges_describe(const struct exchanges *x, struct network_status *network);
 void exchanges_told_heard(struct exchanges *x, uint32_t node, const struct heard *heard);
+
+/* A node that does not get what a relay sends to this one, as event=clients-unheard has told. */
+struct unheard {
+    uint32_t node;
+    struct bytes network; /* may be empty; lent until the next tick */
+    struct ip relay;
+};
+
+/* Finds the next one, from *@cursor = 0 on. */
+bool exchanges_next_unheard(
+    const struct exchanges *x, unsigned *cursor, struct unheard *ret_unheard);
 
 /* Another node asks for an address: true when this one keeps it for a client of its own. */
 bool exchanges_keeps(struct exchanges *x, const struct claim_question *q);

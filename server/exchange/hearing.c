@@ -67,7 +67,8 @@ void exchanges_describe(const struct exchanges *x, struct network_status *networ
 {
     network->n_deaf =
         hearing_deaf(x->hearing, hearing_source(network->network, IP4_ANY), network->deaf);
-    network->n_ipv6_deaf = hearing_deaf(x->hearing, hearing_link6(network->network), network->ipv6_deaf);
+    network->n_ipv6_deaf =
+        hearing_deaf(x->hearing, hearing_link6(network->network), network->ipv6_deaf);
 }
 
 /* ---- Who is told to be deaf to the clients on a link, or behind a relay */
@@ -78,7 +79,7 @@ struct deaf_node {
     char network[NETWORK_NAME_MAX];
     uint32_t node;
     char relay[IP6_TEXT_MAX]; /* "": the link itself */
-    bool is_deaf;     /* at the last look */
+    bool is_deaf;             /* at the last look */
     struct event_latch latch;
 };
 
@@ -110,8 +111,7 @@ static void note(struct deaf_nodes *d, struct bytes network, const char *relay, 
         return;
     }
     if (i == d->n) {
-        d->at[d->n++] =
-            (struct deaf_node){ .node = node, .latch = { .off_ms = AGAIN_MS } };
+        d->at[d->n++] = (struct deaf_node){ .node = node, .latch = { .off_ms = AGAIN_MS } };
         memcpy(d->at[i].network, network.at, network.n);
         memcpy(d->at[i].relay, relay, strlen(relay) + 1);
     }
@@ -157,7 +157,11 @@ static void look_at_relays(struct exchanges *x)
         bool is_inside = network_map_subnet_of(store_map(x->store), relay, &network) != NULL;
 
         for (unsigned i = 0; i < n; i++) {
-            note(x->deaf_nodes, is_inside ? network->name : bytes_of("", 0), ip4_format(relay, text), nodes[i]);
+            note(
+                x->deaf_nodes,
+                is_inside ? network->name : bytes_of("", 0),
+                ip4_format(relay, text),
+                nodes[i]);
         }
     }
 }
@@ -193,6 +197,20 @@ static void tell(const struct deaf_node *n)
         n->network,
         n->relay[0] != '\0' ? " relay=" : "",
         n->relay);
+}
+
+bool exchanges_next_unheard(
+    const struct exchanges *x, unsigned *cursor, struct unheard *ret_unheard)
+{
+    while (*cursor < x->deaf_nodes->n) {
+        const struct deaf_node *n = &x->deaf_nodes->at[(*cursor)++];
+
+        *ret_unheard = (struct unheard){ .node = n->node, .network = bytes_of_text(n->network) };
+        if (n->latch.is_on && ip_parse(n->relay, &ret_unheard->relay)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void exchange_hearing_tick(struct exchanges *x, struct instant now)

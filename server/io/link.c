@@ -238,6 +238,45 @@ int link_read(
 _Static_assert(IFNAMSIZ == INTERFACE_NAME_MAX, "names are copied whole");
 _Static_assert((int)ASSIGNED_MAX <= (int)INTERFACE_ADDRESSES_MAX, "all that are listed have room");
 
+static struct interface_address interface_address_of(const struct link_state *link, uint8_t length)
+{
+    struct interface_address a = {
+        .index = link->index,
+        .is_up = link->is_up,
+        .is_segment = link->is_segment && !link->is_bridge_port,
+        .length = length,
+    };
+
+    memcpy(a.interface, link->name, IFNAMSIZ);
+    return a;
+}
+
+/* Lists none where the kernel has no IPv6. */
+static void read_addresses6(struct addresses *kernel, int fd, struct interface_addresses *all)
+{
+    struct own_address6 *list = NULL;
+    unsigned n = 0;
+
+    all->n6 = 0;
+    if (addresses_list6(kernel, &list, &n) != 0) {
+        return;
+    }
+    for (unsigned i = 0; i < n && all->n6 < INTERFACE_ADDRESSES_MAX; i++) {
+        struct interface_address *a = &all->at6[all->n6];
+        struct link_state link = { .index = 0 };
+
+        if (!ip6_is_link_local(list[i].address)) {
+            link_read_interface(fd, list[i].interface, &link);
+        }
+        if (link.index == list[i].index) {
+            *a = interface_address_of(&link, list[i].length);
+            a->address6 = list[i].address;
+            all->n6++;
+        }
+    }
+    free(list);
+}
+
 int link_read_addresses(struct addresses *kernel, struct interface_addresses *ret_addresses)
 {
     struct assigned list[ASSIGNED_MAX];
@@ -258,18 +297,13 @@ int link_read_addresses(struct addresses *kernel, struct interface_addresses *re
             link_read_interface(fd, request.ifr_name, &link);
         }
         if (link.index == as->index) { /* else it has just gone */
-            *a = (struct interface_address){
-                .index = link.index,
-                .is_up = link.is_up,
-                .is_segment = link.is_segment && !link.is_bridge_port,
-                .is_leased = as->is_leased,
-                .address = as->address,
-                .length = as->length,
-            };
-            memcpy(a->interface, link.name, IFNAMSIZ);
+            *a = interface_address_of(&link, as->length);
+            a->is_leased = as->is_leased;
+            a->address = as->address;
             ret_addresses->n++;
         }
     }
+    read_addresses6(kernel, fd, ret_addresses);
     (void)close(fd);
     return 0;
 }

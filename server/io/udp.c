@@ -125,16 +125,24 @@ static struct link_state own_state(struct link *l, const struct link_state *read
     return own;
 }
 
+static const char no_address[] = "it has no IPv4 address";
+
 /* Says why the interface @name cannot be served; NULL: it can. */
 static const char *lack_of(const char *name, const struct link_state *state)
 {
     const char *lack = link_lack(name, state);
 
-    return lack == NULL && state->n_addresses == 0 ? "it has no IPv4 address" : lack;
+    return lack == NULL && state->n_addresses == 0 ? no_address : lack;
 }
 
 static void tell_lack(struct link *l, const char *lack, bool was_open)
 {
+    const struct udp_port *port = &l->udp->port;
+
+    if (lack == no_address && port->is_ipv6_only != NULL &&
+        port->is_ipv6_only(port->data, l->number)) {
+        lack = NULL;
+    }
     if (lack != NULL && lack != l->lack && !was_open) {
         log_warning(
             "link-not-open",

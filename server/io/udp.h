@@ -37,6 +37,8 @@ struct udp_port {
     /* Returns whether clients that speak on @link without a relay get answers. @state has this
      * node's own addresses, one at least. */
     bool (*is_for_all)(void *data, unsigned link, const struct link_state *state);
+    /* Returns whether nobody expects IPv4 on @link, so that it lacks no address. May be NULL. */
+    bool (*is_ipv6_only)(void *data, unsigned link);
     /* Returns whether a route leads to @address by the interface with @index; 0: by any. */
     bool (*leads_to)(void *data, unsigned index, struct ip4 address);
 };

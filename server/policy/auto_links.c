@@ -4,10 +4,12 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "server/policy/placement.h"
 
 struct candidate {
     const struct network *network;
     const struct interface_address *address;
+    bool is_ipv6;
     uint64_t rank; /* the lowest goes first */
 };
 
@@ -60,6 +62,7 @@ static uint64_t rank_of(
     bool is_new = link == NULL || strcmp(link->interface, c->address->interface) != 0;
     uint64_t rank = (uint64_t)(c->network - network_map_settings(map)->networks);
 
+    rank += c->is_ipv6 ? SETTINGS_NETWORKS_MAX : 0; /* so IPv6 moves no link that IPv4 has made */
     rank = rank << 1 | !c->address->is_up;
     rank = rank << 1 | is_new;
     rank = rank << 1 | c->address->is_leased;
@@ -79,7 +82,7 @@ void auto_links_choose(
     const struct auto_links *before,
     struct auto_links *ret_links)
 {
-    struct candidate candidates[INTERFACE_ADDRESSES_MAX];
+    struct candidate candidates[2 * INTERFACE_ADDRESSES_MAX];
     unsigned n = 0;
 
     for (unsigned i = 0; i < addresses->n; i++) {
@@ -87,6 +90,15 @@ void auto_links_choose(
 
         if (auto_links_counts(map, c.address) &&
             network_map_subnet_of(map, c.address->address, &c.network) != NULL) {
+            c.rank = rank_of(map, before, &c);
+            candidates[n++] = c;
+        }
+    }
+    for (const struct interface_address *a = addresses->at6; a < addresses->at6 + addresses->n6;
+         a++) {
+        struct candidate c = { placement_fitting6(map, a->address6), a, .is_ipv6 = true };
+
+        if (c.network != NULL && a->is_segment) {
             c.rank = rank_of(map, before, &c);
             candidates[n++] = c;
         }

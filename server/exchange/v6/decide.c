@@ -69,7 +69,7 @@ void exchange6_set_pending(
     }
 }
 
-/* This node or the client's relay has the address @p. */
+/* A node or the client's relay has the address @p. */
 static bool is_owned(const struct exchanges *x, const struct exchange6 *e, struct prefix6 p)
 {
     return p.length == IP6_BITS &&
