@@ -1,14 +1,16 @@
 add_executable(leasehold-sim
   sim/audit.c sim/breaks.c sim/check.c sim/client.c sim/clocks.c sim/database.c sim/disk.c sim/entropy.c sim/event.c sim/faults.c sim/growth.c sim/heap.c sim/images.c sim/io.c sim/jobs.c
   sim/lan.c sim/late_clocks.c sim/losses.c sim/machine.c sim/main.c sim/matching.c sim/members.c sim/names.c
-  sim/node.c sim/node_folder.c sim/node_log.c sim/node_ports.c sim/node_wire.c sim/office.c sim/one_rule.c sim/outgoing.c sim/random.c sim/records.c sim/settings.c sim/settled.c sim/upgrade.c sim/world.c)
+  sim/node.c sim/node_folder.c sim/node_log.c sim/node_ports.c sim/node_wire.c sim/office.c sim/one_rule.c sim/outgoing.c sim/random.c sim/records.c sim/settings.c sim/settled.c sim/upgrade.c sim/world.c
+  sim/breaks6.c sim/check6.c sim/client6.c sim/ipv6.c sim/lan6.c)
 target_include_directories(leasehold-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(leasehold-sim PRIVATE flags test_support exchange replication store raft PkgConfig::SQLITE)
-# tests/sim/breaks.c stands in for these, and tests/sim/entropy.c for getrandom(). Link-time optimisation puts the
+target_link_libraries(leasehold-sim PRIVATE flags test_support exchange dhcp6 replication store raft PkgConfig::SQLITE)
+# tests/sim/breaks.c and breaks6.c stand in for these, and tests/sim/entropy.c for getrandom(). Link-time optimisation puts the
 # functions of the server in their places before the linker can: the simulator is of no use with it.
 as_older_program(leasehold-sim)
 foreach(function clock_latest event_store_put getrandom guard_new headroom_is_sure headroom_room lease_is_held lease_is_of name_table_of_name names_add named_folders_are_applied named_folders_lack origin_admit owed_describe pending_resolve
-    levels_at levels_has levels_lowest status_confirms store_apply store_level subnet_pool_of transition_release upkeep_stamp wall_clocks_judge)
+    levels_at levels_has levels_lowest status_confirms store_apply store_level subnet_pool_of transition_release upkeep_stamp wall_clocks_judge
+    headroom_left judge6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
 endforeach()
 

@@ -33,6 +33,11 @@ void breaks_begin(struct world *w)
     world = w;
 }
 
+const struct world *breaks_world(void)
+{
+    return world;
+}
+
 bool is_broken(enum sim_break rule)
 {
     return broken == rule;
@@ -75,6 +80,11 @@ void __wrap_pending_resolve(
     if (is_broken(BREAK_REFUSAL_IGNORED) && result->outcome == OUTCOME_TAKEN) {
         seen.outcome = OUTCOME_DONE;
         seen.expires_at = seen.held_until = instant_add_seconds(result->at, some);
+    }
+    if (is_broken(BREAK_ITEM_IGNORED) && result->items.n > 0 && result->outcome == OUTCOME_DONE) {
+        for (unsigned i = 0; i < ITEMS6_MAX; i++) {
+            result_set_item(&seen, i, OUTCOME_DONE);
+        }
     }
     __real_pending_resolve(t, p, &seen);
 }

@@ -23,6 +23,7 @@ bool is_broken(enum sim_break rule);
 
 /* Whose clocks a broken rule may look at. */
 void breaks_begin(struct world *w);
+const struct world *breaks_world(void);
 
 /* False when there is no rule of this name. */
 bool break_rule(const char *name);

@@ -30,9 +30,12 @@ enum {
 };
 
 struct check;
+struct one_rule;
 
 struct check *check_new(struct world *w);
 struct check *check_free(struct check *c);
+
+const struct one_rule *check_rule(const struct check *c);
 
 /* After node @number did something. */
 void check_node(struct check *c, unsigned number);

@@ -76,6 +76,19 @@ struct lan_counts *lan_counts(struct lan *l);
 bool lan_is_calm(const struct lan *l);
 bool lan_is_hushed(const struct lan *l);
 
+/* Each node shares a switch with some of the clients, and both may be cut off from all others. */
+bool lan_are_apart(const struct world *w, unsigned node, unsigned client);
+
+/* Carry a datagram of either family to @node, and an answer of it, or lose them. @fire gets @data
+ * when the answer has come, and frees it. */
+void lan_carry(
+    struct world *w,
+    unsigned client,
+    unsigned node,
+    const struct arrival *arrival,
+    struct bytes datagram);
+void lan_carry_back(struct world *w, unsigned node, void (*fire)(void *data), void *data);
+
 /* A client sends @o to all nodes or to one. */
 void lan_send(struct world *w, const struct outgoing *o);
 

@@ -255,7 +255,11 @@ static void handle_datagram(void *data)
 {
     const struct incoming *in = data;
 
-    exchanges_receive(in->node->exchanges, in->arrival, in->datagram);
+    if (in->arrival->is_ipv6) {
+        exchanges_receive6(in->node->exchanges, in->arrival, in->datagram);
+    } else {
+        exchanges_receive(in->node->exchanges, in->arrival, in->datagram);
+    }
 }
 
 void node_datagram(

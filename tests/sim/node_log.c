@@ -4,7 +4,7 @@
 #include "sim/breaks.h"
 #include "sim/node_parts.h"
 
-/* --break ack-early: an exchange hears DONE before anything is stored. */
+/* --break ack-early and reply-early: an exchange hears DONE before anything is stored. */
 struct early {
     struct proposal *proposal;
     struct result result;
@@ -21,11 +21,33 @@ static void answer_early(void *data)
 static int pass_on(struct node *n, struct proposal *p, const struct command *c, unsigned timeout_ms)
 {
     struct command sent = *c;
+    struct bind6_item items[ITEMS6_MAX];
 
     if (is_broken(BREAK_STALE_BIND) && c->kind == COMMAND_BIND) {
         sent.bind.received_at.ms = 0;
     }
+    if (is_broken(BREAK_SECOND_LEASE) && c->kind == COMMAND_BIND6) {
+        for (unsigned i = 0; i < c->bind6.n_items; i++) {
+            items[i] = c->bind6.items[i];
+            items[i].others = OTHERS_STAY;
+        }
+        sent.bind6.items = items;
+    }
     return n->log.propose(n->log.data, p, &sent, timeout_ms);
+}
+
+static struct result done_at(const struct command *c, struct instant now)
+{
+    struct result r = { .outcome = OUTCOME_DONE, .at = now };
+    bool is_ipv6 = c->kind == COMMAND_BIND6;
+
+    r.expires_at = instant_add_seconds(now, is_ipv6 ? c->bind6.items[0].lease : c->bind.lease);
+    r.held_until = instant_add_seconds(now, is_ipv6 ? c->bind6.items[0].hold : c->bind.hold);
+    for (unsigned i = 0; is_ipv6 && i < c->bind6.n_items; i++) {
+        result_set_item(&r, i, OUTCOME_DONE);
+        r.bound_at = now;
+    }
+    return r;
 }
 
 static int propose_early(
@@ -35,17 +57,14 @@ static int propose_early(
     struct instant now = n->log.cluster_time(n->log.data);
     struct early *e = NULL;
 
-    if (!is_broken(BREAK_ACK_EARLY) || c->kind != COMMAND_BIND) {
+    if (!(is_broken(BREAK_ACK_EARLY) && c->kind == COMMAND_BIND) &&
+        !(is_broken(BREAK_REPLY_EARLY) && c->kind == COMMAND_BIND6)) {
         return pass_on(n, p, c, timeout_ms);
     }
     node_propose(n, c);
     e = malloc(sizeof *e);
     require(e != NULL);
-    *e = (struct early){
-        .proposal = p, .result = { .outcome = OUTCOME_DONE, .at = now }
-    };
-    e->result.expires_at = instant_add_seconds(now, c->bind.lease);
-    e->result.held_until = instant_add_seconds(now, c->bind.hold);
+    *e = (struct early){ p, done_at(c, now) };
     world_schedule(
         n->world,
         &(struct event){
@@ -77,6 +96,13 @@ static void serving(void *data, struct bytes network, struct serving_view *ret_v
     struct node *n = data;
 
     n->log.serving(n->log.data, network, ret_view);
+}
+
+static void serving6(void *data, struct bytes network, struct serving_view *ret_view)
+{
+    struct node *n = data;
+
+    n->log.serving6(n->log.data, network, ret_view);
 }
 
 static void confirm(void *data, struct confirmation *c)
@@ -116,6 +142,7 @@ struct proposer_port node_log_port(struct node *n)
         .cancel = cancel,
         .cluster_time = cluster_time,
         .serving = serving,
+        .serving6 = serving6,
         .confirm = confirm,
         .cancel_confirmation = cancel_confirmation,
         .claim = claim,

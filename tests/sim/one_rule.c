@@ -7,6 +7,7 @@
 #include "proto/dhcp/message.h"
 #include "proto/dhcp/option.h"
 #include "sim/check.h"
+#include "sim/check6.h"
 #include "sim/heap.h"
 
 enum {
@@ -164,6 +165,7 @@ int __wrap_store_apply(
     if (r == 0 && !*ret_skipped && current != NULL && entry->index > current->applied) {
         current->applied = entry->index;
         note_entry(current, s, entry);
+        check6_entry(s, entry->index);
     }
     return r;
 }
@@ -232,11 +234,7 @@ void one_rule_forget_node(struct one_rule *r, unsigned number)
     r->readings[number] = (struct reading){ 0 };
 }
 
-/*
- * The latest that the next entry can say: whoever leads goes on from the last entry that it has
- * applied, by a clock that counts no time in which it was down.
- */
-static struct instant cluster_time(const struct one_rule *r)
+struct instant one_rule_cluster_time(const struct one_rule *r)
 {
     struct instant latest = { 0 };
     uint64_t index = 0;
@@ -297,7 +295,7 @@ static bool is_in_majority_of(const struct world *w, const struct voters *v, uin
 }
 
 /* Of the newest members that are known to be committed, or of some that came after them. */
-static bool is_in_majority_of_logs(const struct one_rule *r, uint64_t index)
+bool one_rule_is_stored(const struct one_rule *r, uint64_t index)
 {
     const struct world *w = r->world;
     bool is_in = is_in_majority_of(w, &r->voters, index);
@@ -320,7 +318,7 @@ static bool is_accepted(const struct one_rule *r, const struct given *g)
         const struct accepted *a = &p->binds[i];
 
         if (a->index != 0 && a->client == g->client && a->until + ASKED_AGAIN_MS >= g->until &&
-            is_in_majority_of_logs(r, a->index)) {
+            one_rule_is_stored(r, a->index)) {
             return true;
         }
     }
@@ -331,7 +329,7 @@ static bool is_accepted(const struct one_rule *r, const struct given *g)
 static bool is_inside_hold(const struct one_rule *r, const struct given *g)
 {
     const struct committed *k = &r->places[check_place_of(g->address)].committed;
-    struct instant end = instant_add_ms(cluster_time(r), g->until - r->world->queue.now);
+    struct instant end = instant_add_ms(one_rule_cluster_time(r), g->until - r->world->queue.now);
 
     return k->is_held && k->client == g->client &&
            !instant_before(instant_add_ms(k->held_until, ASKED_AGAIN_MS), end);
@@ -360,5 +358,5 @@ bool one_rule_gives(const struct one_rule *r, unsigned client, struct ip4 addres
     const struct committed *k = &r->places[check_place_of(address)].committed;
 
     return k->is_bound && k->client == client && k->since <= asked_at &&
-           instant_before(cluster_time(r), k->held_until);
+           instant_before(one_rule_cluster_time(r), k->held_until);
 }

@@ -29,4 +29,13 @@ bool one_rule_covers(const struct one_rule *r, struct bytes reply, int64_t asked
 bool one_rule_gives(
     const struct one_rule *r, unsigned client, struct ip4 address, int64_t asked_at);
 
+/* The entry @index lies on the disks of a majority. */
+bool one_rule_is_stored(const struct one_rule *r, uint64_t index);
+
+/*
+ * The latest that the next entry can say: whoever leads goes on from the last entry that it has
+ * applied, by a clock that counts no time in which it was down.
+ */
+struct instant one_rule_cluster_time(const struct one_rule *r);
+
 #endif

@@ -6,6 +6,7 @@
 #include "base/hash.h"
 #include "sim/heap.h"
 #include "storage/db/event_store.h"
+#include "storage/lease6/lease.h"
 
 enum { SIZE = 1 << 14, TEXT_MAX = 120 };
 
@@ -33,6 +34,10 @@ static uint64_t content_of(const struct event_row *row)
     const struct lease *l = row->lease;
     uint64_t hash = hash64(row->kind, 0);
 
+    if (row->lease6 != NULL) {
+        hash = hash64(row->lease6->client.duid, hash);
+        return hash64(bytes_of(&row->lease6->prefix, sizeof row->lease6->prefix), hash);
+    }
     if (l == NULL) {
         return hash64(row->fields, hash);
     }

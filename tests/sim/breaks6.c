@@ -1,0 +1,96 @@
+#include "server/policy/headroom.h"
+#include "sim/breaks.h"
+#include "sim/heap.h"
+#include "sim/node.h"
+#include "storage/lease6/transition.h"
+
+/* Breaks6 - what stands in for functions of IPv6 in the server (ld --wrap) */
+
+bool __real_lease6_is_held(const struct lease6 *l, struct instant now);
+bool __wrap_lease6_is_held(const struct lease6 *l, struct instant now);
+
+bool __wrap_lease6_is_held(const struct lease6 *l, struct instant now)
+{
+    if (is_broken(BREAK_OVERLAP_UNSEEN) && heap_owner() != 0) {
+        const struct store *s = node_store(breaks_world()->nodes[heap_owner()]);
+        const struct delegation *pool =
+            s == NULL ? NULL : network6_place_of(store_map(s), l->prefix).delegation;
+
+        if (pool != NULL && pool->length != l->prefix.length) {
+            return false;
+        }
+    }
+    return __real_lease6_is_held(l, now);
+}
+
+bool __real_judge6_next_of_ia(
+    const struct ground6 *g, const struct ia_place *ia, uint64_t *cursor, struct lease6 *ret_lease);
+bool __wrap_judge6_next_of_ia(
+    const struct ground6 *g, const struct ia_place *ia, uint64_t *cursor, struct lease6 *ret_lease);
+
+bool __wrap_judge6_next_of_ia(
+    const struct ground6 *g, const struct ia_place *ia, uint64_t *cursor, struct lease6 *ret_lease)
+{
+    return !is_broken(BREAK_SECOND_LEASE) && __real_judge6_next_of_ia(g, ia, cursor, ret_lease);
+}
+
+const struct reservation *__real_network6_reservation_of(
+    const struct network_map *m, struct prefix6 p);
+const struct reservation *__wrap_network6_reservation_of(
+    const struct network_map *m, struct prefix6 p);
+
+const struct reservation *__wrap_network6_reservation_of(
+    const struct network_map *m, struct prefix6 p)
+{
+    return is_broken(BREAK_RESERVED_UNSEEN) ? NULL : __real_network6_reservation_of(m, p);
+}
+
+struct lease6 __real_transition6_bind(
+    const struct verdict6 *v,
+    const struct bind6_command *c,
+    const struct bind6_item *item,
+    struct change6 by);
+struct lease6 __wrap_transition6_bind(
+    const struct verdict6 *v,
+    const struct bind6_command *c,
+    const struct bind6_item *item,
+    struct change6 by);
+
+struct lease6 __wrap_transition6_bind(
+    const struct verdict6 *v,
+    const struct bind6_command *c,
+    const struct bind6_item *item,
+    struct change6 by)
+{
+    struct lease6 row = __real_transition6_bind(v, c, item, by);
+
+    if (is_broken(BREAK_PROMISE_CUT)) {
+        row.expires_at = instant_add_seconds(by.now, item->lease);
+    }
+    if (is_broken(BREAK_LOCAL_HOP)) {
+        row.next_hop = ip6_add(row.next_hop, heap_owner());
+    }
+    return row;
+}
+
+enum outcome __real_transition6_may_end(
+    const struct ground6 *g, const struct word6 *word, struct lease6 *ret_old);
+enum outcome __wrap_transition6_may_end(
+    const struct ground6 *g, const struct word6 *word, struct lease6 *ret_old);
+
+enum outcome __wrap_transition6_may_end(
+    const struct ground6 *g, const struct word6 *word, struct lease6 *ret_old)
+{
+    enum outcome outcome = __real_transition6_may_end(g, word, ret_old);
+
+    return is_broken(BREAK_LATE_RELEASE) && outcome == OUTCOME_STALE ? OUTCOME_DONE : outcome;
+}
+
+struct seconds __real_headroom_left(const struct headroom_facts *facts, const struct tenure *t);
+struct seconds __wrap_headroom_left(const struct headroom_facts *facts, const struct tenure *t);
+
+/* IPv4 calls it from within its own file, where nothing stands in. */
+struct seconds __wrap_headroom_left(const struct headroom_facts *facts, const struct tenure *t)
+{
+    return is_broken(BREAK_HOLD_UNSEEN) ? SECONDS_INFINITE : __real_headroom_left(facts, t);
+}

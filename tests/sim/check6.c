@@ -1,0 +1,508 @@
+#include "sim/check6.h"
+
+#include "base/check.h"
+#include "sim/check.h"
+#include "sim/ipv6.h"
+#include "sim/lan6.h"
+#include "sim/one_rule.h"
+#include "storage/store6.h"
+
+enum {
+    ROWS_MAX = 512,
+    GRANTS = 4096,   /* more than there are within a hold */
+    SLACK_MS = 3000, /* by which the estimate of cluster time may be ahead */
+    WAIT_MAX_MS = 10000,
+    FREE_MIN_MS = 5000, /* a node passes over what another client is about to get */
+    POOLS_MAX6 = 3,
+};
+
+/* What the log says of a prefix. */
+struct row {
+    struct prefix6 prefix;
+    unsigned client;
+    uint64_t ia; /* a hash of DUID and IAID */
+    struct tenure tenure;
+    int64_t since; /* in the time of the world: the IA has had it ever since */
+};
+
+/* A hold that an entry has begun or prolonged. */
+struct grant {
+    struct prefix6 prefix;
+    unsigned client;
+    uint64_t index;
+    struct instant held_until;
+};
+
+static struct world *world;
+
+static struct {
+    unsigned n_rows, n_grants, n_pools;
+    struct row rows[ROWS_MAX]; /* in the order of their prefixes */
+    struct grant grants[GRANTS];
+    struct delegation pools[POOLS_MAX6];
+    uint64_t settings;  /* their version */
+    int64_t changed_at; /* when they came into force */
+    int64_t on_since;   /* the cluster has had IPv6 and an identity; 0: not yet */
+    struct duid server;
+} seen;
+
+void check6_begin(struct world *w)
+{
+    world = w;
+    memset(&seen, 0, sizeof seen);
+}
+
+static const char *text_of(struct prefix6 p)
+{
+    static char texts[2][PREFIX6_TEXT_MAX];
+    static unsigned n;
+
+    return prefix6_format_short(p, texts[n++ % 2]);
+}
+
+static uint64_t ia_of(struct bytes duid, uint32_t iaid)
+{
+    return hash64(duid, iaid);
+}
+
+static struct instant cluster_time(void)
+{
+    return one_rule_cluster_time(check_rule(world->check));
+}
+
+static const struct row *row_of(struct prefix6 p)
+{
+    for (const struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
+        if (prefix6_equal(r->prefix, p)) {
+            return r;
+        }
+    }
+    return NULL;
+}
+
+static bool is_held_for(const struct row *r, unsigned client)
+{
+    return r != NULL && r->client == client &&
+           (r->tenure.state == LEASE_BOUND || r->tenure.state == LEASE_REVOKED);
+}
+
+static bool is_bound(const struct row *r, struct instant now)
+{
+    return r->tenure.state == LEASE_BOUND && instant_before(now, r->tenure.held_until);
+}
+
+/* Tells whether both are addresses of one subnet, or prefixes of one network, of one IA. */
+static bool is_beside(const struct row *a, const struct row *b)
+{
+    bool is_address = a->prefix.length == IP6_BITS;
+
+    return a != b && a->ia == b->ia && is_address == (b->prefix.length == IP6_BITS) &&
+           (is_address ? ip6_high(a->prefix.address) == ip6_high(b->prefix.address)
+                       : ipv6_is_far(a->prefix) == ipv6_is_far(b->prefix));
+}
+
+/* ---- the rows */
+
+static void check_single(const struct row *r, struct instant now)
+{
+    for (const struct row *o = seen.rows; o < seen.rows + seen.n_rows; o++) {
+        if (is_beside(r, o) && is_bound(o, now) && o->prefix.length == r->prefix.length &&
+            ipv6_reserved_for(r->prefix) == 0 && ipv6_reserved_for(o->prefix) == 0) {
+            world_fail(
+                world,
+                "one IA of client %u has both %s and %s",
+                r->client,
+                text_of(o->prefix),
+                text_of(r->prefix));
+        }
+    }
+}
+
+/* @old is what the row was before the entry, or NULL. */
+static void check_change(struct row *r, const struct row *old, struct instant now, uint64_t index)
+{
+    const struct tenure *t = &r->tenure;
+    unsigned owner = ipv6_reserved_for(r->prefix);
+    bool goes_on = old != NULL && old->tenure.state == LEASE_BOUND && old->ia == r->ia &&
+                   instant_equal(old->tenure.started_at, t->started_at);
+
+    world_say(
+        world,
+        "entry %llu: %s of client %u is %s",
+        (unsigned long long)index,
+        text_of(r->prefix),
+        r->client,
+        lease_state_name(t->state));
+    r->since = goes_on ? old->since : world->queue.now;
+    if (instant_before(t->held_until, t->expires_at)) {
+        world_fail(world, "%s is promised beyond its hold", text_of(r->prefix));
+    }
+    if (t->state != LEASE_BOUND) {
+        return;
+    }
+    if (owner != 0 && owner != r->client) {
+        world_fail(world, "%s is reserved, and client %u has it", text_of(r->prefix), r->client);
+    }
+    if (goes_on && (instant_before(t->expires_at, old->tenure.expires_at) ||
+                    instant_before(t->held_until, old->tenure.held_until))) {
+        world_fail(world, "the promise of %s has shrunk", text_of(r->prefix));
+    }
+    if (!goes_on) {
+        check_single(r, now);
+    }
+    seen.grants[seen.n_grants++ % GRANTS] =
+        (struct grant){ r->prefix, r->client, index, t->held_until };
+}
+
+static bool is_same(const struct row *a, const struct row *b)
+{
+    return a->ia == b->ia && a->tenure.state == b->tenure.state &&
+           instant_equal(a->tenure.started_at, b->tenure.started_at) &&
+           instant_equal(a->tenure.expires_at, b->tenure.expires_at) &&
+           instant_equal(a->tenure.held_until, b->tenure.held_until);
+}
+
+/* A row that overlaps another one overlaps its neighbour. */
+static void read_rows(const struct store *s)
+{
+    struct lease6_walk walk = { .range = prefix6_range(prefix6_of(IP6_ANY, 0)) };
+    struct lease6 l;
+
+    for (seen.n_rows = 0; lease6_table_next(store6_leases(s), &walk, &l); seen.n_rows++) {
+        require(seen.n_rows < ROWS_MAX);
+        if (seen.n_rows > 0 && prefix6_overlaps(seen.rows[seen.n_rows - 1].prefix, l.prefix)) {
+            world_fail(world, "%s overlaps another row", text_of(l.prefix));
+        }
+        seen.rows[seen.n_rows] = (struct row){
+            l.prefix, client6_number(l.client.duid), ia_of(l.client.duid, l.iaid), l.tenure, 0
+        };
+    }
+    if (seen.n_rows != lease6_table_count(store6_leases(s))) {
+        world_fail(world, "a row of IPv6 lies inside another one");
+    }
+}
+
+static void read_settings(const struct store *s)
+{
+    const struct network_map *map = store_map(s);
+    const char *const names[] = { "lan", "access" };
+
+    if (seen.on_since == 0 && store6_server_duid(s).n > 0) {
+        seen.on_since = world->queue.now;
+        seen.server = duid_of(store6_server_duid(s));
+    }
+    if (network_map_version(map) == seen.settings || !network_map_has_ipv6(map)) {
+        return;
+    }
+    seen.settings = network_map_version(map);
+    seen.changed_at = world->queue.now;
+    seen.n_pools = 0;
+    for (unsigned i = 0; i < 2; i++) {
+        const struct network6 *n = &network_map_by_name(map, bytes_of_text(names[i]))->ipv6;
+
+        for (unsigned j = 0; j < n->n_delegations && seen.n_pools < POOLS_MAX6; j++) {
+            seen.pools[seen.n_pools++] = n->delegations[j];
+        }
+    }
+}
+
+/* Returns the belief of client @number that overlaps @p, but not one of @except; or NULL. */
+static const struct belief6 *belief_in(
+    unsigned number, struct prefix6 p, const struct client6_ia *except)
+{
+    const struct sim_client6 *c = lan6_client(number);
+
+    for (const struct client6_ia *ia = c->ias; ia < c->ias + c->n_ias; ia++) {
+        for (const struct belief6 *b = ia->leases; ia != except && b < ia->leases + ia->n; b++) {
+            if (b->until > world->queue.now && prefix6_overlaps(b->prefix, p)) {
+                return b;
+            }
+        }
+    }
+    return NULL;
+}
+
+static void check_kept(const struct row *old, const struct row *now)
+{
+    const struct belief6 *b = belief_in(old->client, old->prefix, NULL);
+
+    if (b != NULL && prefix6_equal(b->prefix, old->prefix) && !is_held_for(now, old->client)) {
+        world_fail(
+            world,
+            "client %u loses %s, which it uses until %lld",
+            old->client,
+            text_of(b->prefix),
+            (long long)b->until);
+    }
+}
+
+void check6_entry(const struct store *s, uint64_t index)
+{
+    static struct row before[ROWS_MAX];
+    const struct row *old = before;
+    const struct row *end = before + seen.n_rows;
+
+    if (world == NULL) {
+        return;
+    }
+    memcpy(before, seen.rows, seen.n_rows * sizeof *before);
+    read_settings(s);
+    read_rows(s);
+    for (struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
+        for (; old < end && prefix6_compare(old->prefix, r->prefix) < 0; old++) {
+            check_kept(old, NULL);
+        }
+        if (old == end || !prefix6_equal(old->prefix, r->prefix)) {
+            check_change(r, NULL, store_cluster_time(s), index);
+        } else if (is_same(old, r)) {
+            r->since = old++->since;
+        } else {
+            check_kept(old, r);
+            check_change(r, old++, store_cluster_time(s), index);
+        }
+    }
+    for (; old < end; old++) {
+        check_kept(old, NULL);
+    }
+}
+
+/* ---- the one rule */
+
+static bool is_granted(unsigned client, const struct told6_lease *l, int64_t told_at)
+{
+    int64_t left_ms = told_at + (int64_t)l->valid.value * 1000 - world->queue.now;
+    struct instant end = instant_add_ms(cluster_time(), left_ms - SLACK_MS);
+
+    for (unsigned i = 1; i <= GRANTS && i <= seen.n_grants; i++) {
+        const struct grant *g = &seen.grants[(seen.n_grants - i) % GRANTS];
+
+        if (g->client == client && prefix6_equal(g->prefix, l->prefix) &&
+            !instant_before(g->held_until, end) &&
+            one_rule_is_stored(check_rule(world->check), g->index)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Looks at the IAs that the client has now: it reads no others. */
+bool check6_is_covered(const struct message6 *m, int64_t told_at)
+{
+    const struct sim_client6 *c =
+        lan6_client(client6_number(message6_option(m, OPTION6_CLIENT_ID)));
+    bool is_covered = true;
+
+    if (!bytes_equal(message6_option(m, OPTION6_SERVER_ID), duid_bytes(&seen.server))) {
+        world_fail(world, "a node answers under another DUID than the cluster's");
+    }
+    for (unsigned i = 0; i < c->n_ias && m->type == MESSAGE6_REPLY; i++) {
+        struct told6 told;
+
+        (void)packet6_told(m, c->ias[i].kind, c->ias[i].iaid, &told);
+        for (const struct told6_lease *l = told.leases; l < told.leases + told.n; l++) {
+            is_covered = is_covered && (l->valid.value == 0 || is_granted(c->number, l, told_at));
+        }
+    }
+    return is_covered;
+}
+
+/* ---- what clients are told */
+
+static bool is_in_pool(struct prefix6 p)
+{
+    bool is_in = p.length == IP6_BITS;
+
+    for (const struct delegation *d = seen.pools; d < seen.pools + seen.n_pools; d++) {
+        is_in = is_in || (prefix6_covers(d->prefix, p) && d->length == p.length);
+    }
+    return is_in;
+}
+
+/* Only the settings, the other link, or a lease that takes its place can end a lease early. */
+static void check_refusal(
+    const struct sim_client6 *c,
+    const struct client6_ia *ia,
+    struct prefix6 p,
+    const struct client6_reply *r)
+{
+    const struct duid duid = client6_duid(c->number, c->stage);
+    const struct row *row = row_of(p);
+
+    if (row == NULL || row->ia != ia_of(duid_bytes(&duid), ia->iaid) ||
+        !is_bound(row, cluster_time()) || row->since > r->asked_at || ipv6_is_far(p) != c->is_far ||
+        seen.changed_at >= r->asked_at || !is_in_pool(p)) {
+        return;
+    }
+    for (const struct row *o = seen.rows; o < seen.rows + seen.n_rows; o++) {
+        if (is_beside(row, o) && o->tenure.state != LEASE_EXPIRED) {
+            return;
+        }
+    }
+    world_fail(
+        world, "node %u denies client %u its own lease of %s", r->node, c->number, text_of(p));
+}
+
+static bool has_been_free(struct prefix6 slot)
+{
+    struct instant since = instant_add_ms(cluster_time(), -FREE_MIN_MS);
+
+    for (const struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
+        if (prefix6_overlaps(r->prefix, slot) && instant_before(since, r->tenure.held_until)) {
+            return false;
+        }
+    }
+    return ipv6_reserved_for(slot) == 0;
+}
+
+static void check_none_free(const struct sim_client6 *c, unsigned node)
+{
+    for (const struct delegation *d = seen.pools; d < seen.pools + seen.n_pools; d++) {
+        for (uint64_t i = 0; i < prefix6_slot_count(d->prefix, d->length); i++) {
+            struct prefix6 slot = prefix6_slot(d->prefix, d->length, i);
+
+            if (ipv6_is_far(slot) == c->is_far && has_been_free(slot)) {
+                world_fail(
+                    world,
+                    "node %u has no prefix for client %u, and %s is free",
+                    node,
+                    c->number,
+                    text_of(slot));
+            }
+        }
+    }
+}
+
+void check6_told(
+    const struct sim_client6 *c,
+    const struct client6_ia *ia,
+    const struct told6 *told,
+    const struct client6_reply *r)
+{
+    if (!r->is_covered) {
+        world_fail(
+            world,
+            "node %u gives client %u a lease of IPv6 which no majority has stored",
+            r->node,
+            c->number);
+    }
+    if (told->t1.value > told->t2.value) {
+        world_fail(world, "node %u tells a T1 behind T2", r->node);
+    }
+    for (const struct told6_lease *l = told->leases; l < told->leases + told->n; l++) {
+        if (l->preferred.value > l->valid.value) {
+            world_fail(
+                world,
+                "node %u prefers %s for longer than it is valid",
+                r->node,
+                text_of(l->prefix));
+        }
+        if (l->valid.value == 0) {
+            check_refusal(c, ia, l->prefix, r);
+        }
+    }
+    for (unsigned i = 0; i < ia->n && told->status != STATUS6_SUCCESS && told->n == 0; i++) {
+        check_refusal(c, ia, ia->leases[i].prefix, r);
+    }
+    if (told->status == STATUS6_NO_PREFIX_AVAIL && lan_is_settled(world->lan) &&
+        seen.changed_at < r->asked_at) {
+        check_none_free(c, r->node);
+    }
+}
+
+void check6_belief(
+    const struct sim_client6 *c, const struct client6_ia *ia, const struct belief6 *b)
+{
+    world_say(
+        world,
+        "client %u has %s in IA %u until %lld",
+        c->number,
+        text_of(b->prefix),
+        ia->iaid,
+        (long long)b->until);
+    if (b->until <= world->queue.now) {
+        return;
+    }
+    for (unsigned i = 1; i <= LAN6_CLIENTS; i++) {
+        const struct belief6 *other = belief_in(i, b->prefix, ia);
+
+        if (other != NULL) {
+            world_fail(
+                world,
+                "%s of client %u overlaps %s of client %u",
+                text_of(b->prefix),
+                c->number,
+                text_of(other->prefix),
+                i);
+        }
+    }
+    if (!is_held_for(row_of(b->prefix), c->number)) {
+        world_fail(
+            world,
+            "client %u is given %s, which is not held for it",
+            c->number,
+            text_of(b->prefix));
+    }
+}
+
+void check6_confirmed(const struct sim_client6 *c, bool is_on_link, unsigned node)
+{
+    bool is_right = true;
+
+    for (unsigned i = 0; i < c->ias[0].n; i++) {
+        is_right = is_right && ipv6_is_far(c->ias[0].leases[i].prefix) == c->is_far;
+    }
+    if (is_on_link != is_right) {
+        world_fail(world, "node %u is wrong about the link of client %u", node, c->number);
+    }
+}
+
+/* ---- when the faults are over */
+
+/* Each link has a whole /64, so nobody who wants an address has a reason to wait. */
+void check6_waiting(void)
+{
+    int64_t since = world == NULL ? 0 : world->queue.now - WAIT_MAX_MS;
+
+    for (unsigned i = 1; seen.on_since != 0 && seen.on_since <= since && i <= LAN6_CLIENTS; i++) {
+        const struct sim_client6 *c = lan6_client(i);
+
+        if (c->ias[0].kind == IA_ADDRESSES && c->asks_since != 0 && c->asks_since <= since) {
+            world_fail(world, "ten seconds after the last fault client %u of IPv6 waits", i);
+        }
+    }
+}
+
+static void check_node_has(unsigned number, const struct store *s)
+{
+    struct lease6 l;
+
+    for (const struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
+        if (!lease6_table_find(store6_leases(s), r->prefix, &l) ||
+            !is_same(r, &(struct row){ .ia = ia_of(l.client.duid, l.iaid), .tenure = l.tenure })) {
+            world_fail(world, "node %u lost the lease of %s", number, text_of(r->prefix));
+        }
+    }
+    if (lease6_table_count(store6_leases(s)) != seen.n_rows) {
+        world_fail(world, "node %u has more rows of IPv6 than the log", number);
+    }
+}
+
+void check6_settled(void)
+{
+    unsigned n = 0;
+
+    if (world == NULL) {
+        return;
+    }
+    for (unsigned i = 1; i <= world->n_nodes; i++) {
+        if (node_is_alive(world->nodes[i])) {
+            check_node_has(i, node_store(world->nodes[i]));
+        }
+    }
+    for (unsigned i = 1; i <= LAN6_CLIENTS; i++) {
+        n += belief_in(i, prefix6_of(IP6_ANY, 0), NULL) != NULL;
+    }
+    if (n < LAN6_CLIENTS / 2) {
+        world_fail(world, "only %u clients have a lease of IPv6 after all faults are over", n);
+    }
+}

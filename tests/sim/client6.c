@@ -1,0 +1,433 @@
+#include "sim/client6.h"
+
+#include "base/check.h"
+#include "sim/check6.h"
+#include "sim/ipv6.h"
+#include "sim/lan.h"
+#include "sim/lan6.h"
+
+enum {
+    RETRY_MIN_MS = 1000,
+    RETRY_MAX_MS = 4000,
+    TRIES_MAX = 4,
+    XIDS = 1 << 24,
+    AGE_UNIT_MS = 10,
+};
+
+/* What a timer does. It travels with the number of the timer. */
+enum act { ACT_SOLICIT, ACT_RENEW, ACT_AGAIN, ACT_RELEASE, ACT_POWER_OFF, ACT_POWER_ON, ACTS };
+
+struct hardware client6_card(unsigned number)
+{
+    return (struct hardware){
+        HARDWARE_ETHERNET, { 2, 6, 0, 0, 0, (uint8_t)number },
+         6
+    };
+}
+
+struct duid client6_duid(unsigned number, unsigned stage)
+{
+    return (struct duid){
+        8, { 0, DUID_ENTERPRISE, 0, 0, 0x7e, 0xd9, (uint8_t)stage, (uint8_t)number }
+    };
+}
+
+unsigned client6_number(struct bytes duid)
+{
+    return duid.n == 0 ? 0 : duid.at[duid.n - 1];
+}
+
+static int64_t now_of(const struct sim_client6 *c)
+{
+    return c->world->queue.now;
+}
+
+static int64_t between(struct sim_client6 *c, int64_t least, int64_t most)
+{
+    return random_between(&c->world->random, least, most);
+}
+
+/* Draws what a client does only while the LAN is not calm. */
+static bool dares(struct sim_client6 *c, unsigned per_mille)
+{
+    return !lan_is_calm(c->world->lan) && random_chance(&c->world->random, per_mille);
+}
+
+static void fire(struct world *w, unsigned number, unsigned timer);
+
+/* Does @act after @ms, unless another timer of the client is set before. */
+static void set_timer(struct sim_client6 *c, int64_t ms, enum act act)
+{
+    world_after(c->world, ms > 0 ? ms : 1, fire, c->number, (unsigned)++c->timer * ACTS + act);
+}
+
+/* ---- what a client believes */
+
+static void drop(struct client6_ia *ia, struct prefix6 p)
+{
+    for (unsigned i = 0; i < ia->n; i++) {
+        if (prefix6_equal(ia->leases[i].prefix, p)) {
+            ia->leases[i] = ia->leases[--ia->n];
+            return;
+        }
+    }
+}
+
+static void keep(struct client6_ia *ia, struct belief6 b)
+{
+    drop(ia, b.prefix);
+    require(ia->n < CLIENT6_LEASES_MAX);
+    ia->leases[ia->n++] = b;
+}
+
+/* Drops what has run out, or was only advertised. Returns when the last one ends; 0: none is left. */
+static int64_t prune(struct sim_client6 *c)
+{
+    int64_t last = 0;
+
+    for (struct client6_ia *ia = c->ias; ia < c->ias + c->n_ias; ia++) {
+        for (unsigned i = ia->n; i > 0; i--) {
+            const struct belief6 b = ia->leases[i - 1];
+
+            if (b.until <= now_of(c)) {
+                drop(ia, b.prefix);
+            } else if (b.until > last) {
+                last = b.until;
+            }
+        }
+    }
+    return last;
+}
+
+/* Stops using its leases, and goes on naming them. */
+static void give_up(struct sim_client6 *c)
+{
+    for (struct client6_ia *ia = c->ias; ia < c->ias + c->n_ias; ia++) {
+        for (unsigned i = 0; i < ia->n; i++) {
+            ia->leases[i].until = 0;
+        }
+    }
+}
+
+/* ---- sending */
+
+static void add_ia(const struct sim_client6 *c, const struct client6_ia *ia, struct packet6 *p)
+{
+    bool is_of_addresses = c->type == MESSAGE6_CONFIRM || c->type == MESSAGE6_DECLINE;
+    bool asks = !is_of_addresses && c->type != MESSAGE6_RELEASE;
+    struct prefix6 items[CLIENT6_LEASES_MAX + 1];
+    unsigned n = 0;
+
+    for (; n < ia->n; n++) {
+        items[n] = ia->leases[n].prefix;
+    }
+    if (asks && ia->hint != 0) {
+        items[n++] = prefix6_of(IP6_ANY, ia->hint);
+    }
+    if (asks || (n > 0 && (!is_of_addresses || ia->kind == IA_ADDRESSES))) {
+        packet6_add_ia(p, ia->kind, ia->iaid, items, n);
+    }
+}
+
+static void transmit(struct sim_client6 *c)
+{
+    const struct duid duid = client6_duid(c->number, c->stage);
+    int64_t age = c->hides_age ? 0 : (now_of(c) - c->began) / AGE_UNIT_MS;
+    uint8_t elapsed[2];
+    struct writer w = writer_of(elapsed, sizeof elapsed);
+    struct packet6 p;
+
+    writer_u16(&w, (uint16_t)(age < UINT16_MAX ? age : UINT16_MAX));
+    packet6_begin(&p, c->type, c->xid);
+    packet6_add(&p, OPTION6_CLIENT_ID, duid_bytes(&duid));
+    packet6_add(&p, OPTION6_ELAPSED, writer_done(&w));
+    if (c->type != MESSAGE6_SOLICIT && c->type != MESSAGE6_CONFIRM && c->type != MESSAGE6_REBIND) {
+        packet6_add(&p, OPTION6_SERVER_ID, duid_bytes(&c->server));
+    }
+    if (c->type == MESSAGE6_SOLICIT && c->wants_rapid_commit) {
+        packet6_add(&p, OPTION6_RAPID_COMMIT, bytes_of(NULL, 0));
+    }
+    for (unsigned i = 0; i < c->n_ias; i++) {
+        add_ia(c, &c->ias[i], &p);
+    }
+    c->tries++;
+    lan6_send(c, &p);
+    set_timer(c, between(c, RETRY_MIN_MS, RETRY_MAX_MS), ACT_AGAIN);
+}
+
+static void begin(struct sim_client6 *c, enum message6_type type)
+{
+    c->type = (uint8_t)type;
+    c->xid = (uint32_t)between(c, 0, XIDS - 1);
+    c->tries = 0;
+    c->began = now_of(c);
+    world_say(c->world, "client %u of IPv6 begins message %u, xid %x", c->number, c->type, c->xid);
+    transmit(c);
+}
+
+/* ---- the state machine */
+
+/* Begins anew, and some name what they had. The first client does so as the next stage of a boot. */
+static void solicit(struct sim_client6 *c)
+{
+    bool has_other_iaids = c->changes_iaids && dares(c, 500);
+
+    give_up(c);
+    if (random_chance(&c->world->random, 700)) {
+        (void)prune(c);
+    }
+    for (unsigned i = 0; i < c->n_ias && has_other_iaids; i++) {
+        c->ias[i].iaid += CLIENT6_IAS_MAX;
+    }
+    if (c->number == IPV6_BY_HARDWARE) {
+        c->stage = (c->stage + 1) % 3;
+    }
+    c->asks_since = c->asks_since == 0 ? now_of(c) : c->asks_since;
+    begin(c, MESSAGE6_SOLICIT);
+}
+
+static void renew(struct sim_client6 *c)
+{
+    enum message6_type type = now_of(c) < c->t2 ? MESSAGE6_RENEW : MESSAGE6_REBIND;
+
+    if (prune(c) == 0) {
+        lan6_counts()->expired++;
+        solicit(c);
+    } else if (c->type == type) {
+        transmit(c);
+    } else {
+        begin(c, type);
+    }
+}
+
+static void rest(struct sim_client6 *c, int64_t most_ms, enum act then)
+{
+    c->type = 0;
+    set_timer(c, between(c, 1, most_ms), then);
+}
+
+static void again(struct sim_client6 *c)
+{
+    if (c->type == MESSAGE6_RENEW || c->type == MESSAGE6_REBIND) {
+        renew(c);
+    } else if (c->type == MESSAGE6_SOLICIT || c->tries < TRIES_MAX) {
+        transmit(c);
+    } else if (c->type == MESSAGE6_CONFIRM) {
+        rest(c, RETRY_MIN_MS, ACT_RENEW);
+    } else {
+        solicit(c);
+    }
+}
+
+/* Some do not wait for the answer, and ask for their leases again a moment later. */
+static void give_back(struct sim_client6 *c, enum message6_type type)
+{
+    give_up(c);
+    begin(c, type);
+    if (random_chance(&c->world->random, 300)) {
+        rest(c, RETRY_MIN_MS, ACT_SOLICIT);
+    }
+}
+
+/* A router rebinds, a host confirms (RFC 9915 18.2.12); firmware remembers nothing. */
+static void power_on(struct sim_client6 *c)
+{
+    bool is_router = c->ias[c->n_ias - 1].kind == IA_PREFIXES;
+
+    c->is_far ^= c->number > IPV6_BY_DUID && dares(c, 200);
+    if (prune(c) == 0 || c->changes_iaids || c->number == IPV6_BY_HARDWARE) {
+        solicit(c);
+    } else if (is_router) {
+        c->t2 = now_of(c);
+        renew(c);
+    } else {
+        begin(c, MESSAGE6_CONFIRM);
+    }
+}
+
+static void fire(struct world *w, unsigned number, unsigned timer)
+{
+    struct sim_client6 *c = lan6_client(number);
+
+    if (timer / ACTS != c->timer || lan_is_hushed(w->lan)) {
+        return;
+    }
+    switch ((enum act)(timer % ACTS)) {
+    case ACT_SOLICIT:
+        solicit(c);
+        return;
+    case ACT_RENEW:
+        renew(c);
+        return;
+    case ACT_AGAIN:
+        again(c);
+        return;
+    case ACT_RELEASE:
+        lan6_counts()->released++;
+        give_back(c, MESSAGE6_RELEASE);
+        return;
+    case ACT_POWER_OFF:
+        rest(c, 20000, ACT_POWER_ON);
+        return;
+    case ACT_POWER_ON:
+    case ACTS:
+        power_on(c);
+        return;
+    }
+}
+
+/* ---- receiving */
+
+/* Returns when @s seconds from the reply are over, by the client's clock. */
+static int64_t end_of(const struct sim_client6 *c, const struct client6_reply *r, struct seconds s)
+{
+    return r->told_at + (int64_t)s.value * 1000 + (int64_t)s.value * c->drift_ppm / 1000;
+}
+
+static void on_advertise(struct sim_client6 *c, const struct client6_reply *r)
+{
+    unsigned n = 0;
+
+    for (struct client6_ia *ia = c->ias; ia < c->ias + c->n_ias; ia++) {
+        struct told6 told;
+
+        (void)packet6_told(r->message, ia->kind, ia->iaid, &told);
+        for (ia->n = 0; ia->n < told.n; ia->n++, n++) {
+            ia->leases[ia->n] = (struct belief6){ .prefix = told.leases[ia->n].prefix };
+        }
+    }
+    if (n > 0) {
+        begin(c, MESSAGE6_REQUEST);
+    }
+}
+
+/* What the reply does not mention stays as it is (RFC 9915 18.2.10.1). */
+static void take_ia(
+    struct sim_client6 *c,
+    struct client6_ia *ia,
+    const struct told6 *told,
+    const struct client6_reply *r)
+{
+    check6_told(c, ia, told, r);
+    for (const struct told6_lease *l = told->leases; l < told->leases + told->n; l++) {
+        if (l->valid.value == 0) {
+            lan6_counts()->ended++;
+            drop(ia, l->prefix);
+        } else {
+            lan6_counts()->leases[ia->kind]++;
+            keep(ia, (struct belief6){ l->prefix, end_of(c, r, l->valid) });
+            check6_belief(c, ia, &ia->leases[ia->n - 1]);
+        }
+    }
+    if (told->status == STATUS6_NOT_ON_LINK) {
+        ia->n = 0;
+    }
+}
+
+static void go_on_bound(struct sim_client6 *c, int64_t t1, int64_t last)
+{
+    bool is_new = c->type == MESSAGE6_SOLICIT || c->type == MESSAGE6_REQUEST;
+    struct client6_ia *last_ia = &c->ias[c->n_ias - 1];
+
+    c->type = 0;
+    c->asks_since = 0;
+    if (last_ia->kind == IA_PREFIXES && dares(c, 30)) {
+        last_ia->hint = last_ia->hint == 60 ? 56 : 60;
+    }
+    if (is_new && c->ias[0].kind == IA_ADDRESSES && dares(c, 100)) {
+        lan6_counts()->declined++;
+        give_back(c, MESSAGE6_DECLINE);
+    } else if (dares(c, 150)) {
+        rest(c, last - now_of(c), ACT_RELEASE);
+    } else if (dares(c, 150)) {
+        rest(c, last - now_of(c), ACT_POWER_OFF);
+    } else {
+        set_timer(c, t1 > now_of(c) + RETRY_MIN_MS ? t1 - now_of(c) : RETRY_MIN_MS, ACT_RENEW);
+    }
+}
+
+static void on_leases(struct sim_client6 *c, const struct client6_reply *r)
+{
+    bool lacks_binding = false;
+    int64_t t1 = 0;
+    int64_t last = 0;
+
+    lan6_counts()->replies++;
+    (void)prune(c);
+    for (struct client6_ia *ia = c->ias; ia < c->ias + c->n_ias; ia++) {
+        struct told6 told;
+
+        if (packet6_told(r->message, ia->kind, ia->iaid, &told)) {
+            take_ia(c, ia, &told, r);
+            lacks_binding = lacks_binding || told.status == STATUS6_NO_BINDING;
+        }
+        if (told.t1.value > 0) {
+            t1 = end_of(c, r, told.t1);
+            c->t2 = end_of(c, r, told.t2);
+        }
+    }
+    last = prune(c);
+    if (lacks_binding && c->type != MESSAGE6_REQUEST) {
+        begin(c, MESSAGE6_REQUEST);
+    } else if (last == 0) {
+        rest(c, RETRY_MAX_MS, ACT_SOLICIT);
+    } else {
+        go_on_bound(c, t1, last);
+    }
+}
+
+static void on_confirmed(struct sim_client6 *c, const struct client6_reply *r)
+{
+    bool is_on_link = packet6_status(r->message->options) == STATUS6_SUCCESS;
+
+    check6_confirmed(c, is_on_link, r->node);
+    if (is_on_link) {
+        rest(c, RETRY_MAX_MS, ACT_RENEW);
+    } else {
+        solicit(c);
+    }
+}
+
+void client6_reply(struct sim_client6 *c, const struct client6_reply *r)
+{
+    const struct message6 *m = r->message;
+
+    if (c->type == 0 || m->xid != c->xid || lan_is_hushed(c->world->lan)) {
+        return;
+    }
+    if ((m->type == MESSAGE6_ADVERTISE || message6_has(m, OPTION6_RAPID_COMMIT)) !=
+        (c->type == MESSAGE6_SOLICIT)) {
+        world_fail(c->world, "node %u answers message %u with %u", r->node, c->type, m->type);
+    }
+    c->server = duid_of(message6_option(m, OPTION6_SERVER_ID));
+    if (m->type == MESSAGE6_ADVERTISE) {
+        on_advertise(c, r);
+    } else if (c->type == MESSAGE6_CONFIRM) {
+        on_confirmed(c, r);
+    } else if (c->type == MESSAGE6_RELEASE || c->type == MESSAGE6_DECLINE) {
+        rest(c, 10000, ACT_SOLICIT);
+    } else {
+        on_leases(c, r);
+    }
+}
+
+/* ---- life */
+
+/* Hosts, routers, those that want two addresses or two prefixes, and routers that want no address. */
+void client6_init(struct sim_client6 *c, struct world *w, unsigned number)
+{
+    static const char *const shapes[] = { "ap", "a", "ap", "aap", "p", "app" };
+    const char *shape = shapes[number <= IPV6_BY_DUID ? number : random_below(&w->random, 6)];
+
+    *c = (struct sim_client6){ .world = w, .number = number };
+    for (; shape[c->n_ias] != '\0'; c->n_ias++) {
+        c->ias[c->n_ias].kind = shape[c->n_ias] == 'a' ? IA_ADDRESSES : IA_PREFIXES;
+        c->ias[c->n_ias].iaid = c->n_ias > 0 && shape[c->n_ias] == shape[c->n_ias - 1] ? 2 : 1;
+    }
+    c->is_far = number > IPV6_BY_DUID && random_chance(&w->random, 300);
+    c->changes_iaids = number != IPV6_BY_DUID && random_chance(&w->random, 250);
+    c->wants_rapid_commit = random_chance(&w->random, 300);
+    c->hides_age = random_chance(&w->random, 200);
+    c->drift_ppm = between(c, -50, 50);
+    set_timer(c, between(c, 1, 15000), ACT_SOLICIT);
+}

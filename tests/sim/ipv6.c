@@ -1,0 +1,263 @@
+#include "sim/ipv6.h"
+
+#include <stdio.h>
+
+#include "base/own.h"
+#include "sim/check6.h"
+#include "sim/lan6.h"
+#include "sim/node.h"
+#include "sim/settings.h"
+#include "storage/store6.h"
+
+enum {
+    ASK_MS = 700,
+    FEW_ADDRESSES = 8,
+    FIRST_ADDRESS = 0x100,
+    RESERVED_HOST = 0x50,
+};
+
+/* The upper halves of the subnets and pools. */
+static const uint64_t scarce_subnet = UINT64_C(0x20010db800010000);
+static const uint64_t whole_subnet = UINT64_C(0xfd00000100000000);
+static const uint64_t changing_pool = UINT64_C(0x20010db880000000);
+static const uint64_t small_pool = UINT64_C(0x20010db881000000);
+static const uint64_t reserved_prefix = UINT64_C(0x20010db880000300);
+static const uint64_t far_subnet = UINT64_C(0x3fff000000010000);
+static const uint64_t far_pool = UINT64_C(0x3fff000080000000);
+
+static bool is_on, is_over;
+static struct random chance;
+static struct world *world;
+
+/* What the operator wants now. */
+static struct {
+    uint8_t length;
+    uint32_t lease_s;
+    enum on_move on_move;
+} wanted;
+
+void ipv6_switch_on(void)
+{
+    is_on = true;
+}
+
+/* ---- the settings */
+
+static struct prefix6 prefix_at(uint64_t high, unsigned length)
+{
+    return prefix6_of(ip6_of(high, 0), length);
+}
+
+unsigned ipv6_reserved_for(struct prefix6 p)
+{
+    if (p.length == IP6_BITS) {
+        return ip6_low(p.address) == RESERVED_HOST && !ipv6_is_far(p) ? IPV6_BY_HARDWARE : 0;
+    }
+    return prefix6_overlaps(p, prefix_at(reserved_prefix, 56)) ? IPV6_BY_DUID : 0;
+}
+
+bool ipv6_is_far(struct prefix6 p)
+{
+    return prefix6_contains(prefix_at(far_subnet, 20), p.address);
+}
+
+struct ip6 ipv6_far_link(unsigned host)
+{
+    return ip6_of(far_subnet, host);
+}
+
+static struct times6 times_now(void)
+{
+    const struct seconds lease = { wanted.lease_s };
+
+    return (struct times6){
+        .valid = { .min = lease,
+                  .default_ = lease,
+                  .max = lease,
+                  .headroom = { world->headroom_s } }
+    };
+}
+
+/* Makes a subnet with @pool, which is all of it unless it has a few addresses. */
+static struct subnet6 subnet_at(uint64_t high, struct pool6 *pool)
+{
+    const struct ip6_range few = { ip6_of(high, FIRST_ADDRESS),
+                                   ip6_of(high, FIRST_ADDRESS + FEW_ADDRESSES - 1) };
+
+    *pool = (struct pool6){
+        .range = high == scarce_subnet ? few : prefix6_range(prefix_at(high, 64)),
+        .times = times_now(),
+    };
+    return (struct subnet6){
+        .prefix = prefix_at(high, 64), .times = times_now(), .pools = pool, .n_pools = 1
+    };
+}
+
+static struct delegation delegation_of(struct prefix6 pool, uint8_t length)
+{
+    return (struct delegation){ .prefix = pool, .length = length, .times = times_now() };
+}
+
+static void reserve(struct network6 *lan)
+{
+    static struct prefix6 host, prefix;
+    static struct hardware card;
+    static struct duid duid;
+    static struct reservation reservations[2];
+
+    host = prefix6_of(ip6_of(0, RESERVED_HOST), IP6_BITS);
+    prefix = prefix_at(reserved_prefix, 56);
+    card = client6_card(IPV6_BY_HARDWARE);
+    duid = client6_duid(IPV6_BY_DUID, 0);
+    reservations[0] = (struct reservation){
+        .hw_type = card.type,
+        .hw_address = hardware_address(&card),
+        .addresses6 = &host,
+        .n_addresses6 = 1,
+    };
+    reservations[1] =
+        (struct reservation){ .duid = duid_bytes(&duid), .prefixes = &prefix, .n_prefixes = 1 };
+    lan->reservations = reservations;
+    lan->n_reservations = ARRAY_LENGTH(reservations);
+}
+
+void ipv6_add_to(struct settings *settings, struct network *networks, const struct node *n)
+{
+    static struct pool6 pools[3];
+    static struct subnet6 subnets[3];
+    static struct delegation delegations[3];
+    struct network *lan = &networks[0];
+    struct network *far = &networks[settings->n_networks];
+    struct settings_problem problem;
+    unsigned n_problems = 0;
+
+    if (world == NULL || !node_is_alive(n) || store_level(node_store(n)) < LEVEL_OF_IPV6) {
+        return;
+    }
+    subnets[0] = subnet_at(scarce_subnet, &pools[0]);
+    subnets[1] = subnet_at(whole_subnet, &pools[1]);
+    subnets[2] = subnet_at(far_subnet, &pools[2]);
+    delegations[0] = delegation_of(prefix_at(changing_pool, 53), wanted.length);
+    delegations[1] = delegation_of(prefix_at(small_pool, 59), 60);
+    delegations[2] = delegation_of(prefix_at(far_pool, 54), 56);
+    lan->ipv6 = (struct network6){
+        .is_on = true,
+        .subnets = subnets,
+        .n_subnets = 2,
+        .delegations = delegations,
+        .n_delegations = 2,
+        .times = times_now(),
+        .rapid_commit = true,
+        .max_leases = 1000,
+        .limits = { .declines = 3 },
+        .is_authoritative = world->seed % 2 == 0,
+        .on_move = wanted.on_move,
+    };
+    *far = *lan;
+    far->name = bytes_of_text("access");
+    far->n_subnets = 0;
+    far->ipv6.subnets = &subnets[2];
+    far->ipv6.delegations = &delegations[2];
+    far->ipv6.n_subnets = far->ipv6.n_delegations = 1;
+    reserve(&lan->ipv6);
+    settings->n_networks++;
+    if (settings_check(settings, &problem, 1, &n_problems) == 0 && n_problems > 0) {
+        world_fail(world, "the settings of IPv6 are wrong: %s", problem.text);
+    }
+}
+
+/* ---- the operator */
+
+static void put(struct node *n)
+{
+    sim_settings_want_floors(world, n, sim_settings_floors(n));
+}
+
+static void change(struct node *n)
+{
+    wanted.length = (uint8_t)random_between(&chance, 55, 57);
+    wanted.lease_s = world->lease_s * (random_chance(&chance, 300) ? 1 : 2);
+    world_say(world, "the operator wants prefixes of /%u, and %u s", wanted.length, wanted.lease_s);
+    put(n);
+}
+
+static void revoke(struct node *n)
+{
+    const struct lease6_table *t = store6_leases(node_store(n));
+    struct lease6_walk walk = { .range = prefix6_range(prefix6_of(IP6_ANY, 0)) };
+    struct lease6 l;
+
+    while (lease6_table_next(t, &walk, &l)) {
+        if (l.state == LEASE_BOUND && random_chance(&chance, 50)) {
+            const struct duid duid = duid_of(l.client.duid);
+            const struct command c = {
+                .kind = COMMAND_REVOKE_LEASE6,
+                .revoke_lease6 = { l.prefix, duid_bytes(&duid), REVOCATION_AFTER_HOLD },
+            };
+
+            node_propose(n, &c);
+            return;
+        }
+    }
+}
+
+static void act(struct world *w, unsigned a, unsigned b)
+{
+    struct node *n = w->nodes[1 + random_below(&chance, w->n_nodes)];
+    const struct store *s = node_store(n);
+    unsigned per_mille = 400 / w->lease_s; /* once in two or three lease times */
+
+    if (s != NULL && network_map_version(store_map(s)) > 0 && store_level(s) >= LEVEL_OF_IPV6) {
+        if (!network_map_has_ipv6(store_map(s))) {
+            put(n);
+        } else if (!is_over && random_chance(&chance, per_mille)) {
+            change(n);
+        } else if (!is_over && random_chance(&chance, per_mille)) {
+            revoke(n);
+        }
+    }
+    world_after(w, ASK_MS, act, a, b);
+}
+
+void ipv6_begin(struct world *w)
+{
+    static const enum on_move moves[] = { ON_MOVE_NAK, ON_MOVE_SHRINK, ON_MOVE_KEEP };
+
+    if (!is_on) {
+        return;
+    }
+    world = w;
+    is_over = false;
+    chance = random_of(w->seed ^ UINT64_C(0x69707636));
+    wanted.length = 56;
+    wanted.lease_s = 2 * w->lease_s;
+    wanted.on_move = moves[random_below(&chance, ARRAY_LENGTH(moves))];
+    check6_begin(w);
+    lan6_begin(w);
+    world_after(w, ASK_MS, act, 0, 0);
+}
+
+void ipv6_end(void)
+{
+    is_over = true;
+}
+
+void ipv6_report(void)
+{
+    const struct lan6_counts *n = lan6_counts();
+
+    if (is_on) {
+        (void)printf(
+            "seed %llu: IPv6: %u replies (%u addresses, %u prefixes, %u ended), %u released, %u "
+            "declined, %u expired\n",
+            (unsigned long long)world->seed,
+            n->replies,
+            n->leases[IA_ADDRESSES],
+            n->leases[IA_PREFIXES],
+            n->ended,
+            n->released,
+            n->declined,
+            n->expired);
+    }
+    world = NULL;
+}

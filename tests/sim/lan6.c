@@ -1,0 +1,155 @@
+#include "sim/lan6.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "sim/check6.h"
+#include "sim/ipv6.h"
+#include "sim/lan.h"
+#include "sim/machine.h"
+
+static const uint64_t link_local = UINT64_C(0xfe80000000000000);
+static const uint64_t backbone = UINT64_C(0x20010db8ffff0000); /* nodes, and relays behind them */
+
+static struct world *world;
+static struct sim_client6 clients[LAN6_CLIENTS];
+static struct lan6_counts counts;
+
+struct answer {
+    struct client6_reply reply;
+    unsigned client;
+    size_t n;
+    uint8_t at[];
+};
+
+void lan6_begin(struct world *w)
+{
+    world = w;
+    counts = (struct lan6_counts){ 0 };
+    for (unsigned i = 0; i < LAN6_CLIENTS; i++) {
+        client6_init(&clients[i], w, i + 1);
+    }
+}
+
+struct sim_client6 *lan6_client(unsigned number)
+{
+    require(number >= 1 && number <= LAN6_CLIENTS);
+    return &clients[number - 1];
+}
+
+struct lan6_counts *lan6_counts(void)
+{
+    return &counts;
+}
+
+/* ---- from a client to the nodes */
+
+static void carry(const struct sim_client6 *c, struct arrival *arrival, const struct packet6 *p)
+{
+    arrival->is_ipv6 = true;
+    arrival->network = bytes_of_text("lan");
+    arrival->interface = 1;
+    arrival->mtu = 1500;
+    for (unsigned node = 1; node <= world->n_nodes; node++) {
+        arrival->destination6 = arrival->was_broadcast ? MESSAGE6_TO_LINK : ip6_of(backbone, node);
+        lan_carry(world, c->number, node, arrival, packet6_bytes(p));
+    }
+}
+
+static void relay(const struct sim_client6 *c, unsigned number, const struct packet6 *said)
+{
+    const struct hardware card = client6_card(c->number);
+    const uint8_t line[] = { 'p', (uint8_t)c->number };
+    uint8_t hardware[2 + 6] = { 0, card.type };
+    struct arrival arrival = {
+        .source6 = ip6_of(backbone, SIM_NODES_MAX + number),
+        .source_port = MESSAGE6_PORT_SERVER,
+    };
+    struct packet6 p = *said;
+
+    if (c->number % 3 == 0) {
+        packet6_relay(&p, IP6_ANY, ip6_of(link_local, c->number));
+        packet6_add(&p, OPTION6_INTERFACE_ID, bytes_of(line, sizeof line));
+    }
+    memcpy(hardware + 2, card.address, card.n);
+    packet6_relay(&p, ipv6_far_link(number), ip6_of(link_local, c->number));
+    packet6_add(&p, OPTION6_CLIENT_HARDWARE, bytes_of(hardware, sizeof hardware));
+    carry(c, &arrival, &p);
+}
+
+void lan6_send(const struct sim_client6 *c, const struct packet6 *p)
+{
+    const struct hardware card = client6_card(c->number);
+    struct arrival arrival = {
+        .source6 = ip6_of(link_local, c->number),
+        .source_port = MESSAGE6_PORT_CLIENT,
+        .was_broadcast = true,
+        .has_sender = true,
+    };
+
+    if (c->is_far) {
+        for (unsigned number = 1; number <= 1 + c->number % 2; number++) {
+            relay(c, number, p);
+        }
+        return;
+    }
+    memcpy(arrival.sender, card.address, sizeof arrival.sender);
+    carry(c, &arrival, p);
+}
+
+/* ---- from a node to a client */
+
+static void reach(void *data)
+{
+    struct answer *a = data;
+    struct message6 m;
+
+    require(message6_parse_reply(&m, bytes_of(a->at, a->n)) == 0);
+    a->reply.message = &m;
+    if (!lan_are_apart(world, a->reply.node, a->client)) {
+        client6_reply(lan6_client(a->client), &a->reply);
+    }
+    free(a);
+}
+
+/* Tells whether @m, sent to @port of @to, finds the client that it names. */
+static bool finds_its_way(const struct message6 *m, struct ip6 to, uint16_t port)
+{
+    const struct envelopes *e = &m->envelopes;
+    unsigned client = client6_number(message6_option(m, OPTION6_CLIENT_ID));
+
+    if (e->n == 0) {
+        return port == MESSAGE6_PORT_CLIENT && ip6_equal(to, ip6_of(link_local, client));
+    }
+    return port == MESSAGE6_PORT_SERVER && e->n == (client % 3 == 0 ? 2 : 1) &&
+           ip6_low(to) == SIM_NODES_MAX + ip6_low(e->at[0].link) &&
+           ip6_equal(e->at[e->n - 1].peer, ip6_of(link_local, client));
+}
+
+/*
+ * A client counts from when it gets the reply. No node can know for how long its machine has stood
+ * still since the request, or how long the reply will be under way: the hold is for that. So here
+ * the lifetimes begin when the node's own clock says that it sends.
+ */
+void lan6_deliver(unsigned node, const struct arrival *arrival, uint16_t port, struct bytes reply)
+{
+    int64_t asked_at = machine_when(world, node, arrival->received);
+    int64_t told_at = asked_at + machine_steady(world, node).ms - arrival->received.ms;
+    struct answer *a = malloc(sizeof *a + reply.n);
+    struct message6 m;
+
+    require(a != NULL);
+    if (message6_parse_reply(&m, reply) != 0 || !finds_its_way(&m, arrival->source6, port)) {
+        world_fail(world, "node %u sent a reply of IPv6 that is malformed or goes astray", node);
+    }
+    a->client = client6_number(message6_option(&m, OPTION6_CLIENT_ID));
+    a->reply = (struct client6_reply){
+        .node = node,
+        .asked_at = asked_at,
+        .told_at = told_at,
+        .is_covered = check6_is_covered(&m, told_at),
+    };
+    a->n = reply.n;
+    memcpy(a->at, reply.at, reply.n);
+    lan_carry_back(world, node, reach, a);
+}
