@@ -129,8 +129,8 @@ const char *s46_build(enum s46_container container, const struct s46 *s, struct 
     }
     if (s->has_bind) {
         opened = open_option(out, BIND);
-        writer_u32(out, s->bind_ip4.value);
-        put_prefix(out, s->bind_ip6);
+        writer_u32(out, s->bind.ip4.value);
+        put_prefix(out, s->bind.ip6);
         put_ports(out, s);
         writer_close_u16(out, opened);
     }

@@ -24,6 +24,11 @@ struct s46_rule {
     bool is_forwarding;
 };
 
+struct s46_bind {
+    struct ip4 ip4;
+    struct prefix6 ip6;
+};
+
 struct s46_ports {
     uint8_t offset;
     uint8_t id_bits; /* 0: there is no id */
@@ -32,13 +37,12 @@ struct s46_ports {
 
 struct s46 {
     const struct s46_rule *rules;
-    size_t n_rules;
+    unsigned n_rules;
     const struct ip6 *relays;
-    size_t n_relays;
+    unsigned n_relays;
     bool has_default_rule, has_bind, has_ports;
     struct prefix6 default_rule;
-    struct ip4 bind_ip4;
-    struct prefix6 bind_ip6;
+    struct s46_bind bind;
     struct s46_ports ports; /* told in each rule, and in the binding */
 };
 

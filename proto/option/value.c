@@ -203,7 +203,10 @@ static int build_value(const struct option_spec *spec, struct option_text *text,
     if (option_type_is_several(spec->type)) {
         return option_build_several(spec, text, out);
     }
-    if (spec->type == OPTION_TYPE_SUB_OPTIONS || spec->type == OPTION_TYPE_S46) {
+    if (spec->type == OPTION_TYPE_S46) {
+        return OPTION_VALUE_NOT_S46;
+    }
+    if (spec->type == OPTION_TYPE_SUB_OPTIONS) {
         return OPTION_VALUE_NOT_A_MAPPING;
     }
     return build_items(spec, types[spec->type].build, text, out);

@@ -178,7 +178,8 @@ struct option_text {
       23,                                                                                          \
       "expected LATITUDE LONGITUDE, and perhaps a height like 35m and a datum, like wgs84")        \
     X(NOT_CIVIC, 24, "expected WHAT COUNTRY, like 2 DE, and then TYPE TEXT, like 3 Berlin")        \
-    X(NOT_A_TIME_SOURCE, 25, "expected an IPv6 address or a domain name")
+    X(NOT_A_TIME_SOURCE, 25, "expected an IPv6 address or a domain name")                          \
+    X(NOT_S46, 26, "expected a mapping with keys like rules and relays, or bytes in hex")
 
 enum option_value_outcome {
 

@@ -18,6 +18,7 @@ add_library(config STATIC
   settings_options.c
   settings_place.c
   settings_reservation.c
+  settings_s46.c
   settings_schema.c
   settings_schema6.c
   settings_values.c

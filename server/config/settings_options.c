@@ -7,6 +7,7 @@
 #include "proto/dhcp6/option.h"
 #include "proto/settings.h"
 #include "server/config/settings_definitions.h"
+#include "server/config/settings_s46.h"
 #include "server/config/settings_values6.h"
 
 enum { OPTION_ITEMS_MAX = 256 };
@@ -206,6 +207,8 @@ static bool build_value(
 
     if (spec->type == OPTION_TYPE_SUB_OPTIONS && value->type == YAML_MAPPING_NODE) {
         is_sound = build_sub_options(w, value, spec, &out);
+    } else if (spec->type == OPTION_TYPE_S46 && value->type == YAML_MAPPING_NODE) {
+        is_sound = settings_build_s46(w, value, spec, &out);
     } else {
         is_sound = build_texts(w, value, spec, option_value_build, &out);
     }
@@ -225,9 +228,9 @@ static bool is_long_form(struct walk *w, const struct option_spec *spec, yaml_no
 {
     bool has_its_keys = walk_find(w, value, "value") != NULL ||
                         walk_find(w, value, "force") != NULL || walk_find(w, value, "send") != NULL;
+    bool is_mapping_itself = spec->type == OPTION_TYPE_SUB_OPTIONS || spec->type == OPTION_TYPE_S46;
 
-    return value->type == YAML_MAPPING_NODE &&
-           (spec->type != OPTION_TYPE_SUB_OPTIONS || has_its_keys);
+    return value->type == YAML_MAPPING_NODE && (!is_mapping_itself || has_its_keys);
 }
 
 static bool read_option(

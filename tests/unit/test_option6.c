@@ -158,8 +158,8 @@ TEST(each_s46_container_has_its_own_parts)
     s = (struct s46){ .relays = &relay,
                       .n_relays = 1,
                       .has_bind = true,
-                      .bind_ip4 = { 0xc0000201 },
-                      .bind_ip6 = rule.ip6 };
+                      .bind.ip4 = { 0xc0000201 },
+                      .bind.ip6 = rule.ip6 };
     assert_null(build_s46(S46_LIGHTWEIGHT, &s));
     assert_true(
         bytes_are_hex(writer_done(&out), "005a 0010" SERVER "005c 000a c0000201 28 20010db800"));
