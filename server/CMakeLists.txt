@@ -4,6 +4,7 @@ add_subdirectory(ctl)
 add_subdirectory(events)
 add_subdirectory(import)
 add_subdirectory(io)
+add_subdirectory(leasequery)
 add_subdirectory(names)
 add_subdirectory(pki)
 add_subdirectory(policy)
@@ -57,8 +58,8 @@ target_link_libraries(journal PUBLIC base PRIVATE flags)
 pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv)
 
 add_executable(leasehold app.c app_addresses.c app_answers.c app_auto_links.c app_conflicts.c app_exchanges.c app_follow.c
-  app_ipv6.c app_links.c app_load.c app_networks.c app_service.c app_settings.c app_soles.c app_updates.c main.c notify.c process.c)
-target_link_libraries(leasehold PRIVATE flags admin config ctl events exchange io journal names replication service store updates PkgConfig::UV)
+  app_ipv6.c app_links.c app_load.c app_networks.c app_routers.c app_service.c app_settings.c app_soles.c app_updates.c main.c notify.c process.c)
+target_link_libraries(leasehold PRIVATE flags admin config ctl events exchange io journal leasequery names replication routes service store updates PkgConfig::UV)
 install(TARGETS leasehold RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 
 # The manual pages of the database and of the commands.

@@ -267,6 +267,7 @@ static void on_tick(uv_timer_t *timer)
     app_load_tick(a);
     app_links_tick(a);
     app_ipv6_tick(a);
+    app_routers_tick(a);
     app_addresses_tick(a);
     app_conflicts_tick(a);
     app_networks_tick(a);
@@ -493,6 +494,9 @@ static int open_admin(struct app *a)
         .hooks = a->hooks,
         .answers = a->answers,
         .updates = a->updates,
+        .routes = a->routes,
+        .advertisements = a->advertisements,
+        .leasequery = a->leasequery,
         .settings_are_coming = &a->first.is_coming,
     };
     int r = admin_new(&a->admin, &a->loop, &sources);
@@ -524,10 +528,10 @@ static int start_loop(struct app *a)
 static int build(struct app *a)
 {
     int (*const steps[])(struct app *) = {
-        open_store,         app_settings_open,  app_links_open, open_udp,
-        app_conflicts_open, open_host,          open_event_log, open_hooks,
-        app_updates_open,   app_exchanges_open, open_watch,     app_answers_open,
-        app_service_open,   app_follow_open,    open_admin,     start_loop,
+        open_store, app_settings_open, app_links_open,   open_udp,         app_conflicts_open,
+        open_host,  open_event_log,    open_hooks,       app_updates_open, app_exchanges_open,
+        open_watch, app_answers_open,  app_routers_open, app_service_open, app_follow_open,
+        open_admin, start_loop,
     };
     int exit = uv_loop_init(&a->loop) == 0 ? 0 : APP_INTERNAL;
 

@@ -45,6 +45,7 @@ int app_exchanges_open(struct app *a)
         .local_in = local_in,
         .send6 = reply6,
         .is_own6 = is_own6,
+        .query6 = app_routers_query,
     };
 
     if (exchanges_new(&a->exchanges, a->store, &proposer, &port) != 0) {

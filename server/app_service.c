@@ -4,6 +4,7 @@
 #include "base/log.h"
 #include "server/app_state.h"
 #include "server/policy/holder.h"
+#include "storage/store6.h"
 
 enum { SERVICE_TICK_MS = 50 };
 
@@ -68,6 +69,54 @@ static void announce(void *data, unsigned link, struct ip address)
     neighbours_announce(a->neighbours, udp_link_state(a->udp, link), ip_as4(address));
 }
 
+/* --- the same for IPv6 --- */
+
+static int find_obstacle6(struct app *a, unsigned index, struct ip6 address)
+{
+    struct holders6 holders = { 0 };
+    struct lease6 row;
+    int error = addresses_find6(a->addresses, address, &holders);
+
+    if (holders.other != 0 || (holders.marked != 0 && holders.marked != index)) {
+        return EADDRINUSE;
+    }
+    if (lease6_table_find_around(store6_leases(a->store), address, &row) &&
+        lease6_is_held(&row, app_cluster_time(a))) {
+        return EBUSY;
+    }
+    return error;
+}
+
+static int put6(void *data, unsigned link, struct ip address)
+{
+    struct app *a = data;
+    unsigned index = udp_link_state(a->udp, link)->index;
+    bool is_prolonged = ip_equal(a->services6[link].address, address);
+    int error = is_prolonged ? 0 : find_obstacle6(a, index, ip_as6(address));
+
+    if (error == 0) {
+        error = addresses_put(a->addresses, index, address, SERVICE_LIFE_S);
+    }
+    if (error == 0 && !is_prolonged) {
+        udp6_refresh(a->udp6);
+    }
+    return error;
+}
+
+static int remove_address6(void *data, unsigned link, struct ip address)
+{
+    struct app *a = data;
+    int error = addresses_remove(a->addresses, udp_link_state(a->udp, link)->index, address);
+
+    udp6_refresh(a->udp6);
+    return error == EADDRNOTAVAIL ? 0 : error;
+}
+
+static void announce6(void *data, unsigned link, struct ip address)
+{
+    app_routers_announce(data, link, ip_as6(address));
+}
+
 /* --- choosing the node that has it --- */
 
 static struct ip wanted(const struct app *a, unsigned link)
@@ -84,6 +133,33 @@ static struct ip wanted(const struct app *a, unsigned link)
     return holder_is_me(network, &view, has_it) ? ip_of4(network->service_address) : IP_NONE;
 }
 
+static struct ip address6_of(const struct network *network)
+{
+    bool has_one = network != NULL && !ip6_is_any(network->ipv6.service_address);
+
+    return has_one ? ip_of6(network->ipv6.service_address) : IP_NONE;
+}
+
+static void tick6(struct app *a, unsigned link)
+{
+    const struct network *network = network_of(a, link);
+    struct service *s = &a->services6[link];
+    struct service_wish wish = {
+        .network = a->file->value.links[link].network,
+        .address = address6_of(network),
+        .is_there = s->address.n != 0 && udp6_is_own(a->udp6, ip_as6(s->address)),
+    };
+    struct serving_view view;
+
+    if (wish.address.n != 0) {
+        replica_serving6(host_replica(a->host), network->name, &view);
+        if (!holder_is_me(network, &view, ip_equal(s->address, wish.address))) {
+            wish.address = IP_NONE;
+        }
+    }
+    service_tick(s, &wish, app_monotonic(a));
+}
+
 static void on_tick(uv_timer_t *timer)
 {
     struct app *a = timer->data;
@@ -98,6 +174,9 @@ static void on_tick(uv_timer_t *timer)
         };
 
         service_tick(&a->services[i], &wish, app_monotonic(a));
+        if (a->udp6 != NULL) {
+            tick6(a, i);
+        }
     }
 }
 
@@ -109,6 +188,9 @@ void app_service_describe(struct app *a, unsigned link, struct network_status *n
     network->holds_service = s->address.n != 0;
     network->cannot_hold_service =
         settings != NULL && service_cannot(s, ip_of4(settings->service_address), app_monotonic(a));
+    network->ipv6_holds_service = a->services6[link].address.n != 0;
+    network->ipv6_cannot_hold_service =
+        service_cannot(&a->services6[link], address6_of(settings), app_monotonic(a));
 }
 
 bool app_is_service_address(const struct app *a, struct ip4 address)
@@ -126,7 +208,8 @@ bool app_is_service_address(const struct app *a, struct ip4 address)
 
 /* --- start and end --- */
 
-/* Removes the service addresses that a killed node has left on this machine's interfaces. */
+/* Removes the service addresses that a killed node has left on this machine's interfaces. One of
+ * IPv6 ends by itself: nothing takes it for an address of this node meanwhile. */
 static void remove_left_over(struct app *a)
 {
     struct assigned list[ASSIGNED_MAX];
@@ -162,11 +245,14 @@ static void begin(struct app *a, unsigned link)
         .node = a->file->value.node,
         .has_it = SERVICE_LATCH,
     };
+    a->services6[link] = a->services[link];
+    a->services6[link].port = &a->service_port6;
 }
 
 void app_service_end(struct app *a, unsigned link)
 {
     service_stop(&a->services[link], a->file->value.links[link].network);
+    service_stop(&a->services6[link], a->file->value.links[link].network);
     begin(a, link);
 }
 
@@ -174,6 +260,9 @@ int app_service_open(struct app *a)
 {
     a->service_port = (struct service_port){
         .data = a, .put = put, .remove = remove_address, .announce = announce
+    };
+    a->service_port6 = (struct service_port){
+        .data = a, .put = put6, .remove = remove_address6, .announce = announce6
     };
     for (unsigned i = 0; i < LINKS_MAX; i++) {
         begin(a, i);

@@ -76,6 +76,10 @@ struct app {
     struct answers *answers;
     struct follow *follow;
     struct admin *admin;
+    struct app_routers *routers;
+    struct routes *routes;
+    struct advertisements *advertisements;
+    struct leasequery *leasequery;
 
     struct addresses *addresses;
     struct node_link links[LINKS_MAX]; /* of `links: auto`; `file` lends them to all */
@@ -83,8 +87,8 @@ struct app {
     struct kept_name *link_names;
     struct event_latch misplaced[NETWORKS_MAX]; /* by link */
     struct instant networks_looked_at;
-    struct service_port service_port;
-    struct service services[NETWORKS_MAX]; /* by link */
+    struct service_port service_port, service_port6;
+    struct service services[NETWORKS_MAX], services6[NETWORKS_MAX]; /* by link */
     uv_timer_t service_timer;
 
     struct machines machines, written_machines; /* the other nodes'; the latter is a worker's */
@@ -176,6 +180,12 @@ int app_follow_open(struct app *a); /* 0 or an app_exit */
 
 /* app_networks.c: tells people how the interfaces and the networks fit */
 void app_networks_tick(struct app *a);
+
+/* app_routers.c: kernel routes of prefixes, leasequery, and what routers advertise */
+int app_routers_open(struct app *a); /* 0 or an app_exit */
+void app_routers_tick(struct app *a);
+void app_routers_query(void *data, const struct arrival *arrival, struct bytes datagram);
+void app_routers_announce(const struct app *a, unsigned link, struct ip6 address);
 
 /* app_service.c: the service addresses of the networks */
 int app_service_open(struct app *a); /* 0 or an app_exit; what a killed node left is removed */

@@ -97,6 +97,7 @@ add_library(admin STATIC
   reservation_seen.c
   reservation_task.c
   rogues.c
+  routers.c
   routes.c
   served.c
   sessions.c
@@ -114,4 +115,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base io
-  PRIVATE flags config events exchange codec dhcp6 names pki rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags config events exchange codec dhcp6 leasequery names pki routes rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

@@ -38,6 +38,9 @@ struct admin_sources {
     const struct hooks *hooks;
     const struct answers *answers;
     const struct updates *updates;
+    const struct routes *routes; /* this one and the next two may all be NULL */
+    const struct advertisements *advertisements;
+    const struct leasequery *leasequery;
     const bool *settings_are_coming; /* this node is about to apply the first ones */
 };
 

@@ -9,6 +9,7 @@
 #include "server/admin/dns_port.h"
 #include "server/admin/dns_status.h"
 #include "server/admin/link_alerts.h"
+#include "server/admin/routers.h"
 #include "server/admin/status_six.h"
 
 enum { RELAY_MS = 3600000 }; /* after the last message that it brought */
@@ -481,6 +482,7 @@ static void look_at_all(struct alerts *a, const struct status *status, struct in
     look_at_certificates(a, status, now);
     dns_status_alert(a, status);
     dns_port_alerts(a, status);
+    routers_alerts(a, status);
     look_at_relays(a, status);
     look_at_pools(a, status); /* there can be more than have a place */
     status_six_alerts(a, status);

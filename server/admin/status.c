@@ -9,6 +9,7 @@
 #include "server/admin/dns_status.h"
 #include "server/admin/network_problems.h"
 #include "server/admin/rogues.h"
+#include "server/admin/routers.h"
 #include "server/admin/served.h"
 #include "server/admin/status_six.h"
 #include "server/admin/upgrade.h"
@@ -513,6 +514,7 @@ struct status *status_look(const struct admin_sources *sources, struct arena *ar
     look_at_hooks(&l);
     dns_port_look(sources, arena, l.status);
     dns_status_look(sources, arena, l.status);
+    routers_look(sources, arena, l.status);
     status_six_look(sources->store, arena, l.status);
     look_at_messages(&l);
     look_at_found(&l);

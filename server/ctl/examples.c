@@ -43,6 +43,7 @@ const char *const ctl_examples[] = {
     "settings apply network.yaml --dry-run",
     "settings apply network.yaml --comment 'more room for guests'",
     "settings diff network.yaml",
+    "settings radvd lan",
     "settings rollback 7",
     "settings address-key new",
     "import kea /etc/kea/kea-dhcp4.conf --output network.yaml",

@@ -16,6 +16,7 @@ WITHOUT = {
     "names hosts": "prints a hosts file",
     "names forward": "prints lines for a resolver",
     "names server": "prints lines for a DNS server",
+    "settings radvd": "prints lines for a router",
 }
 
 MAC = "02:00:00:00:aa:01"

@@ -179,6 +179,8 @@ REQUESTS = [
     ("POST", "/v1/names/desk:take", {"address": "192.168.77.171"}, {}, 404),
     ("POST", "/v1/names/printer:take", {"address": "192.168.77.170"}, {}, 422),
     ("POST", "/v1/names/desk:take", None, {}, 400),
+    ("GET", "/v1/routes", None, {}, 200),
+    ("GET", "/v1/routes?offset=x", None, {}, 400),
     ("GET", "/v1/names", None, {}, 200),
     ("GET", "/v1/names?offset=x", None, {}, 400),
     ("GET", "/v1/nodes", None, {}, 200),

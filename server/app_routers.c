@@ -1,0 +1,189 @@
+#include <string.h>
+
+#include "base/log.h"
+#include "server/app_state.h"
+#include "server/io/nd.h"
+#include "server/leasequery/leasequery.h"
+#include "server/routes/advertisements.h"
+#include "server/routes/routes.h"
+#include "storage/settings/network6.h"
+
+/* App, routers - what routers and relays need: routes, leasequery, and an ear for advertisements */
+
+struct app_routers {
+    struct nd *nd; /* NULL while no link has clients of IPv6 */
+    int nd_error;
+    bool has_had_ipv6;
+    uv_timer_t round, wake;
+};
+
+static struct replica *replica_of(const struct app *a)
+{
+    return host_replica(a->host);
+}
+
+/* --- leasequery --- */
+
+static struct query_view view(void *data)
+{
+    struct app *a = data;
+    struct bytes server = store6_server_duid(a->store);
+
+    return (struct query_view){
+        .leases = store6_leases(a->store),
+        .map = store_map(a->store),
+        .server = server,
+        .is_sure = server.n > 0 && replica_has_majority(replica_of(a)) &&
+                   replica_is_caught_up(replica_of(a)),
+        .now = app_cluster_time(a),
+        .applied_at = store_cluster_time(a->store),
+        .monotonic = app_monotonic(a),
+    };
+}
+
+void app_routers_query(void *data, const struct arrival *arrival, struct bytes datagram)
+{
+    struct app *a = data;
+    uint8_t buffer[REPLY6_SIZE_MAX];
+    struct message6 m;
+
+    if (message6_parse(&m, datagram) != 0) {
+        return;
+    }
+
+    struct bytes answer = leasequery_answer(a->leasequery, &m, arrival->source6, buffer);
+    uint16_t port = m.envelopes.n == 0 ? arrival->source_port
+                                       : envelopes_reply_port(&m.envelopes, arrival->source_port);
+
+    if (answer.n > 0) {
+        udp6_send(a->udp6, arrival, port, answer);
+    }
+}
+
+static void on_wake(uv_timer_t *timer)
+{
+    leasequery_wake(((struct app *)timer->data)->leasequery);
+}
+
+static void changed(void *data, const struct lease6 *old, const struct lease6 *new)
+{
+    struct app *a = data;
+
+    routes_note(a->routes, old, new);
+    if (leasequery_note(a->leasequery, old, new) &&
+        uv_is_active((uv_handle_t *)&a->routers->wake) == 0) {
+        (void)uv_timer_start(&a->routers->wake, on_wake, 0, 0);
+    }
+}
+
+/* --- advertisements --- */
+
+static void heard(void *data, unsigned index, const struct advertisement *advertisement)
+{
+    struct app *a = data;
+
+    advertisements_hear(a->advertisements, index, advertisement, app_monotonic(a));
+}
+
+static bool solicit(void *data, unsigned link)
+{
+    const struct app *a = data;
+
+    return a->routers->nd != NULL && nd_solicit(a->routers->nd, udp_link_state(a->udp, link));
+}
+
+void app_routers_announce(const struct app *a, unsigned link, struct ip6 address)
+{
+    if (a->routers->nd != NULL) {
+        nd_announce(a->routers->nd, udp_link_state(a->udp, link), address);
+    }
+}
+
+static void follow_nd(struct app *a, bool is_wanted)
+{
+    const struct nd_port port = { .data = a, .heard = heard };
+    struct app_routers *r = a->routers;
+    int error = is_wanted && r->nd == NULL ? nd_new(&r->nd, &a->loop, &port) : 0;
+
+    if (error != 0 && error != r->nd_error) {
+        log_warning("no-icmp6-socket", "reason=\"%s\"", strerror(error));
+    }
+    r->nd_error = error;
+    r->nd = is_wanted ? r->nd : nd_free(r->nd);
+}
+
+/* --- following the links --- */
+
+static bool is_caught_up(void *data)
+{
+    return replica_is_caught_up(replica_of(data));
+}
+
+static void on_round(uv_timer_t *timer)
+{
+    if (!routes_step(((struct app *)timer->data)->routes)) {
+        (void)uv_timer_stop(timer);
+    }
+}
+
+/* Returns whether any link has IPv6, also for relays alone. */
+static bool look_at_links(const struct app *a, struct links6 *ret_links)
+{
+    const struct node_config *c = &a->file->value;
+    bool has_ipv6 = false;
+
+    memset(ret_links, 0, sizeof *ret_links);
+    for (unsigned i = 0; i < c->n_links; i++) {
+        const struct network *network =
+            network_map_by_name(store_map(a->store), c->links[i].network);
+
+        ret_links->at[i].index = udp_link_state(a->udp, i)->index;
+        if (network != NULL && network->ipv6.is_on && a->udp6 != NULL) {
+            struct udp6_link_status status = udp6_link_status(a->udp6, i);
+
+            ret_links->at[i].network = status.relays_only ? NULL : network;
+            ret_links->at[i].is_open = status.is_up && status.is_open;
+            has_ipv6 = true;
+        }
+    }
+    return has_ipv6;
+}
+
+void app_routers_tick(struct app *a)
+{
+    const struct network_map *map = store_map(a->store);
+    struct app_routers *r = a->routers;
+    struct links6 links;
+
+    r->has_had_ipv6 = r->has_had_ipv6 || network_map_has_ipv6(map);
+    if (!r->has_had_ipv6) {
+        return;
+    }
+    follow_nd(a, look_at_links(a, &links));
+    advertisements_tick(a->advertisements, &links, network_map_settings(map), app_monotonic(a));
+    leasequery_tick(a->leasequery);
+    routes_tick(a->routes, &links);
+    if (routes_step(a->routes)) {
+        (void)uv_timer_start(&r->round, on_round, 1, 1);
+    }
+}
+
+int app_routers_open(struct app *a)
+{
+    static struct app_routers r; /* lives as long as the app */
+    const struct routes_port routes = { a, app_cluster_time, is_caught_up };
+    const struct advertisements_port advertisements = { a, solicit };
+    const struct leasequery_port leasequery = { a, view };
+    uint32_t node = a->file->value.node;
+
+    a->routers = &r;
+    r.round.data = r.wake.data = a;
+    if (uv_timer_init(&a->loop, &r.round) != 0 || uv_timer_init(&a->loop, &r.wake) != 0 ||
+        routes_new(&a->routes, a->store, node, &routes) != 0 ||
+        advertisements_new(&a->advertisements, node, &advertisements) != 0 ||
+        leasequery_new(&a->leasequery, &a->loop, &leasequery) != 0) {
+        return APP_INTERNAL;
+    }
+    store6_watch(a->store, changed, a);
+    return 0;
+}

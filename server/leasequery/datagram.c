@@ -1,0 +1,104 @@
+#include "server/leasequery/datagram.h"
+
+#include "proto/dhcp6/option.h"
+#include "server/leasequery/bindings.h"
+
+enum {
+    ANSWER_MAX = MESSAGE6_MTU_MIN - MESSAGE6_UDP_OVERHEAD,
+    LINKS_TOLD_MAX = 32,
+};
+
+/* A relay that may ask does not lend this right to those behind it. */
+static bool is_allowed(const struct query_view *v, const struct message6 *m, struct ip6 source)
+{
+    bool may_ask = bindings_may_ask(v, source);
+
+    for (unsigned i = 0; i < m->envelopes.n; i++) {
+        may_ask = may_ask && bindings_may_ask(v, m->envelopes.at[i].peer);
+    }
+    return may_ask;
+}
+
+/* Returns an address that finds the network of @l in the next query. */
+static struct ip6 link_of(const struct query_view *v, const struct lease6 *l)
+{
+    const struct network *network = network_map_by_name(v->map, l->network);
+
+    if (!ip6_is_any(l->client.link_address)) {
+        return l->client.link_address;
+    }
+    if (network != NULL && network->ipv6.n_subnets > 0) {
+        return network->ipv6.subnets[0].prefix.address;
+    }
+    if (network != NULL && network->ipv6.n_links > 0) {
+        return network->ipv6.links[0].address;
+    }
+    return l->prefix.address;
+}
+
+/* Tells only the links of a client that is on several (RFC 5007, 4.4.1). */
+static void put_client(struct writer *out, const struct query_view *v, const struct selection *s)
+{
+    struct ip6 links[LINKS_TOLD_MAX];
+    struct lease6 l, oldest, found;
+    uint64_t cursor = 0;
+    size_t n = 0, work = 0;
+
+    while (n < LINKS_TOLD_MAX && lease6_table_next_of_duid(v->leases, s->query.id, &cursor, &l)) {
+        if (bindings_oldest(v, s, &l, &oldest, &work) && oldest.id == l.id) {
+            links[n++] = link_of(v, &l);
+            found = l;
+        }
+    }
+    if (n == 1) {
+        bindings_put(out, v, &s->query, &found, v->now);
+    } else if (n > 1) {
+        run_put(out, OPTION6_CLIENT_LINK, bytes_of(links, n * sizeof *links));
+    }
+}
+
+static enum query_fate put_answer(
+    struct writer *out, const struct query_view *v, const struct query6 *q, bool may_ask)
+{
+    struct selection s;
+    struct lease6 l;
+    bool needs_tcp = q->flaw == STATUS6_SUCCESS && q->type > QUERY6_BY_CLIENT; /* RFC 5460, 4 */
+    enum status6 status = !may_ask || needs_tcp ? STATUS6_NOT_ALLOWED : bindings_select(v, q, &s);
+
+    query6_put_reply(out, q, q->server.n > 0 ? q->server : v->server);
+    if (status != STATUS6_SUCCESS) {
+        message6_put_status(out, status);
+        return may_ask ? QUERY_FLAWED : QUERY_NOT_ALLOWED;
+    }
+    if (q->type == QUERY6_BY_CLIENT) {
+        put_client(out, v, &s);
+    } else if (lease6_table_find_around(v->leases, q->address, &l) && bindings_match(v, &s, &l)) {
+        bindings_put(out, v, q, &l, v->now);
+    }
+    return QUERY_ANSWERED;
+}
+
+struct bytes datagram_answer(
+    const struct query_view *v,
+    const struct message6 *m,
+    struct ip6 source,
+    uint8_t buffer[REPLY6_SIZE_MAX],
+    struct query_counters *counters)
+{
+    size_t around = envelopes_wrap_size(&m->envelopes);
+    uint8_t inner[ANSWER_MAX];
+    struct writer answer = writer_of(inner, around < ANSWER_MAX ? ANSWER_MAX - around : 0);
+    struct writer out = writer_of(buffer, REPLY6_SIZE_MAX);
+    enum query_fate outcome = QUERY_DROPPED;
+    struct query6 q;
+
+    if (query6_read(m, &q) && !q.is_active && bindings_is_for_us(v, &q)) {
+        outcome =
+            v->is_sure ? put_answer(&answer, v, &q, is_allowed(v, m, source)) : QUERY_NOT_SURE;
+    }
+    if (answer.n > 0 && !answer.overrun) {
+        envelopes_wrap(&m->envelopes, writer_done(&answer), &out);
+    }
+    counters->of[answer.overrun ? QUERY_DROPPED : outcome]++;
+    return writer_done(&out);
+}

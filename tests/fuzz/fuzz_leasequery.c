@@ -1,0 +1,101 @@
+#include "base/check.h"
+#include "base/reader.h"
+#include "fuzz.h"
+#include "proto/dhcp6/option.h"
+#include "server/io/nd_packet.h"
+#include "server/leasequery/datagram.h"
+#include "support/query_case.h"
+
+/*
+ * What routers and relays send: a stream of leasequery, a datagram of it behind the first two
+ * octets, and an advertisement. The first octet says whether the requestor may ask, and in what
+ * pieces the stream comes. Every answer must be readable, and a stranger learns of no lease.
+ */
+enum { STRANGER = 0x80, PIECE = 0x7f, CLIENTS = 6, STEPS_MAX = 100000 };
+
+static struct query_case c;
+
+static void check_answer(struct bytes octets, bool is_stranger)
+{
+    struct message6 m;
+
+    require(message6_parse_reply(&m, octets) == 0);
+    require(run_is_whole(message6_option(&m, OPTION6_CLIENT_DATA)));
+    require(!is_stranger || !message6_has(&m, OPTION6_CLIENT_DATA));
+    require(!is_stranger || !message6_has(&m, OPTION6_CLIENT_LINK));
+}
+
+static void as_datagram(struct bytes input, struct ip6 from, bool is_stranger)
+{
+    uint8_t buffer[REPLY6_SIZE_MAX];
+    struct message6 m;
+
+    if (message6_parse(&m, input) == 0) {
+        struct bytes answer = datagram_answer(&c.view, &m, from, buffer, &c.counters);
+
+        require(answer.n <= MESSAGE6_MTU_MIN - MESSAGE6_UDP_OVERHEAD);
+        if (answer.n > 0) {
+            check_answer(answer, is_stranger);
+        }
+    }
+}
+
+static void drain(struct session *s, bool is_stranger)
+{
+    for (unsigned i = 0; session_wish(s, &c.view).steps; i++) {
+        struct bytes out = session_step(s, &c.view);
+
+        require(i < STEPS_MAX);
+        for (struct reader r = reader_of(out); r.rest.n > 0;) {
+            check_answer(reader_take(&r, reader_u16(&r)), is_stranger);
+        }
+        session_sent(s, &c.view, out.n);
+    }
+}
+
+static void as_stream(struct bytes input, size_t piece, struct ip6 from, bool is_stranger)
+{
+    struct session *s = NULL;
+
+    require(session_new(&s, &c.view, from, c.changes, &c.counters) == 0);
+    while (input.n > 0 && !session_wish(s, &c.view).is_over && session_wish(s, &c.view).reads) {
+        uint8_t *at = NULL;
+        size_t room = session_room(s, &at);
+        struct bytes next = bytes_slice(input, 0, room < piece ? room : piece);
+
+        memcpy(at, next.at, next.n);
+        session_received(s, next.n);
+        input = bytes_slice(input, next.n, input.n);
+        drain(s, is_stranger);
+    }
+    session_received(s, 0);
+    drain(s, is_stranger);
+    require(session_wish(s, &c.view).is_over);
+    (void)session_free(s);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct reader r = reader_of(bytes_of(data, size));
+    uint8_t how = reader_u8(&r);
+    bool is_stranger = (how & STRANGER) != 0;
+    struct ip6 from = is_stranger ? CASE_WEST : CASE_REQUESTOR;
+    struct advertisement heard;
+
+    if (c.leases == NULL) {
+        query_case_init(&c);
+        for (unsigned i = 0; i < 4 * CLIENTS; i++) {
+            query_case_bind(
+                &c, i % CLIENTS, i % 5 == 0 ? query_case_address(i) : query_case_prefix(i));
+        }
+        query_case_release(&c, query_case_prefix(1));
+    }
+    as_datagram(bytes_slice(r.rest, 2, size), from, is_stranger);
+    as_stream(r.rest, (how & PIECE) == 0 ? size : how & PIECE, from, is_stranger);
+    if (nd_advertisement_parse(r.rest, ip6_of(0xfe80000000000000, 1), ND_HOP_LIMIT, &heard)) {
+        for (unsigned i = 0; i < heard.n_prefixes; i++) {
+            require(prefix6_is_valid(heard.prefixes[i].prefix));
+        }
+    }
+    return 0;
+}

@@ -1,0 +1,39 @@
+#ifndef TESTS_SUPPORT_QUERY_CASE_H
+#define TESTS_SUPPORT_QUERY_CASE_H
+
+#include "server/leasequery/session.h"
+
+/*
+ * Query case - rows and settings that leasequery answers from
+ *
+ * The network `east` is behind a relay at 2001:db8:e::1, and `west` is on the link 2001:db8:f::/64.
+ * Leases last for an hour.
+ */
+struct query_case {
+    struct lease6_table *leases;
+    struct network_map *map;
+    struct changes *changes;
+    struct query_view view;
+    struct query_counters counters;
+    uint64_t n_rows;
+};
+
+#define CASE_REQUESTOR ip6_of(0x20010db8ffff0000, 1)
+#define CASE_EAST      ip6_of(0x20010db8000e0000, 1)
+#define CASE_WEST      ip6_of(0x20010db8000f0000, 1)
+#define CASE_RELAY_ID  bytes_of("\0\3relay", 7)
+#define CASE_REMOTE_ID bytes_of("\0\0\0\11line", 8)
+
+void query_case_init(struct query_case *c);
+void query_case_deinit(struct query_case *c);
+void query_case_wait(struct query_case *c, int64_t ms);
+
+struct duid query_case_duid(unsigned client);
+struct prefix6 query_case_prefix(unsigned number);  /* in east */
+struct prefix6 query_case_address(unsigned number); /* in west */
+
+/* Change a row as an entry of the log does. */
+void query_case_bind(struct query_case *c, unsigned client, struct prefix6 p);
+void query_case_release(struct query_case *c, struct prefix6 p);
+
+#endif
