@@ -1,0 +1,308 @@
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/own.h"
+#include "support/files.h"
+#include "support/new_store.h"
+#include "support/random.h"
+#include "support/script.h"
+#include "support/sql.h"
+#include "support/store6_case.h"
+#include "support/test.h"
+
+/*
+ * Random commands of IPv6 in two histories: one store goes on, and the other one is opened again or
+ * made of a snapshot now and then. Both have the same results, digests, choices and records. And a
+ * plain list of what machines were told has no two that overlap.
+ *
+ *   component_histories6 [SEEDS]       runs more than the tests do
+ */
+enum { SEEDS = 10, ENTRIES = 600, ANEW_EVERY = 100, MACHINES = 6 };
+
+static unsigned n_seeds = SEEDS;
+
+/* What a machine may use. */
+struct grant {
+    struct prefix6 prefix;
+    struct asker who;
+    struct instant until;
+};
+
+struct run {
+    uint32_t seed;
+    struct store *anew;
+    unsigned n_grants;
+    struct grant grants[ENTRIES];
+    unsigned n_outcomes[OUTCOME_UNSUPPORTED + 1];
+};
+
+static struct run run;
+
+static uint32_t below(uint32_t n)
+{
+    return random_below(&run.seed, n);
+}
+
+/* Machines 1 and 2 have one card, which has a reservation: they are stages of one boot. */
+static struct asker somebody(void)
+{
+    uint32_t machine = 1 + below(MACHINES);
+
+    return IA(
+        machine,
+        .iaid = below(2),
+        .card = machine == 2 ? 1 : machine,
+        .line = below(2) ? "a" : NULL);
+}
+
+static struct prefix6 something(void)
+{
+    if (below(2) == 0) {
+        return prefix6_of(ip6_add(six_prefix("2001:db8:1::1").address, below(8)), IP6_BITS);
+    }
+    return prefix6_slot(six_prefix("2001:db8:80::/48"), 50 + below(3), below(16));
+}
+
+static struct command new_settings(void)
+{
+    static char yaml[512];
+
+    (void)snprintf(
+        yaml,
+        sizeof yaml,
+        "networks: [{name: lan, probation: 300s, ipv6: {subnets: [{subnet: '2001:db8:1::/64'%s}], "
+        "delegation: [{prefix: '2001:db8:80::/48', length: %u}], on-move: %s, match-duid: %s, "
+        "max-leases: %u, reservations: [{hw-address: '02:00:00:00:00:01', address6: '::%u'}]}}]",
+        below(2) ? ", range: '::1-::6'" : "",
+        50 + below(3),
+        below(2) ? "keep" : "nak",
+        below(2) ? "yes" : "no",
+        8 + below(20),
+        1 + below(2));
+    return (struct command){
+        .kind = COMMAND_PUT_SETTINGS,
+        .put_settings = { .version = network_map_version(store_map(six.store)) + 1,
+                         .document = six_document(yaml),
+                         .source = bytes_of_text(yaml) },
+    };
+}
+
+static struct command some_command(struct asker who, struct prefix6 p)
+{
+    static struct prefix6 expired;
+    char text[PREFIX6_TEXT_MAX];
+    struct command c = { .kind = COMMAND_EXPIRE6,
+                         .expire6 = { bytes_of(&expired, sizeof expired) } };
+    uint32_t chance = below(100);
+
+    expired = p;
+    (void)prefix6_format_short(p, text);
+    if (chance < 60) {
+        return six_bind_of(who, text, (enum other_leases)below(3));
+    }
+    if (chance < 75) {
+        return six_word_of(chance < 70 ? COMMAND_RELEASE6 : COMMAND_DECLINE6, who, text);
+    }
+    if (chance < 80) {
+        c.kind = COMMAND_REVOKE_LEASE6;
+        c.revoke_lease6 = (struct revoke_lease6_command){ p,
+                                                          six_client(who).duid,
+                                                          (enum revocation)(1 + below(4)) };
+    } else if (chance < 85) {
+        c.kind = COMMAND_IMPORT_LEASE6;
+        c.import_lease6 = (struct import_lease6_command){
+            .prefix = p,
+            .iaid = who.iaid,
+            .client = six_client(who),
+            .expires_at = instant_add_ms(six.now, (int64_t)below(900000) - 300000),
+        };
+    }
+    return chance < 98 ? c : new_settings();
+}
+
+/* ---- what machines were told */
+
+static bool is_same_ia(struct asker a, struct asker b)
+{
+    return a.duid == b.duid && a.iaid == b.iaid;
+}
+
+/* Ends the grants of @p, or (@is_beside) those of its kind that the IA has beside it. */
+static void give_up(struct asker who, struct prefix6 p, bool is_beside)
+{
+    for (struct grant *g = run.grants; g < run.grants + run.n_grants; g++) {
+        if (is_beside ? is_same_ia(g->who, who) && !prefix6_equal(g->prefix, p) &&
+                            lease6_kind_of(g->prefix) == lease6_kind_of(p)
+                      : prefix6_equal(g->prefix, p)) {
+            g->until = six.now;
+        }
+    }
+}
+
+static void grant(struct asker who, struct prefix6 p, struct instant until)
+{
+    for (struct grant *g = run.grants; g < run.grants + run.n_grants; g++) {
+        bool is_reserved = g->who.card == 1 && who.card == 1 && p.length == IP6_BITS;
+
+        if (instant_before(six.now, g->until) && instant_before(six.now, until) &&
+            prefix6_overlaps(g->prefix, p)) {
+            assert_true(is_same_ia(g->who, who) || is_reserved);
+            assert_true(prefix6_equal(g->prefix, p));
+            g->who = who; /* the next stage of the machine speaks for it from now on */
+        }
+    }
+    run.grants[run.n_grants++] = (struct grant){ p, who, until };
+}
+
+static void follow(const struct command *c, struct asker who, struct prefix6 p)
+{
+    if (c->kind == COMMAND_BIND6 && c->bind6.items[0].others == OTHERS_END) {
+        give_up(who, p, true);
+    }
+    if (c->kind == COMMAND_BIND6) {
+        grant(who, p, instant_add_seconds(six.now, c->bind6.items[0].hold));
+    } else if (c->kind == COMMAND_IMPORT_LEASE6) {
+        grant(who, p, c->import_lease6.expires_at);
+    } else if (
+        c->kind == COMMAND_RELEASE6 || c->kind == COMMAND_DECLINE6 ||
+        (c->kind == COMMAND_REVOKE_LEASE6 && c->revoke_lease6.how != REVOCATION_AFTER_HOLD)) {
+        give_up(who, p, false);
+    }
+}
+
+/* ---- two histories */
+
+static struct result apply_to_both(struct command c)
+{
+    static struct result results[BATCH_COMMANDS_MAX];
+    const struct result first = six_apply(c);
+    bool is_skipped = true;
+
+    c.origin = 1;
+    c.boot_id = 1;
+    c.sequence = first.index;
+
+    struct script_entry e = script_encode(first.index, six.now, &c, 1);
+
+    assert_int_equal(
+        store_apply(
+            run.anew,
+            &(struct store_entry){ e.index, 1, bytes_of(e.data, e.n) },
+            results,
+            &is_skipped),
+        0);
+    free(e.data);
+    assert_int_equal(results[0].outcome, first.outcome);
+    assert_true(digest_equal(store_digest(six.store), store_digest(run.anew)));
+    return first;
+}
+
+static void make_of_snapshot(void)
+{
+    static const char *const files[] = { "anew.db", "anew.db-wal", "anew.db-shm" };
+    struct store_pin *pin = NULL;
+    uint8_t *image = NULL;
+    size_t n = 0;
+
+    run.anew = store_free(run.anew);
+    for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {
+        (void)remove(file_in(six.folder, files[i]));
+    }
+    run.anew = new_store(six.folder, "anew.db");
+    assert_int_equal(store_pin_new(six.store, &pin), 0);
+    assert_int_equal(store_pin_build(pin, &image, &n), 0);
+    pin = store_pin_free(pin);
+    assert_int_equal(store_restore(run.anew, bytes_of(image, n)), 0);
+    free(image);
+}
+
+static void begin_anew(void)
+{
+    static const char *const questions[] = { "SELECT * FROM events",
+                                             "SELECT * FROM history6",
+                                             "SELECT * FROM leases6",
+                                             "SELECT * FROM pools6" };
+    struct store_options o = { .cluster = "office", .node = 1, .is_volatile = true };
+    bool is_rebuilt = true;
+
+    assert_int_equal(store_commit(run.anew), 0);
+    for (unsigned i = 0; i < ARRAY_LENGTH(questions); i++) {
+        char *one = strdup(six_ask(questions[i]));
+
+        assert_string_equal(one, sql_text(file_in(six.folder, "anew.db"), questions[i]));
+        free(one);
+    }
+    if (below(2) == 0) {
+        make_of_snapshot();
+        return;
+    }
+    run.anew = store_free(run.anew);
+    o.path = file_in(six.folder, "anew.db");
+    assert_int_equal(store_open(&run.anew, &o, &is_rebuilt), 0);
+    assert_false(is_rebuilt);
+}
+
+/* Returns what both would choose for @who, or else @p. */
+static struct prefix6 choose_in_both(struct asker who, struct prefix6 p)
+{
+    struct store *const own = six.store;
+    const char *one = six_choose(who, lease6_kind_of(p), NULL);
+
+    six.store = run.anew;
+
+    const char *other = six_choose(who, lease6_kind_of(p), NULL);
+
+    six.store = own;
+    assert_string_equal(one, other);
+    return strchr(one, ':') == NULL ? p : six_prefix(one);
+}
+
+static void run_one(void)
+{
+    make_of_snapshot();
+    assert_int_equal(apply_to_both(new_settings()).outcome, OUTCOME_DONE);
+    for (unsigned i = 0; i < ENTRIES; i++) {
+        const struct asker who = somebody();
+        const struct prefix6 p = below(2) ? choose_in_both(who, something()) : something();
+
+        six.now.ms += below(30000);
+
+        const struct command c = some_command(who, p);
+        const enum outcome outcome = apply_to_both(c).outcome;
+
+        run.n_outcomes[outcome]++;
+        if (outcome == OUTCOME_DONE) {
+            follow(&c, who, p);
+        }
+        if (below(ANEW_EVERY) == 0) {
+            begin_anew();
+        }
+    }
+    begin_anew();
+}
+
+TEST(two_histories_agree_and_nothing_is_given_twice)
+{
+    for (uint32_t seed = 1; seed <= n_seeds; seed++) {
+        assert_int_equal(six_set_up(NULL), 0);
+        run.seed = seed * 2654435761u;
+        run.n_grants = 0;
+        run_one();
+        run.anew = store_free(run.anew);
+        (void)six_tear_down(NULL);
+    }
+    for (enum outcome o = OUTCOME_DONE; o <= OUTCOME_STALE; o++) {
+        assert_true(o == OUTCOME_BLOCKED || run.n_outcomes[o] > 0);
+    }
+    assert_true(run.n_outcomes[OUTCOME_LIMITED] > 0 && run.n_outcomes[OUTCOME_CONFLICT] > 0);
+}
+
+int main(int argc, char **argv)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(two_histories_agree_and_nothing_is_given_twice),
+    };
+
+    n_seeds = argc > 1 ? (unsigned)strtoul(argv[1], NULL, 10) : SEEDS;
+    return cmocka_run_group_tests_name("histories6", tests, NULL, NULL);
+}

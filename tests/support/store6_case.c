@@ -1,0 +1,265 @@
+#include "support/store6_case.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/writer.h"
+#include "server/config/settings_file.h"
+#include "support/files.h"
+#include "support/new_store.h"
+#include "support/script.h"
+#include "support/sql.h"
+#include "support/test.h"
+
+enum { LENT = 64 };
+
+struct store6_case six;
+
+static uint64_t sequence;
+static struct settings_file *parsed;
+
+const char *six_path(void)
+{
+    return file_in(six.folder, "leases.db");
+}
+
+struct result six_again(struct command c)
+{
+    static struct result results[BATCH_COMMANDS_MAX];
+    bool is_skipped = true;
+
+    c.origin = 1;
+    c.boot_id = 1;
+    c.sequence = sequence;
+    six.now.ms += 1000;
+
+    struct script_entry e = script_encode(store_applied_index(six.store) + 1, six.now, &c, 1);
+    struct store_entry entry = { e.index, 1, bytes_of(e.data, e.n) };
+
+    assert_int_equal(store_apply(six.store, &entry, results, &is_skipped), 0);
+    free(e.data);
+    return results[0];
+}
+
+struct result six_apply(struct command c)
+{
+    sequence++;
+    return six_again(c);
+}
+
+int six_set_up(void **state)
+{
+    const struct command node = {
+        .kind = COMMAND_PUT_NODE,
+        .put_node = { 1, 11, bytes_of_text("10.0.0.1:6767"), 77, LEVEL_HIGHEST },
+    };
+    const struct command identity = {
+        .kind = COMMAND_PUT_IDENTITY,
+        .put_identity = { .server_duid = bytes_of("\0\4server", 8),
+                         .address_key = bytes_of_text("0123456789abcdef0123456789abcdef") },
+    };
+
+    (void)state;
+    folder_make(six.folder);
+    six.store = new_store(six.folder, "leases.db");
+    six.now.ms = INT64_C(1700000000000);
+    sequence = 0;
+    return six_apply(node).outcome != OUTCOME_DONE || six_apply(identity).outcome != OUTCOME_DONE;
+}
+
+int six_tear_down(void **state)
+{
+    (void)state;
+    six.store = store_free(six.store);
+    parsed = settings_file_free(parsed);
+    folder_remove(six.folder);
+    return 0;
+}
+
+void six_open_again(void)
+{
+    const struct store_options o = {
+        .path = six_path(), .cluster = "office", .node = 1, .is_volatile = true
+    };
+    bool is_rebuilt = true;
+
+    assert_int_equal(store_commit(six.store), 0);
+    six.store = store_free(six.store);
+    assert_int_equal(store_open(&six.store, &o, &is_rebuilt), 0);
+    assert_false(is_rebuilt);
+}
+
+const char *six_ask(const char *sql)
+{
+    assert_int_equal(store_commit(six.store), 0);
+    return sql_text(six_path(), sql);
+}
+
+struct bytes six_document(const char *yaml)
+{
+    static struct config_problems problems;
+
+    memset(&problems, 0, sizeof problems);
+    parsed = settings_file_free(parsed);
+    if (settings_file_parse(bytes_of_text(yaml), &problems, &parsed) != 0) {
+        fail_msg("%s", problems.list[0].text);
+    }
+    return parsed->encoded;
+}
+
+void six_settings(const char *yaml)
+{
+    const struct command c = {
+        .kind = COMMAND_PUT_SETTINGS,
+        .put_settings = { .version = network_map_version(store_map(six.store)) + 1,
+                         .document = six_document(yaml),
+                         .source = bytes_of_text(yaml) },
+    };
+
+    assert_int_equal(six_apply(c).outcome, OUTCOME_DONE);
+}
+
+void six_network(const char *keys)
+{
+    char yaml[2048];
+
+    (void)snprintf(
+        yaml,
+        sizeof yaml,
+        "classes: [{name: gold, match: {user-class: gold}}]\n"
+        "networks: [{name: lan, probation: 100s, ipv6: {%s}}]\n",
+        keys);
+    six_settings(yaml);
+}
+
+struct prefix6 six_prefix(const char *text)
+{
+    struct prefix6 p = { .length = 0 };
+
+    assert_true(text == NULL || prefix6_parse_short(text, &p));
+    return p;
+}
+
+struct client6 six_client(struct asker who)
+{
+    static uint8_t rooms[LENT][16];
+    static unsigned next;
+    struct writer w = writer_of(rooms[next++ % LENT], sizeof rooms[0]);
+
+    writer_bytes(&w, bytes_of("\0\2\0\0\0\x09", 6));
+    writer_u32(&w, who.duid);
+    writer_u16(&w, 0x0200);
+    writer_u32(&w, who.card == 0 ? who.duid : who.card);
+    return (struct client6){
+        .duid = bytes_slice(writer_done(&w), 0, 10),
+        .hw_type = 1,
+        .hw_address = bytes_slice(writer_done(&w), 10, 6),
+        .hw_source = who.source == HW_SOURCE_NONE ? HW_SOURCE_LINK : who.source,
+        .link_address = who.line == NULL ? IP6_ANY : six_prefix("2001:db8:1::1").address,
+        .interface_id = bytes_of_text(who.line == NULL ? "" : who.line),
+    };
+}
+
+struct command six_bind_of(struct asker who, const char *prefix, enum other_leases others)
+{
+    static struct bind6_item items[LENT];
+    static unsigned next;
+    struct bind6_item *item = &items[next++ % LENT];
+
+    *item = (struct bind6_item){ six_prefix(prefix), who.iaid, { 600 }, { 1200 }, others };
+    return (struct command){
+        .kind = COMMAND_BIND6,
+        .bind6 = { .client = six_client(who),
+                  .n_items = 1,
+                  .items = item,
+                  .received_at = instant_add_ms(six.now, 1),
+                  .settings_version = network_map_version(store_map(six.store)),
+                  .next_hop = ip6_of(UINT64_C(0xfe80) << 48, who.duid) },
+    };
+}
+
+struct command six_word_of(enum command_kind kind, struct asker who, const char *prefix)
+{
+    static struct named_lease6 items[LENT];
+    static unsigned next;
+    struct named_lease6 *item = &items[next++ % LENT];
+    const struct instant at = instant_add_ms(six.now, 1);
+    struct command c = { .kind = kind };
+
+    *item = (struct named_lease6){ six_prefix(prefix), who.iaid };
+    if (kind == COMMAND_RELEASE6) {
+        c.release6 = (struct release6_command){ six_client(who), 1, item, at };
+    } else {
+        c.decline6 = (struct decline6_command){ six_client(who), 1, item, at };
+    }
+    return c;
+}
+
+enum outcome six_bind(struct asker who, const char *prefix)
+{
+    return six_apply(six_bind_of(who, prefix, OTHERS_NONE)).outcome;
+}
+
+enum outcome six_release(struct asker who, const char *prefix)
+{
+    return six_apply(six_word_of(COMMAND_RELEASE6, who, prefix)).outcome;
+}
+
+struct choice6_request six_request(const struct client6 *c, uint32_t iaid, enum lease6_kind kind)
+{
+    static const struct class_set none;
+    const struct network *n = network_map_by_name(store_map(six.store), bytes_of_text("lan"));
+
+    return (struct choice6_request){
+        .ia = { c, iaid, n, kind == LEASE6_ADDRESS ? n->ipv6.subnets : NULL },
+        .classes = &none,
+        .address_key = bytes_of(store6_identity(six.store)->address_key, ADDRESS_KEY_SIZE),
+    };
+}
+
+const char *six_choice(const struct choice6_request *r)
+{
+    static char texts[LENT][PREFIX6_TEXT_MAX];
+    static unsigned next;
+    const struct ground6 g = store6_ground(six.store, six.now);
+    struct choice6 choice;
+    enum outcome outcome = lease6_choose(&g, r, &choice);
+
+    return outcome == OUTCOME_DONE ? prefix6_format_short(choice.prefix, texts[next++ % LENT])
+                                   : outcome_name(outcome);
+}
+
+const char *six_choose(struct asker who, enum lease6_kind kind, const char *wanted)
+{
+    const struct client6 client = six_client(who);
+    struct choice6_request r = six_request(&client, who.iaid, kind);
+
+    r.wanted = six_prefix(wanted);
+    return six_choice(&r);
+}
+
+const char *six_get(struct asker who, enum lease6_kind kind, const char *wanted)
+{
+    const char *text = six_choose(who, kind, wanted);
+
+    if (strchr(text, ':') != NULL) {
+        assert_int_equal(six_apply(six_bind_of(who, text, OTHERS_STAY)).outcome, OUTCOME_DONE);
+    }
+    return text;
+}
+
+void six_wait(int64_t seconds)
+{
+    const uint64_t n_steps = lease6_table_slots(store6_leases(six.store)) / 64 + 2;
+    struct prefix6 at[EXPIRE6_MAX];
+
+    six.now.ms += seconds * 1000;
+    for (uint64_t i = 0; i < n_steps; i++) {
+        struct command c = { .kind = COMMAND_EXPIRE6 };
+
+        c.expire6.prefixes = bytes_of(at, store6_expired(six.store, six.now, at) * sizeof *at);
+        if (c.expire6.prefixes.n > 0) {
+            assert_int_equal(six_apply(c).outcome, OUTCOME_DONE);
+        }
+    }
+}

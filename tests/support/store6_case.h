@@ -1,0 +1,68 @@
+#ifndef SUPPORT_STORE6_CASE_H
+#define SUPPORT_STORE6_CASE_H
+
+#include "storage/store6.h"
+#include "support/folder.h"
+
+/*
+ * Store6 case - one store at the highest level with an identity, for tests of the leases of IPv6
+ *
+ * Each entry is a second after the one before. A lease lasts for 600 s, and is held for 1200 s.
+ */
+struct store6_case {
+    struct store *store;
+    char folder[FOLDER_PATH_MAX];
+    struct instant now; /* of the last entry */
+};
+
+extern struct store6_case six;
+
+/* For cmocka. */
+int six_set_up(void **state);
+int six_tear_down(void **state);
+
+const char *six_path(void); /* of the database */
+struct result six_apply(struct command c);
+struct result six_again(struct command c); /* under the number of the last one */
+void six_open_again(void);
+const char *six_ask(const char *sql);
+
+/* Applies a network.yaml, or one network "lan" whose block `ipv6` has these keys. */
+void six_settings(const char *yaml);
+void six_network(const char *keys);
+
+/* Encodes a network.yaml; lent until the next call. */
+struct bytes six_document(const char *yaml);
+
+/* An IA. DUID N is 000200000009 and N in four octets; card N is 02:00 and the same. */
+struct asker {
+    uint32_t duid, iaid;
+    uint32_t card;         /* 0: that with the number of its DUID */
+    enum hw_source source; /* NONE: seen on the link */
+    const char *line;      /* the interface id of its relay; NULL: there is no relay */
+};
+
+#define IA(...) ((struct asker){ .duid = __VA_ARGS__ })
+
+struct prefix6 six_prefix(const char *text);
+
+/* These lend until they have been called 64 more times. The message comes after the last entry. */
+struct client6 six_client(struct asker who);
+struct command six_bind_of(struct asker who, const char *prefix, enum other_leases others);
+struct command six_word_of(enum command_kind kind, struct asker who, const char *prefix);
+
+enum outcome six_bind(struct asker who, const char *prefix);
+enum outcome six_release(struct asker who, const char *prefix);
+
+/* Chooses in "lan": an address in its first subnet, or a prefix. @wanted may be NULL. */
+struct choice6_request six_request(const struct client6 *c, uint32_t iaid, enum lease6_kind kind);
+const char *six_choice(const struct choice6_request *r); /* the prefix, or the outcome's name */
+const char *six_choose(struct asker who, enum lease6_kind kind, const char *wanted);
+
+/* Chooses likewise, and binds what there is. */
+const char *six_get(struct asker who, enum lease6_kind kind, const char *wanted);
+
+/* Lets @seconds pass, and the leader expire what it finds. */
+void six_wait(int64_t seconds);
+
+#endif
