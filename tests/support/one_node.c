@@ -28,6 +28,18 @@ static void send_reply(
     }
 }
 
+static void send_reply6(
+    void *data, const struct arrival *arrival, uint16_t port, struct bytes reply)
+{
+    ((struct one_node *)data)->sent_to_port = port;
+    send_reply(data, arrival, &(struct route){ .kind = ROUTE_BROADCAST }, reply);
+}
+
+static bool is_own6(void *data, struct ip6 address)
+{
+    return ip6_equal(((const struct one_node *)data)->own6, address);
+}
+
 static struct instant monotonic(void *data)
 {
     return ((struct one_node *)data)->monotonic;
@@ -221,6 +233,8 @@ int one_node_restart(struct one_node *o)
         .probe = ask,
         .cancel_probe = withdraw,
         .local_in = local_in,
+        .send6 = send_reply6,
+        .is_own6 = is_own6,
     };
     struct proposer_port proposer = {
         .data = o,

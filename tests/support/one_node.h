@@ -32,6 +32,7 @@ struct one_node {
     uint64_t index, sequence, settings_version;
 
     struct ip4 second_local; /* this node's other address on the link; IP4_ANY: none */
+    struct ip6 own6;         /* its address of IPv6 */
     bool cannot_probe;       /* the network cannot be asked */
     bool loses_link;         /* while it asks */
     unsigned n_probes;       /* that wait for one_node_probed() */
@@ -52,6 +53,7 @@ struct one_node {
     unsigned n_sent;
     struct arrival sent_on; /* of the request that the last reply is for */
     struct route route;
+    uint16_t sent_to_port; /* in the place of the route, for IPv6 */
     size_t n_reply;
     uint8_t reply[ONE_NODE_REPLY_MAX];   /* the last one */
     void (*on_send)(struct one_node *o); /* called for each, unless it is NULL */

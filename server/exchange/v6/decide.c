@@ -45,9 +45,9 @@ static struct instant given_up_at(const struct exchanges *x, const struct exchan
 
 /* ---- Who keeps a lease from the client */
 
-static uint64_t hash_of_lease(const struct exchanges6 *six, const struct prefix6 *p)
+static uint64_t hash_of_lease(const struct prefix6 *p)
 {
-    return hash64(ip6_bytes(&p->address), six->seed + p->length);
+    return hash64(ip6_bytes(&p->address), p->length);
 }
 
 void exchange6_set_pending(
@@ -58,7 +58,7 @@ void exchange6_set_pending(
             continue;
         }
 
-        uint64_t lease = hash_of_lease(six, &plan->at[i].prefix);
+        uint64_t lease = hash_of_lease(&plan->at[i].prefix);
         struct pending6 *p = &six->pending[lease & (PENDING6_MAX - 1)];
 
         if (is_pending) {
@@ -83,7 +83,7 @@ static bool is_kept(void *data, struct prefix6 p)
 {
     const struct exchanges *x = data;
     const struct exchange6 *e = &x->six->current;
-    uint64_t lease = hash_of_lease(x->six, &p);
+    uint64_t lease = hash_of_lease(&p);
     const struct pending6 *pending = &x->six->pending[lease & (PENDING6_MAX - 1)];
     struct lease6 row;
 

@@ -1,0 +1,142 @@
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/log.h"
+#include "base/reader.h"
+#include "fuzz.h"
+#include "storage/store6.h"
+#include "support/site6.h"
+
+/*
+ * Any datagrams to port 547, and a log that answers as it likes. The input is a sequence of {what
+ * happens around it, length of the datagram in two bytes, the datagram}.
+ *
+ * Whatever comes in: a reply is whole; a lease in a REPLY is committed for that IA of that client,
+ * and held at least as long as it is valid; without a majority nobody is offered a lease.
+ *
+ * One store serves all inputs; between two of them every lease ends.
+ */
+enum around {
+    OTHER_CARD = 1,
+    WITHOUT_MAJORITY = 2,
+    LATER = 4,      /* 700 ms */
+    MUCH_LATER = 8, /* 5 minutes */
+    LOG_WAITS = 16,
+    LOG_FAILS = 32,
+    PEER_SERVES = 64,
+    UNICAST = 128,
+};
+
+static const char settings[] =
+    "lease-time: 400s\nheadroom: 200s\nformer-duids: ['000300010a']\nnetworks:\n"
+    "- name: lan\n"
+    "  ipv6: {rapid-commit: yes, on-move: shrink, options: {dns-servers: ['fd00::53']},"
+    " subnets: [{subnet: 'fd00:1::/64'}, {subnet: 'fd00:3::/64', range: '::1-::2'}],"
+    " delegation: [{prefix: 'fd00:8000::/55', length: 56, exclude: 0},"
+    " {prefix: 'fd00:9000::/47', length: 48}],"
+    " reservations: [{hw-address: '02:00:00:00:00:02', address6: '::10',"
+    " prefixes: ['fd00:70::/48']}]}\n"
+    "- name: far\n"
+    "  ipv6: {match-duid: no, authoritative: yes, subnets: [{subnet: 'fd00:2::/64'}]}\n";
+
+static struct one_node node;
+
+static void check_lease(struct bytes duid, uint32_t iaid, const struct run_option *o)
+{
+    bool is_address = o->code == OPTION6_IA_ADDRESS;
+    struct reader times = reader_of(bytes_slice(o->value, is_address ? IP6_SIZE : 0, 8));
+    uint32_t preferred = reader_u32(&times), valid = reader_u32(&times);
+    struct prefix6 p = { .length = is_address ? IP6_BITS : o->value.at[8] };
+    struct lease6 row;
+
+    require(ip6_from_bytes(bytes_slice(o->value, is_address ? 0 : 9, IP6_SIZE), &p.address));
+    require(preferred <= valid);
+    if (valid > 0) {
+        require(lease6_table_find(store6_leases(node.store), p, &row) && row.state == LEASE_BOUND);
+        require(bytes_equal(row.client.duid, duid) && row.iaid == iaid);
+        require(valid <= instant_seconds_until(row.held_until, node.cluster_time).value);
+    }
+}
+
+static void check_reply(struct one_node *o)
+{
+    const struct heard6 h = site6_heard(o);
+    struct bytes rest = h.message.options;
+    struct run_option ia, lease;
+
+    require(h.message.type == MESSAGE6_REPLY || o->view.has_majority);
+    while (h.message.type == MESSAGE6_REPLY && run_next(&rest, &ia)) {
+        struct bytes inside = bytes_slice(ia.value, 12, ia.value.n);
+        struct reader iaid = reader_of(ia.value);
+        uint32_t id = reader_u32(&iaid);
+
+        while ((ia.code == OPTION6_IA_NA || ia.code == OPTION6_IA_PD) &&
+               run_next(&inside, &lease)) {
+            if (lease.code != OPTION6_STATUS) {
+                check_lease(message6_option(&h.message, OPTION6_CLIENT_ID), id, &lease);
+            }
+        }
+    }
+}
+
+static void take(unsigned around, struct bytes datagram)
+{
+    struct arrival arrival;
+
+    one_node_wait(&node, (around & MUCH_LATER) != 0 ? 300000 : (around & LATER) != 0 ? 700 : 2);
+    node.view.has_majority = (around & WITHOUT_MAJORITY) == 0;
+    node.view.nodes[1].is_serving = (around & PEER_SERVES) != 0;
+    exchanges_tick(node.exchanges);
+    arrival = site6_arrival(&node, (around & OTHER_CARD) != 0 ? 2 : 1);
+    arrival.was_broadcast = (around & UNICAST) == 0;
+    exchanges_receive6(node.exchanges, &arrival, datagram);
+    if ((around & LOG_FAILS) != 0) {
+        one_node_answer(&node, (struct result){ .outcome = OUTCOME_TIMEOUT });
+        one_node_confirm(&node, false);
+    } else if ((around & LOG_WAITS) == 0) {
+        one_node_confirm(&node, true);
+        one_node_commit(&node);
+    }
+}
+
+static void end_all_leases(void)
+{
+    struct prefix6 ended[EXPIRE6_MAX];
+    struct command c = { .kind = COMMAND_EXPIRE6 };
+    unsigned n = 0;
+
+    one_node_answer(&node, (struct result){ .outcome = OUTCOME_TIMEOUT });
+    one_node_wait(&node, INT64_C(7) * 24 * 3600000);
+    while ((n = store6_expired(node.store, node.cluster_time, ended)) > 0) {
+        c.expire6.prefixes = bytes_of(ended, n * sizeof *ended);
+        (void)one_node_apply(&node, c);
+    }
+    require(one_node_restart(&node) == 0);
+}
+
+static void close_node(void)
+{
+    one_node_close(&node);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct bytes rest = bytes_of(data, size);
+
+    if (node.store == NULL) {
+        log_set_level(LOG_ERROR);
+        require(one_node_open(&node) == 0 && atexit(close_node) == 0);
+        site6_apply(&node, settings);
+        node.on_send = check_reply;
+        node.view.knows_holds = true;
+        node.view.nodes[2].is_serving = false;
+    }
+    while (rest.n >= 3) {
+        struct bytes datagram = bytes_slice(rest, 3, (size_t)rest.at[1] << 8 | rest.at[2]);
+
+        take(rest.at[0], datagram);
+        rest = bytes_slice(rest, 3 + datagram.n, rest.n);
+    }
+    end_all_leases();
+    return 0;
+}
