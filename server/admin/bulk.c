@@ -59,11 +59,13 @@ struct call *bulk_call(
 static json_t *item_json(const struct call_item *item)
 {
     enum outcome outcome = item->result.outcome;
-    char address[IP4_TEXT_MAX];
+    char address[PREFIX6_TEXT_MAX];
     json_t *json = json_pack(
         "{s:s, s:s, s:s?}",
         "address",
-        ip4_format(item->address, address),
+        item->command.kind == COMMAND_IMPORT_LEASE6
+            ? prefix6_format_short(item->command.import_lease6.prefix, address)
+            : ip4_format(item->address, address),
         "outcome",
         outcome_name(outcome),
         "network",

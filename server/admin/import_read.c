@@ -6,13 +6,15 @@
 #include "base/own.h"
 #include "base/writer.h"
 #include "proto/dhcp/message.h"
+#include "proto/dhcp6/duid.h"
 #include "proto/option/text.h"
 
 /* One lease while it is read. */
 struct reading {
     const json_t *lease;
     struct arena *arena;
-    struct import_lease_command *c;
+    struct import_lease_command *c; /* of IPv6: for what both families have */
+    bool is_ipv6;
     const char *error; /* what was expected, or NULL */
 };
 
@@ -83,7 +85,7 @@ static void read_client(struct reading *r)
         memcpy(key + 1, c->hw_address.at, c->hw_address.n);
         c->client_key = arena_copy(r->arena, bytes_of(key, 1 + c->hw_address.n));
     }
-    if (c->client_key.n == 0 && r->error == NULL) {
+    if (c->client_key.n == 0 && r->error == NULL && !r->is_ipv6) {
         r->error = "expected hw_address or client_id";
     }
 }
@@ -128,18 +130,23 @@ static void check_unit(struct reading *r)
     }
 }
 
-static bool is_known(const char *key)
+static bool is_known(const struct reading *r, const char *key)
 {
-    static const char *const keys[] = { "address", "client_id",     "hw_address",
-                                        "hw_type", "hostname",      "state",
-                                        "network", "started_at_ms", "expires_at_ms" };
+    static const char *const keys[] = { "address", "hw_address", "hw_type",       "hostname",
+                                        "state",   "network",    "started_at_ms", "expires_at_ms" };
+    static const char *const keys6[] = { "duid", "iaid", "prefix_length", "hw_source" };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (strcmp(keys[i], key) == 0) {
             return true;
         }
     }
-    return false;
+    for (unsigned i = 0; r->is_ipv6 && i < ARRAY_LENGTH(keys6); i++) {
+        if (strcmp(keys6[i], key) == 0) {
+            return true;
+        }
+    }
+    return !r->is_ipv6 && strcmp(key, "client_id") == 0;
 }
 
 static void read_keys(struct reading *r)
@@ -149,25 +156,103 @@ static void read_keys(struct reading *r)
 
     json_object_foreach((json_t *)(uintptr_t)r->lease, key, value)
     {
-        if (!is_known(key)) {
+        if (!is_known(r, key)) {
             r->error =
-                "expected address, client_id, hw_address, hw_type, hostname, state, network, "
-                "started_at_ms, expires_at_ms and no other member";
+                r->is_ipv6
+                    ? "expected address, prefix_length, duid, iaid, hw_address, hw_type, "
+                      "hw_source, hostname, state, network, started_at_ms, expires_at_ms and no "
+                      "other member"
+                    : "expected address, client_id, hw_address, hw_type, hostname, state, network, "
+                      "started_at_ms, expires_at_ms and no other member";
         }
     }
 }
 
+/* --- IPv6 --- */
+
+static bool is_up_to(const json_t *value, json_int_t max)
+{
+    return json_is_integer(value) && json_integer_value(value) >= 0 &&
+           json_integer_value(value) <= max;
+}
+
+/* Takes the hardware address out of the DUID where none is told. */
+static void read_client6(struct reading *r, struct client6 *c)
+{
+    static const char expected[] = "hw_source: expected link, relay or duid, beside hw_address";
+    static const char no_duid[] = "duid: expected 3 to 130 octets in hex";
+    const char *source = text_of(r, "hw_source", expected);
+    struct hardware in_duid;
+
+    *c = (struct client6){
+        .duid = octets_of(r, "duid", DUID_MAX, no_duid),
+        .hw_type = r->c->hw_address.n > 0 ? r->c->hw_type : 0,
+        .hw_address = r->c->hw_address,
+        .hw_source = r->c->hw_address.n > 0 ? HW_SOURCE_DUID : HW_SOURCE_NONE,
+    };
+    if (source != NULL && strcmp(source, "link") == 0) {
+        c->hw_source = HW_SOURCE_LINK;
+    } else if (source != NULL && strcmp(source, "relay") == 0) {
+        c->hw_source = HW_SOURCE_RELAY;
+    }
+    if (source != NULL &&
+        (c->hw_address.n == 0 || (c->hw_source == HW_SOURCE_DUID && strcmp(source, "duid") != 0))) {
+        r->error = expected;
+    }
+    if (c->hw_address.n == 0 && duid_hardware(c->duid, &in_duid)) {
+        c->hw_type = in_duid.type;
+        c->hw_address = arena_copy(r->arena, bytes_of(in_duid.address, in_duid.n));
+        c->hw_source = HW_SOURCE_DUID;
+    }
+    if (!duid_is_valid(c->duid)) {
+        r->error = no_duid;
+    }
+}
+
+/* Makes the command of what both families have, and the rest. */
+static void read_ipv6(struct reading *r, const char *address, struct command *command)
+{
+    struct import_lease6_command *c = &command->import_lease6;
+    const json_t *length = json_object_get(r->lease, "prefix_length");
+    const json_t *iaid = json_object_get(r->lease, "iaid");
+    bool is_read = prefix6_parse_short(address, &c->prefix);
+
+    command->kind = COMMAND_IMPORT_LEASE6;
+    if (length != NULL) {
+        is_read = is_read && is_up_to(length, IP6_BITS) &&
+                  (strchr(address, '/') == NULL || json_integer_value(length) == c->prefix.length);
+        c->prefix.length = (uint8_t)json_integer_value(length);
+    }
+    c->iaid = (uint32_t)json_integer_value(iaid);
+    c->started_at = r->c->started_at;
+    c->expires_at = r->c->expires_at;
+    c->hostname = r->c->hostname;
+    c->is_released = r->c->is_released;
+    read_client6(r, &c->client);
+    if (!is_up_to(iaid, UINT32_MAX)) {
+        r->error = "iaid: expected 0 to 4294967295";
+    }
+    if (!is_read || !prefix6_is_valid(c->prefix) || c->prefix.length == 0 ||
+        ip6_is_any(c->prefix.address)) {
+        r->error = "address: expected an IPv6 address, or a prefix with its length";
+    }
+}
+
+/* --- the body --- */
+
 /* Fills in @item. Returns NULL, or what was expected. */
 static const char *read_lease(const json_t *lease, struct arena *arena, struct call_item *item)
 {
-    struct reading r = { .lease = lease, .arena = arena, .c = &item->command.import_lease };
-    const char *address = text_of(&r, "address", "address: expected an IPv4 address");
+    static const char no_address[] = "address: expected an IPv4 or IPv6 address";
+    struct import_lease_command c = { .hw_type = 0 };
+    struct reading r = { .lease = lease, .arena = arena, .c = &c };
+    const char *address = text_of(&r, "address", no_address);
     const char *network = text_of(&r, "network", "network: expected a name");
 
-    item->command.kind = COMMAND_IMPORT_LEASE;
-    if (!json_is_object(lease) || address == NULL || !ip4_parse(address, &r.c->address) ||
-        ip4_is_any(r.c->address)) {
-        return "address: expected an IPv4 address";
+    r.is_ipv6 = address != NULL && strchr(address, ':') != NULL;
+    if (address == NULL ||
+        (!r.is_ipv6 && (!ip4_parse(address, &c.address) || ip4_is_any(c.address)))) {
+        return no_address;
     }
     if (json_object_get(lease, "expires_at_ms") == NULL) {
         return "expires_at_ms is missing; null means never";
@@ -178,6 +263,12 @@ static const char *read_lease(const json_t *lease, struct arena *arena, struct c
     read_hostname(&r);
     read_state(&r);
     check_unit(&r);
+    if (r.is_ipv6) {
+        read_ipv6(&r, address, &item->command);
+    } else {
+        item->command.kind = COMMAND_IMPORT_LEASE;
+        item->command.import_lease = c;
+    }
     read_keys(&r);
     item->address = r.c->address;
     if (network != NULL) {

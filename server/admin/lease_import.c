@@ -4,6 +4,7 @@
 #include "server/admin/import_read.h"
 #include "server/admin/routes.h"
 #include "storage/lease/import_rules.h"
+#include "storage/store6.h"
 
 /*
  * Leases of another server, taken over (docs/internals/DECISIONS.md).
@@ -58,13 +59,12 @@ static const char *explain(struct arena *arena, const struct import_verdict *v)
 
 /* The item says which network it must be of, and is told which it is of. */
 static void judge_network(
-    struct arena *arena, struct call_item *item, const struct import_verdict *v)
+    struct arena *arena, struct call_item *item, const struct network *network)
 {
     const char *wanted = item->network;
-    struct bytes name = v->network == NULL ? bytes_of(NULL, 0) : v->network->name;
-    const char *copy = v->network == NULL
-                           ? NULL
-                           : bulk_sentence(arena, "%.*s", (int)name.n, (const char *)name.at);
+    struct bytes name = network == NULL ? bytes_of(NULL, 0) : network->name;
+    const char *copy =
+        network == NULL ? NULL : bulk_sentence(arena, "%.*s", (int)name.n, (const char *)name.at);
 
     item->network = copy;
     if (copy != NULL && wanted != NULL && strcmp(copy, wanted) != 0) {
@@ -75,18 +75,54 @@ static void judge_network(
 }
 
 /* The other server goes by the wall clock. */
-static void read_times(const struct wall *wall, struct import_lease_command *c)
+static void read_times(
+    const struct wall *wall, struct instant *started_at, struct instant *expires_at)
 {
-    if (c->started_at.ms != 0) {
-        c->started_at = instant_max(wall_to_cluster(wall, c->started_at), (struct instant){ 1 });
+    if (started_at->ms != 0) {
+        *started_at = instant_max(wall_to_cluster(wall, *started_at), (struct instant){ 1 });
     }
-    c->expires_at = instant_max(wall_to_cluster(wall, c->expires_at), (struct instant){ 0 });
+    *expires_at = instant_max(wall_to_cluster(wall, *expires_at), (struct instant){ 0 });
 }
 
 static void show_times(const struct wall *wall, struct import_verdict *v)
 {
     v->old.held_until = wall_of(wall, v->old.held_until);
     v->other.held_until = wall_of(wall, v->other.held_until);
+}
+
+static const char *explain6(struct arena *arena, const struct wall *wall, const struct verdict6 *v)
+{
+    const struct lease6 *l = v->outcome == OUTCOME_TAKEN ? &v->old : &v->other;
+    char prefix[PREFIX6_TEXT_MAX];
+    char duid[DUID_TEXT_MAX];
+    char until[INSTANT_TEXT_MAX];
+
+    if (v->outcome == OUTCOME_UNAVAILABLE && v->place.network == NULL) {
+        return "it is in no subnet and no pool of prefixes of the settings; add it there first";
+    }
+    if (v->outcome != OUTCOME_TAKEN && v->outcome != OUTCOME_CONFLICT) {
+        return NULL;
+    }
+    return bulk_sentence(
+        arena,
+        "%s is held by client %.100s with IAID %u until %s",
+        prefix6_format_short(l->prefix, prefix),
+        duid_format(l->client.duid, duid),
+        l->iaid,
+        instant_format(wall_of(wall, l->held_until), until));
+}
+
+static void judge6(
+    struct call *call, struct call_item *item, const struct store *store, struct instant now)
+{
+    const struct ground6 ground = store6_ground(store, now);
+    struct import_lease6_command *c = &item->command.import_lease6;
+    struct verdict6 v;
+
+    read_times(store_wall(store), &c->started_at, &c->expires_at);
+    item->result.outcome = judge6_import(&ground, c, &v);
+    item->detail = explain6(&call->arena, store_wall(store), &v);
+    judge_network(&call->arena, item, v.place.network);
 }
 
 static bool prepare(struct call *call, const struct admin_sources *sources)
@@ -102,14 +138,19 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 
     for (unsigned i = 0; i < call->n_items; i++) {
         struct call_item *item = &call->items[i];
+        struct import_lease_command *c = &item->command.import_lease;
         struct import_verdict v;
 
-        read_times(wall, &item->command.import_lease);
-        import_judge(&ground, &item->command.import_lease, &v);
+        if (item->command.kind == COMMAND_IMPORT_LEASE6) {
+            judge6(call, item, sources->store, ground.now);
+            continue;
+        }
+        read_times(wall, &c->started_at, &c->expires_at);
+        import_judge(&ground, c, &v);
         show_times(wall, &v);
         item->result.outcome = v.outcome;
         item->detail = explain(&call->arena, &v);
-        judge_network(&call->arena, item, &v);
+        judge_network(&call->arena, item, v.network);
     }
     return bulk_decide(call);
 }

@@ -35,6 +35,7 @@ add_library(ctl STATIC
   lease.c
   lease_show.c
   lease_export.c
+  lease_export6.c
   lease_import.c
   lease_pages.c
   listing.c

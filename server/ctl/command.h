@@ -16,7 +16,7 @@
     X(FORMAT, "format", 'f', "FORMAT", "table (default), json or csv")                                    \
     X(JSON, "json", 'j', NULL, "one answer in JSON, for a program")                                       \
     X(WHERE, "where", 'w', "KEY=VALUE", "only leases that match; repeatable")                             \
-    X(FAMILY6, "ipv6", '6', NULL, "the leases of IPv6")                                                   \
+    X(FAMILY6, "ipv6", '6', NULL, "IPv6 instead of IPv4")                                                   \
     X(MAP, "map", 'm', "THEIRS=OURS", "rename this network; repeatable")                                  \
     X(CHARSET, "charset", 'C', "NAME", "encoding of texts that are not in UTF-8 (default windows-1252)")  \
     X(OUTPUT, "output", 'o', "FILE", "write to this file, not to standard output")                        \
@@ -99,7 +99,7 @@ enum ctl_option {
 
 _Static_assert(CTL_OPTION_PLACE(CTL_OPTION_COUNT) <= 64, "a command has a bit for each");
 
-enum { CTL_WHERE_MAX = 16, CTL_GIVEN_MAX = 64 };
+enum { CTL_WHERE_MAX = 16, CTL_GIVEN_MAX = 64, CTL_REPEATED_MAX = 8 /* of "[WORD...]" */ };
 
 struct ctl_option_text {
     const char *name;

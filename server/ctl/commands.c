@@ -20,6 +20,9 @@ static const char import_more[] =
     "of the file and what to write instead; then what was written differently; and "
     "last how many lines give clients nothing. Lines that cannot be read are "
     "skipped; with --strict the import fails (exit code 1).\n\n"
+    "Of Kea and ISC dhcpd, name the files of IPv4 and IPv6 together, in any order. Add the "
+    "file with the DUID of the old server, kea-dhcp6-serverid or dhcpd6.leases, so that its "
+    "clients renew with the cluster; behind it that of a partner.\n\n"
     "Names in DNS become the key names. The secrets of their keys go to a file beside "
     "--output, network.keys for network.yaml. If a node runs here and its cluster cannot "
     "take names yet, the import leaves them out; --names yes or no decides it.\n\n"
@@ -455,8 +458,9 @@ const struct ctl_command ctl_commands[] = {
         .text = "write the settings as a configuration for another server",
         .more = "FORMAT is kea or dhcpd (ISC). Exports the settings in force with all "
                 "reservations that somebody added; or FILE, a network.yaml, which needs no "
-                "server. Standard error reports what the other server cannot express.",
-        .options = API | BIT(OUTPUT) | BIT(JSON),
+                "server. Standard error reports what the other server cannot express. "
+                "The other server has a file for each family; --ipv6 writes that of IPv6.",
+        .options = API | BIT(OUTPUT) | BIT(JSON) | BIT(FAMILY6),
         .run = ctl_settings_export,
     },
     {

@@ -255,7 +255,7 @@ static const char *usage_at(const struct ctl_command *c, int n, char **words)
     for (int i = 0; i < n - 1; i++) {
         bool is_value = i > 0 && option_with_value(words[i - 1]) < CTL_OPTION_COUNT;
 
-        if (words[i][0] != '-' && !is_value) {
+        if (words[i][0] != '-' && !is_value && strcmp(usage, "[FILE...]") != 0) {
             usage += strcspn(usage, " ");
             usage += strspn(usage, " ");
         }

@@ -468,9 +468,11 @@ static int count_arguments(const struct ctl_command *c, int *ret_min)
 
     *ret_min = 0;
     for (const char *word = c->arguments; word != NULL && *word != '\0';) {
-        n++;
+        size_t length = strcspn(word, " ");
+
+        n += length > 4 && strncmp(word + length - 4, "...]", 4) == 0 ? CTL_REPEATED_MAX : 1;
         *ret_min += *word != '[';
-        word += strcspn(word, " ");
+        word += length;
         word += strspn(word, " ");
     }
     return n;

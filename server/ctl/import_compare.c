@@ -75,13 +75,23 @@ static int compare(
     const struct settings_file *settings,
     enum table_format format)
 {
+    const struct plan_network *four = old->networks;
     unsigned n_lost = 0;
     struct compare_result result;
     int exit = CTL_DONE;
 
-    if (old->networks == NULL) {
+    while (four != NULL && four->subnets == NULL) {
+        four = four->next;
+    }
+    if (old->ipv6 != NULL) {
+        (void)ctl_fail(0, "IPv6 is not compared; leasehold import reports what its clients miss");
+    }
+    if (four == NULL) {
         return ctl_fail(
-            CTL_REFUSED, "%s has no networks with subnets to compare", line->arguments[1]);
+            CTL_REFUSED,
+            "%s has no networks with subnets%s to compare",
+            line->arguments[1],
+            old->ipv6 == NULL ? "" : " of IPv4");
     }
     if (compare_settings(old, settings->encoded, &result) != 0) {
         return ctl_fail(CTL_REFUSED, "out of memory");

@@ -1,5 +1,6 @@
 #include "server/ctl/import_file.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <iconv.h>
 #include <limits.h>
@@ -15,6 +16,9 @@
 #include "server/ctl/import_keys.h"
 #include "server/ctl/import_notes.h"
 #include "server/ctl/table.h"
+
+static_assert(
+    (int)CTL_REPEATED_MAX <= (int)IMPORT_BESIDE_MAX, "all files of the command line are read");
 
 enum { NAMES_MAX = 500 }; /* octets of the names of a file, in a message */
 
@@ -104,24 +108,34 @@ static int read_plan(
     return r == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
 }
 
-/* Reads the second file of a configuration, if any; the caller frees it. Returns an exit code. */
+/* Reads the other files of a configuration; the caller frees @texts. Returns an exit code. */
 static int read_beside(
-    const struct ctl_line *line, uint8_t **ret_text, struct import_options *options)
+    const struct ctl_line *line,
+    const struct import_format *format,
+    uint8_t *texts[IMPORT_BESIDE_MAX],
+    struct import_options *options)
 {
-    int place = line->command->run == ctl_import           ? 1
+    int first = line->command->run == ctl_import           ? 1
                 : line->command->run == ctl_import_compare ? 3
-                                                           : INT_MAX;
-    const char *path = line->n_arguments > place ? line->arguments[place] : NULL;
-    size_t n = 0;
-    int r = path == NULL ? 0 : config_read_text(path, PLAN_TEXT_MAX, ret_text, &n);
+                                                           : line->n_arguments;
+    /* The DUID of dhcpd stands among its leases. */
+    size_t max = format->read == import_dhcpd ? PLAN_LEASES_TEXT_MAX : PLAN_TEXT_MAX;
 
-    if (path != NULL && r == 0 && n == 0) {
-        return ctl_fail(CTL_REFUSED, "%s: the file is empty", path);
+    for (int i = 0; i < IMPORT_BESIDE_MAX && first + i < line->n_arguments; i++) {
+        const char *path = line->arguments[first + i];
+        size_t n = 0;
+        int r = config_read_text(path, max, &texts[i], &n);
+
+        if (r != 0 || n == 0) {
+            return ctl_fail(
+                CTL_REFUSED,
+                "%s: %s",
+                path,
+                r == 0 ? "the file is empty" : config_read_why(r, max));
+        }
+        options->beside[i] = (struct import_beside){ bytes_of(texts[i], n), path };
     }
-    options->beside = bytes_of(*ret_text, r == 0 ? n : 0);
-    options->beside_name = path;
-    return r == 0 ? CTL_DONE
-                  : ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_why(r, PLAN_TEXT_MAX));
+    return CTL_DONE;
 }
 
 /* Adds the file @path & @suffix to *@ret_text, if there is one. Returns 0, or an errno. */
@@ -222,7 +236,7 @@ int import_file_read(
     bool is_configuration = is_for_compare || line->command->run == ctl_import;
     bool is_strict = is_configuration ? line->values[CTL_OPTION_STRICT] != NULL
                                       : line->values[CTL_OPTION_PARTIAL] == NULL;
-    uint8_t *beside = NULL;
+    uint8_t *beside[IMPORT_BESIDE_MAX] = { NULL };
     char keys_file[PATH_MAX];
     struct import_options options = {
         .charset = charset == NULL ? "windows-1252" : charset,
@@ -239,13 +253,16 @@ int import_file_read(
         choose_names(line, &options) != CTL_DONE) {
         return CTL_USAGE;
     }
-    exit = format == lease_format_by_name("kea") ? read_older_leases(path, &beside, &options.beside)
-                                                 : read_beside(line, &beside, &options);
+    exit = format == lease_format_by_name("kea")
+               ? read_older_leases(path, &beside[0], &options.beside[0].text)
+               : read_beside(line, format, beside, &options);
     if (exit == CTL_DONE) {
         exit = read_plan(format, path, max, &options, ret_plan);
     }
-    free(beside);
-    options.beside = bytes_of(NULL, 0);
+    for (unsigned i = 0; i < IMPORT_BESIDE_MAX; i++) {
+        free(beside[i]);
+        options.beside[i].text = bytes_of(NULL, 0);
+    }
     if (exit != CTL_DONE) {
         return exit;
     }

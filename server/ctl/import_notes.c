@@ -17,10 +17,10 @@ const char *import_note_kind(enum plan_note_kind kind)
     return kinds[kind];
 }
 
-/* Those of the file that was named first, then those of another one. */
+/* Those of the file that was named first, then those of each other one. */
 static int by_file(const struct plan_note *x, const struct plan_note *y)
 {
-    return (x->file != NULL) - (y->file != NULL);
+    return strcmp(x->file == NULL ? "" : x->file, y->file == NULL ? "" : y->file);
 }
 
 /* Of a kind, the notes with one text are neighbours. */

@@ -1,11 +1,10 @@
-#include <stdio.h>
+#include "server/ctl/lease_export.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/own.h"
-#include "server/config/settings_file.h"
 #include "server/ctl/csv.h"
-#include "server/ctl/export_file.h"
 #include "server/ctl/json_out.h"
 #include "server/ctl/lease_pages.h"
 #include "server/ctl/rsc_out.h"
@@ -19,15 +18,7 @@
  * Times are in whole seconds there, rounded down. Leases of no client any more are written as such
  * where the format can say so.
  */
-struct lease_export {
-    const struct ctl_line *line;
-    FILE *to;
-    uint64_t n;
-    unsigned n_subnets;
-    char *subnets[EXPORT_SUBNETS_MAX]; /* in the order of Kea's numbers, from 1 */
-};
-
-static const char *text_of(const json_t *lease, const char *key)
+const char *lease_export_text(const json_t *lease, const char *key)
 {
     const char *text = json_string_value(json_object_get(lease, key));
 
@@ -36,26 +27,24 @@ static const char *text_of(const json_t *lease, const char *key)
 
 static bool is_state(const json_t *lease, const char *state)
 {
-    return strcmp(text_of(lease, "state"), state) == 0;
+    return strcmp(lease_export_text(lease, "state"), state) == 0;
 }
 
-/* Seconds since 1970; -1: never. */
-static long long seconds_of(const json_t *lease, const char *key)
+long long lease_export_seconds(const json_t *lease, const char *key)
 {
     const json_t *value = json_object_get(lease, key);
 
     return json_is_integer(value) ? (long long)(json_integer_value(value) / 1000) : -1;
 }
 
-/* A host name as another server may have it; what is no text is left out. */
-static const char *hostname_of(const json_t *lease)
+const char *lease_export_hostname(const json_t *lease)
 {
-    const char *name = text_of(lease, "hostname");
+    const char *name = lease_export_text(lease, "hostname");
 
     return strncmp(name, "0x", 2) == 0 ? "" : name;
 }
 
-static void write_colons(FILE *to, const char *hex)
+void lease_export_colons(FILE *to, const char *hex)
 {
     for (size_t i = 0; hex[i] != '\0' && hex[i + 1] != '\0'; i += 2) {
         (void)fprintf(to, "%s%c%c", i == 0 ? "" : ":", hex[i], hex[i + 1]);
@@ -68,8 +57,7 @@ static const char kea_header[] =
     "address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,state,"
     "user_context\n";
 
-/* The number of the subnet, from 1 in the order of addresses. 0: out of memory, or too many. */
-static unsigned subnet_id(struct lease_export *e, const char *subnet)
+unsigned lease_export_subnet_id(struct lease_export *e, const char *subnet)
 {
     for (unsigned i = e->n_subnets; i > 0; i--) {
         if (strcmp(e->subnets[i - 1], subnet) == 0) {
@@ -84,31 +72,37 @@ static unsigned subnet_id(struct lease_export *e, const char *subnet)
     return 0;
 }
 
-static unsigned kea_state(const json_t *lease)
+unsigned lease_export_kea_state(const json_t *lease)
 {
     return is_state(lease, "declined")                                 ? 1
            : is_state(lease, "expired") || is_state(lease, "released") ? 2
                                                                        : 0;
 }
 
-static bool write_kea(struct lease_export *e, const json_t *lease)
+long long lease_export_kea_times(FILE *to, const json_t *lease)
 {
-    long long renewed = seconds_of(lease, "renewed_at_ms");
-    long long expires = seconds_of(lease, "expires_at_ms");
+    long long renewed = lease_export_seconds(lease, "renewed_at_ms");
+    long long expires = lease_export_seconds(lease, "expires_at_ms");
     bool is_infinite = expires < 0;
     long long lifetime = is_infinite ? UINT32_MAX : expires > renewed ? expires - renewed : 1;
-    unsigned id = subnet_id(e, text_of(lease, "subnet"));
 
-    (void)fprintf(e->to, "%s,%s,", text_of(lease, "address"), text_of(lease, "hw_address"));
-    write_colons(e->to, text_of(lease, "client_id"));
+    (void)fprintf(to, ",%lld,%lld", lifetime, is_infinite ? renewed + UINT32_MAX : expires);
+    return lifetime;
+}
+
+static bool write_kea(struct lease_export *e, const json_t *lease)
+{
+    unsigned id = lease_export_subnet_id(e, lease_export_text(lease, "subnet"));
+
     (void)fprintf(
         e->to,
-        ",%lld,%lld,%u,0,0,%s,%u,\n",
-        lifetime,
-        is_infinite ? renewed + UINT32_MAX : expires,
-        id,
-        hostname_of(lease),
-        kea_state(lease));
+        "%s,%s,",
+        lease_export_text(lease, "address"),
+        lease_export_text(lease, "hw_address"));
+    lease_export_colons(e->to, lease_export_text(lease, "client_id"));
+    (void)lease_export_kea_times(e->to, lease);
+    (void)fprintf(
+        e->to, ",%u,0,0,%s,%u,\n", id, lease_export_hostname(lease), lease_export_kea_state(lease));
     return id > 0;
 }
 
@@ -116,33 +110,20 @@ static bool write_kea(struct lease_export *e, const json_t *lease)
 static void number_subnets(struct lease_export *e)
 {
     const struct subnet *subnets[SUBNETS_MAX];
-    struct config_problems *problems = calloc(1, sizeof *problems);
-    struct settings_file *file = NULL;
-    struct client_answer answer;
-    const char *source = NULL;
+    unsigned n = e->settings == NULL ? 0 : export_subnets(e->settings, subnets, SUBNETS_MAX);
 
-    if (problems != NULL && ctl_ask_settings(e->line, NULL, &answer) == CTL_DONE) {
-        source = json_string_value(json_object_get(answer.body, "source"));
-        if (source != NULL && settings_file_parse(bytes_of_text(source), problems, &file) == 0) {
-            unsigned n = export_subnets(&file->value, subnets, SUBNETS_MAX);
+    for (unsigned i = 0; i < n; i++) {
+        char text[IP4_TEXT_MAX];
+        char prefix[IP4_TEXT_MAX + 4];
 
-            for (unsigned i = 0; i < n; i++) {
-                char text[IP4_TEXT_MAX];
-                char prefix[IP4_TEXT_MAX + 4];
-
-                (void)snprintf(
-                    prefix,
-                    sizeof prefix,
-                    "%s/%u",
-                    ip4_format(subnets[i]->prefix.network, text),
-                    subnets[i]->prefix.length);
-                (void)subnet_id(e, prefix);
-            }
-        }
-        client_answer_deinit(&answer);
+        (void)snprintf(
+            prefix,
+            sizeof prefix,
+            "%s/%u",
+            ip4_format(subnets[i]->prefix.network, text),
+            subnets[i]->prefix.length);
+        (void)lease_export_subnet_id(e, prefix);
     }
-    (void)settings_file_free(file);
-    free(problems);
 }
 
 /* --- ISC dhcpd --- */
@@ -157,18 +138,16 @@ static void write_octal(FILE *to, unsigned char c)
     }
 }
 
-static void write_uid(FILE *to, const char *hex)
+void lease_export_octal(FILE *to, const char *hex)
 {
-    (void)fputs("  uid \"", to);
     for (size_t i = 0; hex[i] != '\0' && hex[i + 1] != '\0'; i += 2) {
         char octet[] = { hex[i], hex[i + 1], '\0' };
 
         write_octal(to, (unsigned char)strtoul(octet, NULL, 16));
     }
-    (void)fputs("\";\n", to);
 }
 
-static void write_time(FILE *to, const char *what, long long seconds)
+void lease_export_time(FILE *to, const char *what, long long seconds)
 {
     if (seconds < 0) {
         (void)fprintf(to, "  %s never;\n", what);
@@ -183,8 +162,8 @@ static void write_time(FILE *to, const char *what, long long seconds)
  */
 static bool is_of_hardware(const json_t *lease)
 {
-    const char *id = text_of(lease, "client_id");
-    const char *mac = text_of(lease, "hw_address");
+    const char *id = lease_export_text(lease, "client_id");
+    const char *mac = lease_export_text(lease, "hw_address");
     char type[3];
 
     (void)snprintf(
@@ -201,26 +180,31 @@ static bool is_of_hardware(const json_t *lease)
     return *id == '\0' && *mac == '\0';
 }
 
+const char *lease_export_isc_state(const json_t *lease)
+{
+    return is_state(lease, "declined")                                 ? "abandoned"
+           : is_state(lease, "expired") || is_state(lease, "released") ? "free"
+                                                                       : "active";
+}
+
 static bool write_isc(struct lease_export *e, const json_t *lease)
 {
-    const char *state = is_state(lease, "declined")                                 ? "abandoned"
-                        : is_state(lease, "expired") || is_state(lease, "released") ? "free"
-                                                                                    : "active";
-
-    (void)fprintf(e->to, "lease %s {\n", text_of(lease, "address"));
-    write_time(e->to, "starts", seconds_of(lease, "started_at_ms"));
-    write_time(e->to, "ends", seconds_of(lease, "expires_at_ms"));
-    write_time(e->to, "cltt", seconds_of(lease, "renewed_at_ms"));
-    (void)fprintf(e->to, "  binding state %s;\n", state);
+    (void)fprintf(e->to, "lease %s {\n", lease_export_text(lease, "address"));
+    lease_export_time(e->to, "starts", lease_export_seconds(lease, "started_at_ms"));
+    lease_export_time(e->to, "ends", lease_export_seconds(lease, "expires_at_ms"));
+    lease_export_time(e->to, "cltt", lease_export_seconds(lease, "renewed_at_ms"));
+    (void)fprintf(e->to, "  binding state %s;\n", lease_export_isc_state(lease));
     if (json_integer_value(json_object_get(lease, "hw_type")) == 1 &&
-        text_of(lease, "hw_address")[0] != '\0') {
-        (void)fprintf(e->to, "  hardware ethernet %s;\n", text_of(lease, "hw_address"));
+        lease_export_text(lease, "hw_address")[0] != '\0') {
+        (void)fprintf(e->to, "  hardware ethernet %s;\n", lease_export_text(lease, "hw_address"));
     }
-    if (text_of(lease, "client_id")[0] != '\0' && !is_of_hardware(lease)) {
-        write_uid(e->to, text_of(lease, "client_id"));
+    if (lease_export_text(lease, "client_id")[0] != '\0' && !is_of_hardware(lease)) {
+        (void)fputs("  uid \"", e->to);
+        lease_export_octal(e->to, lease_export_text(lease, "client_id"));
+        (void)fputs("\";\n", e->to);
     }
-    if (hostname_of(lease)[0] != '\0') {
-        (void)fprintf(e->to, "  client-hostname \"%s\";\n", hostname_of(lease));
+    if (lease_export_hostname(lease)[0] != '\0') {
+        (void)fprintf(e->to, "  client-hostname \"%s\";\n", lease_export_hostname(lease));
     }
     (void)fputs("}\n", e->to);
     return true;
@@ -231,20 +215,20 @@ static bool write_isc(struct lease_export *e, const json_t *lease)
 /* A running lease as a static one: RouterOS imports no others. */
 static bool write_rsc(struct lease_export *e, const json_t *lease)
 {
-    const char *mac = text_of(lease, "hw_address");
-    const char *id = text_of(lease, "client_id");
+    const char *mac = lease_export_text(lease, "hw_address");
+    const char *id = lease_export_text(lease, "client_id");
 
     if (!is_state(lease, "bound")) {
         return true;
     }
     (void)fputs("add", e->to);
-    rsc_out_pair(e->to, "address", text_of(lease, "address"));
+    rsc_out_pair(e->to, "address", lease_export_text(lease, "address"));
     if (mac[0] == '\0') {
         rsc_out_client_id(e->to, "client-id", id);
     }
-    rsc_out_pair(e->to, "comment", hostname_of(lease));
+    rsc_out_pair(e->to, "comment", lease_export_hostname(lease));
     rsc_out_hardware(e->to, "mac-address", mac);
-    rsc_out_pair(e->to, "server", text_of(lease, "network"));
+    rsc_out_pair(e->to, "server", lease_export_text(lease, "network"));
     (void)fputc('\n', e->to);
     return true;
 }
@@ -253,13 +237,28 @@ static bool write_rsc(struct lease_export *e, const json_t *lease)
 
 static const char *const columns[] = {
     "address",    "network",    "state",      "hw_address", "client_id",    "hostname",
-    "started_at", "renewed_at", "expires_at", "relay",      "vendor_class",
+    "started_at", "renewed_at", "expires_at", "relay",      "vendor_class", NULL,
 };
+
+static const char *const columns6[] = {
+    "address",    "prefix_length", "kind",       "network",      "state",
+    "duid",       "iaid",          "hw_address", "hostname",     "started_at",
+    "renewed_at", "expires_at",    "relay",      "vendor_class", NULL,
+};
+
+static bool is_ipv6(const struct ctl_line *line)
+{
+    return line->values[CTL_OPTION_FAMILY6] != NULL;
+}
 
 static bool write_csv(struct lease_export *e, const json_t *lease)
 {
-    for (unsigned i = 0; i < ARRAY_LENGTH(columns); i++) {
-        char *text = table_text(text_of(lease, columns[i]));
+    const char *const *names = is_ipv6(e->line) ? columns6 : columns;
+
+    for (unsigned i = 0; names[i] != NULL; i++) {
+        const json_t *value = json_object_get(lease, names[i]);
+        char *text = json_is_integer(value) ? json_dumps(value, JSON_ENCODE_ANY)
+                                            : table_text(lease_export_text(lease, names[i]));
 
         if (text == NULL) {
             return false;
@@ -274,8 +273,10 @@ static bool write_csv(struct lease_export *e, const json_t *lease)
 
 static void write_csv_header(struct lease_export *e)
 {
-    for (unsigned i = 0; i < ARRAY_LENGTH(columns); i++) {
-        (void)fprintf(e->to, "%s%s", i == 0 ? "" : ",", columns[i]);
+    const char *const *names = is_ipv6(e->line) ? columns6 : columns;
+
+    for (unsigned i = 0; names[i] != NULL; i++) {
+        (void)fprintf(e->to, "%s%s", i == 0 ? "" : ",", names[i]);
     }
     (void)fputc('\n', e->to);
 }
@@ -299,6 +300,27 @@ static const struct format {
     { "csv",  "",                        "",      write_csv_header, write_csv  },
     { "json", "[",                       "\n]\n", NULL,             write_json },
 };
+
+static const struct format formats6[] = {
+    { "kea",  "",  "",      lease_export_begin_kea6, lease_export_kea6 },
+    { "isc",  "",  "",      lease_export_begin_isc6, lease_export_isc6 },
+    { "csv",  "",  "",      write_csv_header,        write_csv         },
+    { "json", "[", "\n]\n", NULL,                    write_json        },
+};
+
+static const struct format *format_of(const struct ctl_line *line)
+{
+    const char *name = ctl_wants_json(line) ? "json" : line->values[CTL_OPTION_FORMAT];
+    const struct format *all = is_ipv6(line) ? formats6 : formats;
+    size_t n = is_ipv6(line) ? ARRAY_LENGTH(formats6) : ARRAY_LENGTH(formats);
+
+    for (size_t i = 0; name != NULL && i < n; i++) {
+        if (strcmp(name, all[i].name) == 0) {
+            return &all[i];
+        }
+    }
+    return NULL;
+}
 
 struct export_run {
     const struct format *format;
@@ -327,8 +349,10 @@ static void tell_subnets(const struct lease_export *e)
 
 static int run_export(const struct ctl_line *line, struct export_run *run)
 {
+    CLEANUP(settings_file_freep) struct settings_file *file = ctl_settings_in_force(line);
     int exit = CTL_DONE;
 
+    run->e.settings = file == NULL ? NULL : &file->value;
     (void)fputs(run->format->header, run->e.to);
     if (run->format->begin != NULL) {
         run->format->begin(&run->e);
@@ -338,6 +362,9 @@ static int run_export(const struct ctl_line *line, struct export_run *run)
         (void)fputs(run->format->footer, run->e.to);
         tell_subnets(&run->e);
     }
+    if (exit == CTL_DONE && !is_ipv6(line) && file != NULL && export_has_ipv6(&file->value)) {
+        (void)ctl_fail(0, "these are the leases of IPv4; --ipv6 writes the others");
+    }
     for (unsigned i = 0; i < run->e.n_subnets; i++) {
         free(run->e.subnets[i]);
     }
@@ -346,22 +373,21 @@ static int run_export(const struct ctl_line *line, struct export_run *run)
 
 int ctl_lease_export(const struct ctl_line *line)
 {
-    const char *name = ctl_wants_json(line) ? "json" : line->values[CTL_OPTION_FORMAT];
+    const struct format *format = format_of(line);
     struct export_run *run = NULL;
     int exit = CTL_USAGE;
-    unsigned i = 0;
 
-    while (i < ARRAY_LENGTH(formats) && (name == NULL || strcmp(name, formats[i].name) != 0)) {
-        i++;
-    }
-    if (i == ARRAY_LENGTH(formats)) {
-        return ctl_fail(CTL_USAGE, "lease export needs --format kea, isc, rsc, csv or json");
+    if (format == NULL) {
+        return ctl_fail(
+            CTL_USAGE,
+            "lease export needs --format kea, isc, %scsv or json",
+            is_ipv6(line) ? "" : "rsc, ");
     }
     run = calloc(1, sizeof *run);
     if (run == NULL) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
-    run->format = &formats[i];
+    run->format = format;
     run->e.line = line;
     run->e.to = export_open(line, EXPORT_FOR_OWNER);
     exit = run->e.to == NULL ? CTL_REFUSED : export_close(line, run->e.to, run_export(line, run));

@@ -8,6 +8,7 @@
 #include "server/ctl/import_file.h"
 #include "server/ctl/json_out.h"
 #include "server/ctl/reservation_import.h"
+#include "server/ctl/settings_text.h"
 #include "server/ctl/table.h"
 
 /*
@@ -20,7 +21,7 @@
 enum {
     CHUNK = BATCH_COMMANDS_MAX,
     PROGRESS_ROWS = 10000, /* a line of progress for each so many */
-    NETWORKS_MAX = 4096,
+    NAMES_MAX = 4096,      /* of networks */
 };
 
 enum fate {
@@ -47,7 +48,7 @@ struct import_run {
     struct row *rows;
     unsigned n_rows;
     unsigned n_networks;
-    const char *networks[NETWORKS_MAX];
+    const char *networks[NAMES_MAX];
     unsigned n[FATES];
     unsigned n_remembered; /* of the new ones */
     struct instant now;
@@ -55,11 +56,28 @@ struct import_run {
 
 /* --- rows --- */
 
+/* An IA has one address in each /64, and one prefix. */
+static struct bytes key6_of(struct plan *p, const struct plan_lease *l)
+{
+    size_t size = 1 + sizeof(uint64_t) + sizeof(uint32_t) + l->client_id.n;
+    uint8_t *key = arena_alloc(&p->arena, size);
+    struct writer out = writer_of(key, key == NULL ? 0 : size);
+
+    writer_u8(&out, l->ipv6->is_delegated);
+    writer_u64(&out, l->ipv6->is_delegated ? 0 : ip6_high(l->ipv6->prefix.address));
+    writer_u32(&out, l->ipv6->iaid);
+    writer_bytes(&out, l->client_id);
+    return writer_done(&out);
+}
+
 /* RFC 2131 4.2: the identifier, else hardware type and address. */
 static struct bytes key_of(struct plan *p, const struct plan_lease *l)
 {
     uint8_t *key = NULL;
 
+    if (l->ipv6 != NULL) {
+        return key6_of(p, l);
+    }
     if (l->client_id.n > 0) {
         return l->client_id;
     }
@@ -111,11 +129,11 @@ static void set_hex(json_t *o, const char *key, struct bytes value)
 
 static json_t *lease_json(const struct plan_lease *l)
 {
-    char address[IP4_TEXT_MAX];
+    char address[PREFIX6_TEXT_MAX];
     json_t *o = json_pack(
         "{s:s, s:i, s:s, s:I, s:s?}",
         "address",
-        ip4_format(l->address, address),
+        plan_lease_address(l, address),
         "hw_type",
         (int)l->hw_type,
         "state",
@@ -126,7 +144,13 @@ static json_t *lease_json(const struct plan_lease *l)
         l->network);
 
     set_hex(o, "hw_address", l->hw_address);
-    set_hex(o, "client_id", l->client_id);
+    set_hex(o, l->ipv6 == NULL ? "client_id" : "duid", l->client_id);
+    if (l->ipv6 != NULL) {
+        (void)json_object_set_new(o, "iaid", json_integer(l->ipv6->iaid));
+    }
+    if (l->ipv6 != NULL && l->ipv6->hw_source != NULL) {
+        (void)json_object_set_new(o, "hw_source", json_string(l->ipv6->hw_source));
+    }
     if (l->hostname != NULL) {
         (void)json_object_set_new(o, "hostname", json_string(l->hostname));
     }
@@ -145,7 +169,7 @@ static const char *network_of(struct import_run *run, const char *name)
             return run->networks[i];
         }
     }
-    if (name == NULL || run->n_networks == NETWORKS_MAX) {
+    if (name == NULL || run->n_networks == NAMES_MAX) {
         return NULL;
     }
     run->networks[run->n_networks] = plan_text(run->plan, "%s", name);
@@ -298,7 +322,7 @@ static void print_refusals(const struct import_run *run)
 {
     for (unsigned i = 0; i < run->n_rows; i++) {
         const struct row *row = &run->rows[i];
-        char address[IP4_TEXT_MAX];
+        char address[PREFIX6_TEXT_MAX];
         char line[16] = "";
 
         if (row->fate != FATE_REFUSED) {
@@ -312,7 +336,7 @@ static void print_refusals(const struct import_run *run)
             "%s%s: refused: %s: %s\n",
             run->path,
             line,
-            ip4_format(row->lease->address, address),
+            plan_lease_address(row->lease, address),
             row->detail == NULL ? "out of memory" : row->detail);
     }
 }
@@ -398,6 +422,31 @@ static int run_import(struct import_run *run)
     return run->n[FATE_REFUSED] == 0 ? CTL_DONE : CTL_REFUSED;
 }
 
+/* Clients renew with the server that has their leases, which they know by its DUID. */
+static void tell_of_duid(const struct ctl_line *line, const struct plan *p)
+{
+    CLEANUP(settings_file_freep) struct settings_file *file = NULL;
+    struct duid theirs;
+    bool is_ours = false;
+
+    if (p->server_duids == NULL || p->last_lease == NULL || p->last_lease->ipv6 == NULL ||
+        !duid_parse(p->server_duids->name, &theirs)) {
+        return;
+    }
+    file = ctl_settings_in_force(line);
+    is_ours = file == NULL || bytes_equal(file->value.server_duid, duid_bytes(&theirs));
+    for (unsigned i = 0; !is_ours && i < file->value.n_former_duids; i++) {
+        is_ours = bytes_equal(file->value.former_duids[i], duid_bytes(&theirs));
+    }
+    if (!is_ours) {
+        (void)ctl_fail(
+            0,
+            "the clients of these leases renew with the server %s, and nobody answers them; next "
+            "step: write it under former-duids in network.yaml",
+            p->server_duids->name);
+    }
+}
+
 int ctl_lease_import(const struct ctl_line *line)
 {
     const struct import_format *format = lease_format_by_name(line->arguments[0]);
@@ -429,6 +478,7 @@ int ctl_lease_import(const struct ctl_line *line)
     run->plan = plan;
     run->now = (struct instant){ (int64_t)time(NULL) * 1000 };
     exit = run_import(run);
+    tell_of_duid(line, plan);
     free_rows(run);
     free(run);
     return exit;

@@ -24,6 +24,7 @@ struct settings_export {
     struct settings settings; /* of the file, with the others */
     unsigned n_others;
     struct single_reservation *others;
+    struct duid duid; /* of the cluster */
 };
 
 /* --- reservations of commands --- */
@@ -58,30 +59,35 @@ static void take_row(struct settings_export *e, const json_t *row)
 
 static bool is_in(const struct single_reservation *single, const struct subnet *s)
 {
+    if (single->value.network.n > 0) {
+        return false; /* it is for IPv6 alone */
+    }
     return ip4_is_any(single->value.address)
                ? ip4_equal(single->subnet.network, s->prefix.network)
                : ip4_prefix_contains(s->prefix, single->value.address);
 }
 
-/* Puts the others behind those of the subnet. */
-static void add_others(struct settings_export *e, struct subnet *s)
+/* Puts the others behind those of subnet @s, or (NULL) behind those of @network for IPv6. */
+static void add_others(struct settings_export *e, struct network *network, struct subnet *s)
 {
-    unsigned n = s->n_reservations;
+    const struct reservation **list = s != NULL ? &s->reservations : &network->ipv6.reservations;
+    unsigned n = s != NULL ? s->n_reservations : network->ipv6.n_reservations;
     struct reservation *all = arena_array(&e->notes->arena, n + e->n_others + 1u, sizeof *all);
 
     if (all == NULL) {
         return;
     }
     for (unsigned i = 0; i < n; i++) {
-        all[i] = s->reservations[i];
+        all[i] = (*list)[i];
     }
     for (unsigned i = 0; i < e->n_others; i++) {
-        if (is_in(&e->others[i], s)) {
+        if (s != NULL ? is_in(&e->others[i], s)
+                      : bytes_equal(e->others[i].value.network, network->name)) {
             all[n++] = e->others[i].value;
         }
     }
-    s->reservations = all;
-    s->n_reservations = n;
+    *list = all;
+    *(s != NULL ? &s->n_reservations : &network->ipv6.n_reservations) = n;
 }
 
 /* The settings with the others, in arrays of their own. */
@@ -97,8 +103,9 @@ static void join_others(struct settings_export *e)
         networks[i] = *n;
         for (unsigned k = 0; subnets != NULL && k < n->n_subnets; k++) {
             subnets[k] = n->subnets[k];
-            add_others(e, &subnets[k]);
+            add_others(e, &networks[i], &subnets[k]);
         }
+        add_others(e, &networks[i], NULL);
         networks[i].subnets = subnets == NULL ? n->subnets : subnets;
     }
     if (networks != NULL) {
@@ -152,6 +159,11 @@ static int note_blocks(struct settings_export *e)
 
 /* --- the settings --- */
 
+static bool is_ipv6(const struct settings_export *e)
+{
+    return e->line->values[CTL_OPTION_FAMILY6] != NULL;
+}
+
 static int take_in_force(struct settings_export *e)
 {
     int exit = ctl_need_settings(e->line, &e->file);
@@ -159,6 +171,9 @@ static int take_in_force(struct settings_export *e)
     if (exit == CTL_DONE) {
         e->settings = e->file->value;
         exit = take_reservations(e);
+    }
+    if (exit == CTL_DONE && is_ipv6(e) && ctl_ask_server_duid(e->line, &e->duid)) {
+        e->settings.server_duid = duid_bytes(&e->duid);
     }
     return exit == CTL_DONE ? note_blocks(e) : exit;
 }
@@ -176,7 +191,7 @@ static int write_text(struct settings_export *e, const char *text)
 
 static int write_out(struct settings_export *e, const struct export_format *format)
 {
-    char *text = format->write(e->notes, &e->settings);
+    char *text = (is_ipv6(e) ? format->write6 : format->write)(e->notes, &e->settings);
     int exit = CTL_REFUSED;
 
     if (text == NULL || plan_is_exhausted(e->notes)) {
@@ -211,6 +226,9 @@ int ctl_settings_export(const struct ctl_line *line)
     } else if (ctl_read_settings(line->arguments[1], &e.file) == CTL_DONE) {
         e.settings = e.file->value;
         exit = CTL_DONE;
+    }
+    if (exit == CTL_DONE && is_ipv6(&e) && !export_has_ipv6(&e.settings)) {
+        exit = ctl_fail(CTL_REFUSED, "no network of the settings has ipv6");
     }
     if (exit == CTL_DONE) {
         exit = write_out(&e, format);

@@ -210,3 +210,17 @@ void ctl_tell_of_settings(const struct ctl_line *line, struct bytes text, const 
     settings = settings_file_free(settings);
     free(problems);
 }
+
+bool ctl_ask_server_duid(const struct ctl_line *line, struct duid *ret_duid)
+{
+    struct client_answer answer;
+    const char *text = NULL;
+    bool is_known = false;
+
+    if (client_ask_status(ctl_socket(line), CLIENT_QUIET, &answer) == CTL_DONE) {
+        text = json_string_value(json_object_get(answer.body, "server_duid"));
+        is_known = text != NULL && duid_parse(text, ret_duid);
+        client_answer_deinit(&answer);
+    }
+    return is_known;
+}

@@ -1,6 +1,7 @@
 #ifndef CTL_SETTINGS_TEXT_H
 #define CTL_SETTINGS_TEXT_H
 
+#include "proto/dhcp6/duid.h"
 #include "server/config/node_file.h"
 #include "server/config/settings_file.h"
 #include "server/ctl/client.h"
@@ -34,6 +35,9 @@ const struct subnet *ctl_subnet_of(
 
 /* The settings in force; NULL when no node answers. The caller's to free. */
 struct settings_file *ctl_settings_in_force(const struct ctl_line *line);
+
+/* Asks for the DUID under which the cluster answers. False: it has none, or no node answers. */
+bool ctl_ask_server_duid(const struct ctl_line *line, struct duid *ret_duid);
 
 /*
  * Warns of links, of any node, that lead to a network that @settings do not have: nobody is served

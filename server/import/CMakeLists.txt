@@ -11,7 +11,9 @@ add_library(import STATIC
   dhcpd/class.c
   dhcpd/dhcpd.c
   dhcpd/dns.c
+  dhcpd/files.c
   dhcpd/host.c
+  dhcpd/ipv6.c
   dhcpd/leases.c
   dhcpd/options.c
   dhcpd/scope.c
@@ -34,10 +36,13 @@ add_library(import STATIC
   dnsmasq/value.c
   export/condition.c
   export/dhcpd.c
+  export/dhcpd6.c
   export/dhcpd_class.c
   export/dhcpd_scope.c
   export/export.c
+  export/ipv6.c
   export/kea.c
+  export/kea6.c
   export/kea_class.c
   export/kea_scope.c
   firewalls/openwrt.c
@@ -56,6 +61,8 @@ add_library(import STATIC
   kea/dns.c
   kea/flags.c
   kea/host.c
+  kea/files.c
+  kea/ipv6.c
   kea/kea.c
   kea/leases.c
   kea/options.c
@@ -70,14 +77,18 @@ add_library(import STATIC
   plan/dns_settle.c
   plan/dns_yaml.c
   plan/identifier.c
+  plan/ipv6.c
+  plan/join.c
   plan/leases.c
   plan/match.c
   plan/name_index.c
   plan/network.c
+  plan/option_inside.c
   plan/option_items.c
   plan/option_names.c
   plan/options.c
   plan/place.c
+  plan/place6.c
   plan/plan.c
   plan/prove.c
   plan/sweep.c
@@ -112,4 +123,4 @@ add_library(import STATIC
   windows/range.c
   windows/value.c
   windows/windows.c)
-target_link_libraries(import PUBLIC base PRIVATE flags config policy dhcp dns PkgConfig::JANSSON PkgConfig::EXPAT)
+target_link_libraries(import PUBLIC base PRIVATE flags config policy dhcp dhcp6 dns PkgConfig::JANSSON PkgConfig::EXPAT)

@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "proto/settings.h"
 #include "server/import/plan/dns.h"
+#include "server/import/plan/ipv6.h"
 #include "server/import/plan/options.h"
 
 const struct import_format import_formats[] = {
@@ -52,7 +53,8 @@ const char *import_mapped(struct plan *p, const struct import_options *options, 
     size_t n = strlen(theirs);
 
     if (options->map_used != NULL && options->n_map > 0) {
-        plan_add_name(p, &p->mappable, plan_text(p, "%s", theirs));
+        plan_add_name(
+            p, plan_is_ipv6(p) ? &p->first->mappable : &p->mappable, plan_text(p, "%s", theirs));
     }
     for (unsigned i = 0; i < options->n_map; i++) {
         if (strncmp(options->map[i], theirs, n) == 0 && options->map[i][n] == '=') {
@@ -130,6 +132,26 @@ static void note_recoded(struct plan *p)
     }
 }
 
+static void settle_ipv4(struct plan *p, const struct import_options *options)
+{
+    plan_settle_reservations(p);
+    plan_settle_identifiers(p);
+    plan_settle_octets(p);
+    plan_settle_places(p);
+    plan_settle_withheld(p);
+    plan_settle_classes(p);
+    plan_settle_dns(p, options->why_no_names);
+}
+
+/* Drops what a file without subnets of IPv4 says for them: no client has got it. */
+static void forget_ipv4(struct plan *p)
+{
+    p->global = (struct plan_scope){ .options = NULL };
+    p->classes = NULL;
+    p->definitions = NULL;
+    plan_reindex(p);
+}
+
 int import_configuration(
     struct plan *p,
     const struct import_format *format,
@@ -139,21 +161,24 @@ int import_configuration(
     int r = format->read(p, text, options);
 
     note_recoded(p);
-    if (r != 0 || p->networks == NULL) {
+    if (r != 0) {
         return r;
     }
     plan_settle_names(p);
+    if (p->networks != NULL) {
+        settle_ipv4(p, options);
+    } else if (p->ipv6 != NULL) {
+        forget_ipv4(p);
+    }
+    if (p->ipv6 != NULL) {
+        note_recoded(p->ipv6);
+        plan_settle_ipv6(p->ipv6);
+        plan_join_ipv6(p);
+    }
     if (p->networks == NULL) {
         return 0;
     }
     note_many(p);
-    plan_settle_reservations(p);
-    plan_settle_identifiers(p);
-    plan_settle_octets(p);
-    plan_settle_places(p);
-    plan_settle_withheld(p);
-    plan_settle_classes(p);
-    plan_settle_dns(p, options->why_no_names);
     r = plan_is_exhausted(p) ? ERR_NOMEM : plan_prove(p);
     plan_tell_dns(p, options->keys_file);
     return r;

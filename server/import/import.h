@@ -9,15 +9,21 @@
  * Any bytes are read; what is not understood is a note with its line, and what stands around it is
  * taken over. Returns 0 or ERR_NOMEM.
  */
+enum { IMPORT_BESIDE_MAX = 8 };
+
+struct import_beside {
+    struct bytes text; /* empty: there is none, nor any behind it */
+    const char *name;
+};
+
 struct import_options {
     const char *charset;    /* of comments that are not UTF-8 */
     const char *const *map; /* "THEIRS=OURS", names of servers and networks */
     unsigned n_map;
-    bool *map_used;      /* of n_map: set for each that was of use; NULL: nobody wants to know */
-    struct instant now;  /* what times like "in 5 minutes" count from */
-    bool is_for_hosts;   /* reservations alone are wanted: there are no classes beside them */
-    struct bytes beside; /* a second file, where the format has one; or empty */
-    const char *beside_name;
+    bool *map_used;     /* of n_map: set for each that was of use; NULL: nobody wants to know */
+    struct instant now; /* what times like "in 5 minutes" count from */
+    bool is_for_hosts;  /* reservations alone are wanted: there are no classes beside them */
+    struct import_beside beside[IMPORT_BESIDE_MAX]; /* more files, where the format has them */
     const char *why_no_names; /* the settings get no names in DNS, for this reason; or NULL */
     const char *keys_file;    /* where the secrets of keys will go; NULL: nowhere */
 };
@@ -39,17 +45,17 @@ int import_configuration(
     const struct import_options *options);
 
 /* X(name, files on the command line, what they are, reader) */
-#define IMPORT_FORMATS(X)                                                                    \
-    X(rsc, "FILE", "a RouterOS export (/export)", import_rsc)                                \
-    X(kea, "FILE [DDNS_FILE]", "a configuration of kea-dhcp4", import_kea)                   \
-    X(dhcpd, "FILE", "a dhcpd.conf of ISC dhcpd", import_dhcpd)                              \
-    X(dnsmasq, "FILE", "a configuration of dnsmasq, or its dhcp-hostsfile,", import_dnsmasq) \
-    X(windows, "FILE", "the output of Export-DhcpServer or netsh (Windows)", import_windows) \
-    X(openwrt,                                                                               \
-      "FILE [NETWORK_FILE]",                                                                 \
-      "/etc/config/dhcp and /etc/config/network of OpenWrt",                                 \
-      import_openwrt)                                                                        \
-    X(pfsense, "FILE", "the config.xml of pfSense", import_pfsense)                          \
+#define IMPORT_FORMATS(X)                                                                          \
+    X(rsc, "FILE", "a RouterOS export (/export)", import_rsc)                                      \
+    X(kea, "FILE [FILE...]", "a configuration of kea-dhcp4, kea-dhcp6 or both", import_kea)        \
+    X(dhcpd, "FILE [FILE...]", "a dhcpd.conf of ISC dhcpd, for IPv4, IPv6 or both,", import_dhcpd) \
+    X(dnsmasq, "FILE", "a configuration of dnsmasq, or its dhcp-hostsfile,", import_dnsmasq)       \
+    X(windows, "FILE", "the output of Export-DhcpServer or netsh (Windows)", import_windows)       \
+    X(openwrt,                                                                                     \
+      "FILE [NETWORK_FILE]",                                                                       \
+      "/etc/config/dhcp and /etc/config/network of OpenWrt",                                       \
+      import_openwrt)                                                                              \
+    X(pfsense, "FILE", "the config.xml of pfSense", import_pfsense)                                \
     X(opnsense, "FILE", "the config.xml of OPNsense", import_pfsense)
 
 extern const struct import_format import_formats[];

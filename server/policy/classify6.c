@@ -53,8 +53,7 @@ static bool option_matches(const struct class_term *t, uint16_t code, const stru
     return !is_of_client && value_matches(t, code, envelopes_option(&m->envelopes, code));
 }
 
-/* Returns the option of DHCPv6 that @t looks at; 0: there is none. */
-static uint16_t code_of(const struct class_term *t)
+uint16_t classify6_code_of(const struct class_term *t)
 {
     static const struct {
         enum term_kind kind;
@@ -102,7 +101,7 @@ static bool matches(const void *facts, const struct class_term *t)
     if (t->kind == TERM_OPTION6 && t->number == 0) {
         return true;
     }
-    return code_of(t) != 0 && option_matches(t, code_of(t), c->message);
+    return classify6_code_of(t) != 0 && option_matches(t, classify6_code_of(t), c->message);
 }
 
 struct class_set classify6(const struct settings *settings, const struct client6_facts *client)

@@ -19,4 +19,7 @@ struct client6_facts {
 
 struct class_set classify6(const struct settings *settings, const struct client6_facts *client);
 
+/* Returns the option of DHCPv6 that @t looks at; 0: there is none. */
+uint16_t classify6_code_of(const struct class_term *t);
+
 #endif

@@ -25,6 +25,7 @@ Servers and generators go before whatever else the machine does (nice); the disk
 import statistics
 
 import growth
+import ipv6
 import tail
 from servers import (KEA_TUNED, KEAS, Buffers, Leasehold, kea_roots, make, measuring, median, ours, parser_of,
                      percentile)
@@ -120,6 +121,9 @@ def main():
             ("--million", growth.million, "one node as its leases grow to a million"),
             ("--growth", growth.compare, "the CPU for a lease with few leases and with --leases, snapshots included"),
             ("--restart", growth.largest, "the memory of one node with --leases, and its start after kill -9"),
+            ("--ipv6", ipv6.compare, "DHCPv6 beside Kea's, for an address and for an address with a prefix"),
+            ("--ipv6-million", ipv6.million, "DHCPv6 of one node with --leases beside one with few"),
+            ("--ipv6-full", ipv6.full, "DHCPv6 of one node whose pool of about --leases prefixes is a tenth full, and all but full"),
             ("--tls", tls, "the CPU of three nodes with TLS between them and without"),
             ("--generators", generators, "what dora_load and perfdhcp find of the same slow servers")):
         parser.add_argument(name, dest="part", action="store_const", const=part, help=f"instead: {text}")

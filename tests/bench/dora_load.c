@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "bench/relay.h"
+#include "bench/relay6.h"
 #include "bench/standstill.h"
 
 /*
- * A generator of DORA exchanges at one rate, as perfdhcp -r RATE
+ * A generator of DORA exchanges at one rate, as perfdhcp -r RATE, or of their like in DHCPv6
  *
  * It sleeps between turns of TURN_NS, where perfdhcp spins. An exchange is lost when its ACK is
  * not there GRACE_MS after the last DISCOVER; nothing is sent again. The delay of an answer ends
@@ -24,7 +24,7 @@ enum {
     FIRST_WORD = 6, /* of the command line that may be left out */
 };
 
-enum exchange { UNUSED, DISCOVERED, REQUESTED, DONE };
+enum exchange { UNUSED, DISCOVERED, REQUESTED, RELEASED, DONE };
 
 struct answer {
     uint32_t at_us; /* since the beginning */
@@ -37,6 +37,7 @@ struct load {
     uint8_t *exchanges;         /* enum exchange of each */
     int64_t began_at;           /* by CLOCK_REALTIME */
     bool measures;              /* delays, not what the server can do */
+    bool is_ipv6, releases;     /* an exchange ends when its leases are free again */
     struct answer *answers;     /* OFFERs and ACKs */
     unsigned n_answers;
     unsigned begun, offered, done, refused;
@@ -48,7 +49,11 @@ static void begin_due(struct load *l, int64_t passed_ns)
 
     while (l->begun < l->n_exchanges && l->begun < due) {
         l->exchanges[l->begun] = DISCOVERED;
-        relay_ask(l->relay, (struct relay_question){ .client = l->begun++ });
+        if (l->is_ipv6) {
+            relay6_solicit(l->relay, l->begun++);
+        } else {
+            relay_ask(l->relay, (struct relay_question){ .client = l->begun++ });
+        }
     }
 }
 
@@ -82,6 +87,39 @@ static void take(void *data, unsigned client, const struct message *m, int64_t c
         note_answer(l, client, came_at);
         l->exchanges[client] = DONE;
     } else if (type == MESSAGE_NAK) {
+        l->refused++;
+    }
+}
+
+static void take6(void *data, struct bytes datagram, int64_t came_at)
+{
+    struct load *l = data;
+    struct message6 m;
+    unsigned client = 0;
+
+    if (!relay6_read(l->relay, datagram, &client, &m)) {
+        return;
+    }
+
+    uint8_t *exchange = &l->exchanges[client];
+    bool has_leases = relay6_has_leases(l->relay, &m);
+
+    if (m.type == MESSAGE6_ADVERTISE && *exchange == DISCOVERED && has_leases) {
+        l->offered++;
+        note_answer(l, client, came_at);
+        *exchange = REQUESTED;
+        relay6_go_on(l->relay, client, MESSAGE6_REQUEST, &m);
+    } else if (m.type == MESSAGE6_REPLY && *exchange == REQUESTED && has_leases) {
+        l->done += !l->releases;
+        note_answer(l, client, came_at);
+        *exchange = l->releases ? RELEASED : DONE;
+        if (l->releases) {
+            relay6_go_on(l->relay, client, MESSAGE6_RELEASE, &m);
+        }
+    } else if (m.type == MESSAGE6_REPLY && *exchange == RELEASED && !has_leases) {
+        l->done++;
+        *exchange = DONE;
+    } else if (!has_leases) {
         l->refused++;
     }
 }
@@ -137,27 +175,42 @@ static bool has_word(int argc, char **argv, const char *word)
     return false;
 }
 
+static const char usage[] =
+    "usage: dora_load RELAY SERVER RATE SECONDS FIRST_CLIENT [answers] [names] [prefix] [release]\n"
+    "SERVER may be a broadcast or multicast address. Prints begun, offered, done, refused,\n"
+    "unsent; then, if they are asked for, a line for each answer, in us: when it came, its delay,\n"
+    "and how long a processor of this machine stood still within it.\n"
+    "With names, each client of IPv4 calls itself c-NUMBER.\n"
+    "With addresses of IPv6 it speaks DHCPv6. Then each client asks for a prefix too with prefix,\n"
+    "and gives its leases back at once with release.\n";
+
 int main(int argc, char **argv)
 {
-    struct load l = { .measures = has_word(argc, argv, "answers") };
+    struct load l = {
+        .measures = has_word(argc, argv, "answers"),
+        .is_ipv6 = argc > 1 && strchr(argv[1], ':') != NULL,
+        .releases = has_word(argc, argv, "release"),
+    };
     struct relay_config config = {
         .has_names = has_word(argc, argv, "names"),
+        .wants_prefixes = has_word(argc, argv, "prefix"),
         .data = &l,
-        .take = take,
     };
 
-    if (argc != FIRST_WORD + l.measures + config.has_names) {
-        (void)fprintf(
-            stderr,
-            "usage: dora_load RELAY SERVER RATE SECONDS FIRST_CLIENT [answers] [names]\n"
-            "SERVER may be a broadcast address. Prints begun, offered, done, refused, unsent;\n"
-            "then, if they are asked for, a line for each answer, in us: when it came, its delay,\n"
-            "and how long a processor of this machine stood still within it.\n"
-            "With names, each client calls itself c-NUMBER.\n");
+    if (argc != FIRST_WORD + l.measures +
+                    (l.is_ipv6 ? config.wants_prefixes + l.releases : config.has_names)) {
+        (void)fputs(usage, stderr);
         return 2;
     }
-    config.address = relay_address_of(argv[1]);
-    config.server = relay_address_of(argv[2]);
+    if (l.is_ipv6) {
+        config.address6 = relay_address6_of(argv[1]);
+        config.server6 = relay_address6_of(argv[2]);
+        config.take6 = take6;
+    } else {
+        config.address = relay_address_of(argv[1]);
+        config.server = relay_address_of(argv[2]);
+        config.take = take;
+    }
     l.rate = relay_number_of(argv[3]);
     config.n_clients = l.n_exchanges = l.rate * relay_number_of(argv[4]);
     config.first_client = relay_number_of(argv[5]);

@@ -12,6 +12,7 @@
 #include "base/check.h"
 #include "base/writer.h"
 #include "proto/dhcp/option.h"
+#include "proto/dhcp6/message.h"
 
 enum {
     BATCH = 64, /* datagrams of one system call */
@@ -26,10 +27,16 @@ struct batch {
     uint8_t datagrams[BATCH][DATAGRAM_MAX];
 };
 
+union port {
+    struct sockaddr any;
+    struct sockaddr_in ip4;
+    struct sockaddr_in6 ip6;
+};
+
 struct relay {
     struct relay_config config;
     int fd;
-    struct sockaddr_in server;
+    union port server;
     struct batch out, in;
     _Alignas(struct cmsghdr) uint8_t stamps[BATCH][CMSG_SPACE(sizeof(struct timespec))];
     unsigned clients[BATCH]; /* of those in `out` */
@@ -83,6 +90,29 @@ void relay_flush(struct relay *r)
         sent += (unsigned)n;
     }
     r->n_out = 0;
+}
+
+struct writer relay_begin(struct relay *r)
+{
+    return writer_of(r->out.datagrams[r->n_out], DATAGRAM_MAX);
+}
+
+void relay_end(struct relay *r, unsigned client, const struct writer *w)
+{
+    struct batch *out = &r->out;
+
+    require(!w->overrun);
+    out->vectors[r->n_out] = (struct iovec){ out->datagrams[r->n_out], writer_done(w).n };
+    out->messages[r->n_out].msg_hdr = (struct msghdr){
+        .msg_name = &r->server,
+        .msg_namelen = sizeof r->server,
+        .msg_iov = &out->vectors[r->n_out],
+        .msg_iovlen = 1,
+    };
+    r->clients[r->n_out] = client;
+    if (++r->n_out == BATCH) {
+        relay_flush(r);
+    }
 }
 
 static void write_card(struct writer *w, const struct relay *r, unsigned client)
@@ -144,8 +174,7 @@ static void write_common(struct writer *w, const struct relay *r, unsigned clien
 
 void relay_ask(struct relay *r, struct relay_question q)
 {
-    struct batch *out = &r->out;
-    struct writer w = writer_of(out->datagrams[r->n_out], DATAGRAM_MAX);
+    struct writer w = relay_begin(r);
     const uint8_t type = ip4_is_any(q.offered) ? MESSAGE_DISCOVER : MESSAGE_REQUEST;
 
     write_header(&w, r, q);
@@ -155,18 +184,12 @@ void relay_ask(struct relay *r, struct relay_question q)
         write_address(&w, OPTION_REQUESTED_ADDRESS, q.offered);
     }
     write_common(&w, r, q.client);
-    require(!w.overrun);
-    out->vectors[r->n_out] = (struct iovec){ out->datagrams[r->n_out], writer_done(&w).n };
-    out->messages[r->n_out].msg_hdr = (struct msghdr){
-        .msg_name = &r->server,
-        .msg_namelen = sizeof r->server,
-        .msg_iov = &out->vectors[r->n_out],
-        .msg_iovlen = 1,
-    };
-    r->clients[r->n_out] = q.client;
-    if (++r->n_out == BATCH) {
-        relay_flush(r);
-    }
+    relay_end(r, q.client, &w);
+}
+
+const struct relay_config *relay_config(const struct relay *r)
+{
+    return &r->config;
 }
 
 int64_t relay_sent_at(const struct relay *r, unsigned client)
@@ -194,10 +217,14 @@ static int64_t arrival_of(struct msghdr *m)
 static void take(struct relay *r, unsigned i)
 {
     struct mmsghdr *from = &r->in.messages[i];
+    struct bytes datagram = bytes_of(r->in.datagrams[i], from->msg_len);
     struct message m;
 
-    if (message_parse(&m, bytes_of(r->in.datagrams[i], from->msg_len)) == 0 &&
-        m.header.op == MESSAGE_BOOTREPLY && m.header.xid - XID_FIRST < r->config.n_clients) {
+    if (r->config.take6 != NULL) {
+        r->config.take6(r->config.data, datagram, arrival_of(&from->msg_hdr));
+    } else if (
+        message_parse(&m, datagram) == 0 && m.header.op == MESSAGE_BOOTREPLY &&
+        m.header.xid - XID_FIRST < r->config.n_clients) {
         r->config.take(r->config.data, m.header.xid - XID_FIRST, &m, arrival_of(&from->msg_hdr));
     }
 }
@@ -237,6 +264,17 @@ struct ip4 relay_address_of(const char *text)
     return ip4_of(ntohl(in.s_addr));
 }
 
+struct ip6 relay_address6_of(const char *text)
+{
+    struct ip6 address = IP6_ANY;
+
+    if (!ip6_parse(text, &address)) {
+        (void)fprintf(stderr, "%s is no IPv6 address\n", text);
+        exit(2);
+    }
+    return address;
+}
+
 unsigned relay_number_of(const char *text)
 {
     char *end = NULL;
@@ -249,28 +287,41 @@ unsigned relay_number_of(const char *text)
     return (unsigned)n;
 }
 
-static struct sockaddr_in port_of(struct ip4 address)
+static union port port_of(struct ip4 address)
 {
-    return (struct sockaddr_in){ .sin_family = AF_INET,
-                                 .sin_port = htons(MESSAGE_PORT_SERVER),
-                                 .sin_addr.s_addr = htonl(address.value) };
+    return (union port){
+        .ip4 = { .sin_family = AF_INET,
+                .sin_port = htons(MESSAGE_PORT_SERVER),
+                .sin_addr.s_addr = htonl(address.value) }
+    };
+}
+
+static union port port6_of(struct ip6 address)
+{
+    union port port = {
+        .ip6 = { .sin6_family = AF_INET6, .sin6_port = htons(MESSAGE6_PORT_SERVER) }
+    };
+
+    memcpy(&port.ip6.sin6_addr, address.octets, IP6_SIZE);
+    return port;
 }
 
 struct relay *relay_new(const struct relay_config *config)
 {
     const int on = 1, buffer = SOCKET_BUFFER;
-    const struct sockaddr_in own = port_of(config->address);
+    const bool is_ipv6 = config->take6 != NULL;
+    const union port own = is_ipv6 ? port6_of(config->address6) : port_of(config->address);
     struct relay *r = calloc(1, sizeof *r + config->n_clients * sizeof *r->sent_at);
 
     require(r != NULL);
     r->config = *config;
-    r->server = port_of(config->server);
-    r->fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+    r->server = is_ipv6 ? port6_of(config->server6) : port_of(config->server);
+    r->fd = socket(own.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     if (r->fd < 0 || setsockopt(r->fd, SOL_SOCKET, SO_BROADCAST, &on, sizeof on) != 0 ||
         setsockopt(r->fd, SOL_SOCKET, SO_RCVBUFFORCE, &buffer, sizeof buffer) != 0 ||
         setsockopt(r->fd, SOL_SOCKET, SO_SNDBUFFORCE, &buffer, sizeof buffer) != 0 ||
         setsockopt(r->fd, SOL_SOCKET, SO_TIMESTAMPNS, &on, sizeof on) != 0 ||
-        bind(r->fd, (const struct sockaddr *)&own, sizeof own) != 0) {
+        bind(r->fd, &own.any, sizeof own) != 0) {
         fail("the generator's socket");
     }
     (void)prctl(PR_SET_TIMERSLACK, 1UL);

@@ -4,6 +4,8 @@
 #include <stdint.h>
 #include <time.h>
 
+#include "base/ip6.h"
+#include "base/writer.h"
 #include "proto/dhcp/message.h"
 
 /*
@@ -21,9 +23,13 @@ struct relay_config {
     uint32_t first_client; /* gives client 0 its hardware address */
     unsigned n_clients;
     bool has_names; /* each client says a host name */
+    struct ip6 address6, server6;
+    bool wants_prefixes; /* each client of IPv6 asks for one beside its address */
     void *data;
     /* Takes a reply, with the kernel's time of arrival by CLOCK_REALTIME. */
     void (*take)(void *data, unsigned client, const struct message *reply, int64_t came_at);
+    /* Takes the place of it in a relay of IPv6, which speaks by relay6.h. */
+    void (*take6)(void *data, struct bytes datagram, int64_t came_at);
 };
 
 /* A DISCOVER, or a REQUEST for an offer. */
@@ -35,9 +41,15 @@ struct relay_question {
 
 struct relay *relay_new(const struct relay_config *config);
 void relay_free(struct relay *r);
+const struct relay_config *relay_config(const struct relay *r);
 
 /* Sends @q with the next relay_flush(), or earlier. */
 void relay_ask(struct relay *r, struct relay_question q);
+
+/* Do the same for a datagram that the caller writes between the two. */
+struct writer relay_begin(struct relay *r);
+void relay_end(struct relay *r, unsigned client, const struct writer *w);
+
 void relay_flush(struct relay *r);
 void relay_read(struct relay *r);
 
@@ -50,6 +62,7 @@ void relay_sleep_until(int64_t monotonic_ns);
 
 /* Read words of the command line, or end the program with 2. */
 struct ip4 relay_address_of(const char *text);
+struct ip6 relay_address6_of(const char *text);
 unsigned relay_number_of(const char *text);
 
 #endif

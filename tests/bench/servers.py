@@ -115,8 +115,8 @@ class Load:
     """What one run of dora_load saw."""
 
     def __init__(self, program, server, rate, seconds, timers=False):
-        text = run("ip", "netns", "exec", server.generator, program, RELAY, server.target,
-                   str(rate), str(seconds), str(server.next_client), *["answers"] * timers)
+        text = run("ip", "netns", "exec", server.generator, program, server.relay, server.target,
+                   str(rate), str(seconds), str(server.next_client), *["answers"] * timers, *server.words)
         counts, *self.lines = text.splitlines()
         self.begun, _, self.done, _, _ = map(int, counts.split())
         self.loss = 1 - self.done / max(1, self.begun)
@@ -167,6 +167,9 @@ def median(results, what):
 class Server:
     """Servers in a lab of their own, and the generator beside them."""
 
+    relay = RELAY
+    words = ()  # for dora_load
+
     def __init__(self, name, options, nodes, tls=True):
         self.name, self.nice = name, options.nice
         self.program = None if options.perfdhcp else options.generator
@@ -174,21 +177,25 @@ class Server:
         # frames through the lab's bridges are no business of the machine's firewall
         run("ip", "netns", "exec", self.lab.switch, "sysctl", "-qw",
             "net.bridge.bridge-nf-call-iptables=0", check=False)
-        for node in self.lab.nodes.values():
-            self.lab.ip(node.namespace, "address", "add", f"10.127.255.{node.number}/9",
-                        "brd", "+", "dev", "lan0")
-            self.lab.ip(node.namespace, "address", "del", f"{node.address}/24", "dev", "lan0")
-        self.generator = self.lab.add_client("gen", "02:00:00:00:ff:01")
-        self.lab.ip(self.generator, "address", "add", f"{RELAY}/9", "dev", "eth0")
-        self.target = "10.127.255.1" if nodes == 1 else self.make_broadcast()
         self.next_client = 0
         try:
+            self.join()
             self.start()
             for pid in self.pids():
                 take_precedence(pid, options.nice)
         except BaseException:
             self.lab.close()
             raise
+
+    def join(self):
+        """Gives the servers and the generator their addresses."""
+        for node in self.lab.nodes.values():
+            self.lab.ip(node.namespace, "address", "add", f"10.127.255.{node.number}/9",
+                        "brd", "+", "dev", "lan0")
+            self.lab.ip(node.namespace, "address", "del", f"{node.address}/24", "dev", "lan0")
+        self.generator = self.lab.add_client("gen", "02:00:00:00:ff:01")
+        self.lab.ip(self.generator, "address", "add", f"{RELAY}/9", "dev", "eth0")
+        self.target = "10.127.255.1" if len(self.lab.nodes) == 1 else self.make_broadcast()
 
     def make_broadcast(self):
         """The LAN's broadcast address, as a relay has it for its helper address. To the generator's
@@ -283,35 +290,41 @@ class Kea(Server):
     """Kea with the sockets and the logger of Debian's /etc/kea/kea-dhcp4.conf, or tuned for a relay."""
 
     # standard output is the journal's there; here it is a file, as the log of Leasehold is
-    SHIPPED_LOGGER = {"name": "kea-dhcp4", "severity": "INFO", "debuglevel": 0,
+    SHIPPED_LOGGER = {"severity": "INFO", "debuglevel": 0,
                       "output_options": [{"output": "stdout", "pattern": "%-5p %m\n"}]}
 
+    family = 4
+
+    def configuration(self):
+        """What is of one family."""
+        tuned = {} if self.name == KEA_SHIPPED else {"dhcp-socket-type": "udp"}
+        return {"interfaces-config": {"interfaces": ["lan0"], **tuned},
+                "subnet4": [{"id": 1, "subnet": "10.0.0.0/9", "pools": [{"pool": POOL}]}]}
+
     def start(self):
+        program = f"kea-dhcp{self.family}"
         root = kea_roots().get(self.name)
         self.files = tempfile.mkdtemp(dir=root / "tmp" if root else self.lab.folder)
         folder = self.files[len(str(root or "")):]  # as Kea sees it
-        logger = dict(self.SHIPPED_LOGGER)
-        interfaces = {"interfaces": ["lan0"]}
+        logger = dict(self.SHIPPED_LOGGER, name=program)
         if self.name != KEA_SHIPPED:
             logger["severity"] = "ERROR"
-            interfaces["dhcp-socket-type"] = "udp"
-        configuration = {"Dhcp4": {
-            "interfaces-config": interfaces,
+        configuration = {f"Dhcp{self.family}": {
+            **self.configuration(),
             "lease-database": {"type": "memfile", "persist": True, "lfc-interval": 0,
                                "name": f"{folder}/kea.csv"},
             "multi-threading": {"enable-multi-threading": False},
             "valid-lifetime": 3600,
-            "subnet4": [{"id": 1, "subnet": "10.0.0.0/9", "pools": [{"pool": POOL}]}],
             "loggers": [logger]}}
         with open(f"{self.files}/kea.json", "w") as f:
             json.dump(configuration, f)
         node = self.lab.nodes[1]
         with open(f"{self.files}/kea.log", "wb") as log:
             node.process = self.lab.spawn(
-                node.namespace, *["chroot", str(root)] * bool(root), "kea-dhcp4", "-c", f"{folder}/kea.json", output=log,
+                node.namespace, *["chroot", str(root)] * bool(root), program, "-c", f"{folder}/kea.json", output=log,
                 environment={f"KEA_{what}_DIR": folder for what in ("PIDFILE", "LOCKFILE", "DHCP_DATA")})
         if not wait_for(lambda: self.load(10, 1).done > 0, 15):
-            raise RuntimeError("kea-dhcp4 does not answer")
+            raise RuntimeError(f"{program} does not answer")
 
     def close(self):
         super().close()

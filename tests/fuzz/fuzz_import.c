@@ -3,15 +3,28 @@
 #include "base/check.h"
 #include "fuzz.h"
 #include "server/config/settings_file.h"
+#include "server/import/export/export.h"
 #include "server/import/import.h"
+#include "server/import/text/lease.h"
 
 /*
  * Any bytes as a file to import, the first one naming the format. What is made of it without a
- * problem is YAML that our own reader understands, mistakes in its values aside.
+ * problem is YAML that our own reader understands, mistakes in its values aside. A form feed
+ * begins another file of Kea or dhcpd, and what is made is exported again for their IPv6.
  */
+static struct bytes cut_files(struct bytes all, struct import_options *options)
+{
+    struct bytes first = lease_field(&all, '\f');
+
+    for (unsigned i = 0; i < IMPORT_BESIDE_MAX; i++) {
+        options->beside[i] = (struct import_beside){ lease_field(&all, '\f'), "another" };
+    }
+    return first;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    static const struct import_options options = { .charset = "windows-1251" };
+    struct import_options options = { .charset = "windows-1251" };
     static struct config_problems problems;
     struct settings_file *settings = NULL;
     struct plan *plan = NULL;
@@ -20,14 +33,19 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size == 0 || size > 65536 || plan_new(&plan) != 0) {
         return 0;
     }
-    if (import_configuration(
-            plan,
-            &import_formats[fuzz_reader(data[0], import_n_formats)],
-            bytes_of(data + 1, size - 1),
-            &options) == 0) {
+
+    const struct import_format *format = &import_formats[fuzz_reader(data[0], import_n_formats)];
+    const struct export_format *back = export_format_by_name(format->name);
+    struct bytes text = bytes_of(data + 1, size - 1);
+
+    text = back == NULL ? text : cut_files(text, &options);
+    if (import_configuration(plan, format, text, &options) == 0) {
         yaml = plan_to_yaml(plan);
         ensure(yaml != NULL);
         (void)settings_file_parse(bytes_of_text(yaml), &problems, &settings);
+        if (back != NULL && settings != NULL) {
+            free(back->write6(plan, &settings->value));
+        }
         settings = settings_file_free(settings);
     }
     free(yaml);

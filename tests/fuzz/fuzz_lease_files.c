@@ -7,8 +7,30 @@
 
 /*
  * Any bytes as a file of leases, the first one naming the format. What is read of it is within the
- * limits of a command, each address is there once, and they are in order.
+ * limits of a command, each address is there once, and they are in order, IPv4 first.
  */
+static void check_lease6(const struct plan_lease *l)
+{
+    struct command c = {
+        .origin = 1,
+        .boot_id = 1,
+        .sequence = 1,
+        .kind = COMMAND_IMPORT_LEASE6,
+        .import_lease6 = {
+            .prefix = l->ipv6->prefix,
+            .iaid = l->ipv6->iaid,
+            .client = { .duid = l->client_id, .hw_type = l->hw_type, .hw_address = l->hw_address },
+            .started_at = l->started_at,
+            .expires_at = l->expires_at,
+        },
+    };
+
+    ensure(command_is_within_limits(&c));
+    ensure(
+        l->next == NULL ||
+        (l->next->ipv6 != NULL && prefix6_compare(l->ipv6->prefix, l->next->ipv6->prefix) < 0));
+}
+
 static void check_lease(const struct plan_lease *l)
 {
     struct command c = {
@@ -27,7 +49,7 @@ static void check_lease(const struct plan_lease *l)
     };
 
     ensure(command_is_within_limits(&c));
-    ensure(l->next == NULL || l->address.value < l->next->address.value);
+    ensure(l->next == NULL || l->next->ipv6 != NULL || l->address.value < l->next->address.value);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -45,7 +67,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (lease_formats[fuzz_reader(data[0], lease_n_formats)].read(
             plan, bytes_of(data + 1, size - 1), &options) == 0) {
         for (const struct plan_lease *l = plan->leases; l != NULL; l = l->next) {
-            check_lease(l);
+            (l->ipv6 == NULL ? check_lease : check_lease6)(l);
             n++;
         }
         ensure(n == plan->n_leases);

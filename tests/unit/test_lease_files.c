@@ -24,9 +24,11 @@ static int tear_down(void **state)
 static void read_file(const char *format, const char *file)
 {
     static const char *const map[] = { "defconf=lan" };
-    const struct import_options options = {
-        .charset = "windows-1251", .map = map, .n_map = 1, .now = { NOW }, .beside = beside
-    };
+    const struct import_options options = { .charset = "windows-1251",
+                                            .map = map,
+                                            .n_map = 1,
+                                            .now = { NOW },
+                                            .beside = { { .text = beside } } };
 
     plan = plan_free(plan);
     assert_int_equal(plan_new(&plan), 0);

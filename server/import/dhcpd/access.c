@@ -215,6 +215,12 @@ static void take_range(
     }
 }
 
+static bool is_range(const struct dhcpd_import *in, struct dhcpd_statement *s)
+{
+    return plan_is_ipv6(in->plan) ? dhcpd_is(s, 0, "range6") || dhcpd_is(s, 0, "prefix6")
+                                  : dhcpd_is(s, 0, "range");
+}
+
 void dhcpd_take_ranges(
     struct dhcpd_import *in, struct dhcpd_statement *list, const struct dhcpd_scope *pool)
 {
@@ -223,7 +229,7 @@ void dhcpd_take_ranges(
     struct dhcpd_statement *first = NULL;
 
     for (struct dhcpd_statement *s = list; s != NULL; s = s->next) {
-        if (dhcpd_is(s, 0, "range")) {
+        if (is_range(in, s)) {
             s->is_read = true;
             first = first == NULL ? s : first;
         }
@@ -242,7 +248,9 @@ void dhcpd_take_ranges(
         return;
     }
     for (struct dhcpd_statement *s = first; s != NULL; s = s->next) {
-        if (dhcpd_is(s, 0, "range")) {
+        if (is_range(in, s) && plan_is_ipv6(in->plan)) {
+            dhcpd_take_range6(in, s, pool, classes);
+        } else if (is_range(in, s)) {
             take_range(in, s, pool, classes);
         }
     }

@@ -3,6 +3,7 @@
 #include "base/err.h"
 #include "server/import/dhcpd/parts.h"
 #include "server/import/inner.h"
+#include "server/import/plan/ipv6.h"
 
 static void take_blocks(
     struct dhcpd_import *in, struct dhcpd_statement *list, struct dhcpd_scope *scope);
@@ -131,6 +132,8 @@ static void settle_habits(struct dhcpd_import *in, const struct dhcpd_scope *sco
         HABIT("echo-client-id", echo_client_id, "yes"),
         HABIT("bootp", bootp, "static"),
         HABIT("dynamic-bootp-lease-length", bootp_lease_time, "infinite"),
+        HABIT("option dhcp6.preference", preference, "0"),
+        HABIT("option dhcp6.rapid-commit", rapid_commit, "no"),
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(all); i++) {
@@ -224,13 +227,50 @@ static bool make_part(struct dhcpd_import *in, struct dhcpd_scope *scope)
     return true;
 }
 
+/* Makes of "2001:db8:1::/64" the name "2001-db8-1". */
+static const char *name6_of(struct plan *p, struct prefix6 prefix)
+{
+    const char *text = plan_prefix6_text(p, prefix6_of(prefix.address, IP6_BITS));
+    size_t n = strlen(text);
+
+    while (n > 1 && text[n - 1] == ':') {
+        n--;
+    }
+    return plan_name(p, plan_text(p, "%.*s", (int)n, text));
+}
+
+/* Gives @scope its subnet of IPv6 and its network, or tells why not. */
+static void add_subnet6(
+    struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
+{
+    const char *text = plan_text(in->plan, "%s%s", dhcpd_word(s, 1), dhcpd_word(s, 2));
+    struct prefix6 prefix;
+
+    if (!plan_prefix6_parse(text, &prefix)) {
+        plan_note(
+            in->plan,
+            PLAN_PROBLEM,
+            s->line,
+            "subnet6 %s, with all that is in it: expected ADDRESS/LENGTH",
+            text);
+        return;
+    }
+    if (scope->network == NULL) {
+        scope->network = import_network(
+            in->plan,
+            in->options,
+            (struct import_named){ name6_of(in->plan, prefix), text, s->line });
+    }
+    scope->subnet = scope->network == NULL ? NULL : plan_subnet6(in->plan, scope->network, prefix);
+    scope->whom = plan_text(in->plan, "clients of %s", text);
+}
+
 /* A subnet that shares its wire with no other is a network of its own. */
-static void take_subnet(
-    struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *outer)
+static void add_subnet(
+    struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
 {
     const char *name = dhcpd_word(s, 1);
     struct ip4_prefix prefix;
-    struct dhcpd_scope scope = dhcpd_scope_in(outer, DHCPD_SUBNET, NULL);
 
     if (!read_subnet(s, &prefix)) {
         plan_note(
@@ -241,16 +281,29 @@ static void take_subnet(
             name);
         return;
     }
-    if (scope.network == NULL) {
-        scope.network = import_network(
+    if (scope->network == NULL) {
+        scope->network = import_network(
             in->plan, in->options, (struct import_named){ .name = name, .line = s->line });
     }
-    scope.subnet = scope.network == NULL ? NULL : plan_subnet(in->plan, scope.network, prefix);
+    scope->subnet = scope->network == NULL ? NULL : plan_subnet(in->plan, scope->network, prefix);
+    scope->whom = plan_text(in->plan, "clients of %s/%u", name, prefix.length);
+}
+
+static void take_subnet(
+    struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *outer)
+{
+    struct dhcpd_scope scope = dhcpd_scope_in(outer, DHCPD_SUBNET, NULL);
+
+    scope.subnet = NULL;
+    if (plan_is_ipv6(in->plan)) {
+        add_subnet6(in, s, &scope);
+    } else {
+        add_subnet(in, s, &scope);
+    }
     if (scope.subnet == NULL || !make_part(in, &scope)) {
         return;
     }
     scope.subnet->line = s->line;
-    scope.whom = plan_text(in->plan, "clients of %s/%u", name, prefix.length);
     dhcpd_take_statements(in, s->inside, &scope);
     settle_scope(in, &scope, &scope.subnet->scope);
     settle_authoritative(&scope);
@@ -324,13 +377,15 @@ static void take_pool(
 static void take_block(
     struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
 {
-    static const char *const elsewhere[] = { "class", "subclass", "subnet", "shared-network" };
+    static const char *const elsewhere[] = {
+        "class", "subclass", "subnet", "subnet6", "shared-network"
+    };
 
     if (dhcpd_is(s, 0, "group")) {
         take_group(in, s, scope);
         return;
     }
-    if (dhcpd_is(s, 0, "pool")) {
+    if (dhcpd_is(s, 0, plan_is_ipv6(in->plan) ? "pool6" : "pool")) {
         take_pool(in, s, scope);
         return;
     }
@@ -356,7 +411,7 @@ static void take_blocks(
     for (struct dhcpd_statement *s = list; s != NULL; s = s->next) {
         if (s->is_block && dhcpd_is(s, 0, "shared-network")) {
             take_shared_network(in, s, scope);
-        } else if (s->is_block && dhcpd_is(s, 0, "subnet")) {
+        } else if (s->is_block && dhcpd_is(s, 0, plan_is_ipv6(in->plan) ? "subnet6" : "subnet")) {
             take_subnet(in, s, scope);
         }
     }
@@ -404,9 +459,24 @@ static void note_wide_ifs(struct dhcpd_import *in)
     }
 }
 
-int import_dhcpd(struct plan *p, struct bytes text, const struct import_options *options)
+static void settle_ipv4(struct dhcpd_import *in, struct dhcpd_statement *file)
 {
-    return import_dhcpd_statements(p, dhcpd_parse(p, text, options->charset), options);
+    dhcpd_make_known(in);
+    plan_place(in->plan, in->hosts, in->is_known_used);
+    plan_spare_all_reserved(in->plan); /* a fixed address is of no pool, wherever it is */
+    plan_force(in->plan, in->is_forced);
+    dhcpd_note_bootp(in);
+    dhcpd_take_dns(in, file);
+}
+
+static void settle_ipv6(struct dhcpd_import *in, struct dhcpd_statement *file)
+{
+    dhcpd_place_hosts6(in);
+    for (struct dhcpd_statement *s = file; s != NULL; s = s->next) {
+        if (dhcpd_is(s, 0, "ddns-update-style") && !dhcpd_is(s, 1, "none")) {
+            plan_note(in->plan, PLAN_CHANGED, s->line, "%s", plan_names_of_ipv6);
+        }
+    }
 }
 
 int import_dhcpd_statements(
@@ -423,12 +493,11 @@ int import_dhcpd_statements(
     dhcpd_take_classes(&in, file, &top);
     take_blocks(&in, file, &top);
     note_wide_ifs(&in);
-    dhcpd_make_known(&in);
-    plan_place(p, in.hosts, in.is_known_used);
-    plan_spare_all_reserved(p); /* a fixed address is of no pool, wherever it is */
-    plan_force(p, in.is_forced);
-    dhcpd_note_bootp(&in);
-    dhcpd_take_dns(&in, file);
+    if (plan_is_ipv6(p)) {
+        settle_ipv6(&in, file);
+    } else {
+        settle_ipv4(&in, file);
+    }
     dhcpd_note_rest(&in, file);
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;
 }

@@ -89,7 +89,7 @@ static void take_host_statement(
             plan_note(
                 in->plan, PLAN_PROBLEM, s->line, "hardware ethernet: expected six octets in hex");
         }
-    } else if (dhcpd_is(s, 0, "fixed-address")) {
+    } else if (dhcpd_is(s, 0, "fixed-address") && !plan_is_ipv6(in->plan)) {
         take_addresses(in, s, addresses);
     } else if (dhcpd_is(s, 0, "comment")) { /* of a router */
         host->comment = dhcpd_word(s, 1);
@@ -111,6 +111,13 @@ static bool is_of_host(struct dhcpd_statement *s)
     return false;
 }
 
+/* Returns NULL where no condition can say who it is. */
+static struct plan_node *match_host(struct dhcpd_import *in, const struct plan_reservation *host)
+{
+    return host->duid != NULL ? match_says(in->plan, "duid", plan_packed_hex(in->plan, host->duid))
+                              : match_says(in->plan, "hw-address-prefix", host->hw_address);
+}
+
 /* A client that is known and not served: no class would be left for it to fall into. */
 static void block(
     struct dhcpd_import *in, struct dhcpd_statement *s, const struct plan_reservation *host)
@@ -118,9 +125,9 @@ static void block(
     struct plan_class *c =
         plan_class(in->plan, plan_line_class_name(in->plan, "host", s->line), s->line);
 
-    if (c != NULL && host->hw_address != NULL) {
-        c->is_blocked = true;
-        c->match = match_says(in->plan, "hw-address-prefix", host->hw_address);
+    if (c != NULL) {
+        c->match = match_host(in, host);
+        c->is_blocked = c->match != NULL;
     }
 }
 
@@ -179,9 +186,7 @@ static void take_ifs(
 {
     scope.network = NULL;
     scope.behind = NULL;
-    scope.match = host->hw_address == NULL
-                      ? NULL
-                      : match_says(in->plan, "hw-address-prefix", host->hw_address);
+    scope.match = match_host(in, host);
     for (; s != NULL; s = s->next) {
         if (dhcpd_is(s, 0, "if")) {
             s = dhcpd_take_if(in, s, &scope);
@@ -197,13 +202,16 @@ void dhcpd_take_host(
     const char *name = dhcpd_word(s, 1);
     struct dhcpd_scope scope =
         dhcpd_scope_in(outer, DHCPD_HOST, plan_text(in->plan, "the host %s", name));
-    struct plan_reservation made = { .line = s->line };
+    struct plan_reservation made = { .line = s->line, .written_in = outer->network };
     struct addresses addresses = { .n = 0 };
 
     for (struct dhcpd_statement *i = s->inside; i != NULL; i = i->next) {
-        if (is_of_host(i) && !take_mark(in, i, &made)) {
+        if (plan_is_ipv6(in->plan) ? dhcpd_take_of_host6(in, i, &made) : take_mark(in, i, &made)) {
+            continue;
+        }
+        if (is_of_host(i)) {
             take_host_statement(in, i, &made, &addresses);
-        } else if (!is_of_host(i) && !take_mark(in, i, &made)) {
+        } else {
             dhcpd_take_statement(in, i, &scope);
         }
     }
@@ -213,11 +221,14 @@ void dhcpd_take_host(
         dhcpd_inherit_times(&scope, g);
     }
     if (made.hw_address == NULL && made.client_id == NULL && made.circuit_id == NULL &&
-        made.remote_id == NULL) {
+        made.remote_id == NULL && made.duid == NULL && made.interface_id == NULL &&
+        made.subscriber_id == NULL) {
         plan_note(in->plan, PLAN_LEFT_OUT, s->line, "%s: nothing says who it is", scope.whom);
         return;
     }
-    plan_know_by_card(in->plan, &made);
+    if (!plan_is_ipv6(in->plan)) {
+        plan_know_by_card(in->plan, &made);
+    }
     if (made.hostname == NULL && scope.names_hosts) {
         made.hostname = name;
     }

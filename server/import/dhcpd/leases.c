@@ -3,8 +3,10 @@
 #include <time.h>
 
 #include "base/err.h"
+#include "base/reader.h"
 #include "proto/command.h"
 #include "proto/dhcp/message.h"
+#include "proto/dhcp6/duid.h"
 #include "server/config/values.h"
 #include "server/import/import.h"
 #include "server/import/text/lease.h"
@@ -12,6 +14,7 @@
 /*
  * ISC dhcpd: dhcpd.leases, blocks "lease ADDRESS { ... }" of which a later one replaces an earlier
  * one of the address. Other blocks and statements are passed over. Times are in UTC, or "epoch N".
+ * In dhcpd6.leases, blocks "ia-na" and "ia-pd" are of one IA, with a block for each lease in them.
  */
 enum { WORDS_MAX = 12, STATEMENT_MAX = 2048, DEPTH_MAX = 16 };
 
@@ -31,6 +34,9 @@ struct dhcpd_leases {
     size_t at;
     unsigned line;
     struct statement s;
+    bool is_big_endian; /* the machine that has written the IAIDs */
+    unsigned n_temporary;
+    struct bytes server_duid; /* the last one */
 };
 
 /* --- words --- */
@@ -250,20 +256,15 @@ static bool read_hardware(struct dhcpd_leases *in, struct plan_lease *l)
 }
 
 /* A text in quotes, or octets in hex with colons. */
-static bool read_uid(struct dhcpd_leases *in, struct plan_lease *l)
+static struct bytes read_id(struct dhcpd_leases *in)
 {
     const struct statement *s = &in->s;
 
-    if (s->n != 2 || s->words[1].n == 0) {
-        return false;
+    if (s->n != 2 || s->words[1].n == 0 || (s->n_buffer > 0 && s->words[1].n > CLIENT_KEY_MAX)) {
+        return bytes_of(NULL, 0);
     }
-    if (s->n_buffer > 0) {
-        l->client_id = s->words[1].n > CLIENT_KEY_MAX ? bytes_of(NULL, 0)
-                                                      : arena_copy(&in->plan->arena, s->words[1]);
-    } else {
-        l->client_id = lease_octets(in->plan, s->words[1], CLIENT_KEY_MAX);
-    }
-    return l->client_id.n > 0;
+    return s->n_buffer > 0 ? arena_copy(&in->plan->arena, s->words[1])
+                           : lease_octets(in->plan, s->words[1], CLIENT_KEY_MAX);
 }
 
 struct lease_state {
@@ -285,14 +286,20 @@ static bool take(struct dhcpd_leases *in, struct plan_lease *l, struct lease_sta
         state->is_bound = is_word(s, 2, "active");
         state->is_quarantined = is_word(s, 2, "abandoned");
         l->is_released = is_word(s, 2, "released");
-    } else if (is_word(s, 0, "hardware")) {
+    } else if (is_word(s, 0, "hardware") && l->ipv6 == NULL) {
         return read_hardware(in, l);
-    } else if (is_word(s, 0, "uid")) {
-        return read_uid(in, l);
+    } else if (is_word(s, 0, "uid") && l->ipv6 == NULL) {
+        l->client_id = read_id(in);
+        return l->client_id.n > 0;
     } else if (is_word(s, 0, "client-hostname") && s->n == 2) {
         l->hostname = plan_decode(in->plan, s->words[1], in->options->charset);
     }
     return true;
+}
+
+static void note_skipped(struct dhcpd_leases *in, unsigned line)
+{
+    plan_note(in->plan, PLAN_PROBLEM, line, "the line cannot be read: its lease is skipped");
 }
 
 /* Only an active lease is held for its client. */
@@ -330,8 +337,7 @@ static bool read_lease(struct dhcpd_leases *in, struct plan_lease *l)
         }
     }
     if (odd_line > 0) {
-        plan_note(
-            in->plan, PLAN_PROBLEM, odd_line, "the line cannot be read: its lease is skipped");
+        note_skipped(in, odd_line);
     } else {
         finish(in, l, &state);
     }
@@ -352,6 +358,75 @@ static bool pass_block(struct dhcpd_leases *in)
     return true;
 }
 
+/* --- IPv6 --- */
+
+/* Reads the IAID, in the order of the machine that dhcpd ran on, and the DUID behind it. */
+static bool read_ia_key(struct dhcpd_leases *in, struct plan_lease *l, struct plan_lease6 *six)
+{
+    struct reader key = reader_of(read_id(in));
+
+    six->iaid = reader_u32(&key);
+    six->iaid = in->is_big_endian ? six->iaid : __builtin_bswap32(six->iaid);
+    l->client_id = key.rest;
+    return !key.overrun && duid_is_valid(key.rest);
+}
+
+/* Reads a block within an IA, of which @of_ia says whose it is. */
+static bool read_in_ia(struct dhcpd_leases *in, const struct plan_lease *of_ia)
+{
+    struct plan_lease6 six = *of_ia->ipv6;
+    struct plan_lease l = *of_ia;
+
+    if (!is_word(&in->s, 0, six.is_delegated ? "iaprefix" : "iaaddr")) {
+        return pass_block(in);
+    }
+    l.line = in->line;
+    l.ipv6 = &six;
+    if (in->s.n == 2 && lease_prefix(in->s.words[1], &six.prefix) &&
+        (six.is_delegated || six.prefix.length == IP6_BITS)) {
+        return read_lease(in, &l);
+    }
+    note_skipped(in, in->line);
+    return pass_block(in);
+}
+
+static bool read_ia(struct dhcpd_leases *in)
+{
+    struct plan_lease6 six = { .is_delegated = is_word(&in->s, 0, "ia-pd") };
+    struct plan_lease l = { .ipv6 = &six };
+
+    if (!read_ia_key(in, &l, &six)) {
+        note_skipped(in, in->line);
+        return pass_block(in);
+    }
+    while (read_statement(in) && in->s.end != 0) {
+        struct instant renewed_at = { 0 };
+
+        if (in->s.end == '}') {
+            return true;
+        }
+        if (in->s.end == '{' && !read_in_ia(in, &l)) {
+            return false;
+        }
+        if (is_word(&in->s, 0, "cltt") && read_time(&in->s, &renewed_at) &&
+            !instant_is_never(renewed_at)) {
+            l.started_at = renewed_at;
+        }
+    }
+    return false;
+}
+
+static void read_of_server(struct dhcpd_leases *in)
+{
+    if (is_word(&in->s, 0, "authoring-byte-order")) {
+        in->is_big_endian = is_word(&in->s, 1, "big-endian");
+    } else if (is_word(&in->s, 0, "server-duid")) {
+        in->server_duid = read_id(in);
+    }
+}
+
+/* --- the file --- */
+
 /* One statement or block of the file. False when nothing after it can be trusted. */
 static bool read_item(struct dhcpd_leases *in)
 {
@@ -362,8 +437,13 @@ static bool read_item(struct dhcpd_leases *in)
         return false;
     }
     if (in->s.end != '{') {
+        read_of_server(in);
         return true;
     }
+    if (is_word(&in->s, 0, "ia-na") || is_word(&in->s, 0, "ia-pd")) {
+        return read_ia(in);
+    }
+    in->n_temporary += is_word(&in->s, 0, "ia-ta");
     if (is_lease) {
         return in->s.n == 2 && lease_address(in->s.words[1], &l.address) && read_lease(in, &l);
     }
@@ -381,6 +461,8 @@ int leases_dhcpd(struct plan *p, struct bytes text, const struct import_options 
     if (!is_sound) {
         plan_note(p, PLAN_PROBLEM, in.line, "the line cannot be read");
     }
+    (void)plan_add_server_duid(p, in.server_duid);
+    lease_note_not_leased(p, in.n_temporary);
     plan_settle_leases(p);
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;
 }

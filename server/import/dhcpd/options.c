@@ -1,27 +1,50 @@
 #include <string.h>
 #include <strings.h>
 
+#include "proto/dhcp6/option.h"
 #include "server/config/values.h"
 #include "server/import/dhcpd/parts.h"
 #include "server/import/plan/option_names.h"
 #include "server/import/text/expression_operand.h"
 
+static bool is_of_ipv6(const char *name)
+{
+    return strncasecmp(name, "dhcp6.", strlen("dhcp6.")) == 0;
+}
+
+/* Returns the name of a definition: those of IPv6 stand without their space. */
+static const char *defined_name(const struct plan *p, const char *name)
+{
+    return plan_is_ipv6(p) && is_of_ipv6(name) ? name + strlen("dhcp6.") : name;
+}
+
+/* True for an option that no message of the family of @p has. */
+static bool is_foreign(const struct plan *p, const char *name)
+{
+    return plan_is_ipv6(p) ? strchr(name, '.') == NULL || strncasecmp(name, "dhcp.", 5) == 0
+                           : is_of_ipv6(name);
+}
+
 /* "dhcp.NAME" is NAME, and "unknown-N" is option-N. */
-const struct option_spec *dhcpd_option(const struct plan *p, const char *name)
+const struct option_spec *dhcpd_option(struct plan *p, const char *name)
 {
     static const char unknown[] = "unknown-";
-    const struct plan_definition *d = plan_definition(p, name);
+    const struct plan_definition *d = plan_definition(p, defined_name(p, name));
     uint64_t code = 0;
 
+    if (is_foreign(p, name)) {
+        return NULL;
+    }
     if (d != NULL) {
         return &d->spec;
     }
+    name = defined_name(p, name);
     if (strncasecmp(name, unknown, sizeof unknown - 1) == 0 &&
-        values_parse_number(name + sizeof unknown - 1, OPTION_END - 1, &code) && code > 0) {
-        return option_spec((uint8_t)code);
+        values_parse_number(name + sizeof unknown - 1, plan_code_max(p), &code) && code > 0) {
+        return plan_option_spec(p, (uint16_t)code);
     }
-    return option_names_find(
-        OPTION_NAMES_DHCPD, name + (strncasecmp(name, "dhcp.", 5) == 0 ? 5 : 0));
+    return option_names_in(
+        p, OPTION_NAMES_DHCPD, name + (strncasecmp(name, "dhcp.", 5) == 0 ? 5 : 0));
 }
 
 /* --- definitions: option NAME code N = [array of] TYPE --- */
@@ -89,7 +112,9 @@ static bool is_definition(struct dhcpd_statement *s)
 static void define(struct dhcpd_import *in, struct dhcpd_statement *s)
 {
     bool is_array = dhcpd_is(s, 5, "array") && dhcpd_is(s, 6, "of");
-    struct option_spec spec = { .name = dhcpd_word(s, 1) };
+    struct option_spec spec = { .name = defined_name(in->plan, dhcpd_word(s, 1)) };
+    bool is_vendor =
+        plan_is_ipv6(in->plan) && strncasecmp(spec.name, "vsio.", strlen("vsio.")) == 0;
     unsigned at = is_array ? 7 : 5;
     uint64_t code = 0;
     bool is_read = s->is_block ? read_record(in, s, &spec) : read_type(s, &at, &spec.type);
@@ -97,14 +122,19 @@ static void define(struct dhcpd_import *in, struct dhcpd_statement *s)
     if (is_array && is_read) {
         is_read = option_type_list_of(spec.type, &spec.type);
     }
-    if (!values_parse_number(dhcpd_word(s, 3), OPTION_END - 1, &code)) {
+    if (is_foreign(in->plan, dhcpd_word(s, 1)) ||
+        !values_parse_number(
+            dhcpd_word(s, 3), is_vendor ? UINT32_MAX : plan_code_max(in->plan), &code)) {
         return; /* that of another space, with longer codes */
     }
     if (!is_read) {
         spec.type = OPTION_TYPE_BYTES; /* values in octets can still be taken over */
     }
-    if (code > 0) {
-        spec.code = (uint8_t)code;
+    if (spec.type == OPTION_TYPE_DOMAIN_SEARCH && plan_is_ipv6(in->plan)) {
+        spec.type = OPTION_TYPE_DOMAIN_LIST; /* no name is compressed there */
+    }
+    if (code > 0 && !is_vendor) {
+        spec.code = (uint16_t)code;
         plan_define(in->plan, s->line, &spec);
     }
     if (code > 0 && dhcpd_is(s, 5, "encapsulate")) {
@@ -112,7 +142,9 @@ static void define(struct dhcpd_import *in, struct dhcpd_statement *s)
 
         spec.flags = OPTION_SET;
         if (c != NULL) {
-            *c = (struct dhcpd_capsule){ in->capsules, dhcpd_word(s, 6), spec };
+            *c = (struct dhcpd_capsule){
+                in->capsules, dhcpd_word(s, 6), spec, is_vendor ? (uint32_t)code : 0
+            };
             in->capsules = c;
         }
     }
@@ -142,7 +174,8 @@ static bool is_string(const struct option_spec *spec)
 static bool is_octets(const struct option_spec *spec)
 {
     return spec != NULL &&
-           (spec->type == OPTION_TYPE_BYTES || spec->type == OPTION_TYPE_SUB_OPTIONS);
+           (spec->type == OPTION_TYPE_BYTES || spec->type == OPTION_TYPE_SUB_OPTIONS ||
+            spec->type == OPTION_TYPE_TEXT_LIST);
 }
 
 /* Octets without quotes, "f1:0:74:7e", are the value itself; a single one is that of a text. */
@@ -151,7 +184,9 @@ static const char *value_word(
 {
     bool is_quoted = dhcpd_is_quoted(s, i);
     const char *word = s->words[i];
-    const char *hex = is_quoted ? NULL : plan_packed_hex(in->plan, word);
+    bool is_address =
+        spec != NULL && (spec->type == OPTION_TYPE_IP6 || spec->type == OPTION_TYPE_IP6_LIST);
+    const char *hex = is_quoted || is_address ? NULL : plan_packed_hex(in->plan, word);
     char text[2 * DHCPD_WORD_MAX + 1];
     size_t n = strlen(word);
 
@@ -278,15 +313,32 @@ static bool take_request_list(struct dhcpd_import *in, struct dhcpd_statement *s
     return n > 0;
 }
 
+/* Reads the options of IPv6 that are keys of a network here. False: it is another one. */
+static bool take_habit6(
+    struct dhcpd_import *in, const struct plan_given *given, struct dhcpd_scope *scope)
+{
+    uint16_t code = plan_is_ipv6(in->plan) && given->spec != NULL &&
+                            strchr(given->spec->name, '.') == NULL && scope->kind < DHCPD_POOL
+                        ? given->spec->code
+                        : 0;
+
+    if (code == OPTION6_PREFERENCE) {
+        scope->habits.preference = given->items[0];
+    } else if (code == OPTION6_RAPID_COMMIT) {
+        scope->habits.rapid_commit = "yes";
+    }
+    return code == OPTION6_PREFERENCE || code == OPTION6_RAPID_COMMIT;
+}
+
 void dhcpd_take_option(
     struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
 {
     const char *name = dhcpd_word(s, 1);
-    struct plan_definition *d = plan_definition(in->plan, name);
+    struct plan_definition *d = plan_definition(in->plan, defined_name(in->plan, name));
     const char *items[PLAN_ITEMS_MAX] = { "" };
     const struct option_spec *spec = dhcpd_option(in->plan, name);
     unsigned n = join_items(in, s, spec, items);
-    const char *dot = strchr(name, '.');
+    const char *dot = strchr(defined_name(in->plan, name), '.');
     struct plan_given given = { .line = s->line,
                                 .whom = scope->whom,
                                 .name = plan_text(in->plan, "option %s", name),
@@ -297,8 +349,17 @@ void dhcpd_take_option(
     if (is_definition(s) || strcmp(name, "space") == 0 || take_request_list(in, s)) {
         return;
     }
-    if (strncasecmp(name, "dhcp6.", 6) == 0) {
-        plan_note(in->plan, PLAN_UNRELATED, s->line, "%s, which is of IPv6", given.name);
+    if (take_time(in, name, items[0], scope) || take_habit6(in, &given, scope)) {
+        return;
+    }
+    if (is_foreign(in->plan, name)) {
+        plan_note(
+            in->plan,
+            PLAN_UNRELATED,
+            s->line,
+            "%s, which is of IPv%d",
+            given.name,
+            plan_is_ipv6(in->plan) ? 4 : 6);
         return;
     }
     if (is_computed(s)) {
@@ -310,8 +371,6 @@ void dhcpd_take_option(
             given.name,
             scope->whom);
         plan_misses(in->plan, given.spec == NULL ? 0 : given.spec->code);
-    } else if (take_time(in, name, items[0], scope)) {
-        return;
     } else if (strcmp(name, "dhcp-server-identifier") == 0 && scope->kind < DHCPD_POOL) {
         scope->habits.server_identifier = items[0];
     } else if (d == NULL) {
@@ -382,15 +441,48 @@ static bool says_of(const struct dhcpd_scope *scope, const char *space)
     return o != NULL;
 }
 
+/* Puts the options of a space into the one of IPv6 that holds them, the innermost of each code. */
+static void give_capsule6(
+    struct dhcpd_import *in, struct dhcpd_scope *scope, const struct dhcpd_capsule *c)
+{
+    struct plan_name *codes = NULL;
+
+    for (const struct dhcpd_scope *from = scope; from != NULL; from = from->outer) {
+        for (const struct dhcpd_vendor_option *o = from->vendor_options; o != NULL; o = o->next) {
+            const struct option_spec spec = { .code = o->code };
+            const struct plan_given given = { .whom = scope->whom,
+                                              .name = c->spec.name,
+                                              .spec = &spec };
+            const char *code = plan_text(in->plan, "%u", o->code);
+
+            if (strcmp(o->space, c->space) != 0 || plan_has_name(codes, code)) {
+                continue;
+            }
+            plan_add_name(in->plan, &codes, code);
+            if (c->enterprise != 0) {
+                plan_give_vendor6(in->plan, &scope->given.options, c->enterprise, &given, o->value);
+            } else {
+                plan_give_inside(in->plan, &scope->given.options, c->spec.code, &given, o->value);
+            }
+        }
+    }
+}
+
 void dhcpd_settle_vendor_options(struct dhcpd_import *in, struct dhcpd_scope *scope)
 {
     const struct option_spec *vendor = option_spec(OPTION_VENDOR_ENCAPSULATED_OPTIONS);
     bool says_space = scope->outer == NULL || scope->vendor_space != scope->outer->vendor_space;
 
     for (const struct dhcpd_capsule *c = in->capsules; c != NULL; c = c->next) {
-        if (says_of(scope, c->space)) {
+        if (plan_is_ipv6(in->plan) &&
+            (says_of(scope, c->space) || (c->enterprise != 0 && scope->vendor_options != NULL))) {
+            give_capsule6(in, scope, c);
+        } else if (says_of(scope, c->space)) {
             give_capsule(in, scope, c->space, &c->spec, &scope->given.options);
         }
+    }
+    if (plan_is_ipv6(in->plan)) {
+        return;
     }
     if (scope->vendor_space != NULL && (says_space || scope->vendor_options != NULL)) {
         give_capsule(in, scope, scope->vendor_space, vendor, &scope->given.options);

@@ -9,12 +9,14 @@
 /*
  * Import of ISC dhcpd - what its files share, and nobody else
  *
+ *   files.c    which file is of which family
  *   dhcpd.c    blocks: networks, subnets, groups and pools
  *   scope.c    the statements of a block: times, boot fields, habits
  *   options.c  options, their definitions and spaces
  *   class.c    classes, subclasses and if
  *   access.c   who may have an address of a pool
  *   host.c     hosts
+ *   ipv6.c     what only dhcpd -6 has
  *   dns.c      names in DNS
  *
  * dhcpd runs the statements of a block wherever they stand in it, so those of a block are read
@@ -44,6 +46,7 @@ struct dhcpd_vendor_option {
 struct dhcpd_habits {
     const char *server_identifier, *always_broadcast, *conflict_detection, *match_client_id;
     const char *echo_client_id, *bootp, *bootp_lease_time;
+    const char *preference, *rapid_commit; /* of IPv6 */
 };
 
 /* A part of the file with networks in it. */
@@ -98,6 +101,7 @@ struct dhcpd_capsule {
     struct dhcpd_capsule *next;
     const char *space;
     struct option_spec spec;
+    uint32_t enterprise; /* of "option vsio.NAME code N", which option 17 of IPv6 holds; or 0 */
 };
 
 struct dhcpd_import {
@@ -150,7 +154,7 @@ void dhcpd_take_option(
 void dhcpd_settle_vendor_options(struct dhcpd_import *in, struct dhcpd_scope *scope);
 
 /* The option that dhcpd knows by this name, or by a definition; or NULL. */
-const struct option_spec *dhcpd_option(const struct plan *p, const char *name);
+const struct option_spec *dhcpd_option(struct plan *p, const char *name);
 
 /* --- classes --- */
 
@@ -199,5 +203,22 @@ void dhcpd_take_host(
  * reservation. So each host gets one, without an address, in every network where that counts.
  */
 void dhcpd_make_known(struct dhcpd_import *in);
+
+/* --- IPv6 --- */
+
+/* Takes over a range6 or a prefix6. */
+void dhcpd_take_range6(
+    struct dhcpd_import *in,
+    struct dhcpd_statement *s,
+    const struct dhcpd_scope *scope,
+    struct plan_name *classes);
+
+/* Reads who a host is, or its addresses or prefixes. False: @s says something else. */
+bool dhcpd_take_of_host6(
+    struct dhcpd_import *in, struct dhcpd_statement *s, struct plan_reservation *host);
+void dhcpd_place_hosts6(struct dhcpd_import *in);
+
+/* Remembers the DUID, where the configuration says all of it. */
+void dhcpd_take_server_duid(struct plan *p, struct dhcpd_statement *file);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "server/config/values.h"
 #include "server/import/dhcpd/parts.h"
+#include "server/import/plan/ipv6.h"
 
 /* Hold where the file says nothing, in seconds (dhcpd.conf(5)). */
 enum { DEFAULT_S = 43200, MIN_S = 300, MAX_S = 86400 };
@@ -49,6 +50,8 @@ void dhcpd_inherit_times(struct dhcpd_scope *scope, const struct dhcpd_scope *ou
     scope->default_s = scope->default_s == DHCPD_UNSAID ? outer->default_s : scope->default_s;
     scope->min_s = scope->min_s == DHCPD_UNSAID ? outer->min_s : scope->min_s;
     scope->max_s = scope->max_s == DHCPD_UNSAID ? outer->max_s : scope->max_s;
+    scope->given.preferred =
+        scope->given.preferred == NULL ? outer->given.preferred : scope->given.preferred;
 }
 
 static uint64_t said(const struct dhcpd_scope *scope, size_t offset, uint64_t otherwise)
@@ -64,6 +67,21 @@ static uint64_t said(const struct dhcpd_scope *scope, size_t offset, uint64_t ot
     return otherwise;
 }
 
+/* dhcpd -6 knows no shortest and no longest time. */
+static void settle_times6(struct dhcpd_import *in, struct dhcpd_scope *scope, uint64_t usual)
+{
+    struct plan_scope *given = &scope->given;
+
+    scope->min_s = scope->max_s = DHCPD_UNSAID;
+    if (scope->default_s != DHCPD_UNSAID || scope->kind == DHCPD_TOP) {
+        given->lease_time = given->min_lease_time = given->max_lease_time =
+            plan_duration(in->plan, usual);
+    }
+    if (given->preferred == NULL && scope->kind == DHCPD_TOP) {
+        given->preferred = plan_usual_preferred;
+    }
+}
+
 void dhcpd_settle_times(struct dhcpd_import *in, struct dhcpd_scope *scope)
 {
     uint64_t max = said(scope, offsetof(struct dhcpd_scope, max_s), MAX_S);
@@ -72,6 +90,10 @@ void dhcpd_settle_times(struct dhcpd_import *in, struct dhcpd_scope *scope)
     bool is_said = scope->default_s != DHCPD_UNSAID || scope->min_s != DHCPD_UNSAID ||
                    scope->max_s != DHCPD_UNSAID;
 
+    if (plan_is_ipv6(in->plan)) {
+        settle_times6(in, scope, usual);
+        return;
+    }
     if (!is_said && scope->kind != DHCPD_TOP) {
         return;
     }
@@ -84,7 +106,14 @@ void dhcpd_settle_times(struct dhcpd_import *in, struct dhcpd_scope *scope)
 
 static bool take_time(struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
 {
-    if (dhcpd_is(s, 0, "default-lease-time")) {
+    uint64_t seconds = DHCPD_UNSAID;
+
+    if (dhcpd_is(s, 0, "preferred-lifetime")) {
+        take_seconds(in, s, &seconds);
+        scope->given.preferred = seconds == DHCPD_UNSAID || !plan_is_ipv6(in->plan)
+                                     ? NULL
+                                     : plan_duration(in->plan, seconds);
+    } else if (dhcpd_is(s, 0, "default-lease-time")) {
         take_seconds(in, s, &scope->default_s);
     } else if (dhcpd_is(s, 0, "max-lease-time")) {
         take_seconds(in, s, &scope->max_s);
@@ -121,6 +150,10 @@ static void take_next_server(
 static bool take_boot_value(
     struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
 {
+    if (plan_is_ipv6(in->plan)) { /* dhcpd -6 reads them, and sends none */
+        return dhcpd_is(s, 0, "next-server") || dhcpd_is(s, 0, "filename") ||
+               dhcpd_is(s, 0, "server-name");
+    }
     if (dhcpd_is(s, 0, "next-server")) {
         take_next_server(in, s, scope);
     } else if (dhcpd_is(s, 0, "filename") && dhcpd_word(s, 1)[0] == '\0') {
@@ -269,6 +302,12 @@ static void take(struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcp
 {
     if (dhcpd_is(s, 0, "option") || dhcpd_is(s, 0, "supersede")) {
         dhcpd_take_option(in, s, scope);
+    } else if (plan_is_ipv6(in->plan) && dhcpd_is(s, 0, "allow") && dhcpd_is(s, 1, "leasequery")) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            s->line,
+            "allow leasequery: nobody may ask here until leasequery names the relays");
     } else if (dhcpd_is(s, 1, "=") && strncmp(s->words[0], "ddns-", 5) != 0) {
         plan_note(
             in->plan,
@@ -326,6 +365,7 @@ static const struct plan_unread words[] = {
     { "lease",
      "their number is not limited here; write limits: leases-per-circuit into the network where "
       "it counts the clients behind a port" },
+    { "limit-*", "here an IA has an address in each subnet, or one prefix" },
     { "min-secs", "they are answered at once; write delay-threshold into the network" },
     { "prepend", "write the whole list as an option" },
     { "use-lease-addr-for-default-route", "their own address was their router; write routers" },
@@ -338,9 +378,12 @@ static const struct plan_unread words[] = {
     { "ddns-*", NULL },
     { "delayed-ack", NULL },
     { "dhcp-cache-threshold", NULL },
+    { "dhcpv6-*", NULL },
     { "do-forward-updates", NULL },
     { "dont-use-fsync", NULL },
     { "failover", NULL },
+    { "fixed-address6", NULL },
+    { "fixed-prefix6", NULL },
     { "ignore-client-uids", NULL },
     { "infinite-is-reserved", NULL },
     { "interface", NULL },
@@ -354,8 +397,10 @@ static const struct plan_unread words[] = {
     { "one-lease*", NULL },
     { "pid-file-name", NULL },
     { "ping-*", NULL },
+    { "prefix-length-mode", NULL },
     { "release-on-roam", NULL },
     { "remote-port", NULL },
+    { "server-duid", NULL },
     { "server-id-check", NULL },
     { "set", NULL },
     { "site-option-space", NULL },
@@ -401,15 +446,6 @@ void dhcpd_note_block(
         if (dhcpd_is(s, 0, quiet[i])) {
             return;
         }
-    }
-    if (dhcpd_is(s, 0, "subnet6")) {
-        plan_note(
-            in->plan,
-            PLAN_LEFT_OUT,
-            s->line,
-            "subnet6 %s: IPv6 is not served here; keep dhcpd for it",
-            dhcpd_word(s, 1));
-        return;
     }
     plan_note(
         in->plan,

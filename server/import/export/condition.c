@@ -3,6 +3,7 @@
 #include "proto/settings_codec.h"
 #include "server/config/settings_options.h"
 #include "server/import/export/parts.h"
+#include "server/policy/classify6.h"
 
 /* The condition of a class, which stands in postfix order, as an expression of another server. */
 
@@ -53,8 +54,18 @@ static const char *negate(struct writer_of_terms *w, const char *text)
 
 static const char *write_term(struct writer_of_terms *w, const struct class_term *t)
 {
+    bool is_of_ipv6 = t->kind == TERM_OPTION6 || t->kind == TERM_RELAY6;
+    bool is_of_ipv4 =
+        (t->kind == TERM_OPTION || t->kind == TERM_AGENT_INFO || t->kind == TERM_RELAY) &&
+        classify6_code_of(t) == 0;
     const char *text = NULL;
 
+    if (w->words->is_ipv6 ? is_of_ipv4 : is_of_ipv6) {
+        return export_never;
+    }
+    if (t->kind == TERM_OPTION6 && t->number == 0) {
+        return export_always;
+    }
     switch (t->kind) {
     case TERM_CLASS:
         if (w->words->class != NULL && !export_asks_for_network(w->settings, t->number)) {
@@ -66,7 +77,6 @@ static const char *write_term(struct writer_of_terms *w, const struct class_term
                                                                              : export_never;
     case TERM_OPTION6:
     case TERM_RELAY6:
-        return export_never; /* of a client of IPv4 */
     case TERM_ALL:
     case TERM_ANY:
     case TERM_NOT:
@@ -120,7 +130,7 @@ const char *export_condition(
     return w.results[0];
 }
 
-static bool names(const struct reservation *r, struct bytes class)
+bool export_names_class(const struct reservation *r, struct bytes class)
 {
     struct bytes rest = r->classes;
     struct bytes name;
@@ -143,7 +153,7 @@ static const char *add_hosts(
 {
     for (unsigned i = 0; i < subnet->n_reservations; i++) {
         const struct reservation *r = &subnet->reservations[i];
-        const char *one = names(r, class) ? host(p, r) : NULL;
+        const char *one = export_names_class(r, class) ? host(p, r) : NULL;
 
         if (one != NULL) {
             hosts = hosts == NULL ? one : plan_text(p, "%s or %s", hosts, one);

@@ -9,8 +9,8 @@
 #include "storage/settings/names.h"
 
 static const struct export_format formats[] = {
-    { "kea",   export_kea   },
-    { "dhcpd", export_dhcpd },
+    { "kea",   export_kea,   export_kea6   },
+    { "dhcpd", export_dhcpd, export_dhcpd6 },
 };
 
 const struct export_format *export_format_by_name(const char *name)
@@ -106,6 +106,34 @@ static void give_domain(struct plan *p, const struct settings *settings, struct 
     n->options = (struct option_list){ n->options.n + 1, all };
 }
 
+/* --- IPv6 --- */
+
+bool export_has_ipv6(const struct settings *settings)
+{
+    unsigned i = 0;
+
+    while (i < settings->n_networks && !settings->networks[i].ipv6.is_on) {
+        i++;
+    }
+    return i < settings->n_networks;
+}
+
+bool export_subnet6(const struct network *n, unsigned number, struct prefix6 *ret_prefix)
+{
+    const struct network6 *six = &n->ipv6;
+
+    if (number < six->n_subnets) {
+        *ret_prefix = six->subnets[number].prefix;
+    } else if (number == 0 && six->n_links + six->n_delegations > 0) {
+        *ret_prefix = six->n_links > 0 ? six->links[0] : six->delegations[0].prefix;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+/* --- all of it --- */
+
 const struct settings *export_prepare(
     struct plan *p, const struct settings *settings, export_is_by_card *is_by_card)
 {
@@ -116,18 +144,31 @@ const struct settings *export_prepare(
         return settings;
     }
     *copy = *settings;
+    copy->n_networks = 0;
     tell_of_names(p, settings);
+    if (export_has_ipv6(settings)) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            0,
+            "all of IPv6: the other server has a file of its own for it, which --ipv6 writes");
+    }
     for (unsigned i = 0; i < settings->n_networks; i++) {
         const struct network *n = &settings->networks[i];
         struct subnet *subnets = arena_array(&p->arena, n->n_subnets, sizeof *subnets);
+        struct network *made = &networks[copy->n_networks];
 
-        networks[i] = *n;
-        give_domain(p, settings, &networks[i]);
+        if (n->n_subnets == 0) {
+            continue;
+        }
+        copy->n_networks++;
+        *made = *n;
+        give_domain(p, settings, made);
         for (unsigned k = 0; k < n->n_subnets && subnets != NULL; k++) {
             subnets[k] = n->subnets[k];
             part_reservations(p, &subnets[k], is_by_card);
         }
-        networks[i].subnets = subnets == NULL ? n->subnets : subnets;
+        made->subnets = subnets == NULL ? n->subnets : subnets;
     }
     copy->networks = networks;
     return copy;

@@ -17,6 +17,7 @@ struct export_words {
 
     /* Clients whose reservations name the class; or NULL when there are none. */
     const char *(*given)(struct plan *p, const struct settings *s, unsigned number);
+    bool is_ipv6; /* the clients are */
 };
 
 extern const char export_always[], export_never[]; /* compared by address */
@@ -34,6 +35,8 @@ const char *export_condition(
 
 /* True when the condition is not the same in all networks. */
 bool export_asks_for_network(const struct settings *settings, unsigned number);
+
+bool export_names_class(const struct reservation *r, struct bytes class);
 
 /* Those whose reservations name class @number, each as @host writes it; NULL: there are none. */
 typedef const char *export_host(struct plan *p, const struct reservation *r);

@@ -376,8 +376,8 @@ int import_openwrt(struct plan *p, struct bytes text, const struct import_option
                                  .sections = file == NULL ? NULL : file->inside };
     unsigned n_servers = 0;
 
-    p->file = options->beside_name;
-    file = uci_parse(p, options->beside, options->charset);
+    p->file = options->beside[0].name;
+    file = uci_parse(p, options->beside[0].text, options->charset);
     p->file = NULL;
     in.network = file == NULL ? NULL : file->inside;
     for (struct tree *s = in.sections; s != NULL; s = s->next) {

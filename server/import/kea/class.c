@@ -16,9 +16,9 @@ static const struct option_spec *find_option(void *data, const char *name)
     if (d != NULL) {
         return &d->spec;
     }
-    return values_parse_number(name, OPTION_END - 1, &code) && code > 0
-               ? option_spec((uint8_t)code)
-               : option_names_find(OPTION_NAMES_KEA, name);
+    return values_parse_number(name, plan_code_max(in->plan), &code) && code > 0
+               ? plan_option_spec(in->plan, (uint16_t)code)
+               : option_names_in(in->plan, OPTION_NAMES_KEA, name);
 }
 
 /* True for ALL, and for classes by which two servers share clients: here all nodes serve all. */
@@ -62,7 +62,7 @@ static struct plan_node *built_in(struct kea_import *in, const char *name)
     if (strncmp(name, spawn, sizeof spawn - 1) == 0) {
         return spawned(in, name + sizeof spawn - 1);
     }
-    if (strcmp(name, "BOOTP") == 0) {
+    if (strcmp(name, "BOOTP") == 0 && !plan_is_ipv6(in->plan)) {
         return match_bootp(in->plan);
     }
     if (strncmp(name, vendor, sizeof vendor - 1) == 0) {
@@ -140,8 +140,9 @@ static bool all_ask(struct tree *places, const char *class_name)
 /* Kea looks at a class for one subnet or pool alone: here it counts in its whole network. */
 static void note_required(struct kea_import *in, struct tree *o, const char *class_name)
 {
-    const char *kind = tree_inside(o, "pool") == NULL ? "subnet" : "pool";
-    const char *text = tree_text(o, kind);
+    const char *prefix = tree_text(o, "prefix");
+    const char *kind = tree_inside(o, "pool") == NULL && prefix == NULL ? "subnet" : "pool";
+    const char *text = prefix != NULL ? prefix : tree_text(o, kind);
 
     plan_note(
         in->plan,

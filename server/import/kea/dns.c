@@ -1,6 +1,7 @@
 #include "server/import/plan/dns.h"
 
 #include "server/import/kea/parts.h"
+#include "server/import/plan/ipv6.h"
 
 /* Reads what Kea writes into DNS: its ddns-*, and the zones and keys of kea-dhcp-ddns. */
 
@@ -53,6 +54,10 @@ void kea_take_updates(struct kea_import *in, struct tree *dhcp4)
     struct tree *sender = tree_inside(dhcp4, "dhcp-ddns");
 
     in->updates = tree_says(sender, "enable-updates", "true") ? sender : NULL;
+    if (in->updates != NULL && plan_is_ipv6(in->plan)) {
+        plan_note(in->plan, PLAN_CHANGED, sender->line, "%s", plan_names_of_ipv6);
+        in->updates = NULL;
+    }
     if (in->updates != NULL && in->plan->dns.zones.n == 0) {
         plan_note(
             in->plan,

@@ -107,7 +107,7 @@ static void part(struct plan *p, struct plan_class *c, bool is_boot_said)
 
 void kea_spread_flags(struct plan *p)
 {
-    bool is_boot_said = says_boot(p);
+    bool is_boot_said = !plan_is_ipv6(p) && says_boot(p);
 
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
         spread(n->scope.options, &p->global);

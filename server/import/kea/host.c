@@ -2,6 +2,7 @@
 #include <strings.h>
 
 #include "proto/command.h"
+#include "proto/dhcp6/duid.h"
 #include "proto/option/text.h"
 #include "server/import/kea/parts.h"
 #include "server/import/rsc/value.h"
@@ -235,6 +236,10 @@ void kea_place_global(struct kea_import *in, struct plan_reservation *list)
 {
     unsigned n_away = 0;
 
+    if (plan_is_ipv6(in->plan) && in->homes != NULL) {
+        kea_place_global6(in, list);
+        return;
+    }
     list = plan_reversed(list);
     if (list != NULL && in->homes == NULL) {
         plan_note(
@@ -266,9 +271,52 @@ void kea_place_global(struct kea_import *in, struct plan_reservation *list)
 
 /* --- one of them --- */
 
+/* Spells the DUID in one way, so that one that comes twice is seen. */
+static void take_ipv6(struct kea_import *in, struct tree *o, struct plan_reservation *r)
+{
+    const char *packed = r->duid == NULL ? NULL : plan_packed_hex(in->plan, r->duid);
+    char text[DUID_TEXT_MAX];
+    struct duid duid;
+
+    if (r->duid != NULL && duid_parse(packed != NULL ? packed : r->duid, &duid)) {
+        r->duid = plan_text(in->plan, "%s", duid_format(duid_bytes(&duid), text));
+    }
+    r->client_id = r->circuit_id = NULL;
+    kea_take_reserved6(in, o, r);
+}
+
+/* False after a note: no client is known by it here, or was there. */
+static bool is_found(
+    struct kea_import *in, struct tree *o, const struct plan_reservation *r, const char *outer)
+{
+    if (r->hw_address == NULL && r->client_id == NULL && r->duid == NULL && r->circuit_id == NULL) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            o->line,
+            "%s among %s: it is known by nothing that is known here; its client gets another "
+            "address",
+            o->whom,
+            outer);
+        return false;
+    }
+    if (is_passed_over(in, o)) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            o->line,
+            "%s among %s: \"host-reservation-identifiers\" does not name what it is known by, so "
+            "Kea gave it to nobody, and nobody gets it here",
+            o->whom,
+            outer);
+        return false;
+    }
+    return true;
+}
+
 static void take_reservation(struct kea_import *in, struct tree *o, struct plan_reservation **list)
 {
-    const char *address = tree_text(o, "ip-address");
+    const char *address = plan_is_ipv6(in->plan) ? NULL : tree_text(o, "ip-address");
     struct plan_reservation made = {
         .line = o->line,
         .client_id = identifier(in, o, "client-id"),
@@ -281,32 +329,10 @@ static void take_reservation(struct kea_import *in, struct tree *o, struct plan_
     struct plan_reservation *r = NULL;
 
     o->whom = plan_text(in->plan, "the host %s", address == NULL ? "without an address" : address);
-    if (!read_card(in, o, &made)) {
-        o->is_told = true;
-        return;
+    if (plan_is_ipv6(in->plan)) {
+        take_ipv6(in, o, &made);
     }
-    if (made.hw_address == NULL && made.client_id == NULL && made.duid == NULL &&
-        made.circuit_id == NULL) {
-        plan_note(
-            in->plan,
-            PLAN_LEFT_OUT,
-            o->line,
-            "%s among %s: it is known by nothing that is known here; its client gets another "
-            "address",
-            o->whom,
-            outer);
-        o->is_told = true;
-        return;
-    }
-    if (is_passed_over(in, o)) {
-        plan_note(
-            in->plan,
-            PLAN_CHANGED,
-            o->line,
-            "%s among %s: \"host-reservation-identifiers\" does not name what it is known by, so "
-            "Kea gave it to nobody, and nobody gets it here",
-            o->whom,
-            outer);
+    if (!read_card(in, o, &made) || !is_found(in, o, &made, outer)) {
         o->is_told = true;
         return;
     }

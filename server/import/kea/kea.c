@@ -4,18 +4,38 @@
 #include "server/config/values.h"
 #include "server/import/inner.h"
 #include "server/import/kea/parts.h"
+#include "server/import/plan/ipv6.h"
 
-/* Kea: the configuration of kea-dhcp4. */
+/* Kea: the configuration of kea-dhcp4 or kea-dhcp6. */
 
-static void take_pool(
-    struct kea_import *in, struct tree *o, struct plan_subnet *subnet, struct plan_name *access)
+struct tree *kea_subnets(const struct plan *p, struct tree *o)
+{
+    return tree_list(o, plan_is_ipv6(p) ? "subnet6" : "subnet4");
+}
+
+void kea_note_pool(struct kea_import *in, struct tree *o)
+{
+    const char *text = tree_text(o, "pool");
+
+    plan_note(
+        in->plan,
+        PLAN_PROBLEM,
+        o->line,
+        "the pool %s: expected FIRST - LAST; nobody gets its addresses",
+        text == NULL ? "(none)" : text);
+    o->is_told = true;
+}
+
+static struct plan_pool *add_pool(struct kea_import *in, struct tree *o, struct plan_subnet *subnet)
 {
     const char *text = tree_text(o, "pool");
     struct ip4_prefix prefix;
     struct ip4_range range;
-    struct plan_pool *pool = NULL;
 
     o->whom = plan_text(in->plan, "clients with an address of %s", text == NULL ? "a pool" : text);
+    if (plan_is_ipv6(in->plan)) {
+        return kea_add_pool6(in, o, subnet);
+    }
     if (text != NULL && plan_prefix_parse(text, &prefix)) {
         /* Kea begins with the address as it stands, "10.0.0.20/27". */
         const char *first = plan_text(in->plan, "%.*s", (int)strcspn(text, "/"), text);
@@ -23,20 +43,10 @@ static void take_pool(
         range.last = ip4_prefix_last(prefix);
         (void)ip4_parse(first, &range.first);
     } else if (text == NULL || !values_parse_range(text, &range)) {
-        plan_note(
-            in->plan,
-            PLAN_PROBLEM,
-            o->line,
-            "the pool %s: expected FIRST - LAST; nobody gets its addresses",
-            text == NULL ? "(none)" : text);
-        o->is_told = true;
-        return;
+        kea_note_pool(in, o);
+        return NULL;
     }
-    pool = plan_add_pool(in->plan, subnet, range, o->line);
-    if (pool != NULL) {
-        kea_take_options(in, o, &pool->scope.options);
-        pool->classes = kea_access(in, o, access);
-    }
+    return plan_add_pool(in->plan, subnet, range, o->line);
 }
 
 /* --- subnets --- */
@@ -60,19 +70,31 @@ static void note_relay(
     }
 }
 
-static void note_relays(struct kea_import *in, struct tree *o, const struct plan_network *network)
+static void take_relays(struct kea_import *in, struct tree *o, struct plan_network *network)
 {
     struct tree *relay = tree_inside(o, "relay");
 
+    if (plan_is_ipv6(in->plan)) {
+        kea_take_link(in, o, network);
+        return;
+    }
     for (struct tree *i = tree_list(relay, "ip-addresses"); i != NULL; i = i->next) {
         note_relay(in, o, network, i->text);
     }
     note_relay(in, o, network, tree_text(relay, "ip-address"));
 }
 
+static const char **habit_of(const struct kea_import *in, struct plan_network *network)
+{
+    return plan_is_ipv6(in->plan) ? &network->preference : &network->server_identifier;
+}
+
 /* Reads what Kea can say of a subnet, and we of its network. */
 static void take_network_habits(struct tree *o, struct plan_network *network)
 {
+    if (tree_text(o, "interface") != NULL) {
+        network->interface = tree_text(o, "interface");
+    }
     if (tree_text(o, "authoritative") != NULL) {
         network->authoritative = tree_says(o, "authoritative", "true") ? "yes" : "no";
     }
@@ -100,7 +122,8 @@ static void note_reserved(
     unsigned n = 0;
 
     for (const struct plan_reservation *r = subnet->reservations; r != NULL; r = r->next) {
-        n += !ip4_is_any(r->address) && !is_in_one(r, access);
+        n += (!ip4_is_any(r->address) || r->addresses6 != NULL || r->prefixes != NULL) &&
+             !is_in_one(r, access);
     }
     if (access != NULL && !is_for_known && n > 0) {
         plan_note(
@@ -146,43 +169,71 @@ static void take_reservations(
     }
 }
 
+static void take_pools(
+    struct kea_import *in,
+    struct tree *list,
+    struct plan_subnet *subnet,
+    const struct around *around)
+{
+    for (struct tree *o = list; o != NULL; o = o->next) {
+        struct plan_pool *pool = tree_is(o->outer, "pd-pools") ? kea_add_delegation(in, o, subnet)
+                                                               : add_pool(in, o, subnet);
+
+        if (pool != NULL) {
+            kea_take_options(in, o, &pool->scope.options);
+            pool->classes = kea_access(in, o, around->access);
+        }
+        kea_take_required(in, o, subnet->network, around->subnets == NULL ? list : around->subnets);
+    }
+}
+
+/* Returns NULL after a note, or when out of memory. */
+static struct plan_subnet *add_subnet(
+    struct kea_import *in, struct tree *o, struct plan_network *network)
+{
+    const char *text = tree_text(o, "subnet");
+    struct ip4_prefix prefix;
+    struct prefix6 prefix6;
+
+    if (text != NULL && plan_is_ipv6(in->plan) && plan_prefix6_parse(text, &prefix6)) {
+        return plan_subnet6(in->plan, network, prefix6);
+    }
+    if (text != NULL && !plan_is_ipv6(in->plan) && plan_prefix_parse(text, &prefix)) {
+        return plan_subnet(in->plan, network, prefix);
+    }
+    plan_note(
+        in->plan,
+        PLAN_PROBLEM,
+        o->line,
+        "the subnet %s, with all that is in it: expected ADDRESS/LENGTH",
+        text == NULL ? "(none)" : text);
+    o->is_told = true;
+    return NULL;
+}
+
 static void take_subnet(
     struct kea_import *in, struct tree *o, struct plan_network *network, struct around around)
 {
-    struct tree *pools = tree_list(o, "pools");
-    const char *text = tree_text(o, "subnet");
     const char *suffix = in->suffix;
-    struct ip4_prefix prefix;
-    struct plan_subnet *subnet = NULL;
+    struct plan_subnet *subnet = add_subnet(in, o, network);
 
-    if (text == NULL || !plan_prefix_parse(text, &prefix)) {
-        plan_note(
-            in->plan,
-            PLAN_PROBLEM,
-            o->line,
-            "the subnet %s, with all that is in it: expected ADDRESS/LENGTH",
-            text == NULL ? "(none)" : text);
-        o->is_told = true;
-        return;
-    }
-    subnet = plan_subnet(in->plan, network, prefix);
     if (subnet == NULL) {
         return;
     }
-    o->whom = plan_text(in->plan, "clients of %s", text);
+    o->whom = plan_text(in->plan, "clients of %s", tree_text(o, "subnet"));
     subnet->line = o->line;
     in->suffix = kea_suffix(in, o, suffix);
     around.access = kea_access(in, o, around.access);
     take_network_habits(o, network);
-    in->server_identifier = &network->server_identifier;
+    in->habit = habit_of(in, network);
     in->network = network;
     in->is_whole = around.subnets == NULL;
     kea_take_scope(in, o, &subnet->scope);
-    in->server_identifier = NULL;
+    in->habit = NULL;
     in->is_whole = false;
-    for (struct tree *pool = pools; pool != NULL; pool = pool->next) {
-        take_pool(in, pool, subnet, around.access);
-        kea_take_required(in, pool, network, around.subnets == NULL ? pools : around.subnets);
+    take_pools(in, tree_list(o, "pools"), subnet, &around);
+    if (plan_is_ipv6(in->plan)) {
+        take_pools(in, tree_list(o, "pd-pools"), subnet, &around);
     }
     take_reservations(
         in,
@@ -191,13 +242,23 @@ static void take_subnet(
         kea_lookup(o, around.lookup));
     note_reserved(in, subnet, around.access, o);
     kea_take_required(in, o, network, around.subnets);
-    note_relays(in, o, network);
+    take_relays(in, o, network);
     kea_wish_dns(in, o, subnet);
     in->suffix = suffix;
     plan_note(in->plan, PLAN_TAKEN, o->line, "a subnet");
 }
 
 /* --- networks --- */
+
+/* What config-get prints for IPv6 has an empty list of relays in each subnet. */
+static bool is_behind_relay(const struct kea_import *in, struct tree *o)
+{
+    struct tree *relay = tree_inside(o, "relay");
+
+    return plan_is_ipv6(in->plan)
+               ? tree_list(relay, "ip-addresses") != NULL || tree_text(relay, "ip-address") != NULL
+               : tree_list(o, "relay") != NULL;
+}
 
 /*
  * A subnet that shares its wire with no other is a network of its own. It has the name of its
@@ -214,10 +275,10 @@ static void take_lone_subnet(struct kea_import *in, struct tree *o, struct kea_l
     if (id == NULL || !values_parse_number(id, UINT32_MAX, &number) || number == 0) {
         number = in->last_id + 1;
     }
-    by_number = plan_text(in->plan, "subnet-%u", (unsigned)number);
+    by_number =
+        plan_text(in->plan, "subnet%s-%u", plan_is_ipv6(in->plan) ? "6" : "", (unsigned)number);
     in->last_id = (unsigned)number;
-    if (interface != NULL &&
-        (tree_list(o, "relay") != NULL || plan_has_name(in->interfaces, interface))) {
+    if (interface != NULL && (is_behind_relay(in, o) || plan_has_name(in->interfaces, interface))) {
         interface = NULL;
     }
     if (interface != NULL) {
@@ -236,7 +297,7 @@ static void take_lone_subnet(struct kea_import *in, struct tree *o, struct kea_l
 
 static void take_shared_network(struct kea_import *in, struct tree *o, struct kea_lookup lookup)
 {
-    struct tree *subnets = tree_list(o, "subnet4");
+    struct tree *subnets = kea_subnets(in->plan, o);
     const char *name = tree_text(o, "name");
     const char *suffix = in->suffix;
     struct plan_network *network = import_network(
@@ -253,11 +314,11 @@ static void take_shared_network(struct kea_import *in, struct tree *o, struct ke
         plan_text(in->plan, "clients of the shared network %s", name == NULL ? "(none)" : name);
     in->suffix = kea_suffix(in, o, suffix);
     take_network_habits(o, network);
-    in->server_identifier = &network->server_identifier;
+    in->habit = habit_of(in, network);
     in->network = network;
     in->is_whole = true;
     kea_take_scope(in, o, &network->scope);
-    in->server_identifier = NULL;
+    in->habit = NULL;
     in->is_whole = false;
     for (struct tree *subnet = subnets; subnet != NULL; subnet = subnet->next) {
         take_subnet(
@@ -267,32 +328,36 @@ static void take_shared_network(struct kea_import *in, struct tree *o, struct ke
             (struct around){ subnets, kea_access(in, o, NULL), kea_lookup(o, lookup) });
     }
     kea_take_required(in, o, network, NULL);
-    note_relays(in, o, network);
+    take_relays(in, o, network);
     in->suffix = suffix;
 }
 
 /* --- the file --- */
 
-static void take_networks(struct kea_import *in, struct tree *dhcp4)
+static void take_networks(struct kea_import *in, struct tree *top)
 {
-    struct kea_lookup lookup = kea_lookup(dhcp4, (struct kea_lookup){ .is_in_subnet = true });
+    struct kea_lookup lookup = kea_lookup(top, (struct kea_lookup){ .is_in_subnet = true });
 
-    for (struct tree *n = tree_list(dhcp4, "shared-networks"); n != NULL; n = n->next) {
+    for (struct tree *n = tree_list(top, "shared-networks"); n != NULL; n = n->next) {
         take_shared_network(in, n, lookup);
     }
-    for (struct tree *s = tree_list(dhcp4, "subnet4"); s != NULL; s = s->next) {
+    for (struct tree *s = kea_subnets(in->plan, top); s != NULL; s = s->next) {
         take_lone_subnet(in, s, lookup);
+    }
+    if (plan_is_ipv6(in->plan) && in->plan->networks == NULL && in->plan->global.options != NULL) {
+        kea_take_stateless(in, top);
     }
 }
 
 /* Sets in each network what the file says at its top. */
-static void settle_habits(struct plan *p, struct tree *dhcp4, const char *server_identifier)
+static void settle_habits(struct kea_import *in, struct tree *top, const char *habit)
 {
-    bool is_one_by_card = tree_says(dhcp4, "match-client-id", "false");
-    bool is_echo_off = tree_says(dhcp4, "echo-client-id", "false");
-    bool serves_bootp = kea_has_hook(dhcp4, "_bootp.");
+    struct plan *p = in->plan;
+    bool is_one_by_card = tree_says(top, "match-client-id", "false");
+    bool is_echo_off = tree_says(top, "echo-client-id", "false");
+    bool serves_bootp = kea_has_hook(top, "_bootp.");
 
-    if (tree_says(dhcp4, "authoritative", "true")) {
+    if (tree_says(top, "authoritative", "true")) {
         plan_set_authoritative(p, "yes");
     }
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
@@ -303,15 +368,16 @@ static void settle_habits(struct plan *p, struct tree *dhcp4, const char *server
         }
         n->echo_client_id = is_echo_off ? "no" : NULL;
         n->bootp = serves_bootp ? "dynamic" : NULL;
-        n->server_identifier =
-            n->server_identifier == NULL ? server_identifier : n->server_identifier;
+        if (*habit_of(in, n) == NULL) {
+            *habit_of(in, n) = habit;
+        }
     }
 }
 
 /* Kea may leave out addresses that some old devices take for no host's. */
-static void note_edges(struct plan *p, struct tree *dhcp4)
+static void note_edges(struct plan *p, struct tree *top)
 {
-    struct tree *compatibility = tree_inside(dhcp4, "compatibility");
+    struct tree *compatibility = tree_inside(top, "compatibility");
 
     if (tree_says(compatibility, "exclude-first-last-24", "true")) {
         plan_note(
@@ -323,92 +389,40 @@ static void note_edges(struct plan *p, struct tree *dhcp4)
     }
 }
 
-static void take_all(struct kea_import *in, struct tree *dhcp4)
+static void take_all(struct kea_import *in, struct tree *top)
 {
     struct plan_reservation *outside = NULL;
-    const char *server_identifier = NULL;
+    const char *habit = NULL;
 
-    dhcp4->whom = "every client";
-    in->identifiers = tree_list(dhcp4, "host-reservation-identifiers");
-    in->classes = tree_list(dhcp4, "client-classes");
-    kea_take_updates(in, dhcp4);
-    in->suffix = tree_text(tree_inside(dhcp4, "dhcp-ddns"), "qualifying-suffix"); /* of old */
-    in->suffix = kea_suffix(in, dhcp4, in->suffix);
-    kea_take_definitions(in, dhcp4);
-    kea_settle_times(in->plan, dhcp4);
-    in->server_identifier = &server_identifier;
+    top->whom = "every client";
+    in->identifiers = tree_list(top, "host-reservation-identifiers");
+    in->classes = tree_list(top, "client-classes");
+    kea_take_updates(in, top);
+    in->suffix = tree_text(tree_inside(top, "dhcp-ddns"), "qualifying-suffix"); /* of old */
+    in->suffix = kea_suffix(in, top, in->suffix);
+    kea_take_definitions(in, top);
+    kea_settle_times(in->plan, top);
+    in->habit = &habit;
     in->is_whole = true;
-    kea_take_scope(in, dhcp4, &in->plan->global);
-    in->server_identifier = NULL;
+    kea_take_scope(in, top, &in->plan->global);
+    in->habit = NULL;
     in->is_whole = false;
-    take_networks(in, dhcp4);
-    settle_habits(in->plan, dhcp4, server_identifier);
-    kea_take_reservations(in, dhcp4, &outside);
+    take_networks(in, top);
+    settle_habits(in, top, habit);
+    kea_take_reservations(in, top, &outside);
     kea_take_classes(in);
     kea_place_global(in, outside);
     kea_order_classes(in);
     kea_spread_flags(in->plan);
-    note_edges(in->plan, dhcp4);
-    dhcp4->whom = NULL; /* the rest is of the server itself */
-    kea_note_rest(in, dhcp4);
+    note_edges(in->plan, top);
+    top->whom = NULL; /* the rest is of the server itself */
+    kea_note_rest(in, top);
 }
 
-int import_kea_object(struct plan *p, struct tree *dhcp4, const struct import_options *options)
+int import_kea_object(struct plan *p, struct tree *top, const struct import_options *options)
 {
     struct kea_import in = { .plan = p, .options = options };
 
-    take_all(&in, dhcp4);
-    return plan_is_exhausted(p) ? ERR_NOMEM : 0;
-}
-
-/* The configuration stands alone in a file, or in what config-get answers: in a list, or not. */
-static struct tree *configuration_in(struct tree *root)
-{
-    struct tree *answer =
-        root != NULL && root->inside != NULL && root->inside->name[0] == '\0' ? root->inside : root;
-    struct tree *arguments = tree_inside(answer, "arguments");
-
-    return arguments != NULL ? arguments : answer;
-}
-
-/* Reads the second file, that of kea-dhcp-ddns. */
-static void take_beside(struct plan *p, const struct import_options *options)
-{
-    struct tree *root = NULL;
-    struct tree *ddns = NULL;
-
-    p->file = options->beside_name;
-    root = kea_parse(p, options->beside, options->charset);
-    ddns = tree_inside(configuration_in(root), "DhcpDdns");
-    if (root != NULL && ddns == NULL) {
-        plan_note(p, PLAN_PROBLEM, 0, "there is no object \"DhcpDdns\"");
-    }
-    kea_take_ddns(p, ddns);
-    p->file = NULL;
-}
-
-int import_kea(struct plan *p, struct bytes text, const struct import_options *options)
-{
-    struct tree *root = kea_parse(p, text, options->charset);
-    struct tree *all = configuration_in(root);
-    struct tree *dhcp6 = tree_inside(all, "Dhcp6");
-    struct tree *dhcp4 = tree_inside(all, "Dhcp4");
-
-    kea_take_ddns(p, tree_inside(all, "DhcpDdns"));
-    if (options->beside.n > 0) {
-        take_beside(p, options);
-    }
-    if (root != NULL && (dhcp4 == NULL || dhcp4->inside == NULL)) {
-        plan_note(p, PLAN_PROBLEM, 0, "there is no object \"Dhcp4\"");
-    } else if (root != NULL) {
-        (void)import_kea_object(p, dhcp4, options);
-    }
-    if (tree_list(dhcp6, "subnet6") != NULL) {
-        plan_note(
-            p,
-            PLAN_LEFT_OUT,
-            dhcp6->line,
-            "\"Dhcp6\": IPv6 is not served here; keep kea-dhcp6 for it");
-    }
+    take_all(&in, top);
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;
 }

@@ -1,6 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/dhcp6/option.h"
 #include "proto/option/text.h"
 #include "server/config/values.h"
 #include "server/import/kea/parts.h"
@@ -27,15 +28,16 @@ static bool read_record(struct kea_import *in, const char *types, struct option_
     return true;
 }
 
-static bool is_dhcp4(const char *space)
+/* True for the space of the options that stand in a message itself. */
+static bool is_top(const char *space)
 {
-    return space == NULL || strcmp(space, "dhcp4") == 0;
+    return space == NULL || strcmp(space, "dhcp4") == 0 || strcmp(space, "dhcp6") == 0;
 }
 
 /* Joins both names: each space has codes of its own. */
 static const char *defined_name(struct kea_import *in, const char *space, const char *name)
 {
-    return is_dhcp4(space) ? name : plan_text(in->plan, "%s.%s", space, name);
+    return is_top(space) ? name : plan_text(in->plan, "%s.%s", space, name);
 }
 
 /* A list of numbers with a sign is sent as one without; see plan/options.c. */
@@ -75,6 +77,9 @@ static uint16_t container_of(const struct kea_import *in, const char *space)
     while (c != NULL && strcmp(c->space, space) != 0) {
         c = c->next;
     }
+    if (c == NULL && plan_is_ipv6(in->plan)) {
+        return strcmp(space, kea_ntp_space) == 0 ? OPTION6_NTP_SERVERS : 0;
+    }
     return c != NULL ? c->code
            : strcmp(space, "vendor-encapsulated-options-space") == 0
                ? OPTION_VENDOR_ENCAPSULATED_OPTIONS
@@ -91,7 +96,8 @@ static void take_definition(struct kea_import *in, struct tree *o)
     bool is_read = type != NULL && values_parse_option_type(type, &spec.type);
 
     o->whom = plan_text(in->plan, "the definition of %s", name == NULL ? "an option" : name);
-    if (name == NULL || code < is_dhcp4(space) || code >= OPTION_END) { /* vendors count from 0 */
+    if (name == NULL || code < is_top(space) ||
+        code > plan_code_max(in->plan)) { /* vendors count from 0 */
         return;
     }
     if (spec.type == OPTION_TYPE_RECORD) {
@@ -100,15 +106,15 @@ static void take_definition(struct kea_import *in, struct tree *o)
     if (tree_says(o, "array", "true") && is_read) {
         is_read = option_type_list_of(without_sign(spec.type), &spec.type);
     }
-    if (is_dhcp4(space)) {
-        take_capsule(in, o, (uint8_t)code);
+    if (is_top(space)) {
+        take_capsule(in, o, (uint16_t)code);
     }
     if (!is_read) {
         spec.type = OPTION_TYPE_BYTES; /* values in hex can still be taken over */
         spec.record = NULL;
     }
     spec.name = defined_name(in, space, name);
-    spec.code = (uint8_t)code;
+    spec.code = (uint16_t)code;
     plan_define(in->plan, o->line, &spec);
 }
 
@@ -242,7 +248,7 @@ static bool is_hex_there(struct kea_import *in, enum option_type type, const cha
 {
     struct bytes value = bytes_of_text("");
     bool is_ours_alone = option_type_is_binary(type) && type != OPTION_TYPE_RECORD &&
-                         type != OPTION_TYPE_ENTERPRISE_DATA &&
+                         type != OPTION_TYPE_ENTERPRISE_DATA && type != OPTION_TYPE_TEXT_LIST &&
                          type != OPTION_TYPE_ENTERPRISE_OPTIONS;
 
     return is_ours_alone && data != NULL && read_hex(in, data, &value);
@@ -262,20 +268,20 @@ static struct found find(struct kea_import *in, struct tree *o)
     const char *space = tree_text(o, "space");
     const char *name = tree_text(o, "name");
     uint64_t code = code_of(o);
-    struct found f = { .space = is_dhcp4(space) ? NULL : space };
+    struct found f = { .space = is_top(space) ? NULL : space };
     struct plan_definition *d = in->plan->definitions;
 
     if (name != NULL) {
         f.definition = plan_definition(in->plan, defined_name(in, space, name));
-        f.spec = f.space == NULL ? option_names_find(OPTION_NAMES_KEA, name)
-                                 : kea_vendor_option(f.space, name);
-    } else if (code > 0 && code < OPTION_END) {
+        f.spec = f.space == NULL ? option_names_in(in->plan, OPTION_NAMES_KEA, name)
+                                 : kea_vendor_option(in->plan, f.space, name);
+    } else if (code > 0 && code <= plan_code_max(in->plan)) {
         while (d != NULL &&
                (d->spec.code != code || (strchr(d->spec.name, '.') != NULL) != (f.space != NULL))) {
             d = d->next;
         }
         f.definition = d;
-        f.spec = f.space == NULL ? option_spec((uint8_t)code) : NULL;
+        f.spec = f.space == NULL ? plan_option_spec(in->plan, (uint16_t)code) : NULL;
     }
     f.spec = f.definition != NULL ? &f.definition->spec : f.spec;
     return f;
@@ -291,9 +297,9 @@ static void give_inside(
 {
     uint16_t container = container_of(in, space);
 
-    if (container != 0 && value.n <= UINT8_MAX) {
+    if (container != 0 && value.n <= (plan_is_ipv6(in->plan) ? OPTION_VALUE_MAX : UINT8_MAX)) {
         plan_give_inside(in->plan, list, container, given, value);
-    } else if (!kea_give_vendor(in, given, space, value)) {
+    } else if (!kea_give_vendor(in, list, given, space, value)) {
         plan_note(
             in->plan,
             strncmp(space, "vendor-", 7) == 0 ? PLAN_LEFT_OUT : PLAN_UNRELATED,
@@ -301,7 +307,7 @@ static void give_inside(
             "%s of %s, which is for clients of one vendor: write %s",
             given->name,
             given->whom,
-            option_spec(OPTION_VIVSO)->name);
+            plan_is_ipv6(in->plan) ? "vendor-options" : option_spec(OPTION_VIVSO)->name);
     }
 }
 
@@ -323,7 +329,8 @@ static void give(
         plan_give(in->plan, list, &given); /* which tells what is wrong with it */
         return;
     }
-    if (!f->is_hex && f->data != NULL && f->spec->type == OPTION_TYPE_RESOLVERS) {
+    if (!f->is_hex && f->data != NULL &&
+        (f->spec->type == OPTION_TYPE_RESOLVERS || f->spec->type == OPTION_TYPE_RESOLVERS6)) {
         given.n_items = split_resolvers(in, f->data, items);
     } else if (!f->is_hex && f->data != NULL) {
         given.n_items = split_data(in, f->data, !is_text(f->spec->type), items);
@@ -370,6 +377,37 @@ static struct plan_option **partial_list(
     return &partial->options;
 }
 
+/* Reads what is no option here, or has another form. False: it is an ordinary one. */
+static bool take_special(
+    struct kea_import *in, struct tree *o, const struct found *f, const struct plan_given *given)
+{
+    bool is_ipv6 = plan_is_ipv6(in->plan);
+    uint16_t code = f->spec == NULL || f->space != NULL ? 0 : f->spec->code;
+
+    if (code == (is_ipv6 ? OPTION6_PREFERENCE : OPTION_SERVER_IDENTIFIER) && in->habit != NULL) {
+        const char *items[PLAN_ITEMS_MAX] = { f->data };
+
+        make_decimal(in, f->spec->type, items, f->data != NULL);
+        *in->habit = items[0];
+    } else if (code == OPTION_SUBNET_MASK && !is_ipv6) {
+        plan_note(
+            in->plan, PLAN_UNRELATED, given->line, "subnet-mask: Kea sends that of the subnet");
+    } else if (code != 0 && f->spec->type == OPTION_TYPE_S46 && f->data == NULL) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            given->line,
+            "%s of %s, with its rules: write %s",
+            given->name,
+            given->whom,
+            f->spec->name);
+    } else if (f->space == NULL || strncmp(f->space, "s46-", 4) != 0) {
+        return false;
+    }
+    o->is_told = true;
+    return true;
+}
+
 static void take_option(struct kea_import *in, struct tree *o, struct plan_option **list)
 {
     const char *name = tree_text(o, "name");
@@ -384,14 +422,7 @@ static void take_option(struct kea_import *in, struct tree *o, struct plan_optio
     };
 
     f.data = tree_text(o, "data");
-    if (f.spec != NULL && f.spec->code == OPTION_SERVER_IDENTIFIER &&
-        in->server_identifier != NULL) {
-        *in->server_identifier = f.data;
-        return;
-    }
-    if (f.spec != NULL && f.space == NULL && f.spec->code == OPTION_SUBNET_MASK) {
-        plan_note(
-            in->plan, PLAN_UNRELATED, given.line, "subnet-mask: Kea sends that of the subnet");
+    if (take_special(in, o, &f, &given)) {
         return;
     }
     if (tree_list(o, "client-classes") != NULL) {
@@ -420,14 +451,26 @@ static uint16_t container_code(struct kea_import *in, struct tree *o)
 {
     const struct found f = find(in, o);
     const struct kea_capsule *c = in->capsules;
+    uint64_t enterprise = 0;
 
-    if (f.space != NULL || f.spec == NULL || tree_text(o, "data") != NULL) {
+    if (f.space != NULL || f.spec == NULL) {
         return 0;
+    }
+    if (tree_text(o, "data") != NULL) {
+        return f.spec->type == OPTION_TYPE_ENTERPRISE_OPTIONS6 &&
+                       !tree_says(o, "csv-format", "false") &&
+                       values_parse_number(tree_text(o, "data"), UINT32_MAX, &enterprise)
+                   ? f.spec->code
+                   : 0;
     }
     while (c != NULL && c->code != f.spec->code) {
         c = c->next;
     }
-    return c != NULL || f.spec->code == OPTION_VENDOR_ENCAPSULATED_OPTIONS ? f.spec->code : 0;
+    return c != NULL ||
+                   f.spec->code == (plan_is_ipv6(in->plan) ? OPTION6_NTP_SERVERS
+                                                           : OPTION_VENDOR_ENCAPSULATED_OPTIONS)
+               ? f.spec->code
+               : 0;
 }
 
 static void force(struct plan_option *list, uint16_t code)

@@ -9,13 +9,15 @@
 /*
  * Import of Kea - what its files share, and nobody else
  *
- *   kea.c      the file, networks, subnets and pools
+ *   files.c    which file is of which server
+ *   kea.c      the configuration of one, networks, subnets and pools
  *   scope.c    what every scope may have: times, boot fields
  *   options.c  options and their definitions
  *   vendor.c   options of vendors, in option 125
  *   class.c    classes, and which pools are for them
  *   host.c     reservations
  *   dns.c      names in DNS
+ *   ipv6.c     what only kea-dhcp6 has
  *   order.c    the order of classes
  *   flags.c    options that are always sent, or never
  */
@@ -37,9 +39,10 @@ struct kea_import {
     const char *suffix;       /* behind the names of hosts in the scope that is read; or NULL */
     struct tree *updates;     /* "dhcp-ddns", if names are taken over; or NULL */
     bool is_known_used;
-    bool is_spawning;                   /* the class of a template is looked up */
-    const char **server_identifier;     /* of the network that is read; NULL: it is no network */
-    const struct plan_network *network; /* the same; NULL: the whole file */
+    bool is_spawning; /* the class of a template is looked up */
+    /* Of the network that is read: its server identifier, or in IPv6 its preference; or NULL. */
+    const char **habit;
+    const struct plan_network *network; /* NULL: the whole file */
     bool is_whole;                      /* what is read is all of it: what it gives, a class can */
 };
 
@@ -98,6 +101,12 @@ struct kea_home {
     struct plan_subnet *subnet;
 };
 
+/* Returns the first subnet of @o, in the family of @p. */
+struct tree *kea_subnets(const struct plan *p, struct tree *o);
+
+/* Tells that the pool @o cannot be read. */
+void kea_note_pool(struct kea_import *in, struct tree *o);
+
 /* True when Kea has loaded a library with @part in its name. */
 bool kea_has_hook(struct tree *dhcp4, const char *part);
 
@@ -113,12 +122,19 @@ void kea_take_options(struct kea_import *in, struct tree *o, struct plan_option 
 
 /* --- options of vendors --- */
 
-/* The option that Kea has by itself in a space of vendors, that of cable modems; or NULL. */
-const struct option_spec *kea_vendor_option(const char *space, const char *name);
+extern const char kea_ntp_space[]; /* of what option 56 of IPv6 holds */
+
+/* The option that Kea has by itself in the space of cable modems, or in that one; or NULL. */
+const struct option_spec *kea_vendor_option(
+    const struct plan *p, const char *space, const char *name);
 
 /* True when the option is of the space of a vendor, and there was room for it. */
 bool kea_give_vendor(
-    struct kea_import *in, const struct plan_given *given, const char *space, struct bytes value);
+    struct kea_import *in,
+    struct plan_option **list,
+    const struct plan_given *given,
+    const char *space,
+    struct bytes value);
 
 /* True for "vivso-suboptions" with no more than the number of an enterprise. */
 bool kea_names_vendor(
@@ -169,6 +185,26 @@ struct plan_name *kea_access(struct kea_import *in, struct tree *o, struct plan_
 
 /* Reads seconds, which a hand or a program may have written as 600.0 or "600"; NULL: none. */
 const char *kea_duration(struct kea_import *in, struct tree *o, const char *key);
+
+/* --- IPv6 --- */
+
+/* Return NULL after a note, or when out of memory. */
+struct plan_pool *kea_add_pool6(struct kea_import *in, struct tree *o, struct plan_subnet *subnet);
+struct plan_pool *kea_add_delegation(
+    struct kea_import *in, struct tree *o, struct plan_subnet *subnet);
+
+/* Takes over what a subnet or a shared network says of relays, and of rapid commit. */
+void kea_take_link(struct kea_import *in, struct tree *o, struct plan_network *network);
+
+/* Makes a network of each interface, for a server that has no subnets and tells options. */
+void kea_take_stateless(struct kea_import *in, struct tree *dhcp6);
+
+/* Takes over the addresses and prefixes of a host. */
+void kea_take_reserved6(struct kea_import *in, struct tree *o, struct plan_reservation *r);
+void kea_place_global6(struct kea_import *in, struct plan_reservation *list);
+
+/* Remembers the DUID in the first plan, where the configuration says all of it. */
+void kea_take_server_id(struct plan *p, struct tree *dhcp6);
 
 /* --- names in DNS --- */
 

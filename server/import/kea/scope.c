@@ -3,6 +3,7 @@
 
 #include "server/config/values.h"
 #include "server/import/kea/parts.h"
+#include "server/import/plan/ipv6.h"
 
 static const char kea_lifetime[] = "7200"; /* where the file says nothing */
 
@@ -73,6 +74,9 @@ static const struct plan_unread words[] = {
      "the names that Kea makes for clients are missing here: write a hostname into the "
       "reservations that need one" },
     { "4o6-*", "clients that ask by DHCPv6 (RFC 7341) are not served: keep Kea for them" },
+    { "excluded-prefixes", "write exclude into the pool of the prefix" },
+    { "relay-supplied-options",
+     "of what relays supply, only the options that IANA lists are passed on here" },
     /* by these no client gets anything, or it gets it as here without them */
     { "adaptive-lease-time-threshold", NULL },
     { "allocator", NULL },
@@ -81,6 +85,7 @@ static const struct plan_unread words[] = {
     { "comment", NULL },
     { "control-socket*", NULL },
     { "csv-format", NULL },
+    { "data-directory", NULL },
     { "ddns-*", NULL },
     { "decline-probation-period", NULL },
     { "dhcp-ddns", NULL },
@@ -95,13 +100,17 @@ static const struct plan_unread words[] = {
     { "ip-reservations-unique", NULL },
     { "lease-database", NULL },
     { "loggers", NULL },
+    { "mac-sources", NULL },
+    { "max-preferred-lifetime", NULL },
     { "max-queue-size", NULL },
     { "metadata", NULL },
+    { "min-preferred-lifetime", NULL },
     { "multi-threading", NULL },
     { "ncr-*", NULL },
     { "offer-lifetime", NULL },
     { "override-*", NULL },
     { "parked-packet-limit", NULL },
+    { "pd-allocator", NULL },
     { "pool-id", NULL },
     { "replace-client-name", NULL },
     { "reservation*", NULL },
@@ -154,8 +163,10 @@ static const char *moment(
     const char *time = kea_duration(in, o, time_key);
     double part = tree_text(o, part_key) == NULL ? 0 : strtod(tree_text(o, part_key), NULL);
     unsigned permille = part > 0 && part < 1 ? (unsigned)(part * 1000 + 0.5) : 0;
+    bool is_worked_out = plan_is_ipv6(in->plan) ? !tree_says(o, "calculate-tee-times", "false")
+                                                : tree_says(o, "calculate-tee-times", "true");
 
-    if (time != NULL || permille == 0 || !tree_says(o, "calculate-tee-times", "true")) {
+    if (time != NULL || permille == 0 || !is_worked_out) {
         return time;
     }
     return permille % 10 == 0 ? plan_text(in->plan, "%u%%", permille / 10)
@@ -186,11 +197,11 @@ void kea_settle_times(struct plan *p, struct tree *dhcp4)
     if (tree_inside(dhcp4, "valid-lifetime") == NULL) {
         (void)tree_add(p, dhcp4, "valid-lifetime", kea_lifetime, dhcp4->line);
     }
-    for (struct tree *s = tree_list(dhcp4, "subnet4"); s != NULL; s = s->next) {
+    for (struct tree *s = kea_subnets(p, dhcp4); s != NULL; s = s->next) {
         inherit_times(p, s, dhcp4);
     }
     for (struct tree *n = tree_list(dhcp4, "shared-networks"); n != NULL; n = n->next) {
-        for (struct tree *s = tree_list(n, "subnet4"); s != NULL; s = s->next) {
+        for (struct tree *s = kea_subnets(p, n); s != NULL; s = s->next) {
             inherit_times(p, s, n);
             inherit_times(p, s, dhcp4);
         }
@@ -208,6 +219,12 @@ static void take_times(struct kea_import *in, struct tree *o, struct plan_scope 
     scope->lease_time = first_of(usual, min, max);
     scope->min_lease_time = first_of(min, usual, max);
     scope->max_lease_time = first_of(max, usual, min);
+    if (plan_is_ipv6(in->plan)) {
+        scope->preferred = first_of(
+            kea_duration(in, o, "preferred-lifetime"),
+            scope == &in->plan->global ? plan_usual_preferred : NULL,
+            NULL);
+    }
     scope->renew_time = moment(in, o, "renew-timer", "t1-percent");
     scope->rebind_time = moment(in, o, "rebind-timer", "t2-percent");
 }
@@ -215,6 +232,10 @@ static void take_times(struct kea_import *in, struct tree *o, struct plan_scope 
 /* Kea writes 0.0.0.0 and "" for what is not given. */
 struct plan_boot kea_boot(struct kea_import *in, struct tree *o)
 {
+    if (plan_is_ipv6(in->plan)) {
+        return (struct plan_boot){ .next_server = NULL };
+    }
+
     struct plan_boot boot = {
         .next_server = tree_text(o, "next-server"),
         .boot_file = tree_text(o, "boot-file-name"),

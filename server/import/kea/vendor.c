@@ -3,13 +3,54 @@
 #include "server/config/values.h"
 #include "server/import/kea/parts.h"
 
-const struct option_spec *kea_vendor_option(const char *space, const char *name)
+const char kea_ntp_space[] = "v6-ntp-server-suboptions";
+
+static const struct option_spec *built_in6(const char *space, const char *name)
+{
+#define KNOWN(space, its_name, its_code, its_type)                                  \
+    {                                                                               \
+        space,                                                                      \
+        {                                                                           \
+            .name = (its_name), .code = (its_code), .type = OPTION_TYPE_##its_type, \
+            .max = OPTION_VALUE_MAX                                                 \
+        }                                                                           \
+    }
+
+    static const struct {
+        const char *space;
+        struct option_spec spec;
+    } known[] = {
+        KNOWN("vendor-4491", "tftp-servers", 32, IP6_LIST),
+        KNOWN("vendor-4491", "config-file", 33, TEXT),
+        KNOWN("vendor-4491", "syslog-servers", 34, IP6_LIST),
+        KNOWN("vendor-4491", "time-servers", 37, IP6_LIST),
+        KNOWN("vendor-4491", "time-offset", 38, S32),
+        KNOWN(kea_ntp_space, "ntp-server-address", 1, IP6),
+        KNOWN(kea_ntp_space, "ntp-server-multicast", 2, IP6),
+        KNOWN(kea_ntp_space, "ntp-server-fqdn", 3, DOMAIN_LIST),
+    };
+
+#undef KNOWN
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(known); i++) {
+        if (strcmp(known[i].space, space) == 0 && strcmp(known[i].spec.name, name) == 0) {
+            return &known[i].spec;
+        }
+    }
+    return NULL;
+}
+
+const struct option_spec *kea_vendor_option(
+    const struct plan *p, const char *space, const char *name)
 {
     static const struct option_spec known[] = {
         { .name = "oro", .code = 1, .type = OPTION_TYPE_U8_LIST },
         { .name = "tftp-servers", .code = 2, .type = OPTION_TYPE_IP4_LIST, .max = UINT8_MAX },
     };
 
+    if (plan_is_ipv6(p)) {
+        return built_in6(space, name);
+    }
     for (unsigned i = 0; strcmp(space, "vendor-4491") == 0 && i < ARRAY_LENGTH(known); i++) {
         if (strcmp(known[i].name, name) == 0) {
             return &known[i];
@@ -36,7 +77,11 @@ static struct kea_vendor *vendor(struct kea_import *in, uint32_t enterprise, uns
 }
 
 bool kea_give_vendor(
-    struct kea_import *in, const struct plan_given *given, const char *space, struct bytes value)
+    struct kea_import *in,
+    struct plan_option **list,
+    const struct plan_given *given,
+    const char *space,
+    struct bytes value)
 {
     uint64_t enterprise = 0;
     struct kea_vendor *v = NULL;
@@ -44,6 +89,10 @@ bool kea_give_vendor(
     if (strncmp(space, "vendor-", 7) != 0 ||
         !values_parse_number(space + 7, UINT32_MAX, &enterprise)) {
         return false;
+    }
+    if (plan_is_ipv6(in->plan)) {
+        plan_give_vendor6(in->plan, list, (uint32_t)enterprise, given, value);
+        return true;
     }
     v = vendor(in, (uint32_t)enterprise, given->line);
     if (v == NULL || value.n + 2 > sizeof v->data - v->n) {
@@ -64,8 +113,8 @@ bool kea_names_vendor(
     uint64_t enterprise = 0;
     struct kea_vendor *v = NULL;
 
-    if (given->spec->code != OPTION_VIVSO || space != NULL || data == NULL ||
-        !values_parse_number(data, UINT32_MAX, &enterprise)) {
+    if (plan_is_ipv6(in->plan) || given->spec->code != OPTION_VIVSO || space != NULL ||
+        data == NULL || !values_parse_number(data, UINT32_MAX, &enterprise)) {
         return false;
     }
     v = vendor(in, (uint32_t)enterprise, given->line);

@@ -9,6 +9,12 @@ static struct plan_class *find(const struct plan *p, const char *name)
     return name_index_find(&p->classes_by_name, name);
 }
 
+static bool is_taken(const struct plan *p, const char *name)
+{
+    return name_index_find(&p->taken_class_names, name) != NULL ||
+           (plan_is_ipv6(p) && is_taken(p->first, name));
+}
+
 const char *plan_class_name(struct plan *p, const char *theirs)
 {
     const char *ours = name_index_find(&p->class_names, theirs);
@@ -18,9 +24,10 @@ const char *plan_class_name(struct plan *p, const char *theirs)
         return ours;
     }
     base = ours = plan_name(p, theirs);
-    for (unsigned i = 2;
-         name_index_find(&p->taken_class_names, ours) != NULL && !plan_is_exhausted(p);
-         i++) {
+    if (plan_is_ipv6(p) && is_taken(p->first, ours)) {
+        base = ours = plan_text(p, "%.50s-ipv6", base);
+    }
+    for (unsigned i = 2; is_taken(p, ours) && !plan_is_exhausted(p); i++) {
         ours = plan_text(p, "%.50s-%u", base, i);
     }
     name_index_put(&p->class_names, &p->arena, plan_text(p, "%s", theirs), (void *)(uintptr_t)ours);
@@ -110,11 +117,11 @@ bool plan_has_name(const struct plan_name *list, const char *name)
 
 /* --- where they stand --- */
 
-/* Remembers the options that a scope gives; its boot fields are two of them. */
+/* Remembers the options that a scope gives; its boot fields are two of them. Codes of IPv6 above 254 count as one. */
 static void add_said(bool said[OPTION_END + 1], const struct plan_scope *s)
 {
     for (const struct plan_option *o = s->options; o != NULL; o = o->next) {
-        said[o->code] = true;
+        said[o->code < OPTION_END ? o->code : OPTION_END] = true;
     }
     said[OPTION_BOOT_FILE_NAME] |= s->boot.boot_file != NULL;
     said[OPTION_TFTP_SERVER_NAME] |= s->boot.next_server != NULL || s->boot.server_name != NULL;
@@ -250,15 +257,25 @@ static void prune_pools(struct plan *p, struct plan_pool **at)
     }
 }
 
+static void prune_reservations(const struct plan *p, struct plan_reservation *r)
+{
+    for (; r != NULL; r = r->next) {
+        prune(p, &r->classes);
+    }
+}
+
 void plan_prune_classes(struct plan *p)
 {
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
         for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
             prune_pools(p, &s->pools);
-            for (struct plan_reservation *r = s->reservations; r != NULL; r = r->next) {
-                prune(p, &r->classes);
-            }
+            prune_reservations(p, s->reservations);
         }
+        prune_pools(p, &n->delegations);
+        prune_reservations(p, n->reservations);
+    }
+    if (p->ipv6 != NULL) {
+        plan_prune_classes(p->ipv6);
     }
 }
 

@@ -1,6 +1,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "proto/dhcp6/option.h"
 #include "server/config/values.h"
 #include "server/import/plan/options.h"
 
@@ -36,8 +37,15 @@ void plan_define(struct plan *p, unsigned line, const struct option_spec *spec)
 }
 
 /* True when the settings can have the option by the name that the file gives it. */
-static bool can_keep_name(const struct plan_definition *d)
+static bool can_keep_name(const struct plan *p, const struct plan_definition *d)
 {
+    struct option_spec six;
+
+    /* Those of both families stand in one list. */
+    if (plan_is_ipv6(p) &&
+        (option6_by_name(d->spec.name, &six) || plan_definition(p->first, d->spec.name) != NULL)) {
+        return false;
+    }
     return values_is_name(d->spec.name) && option_by_name(d->spec.name) == NULL;
 }
 
@@ -47,7 +55,7 @@ void plan_give_defined(
     const struct plan_given *given,
     struct plan_definition *definition)
 {
-    const struct option_spec *ours = option_spec(definition->spec.code);
+    const struct option_spec *ours = plan_option_spec(p, definition->spec.code);
     bool is_ours = ours != NULL && strncmp(ours->name, "option-", 7) != 0;
     uint8_t buffer[OPTION_VALUE_MAX];
     struct writer out = writer_of(buffer, sizeof buffer);
@@ -56,7 +64,7 @@ void plan_give_defined(
     by.spec = ours;
     if (is_ours && (ours->type == definition->spec.type || (ours->flags & OPTION_SET) == 0)) {
         plan_give(p, list, &by);
-    } else if (!is_ours && can_keep_name(definition)) {
+    } else if (!is_ours && can_keep_name(p, definition)) {
         by.spec = &definition->spec;
         definition->is_used = true;
         plan_give(p, list, &by);

@@ -1,6 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/dhcp6/duid.h"
 #include "proto/option/text.h"
 #include "server/import/plan/plan.h"
 
@@ -20,6 +21,15 @@ void plan_add_lease(struct plan *p, const struct plan_lease *lease)
     }
     *copy = *lease;
     copy->next = NULL;
+    if (lease->ipv6 != NULL) {
+        struct plan_lease6 *ipv6 = arena_alloc(&p->arena, sizeof *ipv6);
+
+        if (ipv6 == NULL) {
+            return;
+        }
+        *ipv6 = *lease->ipv6;
+        copy->ipv6 = ipv6;
+    }
     if (p->last_lease == NULL) {
         p->leases = copy;
     } else {
@@ -27,6 +37,35 @@ void plan_add_lease(struct plan *p, const struct plan_lease *lease)
     }
     p->last_lease = copy;
     p->n_leases++;
+}
+
+char *plan_lease_address(const struct plan_lease *l, char *out)
+{
+    return l->ipv6 == NULL         ? ip4_format(l->address, out)
+           : l->ipv6->is_delegated ? prefix6_format(l->ipv6->prefix, out)
+                                   : ip6_format(l->ipv6->prefix.address, out);
+}
+
+bool plan_add_server_duid(struct plan *p, struct bytes duid)
+{
+    char text[DUID_TEXT_MAX];
+
+    if (!duid_is_valid(duid)) {
+        return false;
+    }
+    plan_add_name(p, &p->server_duids, plan_text(p, "%s", duid_format(duid, text)));
+    return true;
+}
+
+static int compare_addresses(const struct plan_lease *a, const struct plan_lease *b)
+{
+    if (a->ipv6 != NULL && b->ipv6 != NULL) {
+        return prefix6_compare(a->ipv6->prefix, b->ipv6->prefix);
+    }
+    if (a->ipv6 != NULL || b->ipv6 != NULL) {
+        return a->ipv6 == NULL ? -1 : 1;
+    }
+    return a->address.value < b->address.value ? -1 : a->address.value > b->address.value;
 }
 
 struct numbered {
@@ -38,14 +77,17 @@ static int compare(const void *p, const void *q)
 {
     const struct numbered *a = p;
     const struct numbered *b = q;
-    uint32_t left = a->lease->address.value;
-    uint32_t right = b->lease->address.value;
+    int order = compare_addresses(a->lease, b->lease);
 
-    return left != right ? (left < right ? -1 : 1) : (a->number < b->number ? -1 : 1);
+    return order != 0 ? order : (a->number < b->number ? -1 : 1);
 }
 
 static bool is_lease(const struct plan_lease *l)
 {
+    if (l->ipv6 != NULL) {
+        return duid_is_valid(l->client_id) && l->ipv6->prefix.length > 0 &&
+               !ip6_is_any(l->ipv6->prefix.address) && !ip6_is_multicast(l->ipv6->prefix.address);
+    }
     return !ip4_is_any(l->address) && !ip4_equal(l->address, IP4_BROADCAST) &&
            (l->client_id.n > 0 || l->hw_address.n > 0);
 }
@@ -54,7 +96,7 @@ static bool is_lease(const struct plan_lease *l)
 static void settle_name(struct plan *p, struct plan_lease *l)
 {
     char clean[TEXT_HOST_NAME_MAX];
-    char address[IP4_TEXT_MAX];
+    char address[PREFIX6_TEXT_MAX];
     struct bytes name = bytes_of_text(l->hostname == NULL ? "" : l->hostname);
 
     name.n -= name.n > 0 && name.at[name.n - 1] == '.'; /* of a whole domain name */
@@ -65,7 +107,7 @@ static void settle_name(struct plan *p, struct plan_lease *l)
             l->line,
             "the host name \"%s\" of %s: names have only letters, digits, '-', '_' and '.' here",
             l->hostname,
-            ip4_format(l->address, address));
+            plan_lease_address(l, address));
         l->hostname = NULL;
     }
 }
@@ -90,7 +132,7 @@ void plan_settle_leases(struct plan *p)
     p->n_leases = 0;
     for (unsigned i = 0; i < n; i++) {
         struct plan_lease *l = all[i].lease;
-        bool is_last = i + 1 == n || !ip4_equal(l->address, all[i + 1].lease->address);
+        bool is_last = i + 1 == n || compare_addresses(l, all[i + 1].lease) != 0;
 
         n_no_lease += is_last && !is_lease(l);
         if (is_last && is_lease(l)) {

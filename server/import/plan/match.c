@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "proto/dhcp6/option.h"
 
 static struct plan_node *make(struct plan *p, const char *key, const char *text)
 {
@@ -58,8 +59,7 @@ struct plan_node *match_network(struct plan *p, const struct plan_network *netwo
     return n;
 }
 
-/* Text as it is, unless a reader would take it for hex, or it is none. */
-static const char *octets_text(struct plan *p, struct bytes value)
+const char *match_octets(struct plan *p, struct bytes value)
 {
     char *hex = arena_alloc(&p->arena, 2 * value.n + 1);
     bool is_text = value.n > 0 && utf8_is_valid(value);
@@ -86,7 +86,7 @@ struct plan_node *match_compares(
     struct plan *p, struct match_source source, enum match_how how, struct bytes value)
 {
     static const char *const words[] = { NULL, "starts-with", "contains", "present" };
-    const char *text = how == MATCH_PRESENT ? "yes" : octets_text(p, value);
+    const char *text = how == MATCH_PRESENT ? "yes" : match_octets(p, value);
     struct plan_node *inner = NULL;
 
     if (text == NULL || source.key == NULL) {
@@ -121,7 +121,8 @@ static bool is_one_key(struct plan_node *const *conditions, unsigned n)
 /* The name of the option or sub-option that is looked at; "" where the key says it. */
 static const char *name_of(const struct plan_node *c)
 {
-    bool has_name = strcmp(c->key, "option") == 0 || strcmp(c->key, "relay-agent-information") == 0;
+    bool has_name = strcmp(c->key, "option") == 0 || strcmp(c->key, "option6") == 0 ||
+                    strcmp(c->key, "relay-agent-information") == 0;
 
     return has_name && c->nodes != NULL ? c->nodes->key : "";
 }
@@ -261,10 +262,27 @@ struct plan_node *match_networks(struct plan *p, const struct plan_member *list)
     return each == NULL ? NULL : match_join(p, "any", each, n);
 }
 
+/* Names the whole value, as it is sent. */
+static struct match_source option6_source(struct plan *p, uint16_t code)
+{
+    const char *key = code == OPTION6_CLIENT_ID       ? "duid"
+                      : code == OPTION6_INTERFACE_ID  ? "interface-id"
+                      : code == OPTION6_SUBSCRIBER_ID ? "subscriber-id"
+                      : code == OPTION6_RELAY_ID      ? "relay-id"
+                                                      : NULL;
+
+    return key != NULL ? (struct match_source){ .key = key }
+                       : (struct match_source){ "option6", plan_text(p, "option-%u", code) };
+}
+
 struct match_source match_option(struct plan *p, uint16_t code)
 {
-    const struct option_spec *spec = option_spec(code);
+    const struct option_spec *spec = NULL;
 
+    if (plan_is_ipv6(p)) {
+        return option6_source(p, code);
+    }
+    spec = option_spec(code);
     if (code == OPTION_VENDOR_CLASS) {
         return (struct match_source){ .key = "vendor-class" };
     }

@@ -22,6 +22,9 @@ struct match_source {
     const char *name; /* of the option or sub-option; NULL: the key says it */
 };
 
+/* Returns text as it is, unless a reader would take it for hex, or it is none. */
+const char *match_octets(struct plan *p, struct bytes value);
+
 /* { known: yes } */
 struct plan_node *match_is(struct plan *p, const char *key);
 

@@ -60,7 +60,7 @@ static void drop_empty(struct plan *p)
     struct plan_network **at = &p->networks;
 
     while (*at != NULL) {
-        if ((*at)->subnets != NULL) {
+        if ((*at)->subnets != NULL || (*at)->is_stateless) {
             at = &(*at)->next;
             continue;
         }

@@ -30,6 +30,17 @@ static const char *address(struct items *from, struct bytes value)
     return plan_text(from->plan, "%s", ip4_format(ip4_of(reader_u32(&from->reader)), text));
 }
 
+static const char *address6(struct items *from, struct bytes value)
+{
+    char text[IP6_TEXT_MAX];
+    struct ip6 a;
+
+    (void)value;
+    return ip6_from_bytes(reader_take(&from->reader, IP6_SIZE), &a)
+               ? plan_text(from->plan, "%s", ip6_format(a, text))
+               : NULL;
+}
+
 static const char *route(struct items *from, struct bytes value)
 {
     unsigned length = reader_u8(&from->reader);
@@ -140,8 +151,14 @@ static const char *(*const readers[])(struct items *from, struct bytes value) = 
     [OPTION_TYPE_U8_LIST] = unsigned_8,   [OPTION_TYPE_U16] = unsigned_16,
     [OPTION_TYPE_U16_LIST] = unsigned_16, [OPTION_TYPE_U32] = unsigned_32,
     [OPTION_TYPE_U32_LIST] = unsigned_32, [OPTION_TYPE_S32] = signed_32,
-    [OPTION_TYPE_SECONDS] = unsigned_32,  [OPTION_TYPE_SUB_OPTIONS] = NULL, /* the last type */
+    [OPTION_TYPE_SECONDS] = unsigned_32,  [OPTION_TYPE_IP6] = address6,
+    [OPTION_TYPE_IP6_LIST] = address6,
 };
+
+static bool has_texts(enum option_type type)
+{
+    return type < ARRAY_LENGTH(readers) && readers[type] != NULL;
+}
 
 /* Texts that mean the same octets are as good as they are. */
 static bool means(
@@ -163,7 +180,7 @@ unsigned option_items(
 {
     struct items to = { .plan = p, .reader = reader_of(value), .at = items };
     char hex[2 * OPTION_VALUE_MAX + 1];
-    bool is_text = readers[spec->type] != NULL;
+    bool is_text = has_texts(spec->type);
 
     while (is_text && to.reader.rest.n > 0 && to.n < PLAN_ITEMS_MAX && !to.reader.overrun) {
         const char *item = readers[spec->type](&to, value);
@@ -184,7 +201,7 @@ bool option_items_fit(struct plan *p, const struct option_spec *spec, struct byt
 {
     const char *items[PLAN_ITEMS_MAX];
 
-    return readers[spec->type] == NULL || spec->type == OPTION_TYPE_TEXT ||
+    return !has_texts(spec->type) || spec->type == OPTION_TYPE_TEXT ||
            option_items(p, spec, value, items) != 1 || strncmp(items[0], "0x", 2) != 0;
 }
 

@@ -5,6 +5,8 @@
 #include <strings.h>
 
 #include "base/own.h"
+#include "proto/dhcp6/option.h"
+#include "server/import/plan/options.h"
 
 enum { NAME_SIZE = 64 };
 
@@ -89,6 +91,77 @@ static const struct {
     { OPTION_NAMES_DNSMASQ, 121, "classless-static-route"  },
     { OPTION_NAMES_DNSMASQ, 125, "vendor-id-encap"         },
 };
+
+/* Kea and dhcpd call no two options of IPv6 alike, so one list does for both. */
+static const struct {
+    uint16_t code;
+    const char *name;
+} names6[] = {
+    { 1,   "clientid"                 },
+    { 6,   "oro"                      },
+    { 12,  "unicast"                  },
+    { 17,  "vendor-opts"              },
+    { 21,  "sip-server-dns"           },
+    { 21,  "sip-servers-names"        },
+    { 22,  "sip-server-addr"          },
+    { 22,  "sip-servers-addresses"    },
+    { 23,  "name-servers"             },
+    { 29,  "nis-domain-name"          },
+    { 30,  "nisp-domain-name"         },
+    { 32,  "info-refresh-time"        },
+    { 32,  "information-refresh-time" },
+    { 33,  "bcmcs-server-dns"         },
+    { 33,  "bcms-server-d"            },
+    { 34,  "bcmcs-server-addr"        },
+    { 34,  "bcms-server-a"            },
+    { 36,  "geoconf-civic"            },
+    { 39,  "fqdn"                     },
+    { 40,  "pana-agent"               },
+    { 41,  "new-posix-timezone"       },
+    { 42,  "new-tzdb-timezone"        },
+    { 51,  "v6-lost"                  },
+    { 52,  "capwap-ac-v6"             },
+    { 56,  "ntp-server"               },
+    { 57,  "v6-access-domain"         },
+    { 58,  "sip-ua-cs-list"           },
+    { 59,  "bootfile-url"             },
+    { 60,  "bootfile-param"           },
+    { 61,  "client-arch-type"         },
+    { 62,  "nii"                      },
+    { 65,  "erp-local-domain-name"    },
+    { 67,  "pd-exclude"               },
+    { 74,  "rdnss-selection"          },
+    { 79,  "client-linklayer-addr"    },
+    { 82,  "solmax-rt"                },
+    { 88,  "dhcp4-o-dhcp6-server"     },
+    { 88,  "dhcp4o6-server-addr"      },
+    { 94,  "s46-cont-mape"            },
+    { 95,  "s46-cont-mapt"            },
+    { 96,  "s46-cont-lw"              },
+    { 103, "v6-captive-portal"        },
+    { 136, "v6-sztp-redirect"         },
+    { 143, "ipv6-address-andsf"       },
+    { 144, "v6-dnr"                   },
+};
+
+const struct option_spec *option_names_in(
+    struct plan *p, enum option_names_of server, const char *name)
+{
+    if (!plan_is_ipv6(p)) {
+        return option_names_find(server, name);
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(names6); i++) {
+        if (strcasecmp(names6[i].name, name) == 0) {
+            return plan_option_spec(p, names6[i].code);
+        }
+    }
+    for (const struct option_spec *o = option6_next(NULL); o != NULL; o = option6_next(o)) {
+        if (strcasecmp(o->name, name) == 0) {
+            return o;
+        }
+    }
+    return NULL;
+}
 
 const struct option_spec *option_names_find(enum option_names_of server, const char *name)
 {

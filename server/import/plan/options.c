@@ -3,6 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "proto/dhcp6/option.h"
 #include "proto/option/text.h"
 #include "server/config/values.h"
 #include "server/import/plan/option_items.h"
@@ -11,10 +12,30 @@
 
 /* --- lists of options --- */
 
-static uint16_t code_of(const char *name)
+const struct option_spec *plan_option_spec(struct plan *p, uint16_t code)
+{
+    struct option_spec *made = NULL;
+
+    if (!plan_is_ipv6(p) || option6_spec(code) != NULL) {
+        return plan_is_ipv6(p) ? option6_spec(code) : option_spec(code);
+    }
+    made = arena_array(&p->arena, 1, sizeof *made);
+    return made != NULL && option6_by_name(plan_text(p, "option-%u", code), made) ? made : NULL;
+}
+
+uint16_t plan_code_max(const struct plan *p)
+{
+    return plan_is_ipv6(p) ? UINT16_MAX : OPTION_END - 1;
+}
+
+static uint16_t code_of(const struct plan *p, const char *name)
 {
     const struct option_spec *spec = option_by_name(name);
+    struct option_spec six;
 
+    if (plan_is_ipv6(p)) {
+        return option6_by_name(name, &six) ? six.code : 0;
+    }
     return spec == NULL ? 0 : spec->code;
 }
 
@@ -36,7 +57,7 @@ struct plan_option *plan_set_option(
     unsigned n_items)
 {
     const char **copy = arena_array(&p->arena, n_items, sizeof *copy);
-    uint16_t code = code_of(name);
+    uint16_t code = code_of(p, name);
     struct plan_option **at = find(list, name, code);
 
     if (*at == NULL) {
@@ -197,7 +218,7 @@ static void make_ours(struct plan *p, enum option_type type, struct value *v)
 {
     if (type == OPTION_TYPE_RECORD) {
         join(p, v, " ");
-    } else if (option_type_is_binary(type)) {
+    } else if (option_type_is_binary(type) && type != OPTION_TYPE_NTP_SERVERS) {
         pack(p, v);
     } else if (type == OPTION_TYPE_BOOL && v->n == 1) {
         v->items[0] = bool_word(v->items[0]);
@@ -310,18 +331,20 @@ static bool build(struct plan *p, const struct plan_given *g, struct value *v, s
 
 static bool can_be_set(struct plan *p, const struct plan_given *g)
 {
+    const char *why = "this option is made by the server itself";
+
     if (g->spec != NULL && (g->spec->flags & OPTION_SET) != 0) {
         return true;
     }
-    plan_note(
-        p,
-        PLAN_LEFT_OUT,
-        g->line,
-        "%s of %s: %s",
-        g->name,
-        g->whom,
-        g->spec == NULL ? "no option is known by this name; write it as option-N with its code"
-                        : "this option is made by the server itself");
+    if (g->spec == NULL) {
+        why = "no option is known by this name; write it as option-N with its code";
+    } else if (plan_is_ipv6(p) && g->spec->code == OPTION6_UNICAST) {
+        why = "it is obsolete, and its clients renew at this address in vain; take it out of the "
+              "old server a lease time before the switch";
+    } else if (plan_is_ipv6(p) && g->spec->code == OPTION6_PREFERENCE) {
+        why = "here it is the same for a whole network; write preference there";
+    }
+    plan_note(p, PLAN_LEFT_OUT, g->line, "%s of %s: %s", g->name, g->whom, why);
     return false;
 }
 
@@ -395,47 +418,6 @@ void plan_give_octets(
     }
 }
 
-void plan_append(
-    struct plan *p,
-    struct plan_option **list,
-    uint16_t code,
-    const struct plan_given *given,
-    const char *hex)
-{
-    const struct plan_scope scope = { .options = *list };
-    const char *before = plan_option_text(plan_option_of(&scope, code));
-    const char *item =
-        plan_text(p, "%s%s", before == NULL || strncmp(before, "0x", 2) != 0 ? "0x" : before, hex);
-    struct plan_option *o = plan_set_option(p, list, plan_text(p, "option-%u", code), &item, 1);
-
-    if (o != NULL) {
-        o->line = given->line;
-        o->is_forced = given->is_forced;
-    }
-}
-
-void plan_give_inside(
-    struct plan *p,
-    struct plan_option **list,
-    uint16_t container,
-    const struct plan_given *given,
-    struct bytes value)
-{
-    char hex[2 * UINT8_MAX + 1];
-
-    plan_append(
-        p,
-        list,
-        container,
-        given,
-        plan_text(
-            p,
-            "%02x%02x%s",
-            given->spec->code,
-            (unsigned)value.n,
-            bytes_format_hex(value, 0, hex, sizeof hex)));
-}
-
 /* --- what some clients do not get --- */
 
 /* True when @code is given by @scope, or by a class that may stand behind what withholds it. */
@@ -455,7 +437,8 @@ static void drop_needless(
 {
     while (*at != NULL) {
         const struct plan_option *o = *at;
-        bool is_needed = !o->is_withheld || o->code == OPTION_BROADCAST_ADDRESS;
+        bool is_needed =
+            !o->is_withheld || (o->code == OPTION_BROADCAST_ADDRESS && !plan_is_ipv6(p));
 
         for (unsigned i = 0; i < 3; i++) {
             is_needed = is_needed || is_given(p, outer[i], o->code);
@@ -499,6 +482,12 @@ void plan_each_options(struct plan *p, plan_options_act *act, const void *data)
     }
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
         act(p, &n->scope.options, data);
+        for (struct plan_pool *pool = n->delegations; pool != NULL; pool = pool->next) {
+            act(p, &pool->scope.options, data);
+        }
+        for (struct plan_reservation *r = n->reservations; r != NULL; r = r->next) {
+            act(p, &r->options, data);
+        }
         for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
             act(p, &s->scope.options, data);
             for (struct plan_pool *pool = s->pools; pool != NULL; pool = pool->next) {
@@ -515,7 +504,7 @@ static void force(struct plan *p, struct plan_option **list, const void *codes)
 {
     (void)p;
     for (struct plan_option *o = *list; o != NULL; o = o->next) {
-        o->is_forced = o->is_forced || ((const bool *)codes)[o->code];
+        o->is_forced = o->is_forced || (o->code <= OPTION_END && ((const bool *)codes)[o->code]);
     }
 }
 
@@ -541,7 +530,7 @@ static void name_octets(struct plan *p, struct plan_option **list, const void *d
 
     (void)data;
     for (struct plan_option *o = *list; o != NULL; o = o->next) {
-        const struct option_spec *spec = option_spec(o->code);
+        const struct option_spec *spec = plan_option_spec(p, o->code);
         uint8_t octets[OPTION_VALUE_MAX];
         struct writer out = writer_of(octets, sizeof octets);
         bool is_forced = o->is_forced;

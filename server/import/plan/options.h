@@ -8,6 +8,12 @@
  *
  * A value that cannot be sent as it is said is left out and told, with who had it.
  */
+/* Returns the row of @code in the family of @p, as option_spec() does. */
+const struct option_spec *plan_option_spec(struct plan *p, uint16_t code);
+
+/* Returns the highest code of an option in that family. */
+uint16_t plan_code_max(const struct plan *p);
+
 /* The option of @code that the scope gives, or NULL. */
 const struct plan_option *plan_option_of(const struct plan_scope *scope, uint16_t code);
 
@@ -65,11 +71,19 @@ void plan_append(
     const struct plan_given *given,
     const char *hex);
 
-/* Adds the sub-option given->spec, of at most 255 octets, to option @container of the list. */
+/* Adds the sub-option given->spec, of at most 255 octets in IPv4, to option @container of the list. */
 void plan_give_inside(
     struct plan *p,
     struct plan_option **list,
     uint16_t container,
+    const struct plan_given *given,
+    struct bytes value);
+
+/* Adds the sub-option given->spec for the clients of @enterprise to option 17 of IPv6. */
+void plan_give_vendor6(
+    struct plan *p,
+    struct plan_option **list,
+    uint32_t enterprise,
     const struct plan_given *given,
     struct bytes value);
 

@@ -25,6 +25,7 @@ int plan_new(struct plan **ret_plan)
 struct plan *plan_free(struct plan *p)
 {
     if (p != NULL) {
+        (void)plan_free(p->ipv6);
         arena_deinit(&p->arena);
     }
     free(p);
@@ -33,7 +34,7 @@ struct plan *plan_free(struct plan *p)
 
 bool plan_is_exhausted(const struct plan *p)
 {
-    return p->arena.is_exhausted;
+    return p->arena.is_exhausted || (p->ipv6 != NULL && p->ipv6->arena.is_exhausted);
 }
 
 /* --- texts --- */
@@ -74,9 +75,11 @@ const char *plan_printable(struct plan *p, struct bytes b)
 
 void plan_note(struct plan *p, enum plan_note_kind kind, unsigned line, const char *format, ...)
 {
+    const char *file = p->file;
     struct plan_note *note = NULL;
     va_list args;
 
+    p = plan_is_ipv6(p) ? p->first : p;
     if (p->n_notes[kind]++ >= PLAN_NOTES_MAX || kind == PLAN_TAKEN) {
         return;
     }
@@ -86,7 +89,7 @@ void plan_note(struct plan *p, enum plan_note_kind kind, unsigned line, const ch
     }
     va_start(args, format);
     *note = (struct plan_note){
-        .kind = kind, .line = line, .file = p->file, .text = plan_text_of(p, format, args)
+        .kind = kind, .line = line, .file = file, .text = plan_text_of(p, format, args)
     };
     va_end(args);
     if (p->last_note == NULL) {
@@ -154,6 +157,7 @@ void plan_note_unread(
 
 void plan_misses(struct plan *p, uint16_t code)
 {
+    /* A second plan has no notes of its own: nobody compares the options of IPv6. */
     for (unsigned i = 0; p->last_note != NULL && i < PLAN_MISSING_MAX; i++) {
         if (p->last_note->missing[i] == 0) {
             p->last_note->missing[i] = code;

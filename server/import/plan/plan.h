@@ -6,6 +6,7 @@
 #include "base/arena.h"
 #include "base/instant.h"
 #include "base/ip4.h"
+#include "base/ip6.h"
 #include "base/own.h"
 #include "proto/dhcp/option.h"
 #include "server/import/plan/name_index.h"
@@ -73,8 +74,11 @@ struct plan_reservation {
     unsigned line;
     /* NULL: not given. The marks are as network.yaml writes them. */
     const char *hw_address, *client_id, *duid, *circuit_id, *remote_id;
-    struct plan_name *other_cards; /* of the same machine, beside hw_address */
-    struct ip4 address;            /* IP4_ANY: none */
+    struct plan_name *other_cards;            /* of the same machine, beside hw_address */
+    struct ip4 address;                       /* IP4_ANY: none */
+    const char *interface_id, *subscriber_id; /* marks of IPv6 */
+    struct plan_name *addresses6, *prefixes;
+    const struct plan_network *written_in; /* whose block it stands in; or NULL */
     const char *hostname, *comment;
     const char *network; /* what --map makes of their server; NULL: not mapped */
     struct plan_boot boot;
@@ -87,14 +91,24 @@ struct plan_reservation {
 struct plan_scope {
     const char *lease_time, *min_lease_time, *max_lease_time; /* durations, or "infinite" */
     const char *renew_time, *rebind_time;
+    const char *preferred; /* of IPv6: a duration, or a part of the lease time */
     struct plan_boot boot;
     struct plan_option *options;
+};
+
+/* A pool of prefixes. */
+struct plan_delegation {
+    struct prefix6 prefix;
+    uint8_t length;      /* of what a client gets; 0: the pool is one of addresses */
+    const char *exclude; /* the number of a /64 in that; or NULL */
 };
 
 struct plan_pool {
     struct plan_pool *next;
     unsigned line;
     struct ip4_range range;
+    struct ip6_range range6; /* in a plan of IPv6, like the next */
+    struct plan_delegation delegation;
     struct plan_name *classes; /* who may have an address of it; NULL: everybody */
     struct plan_scope scope;
     bool is_without_bootp; /* though its network serves clients of BOOTP */
@@ -105,6 +119,7 @@ struct plan_subnet {
     struct plan_subnet *next;
     unsigned line;
     struct ip4_prefix prefix;
+    struct prefix6 prefix6; /* in a plan of IPv6 */
     struct plan_scope scope;
     struct plan_pool *pools, *last_pool;
     struct plan_reservation *reservations;
@@ -161,9 +176,10 @@ struct plan_definition {
 struct plan_network {
     struct plan_network *next;
     unsigned line;
-    const char *name;    /* plan_settle_names() has the last word, unless --map says it */
-    const char *instead; /* what a name can be made of when the first one is no good; or NULL */
-    const char *theirs;  /* what other parts of the file know it by; or NULL */
+    const char *name;      /* plan_settle_names() has the last word, unless --map says it */
+    const char *instead;   /* what a name can be made of when the first one is no good; or NULL */
+    const char *theirs;    /* what other parts of the file know it by; or NULL */
+    const char *interface; /* on which their server had it; or NULL */
     bool is_mapped;
     bool asks_for_known; /* a pool of it is for clients that have a reservation, or have none */
     bool is_told;        /* a note says already why nobody is served there */
@@ -174,8 +190,24 @@ struct plan_network {
     const char *conflict_detection; /* of each of its subnets */
     struct plan_scope scope;
     struct plan_subnet *subnets, *last_subnet;
-    struct plan_dns *dns; /* after plan_settle_dns(); NULL: no names */
+    struct plan_dns *dns;      /* after plan_settle_dns(); NULL: no names */
+    struct plan_network *ipv6; /* of the second plan, on the same link; see ipv6.h */
+    /* Of a network of IPv6. It has the last two after plan_settle_ipv6(); its subnets before. */
+    const char *preference;
+    struct plan_name *links, *interface_ids;
+    struct plan_pool *delegations;
+    struct plan_reservation *reservations;
+    bool is_stateless; /* it has no subnet, and its clients get options alone */
+    bool is_joined;
     bool is_refused;
+};
+
+/* Of a lease of IPv6, whose client_id is the DUID. */
+struct plan_lease6 {
+    struct prefix6 prefix; /* an address has the length 128 */
+    bool is_delegated;
+    uint32_t iaid;
+    const char *hw_source; /* "link", "relay" or "duid", where it has a hardware address */
 };
 
 /* A lease that the other server has given; bytes are as they were sent, not text. */
@@ -183,7 +215,8 @@ struct plan_lease {
     struct plan_lease *next;
     unsigned line; /* 0: the file has no lines, as JSON */
     struct ip4 address;
-    struct bytes client_id; /* empty: the client is known by its hardware */
+    const struct plan_lease6 *ipv6; /* in the place of the address; NULL: it is of IPv4 */
+    struct bytes client_id;         /* empty: the client is known by its hardware */
     uint8_t hw_type;
     struct bytes hw_address;
     const char *hostname;      /* NULL: none */
@@ -204,6 +237,10 @@ struct plan_dns_found {
 
 struct plan {
     struct arena arena;
+    struct plan *ipv6;  /* the second plan, of the file of IPv6; or NULL */
+    struct plan *first; /* of a second plan; NULL: this one is of IPv4 */
+    struct name_index subnets6;
+    bool has_length6[IP6_BITS + 1]; /* of these */
     struct plan_scope global;
     struct plan_network *networks, *last_network;
     struct plan_class *classes, *last_class;
@@ -217,6 +254,7 @@ struct plan {
     bool is_last_host_right; /* of two hosts of one client the old server goes by the last one */
     struct plan_lease *leases, *last_lease;
     unsigned n_leases;
+    struct plan_name *server_duids;   /* in hex with colons: the old server's, then its partners' */
     struct plan_name *mappable;       /* what --map was asked for: the names that the file has */
     const char *recoded, *recoded_as; /* the first text that was not UTF-8, until it is told */
     struct plan_note *notes, *last_note;
@@ -228,6 +266,11 @@ int plan_new(struct plan **ret_plan); /* 0 or ERR_NOMEM */
 struct plan *plan_free(struct plan *p);
 
 DEFINE_FREEP(plan);
+
+static inline bool plan_is_ipv6(const struct plan *p)
+{
+    return p->first != NULL;
+}
 
 /* Memory ran out at some time: the plan is not whole. */
 bool plan_is_exhausted(const struct plan *p);
@@ -348,9 +391,15 @@ bool plan_gives_nothing(const struct plan_reservation *r);
 /* Adds a copy of @lease to the end of the leases. */
 void plan_add_lease(struct plan *p, const struct plan_lease *lease);
 
+/* Writes the address or prefix into @out, of PREFIX6_TEXT_MAX octets. Returns @out. */
+char *plan_lease_address(const struct plan_lease *l, char *out);
+
+/* Remembers the DUID of an old server; the first one is the cluster's. False: it is no DUID. */
+bool plan_add_server_duid(struct plan *p, struct bytes duid);
+
 /*
  * Leaves of the leases the last one of each address, as in a file that is added to, and puts them
- * in the order of their addresses. Those of no client, or with an address that nobody can have,
+ * in the order of their addresses, IPv4 first. Those of no client, or with an address that nobody can have,
  * are counted in a note and left out.
  */
 void plan_settle_leases(struct plan *p);

@@ -23,7 +23,8 @@ enum {
 struct proof {
     struct plan *plan;
     unsigned n_refused;
-    const struct plan_subnet *subnet;       /* whose reservations were looked up last */
+    struct plan *of;                        /* it, or its second plan: what the problem is in */
+    struct plan_reservation *list;          /* that was looked up last */
     struct plan_reservation **reservations; /* of it, in the order of the text */
     unsigned n_reservations;
 };
@@ -64,7 +65,7 @@ static void refuse(
     struct proof *proof, unsigned line, const char *what, const struct config_problem *problem)
 {
     proof->n_refused++;
-    plan_note(proof->plan, PLAN_LEFT_OUT, line, "%s: %s", what, problem->text);
+    plan_note(proof->of, PLAN_LEFT_OUT, line, "%s: %s", what, problem->text);
 }
 
 static bool refuse_option(
@@ -73,7 +74,7 @@ static bool refuse_option(
     const char *way,
     const struct config_problem *problem)
 {
-    struct plan_option *o = is_into(&way, "options") ? list : NULL;
+    struct plan_option *o = is_into(&way, "options") || is_into(&way, "options6") ? list : NULL;
     const char *rest = way;
 
     while (o != NULL && !is_into(&rest, o->name)) {
@@ -144,6 +145,11 @@ static bool refuse_times(
     bool is_moment = strstr(problem->text, "rebind time") != NULL &&
                      (scope->renew_time != NULL || scope->rebind_time != NULL);
 
+    if (scope->preferred != NULL && strstr(problem->text, "preferred") != NULL) {
+        scope->preferred = NULL;
+        refuse(proof, line, "the preferred lifetime", problem);
+        return true;
+    }
     if (is_lease) {
         scope->lease_time = scope->min_lease_time = scope->max_lease_time = NULL;
     }
@@ -188,12 +194,12 @@ static bool refuse_dns(
 
 /* The lists of reservations are newest first, and written the other way round. */
 static struct plan_reservation *reservation_at(
-    struct proof *proof, const struct plan_subnet *s, int place)
+    struct proof *proof, struct plan_reservation *list, int place)
 {
-    if (proof->subnet != s) {
-        proof->subnet = s;
+    if (proof->list != list || list == NULL) {
+        proof->list = list;
         proof->n_reservations = 0;
-        for (const struct plan_reservation *r = s->reservations; r != NULL; r = r->next) {
+        for (const struct plan_reservation *r = list; r != NULL; r = r->next) {
             proof->n_reservations++;
         }
         proof->reservations = arena_array(
@@ -201,7 +207,7 @@ static struct plan_reservation *reservation_at(
 
         unsigned n = proof->reservations == NULL ? 0 : proof->n_reservations;
 
-        for (struct plan_reservation *r = s->reservations; n > 0; r = r->next) {
+        for (struct plan_reservation *r = list; n > 0; r = r->next) {
             proof->reservations[--n] = r;
         }
     }
@@ -244,9 +250,14 @@ static bool refuse_pool(
     for (int place = next_number(&way); pool != NULL && place > 0; place--) {
         pool = pool->next;
     }
-    if (pool != NULL && !refuse_option(proof, pool->scope.options, way, problem)) {
+    if (pool != NULL && !refuse_option(proof, pool->scope.options, way, problem) &&
+        !(plan_is_ipv6(proof->of) && refuse_times(proof, &pool->scope, pool->line, problem))) {
         pool->is_refused = true;
-        refuse(proof, pool->line, "a range", problem);
+        refuse(
+            proof,
+            pool->line,
+            pool->delegation.length > 0 ? "a pool of prefixes" : "a range",
+            problem);
     }
     return pool != NULL;
 }
@@ -271,11 +282,11 @@ static struct plan_subnet *emptier(const struct plan *p, struct plan_subnet *ref
 static void drop_subnet(
     struct proof *proof, struct plan_subnet *refused, const struct config_problem *problem)
 {
-    struct plan_subnet *s = emptier(proof->plan, refused);
+    struct plan_subnet *s = plan_is_ipv6(proof->of) ? refused : emptier(proof->plan, refused);
     char address[IP4_TEXT_MAX];
 
     s->is_refused = true;
-    if (s->pools != NULL || s->reservations != NULL) {
+    if (s->pools != NULL || s->reservations != NULL || plan_is_ipv6(proof->of)) {
         refuse(proof, s->line, "a subnet with all that is in it", problem);
         return;
     }
@@ -307,17 +318,72 @@ static bool refuse_subnet(
         return refuse_pool(proof, s->pools, way, problem);
     }
     if (is_into(&way, "reservations")) {
-        struct plan_reservation *r = reservation_at(proof, s, next_number(&way));
+        struct plan_reservation *r = reservation_at(proof, s->reservations, next_number(&way));
 
         return refuse_reservation(proof, r, way, problem);
     }
     /* Times may come from further out. */
     if (!refuse_of_scope(proof, &s->scope, way, s->line, problem) &&
         !refuse_times(proof, &n->scope, n->line, problem) &&
-        !refuse_times(proof, &proof->plan->global, 0, problem)) {
+        !refuse_times(proof, &proof->of->global, 0, problem)) {
         drop_subnet(proof, s, problem);
     }
     return true;
+}
+
+/* Takes the name at the place that @way begins with out of @list; all of them without a place. */
+static void refuse_name(
+    struct proof *proof,
+    struct plan_name **list,
+    const char *way,
+    unsigned line,
+    const struct config_problem *problem)
+{
+    int place = next_number(&way);
+
+    for (int i = 0; *list != NULL && i < place; i++) {
+        list = &(*list)->next;
+    }
+    if (*list != NULL && proof->n_refused == 0) { /* or the places may have moved */
+        refuse(
+            proof,
+            line,
+            plan_text(proof->plan, "%s%s", (*list)->name, place < 0 ? " and the others" : ""),
+            problem);
+        *list = place < 0 ? NULL : (*list)->next;
+    }
+}
+
+static void refuse_ipv6(
+    struct proof *proof,
+    struct plan_network *n,
+    const char *way,
+    const struct config_problem *problem)
+{
+    const struct word words[] = {
+        { "preference", &n->preference },
+        { .key = NULL }
+    };
+
+    proof->of = proof->plan->ipv6;
+    if (is_into(&way, "subnets")) {
+        (void)refuse_subnet(proof, n, way, problem);
+    } else if (is_into(&way, "delegation")) {
+        (void)refuse_pool(proof, n->delegations, way, problem);
+    } else if (is_into(&way, "reservations")) {
+        struct plan_reservation *r = reservation_at(proof, n->reservations, next_number(&way));
+
+        (void)refuse_reservation(proof, r, way, problem);
+    } else if (is_into(&way, "links")) {
+        refuse_name(proof, &n->links, way, n->line, problem);
+    } else if (is_into(&way, "interface-ids")) {
+        refuse_name(proof, &n->interface_ids, way, n->line, problem);
+    } else if (
+        !refuse_of_scope(proof, &n->scope, way, n->line, problem) &&
+        !refuse_word(proof, words, way, n->line, problem)) {
+        n->is_refused = true;
+        refuse(proof, n->line, plan_text(proof->plan, "IPv6 of the network %s", n->name), problem);
+    }
 }
 
 static bool refuse_network(
@@ -330,6 +396,10 @@ static bool refuse_network(
     }
     if (n == NULL) {
         return false;
+    }
+    if (n->ipv6 != NULL && is_into(&way, "ipv6")) {
+        refuse_ipv6(proof, n->ipv6, way, problem);
+        return true;
     }
     if (is_into(&way, "subnets")) {
         return refuse_subnet(proof, n, way, problem);
@@ -349,17 +419,27 @@ static bool refuse_network(
            refuse_word(proof, words, way, n->line, problem);
 }
 
+/* Those of the second plan are written behind the others. */
+static struct plan_class *class_from(struct proof *proof, struct plan_class *c)
+{
+    if (c == NULL && proof->of->ipv6 != NULL) {
+        proof->of = proof->of->ipv6;
+        return proof->of->classes;
+    }
+    return c;
+}
+
 /* A class that is not whole has nobody in it: its pools are for nobody then, not for everybody. */
 static bool refuse_class(struct proof *proof, const char *way, const struct config_problem *problem)
 {
-    struct plan_class *c = proof->plan->classes;
+    struct plan_class *c = class_from(proof, proof->plan->classes);
     int place = next_number(&way);
     bool are_many = place < 0; /* it is the list that is refused */
 
     for (place = are_many ? CLASSES_MAX : place; c != NULL && place > 0; place--) {
-        c = c->next;
+        c = class_from(proof, c->next);
     }
-    for (; c != NULL && are_many; c = c->next) {
+    for (; c != NULL && are_many; c = class_from(proof, c->next)) {
         c->is_refused = true;
         refuse(proof, c->line, plan_text(proof->plan, "class %s", c->name), problem);
     }
@@ -373,10 +453,14 @@ static bool refuse_class(struct proof *proof, const char *way, const struct conf
 static bool refuse_definition(
     struct proof *proof, const char *way, const struct config_problem *problem)
 {
-    struct plan_definition *d = proof->plan->definitions;
+    struct plan_definition *d = NULL;
+    int place = next_number(&way);
 
-    for (int place = next_number(&way); d != NULL && (place > 0 || !d->is_used); d = d->next) {
-        place -= d->is_used; /* the others are not written */
+    for (struct plan *p = proof->plan; p != NULL && d == NULL; p = p->ipv6) {
+        proof->of = p;
+        for (d = p->definitions; d != NULL && (place > 0 || !d->is_used); d = d->next) {
+            place -= d->is_used; /* the others are not written */
+        }
     }
     if (d != NULL) {
         d->is_refused = true;
@@ -390,7 +474,11 @@ static void refuse_at(void *data, const char *path, const struct config_problem 
     struct proof *proof = data;
     const char *way = path;
 
-    if (is_into(&way, "networks")) {
+    proof->of = proof->plan;
+    if (proof->plan->ipv6 != NULL && strncmp(way, "options6", strlen("options6")) == 0) {
+        proof->of = proof->plan->ipv6;
+        (void)refuse_option(proof, proof->of->global.options, way, problem);
+    } else if (is_into(&way, "networks")) {
         (void)refuse_network(proof, way, problem);
     } else if (is_into(&way, "classes")) {
         (void)refuse_class(proof, way, problem);
@@ -415,7 +503,7 @@ static int prove_once(struct proof *proof, struct config_problems *problems)
 
     settings = settings_file_free(settings);
     proof->n_refused = 0;
-    proof->subnet = NULL;
+    proof->list = NULL;
     if (r == SETTINGS_FILE_INVALID) {
         r = yaml_path_of_problems(bytes_of_text(yaml), problems, refuse_at, proof);
         r = r < 0 ? r : proof->n_refused > 0;

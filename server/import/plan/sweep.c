@@ -19,11 +19,8 @@ static void sweep_options(struct plan *p, struct plan_option **at, const void *d
     SWEEP(at)
 }
 
-static void sweep_subnet(struct plan_subnet *s)
+static void sweep_leased(struct plan_pool **pools, struct plan_reservation **reservations)
 {
-    struct plan_pool **pools = &s->pools;
-    struct plan_reservation **reservations = &s->reservations;
-
     SWEEP(pools)
     SWEEP(reservations)
 }
@@ -34,15 +31,22 @@ void plan_sweep(struct plan *p)
     struct plan_definition **definitions = &p->definitions;
     struct plan_network **networks = &p->networks;
 
+    if (p->ipv6 != NULL) {
+        plan_sweep(p->ipv6);
+    }
     SWEEP(classes)
     SWEEP(definitions)
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
         struct plan_subnet **subnets = &n->subnets;
 
         SWEEP(subnets)
-        n->is_refused = n->subnets == NULL;
+        sweep_leased(&n->delegations, &n->reservations);
+        n->ipv6 = n->ipv6 != NULL && n->ipv6->is_refused ? NULL : n->ipv6;
+        n->is_refused =
+            n->is_refused || (n->subnets == NULL && n->delegations == NULL &&
+                              n->reservations == NULL && n->ipv6 == NULL && !n->is_stateless);
         for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
-            sweep_subnet(s);
+            sweep_leased(&s->pools, &s->reservations);
         }
     }
     SWEEP(networks)

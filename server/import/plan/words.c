@@ -89,6 +89,16 @@ json_t *plan_reservation_words(const struct plan_reservation *r)
     set(&w, "duid", r->duid);
     set(&w, "circuit-id", r->circuit_id);
     set(&w, "remote-id", r->remote_id);
+    set(&w, "interface-id", r->interface_id);
+    set(&w, "subscriber-id", r->subscriber_id);
+    if (r->addresses6 != NULL && r->addresses6->next != NULL) {
+        set_names(&w, "address6", NULL, r->addresses6);
+    } else if (r->addresses6 != NULL) {
+        set(&w, "address6", r->addresses6->name);
+    }
+    if (r->prefixes != NULL) {
+        set_names(&w, "prefixes", NULL, r->prefixes);
+    }
     set(&w, "address", ip4_is_any(r->address) ? NULL : ip4_format(r->address, address));
     set(&w, "hostname", r->hostname);
     set(&w, "comment", r->comment);

@@ -18,13 +18,13 @@ static void write_value(struct yaml_out *y, const struct plan_option *o)
     yaml_out_list_end(y);
 }
 
-static void write_options(
-    struct yaml_out *y, const struct plan_option *list, enum yaml_out_style style)
+static void write_options_as(
+    struct yaml_out *y, const char *key, const struct plan_option *list, enum yaml_out_style style)
 {
     if (list == NULL) {
         return;
     }
-    yaml_out_text(y, "options");
+    yaml_out_text(y, key);
     yaml_out_map(y, style);
     for (const struct plan_option *o = list; o != NULL; o = o->next) {
         yaml_out_text(y, o->name);
@@ -47,6 +47,12 @@ static void write_options(
     yaml_out_map_end(y);
 }
 
+static void write_options(
+    struct yaml_out *y, const struct plan_option *list, enum yaml_out_style style)
+{
+    write_options_as(y, "options", list, style);
+}
+
 static void write_times(struct yaml_out *y, const struct plan_scope *s)
 {
     if (s->lease_time != NULL || s->min_lease_time != NULL || s->max_lease_time != NULL) {
@@ -57,6 +63,7 @@ static void write_times(struct yaml_out *y, const struct plan_scope *s)
         yaml_out_pair(y, "max", s->max_lease_time);
         yaml_out_map_end(y);
     }
+    yaml_out_pair(y, "preferred", s->preferred);
     yaml_out_pair(y, "renew-time", s->renew_time);
     yaml_out_pair(y, "rebind-time", s->rebind_time);
 }
@@ -241,6 +248,86 @@ static void write_subnet(struct yaml_out *y, struct plan_subnet *s, const char *
     yaml_out_map_end(y);
 }
 
+/* --- IPv6 --- */
+
+static void write_pool6(struct yaml_out *y, const struct plan_pool *pool)
+{
+    const struct plan_delegation *d = &pool->delegation;
+    char text[IP6_RANGE_TEXT_MAX];
+
+    yaml_out_map(y, YAML_OUT_FLOW);
+    if (d->length == 0) {
+        yaml_out_pair(y, "range", ip6_range_format(pool->range6, text));
+    } else {
+        yaml_out_pair(y, "prefix", prefix6_format(d->prefix, text));
+        (void)snprintf(text, sizeof text, "%u", d->length);
+        yaml_out_pair(y, "length", text);
+        yaml_out_pair(y, "exclude", d->exclude);
+    }
+    plan_write_names(y, "classes", pool->classes);
+    write_times(y, &pool->scope);
+    write_options(y, pool->scope.options, YAML_OUT_FLOW);
+    yaml_out_map_end(y);
+}
+
+/* Writes an empty list too: without the key, all of a subnet is given out. */
+static void write_pools6(struct yaml_out *y, const char *key, const struct plan_pool *pools)
+{
+    yaml_out_text(y, key);
+    yaml_out_list(y, pools == NULL ? YAML_OUT_FLOW : YAML_OUT_BLOCK);
+    for (; pools != NULL; pools = pools->next) {
+        write_pool6(y, pools);
+    }
+    yaml_out_list_end(y);
+}
+
+static void write_subnets6(struct yaml_out *y, const struct plan_subnet *s)
+{
+    char text[PREFIX6_TEXT_MAX];
+
+    yaml_out_text(y, "subnets");
+    yaml_out_list(y, YAML_OUT_BLOCK);
+    for (; s != NULL; s = s->next) {
+        yaml_out_map(y, YAML_OUT_BLOCK);
+        yaml_out_pair(y, "subnet", prefix6_format(s->prefix6, text));
+        write_times(y, &s->scope);
+        write_options(y, s->scope.options, YAML_OUT_BLOCK);
+        write_pools6(y, "pools", s->pools);
+        yaml_out_map_end(y);
+    }
+    yaml_out_list_end(y);
+}
+
+static void write_ipv6(struct yaml_out *y, struct plan_network *n)
+{
+    yaml_out_text(y, "ipv6");
+    yaml_out_map(y, YAML_OUT_BLOCK);
+    plan_write_names(y, "links", n->links);
+    plan_write_names(y, "interface-ids", n->interface_ids);
+    yaml_out_pair(y, "preference", n->preference);
+    yaml_out_pair(y, "rapid-commit", n->rapid_commit);
+    write_times(y, &n->scope);
+    write_options(y, n->scope.options, YAML_OUT_BLOCK);
+    if (n->subnets != NULL) {
+        write_subnets6(y, n->subnets);
+    }
+    if (n->delegations != NULL) {
+        write_pools6(y, "delegation", n->delegations);
+    }
+    write_reservations(y, &n->reservations);
+    yaml_out_map_end(y);
+}
+
+static void write_duids(struct yaml_out *y, const struct plan *p)
+{
+    if (p->ipv6 != NULL && p->server_duids != NULL) {
+        yaml_out_pair(y, "server-duid", p->server_duids->name);
+        plan_write_names(y, "former-duids", p->server_duids->next);
+    }
+}
+
+/* --- the file --- */
+
 static void write_network(struct yaml_out *y, const struct plan *p, const struct plan_network *n)
 {
     yaml_out_map(y, YAML_OUT_BLOCK);
@@ -257,23 +344,23 @@ static void write_network(struct yaml_out *y, const struct plan *p, const struct
     write_boot(y, &n->scope.boot);
     write_options(y, n->scope.options, YAML_OUT_BLOCK);
     plan_write_dns(y, p, n);
-    yaml_out_text(y, "subnets");
-    yaml_out_list(y, YAML_OUT_BLOCK);
-    for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
-        write_subnet(y, s, n->conflict_detection);
+    if (n->subnets != NULL || n->ipv6 == NULL) {
+        yaml_out_text(y, "subnets");
+        yaml_out_list(y, YAML_OUT_BLOCK);
+        for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
+            write_subnet(y, s, n->conflict_detection);
+        }
+        yaml_out_list_end(y);
     }
-    yaml_out_list_end(y);
+    if (n->ipv6 != NULL) {
+        write_ipv6(y, n->ipv6);
+    }
     yaml_out_map_end(y);
 }
 
-static void write_classes(struct yaml_out *y, const struct plan_class *list)
+static void write_classes_of(struct yaml_out *y, const struct plan *p)
 {
-    if (list == NULL) {
-        return;
-    }
-    yaml_out_text(y, "classes");
-    yaml_out_list(y, YAML_OUT_BLOCK);
-    for (const struct plan_class *c = list; c != NULL; c = c->next) {
+    for (const struct plan_class *c = p == NULL ? NULL : p->classes; c != NULL; c = c->next) {
         yaml_out_map(y, YAML_OUT_BLOCK);
         yaml_out_pair(y, "name", c->name);
         write_match(y, c->match);
@@ -281,9 +368,21 @@ static void write_classes(struct yaml_out *y, const struct plan_class *list)
         yaml_out_pair(y, "behind", c->behind);
         write_times(y, &c->scope);
         write_boot(y, &c->scope.boot);
-        write_options(y, c->scope.options, YAML_OUT_BLOCK);
+        write_options_as(
+            y, plan_is_ipv6(p) ? "options6" : "options", c->scope.options, YAML_OUT_BLOCK);
         yaml_out_map_end(y);
     }
+}
+
+static void write_classes(struct yaml_out *y, const struct plan *p)
+{
+    if (p->classes == NULL && (p->ipv6 == NULL || p->ipv6->classes == NULL)) {
+        return;
+    }
+    yaml_out_text(y, "classes");
+    yaml_out_list(y, YAML_OUT_BLOCK);
+    write_classes_of(y, p);
+    write_classes_of(y, p->ipv6);
     yaml_out_list_end(y);
 }
 
@@ -300,24 +399,22 @@ static void write_fields(struct yaml_out *y, const struct option_record *record)
     yaml_out_list_end(y);
 }
 
-static bool are_used(const struct plan_definition *list)
+static bool are_used(const struct plan *p)
 {
+    const struct plan_definition *list = p == NULL ? NULL : p->definitions;
+
     while (list != NULL && !list->is_used) {
         list = list->next;
     }
     return list != NULL;
 }
 
-static void write_definitions(struct yaml_out *y, const struct plan_definition *list)
+static void write_definitions_of(struct yaml_out *y, const struct plan *p)
 {
     char code[8];
 
-    if (!are_used(list)) {
-        return;
-    }
-    yaml_out_text(y, "option-definitions");
-    yaml_out_list(y, YAML_OUT_BLOCK);
-    for (const struct plan_definition *d = list; d != NULL; d = d->next) {
+    for (const struct plan_definition *d = p == NULL ? NULL : p->definitions; d != NULL;
+         d = d->next) {
         if (d->is_used) {
             (void)snprintf(code, sizeof code, "%u", d->spec.code);
             yaml_out_map(y, YAML_OUT_FLOW);
@@ -325,18 +422,33 @@ static void write_definitions(struct yaml_out *y, const struct plan_definition *
             yaml_out_pair(y, "code", code);
             yaml_out_pair(y, "type", option_type_name(d->spec.type));
             write_fields(y, d->spec.record);
+            yaml_out_pair(y, "family", plan_is_ipv6(p) ? "ipv6" : NULL);
             yaml_out_map_end(y);
         }
     }
+}
+
+static void write_definitions(struct yaml_out *y, const struct plan *p)
+{
+    if (!are_used(p) && !are_used(p->ipv6)) {
+        return;
+    }
+    yaml_out_text(y, "option-definitions");
+    yaml_out_list(y, YAML_OUT_BLOCK);
+    write_definitions_of(y, p);
+    write_definitions_of(y, p->ipv6);
     yaml_out_list_end(y);
 }
 
 static void write_plan(struct yaml_out *y, const struct plan *p)
 {
     yaml_out_map(y, YAML_OUT_BLOCK);
+    write_duids(y, p);
     write_times(y, &p->global);
     write_boot(y, &p->global.boot);
     write_options(y, p->global.options, YAML_OUT_BLOCK);
+    write_options_as(
+        y, "options6", p->ipv6 == NULL ? NULL : p->ipv6->global.options, YAML_OUT_BLOCK);
     plan_write_dns(y, p, NULL);
     yaml_out_text(y, "networks");
     yaml_out_list(y, YAML_OUT_BLOCK);
@@ -344,8 +456,8 @@ static void write_plan(struct yaml_out *y, const struct plan *p)
         write_network(y, p, n);
     }
     yaml_out_list_end(y);
-    write_classes(y, p->classes);
-    write_definitions(y, p->definitions);
+    write_classes(y, p);
+    write_definitions(y, p);
     yaml_out_map_end(y);
 }
 

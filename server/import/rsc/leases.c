@@ -5,6 +5,7 @@
 #include "base/own.h"
 #include "proto/command.h"
 #include "proto/dhcp/message.h"
+#include "proto/dhcp6/duid.h"
 #include "server/import/import.h"
 #include "server/import/rsc/value.h"
 #include "server/import/text/lease.h"
@@ -118,6 +119,31 @@ static bool read_instant(const json_t *entry, const char *key, struct instant *r
            ret_instant->ms <= IMPORT_INSTANT_MAX_MS;
 }
 
+/* Reads what a row of IPv6 has of its own. */
+static bool read_own6(
+    struct json_leases *in, const json_t *entry, struct plan_lease *l, struct plan_lease6 *six)
+{
+    const json_t *iaid = json_object_get(entry, "iaid");
+    json_int_t length = json_integer_value(json_object_get(entry, "prefix_length"));
+    struct bytes source = field(entry, "hw_source");
+
+    if (!lease_prefix(field(entry, "address"), &six->prefix) || length < 1 || length > IP6_BITS ||
+        !json_is_integer(iaid) || json_integer_value(iaid) < 0 ||
+        json_integer_value(iaid) > UINT32_MAX) {
+        return false;
+    }
+    six->prefix.length = (uint8_t)length;
+    six->is_delegated = length < IP6_BITS;
+    six->iaid = (uint32_t)json_integer_value(iaid);
+    six->hw_source = l->hw_address.n == 0        ? NULL
+                     : lease_is(source, "link")  ? "link"
+                     : lease_is(source, "relay") ? "relay"
+                                                 : "duid";
+    l->client_id = lease_octets(in->plan, field(entry, "duid"), DUID_MAX);
+    l->ipv6 = six;
+    return prefix6_is_valid(six->prefix) && duid_is_valid(l->client_id);
+}
+
 static void take_own(struct json_leases *in, const json_t *entry)
 {
     struct plan_lease l = { .hw_type = HARDWARE_ETHERNET };
@@ -125,6 +151,9 @@ static void take_own(struct json_leases *in, const json_t *entry)
     json_int_t hw_type = json_integer_value(json_object_get(entry, "hw_type"));
     struct bytes mac = field(entry, "hw_address");
     struct bytes id = field(entry, "client_id");
+    struct plan_lease6 six = { .iaid = 0 };
+    bool is_ipv6 =
+        json_object_get(entry, "iaid") != NULL && !json_is_null(json_object_get(entry, "iaid"));
 
     if (lease_is(state, "declined") || lease_is(state, "revoked")) {
         note(in, PLAN_LEFT_OUT, entry, "declined or revoked");
@@ -132,15 +161,17 @@ static void take_own(struct json_leases *in, const json_t *entry)
     }
     l.hw_address = lease_octets(in->plan, mac, HW_ADDRESS_MAX);
     l.client_id = lease_octets(in->plan, id, CLIENT_KEY_MAX);
-    if (!lease_address(field(entry, "address"), &l.address) || hw_type < 0 || hw_type > UINT8_MAX ||
-        (mac.n > 0 && l.hw_address.n == 0) || (id.n > 0 && l.client_id.n == 0) ||
-        !read_instant(entry, "started_at_ms", &l.started_at) || instant_is_never(l.started_at) ||
-        !read_instant(entry, "expires_at_ms", &l.expires_at)) {
+    if (!(is_ipv6 ? read_own6(in, entry, &l, &six)
+                  : lease_address(field(entry, "address"), &l.address)) ||
+        hw_type < 0 || hw_type > UINT8_MAX || (mac.n > 0 && l.hw_address.n == 0) ||
+        (id.n > 0 && l.client_id.n == 0) || !read_instant(entry, "started_at_ms", &l.started_at) ||
+        instant_is_never(l.started_at) || !read_instant(entry, "expires_at_ms", &l.expires_at)) {
         note(
             in,
             PLAN_PROBLEM,
             entry,
-            "expected address, hw_address, client_id, started_at_ms, expires_at_ms");
+            is_ipv6 ? "expected address, prefix_length, duid, iaid, started_at_ms, expires_at_ms"
+                    : "expected address, hw_address, client_id, started_at_ms, expires_at_ms");
         return;
     }
     l.hw_type = (uint8_t)hw_type;

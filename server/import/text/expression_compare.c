@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "proto/dhcp6/option.h"
 #include "server/import/text/expression_operand.h"
 
 /* Names what is compared as network.yaml does. */
@@ -26,7 +27,7 @@ struct plan_node *operand_exists(struct plan *p, const struct operand *o)
     if (o->kind != OPERAND_OPTION && o->kind != OPERAND_AGENT) {
         return NULL;
     }
-    if (o->kind == OPERAND_OPTION && o->code == OPTION_AGENT_INFO) {
+    if (o->kind == OPERAND_OPTION && o->code == OPTION_AGENT_INFO && !plan_is_ipv6(p)) {
         return match_says(p, "relay", "0.0.0.0/0");
     }
     return match_compares(
@@ -67,6 +68,30 @@ static struct plan_node *typed_hardware_equals(
         p, 0, o->n == OPERAND_ALL ? OPERAND_ALL : o->n - 1, bytes_slice(value, 1, SIZE_MAX));
 }
 
+/* Knows where the text begins in the options of IPv6 that have a head before it. */
+static struct plan_node *text6_equals(struct plan *p, const struct operand *o, struct bytes value)
+{
+    struct match_source source = { .key = NULL };
+
+    if (o->code == OPTION6_ARCHITECTURE && value.n == 2 && o->from == 0 && o->n >= 2) {
+        return match_says(
+            p, "architecture", plan_text(p, "%u", (unsigned)(value.at[0] << 8 | value.at[1])));
+    }
+    if (o->from == 0) {
+        source = match_option(p, o->code);
+    } else if (o->code == OPTION6_USER_CLASS && o->from == OPERAND_LENGTH6) {
+        source.key = "user-class";
+    } else if (o->code == OPTION6_VENDOR_CLASS && o->from == OPERAND_ENTERPRISE + OPERAND_LENGTH6) {
+        source.key = "vendor-class";
+    } else if (o->code == OPTION6_REMOTE_ID && o->from == OPERAND_ENTERPRISE) {
+        source.key = "remote-id";
+    }
+    return value.n > o->n
+               ? NULL
+               : match_compares(
+                     p, source, value.n == o->n ? MATCH_STARTS_WITH : MATCH_EQUALS, value);
+}
+
 static struct plan_node *text_equals(struct plan *p, const struct operand *o, struct bytes value)
 {
     /* A list of user classes begins with the length of the first one. */
@@ -89,7 +114,14 @@ static struct plan_node *text_equals(struct plan *p, const struct operand *o, st
 static struct plan_node *relay_equals(struct plan *p, struct bytes value)
 {
     static const uint8_t none[4] = { 0 };
+    char text[IP6_TEXT_MAX];
+    struct ip6 link;
 
+    if (plan_is_ipv6(p)) {
+        return ip6_from_bytes(value, &link)
+                   ? match_says(p, "relay", plan_text(p, "%s", ip6_format(link, text)))
+                   : NULL;
+    }
     if (bytes_equal(value, bytes_of(none, sizeof none))) {
         return match_not(p, match_says(p, "relay", "0.0.0.0/0"));
     }
@@ -138,7 +170,7 @@ struct plan_node *operand_equals(struct plan *p, const struct operand *o, struct
     switch (o->kind) {
     case OPERAND_OPTION:
     case OPERAND_AGENT:
-        return text_equals(p, o, octets);
+        return plan_is_ipv6(p) ? text6_equals(p, o, octets) : text_equals(p, o, octets);
     case OPERAND_HARDWARE:
         return hardware_equals(p, o->from, o->n, octets);
     case OPERAND_TYPED_HARDWARE:

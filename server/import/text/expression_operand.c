@@ -4,8 +4,10 @@
 
 #include "base/writer.h"
 #include "proto/dhcp/agent_info.h"
+#include "proto/dhcp6/option.h"
 #include "proto/option/text.h"
 #include "server/config/values.h"
+#include "server/import/plan/options.h"
 
 static const char unknown_part[] = "it looks at something that conditions here do not know";
 
@@ -64,6 +66,7 @@ bool expression_octets(struct plan *p, struct bytes text, char separator, struct
 static bool read_number_value(struct expression *e, struct operand *o)
 {
     struct ip4 address = IP4_ANY;
+    struct ip6 address6 = IP6_ANY;
     uint8_t *at = arena_alloc(&e->plan->arena, TOKEN_MAX);
     struct writer out = writer_of(at, at == NULL ? 0 : TOKEN_MAX);
     const char *text = e->token.text;
@@ -75,6 +78,9 @@ static bool read_number_value(struct expression *e, struct operand *o)
         o->value = writer_done(&out);
     } else if (ip4_parse(text, &address)) {
         writer_u32(&out, address.value);
+        o->value = writer_done(&out);
+    } else if (plan_is_ipv6(e->plan) && strstr(text, "::") != NULL && ip6_parse(text, &address6)) {
+        writer_bytes(&out, ip6_bytes(&address6));
         o->value = writer_done(&out);
     } else {
         is_read = expression_octets(e->plan, bytes_of_text(text), ':', &o->value);
@@ -127,7 +133,7 @@ static bool set_option(struct expression *e, struct operand *o, const char *name
 {
     const struct option_spec *spec = NULL;
 
-    if (strncmp(name, "agent.", 6) == 0) {
+    if (strncmp(name, "agent.", 6) == 0 && !plan_is_ipv6(e->plan)) {
         return set_agent(e, o, name + 6);
     }
     spec = e->language->option(e->language->data, name);
@@ -156,9 +162,10 @@ static bool read_index(
 }
 
 /* False for what Kea knows as octets; what the file defines may be a text. */
-static bool has_text(const struct operand *o)
+static bool has_text(struct plan *p, const struct operand *o)
 {
-    const struct option_spec *spec = o->kind == OPERAND_OPTION ? option_spec(o->code) : NULL;
+    const struct option_spec *spec =
+        o->kind == OPERAND_OPTION ? plan_option_spec(p, o->code) : NULL;
 
     return spec != NULL && (spec->type == OPTION_TYPE_TEXT || spec->type == OPTION_TYPE_DOMAIN ||
                             strncmp(spec->name, "option-", 7) == 0);
@@ -169,17 +176,21 @@ static bool read_indexed(struct expression *e, struct operand *o, bool *ret_exis
 {
     bool is_relay = expression_is(e, "relay4");
 
+    if (is_relay && plan_is_ipv6(e->plan)) {
+        expression_fail(e, unknown_part);
+    }
     expression_next(e);
     if (!read_index(e, o, is_relay ? set_agent : set_option)) {
         return false;
     }
-    if (expression_is(e, ".option") && o->kind == OPERAND_OPTION && o->code == OPTION_AGENT_INFO) {
+    if (expression_is(e, ".option") && o->kind == OPERAND_OPTION && o->code == OPTION_AGENT_INFO &&
+        !plan_is_ipv6(e->plan)) {
         expression_next(e);
         if (!read_index(e, o, set_agent)) {
             return false;
         }
     }
-    if (expression_is(e, ".text") && !has_text(o)) {
+    if (expression_is(e, ".text") && !has_text(e->plan, o)) {
         expression_fail(
             e, "it compares the text that Kea writes of octets, which never fits; .hex does");
         return false;
@@ -193,6 +204,46 @@ static bool read_indexed(struct expression *e, struct operand *o, bool *ret_exis
     return true;
 }
 
+/* Reads Kea's relay6[0].option[18].hex and relay6[-1].linkaddr, as if there were one relay. */
+static bool read_relay6(struct expression *e, struct operand *o, bool *ret_exists)
+{
+    expression_next(e);
+    expression_pass(e, "[");
+    expression_pass(e, expression_is(e, "-1") ? "-1" : "0");
+    expression_pass(e, "]");
+    if (expression_is(e, ".option")) {
+        return read_indexed(e, o, ret_exists);
+    }
+    o->kind = OPERAND_RELAY;
+    expression_pass(e, ".linkaddr");
+    return e->why == NULL;
+}
+
+/* Reads dhcpd's v6relay(1, option dhcp6.interface-id), likewise. */
+static bool read_v6relay(struct expression *e, struct operand *o, bool *ret_exists)
+{
+    expression_next(e);
+    expression_pass(e, "(");
+    (void)read_length(e);
+    expression_pass(e, ",");
+    (void)read_one(e, o, ret_exists);
+    expression_pass(e, ")");
+    return e->why == NULL;
+}
+
+/* Reads behind vendor-class[4491] the first text, .data or .data[0], whoever the vendor is. */
+static bool read_vendor_data(struct expression *e, struct operand *o)
+{
+    expression_next(e);
+    if (expression_is(e, "[")) {
+        expression_next(e);
+        expression_pass(e, "0");
+        expression_pass(e, "]");
+    }
+    o->from = OPERAND_ENTERPRISE + OPERAND_LENGTH6;
+    return e->why == NULL;
+}
+
 /* Reads Kea's vendor[4491].exists and vendor-class[*].exists, of options for this vendor or any. */
 static bool read_vendor(struct expression *e, struct operand *o, bool *ret_exists)
 {
@@ -201,7 +252,11 @@ static bool read_vendor(struct expression *e, struct operand *o, bool *ret_exist
     uint64_t enterprise = 0;
 
     o->kind = OPERAND_OPTION;
-    o->code = expression_is(e, "vendor") ? OPTION_VIVSO : OPTION_VIVCO;
+    if (plan_is_ipv6(e->plan)) {
+        o->code = expression_is(e, "vendor") ? OPTION6_VENDOR_OPTIONS : OPTION6_VENDOR_CLASS;
+    } else {
+        o->code = expression_is(e, "vendor") ? OPTION_VIVSO : OPTION_VIVCO;
+    }
     expression_next(e);
     expression_pass(e, "[");
     if (!expression_is(e, "*") && !values_parse_number(e->token.text, UINT32_MAX, &enterprise)) {
@@ -209,6 +264,9 @@ static bool read_vendor(struct expression *e, struct operand *o, bool *ret_exist
     }
     expression_next(e);
     expression_pass(e, "]");
+    if (o->code == OPTION6_VENDOR_CLASS && expression_is(e, ".data")) {
+        return read_vendor_data(e, o);
+    }
     if (enterprise > 0) {
         writer_u32(&out, (uint32_t)enterprise);
         o->value = writer_done(&out);
@@ -341,9 +399,39 @@ static bool read_field(struct expression *e, struct operand *o)
     return false;
 }
 
+/* Reads Kea's vendor.enterprise and vendor-class.enterprise, or the number that they are compared with. */
+static bool read_enterprise(struct expression *e, struct operand *o)
+{
+    uint8_t octets[OPERAND_ENTERPRISE];
+    struct writer out = writer_of(octets, sizeof octets);
+    uint64_t number = 0;
+
+    if (expression_is(e, "vendor.enterprise") || expression_is(e, "vendor-class.enterprise")) {
+        o->kind = OPERAND_OPTION;
+        o->code =
+            expression_is(e, "vendor.enterprise") ? OPTION6_VENDOR_OPTIONS : OPTION6_VENDOR_CLASS;
+        o->n = OPERAND_ENTERPRISE;
+    } else if (
+        e->token.kind == TOKEN_WORD && values_parse_number(e->token.text, UINT32_MAX, &number)) {
+        writer_u32(&out, (uint32_t)number);
+        o->kind = OPERAND_VALUE;
+        o->value = arena_copy(&e->plan->arena, writer_done(&out));
+    } else {
+        return false;
+    }
+    expression_next(e);
+    return true;
+}
+
 static bool read_any(struct expression *e, struct operand *o, bool *ret_exists)
 {
-    if (read_field(e, o)) {
+    if (plan_is_ipv6(e->plan) && expression_is(e, "relay6")) {
+        return read_relay6(e, o, ret_exists);
+    }
+    if (plan_is_ipv6(e->plan) && expression_is(e, "v6relay")) {
+        return read_v6relay(e, o, ret_exists);
+    }
+    if (plan_is_ipv6(e->plan) ? read_enterprise(e, o) : read_field(e, o)) {
         return true;
     }
     if (e->token.kind == TOKEN_TEXT) {

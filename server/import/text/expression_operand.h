@@ -40,6 +40,8 @@ enum operand_kind {
 
 enum { OPERAND_ALL = INT32_MAX, OPERANDS_MAX = 4 };
 
+enum { OPERAND_ENTERPRISE = 4, OPERAND_LENGTH6 = 2 }; /* octets before a text, in IPv6 */
+
 struct operand {
     enum operand_kind kind;
     uint16_t code;    /* of the option or sub-option */

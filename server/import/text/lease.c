@@ -75,6 +75,13 @@ bool lease_address(struct bytes b, struct ip4 *ret_address)
     return to_text(b, text, sizeof text) && ip4_parse(text, ret_address);
 }
 
+bool lease_prefix(struct bytes b, struct prefix6 *ret_prefix)
+{
+    char text[PREFIX6_TEXT_MAX];
+
+    return to_text(b, text, sizeof text) && prefix6_parse_short(text, ret_prefix);
+}
+
 struct bytes lease_octets(struct plan *p, struct bytes b, size_t max)
 {
     uint8_t octets[CLIENT_KEY_MAX];
@@ -97,4 +104,16 @@ bool lease_instant(struct bytes b, struct instant *ret_instant)
     }
     *ret_instant = (struct instant){ (int64_t)seconds * 1000 };
     return true;
+}
+
+void lease_note_not_leased(struct plan *p, unsigned n)
+{
+    if (n > 0) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            0,
+            "%u lines of temporary addresses (IA_TA), or of such that clients have only registered",
+            n);
+    }
 }

@@ -30,10 +30,16 @@ bool lease_number(struct bytes b, uint64_t max, uint64_t *ret_number);
 
 bool lease_address(struct bytes b, struct ip4 *ret_address);
 
+/* Reads an IPv6 address, which gets the length 128, or ADDRESS/LENGTH. */
+bool lease_prefix(struct bytes b, struct prefix6 *ret_prefix);
+
 /* Octets in hex, 1 to @max, copied into the plan; empty when @b is not that. */
 struct bytes lease_octets(struct plan *p, struct bytes b, size_t max);
 
 /* Seconds since 1970, no later than the year 9999. */
 bool lease_instant(struct bytes b, struct instant *ret_instant);
+
+/* Tells of @n temporary or registered IPv6 addresses, if there are any. */
+void lease_note_not_leased(struct plan *p, unsigned n);
 
 #endif

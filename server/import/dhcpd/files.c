@@ -1,0 +1,165 @@
+#include <string.h>
+
+#include "base/err.h"
+#include "server/import/dhcpd/parts.h"
+#include "server/import/inner.h"
+#include "server/import/plan/ipv6.h"
+#include "server/import/text/lease.h"
+
+/* The files of dhcpd, in any order: the configuration of each family, and leases for the DUID. */
+
+static bool has_block(struct dhcpd_statement *s, const char *word)
+{
+    while (s != NULL && !(s->is_block && (dhcpd_is(s, 0, word) || has_block(s->inside, word)))) {
+        s = s->next;
+    }
+    return s != NULL;
+}
+
+static bool says_ipv6(struct dhcpd_statement *s)
+{
+    size_t n = strlen(s->words[0]);
+    bool is_said = (n > 0 && s->words[0][n - 1] == '6') || strstr(s->text, "dhcp6.") != NULL;
+
+    for (struct dhcpd_statement *i = s->inside; i != NULL && !is_said; i = i->next) {
+        is_said = says_ipv6(i);
+    }
+    return is_said;
+}
+
+/* Takes out of a file of both families what the reader of IPv4 has read, or has told of. */
+static struct dhcpd_statement *without_ipv4(struct dhcpd_statement *list)
+{
+    for (struct dhcpd_statement **at = &list; *at != NULL;) {
+        struct dhcpd_statement *s = *at;
+
+        if (!says_ipv6(s) && !dhcpd_is(s, 0, "option") && !dhcpd_is(s, 0, "default-lease-time") &&
+            !dhcpd_is(s, 0, "preferred-lifetime") && !dhcpd_is(s, 0, "server-duid")) {
+            *at = s->next;
+            continue;
+        }
+        if (dhcpd_is(s, 0, "group") || dhcpd_is(s, 0, "shared-network")) {
+            s->inside = without_ipv4(s->inside);
+        }
+        at = &s->next;
+    }
+    return list;
+}
+
+static bool begins(struct bytes line, const char *text)
+{
+    return lease_is(bytes_slice(line, 0, strlen(text)), text);
+}
+
+/* Tells a file of leases by how dhcpd begins its lines, and lends its last line with the DUID. */
+static bool is_of_leases(struct bytes text, struct bytes *ret_duid)
+{
+    struct lease_lines lines = { .text = text };
+    struct bytes line;
+    bool is_written = false;
+
+    *ret_duid = bytes_of(NULL, 0);
+    while (lease_line(&lines, &line)) {
+        if (begins(lease_trimmed(line), "subnet") || begins(line, "shared-network")) {
+            return false;
+        }
+        *ret_duid = begins(line, "server-duid ") ? line : *ret_duid;
+        is_written = is_written || begins(line, "authoring-byte-order ") || begins(line, "ia-");
+    }
+    return is_written || ret_duid->n > 0;
+}
+
+static void take_duid(struct plan *p, struct bytes line, const struct import_options *options)
+{
+    CLEANUP(plan_freep) struct plan *leases = NULL;
+
+    if (plan_new(&leases) != 0 || leases_dhcpd(leases, line, options) != 0) {
+        p->arena.is_exhausted = true;
+    } else if (leases->server_duids != NULL) {
+        plan_add_name(p, &p->server_duids, plan_text(p, "%s", leases->server_duids->name));
+    } else {
+        plan_note(
+            p,
+            PLAN_PROBLEM,
+            0,
+            "these leases have no server-duid; leasehold lease import takes leases");
+    }
+}
+
+struct dhcpd_files {
+    struct import_beside four, six;
+    struct dhcpd_statement *of_four, *of_six;
+    bool has_four;
+    unsigned n_leases;
+    struct import_beside duids[1 + IMPORT_BESIDE_MAX]; /* a line of each */
+};
+
+static void sort_in(
+    struct plan *p,
+    struct dhcpd_files *all,
+    struct import_beside file,
+    const struct import_options *options)
+{
+    struct dhcpd_statement *statements = NULL;
+    struct bytes duid;
+    bool is_six = false;
+    bool is_four = false;
+
+    p->file = file.name;
+    if (options->beside[0].text.n > 0 && is_of_leases(file.text, &duid)) {
+        all->duids[all->n_leases++] = (struct import_beside){ duid, file.name };
+        return;
+    }
+    if (file.text.n > PLAN_TEXT_MAX) {
+        plan_note(p, PLAN_PROBLEM, 0, "the file is too long for a configuration");
+        return;
+    }
+    statements = dhcpd_parse(p, file.text, options->charset);
+    is_six = has_block(statements, "subnet6");
+    is_four = !is_six || has_block(statements, "subnet");
+    if ((is_four && all->has_four) || (is_six && all->of_six != NULL)) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            0,
+            "a second configuration for IPv%d: put both into one file",
+            is_six && all->of_six != NULL ? 6 : 4);
+        return;
+    }
+    if (is_four) {
+        all->four = file;
+        all->of_four = statements;
+        all->has_four = true;
+    }
+    if (is_six) { /* each reader marks what it has read */
+        all->six = file;
+        all->of_six =
+            is_four ? without_ipv4(dhcpd_parse(p, file.text, options->charset)) : statements;
+    }
+}
+
+int import_dhcpd(struct plan *p, struct bytes text, const struct import_options *options)
+{
+    struct dhcpd_files all = { .has_four = false };
+
+    sort_in(p, &all, (struct import_beside){ .text = text }, options);
+    for (unsigned i = 0; i < IMPORT_BESIDE_MAX && options->beside[i].text.n > 0; i++) {
+        sort_in(p, &all, options->beside[i], options);
+    }
+    p->file = all.four.name;
+    if (all.has_four) {
+        (void)import_dhcpd_statements(p, all.of_four, options);
+    }
+    if (all.of_six != NULL && plan_add_ipv6(p) != NULL) {
+        p->ipv6->file = all.six.name;
+        dhcpd_take_server_duid(p->ipv6, all.of_six);
+        for (unsigned i = 0; i < all.n_leases; i++) {
+            p->file = all.duids[i].name;
+            take_duid(p, all.duids[i].text, options);
+        }
+        p->file = all.four.name;
+        (void)import_dhcpd_statements(p->ipv6, all.of_six, options);
+        plan_note_no_duid(p->ipv6, "/var/lib/dhcp/dhcpd6.leases");
+    }
+    return plan_is_exhausted(p) ? ERR_NOMEM : 0;
+}

@@ -1,0 +1,302 @@
+#include <stdlib.h>
+
+#include "base/reader.h"
+#include "proto/dhcp6/option.h"
+#include "server/import/export/dhcpd_parts.h"
+#include "server/import/export/ipv6.h"
+#include "storage/settings/network6.h"
+
+/* Settings as a dhcpd.conf of ISC dhcpd -6 */
+
+static void write_times(
+    struct dhcpd_export *e, const struct times6 *times, const struct times6 *outer)
+{
+    const struct export_times6 t = export_times6(times);
+    const struct export_times6 o =
+        outer == NULL ? (struct export_times6){ 0 } : export_times6(outer);
+
+    if (t.valid != o.valid || t.preferred != o.preferred || t.renew != o.renew ||
+        t.rebind != o.rebind) {
+        to_dhcpd_write(e, "default-lease-time %u;", t.valid);
+        to_dhcpd_write(e, "preferred-lifetime %u;", t.preferred);
+        to_dhcpd_write(e, "option dhcp-renewal-time %u;", t.renew);
+        to_dhcpd_write(e, "option dhcp-rebinding-time %u;", t.rebind);
+    }
+}
+
+/* A single octet would be a number there. */
+static const char *octets_of(struct plan *p, struct bytes value)
+{
+    const char *text = export_quoted(p, value, '"');
+
+    return text != NULL   ? text
+           : value.n == 1 ? to_dhcpd_text(p, value)
+                          : export_hex(p, value, "", ':');
+}
+
+/* dhcpd has a name "unknown-N" for every code, whose value is octets. */
+static void write_options(struct dhcpd_export *e, struct option_list list)
+{
+    struct export_option6 made;
+
+    for (unsigned i = 0; i < list.n; i++) {
+        if (!export_option6(e->plan, &list.at[i], OPTION_NAMES_DHCPD, &made)) {
+            continue;
+        }
+        if (made.name != NULL) {
+            to_dhcpd_write(e, "option dhcp6.%s %s;", made.name, made.items);
+        } else {
+            to_dhcpd_write(
+                e, "option dhcp6.unknown-%u %s;", list.at[i].code, octets_of(e->plan, made.octets));
+        }
+        if (list.at[i].forced) {
+            plan_note(
+                e->plan,
+                PLAN_CHANGED,
+                0,
+                "option %u of IPv6: dhcpd sends it only to who asks for it",
+                list.at[i].code);
+        }
+    }
+}
+
+/* --- classes --- */
+
+static const char *write_term(struct plan *p, const struct class_term *t)
+{
+    const struct export_term6 term = export_term6(p, t);
+    const char *what = plan_text(
+        p,
+        term.is_of_relay ? "v6relay(1, option dhcp6.unknown-%u)" : "option dhcp6.unknown-%u",
+        term.code);
+
+    if (term.code == 0) {
+        return NULL;
+    }
+    if (term.comparison == COMPARISON_PRESENT) {
+        return term.is_of_relay ? NULL : plan_text(p, "exists dhcp6.unknown-%u", term.code);
+    }
+    return plan_text(
+        p,
+        "substring(%s, %u, %zu) = %s",
+        what,
+        term.from,
+        term.value.n + (term.comparison == COMPARISON_EQUALS),
+        octets_of(p, term.value));
+}
+
+static const char *write_member(struct plan *p, const struct reservation *r)
+{
+    return r->duid.n == 0 ? NULL : export_hex(p, r->duid, "option dhcp6.client-id = ", ':');
+}
+
+/* Writes who is in a class by a reservation: a host of dhcpd names none. */
+static const char *write_given(struct plan *p, const struct settings *s, unsigned number)
+{
+    const char *all = NULL;
+
+    for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
+        const struct reservation *r = NULL;
+
+        for (uint64_t at = 0; (r = export_next_host6(NULL, n, &at)) != NULL;) {
+            const char *one =
+                export_names_class(r, s->classes[number].name) ? write_member(p, r) : "";
+
+            if (one == NULL) {
+                export_miss(p, n, "the classes of hosts without a DUID");
+            } else if (one[0] != '\0') {
+                all = all == NULL ? one : plan_text(p, "%s or %s", all, one);
+            }
+        }
+    }
+    return all == NULL ? NULL : plan_text(p, "(%s)", all);
+}
+
+static void write_classes(struct dhcpd_export *e)
+{
+    static const struct export_words words = { .term = write_term,
+                                               .given = write_given,
+                                               .is_ipv6 = true };
+
+    for (unsigned i = 0; i < e->settings->n_classes; i++) {
+        const struct client_class *c = &e->settings->classes[i];
+        const char *name = plan_printable(e->plan, c->name);
+        const char *test = NULL;
+
+        if (!export_is_of_use6(e->settings, i)) {
+            continue;
+        }
+        test = export_condition6(e->plan, &words, e->settings, i);
+        to_dhcpd_open(e, plan_text(e->plan, "class \"%s\"", name));
+        if (test != export_never) {
+            to_dhcpd_write(
+                e, "match if %s;", test == export_always ? "exists dhcp6.client-id" : test);
+        }
+        if (c->times.default_.value != TIMES_UNSET_S) {
+            write_times(e, &(struct times6){ .valid = c->times }, NULL);
+        }
+        write_options(e, c->options6);
+        to_dhcpd_close(e);
+        if (c->is_blocked && test != export_never) {
+            plan_note(
+                e->plan,
+                PLAN_LEFT_OUT,
+                0,
+                "the block of class %s: dhcpd -6 answers its clients",
+                name);
+        }
+    }
+}
+
+/* --- networks --- */
+
+static void open_pool(struct dhcpd_export *e, const struct class_set *classes)
+{
+    to_dhcpd_open(e, "pool6");
+    for (unsigned i = class_set_next(classes, 0); i < CLASSES_MAX;
+         i = class_set_next(classes, i + 1)) {
+        to_dhcpd_write(
+            e, "allow members of \"%s\";", plan_printable(e->plan, e->settings->classes[i].name));
+    }
+}
+
+static void write_delegations(
+    struct dhcpd_export *e, const struct network *n, const struct times6 *outer)
+{
+    for (unsigned i = 0; i < n->ipv6.n_delegations; i++) {
+        const struct delegation *d = &n->ipv6.delegations[i];
+
+        open_pool(e, &d->classes);
+        write_times(e, &d->times, outer);
+        write_options(e, d->options);
+        to_dhcpd_write(
+            e,
+            "prefix6 %s %s /%u;",
+            export_address6(e->plan, d->prefix.address),
+            export_address6(e->plan, ip6_cut(prefix6_last(d->prefix), d->length)),
+            d->length);
+        to_dhcpd_close(e);
+        if (d->has_exclude) {
+            export_miss(e->plan, n, "the exclude of a delegation");
+        }
+    }
+}
+
+static void write_subnet(
+    struct dhcpd_export *e, const struct network *n, const struct subnet6 *s, bool is_first)
+{
+    struct ip6_range ranges[EXCLUDES_MAX + 1];
+
+    to_dhcpd_open(e, plan_text(e->plan, "subnet6 %s", export_prefix6(e->plan, s->prefix)));
+    write_times(e, &s->times, &n->ipv6.times);
+    write_options(e, s->options);
+    for (const struct pool6 *pool = s->pools; pool < s->pools + s->n_pools; pool++) {
+        open_pool(e, &pool->classes);
+        write_times(e, &pool->times, &s->times);
+        write_options(e, pool->options);
+        for (unsigned i = 0, n_ranges = export_ranges6(pool, ranges); i < n_ranges; i++) {
+            to_dhcpd_write(
+                e,
+                "range6 %s %s;",
+                export_address6(e->plan, ranges[i].first),
+                export_address6(e->plan, ranges[i].last));
+        }
+        to_dhcpd_close(e);
+    }
+    if (is_first) {
+        write_delegations(e, n, &s->times);
+    }
+    to_dhcpd_close(e);
+}
+
+static void write_host(
+    struct dhcpd_export *e, const struct network *n, const struct reservation *r, uint64_t number)
+{
+    struct ip6 address;
+
+    to_dhcpd_open(
+        e,
+        plan_text(
+            e->plan, "host %s-%llu", plan_printable(e->plan, n->name), (unsigned long long)number));
+    if (r->duid.n > 0) {
+        to_dhcpd_write(
+            e, "host-identifier option dhcp6.client-id %s;", export_hex(e->plan, r->duid, "", ':'));
+    } else {
+        to_dhcpd_write(e, "hardware ethernet %s;", export_hex(e->plan, r->hw_address, "", ':'));
+    }
+    for (unsigned i = 0; i < n->ipv6.n_subnets; i++) {
+        if (reservation_address6(r, &n->ipv6.subnets[i], &address)) {
+            to_dhcpd_write(e, "fixed-address6 %s;", export_address6(e->plan, address));
+            break; /* dhcpd gives an IA one */
+        }
+    }
+    for (unsigned i = 0; i < r->n_prefixes; i++) {
+        to_dhcpd_write(e, "fixed-prefix6 %s;", export_prefix6(e->plan, r->prefixes[i]));
+    }
+    write_options(e, r->options6);
+    to_dhcpd_close(e);
+}
+
+static void write_network(struct dhcpd_export *e, const struct network *n)
+{
+    struct subnet6 made = { .times = n->ipv6.times };
+    const struct reservation *r = NULL;
+
+    if (!export_subnet6(n, 0, &made.prefix)) {
+        export_miss(e->plan, n, "IPv6 without a subnet");
+        return;
+    }
+    to_dhcpd_open(e, plan_text(e->plan, "shared-network \"%s\"", plan_printable(e->plan, n->name)));
+    write_times(e, &n->ipv6.times, NULL);
+    if (n->ipv6.preference > 0) {
+        to_dhcpd_write(e, "option dhcp6.preference %u;", n->ipv6.preference);
+    }
+    if (n->ipv6.rapid_commit) {
+        to_dhcpd_write(e, "option dhcp6.rapid-commit;");
+    }
+    write_options(e, n->ipv6.options);
+    for (unsigned i = 0; export_subnet6(n, i, &made.prefix); i++) {
+        write_subnet(e, n, i < n->ipv6.n_subnets ? &n->ipv6.subnets[i] : &made, i == 0);
+    }
+    for (unsigned i = n->ipv6.n_subnets == 0; i < n->ipv6.n_links;
+         i++) { /* it finds relays by subnets */
+        to_dhcpd_write(e, "subnet6 %s { }", export_prefix6(e->plan, n->ipv6.links[i]));
+    }
+    to_dhcpd_close(e);
+    if (n->ipv6.n_interface_ids > 0) {
+        export_miss(e->plan, n, "the interface-ids");
+    }
+    for (uint64_t at = 0; (r = export_next_host6(e->plan, n, &at)) != NULL;) {
+        write_host(e, n, r, at);
+    }
+}
+
+char *export_dhcpd6(struct plan *notes, const struct settings *settings)
+{
+    struct dhcpd_export e = { .plan = notes, .settings = settings };
+    struct reader duid = reader_of(settings->server_duid);
+    uint16_t type = reader_u16(&duid);
+    char *text = NULL;
+    size_t n = 0;
+
+    e.to = open_memstream(&text, &n);
+    if (e.to == NULL) {
+        return NULL;
+    }
+    export_tell_of_ipv6(notes, settings);
+    if (!duid.overrun) {
+        to_dhcpd_write(&e, "server-duid %u %s;", type, to_dhcpd_text(notes, duid.rest));
+    }
+    write_options(&e, settings->options6);
+    write_classes(&e);
+    for (unsigned i = 0; i < settings->n_networks; i++) {
+        if (settings->networks[i].ipv6.is_on) {
+            write_network(&e, &settings->networks[i]);
+        }
+    }
+    if (fclose(e.to) != 0) {
+        free(text);
+        return NULL;
+    }
+    return text;
+}

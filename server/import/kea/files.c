@@ -1,0 +1,132 @@
+#include "base/err.h"
+#include "proto/dhcp6/duid.h"
+#include "server/import/inner.h"
+#include "server/import/kea/parts.h"
+#include "server/import/plan/ipv6.h"
+#include "server/import/text/lease.h"
+
+/* The files of Kea, in any order: each is known by what it has. */
+
+struct kea_file {
+    const char *name; /* NULL: the first */
+    struct tree *all; /* NULL: it is a DUID, or cannot be read */
+    struct duid duid; /* of kea-dhcp6-serverid */
+};
+
+/* The configuration stands alone in a file, or in what config-get answers: in a list, or not. */
+static struct tree *configuration_in(struct tree *root)
+{
+    struct tree *answer =
+        root != NULL && root->inside != NULL && root->inside->name[0] == '\0' ? root->inside : root;
+    struct tree *arguments = tree_inside(answer, "arguments");
+
+    return arguments != NULL ? arguments : answer;
+}
+
+/* Returns the object of a server, unless it is empty. */
+static struct tree *object_in(const struct kea_file *f, const char *name)
+{
+    struct tree *o = tree_inside(f->all, name);
+
+    return o == NULL || o->inside == NULL ? NULL : o;
+}
+
+static bool read_duid(struct plan *p, struct bytes text, struct duid *ret_duid)
+{
+    struct lease_lines lines = { .text = text };
+    struct bytes line;
+    unsigned n = 0;
+
+    while (n < 2 && lease_line(&lines, &line)) {
+        if (lease_trimmed(line).n > 0 && n++ == 0) {
+            *ret_duid = duid_of(lease_octets(p, lease_trimmed(line), DUID_MAX));
+        }
+    }
+    ret_duid->n = n == 1 ? ret_duid->n : 0;
+    return ret_duid->n > 0;
+}
+
+static struct kea_file read_file(struct plan *p, struct import_beside file, const char *charset)
+{
+    struct kea_file f = { .name = file.name };
+
+    p->file = file.name;
+    if (read_duid(p, file.text, &f.duid)) {
+        return f;
+    }
+    f.all = configuration_in(kea_parse(p, file.text, charset));
+    if (f.all != NULL && object_in(&f, "Dhcp4") == NULL && object_in(&f, "Dhcp6") == NULL &&
+        (file.name == NULL || tree_inside(f.all, "DhcpDdns") == NULL)) {
+        plan_note(
+            p,
+            PLAN_PROBLEM,
+            0,
+            "there is no object \"Dhcp4\"%s",
+            file.name == NULL ? " or \"Dhcp6\"" : ", \"Dhcp6\" or \"DhcpDdns\"");
+    }
+    kea_take_ddns(p, tree_inside(f.all, "DhcpDdns"));
+    return f;
+}
+
+/* Returns the first file that has the object @name, and tells of the others. */
+static const struct kea_file *first_with(
+    struct plan *p, const struct kea_file *files, unsigned n, const char *name)
+{
+    const struct kea_file *first = NULL;
+
+    for (unsigned i = 0; i < n; i++) {
+        const struct tree *o = object_in(&files[i], name);
+
+        if (o != NULL && first != NULL) {
+            p->file = files[i].name;
+            plan_note(
+                p,
+                PLAN_LEFT_OUT,
+                o->line,
+                "a second \"%s\": nothing but its server-id is read; put the subnets of both into "
+                "one",
+                name);
+        }
+        first = first == NULL && o != NULL ? &files[i] : first;
+    }
+    return first;
+}
+
+/* Kea goes by what its configuration says of the DUID before what it has written into the file. */
+static void take_duids(
+    struct plan *p, const struct kea_file *files, unsigned n, const struct kea_file *six)
+{
+    kea_take_server_id(p, object_in(six, "Dhcp6"));
+    for (unsigned i = 0; i < n; i++) {
+        (void)plan_add_server_duid(p, duid_bytes(&files[i].duid));
+    }
+    for (unsigned i = 0; i < n; i++) {
+        kea_take_server_id(p, object_in(&files[i], "Dhcp6"));
+    }
+}
+
+int import_kea(struct plan *p, struct bytes text, const struct import_options *options)
+{
+    struct kea_file files[1 + IMPORT_BESIDE_MAX];
+    const struct kea_file *four = NULL;
+    const struct kea_file *six = NULL;
+    unsigned n = 1;
+
+    files[0] = read_file(p, (struct import_beside){ .text = text }, options->charset);
+    for (; n <= IMPORT_BESIDE_MAX && options->beside[n - 1].text.n > 0; n++) {
+        files[n] = read_file(p, options->beside[n - 1], options->charset);
+    }
+    four = first_with(p, files, n, "Dhcp4");
+    six = first_with(p, files, n, "Dhcp6");
+    p->file = four == NULL ? NULL : four->name;
+    if (four != NULL) {
+        (void)import_kea_object(p, object_in(four, "Dhcp4"), options);
+    }
+    if (six != NULL && plan_add_ipv6(p) != NULL) {
+        p->ipv6->file = six->name;
+        take_duids(p, files, n, six);
+        (void)import_kea_object(p->ipv6, object_in(six, "Dhcp6"), options);
+        plan_note_no_duid(p->ipv6, "/var/lib/kea/kea-dhcp6-serverid");
+    }
+    return plan_is_exhausted(p) ? ERR_NOMEM : 0;
+}

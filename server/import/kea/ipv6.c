@@ -1,0 +1,239 @@
+#include "server/import/plan/ipv6.h"
+
+#include <string.h>
+
+#include "proto/dhcp6/duid.h"
+#include "proto/option/text.h"
+#include "server/config/values.h"
+#include "server/import/kea/parts.h"
+
+/* What kea-dhcp6 has and kea-dhcp4 has not. */
+
+enum { KEA_ENTERPRISE = 2495 }; /* of ISC, where the file names none */
+
+/* Returns 0 where @key is not there, or no number up to @max. */
+static uint64_t number_of(struct tree *o, const char *key, uint64_t max)
+{
+    const char *text = tree_text(o, key);
+    uint64_t number = 0;
+
+    return text != NULL && values_parse_number(text, max, &number) ? number : 0;
+}
+
+/* --- pools --- */
+
+struct plan_pool *kea_add_pool6(struct kea_import *in, struct tree *o, struct plan_subnet *subnet)
+{
+    const char *text = tree_text(o, "pool");
+    struct prefix6 prefix;
+    struct ip6_range range;
+
+    if (text != NULL && plan_prefix6_parse(text, &prefix)) {
+        range = prefix6_range(prefix);
+    } else if (text == NULL || !ip6_range_parse(text, &range)) {
+        kea_note_pool(in, o);
+        return NULL;
+    }
+    return plan_add_pool6(in->plan, subnet, range, o->line);
+}
+
+/* Kea names the excluded prefix in the first delegated one; the others have it in the same place. */
+static void take_exclusion(struct kea_import *in, struct tree *o, struct plan_delegation *d)
+{
+    const char *text = tree_text(o, "excluded-prefix");
+    uint64_t length = number_of(o, "excluded-prefix-len", IP6_BITS);
+    struct ip6 address = IP6_ANY;
+
+    if (length == 0) {
+        return;
+    }
+    if (length == LINK_BITS && d->length < LINK_BITS && text != NULL && ip6_parse(text, &address)) {
+        d->exclude = plan_text(
+            in->plan,
+            "%llu",
+            (unsigned long long)prefix6_slot_number(
+                prefix6_of(address, d->length), LINK_BITS, address));
+        return;
+    }
+    plan_note(
+        in->plan,
+        PLAN_LEFT_OUT,
+        o->line,
+        "the excluded prefix %s/%u of %s: only a /64 in each prefix can be excluded here; write "
+        "exclude with its number",
+        text == NULL ? "::" : text,
+        (unsigned)length,
+        o->whom);
+}
+
+struct plan_pool *kea_add_delegation(
+    struct kea_import *in, struct tree *o, struct plan_subnet *subnet)
+{
+    const char *text = tree_text(o, "prefix");
+    unsigned length = (unsigned)number_of(o, "prefix-len", IP6_BITS);
+    unsigned delegated = (unsigned)number_of(o, "delegated-len", IP6_BITS);
+    struct ip6 address = IP6_ANY;
+    struct plan_pool *pool = NULL;
+
+    o->whom = plan_text(
+        in->plan, "clients with a prefix of %s/%u", text == NULL ? "(none)" : text, length);
+    if (text == NULL || !ip6_parse(text, &address) || length == 0 || delegated == 0) {
+        plan_note(
+            in->plan,
+            PLAN_PROBLEM,
+            o->line,
+            "a pool of prefixes: expected prefix, prefix-len and delegated-len; nobody gets its "
+            "prefixes");
+    } else {
+        pool =
+            plan_add_delegation(in->plan, subnet, prefix6_of(address, length), delegated, o->line);
+    }
+    o->is_told = pool == NULL;
+    if (pool != NULL) {
+        take_exclusion(in, o, &pool->delegation);
+    }
+    return pool;
+}
+
+/* --- links --- */
+
+/* Kea compares the link-address with it, and not where the relay sends from. */
+static void take_relay(
+    struct kea_import *in, struct plan_network *network, const char *text, unsigned line)
+{
+    const struct plan_subnet *s = network->subnets;
+    struct ip6 address = IP6_ANY;
+
+    if (text != NULL && !ip6_parse(text, &address)) {
+        plan_note(in->plan, PLAN_PROBLEM, line, "the relay %s: expected an IPv6 address", text);
+        return;
+    }
+    while (s != NULL && !prefix6_contains(s->prefix6, address)) {
+        s = s->next;
+    }
+    if (s == NULL && !ip6_is_any(address)) {
+        plan_add_name(
+            in->plan, &network->links, plan_prefix6_text(in->plan, prefix6_of(address, IP6_BITS)));
+    }
+}
+
+void kea_take_link(struct kea_import *in, struct tree *o, struct plan_network *network)
+{
+    struct tree *relay = tree_inside(o, "relay");
+    const char *interface_id = tree_text(o, "interface-id");
+
+    for (struct tree *i = tree_list(relay, "ip-addresses"); i != NULL; i = i->next) {
+        take_relay(in, network, i->text, i->line);
+    }
+    take_relay(in, network, tree_text(relay, "ip-address"), o->line);
+    if (interface_id != NULL) {
+        plan_add_name(
+            in->plan, &network->interface_ids, match_octets(in->plan, bytes_of_text(interface_id)));
+    }
+    if (tree_says(o, "rapid-commit", "true")) {
+        network->rapid_commit = "yes";
+    }
+}
+
+void kea_take_stateless(struct kea_import *in, struct tree *dhcp6)
+{
+    for (const struct tree *i = tree_list(tree_inside(dhcp6, "interfaces-config"), "interfaces");
+         i != NULL;
+         i = i->next) {
+        const char *name = plan_text(in->plan, "%.*s", (int)strcspn(i->text, "/"), i->text);
+        bool is_any = strcmp(name, "*") == 0;
+        struct plan_network *n = import_network(
+            in->plan,
+            in->options,
+            (struct import_named){ .name = is_any ? "network" : name, .line = i->line });
+
+        if (n != NULL) {
+            n->interface = is_any ? NULL : name;
+            n->is_stateless = true;
+        }
+    }
+}
+
+/* --- hosts --- */
+
+static void take_reserved(
+    struct kea_import *in, struct tree *items, struct plan_name **list, bool are_prefixes)
+{
+    for (const struct tree *i = items; i != NULL; i = i->next) {
+        if ((strchr(i->text, '/') != NULL) != are_prefixes ||
+            !plan_reserve6(in->plan, list, i->text)) {
+            plan_note(
+                in->plan,
+                PLAN_PROBLEM,
+                i->line,
+                "%s is no %s",
+                i->text,
+                are_prefixes ? "prefix" : "address");
+        }
+    }
+}
+
+void kea_take_reserved6(struct kea_import *in, struct tree *o, struct plan_reservation *r)
+{
+    take_reserved(in, tree_list(o, "ip-addresses"), &r->addresses6, false);
+    take_reserved(in, tree_list(o, "prefixes"), &r->prefixes, true);
+    if (r->addresses6 != NULL || r->prefixes != NULL) {
+        o->whom = plan_text(
+            in->plan, "the host %s", (r->addresses6 != NULL ? r->addresses6 : r->prefixes)->name);
+    }
+}
+
+void kea_place_global6(struct kea_import *in, struct plan_reservation *list)
+{
+    struct plan_member *networks = NULL;
+
+    for (const struct kea_home *home = in->homes; home != NULL; home = home->next) {
+        struct plan_member *m = networks != NULL && networks->network == home->network
+                                    ? NULL
+                                    : arena_array(&in->plan->arena, 1, sizeof *m);
+
+        if (m != NULL) {
+            *m = (struct plan_member){ .next = networks, .network = home->network };
+            networks = m;
+        }
+    }
+    if (networks != NULL) {
+        plan_place6(in->plan, list, networks, true);
+    }
+}
+
+/* --- the server --- */
+
+void kea_take_server_id(struct plan *p, struct tree *dhcp6)
+{
+    struct tree *id = tree_inside(dhcp6, "server-id");
+    const char *identifier = tree_text(id, "identifier");
+    uint64_t hardware = number_of(id, "htype", UINT16_MAX);
+    uint64_t time = number_of(id, "time", UINT32_MAX);
+    uint64_t enterprise = number_of(id, "enterprise-id", UINT32_MAX);
+    bool has_time = tree_says(id, "type", "LLT");
+    uint8_t buffer[DUID_MAX];
+    struct writer out = writer_of(buffer, sizeof buffer);
+
+    if (id != NULL) {
+        id->is_told = true;
+    }
+    if (identifier == NULL || (has_time && time == 0)) {
+        return; /* Kea makes up the rest */
+    }
+    if (tree_says(id, "type", "EN")) {
+        writer_u16(&out, DUID_ENTERPRISE);
+        writer_u32(&out, enterprise == 0 ? KEA_ENTERPRISE : (uint32_t)enterprise);
+    } else {
+        writer_u16(&out, has_time ? DUID_LINK_LAYER_TIME : DUID_LINK_LAYER);
+        writer_u16(&out, hardware == 0 ? HARDWARE_ETHERNET : (uint16_t)hardware);
+    }
+    if (has_time) {
+        writer_u32(&out, (uint32_t)time);
+    }
+    if (!text_parse_hex(identifier, &out) || out.overrun ||
+        !plan_add_server_duid(p, writer_done(&out))) {
+        plan_note(
+            p->ipv6, PLAN_PROBLEM, id->line, "the identifier of server-id: expected octets in hex");
+    }
+}

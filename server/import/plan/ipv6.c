@@ -1,0 +1,415 @@
+#include "server/import/plan/ipv6.h"
+
+#include <string.h>
+
+#include "proto/settings.h"
+#include "server/config/values.h"
+#include "server/import/plan/options.h"
+
+/* The subnets and pools of IPv6, and what the settings say otherwise than other servers. */
+
+const char plan_usual_preferred[] = "62.5%";
+const char plan_names_of_ipv6[] =
+    "the names of IPv6 clients in DNS: here one key names counts for both families, and the import "
+    "makes it of the file of IPv4 alone; write it where it is missing (docs/NAMES.md)";
+
+struct plan *plan_add_ipv6(struct plan *p)
+{
+    if (plan_new(&p->ipv6) != 0) {
+        p->arena.is_exhausted = true;
+        return NULL;
+    }
+    p->ipv6->first = p;
+    return p->ipv6;
+}
+
+void plan_note_no_duid(struct plan *p, const char *path)
+{
+    if (p->first->server_duids == NULL && p->networks != NULL) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            0,
+            "the DUID of the old server: its clients renew in vain, and keep their leases only "
+            "when "
+            "they ask all servers; name its file %s too, and import again",
+            path);
+    }
+}
+
+bool plan_prefix6_parse(const char *text, struct prefix6 *ret_prefix)
+{
+    size_t n = strcspn(text, "/");
+    char address[IP6_TEXT_MAX];
+    uint64_t length = 0;
+
+    if (text[n] != '/' || n >= sizeof address ||
+        !values_parse_number(text + n + 1, IP6_BITS, &length)) {
+        return false;
+    }
+    memcpy(address, text, n);
+    address[n] = '\0';
+    if (!ip6_parse(address, &ret_prefix->address)) {
+        return false;
+    }
+    *ret_prefix = prefix6_of(ret_prefix->address, (unsigned)length);
+    return true;
+}
+
+const char *plan_prefix6_text(struct plan *p, struct prefix6 prefix)
+{
+    char text[PREFIX6_TEXT_MAX];
+
+    return plan_text(p, "%s", prefix6_format_short(prefix, text));
+}
+
+/* --- subnets and pools --- */
+
+static struct plan_subnet *find_subnet(const struct plan *p, struct prefix6 prefix)
+{
+    char text[PREFIX6_TEXT_MAX];
+
+    return p->has_length6[prefix.length]
+               ? name_index_find(&p->subnets6, prefix6_format_short(prefix, text))
+               : NULL;
+}
+
+struct plan_subnet *plan_subnet6(
+    struct plan *p, struct plan_network *network, struct prefix6 prefix)
+{
+    struct plan_subnet *s = find_subnet(p, prefix);
+
+    if (s != NULL && s->network == network) {
+        return s;
+    }
+    s = arena_array(&p->arena, 1, sizeof *s);
+    if (s != NULL) {
+        s->prefix6 = prefix;
+        s->network = network;
+        *(network->last_subnet == NULL ? &network->subnets : &network->last_subnet->next) = s;
+        network->last_subnet = s;
+        p->has_length6[prefix.length] = true;
+        name_index_put(&p->subnets6, &p->arena, plan_prefix6_text(p, prefix), s);
+    }
+    return s;
+}
+
+struct plan_subnet *plan_subnet6_of(const struct plan *p, struct ip6 address)
+{
+    struct plan_subnet *s = NULL;
+
+    for (unsigned length = IP6_BITS + 1; s == NULL && length-- > 0;) {
+        s = p->has_length6[length] ? find_subnet(p, prefix6_of(address, length)) : NULL;
+    }
+    return s;
+}
+
+static struct plan_pool *add_pool(struct plan *p, struct plan_subnet *subnet, unsigned line)
+{
+    struct plan_pool *pool = arena_array(&p->arena, 1, sizeof *pool);
+
+    if (pool != NULL) {
+        pool->line = line;
+        *(subnet->last_pool == NULL ? &subnet->pools : &subnet->last_pool->next) = pool;
+        subnet->last_pool = pool;
+    }
+    return pool;
+}
+
+struct plan_pool *plan_add_pool6(
+    struct plan *p, struct plan_subnet *subnet, struct ip6_range range, unsigned line)
+{
+    struct plan_pool *pool = add_pool(p, subnet, line);
+    struct prefix6 link = prefix6_of(range.first, LINK_BITS);
+
+    if (!prefix6_contains(link, range.last)) {
+        range.last = prefix6_last(link);
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            line,
+            "a range of several /64: it ends with %s here, and leases behind that cannot be "
+            "imported",
+            plan_prefix6_text(p, link));
+    }
+    if (pool != NULL) {
+        pool->range6 = range;
+    }
+    return pool;
+}
+
+struct plan_pool *plan_add_delegation(
+    struct plan *p,
+    struct plan_subnet *subnet,
+    struct prefix6 prefix,
+    unsigned length,
+    unsigned line)
+{
+    struct plan_pool *pool = NULL;
+
+    if (length < DELEGATED_LENGTH_MIN || length > DELEGATED_LENGTH_MAX || length < prefix.length) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            line,
+            "the prefixes of length %u in %s: a client gets from a /%d to a /%d here, which must "
+            "fit into its pool; nobody gets these",
+            length,
+            plan_prefix6_text(p, prefix),
+            DELEGATED_LENGTH_MIN,
+            DELEGATED_LENGTH_MAX);
+        return NULL;
+    }
+    pool = add_pool(p, subnet, line);
+    if (pool != NULL) {
+        pool->delegation = (struct plan_delegation){ .prefix = prefix, .length = (uint8_t)length };
+    }
+    return pool;
+}
+
+/* --- as the settings have it --- */
+
+static const char *or_else(const char *own, const char *outer)
+{
+    return own != NULL ? own : outer;
+}
+
+static void inherit_times(struct plan_scope *to, const struct plan_scope *from)
+{
+    if (to->lease_time == NULL) {
+        to->lease_time = from->lease_time;
+        to->min_lease_time = from->min_lease_time;
+        to->max_lease_time = from->max_lease_time;
+    }
+    to->preferred = or_else(to->preferred, from->preferred);
+    to->renew_time = or_else(to->renew_time, from->renew_time);
+    to->rebind_time = or_else(to->rebind_time, from->rebind_time);
+}
+
+static void inherit(struct plan *p, struct plan_scope *to, const struct plan_scope *from)
+{
+    inherit_times(to, from);
+    plan_inherit_options(p, &to->options, from->options);
+}
+
+/* Takes the pools of prefixes out of @s: here they are the network's, with what @s gave. */
+static void move_delegations(struct plan *p, struct plan_subnet *s, struct plan_pool ***end)
+{
+    for (struct plan_pool **at = &s->pools; *at != NULL;) {
+        struct plan_pool *pool = *at;
+
+        if (pool->delegation.length == 0) {
+            at = &pool->next;
+            continue;
+        }
+        inherit(p, &pool->scope, &s->scope);
+        *at = pool->next;
+        pool->next = NULL;
+        **end = pool;
+        *end = &pool->next;
+    }
+    s->last_pool = NULL;
+}
+
+/* Adds the subnet of the /64 that has @address behind @wide, unless it is there. */
+static struct plan_subnet *part_of(
+    struct plan *p, struct plan_subnet *wide, struct plan_subnet **parts, struct ip6 address)
+{
+    struct prefix6 prefix = prefix6_of(address, LINK_BITS);
+    unsigned n = 0;
+
+    for (; *parts != NULL && !prefix6_equal((*parts)->prefix6, prefix); parts = &(*parts)->next) {
+        n++;
+    }
+    if (*parts == NULL && n <= SUBNETS_MAX) {
+        *parts = arena_array(&p->arena, 1, sizeof **parts);
+        if (*parts != NULL) {
+            **parts = (struct plan_subnet){ .line = wide->line,
+                                            .prefix6 = prefix,
+                                            .scope = plan_copy_scope(p, &wide->scope),
+                                            .network = wide->network };
+        }
+    }
+    return *parts;
+}
+
+/* Returns the /64 of @wide that have its ranges and reserved addresses. */
+static struct plan_subnet *parts_of(
+    struct plan *p, const struct plan_network *n, struct plan_subnet *wide)
+{
+    struct plan_subnet *parts = NULL;
+    struct ip6 address;
+
+    for (struct plan_pool *pool = wide->pools, *next = NULL; pool != NULL; pool = next) {
+        struct plan_subnet *s = part_of(p, wide, &parts, pool->range6.first);
+
+        next = pool->next;
+        pool->next = NULL;
+        if (s != NULL) {
+            *(s->last_pool == NULL ? &s->pools : &s->last_pool->next) = pool;
+            s->last_pool = pool;
+        }
+    }
+    for (const struct plan_reservation *r = n->reservations; r != NULL; r = r->next) {
+        for (const struct plan_name *a = r->addresses6; a != NULL; a = a->next) {
+            if (ip6_parse(a->name, &address) && prefix6_contains(wide->prefix6, address)) {
+                (void)part_of(p, wide, &parts, address);
+            }
+        }
+    }
+    return parts;
+}
+
+static bool has_delegated(const struct plan_network *n, struct prefix6 subnet)
+{
+    struct prefix6 prefix;
+
+    for (const struct plan_pool *pool = n->delegations; pool != NULL; pool = pool->next) {
+        if (prefix6_overlaps(pool->delegation.prefix, subnet)) {
+            return true;
+        }
+    }
+    for (const struct plan_reservation *r = n->reservations; r != NULL; r = r->next) {
+        for (const struct plan_name *a = r->prefixes; a != NULL; a = a->next) {
+            if (prefix6_parse(a->name, &prefix) && prefix6_overlaps(prefix, subnet)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/*
+ * Divides the subnets that have the prefixes of clients in them, which are not on the link. Relays
+ * are still found by all of it.
+ */
+static void divide_wide(struct plan *p, struct plan_network *n)
+{
+    for (struct plan_subnet **at = &n->subnets; *at != NULL;) {
+        struct plan_subnet *wide = *at;
+
+        if (wide->prefix6.length >= LINK_BITS || !has_delegated(n, wide->prefix6)) {
+            at = &wide->next;
+            continue;
+        }
+        plan_add_name(p, &n->links, plan_prefix6_text(p, wide->prefix6));
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            wide->line,
+            "the subnet %s has delegated prefixes in it: it stands under links here, and each /64 "
+            "of it that has addresses for clients is a subnet",
+            plan_prefix6_text(p, wide->prefix6));
+        *at = parts_of(p, n, wide);
+        while (*at != NULL) {
+            at = &(*at)->next;
+        }
+        *at = wide->next;
+    }
+}
+
+static bool overlaps_subnet(const struct plan_network *n, struct prefix6 prefix)
+{
+    const struct plan_subnet *s = n->subnets;
+
+    while (s != NULL &&
+           (s->prefix6.length < prefix.length || !prefix6_overlaps(s->prefix6, prefix))) {
+        s = s->next;
+    }
+    return s != NULL;
+}
+
+/* Halves a pool of prefixes until no subnet is in its parts: other servers would delegate that. */
+static void spare_subnets(struct plan *p, struct plan_network *n)
+{
+    const struct plan_pool *told = NULL;
+
+    for (struct plan_pool **at = &n->delegations; *at != NULL;) {
+        struct plan_pool *pool = *at;
+        struct plan_delegation *d = &pool->delegation;
+        struct plan_pool *upper = NULL;
+
+        if (!overlaps_subnet(n, d->prefix)) {
+            at = &pool->next;
+            continue;
+        }
+        if (told == NULL || told->line != pool->line) {
+            plan_note(
+                p,
+                PLAN_CHANGED,
+                pool->line,
+                "the pool of prefixes %s has a subnet in it: nobody gets the prefix with that, and "
+                "the others are several pools here",
+                plan_prefix6_text(p, d->prefix));
+        }
+        told = pool;
+        upper = d->prefix.length < d->length ? arena_array(&p->arena, 1, sizeof *upper) : NULL;
+        if (upper == NULL) {
+            *at = pool->next;
+            continue;
+        }
+        *upper = *pool;
+        upper->delegation.prefix = prefix6_slot(d->prefix, d->prefix.length + 1u, 1);
+        d->prefix.length++;
+        pool->next = upper;
+    }
+}
+
+static void note_several(struct plan *p, const struct plan_network *n)
+{
+    unsigned n_for_all = 0;
+
+    for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
+        const struct plan_pool *pool = s->pools;
+
+        while (pool != NULL && pool->classes != NULL) {
+            pool = pool->next;
+        }
+        n_for_all += pool != NULL;
+    }
+    if (n_for_all > 1) {
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            n->line,
+            "the network %s has ranges in %u subnets of IPv6: a client had an address of one, and "
+            "gets one of each here",
+            n->name,
+            n_for_all);
+    }
+}
+
+static void settle_network(struct plan *p, struct plan_network *n)
+{
+    struct plan_pool **end = &n->delegations;
+
+    if (n->subnets != NULL &&
+        n->subnets->next == NULL) { /* so that clients without an address have it, too */
+        inherit(p, &n->subnets->scope, &n->scope);
+        n->scope = n->subnets->scope;
+        n->subnets->scope = (struct plan_scope){ .options = NULL };
+    }
+    inherit_times(&n->scope, &p->global); /* those at the top of the settings are of IPv4 */
+    for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
+        move_delegations(p, s, &end);
+    }
+    divide_wide(p, n);
+    spare_subnets(p, n);
+    note_several(p, n);
+}
+
+void plan_settle_ipv6(struct plan *p)
+{
+    plan_settle_names(p);
+    plan_settle_octets(p);
+    plan_settle_places(p);
+    plan_settle_withheld(p);
+    plan_settle_classes(p);
+    plan_settle_reservations6(p);
+    for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        settle_network(p, n);
+    }
+    for (struct plan_class *c = p->classes; c != NULL; c = c->next) {
+        c->scope.preferred = NULL;
+    }
+}

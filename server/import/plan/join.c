@@ -1,0 +1,161 @@
+#include <string.h>
+
+#include "proto/dhcp6/option.h"
+#include "server/import/plan/ipv6.h"
+#include "server/import/plan/match.h"
+#include "server/import/plan/options.h"
+
+/* Makes one configuration of that of IPv4 and that of IPv6. */
+
+/* --- networks --- */
+
+static void put(struct plan *p, struct name_index *x, const char *key, struct plan_network *n)
+{
+    if (key != NULL && name_index_find(x, key) == NULL) {
+        name_index_put(x, &p->arena, key, n);
+    }
+}
+
+/* Joins what has the same name, by --map or in both files, or is on the same interface. */
+static void join_by_names(struct plan *p)
+{
+    struct name_index names = { .n = 0 };
+    struct name_index interfaces = { .n = 0 };
+
+    for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        put(p, &names, n->name, n);
+        put(p, &interfaces, n->interface, n);
+    }
+    for (struct plan_network *six = p->ipv6->networks; six != NULL; six = six->next) {
+        struct plan_network *n = name_index_find(&names, six->name);
+
+        if (n != NULL) {
+            n->ipv6 = six;
+            six->is_joined = true;
+        }
+    }
+    for (struct plan_network *six = p->ipv6->networks; six != NULL; six = six->next) {
+        struct plan_network *n = six->interface == NULL || six->is_joined || six->is_mapped
+                                     ? NULL
+                                     : name_index_find(&interfaces, six->interface);
+
+        if (n != NULL && n->ipv6 == NULL) {
+            n->ipv6 = six;
+            six->is_joined = true;
+        }
+    }
+}
+
+/* Joins the only network of each file, unless something says that they are apart. */
+static void join_only_ones(struct plan *p)
+{
+    struct plan_network *n = p->networks;
+    struct plan_network *six = p->ipv6->networks;
+
+    if (n == NULL || six == NULL || n->next != NULL || six->next != NULL || six->is_joined ||
+        (n->is_mapped && six->is_mapped) || (n->interface != NULL && six->interface != NULL)) {
+        return;
+    }
+    n->name = six->is_mapped ? six->name : n->name;
+    n->ipv6 = six;
+    six->is_joined = true;
+    plan_note(
+        p->ipv6,
+        PLAN_CHANGED,
+        six->line,
+        "each file has one network, so both are the network %s here; if they are on different "
+        "links, give each a name with --map",
+        n->name);
+}
+
+static void add_others(struct plan *p)
+{
+    const struct plan_network *alone = p->networks;
+
+    while (alone != NULL && alone->ipv6 != NULL) {
+        alone = alone->next;
+    }
+    for (struct plan_network *six = p->ipv6->networks; six != NULL; six = six->next) {
+        struct plan_network *n = six->is_joined ? NULL : plan_add_network(p, six->name, 0);
+
+        if (n != NULL) {
+            n->ipv6 = six;
+        }
+        if (n != NULL && alone != NULL && !six->is_mapped) {
+            plan_note(
+                p->ipv6,
+                PLAN_CHANGED,
+                six->line,
+                "the network %s has IPv6 alone: if it is on the link of a network of IPv4, join "
+                "them with --map %s=NAME",
+                six->name,
+                six->name);
+        }
+    }
+}
+
+/* --- what would count for both families --- */
+
+/* Keeps a class to the clients of its file, where it says what the others would have too. */
+static void keep_to_family(struct plan *p, const char *family)
+{
+    for (struct plan_class *c = p->classes; c != NULL; c = c->next) {
+        const struct plan_scope *s = &c->scope;
+        struct plan_node *const both[] = { match_says(p, "family", family),
+                                           (struct plan_node *)(uintptr_t)c->match };
+
+        if (c->match != NULL &&
+            (c->is_blocked || s->lease_time != NULL || s->min_lease_time != NULL ||
+             s->max_lease_time != NULL || s->renew_time != NULL || s->rebind_time != NULL ||
+             (!plan_is_ipv6(p) && plan_option_of(s, OPTION_DOMAIN_SEARCH) != NULL))) {
+            c->match = match_join(p, "all", both, 2);
+        }
+    }
+}
+
+/* Keeps the times and domains at the top of the settings from the clients of IPv6. */
+static void keep_top_to_ipv4(struct plan *p)
+{
+    const struct plan_given search = { .spec = option6_spec(OPTION6_DOMAIN_SEARCH) };
+    bool is_searched = plan_option_of(&p->global, OPTION_DOMAIN_SEARCH) != NULL;
+
+    for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        struct plan_scope *six = n->ipv6 == NULL ? NULL : &n->ipv6->scope;
+
+        if (six == NULL) {
+            continue;
+        }
+        if (six->renew_time == NULL &&
+            (p->global.renew_time != NULL || n->scope.renew_time != NULL)) {
+            six->renew_time = "50%";
+        }
+        if (six->rebind_time == NULL &&
+            (p->global.rebind_time != NULL || n->scope.rebind_time != NULL)) {
+            six->rebind_time = "80%";
+        }
+        if (n->ipv6->rapid_commit == NULL && n->rapid_commit != NULL) {
+            n->ipv6->rapid_commit = "no";
+        }
+        is_searched = is_searched || plan_option_of(&n->scope, OPTION_DOMAIN_SEARCH) != NULL;
+    }
+    if (is_searched && plan_option_of(&p->ipv6->global, OPTION6_DOMAIN_SEARCH) == NULL) {
+        plan_withhold(p->ipv6, &p->ipv6->global.options, &search);
+    }
+}
+
+void plan_join_ipv6(struct plan *p)
+{
+    if (p->networks != NULL) {
+        keep_to_family(p, "ipv4");
+        keep_to_family(p->ipv6, "ipv6");
+    }
+    join_by_names(p);
+    join_only_ones(p);
+    add_others(p);
+    keep_top_to_ipv4(p);
+    for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        if (n->ipv6 != NULL) {
+            n->ipv6->name = n->name; /* for the classes that name it */
+        }
+    }
+}

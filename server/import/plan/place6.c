@@ -1,0 +1,275 @@
+#include <string.h>
+
+#include "proto/settings.h"
+#include "server/import/plan/ipv6.h"
+#include "server/import/plan/options.h"
+
+/* The reservations of IPv6: each is of a network, in which its client has no other. */
+
+enum { AWAY_MAX = RESERVATIONS_MAX / 4 }; /* in other networks than those of their addresses */
+
+bool plan_reserve6(struct plan *p, struct plan_name **list, const char *text)
+{
+    struct prefix6 prefix = { .length = IP6_BITS };
+
+    if (!ip6_parse(text, &prefix.address) && !plan_prefix6_parse(text, &prefix)) {
+        return false;
+    }
+    plan_add_name(p, list, plan_prefix6_text(p, prefix));
+    return true;
+}
+
+/* --- hosts that stand outside of the subnets --- */
+
+static const struct plan_network *network_of(const struct plan *p, const char *text)
+{
+    struct prefix6 prefix;
+    const struct plan_subnet *s =
+        prefix6_parse_short(text, &prefix) ? plan_subnet6_of(p, prefix.address) : NULL;
+
+    return s == NULL ? NULL : s->network;
+}
+
+static bool delegates(const struct plan_network *n, const char *text)
+{
+    struct prefix6 prefix;
+
+    if (!prefix6_parse_short(text, &prefix)) {
+        return false;
+    }
+    for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
+        for (const struct plan_pool *pool = s->pools; pool != NULL; pool = pool->next) {
+            if (pool->delegation.length > 0 && prefix6_covers(pool->delegation.prefix, prefix)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Finds the one network that a prefix of @r can be in: two clients must not have it. */
+static const struct plan_network *home_of_prefix(
+    struct plan *p,
+    const struct plan_reservation *r,
+    const char *prefix,
+    const struct plan_member *networks)
+{
+    const struct plan_network *home = NULL;
+
+    for (const struct plan_member *m = networks; m != NULL && home == NULL; m = m->next) {
+        home = delegates(m->network, prefix) ? m->network : NULL;
+    }
+    for (const struct plan_name *a = r->addresses6; a != NULL && home == NULL; a = a->next) {
+        home = network_of(p, a->name);
+    }
+    home = home != NULL ? home : r->written_in != NULL ? r->written_in : network_of(p, prefix);
+    return home == NULL && networks != NULL && networks->next == NULL ? networks->network : home;
+}
+
+/* An address or a prefix of a host, with the network that has it. */
+struct at_home {
+    const char *text;
+    const struct plan_network *network;
+    bool is_prefix;
+};
+
+static unsigned find_homes(
+    struct plan *p,
+    const struct plan_reservation *r,
+    const struct plan_member *networks,
+    struct at_home homes[PLAN_ITEMS_MAX])
+{
+    unsigned n = 0;
+
+    for (const struct plan_name *a = r->addresses6; a != NULL && n < PLAN_ITEMS_MAX; a = a->next) {
+        homes[n++] = (struct at_home){ a->name, network_of(p, a->name), false };
+    }
+    for (const struct plan_name *a = r->prefixes; a != NULL && n < PLAN_ITEMS_MAX; a = a->next) {
+        homes[n++] = (struct at_home){ a->name, home_of_prefix(p, r, a->name, networks), true };
+    }
+    for (unsigned i = 0; i < n; i++) {
+        if (homes[i].network == NULL) {
+            plan_note(
+                p,
+                PLAN_LEFT_OUT,
+                r->line,
+                homes[i].is_prefix
+                    ? "a host with the prefix %s: nothing says which network it is in; write it "
+                      "into the reservations there"
+                    : "a host with the address %s, which is in no subnet of the file: it gets "
+                      "another one",
+                homes[i].text);
+        }
+    }
+    return n;
+}
+
+static void add_copy(struct plan *p, struct plan_subnet *s, const struct plan_reservation *r)
+{
+    struct plan_reservation *copy = arena_array(&p->arena, 1, sizeof *copy);
+
+    if (copy != NULL) {
+        *copy = *r;
+        copy->next = s->reservations;
+        s->reservations = copy;
+    }
+}
+
+/* Returns how many networks have it without any address or prefix. */
+static unsigned place(
+    struct plan *p,
+    const struct plan_reservation *r,
+    const struct plan_member *networks,
+    bool is_away)
+{
+    struct at_home homes[PLAN_ITEMS_MAX];
+    unsigned n_homes = find_homes(p, r, networks, homes);
+    unsigned n_away = 0;
+
+    for (const struct plan_member *m = networks; m != NULL; m = m->next) {
+        struct plan_reservation here = *r;
+        bool is_home = false;
+
+        here.addresses6 = here.prefixes = NULL;
+        for (unsigned i = 0; i < n_homes; i++) {
+            if (homes[i].network == m->network) {
+                plan_add_name(
+                    p, homes[i].is_prefix ? &here.prefixes : &here.addresses6, homes[i].text);
+                is_home = true;
+            }
+        }
+        if (m->network->subnets != NULL &&
+            (is_home || (is_away && (!plan_gives_nothing(r) || m->network->asks_for_known)))) {
+            add_copy(p, m->network->subnets, &here);
+            n_away += !is_home;
+        }
+    }
+    return n_away;
+}
+
+void plan_place6(
+    struct plan *p,
+    struct plan_reservation *list,
+    const struct plan_member *networks,
+    bool is_everywhere)
+{
+    unsigned n_away = 0;
+
+    for (const struct plan_reservation *r = plan_reversed(list); r != NULL; r = r->next) {
+        bool is_away = is_everywhere || (r->addresses6 == NULL && r->prefixes == NULL);
+
+        if (is_away && n_away > AWAY_MAX) {
+            plan_note(
+                p,
+                PLAN_LEFT_OUT,
+                r->line,
+                "what a host has in networks where it has no address: all of these would be too "
+                "many; write it as a class");
+        }
+        n_away += place(p, r, networks, is_away && n_away <= AWAY_MAX);
+    }
+}
+
+/* --- each client once --- */
+
+static const char *or_empty(const char *text)
+{
+    return text == NULL ? "" : text;
+}
+
+/* Lets @first have what @r says of the same client, as in another subnet of the network. */
+static void join(struct plan *p, struct plan_reservation *first, const struct plan_reservation *r)
+{
+    struct plan_option *options = NULL;
+    struct plan_name *classes = NULL;
+
+    for (const struct plan_name *a = r->addresses6; a != NULL; a = a->next) {
+        plan_add_name(p, &first->addresses6, a->name);
+    }
+    for (const struct plan_name *a = r->prefixes; a != NULL; a = a->next) {
+        plan_add_name(p, &first->prefixes, a->name);
+    }
+    /* Copies of a host share these lists. */
+    plan_inherit_options(p, &options, first->options);
+    plan_inherit_options(p, &options, r->options);
+    for (const struct plan_name *c = first->classes; c != NULL; c = c->next) {
+        plan_add_name(p, &classes, c->name);
+    }
+    for (const struct plan_name *c = r->classes; c != NULL; c = c->next) {
+        plan_add_name(p, &classes, c->name);
+    }
+    first->options = options;
+    first->classes = classes;
+    first->hostname = first->hostname != NULL ? first->hostname : r->hostname;
+    plan_note(
+        p,
+        PLAN_CHANGED,
+        r->line,
+        "a host: line %u is about the same client in the same network; one reservation has what "
+        "both say",
+        first->line);
+}
+
+/* Leaves each address and prefix to the first host that has it. */
+static void drop_taken(
+    struct plan *p, struct plan_reservation *r, struct plan_name **list, struct name_index *taken)
+{
+    while (*list != NULL) {
+        const struct plan_reservation *first = name_index_find(taken, (*list)->name);
+
+        if (first == NULL) {
+            name_index_put(taken, &p->arena, (*list)->name, r);
+            list = &(*list)->next;
+            continue;
+        }
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            r->line,
+            "a host: %s is reserved already, in line %u; its client gets another",
+            (*list)->name,
+            first->line);
+        *list = (*list)->next;
+    }
+}
+
+static void settle(struct plan *p, struct plan_network *n, struct name_index *taken)
+{
+    struct name_index clients = { .n = 0 };
+
+    for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
+        for (struct plan_reservation *r = plan_reversed(s->reservations), *next = NULL; r != NULL;
+             r = next) {
+            const char *client = plan_text(
+                p,
+                "%s|%s|%s|%s|%s",
+                or_empty(r->hw_address),
+                or_empty(r->duid),
+                or_empty(r->interface_id),
+                or_empty(r->remote_id),
+                or_empty(r->subscriber_id));
+            struct plan_reservation *first = name_index_find(&clients, client);
+
+            next = r->next;
+            drop_taken(p, r, &r->addresses6, taken);
+            drop_taken(p, r, &r->prefixes, taken);
+            if (first != NULL) {
+                join(p, first, r);
+                continue;
+            }
+            name_index_put(&clients, &p->arena, client, r);
+            r->next = n->reservations;
+            n->reservations = r;
+        }
+        s->reservations = NULL;
+    }
+}
+
+void plan_settle_reservations6(struct plan *p)
+{
+    struct name_index taken = { .n = 0 };
+
+    for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        settle(p, n, &taken);
+    }
+}

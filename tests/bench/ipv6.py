@@ -1,0 +1,129 @@
+"""DHCPv6: the parts of tests/bench/run for --ipv6, --ipv6-million and --ipv6-full.
+
+An exchange is SOLICIT, ADVERTISE, REQUEST and REPLY through one relay. It counts when the REPLY has all that the client
+wants. A relay sends to the address of one server, and to ff05::1:3 where there are three.
+"""
+import contextlib
+import ipaddress
+import os
+
+from servers import KEA_TUNED, Kea, Leasehold, median, memory_mb, ours
+from growth import restart
+
+SUBNET = "2001:db8:1::/64"
+DELEGATED = "3fff::"
+WANTS = {"an address": [], "with a prefix": ["prefix"]}
+FULL, EMPTY = 0.999, 0.1
+
+
+class Ipv6:
+    """What a server of IPv6 has of its own; it stands before the server's class."""
+
+    relay = "2001:db8:1::fa"
+    slot_bits = 24  # of the pool of prefixes
+
+    def join(self):
+        super().join()
+        for node in self.lab.nodes.values():
+            self.lab.ip(node.namespace, "address", "add", f"2001:db8:1::{node.number}/64", "dev", "lan0", "nodad")
+        self.lab.ip(self.generator, "address", "add", f"{self.relay}/64", "dev", "eth0", "nodad")
+        self.target = "2001:db8:1::1" if len(self.lab.nodes) == 1 else "ff05::1:3"
+
+    @property
+    def delegation(self):
+        return ipaddress.IPv6Network(f"{DELEGATED}/{56 - self.slot_bits}")
+
+
+class Leasehold6(Ipv6, Leasehold):
+    @property
+    def network(self):
+        return f"""\
+networks:
+  - name: lan
+    ipv6:
+      lease-time: 1h
+      max-leases: 8000000
+      subnets: [{{subnet: "{SUBNET}"}}]
+      delegation: [{{prefix: "{self.delegation}", length: 56}}]
+"""
+
+    def count(self, kind):
+        return self.lab.nodes[1].sql(f"select count(*) from active_leases6 where kind = '{kind}'")[0][0]
+
+    def fill(self, clients, rate):
+        """Gives leases to so many new clients. Lost exchanges may have got theirs, too."""
+        while clients > 0:
+            clients -= self.load(min(rate, clients), 1).done
+
+
+class Kea6(Ipv6, Kea):
+    family = 6
+
+    def configuration(self):
+        pd_pool = {"prefix": DELEGATED, "prefix-len": self.delegation.prefixlen, "delegated-len": 56}
+        return {"interfaces-config": {"interfaces": [f"lan0/{self.target}"], "service-sockets-max-retries": 50,
+                                      "service-sockets-retry-wait-time": 200},  # until it has a link-local address
+                "server-id": {"type": "LL", "persist": False},
+                "subnet6": [{"id": 1, "subnet": SUBNET, "pools": [{"pool": "2001:db8:1:0:1::/80"}], "pd-pools": [pd_pool]}]}
+
+
+def make(name, options):
+    return Kea6(name, options, 1) if name == KEA_TUNED else Leasehold6(name, options, 3 if name.startswith("three") else 1)
+
+
+def compare(options):
+    found = {(wants, name): [] for wants in WANTS for name in (KEA_TUNED, *ours(options))}
+    for turn in range(options.rounds):
+        for (wants, name), results in found.items():
+            with make(name, options) as server:
+                server.words = WANTS[wants]
+                results.append(server.best(int(0.8 * results[-1].rate) if results and results[-1].rate else options.start, options))
+            print(f"round {turn + 1}  {wants:<14} {name:<18} {results[-1]}", flush=True)
+    print(f"\n{'medians':<33} {'exchanges/s':>11} {'to Kea':>7}  {'CPU us':>7} {'to Kea':>7}")
+    for (wants, name), results in found.items():
+        kea = found[wants, KEA_TUNED]
+        rate, cost = median(results, "rate"), median(results, "cost")
+        at_least = ">=" if any(r.is_generator for r in results) else ""
+        print(f"{wants:<14} {name:<18} {at_least + format(rate, '.0f'):>11} {rate / max(median(kea, 'rate'), 1):7.2f}"
+              f"  {cost:7.1f} {median(kea, 'cost') / max(cost, 0.1):7.2f}")
+
+
+def in_turn(servers, options):
+    """Asks two servers in turn, and prints how the second one does beside the first."""
+    found = {name: [] for name in servers}
+    for _ in range(options.rounds):
+        for name, server in servers.items():
+            found[name].append(server.best(options.start, options))
+            print(f"{name:<28} {found[name][-1]}", flush=True)
+    first, second = found.values()
+    print(f"rates {median(second, 'rate') / max(median(first, 'rate'), 1):.2f},"
+          f" costs {median(first, 'cost') / max(median(second, 'cost'), 0.1):.2f}")
+
+
+def million(options):
+    """One node with --leases addresses beside one that begins with a thousand."""
+    with Leasehold6("one node", options, 1) as few, Leasehold6("one node", options, 1) as many:
+        few.fill(1000, 1000)
+        many.fill(options.leases, options.fill_rate)
+        pid = many.pids()[0]
+        print(f"{many.count('address')} leases; memory: {memory_mb(pid)} MB now, {memory_mb(pid, 'VmHWM')} MB at most")
+        print(f"kill -9 to answering again: {restart(many):.1f} s", flush=True)
+        os.sync()  # what is measured next shall not wait for the disk to write all that
+        in_turn({"from 1000 leases on": few, f"from {options.leases} leases on": many}, options)
+
+
+def full(options):
+    """A pool of about --leases prefixes, nearly empty and nearly full. Each new client releases what it got."""
+    class Pooled(Leasehold6):
+        slot_bits = (options.leases - 1).bit_length()
+
+    with contextlib.ExitStack() as stack:
+        servers = {}
+        for share in (EMPTY, FULL):
+            server = stack.enter_context(Pooled("one node", options, 1))
+            server.words = ["prefix"]
+            server.fill(int(share * (1 << server.slot_bits)), options.fill_rate)
+            servers[f"{server.count('prefix')} of {1 << server.slot_bits} held"] = server
+            server.words = ["prefix", "release"]
+        os.sync()
+        in_turn(servers, options)
