@@ -1,5 +1,6 @@
 #include "base/ip.h"
 #include "server/app_state.h"
+#include "server/policy/placement.h"
 
 /* App, answers - tells the DNS server where it listens, and where the other nodes do */
 
@@ -24,6 +25,21 @@ static void add_link(const struct app *a, unsigned link, struct endpoints *list)
     }
 }
 
+static void add_link6(const struct app *a, unsigned link, struct endpoints *list)
+{
+    const struct own_address6 *own = NULL;
+    unsigned n = a->udp6 == NULL ? 0 : udp6_own_addresses(a->udp6, &own);
+
+    for (unsigned i = 0; i < n; i++) {
+        const struct network *network = placement_fitting6(store_map(a->store), own[i].address);
+
+        if (network != NULL && own[i].index == udp6_link_status(a->udp6, link).index &&
+            !ip6_equal(own[i].address, network->ipv6.service_address)) {
+            add(list, ip6_bytes(&own[i].address), DNS_PORT);
+        }
+    }
+}
+
 static void list_endpoints(void *data, struct endpoints *ret_endpoints)
 {
     const struct app *a = data;
@@ -36,6 +52,7 @@ static void list_endpoints(void *data, struct endpoints *ret_endpoints)
     for (unsigned i = 0; !c->names.is_silent && c->names.n_listen == 0 && i < c->n_links; i++) {
         if (!node_link_is_vacant(&c->links[i])) {
             add_link(a, i, ret_endpoints);
+            add_link6(a, i, ret_endpoints);
         }
     }
 }

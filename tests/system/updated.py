@@ -2,6 +2,7 @@
 
 Each server has a network of its own behind one relay: 172.16.0.0/16 with the zone bind.example, and so on.
 """
+import ipaddress
 import json
 import os
 import random
@@ -84,7 +85,7 @@ class Site:
 
 
 def pointer_of(address):
-    return ".".join(reversed(address.split("."))) + ".in-addr.arpa"
+    return ipaddress.ip_address(address).reverse_pointer
 
 
 def settings_of(sites, **names):

@@ -1,11 +1,17 @@
-#include "base/check.h"
+#include "storage/settings/names.h"
+
 #include "server/exchange/v6/parts.h"
 
-/* Exchange, names - what a client says of its name, and what it is told (RFC 4704) */
+/* Exchange, names - option 39 (RFC 4704) */
 
-static struct bytes given_name(const struct exchange6 *e)
+static void read_name(const struct exchanges *x, const struct exchange6 *e, struct said_name *said)
 {
-    return e->asker.reservation == NULL ? bytes_of(NULL, 0) : e->asker.reservation->hostname;
+    const struct names_settings *names = network_map_names(store_map(x->store), e->head.network);
+
+    said->has_fqdn = fqdn6_parse(e->request.fqdn, &said->fqdn) == 0;
+    said->host_name = bytes_of(NULL, 0);
+    said->reservation = e->asker.reservation;
+    said->zone = names == NULL ? bytes_of(NULL, 0) : names->zone;
 }
 
 /* The name that people gave to the client goes first, and its own beside it. */
@@ -15,29 +21,45 @@ void exchange6_say_name(
     struct said_name6 *room,
     struct bind6_command *bind)
 {
-    struct bytes given = given_name(e);
+    const struct reservation *r = e->asker.reservation;
 
-    (void)x;
-    if (e->request.fqdn.n > 0 && fqdn6_parse(e->request.fqdn, &room->fqdn) == 0) {
-        bind->hostname = bytes_of_text(room->fqdn.name);
+    read_name(x, e, &room->said);
+    if (room->said.has_fqdn) {
+        bind->hostname = bytes_of_text(room->said.fqdn.name);
     }
-    if (given.n > 0 && !bytes_equal(given, bind->hostname)) {
+    if (r != NULL && r->hostname.n > 0 && !bytes_equal(r->hostname, bind->hostname)) {
         bind->client_hostname = bind->hostname;
-        bind->hostname = given;
+        bind->hostname = r->hostname;
+    }
+    if (room->said.zone.n > 0) {
+        bind->name_wish = said_name_wish(&room->said, room->label, &bind->name_label);
+        bind->is_arriving = e->request.kind != REQUEST6_RENEW && e->request.kind != REQUEST6_REBIND;
     }
 }
 
-struct bytes exchange6_tell_name(
-    const struct exchanges *x, const struct exchange6 *e, uint8_t out[FQDN_ANSWER_MAX])
+/* Returns the first address that the reply gives; prefixes have no names. */
+static struct ip address_of(const struct plan6 *plan)
 {
-    struct writer w = writer_of(out, FQDN_ANSWER_MAX);
-    struct fqdn fqdn;
-
-    (void)x;
-    if (e->request.fqdn.n == 0 || fqdn6_parse(e->request.fqdn, &fqdn) != 0) {
-        return bytes_of(NULL, 0);
+    for (const struct planned6 *l = plan->at; l < plan->at + plan->n; l++) {
+        if (planned6_is_given(l) && lease6_kind_of(l->prefix) == LEASE6_ADDRESS) {
+            return ip_of6(l->prefix.address);
+        }
     }
-    fqdn_answer(&fqdn, given_name(e), &w);
-    ensure(!w.overrun);
-    return writer_done(&w);
+    return IP_NONE;
+}
+
+struct bytes exchange6_tell_name(
+    const struct exchanges *x, const struct exchange6 *e, struct told_name *room)
+{
+    const struct ip address = address_of(&e->plan);
+    struct bytes label = { .n = 0 };
+    struct said_name said;
+
+    read_name(x, e, &said);
+    if (said.zone.n > 0 && address.n > 0) {
+        label = e->head.decision.verdict == VERDICT_OFFER
+                    ? said_name_on_offer(&said, room)
+                    : told_name_of_lease(x->store, e->result, address, room);
+    }
+    return said_name_answer(&said, label, room);
 }

@@ -1,8 +1,8 @@
 #ifndef SERVER_EXCHANGE_V6_PARTS_H
 #define SERVER_EXCHANGE_V6_PARTS_H
 
-#include "proto/dhcp/fqdn.h"
 #include "proto/dhcp6/reply.h"
+#include "server/exchange/names.h"
 #include "server/exchange/v6/entry.h"
 #include "server/policy/choose6.h"
 #include "server/policy/responder6.h"
@@ -145,7 +145,7 @@ void exchange6_reply(struct exchanges *x, struct exchange6 *e);
 /* ---- names.c */
 
 struct said_name6 {
-    struct fqdn fqdn;
+    struct said_name said;
     uint8_t label[NAME_LABEL_MAX];
 };
 
@@ -156,9 +156,9 @@ void exchange6_say_name(
     struct said_name6 *room,
     struct bind6_command *bind);
 
-/* Writes option 39 of a reply that gives a lease into @out, and lends it; empty: there is none. */
+/* Writes option 39 of a reply that gives a lease into @room, and lends it; empty: there is none. */
 struct bytes exchange6_tell_name(
-    const struct exchanges *x, const struct exchange6 *e, uint8_t out[FQDN_ANSWER_MAX]);
+    const struct exchanges *x, const struct exchange6 *e, struct told_name *room);
 
 /* ---- notices.c */
 

@@ -77,7 +77,7 @@ void exchange6_reply(struct exchanges *x, struct exchange6 *e)
     };
     struct reply6_missed missed;
     struct told_ias ias;
-    uint8_t fqdn[FQDN_ANSWER_MAX];
+    struct told_name name;
     size_t n = 0;
 
     add_ias(x, e, &ias, &reply);
@@ -88,7 +88,7 @@ void exchange6_reply(struct exchanges *x, struct exchange6 *e)
         reply.n_options = six->chosen.n;
     }
     if (!e->plan.has_status && !gets_nothing && e->plan.n > 0) {
-        reply.fqdn = exchange6_tell_name(x, e, fqdn);
+        reply.fqdn = exchange6_tell_name(x, e, &name);
     }
     if (reply6_build(&reply, six->reply, &n, &missed) != 0) {
         exchange6_silence(e, REASON_NO_ROOM);

@@ -1,0 +1,100 @@
+"""A machine has one name in both families: in the answers of a node, and in BIND."""
+import json
+import subprocess
+
+import pytest
+from conftest import LEASEHOLD, apply_settings, no_crash
+from dhcp6 import FQDN, fqdn, ia_na, ia_pd
+from dns_servers import Bind, add_host, dig, empty_zone
+from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
+from rawclient import ACK, RawClient
+from rawclient6 import Cable, Client6
+from updated import pointer_of
+
+ZONE = "office.example"
+SERVER = f"{LAN}.53"
+REVERSE6 = pointer_of(f"{LAN6}::")[2 * 16:]
+
+
+def settings(names):
+    return f"""\
+names: {{zone: {ZONE}, {names}}}
+networks:
+  - name: lan
+    subnets:
+      - subnet: {LAN}.0/24
+        conflict-detection: no
+        pools: [{{range: {LAN}.100-{LAN}.200}}]
+        reservations: [{{hw-address: "02:00:00:00:00:10", hostname: nas, address: {LAN}.10, address6: "::10"}}]
+    ipv6:
+      subnets: [{{subnet: "{LAN6}::/64"}}]
+      delegation: [{{prefix: "2001:db8:8000::/48", length: 56}}]
+"""
+
+
+@pytest.fixture(name="lab", scope="module")
+def make_lab():
+    with Lab(LEASEHOLD, families="46", nodes=1) as lab:
+        lab.start(settings("taken: number"))
+        lab.host = add_host(lab, "bind", SERVER)
+        lab.ip(lab.host, "address", "add", f"{LAN6}::53/64", "dev", "lan0")
+        lab.raw = lab.add_client("raw", "02:00:00:00:aa:aa")
+        with Cable(lab, lab.raw) as lab.cable:
+            yield lab
+        no_crash(lab)
+
+
+def machine(lab, name):
+    """Gets a lease in both families with one card. Returns its client of IPv6, its REPLY, and its IPv4 address."""
+    six = Client6(lab.cable, extra=[fqdn(name)])
+    reply = six.obtain(ia_na(1), ia_pd(1))
+    four = RawClient(lab, lab.raw, mac=six.mac)
+    four.extra = [(12, name.encode())]
+    ack = four.obtain()
+    four.close()
+    assert ack.type == ACK
+    return six, reply, ack.yiaddr
+
+
+def values(lab, server, *words):
+    return [record.value for record in dig(lab.host, server, *words).records]
+
+
+def differences(lab):
+    node = lab.nodes[1]
+    done = subprocess.run(["ip", "netns", "exec", node.namespace, LEASEHOLD, "names", "check", "--json", "--socket", node.socket],
+                          capture_output=True, text=True)
+    return json.loads(done.stdout)["differences"]
+
+
+def test_rule_198_the_node_answers_for_both_families_under_one_name(lab):
+    node = lab.nodes[1]
+    six, reply, address = machine(lab, "anna")
+    assert (FQDN, reply.get(FQDN)) == fqdn(f"anna.{ZONE}.")
+    assert wait_for(lambda: values(lab, node.address6, f"anna.{ZONE}", "AAAA") == reply.addresses)
+    assert values(lab, node.address, f"anna.{ZONE}", "A") == [address]
+    assert values(lab, node.address, "-x", reply.addresses[0]) == [f"anna.{ZONE}"]
+    assert values(lab, node.address, f"nas.{ZONE}", "AAAA") == [f"{LAN6}::10"]
+    assert (FQDN, machine(lab, "anna")[1].get(FQDN)) == fqdn(f"anna-2.{ZONE}.")
+    assert REVERSE6 in node.ctl("names", "forward", "dnsmasq", "--nodes", node.address)
+    assert wait_for(lambda: f"{reply.addresses[0]} anna.{ZONE}" in node.ctl("names", "hosts"))
+    assert differences(lab) == []
+    assert six.release() is not None
+    assert values(lab, node.address, f"anna.{ZONE}", "AAAA") == []
+    assert values(lab, node.address, f"anna.{ZONE}", "A") == [address]
+
+
+def test_rule_199_bind_gets_both_families_under_one_dhcid(lab):
+    zones = {name: empty_zone(name) for name in (ZONE, REVERSE6, pointer_of(f"{LAN}.0")[2:])}
+    config = "".join(f'zone "{name}" {{ type primary; file "{name}.zone"; allow-update {{ any; }}; }};\n' for name in zones)
+    with Bind(lab, lab.host, SERVER, config, zones) as bind:
+        apply_settings(lab, settings(f"server: {SERVER}, key: none"))
+        six, reply, address = machine(lab, "berta")
+        name = f"berta.{ZONE}"
+        assert wait_for(lambda: (bind.values(name, "A"), bind.values(name, "AAAA"), bind.values("-x", reply.addresses[0]))
+                        == ([address], reply.addresses, [name]), 3 * PATIENCE_S, 0.2)
+        assert len(bind.values(name, "DHCID")) == 1
+        assert wait_for(lambda: differences(lab) == [], PATIENCE_S, 0.2)
+        assert six.release() is not None
+        assert wait_for(lambda: bind.values(name, "AAAA") == bind.values("-x", reply.addresses[0]) == [], PATIENCE_S, 0.2)
+        assert bind.values(name, "A") == [address] and len(bind.values(name, "DHCID")) == 1
