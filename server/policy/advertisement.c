@@ -111,6 +111,29 @@ static bool is_known(const struct network6 *n, struct prefix6 p)
     return is_there;
 }
 
+static bool is_announced(const struct advertisement *a, struct prefix6 subnet)
+{
+    for (unsigned i = 0; i < a->n_prefixes; i++) {
+        if (prefix6_overlaps(a->prefixes[i].prefix, subnet)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A home gives out local addresses, and leaves the provider's prefix, which changes, to SLAAC. */
+static bool is_left_to_hosts(
+    const struct advertisement *a, const struct network6 *n, const struct advertised_prefix *p)
+{
+    bool is_so = p->is_autonomous && !ip6_is_unique_local(p->prefix.address);
+
+    for (unsigned i = 0; i < n->n_subnets && is_so; i++) {
+        is_so = ip6_is_unique_local(n->subnets[i].prefix.address) &&
+                is_announced(a, n->subnets[i].prefix);
+    }
+    return is_so;
+}
+
 /* What all routers say together. */
 struct chorus {
     struct fitting_flags flags;
@@ -130,7 +153,7 @@ static void join(struct chorus *c, const struct advertisement *a, const struct n
         c->has_prefix = true;
         c->has_autonomous |= p->is_autonomous;
         c->flags.prefers_delegation |= p->prefers_delegation;
-        if (!c->has_unknown && (p->is_on_link || p->is_autonomous) && !is_known(n, p->prefix)) {
+        if (!c->has_unknown && (p->is_on_link || p->is_autonomous) && !is_known(n, p->prefix) && !is_left_to_hosts(a, n, p)) {
             c->has_unknown = true;
             c->unknown = p->prefix;
             c->stranger = a->router;
@@ -153,7 +176,7 @@ static unsigned misfits_of(
     bool has_no_source = !needed.is_managed && n->n_delegations == 0;
 
     return bit(MISFIT_NO_M, needed.is_managed && !c->flags.is_managed) |
-           bit(MISFIT_M_IN_VAIN, has_no_source && c->flags.is_managed) |
+           bit(MISFIT_M_IN_VAIN, !needed.is_managed && c->flags.is_managed) |
            bit(MISFIT_NO_ADDRESS,
                has_no_source && !c->flags.is_managed && c->has_prefix && !c->has_autonomous) |
            bit(MISFIT_NO_O, is_unasked && gives_options(settings, n)) |
