@@ -21,6 +21,9 @@ static void print_prefix(struct prefix6 prefix, const struct fitting_flags *flag
         "    prefix %s {\n        AdvOnLink on;\n        AdvAutonomous %s;\n",
         prefix6_format(prefix, text),
         on_off(!flags->is_managed && prefix.length == DEVICE_PREFIX_LENGTH));
+    if (flags->is_managed && prefix.length == DEVICE_PREFIX_LENGTH) {
+        (void)puts("        # Turn it on where Android phones are: they ask for no address.");
+    }
     if (flags->prefers_delegation) {
         (void)puts("        # The P flag (RFC 9762). Use this line if your radvd knows it:\n"
                    "        # AdvDHCPv6PDPreferred on;");

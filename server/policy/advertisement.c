@@ -153,7 +153,8 @@ static void join(struct chorus *c, const struct advertisement *a, const struct n
         c->has_prefix = true;
         c->has_autonomous |= p->is_autonomous;
         c->flags.prefers_delegation |= p->prefers_delegation;
-        if (!c->has_unknown && (p->is_on_link || p->is_autonomous) && !is_known(n, p->prefix) && !is_left_to_hosts(a, n, p)) {
+        if (!c->has_unknown && (p->is_on_link || p->is_autonomous) && !is_known(n, p->prefix) &&
+            !is_left_to_hosts(a, n, p)) {
             c->has_unknown = true;
             c->unknown = p->prefix;
             c->stranger = a->router;

@@ -83,7 +83,7 @@ TEST(rule_162_flags_are_compared_with_what_the_settings_give)
         { OPTIONS,                       0,     L | A, 1 << MISFIT_NO_O       },
         { OPTIONS,                       O,     L,     1 << MISFIT_NO_ADDRESS },
         { ROUTERS,                       O,     L,     0                      },
-        { ROUTERS,                       M,     L,     0                      },
+        { ROUTERS,                       M,     L,     1 << MISFIT_M_IN_VAIN  },
         { ROUTERS,                       0,     L | A, 1 << MISFIT_DELEGATION },
         { ADDRESSES | DEVICES,           M,     L | P, 0                      },
         { ADDRESSES | DEVICES,           M,     L | A, 1 << MISFIT_NO_P       },
@@ -127,6 +127,23 @@ TEST(rule_162_one_router_that_sets_a_flag_is_enough_while_it_lives)
     other.lifetime_s = 0;
     advertisers_hear(&a, &other, (struct instant){ 600002 });
     assert_int_equal(a.n, 0);
+}
+
+TEST(rule_162_a_home_may_leave_the_providers_prefix_to_its_machines)
+{
+    static const struct pool6 pool;
+    const struct subnet6 local = { .prefix = prefix6_of(ip6_of(0xfd5a000100000000, 0), 64),
+                                   .pools = &pool,
+                                   .n_pools = 1 };
+    const struct network home = {
+        .ipv6 = { .is_on = true, .subnets = &local, .n_subnets = 1 }
+    };
+    const struct settings settings = { 0 };
+    struct advertisers a = { .n = 1, .at = { heard(M, L | A, 1) } };
+
+    assert_int_equal(advertisement_judge(&a, &settings, &home).misfits, 1 << MISFIT_UNKNOWN_PREFIX);
+    a.at[0].prefixes[a.at[0].n_prefixes++] = (struct advertised_prefix){ .prefix = local.prefix };
+    assert_int_equal(advertisement_judge(&a, &settings, &home).misfits, 0);
 }
 
 TEST(a_flood_of_routers_stays_in_the_table)
@@ -174,6 +191,7 @@ int main(void)
         cmocka_unit_test(rule_162_flags_are_compared_with_what_the_settings_give),
         cmocka_unit_test(rule_162_all_that_does_not_fit_is_one_sentence),
         cmocka_unit_test(rule_162_one_router_that_sets_a_flag_is_enough_while_it_lives),
+        cmocka_unit_test(rule_162_a_home_may_leave_the_providers_prefix_to_its_machines),
         cmocka_unit_test(a_flood_of_routers_stays_in_the_table),
         cmocka_unit_test(what_a_host_would_drop_is_dropped),
         cmocka_unit_test(a_prefix_that_is_taken_back_does_not_count),
