@@ -23,6 +23,7 @@
 enum {
     TRANSACTIONS6_MAX = 65536, /* that are remembered; a power of two */
     PENDING6_MAX = 8192,       /* places for new leases that wait for the log; likewise */
+    LAST_BINDS6_MAX = 256,     /* clients that were told a lease a moment ago; likewise */
     TOLD6_MAX = 1024,          /* DUIDs that an event has named within TOLD6_MS */
     TOLD6_MS = 3600000,
     TRIES6_MAX = 5,        /* commands for one message: the first, and four replacements */
@@ -34,11 +35,19 @@ struct transaction6 {
     uint64_t hash;
     struct instant seen_at;    /* monotonic */
     struct instant seen_after; /* cluster time of the last entry then */
+    struct instant came_from;  /* cluster time before which a RELEASE or DECLINE has not come */
 };
 
 /* A new lease that waits for the log. A later one takes its place. */
 struct pending6 {
     uint64_t lease, client; /* hashes */
+};
+
+/* The last Bind6 that this node has told a client of. A later one takes its place. */
+struct last_bind6 {
+    uint64_t client;        /* its hash */
+    struct instant at;      /* cluster time of the entry */
+    struct instant told_at; /* monotonic */
 };
 
 /* One datagram in work. Borrows from the datagram, the map in force and itself. */
@@ -72,6 +81,7 @@ struct exchanges6 {
     struct chosen chosen;
     uint8_t reply[REPLY6_SIZE_MAX];
     struct pending6 pending[PENDING6_MAX];
+    struct last_bind6 last_binds[LAST_BINDS6_MAX];
     struct transaction6 transactions[TRANSACTIONS6_MAX];
     struct plan6 plans[EXCHANGES_MAX]; /* of those that wait for the log, by their places */
 };
@@ -115,6 +125,9 @@ bool exchange6_is_first(const struct exchange6 *e);
 
 /* Finds or begins the note of the transaction of @e. */
 const struct transaction6 *exchange6_transaction(struct exchanges *x, const struct exchange6 *e);
+
+/* Notes that the client of @e is told its leases of the entry of cluster time @at. */
+void exchange6_note_bind(struct exchanges *x, const struct exchange6 *e, struct instant at);
 
 /* ---- decide.c */
 

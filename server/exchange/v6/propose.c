@@ -92,6 +92,9 @@ static void on_bind(struct exchanges *x, struct exchange6 *e, const struct resul
         }
         plan6_tell_empty(&e->plan, &e->request);
         e->result = result->outcome == OUTCOME_DONE ? result : NULL;
+        if (e->result != NULL) {
+            exchange6_note_bind(x, e, result->bound_at);
+        }
         exchange6_reply(x, e);
     }
 }
@@ -194,6 +197,7 @@ static int send_back(
     struct command c = { .kind = COMMAND_RELEASE6 };
     unsigned n = 0;
 
+    received = instant_max(received, exchange6_transaction(x, e)->came_from);
     for (; n < e->plan.n; n++) {
         items[n] = (struct named_lease6){ .prefix = e->plan.at[n].prefix,
                                           .iaid = e->request.ias[e->plan.at[n].ia].iaid };

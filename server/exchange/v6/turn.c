@@ -2,14 +2,44 @@
 
 /* Exchange, turn - is a message for this node, and now? With the soft state that this needs */
 
-const struct transaction6 *exchange6_transaction(struct exchanges *x, const struct exchange6 *e)
+static struct transaction6 *transaction_of(struct exchanges *x, const struct exchange6 *e)
 {
     struct transaction6 *t = &x->six->transactions[e->transaction & (TRANSACTIONS6_MAX - 1)];
 
     if (t->hash != e->transaction || e->head.now.ms - t->seen_at.ms > OBSERVED_QUIET_MS) {
-        *t = (struct transaction6){ e->transaction, e->head.now, store_cluster_time(x->store) };
+        *t = (struct transaction6){ .hash = e->transaction,
+                                    .seen_at = e->head.now,
+                                    .seen_after = store_cluster_time(x->store) };
     }
     return t;
+}
+
+const struct transaction6 *exchange6_transaction(struct exchanges *x, const struct exchange6 *e)
+{
+    return transaction_of(x, e);
+}
+
+static struct last_bind6 *last_bind_of(const struct exchanges *x, const struct exchange6 *e)
+{
+    return &x->six->last_binds[e->client & (LAST_BINDS6_MAX - 1)];
+}
+
+void exchange6_note_bind(struct exchanges *x, const struct exchange6 *e, struct instant at)
+{
+    *last_bind_of(x, e) = (struct last_bind6){ e->client, at, e->head.now };
+}
+
+/* Dates a new RELEASE or DECLINE after the lease that this node has told its client before. By the
+ * clock alone, one from the millisecond of the lease would count as older, and do nothing. */
+static void note_order(struct exchanges *x, const struct exchange6 *e)
+{
+    enum { ROUNDING_MS = 2 }; /* by which a datagram may seem older than it is */
+    const struct last_bind6 *last = last_bind_of(x, e);
+
+    if (last->client == e->client &&
+        e->head.arrival.received.ms + ROUNDING_MS >= last->told_at.ms) {
+        transaction_of(x, e)->came_from = instant_add_ms(last->at, 1);
+    }
 }
 
 /* Notes that this node got a message that is for all, unless it reads it much later than others. */
@@ -17,7 +47,8 @@ static void note_hearing(struct exchanges *x, const struct exchange6 *e)
 {
     const struct exchange_head *h = &e->head;
 
-    if (h->view.n > 1 && !h->way.is_to_one_node && (h->way.is_relayed || h->arrival.was_broadcast) &&
+    if (h->view.n > 1 && !h->way.is_to_one_node &&
+        (h->way.is_relayed || h->arrival.was_broadcast) &&
         !backlog_was_behind(x->backlog, h->now)) {
         uint32_t mark =
             hearing_mark(h->place.client, e->message.xid, (uint16_t)(e->request.elapsed_ms / 10));
@@ -119,6 +150,7 @@ bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instan
     }
     if (is_new && gives_up) {
         note_given_up(x, e, cluster_time);
+        note_order(x, e);
     }
     verdict = judge(x, e, cluster_time);
     h->turn = verdict.turn;
