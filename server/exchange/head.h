@@ -55,7 +55,7 @@ struct exchange_head {
     struct serving_view view; /* who serves the message */
     struct turn turn;
     struct decision decision;
-    bool has_waited; /* for the log, or for a majority */
+    bool has_waited;  /* for the log, or for a majority */
     int64_t again_ms; /* after its arrival it is judged again, if it was left to others; 0: no */
 };
 
@@ -88,7 +88,9 @@ struct waiting {
 
     /* IPv6 */
     uint64_t client_hash, transaction, path;
-    struct waiting *copy; /* the next one that came by another path, and waits for the same result */
+    struct waiting
+        *copy; /* the next one that came by another path, and waits for the same result */
+    struct instant dated_at; /* as in its command */
     bool is_copy;
     unsigned n_tries;
 

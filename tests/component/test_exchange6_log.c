@@ -185,6 +185,23 @@ TEST(only_a_node_whose_rows_a_majority_confirms_says_no)
     assert_true(node.n_sent == 0 && node.n_proposed == 0);
 }
 
+/* The machine stands still while the RELEASE waits, and the client asks for the address again. */
+TEST(rule_142_a_release_that_has_waited_frees_nothing_that_was_renewed_meanwhile)
+{
+    site6_apply(&node, SITE6_LAN(""));
+    (void)site6_ask(&node, SAYS6(REQUEST, 1, .na = "fd00:1::77"));
+    one_node_wait(&node, 10);
+    (void)site6_say(&node, SAYS6(RELEASE, 1, .na = "fd00:1::77", .pd = "fd00:8000::/56"));
+    node.cluster_time.ms += 60000;
+    (void)site6_say(&node, SAYS6(REQUEST, 1, .na = "fd00:1::77"));
+    one_node_commit(&node);
+    node.cluster_time.ms += 10;
+    one_node_confirm(&node, true);
+    one_node_commit(&node);
+    assert_int_equal(site6_count(&node, REASON_STALE), 1);
+    assert_true(site6_is_bound(&node, "fd00:1::77"));
+}
+
 static struct heard6 obtain_and_lose_the_majority(void)
 {
     site6_apply(&node, SITE6_LAN(""));
@@ -326,6 +343,7 @@ int main(void)
         CASE(rule_150_each_relay_gets_its_reply_of_one_entry),
         CASE(rule_109_a_message_in_fragments_waits_for_the_log_too),
         CASE(only_a_node_whose_rows_a_majority_confirms_says_no),
+        CASE(rule_142_a_release_that_has_waited_frees_nothing_that_was_renewed_meanwhile),
         CASE(rule_145_alone_a_node_renews_inside_the_hold_after_a_moment),
         CASE(rule_145_alone_a_node_gives_nothing_new_and_refuses_nothing),
         CASE(rule_145_alone_a_node_does_not_renew_what_was_given_up),

@@ -97,7 +97,7 @@ static void act(struct exchanges *x, struct exchange6 *e, struct instant cluster
     } else if (needs_confirming(e)) {
         exchange6_confirm(x, e);
     } else if (is_entry) {
-        exchange6_propose(x, e, cluster_time);
+        exchange6_propose(x, e);
     } else if (d->verdict == VERDICT_OFFER) {
         advertise(x, e);
     } else if (d->verdict != VERDICT_SILENT) {
@@ -112,6 +112,18 @@ static void decide_and_act(struct exchanges *x, struct exchange6 *e, struct inst
 }
 
 /* ---- Waiting for an answer */
+
+struct instant exchange6_date(const struct exchanges *x, struct exchange6 *e)
+{
+    const struct exchange_head *h = &e->head;
+
+    if (e->dated_at.ms < 0) {
+        struct instant now = x->proposer.cluster_time(x->proposer.data);
+
+        e->dated_at = exchange_before_unapplied(x, h, exchange_received_at(h, now));
+    }
+    return e->dated_at;
+}
 
 struct waiting *exchange6_wait(
     struct exchanges *x, struct waiting_table *t, struct exchange6 *e, struct waiting **ret_first)
@@ -138,6 +150,7 @@ struct waiting *exchange6_wait(
     w->transaction = e->transaction;
     w->path = e->head.way.path;
     w->copy = NULL;
+    w->dated_at = exchange6_date(x, e);
     w->n_tries = e->n_tries;
     e->waits = true;
     return w;
@@ -152,6 +165,7 @@ bool exchange6_take_up(struct exchanges *x, const struct waiting *w)
     }
     e->head.has_waited = true;
     e->head.turn.elapsed_ms = w->elapsed_ms;
+    e->dated_at = w->dated_at;
     e->n_tries = w->n_tries;
     return true;
 }
@@ -227,7 +241,8 @@ static bool stands_in_line(struct exchanges *x, struct exchange6 *e)
 {
     bool is_search = e->request.kind == REQUEST6_SOLICIT;
 
-    if ((!is_search && e->request.kind != REQUEST6_REQUEST) || !backlog_stops(x, BACKLOG_LINES - 1)) {
+    if ((!is_search && e->request.kind != REQUEST6_REQUEST) ||
+        !backlog_stops(x, BACKLOG_LINES - 1)) {
         return false;
     }
 
@@ -259,6 +274,19 @@ void exchange6_leave_line(struct exchanges *x, const struct backlogged *b, bool 
 
 /* ---- The whole way */
 
+/* Says from when on a renewal shows that @e is outdated. Of a RELEASE or DECLINE, every one does
+ * that this node has not applied yet: obeying those late would free what is in use. */
+static struct instant held_since_of(
+    const struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    if (e->head.held_since.ms >= 0) {
+        return e->head.held_since;
+    }
+    return exchange6_gives_up(e) && e->head.turn.reason != REASON_NONE
+               ? exchange6_date(x, e)
+               : exchange_received_at(&e->head, cluster_time);
+}
+
 void exchange6_handle(
     struct exchanges *x,
     const struct arrival *arrival,
@@ -270,6 +298,9 @@ void exchange6_handle(
     bool is_read = exchange6_read(x, arrival, datagram);
 
     e->head.held_since = held_since;
+    if (is_read && exchange6_gives_up(e)) {
+        e->dated_at = held_since;
+    }
     if (is_read && exchange6_take_turn(x, e, cluster_time) && !stands_in_line(x, e)) {
         decide_and_act(x, e, cluster_time);
     } else if (e->head.decision.reason == REASON_STRANGER_CHOSEN) {
@@ -277,7 +308,6 @@ void exchange6_handle(
     }
     exchange6_end(x, e);
     if (e->head.network != NULL) {
-        held_since = held_since.ms < 0 ? exchange_received_at(&e->head, cluster_time) : held_since;
-        deferred_note(x->deferred, &e->head, held_since);
+        deferred_note(x->deferred, &e->head, held_since_of(x, e, cluster_time));
     }
 }

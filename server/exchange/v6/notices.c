@@ -86,18 +86,29 @@ void exchange6_look_for_twin(struct exchanges *x, const struct exchange6 *e, str
 
 /* ---- Clients that get nothing */
 
+/* Returns whether the client goes without a lease that it should have. */
+static bool is_wanting(const struct exchange6 *e)
+{
+    const struct decision *d = &e->head.decision;
+    enum request6_kind kind = e->request.kind;
+
+    if (d->reason == REASON_NO_POOL) { /* many ask where only options are meant to be had */
+        return e->head.network->ipv6.n_subnets + e->head.network->ipv6.n_delegations > 0;
+    }
+    if (d->reason == REASON_UNKNOWN_LEASE && d->verdict != VERDICT_SILENT) {
+        return false; /* it asks anew after NoBinding */
+    }
+    return e->request.n_ias > 0 && kind != REQUEST6_RELEASE && kind != REQUEST6_CONFIRM;
+}
+
 /* Notes it if there is something to do about the reason. */
 static void note_refusal(struct exchanges *x, const struct exchange6 *e)
 {
     const struct reason_spec *spec = reason_spec(e->head.decision.reason);
     const struct client6 *c = &e->asker.client;
-    enum request6_kind kind = e->request.kind;
     uint8_t hardware[FINDING_HARDWARE_SIZE] = { c->hw_type };
 
-    if (spec->next[0] == '\0' || e->request.n_ias == 0 || kind == REQUEST6_RELEASE ||
-        kind == REQUEST6_CONFIRM ||
-        (kind == REQUEST6_RENEW && e->head.decision.verdict == VERDICT_NAK &&
-         e->head.decision.reason == REASON_UNKNOWN_LEASE)) {
+    if (spec->next[0] == '\0' || !is_wanting(e)) {
         return;
     }
     memcpy(hardware + 1, e->hardware.address, e->hardware.n);

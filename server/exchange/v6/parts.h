@@ -64,6 +64,7 @@ struct exchange6 {
     struct bytes server;          /* the DUID of the answer */
     uint64_t client, transaction; /* hashes: of the place; and of that, kind and id */
     const struct result *result;  /* of its Bind6, when that is done; else NULL */
+    struct instant dated_at;      /* when it came, for its command; -1: it is not dated yet */
     unsigned n_tries;             /* commands that the log has refused a part of */
     bool is_overdue;              /* as struct responder6_verdict says */
     bool is_confirmed;            /* a majority says that this node's rows are not old */
@@ -86,6 +87,11 @@ struct exchanges6 {
     struct plan6 plans[EXCHANGES_MAX]; /* of those that wait for the log, by their places */
 };
 
+static inline bool exchange6_gives_up(const struct exchange6 *e)
+{
+    return e->kind == REQUEST6_RELEASE || e->kind == REQUEST6_DECLINE;
+}
+
 /* ---- handle.c */
 
 void exchange6_silence(struct exchange6 *e, enum reason reason);
@@ -97,6 +103,9 @@ bool exchange6_take_up(struct exchanges *x, const struct waiting *w);
  * copy of it that has come by another path and began to wait first, or NULL. */
 struct waiting *exchange6_wait(
     struct exchanges *x, struct waiting_table *t, struct exchange6 *e, struct waiting **ret_first);
+
+/* Says when @e came, in cluster time. That stays, whatever this node applies while @e waits. */
+struct instant exchange6_date(const struct exchanges *x, struct exchange6 *e);
 
 /* Decides @e anew when a majority has confirmed this node's rows. */
 void exchange6_confirm(struct exchanges *x, struct exchange6 *e);
@@ -150,7 +159,7 @@ void exchange6_set_pending(
     struct exchanges6 *six, const struct plan6 *plan, uint64_t client, bool is_pending);
 
 /* ---- propose.c: sends the command of a PROPOSE_* decision. */
-void exchange6_propose(struct exchanges *x, struct exchange6 *e, struct instant cluster_time);
+void exchange6_propose(struct exchanges *x, struct exchange6 *e);
 
 /* ---- reply.c: builds and sends what the decision and the plan say. */
 void exchange6_reply(struct exchanges *x, struct exchange6 *e);

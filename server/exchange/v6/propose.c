@@ -158,8 +158,7 @@ static int send(struct exchanges *x, struct waiting *w, const struct command *c)
     return x->proposer.propose(x->proposer.data, &w->proposal, c, EXCHANGE_TIMEOUT_MS);
 }
 
-static int send_bind(
-    struct exchanges *x, const struct exchange6 *e, struct waiting *w, struct instant received)
+static int send_bind(struct exchanges *x, const struct exchange6 *e, struct waiting *w)
 {
     struct bind6_item items[ITEMS6_MAX];
     uint8_t envelopes[ENVELOPES_KEPT_MAX];
@@ -169,7 +168,7 @@ static int send_bind(
     c.bind6 = (struct bind6_command){
         .client = e->asker.client,
         .items = items,
-        .received_at = received,
+        .received_at = w->dated_at,
         .settings_version = network_map_version(store_map(x->store)),
         .next_hop = exchange6_next_hop(e),
         .relay_address = e->head.way.is_relayed ? e->head.arrival.source6 : IP6_ANY,
@@ -190,8 +189,7 @@ static int send_bind(
     return send(x, w, &c);
 }
 
-static int send_back(
-    struct exchanges *x, const struct exchange6 *e, struct waiting *w, struct instant received)
+static int send_back(struct exchanges *x, const struct exchange6 *e, struct waiting *w)
 {
     struct named_lease6 items[ITEMS6_MAX];
     struct command c = { .kind = COMMAND_RELEASE6 };
@@ -204,21 +202,19 @@ static int send_back(
     }
     if (e->request.kind == REQUEST6_RELEASE) {
         c.release6 = (struct release6_command){
-            .client = e->asker.client, .items = items, .n_items = n, .received_at = received
+            .client = e->asker.client, .items = items, .n_items = n, .received_at = w->dated_at
         };
     } else {
         c.kind = COMMAND_DECLINE6;
         c.decline6 = (struct decline6_command){
-            .client = e->asker.client, .items = items, .n_items = n, .received_at = received
+            .client = e->asker.client, .items = items, .n_items = n, .received_at = w->dated_at
         };
     }
     return send(x, w, &c);
 }
 
-void exchange6_propose(struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+void exchange6_propose(struct exchanges *x, struct exchange6 *e)
 {
-    struct instant received =
-        exchange_before_unapplied(x, &e->head, exchange_received_at(&e->head, cluster_time));
     bool is_bind = e->head.decision.verdict == VERDICT_PROPOSE_BIND;
     struct waiting *first = NULL;
     struct waiting *w = exchange6_wait(x, x->waiting, e, &first);
@@ -234,7 +230,7 @@ void exchange6_propose(struct exchanges *x, struct exchange6 *e, struct instant 
     }
     w->client_hash = e->client;
     plan6_copy(plan_of(x, w), &e->plan);
-    if ((is_bind ? send_bind : send_back)(x, e, w, received) == 0) {
+    if ((is_bind ? send_bind : send_back)(x, e, w) == 0) {
         exchange6_set_pending(x->six, &e->plan, e->client, true);
     } else {
         waiting_end(x->waiting, w);

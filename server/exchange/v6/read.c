@@ -142,12 +142,15 @@ static enum reason find_network(const struct network_map *map, struct exchange6 
     if (network == NULL && !ip6_is_any(c->link_address)) {
         return REASON_UNKNOWN_RELAY;
     }
-    if (network == NULL && e->head.arrival.relays_only) {
-        return e->head.way.is_relayed ? REASON_UNKNOWN_RELAY : REASON_RELAYS_ONLY;
+    if (network == NULL && e->head.arrival.relays_only && e->head.way.is_relayed) {
+        return REASON_UNKNOWN_RELAY;
     }
     network = network != NULL ? network : network_map_by_name(map, e->head.arrival.network);
     if (network == NULL || !network->ipv6.is_on) {
-        return network == NULL ? REASON_UNKNOWN_NETWORK : REASON_NO_IPV6;
+        return REASON_NO_IPV6;
+    }
+    if (e->head.arrival.relays_only && !e->head.way.is_relayed) {
+        return e->head.arrival.was_broadcast ? REASON_RELAYS_ONLY : REASON_UNICAST;
     }
     e->head.network = network;
     e->asker.network = network;
@@ -299,6 +302,7 @@ bool exchange6_read(struct exchanges *x, const struct arrival *arrival, struct b
     e->has_request = false;
     e->is_classified = false;
     e->result = NULL;
+    e->dated_at = (struct instant){ -1 };
     e->n_tries = 0;
     e->is_overdue = false;
     e->is_confirmed = false;

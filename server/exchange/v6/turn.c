@@ -138,7 +138,6 @@ bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instan
 {
     struct exchange_head *h = &e->head;
     bool is_new = h->held_since.ms < 0;
-    bool gives_up = e->request.kind == REQUEST6_RELEASE || e->request.kind == REQUEST6_DECLINE;
     struct responder6_verdict verdict;
 
     exchange_serving(x, &h->arrival, &h->way, &h->view);
@@ -148,7 +147,7 @@ bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instan
         exchange6_silence(e, REASON_SERVED_MEANWHILE);
         return false;
     }
-    if (is_new && gives_up) {
+    if (is_new && exchange6_gives_up(e)) {
         note_given_up(x, e, cluster_time);
         note_order(x, e);
     }
