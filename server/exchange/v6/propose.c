@@ -195,7 +195,7 @@ static int send_back(struct exchanges *x, const struct exchange6 *e, struct wait
     struct command c = { .kind = COMMAND_RELEASE6 };
     unsigned n = 0;
 
-    received = instant_max(received, exchange6_transaction(x, e)->came_from);
+    w->dated_at = instant_max(w->dated_at, exchange6_transaction(x, e)->came_from);
     for (; n < e->plan.n; n++) {
         items[n] = (struct named_lease6){ .prefix = e->plan.at[n].prefix,
                                           .iaid = e->request.ias[e->plan.at[n].ia].iaid };
