@@ -77,7 +77,7 @@ static bool look(struct claim *c, struct verdict6 *v)
     c->ia.subnet = is_address ? place.subnet : NULL;
     c->reservation = network6_reservation_of(g->map, c->prefix);
     v->in_pool = is_address
-                     ? place.pool != NULL && !ip6_has_reserved_id(c->prefix.address)
+                     ? place.pool != NULL
                      : place.delegation != NULL && place.delegation->length == c->prefix.length;
     v->is_reserved = c->reservation != NULL &&
                      c->reservation == judge6_reservation_of(g->map, place.network, c->ia.client) &&
@@ -92,7 +92,6 @@ static enum outcome judge_by_settings(const struct claim *c, const struct verdic
     const struct network_map *map = c->g->map;
     const struct client6 *client = c->ia.client;
     const bool is_address = c->ia.subnet != NULL;
-    const bool holds = v->is_own && lease6_is_held(&v->old, c->g->now);
     const bool may_stay = v->is_own && c->ia.network->ipv6.on_move == ON_MOVE_KEEP;
 
     if (!v->in_pool && c->reservation == NULL && !may_stay) {
@@ -102,11 +101,16 @@ static enum outcome judge_by_settings(const struct claim *c, const struct verdic
         (is_address && network6_is_address_blocked(map, c->prefix.address))) {
         return OUTCOME_BLOCKED;
     }
-    if (c->reservation != NULL) {
-        return v->is_reserved ? OUTCOME_DONE : OUTCOME_RESERVED;
-    }
-    return is_address && !holds && network6_is_named(map, c->prefix.address) ? OUTCOME_UNAVAILABLE
-                                                                             : OUTCOME_DONE;
+    return c->reservation == NULL || v->is_reserved ? OUTCOME_DONE : OUTCOME_RESERVED;
+}
+
+/* True for an address of a pool that no client is given. Who has it, as of another server, stays. */
+static bool is_unfit(const struct claim *c, const struct verdict6 *v)
+{
+    return c->ia.subnet != NULL && c->reservation == NULL &&
+           !(v->is_own && lease6_is_held(&v->old, c->g->now)) &&
+           (ip6_has_reserved_id(c->prefix.address) ||
+            network6_is_named(c->g->map, c->prefix.address));
 }
 
 /* Finds the lease that the IA has got last beside the prefix. */
@@ -237,7 +241,7 @@ static enum outcome judge_bind(
     const struct bind6_item *item,
     struct verdict6 *v)
 {
-    enum outcome outcome = judge_by_settings(claim, v);
+    enum outcome outcome = is_unfit(claim, v) ? OUTCOME_UNAVAILABLE : judge_by_settings(claim, v);
 
     if (outcome != OUTCOME_DONE) {
         return outcome;

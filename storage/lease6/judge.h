@@ -46,7 +46,8 @@ struct verdict6 {
 
 /*
  * Judges @item of @c, whose other items are not looked at. Returns the outcome, the first of:
- *   UNAVAILABLE  in no pool and not reserved, unless the IA has it and may keep it; or a server's
+ *   UNAVAILABLE  in no pool and not reserved, unless the IA has it and may keep it; or new,
+ *                and a server's or with a reserved interface id
  *   BLOCKED      the client or the address
  *   RESERVED     for another client, or a part of it is
  *   STALE        the IA has another lease of which the origin did not know

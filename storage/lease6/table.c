@@ -339,11 +339,9 @@ uint32_t lease6_table_count_of_circuit(
 
 /* ---- changing */
 
-/* Does everything that can fail, before anything changes. */
-static bool reserve(struct lease6_table *t, const struct lease6 *l)
+static bool reserve_by_client(struct lease6_table *t, const struct lease6 *l)
 {
-    return slots_reserve(&t->rows) == 0 && tree_reserve(&t->by_prefix) == 0 &&
-           row_index_reserve(&t->by_duid, tag_of_duid(t, l->client.duid)) == 0 &&
+    return row_index_reserve(&t->by_duid, tag_of_duid(t, l->client.duid)) == 0 &&
            tally_reserve_tag(&t->bound, tag_of_card(&l->client, l->prefix)) == 0 &&
            tally_reserve_tag(&t->bound, tag_of_circuit(&l->client, l->prefix)) == 0;
 }
@@ -365,7 +363,8 @@ int lease6_table_put(struct lease6_table *t, const struct lease6 *l)
     struct row fresh;
 
     require(lease6_is_sound(l));
-    if (!reserve(t, l) || !pack(l, &fresh)) {
+    if (slots_reserve(&t->rows) != 0 || tree_reserve(&t->by_prefix) != 0 ||
+        !reserve_by_client(t, l) || !pack(l, &fresh)) {
         return ERR_NOMEM;
     }
     if (number == 0) {
@@ -392,6 +391,99 @@ void lease6_table_remove(struct lease6_table *t, struct prefix6 p)
         slots_give_back(&t->rows, number);
         slots_mark(&t->rows, number);
     }
+}
+
+/* ---- loading: a row that is put alone waits for a dozen places that are in no cache */
+
+enum { FETCHED_AHEAD = 8 }; /* rows */
+
+int lease6_table_append(struct lease6_table *t, const struct lease6 *l)
+{
+    struct row fresh;
+
+    require(lease6_is_sound(l));
+    if (slots_reserve(&t->rows) != 0 || !pack(l, &fresh)) {
+        return ERR_NOMEM;
+    }
+    *row_at(t, slots_take(&t->rows)) = fresh;
+    t->n++;
+    return 0;
+}
+
+static int index_by_client(struct lease6_table *t)
+{
+    struct lease6 l;
+
+    for (uint32_t number = 1; number <= t->rows.n_made; number++) {
+        if (number + FETCHED_AHEAD <= t->rows.n_made) {
+            lend(row_at(t, number + FETCHED_AHEAD), &l);
+            row_index_prefetch(&t->by_duid, tag_of_duid(t, l.client.duid));
+            tally_prefetch(&t->bound, tag_of_card(&l.client, l.prefix));
+            tally_prefetch(&t->bound, tag_of_circuit(&l.client, l.prefix));
+        }
+        lend(row_at(t, number), &l);
+        if (!reserve_by_client(t, &l)) {
+            return ERR_NOMEM;
+        }
+        relink(t, number, true);
+        count(t, row_at(t, number), true);
+    }
+    return 0;
+}
+
+struct sorted_row {
+    uint64_t high, low;
+    uint32_t number;
+};
+
+static int by_address(const void *a, const void *b)
+{
+    const struct sorted_row *x = a;
+    const struct sorted_row *y = b;
+
+    return x->high != y->high ? (x->high > y->high) - (x->high < y->high)
+                              : (x->low > y->low) - (x->low < y->low);
+}
+
+static int index_in_order(struct lease6_table *t, const struct sorted_row *sorted, uint32_t n)
+{
+    for (uint32_t i = 0; i < n; i++) {
+        const struct row *r = row_at(t, sorted[i].number);
+
+        if (i + FETCHED_AHEAD < n) {
+            __builtin_prefetch(&row_at(t, sorted[i + FETCHED_AHEAD].number)->prefix);
+            __builtin_prefetch(&row_at(t, sorted[i + FETCHED_AHEAD].number)->tenure.state);
+        }
+        if (i > 0 && prefix6_overlaps(row_at(t, sorted[i - 1].number)->prefix, r->prefix)) {
+            return LEASE6_OVERLAP;
+        }
+        if (tree_reserve(&t->by_prefix) != 0) {
+            return ERR_NOMEM;
+        }
+        tree_put(&t->by_prefix, sorted[i].number, !lease_state_is_remembered(r->tenure.state));
+    }
+    return 0;
+}
+
+int lease6_table_index(struct lease6_table *t)
+{
+    const uint32_t n = t->rows.n_made;
+    struct sorted_row *sorted = n == 0 ? NULL : malloc(n * sizeof *sorted);
+    int r = 0;
+
+    if (sorted == NULL) {
+        return n == 0 ? 0 : ERR_NOMEM;
+    }
+    for (uint32_t i = 0; i < n; i++) {
+        const struct ip6 a = row_at(t, i + 1)->prefix.address;
+
+        sorted[i] = (struct sorted_row){ ip6_high(a), ip6_low(a), i + 1 };
+    }
+    qsort(sorted, n, sizeof *sorted, by_address);
+    r = index_in_order(t, sorted, n);
+    free(sorted);
+    slots_mark_all(&t->rows);
+    return r == 0 ? index_by_client(t) : r;
 }
 
 /* ---- following */

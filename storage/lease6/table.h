@@ -25,6 +25,16 @@ int lease6_table_put(struct lease6_table *t, const struct lease6 *l);
 void lease6_table_remove(struct lease6_table *t, struct prefix6 p);
 void lease6_table_clear(struct lease6_table *t);
 
+/*
+ * Fill an empty table in a third of the time: lease6_table_append() each row, then
+ * lease6_table_index(), and nothing else in between. After a failure the table can only be cleared.
+ * Return 0 or ERR_NOMEM; the second also LEASE6_OVERLAP.
+ */
+enum { LEASE6_OVERLAP = 1 };
+
+int lease6_table_append(struct lease6_table *t, const struct lease6 *l);
+int lease6_table_index(struct lease6_table *t);
+
 /* ---- finding */
 
 /* Lends the row of exactly @p. */

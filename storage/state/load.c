@@ -309,6 +309,10 @@ int state_load(struct store *s)
     int r = load_head(s, &stored, true);
 
     if (r == 0) {
+        r = lease6_table_index(s->six.leases);
+        r = r == LEASE6_OVERLAP ? STATE_DAMAGED : r;
+    }
+    if (r == 0) {
         r = load_table(s, &leases);
     }
     if (r == 0) {

@@ -101,15 +101,10 @@ int state_count_lease6(struct store *s, enum row_table table)
 
 int state_load_lease6(struct store *s, enum row_table table)
 {
-    struct lease6 l, other;
+    struct lease6 l;
 
     (void)table;
-    if (!read_lease(s, &l) ||
-        lease6_table_next(
-            s->six.leases, &(struct lease6_walk){ .range = prefix6_range(l.prefix) }, &other)) {
-        return STATE_DAMAGED;
-    }
-    return lease6_table_put(s->six.leases, &l);
+    return read_lease(s, &l) ? lease6_table_append(s->six.leases, &l) : STATE_DAMAGED;
 }
 
 /* ---- the identity */

@@ -41,7 +41,7 @@ int state_put_identity(struct store *s, const struct identity6 *identity);
 
 /*
  * Remember the row that @table is read at, or count it for the digest alone. Return 0, ERR_*, or a
- * positive value for a row that cannot be.
+ * positive value for a row that cannot be. Leases that are remembered so need lease6_table_index().
  */
 int state_load_identity(struct store *s, enum row_table table);
 int state_load_lease6(struct store *s, enum row_table table);

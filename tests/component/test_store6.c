@@ -191,6 +191,8 @@ TEST(nobody_gets_a_reserved_interface_id_or_the_address_of_a_server)
     assert_outcome(six_bind(IA(1), "2001:db8:1::"), "unavailable");
     assert_outcome(six_bind(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80"), "unavailable");
     assert_outcome(six_bind(IA(1), B), "unavailable");
+    assert_outcome(import(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80", 100), "done");
+    assert_outcome(six_bind(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80"), "done"); /* it has it */
 }
 
 TEST(a_pool_for_classes_is_bound_only_by_the_settings_that_the_node_knew)

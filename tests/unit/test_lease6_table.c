@@ -194,6 +194,28 @@ TEST(the_keeper_of_a_copy_is_told_of_places_that_are_emptied)
     m.t = lease6_table_free(m.t);
 }
 
+TEST(rows_that_overlap_are_not_loaded)
+{
+    assert_true(prefix6_parse("2001:db8::/48", &m.space));
+    assert_int_equal(lease6_table_new(&m.t, 7), 0);
+    for (unsigned last = 3; last <= 4; last++) {
+        const struct cell cells[] = {
+            { last, 1, true,  0 },
+            { 9,    1, true,  0 },
+            { 0,    4, false, 1 }
+        };
+
+        for (unsigned i = 0; i < 3; i++) {
+            const struct lease6 l = lease_of(cells[i]);
+
+            assert_int_equal(lease6_table_append(m.t, &l), 0);
+        }
+        assert_int_equal(lease6_table_index(m.t), last == 3 ? LEASE6_OVERLAP : 0);
+        lease6_table_clear(m.t);
+    }
+    m.t = lease6_table_free(m.t);
+}
+
 TEST(without_memory_nothing_changes)
 {
     const size_t before = heap_in_use();
@@ -218,6 +240,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(overlaps_counts_and_free_blocks_are_those_of_a_plain_model),
         cmocka_unit_test(the_keeper_of_a_copy_is_told_of_places_that_are_emptied),
+        cmocka_unit_test(rows_that_overlap_are_not_loaded),
         cmocka_unit_test(without_memory_nothing_changes),
     };
 
