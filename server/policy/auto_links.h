@@ -10,6 +10,7 @@
  *
  * A network gets an interface that has an address in it. As in node.yaml, an interface has one
  * network and a network one interface.
+ * - Addresses of IPv6 count for the networks and interfaces that those of IPv4 leave.
  * - Of two networks on one interface, the first in the settings is served: all nodes agree on that.
  * - Of two interfaces in one network, one that is up goes first, then the one that serves it
  *   already, then one with a fixed address, then the older one.

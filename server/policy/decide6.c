@@ -166,7 +166,8 @@ static void renew_unknown(struct giving6 *g)
         bool is_off_link = give6_is_off_link(g, items[i]);
 
         if (is_off_link || (q->kind == REQUEST6_REBIND && is_anothers(g, items[i]))) {
-            give6_take_away(g, items[i], is_off_link ? REASON_WRONG_NETWORK : REASON_LEASED_TO_OTHER);
+            give6_take_away(
+                g, items[i], is_off_link ? REASON_WRONG_NETWORK : REASON_LEASED_TO_OTHER);
             n_wrong++;
         }
     }
@@ -231,6 +232,9 @@ static struct decision confirm(struct giving6 *g)
     if (g->plan->takes_away) {
         g->plan->status = STATUS6_NOT_ON_LINK;
         return (struct decision){ .verdict = VERDICT_NAK, .reason = REASON_WRONG_NETWORK };
+    }
+    if (q->n_ias == REQUEST6_IAS_MAX || q->n_items == REQUEST6_ITEMS_MAX) {
+        return silence(REASON_TOO_LONG); /* it may name more than was read */
     }
     return (struct decision){ .verdict = VERDICT_INFORM_ACK, .reason = REASON_CONFIRMED };
 }

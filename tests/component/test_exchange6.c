@@ -216,6 +216,23 @@ TEST(rule_132_nothing_is_confirmed_without_addresses_or_subnets)
     assert_int_equal(site6_count(&node, REASON_LINK_UNKNOWN), 1);
 }
 
+TEST(rule_131_a_confirm_with_more_ias_than_are_read_gets_no_success)
+{
+    const struct arrival arrival = site6_arrival(&node, 1);
+    struct packet6 p;
+
+    site6_apply(&node, SITE6_LAN(""));
+    packet6_begin(&p, MESSAGE6_CONFIRM, 1);
+    packet6_add(&p, OPTION6_CLIENT_ID, bytes_of_text("client"));
+    for (uint32_t iaid = 0; iaid <= REQUEST6_IAS_MAX; iaid++) {
+        struct prefix6 named = prefix6_from(iaid < REQUEST6_IAS_MAX ? "fd00:1::7" : "fd00:2::7");
+
+        packet6_add_ia(&p, IA_ADDRESSES, iaid, &named, 1);
+    }
+    exchanges_receive6(node.exchanges, &arrival, packet6_bytes(&p));
+    assert_int_equal(site6_count(&node, REASON_TOO_LONG), 1);
+}
+
 TEST(rule_135_and_136_a_renew_gets_no_binding_for_what_it_names_and_a_lease_for_what_it_lacks)
 {
     site6_apply(&node, SITE6_LAN(""));
@@ -417,6 +434,7 @@ int main(void)
         CASE(rule_124_a_reservation_gives_its_host_in_each_subnet_and_all_its_prefixes),
         CASE(rule_126_copies_of_a_machine_are_told_of_and_can_be_told_apart),
         CASE(rule_128_and_131_addresses_of_another_link_are_not_on_link),
+        CASE(rule_131_a_confirm_with_more_ias_than_are_read_gets_no_success),
         CASE(rule_132_nothing_is_confirmed_without_addresses_or_subnets),
         CASE(
             rule_135_and_136_a_renew_gets_no_binding_for_what_it_names_and_a_lease_for_what_it_lacks),

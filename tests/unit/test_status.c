@@ -76,6 +76,24 @@ TEST(wall_clocks_of_fresh_members_move_on)
     assert_int_equal(walls.at[1].now.ms, 1000300);
 }
 
+TEST(a_node_may_serve_one_family_alone)
+{
+    struct network_status lan = { .network = bytes_of_text("lan"),
+                                  .link_up = true,
+                                  .ipv6_open = true };
+    struct serving_view view;
+
+    for (unsigned i = 0; i < 2; i++) {
+        hear(0, 100 + i, true, &lan);
+        status_serving(&table, lan.network, (struct instant){ 200 }, &view);
+        assert_int_equal(view.nodes[0].is_serving, lan.socket_open);
+        status_serving6(&table, lan.network, (struct instant){ 200 }, &view);
+        assert_int_equal(view.nodes[0].is_serving, lan.ipv6_open);
+        lan.socket_open = true;
+        lan.ipv6_open = false;
+    }
+}
+
 TEST(serving_needs_link_socket_majority_and_freshness)
 {
     struct network_status lan = { .network = bytes_of_text("lan"),
@@ -494,6 +512,7 @@ int main(void)
         cmocka_unit_test_setup(a_list_without_this_node_or_with_one_twice_is_refused, fresh),
         cmocka_unit_test_setup(a_member_is_fresh_until_the_timeout, fresh),
         cmocka_unit_test_setup(wall_clocks_of_fresh_members_move_on, fresh),
+        cmocka_unit_test_setup(a_node_may_serve_one_family_alone, fresh),
         cmocka_unit_test_setup(serving_needs_link_socket_majority_and_freshness, fresh),
         cmocka_unit_test_setup(each_thing_that_a_node_lacks_keeps_it_from_serving, fresh),
         cmocka_unit_test_setup(a_node_that_comes_and_goes_is_counted_later_each_time, fresh),
