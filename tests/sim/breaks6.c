@@ -64,9 +64,6 @@ struct lease6 __wrap_transition6_bind(
 {
     struct lease6 row = __real_transition6_bind(v, c, item, by);
 
-    if (is_broken(BREAK_PROMISE_CUT)) {
-        row.expires_at = instant_add_seconds(by.now, item->lease);
-    }
     if (is_broken(BREAK_LOCAL_HOP)) {
         row.next_hop = ip6_add(row.next_hop, heap_owner());
     }

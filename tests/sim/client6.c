@@ -10,6 +10,7 @@ enum {
     RETRY_MIN_MS = 1000,
     RETRY_MAX_MS = 4000,
     TRIES_MAX = 4,
+    WAKE_MS = 10,
     XIDS = 1 << 24,
     AGE_UNIT_MS = 10,
 };
@@ -234,7 +235,8 @@ static void power_on(struct sim_client6 *c)
 {
     bool is_router = c->ias[c->n_ias - 1].kind == IA_PREFIXES;
 
-    c->is_far ^= c->number > IPV6_BY_DUID && dares(c, 200);
+    c->is_far ^= c->is_off && c->number > IPV6_BY_DUID && dares(c, 200);
+    c->is_off = false;
     if (prune(c) == 0 || c->changes_iaids || c->number == IPV6_BY_HARDWARE) {
         solicit(c);
     } else if (is_router) {
@@ -267,6 +269,7 @@ static void fire(struct world *w, unsigned number, unsigned timer)
         give_back(c, MESSAGE6_RELEASE);
         return;
     case ACT_POWER_OFF:
+        c->is_off = true;
         rest(c, 20000, ACT_POWER_ON);
         return;
     case ACT_POWER_ON:
@@ -412,6 +415,13 @@ void client6_reply(struct sim_client6 *c, const struct client6_reply *r)
 }
 
 /* ---- life */
+
+void client6_wake(struct sim_client6 *c)
+{
+    if (!c->is_off) {
+        rest(c, WAKE_MS, ACT_POWER_ON);
+    }
+}
 
 /* Hosts, routers, those that want two addresses or two prefixes, and routers that want no address. */
 void client6_init(struct sim_client6 *c, struct world *w, unsigned number)

@@ -33,6 +33,7 @@ struct sim_client6 {
     struct world *world;
     unsigned number;
     unsigned stage; /* of its boot: each has a DUID of its own */
+    bool is_off;
     bool is_far;    /* behind the relays */
     bool wants_rapid_commit, hides_age, changes_iaids;
     int64_t drift_ppm;
@@ -51,6 +52,9 @@ struct sim_client6 {
 
 /* Switches the client on, a while later. */
 void client6_init(struct sim_client6 *c, struct world *w, unsigned number);
+
+/* Its link has come back, for all its neighbours too: unless it is off, it asks at once. */
+void client6_wake(struct sim_client6 *c);
 
 struct client6_reply {
     unsigned node; /* whose it is */

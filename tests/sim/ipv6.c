@@ -201,6 +201,15 @@ static void revoke(struct node *n)
     }
 }
 
+/* Clients that ask in the same moment are given the same free prefix by different nodes. */
+static void wake_all(struct world *w)
+{
+    world_say(w, "the switch of the clients of IPv6 has started again");
+    for (unsigned i = 1; i <= LAN6_CLIENTS; i++) {
+        client6_wake(lan6_client(i));
+    }
+}
+
 static void act(struct world *w, unsigned a, unsigned b)
 {
     struct node *n = w->nodes[1 + random_below(&chance, w->n_nodes)];
@@ -214,6 +223,8 @@ static void act(struct world *w, unsigned a, unsigned b)
             change(n);
         } else if (!is_over && random_chance(&chance, per_mille)) {
             revoke(n);
+        } else if (!is_over && random_chance(&chance, 2 * per_mille)) {
+            wake_all(w);
         }
     }
     world_after(w, ASK_MS, act, a, b);
