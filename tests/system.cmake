@@ -56,6 +56,7 @@ system_test(dashboard_settings TIMEOUT 400)
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
   PROPERTIES RESOURCE_LOCK browser COST 800)
 system_test(find)
+system_test(sockets6)
 system_test(openapi)
 system_test(faults TIMEOUT 300)
 system_test(safety)

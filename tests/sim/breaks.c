@@ -82,6 +82,7 @@ void __wrap_pending_resolve(
         seen.expires_at = seen.held_until = instant_add_seconds(result->at, some);
     }
     if (is_broken(BREAK_ITEM_IGNORED) && result->items.n > 0 && result->outcome == OUTCOME_DONE) {
+        seen.items = (struct item_outcomes){ 0 };
         for (unsigned i = 0; i < ITEMS6_MAX; i++) {
             result_set_item(&seen, i, OUTCOME_DONE);
         }
