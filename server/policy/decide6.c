@@ -176,6 +176,23 @@ static void renew_unknown(struct giving6 *g)
     }
 }
 
+/* A reservation is as good as a record: ISC dhcpd keeps no lease of what it has reserved. */
+static bool names_reserved(const struct giving6 *g)
+{
+    const struct request6 *q = request_of_giving(g);
+    const struct prefix6 *items = request6_items(q, &q->ias[g->ia]);
+    const struct reservation *own = g->f->asker->reservation;
+    struct lease6 row;
+
+    for (unsigned i = 0; own != NULL && i < q->ias[g->ia].n_items; i++) {
+        if (network6_reservation_of(g->f->ground.map, items[i]) == own &&
+            !lease6_table_find(g->f->ground.leases, items[i], &row)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* RFC 9915 18.3.4 and 18.3.5. */
 static struct decision renew(struct giving6 *g)
 {
@@ -184,7 +201,7 @@ static struct decision renew(struct giving6 *g)
     bool is_ours = q->kind == REQUEST6_RENEW;
 
     for (g->ia = 0; g->ia < q->n_ias; g->ia++) {
-        has_record[g->ia] = give6_has_record(g);
+        has_record[g->ia] = give6_has_record(g) || names_reserved(g);
         is_ours |= has_record[g->ia];
         g->is_known |= has_record[g->ia];
     }

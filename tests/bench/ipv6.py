@@ -7,10 +7,10 @@ import contextlib
 import ipaddress
 import os
 
-from servers import KEA_TUNED, Kea, Leasehold, median, memory_mb, ours
 from growth import restart
+from servers import KEA_TUNED, LAN6, Kea, Leasehold, median, memory_mb, ours
 
-SUBNET = "2001:db8:1::/64"
+SUBNET = f"{LAN6}::/64"
 DELEGATED = "3fff::"
 WANTS = {"an address": [], "with a prefix": ["prefix"]}
 FULL, EMPTY = 0.999, 0.1
@@ -19,15 +19,13 @@ FULL, EMPTY = 0.999, 0.1
 class Ipv6:
     """What a server of IPv6 has of its own; it stands before the server's class."""
 
-    relay = "2001:db8:1::fa"
+    families = "6"
+    relay = f"{LAN6}::fa"
     slot_bits = 24  # of the pool of prefixes
 
     def join(self):
-        super().join()
-        for node in self.lab.nodes.values():
-            self.lab.ip(node.namespace, "address", "add", f"2001:db8:1::{node.number}/64", "dev", "lan0", "nodad")
-        self.lab.ip(self.generator, "address", "add", f"{self.relay}/64", "dev", "eth0", "nodad")
-        self.target = "2001:db8:1::1" if len(self.lab.nodes) == 1 else "ff05::1:3"
+        self.lab.ip(self.generator, "address", "add", f"{self.relay}/64", "dev", "eth0")
+        self.target = self.lab.nodes[1].address6 if len(self.lab.nodes) == 1 else "ff05::1:3"
 
     @property
     def delegation(self):
@@ -61,10 +59,9 @@ class Kea6(Ipv6, Kea):
 
     def configuration(self):
         pd_pool = {"prefix": DELEGATED, "prefix-len": self.delegation.prefixlen, "delegated-len": 56}
-        return {"interfaces-config": {"interfaces": [f"lan0/{self.target}"], "service-sockets-max-retries": 50,
-                                      "service-sockets-retry-wait-time": 200},  # until it has a link-local address
+        return {"interfaces-config": {"interfaces": [f"lan0/{self.target}"]},
                 "server-id": {"type": "LL", "persist": False},
-                "subnet6": [{"id": 1, "subnet": SUBNET, "pools": [{"pool": "2001:db8:1:0:1::/80"}], "pd-pools": [pd_pool]}]}
+                "subnet6": [{"id": 1, "subnet": SUBNET, "pools": [{"pool": f"{LAN6}:0:1::/80"}], "pd-pools": [pd_pool]}]}
 
 
 def make(name, options):

@@ -16,7 +16,8 @@ from programs import SOURCE
 
 sys.path.insert(0, str(SOURCE / "deploy" / "lab"))
 
-from lab import Lab, run, wait_for  # noqa: E402
+from clients6 import unpacked  # noqa: E402
+from lab import LAN6, Lab, run, wait_for  # noqa: E402,F401
 
 RELAY = "10.127.255.250"
 BROADCAST = "10.127.255.255"
@@ -167,16 +168,17 @@ def median(results, what):
 class Server:
     """Servers in a lab of their own, and the generator beside them."""
 
+    families = "4"
     relay = RELAY
     words = ()  # for dora_load
 
     def __init__(self, name, options, nodes, tls=True):
         self.name, self.nice = name, options.nice
         self.program = None if options.perfdhcp else options.generator
-        self.lab = Lab(options.against if name.endswith(OTHER) else options.leasehold, nodes, tls)
+        self.lab = Lab(options.against if name.endswith(OTHER) else options.leasehold, nodes, tls, families=self.families)
         # frames through the lab's bridges are no business of the machine's firewall
         run("ip", "netns", "exec", self.lab.switch, "sysctl", "-qw",
-            "net.bridge.bridge-nf-call-iptables=0", check=False)
+            "net.bridge.bridge-nf-call-iptables=0", "net.bridge.bridge-nf-call-ip6tables=0", check=False)
         self.next_client = 0
         try:
             self.join()
@@ -319,9 +321,10 @@ class Kea(Server):
         with open(f"{self.files}/kea.json", "w") as f:
             json.dump(configuration, f)
         node = self.lab.nodes[1]
+        words = ["chroot", str(root), program] if root else [program] if shutil.which(program) else unpacked(program)
         with open(f"{self.files}/kea.log", "wb") as log:
             node.process = self.lab.spawn(
-                node.namespace, *["chroot", str(root)] * bool(root), program, "-c", f"{folder}/kea.json", output=log,
+                node.namespace, *words, "-c", f"{folder}/kea.json", output=log,
                 environment={f"KEA_{what}_DIR": folder for what in ("PIDFILE", "LOCKFILE", "DHCP_DATA")})
         if not wait_for(lambda: self.load(10, 1).done > 0, 15):
             raise RuntimeError(f"{program} does not answer")

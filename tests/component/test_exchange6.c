@@ -244,6 +244,20 @@ TEST(rule_135_and_136_a_renew_gets_no_binding_for_what_it_names_and_a_lease_for_
     assert_string_equal(site6_heard(&node).address, "fd00:1::77");
 }
 
+TEST(rule_135_a_reservation_is_as_good_as_a_record_for_its_own_client)
+{
+    site6_apply(
+        &node,
+        "networks:\n- name: lan\n  ipv6: {subnets: [{subnet: 'fd00:1::/64'}], reservations: ["
+        "{hw-address: '02:00:00:00:00:07', address6: '::10', prefixes: ['fd00:70::/48']},"
+        "{hw-address: '02:00:00:00:00:08', address6: '::11'}]}\n");
+    assert_int_equal(site6_ask(&node, SAYS6(RENEW, 8, .na = "fd00:1::10")), 1);
+    assert_int_equal(site6_heard(&node).na.status, STATUS6_NO_BINDING);
+    assert_int_equal(
+        site6_ask(&node, SAYS6(RENEW, 7, .na = "fd00:1::10", .pd = "fd00:70::/48")), 1);
+    assert_true(site6_is_bound(&node, "fd00:1::10") && site6_is_bound(&node, "fd00:70::/48"));
+}
+
 TEST(rule_137_what_is_wrong_for_the_link_comes_back_with_0)
 {
     site6_apply(&node, SITE6_LAN(""));
@@ -438,6 +452,7 @@ int main(void)
         CASE(rule_132_nothing_is_confirmed_without_addresses_or_subnets),
         CASE(
             rule_135_and_136_a_renew_gets_no_binding_for_what_it_names_and_a_lease_for_what_it_lacks),
+        CASE(rule_135_a_reservation_is_as_good_as_a_record_for_its_own_client),
         CASE(rule_137_what_is_wrong_for_the_link_comes_back_with_0),
         CASE(rule_138_a_prefix_of_another_length_comes_beside_the_one_that_runs_out),
         CASE(rule_139_nak_takes_the_old_address_away_and_gives_the_new_one),

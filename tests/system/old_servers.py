@@ -35,21 +35,29 @@ def surroundings(folder):
 
 
 class OldServer:
-    """One of kea, dhcpd and dnsmasq with a configuration; use it in a with statement."""
+    """One of kea, dhcpd and dnsmasq, or kea6 and dhcpd6, with a configuration; use it in a with statement.
 
-    def __init__(self, lab, namespace, kind, config):
-        self.lab, self.namespace, self.kind = lab, namespace, kind
+    FOLDER in the configuration stands for that of its files.
+    """
+
+    def __init__(self, lab, namespace, kind, config, leases=""):
+        self.lab, self.namespace, self.kind, self.leases = lab, namespace, kind, leases
         self.folder = os.path.join(lab.folder, "old")
         shutil.rmtree(self.folder, ignore_errors=True)
         os.makedirs(self.folder)
         self.log = os.path.join(self.folder, "log")
         self.config = os.path.join(self.folder, "config")
         with open(self.config, "w") as f:
-            f.write(("ping-check off;\n" if kind == "dhcpd" else "") + config)  # which would cost a second
+            f.write(("ping-check off;\n" if kind == "dhcpd" else "") + config.replace("FOLDER", self.folder))  # which would cost a second
 
     def words(self):
         leases = os.path.join(self.folder, "leases")
-        open(leases, "w").close()
+        with open(leases, "w") as f:
+            f.write(self.leases)
+        if self.kind.endswith("6"):
+            return {"kea6": [program("kea-dhcp6"), "-c", self.config],
+                    "dhcpd6": [program("dhcpd"), "-6", "-f", "-d", "-cf", self.config, "-lf", leases,
+                               "-pf", f"{self.folder}/pid", "lan0"]}[self.kind]
         return {
             "kea": [program("kea-dhcp4"), "-c", self.config],
             "dhcpd": [program("dhcpd"), "-4", "-f", "-d", "-cf", self.config, "-lf", leases,
@@ -64,7 +72,8 @@ class OldServer:
             return f.read()
 
     def __enter__(self):
-        begun = {"kea": "DHCP4_STARTED", "dhcpd": "Server starting service", "dnsmasq": "DHCP, "}[self.kind]
+        begun = {"kea": "DHCP4_STARTED", "dhcpd": "Server starting service", "dnsmasq": "DHCP, ",
+                 "kea6": "DHCP6_STARTED", "dhcpd6": "Server starting service"}[self.kind]
         with open(self.log, "wb") as log:
             self.process = self.lab.spawn(self.namespace, *self.words(), output=log,
                                           environment=surroundings(self.folder))

@@ -160,6 +160,7 @@ TEST(a_cut_or_damaged_export_gives_nothing)
 TEST(a_kea_configuration_becomes_settings)
 {
     assert_made("kea", "kea.json", "kea.json.yaml");
+    assert_made("kea", "kea6.json", "kea6.json.yaml");
 }
 
 TEST(damaged_json_is_a_problem_with_its_line)
@@ -193,6 +194,7 @@ TEST(json_in_a_code_page_is_read_by_its_charset)
 TEST(a_dhcpd_conf_becomes_settings)
 {
     assert_made("dhcpd", "dhcpd.conf", "dhcpd.conf.yaml");
+    assert_made("dhcpd", "dhcpd6.conf", "dhcpd6.conf.yaml");
 }
 
 TEST(a_host_without_an_address_is_in_every_subnet_unless_it_is_given_nothing)

@@ -62,6 +62,8 @@ static void write_options(struct dhcpd_export *e, struct option_list list)
 
 /* --- classes --- */
 
+static const char everybody[] = "exists dhcp6.client-id";
+
 static const char *write_term(struct plan *p, const struct class_term *t)
 {
     const struct export_term6 term = export_term6(p, t);
@@ -112,12 +114,26 @@ static const char *write_given(struct plan *p, const struct settings *s, unsigne
     return all == NULL ? NULL : plan_text(p, "(%s)", all);
 }
 
+static const struct export_words words = { .term = write_term,
+                                           .given = write_given,
+                                           .is_ipv6 = true };
+
+/* Writes the classes that ask for the network into @n, the first one last: that counts. */
+static void write_ifs(struct dhcpd_export *e, const struct network *n)
+{
+    for (unsigned i = e->settings->n_classes; i-- > 0;) {
+        const char *test = export_condition6(e->plan, &words, e->settings, i, n);
+
+        if (test != export_never) {
+            to_dhcpd_open(e, plan_text(e->plan, "if %s", test == export_always ? everybody : test));
+            write_options(e, e->settings->classes[i].options6);
+            to_dhcpd_close(e);
+        }
+    }
+}
+
 static void write_classes(struct dhcpd_export *e)
 {
-    static const struct export_words words = { .term = write_term,
-                                               .given = write_given,
-                                               .is_ipv6 = true };
-
     for (unsigned i = 0; i < e->settings->n_classes; i++) {
         const struct client_class *c = &e->settings->classes[i];
         const char *name = plan_printable(e->plan, c->name);
@@ -126,11 +142,10 @@ static void write_classes(struct dhcpd_export *e)
         if (!export_is_of_use6(e->settings, i)) {
             continue;
         }
-        test = export_condition6(e->plan, &words, e->settings, i);
+        test = export_condition6(e->plan, &words, e->settings, i, NULL);
         to_dhcpd_open(e, plan_text(e->plan, "class \"%s\"", name));
         if (test != export_never) {
-            to_dhcpd_write(
-                e, "match if %s;", test == export_always ? "exists dhcp6.client-id" : test);
+            to_dhcpd_write(e, "match if %s;", test == export_always ? everybody : test);
         }
         if (c->times.default_.value != TIMES_UNSET_S) {
             write_times(e, &(struct times6){ .valid = c->times }, NULL);
@@ -255,6 +270,7 @@ static void write_network(struct dhcpd_export *e, const struct network *n)
         to_dhcpd_write(e, "option dhcp6.rapid-commit;");
     }
     write_options(e, n->ipv6.options);
+    write_ifs(e, n);
     for (unsigned i = 0; export_subnet6(n, i, &made.prefix); i++) {
         write_subnet(e, n, i < n->ipv6.n_subnets ? &n->ipv6.subnets[i] : &made, i == 0);
     }

@@ -230,11 +230,19 @@ struct export_term6 export_term6(struct plan *p, const struct class_term *t)
 }
 
 const char *export_condition6(
-    struct plan *p, const struct export_words *words, const struct settings *s, unsigned number)
+    struct plan *p,
+    const struct export_words *words,
+    const struct settings *s,
+    unsigned number,
+    const struct network *n)
 {
-    const char *text =
-        export_asks_for_network(s, number) ? NULL : export_condition(p, words, s, number, NULL);
+    bool asks = export_asks_for_network(s, number);
+    const char *text = NULL;
 
+    if (n != NULL && (!asks || s->classes[number].options6.n == 0)) {
+        return export_never;
+    }
+    text = asks && n == NULL ? NULL : export_condition(p, words, s, number, n);
     if (text == NULL) {
         plan_note(
             p,
@@ -266,7 +274,8 @@ static bool is_asked_for(const struct network6 *n, unsigned number)
 bool export_is_of_use6(const struct settings *s, unsigned number)
 {
     const struct client_class *c = &s->classes[number];
-    bool is_of_use = c->is_blocked || c->options6.n > 0 || c->times.default_.value != TIMES_UNSET_S;
+    bool is_of_use = c->is_blocked || (c->options6.n > 0 && !export_asks_for_network(s, number)) ||
+                     c->times.default_.value != TIMES_UNSET_S;
 
     for (unsigned i = 0; i < s->n_networks; i++) {
         is_of_use = is_of_use || is_asked_for(&s->networks[i].ipv6, number);

@@ -54,12 +54,17 @@ struct export_term6 export_term6(struct plan *p, const struct class_term *t);
 
 /*
  * Returns the condition of class @number for clients of IPv6, export_always or export_never. What
- * cannot be said is the last, after a note.
+ * cannot be said is the last, after a note. A class that asks for the network has its condition
+ * in each network @n, and every other class with NULL.
  */
 const char *export_condition6(
-    struct plan *p, const struct export_words *words, const struct settings *s, unsigned number);
+    struct plan *p,
+    const struct export_words *words,
+    const struct settings *s,
+    unsigned number,
+    const struct network *n);
 
-/* True when the clients of IPv6 get anything by class @number, or some pool or class names it. */
+/* True when class @number is to be written once for all networks. */
 bool export_is_of_use6(const struct settings *s, unsigned number);
 
 /* Tells of what the settings have for IPv6, and neither server has. */

@@ -133,7 +133,7 @@ static void write_classes(struct kea6_export *e)
             continue;
         }
         o = json_object();
-        test = export_condition6(e->plan, &words, e->settings, i);
+        test = export_condition6(e->plan, &words, e->settings, i, NULL);
         test = test == export_always ? "member('ALL')" : test == export_never ? NULL : test;
         to_kea_set_name(e->plan, o, "name", c->name);
         to_kea_set_text(o, "test", test);
@@ -154,6 +154,42 @@ static void write_classes(struct kea6_export *e)
         (void)json_array_append_new(
             e->classes, json_pack("{s:s, s:s}", "name", "DROP", "test", blocked));
     }
+}
+
+/* Makes classes for @n of those that ask for the network; Kea looks at them where it is told to. */
+static json_t *write_classes_of(struct kea6_export *e, const struct network *n)
+{
+    json_t *names = json_array();
+
+    for (unsigned i = 0; i < e->settings->n_classes; i++) {
+        const struct client_class *c = &e->settings->classes[i];
+        const char *test = export_condition6(e->plan, &words, e->settings, i, n);
+        const char *name = NULL;
+
+        if (test == export_never) {
+            continue;
+        }
+        name = plan_text(
+            e->plan,
+            "%s in %s",
+            plan_printable(e->plan, c->name),
+            plan_printable(e->plan, n->name));
+        (void)json_array_append_new(names, json_string(name));
+        (void)json_array_append_new(
+            e->classes,
+            json_pack(
+                "{s:s, s:s, s:b, s:o}",
+                "name",
+                name,
+                "test",
+                test == export_always ? "member('ALL')" : test,
+                "only-if-required",
+                true,
+                "option-data",
+                write_options(e->plan, c->options6)));
+        note_overtaken(e, c);
+    }
+    return names;
 }
 
 /* Names the class that a pool is for; one for several is made. */
@@ -331,6 +367,7 @@ static json_t *write_network(struct kea6_export *e, const struct network *n)
     to_kea_set_name(e->plan, o, "name", n->name);
     (void)json_object_set_new(o, "rapid-commit", json_boolean(n->ipv6.rapid_commit));
     set_relays(e, o, n);
+    to_kea_set_list(o, "require-client-classes", write_classes_of(e, n));
     if (n->ipv6.preference > 0) {
         (void)json_array_append_new(
             options,

@@ -1,0 +1,288 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/dhcp6/duid.h"
+#include "server/import/export/export.h"
+#include "support/plan_case.h"
+#include "support/test.h"
+
+/* IPv6 of other servers: several files together, their leases, and the way back. */
+
+#define KEA_HEADER                                                                           \
+    "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len," \
+    "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source\n"
+#define KEA4(subnets)       "{\"Dhcp4\": {\"subnet4\": [" subnets "]}}"
+#define KEA6(more, subnets) "{\"Dhcp6\": {" more "\"subnet6\": [" subnets "]}}"
+#define FILES(...)          ((const char *const[]){ __VA_ARGS__, NULL })
+
+static struct plan *plan;
+static struct settings_file *file;
+static char text[4096];
+
+static int tear_down(void **state)
+{
+    (void)state;
+    plan = plan_free(plan);
+    file = settings_file_free(file);
+    return 0;
+}
+
+/* The files are called "", "1", "2" and so on. */
+static const struct settings *import(
+    const char *format, const char *const *files, const char *const *map)
+{
+    static const char *const names[] = { "1", "2", "3", "4" };
+    struct import_options options = { .charset = "windows-1252", .map = map };
+
+    for (unsigned i = 1; files[i] != NULL; i++) {
+        options.beside[i - 1] = (struct import_beside){ bytes_of_text(files[i]), names[i - 1] };
+    }
+    while (map != NULL && map[options.n_map] != NULL) {
+        options.n_map++;
+    }
+    (void)tear_down(NULL);
+    assert_int_equal(plan_new(&plan), 0);
+    assert_int_equal(
+        import_configuration(
+            plan, import_format_by_name(format), bytes_of_text(files[0]), &options),
+        0);
+    file = plan_case_read(plan);
+    return &file->value;
+}
+
+static void assert_duid(struct bytes duid, const char *expected)
+{
+    assert_string_equal(duid_format(duid, text), expected);
+}
+
+static const char *file_of_note(const char *part)
+{
+    const struct plan_note *note = plan->notes;
+
+    while (note != NULL && strstr(note->text, part) == NULL) {
+        note = note->next;
+    }
+    return note == NULL ? "no note" : note->file == NULL ? "" : note->file;
+}
+
+/* --- configurations --- */
+
+TEST(the_files_of_kea_come_in_any_order_and_a_partners_duid_is_a_former_one)
+{
+    const struct settings *s = import(
+        "kea",
+        FILES(
+            "00:01:00:01:00:00:00:01:02:00:00:00:00:0a\r\n",
+            KEA6("\"odd6\": 1, ", "{\"subnet\": \"2001:db8::/64\", \"interface\": \"eth0\"}"),
+            "00:03:00:01:02:00:00:00:00:0b",
+            KEA4("{\"subnet\": \"10.0.0.0/24\", \"interface\": \"eth0\", \"odd4\": 1}")),
+        NULL);
+
+    assert_duid(s->server_duid, "00:01:00:01:00:00:00:01:02:00:00:00:00:0a");
+    assert_int_equal(s->n_former_duids, 1);
+    assert_duid(s->former_duids[0], "00:03:00:01:02:00:00:00:00:0b");
+    assert_int_equal(s->n_networks, 1);
+    assert_true(s->networks[0].n_subnets == 1 && s->networks[0].ipv6.n_subnets == 1);
+    assert_string_equal(file_of_note("odd6"), "1");
+    assert_string_equal(file_of_note("odd4"), "3");
+    assert_string_equal(file_of_note("DUID"), "no note");
+}
+
+TEST(a_server_id_that_kea_is_told_goes_before_its_file)
+{
+    const struct settings *s = import(
+        "kea",
+        FILES(
+            KEA6(
+                "\"server-id\": {\"type\": \"EN\", \"identifier\": \"0A0B\"}, ",
+                "{\"subnet\": \"2001:db8::/64\"}"),
+            "00:03:00:01:02:00:00:00:00:0b",
+            KEA6("\"server-id\": {\"type\": \"LL\", \"identifier\": \"02000000000c\"}, ", "")),
+        NULL);
+
+    assert_duid(s->server_duid, "00:02:00:00:09:bf:0a:0b");
+    assert_int_equal(s->n_former_duids, 2);
+    assert_duid(s->former_duids[1], "00:03:00:01:02:00:00:00:00:0c");
+    assert_string_equal(file_of_note("a second \"Dhcp6\""), "2");
+}
+
+TEST(networks_of_dhcpd_are_joined_by_their_names_and_by_map)
+{
+    const struct settings *s = import(
+        "dhcpd",
+        FILES(
+            "shared-network a { subnet6 2001:db8:a::/64 { } } subnet6 2001:db8:b::/64 { } subnet6 "
+            "2001:db8:c::/64 { }",
+            "authoring-byte-order little-endian;\nserver-duid \"\\000\\003\\000\\001old\";\n"
+            "server-duid 00:03:00:01:02:00:00:00:00:0a;\n",
+            "subnet 10.0.2.0 netmask 255.255.255.0 { }\nshared-network a { subnet 10.0.1.0 netmask "
+            "255.255.255.0 { } }"),
+        FILES("10.0.2.0=b", "2001:db8:b::/64=b"));
+
+    assert_duid(s->server_duid, "00:03:00:01:02:00:00:00:00:0a");
+    assert_int_equal(s->n_former_duids, 0);
+    assert_int_equal(s->n_networks, 3);
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        const struct network *n = &s->networks[i];
+
+        assert_int_equal(n->n_subnets, n->name.n == 1);
+        assert_int_equal(
+            n->ipv6.subnets[0].prefix.address.octets[5], n->name.at[n->name.n - 1] - 'a' + 10);
+    }
+    assert_string_equal(file_of_note("IPv6 alone"), "no note"); /* none is left to join it with */
+}
+
+TEST(the_only_networks_of_two_files_stay_apart_on_two_interfaces)
+{
+    const struct settings *s = import(
+        "kea",
+        FILES(
+            KEA4("{\"subnet\": \"10.0.0.0/24\", \"interface\": \"eth0\"}"),
+            KEA6("", "{\"subnet\": \"2001:db8::/64\", \"interface\": \"eth1\"}")),
+        NULL);
+
+    assert_int_equal(s->n_networks, 2);
+    assert_string_equal(file_of_note("kea-dhcp6-serverid"), "1");
+}
+
+TEST(ranges_go_back_without_what_they_exclude_and_hosts_of_both_families_with_them)
+{
+    static struct config_problems problems;
+    static const char yaml[] =
+        "server-duid: '000300010200000000aa'\nnetworks:\n- name: lan\n"
+        "  subnets: [{subnet: 10.0.0.0/24, reservations: [{hw-address: '02:00:00:00:00:01', "
+        "address: 10.0.0.5, address6: '::5'}]}]\n"
+        "  ipv6: {lease-time: 1h, subnets: [{subnet: '2001:db8::/64', pools: [{range: "
+        "'::100-::1ff', exclude: ['::1f0-::1ff', '::150']}]}]}\n";
+
+    for (unsigned i = 0; i < 2; i++) {
+        const char *format = i == 0 ? "kea" : "dhcpd";
+        const struct network6 *n = NULL;
+        char *made = NULL;
+
+        (void)tear_down(NULL);
+        assert_int_equal(settings_file_parse(bytes_of_text(yaml), &problems, &file), 0);
+        assert_int_equal(plan_new(&plan), 0);
+        free(export_format_by_name(format)->write(plan, &file->value));
+        assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "all of IPv6"));
+        made = export_format_by_name(format)->write6(plan, &file->value);
+        n = &import(format, FILES(made), NULL)->networks[0].ipv6;
+        free(made);
+        assert_duid(file->value.server_duid, "00:03:00:01:02:00:00:00:00:aa");
+        assert_int_equal(n->subnets[0].n_pools, 2);
+        assert_string_equal(
+            ip6_range_format(n->subnets[0].pools[0].range, text), "2001:db8::100-2001:db8::14f");
+        assert_string_equal(
+            ip6_range_format(n->subnets[0].pools[1].range, text), "2001:db8::151-2001:db8::1ef");
+        assert_int_equal(n->subnets[0].times.preferred.time.value, 2700);
+        assert_string_equal(
+            ip6_format(n->reservations[0].addresses6[0].address, text), "2001:db8::5");
+    }
+}
+
+/* --- leases --- */
+
+/* Returns the leases as "address DUID IAID hardware start end state hostname", in seconds. */
+static const char *leases(const char *format, const char *content)
+{
+    const struct import_options options = { .charset = "windows-1252" };
+    size_t at = 0;
+
+    (void)tear_down(NULL);
+    assert_int_equal(plan_new(&plan), 0);
+    assert_int_equal(lease_format_by_name(format)->read(plan, bytes_of_text(content), &options), 0);
+    text[0] = '\0';
+    for (const struct plan_lease *l = plan->leases; l != NULL; l = l->next) {
+        char address[PREFIX6_TEXT_MAX];
+        char duid[DUID_TEXT_MAX];
+
+        at += (size_t)snprintf(
+            text + at,
+            sizeof text - at,
+            "%s %s %x %s %lld %lld %s %s\n",
+            plan_lease_address(l, address),
+            duid_format(l->client_id, duid),
+            l->ipv6->iaid,
+            l->hw_address.n == 0 ? "-" : l->ipv6->hw_source,
+            (long long)l->started_at.ms / 1000,
+            instant_is_never(l->expires_at) ? -1LL : (long long)l->expires_at.ms / 1000,
+            l->is_released ? "over" : "held",
+            l->hostname == NULL ? "-" : l->hostname);
+    }
+    return text;
+}
+
+TEST(kea_has_addresses_and_prefixes_and_only_a_relays_hardware_counts)
+{
+    assert_string_equal(
+        leases(
+            "kea",
+            KEA_HEADER
+            "2001:db8:8000::,00:04:01,600,1700000600,1,300,2,4294967295,56,0,0,,02:00:00:00:00:01,"
+            "0,,1,8\n"
+            "2001:db8::5,00:04:01,600,1700000100,1,300,0,7,128,0,0,old,,0,,,\n"
+            "2001:DB8:0::5,00:04:02,600,1700000600,1,300,0,8,0,0,0,new.,02:00:00:00:00:02,0,,1,2\n"
+            "2001:db8::6,00:04:03,0,1700000600,1,0,0,1,128,0,0,,,0,,,\n"
+            "2001:db8::7,00:00:00,600,1700000600,1,0,0,1,128,0,0,,,1,,,\n"
+            "2001:db8::8,00:04:04,600,1700000600,1,0,1,1,128,0,0,,,0,,,\n"
+            "2001:db8::9,00:04:05,600,1700000600,1,0,0,1,128,0,0,,,4,,,\n"
+            "2001:db8::1,00:04:06,600,1700000600,1,0,2,1,56,0,0,,,0,,,\n"
+            "2001:db8::a,00:04:07,600,1700000600,1,0,0,,128,0,0,,,0,,,\n"),
+        "2001:db8::5 00:04:02 8 - 1700000000 1700000600 held new.\n"
+        "2001:db8::6 00:04:03 1 - 1700000600 1700000600 over -\n"
+        "2001:db8:8000::/56 00:04:01 ffffffff relay 1700000000 1700000600 held -\n");
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "2 lines of temporary"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "1 addresses of no client"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 9, "prefix_len"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 10, "iaid"));
+    assert_string_equal(leases("kea", "address,duid,expire\n2001:db8::5,00:04:01,1\n"), "");
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 1, "lease_type"));
+}
+
+TEST(dhcpd_writes_the_iaid_in_the_order_of_its_machine)
+{
+    assert_string_equal(
+        leases(
+            "dhcpd",
+            "server-duid \"\\000\\004s\";\n"
+            "ia-na \"\\003\\002\\001\\000\\000\\004a\" {\n  cltt 2 2023/11/14 22:13:20;\n"
+            "  iaaddr 2001:db8::5 { binding state active; max-life 600; ends 2 2023/11/14 "
+            "22:23:20;\n"
+            "    on expiry { log(info, \"}\"); } }\n"
+            "  iaaddr 2001:db8::6 { binding state expired; ends epoch 1700000001; } }\n"
+            "ia-ta \"\\001\\000\\000\\000\\000\\004a\" { iaaddr 2001:db8::7 { ends never; } }\n"
+            "ia-na \"\\001\\000\" { iaaddr 2001:db8::8 { ends never; } }\n"
+            "authoring-byte-order big-endian;\n"
+            "ia-pd 03:02:01:00:00:04:62 { iaprefix 2001:db8:a::/48 { binding state active; ends "
+            "never; }\n"
+            "  iaprefix 2001:db8:b::1/48 { ends never; } }\n"),
+        "2001:db8::5 00:04:61 10203 - 1700000000 1700000600 held -\n"
+        "2001:db8::6 00:04:61 10203 - 1700000000 1700000001 over -\n"
+        "2001:db8:a::/48 00:04:62 3020100 - 0 -1 held -\n");
+    assert_string_equal(plan->server_duids->name, "00:04:73");
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "1 lines of temporary"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 8, "skipped"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 11, "skipped"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_teardown(
+            the_files_of_kea_come_in_any_order_and_a_partners_duid_is_a_former_one, tear_down),
+        cmocka_unit_test_teardown(a_server_id_that_kea_is_told_goes_before_its_file, tear_down),
+        cmocka_unit_test_teardown(
+            networks_of_dhcpd_are_joined_by_their_names_and_by_map, tear_down),
+        cmocka_unit_test_teardown(
+            the_only_networks_of_two_files_stay_apart_on_two_interfaces, tear_down),
+        cmocka_unit_test_teardown(
+            ranges_go_back_without_what_they_exclude_and_hosts_of_both_families_with_them,
+            tear_down),
+        cmocka_unit_test_teardown(
+            kea_has_addresses_and_prefixes_and_only_a_relays_hardware_counts, tear_down),
+        cmocka_unit_test_teardown(dhcpd_writes_the_iaid_in_the_order_of_its_machine, tear_down),
+    };
+
+    return cmocka_run_group_tests_name("import6", tests, NULL, NULL);
+}
