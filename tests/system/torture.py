@@ -174,13 +174,13 @@ class Torture:
         self.breaker.supervise()
 
     def slot(self):
-        """Ten seconds with one fault, sometimes two."""
+        """Ten seconds with one fault; more, if that was slow to begin."""
         end = time.monotonic() + SLOT_S
         before, self.ledger.longest_gap = self.ledger.longest_gap, 0.0
         name = self.breaker.begin(self.random.uniform(1, SLOT_S - 1))
         kinds = {self.breaker.now[-1][1]}
         self.say(name)
-        while time.monotonic() < end:
+        while time.monotonic() < end or self.breaker.now:
             self.look()
             self.breaker.mend()
             time.sleep(0.05)
