@@ -20,6 +20,16 @@ def unpacked(name: str) -> list[str]:
     return ["env", f"LD_LIBRARY_PATH={libraries}", f"{UNPACKED}/sbin/{name}"]
 
 
+def advertise(lab: Lab, namespace: str, interface: str, inside: str) -> None:
+    """Makes the namespace a router that advertises itself; @inside is what radvd.conf says of the interface."""
+    files = os.path.join(lab.folder, f"{namespace}.radvd")
+    with open(f"{files}.conf", "w") as f:
+        f.write(f"interface {interface} {{ AdvSendAdvert on; MinRtrAdvInterval 3; MaxRtrAdvInterval 4; {inside} }};\n")
+    lab.set_ipv6(namespace, "all/forwarding", 1)
+    lab.spawn(namespace, *unpacked("radvd"), "--nodaemon", "--logmethod", "stderr", "--config", f"{files}.conf",
+              "--pidfile", f"{files}.pid")
+
+
 class RealClient6:
     """What all of them have in common. Its down0 leads to a bridge of its own, `behind`."""
     name = ""

@@ -1,9 +1,10 @@
 #!/usr/bin/python3 -B
 """Three nodes, real clients, a kill -9, and the same leases in SQLite on every node.
 
-Usage: deploy/demo [--relay] [--keep]
+Usage: deploy/demo [--relay | --ipv6] [--keep]
 
   --relay  another story: a client behind a relay, and a machine that boots from the network
+  --ipv6   another story: a router gets a prefix, and every node has the route to it
   --keep   leave the cluster up, and print a link to its dashboard at 127.0.0.1; Ctrl-C ends it
 
 The nodes stand in network namespaces of this machine. Nothing outside of them is touched, and

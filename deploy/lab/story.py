@@ -14,6 +14,8 @@ from lab import Lab, run, wait_for
 
 
 class Story:
+    families = "4"  # of its lab
+
     def __init__(self, lab):
         self.lab, self.began = lab, time.monotonic()
         self.bold, self.plain = ("\033[1m", "\033[0m") if sys.stdout.isatty() else ("", "")
@@ -88,14 +90,14 @@ def run_story(words, text, kind):
     if "--help" in words or "-h" in words:
         print(text.strip())
         return 0
-    unknown = [w for w in words[:-1] if w not in ("--keep", "--relay")]
+    unknown = [w for w in words[:-1] if w not in ("--keep", "--relay", "--ipv6")]
     if unknown or not words:
         print(f"demo: unknown option {' '.join(unknown)}; see deploy/demo --help", file=sys.stderr)
         return 2
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):  # in the background a shell ignores SIGINT
         signal.signal(number, interrupted)
     try:
-        with Lab(words[-1]) as lab:
+        with Lab(words[-1], families=kind.families) as lab:
             story = kind(lab)
             doorways = [Doorway(node) for node in lab.nodes.values() if "--keep" in words]
             story.tell()
