@@ -1,4 +1,4 @@
-"""A virtual machine that boots from the network: qemu in software, with the iPXE of its network card.
+"""A virtual machine that boots from the network: qemu in software, with the iPXE of its network card or with UEFI.
 
 Used by the demo and by the system tests. It has no disk; what it says on its screen comes by the
 serial line. The keys that it is sent cut the menus short which wait for one.
@@ -25,14 +25,19 @@ class Machine:
                       ("link", "set", "tap0", "up"), ("link", "set", "br0", "up")):
             lab.ip(self.namespace, *words)
 
-    def start(self):
-        qemu = ["qemu-system-x86_64", "-machine", "pc,accel=tcg", "-m", "64", "-nodefaults", "-nographic",
-                "-serial", "stdio", "-boot", "n", "-device", f"virtio-net-pci,netdev=lan,mac={self.mac}",
+    def start(self, uefi=None):
+        """@uefi is the file of OVMF, which then boots by IPv6 with its own driver."""
+        card, firmware = f"virtio-net-pci,netdev=lan,mac={self.mac}", ["-m", "64", "-boot", "n"]
+        if uefi:
+            card += ",romfile=,bootindex=1"
+            firmware = ["-m", "128", "-bios", uefi, "-device", "virtio-rng-pci",
+                        "-fw_cfg", "name=opt/org.tianocore/IPv4PXESupport,string=n"]
+        qemu = ["qemu-system-x86_64", "-machine", "pc,accel=tcg", *firmware, "-nodefaults", "-nographic",
+                "-serial", "stdio", "-device", card,
                 "-netdev", "tap,id=lan,ifname=tap0,script=no,downscript=no"]
+        keys = "" if uefi else "while sleep 0.3; do printf ' '; done | "
         with open(self.screen_file, "wb") as screen:
-            self.process = self.lab.spawn(
-                self.namespace, "sh", "-c",
-                f"while sleep 0.3; do printf ' '; done | exec {shlex.join(qemu)}", output=screen)
+            self.process = self.lab.spawn(self.namespace, "sh", "-c", f"{keys}exec {shlex.join(qemu)}", output=screen)
 
     def screen(self):
         """Whole lines of text, as a person would read them."""

@@ -48,7 +48,9 @@ class Cable:
         self.socket.settimeout(0.2)
         self.macs = {}     # address of a station -> its hardware address
         self.inboxes = {}  # transaction id -> datagrams
-        self.neighbours = {n.address6: lab.mac(n.namespace, "lan0") for n in lab.nodes.values()}  # to whom unicast can go
+        self.nodes = {address: node for node in lab.nodes.values()
+                      for address in (node.address6, lab.link_local(node.namespace, "lan0"))}
+        self.neighbours = {address: lab.mac(node.namespace, "lan0") for address, node in self.nodes.items()}  # for unicast
         self.is_over = False
         self.thread = threading.Thread(target=self._listen, daemon=True)
         self.thread.start()
@@ -139,7 +141,7 @@ class Relay6:
         self.cable, self.link, self.options, self.inner = cable, link, list(options), list(inner)
         self.mac, self.port = new_mac(), 547
         self.address = address or text(packed(f"{LAN6}::f:0:0")[:12] + self.mac[2:])
-        self.servers = list(cable.neighbours)
+        self.servers = [node.address6 for node in cable.lab.nodes.values()]
 
     def wrap(self, payload, peer):
         for hops, relay in enumerate([*self.inner, self]):
@@ -183,7 +185,7 @@ class Client6:
     def send(self, kind, *options, elapsed=0):
         """Once, in the present transaction."""
         if kind in (RELEASE, DECLINE):
-            time.sleep(0.005)  # one from the millisecond of the lease may be older than it, and is not obeyed
+            time.sleep(0.005)  # a node may not know that one from the millisecond of the lease is younger than it
         self.send_octets(self.build(kind, *options, elapsed=elapsed))
 
     def receive(self, seconds=PATIENCE_S):
