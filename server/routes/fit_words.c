@@ -5,8 +5,7 @@
 static const char *const words[MISFIT_COUNT] = {
     [MISFIT_NO_M] = "does not set the M flag (managed), so no machine asks for an address",
     [MISFIT_M_IN_VAIN] = "sets the M flag (managed), but the settings have no addresses to give",
-    [MISFIT_NO_ADDRESS] = "does not set the A flag (autonomous), and the settings have no "
-                          "addresses, so machines get none",
+    [MISFIT_NO_ADDRESS] = "sets no A flag (autonomous), and the settings have no addresses either",
     [MISFIT_NO_O] = "does not set the O flag (other), so no machine asks for the options",
     [MISFIT_DELEGATION] = "sets neither the M nor the O flag, so routers need not ask for a prefix",
     [MISFIT_NO_P] = "does not set the P flag, so devices do not ask for a prefix of their own",

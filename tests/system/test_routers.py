@@ -8,11 +8,11 @@ import pytest
 
 import old_servers
 from conftest import apply_settings, ask_for_text, serving
-from dhcp6 import CLIENT_ID, LEASEQUERY_DONE, RELAY_ID, USER_CLASS, Envelope, ia_na, ia_pd, packed
+from dhcp6 import CLIENT_ID, INTERFACE_ID, LEASEQUERY_DONE, RELAY_ID, USER_CLASS, Envelope, ia_na, ia_pd, packed
 from lab import LAN6, Inside, wait_for
 from rawclient6 import Cable, Client6, Relay6
-from requestor import (BASE_TIME, BY_CLIENT, BY_RELAY_ID, CATCH_UP_COMPLETE, NOT_ALLOWED, RELAY_DATA, Connection, active, ask_by_udp,
-                       by_address, client_of, query)
+from requestor import (BASE_TIME, BY_CLIENT, BY_RELAY_ID, CATCH_UP_COMPLETE, NOT_ALLOWED, RELAY_DATA, Connection, active,
+                       ask_by_udp, by_address, client_of, query)
 
 PROTOCOL = "76"
 SERVICE, REQUESTOR, STRANGER = f"{LAN6}::547", f"{LAN6}::a1", f"{LAN6}::b1"
@@ -87,7 +87,7 @@ def ending(lab, cable):
 
 def test_rule_156_every_node_routes_a_prefix_until_it_is_released(lab, cable):
     client, prefix = router(cable, ia_na(1))
-    relayed = router(cable, via=Relay6(cable, link=FAR))[1]
+    relayed = router(cable, via=Relay6(cable, link=FAR, options=[(INTERFACE_ID, b'\x1b[2J"\xff\0')]))[1]
     assert all_route(lab, prefix, client.link_local)
     assert [r["dst"] for r in routes(lab.nodes[2], "protocol", PROTOCOL)] == [prefix], "no address, and nothing behind a relay"
 
@@ -95,6 +95,7 @@ def test_rule_156_every_node_routes_a_prefix_until_it_is_released(lab, cable):
         return {r["prefix"]: r for r in json.loads(ask_for_text(lab.nodes[3], "GET", "/v1/routes")[2])["routes"]}
     assert wait_for(lambda: relayed in listed()), "rule 163"
     assert (listed()[prefix]["next_hop"], listed()[prefix]["network"]) == (client.link_local, "lan")
+    assert listed()[relayed]["relay"] and listed()[relayed]["interface_id"].isprintable()
     assert client.release()
     assert all_route(lab, prefix, None)
 
@@ -159,7 +160,8 @@ def test_rule_180_every_node_tells_a_relay_its_clients(lab, cable, host):
         assert answers[3].type == LEASEQUERY_DONE and {p for a in answers[:3] for p in client_of(a).leases} == set(clients)
         told = client_of(ask_by_udp(host, REQUESTOR, node, by_address(prefix.split("/")[0] + "1")))
         assert told.get(CLIENT_ID) == client.duid and 0 < told.leases[prefix].preferred < told.leases[prefix].valid
-        assert told.get(RELAY_DATA)[:16] == packed(relay.address) and Envelope(told.get(RELAY_DATA)[16:]).peer == client.link_local
+        assert told.get(RELAY_DATA)[:16] == packed(relay.address)
+        assert Envelope(told.get(RELAY_DATA)[16:]).peer == client.link_local
 
 
 def test_rule_181_a_stranger_gets_not_allowed(lab, cable, host):
@@ -267,7 +269,8 @@ def test_rule_164_a_route_goes_at_the_end_of_the_hold(lab, ending):
 def test_without_their_keys_routes_address_and_port_go(lab, cable):
     client, prefix = router(cable)
     assert all_route(lab, prefix, client.link_local)
-    apply_settings(lab, "".join(line for line in SETTINGS.splitlines(True) if not line.strip().startswith(("routes", "serv", "leaseq"))))
+    keys = ("routes", "service-address", "leasequery")
+    apply_settings(lab, "".join(line for line in SETTINGS.splitlines(True) if not line.strip().startswith(keys)))
     for node in lab.nodes.values():
         assert wait_for(lambda n=node: not routes(n, "protocol", PROTOCOL) and ":547" not in lab.run_in(n.namespace, "ss", "-ltn"))
     assert wait_for(lambda: not holders(lab))
