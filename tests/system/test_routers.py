@@ -89,11 +89,11 @@ def test_rule_156_every_node_routes_a_prefix_until_it_is_released(lab, cable):
     client, prefix = router(cable, ia_na(1))
     relayed = router(cable, via=Relay6(cable, link=FAR, options=[(INTERFACE_ID, b'\x1b[2J"\xff\0')]))[1]
     assert all_route(lab, prefix, client.link_local)
-    assert [r["dst"] for r in routes(lab.nodes[2], "protocol", PROTOCOL)] == [prefix], "no address, and nothing behind a relay"
 
     def listed():
         return {r["prefix"]: r for r in json.loads(ask_for_text(lab.nodes[3], "GET", "/v1/routes")[2])["routes"]}
     assert wait_for(lambda: relayed in listed()), "rule 163"
+    assert [r["dst"] for r in routes(lab.nodes[3], "protocol", PROTOCOL)] == [prefix], "no address, and nothing behind a relay"
     assert (listed()[prefix]["next_hop"], listed()[prefix]["network"]) == (client.link_local, "lan")
     assert listed()[relayed]["relay"] and listed()[relayed]["interface_id"].isprintable()
     assert client.release()
@@ -272,5 +272,6 @@ def test_without_their_keys_routes_address_and_port_go(lab, cable):
     keys = ("routes", "service-address", "leasequery")
     apply_settings(lab, "".join(line for line in SETTINGS.splitlines(True) if not line.strip().startswith(keys)))
     for node in lab.nodes.values():
-        assert wait_for(lambda n=node: not routes(n, "protocol", PROTOCOL) and ":547" not in lab.run_in(n.namespace, "ss", "-ltn"))
+        assert wait_for(lambda n=node: not routes(n, "protocol", PROTOCOL))
+        assert wait_for(lambda n=node: ":547" not in lab.run_in(n.namespace, "ss", "-ltn"))
     assert wait_for(lambda: not holders(lab))
