@@ -179,6 +179,7 @@ class Server:
         # frames through the lab's bridges are no business of the machine's firewall
         run("ip", "netns", "exec", self.lab.switch, "sysctl", "-qw",
             "net.bridge.bridge-nf-call-iptables=0", "net.bridge.bridge-nf-call-ip6tables=0", check=False)
+        self.generator = self.lab.add_client("gen", "02:00:00:00:ff:01")
         self.next_client = 0
         try:
             self.join()
@@ -195,7 +196,6 @@ class Server:
             self.lab.ip(node.namespace, "address", "add", f"10.127.255.{node.number}/9",
                         "brd", "+", "dev", "lan0")
             self.lab.ip(node.namespace, "address", "del", f"{node.address}/24", "dev", "lan0")
-        self.generator = self.lab.add_client("gen", "02:00:00:00:ff:01")
         self.lab.ip(self.generator, "address", "add", f"{RELAY}/9", "dev", "eth0")
         self.target = "10.127.255.1" if len(self.lab.nodes) == 1 else self.make_broadcast()
 

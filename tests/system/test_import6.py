@@ -60,7 +60,7 @@ def changes(clients, had):
 
 def done(node, *words):
     code, out, err = ctl(node, *map(str, words))
-    assert code == 0, (words, out, err)
+    assert code == 0, f"{words}\n{out}{err}"
     return out, err
 
 
@@ -131,7 +131,7 @@ def test_clients_renew_with_the_cluster_and_then_with_the_old_server_again(kind,
 
 
 def test_leases_that_do_not_fit_are_refused_by_their_lines_and_a_strange_duid_is_told(tmp_path):
-    """Nothing is imported while a lease is in no pool, or overlaps what another client holds."""
+    """Nothing is imported while a lease is in no pool, or another client holds it. Kea gives out the first address of a subnet too."""
     def ia(kind, duid, lease):
         return f'ia-{kind} "\\001\\000\\000\\000\\000\\004{duid}" {{ {lease} {{ binding state active; ends never; }} }}\n'
 
@@ -139,7 +139,7 @@ def test_leases_that_do_not_fit_are_refused_by_their_lines_and_a_strange_duid_is
         return ask_for_text(node, "POST", "/v1/leases:import", json.dumps({"leases": [lease]}), {"Content-Type": "application/json"})[0]
 
     with Lab(LEASEHOLD, 1, families="6") as lab:
-        lab.start(f"networks: [{{name: lan, ipv6: {{subnets: [{{subnet: '{LAN6}::/64'}}],"
+        lab.start(f"networks: [{{name: lan, ipv6: {{subnets: [{{subnet: '{LAN6}::/64', range: '{LAN6}::-{LAN6}::ffff'}}],"
                   " delegation: [{prefix: '2001:db8:8000::/40', length: 56}]}}]\n")
         node, path = lab.nodes[1], tmp_path / "leases"
         path.write_text('server-duid "\\000\\004old";\n' + ia("pd", "a", "iaprefix 2001:db8:8000::/56") + ia("na", "a", f"iaaddr {LAN6}::"))
@@ -151,7 +151,7 @@ def test_leases_that_do_not_fit_are_refused_by_their_lines_and_a_strange_duid_is
         assert ":2: refused: 2001:db8:5::1: it is in no subnet" in err, err
         assert node.sql("select count(*) from leases6") == [(2,)]
         assert done(node, "lease", "export", "--ipv6", "--format", "csv")[0].splitlines()[2].startswith(
-            "2001:db8:8000::,56,prefix,lan,bound,000461,1,")
+            '"2001:db8:8000::","56","prefix","lan","bound","000461","1",')
         assert "--ipv6" in done(node, "lease", "export", "--format", "csv")[1]
 
         good = {"address": "2001:db8:8000:100::", "prefix_length": 56, "duid": "000464", "iaid": 1, "expires_at_ms": None}
