@@ -30,7 +30,9 @@ target_link_libraries(leasehold-older PRIVATE ${libraries})
 as_older_program(leasehold-older)
 system_test(upgrade TIMEOUT 300)
 system_test(released TIMEOUT 300)
-set_property(TEST system.upgrade system.released APPEND PROPERTY ENVIRONMENT "LEASEHOLD_OLDER=$<TARGET_FILE:leasehold-older>")
+system_test(identity6 TIMEOUT 300)
+set_property(TEST system.upgrade system.released system.identity6
+  APPEND PROPERTY ENVIRONMENT "LEASEHOLD_OLDER=$<TARGET_FILE:leasehold-older>")
 system_test(debian TIMEOUT 900)
 set_property(TEST system.debian PROPERTY COST 1000) # begins first: it waits for the network most of the time
 system_test(edits)

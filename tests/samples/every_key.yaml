@@ -8,7 +8,13 @@ next-server: 192.168.77.5
 boot-file: none.efi
 server-name: boot
 options: {domain-name: lab.example, acme-servers: [192.168.77.7], acme-record: 7 seven, vendor-encapsulated-options: {acme-inner: 9}}
+preferred: 80%
+options6: {dns-servers: ["2001:db8:77::53"], acme-six: 6}
+server-duid: "00:02:00:00:7e:d9:01"
+former-duids: ["00:02:00:00:7e:d9:00"]
+leasequery: {from: ["2001:db8:77::/64"]}
 option-definitions:
+  - {name: acme-six, code: 65001, type: u8, family: ipv6}
   - {name: acme-servers, code: 224, type: ip4, array: yes}
   - {name: acme-record, code: 225, type: record, record-types: [u8, text]}
   - {name: acme-inner, code: 1, type: u16, inside: vendor-encapsulated-options}
@@ -34,6 +40,12 @@ classes:
     boot-file: odd.efi
     server-name: odd
   - {name: brief, match: {user-class: brief}, lease-time: 5s, headroom: 0}
+  - name: lines
+    match:
+      family: ipv6
+      any: [{duid: {starts-with: "0x0009"}}, {interface-id: olt9}, {remote-id: r9}, {subscriber-id: s9}, {relay-id: "0x000409"},
+            {option6: {option-17: {present: yes}}}]
+    options6: {boot-file-url: "http://[2001:db8:77::5]/x.efi"}
   - {name: unwanted, match: {hw-address-prefix: "02:bb"}, block: yes}
 networks:
   - name: lan
@@ -41,6 +53,10 @@ networks:
     authoritative: yes
     rapid-commit: yes
     probation: 5200w
+    ipv6:
+      preference: 255
+      subnets: [{subnet: "2001:db8:77::/64", range: "::1000-::1fff"}]
+      delegation: [{prefix: "2001:db8:8000::/48", length: 56, exclude: 0}]
     subnets:
       - subnet: 192.168.77.0/24
         conflict-detection: arp
@@ -58,7 +74,8 @@ networks:
             server-name: phones
           - {range: 192.168.77.100-192.168.77.200, exclude: [192.168.77.150]}
         reservations:
-          - {hw-address: "02:00:00:00:00:99", address: 192.168.77.9, hostname: printer, comment: "Büro \"2\"", tags: [floor-2]}
+          - {hw-address: "02:00:00:00:00:99", address: 192.168.77.9, hostname: printer, comment: "Büro \"2\"", tags: [floor-2],
+             address6: "::9", prefixes: ["2001:db8:8000:900::/56"]}
   - name: floor
     collapse: no
     delay-source: observed
@@ -82,6 +99,27 @@ networks:
     options: {domain-name-servers: {value: [10.1.0.53], force: yes}}
     limits: {declines: 3, new-clients: 50, low-percent: 20, new-clients-when-low: 2, leases-per-hw-address: 4,
              leases-per-circuit: 5, new-clients-per-circuit: 6, new-clients-per-hw-prefix: 7}
+    ipv6:
+      links: ["2001:db8:ffff:1::/64"]
+      interface-ids: [olt3]
+      relays: ["2001:db8:77::/64"]
+      service-address: "2001:db8:10::547"
+      routes: kernel
+      max-leases: 5000
+      match-duid: no
+      rapid-commit: yes
+      authoritative: yes
+      on-move: keep
+      limits: {declines: 2}
+      lease-time: 30d
+      preferred: 20d
+      options: {domain-search: [floor.example]}
+      subnets:
+        - subnet: "2001:db8:10::/64"
+          pools: [{range: "::100-::1ff", exclude: ["::150-::15f"]}, {range: "::200-::2ff", classes: [lines]}]
+      delegation: [{prefix: "2001:db8:9000::/40", length: 48}]
+      reservations:
+        - {interface-id: olt3/1/9, remote-id: house-9, subscriber-id: s-9, relay-id: "0x000409", address6: "::9", hostname: nine}
     subnets:
       - subnet: 10.1.0.0/24
         conflict-detection: icmp

@@ -12,9 +12,12 @@ import sys
 import time
 
 from conftest import ROOT
+import faults
 import stored
+from dhcp6 import fqdn, ia_na, ia_pd
 from lab import Lab, run, wait_for
 from rawclient import RELEASE, RawClient
+from rawclient6 import Cable, Client6, Relay6
 from test_conflict import offer_of, squat
 
 ENDS = {"released", "expired", "revoked", "declined", "conflict"}
@@ -27,6 +30,7 @@ lease revoke {0}
 lease revoke {1} --force
 lease release {2}
 lease make-static {3}
+lease label {3} 'Copy room'
 lease import json {folder}/leases.json
 reservation add 192.168.77.20 --hw-address 02:00:00:00:00:20 --hostname press --comment 'a "quoted"; note' --tag hall
 reservation set 192.168.77.20 --next-server 192.168.77.6 --boot-file x.efi --server-name boot --class phones
@@ -84,6 +88,27 @@ def clients_come(lab):
     return [bound(number).address for number in range(20, 24)]
 
 
+def clients_of_ipv6_come(lab):
+    """On the link and behind a relay, with all that either can say."""
+    classes = [(15, b"\0\4desk"), (16, b"\0\0\x7e\xd9\0\4acme")]
+    line = [(18, b"olt3/1/7"), (37, b"\0\0\x7e\xd9house-7"), (38, b"s-7"), (53, b"\0\4\7"), (79, b"\0\1\2\0\0\0\6\7")]
+    with Cable(lab, lab.add_client("six", "02:00:00:00:06:00")) as cable:
+        printer = Client6(cable, mac=bytes([2, 0, 0, 0, 0, 0x99]), extra=[fqdn("its-own.")])
+        behind = Client6(cable, via=Relay6(cable, link="2001:db8:ffff:1::1", options=line), extra=classes)
+        released, declined = Client6(cable), Client6(cable)
+        for client in (printer, behind, released, declined):
+            assert client.obtain(ia_na(1), ia_pd(1)).prefixes
+        assert released.release() and declined.decline()
+        lab.nodes[1].ctl("lease", "label", behind.last.addresses[0], "House 7")
+
+
+def clocks_are_set(lab):
+    """People read another time than that of the cluster from then on."""
+    for node in lab.nodes.values():
+        faults.set_skew(node, 60000)
+    assert wait_for(lambda: all(node.sql("select 1 from wall") for node in lab.nodes.values()))
+
+
 def operators_come(lab, addresses):
     node, other, _ = lab.nodes.values()
     now_ms = int(time.time() * 1000)
@@ -120,9 +145,13 @@ def missing(lab):
 
 
 def main(leasehold, folder):
-    with Lab(leasehold) as lab:
+    with Lab(leasehold, families="46") as lab:
+        for node in lab.nodes.values():
+            faults.make_skewable(lab, node)
         lab.start(settings(), "hook: {program: /bin/true}\n")
         operators_come(lab, clients_come(lab))
+        clients_of_ipv6_come(lab)
+        clocks_are_set(lab)
         for node in lab.nodes.values():
             assert node.stop() == 0, node.log_text()[-2000:]
         lacks = list(missing(lab))

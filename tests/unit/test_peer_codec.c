@@ -246,7 +246,9 @@ TEST(every_field_of_a_result_arrives)
             { 1000 },
             { 2000 },
             { 3000 },
-            label_pack(bytes_of_text("anna-2")) } },
+            label_pack(bytes_of_text("anna-2")),
+            { 2, { 0x0d000300, 7 } },
+            { 900 } } },
     };
     const struct peer_message in = {
         .kind = PEER_RESULTS, .results = { 9, 1, results, true }
@@ -265,6 +267,9 @@ TEST(every_field_of_a_result_arrives)
     assert_int_equal(out.results.results[0].result.held_until.ms, 3000);
     assert_memory_equal(
         &out.results.results[0].result.name, &results[0].result.name, sizeof(struct packed_label));
+    assert_int_equal(result_of_item(&out.results.results[0].result, 3), OUTCOME_LIMITED);
+    assert_int_equal(result_of_item(&out.results.results[0].result, 4), OUTCOME_STALE);
+    assert_int_equal(out.results.results[0].result.bound_at.ms, 900);
 }
 
 TEST(every_field_of_an_append_arrives)
