@@ -85,7 +85,7 @@ def test_a_dry_run_tells_whom_settings_hit(lab):
 
 def test_the_leader_ends_a_quarantine_that_is_over(lab):
     node, client = lab.nodes[1], Client6(lab.cable)
-    apply_settings(lab, SETTINGS.replace("    ipv6:", "    probation: 1s\n    ipv6:"))
+    apply_settings(lab, SETTINGS.replace("probation: 1m", "probation: 1s"))
     address = client.obtain().addresses[0]
     declined = f"select 1 from history6 where address = '{address}' and reason = 'declined'"
     assert wait_for(lambda: client.decline() and node.sql(declined))
