@@ -38,7 +38,14 @@ static const struct call_task block_task = { prepare, explain };
 static bool read_value(enum block_kind kind, const char *text, struct writer *out)
 {
     struct ip4 address = IP4_ANY;
+    struct ip6 six = IP6_ANY;
 
+    if (kind == BLOCK_ADDRESS6) {
+        bool is_read = ip6_parse(text, &six);
+
+        writer_bytes(out, ip6_bytes(&six));
+        return is_read && !ip6_is_any(six);
+    }
     if (kind != BLOCK_ADDRESS) {
         return text_parse_hex(text, out);
     }
@@ -53,8 +60,10 @@ static bool read_subject(
     uint8_t octets[CLIENT_KEY_MAX];
     struct writer out = writer_of(octets, sizeof octets);
 
-    for (enum block_kind kind = BLOCK_CLIENT_ID; kind <= BLOCK_ADDRESS; kind++) {
-        if (strcmp(request->captures[0], block_kind_name(kind)) == 0) {
+    for (enum block_kind named = BLOCK_CLIENT_ID; named <= BLOCK_DUID; named++) {
+        if (strcmp(request->captures[0], block_kind_name(named)) == 0) {
+            bool is_six = named == BLOCK_ADDRESS && strchr(request->captures[1], ':') != NULL;
+            enum block_kind kind = is_six ? BLOCK_ADDRESS6 : named;
             bool is_read = read_value(kind, request->captures[1], &out) && !out.overrun;
 
             *ret_subject = (struct block_subject){ kind, arena_copy(arena, writer_done(&out)) };
@@ -74,7 +83,7 @@ static struct call *new_call(
         http_problem(
             answer,
             MHD_HTTP_BAD_REQUEST,
-            "expected client-id, hw-address, hw-prefix or address, and a value of that kind",
+            "expected client-id, hw-address, hw-prefix, duid or address, and a value of that kind",
             NULL);
         return call_free(call);
     }

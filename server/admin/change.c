@@ -113,7 +113,7 @@ static void explain_reserved6(const struct reservation_verdict *v, char *detail)
 static void explain_leased(const struct reservation_verdict *v, char *detail)
 {
     const struct lease *l = &v->lease;
-    char address[IP4_TEXT_MAX];
+    char address[PREFIX6_TEXT_MAX];
     char until[INSTANT_TEXT_MAX];
     char key[64];
 
@@ -121,7 +121,7 @@ static void explain_leased(const struct reservation_verdict *v, char *detail)
         detail,
         CALL_DETAIL_MAX,
         "%s is held by client %s until %s; choose another address, or end that lease first",
-        ip4_format(l->address, address),
+        v->is_of_ipv6 ? prefix6_format_short(v->what6, address) : ip4_format(l->address, address),
         bytes_format_hex(l->hw_address.n > 0 ? l->hw_address : l->client_key, ':', key, sizeof key),
         instant_format(l->held_until, until));
 }

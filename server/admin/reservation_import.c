@@ -153,13 +153,7 @@ static void judge(struct call *call, const struct admin_sources *sources, unsign
     }
     item->result.outcome = OUTCOME_STALE;
     if (!is_there(map, &w->row)) {
-        verdict = reservation_judge(
-            map,
-            store_leases(sources->store),
-            &w->row,
-            store_level(sources->store),
-            replica_cluster_time(sources->replica));
-        verdict.lease.held_until = wall_of(store_wall(sources->store), verdict.lease.held_until);
+        verdict = reservation_verdict_now(sources, &w->row);
         item->result.outcome = verdict.fault == RESERVATION_FITS ? OUTCOME_DONE : OUTCOME_CONFLICT;
         change_explain_verdict(&w->row, &verdict, detail);
         item->detail = verdict.fault == RESERVATION_FITS

@@ -8,7 +8,7 @@
 
 #include "server/admin/change.h"
 #include "server/config/settings_notes.h"
-#include "storage/settings/network6.h"
+#include "storage/store6.h"
 
 static bool parse_six(const char *text, struct prefix6 *ret_six)
 {
@@ -251,6 +251,18 @@ static bool prepare_make_static(struct call *call, const struct admin_sources *s
     return encode_put(call, reservation_new_id(), 0);
 }
 
+struct reservation_verdict reservation_verdict_now(
+    const struct admin_sources *sources, const struct operator_reservation *row)
+{
+    const struct store *store = sources->store;
+    const struct ground6 ground = store6_ground(store, replica_cluster_time(sources->replica));
+    struct reservation_verdict v =
+        reservation_judge(&ground, store_leases(store), row, store_level(store));
+
+    v.lease.held_until = wall_of(store_wall(store), v.lease.held_until);
+    return v;
+}
+
 static void explain_put(struct call *call, const struct admin_sources *sources)
 {
     const struct reservation_input *input = call->input;
@@ -260,13 +272,7 @@ static void explain_put(struct call *call, const struct admin_sources *sources)
     struct reservation_verdict verdict;
 
     if (call->result.outcome == OUTCOME_CONFLICT || call->result.outcome == OUTCOME_INVALID) {
-        verdict = reservation_judge(
-            store_map(sources->store),
-            store_leases(sources->store),
-            &row,
-            store_level(sources->store),
-            replica_cluster_time(sources->replica));
-        verdict.lease.held_until = wall_of(store_wall(sources->store), verdict.lease.held_until);
+        verdict = reservation_verdict_now(sources, &row);
         change_explain_verdict(&row, &verdict, call->detail);
     }
 }

@@ -3,6 +3,7 @@
 
 #include "server/admin/call.h"
 #include "server/admin/leases/copy.h"
+#include "storage/settings/reservation_rules.h"
 
 /* Reservation task - changes of reservations on the loop thread, where the state can be asked */
 
@@ -38,6 +39,10 @@ extern const struct call_task reservation_make_static_task;
  */
 const char *reservation_find_network(
     struct reservation *r, const struct network_map *map, struct arena *arena);
+
+/* Judges @row as apply would now. A time in the verdict is as people read it. */
+struct reservation_verdict reservation_verdict_now(
+    const struct admin_sources *sources, const struct operator_reservation *row);
 
 /* A new id; never 0. */
 uint64_t reservation_new_id(void);

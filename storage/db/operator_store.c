@@ -8,6 +8,7 @@
 #include "base/own.h"
 #include "proto/command.h"
 #include "proto/settings_codec.h"
+#include "storage/settings/network6.h"
 
 /*
  * Writes the options as a JSON object that a settings file could hold. As bytes alone, so that it
@@ -61,10 +62,63 @@ static void bind_boot(struct db *db, enum db_statement q, const struct reservati
     db_bind_optional(db, q, 21, r->classes);
 }
 
+static void bind_text(struct db *db, int number, struct bytes text)
+{
+    if (text.n == 0) {
+        db_bind_null(db, STATEMENT_RESERVATION_PUT, number);
+    } else {
+        db_bind_text(db, STATEMENT_RESERVATION_PUT, number, text);
+    }
+}
+
+/* Binds @list as a text with spaces between, which it takes from the room of @out. */
+static void bind_list(
+    struct db *db, int number, const struct prefix6 *list, unsigned n, struct writer *out)
+{
+    size_t begin = out->n;
+    char text[PREFIX6_TEXT_MAX];
+
+    for (unsigned i = 0; i < n; i++) {
+        writer_bytes(out, bytes_of_text(i == 0 ? "" : " "));
+        writer_bytes(out, bytes_of_text(prefix6_format_short(list[i], text)));
+    }
+    bind_text(db, number, bytes_slice(writer_done(out), begin, out->n));
+}
+
+/* Binds what @r says for IPv6, and puts the row. */
+static int put_with_ipv6(struct db *db, struct reservation_place at, const struct reservation *r)
+{
+    struct prefix6 reserved[RESERVATION6_LIST_MAX];
+    uint8_t room[(RESERVATION6_LIST_MAX + 2 * RESERVED6_MAX) * PREFIX6_TEXT_MAX];
+    struct writer out = writer_of(room, sizeof room);
+    unsigned n = at.network == NULL ? 0 : reservation6_list(at.network, r, reserved);
+    enum db_statement q = STATEMENT_RESERVATION_PUT;
+    char *options = NULL;
+    int rv = options_text(r->options6, &options);
+
+    bind_text(
+        db, 22, at.subnet == NULL && at.network != NULL ? at.network->name : bytes_of(NULL, 0));
+    bind_list(db, 23, r->addresses6, r->n_addresses6, &out);
+    bind_list(db, 24, r->prefixes, r->n_prefixes, &out);
+    bind_list(db, 25, reserved, n, &out);
+    db_bind_optional(db, q, 26, r->interface_id);
+    db_bind_optional(db, q, 27, r->subscriber_id);
+    db_bind_optional(db, q, 28, r->relay_id);
+    bind_text(db, 29, bytes_of_text(options == NULL ? "" : options));
+    rv = rv == 0 ? db_run(db, q) : rv;
+    free(options);
+    for (unsigned i = 0; rv == 0 && i < n; i++) {
+        db_bind_optional(db, STATEMENT_RESERVED6_PUT, 1, ip6_bytes(&reserved[i].address));
+        db_bind_integer(db, STATEMENT_RESERVED6_PUT, 2, reserved[i].length);
+        rv = db_run(db, STATEMENT_RESERVED6_PUT);
+    }
+    return rv;
+}
+
 /* Uses the id, version, put_at and author of @about. */
 static int derive(
     struct db *db,
-    const struct subnet *s,
+    struct reservation_place at,
     const struct reservation *r,
     const struct operator_reservation *about,
     const char *origin)
@@ -89,7 +143,7 @@ static int derive(
     } else {
         db_bind_integer(db, q, 6, r->address.value);
     }
-    db_bind_integer(db, q, 7, s->prefix.network.value);
+    db_bind_integer(db, q, 7, at.subnet == NULL ? 0 : at.subnet->prefix.network.value);
     db_bind_integer(db, q, 8, r->hw_type);
     for (unsigned i = 0; i < ARRAY_LENGTH(marks); i++) {
         db_bind_optional(db, q, 9 + (int)i, marks[i]);
@@ -98,13 +152,13 @@ static int derive(
     db_bind_optional(db, q, 16, r->comment);
     db_bind_optional(db, q, 17, r->tags);
     bind_boot(db, q, r);
-    rv = db_run(db, q);
+    rv = put_with_ipv6(db, at, r);
     free(options);
     return rv;
 }
 
 /* Makes the id of a reservation in the settings from its clients and address, and nothing else. */
-static int file_id(const struct reservation *r, uint64_t *ret_id)
+static int file_id(struct reservation_place at, const struct reservation *r, uint64_t *ret_id)
 {
     struct reservation essence = *r;
     struct bytes encoded;
@@ -114,7 +168,8 @@ static int file_id(const struct reservation *r, uint64_t *ret_id)
     essence.hostname = essence.comment = essence.tags = (struct bytes){ .n = 0 };
     essence.classes = (struct bytes){ .n = 0 };
     essence.boot = (struct boot_settings){ .next_server = IP4_ANY };
-    essence.options = (struct option_list){ .n = 0 };
+    essence.options = essence.options6 = (struct option_list){ .n = 0 };
+    essence.network = at.subnet == NULL ? at.network->name : r->network;
     arena_init_small(&arena, 2048);
     rv = reservation_encode(&essence, &arena, &encoded);
     if (rv == 0) {
@@ -126,12 +181,12 @@ static int file_id(const struct reservation *r, uint64_t *ret_id)
 
 int operator_store_derive_file(
     struct db *db,
-    const struct subnet *s,
+    struct reservation_place at,
     const struct reservation *r,
     const struct operator_reservation *settings)
 {
     struct operator_reservation about = *settings;
-    int rv = file_id(r, &about.id);
+    int rv = file_id(at, r, &about.id);
 
     for (unsigned card = 0; rv == 0 && card <= r->n_other_cards; card++) {
         struct client_identity of_card = client_identity_of_card(r, card);
@@ -139,7 +194,7 @@ int operator_store_derive_file(
 
         row.hw_type = of_card.hw_type;
         row.hw_address = of_card.marks[CLIENT_MARK_HARDWARE];
-        rv = derive(db, s, &row, &about, "file");
+        rv = derive(db, at, &row, &about, "file");
     }
     return rv;
 }
@@ -153,8 +208,10 @@ int operator_store_underive(struct db *db, uint64_t id)
 int operator_store_derive(
     struct db *db, const struct network_map *map, const struct operator_reservation *row)
 {
-    const struct subnet *s = operator_reservation_subnet(map, row);
+    const struct reservation_place at = { operator_reservation_network(map, row),
+                                          operator_reservation_subnet(map, row) };
+    bool is_placed = at.subnet != NULL || (at.network != NULL && row->value.network.n > 0);
     int r = operator_store_underive(db, row->id);
 
-    return r == 0 && s != NULL ? derive(db, s, &row->value, row, "command") : r;
+    return r == 0 && is_placed ? derive(db, at, &row->value, row, "command") : r;
 }

@@ -4,6 +4,12 @@
 #include "storage/db/db.h"
 #include "storage/settings/network.h"
 
+/* Where a reservation stands. One for IPv6 alone has no subnet. */
+struct reservation_place {
+    const struct network *network;
+    const struct subnet *subnet;
+};
+
 /*
  * Operator store - the table that the view of all reservations shows; for storage/ alone
  *
@@ -12,7 +18,7 @@
  */
 int operator_store_derive_file(
     struct db *db,
-    const struct subnet *s,
+    struct reservation_place at,
     const struct reservation *r,
     const struct operator_reservation *settings);
 int operator_store_derive(

@@ -351,20 +351,25 @@ static int clear_some(struct derivation *d, struct db *db, unsigned *room)
 
 /* Returns the next reservation of the settings, or NULL after the last. */
 static const struct reservation *next_of_file(
-    struct derivation *d, const struct settings *all, const struct subnet **ret_subnet)
+    struct derivation *d, const struct settings *all, struct reservation_place *ret_place)
 {
     while (d->network < all->n_networks) {
         const struct network *n = &all->networks[d->network];
 
+        if (d->subnet == n->n_subnets && d->reservation < n->ipv6.n_reservations) {
+            *ret_place = (struct reservation_place){ n, NULL };
+            return &n->ipv6.reservations[d->reservation++];
+        }
         if (d->subnet == n->n_subnets) {
             d->network++;
             d->subnet = 0;
+            d->reservation = 0;
         } else if (d->reservation == n->subnets[d->subnet].n_reservations) {
             d->subnet++;
             d->reservation = 0;
         } else {
-            *ret_subnet = &n->subnets[d->subnet];
-            return &(*ret_subnet)->reservations[d->reservation++];
+            *ret_place = (struct reservation_place){ n, &n->subnets[d->subnet] };
+            return &ret_place->subnet->reservations[d->reservation++];
         }
     }
     return NULL;
@@ -375,11 +380,11 @@ static int put_some(
 {
     const struct operator_reservation *row = NULL;
     const struct reservation *r = NULL;
-    const struct subnet *s = NULL;
+    struct reservation_place at;
     int rv = 0;
 
-    while (rv == 0 && room > 0 && (r = next_of_file(d, network_map_settings(map), &s)) != NULL) {
-        rv = operator_store_derive_file(db, s, r, &d->about);
+    while (rv == 0 && room > 0 && (r = next_of_file(d, network_map_settings(map), &at)) != NULL) {
+        rv = operator_store_derive_file(db, at, r, &d->about);
         room--;
     }
     while (rv == 0 && room > 0 && d->has_moved &&

@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/hash.h"
 #include "base/writer.h"
+#include "proto/dhcp/client_id.h"
 #include "storage/lease/row_index.h"
 
 enum { ROWS_FIRST = 16 };
@@ -20,7 +21,7 @@ struct block_table {
     unsigned n, capacity;
     struct row **rows; /* row number - 1; the last one fills the place of a removed one */
     struct row_index index;
-    unsigned n_by_kind[BLOCK_ADDRESS + 1];
+    unsigned n_by_kind[BLOCK_ADDRESS6 + 1];
     unsigned n_by_prefix[HW_ADDRESS_MAX + 1]; /* BLOCK_HW_PREFIX by the octets of its value */
 };
 
@@ -112,6 +113,9 @@ const struct block *block_table_of_client(
 {
     const struct block *found = find(t, BLOCK_CLIENT_ID, client_key);
 
+    if (found == NULL && t->n_by_kind[BLOCK_DUID] > 0) {
+        found = find(t, BLOCK_DUID, client_id_duid(client_key));
+    }
     if (found == NULL && hw_address.n > 0) {
         found = find(t, BLOCK_HW_ADDRESS, hw_address);
     }
@@ -130,12 +134,14 @@ const struct block *block_table_of_address(const struct block_table *t, struct i
 const struct block *block_table_of_client6(
     const struct block_table *t, struct bytes duid, struct bytes hw_address)
 {
-    return block_table_of_client(t, duid, hw_address);
+    const struct block *found = find(t, BLOCK_DUID, duid);
+
+    return found != NULL ? found : block_table_of_client(t, duid, hw_address);
 }
 
 const struct block *block_table_of_address6(const struct block_table *t, struct ip6 address)
 {
-    return find(t, BLOCK_ADDRESS, ip6_bytes(&address));
+    return find(t, BLOCK_ADDRESS6, ip6_bytes(&address));
 }
 
 static struct bytes append(uint8_t **to, struct bytes from)

@@ -108,6 +108,14 @@ bool subnet6_host_of(const struct subnet6 *s, struct ip6 a, struct ip6 *ret_host
 bool reservation_address6(
     const struct reservation *r, const struct subnet6 *s, struct ip6 *ret_address);
 
+enum { RESERVATION6_LIST_MAX = RESERVED6_MAX * SUBNETS6_MAX + RESERVED6_MAX };
+
+/* Lists the whole addresses and the prefixes that @r has in @n. Returns how many. */
+unsigned reservation6_list(
+    const struct network *n,
+    const struct reservation *r,
+    struct prefix6 ret_list[RESERVATION6_LIST_MAX]);
+
 /* True when exactly @p is one of the prefixes of @r. */
 bool reservation_has_prefix(const struct reservation *r, struct prefix6 p);
 

@@ -226,6 +226,26 @@ bool reservation_address6(
     return is_found;
 }
 
+unsigned reservation6_list(
+    const struct network *n,
+    const struct reservation *r,
+    struct prefix6 ret_list[RESERVATION6_LIST_MAX])
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < r->n_addresses6 * n->ipv6.n_subnets; i++) {
+        ret_list[count].length = IP6_BITS;
+        count += subnet6_address_of(
+            &n->ipv6.subnets[i / r->n_addresses6],
+            r->addresses6[i % r->n_addresses6].address,
+            &ret_list[count].address);
+    }
+    for (unsigned i = 0; i < r->n_prefixes; i++) {
+        ret_list[count++] = r->prefixes[i];
+    }
+    return count;
+}
+
 bool reservation_has_prefix(const struct reservation *r, struct prefix6 p)
 {
     for (unsigned i = 0; i < r->n_prefixes; i++) {

@@ -118,17 +118,11 @@ struct reservation6_clash reservation6_clash_of(
     const struct reservation *but)
 {
     struct reservation6_clash c = { .other = NULL };
+    struct prefix6 reserved[RESERVATION6_LIST_MAX];
+    unsigned n_reserved = reservation6_list(n, r, reserved);
 
-    for (unsigned i = 0; i < r->n_addresses6 * n->ipv6.n_subnets && c.other == NULL; i++) {
-        const struct subnet6 *s = &n->ipv6.subnets[i / r->n_addresses6];
-
-        c.what.length = IP6_BITS;
-        if (subnet6_address_of(s, r->addresses6[i % r->n_addresses6].address, &c.what.address)) {
-            c.other = network6_other_reservation_of(m, c.what, but);
-        }
-    }
-    for (unsigned i = 0; i < r->n_prefixes && c.other == NULL; i++) {
-        c.what = r->prefixes[i];
+    for (unsigned i = 0; i < n_reserved && c.other == NULL; i++) {
+        c.what = reserved[i];
         c.other = network6_other_reservation_of(m, c.what, but);
     }
     for (unsigned i = 0; i < client_identity6_count(r) && c.other == NULL; i++) {

@@ -205,13 +205,54 @@ static bool is_of_client(const struct lease *l, const struct reservation *r, uns
             client_identity_equal(&wanted, &text, set));
 }
 
+/* Finds a lease of another client in @p. */
+static void judge_held(
+    const struct ground6 *g,
+    const struct reservation *r,
+    struct prefix6 p,
+    struct reservation_verdict *v)
+{
+    struct lease6_walk walk = { .range = prefix6_range(p), .which = TREE_HOLDING };
+    struct lease6 l;
+
+    while (v->fault == RESERVATION_FITS && lease6_table_next(g->leases, &walk, &l)) {
+        const struct client6 *c = &l.client;
+        const struct relay_marks relay = {
+            c->interface_id, c->remote_id, c->subscriber_id, c->relay_id
+        };
+        struct client_identity client =
+            client_identity6_of(c->duid, c->hw_type, c->hw_address, &relay);
+
+        if (l.state != LEASE_DECLINED && lease6_is_held(&l, g->now) &&
+            !client_identity6_matches(&client, r)) {
+            v->fault = RESERVATION_ADDRESS_LEASED;
+            v->is_of_ipv6 = true;
+            v->what6 = l.prefix;
+            v->lease = (struct lease){ .client_key = c->duid, .hw_address = c->hw_address };
+            v->lease.held_until = l.held_until;
+        }
+    }
+}
+
+static void judge_leases6(
+    const struct ground6 *g, const struct operator_reservation *row, struct reservation_verdict *v)
+{
+    struct prefix6 reserved[RESERVATION6_LIST_MAX];
+    const struct network *network = operator_reservation_network(g->map, row);
+    unsigned n = network == NULL ? 0 : reservation6_list(network, &row->value, reserved);
+
+    for (unsigned i = 0; i < n; i++) {
+        judge_held(g, &row->value, reserved[i], v);
+    }
+}
+
 struct reservation_verdict reservation_judge(
-    const struct network_map *map,
+    const struct ground6 *ground,
     const struct lease_table *leases,
     const struct operator_reservation *row,
-    unsigned level,
-    struct instant now)
+    unsigned level)
 {
+    const struct network_map *map = ground->map;
     struct reservation_verdict v;
 
     judge(map, row, &v);
@@ -221,9 +262,12 @@ struct reservation_verdict reservation_judge(
         v.fault = RESERVATION_TOO_MANY;
     }
     if (v.fault == RESERVATION_FITS && lease_table_find(leases, row->value.address, &v.lease) &&
-        v.lease.state != LEASE_DECLINED && lease_is_held(&v.lease, now) &&
+        v.lease.state != LEASE_DECLINED && lease_is_held(&v.lease, ground->now) &&
         !is_of_client(&v.lease, &row->value, level)) {
         v.fault = RESERVATION_ADDRESS_LEASED;
+    }
+    if (v.fault == RESERVATION_FITS && reservation_has_ipv6(&row->value)) {
+        judge_leases6(ground, row, &v);
     }
     return v;
 }

@@ -2,7 +2,7 @@
 #define STORAGE_SETTINGS_RESERVATION_RULES_H
 
 #include "storage/lease/table.h"
-#include "storage/settings/network.h"
+#include "storage/lease6/judge.h"
 
 /*
  * Reservation rules - decides whether a reservation can be put beside the settings. Pure.
@@ -24,23 +24,22 @@ enum { RESERVATION_TEXT_MAX = 200 };
 struct reservation_verdict {
     enum reservation_fault fault;
     const struct reservation *other;
-    uint64_t other_id; /* 0: it is of the settings */
-    struct lease lease;
-    bool is_of_ipv6;      /* the fault is */
+    uint64_t other_id;  /* 0: it is of the settings */
+    struct lease lease; /* of IPv6: only its hardware address, its DUID as the key, and its hold */
+    bool is_of_ipv6;    /* the fault is */
     struct prefix6 what6; /* that is reserved or leased then */
     char text[RESERVATION_TEXT_MAX];
 };
 
 /*
  * Judges @row before it is put; a former row with its id is not in its way. @level: the feature
- * level in force (struct lease_client). @now: cluster time.
+ * level in force (struct lease_client).
  */
 struct reservation_verdict reservation_judge(
-    const struct network_map *map,
+    const struct ground6 *ground,
     const struct lease_table *leases,
     const struct operator_reservation *row,
-    unsigned level,
-    struct instant now);
+    unsigned level);
 
 /* True when @row goes with @map, new settings with nothing beside them yet. Ignores leases. */
 bool reservation_goes_with(

@@ -6,6 +6,7 @@
 #include "storage/state/apply.h"
 #include "storage/state/apply_event.h"
 #include "storage/state/naming.h"
+#include "storage/store6.h"
 
 static const struct operator_reservation *find_reservation(const struct application *a, uint64_t id)
 {
@@ -39,8 +40,8 @@ static enum outcome outcome_of(enum reservation_fault fault)
 static int put_row(
     const struct application *a, const struct operator_reservation *row, struct result *result)
 {
-    struct reservation_verdict verdict =
-        reservation_judge(a->s->map, a->s->leases, row, a->level, a->now);
+    const struct ground6 ground = store6_ground(a->s, a->now);
+    struct reservation_verdict verdict = reservation_judge(&ground, a->s->leases, row, a->level);
     const struct owned_name old = owned_name_of_row(a->s->map, find_reservation(a, row->id));
     const struct owned_name new = owned_name_of_row(a->s->map, row);
     int r = 0;

@@ -178,7 +178,7 @@ int rows_delete(struct db *db, enum row_table table, const void *row)
 
 static bool read_kind(struct bytes name, enum block_kind *ret_kind)
 {
-    for (enum block_kind kind = BLOCK_CLIENT_ID; kind <= BLOCK_ADDRESS; kind++) {
+    for (enum block_kind kind = BLOCK_CLIENT_ID; kind <= BLOCK_ADDRESS6; kind++) {
         if (bytes_equal(name, bytes_of_text(block_kind_name(kind)))) {
             *ret_kind = kind;
             return true;

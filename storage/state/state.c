@@ -218,7 +218,10 @@ int state_follow_limits(struct store *s)
     return has_limit ? lease_table_tally_more(s->leases, UINT32_MAX) : 0;
 }
 
-/* True when an operator's reservation is in another subnet by the new settings, or in none. */
+/*
+ * True when an operator's reservation is in another subnet by the new settings, or in none. What
+ * ::10 stands for may have changed, too.
+ */
 static bool moves_a_reservation(const struct network_map *old, const struct network_map *new)
 {
     const struct operator_reservation *row = NULL;
@@ -228,7 +231,8 @@ static bool moves_a_reservation(const struct network_map *old, const struct netw
         const struct subnet *from = operator_reservation_subnet(old, row);
         const struct subnet *to = operator_reservation_subnet(new, row);
 
-        if (from == NULL || to == NULL || from->prefix.network.value != to->prefix.network.value) {
+        if (from == NULL || to == NULL || from->prefix.network.value != to->prefix.network.value ||
+            row->value.n_addresses6 > 0) {
             return true;
         }
     }

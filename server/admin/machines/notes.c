@@ -24,10 +24,12 @@ enum {
     CLIENT_BITS = 1 << 20,
 };
 
-#define OF_SUBJECT(kind, table)                                                                \
-    "SELECT " kind ", put_at_ms, NULL, iif(kind = 'hw-address', value, NULL), "                \
-    "iif(kind = 'client-id', value, NULL), NULL, iif(kind = 'hw-prefix', value, NULL), NULL, " \
-    "CAST(comment AS TEXT), CAST(author AS TEXT), NULL FROM " table " WHERE kind <> 'address'"
+#define OF_SUBJECT(kind, table)                                                 \
+    "SELECT " kind ", put_at_ms, NULL, iif(kind = 'hw-address', value, NULL), " \
+    "iif(kind = 'client-id', value, NULL), iif(kind = 'duid', value, NULL), "   \
+    "iif(kind = 'hw-prefix', value, NULL), NULL, "                              \
+    "CAST(comment AS TEXT), CAST(author AS TEXT), NULL FROM " table             \
+    " WHERE kind NOT LIKE 'address%'"
 #define OF_BLOCKS OF_SUBJECT("1", "block")
 #define OF_LABELS OF_SUBJECT("2", "label")
 
@@ -35,7 +37,8 @@ enum {
  * address come first, as their names join the others; with LIMIT, SQLite must keep that order. */
 static const char sql[] =
     "SELECT * FROM (SELECT 0, r.id, r.address, r.hw_address, r.client_id, r.duid, NULL, "
-    "CAST(r.hostname AS TEXT), CAST(r.comment AS TEXT), n.name, r.circuit_id FROM reservation AS r "
+    "CAST(r.hostname AS TEXT), CAST(r.comment AS TEXT), coalesce(r.network6, n.name), "
+    "coalesce(r.circuit_id, r.interface_id) FROM reservation AS r "
     "LEFT JOIN subnet AS s ON s.id = r.subnet_id LEFT JOIN network AS n ON n.id = s.network_id "
     "ORDER BY r.address LIMIT -1) UNION ALL " OF_BLOCKS " UNION ALL " OF_LABELS;
 
@@ -95,9 +98,11 @@ static void read_reservation(struct reading *r, struct note *note, const char *c
 static struct block block_of(struct survey *s, const struct note *note, const char *const *parts)
 {
     struct bytes prefix = keep_octets(s, parts[IS_PREFIX]);
+    struct bytes duid = keep_octets(s, parts[IS_DUID]);
 
     return (struct block){
         .subject = prefix.n > 0       ? (struct block_subject){ BLOCK_HW_PREFIX, prefix }
+                   : duid.n > 0       ? (struct block_subject){ BLOCK_DUID, duid }
                    : note->card.n > 0 ? (struct block_subject){ BLOCK_HW_ADDRESS, note->card }
                                       : (struct block_subject){ BLOCK_CLIENT_ID, note->client },
         .put_at = { strtoll(parts[IS_ID], NULL, 10) },
@@ -156,7 +161,9 @@ static bool keep_note(void *data, unsigned n, const struct query_cell *cells)
         }
         note->block = block;
         note->name = note->kind == NOTE_LABEL ? block->comment : note->name;
-        note->mark = census_mark(s->census, note->card, note->client);
+        note->mark = block->subject.kind == BLOCK_DUID
+                         ? groups_number(&s->census->groups, GROUP_DUID, block->subject.value)
+                         : census_mark(s->census, note->card, note->client);
     }
     note->is_found = has_part(&s->part, note, parts);
     *r->end = note;

@@ -124,7 +124,7 @@ static void add_once(json_t *shown, const char *name, json_t *value_take)
 
 static json_t *block_json(const struct survey *s, const struct block *b, const char *text_name)
 {
-    bool is_client = b->subject.kind == BLOCK_CLIENT_ID;
+    bool is_client = b->subject.kind == BLOCK_CLIENT_ID || b->subject.kind == BLOCK_DUID;
 
     return json_pack(
         "{s:s, s:o, s:o, s:o, s:o}",

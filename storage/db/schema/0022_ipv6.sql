@@ -83,3 +83,49 @@ CREATE TABLE pool6_exclude (
     first_n BLOB NOT NULL,
     last_n BLOB NOT NULL
 ) STRICT;
+
+-- What a reservation says for IPv6. Lists have a space between. One for IPv6 alone has a network6, and 0 as its subnet_id.
+ALTER TABLE reservation ADD COLUMN network6 TEXT;
+ALTER TABLE reservation ADD COLUMN address6 TEXT; -- as it is written: perhaps ::10
+ALTER TABLE reservation ADD COLUMN prefixes TEXT;
+ALTER TABLE reservation ADD COLUMN reserved6 TEXT; -- whole addresses, and the prefixes
+ALTER TABLE reservation ADD COLUMN interface_id BLOB;
+ALTER TABLE reservation ADD COLUMN subscriber_id BLOB;
+ALTER TABLE reservation ADD COLUMN relay_id BLOB;
+ALTER TABLE reservation ADD COLUMN options6 TEXT;
+
+CREATE INDEX reservation_by_network6 ON reservation (network6) WHERE network6 IS NOT NULL;
+
+-- Each item of reservation.reserved6, so that it can be compared.
+CREATE TABLE reserved6 (
+    first_n BLOB NOT NULL,
+    length INTEGER NOT NULL,
+    row INTEGER NOT NULL -- of the reservation
+) STRICT;
+
+CREATE INDEX reserved6_by_first ON reserved6 (first_n);
+
+CREATE INDEX reserved6_by_row ON reserved6 (row);
+
+-- Blocks get two more kinds. SQLite cannot change a CHECK, nor rename a table while a view misses one.
+CREATE TABLE former_block AS SELECT * FROM block;
+DROP TABLE block;
+
+CREATE TABLE block (
+    kind TEXT NOT NULL CHECK (
+        kind = 'client-id' OR kind = 'hw-address' OR kind = 'hw-prefix' OR kind = 'address' OR kind = 'duid' OR kind = 'address6'),
+    value BLOB NOT NULL,
+    version INTEGER NOT NULL,
+    put_at_ms INTEGER NOT NULL,
+    comment BLOB,
+    author BLOB,
+    PRIMARY KEY (kind, value)
+) STRICT, WITHOUT ROWID;
+
+INSERT INTO block SELECT * FROM former_block;
+DROP TABLE former_block;
+
+CREATE TRIGGER reservation_goes AFTER DELETE ON reservation WHEN old.reserved6 IS NOT NULL
+BEGIN
+    DELETE FROM reserved6 WHERE row = old.row;
+END;

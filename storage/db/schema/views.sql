@@ -139,7 +139,7 @@ FROM (
 CREATE VIEW reservations AS
 SELECT
     (r.address >> 24) || '.' || (r.address >> 16 & 255) || '.' || (r.address >> 8 & 255) || '.' || (r.address & 255) AS address, -- NULL: none
-    n.name AS network,
+    coalesce(r.network6, n.name) AS network,
     (r.subnet_id >> 24) || '.' || (r.subnet_id >> 16 & 255) || '.' || (r.subnet_id >> 8 & 255) || '.' || (r.subnet_id & 255) || '/' || s.prefix_length AS subnet, -- NULL when it has left the settings
     nullif(rtrim(
         substr(r.hw_hex, 1, 2) || ':' || substr(r.hw_hex, 3, 2) || ':' || substr(r.hw_hex, 5, 2) || ':' || substr(r.hw_hex, 7, 2)
@@ -170,7 +170,18 @@ SELECT
         '0x' || lower(hex(r.server_name)), CAST(r.server_name AS TEXT)) AS server_name,
     CAST(r.classes AS TEXT) AS classes, -- names, with a space between
     r.put_at_wall AS put_at_ms,
-    r.address AS address_n
+    r.address AS address_n,
+    iif(r.network6 IS NOT NULL, 'ipv6', iif(coalesce(r.address6, r.prefixes, r.options6) IS NULL, 'ipv4', 'both')) AS families,
+    r.address6, -- as it is written, perhaps ::10; several have a space between
+    r.prefixes,
+    r.reserved6, -- the whole addresses in all subnets, and the prefixes
+    iif(instr(r.interface_id, x'00') OR CAST(r.interface_id AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(r.interface_id)), CAST(r.interface_id AS TEXT)) AS interface_id,
+    iif(instr(r.subscriber_id, x'00') OR CAST(r.subscriber_id AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(r.subscriber_id)), CAST(r.subscriber_id AS TEXT)) AS subscriber_id,
+    iif(instr(r.relay_id, x'00') OR CAST(r.relay_id AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(r.relay_id)), CAST(r.relay_id AS TEXT)) AS relay_id,
+    r.options6
 FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
     put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall FROM reservation) AS r
 LEFT JOIN subnet AS s ON s.id = r.subnet_id
@@ -179,14 +190,20 @@ LEFT JOIN network AS n ON n.id = s.network_id;
 -- Clients that get nothing, addresses that nobody gets.
 CREATE VIEW blocks AS
 SELECT
-    b.kind, -- client-id, hw-address, hw-prefix or address
+    rtrim(b.kind, '6') AS kind, -- client-id, hw-address, hw-prefix, duid or address
+    iif(b.kind = 'address6',
+        -- The first of the longest runs of zeroes becomes ::.
+        coalesce((SELECT ltrim(substr(b.words, 1, instr(b.words, z.column1) - 1), ':') || '::'
+                || rtrim(substr(b.words, instr(b.words, z.column1) + length(z.column1)), ':')
+            FROM (VALUES (':0:0:0:0:0:0:0:'), (':0:0:0:0:0:0:'), (':0:0:0:0:0:'), (':0:0:0:0:'), (':0:0:0:'), (':0:0:')) AS z
+            WHERE instr(b.words, z.column1) ORDER BY length(z.column1) DESC LIMIT 1), trim(b.words, ':')),
     iif(b.kind = 'address',
         (SELECT ((b.n >> 24) || '.' || (b.n >> 16 & 255) || '.' || (b.n >> 8 & 255) || '.' || (b.n & 255))),
-        iif(b.kind = 'client-id', b.hex, rtrim(
+        iif(b.kind = 'client-id' OR b.kind = 'duid', b.hex, rtrim(
             substr(b.hex, 1, 2) || ':' || substr(b.hex, 3, 2) || ':' || substr(b.hex, 5, 2) || ':' || substr(b.hex, 7, 2)
             || ':' || substr(b.hex, 9, 2) || ':' || substr(b.hex, 11, 2) || ':' || substr(b.hex, 13, 2) || ':' || substr(b.hex, 15, 2)
             || ':' || substr(b.hex, 17, 2) || ':' || substr(b.hex, 19, 2) || ':' || substr(b.hex, 21, 2) || ':' || substr(b.hex, 23, 2)
-            || ':' || substr(b.hex, 25, 2) || ':' || substr(b.hex, 27, 2) || ':' || substr(b.hex, 29, 2) || ':' || substr(b.hex, 31, 2), ':'))) AS value,
+            || ':' || substr(b.hex, 25, 2) || ':' || substr(b.hex, 27, 2) || ':' || substr(b.hex, 29, 2) || ':' || substr(b.hex, 31, 2), ':')))) AS value,
     CAST(b.comment AS TEXT) AS comment,
     CAST(b.author AS TEXT) AS author,
     strftime('%Y-%m-%dT%H:%M:%fZ', b.put_at_wall / 1000.0, 'unixepoch') AS put_at,
@@ -202,7 +219,10 @@ FROM (
         + (instr('0123456789ABCDEF', substr(hex(value), 5, 1)) - 1) * 4096
         + (instr('0123456789ABCDEF', substr(hex(value), 6, 1)) - 1) * 256
         + (instr('0123456789ABCDEF', substr(hex(value), 7, 1)) - 1) * 16
-        + (instr('0123456789ABCDEF', substr(hex(value), 8, 1)) - 1) AS n
+        + (instr('0123456789ABCDEF', substr(hex(value), 8, 1)) - 1) AS n,
+        replace(replace(replace(lower(printf(':%.4s:%.4s:%.4s:%.4s:%.4s:%.4s:%.4s:%.4s:', hex(value), substr(hex(value), 5),
+            substr(hex(value), 9), substr(hex(value), 13), substr(hex(value), 17), substr(hex(value), 21), substr(hex(value), 25),
+            substr(hex(value), 29))), ':0', ':'), ':0', ':'), ':0', ':') AS words
     FROM block
 ) AS b;
 
@@ -322,7 +342,7 @@ SELECT
     (SELECT count(*) FROM pool AS p JOIN subnet AS s ON s.id = p.subnet_id
         WHERE s.network_id = n.id) AS pools,
     (SELECT count(*) FROM reservation AS r JOIN subnet AS s ON s.id = r.subnet_id
-        WHERE s.network_id = n.id) AS reservations
+        WHERE s.network_id = n.id) + (SELECT count(*) FROM reservation WHERE network6 = n.name) AS reservations
 FROM network AS n;
 
 -- The last ones, each with the text it was made from; one of them is in force.

@@ -137,7 +137,12 @@ FROM (
         p.length AS prefix_length,
         CAST(p.size AS NUMERIC) AS size,
         coalesce(u.used, 0) AS used,
-        0 AS reserved
+        (SELECT coalesce(sum(1 << max(p.length - r.length, 0)), 0)
+            FROM (SELECT DISTINCT first_n, length FROM reserved6 WHERE first_n BETWEEN p.first_n AND p.last_n) AS r
+            WHERE NOT EXISTS (SELECT 1 FROM pool6_exclude AS e WHERE r.first_n BETWEEN e.first_n AND e.last_n)
+                AND r.first_n NOT IN (SELECT address_n FROM lease6
+                    WHERE (state = 1 OR state >= 4) AND held_until_ms > (SELECT cluster_time_ms FROM meta))
+        ) AS reserved
     FROM pool6 AS p
     JOIN network AS n ON n.id = p.network_id
     LEFT JOIN pool6_use AS u ON u.is_delegation = p.is_delegation AND u.first_n = p.first_n
