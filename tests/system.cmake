@@ -53,6 +53,7 @@ system_test(dashboard TIMEOUT 400)
 system_test(machines TIMEOUT 400)
 system_test(machines6 TIMEOUT 200)
 system_test(links6)
+system_test(settings6 TIMEOUT 200)
 system_test(networks TIMEOUT 300)
 system_test(dashboard_settings TIMEOUT 400)
 # One browser at a time: it takes a core, and goes before the nodes of other tests. So these begin early.

@@ -206,3 +206,26 @@ def test_a_person_is_asked(office):
     assert b"expected a domain with a dot" in shown and "names: {zone: office.internal}" in written
     assert b"leasehold names forward" in shown
     assert b"expected yes, no, or a port" in shown and "https" not in first.sh("cat /etc/leasehold/node.yaml")
+
+
+def test_ipv6_is_suggested_where_the_interface_has_a_prefix_that_stays(office):
+    """A script gets IPv6 only when it asks, and nobody by Enter a prefix that a provider may change."""
+    first = machine(office, 1, "192.168.1.2")
+    office.lab.set_ipv6(first.namespace, "eth0/disable_ipv6", 0)
+    office.lab.ip(first.namespace, "address", "add", "2001:db8:1::2/64", "dev", "eth0", "nodad")
+    office.lab.ip(first.namespace, "address", "add", "2001:db8:2::2/64", "dev", "eth0", "nodad", "valid_lft", "900", "preferred_lft", "900")
+    init = "leasehold init --force --interface eth0 --nodes 10.9.0.1 --subnet 10.9.0.0/24 --pool 10.9.0.9 --router none"
+    init += " --dns none --names no --web no --folder pki6"
+    written = "cat pki6/node-1/network.yaml"
+    first.sh(init)
+    assert "ipv6" not in first.sh(written)
+    first.sh(f"{init} --subnet6 yes")
+    assert sorted(re.findall(r"2001:db8:\d::/64", first.sh(written))) == ["2001:db8:1::/64", "2001:db8:2::/64"]
+    terminal, inner = pty.openpty()
+    os.write(terminal, b"2001:db8::1\n\n")
+    subprocess.run(first.words(init), stdin=inner, stdout=inner, stderr=inner, check=True, timeout=PATIENCE_S)
+    shown = os.read(terminal, 4096)
+    os.close(terminal)
+    os.close(inner)
+    assert b"[2001:db8:1::/64]: " in shown
+    assert re.findall(r"2001:db8:\d::/64", first.sh(written)) == ["2001:db8:1::/64"]

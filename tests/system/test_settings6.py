@@ -1,0 +1,124 @@
+"""Settings of IPv6 as an operator uses them: the recipes of IPV6.md, and reservations and blocks by command."""
+import json
+import os
+import re
+import subprocess
+
+import pytest
+from conftest import LEASEHOLD, ask_for_text, serving
+from dhcp6 import SOLICIT, ia_na, ia_pd
+from lab import wait_for
+from rawclient6 import Cable, Client6, Relay6
+
+SETTINGS = """\
+networks:
+  - name: lan
+    subnets:
+      - subnet: 192.168.77.0/24
+        reservations: [{hw-address: "02:00:00:00:61:01", address: 192.168.77.10, address6: "::10"}]
+    ipv6:   # a comment stays
+      subnets: [{subnet: "2001:db8:77::/64"}, {subnet: "fd77::/64", range: "::100-::1ff"}]
+      delegation: [{prefix: "2001:db8:8000::/48", length: 56}]
+  - name: far
+    ipv6:
+      subnets: [{subnet: "2001:db8:9::/64"}]
+      reservations: [{interface-id: olt3/1/7, prefixes: ["2001:db8:9123::/48"]}]
+"""
+lab = serving(SETTINGS, nodes=1, families="46")
+
+
+@pytest.fixture(scope="module")
+def cable(lab):
+    with Cable(lab, lab.add_client("raw", "02:00:00:00:aa:aa")) as made:
+        yield made
+
+
+def refused(lab, *words):
+    done = subprocess.run([LEASEHOLD, *words, "--socket", lab.nodes[1].socket], capture_output=True, text=True)
+    assert done.returncode != 0, done.stdout
+    return done.stderr
+
+
+def becomes(lab, query, rows):
+    assert wait_for(lambda: lab.nodes[1].sql(query) == rows), lab.nodes[1].sql(query)
+
+
+def test_the_recipes_of_the_manual_have_no_mistakes(tmp_path):
+    with open(os.path.join(os.path.dirname(__file__), "../../docs/IPV6.md")) as f:
+        recipes = [text for text in re.findall(r"```yaml\n(.*?) *```", f.read(), re.S) if "networks:" in text]
+    assert len(recipes) >= 3
+    for text in recipes:
+        (tmp_path / "network.yaml").write_text(text)
+        subprocess.run([LEASEHOLD, "settings", "check", tmp_path / "network.yaml"], check=True)
+
+
+def test_the_file_is_shown_as_written_and_its_reservations_in_sql(lab):
+    assert SETTINGS in lab.nodes[1].ctl("settings", "show") + "\n"
+    becomes(lab, "select network, families, address, reserved6, interface_id from reservations where origin = 'file' order by 1",
+            [("far", "ipv6", None, "2001:db8:9123::/48", "olt3/1/7"),
+             ("lan", "both", "192.168.77.10", "2001:db8:77::10 fd77::10", None)])
+    assert "is of the settings" in refused(lab, "reservation", "remove", "fd77::10")
+
+
+def test_a_command_reserves_an_address_and_a_prefix(lab, cable):
+    node, client = lab.nodes[1], Client6(cable)
+    node.ctl("reservation", "add", "--duid", client.duid.hex(":"), "--address6", "::111", "--prefix", "2001:db8:8000:700::/56",
+             "--option", "dns-servers=fd77::53")
+    becomes(lab, "select reserved from pools6 where network = 'lan' order by first_address", [(1,), (1,), (1,)])
+    node.ctl("reservation", "set", "2001:db8:8000:700::/56", "--hostname", "router")
+    assert wait_for(lambda: re.search(r"2001:db8:77::111 fd77::111 2001:db8:8000:700::/56 .* router", node.ctl("reservation", "list")))
+    assert "option-23" in json.loads(ask_for_text(node, "GET", "/v1/reservations/fd77::111")[2])["reservation"]["options"]
+    reply = client.obtain(ia_na(1), ia_pd(1))
+    assert (sorted(reply.addresses), reply.prefixes) == (["2001:db8:77::111", "fd77::111"], ["2001:db8:8000:700::/56"])
+    node.ctl("reservation", "set", "fd77::111", "--address", "192.168.77.11")
+    becomes(lab, "select families, address, options6 is not null from reservations where hostname = 'router'", [("both", "192.168.77.11", 1)])
+    node.ctl("reservation", "remove", "fd77::111")
+    becomes(lab, "select count(*) from reserved6", [(3,)])
+
+
+def test_what_is_reserved_or_held_is_refused_with_the_reason(lab, cable):
+    holder = Client6(cable)
+    [prefix] = holder.obtain(ia_pd(1)).prefixes
+    add = "reservation", "add", "--duid", "000401"
+    assert f"{prefix} is held by client {holder.hw_address}" in refused(lab, *add, "--prefix", "2001:db8:8000::/48")
+    assert "fd77::10 is reserved for 02:00:00:00:61:01 by the settings" in refused(lab, *add, "fd77::10")
+    assert "overlaps what is reserved for interface id" in refused(lab, *add, "--prefix", "2001:db8:9123:100::/56", "--network", "far")
+    assert "name its network" in refused(lab, *add, "--address6", "::77")
+    assert "there is no network near" in refused(lab, *add, "--address6", "::77", "--network", "near")
+    lab.nodes[1].ctl("reservation", "add", "--hw-address", holder.hw_address, "--prefix", prefix)
+    lab.nodes[1].ctl("reservation", "remove", prefix)
+
+
+def test_settings_that_leave_a_reservation_without_its_subnet_are_refused(lab, cable, tmp_path):
+    lab.nodes[1].ctl("reservation", "add", "2001:db8:9::7", "--interface-id", "p8")
+    assert Client6(cable, via=Relay6(cable, "2001:db8:9::1", [(18, b"p8")])).obtain(ia_na(1)).addresses == ["2001:db8:9::7"]
+    (tmp_path / "network.yaml").write_text(SETTINGS.replace("db8:9::/64", "db8:a::/64"))
+    assert "reserved 2001:db8:9::7: expected an address in an IPv6 subnet" in refused(lab, "settings", "apply", tmp_path / "network.yaml")
+
+
+def test_an_import_judges_its_own_items_against_each_other(lab):
+    items = [{"duid": "000411", "address6": "::21", "network": "lan"}, {"duid": "000412", "address6": "fd77::21"},
+             {"duid": "000413", "prefixes": ["2001:db8:7000::/48"], "network": "far"}, {"duid": "000414", "address6": "::22"}]
+
+    def outcomes():
+        answer = ask_for_text(lab.nodes[1], "POST", "/v1/reservations:import?partial=yes", json.dumps({"reservations": items}))
+        return [result["outcome"] for result in json.loads(answer[2])["results"]]
+
+    assert outcomes() == ["done", "conflict", "done", "invalid"]
+    assert outcomes() == ["stale", "conflict", "stale", "invalid"]
+
+
+def test_rule_122_blocks_of_a_duid_and_of_an_address_outlive_a_restart(lab, cable):
+    node, blocked, other = lab.nodes[1], Client6(cable), Client6(cable)
+    [first] = [a for a in other.ask(SOLICIT, ia_na(1)).addresses if a.startswith("fd77")]
+    node.ctl("block", "add", "--duid", blocked.duid.hex())
+    for address in first, "1:0:0:2:0:0:0:3":
+        node.ctl("block", "add", "--address", address)
+    node.stop()
+    node.start()
+    assert wait_for(node.is_ready)
+    assert node.sql("select kind, value from blocks order by 1, 2") == [("address", "1:0:0:2::3"), ("address", first), ("duid", blocked.duid.hex())]
+    assert first not in other.obtain(ia_na(1)).addresses
+    assert blocked.ask(SOLICIT, ia_na(1), seconds=1) is None
+    node.ctl("block", "remove", "--duid", blocked.duid.hex())
+    assert blocked.obtain(ia_na(1)).addresses
