@@ -6,7 +6,10 @@
 #include "base/hash.h"
 #include "storage/lease/row_index.h"
 
-enum { ROOM_FIRST = 16 };
+enum {
+    ROOM_FIRST = 16,
+    SAME_KEY_MAX = 32, /* in one network of the settings */
+};
 
 struct entry {
     struct reserved6 public;
@@ -82,13 +85,35 @@ static void remove_keys(
     }
 }
 
-static bool add_keys(struct reservation6_index *x, const struct reservation *r, uint32_t number)
+/*
+ * True when @n has this key many times already, so that the settings will be refused. One more is
+ * left out: thousands of one client would take minutes to add.
+ */
+static bool is_crowded(const struct reservation6_index *x, struct key key, const struct network *n)
 {
+    uint32_t cursor = 0;
+    uint32_t number = 0;
+    unsigned count = 0;
+
+    while (count < SAME_KEY_MAX && (number = row_index_next(key.index, key.tag, &cursor)) != 0) {
+        count += number <= x->n_entries && x->entries[number - 1].public.network == n;
+    }
+    return count == SAME_KEY_MAX;
+}
+
+static bool add_keys(struct reservation6_index *x, struct reserved6 of, uint32_t number)
+{
+    const struct reservation *r = of.value;
+
     for (unsigned i = 0; i < n_keys(r); i++) {
         struct key key = key_of(x, r, i);
 
+        if (of.network != NULL && is_crowded(x, key, of.network)) {
+            continue;
+        }
         if (row_index_reserve(key.index, key.tag) != 0) {
-            remove_keys(x, r, i, number);
+            remove_keys(
+                x, r, of.network == NULL ? i : 0, number); /* that of settings is given up */
             return false;
         }
         row_index_add(key.index, key.tag, number);
@@ -132,7 +157,7 @@ uint32_t reservation6_index_add(struct reservation6_index **x, struct reserved6 
 
     uint32_t number = to->first_free != 0 ? to->first_free : to->n_entries + 1;
 
-    if (!add_keys(to, r.value, number)) {
+    if (!add_keys(to, r, number)) {
         return 0;
     }
     if (to->first_free != 0) {

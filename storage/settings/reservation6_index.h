@@ -20,7 +20,8 @@ struct reservation6_index *reservation6_index_free(struct reservation6_index *x)
 
 /*
  * Adds @r, and makes *@x if it is NULL. Call reservation6_index_settle() before the next question
- * or removal. Returns the number of the entry, or 0 when memory is short and nothing has changed.
+ * or removal. Returns the number of the entry, or 0 when memory is short: then nothing has
+ * changed for a row of a command, and an index of settings is to be freed.
  */
 uint32_t reservation6_index_add(struct reservation6_index **x, struct reserved6 r);
 void reservation6_index_settle(struct reservation6_index *x);

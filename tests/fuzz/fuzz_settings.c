@@ -4,8 +4,9 @@
 #include "fuzz.h"
 #include "proto/settings_codec.h"
 #include "server/policy/choose.h"
+#include "server/policy/classify6.h"
 #include "server/policy/client_classes.h"
-#include "storage/settings/network.h"
+#include "storage/settings/network6.h"
 
 /* What is decoded encodes again to a document that says the same. */
 static void check_round_trip(const struct settings *s)
@@ -84,6 +85,51 @@ static void check_classes(const struct network_map *map, const struct network *n
     }
 }
 
+/* What is reserved leads to its reservation, and so does its client. */
+static void check_reserved6(const struct network_map *map, const struct network *n)
+{
+    static struct prefix6 list[RESERVATION6_LIST_MAX];
+
+    for (unsigned i = 0; i < n->ipv6.n_reservations; i++) {
+        const struct reservation *r = &n->ipv6.reservations[i];
+        struct client_identity client = client_identity6_of_reservation(r, 0);
+        unsigned n_reserved = reservation6_list(n, r, list);
+
+        require(network6_reservation_of_client(map, n, &client) == r);
+        for (unsigned k = 0; k < n_reserved; k++) {
+            require(network6_reservation_of(map, list[k]) == r);
+            require(network6_place_of(map, list[k]).network == n);
+        }
+    }
+}
+
+static void check_ipv6(const struct network_map *map, const struct network *n)
+{
+    static const struct message6 message = { .type = 1 };
+
+    for (unsigned i = 0; i < n->ipv6.n_subnets; i++) {
+        const struct subnet6 *s = &n->ipv6.subnets[i];
+
+        require(network6_of_link(map, prefix6_last(s->prefix)) == n);
+        for (unsigned k = 0; k < s->n_pools; k++) {
+            struct prefix6 last = { s->pools[k].range.last, IP6_BITS };
+
+            require(network6_place_of(map, last).subnet == s);
+        }
+    }
+    for (unsigned i = 0; i < n->ipv6.n_delegations; i++) {
+        const struct delegation *d = &n->ipv6.delegations[i];
+        struct prefix6 last = prefix6_slot(d->prefix, d->length, delegation_size(d) - 1);
+        struct prefix6 link;
+
+        require(network6_place_of(map, last).delegation == d);
+        require(delegation_excluded(d, last, &link) == d->has_exclude);
+    }
+    check_reserved6(map, n);
+    (void)classify6(
+        network_map_settings(map), &(struct client6_facts){ .message = &message, .network = n });
+}
+
 static void check_map(struct settings_document *document_take)
 {
     struct network_map *map = NULL;
@@ -98,6 +144,7 @@ static void check_map(struct settings_document *document_take)
             check_subnet(map, &s->networks[i].subnets[k]);
         }
         check_classes(map, &s->networks[i]);
+        check_ipv6(map, &s->networks[i]);
     }
     map = network_map_free(map);
 }

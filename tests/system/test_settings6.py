@@ -64,7 +64,7 @@ def test_a_command_reserves_an_address_and_a_prefix(lab, cable):
     node, client = lab.nodes[1], Client6(cable)
     node.ctl("reservation", "add", "--duid", client.duid.hex(":"), "--address6", "::111", "--prefix", "2001:db8:8000:700::/56",
              "--option", "dns-servers=fd77::53")
-    becomes(lab, "select reserved from pools6 where network = 'lan' order by first_address", [(1,), (1,), (1,)])
+    becomes(lab, "select reserved from pools6 where network = 'lan' order by first_address", [(2,), (1,), (1,)])
     node.ctl("reservation", "set", "2001:db8:8000:700::/56", "--hostname", "router")
     assert wait_for(lambda: re.search(r"2001:db8:77::111 fd77::111 2001:db8:8000:700::/56 .* router", node.ctl("reservation", "list")))
     assert "option-23" in json.loads(ask_for_text(node, "GET", "/v1/reservations/fd77::111")[2])["reservation"]["options"]
@@ -80,7 +80,7 @@ def test_what_is_reserved_or_held_is_refused_with_the_reason(lab, cable):
     holder = Client6(cable)
     [prefix] = holder.obtain(ia_pd(1)).prefixes
     add = "reservation", "add", "--duid", "000401"
-    assert f"{prefix} is held by client {holder.hw_address}" in refused(lab, *add, "--prefix", "2001:db8:8000::/48")
+    assert f"{prefix} is held by client {holder.hw_address}" in refused(lab, *add, "--prefix", prefix.replace("/56", "/60"))
     assert "fd77::10 is reserved for 02:00:00:00:61:01 by the settings" in refused(lab, *add, "fd77::10")
     assert "overlaps what is reserved for interface id" in refused(lab, *add, "--prefix", "2001:db8:9123:100::/56", "--network", "far")
     assert "name its network" in refused(lab, *add, "--address6", "::77")

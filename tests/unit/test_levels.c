@@ -96,9 +96,9 @@ TEST(a_command_needs_the_level_of_what_it_carries)
     assert_int_equal(level_with("", 0), LEVEL_FIRST);
     assert_int_equal(level_with("\x0a\x02\x08\x01", 4), LEVEL_FIRST); /* an option */
     assert_int_equal(level_with("\x0a\x7f", 2), LEVEL_FIRST);         /* no document */
-    assert_int_equal(level_with("\x78\x01", 2), LEVEL_UNKNOWN);       /* a key to come */
+    assert_int_equal(level_with("\xf8\x07\x01", 3), LEVEL_UNKNOWN);   /* a key to come */
     assert_int_equal(command_level(&reservation), LEVEL_FIRST);
-    reservation.put_reservation.reservation = bytes_of("\x78\x01", 2);
+    reservation.put_reservation.reservation = bytes_of("\xf8\x07\x01", 3);
     assert_int_equal(command_level(&reservation), LEVEL_UNKNOWN);
 }
 
@@ -135,7 +135,7 @@ TEST(a_command_with_settings_of_a_newer_version_is_of_one_itself)
         .boot_id = 1,
         .sequence = 1,
         .kind = COMMAND_PUT_SETTINGS,
-        .put_settings = { .version = 1, .document = bytes_of("\x78\x01", 2) },
+        .put_settings = { .version = 1, .document = bytes_of("\xf8\x07\x01", 3) },
     };
     uint8_t encoded[64];
     struct command_decoder *d = NULL;

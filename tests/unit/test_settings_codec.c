@@ -432,7 +432,7 @@ static void assert_refused(const struct strange *rows, unsigned n, int expected)
 TEST(numbers_out_of_range_are_malformed)
 {
     static const struct strange rows[] = {
-        { "option code 256",           TEXT("\x0a\x03\x08\x80\x02")                             },
+        { "option code 65536",         TEXT("\x0a\x04\x08\x80\x80\x04")                         },
         { "network without its modes", TEXT("\x12\x00")                                         },
         { "prefix length 33",          TEXT("\x12\x0a\x28\x01\x30\x01\x38\x01\x6a\x02\x10\x21") },
         { "pool without a range",      TEXT("\x12\x0a\x28\x01\x30\x01\x38\x01\x6a\x02\x4a\x00") },
@@ -454,7 +454,7 @@ TEST(numbers_out_of_range_are_malformed)
 TEST(a_key_or_a_value_that_nobody_knows_is_of_a_newer_version)
 {
     static const struct strange rows[] = {
-        { "key 15 at the top",   TEXT("\x78\x01")                                     },
+        { "key 127 at the top",  TEXT("\xf8\x07\x01")                                 },
         { "key 31 of a network", TEXT("\x12\x09\x28\x01\x30\x01\x38\x01\xf8\x01\x01") },
         { "key 5 of an option",  TEXT("\x0a\x04\x08\x01\x28\x01")                     },
         { "delay source 4",      TEXT("\x12\x06\x28\x04\x30\x01\x38\x01")             },
@@ -462,7 +462,7 @@ TEST(a_key_or_a_value_that_nobody_knows_is_of_a_newer_version)
         { "server id mode 4",    TEXT("\x12\x06\x28\x01\x30\x01\x38\x04")             },
         { "bootp mode 4",        TEXT("\x12\x09\x28\x01\x30\x01\x38\x01\xb8\x01\x04") },
         { "on-move 4",           TEXT("\x12\x09\x28\x01\x30\x01\x38\x01\xc8\x01\x04") },
-        { "term kind 14",        TEXT("\x1a\x06\x12\x04\x08\x0e\x10\x01")             },
+        { "term kind 99",        TEXT("\x1a\x06\x12\x04\x08\x63\x10\x01")             },
         { "comparison 5",        TEXT("\x1a\x06\x12\x04\x08\x05\x10\x05")             },
     };
 

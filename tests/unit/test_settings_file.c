@@ -526,7 +526,7 @@ TEST(a_definition_that_makes_no_sense_is_told)
                       "options: {j: 300, k: 1}\n"));
     assert_string_equal(
         told(),
-        "network.yaml:2:21: code: expected a whole number from 1 to 254\n"
+        "network.yaml:2:21: code: expected a whole number from 1 to 254, or family: ipv6\n"
         "network.yaml:3:32: \"u7\" is not a type; expected a type like u8, u16, u32, bool, ip4, "
         "ip6, text, bytes, domain-list or record\n"
         "network.yaml:4:12: there is another option \"routers\"\n"

@@ -367,7 +367,7 @@ static bool meets(const char *condition, const char *own, const char *added)
     assert_string_equal(load(text), "");
 
     const struct client6_facts client = {
-        &message, { 1, 6, { 2, 0x11 } },
+        &message, { .type = 1, .n = 6, .address = { 2, 0x11 } },
          network(0), NULL
     };
     struct class_set classes = classify6(network_map_settings(map), &client);
@@ -415,7 +415,7 @@ static const struct {
     { "subnets: [\n{subnet: isp}]",                                                     "no named prefixes"                          },
     { "subnets: [\n{subnet: 'fd00::1/64'}]",                                            "zeroes after its length"                    },
     { "subnets: [\n{subnet: 'fe80::/64'}]",                                             "cannot be given out"                        },
-    { "subnets: [\n{subnet: 'fd00::/8'}]",                                              "a length from 16 to 127"                    },
+    { "subnets: [\n{subnet: '2000::/8'}]",                                              "a length from 16 to 127"                    },
     { "subnets: [\n{subnet: 'fd0f::/48'}]",                                             "overlaps the subnet fd0f::/64 of network a" },
     { "subnets: [\n{subnet: 'fd00::/64', range: 'fd02::1-fd02::9'}]",                   "of the subnet fd00::/64"                    },
     { "subnets: [\n{subnet: 'fd00::/48', range: 'fd00::/56'}]",                         "addresses of one /64"                       },
@@ -438,14 +438,14 @@ static const struct {
     { POOL ", reservations: [\n{duid: '000401', prefixes: 'fd01::/40'}]",               "overlaps the pool"                          },
     { POOL ", reservations: [\n{duid: '000401', prefixes: 'fd01::/80'}]",               "from /32 to /64"                            },
     { "reservations: [\n{duid: '000401', prefixes: 'fd05::/48'}, {duid: '000402', prefixes: "
-     "'fd05:0:0:100::/56'}]",                                                                                  "another reserved prefix"                                                                                                         },
+      "'fd05:0:0:100::/56'}]",                                                     "another reserved prefix"                    },
     { SUBNET ", reservations: [\n{duid: '000401', address6: '::1'}, {duid: '000402', address6: "
-             "'fd00::1'}]",                                                                                "fd00::1 is reserved twice"},
+             "'fd00::1'}]",                                                        "fd00::1 is reserved twice"                  },
     { "reservations: [{duid: '000402'}], subnets: [{subnet: 'fd00::/64', reservations: [\n{duid: "
-     "'000401'}, {duid: '000401'}]}]",                                                                                "has another reservation"                                                                                                                                   },
-    { "\noptions: {dns-server: 'fd00::1'}","did you mean \"dns-servers\""},
-    { "\noptions: {server-id: '0x000401'}",                                                                           "the server writes it itself"                                                                                                                                                                                                                                     },
-    { "\nregistration: yes","this version cannot"},
+      "'000401'}, {duid: '000401'}]}]",                                            "has another reservation"                    },
+    { "\noptions: {dns-server: 'fd00::1'}",                                             "did you mean \"dns-servers\""               },
+    { "\noptions: {server-id: '0x000401'}",                                             "the server writes it itself"                },
+    { "\nregistration: yes",                                                            "this version cannot"                        },
 };
 
 TEST(a_mistake_is_told_at_its_place)
@@ -487,4 +487,26 @@ TEST(what_belongs_to_one_network_is_refused_in_another)
         load("networks: [{name: a, subnets: [{subnet: 10.0.0.0/8, reservations: [{duid: '000401', "
              "address6: '::1'}]}]}]"),
         "has no key \"ipv6\""));
+}
+
+#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(one_line_gives_out_the_whole_subnet_and_needs_level_4),
+        CASE(times_and_limits_are_inherited_wherever_their_keys_stand),
+        CASE(rule_153_a_delegation_names_the_subnet_of_the_link),
+        CASE(rule_147_links_subnets_and_interface_ids_tell_the_network_of_a_relay),
+        CASE(rule_124_a_host_is_reserved_in_each_subnet_of_its_network),
+        CASE(a_reserved_prefix_is_found_from_inside_and_from_around),
+        CASE(rule_152_a_client_is_known_by_its_duid_its_card_or_its_line),
+        CASE(rows_of_commands_are_judged_and_found_like_those_of_the_file),
+        CASE(each_option_goes_to_the_family_that_can_mean_it),
+        CASE(rule_152_classes_read_the_options_of_dhcpv6),
+        CASE(a_mistake_is_told_at_its_place),
+        CASE(what_belongs_to_one_network_is_refused_in_another),
+    };
+
+    return cmocka_run_group_tests_name("settings_ipv6", tests, NULL, NULL);
 }

@@ -42,12 +42,14 @@ static bool fits(const struct wire_field *f, const ProtobufCFieldDescriptor *d)
     case WIRE_MODE:
         return !is_repeated && d->type == PROTOBUF_C_TYPE_ENUM && f->n_choices > 0;
     case WIRE_BYTES:
+    case WIRE_IP6:
         return !is_repeated && d->type == PROTOBUF_C_TYPE_BYTES;
     case WIRE_TEXT:
         return !is_repeated && d->type == PROTOBUF_C_TYPE_STRING;
     case WIRE_PART:
     case WIRE_NEEDED:
     case WIRE_OPTIONAL:
+    case WIRE_IF_SET:
         return !is_repeated && d->descriptor == f->of->descriptor;
     case WIRE_LIST:
         return is_repeated && d->descriptor == f->of->descriptor && f->max > 0;
