@@ -11,12 +11,14 @@ static const struct mark {
     const char *name;
     enum lease_column column;
 } marks[] = {
-    { "hw_address", LEASE_COLUMN_HW_ADDRESS },
-    { "client_id",  LEASE_COLUMN_CLIENT_ID  },
-    { "circuit_id", LEASE_COLUMN_CIRCUIT_ID },
-    { "remote_id",  LEASE_COLUMN_REMOTE_ID  },
-    { "address",    LEASE_COLUMN_ADDRESS    },
-    { "duid",       LEASE_COLUMN_DUID       },
+    { "hw_address",    LEASE_COLUMN_HW_ADDRESS    },
+    { "client_id",     LEASE_COLUMN_CLIENT_ID     },
+    { "circuit_id",    LEASE_COLUMN_CIRCUIT_ID    },
+    { "remote_id",     LEASE_COLUMN_REMOTE_ID     },
+    { "address",       LEASE_COLUMN_ADDRESS       },
+    { "duid",          LEASE_COLUMN_DUID          },
+    { "interface_id",  LEASE_COLUMN_INTERFACE_ID  },
+    { "subscriber_id", LEASE_COLUMN_SUBSCRIBER_ID },
 };
 
 static const struct mark *mark_of(const json_t *row)

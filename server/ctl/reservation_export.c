@@ -106,8 +106,9 @@ static bool is_sayable(const json_t *row)
 {
     const char *address = text_of(row, "address");
     json_int_t hw_type = json_integer_value(json_object_get(row, "hw_type"));
-    const char *why = address == NULL                ? "it has no address"
-                      : text_of(row, "duid") != NULL ? "it matches by DUID"
+    const char *why = address == NULL && text_of(row, "reserved6") != NULL ? "it is for IPv6"
+                      : address == NULL                                    ? "it has no address"
+                      : text_of(row, "duid") != NULL                       ? "it matches by DUID"
                       : hw_type != 0 && hw_type != 1 ? "its hardware is no Ethernet"
                                                      : NULL;
 
@@ -119,6 +120,9 @@ static bool is_sayable(const json_t *row)
             why);
     } else if (text_of(row, "hostname") != NULL) {
         (void)fprintf(stderr, "left out: the host name of reservation %s\n", address);
+    }
+    if (why == NULL && text_of(row, "reserved6") != NULL) {
+        (void)fprintf(stderr, "left out: what reservation %s has in IPv6\n", address);
     }
     return why == NULL;
 }
