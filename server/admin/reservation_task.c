@@ -8,6 +8,7 @@
 
 #include "server/admin/change.h"
 #include "server/config/settings_notes.h"
+#include "storage/settings/network6.h"
 #include "storage/store6.h"
 
 static bool parse_six(const char *text, struct prefix6 *ret_six)
@@ -238,11 +239,76 @@ static void match_client(
     input->value.address = l->address;
 }
 
+/* Makes a list of a reservation anew in @arena, with @p at its end. */
+static void add_six(struct arena *arena, const struct prefix6 **list, unsigned *n, struct prefix6 p)
+{
+    struct prefix6 *longer = arena_array(arena, *n + 1u, sizeof *longer);
+
+    for (unsigned i = 0; longer != NULL && i < *n; i++) {
+        longer[i] = (*list)[i];
+    }
+    if (longer != NULL) {
+        longer[(*n)++] = p;
+        *list = longer;
+    }
+}
+
+/* A client has one reservation of IPv6 in a network, so one that a command has made grows. */
+static bool make_static6(struct call *call, const struct admin_sources *sources)
+{
+    struct reservation_input *input = call->input;
+    struct reservation *r = &input->value;
+    const struct network_map *map = store_map(sources->store);
+    const struct network *network = network6_place_of(map, input->name.six).network;
+    struct bytes comment = r->comment;
+    struct lease6 l;
+
+    if (!lease6_table_find(store6_leases(sources->store), input->name.six, &l) || network == NULL ||
+        l.state != LEASE_BOUND || !lease6_is_held(&l, replica_cluster_time(sources->replica))) {
+        return refuse(call, OUTCOME_UNKNOWN, "no client holds this address");
+    }
+    if (network6_reservation_of(map, l.prefix) != NULL) {
+        return refuse(call, OUTCOME_CONFLICT, "it is reserved already");
+    }
+
+    const struct reservation *own = judge6_reservation_of(map, network, &l.client);
+    const struct operator_reservation *row =
+        own == NULL ? NULL : reservation_table_row6(operator_reservations(map), own);
+
+    if (row != NULL) {
+        if (reservation_decode(arena_copy(&call->arena, row->encoded), &call->arena, r) != 0) {
+            return refuse(call, OUTCOME_OVERLOADED, "out of memory");
+        }
+        r->comment = comment.n > 0 ? comment : r->comment;
+        input->subnet_id = row->subnet_id;
+    } else if (l.client.hw_source > HW_SOURCE_DUID && !input->by_client_id) {
+        r->hw_type = l.client.hw_type;
+        r->hw_address = arena_copy(&call->arena, l.client.hw_address);
+    } else {
+        r->duid = arena_copy(&call->arena, l.client.duid);
+    }
+    r->network = row == NULL ? arena_copy(&call->arena, network->name) : r->network;
+    if (lease6_kind_of(l.prefix) == LEASE6_ADDRESS) {
+        add_six(&call->arena, &r->addresses6, &r->n_addresses6, l.prefix);
+    } else {
+        add_six(&call->arena, &r->prefixes, &r->n_prefixes, l.prefix);
+    }
+    if (r->n_addresses6 > RESERVED6_MAX || r->n_prefixes > RESERVED6_MAX) {
+        return refuse(
+            call, OUTCOME_CONFLICT, "the reservation of this client has no room for more");
+    }
+    return encode_put(
+        call, row == NULL ? reservation_new_id() : row->id, row == NULL ? 0 : row->version);
+}
+
 static bool prepare_make_static(struct call *call, const struct admin_sources *sources)
 {
     struct reservation_input *input = call->input;
     struct lease l;
 
+    if (input->name.six.length > 0) {
+        return make_static6(call, sources);
+    }
     if (!lease_table_find(store_leases(sources->store), input->name.address, &l) ||
         l.state != LEASE_BOUND || !lease_is_held(&l, replica_cluster_time(sources->replica))) {
         return refuse(call, OUTCOME_UNKNOWN, "no client holds this address");

@@ -24,13 +24,14 @@ struct reservation_input {
     uint32_t subnet_id;        /* of one without an address */
     bool is_ipv6_alone;
     struct bytes author;
-    bool by_client_id; /* of make-static: match by the client id, not by the hardware address */
+    bool
+        by_client_id; /* of make-static: match by the client id or DUID, not by the hardware address */
 };
 
 extern const struct call_task reservation_put_task;
 extern const struct call_task reservation_delete_task;
 
-/* Makes a reservation of the lease of name.address; `value` gives its notes. */
+/* Makes a reservation of the lease that `name` has the address of; `value` gives its notes. */
 extern const struct call_task reservation_make_static_task;
 
 /*

@@ -237,9 +237,10 @@ void api_make_static(const struct http_request *request, struct http_answer *ans
         return;
     }
 
-    unsigned refusal = ip4_parse(request->captures[0], &input->name.address)
-                           ? read_make_static(request, call, input)
-                           : MHD_HTTP_BAD_REQUEST;
+    unsigned refusal =
+        reservation_name_parse(request->captures[0], &input->name) && input->name.id == 0
+            ? read_make_static(request, call, input)
+            : MHD_HTTP_BAD_REQUEST;
 
     if (refusal != 0) {
         http_problem(

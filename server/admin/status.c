@@ -515,7 +515,7 @@ struct status *status_look(const struct admin_sources *sources, struct arena *ar
     dns_port_look(sources, arena, l.status);
     dns_status_look(sources, arena, l.status);
     routers_look(sources, arena, l.status);
-    status_six_look(sources->store, arena, l.status);
+    status_six_look(sources, arena, l.status);
     look_at_messages(&l);
     look_at_found(&l);
     look_at_answers(&l);

@@ -3,7 +3,10 @@
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
 
-enum { PASSED_MAX = 256 }; /* free slots of one pool that are found reserved or blocked */
+enum {
+    PASSED_MAX = 256, /* free slots of one pool that are found reserved or blocked */
+    UNHEARD_SHOWN = 32,
+};
 
 /* A pool of either kind. */
 struct slots6 {
@@ -109,7 +112,7 @@ struct use6 status_six_use(const struct store *s, const struct network *network)
     return use;
 }
 
-/* Writes a pool as the prefix @within, if it is all of that. */
+/* Writes a pool as the prefix @within, if it is all of that but the address of the routers. */
 static void add_pool(
     const struct store *s,
     struct arena *arena,
@@ -119,7 +122,7 @@ static void add_pool(
 {
     char text[IP6_RANGE_TEXT_MAX];
     struct fill f = fill_of(s, pool);
-    bool is_whole = ip6_equal(pool.range.first, within.address) &&
+    bool is_whole = ip6_compare(pool.range.first, ip6_add(within.address, 1)) <= 0 &&
                     ip6_equal(pool.range.last, prefix6_last(within));
 
     ret->kind = lease6_kind_name(pool.length == IP6_BITS ? LEASE6_ADDRESS : LEASE6_PREFIX);
@@ -191,8 +194,30 @@ static void look_at_leases(const struct store *s, struct arena *arena, struct st
     }
 }
 
-void status_six_look(const struct store *s, struct arena *arena, struct status *status)
+static void look_at_relays(const struct exchanges *x, struct arena *arena, struct status *status)
 {
+    struct status_unheard *list = arena_array(arena, UNHEARD_SHOWN, sizeof *list);
+    char text[IP_TEXT_MAX];
+    unsigned cursor = 0;
+    struct unheard one;
+
+    status->relays_unheard.at = list;
+    while (list != NULL && status->relays_unheard.n < UNHEARD_SHOWN &&
+           exchanges_next_unheard(x, &cursor, &one)) {
+        if (ip_is6(one.relay)) {
+            list[status->relays_unheard.n++] = (struct status_unheard){
+                .node = one.node,
+                .network = one.network.n == 0 ? NULL : status_text(arena, one.network),
+                .relay = status_text(arena, bytes_of_text(ip_format(one.relay, text))),
+            };
+        }
+    }
+}
+
+void status_six_look(
+    const struct admin_sources *sources, struct arena *arena, struct status *status)
+{
+    const struct store *s = sources->store;
     struct bytes duid = store6_server_duid(s);
     char text[DUID_TEXT_MAX];
 
@@ -202,6 +227,7 @@ void status_six_look(const struct store *s, struct arena *arena, struct status *
         status->server_duid =
             duid.n == 0 ? NULL : status_text(arena, bytes_of_text(duid_format(duid, text)));
         look_at_leases(s, arena, status);
+        look_at_relays(sources->exchanges, arena, status);
         status_six_look_at_pools(s, arena, status);
     }
 }
@@ -247,6 +273,20 @@ void status_six_alerts(struct alerts *a, const struct status *status)
 {
     double size = 0, n_free = 0; /* two whole subnets are more than an integer counts */
 
+    for (unsigned i = 0; i < status->relays_unheard.n; i++) {
+        const struct status_unheard *one = &status->relays_unheard.at[i];
+
+        alerts_about(a, one->node, one->network, one->relay);
+        alerts_add(
+            a,
+            ALERT_WARNING,
+            ALERT_IS_RELAY_UNHEARD,
+            "the relay %s sends to node %lld, and not to node %lld: its clients depend on the "
+            "nodes that it names; give it all nodes, or the service address",
+            one->relay,
+            status->node,
+            one->node);
+    }
     for (unsigned i = 0; i < status->pools6.n; i++) {
         const struct status_pool6 *pool = &status->pools6.at[i];
 

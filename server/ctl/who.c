@@ -189,6 +189,14 @@ static void print_fact(const char *title, const json_t *value)
     free(text);
 }
 
+static void print_reserved(const json_t *reservations)
+{
+    for (size_t i = 0; i < json_array_size(reservations); i++) {
+        print_fact("reserved", json_object_get(json_array_get(reservations, i), "address"));
+        print_fact("reserved", json_object_get(json_array_get(reservations, i), "reserved6"));
+    }
+}
+
 /* Prints all that the machine has now, if some of it is of IPv6. */
 static void print_machine(const struct ctl_line *line, const char *id)
 {
@@ -222,6 +230,7 @@ static void print_machine(const struct ctl_line *line, const char *id)
                 print_fact(facts[i][0], json_array_get(value, k));
             }
         }
+        print_reserved(json_object_get(answer.body, "reservations"));
     }
     client_answer_deinit(&answer);
 }

@@ -12,6 +12,7 @@
 #include "support/random.h"
 #include "support/script.h"
 #include "support/sql.h"
+#include "support/store6_case.h"
 #include "support/test.h"
 
 /*
@@ -263,26 +264,22 @@ static void change(const struct script *script, unsigned turn, uint32_t *seed)
     (void)pthread_mutex_unlock(&store_lock);
 }
 
-static void follow(uint32_t seed)
+/* Starts the loop, and returns a copy that follows `store`. */
+static struct lease_copy *begin(pthread_t *ret_thread)
 {
     struct lease_copy *kept = NULL;
-    struct script script;
-    pthread_t thread;
 
-    folder_make(folder);
-    (void)snprintf(database, sizeof database, "%s", file_in(folder, "leases.db"));
-    store = new_store(folder, "leases.db");
-    script_make(&script, seed, ENTRIES);
     is_over = false;
     assert_int_equal(uv_loop_init(&loop), 0);
     assert_int_equal(calls_new(&calls, &loop, &(struct admin_sources){ .store = store }), 0);
-    assert_int_equal(pthread_create(&thread, NULL, run_loop, NULL), 0);
+    assert_int_equal(pthread_create(ret_thread, NULL, run_loop, NULL), 0);
     assert_int_equal(lease_copy_new(&kept, calls, database), 0);
     lease_copy_expect(kept);
-    for (unsigned turn = 1; turn <= TURNS + TURNS / 3; turn++) {
-        change(&script, turn, &seed);
-        check(kept, turn);
-    }
+    return kept;
+}
+
+static void end(struct lease_copy *kept, pthread_t thread)
+{
     is_over = true;
     assert_int_equal(pthread_join(thread, NULL), 0);
     calls_stop(calls);
@@ -291,9 +288,133 @@ static void follow(uint32_t seed)
     calls = calls_free(calls);
     (void)uv_run(&loop, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&loop), 0);
+}
+
+static void follow(uint32_t seed)
+{
+    struct script script;
+    pthread_t thread;
+
+    folder_make(folder);
+    (void)snprintf(database, sizeof database, "%s", file_in(folder, "leases.db"));
+    store = new_store(folder, "leases.db");
+    script_make(&script, seed, ENTRIES);
+
+    struct lease_copy *kept = begin(&thread);
+
+    for (unsigned turn = 1; turn <= TURNS + TURNS / 3; turn++) {
+        change(&script, turn, &seed);
+        check(kept, turn);
+    }
+    end(kept, thread);
     script_free(&script);
     store = store_free(store);
     folder_remove(folder);
+}
+
+/* --- both families --- */
+
+enum { CARDS = 200, STEPS = 160 }; /* more rows than one turn of the loop takes over */
+
+/* Gives a card an address of either family or a prefix, or takes the address of IPv6 back. */
+static void change_both(uint32_t *seed)
+{
+    uint32_t number = 1 + random_below(seed, CARDS);
+    const uint8_t card[] = { 2, 0, 0, 0, 0, (uint8_t)number };
+    const struct asker who = { .duid = number, .line = number % 2 == 0 ? "olt3/1/7" : NULL };
+    uint32_t what = random_below(seed, 4);
+
+    if (what == 0) {
+        (void)six_apply((struct command){
+            .kind = COMMAND_BIND,
+            .bind = { .address = ip4_of(0x0a010000 + number),
+                     .client_key = bytes_of(card, sizeof card),
+                     .hw_type = 1,
+                     .hw_address = bytes_of(card, sizeof card),
+                     .lease = { 600 },
+                     .hold = { 600 } },
+        });
+    } else {
+        const char *got = six_get(who, what == 1 ? LEASE6_PREFIX : LEASE6_ADDRESS, NULL);
+
+        if (what == 3) {
+            assert_int_equal(six_release(who, got), OUTCOME_DONE);
+        }
+    }
+}
+
+static const char *first_of(const json_t *machine, const char *list)
+{
+    return has(machine, list) ? json_string_value(json_array_get(json_object_get(machine, list), 0))
+                              : "";
+}
+
+/* Returns how many machines have an address of each family and a prefix. */
+static unsigned check_both(struct lease_copy *kept)
+{
+    static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_LEASES_MS };
+    static const char sql[] =
+        "SELECT printf('%s %s %s %s', hw_address, addresses, addresses6, prefixes) FROM machines";
+    unsigned n_whole = 0, n_leased = 0;
+    char shown[256];
+    struct rows rows;
+
+    assert_int_equal(lease_copy_enter(kept), 0);
+    refused.now = lease_copy_time(kept);
+
+    json_t *found = find(kept, (struct machine_query){ .order = MACHINES_BY_ADDRESS });
+
+    lease_copy_leave(kept);
+    assert_counted(found);
+    assert_int_equal(rows_run(database, sql, &limits, ROWS_AS_ARRAYS, &rows), 0);
+    for (size_t i = 0; i < json_array_size(machines_of(found)); i++) {
+        const json_t *m = json_array_get(machines_of(found), i);
+        int n = (rows_text_of(m, "address")[0] != '\0') + has(m, "addresses6") + has(m, "prefixes");
+
+        (void)snprintf(
+            shown,
+            sizeof shown,
+            "\"%s %s %s %s\"",
+            rows_text_of(m, "id"),
+            rows_text_of(m, "address"),
+            first_of(m, "addresses6"),
+            first_of(m, "prefixes"));
+        assert_true(n == 0 || strstr(rows.list, shown) != NULL);
+        n_whole += n == 3;
+        n_leased += n > 0;
+    }
+    assert_int_equal(n_leased, rows.n);
+    rows_deinit(&rows);
+    json_decref(found);
+    return n_whole;
+}
+
+TEST(the_copy_follows_both_families_while_rows_of_ipv6_come_and_go)
+{
+    uint32_t seed = 1;
+    unsigned n_whole = 0;
+    pthread_t thread;
+
+    six_settings("networks: [{name: lan, subnets: [{subnet: 10.1.0.0/24, pools: [{range: "
+                 "10.1.0.1-10.1.0.250}]}], ipv6: {subnets: [{subnet: 'fd00::/64'}], delegation: "
+                 "[{prefix: 'fd01::/48', length: 56}]}}]");
+    store = six.store;
+    (void)snprintf(database, sizeof database, "%s", six_path());
+
+    struct lease_copy *kept = begin(&thread);
+
+    for (unsigned turn = 0; turn < 4; turn++) {
+        (void)pthread_mutex_lock(&store_lock);
+        for (unsigned i = 0; i < (turn == 0 ? 3 * STEPS : STEPS); i++) {
+            change_both(&seed);
+        }
+        six_wait(turn == 2 ? 700 : 1);
+        assert_int_equal(store_commit(store), 0);
+        (void)pthread_mutex_unlock(&store_lock);
+        n_whole += check_both(kept);
+    }
+    end(kept, thread);
+    assert_true(n_whole > 10);
 }
 
 TEST(what_is_kept_between_questions_is_what_a_new_copy_and_sql_say)
@@ -308,6 +429,10 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_kept_between_questions_is_what_a_new_copy_and_sql_say),
+        cmocka_unit_test_setup_teardown(
+            the_copy_follows_both_families_while_rows_of_ipv6_come_and_go,
+            six_set_up,
+            six_tear_down),
     };
 
     return cmocka_run_group_tests_name("survey", tests, NULL, NULL);

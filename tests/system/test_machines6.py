@@ -112,7 +112,7 @@ def test_all_that_a_machine_has_leads_to_it(lab):
         assert (machine["name"], machine["address"], machine["addresses6"], machine["prefixes"], machine["duids"]) == (
             "nas", nas.address4, nas.addresses, [nas.prefix], [nas.duid.hex()]), word
         assert [m["id"] for m in ask(lab, f"search?text={word}")["machines"]] == [NAS], word
-    router = ask(lab, "machines?sort=address")["machines"][1]
+    router = ask(lab, "machines?sort=address&online=yes")["machines"][1]
     assert (router["id"], router["name"], router["address"], router["network"], router["port"], router["online"]) == (
         lab.router.duid.hex(), "router", None, "far", MARKUP, True)
     assert ask(lab, "search?text=2001:db8:9000:100::1")["networks"] == [{"name": "far", "subnet": "2001:db8:9000::/55"}]
@@ -145,13 +145,14 @@ def test_status_and_metrics_tell_who_serves_and_that_a_pool_has_only_what_is_res
     text = lab.node.ctl("status")
     assert f"server DUID {lab.nas.server.hex(':')}" in text and re.search(r"^lan +lan0 +open +IPv6 +1$", text, re.M), text
     assert "CRITICAL: far: no prefix of 2001:db8:9000::/55 is free" in text
-    assert [(n["network"], n["ipv6"]["full"]) for n in ask(lab, "networks?sort=fullest")["networks"]] == [("far", True), ("lan", False)]
+    networks = ask(lab, "networks?sort=fullest")["networks"]
+    assert [(n["network"], n["ipv6"]["full"]) for n in networks] == [("far", True), ("lan", False)]
     assert [p["free"] for p in ask(lab, "prefixes")["pools"]] == [255, 0]
     metrics = ask_for_text(lab.node, "GET", "/metrics")[2]
     for line in ('leasehold_leases6{kind="prefix",state="bound"} 2', 'leasehold_serving6{network="lan",node="1"} 1',
                  'leasehold_pool6_free{network="lan",kind="address",pool="fd77::100-fd77::1ff"} 255',
                  'leasehold_exchanges_total{kind="request",reason="BOUND",family="6"}',
-                 'leasehold_exchanges_total{kind="request",reason="BOUND",family="4"}',
+                 'leasehold_exchanges_total{kind="discover",reason="OFFERED",family="4"}',
                  'leasehold_answer_seconds_count{from="log",family="6"}'):
         assert f"\n{line}" in metrics, line
 
@@ -168,7 +169,7 @@ def test_events_and_hooks_tell_of_a_prefix_with_its_length(lab):
 def test_an_operator_ends_a_quarantine_and_a_lease_and_the_story_tells_it(lab):
     client = Client6(lab.cable)
     [prefix], address = (reply := client.obtain(ia_na(1), ia_pd(1))).prefixes, reply.addresses[0]
-    client.decline(ia_na(1, address))
+    client.decline()
     assert ask(lab, f"leases/{address}")["state"] == "declined"
     ask(lab, f"leases/{address}:revoke", 404, "POST")
     ask(lab, f"leases/{address}:release", 200, "POST")
@@ -184,6 +185,22 @@ def test_an_operator_ends_a_quarantine_and_a_lease_and_the_story_tells_it(lab):
         ask(lab, f"leases/{path}", 404)
     for path in "2001:db8:8000::1_56", "::", "2001:db8::_129":
         ask(lab, f"leases/{path}", 400)
+
+
+def test_leases_that_are_made_static_join_one_reservation_which_leads_to_the_machine(lab):
+    client = Client6(lab.cable)
+    reply = client.obtain(ia_na(1), ia_pd(1))
+    kept = [reply.addresses[0], *reply.prefixes]
+    for one in kept:
+        lab.node.ctl("lease", "make-static", one)
+    ask(lab, f"leases/{kept[0]}:make-static", 409, "POST")
+    assert f"reserved {' '.join(kept)}" in lab.node.ctl("who", client.hw_address)
+    client.release()
+    machine = ask(lab, f"machines/{kept[0]}")
+    assert machine["static"] and [(r["hw_address"], r["reserved6"]) for r in machine["reservations"]] == [
+        (client.hw_address, " ".join(kept))]
+    assert [m["id"] for m in ask(lab, "search?text=2001:db8:9000:100::1")["machines"]] == ["0004ffff"]
+    lab.node.ctl("reservation", "remove", machine["reservations"][0]["id"])
 
 
 @pytest.fixture(scope="module")
@@ -225,5 +242,6 @@ def test_a_form_turns_ipv6_on(lab, browser):
     browser.press("Look and apply")
     browser.click("Apply")
     browser.sees("is in force.")
-    assert ask(lab, "networks?search=2001:db8:5::1")["networks"][0]["ipv6"]["subnets"] == ["2001:db8:5::/64", "2001:db8:5000::/48"]
+    [guests] = ask(lab, "networks?search=2001:db8:5::1")["networks"]
+    assert guests["ipv6"]["subnets"] == ["2001:db8:5::/64", "2001:db8:5000::/48"]
     assert not browser.complaints()

@@ -532,6 +532,9 @@ TEST(each_family_of_a_network_has_its_own_alerts)
         alerts_with("'open': true", "'open': true, 'ipv4': true, 'ipv6': true"),
         "critical: lan: no node answers clients of IPv6\n"
         "warning: lan: this node cannot listen for IPv6 on eth0; its log says why\n");
+    assert_non_null(strstr(
+        alerts_with("'hooks'", "'relays_unheard': [{'node': 3, 'relay': 'fd00::1'}], 'hooks'"),
+        "warning: the relay fd00::1 sends to node 1, and not to node 3: "));
 }
 
 TEST(pools_of_ipv6_are_full_when_those_that_stand_in_for_them_are)

@@ -2,6 +2,7 @@
 
 import { button, h, link, to } from "./dom.js";
 import { ask, ifMatch, may } from "./ask.js";
+import { state } from "./state.js";
 import { act, field, propose } from "./tell.js";
 import { exact } from "./words.js";
 
@@ -15,7 +16,8 @@ export const lamp = (m) => h("i", { class: `lamp ${m.waiting ? "silent" : m.onli
 
 const send = (method, path, body, headers) => ask(`/v1/${path}`, { method, body, headers });
 const end = (address, how, body = {}) => send("POST", `leases/${address.replace("/", "_")}:${how}`, body);
-const filled = (words) => Object.fromEntries(Object.entries(words).filter(([, value]) => value));
+const filled = (words) => Object.fromEntries(Object.entries(words).filter(([, value]) => value)
+  .map(([key, value]) => [key, /^(address6|prefixes)$/.test(key) ? `${value}`.split(/[\s,]+/) : value]));
 
 // Takes one step for each item, and returns how to undo them all. A failure undoes those before it.
 async function each(items, step) {
@@ -82,13 +84,14 @@ async function change(r, words) {
 }
 
 const FIELDS = { address: "Address", "hw-address": "MAC", "client-id": "Client id, in hex", hostname: "Host name", comment: "Comment" };
+const OF_IPV6 = { address6: "IPv6 addresses", prefixes: "Prefixes", duid: "DUID, in hex" };
 const valueOf = (r, name) => r[name.replace("-", "_")] ?? "";
-const fieldsOf = (r) => Object.entries(FIELDS).map(([name, label]) => field(label, { name, value: valueOf(r, name), spellcheck: "false" }));
+const fieldsOf = (r) => Object.entries({ ...FIELDS, ...state.status.ipv6 && OF_IPV6 }).map(([name, label]) => field(label, { name, value: valueOf(r, name), spellcheck: "false" }));
 const edited = (r, words) => Object.fromEntries(Object.entries(words).filter(([name, value]) => value !== valueOf(r, name))); // keeps a list of cards
 
 export function reserve(address = "", hw_address = "") {
   propose({ title: `Reserve ${address || "an address"}`, verb: "Reserve", says: ["Only the machine with this MAC or client id gets the address."],
-    fields: fieldsOf({ address, hw_address }), act: async (words) => ({ told: `${words.address} is reserved.`, undo: await add(words) }) });
+    fields: fieldsOf({ address, hw_address }), act: async (words) => ({ told: `${words.address || words.address6 || words.prefixes} is reserved.`, undo: await add(words) }) });
   if (address) document.querySelector("[name=hw-address]").focus();
 }
 
@@ -99,6 +102,7 @@ export const reservationActs = (r) => (r.origin === "file" ? link("In the settin
 
 const unique = (rows, key) => [...new Map(rows.map((row) => [row[key], row])).values()];
 export const reservationsOf = (m) => unique(m.reservations, "id");
+export const reservedOf = (r) => [r.address, r.reserved6].filter(Boolean).join(" ");
 const byHand = (m) => reservationsOf(m).filter((r) => r.origin === "command");
 
 async function fix(m, address) {
@@ -130,6 +134,7 @@ export function leaseActs(lease) {
   return may("operate") && [
     state === "declined" && release(address, "End the quarantine", "Another machine used this address. Do this when it no longer does."),
     /bound|revoked/.test(state) && release(address, "Free the address", "Do this when the machine is gone. If it is not, two machines may use one address."),
+    state === "bound" && lease.duid && button("Keep for good", () => act(async () => (await end(address, "make-static"), { told: `${address} is reserved.` }))),
     state === "bound" && button(verb, () => propose({ title: `${verb} ${address}`, verb, isGrave: true,
       says: ["The machine may use the address until its lease ends, and then needs another one.", "This cannot be undone."],
       fields: [field("Free it at once, although the machine may still use it", { name: "force", type: "checkbox" })],
@@ -146,7 +151,7 @@ export const blockAct = (m) => may("operate") && marksOf(m).length > 0 && (m.blo
 
 export const machineActs = (m, address = m.address) => may("operate") && [marksOf(m).length > 0 && button("Rename", () => rename(m)),
   byHand(m).some((r) => r.address) ? button("No longer static", () => act(() => unfix(m)))
-    : !m.static && address && m.leases[0].state === "bound" && button("Make static", () => act(() => fix(m, address))), blockAct(m)];
+    : !m.reservations.some((r) => r.address) && address && m.leases[0].state === "bound" && button("Make static", () => act(() => fix(m, address))), blockAct(m)];
 
 export function moreActs(m) {
   const cards = unique(m.leases.filter((l) => l.hw_address && l.subnet && !m.reservations.some((r) => r.hw_address === l.hw_address)), "hw_address");

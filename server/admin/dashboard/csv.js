@@ -2,13 +2,15 @@
 
 import { button, h } from "./dom.js";
 import { ask } from "./ask.js";
+import { state } from "./state.js";
 import { act, tell } from "./tell.js";
 import { count } from "./words.js";
 
 const COLUMNS = {
-  machines: "name address hw_address maker network port online static blocked first_seen_at seen_at addresses6 prefixes duids",
+  machines: "name address hw_address maker network port online static blocked first_seen_at seen_at",
   leases: "address hw_address maker hostname network state client_id started_at renewed_at expires_at node relay circuit_id remote_id vendor_class user_class",
 };
+const OF_IPV6 = { machines: " addresses6 prefixes duids", leases: " prefix_length duid iaid interface_id" };
 
 // Puts an apostrophe before a text that a spreadsheet would take for a formula.
 function cellOf(value) {
@@ -17,7 +19,7 @@ function cellOf(value) {
 }
 
 export const save = (words, list, query) => button(words, () => act(async () => {
-  const columns = COLUMNS[list].split(" "), lines = [`${columns}\r\n`];
+  const columns = (COLUMNS[list] + (state.status.ipv6 ? OF_IPV6[list] : "")).split(" "), lines = [`${columns}\r\n`];
   for (let n = 0, page = {}; page;) {
     const answer = await ask(`/v1/${list}?${new URLSearchParams({ ...query, ...page, limit: list === "leases" ? 10000 : 1000 })}`), rows = answer[list];
     lines.push(rows.map((row) => `${columns.map((c) => cellOf(row[c]))}\r\n`).join(""));

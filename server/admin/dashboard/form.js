@@ -188,7 +188,8 @@ function partsOf(schema, path, usual) {
       often.push(optionsOf(part, here, value, usual.options, /network|pool/.test(whose) ? whose : ""));
       (isInline ? more : adds).push(optionAdder(part, here, isInline ? whose.replace("of", "for") : ""));
     } else if (key === "ipv6") {
-      if (value) lists.push(h("div", { class: "form part" }, h("h2", {}, part.title), fieldsOf(part, here, { ...within, options: usual.options6 }, null, "More of IPv6")));
+      if (value) parts.six = h("div", { class: "form part" }, h("h2", {}, part.title),
+        fieldsOf({ ...part, description: "IPv6" }, here, { ...within, options: usual.options6 }, null, "More of IPv6"));
       else adds.push(sixAdder(part, here));
     } else if (key === "lease-time") {
       const [time, ...limits] = timesOf({ ...part, title: part.title + (isInline ? whose : "") }, here, value, usual[key]);
@@ -220,7 +221,7 @@ function partsOf(schema, path, usual) {
   return parts;
 }
 
-const mainOf = ({ often, lists, adds }) => [often, lists, adds.some(Boolean) && h("p", { class: "row adds" }, adds)];
+const mainOf = ({ often, lists, adds, six }) => [often, lists, adds.some(Boolean) && h("p", { class: "row adds" }, adds), six];
 
 export function fieldsOf(schema, path, usual, last, title = "More settings") {
   const parts = partsOf(schema, path, usual);

@@ -3,7 +3,7 @@
 import { h, link, to } from "./dom.js";
 import { ask } from "./ask.js";
 import { state } from "./state.js";
-import { lamp, leaseActs, leasedOf, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf } from "./acts.js";
+import { lamp, leaseActs, leasedOf, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf, reservedOf } from "./acts.js";
 import { picture } from "./map.js";
 import { chips } from "./page_machines.js";
 import { blockedBy, code, reasonOf } from "./waiting.js";
@@ -55,7 +55,7 @@ function told({ kind, address, node, count, reason, text, author }) {
     blocked: ["hand", `Was blocked${by}`, quoted],
     labelled: ["hand", `Was renamed${by}`, quoted],
     refused: ["bad", `Asked${count > 1 ? ` ${count} times` : ""}, and got no address.`, said],
-    message: reason === "OFFERED" ? ["", `Asked, and node ${node} offered ${address}.`] : ["", `Node ${node} heard it${address ? ` about ${address}` : ""}.`, said],
+    message: reason === "OFFERED" ? ["", `Asked, and node ${node} offered ${address ?? "an address"}.`] : ["", `Node ${node} heard it${address ? ` about ${address}` : ""}.`, said],
   }[kind] ?? ["", `Its lease of ${address} ran out.`];
 }
 
@@ -90,8 +90,8 @@ export function render(data) {
           "DNS name": mono(leases.find((l) => l.dns_name)?.dns_name), Port: m.port, MAC: mono(cards.join(" ") || m.hw_address), DUID: lines(m.duids.map(mono)), Maker: makerOf(m),
           "Host name": given !== m.name && given,
           "Calls itself": m.names.filter((name) => name !== m.name).join(", "), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
-        reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, r.address ? `Reserved: ${r.address}` : "Reserved without an address"),
-          h("small", {}, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
+        reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, reservedOf(r) ? `Reserved: ${reservedOf(r)}` : "Reserved without an address"),
+          h("small", {}, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.interface_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
         leases.length > 0 && week(data),
         h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, leases.map(leaseRow),
           options.length > 0 && h("li", {}, facts({ "It asks for": options.map((o) => `${o.name} (${o.code})`).join(", ") }))), h("p", { class: "row more" }, moreActs(m))))),

@@ -2,7 +2,7 @@
 
 import { button, h, link, to } from "./dom.js";
 import { ask, may, sql } from "./ask.js";
-import { changed, keep, where } from "./state.js";
+import { changed, keep, state, where } from "./state.js";
 import { addressOf, askToBlock, blockAct, KINDS, lamp, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
 import { save } from "./csv.js";
 import { blockedBy, waitingList } from "./waiting.js";
@@ -47,7 +47,7 @@ export const chips = (m) => [m.static && chip("static"), m.blocked && chip("bloc
 const row = (m, show) => h("tr", {},
   h("td", { class: "name" }, lamp(m), machineLink(m), chips(m), show === "blocked" && m.blocks[0] && h("small", {}, blockedBy(m.blocks[0]))),
   h("td", { class: "maker" }, makerOf(m)),
-  h("td", { class: "address" }, addressOf(m) ?? h("span", { class: m.waiting ? "alarm" : "quiet" }, "none"),
+  h("td", { class: m.address || !addressOf(m) ? "address" : "address six" }, addressOf(m) ?? h("span", { class: m.waiting ? "alarm" : "quiet" }, "none"),
     [m.addresses6[0], m.prefixes[0]].map((more) => more && more !== addressOf(m) && h("small", {}, more))),
   h("td", { class: "network" }, m.network && link(m.network, to("networks", m.network))), h("td", { class: "port" }, m.port),
   h("td", { class: "seen" }, m.seen_at ? ago(m.seen_at) : "never"), show === "blocked" && h("td", {}, blockAct(m)));
@@ -78,7 +78,7 @@ export function render(data) {
     h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, isNone && total ? "Why do they get no address?" : "Machines"),
       isNone && h("p", {}, total ? `${plural(total, "machine")} asked in the last hour, and got none.` : `No machine${search && " like that"} has asked in vain in the last hour.`)),
     !isNone && h("p", { class: "row" }, may("operate") && [show !== "blocked" && button("Reserve an address", () => reserve()), show === "blocked" && button("Add a block", () => askToBlock())],
-      total <= SAVED_MOST && save("Save as CSV", "machines", filter), !show && save("Save the leases", "leases", search ? { search } : {}))),
+      total <= SAVED_MOST && save("Save as CSV", "machines", filter), !show && save("Save the leases", "leases", { ...search && { search }, ...state.status.ipv6 && { family: "all" } }))),
     h("nav", { class: "tabs", "aria-label": "Show" }, Object.entries(TABS).map(tab)),
     (!isNone || search || total > 20) && h("p", { class: "row", role: "search" }, narrow, more > 0 && button(`${count(more)} new`, changed),
       show === "static" && link("Only those that never came", to("machines", { show: "unseen", search }))),

@@ -34,7 +34,7 @@ const attempt = (work) => async () => {
     act(() => Promise.reject(error));
   }
 };
-const byWhom = (v) => [`by ${v.author}, `, ago(v.applied_at)];
+const byWhom = (v) => [v.author && `by ${v.author}, `, ago(v.applied_at)];
 
 function versionsOf(versions, live) {
   const source = async (v) => (await ask(`/v1/settings/versions/${v.version}`)).source;

@@ -17,22 +17,20 @@ struct machine *survey_find_holder(struct survey *s)
     return NULL;
 }
 
-struct machine *survey_find_holder6(struct survey *s, struct prefix6 wanted)
+/* No two rows overlap, so one at most has it. */
+struct machine *survey_find_holder6(struct survey *s, struct machine *owner)
 {
-    const struct lease_numbers *best = NULL;
-    uint32_t best_card = 0;
+    struct lease l;
 
-    for (uint32_t i = s->n_places4; wanted.length != 0 && i < s->census->n_rows; i++) {
+    for (uint32_t i = s->n_places4; s->six.length != 0 && i < s->census->n_rows; i++) {
         uint32_t card = s->census->rows[i].card;
 
-        if (card != 0 && prefix6_covers(lease_copy_six(s->copy, i)->prefix, wanted) &&
-            (best == NULL ||
-             instant_before(best->renewed_at, lease_copy_numbers(s->copy, i)->renewed_at))) {
-            best = lease_copy_numbers(s->copy, i);
-            best_card = card;
+        if (card != 0 && prefix6_covers(lease_copy_six(s->copy, i)->prefix, s->six) &&
+            lease_copy_at(s->copy, i, &l)) {
+            return owner == NULL || survey_runs(s, &l) ? survey_machine(s, card - 1) : owner;
         }
     }
-    return best == NULL ? NULL : survey_machine(s, best_card - 1);
+    return owner;
 }
 
 static struct machine *find_client(struct survey *s, struct bytes key)

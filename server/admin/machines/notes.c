@@ -1,3 +1,4 @@
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,6 +21,7 @@ enum {
     IS_COMMENT,
     IS_NETWORK, /* or the author of a block or a label */
     IS_PORT,
+    IS_SIX, /* reserved addresses and prefixes, with spaces between */
     PARTS,
     CLIENT_BITS = 1 << 20,
 };
@@ -28,7 +30,7 @@ enum {
     "SELECT " kind ", put_at_ms, NULL, iif(kind = 'hw-address', value, NULL), " \
     "iif(kind = 'client-id', value, NULL), iif(kind = 'duid', value, NULL), "   \
     "iif(kind = 'hw-prefix', value, NULL), NULL, "                              \
-    "CAST(comment AS TEXT), CAST(author AS TEXT), NULL FROM " table             \
+    "CAST(comment AS TEXT), CAST(author AS TEXT), NULL, NULL FROM " table       \
     " WHERE kind NOT LIKE 'address%'"
 #define OF_BLOCKS OF_SUBJECT("1", "block")
 #define OF_LABELS OF_SUBJECT("2", "label")
@@ -38,7 +40,7 @@ enum {
 static const char sql[] =
     "SELECT * FROM (SELECT 0, r.id, r.address, r.hw_address, r.client_id, r.duid, NULL, "
     "CAST(r.hostname AS TEXT), CAST(r.comment AS TEXT), coalesce(r.network6, n.name), "
-    "coalesce(r.circuit_id, r.interface_id) FROM reservation AS r "
+    "coalesce(r.circuit_id, r.interface_id), r.reserved6 FROM reservation AS r "
     "LEFT JOIN subnet AS s ON s.id = r.subnet_id LEFT JOIN network AS n ON n.id = s.network_id "
     "ORDER BY r.address LIMIT -1) UNION ALL " OF_BLOCKS " UNION ALL " OF_LABELS;
 
@@ -70,6 +72,24 @@ static void join(struct groups *g, uint32_t number, enum group_mark kind, struct
     }
 }
 
+/* Notes whether the question finds or names one of the addresses and prefixes in @list. */
+static void read_six(const struct survey *s, struct note *note, const char *list)
+{
+    note->has_six = list[0] != '\0';
+    while (list[0] != '\0' && (s->part.n > 0 || s->six.length != 0)) {
+        size_t n = strcspn(list, " ");
+        char text[PREFIX6_TEXT_MAX];
+        struct prefix6 p;
+
+        (void)snprintf(text, sizeof text, "%.*s", (int)n, list);
+        if (prefix6_parse_short(text, &p)) {
+            note->is_found |= s->part.n > 0 && lease_part_is_in_six(&s->part, p);
+            note->is_named |= s->six.length != 0 && prefix6_covers(p, s->six);
+        }
+        list += n + (list[n] != '\0');
+    }
+}
+
 static void read_reservation(struct reading *r, struct note *note, const char *const parts[PARTS])
 {
     struct survey *s = r->survey;
@@ -82,12 +102,15 @@ static void read_reservation(struct reading *r, struct note *note, const char *c
     note->name = keep_text(s, parts[IS_NAME]);
     note->network = keep_text(s, parts[IS_NETWORK]);
     note->port = keep_octets(s, parts[IS_PORT]);
+    note->duid = keep_octets(s, parts[IS_DUID]);
+    note->is_named = !ip4_is_any(s->address) && ip4_equal(note->address, s->address);
+    read_six(s, note, parts[IS_SIX]);
     writer_u64(&out, note->id);
     note->mark = groups_number(g, GROUP_RESERVATION, writer_done(&out));
     join(g, note->mark, GROUP_CARD, note->card);
     join(g, note->mark, GROUP_CLIENT, note->client);
-    join(g, note->mark, GROUP_DUID, keep_octets(s, parts[IS_DUID]));
-    if (ip4_is_any(note->address)) {
+    join(g, note->mark, GROUP_DUID, note->duid);
+    if (ip4_is_any(note->address) && !note->has_six) {
         (void)json_object_set_new(r->given, parts[IS_NAME], json_true());
     }
     if (json_object_get(r->given, parts[IS_NAME]) != NULL) {
@@ -117,6 +140,7 @@ static bool has_part(const struct lease_part *p, const struct note *note, const 
                         lease_part_is_in(p, note->port) || lease_part_is_in_card(p, note->card) ||
                         lease_part_is_in(p, bytes_of_text(parts[IS_COMMENT])) ||
                         lease_part_is_in(p, bytes_of_text(parts[IS_CLIENT])) ||
+                        lease_part_is_in_duid(p, note->duid) ||
                         (!ip4_is_any(note->address) && lease_part_is_in_address(p, note->address)));
 }
 
@@ -160,12 +184,13 @@ static bool keep_note(void *data, unsigned n, const struct query_cell *cells)
             return block_table_put(s->prefixes, block) == 0;
         }
         note->block = block;
+        note->duid = block->subject.kind == BLOCK_DUID ? block->subject.value : note->duid;
         note->name = note->kind == NOTE_LABEL ? block->comment : note->name;
         note->mark = block->subject.kind == BLOCK_DUID
                          ? groups_number(&s->census->groups, GROUP_DUID, block->subject.value)
                          : census_mark(s->census, note->card, note->client);
     }
-    note->is_found = has_part(&s->part, note, parts);
+    note->is_found |= has_part(&s->part, note, parts);
     *r->end = note;
     r->end = &note->next;
     return note->client.n == 0 || note_client(r, note->client);
@@ -202,6 +227,9 @@ int survey_read_notes(struct survey *s, const char *database, char error[QUERY_E
         uint32_t mark = census_mark(s->census, survey_card_of(one), one->client_key);
         uint32_t bit = census_hash(one->client_key) % CLIENT_BITS;
 
+        if (one->is_ipv6) {
+            join(&s->census->groups, mark, GROUP_DUID, one->client_key);
+        }
         if (reading.clients != NULL && (reading.clients[bit / 8] >> bit % 8 & 1) != 0) {
             join(&s->census->groups, mark, GROUP_CLIENT, one->client_key);
         }

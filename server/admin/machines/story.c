@@ -238,6 +238,29 @@ static json_t *ask_rows(
     return list;
 }
 
+/* Returns what this node has heard of the machine in both families; NULL with @answer filled in. */
+static json_t *ask_heard(
+    const struct http_request *request, struct http_answer *answer, const json_t *machine)
+{
+    const char *id = rows_text_of(machine, "client_id");
+    const char *duid = json_string_value(json_array_get(json_object_get(machine, "duids"), 0));
+    json_t *heard = clients_ask(request, answer, id);
+
+    if (heard == NULL || duid == NULL || strcmp(duid, id) == 0) {
+        return heard;
+    }
+
+    json_t *of_six = clients_ask(request, answer, duid);
+
+    if (json_array_extend(
+            json_object_get(heard, "messages"), json_object_get(of_six, "messages")) != 0) {
+        json_decref(heard);
+        heard = NULL;
+    }
+    json_decref(of_six);
+    return heard;
+}
+
 static json_t *tell(struct story *s, json_t *machine, const json_t *past, const json_t *heard)
 {
     const json_t *refused = json_object_get(machine, "refused");
@@ -289,9 +312,7 @@ void api_get_story(const struct http_request *request, struct http_answer *answe
 
     s.renewals = past == NULL ? NULL : ask_rows(request, answer, write_renewals, machines);
 
-    json_t *heard = s.renewals == NULL
-                        ? NULL
-                        : clients_ask(request, answer, rows_text_of(machine, "client_id"));
+    json_t *heard = s.renewals == NULL ? NULL : ask_heard(request, answer, machine);
 
     if (heard != NULL) {
         http_answer_json(answer, MHD_HTTP_OK, tell(&s, machine, past, heard));

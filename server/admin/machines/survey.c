@@ -43,7 +43,7 @@ static void add_known(struct machine_face *f, const struct machine *m)
     }
     if (reserved != NULL) {
         f->card = either(f->card, reserved->card);
-        f->client = either(f->client, reserved->client);
+        f->client = either(f->client, either(reserved->client, reserved->duid));
         f->network = either(f->network, reserved->network);
         f->port = either(f->port, reserved->port);
         f->address = ip4_is_any(f->address) ? reserved->address : f->address;
@@ -298,11 +298,11 @@ static void note_reservation(struct machine *m, const struct note *note)
 {
     struct known *k = m->known;
 
-    if (k->reserved == NULL || ((m->is & MACHINE_STATIC) == 0 && !ip4_is_any(note->address))) {
+    if (k->reserved == NULL || (ip4_is_any(k->reserved->address) && !ip4_is_any(note->address))) {
         k->reserved = note;
     }
     k->given = either(k->given, note->name);
-    m->is |= MACHINE_RESERVED | (ip4_is_any(note->address) ? 0 : MACHINE_STATIC);
+    m->is |= MACHINE_RESERVED | (ip4_is_any(note->address) && !note->has_six ? 0 : MACHINE_STATIC);
 }
 
 /* Returns the machine for which the address of the query is reserved; NULL: none. */
@@ -325,7 +325,7 @@ static struct machine *note_notes(struct survey *s)
         m->is |= note->is_found ? MACHINE_FOUND : 0;
         m->is |=
             note->kind == NOTE_BLOCK || is_blocked_by_prefix(s, note->card) ? MACHINE_BLOCKED : 0;
-        owner = !ip4_is_any(s->address) && ip4_equal(note->address, s->address) ? m : owner;
+        owner = note->is_named ? m : owner;
     }
     return owner;
 }
@@ -364,15 +364,8 @@ static void note_refused(struct survey *s)
 
 /* Fills in the seats. An address is of who has it now, else of whom it is reserved for, else of
  * who had it last. */
-static void note_all(struct survey *s)
+static void note_all(struct survey *s, const struct whom *whom)
 {
-    struct whom whom = { .address = IP4_ANY };
-
-    if (s->query->id != NULL) {
-        (void)whom_parse(s->query->id, &whom);
-    }
-    s->address = whom.address;
-
     s->has_prefixes = block_table_count(s->prefixes) > 0;
     s->is_in_network = find_networks(s);
     note_leases(s);
@@ -384,8 +377,8 @@ static void note_all(struct survey *s)
     note_past(s);
     note_refused(s);
     if (ip4_is_any(s->address)) {
-        one = survey_find_holder6(s, whom.six);
-        one = one != NULL ? one : survey_find_marked(s, whom.client_id);
+        one = survey_find_holder6(s, owner);
+        one = one != NULL ? one : survey_find_marked(s, whom->client_id);
     } else if (holder != NULL) {
         one =
             owner == NULL || ip4_equal(survey_face(s, holder).address, s->address) ? holder : owner;
@@ -400,6 +393,14 @@ static void note_all(struct survey *s)
 static int look_through(
     struct survey *s, const char *database, json_t **ret_found, char error[QUERY_ERROR_MAX])
 {
+    struct whom whom = { .address = IP4_ANY };
+
+    if (s->query->id != NULL) {
+        (void)whom_parse(s->query->id, &whom);
+    }
+    s->address = whom.address;
+    s->six = whom.six;
+
     int r = block_table_new(&s->prefixes);
 
     r = r == 0 ? census_take(s->census, s->copy, database, error) : r;
@@ -412,7 +413,7 @@ static int look_through(
     if (s->seats == NULL || s->on_page == NULL) {
         return ERR_NOMEM;
     }
-    note_all(s);
+    note_all(s, &whom);
     *ret_found = survey_choose(s);
     r = *ret_found == NULL || s->arena.is_exhausted ? ERR_NOMEM
                                                     : survey_fill_in(s, database, error);

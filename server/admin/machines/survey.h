@@ -23,9 +23,11 @@ struct note {
     enum note_kind kind;
     uint32_t mark;
     bool is_found;
-    struct bytes card, client; /* either may be empty */
-    struct bytes name;         /* a host name, or the label */
-    uint64_t id;               /* this and the next three: of a reservation */
+    bool is_named;                   /* it reserves the address that is the id of the query */
+    bool has_six;                    /* it reserves an address or a prefix of IPv6 */
+    struct bytes card, client, duid; /* each may be empty */
+    struct bytes name;               /* a host name, or the label */
+    uint64_t id;                     /* this and the next three: of a reservation */
     struct ip4 address;
     struct bytes network, port;
     const struct block *block; /* of a block or a label */
@@ -61,6 +63,7 @@ struct survey {
     const struct refused_list *refused;
     struct lease_part part; /* that somebody looks for */
     struct ip4 address;     /* that is the id of the query; IP4_ANY: it is none */
+    struct prefix6 six;     /* likewise; length 0: it is none */
     uint32_t n_places4;     /* of the copy */
     int64_t now_ms;
     struct arena arena;
@@ -128,11 +131,11 @@ static inline bool survey_runs(const struct survey *s, const struct lease *l)
 }
 
 /*
- * find.c: return the machine that has s->address or had it last; the one whose address or prefix
- * covers @wanted, likewise; and the one with a card or identifier. NULL: there is none.
+ * find.c: return the machine that has s->address or had it last; the one that has s->six, else
+ * @owner, else the one that had it last; and the one with a card or identifier. NULL: none.
  */
 struct machine *survey_find_holder(struct survey *s);
-struct machine *survey_find_holder6(struct survey *s, struct prefix6 wanted);
+struct machine *survey_find_holder6(struct survey *s, struct machine *owner);
 struct machine *survey_find_marked(struct survey *s, const char *hex);
 
 /* choose.c: returns the answer of machines_find(), its machines still bare; NULL: out of memory. */
