@@ -55,11 +55,6 @@ bool ip6_is_any(struct ip6 a)
     return (ip6_high(a) | ip6_low(a)) == 0;
 }
 
-bool ip6_is_loopback(struct ip6 a)
-{
-    return ip6_high(a) == 0 && ip6_low(a) == 1;
-}
-
 bool ip6_is_link_local(struct ip6 a)
 {
     return a.octets[0] == 0xfe && (a.octets[1] & 0xc0) == 0x80;

@@ -53,7 +53,6 @@ static inline int ip6_compare(struct ip6 a, struct ip6 b)
 }
 
 bool ip6_is_any(struct ip6 a);          /* :: */
-bool ip6_is_loopback(struct ip6 a);     /* ::1 */
 bool ip6_is_link_local(struct ip6 a);   /* fe80::/10 */
 bool ip6_is_unique_local(struct ip6 a); /* fc00::/7 */
 bool ip6_is_multicast(struct ip6 a);    /* ff00::/8 */

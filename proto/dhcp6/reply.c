@@ -61,7 +61,7 @@ static uint16_t code_of(const struct reply6_ia *ia)
     return ia->kind == IA_PREFIXES ? OPTION6_IA_PD : OPTION6_IA_NA;
 }
 
-void reply6_put_ia(struct writer *out, const struct reply6_ia *ia, bool tells_excluded)
+static void put_ia(struct writer *out, const struct reply6_ia *ia, bool tells_excluded)
 {
     size_t opened = run_open(out, code_of(ia));
 
@@ -121,7 +121,7 @@ static bool put_ias(struct draft *d)
     size_t first = d->out.n;
 
     for (unsigned i = 0; i < r->n_ias; i++) {
-        reply6_put_ia(&d->out, &r->ias[i], tells_excluded);
+        put_ia(&d->out, &r->ias[i], tells_excluded);
     }
     if (fits(d)) {
         return true;
@@ -132,7 +132,7 @@ static bool put_ias(struct draft *d)
             size_t start = d->out.n;
 
             if (gives_lease(ia) == (round == 0)) {
-                reply6_put_ia(&d->out, ia, tells_excluded);
+                put_ia(&d->out, ia, tells_excluded);
                 keep_if_it_fits(d, start, code_of(ia));
             }
         }

@@ -78,8 +78,7 @@ int reply6_build(
     size_t *ret_n,
     struct reply6_missed *ret_missed);
 
-/* Write an IA, and option 5 or 26 alone: for other messages that have them. */
-void reply6_put_ia(struct writer *out, const struct reply6_ia *ia, bool tells_excluded);
+/* Writes option 5 or 26 alone, for other messages that have one. */
 void reply6_put_lease(
     struct writer *out, enum ia_kind kind, const struct reply6_lease *lease, bool tells_excluded);
 

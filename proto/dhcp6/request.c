@@ -214,15 +214,3 @@ const char *request6_kind_name(enum request6_kind kind)
     require((size_t)kind < ARRAY_LENGTH(names));
     return names[kind];
 }
-
-const char *request6_outcome_name(int outcome)
-{
-    static const char *const names[] = {
-#define X(id, number, name, text) [number] = (name),
-        REQUEST6_OUTCOME_MAP(X)
-#undef X
-    };
-
-    require(outcome > 0 && (size_t)outcome < ARRAY_LENGTH(names));
-    return names[outcome];
-}

@@ -67,19 +67,13 @@ struct request6 {
 };
 
 /* The reasons why a message asks for nothing that can be answered. All are dropped and counted. */
-#define REQUEST6_OUTCOME_MAP(X)                                                                \
-    X(UNKNOWN_TYPE, 1, "unknown-type", "the message type is not one a client sends")           \
-    X(MALFORMED, 2, "malformed", "a length in an IA points beyond it, or a DUID is none")      \
-    X(NO_CLIENT, 3, "no-client", "there is no client DUID")                                    \
-    X(NO_SERVER, 4, "no-server", "the message must name a server and does not")                \
-    X(NAMES_SERVER, 5, "names-server", "the message is for all servers, and yet it names one") \
-    X(HAS_IA, 6, "has-ia", "an INFORMATION-REQUEST asks for a lease")
-
 enum request6_outcome {
-
-#define X(id, number, name, text) REQUEST6_##id = (number),
-    REQUEST6_OUTCOME_MAP(X)
-#undef X
+    REQUEST6_UNKNOWN_TYPE = 1, /* the message type is not one that a client sends */
+    REQUEST6_MALFORMED,        /* a length in an IA points beyond it, or a DUID is none */
+    REQUEST6_NO_CLIENT,        /* there is no client DUID */
+    REQUEST6_NO_SERVER,        /* the message must name a server and does not */
+    REQUEST6_NAMES_SERVER,     /* the message is for all servers, and yet it names one */
+    REQUEST6_HAS_IA,           /* an INFORMATION-REQUEST asks for a lease */
 };
 
 /* Reads @m into *@ret_request. Returns 0 or a request6_outcome. Whose the server DUID is, and
@@ -95,8 +89,7 @@ const struct prefix6 *request6_items(const struct request6 *q, const struct requ
 /* True when @code is in the list of what the client asks for (option 6). */
 bool request6_asks_for(const struct request6 *q, uint16_t code);
 
-/* Return "solicit", "no-client", ...: for logs and metric labels. */
+/* Returns "solicit", "request", ...: for logs and metric labels. */
 const char *request6_kind_name(enum request6_kind kind);
-const char *request6_outcome_name(int outcome);
 
 #endif

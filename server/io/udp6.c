@@ -295,7 +295,6 @@ struct udp6_link_status udp6_link_status(const struct udp6 *u, unsigned link)
     return (struct udp6_link_status){
         .is_up = l->state.is_up,
         .is_open = l->socket != NULL,
-        .is_taken = l->last_error == EADDRINUSE,
         .relays_only = l->relays_only,
         .index = l->state.index,
         .local = l->local,

@@ -33,7 +33,6 @@ struct udp6_port {
 struct udp6_link_status {
     bool is_up;       /* the interface is there, switched on and has a carrier */
     bool is_open;     /* the socket is open and there is an address to answer from */
-    bool is_taken;    /* another program has the port there */
     bool relays_only; /* only relays are answered */
     unsigned index;   /* the interface's; 0: there is none */
     struct ip6 local; /* our link-local address; :: without one */

@@ -93,13 +93,18 @@ static bool join(int fd, unsigned index, struct ip6 group)
     return setsockopt(fd, IPPROTO_IPV6, IPV6_JOIN_GROUP, &request, sizeof request) == 0;
 }
 
+/*
+ * Our own sockets share the port by SO_REUSEPORT. Other servers say SO_REUSEADDR, so a link says
+ * that only when it has the port.
+ */
 static bool set_options6(int fd, unsigned index)
 {
     const int off = 0;
 
     udp_socket_widen(fd);
     set_buffer(fd, SO_SNDBUFFORCE, SO_SNDBUF, SEND_BUFFER6);
-    return set_flag(fd, IPPROTO_IPV6, IPV6_V6ONLY) && set_flag(fd, SOL_SOCKET, SO_REUSEADDR) &&
+    return set_flag(fd, IPPROTO_IPV6, IPV6_V6ONLY) && set_flag(fd, SOL_SOCKET, SO_REUSEPORT) &&
+           (index != 0 || set_flag(fd, SOL_SOCKET, SO_REUSEADDR)) &&
            set_flag(fd, SOL_SOCKET, SO_TIMESTAMPNS) &&
            set_flag(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO) &&
            setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_ALL, &off, sizeof off) == 0 &&
@@ -116,7 +121,8 @@ int udp_socket_open6(unsigned index, uint16_t port, int *ret_fd)
     if (fd < 0) {
         return errno;
     }
-    if (!set_options6(fd, index) || bind(fd, (const struct sockaddr *)&any, sizeof any) != 0) {
+    if (!set_options6(fd, index) || bind(fd, (const struct sockaddr *)&any, sizeof any) != 0 ||
+        !set_flag(fd, SOL_SOCKET, SO_REUSEADDR)) {
         int error = errno;
 
         (void)close(fd);

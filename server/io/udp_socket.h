@@ -46,8 +46,8 @@ int udp_socket_open(const char *interface, uint16_t port, int *ret_fd);
 
 /*
  * Opens a socket of IPv6 on the interface with @index, in the groups of DHCPv6 servers. With 0 it
- * is in no group, and gets the unicast of all interfaces that have no socket of their own. These
- * sockets share the port, so it refuses only a program that does not. Returns 0 or the errno.
+ * is in no group, gets the unicast of all interfaces that have no socket of their own, and shares
+ * the port with every program that does so too. Returns 0 or the errno.
  */
 int udp_socket_open6(unsigned index, uint16_t port, int *ret_fd);
 

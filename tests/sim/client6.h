@@ -34,7 +34,7 @@ struct sim_client6 {
     unsigned number;
     unsigned stage; /* of its boot: each has a DUID of its own */
     bool is_off;
-    bool is_far;    /* behind the relays */
+    bool is_far; /* behind the relays */
     bool wants_rapid_commit, hides_age, changes_iaids;
     int64_t drift_ppm;
     unsigned n_ias;

@@ -38,7 +38,7 @@ def test_rule_123_each_message_has_the_hardware_of_its_own_frame(lab, cable):
         client.send(REQUEST, *client.held())
     node.signal(signal.SIGCONT)
     wanted = {(client.last.addresses[0], client.hw_address) for client in clients}
-    assert wait_for(lambda: wanted <= set(node.sql("SELECT address, hw_address FROM leases6")), PATIENCE_S)
+    assert wait_for(lambda: wanted <= set(node.sql("SELECT address, hw_address FROM leases6")))
 
 
 def test_a_relay_is_answered_by_the_routes_when_none_leads_back_by_its_interface(lab, cable):
@@ -61,11 +61,18 @@ def test_a_relay_is_answered_by_the_routes_when_none_leads_back_by_its_interface
             assert source[0] == server or server != node.address6  # the other is too new to be known
 
 
-def test_a_link_is_served_again_when_it_has_a_link_local_address_again(lab, cable):
+def test_a_link_is_served_again_when_it_has_a_link_local_address_and_its_port(lab, cable):
+    """Another server takes the port meanwhile. It would share it, and then nobody could tell who gets a relay's message."""
     node = lab.nodes[1]
     lab.ip(node.namespace, "-6", "address", "flush", "dev", "lan0", "scope", "link")
-    assert wait_for(lambda: "it has no link-local IPv6 address" in node.log_text(), PATIENCE_S)
-    lab.ip(node.namespace, "address", "add", "fe80::547/64", "dev", "lan0")
+    assert wait_for(lambda: "it has no link-local IPv6 address" in node.log_text())
+    with Inside(node.namespace):
+        other = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
+    with other:
+        other.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        other.bind(("::", 547))
+        lab.ip(node.namespace, "address", "add", "fe80::547/64", "dev", "lan0")
+        assert wait_for(lambda: "another program has UDP port 547" in node.log_text())
     assert Client6(cable).solicit().source == "fe80::547"
 
 

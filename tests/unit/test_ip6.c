@@ -99,14 +99,13 @@ TEST(addresses_tell_their_kind)
     assert_true(ip6_is_multicast(MESSAGE6_TO_LINK));
     assert_address(MESSAGE6_TO_LINK, "ff02::1:2");
     assert_address(MESSAGE6_TO_SITE, "ff05::1:3");
-    assert_true(ip6_is_loopback(ip6_from("::1")));
     assert_false(ip6_is_any(ip6_from("::1")));
 }
 
 TEST(some_interface_ids_are_for_no_host)
 {
     static const char *const rows[][2] = {
-  /* reserved, and its neighbour that is not */
+        /* reserved, and its neighbour that is not */
         { "2001:db8::",                    "2001:db8::1"                   },
         { "2001:db8::200:5eff:fe00:0",     "2001:db8::200:5eff:fdff:ffff"  },
         { "2001:db8::200:5eff:feff:ffff",  "2001:db8::200:5eff:ff00:0"     },
