@@ -207,6 +207,34 @@ static void role_changed(struct replica *r, const struct role *role)
     }
 }
 
+static void identity_done(struct proposal *p, const struct result *result)
+{
+    struct replica *r = p->data;
+
+    (void)result;
+    r->upkeep.is_identity_busy = false;
+}
+
+/* Draws the server DUID and the address key in the turn in which the settings first have IPv6. */
+static void draw_identity(struct replica *r)
+{
+    uint8_t drawn[DUID_UUID_SIZE + ADDRESS_KEY_SIZE];
+    struct command c = { .kind = COMMAND_PUT_IDENTITY };
+    struct duid duid;
+
+    if (!store6_lacks_identity(r->store) || !replica_is_ready_leader(r) ||
+        r->upkeep.is_identity_busy ||
+        !(r->port.draw != NULL
+              ? r->port.draw(r->port.data, drawn, sizeof drawn)
+              : getrandom(drawn, sizeof drawn, GRND_NONBLOCK) == (ssize_t)sizeof drawn)) {
+        return;
+    }
+    duid = duid_of_random(drawn);
+    c.put_identity.server_duid = duid_bytes(&duid);
+    c.put_identity.address_key = bytes_of(drawn + DUID_UUID_SIZE, ADDRESS_KEY_SIZE);
+    r->upkeep.is_identity_busy = proposer_add(r, &r->upkeep.identity, &c, UPKEEP_TIMEOUT_MS) == 0;
+}
+
 void upkeep_turn(struct replica *r)
 {
     struct role role = { replica_leader(r), replica_term(r), replica_is_ready_leader(r) };
@@ -225,6 +253,7 @@ void upkeep_turn(struct replica *r)
         r->upkeep.status_due = replica_now(r);
         tell_status(r); /* the others need not wait a whole interval to serve */
     }
+    draw_identity(r);
 }
 
 static void expire_done(struct proposal *p, const struct result *result)
@@ -269,34 +298,6 @@ static void expire6(struct replica *r)
     c.expire6.prefixes = bytes_of(at, store6_expired(r->store, upkeep_stamp(r), at) * sizeof *at);
     r->upkeep.is_expire6_busy =
         c.expire6.prefixes.n > 0 && proposer_add(r, &r->upkeep.expire6, &c, UPKEEP_TIMEOUT_MS) == 0;
-}
-
-static void identity_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->upkeep.is_identity_busy = false;
-}
-
-/* Draws the server DUID and the address key when the settings first have IPv6. */
-static void draw_identity(struct replica *r)
-{
-    uint8_t drawn[DUID_UUID_SIZE + ADDRESS_KEY_SIZE];
-    struct command c = { .kind = COMMAND_PUT_IDENTITY };
-    struct duid duid;
-
-    if (!store6_lacks_identity(r->store) || !replica_is_ready_leader(r) ||
-        r->upkeep.is_identity_busy ||
-        !(r->port.draw != NULL
-              ? r->port.draw(r->port.data, drawn, sizeof drawn)
-              : getrandom(drawn, sizeof drawn, GRND_NONBLOCK) == (ssize_t)sizeof drawn)) {
-        return;
-    }
-    duid = duid_of_random(drawn);
-    c.put_identity.server_duid = duid_bytes(&duid);
-    c.put_identity.address_key = bytes_of(drawn + DUID_UUID_SIZE, ADDRESS_KEY_SIZE);
-    r->upkeep.is_identity_busy = proposer_add(r, &r->upkeep.identity, &c, UPKEEP_TIMEOUT_MS) == 0;
 }
 
 static void names_done(struct proposal *p, const struct result *result)
@@ -480,7 +481,6 @@ void upkeep_tick(struct replica *r)
     membership_tick(r, now);
     expire(r);
     expire6(r);
-    draw_identity(r);
     name_leases(r);
     prune(r);
     if (store_count_leases(r->store) != 0) {

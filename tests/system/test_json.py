@@ -70,6 +70,7 @@ COMMANDS = [
     ("settings history", {"version", "author"}),
     ("settings diff", {"from", "to", "same", "diff"}),
     ("settings rollback 1", {"version"}),
+    ("settings address-key", REFUSED),  # these networks have no IPv6
     ("settings export kea", {"configuration", "notes"}),
     ("token add x --role read --tokens {folder}/tokens", {"token"}),
     ("token list --tokens {folder}/tokens", {"name", "role"}),

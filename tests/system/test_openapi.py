@@ -5,6 +5,7 @@ import re
 
 import pytest
 from conftest import ROOT, ask_for_text, network
+from lab import wait_for
 from test_https import ask, node  # noqa: F401 (a fixture)
 
 with open(os.path.join(ROOT, "docs/openapi.json")) as file:
@@ -172,6 +173,9 @@ REQUESTS = [
     ("DELETE", "/v1/blocks/hw-prefix/02:00:77", None, {}, 404),
     ("DELETE", "/v1/blocks/nothing/02:00:77", None, {}, 400),
     ("POST", "/v1/upgrade:finish", None, {}, 200),
+    ("GET", "/v1/settings/address-key", None, {}, 404),
+    ("PUT", "/v1/settings/address-key", {"key": "new"}, {}, 404),
+    ("PUT", "/v1/settings/address-key", {"key": "old"}, {}, 400),
     ("POST", "/v1/names/sync", None, {}, 200),
     ("PUT", "/v1/settings", network() + "names: {zone: lab.example, records: {www: printer}}\n", {}, 200),
     ("POST", "/v1/leases:import", import_of(address="192.168.77.170", hw_address="02:00:00:00:80:70"), {}, 200),
@@ -282,6 +286,15 @@ def body_of(body):
         body.encode() if body else b""
 
 
+def seen_of_the_address_key(node):
+    """The leader draws it a moment after the settings have IPv6."""
+    path, six = "/v1/settings/address-key", network().replace("    subnets:", "    ipv6: {subnets: [{subnet: 'fd77::/64'}]}\n    subnets:")
+    assert ask_for_text(node, "PUT", "/v1/settings", body_of(six))[0] == 200
+    assert wait_for(lambda: ask_for_text(node, "GET", path)[0] == 200)
+    return {check(method, path, *ask_for_text(node, method, path, body_of(body)))
+            for method, body in (("GET", None), ("PUT", {"key": "new"}))}
+
+
 @pytest.fixture(scope="module")
 def seen(node):
     """Which statuses of which operation were answered, each checked against the document."""
@@ -290,6 +303,7 @@ def seen(node):
         got, given, text = ask_for_text(node, method, path, body_of(body), headers)
         assert got == status, (method, path, got, text)
         found.add(check(method, path, got, given, text))
+    found |= seen_of_the_address_key(node)
     typed = {"Content-Type": "application/json"}
     for method, token, headers, status in (("POST", node.tokens["read"], typed, 200), ("POST", "lht_wrong", typed, 401),
                                            ("POST", node.tokens["read"], {}, 403),
