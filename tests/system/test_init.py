@@ -213,7 +213,8 @@ def test_ipv6_is_suggested_where_the_interface_has_a_prefix_that_stays(office):
     first = machine(office, 1, "192.168.1.2")
     office.lab.set_ipv6(first.namespace, "eth0/disable_ipv6", 0)
     office.lab.ip(first.namespace, "address", "add", "2001:db8:1::2/64", "dev", "eth0", "nodad")
-    office.lab.ip(first.namespace, "address", "add", "2001:db8:2::2/64", "dev", "eth0", "nodad", "valid_lft", "900", "preferred_lft", "900")
+    office.lab.ip(first.namespace, "address", "add", "2001:db8:2::2/64", "dev", "eth0", "nodad",
+                  "valid_lft", "900", "preferred_lft", "900")
     init = "leasehold init --force --interface eth0 --nodes 10.9.0.1 --subnet 10.9.0.0/24 --pool 10.9.0.9 --router none"
     init += " --dns none --names no --web no --folder pki6"
     written = "cat pki6/node-1/network.yaml"

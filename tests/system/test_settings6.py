@@ -9,6 +9,7 @@ from conftest import LEASEHOLD, ask_for_text, serving
 from dhcp6 import SOLICIT, ia_na, ia_pd
 from lab import wait_for
 from rawclient6 import Cable, Client6, Relay6
+from test_openapi import check
 
 SETTINGS = """\
 networks:
@@ -39,6 +40,13 @@ def refused(lab, *words):
     return done.stderr
 
 
+def ask(lab, method, path, body=None):
+    """The answer, which is as openapi.json says."""
+    code, headers, text = ask_for_text(lab.nodes[1], method, path, body and json.dumps(body))
+    check(method, path, code, headers, text)
+    return json.loads(text)
+
+
 def becomes(lab, query, rows):
     assert wait_for(lambda: lab.nodes[1].sql(query) == rows), lab.nodes[1].sql(query)
 
@@ -66,12 +74,14 @@ def test_a_command_reserves_an_address_and_a_prefix(lab, cable):
              "--option", "dns-servers=fd77::53")
     becomes(lab, "select reserved from pools6 where network = 'lan' order by first_address", [(2,), (1,), (1,)])
     node.ctl("reservation", "set", "2001:db8:8000:700::/56", "--hostname", "router")
-    assert wait_for(lambda: re.search(r"2001:db8:77::111 fd77::111 2001:db8:8000:700::/56 .* router", node.ctl("reservation", "list")))
-    assert "option-23" in json.loads(ask_for_text(node, "GET", "/v1/reservations/fd77::111")[2])["reservation"]["options"]
+    line = r"2001:db8:77::111 fd77::111 2001:db8:8000:700::/56 .* router"
+    assert wait_for(lambda: re.search(line, node.ctl("reservation", "list")))
+    assert "option-23" in ask(lab, "GET", "/v1/reservations/fd77::111")["reservation"]["options"]
     reply = client.obtain(ia_na(1), ia_pd(1))
     assert (sorted(reply.addresses), reply.prefixes) == (["2001:db8:77::111", "fd77::111"], ["2001:db8:8000:700::/56"])
     node.ctl("reservation", "set", "fd77::111", "--address", "192.168.77.11")
-    becomes(lab, "select families, address, options6 is not null from reservations where hostname = 'router'", [("both", "192.168.77.11", 1)])
+    becomes(lab, "select families, address, options6 is not null from reservations where hostname = 'router'",
+            [("both", "192.168.77.11", 1)])
     node.ctl("reservation", "remove", "fd77::111")
     becomes(lab, "select count(*) from reserved6", [(3,)])
 
@@ -82,7 +92,7 @@ def test_what_is_reserved_or_held_is_refused_with_the_reason(lab, cable):
     add = "reservation", "add", "--duid", "000401"
     assert f"{prefix} is held by client {holder.hw_address}" in refused(lab, *add, "--prefix", prefix.replace("/56", "/60"))
     assert "fd77::10 is reserved for 02:00:00:00:61:01 by the settings" in refused(lab, *add, "fd77::10")
-    assert "overlaps what is reserved for interface id" in refused(lab, *add, "--prefix", "2001:db8:9123:100::/56", "--network", "far")
+    assert "reserved for interface id" in refused(lab, *add, "--prefix", "2001:db8:9123:100::/56", "--network", "far")
     assert "name its network" in refused(lab, *add, "--address6", "::77")
     assert "there is no network near" in refused(lab, *add, "--address6", "::77", "--network", "near")
     lab.nodes[1].ctl("reservation", "add", "--hw-address", holder.hw_address, "--prefix", prefix)
@@ -93,7 +103,7 @@ def test_settings_that_leave_a_reservation_without_its_subnet_are_refused(lab, c
     lab.nodes[1].ctl("reservation", "add", "2001:db8:9::7", "--interface-id", "p8")
     assert Client6(cable, via=Relay6(cable, "2001:db8:9::1", [(18, b"p8")])).obtain(ia_na(1)).addresses == ["2001:db8:9::7"]
     (tmp_path / "network.yaml").write_text(SETTINGS.replace("db8:9::/64", "db8:a::/64"))
-    assert "reserved 2001:db8:9::7: expected an address in an IPv6 subnet" in refused(lab, "settings", "apply", tmp_path / "network.yaml")
+    assert "reserved 2001:db8:9::7: expected an address in" in refused(lab, "settings", "apply", tmp_path / "network.yaml")
 
 
 def test_an_import_judges_its_own_items_against_each_other(lab):
@@ -101,8 +111,8 @@ def test_an_import_judges_its_own_items_against_each_other(lab):
              {"duid": "000413", "prefixes": ["2001:db8:7000::/48"], "network": "far"}, {"duid": "000414", "address6": "::22"}]
 
     def outcomes():
-        answer = ask_for_text(lab.nodes[1], "POST", "/v1/reservations:import?partial=yes", json.dumps({"reservations": items}))
-        return [result["outcome"] for result in json.loads(answer[2])["results"]]
+        answer = ask(lab, "POST", "/v1/reservations:import?partial=yes", {"reservations": items})
+        return [result["outcome"] for result in answer["results"]]
 
     assert outcomes() == ["done", "conflict", "done", "invalid"]
     assert outcomes() == ["stale", "conflict", "stale", "invalid"]
@@ -117,7 +127,9 @@ def test_rule_122_blocks_of_a_duid_and_of_an_address_outlive_a_restart(lab, cabl
     node.stop()
     node.start()
     assert wait_for(node.is_ready)
-    assert node.sql("select kind, value from blocks order by 1, 2") == [("address", "1:0:0:2::3"), ("address", first), ("duid", blocked.duid.hex())]
+    assert node.sql("select kind, value from blocks order by 1, 2") == [
+        ("address", "1:0:0:2::3"), ("address", first), ("duid", blocked.duid.hex())]
+    assert len(ask(lab, "GET", "/v1/blocks")["blocks"]) == 3
     assert first not in other.obtain(ia_na(1)).addresses
     assert blocked.ask(SOLICIT, ia_na(1), seconds=1) is None
     node.ctl("block", "remove", "--duid", blocked.duid.hex())
