@@ -171,7 +171,9 @@ static bool read_secret(struct scanner *s, struct tsig_key *key)
     size_t n_digits = strspn(key->secret, digits);
     size_t n_padding = strspn(key->secret + n_digits, "=");
 
-    if (n == 0 || n % 4 != 0 || n_padding > 2 || n_digits + n_padding != n) {
+    /* Each `=` leaves two bits of the last digit unused; ldns signs nothing unless they are 0. */
+    if (n == 0 || n % 4 != 0 || n_padding > 2 || n_digits + n_padding != n ||
+        (strchr(digits, key->secret[n_digits - 1]) - digits) % (1 << 2 * n_padding) != 0) {
         return refuse(s, "the secret is not in base64, or a part of it is missing");
     }
     scan(s);

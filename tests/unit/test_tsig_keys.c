@@ -48,6 +48,8 @@ TEST(a_mistake_is_named_with_its_line_and_gives_no_key)
         { "key a\nalgorithm",                                                                      "line 2: expected `{`"       },
         { "key a { algorithm hmac-sha384; };",                                                     "algorithm is none of"       },
         { "key a { secret \"c2VjcmV\"; };",                                                        "not in base64"              },
+        { "key a { secret \"c2VjcR==\"; };",                                                       "not in base64"              },
+        { "key a { secret \"c2VjcmV=\"; };",                                                       "not in base64"              },
         { "key a { secret \"c2VjcmV0; };",                                                         "quotation mark"             },
         { "key a { secret c2VjcmV0 };",                                                            "semicolon"                  },
         { "key a { secret c2VjcmV0; };",                                                           "needs `algorithm`"          },
