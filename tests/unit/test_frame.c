@@ -153,13 +153,13 @@ TEST(what_is_no_whole_udp_datagram_is_none)
 /* The checksum is that of 0xfe81 + 0xfe82 + 17 + 2 * 11 + 547 + 546 + 0x6162 + 0x6300. */
 TEST(a_frame_of_ipv6_has_its_headers_and_their_checksum)
 {
-    const struct frame6_ends ends = {
+    const struct frame6_ends ends6 = {
         ip6_of(UINT64_C(0xfe80) << 48, 1), ip6_of(UINT64_C(0xfe80) << 48, 2), 547, 546
     };
     uint8_t octets[FRAME_IP6_HEADER + FRAME_UDP_HEADER + 3];
     struct writer w = writer_of(octets, sizeof octets);
 
-    frame6_build(&w, &ends, bytes_of_text("abc"));
+    frame6_build(&w, &ends6, bytes_of_text("abc"));
     assert_true(!w.overrun && w.n == sizeof octets);
     assert_memory_equal(octets, "\x60\0\0\0\0\x0b\x11\x40\xfe\x80", 10);
     assert_memory_equal(
