@@ -5,7 +5,6 @@ LONG = "http://boot.example/" + "x" * 900
 SETTINGS = f"""\
 classes:
   - {{name: banned, match: {{hw-address-prefix: "06:66:66"}}, block: yes}}
-  - {{name: lab, match: {{user-class: lab}}}}
 networks:
   - name: lan
     subnets:
@@ -59,9 +58,26 @@ networks:
     ipv6: {{lease-time: 5s, headroom: 0s, subnets: [{{subnet: "2001:db8:7::/64", range: "::100-::100"}}]}}
   - name: eight
     ipv6: {{subnets: [{{subnet: "2001:db8:8::/64", range: "::100-::107"}}]}}
+  - name: limited
+    ipv6: {{max-leases: 2, subnets: [{{subnet: "2001:db8:9::/64"}}]}}
+  - name: options
+    ipv6:
+      subnets: [{{subnet: "2001:db8:a::/64"}}]
+      options:
+        vendor-options: ["32473 1 one", "32473 300 0x02", "9 1 other"]
+        sip-domains: [sip.example]
+        posix-timezone: CET-1CEST
+        ntp-servers: ["2001:db8::123", "ff05::101", ntp.example]
+        boot-file-parameters: [quiet, root=/dev/a]
+        aftr-name: aftr.example
+        s46-map-e:
+          rules: [{{ip4: 192.0.2.0/24, ip6: "2001:db8::/40", ea-bits: 16, forwarding: yes}}]
+          relays: ["2001:db8::1"]
+          ports: {{offset: 6, id: 0x34/8}}
+        resolvers: "1 dns.example 2001:db8::53 alpn=dot"
 """
 LAN, POOL, ELSEWHERE = "2001:db8:77::/64", "2001:db8:8000::/40", "2001:db8:dead::1"
-TWIN, FULL, FOREVER, THREE, CLONES, BRIEF, EIGHT = (f"2001:db8:{n}::1" for n in range(2, 9))
+TWIN, FULL, FOREVER, THREE, CLONES, BRIEF, EIGHT, LIMITED, OPTIONS = (f"2001:db8:{n:x}::1" for n in range(2, 11))
 STRANGER = duid_ll(bytes.fromhex("02000000beef"))
 
 

@@ -6,6 +6,7 @@
         client.renew()
         Client6(cable, via=Relay6(cable, link="2001:db8:9::1")).obtain()
 """
+import itertools
 import os
 import queue
 import random
@@ -23,6 +24,7 @@ ON_LINK, IN_SITE = "ff02::1:2", "ff05::1:3"  # all relays and servers; all serve
 UDP, FRAGMENT, ICMP = 17, 44, 58
 PIECE = 1232
 REPEAT_S = 1.0
+_xids = itertools.count(0x100000)  # random ones would meet now and then, and share their answers
 
 
 def new_mac():
@@ -163,10 +165,10 @@ class Client6:
         self.cable, self.via, self.extra = cable, via, list(extra)
         self.mac, self.duid = mac or new_mac(), duid or duid_uuid()
         self.hw_address, self.link_local = self.mac.hex(":"), link_local_of(self.mac)
-        self.xid, self.server, self.last = random.getrandbits(24), None, None
+        self.xid, self.server, self.last = next(_xids), None, None
 
     def new_transaction(self):
-        self.xid = random.getrandbits(24)
+        self.xid = next(_xids)
 
     def build(self, kind, *options, elapsed=0):
         """A message with the DUIDs that its kind needs; @elapsed is in seconds."""

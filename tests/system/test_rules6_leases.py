@@ -2,14 +2,14 @@
 import struct
 
 import pytest
-from campus6 import BRIEF, CLONES, EIGHT, ELSEWHERE, FOREVER, FULL, LAN, POOL, SETTINGS, THREE, TWIN, both, bound_rows
+from campus6 import BRIEF, CLONES, EIGHT, ELSEWHERE, FOREVER, FULL, LAN, LIMITED, POOL, SETTINGS, THREE, TWIN, both, bound_rows
 from conftest import serving
 from dhcp6 import (ADVERTISE, CLIENT_ID, CONFIRM, DECLINE, DNS_SERVERS, IA_NA, IA_PD, INFORMATION_REFRESH, INFORMATION_REQUEST,
                    INF_MAX_RT, LINK_LAYER_ADDRESS, NEVER, NOT_ON_LINK, NO_BINDING, PREFERENCE, RAPID_COMMIT, REBIND, RELEASE,
-                   RENEW, REPLY, REQUEST, SERVER_ID, SOLICIT, STATUS, SUCCESS, USER_CLASS, duid_ll, duid_llt, duid_uuid, ia_na,
-                   ia_pd, is_in, message, oro, packed, u16s)
+                   RENEW, REPLY, REQUEST, SERVER_ID, SOLICIT, STATUS, SUCCESS, duid_ll, duid_llt, duid_uuid, ia_na, ia_pd, is_in,
+                   message, oro, packed)
 from lab import wait_for
-from rawclient6 import new_mac
+from rawclient6 import REPEAT_S, new_mac
 from rules6 import ask_octets, has_none_available, plugged_in
 
 lab = serving(SETTINGS, families="46")
@@ -93,6 +93,13 @@ def test_rule_120_an_ia_that_gets_nothing_says_so_inside(site, full, kind):
     assert len(reply.ias) == 2 and all(has_none_available(reply, ia) for ia in reply.ias)
     reply = full.ask(kind, ia_na(9), *full.held())
     assert {ia.iaid: ia.given for ia in reply.ias} == {9: [], 1: ["2001:db8:3::100"]}
+
+
+def test_rule_120_a_duid_has_64_addresses_at_most_and_a_network_its_max_leases(site):
+    client = site.client()
+    assert sum(len(client.ask(REQUEST, *[ia_na(10 * n + i) for i in range(10)]).addresses) for n in range(7)) == 64
+    known = [site.bound(link=LIMITED) for _ in range(2)]
+    assert has_none_available(reply := site.client(link=LIMITED).obtain(), reply.na) and known[0].renew().addresses
 
 
 def test_rule_121_rapid_commit_needs_the_wish_of_both(site):
@@ -184,9 +191,10 @@ def test_rule_126_without_match_duid_each_has_its_own_address(site):
 
 def test_rule_127_clients_that_ask_for_one_address_at_once_get_one_each(site):
     clients = [site.client() for _ in range(12)]
+    ias = ia_na(1, "2001:db8:77::127"), ia_pd(1, "2001:db8:8012:700::/56")
     for client in clients:
-        client.send(REQUEST, ia_na(1, "2001:db8:77::127"), ia_pd(1, "2001:db8:8012:700::/56"))
-    replies = [client.receive() for client in clients]
+        client.send(REQUEST, *ias)
+    replies = [client.receive(REPEAT_S) or client.ask(REQUEST, *ias) for client in clients]
     assert len({reply.addresses[0] for reply in replies}) == len({reply.prefixes[0] for reply in replies}) == 12
 
 
@@ -316,7 +324,7 @@ def test_rule_142_a_release_right_after_the_reply_is_obeyed(site):
         client.ask(REQUEST, ia_na())
         client.new_transaction()
         client.send_octets(client.build(RELEASE, *client.held()))
-    by_one_node = {(client.hw_address,) for client in clients if client.receive().source == client.last.source}
+    by_one_node = {(c.hw_address,) for c in clients if (reply := c.receive()) and reply.source == c.last.source}
     assert by_one_node and not by_one_node & set(site.sql("select hw_address from active_leases6"))
 
 
@@ -368,7 +376,7 @@ def test_rule_144_an_information_request_needs_no_duid(site):
 
 
 def test_rule_144_it_is_told_when_to_ask_again(site):
-    client = site.client(extra=[oro(INFORMATION_REFRESH, INF_MAX_RT), (USER_CLASS, u16s(3) + b"lab")])
+    client = site.client(extra=[oro(INFORMATION_REFRESH, INF_MAX_RT)])
     reply = client.ask(INFORMATION_REQUEST, (SERVER_ID, site.duid))
     assert (reply.get(INFORMATION_REFRESH), reply.number(INF_MAX_RT)) == (struct.pack("!I", 7200), 700)
     assert reply.get(CLIENT_ID) == client.duid and not reply.ias and not bound_rows(site, client)

@@ -1,9 +1,10 @@
 """Rules 101 to 118 of docs/internals/RFC.md as a client sees them, from three nodes that are all equal."""
 import os
+import re
 
 import pytest
-from campus6 import FOREVER, FULL, LONG, SETTINGS, STRANGER, TWIN, both, bound_rows
-from conftest import serving
+from campus6 import FOREVER, FULL, LONG, OPTIONS, SETTINGS, STRANGER, TWIN, both, bound_rows
+from conftest import ask_for_text, serving
 from dhcp6 import (ADVERTISE, BOOT_FILE_URL, CLIENT_ID, CONFIRM, DECLINE, DNS_SERVERS, DOMAIN_SEARCH, IA_ADDRESS, IA_NA, IA_PD,
                    IA_PREFIX, IA_TA, INFORMATION_REQUEST, NEVER, REBIND, RELEASE, RENEW, REPLY, REQUEST, SERVER_ID, SOLICIT,
                    SOL_MAX_RT, UNICAST, duid_ll, duid_llt, encode, ia_na, ia_pd, labels, message, oro, packed, u16s)
@@ -19,8 +20,12 @@ site = plugged_in()
 
 @pytest.mark.parametrize("kind", [0, ADVERTISE, REPLY, 10, 13, 15, 20, 37, 255])
 def test_rule_101_a_type_that_no_client_sends_is_dropped(site, kind):
-    client = site.client()
+    def counted():
+        metrics = ask_for_text(site.lab.nodes[1], "GET", "/metrics")[2]
+        return sum(map(int, re.findall(r'^leasehold_exchanges_total{kind="none",.*family="6"} (\d+)', metrics, re.M)))
+    client, before = site.client(), counted()
     assert site.is_dropped(client, client.build(kind, ia_na()))
+    assert wait_for(lambda: counted() == before + 1)
 
 
 SPOILT = {
@@ -159,6 +164,25 @@ def test_rule_113_a_client_gets_what_it_asks_for_and_what_is_forced(site, kind):
     assert reply.codes.count(DNS_SERVERS) == 1 and not {22, BOOT_FILE_URL, SOL_MAX_RT} & set(reply.codes)
     reply = client.ask(kind, *ias)
     assert reply.get(31) == packed("2001:db8:77::123") and not {DNS_SERVERS, DOMAIN_SEARCH} & set(reply.codes)
+
+
+ENCODED = {
+    17: [u16s(0, 32473) + encode([(1, b"one"), (300, b"\2")]), u16s(0, 9) + encode([(1, b"other")])],
+    21: [labels("sip.example.")],
+    41: [b"CET-1CEST"],
+    56: [encode([source]) for source in ((1, packed("2001:db8::123")), (2, packed("ff05::101")), (3, labels("ntp.example.")))],
+    60: [b"\0\5quiet\0\13root=/dev/a"],
+    64: [labels("aftr.example.")],
+    94: [encode([(89, bytes.fromhex("01 10 18 c0000200 28 20010db800") + encode([(93, bytes.fromhex("06 08 3400"))])),
+                 (90, packed("2001:db8::1"))])],
+    144: [u16s(1, 13) + labels("dns.example.") + u16s(16) + packed("2001:db8::53") + encode([(1, b"\3dot")])],
+}
+
+
+@pytest.mark.parametrize("code", ENCODED)
+def test_rule_113_an_option_has_the_form_of_its_rfc(site, code):
+    reply = site.client(link=OPTIONS).ask(INFORMATION_REQUEST, oro(code))
+    assert [value for c, value in reply.options if c == code] == ENCODED[code]
 
 
 def test_rule_113_who_gets_nothing_is_told_when_to_ask_again(site):

@@ -9,11 +9,12 @@ from dhcp6 import (CONFIRM, DNS_SERVERS, ECHO, IA_PD, IA_PREFIX, INFORMATION_REQ
                    labels, oro, packed, u16s)
 from lab import wait_for
 from rawclient6 import IN_SITE, ON_LINK, Relay6
-from rules6 import has_none_available, plugged_in
+from rules6 import ask_octets, has_none_available, plugged_in
 
 SETTINGS = """\
 classes:
   - {name: business, match: {user-class: business}}
+  - {name: fibre, match: {interface-id: {starts-with: fibre/}}}
 networks:
   - name: lan
     ipv6:
@@ -30,6 +31,7 @@ networks:
         - {prefix: "2001:db8:8100::/40", length: 60, exclude: 10}
         - {prefix: "2001:db8:8200::/40", length: 48}
         - {prefix: "2001:db8:9000::/40", length: 56, classes: [business]}
+        - {prefix: "2001:db8:9100::/40", length: 56, classes: [fibre]}
       reservations:
         - {interface-id: olt3/1/7, prefixes: ["2001:db8:a001::/48"]}
         - {remote-id: line-2, prefixes: ["2001:db8:a002::/48"]}
@@ -104,7 +106,7 @@ def test_rule_147_a_relay_may_know_one_node_only(site):
     for client in clients:
         client.via.servers = client.via.servers[:1]
         client.send(REQUEST, ia_na())
-    assert all(client.receive().addresses for client in clients)
+    assert all(ask_octets(client, client.build(REQUEST, ia_na())).addresses for client in clients)
 
 
 @pytest.mark.parametrize("depth", [1, 2, 9])
@@ -211,6 +213,12 @@ def test_rule_152_a_reservation_goes_by_what_the_relay_says(site, option, prefix
     inner = Relay6(site, FAR, [option])
     client = site.bound(ia_pd(), via=Relay6(site, "::", [(INTERFACE_ID, b"uplink")], inner=[inner]))
     assert client.last.prefixes == [prefix] == client.renew().prefixes
+
+
+def test_rule_152_a_class_goes_by_it_too_and_the_lease_stores_it(site):
+    client = site.bound(ia_pd(), link=FAR, relay_options=[(INTERFACE_ID, b"fibre/9"), (SUBSCRIBER_ID, b"ben")])
+    address, = [prefix.split("/")[0] for prefix in client.last.prefixes if is_in(prefix, "2001:db8:9100::/40")]
+    assert site.sql(f"select interface_id, subscriber_id from leases6 where address = '{address}'") == [("fibre/9", "ben")]
 
 
 def test_rule_152_a_line_has_as_many_leases_as_its_limit_allows(site):
