@@ -75,13 +75,20 @@ const struct routes_state *routes_state(const struct routes *r)
 
 /* --- from rows to orders --- */
 
-/* A relay that sends from the client's own address is a bridge on its link (RFC 6221). */
-static bool is_behind_router(const struct lease6 *l)
+/*
+ * Does not count a relay that sends from the client's own address, which is a bridge (RFC 6221).
+ * Nor one that names a subnet: the client is on the network's own link, where nodes hear it too,
+ * and its route must not depend on which copy of a message was stored.
+ */
+static bool is_behind_router(const struct routes *r, const struct lease6 *l)
 {
-    return l->relay.n > 0 && !ip6_equal(l->relay_address, l->next_hop);
+    const struct prefix6 link = { l->client.link_address, IP6_BITS };
+
+    return !ip6_is_any(l->relay_address) && !ip6_equal(l->relay_address, l->next_hop) &&
+           network6_place_of(store_map(r->store), link).subnet == NULL;
 }
 
-/* Returns the interface of the route of @l; 0: it has none here. */
+/* Returns the interface on which the network of @l is routed; 0: none, or @l needs no route. */
 static unsigned index_of(const struct routes *r, const struct lease6 *l)
 {
     if (l == NULL || lease6_kind_of(l->prefix) != LEASE6_PREFIX || ip6_is_any(l->next_hop) ||
@@ -90,7 +97,7 @@ static unsigned index_of(const struct routes *r, const struct lease6 *l)
     }
     for (unsigned i = 0; i < r->plan.n; i++) {
         if (bytes_equal(l->network, bytes_of(r->plan.routed[i].name, r->plan.routed[i].n_name))) {
-            return is_behind_router(l) ? 0 : r->plan.routed[i].index;
+            return r->plan.routed[i].index;
         }
     }
     return 0;
@@ -99,7 +106,7 @@ static unsigned index_of(const struct routes *r, const struct lease6 *l)
 static struct keeper_order order_for(const struct routes *r, const struct lease6 *l, unsigned index)
 {
     return (struct keeper_order){
-        .verb = index == 0 ? KEEPER_DROP : KEEPER_WANT,
+        .verb = index == 0 || is_behind_router(r, l) ? KEEPER_DROP : KEEPER_WANT,
         .route = { .prefix = l->prefix,
                   .next_hop = l->next_hop,
                   .index = index,

@@ -16,7 +16,7 @@ from requestor import (BASE_TIME, BY_CLIENT, BY_RELAY_ID, CATCH_UP_COMPLETE, NOT
 
 PROTOCOL = "76"
 SERVICE, REQUESTOR, STRANGER = f"{LAN6}::547", f"{LAN6}::a1", f"{LAN6}::b1"
-FAR = "2001:db8:9::1"
+FAR, BESIDE = "2001:db8:9::1", "2001:db8:a::1"
 SETTINGS = f"""\
 leasequery: {{from: ["{LAN6}::a0/124"]}}
 classes: [{{name: brief, match: {{user-class: brief}}, lease-time: {{default: 5s, min: 5s}}, headroom: 0s}}]
@@ -24,6 +24,7 @@ networks:
   - name: lan
     ipv6:
       subnets: [{{subnet: "{LAN6}::/64"}}]
+      links: ["{BESIDE}/128"]
       delegation: [{{prefix: "2001:db8:8000::/36", length: 56}}]
       service-address: "{SERVICE}"
       routes: kernel
@@ -98,6 +99,15 @@ def test_rule_156_every_node_routes_a_prefix_until_it_is_released(lab, cable):
     assert listed()[relayed]["relay"] and listed()[relayed]["interface_id"].isprintable()
     assert client.release()
     assert all_route(lab, prefix, None)
+
+
+def test_rule_164_a_relay_on_the_link_of_the_nodes_takes_no_route_away(lab, cable):
+    client, prefix = router(cable, via=Relay6(cable, link=f"{LAN6}::fe"))
+    assert all_route(lab, prefix, client.link_local)
+    moved = Client6(cable, duid=client.duid, via=Relay6(cable, link=BESIDE, options=[(INTERFACE_ID, b"x" * 1000)]))
+    moved.last = client.last
+    assert moved.rebind().prefixes == [prefix]
+    assert all_route(lab, prefix, None), "that relay is a router, though its envelope is too long to be kept"
 
 
 def test_rule_164_routes_follow_a_new_card_and_come_back_by_themselves(lab, cable, ending):
