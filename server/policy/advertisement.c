@@ -1,5 +1,7 @@
 #include "server/policy/advertisement.h"
 
+enum { GOODBYES_WITHIN_MS = 10000 }; /* up to three, some seconds apart (RFC 4861, 6.2.5) */
+
 /* --- who was heard --- */
 
 static void forget(struct advertisers *a, unsigned i)
@@ -29,7 +31,12 @@ void advertisers_hear(struct advertisers *a, const struct advertisement *heard, 
     struct seconds life = { heard->lifetime_s > 0 ? heard->lifetime_s : ADVERTISEMENT_EVERY_S };
 
     if (is_known && a->at[i].lifetime_s > 0 && heard->lifetime_s == 0) {
-        forget(a, i); /* it says goodbye (RFC 4861, 6.2.5) */
+        forget(a, i);
+        a->leaving = heard->router;
+        a->leaving_until = instant_add_ms(now, GOODBYES_WITHIN_MS);
+    }
+    if (heard->lifetime_s == 0 && ip6_equal(heard->router, a->leaving) &&
+        instant_before(now, a->leaving_until)) {
         return;
     }
     a->n += i == a->n;

@@ -38,6 +38,8 @@ struct advertisers {
     unsigned n;
     struct advertisement at[ADVERTISERS_MAX];
     struct instant until[ADVERTISERS_MAX];
+    struct ip6 leaving; /* has said goodbye, and may repeat that */
+    struct instant leaving_until;
 };
 
 /* Notes @heard. In a full table it takes the place of the one that would end first. */

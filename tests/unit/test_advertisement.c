@@ -127,6 +127,10 @@ TEST(rule_162_one_router_that_sets_a_flag_is_enough_while_it_lives)
     other.lifetime_s = 0;
     advertisers_hear(&a, &other, (struct instant){ 600002 });
     assert_int_equal(a.n, 0);
+    advertisers_hear(&a, &other, (struct instant){ 603002 }); /* it says goodbye again */
+    assert_int_equal(a.n, 0);
+    advertisers_hear(&a, &other, (struct instant){ 700000 }); /* it is back, as no default router */
+    assert_int_equal(a.n, 1);
 }
 
 TEST(rule_162_a_home_may_leave_the_providers_prefix_to_its_machines)
