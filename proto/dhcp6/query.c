@@ -66,7 +66,7 @@ static enum status6 read_query(struct query6 *q, const struct message6 *m, struc
     struct bytes start = find(m, r.rest, OPTION6_START_TIME);
     struct bytes end = find(m, r.rest, OPTION6_END_TIME);
 
-    q->wants_relay_data = asked.at == NULL || run_lists(asked, OPTION6_RELAY_DATA);
+    q->wants_relay_data = run_lists(asked, OPTION6_RELAY_DATA); /* RFC 5007, 4.1.2.4 */
     q->wants_base_time = q->is_active || run_lists(asked, OPTION6_BASE_TIME);
     q->has_start = start.at != NULL;
     if (!read_time(start, &q->start) || !read_time(end, &q->end) ||

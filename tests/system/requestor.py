@@ -2,7 +2,7 @@
 import socket
 import struct
 
-from dhcp6 import CLIENT_ID, IA_ADDRESS, IA_PREFIX, LEASEQUERY, LEASEQUERY_DONE, Lease, Message, Options, encode, message, packed
+from dhcp6 import CLIENT_ID, IA_ADDRESS, IA_PREFIX, LEASEQUERY, LEASEQUERY_DONE, Lease, Message, Options, encode, message, oro, packed
 from lab import PATIENCE_S, Inside
 
 BY_ADDRESS, BY_CLIENT, BY_RELAY_ID, BY_LINK, BY_REMOTE_ID = range(1, 6)
@@ -17,7 +17,7 @@ def query(kind, *options, link="::"):
 
 
 def by_address(address):
-    return query(BY_ADDRESS, (IA_ADDRESS, packed(address) + bytes(8)))
+    return query(BY_ADDRESS, (IA_ADDRESS, packed(address) + bytes(8)), oro(RELAY_DATA))
 
 
 def active(start=None):

@@ -106,6 +106,7 @@ struct question {
     uint16_t code; /* of the subject */
     struct bytes subject;
     uint32_t start;
+    bool wants_relay_data;
 };
 
 static struct bytes build(struct question q, uint8_t out[QUERY_MAX])
@@ -120,6 +121,9 @@ static struct bytes build(struct question q, uint8_t out[QUERY_MAX])
         writer_u8(&w, q.type);
         writer_bytes(&w, ip6_bytes(&q.link));
         run_put(&w, q.code, q.subject);
+        if (q.wants_relay_data) {
+            run_put(&w, OPTION6_REQUESTED, bytes_of((const uint8_t[]){ 0, OPTION6_RELAY_DATA }, 2));
+        }
         run_close(&w, opened);
     }
     if (q.start != 0) {
@@ -245,12 +249,25 @@ TEST(rule_180_an_address_finds_its_prefix_with_what_is_left_of_it)
     assert_int_equal(seen.valid, 3500);
     assert_int_equal(seen.preferred, 2600);
     assert_int_equal(seen.last_transaction, 100);
-    assert_true(seen.n_relay_data > IP6_SIZE + ENVELOPE_HEADER_SIZE);
     assert_string_equal(by_udp(by_address(query_case_prefix(3).address)), "m15 c1 +3 +1");
     assert_string_equal(by_udp(by_address(query_case_address(4).address)), "m15 c1 @4");
-    assert_int_equal(seen.n_relay_data, 0);
     query_case_wait(&c, 3500000);
     assert_string_equal(by_udp(by_address(query_case_address(4).address)), "m15");
+}
+
+TEST(rule_180_relay_data_is_told_to_who_asks_for_it)
+{
+    struct question q = by_client(1, CASE_EAST);
+
+    bind_few();
+    assert_string_equal(by_udp(q), "m15 c1 +1 +3");
+    assert_int_equal(seen.n_relay_data, 0);
+    q.wants_relay_data = true;
+    assert_string_equal(by_udp(q), "m15 c1 +1 +3");
+    assert_true(seen.n_relay_data > IP6_SIZE + ENVELOPE_HEADER_SIZE);
+    q.link = CASE_WEST;
+    assert_string_equal(by_udp(q), "m15 c1 @4");
+    assert_int_equal(seen.n_relay_data, 0);
 }
 
 TEST(rule_180_a_client_on_two_links_is_told_as_its_links)
@@ -424,6 +441,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(rule_180_an_address_finds_its_prefix_with_what_is_left_of_it),
+        CASE(rule_180_relay_data_is_told_to_who_asks_for_it),
         CASE(rule_180_a_client_on_two_links_is_told_as_its_links),
         CASE(rule_180_what_cannot_be_answered_gets_its_status),
         CASE(rule_180_a_node_that_is_not_sure_sends_the_requestor_on),
