@@ -13,7 +13,7 @@ enum {
 enum phase {
     PHASE_IDLE,
     PHASE_WALK,    /* through all rows */
-    PHASE_CHANGES, /* those of an active query; of a bulk one, those that its walk may have missed */
+    PHASE_CHANGES, /* of an active query; of a bulk one, those that its walk may have missed */
     PHASE_CLOSING,
 };
 
@@ -32,8 +32,8 @@ struct session {
     bool has_replied;
     bool is_catching_up; /* CatchUpComplete is to come */
     uint64_t era, slot;
-    uint64_t change,
-        last_change; /* the next to tell, and the first that is no part of the answer */
+    uint64_t change;      /* the next to tell */
+    uint64_t last_change; /* the first that is no part of the answer */
 
     size_t n_in, n_out, n_sent;
     uint8_t in[FRAME_HEADER_SIZE + MESSAGE6_SIZE_MAX];

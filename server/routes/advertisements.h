@@ -5,7 +5,7 @@
 #include "server/routes/links.h"
 
 /*
- * Advertisements - keeps what the routers of this node's links announce, and tells what does not fit
+ * Advertisements - keeps what the routers on this node's links announce, and tells of misfits
  *
  * Each node judges what it hears itself. For the loop's thread.
  */

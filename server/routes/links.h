@@ -5,14 +5,14 @@
 #include "proto/settings.h"
 
 /* Links6 - this node's links by their numbers, as far as clients of IPv6 are on them */
-struct link6 {
+struct client_link6 {
     const struct network *network; /* lent by the map; NULL: no such clients are there */
     unsigned index;                /* of the interface, also without a network; 0: there is none */
     bool is_open;
 };
 
 struct links6 {
-    struct link6 at[NETWORKS_MAX];
+    struct client_link6 at[NETWORKS_MAX];
 };
 
 #endif
