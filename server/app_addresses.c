@@ -69,7 +69,8 @@ static bool is_member(const struct app *a, uint32_t node)
 
 bool app_addresses_have6(const struct app *a, struct ip6 address)
 {
-    for (const struct machine *m = a->machines.at; m < a->machines.at + MEMBERS_MAX; m++) {
+    for (const struct machine *m = a->machines.at; m < a->machines.at + MEMBERS_MAX && m->node != 0;
+         m++) {
         for (unsigned i = 0; i < m->n6; i++) {
             if (ip6_equal(m->at6[i], address) && is_member(a, m->node)) {
                 return true;

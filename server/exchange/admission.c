@@ -52,7 +52,8 @@ bool exchange_admit(
 {
     stranger->network = exchange_network_index(x, h);
     stranger->asks_again = asks_again(x, h);
-    if (!admission_take(h->arrival.is_ipv6 ? x->admission6 : x->admission, stranger, rates, cluster_time)) {
+    if (!admission_take(
+            h->arrival.is_ipv6 ? x->admission6 : x->admission, stranger, rates, cluster_time)) {
         note_refused(x, h);
         return false;
     }

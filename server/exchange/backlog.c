@@ -138,7 +138,8 @@ struct backlogged *backlog_put(
     size_t max = is_of_known(line) ? BACKLOG_BYTES_MAX : BACKLOG_BYTES_MAX / 4 * 3;
     size_t size = size_of(h->place, h->datagram);
     struct backlogged *m = b->n_bytes + size > max ? NULL : malloc(size);
-    struct client_note *note = m == NULL ? NULL : client_table_touch(b->clients, exchange_on_path(h), h->now);
+    struct client_note *note =
+        m == NULL ? NULL : client_table_touch(b->clients, exchange_on_path(h), h->now);
 
     if (note == NULL) {
         free(m);

@@ -16,7 +16,7 @@
  */
 enum {
     DEFERRED_SLOTS = 1024,
-    DEFERRED_MS = 5000, /* by then every client has repeated itself (RFC 2131 4.1) */
+    DEFERRED_MS = 5000,   /* by then every client has repeated itself (RFC 2131 4.1) */
     DEFERRED6_MS = 12000, /* RENEW and REBIND come again after ten seconds (RFC 9915 7.6) */
 };
 
@@ -110,7 +110,8 @@ bool deferred_next(
             continue;
         }
         exchange_serving(x, &d->arrival, &d->way, &view);
-        if (hash_of_serving(&view) == d->serving && (d->due.ms == 0 || instant_before(now, d->due))) {
+        if (hash_of_serving(&view) == d->serving &&
+            (d->due.ms == 0 || instant_before(now, d->due))) {
             continue;
         }
         d->until.ms = 0;

@@ -224,7 +224,8 @@ static void look_at_deferred(struct exchanges *x, struct instant now)
     unsigned cursor = 0;
 
     while (deferred_next(x, now, &cursor, &message)) {
-        (message.arrival.is_ipv6 ? exchange6_handle : exchange_handle)(x, &message.arrival, bytes_of(message.datagram, message.n), message.since);
+        (message.arrival.is_ipv6 ? exchange6_handle : exchange_handle)(
+            x, &message.arrival, bytes_of(message.datagram, message.n), message.since);
     }
 }
 

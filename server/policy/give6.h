@@ -9,12 +9,12 @@
 struct giving6 {
     const struct decide6_facts *f;
     struct plan6 *plan;
-    unsigned ia;       /* in work: its place in the request */
-    bool is_known;     /* the client has, had or has reserved something that it gets */
-    bool has_new;      /* it gets something that it does not have */
-    bool is_repeat;    /* all that it gets was stored for this very message */
-    enum reason lack;  /* why an IA gets nothing; REASON_NONE: there is no such IA, or no pool */
-    enum reason loss;  /* why the client must give up a lease; REASON_NONE: it need not */
+    unsigned ia;      /* in work: its place in the request */
+    bool is_known;    /* the client has, had or has reserved something that it gets */
+    bool has_new;     /* it gets something that it does not have */
+    bool is_repeat;   /* all that it gets was stored for this very message */
+    enum reason lack; /* why an IA gets nothing; REASON_NONE: there is no such IA, or no pool */
+    enum reason loss; /* why the client must give up a lease; REASON_NONE: it need not */
     struct prefix6 passed; /* is not chosen; length 0: nothing */
 };
 

@@ -64,8 +64,8 @@ void plan6_tell_empty(struct plan6 *p, const struct request6 *q)
     }
     for (unsigned i = 0; i < q->n_ias; i++) {
         if (!has_lease[i] && p->ia_statuses[i] == STATUS6_SUCCESS) {
-            p->ia_statuses[i] = q->ias[i].kind == IA_ADDRESSES ? STATUS6_NO_ADDRS_AVAIL
-                                                               : STATUS6_NO_PREFIX_AVAIL;
+            p->ia_statuses[i] =
+                q->ias[i].kind == IA_ADDRESSES ? STATUS6_NO_ADDRS_AVAIL : STATUS6_NO_PREFIX_AVAIL;
         }
     }
 }

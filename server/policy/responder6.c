@@ -61,11 +61,12 @@ struct responder6_verdict responder6_decide(const struct responder6_facts *f)
 {
     struct responder6_verdict v = {
         .turn = { .reason = REASON_NONE,
-                  .elapsed_ms = order_waited(f->network, f->request->elapsed_ms, f->observed_ms) },
+                 .elapsed_ms = order_waited(f->network, f->request->elapsed_ms, f->observed_ms) },
     };
     bool is_catching_up = f->view->is_early && !f->view->knows_holds;
 
-    if (f->view->has_majority || (f->request->kind == REQUEST6_INFORMATION_REQUEST && !is_catching_up)) {
+    if (f->view->has_majority ||
+        (f->request->kind == REQUEST6_INFORMATION_REQUEST && !is_catching_up)) {
         with_majority(f, &v);
     } else {
         without_majority(f, &v);

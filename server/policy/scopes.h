@@ -31,7 +31,7 @@ struct scopes {
     struct scope_words at[SCOPE_KINDS];
     const struct settings *settings;
     const struct class_set *classes; /* of the client */
-    bool is_ipv6; /* which options of a class count */
+    bool is_ipv6;                    /* which options of a class count */
 };
 
 /* Calls @visit with each scope, in their order. */

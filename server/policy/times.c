@@ -60,7 +60,9 @@ static const struct lease_times *times_without_classes(
 }
 
 static struct lease_times with_classes(
-    const struct lease_times *outer, const struct settings *settings, const struct class_set *classes)
+    const struct lease_times *outer,
+    const struct settings *settings,
+    const struct class_set *classes)
 {
     static const struct seconds unset = { TIMES_UNSET_S };
     struct lease_times said = { .min = unset, .default_ = unset, .max = unset, .headroom = unset };
