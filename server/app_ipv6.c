@@ -8,8 +8,8 @@
  * App, IPv6 - keeps the sockets of DHCPv6 as the settings and the links have them
  *
  * A link has them when its network has IPv6. Where relays may bring clients of other networks, all
- * links have them, for relays alone, and so do the interfaces that are no links. Without IPv6 in the
- * settings there are none.
+ * links have them, for relays alone, and so do the interfaces that are no links. Without IPv6 in
+ * the settings there are none.
  */
 
 static const struct network *network_of(const struct app *a, const struct node_link *link)

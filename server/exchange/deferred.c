@@ -11,8 +11,9 @@
  *
  * A node that dies is noticed after the peers' timeout; a client that asked it in the meantime
  * repeats itself only seconds later. So what all nodes heard and this one left to others is kept
- * for DEFERRED_MS, and judged again when the serving nodes have changed, or when its family
- * says so. One message per slot: a later one of the client, or of another client with the same slot, takes its place.
+ * for some seconds, and judged again when the serving nodes have changed, or at the time that its
+ * head names. One message per slot: a later one of the client, or of another client with the same
+ * slot, takes its place.
  */
 enum {
     DEFERRED_SLOTS = 1024,

@@ -9,8 +9,8 @@
 /*
  * Decide6 - what a message of IPv6 gets, once this node is to answer it (RFC 9915 18.3)
  *
- * Pure. What it says of a lease is evidence as of the rows given; the log has the last word on every
- * binding. The verdicts are those of IPv4:
+ * Pure. What it says of a lease is evidence as of the rows given; the log has the last word on
+ * every binding. The verdicts are those of IPv4:
  *
  *   OFFER, OFFER_NOTHING  an ADVERTISE
  *   INFORM_ACK            a REPLY that needs the settings alone

@@ -186,7 +186,7 @@ static enum outcome choose(
     return lease6_choose(&g->f->ground, &request, ret_choice);
 }
 
-/* Finds what the client names in @subnet, or (NULL) as its prefix; else the length that it wishes. */
+/* Finds what the client names in @subnet, or (NULL) as its prefix; else a length alone. */
 static struct prefix6 wanted_in(const struct giving6 *g, const struct subnet6 *subnet)
 {
     const struct request6_ia *ia = ia_of(g);

@@ -106,12 +106,13 @@ static void end_all_leases(void)
     unsigned n = 0;
 
     one_node_answer(&node, (struct result){ .outcome = OUTCOME_TIMEOUT });
+    one_node_confirm(&node, false);
+    require(exchanges_is_quiet(node.exchanges));
     one_node_wait(&node, INT64_C(7) * 24 * 3600000);
     while ((n = store6_expired(node.store, node.cluster_time, ended)) > 0) {
         c.expire6.prefixes = bytes_of(ended, n * sizeof *ended);
         (void)one_node_apply(&node, c);
     }
-    require(one_node_restart(&node) == 0);
 }
 
 static void close_node(void)
