@@ -1,5 +1,6 @@
 #include <net/if.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/err.h"
 #include "base/event.h"
@@ -50,6 +51,9 @@ bool app_link_is_ipv6_only(void *data, unsigned link)
     const struct network *n =
         network_map_by_name(store_map(a->store), a->file->value.links[link].network);
 
+    if (network_map_version(store_map(a->store)) == 0) { /* the first settings will say it */
+        return !a->first.is_over && access(a->settings_path, R_OK) == 0;
+    }
     return n != NULL && n->ipv6.is_on && n->n_subnets == 0;
 }
 

@@ -57,3 +57,9 @@ def test_a_relay_is_answered_on_an_interface_that_is_no_link(lab, cable):
     apply_settings(lab, FAR)
     reply = Client6(cable, via=Relay6(cable, link="2001:db8:9::1")).obtain()
     assert is_in(reply.addresses[0], "2001:db8:9::/64")
+
+
+def test_a_first_start_without_ipv4_misses_no_address():
+    with Lab(LEASEHOLD, nodes=1, families="6") as other:
+        other.start(WITH)
+        assert "no IPv4 address" not in other.nodes[1].log_text()
