@@ -227,9 +227,10 @@ static bool read_subnets6(struct first_network *n, const char *text)
 
         (void)snprintf(one, sizeof one, "%.*s", (int)length, text);
         if (n->n_subnets6 == MACHINE_SUBNETS6_MAX || length >= sizeof one ||
-            !prefix6_parse(one, &n->subnets6[n->n_subnets6++])) {
+            !prefix6_parse(one, &n->subnets6[n->n_subnets6])) {
             return false;
         }
+        n->n_subnets6++;
         text += length;
     }
     return true;

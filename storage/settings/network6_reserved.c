@@ -91,6 +91,7 @@ static const struct reservation *find_in_ipv4(
     }
     for (unsigned i = 0; i < n->n_subnets && r == NULL; i++) {
         r = network_map_reservation_of_client(m, &n->subnets[i], &machine);
+        r = r != NULL && reservation_has_ipv6(r) ? NULL : r; /* it asks for more in IPv6 */
     }
     return r;
 }

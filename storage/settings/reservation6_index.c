@@ -130,9 +130,17 @@ static void *grown(void *items, size_t size, unsigned wanted, unsigned *room)
     if (items != NULL && wanted <= *room) {
         return items;
     }
-    items = realloc(items, more * size);
-    *room = items == NULL ? *room : more;
-    return items;
+
+    void *larger = calloc(more, size);
+
+    if (larger != NULL) {
+        if (items != NULL) {
+            memcpy(larger, items, *room * size);
+        }
+        free(items);
+        *room = more;
+    }
+    return larger;
 }
 
 static bool make_room(struct reservation6_index *x, unsigned n_prefixes)

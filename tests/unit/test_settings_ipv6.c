@@ -195,6 +195,7 @@ static const char reservations[] =
     "          - {hostname: both, hw-address: '020000000001', duid: '000401', address: 10.0.0.1,\n"
     "             address6: '::10'}\n"
     "          - {hostname: four, hw-address: '020000000002', address: 10.0.0.2}\n"
+    "          - {hostname: port, hw-address: '020000000003', interface-id: p9, address6: '::9'}\n"
     "    ipv6:\n"
     "      subnets:\n"
     "        - {subnet: 'fd00::/64', reservations: [{hostname: one, duid: '000402', address: "
