@@ -16,7 +16,7 @@
 #define AROUND   "2001:db8:8000::/48"
 #define RESERVED "reservations: [{hw-address: '02:00:00:00:00:07', address6: '::10'}]"
 
-#define assert_outcome(got, name) assert_string_equal(outcome_name(got), name)
+#define ASSERT_OUTCOME(got, name) assert_string_equal(outcome_name(got), name)
 
 static const char *rows(void)
 {
@@ -74,14 +74,14 @@ TEST(rule_155_each_item_has_its_own_outcome)
     struct bind6_item items[3];
 
     six_network(LAN ", " POOL(56));
-    assert_outcome(six_bind(IA(2), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(2), A), "done");
 
     const struct result r = six_apply(bind_three(items));
 
-    assert_outcome(r.outcome, "done");
-    assert_outcome(result_of_item(&r, 0), "taken");
-    assert_outcome(result_of_item(&r, 1), "done");
-    assert_outcome(result_of_item(&r, 2), "unavailable");
+    ASSERT_OUTCOME(r.outcome, "done");
+    ASSERT_OUTCOME(result_of_item(&r, 0), "taken");
+    ASSERT_OUTCOME(result_of_item(&r, 1), "done");
+    ASSERT_OUTCOME(result_of_item(&r, 2), "unavailable");
     assert_int_equal(r.bound_at.ms, six.now.ms);
     assert_int_equal(r.expires_at.ms, six.now.ms + 300000);
 }
@@ -98,11 +98,11 @@ TEST(a_repeated_command_changes_nothing_and_gets_the_same_results)
     const struct result second = six_again(c);
 
     assert_true(digest_equal(digest, store_digest(six.store)));
-    assert_outcome(second.outcome, "done");
+    ASSERT_OUTCOME(second.outcome, "done");
     assert_memory_equal(&first.items, &second.items, sizeof first.items);
     assert_int_equal(second.bound_at.ms, first.bound_at.ms);
     six.now.ms += 700000; /* the promises are over */
-    assert_outcome(six_again(c).outcome, "repeated");
+    ASSERT_OUTCOME(six_again(c).outcome, "repeated");
 }
 
 TEST(a_promise_never_shrinks)
@@ -110,7 +110,7 @@ TEST(a_promise_never_shrinks)
     struct bind6_item item;
 
     six_network(LAN);
-    assert_outcome(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
 
     const int64_t began_ms = six.now.ms;
     struct command c = six_bind_of(IA(1), A, OTHERS_NONE);
@@ -132,67 +132,67 @@ TEST(an_ia_gets_no_second_lease_of_which_its_node_did_not_know)
 
     const struct command late = six_bind_of(IA(1), B, OTHERS_STAY);
 
-    assert_outcome(six_bind(IA(1), A), "done");
-    assert_outcome(six_bind(IA(1), B), "stale");
-    assert_outcome(six_apply(late).outcome, "stale");
-    assert_outcome(six_bind(IA(1), "fd00::1"), "done");
-    assert_outcome(six_bind(IA(1, .iaid = 2), C), "done");
-    assert_outcome(six_bind(IA(1), P), "done");
-    assert_outcome(six_bind(IA(1), Q), "stale");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), B), "stale");
+    ASSERT_OUTCOME(six_apply(late).outcome, "stale");
+    ASSERT_OUTCOME(six_bind(IA(1), "fd00::1"), "done");
+    ASSERT_OUTCOME(six_bind(IA(1, .iaid = 2), C), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), P), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), Q), "stale");
 }
 
 TEST(rule_138_a_new_lease_stands_beside_the_old_one_until_the_client_has_left_that)
 {
     six_network(POOL(56));
-    assert_outcome(six_bind(IA(1), P), "done");
-    assert_outcome(six_apply(six_bind_of(IA(1), Q, OTHERS_STAY)).outcome, "done");
+    ASSERT_OUTCOME(six_bind(IA(1), P), "done");
+    ASSERT_OUTCOME(six_apply(six_bind_of(IA(1), Q, OTHERS_STAY)).outcome, "done");
 
     const struct command late = six_bind_of(IA(1), Q, OTHERS_END);
 
-    assert_outcome(six_bind(IA(1), P), "done");
-    assert_outcome(six_apply(late).outcome, "done");
+    ASSERT_OUTCOME(six_bind(IA(1), P), "done");
+    ASSERT_OUTCOME(six_apply(late).outcome, "done");
     assert_string_equal(ends(), "");
-    assert_outcome(six_apply(six_bind_of(IA(1), Q, OTHERS_END)).outcome, "done");
+    ASSERT_OUTCOME(six_apply(six_bind_of(IA(1), Q, OTHERS_END)).outcome, "done");
     assert_string_equal(ends(), "2001:db8:8000:100::|moved");
 }
 
 TEST(a_pool_whose_length_was_changed_gives_nothing_that_overlaps_what_is_held)
 {
     six_network(POOL(56));
-    assert_outcome(six_bind(IA(1), P), "done");
-    assert_outcome(six_bind(IA(2), Q), "done");
-    assert_outcome(six_release(IA(1), P), "done");
-    assert_outcome(six_bind(IA(3), AROUND), "unavailable");
+    ASSERT_OUTCOME(six_bind(IA(1), P), "done");
+    ASSERT_OUTCOME(six_bind(IA(2), Q), "done");
+    ASSERT_OUTCOME(six_release(IA(1), P), "done");
+    ASSERT_OUTCOME(six_bind(IA(3), AROUND), "unavailable");
     six_network(POOL(48));
-    assert_outcome(six_bind(IA(2), Q), "unavailable");
-    assert_outcome(six_bind(IA(3), AROUND), "taken");
+    ASSERT_OUTCOME(six_bind(IA(2), Q), "unavailable");
+    ASSERT_OUTCOME(six_bind(IA(3), AROUND), "taken");
     six.now.ms += 1200000;
-    assert_outcome(six_bind(IA(3), AROUND), "done");
+    ASSERT_OUTCOME(six_bind(IA(3), AROUND), "done");
     assert_string_equal(rows(), "2001:db8:8000::|bound");
     assert_string_equal(ends(), "2001:db8:8000:100::|released;2001:db8:8000:200::|expired");
     six_network(POOL(56));
-    assert_outcome(six_bind(IA(1), P), "taken");
+    ASSERT_OUTCOME(six_bind(IA(1), P), "taken");
 }
 
 TEST(rule_139_a_client_keeps_what_has_left_the_pools_only_with_on_move_keep)
 {
     six_network(LAN);
-    assert_outcome(six_bind(IA(1), "2001:db8:1::99"), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), "2001:db8:1::99"), "done");
     six_network(SMALL);
-    assert_outcome(six_bind(IA(1), "2001:db8:1::99"), "unavailable");
+    ASSERT_OUTCOME(six_bind(IA(1), "2001:db8:1::99"), "unavailable");
     six_network(SMALL ", on-move: keep");
-    assert_outcome(six_bind(IA(1), "2001:db8:1::99"), "done");
-    assert_outcome(six_bind(IA(2), "2001:db8:1::98"), "unavailable");
+    ASSERT_OUTCOME(six_bind(IA(1), "2001:db8:1::99"), "done");
+    ASSERT_OUTCOME(six_bind(IA(2), "2001:db8:1::98"), "unavailable");
 }
 
 TEST(nobody_gets_a_reserved_interface_id_or_the_address_of_a_server)
 {
     six_network(LAN ", options: {dns-servers: ['" B "']}");
-    assert_outcome(six_bind(IA(1), "2001:db8:1::"), "unavailable");
-    assert_outcome(six_bind(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80"), "unavailable");
-    assert_outcome(six_bind(IA(1), B), "unavailable");
-    assert_outcome(import(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80", 100), "done");
-    assert_outcome(six_bind(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80"), "done"); /* it has it */
+    ASSERT_OUTCOME(six_bind(IA(1), "2001:db8:1::"), "unavailable");
+    ASSERT_OUTCOME(six_bind(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80"), "unavailable");
+    ASSERT_OUTCOME(six_bind(IA(1), B), "unavailable");
+    ASSERT_OUTCOME(import(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80", 100), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), "2001:db8:1:0:fdff:ffff:ffff:ff80"), "done"); /* it has it */
 }
 
 TEST(a_pool_for_classes_is_bound_only_by_the_settings_that_the_node_knew)
@@ -204,8 +204,8 @@ TEST(a_pool_for_classes_is_bound_only_by_the_settings_that_the_node_knew)
     const struct command c = six_bind_of(IA(1), P, OTHERS_NONE);
 
     six_network(keys);
-    assert_outcome(six_apply(c).outcome, "stale");
-    assert_outcome(six_bind(IA(1), P), "done");
+    ASSERT_OUTCOME(six_apply(c).outcome, "stale");
+    ASSERT_OUTCOME(six_bind(IA(1), P), "done");
 }
 
 TEST(rule_122_a_blocked_client_gets_nothing)
@@ -214,23 +214,23 @@ TEST(rule_122_a_blocked_client_gets_nothing)
 
     six_network(LAN);
     c.block.subject = (struct block_subject){ BLOCK_HW_ADDRESS, six_client(IA(1)).hw_address };
-    assert_outcome(six_apply(c).outcome, "done");
-    assert_outcome(six_bind(IA(1), A), "blocked");
+    ASSERT_OUTCOME(six_apply(c).outcome, "done");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "blocked");
     assert_string_equal(six_choose(IA(1), LEASE6_ADDRESS, NULL), "blocked");
 }
 
 TEST(rule_125_what_is_reserved_for_a_card_passes_from_firmware_to_system)
 {
     six_network(LAN ", " RESERVED);
-    assert_outcome(six_bind(IA(1), A), "reserved");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "reserved");
 
     const struct command firmware = six_bind_of(IA(1, .card = 7), A, OTHERS_NONE);
 
-    assert_outcome(six_apply(firmware).outcome, "done");
-    assert_outcome(six_bind(IA(2, .card = 7, .source = HW_SOURCE_DUID), A), "taken");
-    assert_outcome(six_bind(IA(2, .card = 7, .source = HW_SOURCE_RELAY), A), "done");
-    assert_outcome(six_bind(IA(2, .card = 7, .iaid = 5), A), "done");
-    assert_outcome(six_apply(firmware).outcome, "taken"); /* read late */
+    ASSERT_OUTCOME(six_apply(firmware).outcome, "done");
+    ASSERT_OUTCOME(six_bind(IA(2, .card = 7, .source = HW_SOURCE_DUID), A), "taken");
+    ASSERT_OUTCOME(six_bind(IA(2, .card = 7, .source = HW_SOURCE_RELAY), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(2, .card = 7, .iaid = 5), A), "done");
+    ASSERT_OUTCOME(six_apply(firmware).outcome, "taken"); /* read late */
     assert_string_equal(six_ask("SELECT duid, iaid FROM leases6"), "00020000000900000002|5");
     assert_string_equal(ends(), A "|moved;" A "|moved");
 }
@@ -238,57 +238,57 @@ TEST(rule_125_what_is_reserved_for_a_card_passes_from_firmware_to_system)
 TEST(rule_125_nothing_else_passes_on)
 {
     six_network(LAN ", reservations: [{duid: '00020000000900000001', address6: '::10'}]");
-    assert_outcome(six_bind(IA(1), A), "done");
-    assert_outcome(six_bind(IA(1, .iaid = 2), A), "taken");
-    assert_outcome(six_bind(IA(2), B), "done");
-    assert_outcome(six_bind(IA(3, .card = 2), B), "taken");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1, .iaid = 2), A), "taken");
+    ASSERT_OUTCOME(six_bind(IA(2), B), "done");
+    ASSERT_OUTCOME(six_bind(IA(3, .card = 2), B), "taken");
 }
 
 TEST(rule_126_copies_of_a_machine_are_two_clients_with_match_duid_no)
 {
     six_network(LAN);
-    assert_outcome(six_bind(IA(1, .card = 2), A), "done");
-    assert_outcome(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1, .card = 2), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
     six_network(LAN ", match-duid: no");
-    assert_outcome(six_bind(IA(1, .card = 2), A), "taken");
+    ASSERT_OUTCOME(six_bind(IA(1, .card = 2), A), "taken");
     assert_string_equal(six_choose(IA(1), LEASE6_ADDRESS, NULL), A);
     assert_string_not_equal(
         six_choose(IA(1, .card = 2), LEASE6_ADDRESS, NULL),
         six_choose(IA(1, .card = 3), LEASE6_ADDRESS, NULL));
-    assert_outcome(six_bind(IA(1, .card = 2), B), "done");
+    ASSERT_OUTCOME(six_bind(IA(1, .card = 2), B), "done");
 }
 
 TEST(rule_142_a_release_frees_nothing_that_was_renewed_after_it)
 {
     six_network(LAN);
-    assert_outcome(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
 
     const struct command late = six_word_of(COMMAND_RELEASE6, IA(1), A);
 
-    assert_outcome(six_bind(IA(1), A), "done");
-    assert_outcome(six_apply(late).outcome, "stale");
-    assert_outcome(six_release(IA(2), A), "unknown");
-    assert_outcome(six_release(IA(1, .iaid = 2), A), "unknown");
-    assert_outcome(six_release(IA(1, .card = 2), A), "stale");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(six_apply(late).outcome, "stale");
+    ASSERT_OUTCOME(six_release(IA(2), A), "unknown");
+    ASSERT_OUTCOME(six_release(IA(1, .iaid = 2), A), "unknown");
+    ASSERT_OUTCOME(six_release(IA(1, .card = 2), A), "stale");
     assert_string_equal(rows(), A "|bound");
-    assert_outcome(six_release(IA(1), A), "done");
-    assert_outcome(six_release(IA(1), A), "unknown");
+    ASSERT_OUTCOME(six_release(IA(1), A), "done");
+    ASSERT_OUTCOME(six_release(IA(1), A), "unknown");
 }
 
 TEST(rule_143_a_declined_address_is_in_quarantine_for_a_while)
 {
     six_network(LAN ", " POOL(56) ", limits: {declines: 1}");
-    assert_outcome(six_bind(IA(1), A), "done");
-    assert_outcome(six_bind(IA(1), P), "done");
-    assert_outcome(decline(IA(1), P), "unknown");
-    assert_outcome(decline(IA(1), B), "unknown");
-    assert_outcome(decline(IA(1, .card = 2), A), "stale");
-    assert_outcome(decline(IA(1), A), "done");
-    assert_outcome(six_bind(IA(1), A), "declined");
-    assert_outcome(six_bind(IA(1), B), "done");
-    assert_outcome(decline(IA(1), B), "limited");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), P), "done");
+    ASSERT_OUTCOME(decline(IA(1), P), "unknown");
+    ASSERT_OUTCOME(decline(IA(1), B), "unknown");
+    ASSERT_OUTCOME(decline(IA(1, .card = 2), A), "stale");
+    ASSERT_OUTCOME(decline(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "declined");
+    ASSERT_OUTCOME(six_bind(IA(1), B), "done");
+    ASSERT_OUTCOME(decline(IA(1), B), "limited");
     six_wait(100);
-    assert_outcome(six_bind(IA(2), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(2), A), "done");
     assert_string_equal(ends(), A "|declined");
 }
 
@@ -296,9 +296,9 @@ TEST(only_prefixes_and_addresses_of_small_ranges_are_remembered)
 {
     six_network("subnets: [{subnet: '2001:db8:1::/64', range: '::10-::13'}, "
                 "{subnet: 'fd00::/64'}], " POOL(56));
-    assert_outcome(six_bind(IA(1), A), "done");
-    assert_outcome(six_bind(IA(1), "fd00::1"), "done");
-    assert_outcome(six_bind(IA(1), P), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), "fd00::1"), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), P), "done");
     six_wait(1100);
     assert_string_equal(ends(), "");
     six_wait(100);
@@ -312,8 +312,8 @@ TEST(a_lease_that_was_renewed_meanwhile_does_not_expire)
     const struct prefix6 p = six_prefix(A);
 
     six_network(LAN);
-    assert_outcome(six_bind(IA(1), A), "done");
-    assert_outcome(
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(
         six_apply(
             (struct command){ .kind = COMMAND_EXPIRE6, .expire6 = { bytes_of(&p, sizeof p) } })
             .outcome,
@@ -327,13 +327,13 @@ TEST(a_duid_has_at_most_64_leases_of_a_kind_and_as_many_memories)
     for (uint32_t i = 0; i < LEASES6_OF_CLIENT_MAX; i++) {
         assert_non_null(strchr(six_get(IA(1, .iaid = i), LEASE6_ADDRESS, NULL), ':'));
     }
-    assert_outcome(six_bind(IA(1, .iaid = 99), A), "limited");
+    ASSERT_OUTCOME(six_bind(IA(1, .iaid = 99), A), "limited");
     assert_string_equal(six_choose(IA(1, .iaid = 99), LEASE6_ADDRESS, NULL), "limited");
     assert_non_null(strchr(six_get(IA(1), LEASE6_ADDRESS, NULL), ':')); /* it renews */
     for (uint32_t i = 0; i < 100; i++) {
         const struct asker who = IA(1, .iaid = i);
 
-        assert_outcome(six_release(who, six_get(who, LEASE6_PREFIX, NULL)), "done");
+        ASSERT_OUTCOME(six_release(who, six_get(who, LEASE6_PREFIX, NULL)), "done");
     }
     assert_string_equal(
         six_ask("SELECT count(*), min(iaid) FROM leases6 WHERE kind = 'prefix'"), "64|36");
@@ -342,43 +342,43 @@ TEST(a_duid_has_at_most_64_leases_of_a_kind_and_as_many_memories)
 TEST(a_network_has_at_most_max_leases_but_for_reservations)
 {
     six_network(LAN ", " POOL(56) ", max-leases: 2, " RESERVED);
-    assert_outcome(six_bind(IA(1), B), "done");
-    assert_outcome(six_bind(IA(2), P), "done");
-    assert_outcome(six_bind(IA(3), C), "limited");
-    assert_outcome(six_bind(IA(1), B), "done");
-    assert_outcome(six_release(IA(2), P), "done");
-    assert_outcome(six_bind(IA(3), C), "done");
-    assert_outcome(six_bind(IA(7), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), B), "done");
+    ASSERT_OUTCOME(six_bind(IA(2), P), "done");
+    ASSERT_OUTCOME(six_bind(IA(3), C), "limited");
+    ASSERT_OUTCOME(six_bind(IA(1), B), "done");
+    ASSERT_OUTCOME(six_release(IA(2), P), "done");
+    ASSERT_OUTCOME(six_bind(IA(3), C), "done");
+    ASSERT_OUTCOME(six_bind(IA(7), A), "done");
 }
 
 TEST(rule_152_a_card_and_a_line_have_as_many_leases_as_the_limits_allow)
 {
     six_network(LAN ", " POOL(56) ", limits: {leases-per-hw-address: 1, leases-per-circuit: 1}");
-    assert_outcome(six_bind(IA(1, .line = "port1"), A), "done");
-    assert_outcome(six_bind(IA(1, .line = "port1"), P), "done");
+    ASSERT_OUTCOME(six_bind(IA(1, .line = "port1"), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(1, .line = "port1"), P), "done");
     six_open_again();
-    assert_outcome(six_bind(IA(2, .card = 1), B), "limited");
-    assert_outcome(six_bind(IA(2, .line = "port1"), Q), "limited");
-    assert_outcome(six_bind(IA(2, .line = "port2"), Q), "done");
-    assert_outcome(six_release(IA(1), A), "done");
-    assert_outcome(six_bind(IA(2, .card = 1), B), "done");
+    ASSERT_OUTCOME(six_bind(IA(2, .card = 1), B), "limited");
+    ASSERT_OUTCOME(six_bind(IA(2, .line = "port1"), Q), "limited");
+    ASSERT_OUTCOME(six_bind(IA(2, .line = "port2"), Q), "done");
+    ASSERT_OUTCOME(six_release(IA(1), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(2, .card = 1), B), "done");
 }
 
 TEST(an_operator_ends_leases_and_quarantines)
 {
     six_network(SMALL);
-    assert_outcome(six_bind(IA(1), A), "done");
-    assert_outcome(revoke(2, A, REVOCATION_AFTER_HOLD), "unknown");
-    assert_outcome(revoke(1, A, REVOCATION_END_QUARANTINE), "unknown");
-    assert_outcome(revoke(1, A, REVOCATION_AFTER_HOLD), "done");
-    assert_outcome(six_bind(IA(1), A), "taken");
-    assert_outcome(six_bind(IA(1), B), "done");
-    assert_outcome(revoke(1, B, REVOCATION_AT_ONCE), "done");
-    assert_outcome(six_bind(IA(2), B), "done");
-    assert_outcome(revoke(2, B, REVOCATION_RELEASE), "done");
-    assert_outcome(six_bind(IA(3), C), "done");
-    assert_outcome(decline(IA(3), C), "done");
-    assert_outcome(revoke(3, C, REVOCATION_END_QUARANTINE), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(revoke(2, A, REVOCATION_AFTER_HOLD), "unknown");
+    ASSERT_OUTCOME(revoke(1, A, REVOCATION_END_QUARANTINE), "unknown");
+    ASSERT_OUTCOME(revoke(1, A, REVOCATION_AFTER_HOLD), "done");
+    ASSERT_OUTCOME(six_bind(IA(1), A), "taken");
+    ASSERT_OUTCOME(six_bind(IA(1), B), "done");
+    ASSERT_OUTCOME(revoke(1, B, REVOCATION_AT_ONCE), "done");
+    ASSERT_OUTCOME(six_bind(IA(2), B), "done");
+    ASSERT_OUTCOME(revoke(2, B, REVOCATION_RELEASE), "done");
+    ASSERT_OUTCOME(six_bind(IA(3), C), "done");
+    ASSERT_OUTCOME(decline(IA(3), C), "done");
+    ASSERT_OUTCOME(revoke(3, C, REVOCATION_END_QUARANTINE), "done");
     assert_string_equal(rows(), A "|revoked;" B "|released;" C "|expired");
     six_wait(1200);
     assert_string_equal(ends(), B "|revoked;" B "|released;" C "|declined;" A "|revoked");
@@ -387,15 +387,15 @@ TEST(an_operator_ends_leases_and_quarantines)
 TEST(leases_of_another_server_are_taken_over)
 {
     six_network(LAN ", " POOL(56));
-    assert_outcome(import(IA(1), A, 100), "done");
-    assert_outcome(import(IA(1), A, 50), "stale");
-    assert_outcome(import(IA(1), A, 200), "done");
-    assert_outcome(import(IA(2), A, 300), "taken");
-    assert_outcome(import(IA(1), B, 300), "conflict");
-    assert_outcome(import(IA(2), "2001:db8:2::1", 300), "unavailable");
-    assert_outcome(import(IA(2), A, -10), "stale");
-    assert_outcome(import(IA(2), P, -10), "done");
-    assert_outcome(import(IA(3), P, -20), "stale");
+    ASSERT_OUTCOME(import(IA(1), A, 100), "done");
+    ASSERT_OUTCOME(import(IA(1), A, 50), "stale");
+    ASSERT_OUTCOME(import(IA(1), A, 200), "done");
+    ASSERT_OUTCOME(import(IA(2), A, 300), "taken");
+    ASSERT_OUTCOME(import(IA(1), B, 300), "conflict");
+    ASSERT_OUTCOME(import(IA(2), "2001:db8:2::1", 300), "unavailable");
+    ASSERT_OUTCOME(import(IA(2), A, -10), "stale");
+    ASSERT_OUTCOME(import(IA(2), P, -10), "done");
+    ASSERT_OUTCOME(import(IA(3), P, -20), "stale");
     assert_string_equal(rows(), A "|bound;2001:db8:8000:100::|expired");
     assert_string_equal(six_choose(IA(1), LEASE6_ADDRESS, NULL), A);
     assert_string_equal(six_choose(IA(2), LEASE6_PREFIX, NULL), P);

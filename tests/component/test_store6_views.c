@@ -248,7 +248,7 @@ static void note_change(void *data, const struct lease6 *old, const struct lease
 {
     char *notes = data;
 
-    notes[strlen(notes)] = old == NULL ? '+' : new == NULL ? '-' : '=';
+    notes[strlen(notes)] = *(old == NULL ? "+" : new == NULL ? "-" : "=");
 }
 
 TEST(a_watcher_is_told_of_each_change)
