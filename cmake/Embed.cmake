@@ -2,7 +2,7 @@
 # the files as C arrays of their bytes, which no compiler limits in length and nothing needs to be escaped in.
 # They are ASCII, and each ends in a NUL. The header declares `const char *const LIST[]`, in their order, and `const unsigned COUNT`;
 # with `-D NAMES=<name>` also `const char *const NAMES[]`, what the files are called.
-# With `-D LEAN=yes`, lines that hold only a comment of JavaScript or CSS become empty: line numbers stay true.
+# With `-D LEAN=yes`, comments of JavaScript or CSS that fill a line or end one are left out: line numbers stay true.
 set(names "")
 set(titles "")
 set(text "#include \"${HEADER}\"\n")
@@ -17,6 +17,7 @@ foreach(i RANGE ${last})
     if(LEAN)
       file(READ ${CMAKE_ARGV${i}} content)
       string(REGEX REPLACE "\n *(//[^\n]*|/\\*[^*\n]*\\*/)" "\n" content "\n${content}")
+      string(REGEX REPLACE "([;,{}]) // [^\n]*" "\\1" content "${content}")
       string(SUBSTRING "${content}" 1 -1 content)
       string(HEX "${content}" hex)
     endif()

@@ -33,12 +33,58 @@ static void write_around(FILE *sql, struct prefix6 p)
     (void)fputc(')', sql);
 }
 
+/*
+ * Begins a condition on the tables behind `history6`, which rules most rows out before the view
+ * writes their cards and names: that takes ten times as long. Two parentheses must end it.
+ */
+static void begin_narrowing(FILE *sql)
+{
+    (void)fputs(
+        "address IN (SELECT address FROM (SELECT address, hw_address, duid AS client_key, hostname "
+        "FROM lease6 "
+        "UNION ALL SELECT address6, hw_address, client_key, hostname FROM lease_history "
+        "WHERE address6 IS NOT NULL) WHERE (",
+        sql);
+}
+
+static void narrow_to_whom(FILE *sql, const struct history_wanted *w)
+{
+    const char *mark = NULL;
+    json_t *value = NULL;
+
+    begin_narrowing(sql);
+    for (unsigned i = 0; i < 2; i++) {
+        (void)fputs(i == 0 ? "hw_address IN (NULL" : ") OR client_key IN (NULL", sql);
+        machines_write_value(sql, w->whom.client_id, true);
+        json_object_foreach(w->kin, mark, value)
+        {
+            machines_write_value(sql, mark, true);
+        }
+    }
+    (void)fputc(')', sql);
+    if (w->whom.name[0] != '\0') {
+        (void)fprintf(
+            sql,
+            " OR CAST(hostname AS TEXT) LIKE '%.*s%%'",
+            (int)strcspn(w->whom.name, "."),
+            w->whom.name);
+    }
+    (void)fputs(")) AND ", sql);
+}
+
 static void write_conditions(FILE *sql, const struct lease_filter *f, enum lease_family family)
 {
     for (const struct lease_condition *c = f->conditions; c < f->conditions + f->n; c++) {
         bool is_duid = family == LEASE_IPV6 && c->column == LEASE_COLUMN_CLIENT_ID;
 
         (void)fputs(" AND ", sql);
+        if (family == LEASE_IPV6 && c->column == LEASE_COLUMN_HW_ADDRESS &&
+            strlen(c->value) % 3 == 2) {
+            begin_narrowing(sql);
+            (void)fputs("hw_address IN (NULL", sql);
+            machines_write_value(sql, c->value, true);
+            (void)fputs("))) AND ", sql);
+        }
         if (c->column != LEASE_COLUMN_ADDRESS) {
             (void)fprintf(
                 sql, "%s = '%s'", is_duid ? "duid" : lease_column_name(c->column), c->value);
@@ -78,8 +124,13 @@ static void write_whom(FILE *sql, const struct history_wanted *w, enum lease_fam
     if (family == LEASE_IPV6 && w->whom.client_id[0] == '\0' && w->whom.name[0] == '\0') {
         (void)fputc('0', sql);
     } else {
+        if (family == LEASE_IPV6) {
+            narrow_to_whom(sql, w);
+        }
         (void)whom_sql(&w->whom, family == LEASE_IPV4 ? "client_id" : "duid", whom);
-        (void)fputs(whom, sql);
+        (void)fprintf(sql, "(%s", whom);
+        write_kin(sql, w->kin, family);
+        (void)fputc(')', sql);
     }
     if (family == LEASE_IPV6 && w->whom.six.length != 0) {
         (void)fputs(" OR ", sql);
@@ -94,7 +145,6 @@ static void write_whom(FILE *sql, const struct history_wanted *w, enum lease_fam
             address,
             w->whom.name);
     }
-    write_kin(sql, w->kin, family);
 }
 
 char *history_sql(const struct history_wanted *w, enum lease_family family)
@@ -117,6 +167,12 @@ char *history_sql(const struct history_wanted *w, enum lease_family family)
     }
     (void)fputs(w->has_whom ? ")" : "1)", sql);
     write_conditions(sql, &w->filter, family);
+    if (w->found != NULL && family == LEASE_IPV6) {
+        (void)fputs(" AND ", sql);
+        begin_narrowing(sql);
+        machines_write_condition(sql, json_object_get(w->found, "machines"), MACHINES_IN_TABLE);
+        (void)fputs("))", sql);
+    }
     if (w->found != NULL) {
         (void)fputs(" AND ", sql);
         machines_write_condition(

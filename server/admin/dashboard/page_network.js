@@ -124,8 +124,8 @@ function rangesOf(map) {
 function poolOfSix(p) {
   const isPrefix = p.kind === "prefix", isVast = p.size > 1e12;
   return h("li", {}, h("span", {}, p.pool.replace("-", " to ")), isVast ? h("span") : strip(p.size - p.free, p.size),
-    h("small", { class: p.free ? "" : "alarm" }, isVast ? count(p.used) : `${count(p.used)} of ${count(p.size)}`,
-      isPrefix ? ` prefixes of /${p.length} used` : " addresses used", !isVast && `, ${count(p.free)} free`));
+    h("small", { class: p.free ? "" : "alarm" }, isVast ? `${count(p.used)} in use`
+      : `${count(p.used)} of ${count(p.size)} ${isPrefix ? `prefixes of /${p.length}` : "addresses"} used, ${count(p.free)} free`));
 }
 
 function sixOf({ ipv6 }, pools = poolsOfSix()) {

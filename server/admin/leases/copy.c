@@ -424,17 +424,28 @@ static void lend(const struct row *r, struct lease *ret)
     }
 }
 
-bool lease_copy_at(const struct lease_copy *c, uint32_t place, struct lease *ret_lease)
+static bool lend6(const struct row6 *r, struct lease *ret)
 {
-    if (place >= lease_copy_places(c) || row_at(c, place)->texts == NULL) {
+    if (r->row.texts == NULL) {
         return false;
     }
-    lend(row_at(c, place), ret_lease);
-    if (place >= c->rows.n_made) {
-        const struct row6 *r = row6_at(c, place);
+    lend(&r->row, ret);
+    ret->agent_info = bytes_of(r->six.network.at - r->n_line, r->n_line);
+    return true;
+}
 
-        ret_lease->agent_info = bytes_of(r->six.network.at - r->n_line, r->n_line);
+bool lease_copy_at(const struct lease_copy *c, uint32_t place, struct lease *ret_lease)
+{
+    if (place >= c->rows.n_made) {
+        return place < lease_copy_places(c) && lend6(row6_at(c, place), ret_lease);
     }
+
+    const struct row *r = row_at(c, place);
+
+    if (r->texts == NULL) {
+        return false;
+    }
+    lend(r, ret_lease);
     return true;
 }
 

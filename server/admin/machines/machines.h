@@ -59,6 +59,9 @@ json_t *machines_find_one(
 const char *machines_read_search(
     const struct http_request *request, struct http_answer *answer, const char *name);
 
+/* Writes a comma and a card or an identifier of whole octets, for a table or a view. */
+void machines_write_value(FILE *sql, const char *hex, bool is_table);
+
 /* A table has cards and identifiers as blobs, a view as texts. */
 enum machines_in { MACHINES_IN_TABLE, MACHINES_IN_VIEW, MACHINES_IN_VIEW6 };
 

@@ -224,7 +224,7 @@ void api_search(const struct http_request *request, struct http_answer *answer)
 
 /* --- for statements about machines --- */
 
-static void write_value(FILE *sql, const char *hex, bool is_table)
+void machines_write_value(FILE *sql, const char *hex, bool is_table)
 {
     (void)fputs(is_table ? ",x'" : ",'", sql);
     for (; *hex != '\0'; hex++) {
@@ -249,24 +249,24 @@ void machines_write_condition(FILE *sql, const json_t *machines, enum machines_i
         json_t *maker = NULL;
 
         if (card[0] != '\0') {
-            write_value(sql, card, is_table);
+            machines_write_value(sql, card, is_table);
         }
         json_object_foreach(json_object_get(m, "cards"), card, maker)
         {
-            write_value(sql, card, is_table);
+            machines_write_value(sql, card, is_table);
         }
     }
     (void)fprintf(sql, ") OR %s IN (NULL", ids[where]);
     json_array_foreach(machines, i, m)
     {
         if (rows_text_of(m, "hw_address")[0] == '\0' && rows_text_of(m, "client_id")[0] != '\0') {
-            write_value(sql, rows_text_of(m, "client_id"), is_table);
+            machines_write_value(sql, rows_text_of(m, "client_id"), is_table);
         }
 
         const json_t *duids = json_object_get(m, "duids");
 
         for (size_t k = 0; k < json_array_size(duids); k++) {
-            write_value(sql, json_string_value(json_array_get(duids, k)), is_table);
+            machines_write_value(sql, json_string_value(json_array_get(duids, k)), is_table);
         }
     }
     (void)fputs("))", sql);

@@ -84,7 +84,8 @@ void survey_lone_face(
 }
 
 /* IPv4 tells who and where a machine is, unless only a lease of IPv6 runs. */
-static void add_six(const struct survey *s, const struct machine *m, struct machine_face *f)
+__attribute__((noinline)) static void add_six(
+    const struct survey *s, const struct machine *m, struct machine_face *f)
 {
     struct machine alone = *m;
     struct machine_face of6;
@@ -196,7 +197,9 @@ static bool counts_before(const struct lease_six *one, const struct lease_six *o
                : prefix6_compare(one->prefix, other->prefix) < 0;
 }
 
-static void note_six(const struct survey *s, struct machine *m, const struct lease *l, uint32_t i)
+/* Stays out of the walk through the machines, which is tight for those of IPv4. */
+__attribute__((noinline)) static void note_six(
+    const struct survey *s, struct machine *m, const struct lease *l, uint32_t i)
 {
     const struct lease_six *six = lease_copy_six(s->copy, i);
     bool runs = survey_runs(s, l);
