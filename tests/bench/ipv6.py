@@ -6,6 +6,7 @@ wants. A relay sends to the address of one server, and to ff05::1:3 where there 
 import contextlib
 import ipaddress
 import os
+import time
 
 from growth import restart
 from servers import KEA_TUNED, LAN6, Kea, Leasehold, median, memory_mb, ours
@@ -14,6 +15,7 @@ SUBNET = f"{LAN6}::/64"
 DELEGATED = "3fff::"
 WANTS = {"an address": [], "with a prefix": ["prefix"]}
 FULL, EMPTY = 0.999, 0.1
+FILL_TRIES = 20
 
 
 class Ipv6:
@@ -41,6 +43,7 @@ networks:
     ipv6:
       lease-time: 1h
       max-leases: 8000000
+      limits: {{new-clients-when-low: none}}
       subnets: [{{subnet: "{SUBNET}"}}]
       delegation: [{{prefix: "{self.delegation}", length: 56}}]
 """
@@ -48,10 +51,16 @@ networks:
     def count(self, kind):
         return self.lab.nodes[1].sql(f"select count(*) from active_leases6 where kind = '{kind}'")[0][0]
 
-    def fill(self, clients, rate):
-        """Gives leases to so many new clients. Lost exchanges may have got theirs, too."""
-        while clients > 0:
-            clients -= self.load(min(rate, clients), 1).done
+    def fill(self, kind, leases, rate):
+        """Gives out leases until there are so many of @kind, and no more: a client whose answer came late has one, too."""
+        for _ in range(FILL_TRIES):
+            clients = leases - self.count(kind)
+            if clients <= 1:  # the generator begins the last client of a run too late
+                return
+            while clients > 1:
+                clients -= self.load(min(rate, clients), 1).begun
+            time.sleep(1)  # for what the node has still to answer
+        raise RuntimeError(f"the node has {self.count(kind)} leases of {leases}")
 
 
 class Kea6(Ipv6, Kea):
@@ -74,7 +83,8 @@ def compare(options):
         for (wants, name), results in found.items():
             with make(name, options) as server:
                 server.words = WANTS[wants]
-                results.append(server.best(int(0.8 * results[-1].rate) if results and results[-1].rate else options.start, options))
+                start = int(0.8 * results[-1].rate) if results else 0
+                results.append(server.best(start or options.start, options))
             print(f"round {turn + 1}  {wants:<14} {name:<18} {results[-1]}", flush=True)
     print(f"\n{'medians':<33} {'exchanges/s':>11} {'to Kea':>7}  {'CPU us':>7} {'to Kea':>7}")
     for (wants, name), results in found.items():
@@ -100,8 +110,8 @@ def in_turn(servers, options):
 def million(options):
     """One node with --leases addresses beside one that begins with a thousand."""
     with Leasehold6("one node", options, 1) as few, Leasehold6("one node", options, 1) as many:
-        few.fill(1000, 1000)
-        many.fill(options.leases, options.fill_rate)
+        few.fill("address", 1000, 1000)
+        many.fill("address", options.leases, options.fill_rate)
         pid = many.pids()[0]
         print(f"{many.count('address')} leases; memory: {memory_mb(pid)} MB now, {memory_mb(pid, 'VmHWM')} MB at most")
         print(f"kill -9 to answering again: {restart(many):.1f} s", flush=True)
@@ -119,7 +129,7 @@ def full(options):
         for share in (EMPTY, FULL):
             server = stack.enter_context(Pooled("one node", options, 1))
             server.words = ["prefix"]
-            server.fill(int(share * (1 << server.slot_bits)), options.fill_rate)
+            server.fill("prefix", int(share * (1 << server.slot_bits)), options.fill_rate)
             servers[f"{server.count('prefix')} of {1 << server.slot_bits} held"] = server
             server.words = ["prefix", "release"]
         os.sync()

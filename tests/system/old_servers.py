@@ -48,7 +48,8 @@ class OldServer:
         self.log = os.path.join(self.folder, "log")
         self.config = os.path.join(self.folder, "config")
         with open(self.config, "w") as f:
-            f.write(("ping-check off;\n" if kind == "dhcpd" else "") + config.replace("FOLDER", self.folder))  # which would cost a second
+            f.write("ping-check off;\n" if kind == "dhcpd" else "")  # which would cost a second
+            f.write(config.replace("FOLDER", self.folder))
 
     def words(self):
         leases = os.path.join(self.folder, "leases")

@@ -40,7 +40,8 @@ def clients_on(cable):
         return client(via=relay)
 
     gate, printer = bytes.fromhex("020000000605"), bytes.fromhex("020000000606")
-    return {"unknown": client(), "gate": client(mac=gate, duid=duid_ll(gate)), "printer": client(mac=printer, duid=duid_ll(printer)),
+    return {"unknown": client(), "gate": client(mac=gate, duid=duid_ll(gate)),
+            "printer": client(mac=printer, duid=duid_ll(printer)),
             "ipxe": client((USER_CLASS, u16s(4) + b"iPXE")), "efi": client((ARCHITECTURE, u16s(7))),
             "customer": behind(b"olt1/1"), "business": behind(b"olt3/1")}
 
@@ -131,23 +132,27 @@ def test_clients_renew_with_the_cluster_and_then_with_the_old_server_again(kind,
 
 
 def test_leases_that_do_not_fit_are_refused_by_their_lines_and_a_strange_duid_is_told(tmp_path):
-    """Nothing is imported while a lease is in no pool, or another client holds it. Kea gives out the first address of a subnet too."""
+    """Nothing is imported while a lease is in no pool, or another client holds it. Kea gives out the first address of a
+    subnet too, and that is taken."""
     def ia(kind, duid, lease):
         return f'ia-{kind} "\\001\\000\\000\\000\\000\\004{duid}" {{ {lease} {{ binding state active; ends never; }} }}\n'
 
     def post(node, lease):
-        return ask_for_text(node, "POST", "/v1/leases:import", json.dumps({"leases": [lease]}), {"Content-Type": "application/json"})[0]
+        body = json.dumps({"leases": [lease]})
+        return ask_for_text(node, "POST", "/v1/leases:import", body, {"Content-Type": "application/json"})[0]
 
     with Lab(LEASEHOLD, 1, families="6") as lab:
         lab.start(f"networks: [{{name: lan, ipv6: {{subnets: [{{subnet: '{LAN6}::/64', range: '{LAN6}::-{LAN6}::ffff'}}],"
                   " delegation: [{prefix: '2001:db8:8000::/40', length: 56}]}}]\n")
         node, path = lab.nodes[1], tmp_path / "leases"
-        path.write_text('server-duid "\\000\\004old";\n' + ia("pd", "a", "iaprefix 2001:db8:8000::/56") + ia("na", "a", f"iaaddr {LAN6}::"))
+        path.write_text('server-duid "\\000\\004old";\n' + ia("pd", "a", "iaprefix 2001:db8:8000::/56")
+                        + ia("na", "a", f"iaaddr {LAN6}::"))
         out, err = done(node, "lease", "import", "dhcpd", path)
         assert "imported: 2 running" in out and "00:04:6f:6c:64, and nobody answers" in err, (out, err)
-        path.write_text(ia("pd", "b", "iaprefix 2001:db8:8000::/56") + ia("na", "b", "iaaddr 2001:db8:5::1") + ia("na", "c", f"iaaddr {LAN6}::c"))
+        path.write_text(ia("pd", "b", "iaprefix 2001:db8:8000::/56") + ia("na", "b", "iaaddr 2001:db8:5::1")
+                        + ia("na", "c", f"iaaddr {LAN6}::c"))
         code, _, err = ctl(node, "lease", "import", "dhcpd", str(path))
-        assert code == 1 and ":1: refused: 2001:db8:8000::/56: 2001:db8:8000::/56 is held by client 00:04:61 with IAID 1" in err, err
+        assert code == 1 and ":1: refused: 2001:db8:8000::/56" in err and "held by client 00:04:61 with IAID 1" in err, err
         assert ":2: refused: 2001:db8:5::1: it is in no subnet" in err, err
         assert node.sql("select count(*) from leases6") == [(2,)]
         assert done(node, "lease", "export", "--ipv6", "--format", "csv")[0].splitlines()[2].startswith(
@@ -155,8 +160,9 @@ def test_leases_that_do_not_fit_are_refused_by_their_lines_and_a_strange_duid_is
         assert "--ipv6" in done(node, "lease", "export", "--format", "csv")[1]
 
         good = {"address": "2001:db8:8000:100::", "prefix_length": 56, "duid": "000464", "iaid": 1, "expires_at_ms": None}
-        for wrong in ({"iaid": -1}, {"iaid": None}, {"duid": "00"}, {"prefix_length": 48}, {"prefix_length": 312}, {"client_id": "01"},
-                      {"address": "2001:db8:8000:100::/60"}, {"hw_source": "link"}, {"hw_address": "02:00:00:00:00:01", "hw_source": "x"}):
+        for wrong in ({"iaid": -1}, {"iaid": None}, {"duid": "00"}, {"prefix_length": 48}, {"prefix_length": 312},
+                      {"client_id": "01"}, {"address": "2001:db8:8000:100::/60"}, {"hw_source": "link"},
+                      {"hw_address": "02:00:00:00:00:01", "hw_source": "x"}):
             assert post(node, {**good, **wrong}) == 400, wrong
         assert post(node, good) == 200
         no_crash(lab)
