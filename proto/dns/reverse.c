@@ -1,12 +1,12 @@
 #include "proto/dns/reverse.h"
 
-#include <stdio.h>
-
 #include "base/check.h"
+#include "base/writer.h"
 #include "proto/dns/name.h"
 
 enum { OCTET = 8, NIBBLE = 4 };
 
+static const char digits[] = "0123456789abcdef";
 static const uint8_t arpa4[] = "\7in-addr\4arpa";
 static const uint8_t arpa6[] = "\3ip6\4arpa";
 
@@ -54,18 +54,28 @@ struct ip_prefix dns_reverse_zone(struct ip_prefix subnet, unsigned i)
     return zone;
 }
 
+static void write_label(struct writer *w, unsigned part, unsigned base)
+{
+    for (unsigned weight = base * base; weight > 0; weight /= base) {
+        if (part >= weight || weight == 1) {
+            writer_u8(w, (uint8_t)digits[part / weight % base]);
+        }
+    }
+    writer_u8(w, '.');
+}
+
 char *dns_reverse_format(struct ip_prefix p, char out[DNS_REVERSE_TEXT_MAX])
 {
+    struct writer w = writer_of((uint8_t *)out, DNS_REVERSE_TEXT_MAX);
     unsigned step = dns_reverse_step(p.network);
     bool is6 = ip_is6(p.network);
-    size_t n = 0;
 
     require(p.length >= step && p.length % step == 0 && p.length <= OCTET * p.network.n);
     for (unsigned end = p.length; end > 0; end -= step) {
-        n += (size_t)snprintf(
-            out + n, DNS_REVERSE_TEXT_MAX - n, is6 ? "%x." : "%u.", part_at(p.network, end - step));
+        write_label(&w, part_at(p.network, end - step), is6 ? 16 : 10);
     }
-    (void)snprintf(out + n, DNS_REVERSE_TEXT_MAX - n, "%s.arpa", is6 ? "ip6" : "in-addr");
+    writer_bytes(&w, bytes_of_text(is6 ? "ip6.arpa" : "in-addr.arpa"));
+    writer_u8(&w, '\0');
     return out;
 }
 
@@ -89,7 +99,6 @@ static bool read_octet(struct bytes label, unsigned *ret_octet)
 
 static bool read_nibble(struct bytes label, unsigned *ret_nibble)
 {
-    static const char digits[] = "0123456789abcdef";
     const char *digit = label.n == 1 ? memchr(digits, label.at[0], sizeof digits - 1) : NULL;
 
     *ret_nibble = digit == NULL ? 0 : (unsigned)(digit - digits);
