@@ -29,6 +29,7 @@ COMMANDS = [
     ("dashboard", REFUSED),  # these nodes have no HTTPS
     ("dashboard --sign-out", {"ended"}),
     ("lease list", {"address", "hw_address"}),
+    ("prefix list", set()),  # these nodes have no IPv6
     ("lease export", {"address", "expires_at_ms"}),
     ("lease show {held}", {"address", "hostname"}),
     ("lease make-static {held} --comment Küche", {"index", "id"}),
@@ -125,7 +126,7 @@ def test_every_command_answers_a_program(cluster, places):
             continue
         assert done.returncode == 0 and done.stdout.isascii(), (words, done)
         answer = json.loads(done.stdout)
-        one = answer[-1] if isinstance(answer, list) else answer
+        one = (answer or [{}])[-1] if isinstance(answer, list) else answer
         assert expected <= set(one), (words, answer)
 
 

@@ -172,7 +172,7 @@ def test_bad_input_gets_a_clear_answer(lab, given):
     for path, words in (("search", "text: expected"), ("search?text=", "text: expected"), (f"search?text={'x' * 64}", "1 to 63"),
                         ("machines?sort=size", "sort: expected"), ("machines?sort=-", "sort: expected"),
                         ("machines?online=x", "online"), ("waiting?limit=1001", "1 to 1000"),
-                        ("machines/printer", "expected an IPv4"), ("machines/%27/story", "expected"),
+                        ("machines/printer", "expected an address"), ("machines/%27/story", "expected"),
                         ("history?search=", "search: expected")):
         assert words in ask(lab, path, 400)["detail"], path
     for text in ("%27%20OR%201--", "%25", "%ff%fe", "%5C", "1:" * 31, "a" * 62 + ".", "0.0.0.0"):

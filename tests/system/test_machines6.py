@@ -138,6 +138,7 @@ def test_the_command_line_lists_and_shows_leases_and_prints_no_octet_of_a_relay(
     assert ":db8" not in lab.node.ctl("lease", "list")
     text = lab.node.ctl("lease", "list", "-6")
     assert all(one in text for one in [*all_of(lab.nas), *all_of(lab.router), lab.router.duid.hex()]), text
+    assert leased(json.loads(lab.node.ctl("prefix", "list", "--json"))) == [lab.nas.prefix, lab.router.prefix]
     text = lab.node.ctl("prefix", "list")
     assert lab.nas.prefix in text and lab.nas.addresses[0] not in text
     assert re.search(r"^2001:db8:8000::/48 +lan +/56 +256 +1 +255$", text, re.M), text

@@ -59,6 +59,7 @@ export function completionOf(area, schema, above) {
   area.addEventListener("keydown", (event) => {
     if (!event.ctrlKey || event.code !== "Space") return;
     event.preventDefault();
+    show(); // the page may have been drawn anew since the last key
     place.firstChild?.click();
   });
   return place;

@@ -33,7 +33,7 @@ bool lease_part_is_in(const struct lease_part *p, struct bytes text);
 bool lease_part_is_in_address(const struct lease_part *p, struct ip4 address);
 bool lease_part_is_in_card(const struct lease_part *p, struct bytes card);
 
-/* Look in a DUID in any notation; in an IPv6 address or prefix, which also has all that it holds. */
+/* Look in a DUID in any notation; in an IPv6 address, or a prefix and all that it holds. */
 bool lease_part_is_in_duid(const struct lease_part *p, struct bytes duid);
 bool lease_part_is_in_six(const struct lease_part *p, struct prefix6 six);
 
