@@ -79,6 +79,7 @@ static struct decision reply(struct giving6 *g)
     struct decision d = { .is_known = g->is_known };
 
     plan6_tell_empty(g->plan, request_of_giving(g));
+    g->plan->takes_away |= g->lack != REASON_NONE && g->lack != REASON_NO_POOL;
     if (g->plan->n_items == 0) {
         d.verdict = gives_any(g->plan) ? VERDICT_REPEAT_ACK : VERDICT_NAK;
         d.reason = d.verdict == VERDICT_NAK ? why_nothing(g) : REASON_RUNNING_OUT;

@@ -92,13 +92,14 @@ static bool is_sure(const struct giving6 *g, const struct lease6 *row)
            instant_before(g->f->given_up_at, row->renewed_at);
 }
 
-/* Returns whether @row was stored for an earlier copy of the message. */
+/* Returns whether @row was stored for an earlier copy of the message. After a RELEASE, which may
+ * still be on its way, only a new entry keeps the lease. */
 static bool is_repeat(const struct giving6 *g, const struct lease6 *row, struct seconds due)
 {
     const struct decide6_facts *f = g->f;
 
-    return instant_before(f->seen_after, row->renewed_at) && row->state == LEASE_BOUND &&
-           f->headroom.is_known && f->headroom.latest.ms - row->renewed_at.ms < DECIDE6_REPEAT_MS &&
+    return instant_before(f->seen_after, row->renewed_at) && is_sure(g, row) &&
+           f->headroom.latest.ms - row->renewed_at.ms < DECIDE6_REPEAT_MS &&
            promise_left(g, row).value > due.value / 2;
 }
 
@@ -347,12 +348,12 @@ static enum reason why_moved(const struct giving6 *g, const struct verdict6 *v)
                : REASON_NONE;
 }
 
-/* Tells what is left of a promise that is not extended. Beside a successor it is not preferred. */
+/* Tells what is left of a promise that is not extended. Beside a successor it is not preferred.
+ * A node that is not sure of it says nothing, and the client goes on with what it was told. */
 static bool let_run_out(struct giving6 *g, const struct lease6 *row, bool has_successor)
 {
-    const struct seconds left = shorter(
-        instant_seconds_until(row->expires_at, g->f->ground.now),
-        headroom_left(&g->f->headroom, &row->tenure));
+    const struct seconds promise = instant_seconds_until(row->expires_at, g->f->ground.now);
+    const struct seconds left = shorter(promise, headroom_left(&g->f->headroom, &row->tenure));
     const struct seconds preferred = { has_successor ? 0 : left.value };
     const struct planned6 lease = {
         .prefix = row->prefix,
@@ -360,10 +361,12 @@ static bool let_run_out(struct giving6 *g, const struct lease6 *row, bool has_su
         .times = { .preferred = preferred, .valid = left, .t1 = left, .t2 = left },
     };
 
-    if (left.value == 0 || seconds_is_infinite(left) || !is_sure(g, row)) {
+    if (promise.value == 0 || seconds_is_infinite(promise)) {
         return false;
     }
-    plan6_add(g->plan, &lease);
+    if (left.value > 0 && is_sure(g, row)) {
+        plan6_add(g->plan, &lease);
+    }
     g->plan->takes_away = true;
     g->is_known = true;
     return true;

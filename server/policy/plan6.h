@@ -25,7 +25,7 @@ struct planned6 {
 };
 
 struct plan6 {
-    bool takes_away; /* it says no to what the client has: old rows must not say that */
+    bool takes_away; /* it says no to the client: old rows must not say that */
     bool has_status;
     enum status6 status;                   /* of the whole message */
     uint8_t ia_statuses[REQUEST6_IAS_MAX]; /* enum status6 */

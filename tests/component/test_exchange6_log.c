@@ -202,6 +202,113 @@ TEST(rule_142_a_release_that_has_waited_frees_nothing_that_was_renewed_meanwhile
     assert_true(site6_is_bound(&node, "fd00:1::77"));
 }
 
+/* Leaves both clocks in the millisecond of the lease. */
+static void say_and_commit(struct says6 says)
+{
+    (void)site6_say(&node, says);
+    one_node_confirm(&node, true);
+    one_node_commit(&node);
+}
+
+TEST(rule_142_in_the_millisecond_of_a_lease_the_last_word_of_the_client_counts)
+{
+    site6_apply(&node, SITE6_LAN(""));
+    say_and_commit(SAYS6(REQUEST, 1, .na = "fd00:1::77"));
+    say_and_commit(SAYS6(RELEASE, 1, .na = "fd00:1::77"));
+    assert_false(site6_is_bound(&node, "fd00:1::77"));
+    say_and_commit(SAYS6(REQUEST, 1, .na = "fd00:1::77"));
+    (void)site6_say(&node, SAYS6(RELEASE, 1, .na = "fd00:1::77", .pd = "fd00:8000::/56"));
+    (void)site6_say(&node, SAYS6(REQUEST, 1, .na = "fd00:1::77"));
+    one_node_confirm(&node, true); /* the RELEASE follows the REQUEST into the log */
+    one_node_commit(&node);
+    assert_true(site6_is_bound(&node, "fd00:1::77"));
+}
+
+TEST(rule_142_a_late_copy_of_a_release_frees_nothing_that_the_client_got_afterwards)
+{
+    struct says6 release = SAYS6(RELEASE, 1, .xid = 5, .na = "fd00:1::77", .link = "fd00:1::1");
+
+    site6_apply(&node, SITE6_LAN(""));
+    (void)site6_ask(&node, SAYS6(REQUEST, 1, .na = "fd00:1::77", .link = "fd00:1::1"));
+    (void)site6_ask(&node, release);
+    (void)site6_ask(&node, SAYS6(REQUEST, 1, .na = "fd00:1::77", .link = "fd00:1::1"));
+    release.relay = "fd00::fd";
+    assert_int_equal(site6_ask(&node, release), 1);
+    assert_true(site6_is_bound(&node, "fd00:1::77"));
+}
+
+/* The node is behind: it learns of the client's first lease only after it has heard it released. */
+TEST(rule_116_a_request_after_a_release_that_is_on_its_way_is_no_repetition)
+{
+    const struct says6 request = SAYS6(REQUEST, 1, .xid = 5, .na = "fd00:1::77");
+
+    site6_apply(&node, SITE6_LAN(""));
+    node.view.knows_holds = true;
+    one_node_wait(&node, 10);
+    (void)site6_say(&node, SAYS6(REQUEST, 1, .na = "fd00:1::77"));
+    node.view.has_majority = false;
+    (void)site6_say(&node, SAYS6(RELEASE, 1, .na = "fd00:1::77"));
+    (void)site6_say(&node, request);
+    node.view.has_majority = true;
+    one_node_commit(&node);
+    assert_int_equal(site6_ask(&node, request), 1);
+    assert_int_equal(node.n_proposed, 2);
+}
+
+TEST(rule_138_a_wish_in_the_millisecond_of_the_lease_is_followed)
+{
+    site6_apply(
+        &node,
+        "networks:\n- name: lan\n  ipv6: {delegation: [{prefix: 'fd00:8000::/56', length: 56},"
+        " {prefix: 'fd00:9000::/48', length: 48}]}\n");
+    say_and_commit(SAYS6(REQUEST, 1, .pd = "::/56"));
+    say_and_commit(SAYS6(RENEW, 1, .pd = "fd00:8000::/56 ::/48"));
+    assert_true(site6_is_bound(&node, "fd00:9000::/48"));
+}
+
+TEST(rule_125_a_next_stage_that_seems_older_than_the_lease_is_not_told_no)
+{
+    const struct says6 request = SAYS6(REQUEST, 2, .card = 1, .xid = 5, .na = "");
+
+    site6_apply(
+        &node, SITE6_LAN(", reservations: [{hw-address: '02:00:00:00:00:01', address6: '::10'}]"));
+    say_and_commit(SAYS6(REQUEST, 1, .na = ""));
+    (void)site6_say(&node, request);
+    while (node.n_queued > 0) {
+        one_node_commit(&node);
+        one_node_confirm(&node, true);
+    }
+    assert_int_equal(node.n_sent, 1);
+    assert_int_equal(site6_ask(&node, request), 1);
+    assert_string_equal(site6_heard(&node).address, "fd00:1::10");
+}
+
+TEST(rule_127_only_confirmed_rows_say_that_none_is_available)
+{
+    site6_apply(
+        &node,
+        "networks:\n- name: lan\n  ipv6: {delegation: [{prefix: 'fd00:8000::/56', length: 56}]}\n");
+    bind_elsewhere("fd00:8000::/56");
+    assert_int_equal(site6_say(&node, SAYS6(REQUEST, 1, .pd = "")), 0);
+    one_node_confirm(&node, true);
+    assert_int_equal(site6_heard(&node).pd.status, STATUS6_NO_PREFIX_AVAIL);
+}
+
+TEST(rule_139_shrink_takes_nothing_away_on_a_node_that_has_started_since)
+{
+    site6_apply(&node, SITE6_LAN(""));
+    (void)site6_ask(&node, SAYS6(REQUEST, 1, .na = "fd00:1::77"));
+    one_node_wait(&node, 100000);
+    node.view.knows_holds = false;
+    site6_apply(
+        &node,
+        SITE6_LAN(", on-move: shrink, "
+                  "reservations: [{hw-address: '02:00:00:00:00:01', address6: '::10'}]"));
+    assert_int_equal(site6_ask(&node, SAYS6(RENEW, 1, .na = "fd00:1::77")), 1);
+    assert_int_equal(site6_heard(&node).na.n, 1);
+    assert_string_equal(site6_heard(&node).address, "fd00:1::10");
+}
+
 static struct heard6 obtain_and_lose_the_majority(void)
 {
     site6_apply(&node, SITE6_LAN(""));
@@ -344,6 +451,13 @@ int main(void)
         CASE(rule_109_a_message_in_fragments_waits_for_the_log_too),
         CASE(only_a_node_whose_rows_a_majority_confirms_says_no),
         CASE(rule_142_a_release_that_has_waited_frees_nothing_that_was_renewed_meanwhile),
+        CASE(rule_142_in_the_millisecond_of_a_lease_the_last_word_of_the_client_counts),
+        CASE(rule_142_a_late_copy_of_a_release_frees_nothing_that_the_client_got_afterwards),
+        CASE(rule_116_a_request_after_a_release_that_is_on_its_way_is_no_repetition),
+        CASE(rule_138_a_wish_in_the_millisecond_of_the_lease_is_followed),
+        CASE(rule_125_a_next_stage_that_seems_older_than_the_lease_is_not_told_no),
+        CASE(rule_127_only_confirmed_rows_say_that_none_is_available),
+        CASE(rule_139_shrink_takes_nothing_away_on_a_node_that_has_started_since),
         CASE(rule_145_alone_a_node_renews_inside_the_hold_after_a_moment),
         CASE(rule_145_alone_a_node_gives_nothing_new_and_refuses_nothing),
         CASE(rule_145_alone_a_node_does_not_renew_what_was_given_up),

@@ -105,7 +105,7 @@ void exchange6_decide(struct exchanges *x, struct exchange6 *e, struct instant c
         .address_key = bytes_of(store6_identity(x->store)->address_key, ADDRESS_KEY_SIZE),
         .is_alone = e->head.turn.is_alone,
         .headroom = { .is_known = view->knows_holds, .since = view->since, .latest = view->latest },
-        .given_up_at = kind == REQUEST6_SOLICIT ? cluster_time : given_up_at(x, e),
+        .given_up_at = may_bind ? given_up_at(x, e) : cluster_time,
         .seen_after = may_bind ? exchange6_transaction(x, e)->seen_after : cluster_time,
         .is_kept = is_kept,
         .data = x,

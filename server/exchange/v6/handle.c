@@ -122,6 +122,11 @@ struct instant exchange6_date(const struct exchanges *x, struct exchange6 *e)
 
         e->dated_at = exchange_before_unapplied(x, h, exchange_received_at(h, now));
     }
+    if (exchange6_gives_up(e)) { /* a late copy is as old as the first one */
+        struct instant first = instant_add_ms(exchange6_transaction(x, e)->seen_after, 1);
+
+        e->dated_at = instant_before(first, e->dated_at) ? first : e->dated_at;
+    }
     return e->dated_at;
 }
 

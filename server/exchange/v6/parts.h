@@ -34,8 +34,7 @@ enum {
 struct transaction6 {
     uint64_t hash;
     struct instant seen_at;    /* monotonic */
-    struct instant seen_after; /* cluster time of the last entry then */
-    struct instant came_from;  /* cluster time before which a RELEASE or DECLINE has not come */
+    struct instant seen_after; /* cluster time of the last entry that it knew of then */
 };
 
 /* A new lease that waits for the log. A later one takes its place. */
@@ -48,6 +47,7 @@ struct last_bind6 {
     uint64_t client;        /* its hash */
     struct instant at;      /* cluster time of the entry */
     struct instant told_at; /* monotonic */
+    uint64_t newest;        /* the last transaction that the client has begun since, or 0 */
 };
 
 /* One datagram in work. Borrows from the datagram, the map in force and itself. */
@@ -133,10 +133,15 @@ bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instan
 bool exchange6_is_first(const struct exchange6 *e);
 
 /* Finds or begins the note of the transaction of @e. */
-const struct transaction6 *exchange6_transaction(struct exchanges *x, const struct exchange6 *e);
+struct transaction6 *exchange6_transaction(const struct exchanges *x, const struct exchange6 *e);
 
 /* Notes that the client of @e is told its leases of the entry of cluster time @at. */
 void exchange6_note_bind(struct exchanges *x, const struct exchange6 *e, struct instant at);
+
+/* Moves the @date of @e behind the lease that this node had told its client before. By the clock
+ * alone, a message from the millisecond of the lease would count as older. */
+struct instant exchange6_after_lease(
+    const struct exchanges *x, const struct exchange6 *e, struct instant date);
 
 /* ---- decide.c */
 

@@ -75,6 +75,17 @@ static bool is_in_time(const struct plan6 *plan, const struct result *result, st
     return true;
 }
 
+/* Returns whether the log refuses @e for its date alone. The client's next try has a later one. */
+static bool seems_old(const struct exchanges *x, const struct exchange6 *e, enum reason refusal)
+{
+    for (const struct planned6 *l = e->plan.at; l < e->plan.at + e->plan.n; l++) {
+        if (l->is_refused && network6_reservation_of(store_map(x->store), l->prefix) != NULL) {
+            return true; /* it passes on only to a message from after its last renewal */
+        }
+    }
+    return refusal == REASON_STALE;
+}
+
 /* What the log refuses is replaced: this node catches up with it, and decides anew (127). */
 static void on_bind(struct exchanges *x, struct exchange6 *e, const struct result *result)
 {
@@ -83,6 +94,8 @@ static void on_bind(struct exchanges *x, struct exchange6 *e, const struct resul
 
     if (refusal != REASON_NONE && ++e->n_tries < TRIES6_MAX && has_time) {
         exchange6_confirm(x, e);
+    } else if (seems_old(x, e, refusal)) {
+        exchange6_silence(e, REASON_STALE);
     } else if (!is_in_time(&e->plan, result, x->proposer.cluster_time(x->proposer.data))) {
         exchange6_silence(e, REASON_NO_RESULT);
     } else {
@@ -195,7 +208,6 @@ static int send_back(struct exchanges *x, const struct exchange6 *e, struct wait
     struct command c = { .kind = COMMAND_RELEASE6 };
     unsigned n = 0;
 
-    w->dated_at = instant_max(w->dated_at, exchange6_transaction(x, e)->came_from);
     for (; n < e->plan.n; n++) {
         items[n] = (struct named_lease6){ .prefix = e->plan.at[n].prefix,
                                           .iaid = e->request.ias[e->plan.at[n].ia].iaid };
@@ -229,6 +241,7 @@ void exchange6_propose(struct exchanges *x, struct exchange6 *e)
         return;
     }
     w->client_hash = e->client;
+    w->dated_at = exchange6_after_lease(x, e, w->dated_at);
     plan6_copy(plan_of(x, w), &e->plan);
     if ((is_bind ? send_bind : send_back)(x, e, w) == 0) {
         exchange6_set_pending(x->six, &e->plan, e->client, true);

@@ -2,21 +2,26 @@
 
 /* Exchange, turn - is a message for this node, and now? With the soft state that this needs */
 
-static struct transaction6 *transaction_of(struct exchanges *x, const struct exchange6 *e)
+static struct transaction6 *slot_of(const struct exchanges *x, const struct exchange6 *e)
 {
-    struct transaction6 *t = &x->six->transactions[e->transaction & (TRANSACTIONS6_MAX - 1)];
-
-    if (t->hash != e->transaction || e->head.now.ms - t->seen_at.ms > OBSERVED_QUIET_MS) {
-        *t = (struct transaction6){ .hash = e->transaction,
-                                    .seen_at = e->head.now,
-                                    .seen_after = store_cluster_time(x->store) };
-    }
-    return t;
+    return &x->six->transactions[e->transaction & (TRANSACTIONS6_MAX - 1)];
 }
 
-const struct transaction6 *exchange6_transaction(struct exchanges *x, const struct exchange6 *e)
+static bool was_seen(const struct exchanges *x, const struct exchange6 *e)
 {
-    return transaction_of(x, e);
+    const struct transaction6 *t = slot_of(x, e);
+
+    return t->hash == e->transaction && e->head.now.ms - t->seen_at.ms <= OBSERVED_QUIET_MS;
+}
+
+struct transaction6 *exchange6_transaction(const struct exchanges *x, const struct exchange6 *e)
+{
+    if (!was_seen(x, e)) {
+        *slot_of(x, e) = (struct transaction6){ .hash = e->transaction,
+                                                .seen_at = e->head.now,
+                                                .seen_after = store_cluster_time(x->store) };
+    }
+    return slot_of(x, e);
 }
 
 static struct last_bind6 *last_bind_of(const struct exchanges *x, const struct exchange6 *e)
@@ -26,20 +31,32 @@ static struct last_bind6 *last_bind_of(const struct exchanges *x, const struct e
 
 void exchange6_note_bind(struct exchanges *x, const struct exchange6 *e, struct instant at)
 {
-    *last_bind_of(x, e) = (struct last_bind6){ e->client, at, e->head.now };
+    *last_bind_of(x, e) =
+        (struct last_bind6){ .client = e->client, .at = at, .told_at = e->head.now };
 }
 
-/* Dates a new RELEASE or DECLINE after the lease that this node has told its client before. By the
- * clock alone, one from the millisecond of the lease would count as older, and do nothing. */
+/* Notes that a transaction has begun after the lease that this node has told its client. */
 static void note_order(struct exchanges *x, const struct exchange6 *e)
 {
     enum { ROUNDING_MS = 2 }; /* by which a datagram may seem older than it is */
+    struct last_bind6 *last = last_bind_of(x, e);
+
+    if (last->client == e->client && !was_seen(x, e) &&
+        e->head.arrival.received.ms + ROUNDING_MS >= last->told_at.ms) {
+        struct transaction6 *t = exchange6_transaction(x, e);
+
+        t->seen_after = instant_max(t->seen_after, last->at);
+        last->newest = e->transaction;
+    }
+}
+
+/* Only the newest transaction counts: a later one may get a lease in the same millisecond. */
+struct instant exchange6_after_lease(
+    const struct exchanges *x, const struct exchange6 *e, struct instant date)
+{
     const struct last_bind6 *last = last_bind_of(x, e);
 
-    if (last->client == e->client &&
-        e->head.arrival.received.ms + ROUNDING_MS >= last->told_at.ms) {
-        transaction_of(x, e)->came_from = instant_add_ms(last->at, 1);
-    }
+    return last->newest == e->transaction ? instant_max(date, instant_add_ms(last->at, 1)) : date;
 }
 
 /* Notes that this node got a message that is for all, unless it reads it much later than others. */
@@ -79,7 +96,8 @@ static bool is_served(const struct exchanges *x, struct exchange6 *e)
 {
     struct instant renewed;
 
-    return exchange6_knows(x, e, &renewed) && !instant_before(renewed, e->head.held_since);
+    return exchange6_knows(x, e, &renewed) &&
+           !instant_before(renewed, exchange6_after_lease(x, e, e->head.held_since));
 }
 
 /* Follows a client that searches through all its transactions: some begin anew each time. */
@@ -143,13 +161,13 @@ bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instan
     exchange_serving(x, &h->arrival, &h->way, &h->view);
     if (is_new) {
         note_hearing(x, e);
+        note_order(x, e);
     } else if (is_served(x, e)) {
         exchange6_silence(e, REASON_SERVED_MEANWHILE);
         return false;
     }
     if (is_new && exchange6_gives_up(e)) {
         note_given_up(x, e, cluster_time);
-        note_order(x, e);
     }
     verdict = judge(x, e, cluster_time);
     h->turn = verdict.turn;
