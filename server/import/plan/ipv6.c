@@ -1,5 +1,6 @@
 #include "server/import/plan/ipv6.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "proto/settings.h"
@@ -31,8 +32,7 @@ void plan_note_no_duid(struct plan *p, const char *path)
             PLAN_LEFT_OUT,
             0,
             "the DUID of the old server: its clients renew in vain, and keep their leases only "
-            "when "
-            "they ask all servers; name its file %s too, and import again",
+            "when they ask all servers; name its file %s too, and import again",
             path);
     }
 }
@@ -308,19 +308,41 @@ static void divide_wide(struct plan *p, struct plan_network *n)
     }
 }
 
-static bool overlaps_subnet(const struct plan_network *n, struct prefix6 prefix)
-{
-    const struct plan_subnet *s = n->subnets;
+/* The subnets of all networks, in the order of their prefixes. */
+struct all_subnets {
+    size_t n;
+    struct prefix6 *at;
+};
 
-    while (s != NULL &&
-           (s->prefix6.length < prefix.length || !prefix6_overlaps(s->prefix6, prefix))) {
-        s = s->next;
+static int by_prefix(const void *a, const void *b)
+{
+    return prefix6_compare(*(const struct prefix6 *)a, *(const struct prefix6 *)b);
+}
+
+static int by_cover(const void *wide, const void *subnet)
+{
+    return prefix6_covers(*(const struct prefix6 *)wide, *(const struct prefix6 *)subnet)
+               ? 0
+               : by_prefix(wide, subnet);
+}
+
+/* Returns how many subnets there are. Writes their prefixes into @to, unless that is NULL. */
+static size_t list_subnets(const struct plan *p, struct prefix6 *to)
+{
+    size_t count = 0;
+
+    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next, count++) {
+            if (to != NULL) {
+                to[count] = s->prefix6;
+            }
+        }
     }
-    return s != NULL;
+    return count;
 }
 
 /* Halves a pool of prefixes until no subnet is in its parts: other servers would delegate that. */
-static void spare_subnets(struct plan *p, struct plan_network *n)
+static void spare_subnets(struct plan *p, struct plan_network *n, struct all_subnets all)
 {
     const struct plan_pool *told = NULL;
 
@@ -329,7 +351,7 @@ static void spare_subnets(struct plan *p, struct plan_network *n)
         struct plan_delegation *d = &pool->delegation;
         struct plan_pool *upper = NULL;
 
-        if (!overlaps_subnet(n, d->prefix)) {
+        if (bsearch(&d->prefix, all.at, all.n, sizeof *all.at, by_cover) == NULL) {
             at = &pool->next;
             continue;
         }
@@ -352,6 +374,20 @@ static void spare_subnets(struct plan *p, struct plan_network *n)
         upper->delegation.prefix = prefix6_slot(d->prefix, d->prefix.length + 1u, 1);
         d->prefix.length++;
         pool->next = upper;
+    }
+}
+
+static void spare_all_subnets(struct plan *p)
+{
+    struct all_subnets all = { .n = list_subnets(p, NULL) };
+
+    all.at = all.n == 0 ? NULL : arena_array(&p->arena, all.n, sizeof *all.at);
+    if (all.at == NULL) {
+        return;
+    }
+    qsort(all.at, list_subnets(p, all.at), sizeof *all.at, by_prefix);
+    for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        spare_subnets(p, n, all);
     }
 }
 
@@ -383,8 +419,8 @@ static void settle_network(struct plan *p, struct plan_network *n)
 {
     struct plan_pool **end = &n->delegations;
 
-    if (n->subnets != NULL &&
-        n->subnets->next == NULL) { /* so that clients without an address have it, too */
+    /* What the only subnet says is for clients without an address, too. */
+    if (n->subnets != NULL && n->subnets->next == NULL) {
         inherit(p, &n->subnets->scope, &n->scope);
         n->scope = n->subnets->scope;
         n->subnets->scope = (struct plan_scope){ .options = NULL };
@@ -394,7 +430,6 @@ static void settle_network(struct plan *p, struct plan_network *n)
         move_delegations(p, s, &end);
     }
     divide_wide(p, n);
-    spare_subnets(p, n);
     note_several(p, n);
 }
 
@@ -409,6 +444,7 @@ void plan_settle_ipv6(struct plan *p)
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
         settle_network(p, n);
     }
+    spare_all_subnets(p);
     for (struct plan_class *c = p->classes; c != NULL; c = c->next) {
         c->scope.preferred = NULL;
     }
