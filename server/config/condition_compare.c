@@ -8,6 +8,14 @@
 #include "server/config/settings_options.h"
 #include "server/config/values.h"
 
+/* True where @text is hex without 0x too. */
+static bool is_duid(const struct class_term *like, const char *text)
+{
+    return like->kind == TERM_OPTION6 &&
+           (like->number == OPTION6_CLIENT_ID ||
+            (like->number == OPTION6_RELAY_ID && strchr(text, ':') != NULL));
+}
+
 /* Reads a text, or bytes in hex after 0x, to compare with the octets of an option or sub-option. */
 static void read_compared(struct condition *c, const struct class_term *like, yaml_node_t *value)
 {
@@ -19,7 +27,7 @@ static void read_compared(struct condition *c, const struct class_term *like, ya
     if (text == NULL) {
         return;
     }
-    if (like->kind == TERM_OPTION6 && like->number == OPTION6_CLIENT_ID) { /* it is never a text */
+    if (is_duid(like, text)) {
         if (!text_parse_hex(text + (strncmp(text, "0x", 2) == 0 ? 2 : 0), &out) && !out.overrun) {
             walk_not(c->w, value, "a DUID or a part of one", "hex, like \"00:03:00:01\"");
             return;

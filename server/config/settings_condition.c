@@ -338,7 +338,7 @@ static const struct condition_key keys[] = {
     { "interface-id", condition_read_text, TERM_OPTION6, OPTION6_INTERFACE_ID },
     { "remote-id", condition_read_text, TERM_AGENT_INFO, AGENT_INFO_REMOTE_ID },
     { "subscriber-id", condition_read_text, TERM_AGENT_INFO, AGENT_INFO_SUBSCRIBER_ID },
-    { "relay-id", condition_read_text, TERM_AGENT_INFO, AGENT_INFO_RELAY_ID },
+    { "relay-id", condition_read_text, TERM_OPTION6, OPTION6_RELAY_ID },
 };
 
 static const struct condition_key *find_key(struct condition *c, const yaml_node_t *node)

@@ -325,6 +325,16 @@ void settings_no_option(
     struct nearest nearest = nearest_of(name);
     char quoted[64];
 
+    if (container == 0 && definitions != NULL && definitions->has_ipv6 &&
+        settings_is_option6(w, name)) {
+        walk_problem(
+            w,
+            key,
+            "\"%s\" is an option of IPv6; write it inside \"ipv6\", or in a match under "
+            "\"option6\"",
+            printable(bytes_of_text(name), quoted, sizeof quoted));
+        return;
+    }
     for (const struct option_spec *o = next_row(container, NULL); o != NULL;
          o = next_row(container, o)) {
         nearest_try(&nearest, o->name);

@@ -1,5 +1,7 @@
 #include "server/config/settings_reservation.h"
 
+#include <string.h>
+
 #include "proto/dhcp/message.h"
 #include "server/config/settings_fields.h"
 #include "server/config/settings_options.h"
@@ -77,6 +79,21 @@ static void finish_reservation6(struct walk *w, yaml_node_t *node, void *record)
     finish_cards(w, node, record);
 }
 
+/* Reads a DUID with colons as its octets: as a text it would match no relay. */
+static WALK_READER(read_relay_id)
+{
+    const char *text =
+        value->type == YAML_SCALAR_NODE ? (const char *)value->data.scalar.value : "";
+
+    if (strchr(text, ':') != NULL) {
+        settings_read_server_duid(w, value, f, record);
+    } else {
+        settings_read_agent_id(w, value, f, record);
+    }
+}
+
+static const char for_all_ias[] = "a reservation counts for any IAID; leave the key out";
+
 /* clang-format off */
 #define AT(member) offsetof(struct reservation, member)
 
@@ -91,8 +108,9 @@ static void finish_reservation6(struct walk *w, yaml_node_t *node, void *record)
       .offset = AT(interface_id) },                               \
     { .name = "subscriber-id", .read = settings_read_agent_id,    \
       .offset = AT(subscriber_id) },                              \
-    { .name = "relay-id", .read = settings_read_agent_id,         \
+    { .name = "relay-id", .read = read_relay_id,                  \
       .offset = AT(relay_id) },                                   \
+    { .name = "iaid", .detail = for_all_ias },                    \
     { .name = "address6", .read = settings_read_several,          \
       .offset = AT(addresses6),                                   \
       .count = AT(n_addresses6),                                  \

@@ -73,6 +73,8 @@ static const struct word class_places[] = {
 };
 /* clang-format on */
 
+static const char in_ipv6[] = "it stands inside \"ipv6\" of the network";
+
 static const struct number_range node_range = { 1, UINT32_MAX };
 const struct number_range settings_boot_file_length = { 1, MESSAGE_FILE_SIZE - 1 };
 const struct number_range settings_server_name_length = { 1, MESSAGE_SNAME_SIZE - 1 };
@@ -233,6 +235,9 @@ static const struct field network_fields[] = {
       .count = offsetof(struct network_record, value.n_subnets),
       .detail = &subnet_schema },
     { .name = "ipv6", .read = settings_skip_ipv6 },
+    { .name = "delegation", .detail = in_ipv6 },
+    { .name = "preference", .detail = in_ipv6 },
+    { .name = "preferred", .detail = in_ipv6 },
     { .name = "service-address",
       .read = settings_read_service,
       .offset = offsetof(struct network_record, value.service_address) },

@@ -77,6 +77,9 @@ static const struct field subnet_fields[] = {
       .offset = offsetof(struct subnet6_record, pool.excludes),
       .count = offsetof(struct subnet6_record, pool.n_excludes),
       .detail = &settings_ranges6 },
+    { .name = "classes",
+      .read = settings_read_class_names,
+      .offset = offsetof(struct subnet6_record, pool.classes) },
     { .name = "pools",
       .read = walk_read_list,
       .offset = offsetof(struct subnet6_record, value.pools),
@@ -139,8 +142,13 @@ static void finish_subnet(struct walk *w, yaml_node_t *node, void *record)
         }
         s->n_pools = 1;
         s->pools = &r->pool;
-    } else if (has_range || walk_find(w, node, "exclude") != NULL) {
-        walk_problem(w, node, "with \"pools\", the keys \"range\" and \"exclude\" stand in a pool");
+    } else if (
+        has_range || walk_find(w, node, "exclude") != NULL ||
+        walk_find(w, node, "classes") != NULL) {
+        walk_problem(
+            w,
+            node,
+            "with \"pools\", the keys \"range\", \"exclude\" and \"classes\" stand in a pool");
     }
     place_pools(w, s);
 }
@@ -271,8 +279,8 @@ static const struct field network_fields[] = {
     { .name = "service-address", .read = settings_read_address6, .offset = AT(service_address) },
     { .name = "match-duid", .read = settings_read_not, .offset = AT(ignores_duid) },
     { .name = "limits", .read = settings_read_limits6, .offset = AT(limits) },
-    { .name = "reconfigure", .detail = not_yet },
-    { .name = "registration", .detail = not_yet },
+    { .name = "reconfigure", .detail = not_yet, .takes_no = true },
+    { .name = "registration", .detail = not_yet, .takes_no = true },
 };
 
 #undef AT

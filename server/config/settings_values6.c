@@ -86,7 +86,7 @@ WALK_READER(settings_read_preferred)
     const char *text =
         value->type == YAML_SCALAR_NODE ? (const char *)value->data.scalar.value : "";
 
-    if (strcmp(text, "100%") == 0 || strcmp(text, "infinite") == 0) {
+    if (strcmp(text, "100%") == 0 || strcmp(text, "100 %") == 0 || strcmp(text, "infinite") == 0) {
         *moment = (struct lease_moment){ .permille = 1000 };
     } else {
         settings_read_moment(w, value, f, record);

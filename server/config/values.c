@@ -98,7 +98,7 @@ bool values_parse_permille(const char *text, uint32_t *ret_permille)
     if (rest != NULL && *rest == '.') {
         rest = parse_digits(rest + 1, 9, &tenths);
     }
-    if (rest == NULL || strcmp(rest, "%") != 0) {
+    if (rest == NULL || strcmp(rest + (*rest == ' '), "%") != 0) {
         return false;
     }
     *ret_permille = (uint32_t)(percent * 10 + tenths);

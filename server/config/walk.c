@@ -215,6 +215,13 @@ static void unknown_key(
         nearest.best == NULL ? "" : "\"?");
 }
 
+bool walk_is_no(const yaml_node_t *node)
+{
+    const char *text = node->type == YAML_SCALAR_NODE ? (const char *)node->data.scalar.value : "";
+
+    return strcmp(text, "no") == 0 || strcmp(text, "false") == 0;
+}
+
 /* Reads one pair of a mapping. @seen has a flag for each field. */
 static void walk_pair(
     struct walk *w, const yaml_node_pair_t *pair, const struct schema *s, bool *seen, void *record)
@@ -235,11 +242,11 @@ static void walk_pair(
         return;
     }
     seen[f - s->fields] = true;
-    if (f->read == NULL) {
+    if (f->read != NULL) {
+        f->read(w, walk_node(w, pair->value), f, record);
+    } else if (!f->takes_no || !walk_is_no(walk_node(w, pair->value))) {
         walk_problem(w, key, "%s: %s", name, (const char *)f->detail);
-        return;
     }
-    f->read(w, walk_node(w, pair->value), f, record);
 }
 
 void walk_mapping(struct walk *w, yaml_node_t *node, const struct schema *s, void *record)

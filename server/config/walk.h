@@ -38,6 +38,9 @@ int walk_document(
     struct config_problems *problems,
     const struct walk_reader *reader);
 
+/* True for the values "no" and "false". */
+bool walk_is_no(const yaml_node_t *node);
+
 struct field {
     const char *name;
     /* Reads @value into @record, which is of the schema's type. NULL: the key is known but cannot
@@ -47,6 +50,7 @@ struct field {
     size_t count;       /* the offset of the member that counts a list's items */
     const void *detail; /* struct schema, struct word[], struct number_range, sentence */
     bool is_required;
+    bool takes_no; /* without `read`: the value "no" asks for nothing, and is no mistake */
 };
 
 struct schema {

@@ -137,7 +137,11 @@ WALK_READER(walk_read_word)
 {
     const struct word *words = f->detail;
     const char *text = walk_text(w, value, words[0].name);
-    const struct word *word = text == NULL ? NULL : find_word(w, value, text, words);
+    /* A program that writes YAML makes "false" of "no". */
+    bool is_no = strcmp(words[0].name, "no") == 0 && walk_is_no(value);
+    const struct word *word = is_no          ? words
+                              : text == NULL ? NULL
+                                             : find_word(w, value, text, words);
 
     if (word != NULL) {
         memcpy(walk_member(record, f->offset), &word->value, sizeof word->value);

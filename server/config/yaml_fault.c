@@ -113,6 +113,9 @@ static const char *advice_for(const char *problem, uint8_t octet)
         return octet == '\t' ? "a tab cannot indent a line; use spaces"
                              : "a value that begins like this needs quotes";
     }
+    if (octet == ':' && strstr(problem, "expected node content") != NULL) {
+        return "a value that begins with a colon needs quotes, like \"::10\"";
+    }
     return strstr(problem, "mapping values are not allowed") != NULL
                ? "a value with a colon and a space in it needs quotes, and keys of one mapping "
                  "begin in the same column"

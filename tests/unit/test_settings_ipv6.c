@@ -400,6 +400,7 @@ TEST(rule_152_classes_read_the_options_of_dhcpv6)
     assert_true(meets("{remote-id: r}", "", "002500050000000972"));
     assert_true(meets("{remote-id: '0x0000000972'}", "", "002500050000000972"));
     assert_true(meets("{subscriber-id: s, relay-id: '0x000401'}", "", "002600017300350003000401"));
+    assert_true(meets("{relay-id: '00:04:01'}", "", "00350003000401"));
     assert_true(meets("{option6: {option-999: x}}", "03e7000178", ""));
     assert_true(meets("{relay: 'fd09::/64', family: ipv6}", "", ""));
     assert_false(meets("{any: [{relay: ['fd08::/64', 0.0.0.0/0]}, {family: ipv4}]}", "", ""));
@@ -446,6 +447,9 @@ static const struct {
       "'000401'}, {duid: '000401'}]}]",                                            "has another reservation"                    },
     { "\noptions: {dns-server: 'fd00::1'}",                                             "did you mean \"dns-servers\""               },
     { "\noptions: {server-id: '0x000401'}",                                             "the server writes it itself"                },
+    { "reservations: [{duid: '000401',\niaid: 1}]",                                     "for any IAID"                               },
+    { "reservations: [{duid: '000401',\naddress6: ::1}]",                               "begins with a colon needs quotes"           },
+    { "subnets: [\n{subnet: 'fd00::/64', classes: [], pools: []}]",                     "stand in a pool"                            },
     { "\nregistration: yes",                                                            "this version cannot"                        },
 };
 
@@ -467,6 +471,30 @@ TEST(a_mistake_is_told_at_its_place)
             fail_msg("%s: %s", mistakes[i].block, told);
         }
     }
+}
+
+TEST(a_key_outside_of_ipv6_is_shown_its_place)
+{
+    assert_non_null(
+        strstr(load("networks: [{name: a, ipv6: {}, delegation: []}]"), "inside \"ipv6\""));
+    assert_non_null(strstr(
+        load("networks: [{name: a, ipv6: {}, subnets: [{subnet: 10.0.0.0/8, options: {dns-servers: "
+             "'fd00::1'}}]}]"),
+        "is an option of IPv6"));
+}
+
+TEST(other_spellings_mean_what_they_say)
+{
+    assert_string_equal(
+        load("{classes: [{name: c}], networks: [{name: a, ipv6: {preferred: 60 %, routes: false, "
+             "reconfigure: no, registration: false, "
+             "subnets: [{subnet: 'fd00::/64', classes: [c], preferred: 100 %}], "
+             "reservations: [{relay-id: '00:04:01', hostname: r}]}}]}"),
+        "");
+    assert_int_equal(network(0)->ipv6.times.preferred.permille, 600);
+    assert_int_equal(network(0)->ipv6.subnets[0].times.preferred.permille, 1000);
+    assert_true(class_set_has(&network(0)->ipv6.subnets[0].pools[0].classes, 0));
+    assert_true(bytes_equal(network(0)->ipv6.reservations[0].relay_id, hex("000401")));
 }
 
 TEST(what_belongs_to_one_network_is_refused_in_another)
@@ -506,6 +534,8 @@ int main(void)
         CASE(each_option_goes_to_the_family_that_can_mean_it),
         CASE(rule_152_classes_read_the_options_of_dhcpv6),
         CASE(a_mistake_is_told_at_its_place),
+        CASE(a_key_outside_of_ipv6_is_shown_its_place),
+        CASE(other_spellings_mean_what_they_say),
         CASE(what_belongs_to_one_network_is_refused_in_another),
     };
 
