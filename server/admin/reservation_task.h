@@ -35,8 +35,8 @@ extern const struct call_task reservation_delete_task;
 extern const struct call_task reservation_make_static_task;
 
 /*
- * Gives @r, which is for IPv6 alone, its network if it names none; the name lives in @arena. Returns
- * NULL, or why that cannot be done.
+ * Gives @r, which is for IPv6 alone, its network if it names none; the name lives in @arena.
+ * Returns NULL, or why that cannot be done.
  */
 const char *reservation_find_network(
     struct reservation *r, const struct network_map *map, struct arena *arena);

@@ -184,11 +184,11 @@ static void look_at_leases(const struct store *s, struct arena *arena, struct st
 
     status->leases6.at = list;
     for (enum lease6_kind kind = 0; kind < LEASE6_KINDS && list != NULL; kind++) {
-        for (enum lease_state state = LEASE_BOUND; state <= LEASE_REVOKED; state++) {
+        for (unsigned state = LEASE_BOUND; state <= LEASE_REVOKED; state++) {
             list[status->leases6.n++] = (struct status_leases6){
                 .kind = lease6_kind_name(kind),
-                .state = lease_state_name(state),
-                .count = lease6_table_count_of(store6_leases(s), kind, state),
+                .state = lease_state_name((enum lease_state)state),
+                .count = lease6_table_count_of(store6_leases(s), kind, (enum lease_state)state),
             };
         }
     }

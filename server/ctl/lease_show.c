@@ -25,7 +25,7 @@ static void print_lease(const json_t *lease)
     {
         size_t n = strlen(key);
         bool is_for_programs =
-            (n > 3 && strcmp(key + n - 3, "_ms") == 0) || strcmp(key, "address_n") == 0;
+            (n > 3 && strcmp(key + n - 3, "_ms") == 0) || strncmp(key, "address_", 8) == 0;
         char *text = json_is_string(value) ? table_text(json_string_value(value)) : NULL;
 
         if (!is_for_programs && text != NULL && is_time(key)) {

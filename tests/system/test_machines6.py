@@ -250,3 +250,18 @@ def test_a_form_turns_ipv6_on(lab, browser):
     [guests] = ask(lab, "networks?search=2001:db8:5::1")["networks"]
     assert guests["ipv6"]["subnets"] == ["2001:db8:5::/64", "2001:db8:5000::/48"]
     assert not browser.complaints()
+
+
+def test_nodes_without_ipv4_are_ready_and_status_names_a_relay_that_knows_one_of_them():
+    with Lab(LEASEHOLD, families="6") as made:
+        made.start('networks: [{name: lan, ipv6: {subnets: [{subnet: "2001:db8:77::/64"}]}}]\n')
+        node = made.nodes[1]
+        assert wait_for(lambda: re.search(r"^lan +lan0 +open +IPv6 +1, 2, 3$", node.ctl("status"), re.M)), node.ctl("status")
+        assert node.ctl("status", "--check").startswith("OK") and ask_for_text(node, "GET", "/readyz")[0] == 200
+        assert all(member["serving"] for member in json.loads(node.ctl("node", "list", "--json")))
+        with Cable(made, made.add_client("desk", "02:00:00:00:ee:01")) as cable:
+            relay = Relay6(cable, "2001:db8:77::fe")
+            relay.servers = [node.address6]
+            told = f"the relay {relay.address} sends to node 1, and not to node 2"
+            assert wait_for(lambda: Client6(cable, via=relay).obtain() and told in node.ctl("status")), node.ctl("status")
+        no_crash(made)
