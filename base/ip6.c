@@ -84,7 +84,7 @@ bool ip6_has_reserved_id(struct ip6 a)
            || id >> 7 == 0xfdffffffffffff80u >> 7; /* anycast of the subnet */
 }
 
-/* Finds the first of the longest runs of zero groups. Returns its start; GROUPS if there is none. */
+/* Finds the first of the longest runs of zero groups. Returns its start, or GROUPS. */
 static unsigned find_gap(const unsigned *groups, unsigned *ret_length)
 {
     unsigned start = GROUPS;

@@ -19,8 +19,8 @@
  *
  * Equal on all nodes at the same index, and under the digest: the leases, the settings with their
  * past, the feature level, the nodes, the windows of applied commands per origin, the cluster id,
- * the events, how far hooks are, the names (store_names.h), and IPv6 (store6.h). Equal but not under the digest:
- * ended tenancies, term and cluster time. The node's own: its id.
+ * the events, how far hooks are, the names (store_names.h), and IPv6 (store6.h). Equal but not
+ * under the digest: ended tenancies, term and cluster time. The node's own: its id.
  *
  * Every negative return of a store function is final: the process says so and ends, and the next
  * start replays.

@@ -15,7 +15,7 @@ WALK_READER(settings_read_options6);
 /*
  * Reads `options` of a place that both families have, and leaves out what only IPv6 can mean.
  * settings_add_shared_options() adds that to @options6, and `domain-search` too, unless @options6
- * has the option already. @place is the mapping that has the key; NULL for @options6: it has no IPv6.
+ * has the option already. @place is the mapping that has the key; @options6 is NULL without IPv6.
  */
 WALK_READER(settings_read_shared_options);
 void settings_add_shared_options(struct walk *w, yaml_node_t *place, struct option_list *options6);

@@ -96,7 +96,7 @@ static const struct field subnet_fields[] = {
 };
 /* clang-format on */
 
-/* Makes a whole address of one like ::10. What does not fit into @s stays, for the check to tell. */
+/* Makes a whole address of one like ::10. What does not fit into @s stays for the check. */
 static struct ip6 in_subnet(const struct subnet6 *s, struct ip6 written)
 {
     struct ip6 a;

@@ -32,7 +32,7 @@ void lease_export_colons(FILE *to, const char *hex);
 
 /* --- Kea --- */
 
-/* Returns the number of the subnet, from 1; a new one gets the next. 0: out of memory, or too many. */
+/* Returns the number of the subnet, from 1; a new one gets the next. 0: no memory, or too many. */
 unsigned lease_export_subnet_id(struct lease_export *e, const char *subnet);
 
 unsigned lease_export_kea_state(const json_t *lease);

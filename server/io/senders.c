@@ -198,7 +198,7 @@ static bool take_note(struct senders *s, uint64_t key, size_t from, uint8_t ret_
 }
 
 /* Tells whether the frames that were read are later than @d: its own is lost then, and those of the
- * next datagrams must not be pushed out. A clock that was set back stops the reading only shortly. */
+ * next datagrams must not be pushed out. A clock that was set back only delays the reading. */
 static bool is_past(const struct senders *s, const struct udp_datagram *d)
 {
     int64_t ahead_ms = s->latest.ms - d->wall.ms;

@@ -20,7 +20,7 @@ struct senders;
 struct senders *senders_new(unsigned index);
 struct senders *senders_free(struct senders *s, uv_loop_t *loop); /* takes NULL */
 
-/* Finds the sender of @d, which came to port 547. False if a relay sent it, or its frame is lost. */
+/* Finds the sender of @d, which came to port 547. False: a relay sent it, or its frame is lost. */
 bool senders_find(struct senders *s, const struct udp_datagram *d, uint8_t ret_sender[ETH_ALEN]);
 
 /* Lends the packet socket, by which frames can be sent. */

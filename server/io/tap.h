@@ -30,7 +30,7 @@ struct tap {
 void tap_open(struct tap *t, uv_loop_t *loop, unsigned index); /* @index: the interface's */
 void tap_close(struct tap *t, uv_loop_t *loop);
 
-/* Closes @fd, a packet socket, in a thread: the kernel waits for all processors before it is gone. */
+/* Closes @fd, a packet socket, in a thread: the kernel waits for all processors to end it. */
 void tap_close_socket(int fd, uv_loop_t *loop);
 
 /* Looks at what came since the last time. Returns whether `is_filtered` has changed. */

@@ -104,7 +104,7 @@ static enum outcome judge_by_settings(const struct claim *c, const struct verdic
     return c->reservation == NULL || v->is_reserved ? OUTCOME_DONE : OUTCOME_RESERVED;
 }
 
-/* True for an address of a pool that no client is given. Who has it, as of another server, stays. */
+/* True for an address of a pool that no client gets. Who has it from another server keeps it. */
 static bool is_unfit(const struct claim *c, const struct verdict6 *v)
 {
     return c->ia.subnet != NULL && c->reservation == NULL &&

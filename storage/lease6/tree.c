@@ -140,7 +140,7 @@ static void go_up(const struct tree *t, struct way *w)
     }
 }
 
-/* Puts a fork in the place of @b, with @b on one side and @row, which begins at @k, on the other. */
+/* Puts a fork in the place of @b, between @b and @row, which begins at @k. */
 static void split(struct tree *t, struct branch *b, const struct branch *row, struct key k)
 {
     unsigned length = shared_length(first_of(t, b), k);

@@ -119,7 +119,7 @@ unsigned reservation6_list(
 /* True when exactly @p is one of the prefixes of @r. */
 bool reservation_has_prefix(const struct reservation *r, struct prefix6 p);
 
-/* True for a client that gets nothing, by its DUID or by its hardware address, which may be empty. */
+/* True for a client whose DUID or hardware address, which may be empty, is blocked. */
 bool network6_is_client_blocked(
     const struct network_map *m, struct bytes duid, struct bytes hw_address);
 

@@ -261,7 +261,7 @@ static int load_events(struct store *s)
     return r;
 }
 
-/* Reads all but the leases of IPv4. Unless it @is_whole, large tables count for the digest alone. */
+/* Reads all but the leases of IPv4. Without @is_whole, large tables only count for the digest. */
 static int load_head(struct store *s, struct digest *ret_stored, bool is_whole)
 {
     const struct loading tables[] = {

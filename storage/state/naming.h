@@ -18,7 +18,7 @@ struct name_word {
     bool is_arriving, has_no_client_id;
 };
 
-/* Follows the state at @address. @word came with its lease; NULL: its client has said nothing new. */
+/* Follows the state at @address. @word came with its lease; NULL: its client has said nothing. */
 int naming_follow(const struct application *a, struct ip address, const struct name_word *word);
 
 /* Ends the name of a tenancy that has ended. */

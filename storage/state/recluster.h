@@ -34,7 +34,7 @@ enum recluster_identity {
     RECLUSTER_NEW_IDENTITY, /* they go, and the first leader draws others */
 };
 
-/* Returns the id of the cluster that begins with @image: the same on every node that is made alike. */
+/* Returns the id of the cluster that begins with @image: the same on all its nodes. */
 uint64_t recluster_id(struct bytes image, enum recluster_identity identity);
 
 /* Fills an empty store with @image, as a new cluster of the same name. Returns 0 or ERR_*. */

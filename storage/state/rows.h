@@ -10,8 +10,8 @@
  * Rows - the small tables (db/rows.def) in the database, in a snapshot and under the digest; for
  * storage/ alone
  *
- * A row is the struct that the table names there. Leases of IPv4, events, histories and settings have
- * stores of their own.
+ * A row is the struct that the table names there. Leases of IPv4, events, histories and settings
+ * have stores of their own.
  */
 enum row_table {
 

@@ -233,7 +233,10 @@ enum state_load_outcome {
 /* Reads everything from the database into the empty memory. Returns 0, ERR_*, or an outcome. */
 int state_load(struct store *s);
 
-/* Reads all but the leases of IPv4, and names and those of IPv6 for the digest alone. *@ret_stored is that of all rows. */
+/*
+ * Reads all but the leases of IPv4; names and leases of IPv6 count only for the digest.
+ * *@ret_stored is the digest of all rows.
+ */
 int state_load_head(struct store *s, struct digest *ret_stored);
 
 #endif

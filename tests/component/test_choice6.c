@@ -16,7 +16,7 @@ static const char *length_of(const char *prefix)
     return strchr(prefix, '/');
 }
 
-/* The expected values are those of Python's hashlib over the same octets; the pool begins at ::1. */
+/* The expected values are from Python's hashlib over the same octets; the pool begins at ::1. */
 TEST(an_address_follows_from_client_subnet_and_key)
 {
     struct command c = { .kind = COMMAND_PUT_IDENTITY };

@@ -81,7 +81,7 @@ static void keep(struct client6_ia *ia, struct belief6 b)
     ia->leases[ia->n++] = b;
 }
 
-/* Drops what has run out, or was only advertised. Returns when the last one ends; 0: none is left. */
+/* Drops what has run out, or was only advertised. Returns when the last one ends, or 0. */
 static int64_t prune(struct sim_client6 *c)
 {
     int64_t last = 0;
@@ -168,7 +168,7 @@ static void begin(struct sim_client6 *c, enum message6_type type)
 
 /* ---- the state machine */
 
-/* Begins anew, and some name what they had. The first client does so as the next stage of a boot. */
+/* Begins anew, and some name what they had. The first client is in the next stage of a boot. */
 static void solicit(struct sim_client6 *c)
 {
     bool has_other_iaids = c->changes_iaids && dares(c, 500);
@@ -423,7 +423,7 @@ void client6_wake(struct sim_client6 *c)
     }
 }
 
-/* Hosts, routers, those that want two addresses or two prefixes, and routers that want no address. */
+/* Hosts, routers, those that want two addresses or two prefixes, and routers without an address. */
 void client6_init(struct sim_client6 *c, struct world *w, unsigned number)
 {
     static const char *const shapes[] = { "ap", "a", "ap", "aap", "p", "app" };

@@ -2,7 +2,8 @@
 import socket
 import struct
 
-from dhcp6 import CLIENT_ID, IA_ADDRESS, IA_PREFIX, LEASEQUERY, LEASEQUERY_DONE, Lease, Message, Options, encode, message, oro, packed
+from dhcp6 import (CLIENT_ID, IA_ADDRESS, IA_PREFIX, LEASEQUERY, LEASEQUERY_DONE, Lease, Message, Options, encode, message, oro,
+                   packed)
 from lab import PATIENCE_S, Inside
 
 BY_ADDRESS, BY_CLIENT, BY_RELAY_ID, BY_LINK, BY_REMOTE_ID = range(1, 6)

@@ -288,7 +288,8 @@ def body_of(body):
 
 def seen_of_the_address_key(node):
     """The leader draws it a moment after the settings have IPv6."""
-    path, six = "/v1/settings/address-key", network().replace("    subnets:", "    ipv6: {subnets: [{subnet: 'fd77::/64'}]}\n    subnets:")
+    path = "/v1/settings/address-key"
+    six = network().replace("    subnets:", "    ipv6: {subnets: [{subnet: 'fd77::/64'}]}\n    subnets:")
     assert ask_for_text(node, "PUT", "/v1/settings", body_of(six))[0] == 200
     assert wait_for(lambda: ask_for_text(node, "GET", path)[0] == 200)
     return {check(method, path, *ask_for_text(node, method, path, body_of(body)))

@@ -218,7 +218,7 @@ void dhcpd_place_hosts6(struct dhcpd_import *in)
 
 /* --- the server --- */
 
-/* Writes the DUID of "server-duid LLT ethernet TIME ADDRESS" and the like. False: a part is missing. */
+/* Writes the DUID of "server-duid LLT ethernet TIME ADDRESS" and the like. False: incomplete. */
 static bool write_duid(struct plan *p, struct dhcpd_statement *s, struct writer *out)
 {
     bool has_time = dhcpd_is(s, 1, "LLT");

@@ -37,7 +37,7 @@ struct plan_pool *kea_add_pool6(struct kea_import *in, struct tree *o, struct pl
     return plan_add_pool6(in->plan, subnet, range, o->line);
 }
 
-/* Kea names the excluded prefix in the first delegated one; the others have it in the same place. */
+/* Kea names the excluded prefix in the first delegated one; the others have it in that place. */
 static void take_exclusion(struct kea_import *in, struct tree *o, struct plan_delegation *d)
 {
     const char *text = tree_text(o, "excluded-prefix");

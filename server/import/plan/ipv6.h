@@ -68,7 +68,7 @@ void plan_settle_reservations6(struct plan *p);
 /* Makes of the second plan what the settings take. */
 void plan_settle_ipv6(struct plan *p);
 
-/* Gives each network of the second plan to that of @p which is on the same link, or to a new one. */
+/* Gives each network of the second plan to that of @p on the same link, or to a new one. */
 void plan_join_ipv6(struct plan *p);
 
 #endif

@@ -71,7 +71,7 @@ void plan_append(
     const struct plan_given *given,
     const char *hex);
 
-/* Adds the sub-option given->spec, of at most 255 octets in IPv4, to option @container of the list. */
+/* Adds the sub-option given->spec, of at most 255 octets in IPv4, to option @container. */
 void plan_give_inside(
     struct plan *p,
     struct plan_option **list,

@@ -399,8 +399,8 @@ bool plan_add_server_duid(struct plan *p, struct bytes duid);
 
 /*
  * Leaves of the leases the last one of each address, as in a file that is added to, and puts them
- * in the order of their addresses, IPv4 first. Those of no client, or with an address that nobody can have,
- * are counted in a note and left out.
+ * in the order of their addresses, IPv4 first. Those of no client, or with an address that nobody
+ * can have, are counted in a note and left out.
  */
 void plan_settle_leases(struct plan *p);
 

@@ -399,7 +399,7 @@ static bool read_field(struct expression *e, struct operand *o)
     return false;
 }
 
-/* Reads Kea's vendor.enterprise and vendor-class.enterprise, or the number that they are compared with. */
+/* Reads Kea's vendor.enterprise and vendor-class.enterprise, or a number to compare them with. */
 static bool read_enterprise(struct expression *e, struct operand *o)
 {
     uint8_t octets[OPERAND_ENTERPRISE];
