@@ -26,11 +26,7 @@ enum name_wish said_name_wish(
 /* Says what the client would get if nobody else had it: only the log can tell more. */
 struct bytes said_name_on_offer(const struct said_name *said, struct told_name *room);
 
-<<<<<<< HEAD
 /* Lends the label of @address: by @result, which may not be applied here yet, else by the rows. */
-=======
-/* Lends the label of @address: by @result, which this node may not have applied, or by its rows. */
->>>>>>> 4a9e9243 (Name the options of IPv6 in the manual, and keep comments within the line)
 struct bytes told_name_of_lease(
     const struct store *s, const struct result *result, struct ip address, struct told_name *room);
 

@@ -117,14 +117,10 @@ bool plan_has_name(const struct plan_name *list, const char *name)
 
 /* --- where they stand --- */
 
-<<<<<<< HEAD
 /*
  * Remembers the options that a scope gives; its boot fields are two of them. Codes of IPv6 above
  * 254 count as one.
  */
-=======
-/* Remembers the options and boot fields of a scope. Codes of IPv6 above 254 count as one. */
->>>>>>> 4a9e9243 (Name the options of IPv6 in the manual, and keep comments within the line)
 static void add_said(bool said[OPTION_END + 1], const struct plan_scope *s)
 {
     for (const struct plan_option *o = s->options; o != NULL; o = o->next) {
