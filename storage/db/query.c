@@ -44,6 +44,9 @@ static int authorize(
     (void)by;
     switch (action) {
     case SQLITE_READ: /* the role `read` may ask too, so the secret is NULL */
+        if (sqlite3_stricmp(one, "sqlite_dbpage") == 0) {
+            return SQLITE_DENY; /* some builds have this table of the raw pages */
+        }
         return sqlite3_stricmp(one, "identity") == 0 && sqlite3_stricmp(two, "address_key") == 0
                    ? SQLITE_IGNORE
                    : SQLITE_OK;
@@ -120,6 +123,14 @@ static bool is_end(struct query *q, const char *tail)
     return code == SQLITE_OK && next == NULL;
 }
 
+/* Goes by the words, since SQLite does not ask authorize() about the columns that a join matches by
+ * name, and a full join shows their values. No view reads this table. */
+static bool may_join_the_secret(const char *sql)
+{
+    return strcasestr(sql, "identity") != NULL && strcasestr(sql, "join") != NULL &&
+           (strcasestr(sql, "using") != NULL || strcasestr(sql, "natural") != NULL);
+}
+
 static int prepare(struct query *q, const char *sql)
 {
     const char *tail = NULL;
@@ -130,6 +141,9 @@ static int prepare(struct query *q, const char *sql)
     }
     if (q->statement == NULL) {
         return refuse(q, "no statement");
+    }
+    if (may_join_the_secret(sql)) {
+        return refuse(q, "the table identity is joined by ON alone, not by USING or NATURAL");
     }
     if (!is_end(q, tail)) {
         return refuse(q, "one statement at a time");

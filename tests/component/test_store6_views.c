@@ -164,6 +164,11 @@ static bool count_values(void *data, unsigned n, const struct query_cell *cells)
 
 TEST(the_address_key_is_not_for_who_may_only_ask_sql)
 {
+    static const char *const joins[] = {
+        "SELECT * FROM (SELECT NULL AS address_key) FULL JOIN identity USING (address_key)",
+        "SELECT * FROM identity AS a NATURAL LEFT RIGHT JOIN main.IDENTITY AS b",
+        "SELECT data FROM sqlite_dbpage",
+    };
     char error[QUERY_ERROR_MAX];
     unsigned n = 0;
     const struct query_sink sink = { &n, skip_columns, count_values };
@@ -177,6 +182,11 @@ TEST(the_address_key_is_not_for_who_may_only_ask_sql)
             error),
         0);
     assert_int_equal(n, 3); /* of four */
+    for (unsigned i = 0; i < sizeof joins / sizeof *joins; i++) {
+        assert_int_equal(
+            query_run(six_path(), joins[i], &(struct query_limits){ 10, 60000 }, &sink, error),
+            QUERY_REFUSED);
+    }
 }
 
 static bool is_sound(void)
