@@ -126,6 +126,7 @@ static const struct field hook_fields[] = {
     { .name = "events",
       .read = node_read_hook_kinds,
       .offset = offsetof(struct node_hook, kinds) },
+    { .name = "ipv6", .read = walk_read_bool, .offset = offsetof(struct node_hook, takes_ipv6) },
     { .name = "timeout",
       .read = walk_read_ms,
       .offset = offsetof(struct node_hook, timeout_ms) },

@@ -17,6 +17,7 @@ struct node_hook {
     struct bytes ca, token_file;
     struct bytes kinds; /* ",bound,expired,": the events to send; empty: all */
     uint32_t timeout_ms;
+    bool takes_ipv6; /* else it gets no event of a lease of IPv6 */
 };
 
 extern const struct schema node_hook_schema;

@@ -112,6 +112,9 @@ static bool is_wanted(const struct deliverer *d, const json_t *event)
     const char *kind = json_string_value(json_object_get(event, "kind"));
     char word[EVENT_KIND_MAX + 3];
 
+    if (!d->config.takes_ipv6 && json_integer_value(json_object_get(event, "family")) == 6) {
+        return false;
+    }
     if (d->config.kinds == NULL || kind == NULL) {
         return true;
     }

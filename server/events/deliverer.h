@@ -27,6 +27,7 @@ struct deliverer_config {
     const char *url, *ca, *token_file; /* for HOOK_WEBHOOK; the last two may be NULL */
     const char *kinds;                 /* ",bound,expired,": all when NULL */
     unsigned timeout_ms;
+    bool takes_ipv6; /* the events of its leases */
 };
 
 /* Starts the thread; what @config points to is borrowed. Returns 0, ERR_NOMEM or ERR_IO. */

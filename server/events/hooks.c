@@ -160,6 +160,7 @@ static int add(struct hooks *h, enum hook hook)
         .token_file = text_or_null(c->token_file),
         .kinds = text_or_null(c->kinds),
         .timeout_ms = c->timeout_ms,
+        .takes_ipv6 = c->takes_ipv6,
     };
 
     t->all = h;
