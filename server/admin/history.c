@@ -40,8 +40,7 @@ static bool read_whom(
             answer,
             MHD_HTTP_BAD_REQUEST,
             "who: expected an address, a prefix, a hardware address, a client identifier or DUID "
-            "in "
-            "hex, or a host name",
+            "in hex, or a host name",
             NULL);
         return false;
     }

@@ -7,35 +7,25 @@
 #include <sys/random.h>
 
 #include "server/admin/change.h"
+#include "server/admin/leases/address.h"
 #include "server/config/settings_notes.h"
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
 
-static bool parse_six(const char *text, struct prefix6 *ret_six)
-{
-    char copy[PREFIX6_TEXT_MAX];
-    size_t n = strcspn(text, "_");
-
-    if (strlen(text) >= sizeof copy) {
-        return false;
-    }
-    (void)snprintf(copy, sizeof copy, "%s", text);
-    copy[n] = text[n] == '\0' ? '\0' : '/';
-    return prefix6_parse_short(copy, ret_six) && ret_six->length > 0;
-}
-
 bool reservation_name_parse(const char *text, struct reservation_name *ret_name)
 {
     struct reservation_name name = { .id = 0 };
+    struct lease_address a;
 
     if (strlen(text) == 16 && strspn(text, "0123456789abcdef") == 16) {
         name.id = strtoull(text, NULL, 16);
         if (name.id == 0 || name.id > INT64_MAX) {
             return false;
         }
-    } else if (
-        strchr(text, ':') != NULL ? !parse_six(text, &name.six)
-                                  : !ip4_parse(text, &name.address) || ip4_is_any(name.address)) {
+    } else if (lease_address_parse(text, &a) && (lease_address_is_six(&a) || !ip4_is_any(a.four))) {
+        name.address = a.four;
+        name.six = a.six;
+    } else {
         return false;
     }
     *ret_name = name;

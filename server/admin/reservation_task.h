@@ -24,8 +24,7 @@ struct reservation_input {
     uint32_t subnet_id;        /* of one without an address */
     bool is_ipv6_alone;
     struct bytes author;
-    bool
-        by_client_id; /* of make-static: match by the client id or DUID, not by the hardware address */
+    bool by_client_id; /* of make-static: match by the client id or DUID, not by the card */
 };
 
 extern const struct call_task reservation_put_task;

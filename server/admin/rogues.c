@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "proto/dhcp/client_id.h"
-#include "proto/dhcp6/duid.h"
 #include "server/admin/makers.h"
 #include "server/admin/rows.h"
 
@@ -11,7 +10,6 @@
 static bool is_same(const struct finding *a, const struct finding *b)
 {
     return ip4_equal(a->server, b->server) && bytes_equal(a->network, b->network) &&
-           a->is_ipv6 == b->is_ipv6 && (!a->is_ipv6 || bytes_equal(a->client_key, b->client_key)) &&
            (a->hardware.n == 0 || b->hardware.n == 0 || bytes_equal(a->hardware, b->hardware));
 }
 
@@ -59,7 +57,7 @@ static void add_clients(
     for (unsigned i = 0; i < refused->n && ret->clients.at != NULL; i++) {
         const struct refused *r = &refused->at[i];
 
-        if (r->reason == chosen && r->is_ipv6 == f->is_ipv6 && ip4_equal(r->server, f->server) &&
+        if (r->reason == chosen && ip4_equal(r->server, f->server) &&
             bytes_equal(r->network, f->network) && ret->n_clients++ < ROGUE_CLIENTS_SHOWN) {
             ret->clients.at[ret->clients.n++] = refused_status(r, arena);
         }
@@ -69,16 +67,7 @@ static void add_clients(
 static struct status_rogue rogue_of(const struct finding *f, const char *since, struct arena *arena)
 {
     char server[IP4_TEXT_MAX], source[IP4_TEXT_MAX], card[CLIENT_CARD_TEXT_MAX];
-    char duid[DUID_TEXT_MAX];
 
-    if (f->is_ipv6) { /* only the clients that name it tell of it */
-        return (struct status_rogue){
-            .server = status_print(arena, "%s", duid_format(f->client_key, duid)),
-            .hw_address = "",
-            .network = status_text(arena, f->network),
-            .since = since,
-        };
-    }
     return (struct status_rogue){
         .server = status_print(arena, "%s", ip4_format(f->server, server)),
         .address = status_print(arena, "%s", ip4_format(f->address, source)),

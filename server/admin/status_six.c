@@ -234,13 +234,6 @@ void status_six_look(
 
 /* --- alerts --- */
 
-/* The pools of a subnet stand in for each other, and so do those of prefixes of one length. */
-static bool are_together(const struct status_pool6 *a, const struct status_pool6 *b)
-{
-    return a->length == b->length && strcmp(a->network, b->network) == 0 &&
-           (a->length != IP6_BITS || strcmp(a->subnet, b->subnet) == 0);
-}
-
 static void tell_fill(struct alerts *a, const struct status_pool6 *pool, double size, double n_free)
 {
     bool is_prefix = pool->length != IP6_BITS;
@@ -269,9 +262,36 @@ static void tell_fill(struct alerts *a, const struct status_pool6 *pool, double 
     }
 }
 
+/* The pools of a subnet stand in for each other, and so do those of prefixes of one length. */
+static void look_at_fill(struct alerts *a, const struct status_pool6 *pools, unsigned n)
+{
+    struct sum {
+        double size, n_free; /* two whole subnets are more than an integer counts */
+        const struct status_pool6 *last;
+    } sums[IP6_BITS + 1] = { 0 };
+
+    for (const struct status_pool6 *p = pools; p < pools + n; p++) {
+        sums[p->length].size += (double)p->size;
+        sums[p->length].n_free += (double)p->free;
+        sums[p->length].last = p;
+    }
+    for (const struct status_pool6 *p = pools; p < pools + n; p++) {
+        if (sums[p->length].last == p) {
+            tell_fill(a, p, sums[p->length].size, sums[p->length].n_free);
+        }
+    }
+}
+
+/* True for two pools of one subnet, and for two pools of prefixes of one network. */
+static bool are_together(const struct status_pool6 *a, const struct status_pool6 *b)
+{
+    return strcmp(a->network, b->network) == 0 && strcmp(a->kind, b->kind) == 0 &&
+           (a->length != IP6_BITS || strcmp(a->subnet, b->subnet) == 0);
+}
+
 void status_six_alerts(struct alerts *a, const struct status *status)
 {
-    double size = 0, n_free = 0; /* two whole subnets are more than an integer counts */
+    const struct status_pool6 *pools = status->pools6.at;
 
     for (unsigned i = 0; i < status->relays_unheard.n; i++) {
         const struct status_unheard *one = &status->relays_unheard.at[i];
@@ -287,14 +307,10 @@ void status_six_alerts(struct alerts *a, const struct status *status)
             status->node,
             one->node);
     }
-    for (unsigned i = 0; i < status->pools6.n; i++) {
-        const struct status_pool6 *pool = &status->pools6.at[i];
-
-        size += (double)pool->size;
-        n_free += (double)pool->free;
-        if (i + 1 == status->pools6.n || !are_together(pool, pool + 1)) {
-            tell_fill(a, pool, size, n_free);
-            size = n_free = 0;
+    for (unsigned first = 0, end = 1; end <= status->pools6.n; end++) {
+        if (end == status->pools6.n || !are_together(&pools[first], &pools[end])) {
+            look_at_fill(a, &pools[first], end - first);
+            first = end;
         }
     }
 }

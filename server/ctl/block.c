@@ -61,8 +61,7 @@ static bool subject_path(const struct ctl_line *line, char path[BLOCK_PATH_MAX])
         (void)ctl_fail(
             0,
             "expected one of --client-id, --hw-address, --hw-prefix and --duid with hex, or "
-            "--address with "
-            "an address");
+            "--address with an address");
         return false;
     }
     return true;

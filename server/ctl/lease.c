@@ -7,6 +7,7 @@
 #include "server/ctl/event_text.h"
 #include "server/ctl/lease_pages.h"
 #include "server/ctl/pools6.h"
+#include "server/ctl/settings_text.h"
 #include "server/ctl/table.h"
 
 /* What a person sees of a lease; CSV has all but the last. JSON has everything. */
@@ -75,6 +76,16 @@ static void finish(const struct listing *l)
     }
 }
 
+/* Keeps an empty list from telling that nobody is served. */
+static void tell_of_six(const struct ctl_line *line, const struct listing *l)
+{
+    struct duid duid;
+
+    if (l->n == 0 && !l->is_six && l->format == TABLE_HUMAN && ctl_ask_server_duid(line, &duid)) {
+        (void)ctl_fail(0, "note: -6 lists the leases of IPv6");
+    }
+}
+
 static int list(const struct ctl_line *line, struct listing l)
 {
     uint64_t limit_of_rows = UINT64_MAX;
@@ -94,6 +105,7 @@ static int list(const struct ctl_line *line, struct listing l)
 
     if (exit == CTL_DONE) {
         finish(&l);
+        tell_of_six(line, &l);
     }
     l.table = table_free(l.table);
     return exit;

@@ -331,6 +331,11 @@ static bool take(void *data, const json_t *lease)
 {
     struct export_run *run = data;
 
+    if (json_object_get(lease, "duid") != NULL && !is_ipv6(run->e.line) &&
+        run->format->write != write_json) {
+        (void)ctl_fail(0, "--where has found leases of IPv6; add --ipv6 for a file of those");
+        return false;
+    }
     if (!run->format->write(&run->e, lease)) {
         (void)ctl_fail(0, "out of memory, or more than %d subnets", EXPORT_SUBNETS_MAX);
         return false;

@@ -46,9 +46,10 @@ static bool has_place(const struct settings *s, const json_t *row)
            (text_of(row, "address")[0] != '\0' || ip4_equal(subnet->prefix.network, place));
 }
 
+/* Passes over one for IPv6 alone, which never has a subnet of IPv4. */
 static bool has_no_place(const struct settings *s, const json_t *row)
 {
-    return !has_place(s, row);
+    return strcmp(text_of(row, "families"), "ipv6") != 0 && !has_place(s, row);
 }
 
 static struct bytes octets_of(const json_t *row, const char *key, uint8_t octets[CLIENT_KEY_MAX])

@@ -2,6 +2,7 @@
 import json
 import os
 import re
+import subprocess
 
 import pytest
 from browser import MARKUP, Browser, Keys
@@ -40,7 +41,7 @@ def lab():
         with open(os.open(made.hook, os.O_WRONLY | os.O_CREAT, 0o755), "w") as f:
             f.write(HOOK)
         offer(made.node)
-        made.start(SETTINGS, extra=f"hook: {{program: {made.hook}}}\n")
+        made.start(SETTINGS, extra=f"hook: {{program: {made.hook}, ipv6: yes}}\n")
         desk, card = made.add_client("desk", "02:00:00:00:ee:01"), bytes.fromhex(NAS.replace(":", ""))
         four = RawClient(made, desk, mac=card)
         four.extra = [(12, b"nas")]
@@ -162,12 +163,44 @@ def test_status_and_metrics_tell_who_serves_and_that_a_pool_has_only_what_is_res
         assert f"\n{line}" in metrics, line
 
 
+def complaint(lab, *words):
+    return subprocess.run([LEASEHOLD, *words, "--socket", lab.node.socket], capture_output=True, text=True)
+
+
+def test_a_list_or_file_of_ipv4_tells_where_the_other_leases_are(lab):
+    assert "-6 lists" in complaint(lab, "lease", "list", "--where", "network=far").stderr
+    assert complaint(lab, "lease", "list").stderr == ""
+    done = complaint(lab, "lease", "export", "--format", "kea", "--where", "family=all")
+    assert done.returncode == 1 and "add --ipv6" in done.stderr and ":db8" not in done.stdout
+
+
+def test_a_refusal_of_settings_blames_no_reservation_that_is_for_ipv6_alone(lab):
+    path = os.path.join(lab.folder, "moved.yaml")
+    with open(path, "w") as f:
+        f.write(SETTINGS.replace("192.168.77.", "192.168.78."))
+    lab.node.ctl("reservation", "add", "192.168.77.9", "--hw-address", "02:00:00:00:60:09")
+    lab.node.ctl("reservation", "add", "fd77::9", "--duid", "0004fffe")
+    assert "no subnet in these settings: 1 (192.168.77.9)" in complaint(lab, "settings", "apply", path).stderr
+    for address in "192.168.77.9", "fd77::9":
+        lab.node.ctl("reservation", "remove", address)
+
+
+def test_pools_of_one_length_stand_in_for_each_other_wherever_they_are_written(lab):
+    more = ', {prefix: "2001:db8:a000::/40", length: 48}, {prefix: "2001:db8:b000::/48", length: 56}]'
+    apply_settings(lab, SETTINGS.replace('/55", length: 56}]', '/55", length: 56}' + more))
+    text = lab.node.ctl("status")
+    apply_settings(lab, SETTINGS)
+    assert "2001:db8:b000::/48" in text and "is free" not in text, text
+
+
+def told(lab):
+    with open(f"{lab.hook}.told", "a+") as f:
+        f.seek(0)
+        return f.read()
+
+
 def test_events_and_hooks_tell_of_a_prefix_with_its_length(lab):
-    def told():
-        with open(f"{lab.hook}.told", "a+") as f:
-            f.seek(0)
-            return f.read()
-    assert wait_for(lambda: f"bound 6 {lab.router.prefix.replace('/', ' ')} 8 {lab.router.duid.hex()}\n" in told()), told()
+    assert wait_for(lambda: f"bound 6 {lab.router.prefix.replace('/', ' ')} 8 {lab.router.duid.hex()}\n" in told(lab)), told(lab)
     assert f"router got {lab.router.prefix} in far." in [e["text"] for e in ask(lab, "events?kind=bound")["events"]]
 
 
@@ -183,9 +216,9 @@ def test_an_operator_ends_a_quarantine_and_a_lease_and_the_story_tells_it(lab):
     assert ask(lab, f"leases/{prefix.replace('/', '_')}")["state"] == "revoked"
     lab.node.ctl("lease", "release", prefix)
     assert prefix not in leased(ask(lab, "prefixes")["prefixes"])
-    told = ask(lab, f"machines/{client.hw_address}/story")
-    assert told["machine"]["name"] == "Guest" and told["machine"]["prefixes"] == []
-    assert {("bound", prefix), ("declined", address)} <= {(e["kind"], e["address"]) for e in told["story"]}
+    story = ask(lab, f"machines/{client.hw_address}/story")
+    assert story["machine"]["name"] == "Guest" and story["machine"]["prefixes"] == []
+    assert {("bound", prefix), ("declined", address)} <= {(e["kind"], e["address"]) for e in story["story"]}
     for path in "2001:db8:8000::_48", "2001:db8:77::1":
         ask(lab, f"leases/{path}", 404)
     for path in "2001:db8:8000::1_56", "::", "2001:db8::_129":
@@ -265,3 +298,19 @@ def test_nodes_without_ipv4_are_ready_and_status_names_a_relay_that_knows_one_of
             told = f"the relay {relay.address} sends to node 1, and not to node 2"
             assert wait_for(lambda: Client6(cable, via=relay).obtain() and told in node.ctl("status")), node.ctl("status")
         no_crash(made)
+
+
+def test_a_hook_gets_no_lease_of_ipv6_unless_it_asks(lab):
+    path = os.path.join(lab.node.folder, "node.yaml")
+    with open(path) as f:
+        text = f.read()
+    lab.node.stop()
+    with open(path, "w") as f:
+        f.write(text.replace(", ipv6: yes", ""))
+    lab.node.start()
+    assert wait_for(lab.node.is_ready)
+    client = Client6(lab.cable)
+    assert client.obtain(ia_na(1)).addresses
+    lab.node.ctl("lease", "release", lab.nas.address4)
+    assert wait_for(lambda: f"released 4 {lab.nas.address4}" in told(lab)), told(lab)
+    assert client.duid.hex() not in told(lab)
