@@ -40,7 +40,7 @@ struct decide6_facts {
     bool is_alone; /* without a majority */
     struct headroom_facts headroom;
     struct instant given_up_at; /* cluster time: a lease that is not later may have been released */
-    struct instant seen_after; /* the last entry that this node had when it first saw the message */
+    struct instant bound_at;    /* of this node's Bind6 for an earlier copy; never: there is none */
     /* Returns whether something that neither rows nor settings know keeps @p; may be NULL. */
     bool (*is_kept)(void *data, struct prefix6 p);
     void *data;

@@ -98,7 +98,7 @@ static bool is_repeat(const struct giving6 *g, const struct lease6 *row, struct 
 {
     const struct decide6_facts *f = g->f;
 
-    return instant_before(f->seen_after, row->renewed_at) && is_sure(g, row) &&
+    return !instant_before(row->renewed_at, f->bound_at) && is_sure(g, row) &&
            f->headroom.latest.ms - row->renewed_at.ms < DECIDE6_REPEAT_MS &&
            promise_left(g, row).value > due.value / 2;
 }

@@ -237,8 +237,8 @@ TEST(rule_142_a_late_copy_of_a_release_frees_nothing_that_the_client_got_afterwa
     assert_true(site6_is_bound(&node, "fd00:1::77"));
 }
 
-/* The node is behind: it learns of the client's first lease only after it has heard it released. */
-TEST(rule_116_a_request_after_a_release_that_is_on_its_way_is_no_repetition)
+/* The node is behind, and another one may have heard a RELEASE of the client's first lease. */
+TEST(rule_116_the_entry_of_an_earlier_message_makes_no_repetition)
 {
     const struct says6 request = SAYS6(REQUEST, 1, .xid = 5, .na = "fd00:1::77");
 
@@ -247,7 +247,6 @@ TEST(rule_116_a_request_after_a_release_that_is_on_its_way_is_no_repetition)
     one_node_wait(&node, 10);
     (void)site6_say(&node, SAYS6(REQUEST, 1, .na = "fd00:1::77"));
     node.view.has_majority = false;
-    (void)site6_say(&node, SAYS6(RELEASE, 1, .na = "fd00:1::77"));
     (void)site6_say(&node, request);
     node.view.has_majority = true;
     one_node_commit(&node);
@@ -453,7 +452,7 @@ int main(void)
         CASE(rule_142_a_release_that_has_waited_frees_nothing_that_was_renewed_meanwhile),
         CASE(rule_142_in_the_millisecond_of_a_lease_the_last_word_of_the_client_counts),
         CASE(rule_142_a_late_copy_of_a_release_frees_nothing_that_the_client_got_afterwards),
-        CASE(rule_116_a_request_after_a_release_that_is_on_its_way_is_no_repetition),
+        CASE(rule_116_the_entry_of_an_earlier_message_makes_no_repetition),
         CASE(rule_138_a_wish_in_the_millisecond_of_the_lease_is_followed),
         CASE(rule_125_a_next_stage_that_seems_older_than_the_lease_is_not_told_no),
         CASE(rule_127_only_confirmed_rows_say_that_none_is_available),

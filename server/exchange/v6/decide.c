@@ -106,7 +106,7 @@ void exchange6_decide(struct exchanges *x, struct exchange6 *e, struct instant c
         .is_alone = e->head.turn.is_alone,
         .headroom = { .is_known = view->knows_holds, .since = view->since, .latest = view->latest },
         .given_up_at = may_bind ? given_up_at(x, e) : cluster_time,
-        .seen_after = may_bind ? exchange6_transaction(x, e)->seen_after : cluster_time,
+        .bound_at = may_bind ? exchange6_transaction(x, e)->bound_at : INSTANT_NEVER,
         .is_kept = is_kept,
         .data = x,
     };

@@ -35,6 +35,7 @@ struct transaction6 {
     uint64_t hash;
     struct instant seen_at;    /* monotonic */
     struct instant seen_after; /* cluster time of the last entry that it knew of then */
+    struct instant bound_at;   /* of the Bind6 that it has had done for the message; never: none */
 };
 
 /* A new lease that waits for the log. A later one takes its place. */

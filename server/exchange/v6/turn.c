@@ -19,7 +19,8 @@ struct transaction6 *exchange6_transaction(const struct exchanges *x, const stru
     if (!was_seen(x, e)) {
         *slot_of(x, e) = (struct transaction6){ .hash = e->transaction,
                                                 .seen_at = e->head.now,
-                                                .seen_after = store_cluster_time(x->store) };
+                                                .seen_after = store_cluster_time(x->store),
+                                                .bound_at = INSTANT_NEVER };
     }
     return slot_of(x, e);
 }
@@ -33,6 +34,9 @@ void exchange6_note_bind(struct exchanges *x, const struct exchange6 *e, struct 
 {
     *last_bind_of(x, e) =
         (struct last_bind6){ .client = e->client, .at = at, .told_at = e->head.now };
+    if (was_seen(x, e)) {
+        slot_of(x, e)->bound_at = at;
+    }
 }
 
 /* Notes that a transaction has begun after the lease that this node has told its client. */
