@@ -246,6 +246,21 @@ static void walk_into(struct walk *w, const struct branch *b, const struct span 
     }
 }
 
+/*
+ * Skips the forks that @wanted lies on one side of, by their bits alone. If it leaves the tree on
+ * the way, walk_next() sees that at the end.
+ */
+static void walk_narrow(struct walk *w, const struct span *wanted)
+{
+    const unsigned shared = shared_length(wanted->first, wanted->last);
+    const struct branch *b = w->at[0];
+
+    while (b->number != 0 && !b->is_row && b->length < shared) {
+        b = &fork_at(w->t, b->number)->sides[bit_at(wanted->first, b->length)];
+    }
+    w->at[0] = b;
+}
+
 uint32_t tree_first(const struct tree *t, struct ip6_range range, enum tree_rows which)
 {
     const struct span wanted = { key_of(range.first), key_of(range.last) };
@@ -254,6 +269,7 @@ uint32_t tree_first(const struct tree *t, struct ip6_range range, enum tree_rows
     struct walk w;
 
     walk_begin(&w, t, which);
+    walk_narrow(&w, &wanted);
     while ((b = walk_next(&w, &wanted, &s)) != NULL && !b->is_row) {
         walk_into(&w, b, &s, wanted.first);
     }
