@@ -27,7 +27,7 @@ int import_dnsmasq_lines(
 int import_dhcpd_statements(
     struct plan *p, struct dhcpd_statement *file, const struct import_options *options);
 
-/* @dhcp4 is the object "Dhcp4". */
-int import_kea_object(struct plan *p, struct tree *dhcp4, const struct import_options *options);
+/* @top is the object "Dhcp4", or for a second plan "Dhcp6". */
+int import_kea_object(struct plan *p, struct tree *top, const struct import_options *options);
 
 #endif

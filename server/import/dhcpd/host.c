@@ -196,6 +196,25 @@ static void take_ifs(
     }
 }
 
+static void take_statements(
+    struct dhcpd_import *in,
+    struct dhcpd_statement *s,
+    struct dhcpd_scope *scope,
+    struct plan_reservation *host,
+    struct addresses *addresses)
+{
+    for (struct dhcpd_statement *i = s->inside; i != NULL; i = i->next) {
+        if (plan_is_ipv6(in->plan) ? dhcpd_take_of_host6(in, i, host) : take_mark(in, i, host)) {
+            continue;
+        }
+        if (is_of_host(i)) {
+            take_host_statement(in, i, host, addresses);
+        } else {
+            dhcpd_take_statement(in, i, scope);
+        }
+    }
+}
+
 void dhcpd_take_host(
     struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *outer)
 {
@@ -205,16 +224,7 @@ void dhcpd_take_host(
     struct plan_reservation made = { .line = s->line, .written_in = outer->network };
     struct addresses addresses = { .n = 0 };
 
-    for (struct dhcpd_statement *i = s->inside; i != NULL; i = i->next) {
-        if (plan_is_ipv6(in->plan) ? dhcpd_take_of_host6(in, i, &made) : take_mark(in, i, &made)) {
-            continue;
-        }
-        if (is_of_host(i)) {
-            take_host_statement(in, i, &made, &addresses);
-        } else {
-            dhcpd_take_statement(in, i, &scope);
-        }
-    }
+    take_statements(in, s, &scope, &made, &addresses);
     for (const struct dhcpd_scope *g = outer; g->kind == DHCPD_GROUP; g = g->outer) {
         plan_inherit_options(in->plan, &scope.given.options, g->given.options);
         plan_inherit_boot(&scope.given.boot, &g->given.boot);

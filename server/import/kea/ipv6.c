@@ -215,9 +215,10 @@ void kea_take_server_id(struct plan *p, struct tree *dhcp6)
     uint8_t buffer[DUID_MAX];
     struct writer out = writer_of(buffer, sizeof buffer);
 
-    if (id != NULL) {
-        id->is_told = true;
+    if (id == NULL) {
+        return;
     }
+    id->is_told = true;
     if (identifier == NULL || (has_time && time == 0)) {
         return; /* Kea makes up the rest */
     }

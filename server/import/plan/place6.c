@@ -138,7 +138,7 @@ static unsigned place(
                 is_home = true;
             }
         }
-        if (m->network->subnets != NULL &&
+        if (m->network != NULL && m->network->subnets != NULL &&
             (is_home || (is_away && (!plan_gives_nothing(r) || m->network->asks_for_known)))) {
             add_copy(p, m->network->subnets, &here);
             n_away += !is_home;

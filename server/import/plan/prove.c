@@ -397,7 +397,7 @@ static bool refuse_network(
     if (n == NULL) {
         return false;
     }
-    if (n->ipv6 != NULL && is_into(&way, "ipv6")) {
+    if (n->ipv6 != NULL && proof->plan->ipv6 != NULL && is_into(&way, "ipv6")) {
         refuse_ipv6(proof, n->ipv6, way, problem);
         return true;
     }
