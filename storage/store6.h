@@ -17,8 +17,7 @@ const struct lease6_table *store6_leases(const struct store *s);
 struct ground6 store6_ground(const struct store *s, struct instant now);
 
 struct identity6 {
-    uint64_t
-        version; /* index of the entry that put it; 0: there is none, and nobody answers IPv6 */
+    uint64_t version; /* index of the entry that put it; 0: none, and nobody answers IPv6 */
     struct duid server_duid;
     uint8_t address_key[ADDRESS_KEY_SIZE];
 };

@@ -5,14 +5,19 @@
 /* In a larger pool two hashes seldom meet. */
 enum { REMEMBERED_POOL_MAX = 65536 };
 
-const struct reservation *judge6_reservation_of(
-    const struct network_map *map, const struct network *n, const struct client6 *c)
+struct client_identity client6_identity(const struct client6 *c)
 {
     const struct relay_marks relay = {
         c->interface_id, c->remote_id, c->subscriber_id, c->relay_id
     };
-    const struct client_identity client =
-        client_identity6_of(c->duid, c->hw_type, c->hw_address, &relay);
+
+    return client_identity6_of(c->duid, c->hw_type, c->hw_address, &relay);
+}
+
+const struct reservation *judge6_reservation_of(
+    const struct network_map *map, const struct network *n, const struct client6 *c)
+{
+    const struct client_identity client = client6_identity(c);
 
     return network6_reservation_of_client(map, n, &client);
 }

@@ -83,6 +83,9 @@ struct ia_place {
 bool judge6_next_of_ia(
     const struct ground6 *g, const struct ia_place *ia, uint64_t *cursor, struct lease6 *ret_lease);
 
+/* Returns what reservations know @c by. */
+struct client_identity client6_identity(const struct client6 *c);
+
 /* Returns the reservation of @c in @n, or NULL. */
 const struct reservation *judge6_reservation_of(
     const struct network_map *map, const struct network *n, const struct client6 *c);

@@ -28,9 +28,8 @@ struct lease6 {
         struct tenure tenure;
     };
     struct client6 client;
-    struct bytes
-        network;         /* its name at the last renewal, for when the pool has left the settings */
-    struct ip6 next_hop; /* these and the rest: as in Bind6 */
+    struct bytes network; /* its name at the last renewal: the pool may leave the settings */
+    struct ip6 next_hop;  /* these and the rest: as in Bind6 */
     struct ip6 relay_address;
     struct bytes relay; /* empty: the client is on a link of the nodes */
     struct bytes hostname, client_hostname, vendor_class, user_class;

@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "base/own.h"
 #include "base/printable.h"
+#include "base/writer.h"
 #include "proto/dhcp/agent_info.h"
 #include "proto/dhcp/client_id.h"
 #include "proto/option/text.h"
@@ -90,6 +91,16 @@ struct client_identity client_identity6_of(
             [CLIENT_MARK_DUID] = duid,
         },
     };
+}
+
+struct bytes client_key_of_card(
+    uint8_t hw_type, struct bytes hw_address, uint8_t room[1 + HW_ADDRESS_MAX])
+{
+    struct writer w = writer_of(room, 1 + HW_ADDRESS_MAX);
+
+    writer_u8(&w, hw_type);
+    writer_bytes(&w, hw_address);
+    return hw_address.n == 0 ? bytes_of(NULL, 0) : writer_done(&w);
 }
 
 unsigned client_identity6_count(const struct reservation *r)

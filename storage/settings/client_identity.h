@@ -1,6 +1,7 @@
 #ifndef STORAGE_SETTINGS_CLIENT_IDENTITY_H
 #define STORAGE_SETTINGS_CLIENT_IDENTITY_H
 
+#include "proto/command.h"
 #include "proto/level.h"
 #include "proto/settings.h"
 
@@ -45,6 +46,10 @@ struct relay_marks {
 /* Returns what a client of IPv6 is known by. @hw_address is empty when nobody knows it. */
 struct client_identity client_identity6_of(
     struct bytes duid, uint8_t hw_type, struct bytes hw_address, const struct relay_marks *relay);
+
+/* Lends from @room the usual client key of a card in IPv4; empty without a card. */
+struct bytes client_key_of_card(
+    uint8_t hw_type, struct bytes hw_address, uint8_t room[1 + HW_ADDRESS_MAX]);
 
 /* True when @r says something that only IPv6 has. */
 bool reservation_has_ipv6(const struct reservation *r);

@@ -44,6 +44,21 @@ const struct names_settings *network_map_names_of(const struct network_map *m, s
     return n == NULL ? NULL : network_map_names(m, n);
 }
 
+const struct reservation *names_reservation_of(const struct network_map *m, struct ip a)
+{
+    if (!ip_is6(a)) {
+        return network_map_reservation_of_address(m, ip_as4(a));
+    }
+
+    const struct prefix6 p = prefix6_of(ip_as6(a), IP6_BITS);
+    const struct reservation *r = network6_reservation_of(m, p);
+    const struct subnet6 *s = r == NULL ? NULL : network6_pool_place_of(m, p).subnet;
+    struct ip6 given;
+
+    return s != NULL && reservation_address6(r, s, &given) && ip6_equal(given, p.address) ? r
+                                                                                          : NULL;
+}
+
 unsigned names_n_subnets(const struct network *n)
 {
     return n->n_subnets + n->ipv6.n_subnets;

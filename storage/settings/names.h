@@ -15,6 +15,9 @@ const struct names_settings *network_map_names(
 const struct network *names_network_of(const struct network_map *m, struct ip a);
 const struct names_settings *network_map_names_of(const struct network_map *m, struct ip a);
 
+/* Returns the reservation that gives @a to its client, or NULL. */
+const struct reservation *names_reservation_of(const struct network_map *m, struct ip a);
+
 /* Count and return the subnets of @n, in which addresses have names; those of IPv4 come first. */
 unsigned names_n_subnets(const struct network *n);
 struct ip_prefix names_subnet(const struct network *n, unsigned i);

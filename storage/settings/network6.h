@@ -69,8 +69,8 @@ bool network6_is_named(const struct network_map *m, struct ip6 a);
 
 /*
  * Returns the reservation of a client (client_identity6_of()) in @n, or NULL: of the settings or of
- * a command, for IPv6 alone or for both families. Without one, it returns what the hardware address
- * or the DUID has in a subnet of IPv4, which gives a name and classes.
+ * a command, for IPv6 alone or for both families. Without one, it returns what the DUID or the card
+ * (also as a client id) has in a subnet of IPv4, which gives a name and classes.
  */
 const struct reservation *network6_reservation_of_client(
     const struct network_map *m, const struct network *n, const struct client_identity *client);

@@ -217,11 +217,7 @@ static void judge_held(
 
     while (v->fault == RESERVATION_FITS && lease6_table_next(g->leases, &walk, &l)) {
         const struct client6 *c = &l.client;
-        const struct relay_marks relay = {
-            c->interface_id, c->remote_id, c->subscriber_id, c->relay_id
-        };
-        struct client_identity client =
-            client_identity6_of(c->duid, c->hw_type, c->hw_address, &relay);
+        const struct client_identity client = client6_identity(c);
 
         if (l.state != LEASE_DECLINED && lease6_is_held(&l, g->now) &&
             !client_identity6_matches(&client, r)) {

@@ -2,7 +2,6 @@
 
 #include "base/writer.h"
 #include "storage/lease/name.h"
-#include "storage/settings/network6.h"
 #include "storage/store6.h"
 
 enum {
@@ -77,12 +76,6 @@ static void identify(struct name_bid *c, const struct reservation *r, bool has_n
     }
 }
 
-static const struct reservation *reservation_at(const struct network_map *m, struct ip address)
-{
-    return ip_is6(address) ? network6_reservation_of(m, prefix6_of(ip_as6(address), IP6_BITS))
-                           : network_map_reservation_of_address(m, ip_as4(address));
-}
-
 bool name_bid_init(
     struct name_bid *c,
     const struct store *s,
@@ -90,7 +83,7 @@ bool name_bid_init(
     struct instant now,
     bool has_no_client_id)
 {
-    const struct reservation *r = reservation_at(s->map, address);
+    const struct reservation *r = names_reservation_of(s->map, address);
     const struct reservation *of_client = NULL;
     bool needs_lease = false;
 
@@ -148,24 +141,33 @@ unsigned name_bid_holders(
 }
 
 /* Goes by the machine alone: what a relay says of a port means nothing in another network. */
-bool name_bid_has_reserved(const struct name_bid *c, struct bytes label, struct ip address)
+bool name_bid_has_reserved(
+    const struct name_bid *c, const struct name_lease *l, const struct name_row *row)
 {
+    const struct ip address = ip_of_bytes(row->address);
     const struct owned_name name = owned_name_of(
-        network_map_names_of(c->s->map, address),
-        name_lease_reservation(c->s, &c->lease, address, false));
+        network_map_names_of(c->s->map, address), name_lease_reservation(c->s, l, address, false));
 
-    return bytes_equal(owned_name_label(&name), label) && bytes_equal(name.zone, c->row.zone);
+    return row->source != NAME_OF_CLIENT && bytes_equal(owned_name_label(&name), row->label) &&
+           bytes_equal(name.zone, c->row.zone);
 }
 
+/* Asks the other leases of the machine too: a reservation by DUID knows no client of IPv4. */
 static bool is_reserved_for(const struct name_bid *c, struct bytes label)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
     unsigned n = name_bid_holders(c, label, rows);
+    struct name_lease l = c->lease;
 
-    for (unsigned i = 0; i < n; i++) {
-        if (rows[i].source != NAME_OF_CLIENT &&
-            name_bid_has_reserved(c, label, ip_of_bytes(rows[i].address))) {
-            return true;
+    for (unsigned i = 0; i <= n; i++) {
+        bool is_own =
+            i == 0 || (name_lease_of(c->s, ip_of_bytes(rows[i - 1].address), c->now, &l) &&
+                       name_leases_are_kin(&c->lease, &l));
+
+        for (unsigned k = 0; is_own && k < n; k++) {
+            if (name_bid_has_reserved(c, &l, &rows[k])) {
+                return true;
+            }
         }
     }
     return false;
@@ -251,28 +253,51 @@ static bool is_full(const struct name_bid *c, struct bytes label)
     return name_bid_holders(c, label, rows) == NAME_ADDRESSES_MAX;
 }
 
-struct bytes name_bid_wish_of_card(const struct name_bid *c)
+/* Of several it takes the newest: the order of a client's leases is this process's own. */
+bool name_bid_row_of_card(const struct name_bid *c, struct name_row *ret_row)
 {
+    uint8_t room[1 + HW_ADDRESS_MAX];
     const struct client6 *client = &c->lease.v6.client;
-    uint8_t key[1 + HW_ADDRESS_MAX];
-    struct writer w = writer_of(key, sizeof key);
+    const struct bytes key = ip_is6(c->address)
+                                 ? client_key_of_card(client->hw_type, client->hw_address, room)
+                                 : bytes_of(NULL, 0);
+    uint64_t cursor = 0;
     struct name_row row;
     struct lease l;
 
-    writer_u8(&w, client->hw_type);
-    writer_bytes(&w, client->hw_address);
-    for (uint64_t cursor = 0;
-         client->hw_address.n > 0 &&
-         lease_table_next_of_client(c->s->leases, writer_done(&w), &cursor, &l);) {
+    ret_row->version = 0;
+    while (key.n > 0 && lease_table_next_of_client(c->s->leases, key, &cursor, &l) &&
+           !lease_state_is_remembered(l.state)) {
         const struct ip address = ip_of4(l.address);
 
         if (name_is_beside(c->s, c->address, &l.address, 1) &&
             name_table_of_address(c->s->names.table, ip_bytes(&address), &row) &&
+            row.source == NAME_OF_CLIENT && row.version > ret_row->version &&
             store_name_lasts(c->s, &row, c->now)) {
-            return row.wanted;
+            *ret_row = row;
         }
     }
-    return bytes_of(NULL, 0);
+    return ret_row->version > 0;
+}
+
+/* Lends that row if it stands for the same wish, and has room for the address of @c. */
+static bool find_twin(const struct name_bid *c, struct name_row *ret_row)
+{
+    return name_bid_row_of_card(c, ret_row) && bytes_equal(ret_row->wanted, c->row.wanted) &&
+           !is_full(c, ret_row->label);
+}
+
+bool name_bid_is_apart(const struct name_bid *c, struct bytes label)
+{
+    struct name_row twin;
+
+    return find_twin(c, &twin) && !bytes_equal(twin.label, label);
+}
+
+static void join_machine(struct name_bid *c, const struct name_row *row)
+{
+    memcpy(c->machine, row->machine.at, row->machine.n);
+    c->row.machine = bytes_of(c->machine, row->machine.n);
 }
 
 /*
@@ -294,8 +319,7 @@ static void join_kin(struct name_bid *c)
             if (rows[i].source == NAME_OF_CLIENT &&
                 name_lease_of(c->s, ip_of_bytes(rows[i].address), c->now, &l) &&
                 name_leases_are_kin(&c->lease, &l)) {
-                memcpy(c->machine, rows[i].machine.at, rows[i].machine.n);
-                c->row.machine = bytes_of(c->machine, rows[i].machine.n);
+                join_machine(c, &rows[i]);
                 return;
             }
         }
@@ -305,12 +329,14 @@ static void join_kin(struct name_bid *c)
 bool name_bid_choose(struct name_bid *c)
 {
     struct name_row other;
-    bool has_other = false;
+    bool has_other = find_twin(c, &other);
 
-    if (lease6_table_count(store6_leases(c->s)) > 0) {
+    if (has_other) {
+        join_machine(c, &other);
+    } else if (lease6_table_count(store6_leases(c->s)) > 0) {
         join_kin(c);
     }
-    has_other = name_table_numbered(c->s->names.table, &c->row, &other);
+    has_other = has_other || name_table_numbered(c->s->names.table, &c->row, &other);
     if (has_other && name_bid_is_open(c, other.label, 1)) {
         name_bid_set(c, other.label, other.number);
         c->row.n_refused = other.n_refused;

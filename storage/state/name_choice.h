@@ -36,8 +36,9 @@ void name_bid_set(struct name_bid *c, struct bytes label, uint32_t number);
 /* False for a name that is a reservation's of another machine, a record's, or nobody's. */
 bool name_bid_is_allowed(const struct name_bid *c, struct bytes label);
 
-/* True when the client of @c is one of a reservation that has @label in the subnet of @address. */
-bool name_bid_has_reserved(const struct name_bid *c, struct bytes label, struct ip address);
+/* True when the client of @l is one of the reservation that has the name of @row. */
+bool name_bid_has_reserved(
+    const struct name_bid *c, const struct name_lease *l, const struct name_row *row);
 
 /* Lends the rows of other addresses that have @label, and whose promise is not over. */
 unsigned name_bid_holders(
@@ -49,8 +50,11 @@ bool name_bid_is_open(const struct name_bid *c, struct bytes label, unsigned n);
 /* Sets a free name with a number above @after for what the client wants. False: there is none. */
 bool name_bid_number(struct name_bid *c, uint32_t after);
 
-/* Returns the wish of the lease that the card of @c, a client of IPv6, has in IPv4; or nothing. */
-struct bytes name_bid_wish_of_card(const struct name_bid *c);
+/* For an address of IPv6, lends the name that its client's card has in IPv4 in the same network. */
+bool name_bid_row_of_card(const struct name_bid *c, struct name_row *ret_row);
+
+/* True when that card has another name than @label for the same wish. */
+bool name_bid_is_apart(const struct name_bid *c, struct bytes label);
 
 /* Sets the name that its machine has, else the one that it wants, else one with a number. */
 bool name_bid_choose(struct name_bid *c);

@@ -4,6 +4,8 @@
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
 
+static const struct relay_marks no_line;
+
 bool name_lease_find(const struct store *s, struct ip address, struct name_lease *l)
 {
     struct bytes own = { .n = 0 };
@@ -55,7 +57,6 @@ bool name_is_over(const struct store *s, struct ip address, struct instant now)
 struct client_identity name_lease_client(const struct name_lease *l, bool has_line)
 {
     const struct client6 *c = &l->v6.client;
-    struct relay_marks line = { .interface_id.n = 0 };
 
     if (!ip_is6(l->address)) {
         return client_identity_of(
@@ -65,10 +66,8 @@ struct client_identity name_lease_client(const struct name_lease *l, bool has_li
             has_line ? l->v4.agent_info : bytes_of(NULL, 0),
             LEVEL_OF_NAMES);
     }
-    if (has_line) {
-        line = (struct relay_marks){ c->interface_id, c->remote_id, c->subscriber_id, c->relay_id };
-    }
-    return client_identity6_of(c->duid, c->hw_type, c->hw_address, &line);
+    return has_line ? client6_identity(c)
+                    : client_identity6_of(c->duid, c->hw_type, c->hw_address, &no_line);
 }
 
 struct bytes name_duid_of(const struct client_identity *who)
@@ -82,22 +81,24 @@ const struct reservation *name_lease_reservation(
     const struct store *s, const struct name_lease *l, struct ip address, bool has_line)
 {
     struct client_identity who = name_lease_client(l, has_line);
-    const struct network *network = NULL;
+    const struct network *network = names_network_of(s->map, address);
+    const struct reservation *r = NULL;
 
-    if (!ip_is6(address) && !ip_is6(l->address)) {
-        const struct subnet *subnet = network_map_subnet_of(s->map, ip_as4(address), NULL);
-
-        return subnet == NULL ? NULL : network_map_reservation_of_client(s->map, subnet, &who);
+    if (network == NULL) {
+        return NULL;
+    }
+    if (!ip_is6(address)) {
+        r = network_map_reservation_of_client(
+            s->map, network_map_subnet_of(s->map, ip_as4(address), NULL), &who);
+    }
+    if (r != NULL || (!ip_is6(address) && !ip_is6(l->address))) {
+        return r;
     }
     if (!ip_is6(l->address)) {
         who = client_identity6_of(
-            name_duid_of(&who),
-            who.hw_type,
-            who.marks[CLIENT_MARK_HARDWARE],
-            &(struct relay_marks){ .interface_id.n = 0 });
+            name_duid_of(&who), who.hw_type, who.marks[CLIENT_MARK_HARDWARE], &no_line);
     }
-    network = names_network_of(s->map, address);
-    return network == NULL ? NULL : network6_reservation_of_client(s->map, network, &who);
+    return network6_reservation_of_client(s->map, network, &who);
 }
 
 static bool share(struct bytes a, struct bytes b)

@@ -176,17 +176,15 @@ static struct bytes wanted_of(
     struct name_bid *c, const struct name_row *old, const struct name_word *word)
 {
     enum name_wish wish = word == NULL ? NAME_WISH_UNSAID : word->wish;
+    struct name_row of_card;
 
     if (wish == NAME_WISH_NAME && name_is_label(word->label)) {
         return word->label;
     }
-    if (wish == NAME_WISH_UNSAID && ip_is6(c->address) && c->lease.hostname.n == 0 &&
-        (old == NULL || old->state != NAME_UNWANTED)) {
-        struct bytes of_card = name_bid_wish_of_card(c);
-
-        if (of_card.n > 0) {
-            return name_numbered(of_card, 1, c->wanted);
-        }
+    if (wish == NAME_WISH_UNSAID && c->lease.hostname.n == 0 &&
+        (old == NULL || old->state != NAME_UNWANTED) && name_bid_row_of_card(c, &of_card) &&
+        of_card.wanted.n > 0) {
+        return name_numbered(of_card.wanted, 1, c->wanted);
     }
     if (wish != NAME_WISH_NONE && old != NULL && old->source == NAME_OF_CLIENT) {
         return old->wanted;
@@ -204,7 +202,8 @@ static bool keep(struct name_bid *c, const struct name_row *old, const struct na
 
     if (old == NULL || old->state != NAME_LIVE || old->source != NAME_OF_CLIENT ||
         (word != NULL && word->wish == NAME_WISH_NONE) ||
-        !bytes_equal(old->wanted, c->row.wanted) || !bytes_equal(old->zone, c->row.zone)) {
+        !bytes_equal(old->wanted, c->row.wanted) || !bytes_equal(old->zone, c->row.zone) ||
+        name_bid_is_apart(c, old->label)) {
         return false;
     }
     c->row.machine = old->machine;
@@ -340,7 +339,7 @@ static int evict(const struct application *a, const struct name_bid *reserved)
         strangers[n] = ip_of_bytes(rows[i].address);
         n += rows[i].source == NAME_OF_CLIENT &&
              !(name_bid_init(&c, a->s, strangers[n], a->now, false) &&
-               name_bid_has_reserved(&c, rows[i].label, ip_of_bytes(reserved->row.address)));
+               name_bid_has_reserved(&c, &c.lease, &reserved->row));
     }
     for (unsigned i = 0; r == 0 && i < n; i++) {
         r = naming_revive(a, strangers[i]);

@@ -2,18 +2,22 @@
 #include <stdlib.h>
 
 #include "base/own.h"
+#include "proto/settings_codec.h"
 #include "support/files.h"
+#include "support/named_store.h"
 #include "support/new_store.h"
 #include "support/random.h"
 #include "support/script.h"
 #include "support/sql.h"
 #include "support/store6_case.h"
 #include "support/test.h"
+#include "support/toy_zone.h"
 
 /*
  * Random commands of IPv6 in two histories: one store goes on, and the other one is opened again or
  * made of a snapshot now and then. Both have the same results, digests, choices and records. And a
- * plain list of what machines were told has no two that overlap.
+ * plain list of what machines were told has no two that overlap. Other logs have names, with leases
+ * and reservations of both families: each name has one owner, and a toy zone ends as the rows say.
  *
  *   component_histories6 [SEEDS]       runs more than the tests do
  */
@@ -34,6 +38,9 @@ struct run {
     unsigned n_grants;
     struct grant grants[ENTRIES];
     unsigned n_outcomes[OUTCOME_UNSUPPORTED + 1];
+    struct toy_zone zone;
+    uint64_t look_cursor;
+    unsigned n_done[COMMAND_IMPORT_LEASE6 + 1];
 };
 
 static struct run run;
@@ -63,6 +70,16 @@ static struct prefix6 something(void)
     return prefix6_slot(six_prefix("2001:db8:80::/48"), 50 + below(3), below(16));
 }
 
+static struct command put_settings(const char *yaml)
+{
+    return (struct command){
+        .kind = COMMAND_PUT_SETTINGS,
+        .put_settings = { .version = network_map_version(store_map(six.store)) + 1,
+                         .document = six_document(yaml),
+                         .source = bytes_of_text(yaml) },
+    };
+}
+
 static struct command new_settings(void)
 {
     static char yaml[512];
@@ -79,12 +96,7 @@ static struct command new_settings(void)
         below(2) ? "yes" : "no",
         8 + below(20),
         1 + below(2));
-    return (struct command){
-        .kind = COMMAND_PUT_SETTINGS,
-        .put_settings = { .version = network_map_version(store_map(six.store)) + 1,
-                         .document = six_document(yaml),
-                         .source = bytes_of_text(yaml) },
-    };
+    return put_settings(yaml);
 }
 
 static struct command some_command(struct asker who, struct prefix6 p)
@@ -193,6 +205,7 @@ static struct result apply_to_both(struct command c)
         0);
     free(e.data);
     assert_int_equal(results[0].outcome, first.outcome);
+    assert_memory_equal(&results[0].name, &first.name, sizeof first.name);
     assert_true(digest_equal(store_digest(six.store), store_digest(run.anew)));
     return first;
 }
@@ -221,7 +234,8 @@ static void begin_anew(void)
     static const char *const questions[] = { "SELECT * FROM events",
                                              "SELECT * FROM history6",
                                              "SELECT * FROM leases6",
-                                             "SELECT * FROM pools6" };
+                                             "SELECT * FROM pools6",
+                                             "SELECT * FROM names ORDER BY address" };
     struct store_options o = { .cluster = "office", .node = 1, .is_volatile = true };
     bool is_rebuilt = true;
 
@@ -257,9 +271,22 @@ static struct prefix6 choose_in_both(struct asker who, struct prefix6 p)
     return strchr(one, ':') == NULL ? p : six_prefix(one);
 }
 
-static void run_one(void)
+static void run_seeds(void (*run_one)(void))
 {
-    make_of_snapshot();
+    for (uint32_t seed = 1; seed <= n_seeds; seed++) {
+        assert_int_equal(six_set_up(NULL), 0);
+        run.seed = seed * 2654435761u;
+        make_of_snapshot();
+        run_one();
+        begin_anew();
+        run.anew = store_free(run.anew);
+        (void)six_tear_down(NULL);
+    }
+}
+
+static void run_leases(void)
+{
+    run.n_grants = 0;
     assert_int_equal(apply_to_both(new_settings()).outcome, OUTCOME_DONE);
     for (unsigned i = 0; i < ENTRIES; i++) {
         const struct asker who = somebody();
@@ -278,29 +305,197 @@ static void run_one(void)
             begin_anew();
         }
     }
-    begin_anew();
 }
 
 TEST(two_histories_agree_and_nothing_is_given_twice)
 {
-    for (uint32_t seed = 1; seed <= n_seeds; seed++) {
-        assert_int_equal(six_set_up(NULL), 0);
-        run.seed = seed * 2654435761u;
-        run.n_grants = 0;
-        run_one();
-        run.anew = store_free(run.anew);
-        (void)six_tear_down(NULL);
-    }
+    run_seeds(run_leases);
     for (enum outcome o = OUTCOME_DONE; o <= OUTCOME_STALE; o++) {
         assert_true(o == OUTCOME_BLOCKED || run.n_outcomes[o] > 0);
     }
     assert_true(run.n_outcomes[OUTCOME_LIMITED] > 0 && run.n_outcomes[OUTCOME_CONFLICT] > 0);
 }
 
+/* ---- names */
+
+static const char *some_label(void)
+{
+    static const char *const labels[] = {
+        "anna", "anna", "anna", "anna-2", "berta", "nas", "wpad"
+    };
+
+    return labels[below(ARRAY_LENGTH(labels))];
+}
+
+static struct ip some_address(bool is6)
+{
+    static const char *const subnets[] = { "2001:db8:1::1", "2001:db8:2::1", "fd00:1::1" };
+
+    return is6 ? ip_of6(ip6_add(six_prefix(subnets[below(3)]).address, below(8)))
+               : ip_of4(ip4_of((below(2) ? NAMED_LAN : NAMED_WIFI) + 1 + below(8)));
+}
+
+/* The two networks become one now and then, so that a machine has two leases in it. */
+static struct command new_named_settings(void)
+{
+    static const char wifi4[] = "{subnet: 10.2.0.0/24, pools: [{range: 10.2.0.1-10.2.0.8}]}";
+    static const char wifi6[] = "{subnet: '2001:db8:2::/64'}";
+    static char yaml[1024];
+    const bool is_one = below(3) == 0;
+    char wifi[256];
+
+    (void)snprintf(
+        wifi,
+        sizeof wifi,
+        "{name: wifi, subnets: [%s], ipv6: {subnets: [%s]}%s}",
+        wifi4,
+        wifi6,
+        below(6) ? "" : ", names: no");
+    (void)snprintf(
+        yaml,
+        sizeof yaml,
+        "names: {zone: %s.example, reservations: %s%s}\n"
+        "networks: [{name: lan, subnets: [{subnet: 10.1.0.0/24, pools: [{range: "
+        "10.1.0.1-10.1.0.8}], "
+        "reservations: [{hw-address: '02:00:00:00:00:01', hostname: %s%s%s}]}, %s], "
+        "ipv6: {subnets: [{subnet: '2001:db8:1::/64'}, {subnet: 'fd00:1::/64'}, %s]}}, %s]",
+        below(6) ? "office" : "branch",
+        below(4) ? "yes" : "no",
+        below(4) ? ", server: 10.0.0.53" : "",
+        below(3) ? "nas" : "berta",
+        below(2) ? ", address: 10.1.0.1" : "",
+        below(2) ? ", address6: ['::1', 'fd00:1::2']" : "",
+        is_one ? wifi4 : "",
+        is_one ? wifi6 : "",
+        is_one ? "" : wifi);
+    return put_settings(yaml);
+}
+
+/* Puts or deletes one of three: for IPv6 alone, or for both families. */
+static struct command some_reservation(struct asker who, struct arena *arena)
+{
+    const uint64_t id = 1 + below(3);
+    const struct operator_reservation *old =
+        reservation_table_find(operator_reservations(store_map(six.store)), id);
+    const struct prefix6 host = prefix6_of(ip6_of(0, 3 + below(6)), IP6_BITS);
+    struct reservation r = { .n_addresses6 = below(4) > 0, .addresses6 = &host };
+    struct command c = { .kind = COMMAND_PUT_RESERVATION, .put_reservation.id = id };
+
+    if (below(2) == 0) {
+        return (struct command){ .kind = COMMAND_DELETE_RESERVATION, .delete_reservation.id = id };
+    }
+    r.hw_type = 1;
+    r.hw_address = six_client(who).hw_address;
+    r.hostname = bytes_of_text(below(4) ? some_label() : "");
+    if (below(2) == 0) {
+        r.duid = six_client(who).duid;
+        r.network = bytes_of_text("lan");
+    } else {
+        r.address = ip_as4(some_address(false));
+    }
+    c.put_reservation.expected_version = old == NULL ? 0 : old->version;
+    assert_int_equal(reservation_encode(&r, arena, &c.put_reservation.reservation), 0);
+    return c;
+}
+
+static struct command some_bind4(struct asker who)
+{
+    struct command c =
+        named_bind(who.card, ip_as4(some_address(false)).value, below(4) ? some_label() : NULL);
+
+    c.bind.lease.value = 600;
+    c.bind.hold.value = 1200;
+    c.bind.is_arriving = below(2);
+    return c;
+}
+
+static struct command some_of_ipv6(struct asker who)
+{
+    struct command c = some_command(who, prefix6_of(ip_as6(some_address(true)), IP6_BITS));
+
+    if (c.kind == COMMAND_BIND6) {
+        c.bind6.name_wish = below(2)   ? NAME_WISH_UNSAID
+                            : below(8) ? NAME_WISH_NAME
+                                       : NAME_WISH_NONE;
+        c.bind6.hostname = bytes_of_text(c.bind6.name_wish == NAME_WISH_NAME ? some_label() : "");
+        c.bind6.name_label = c.bind6.hostname;
+        c.bind6.is_arriving = below(2);
+    }
+    return c.kind == COMMAND_PUT_SETTINGS ? new_named_settings() : c;
+}
+
+/* Takes the holders of a look for silent, or gives a name as an operator does. */
+static struct command some_taking(void)
+{
+    static struct name_look_room room;
+    struct command c = { .kind = COMMAND_TAKE_NAME };
+    struct name_look look;
+
+    if (below(4) > 0 && store_next_name_look(six.store, &run.look_cursor, &look)) {
+        c.take_name = name_look_command(&look, &room);
+    } else {
+        room.address = some_address(below(2));
+        c.take_name.address = ip_bytes(&room.address);
+        c.take_name.label = bytes_of_text(some_label());
+    }
+    return c;
+}
+
+static struct command some_named_command(struct arena *arena)
+{
+    const struct asker who = somebody();
+    const uint32_t chance = below(100);
+
+    return chance < 50   ? some_of_ipv6(who)
+           : chance < 75 ? some_bind4(who)
+           : chance < 85 ? some_taking()
+           : chance < 90 ? some_reservation(who, arena)
+                         : toy_zone_update(&run.zone, six.store, 1 + below(TOY_UPDATES_MAX));
+}
+
+static void expect_no(const char *fault)
+{
+    assert_string_equal(fault == NULL ? "" : fault, "");
+}
+
+static void run_names(void)
+{
+    run.zone = (struct toy_zone){ .n = 0 };
+    run.look_cursor = 0;
+    assert_int_equal(apply_to_both(new_named_settings()).outcome, OUTCOME_DONE);
+    for (unsigned i = 0; i < ENTRIES; i++) {
+        struct arena arena;
+
+        arena_init(&arena);
+        six.now.ms += below(10000);
+
+        const struct command c = some_named_command(&arena);
+
+        run.n_done[c.kind] += apply_to_both(c).outcome == OUTCOME_DONE;
+        arena_deinit(&arena);
+        expect_no(names_fault(six.store));
+        if (below(ANEW_EVERY) == 0) {
+            begin_anew();
+        }
+    }
+    while (name_table_counts(store_names(six.store)).waiting > 0) {
+        (void)apply_to_both(toy_zone_update(&run.zone, six.store, TOY_UPDATES_MAX));
+    }
+    expect_no(toy_zone_fault(&run.zone, six.store));
+}
+
+TEST(two_histories_agree_on_the_names_of_both_families)
+{
+    run_seeds(run_names);
+    assert_true(run.n_done[COMMAND_BIND] > 0 && run.n_done[COMMAND_BIND6] > 0);
+    assert_true(run.n_done[COMMAND_PUT_RESERVATION] > 0 && run.n_done[COMMAND_TAKE_NAME] > 0);
+}
+
 int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(two_histories_agree_and_nothing_is_given_twice),
+        cmocka_unit_test(two_histories_agree_on_the_names_of_both_families),
     };
 
     n_seeds = argc > 1 ? (unsigned)strtoul(argv[1], NULL, 10) : SEEDS;

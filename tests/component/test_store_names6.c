@@ -1,6 +1,7 @@
 #include <stdio.h>
 
 #include "base/own.h"
+#include "proto/settings_codec.h"
 #include "storage/store6.h"
 #include "support/named_store.h"
 #include "support/test.h"
@@ -105,6 +106,101 @@ TEST(rule_198_who_says_no_name_has_that_of_its_card_in_the_network)
     expect("berta 10.1.0.10;berta 2001:db8:1::a");
 }
 
+TEST(rule_198_a_card_has_one_name_also_with_a_high_number)
+{
+    begin();
+    for (unsigned i = 1; i < 20; i++) {
+        (void)named_get(i, LAN + 100 + i, "iphone");
+    }
+    assert_string_equal(get6(19, 19, "2001:db8:1::19", NULL), "iphone-19");
+    assert_string_equal(get6(20, 20, "2001:db8:1::20", "iphone"), "iphone-20");
+    assert_string_equal(named_get(20, LAN + 120, "iphone"), "iphone-21");
+    assert_string_equal(get6(20, 20, "2001:db8:1::20", "iphone"), "iphone-21");
+    assert_null(names_fault(named.store));
+}
+
+TEST(rule_198_a_reservation_of_ipv4_knows_its_card_in_ipv6)
+{
+    const struct reservation by_client_id = {
+        .client_id = bytes_of("\1\2\0\0\0\0\1", 7),
+        .address = { LAN + 5 },
+        .hostname = bytes_of_text("nas"),
+    };
+
+    named.n_reservations = 1;
+    named.reservations = &by_client_id;
+    begin();
+    assert_string_equal(get6(1, 1, "2001:db8:1::a", "nas"), "nas");
+    expect("nas 10.1.0.5;nas 2001:db8:1::a");
+}
+
+/* Reserves ::5 in the first network for DUID 1. */
+static void reserve_by_duid(const char *hostname)
+{
+    const struct prefix6 host = address_of("::5");
+    const struct reservation r = {
+        .duid = client_of(1, 1).duid,
+        .hostname = bytes_of_text(hostname),
+        .n_addresses6 = 1,
+        .addresses6 = &host,
+        .network = network_map_settings(store_map(named.store))->networks[0].name,
+    };
+    struct command c = { .kind = COMMAND_PUT_RESERVATION, .put_reservation.id = 5 };
+    struct arena arena;
+
+    arena_init(&arena);
+    assert_int_equal(reservation_encode(&r, &arena, &c.put_reservation.reservation), 0);
+    assert_int_equal(named_apply(c).outcome, OUTCOME_DONE);
+    arena_deinit(&arena);
+}
+
+TEST(rule_198_a_nameless_reservation_of_ipv6_hides_none_of_ipv4)
+{
+    const struct reservation nas = {
+        .hw_type = 1,
+        .hw_address = bytes_of("\2\0\0\0\0\1", 6),
+        .address = { LAN + 5 },
+        .hostname = bytes_of_text("nas"),
+    };
+
+    named.n_reservations = 1;
+    named.reservations = &nas;
+    begin();
+    reserve_by_duid("");
+    assert_string_equal(get6(1, 1, "2001:db8:1::5", "nas"), "nas");
+}
+
+TEST(rule_198_a_reservation_by_duid_has_its_card_in_ipv4_too)
+{
+    begin();
+    reserve_by_duid("nas");
+    assert_string_equal(named_get(1, LAN + 10, "nas"), "nas-2");
+    assert_string_equal(get6(1, 1, "2001:db8:1::5", NULL), "nas");
+    assert_string_equal(named_get(1, LAN + 10, "nas"), "nas");
+    assert_string_equal(get6(1, 1, "2001:db8:1::5", NULL), "nas");
+    assert_string_equal(named_get(2, LAN + 11, "nas"), "nas-2");
+    assert_string_equal(named_all(), "nas 10.1.0.10;nas-2 10.1.0.11;nas 2001:db8:1::5");
+}
+
+TEST(rule_197_an_address_that_a_reservation_only_keeps_free_has_no_name_of_its_own)
+{
+    const struct prefix6 hosts[] = { address_of("::10"), address_of("2001:db8:1::11") };
+    const struct reservation nas = {
+        .hw_type = 1,
+        .hw_address = bytes_of("\2\0\0\0\0\1", 6),
+        .hostname = bytes_of_text("nas"),
+        .n_addresses6 = 2,
+        .addresses6 = hosts,
+    };
+
+    begin();
+    (void)get6(2, 2, "2001:db8:1::10", "berta");
+    named.n_reservations = 1;
+    named.reservations = &nas;
+    named_settings();
+    expect("berta 2001:db8:1::10;nas 2001:db8:1::11");
+}
+
 TEST(rule_191_a_name_of_ipv6_ends_with_a_release_and_with_the_promise)
 {
     const struct prefix6 second = address_of("2001:db8:1::b");
@@ -207,6 +303,11 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         CASE(rule_198_a_card_has_one_name_whichever_family_comes_first),
         CASE(rule_198_who_says_no_name_has_that_of_its_card_in_the_network),
+        CASE(rule_198_a_card_has_one_name_also_with_a_high_number),
+        CASE(rule_198_a_reservation_of_ipv4_knows_its_card_in_ipv6),
+        CASE(rule_198_a_nameless_reservation_of_ipv6_hides_none_of_ipv4),
+        CASE(rule_198_a_reservation_by_duid_has_its_card_in_ipv4_too),
+        CASE(rule_197_an_address_that_a_reservation_only_keeps_free_has_no_name_of_its_own),
         CASE(rule_191_a_name_of_ipv6_ends_with_a_release_and_with_the_promise),
         CASE(rule_197_a_reservation_has_its_name_in_both_families_without_a_lease),
         CASE(rule_201_who_is_silent_in_ipv4_loses_the_name_in_both_families),

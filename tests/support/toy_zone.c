@@ -3,7 +3,6 @@
 #include "base/check.h"
 #include "storage/lease/name.h"
 #include "storage/settings/names.h"
-#include "storage/settings/network6.h"
 #include "storage/state/name_lease.h"
 
 static struct toy_record record_of(const struct name_row *row)
@@ -160,10 +159,7 @@ static const char *row_fault(const struct store *s, const struct name_row *row)
 {
     struct ip address = ip_of_bytes(row->address);
     const struct names_settings *names = network_map_names_of(store_map(s), address);
-    const struct reservation *r =
-        ip_is6(address)
-            ? network6_reservation_of(store_map(s), prefix6_of(ip_as6(address), IP6_BITS))
-            : network_map_reservation_of_address(store_map(s), ip_as4(address));
+    const struct reservation *r = names_reservation_of(store_map(s), address);
     bool is_reserved = r != NULL && r->hostname.n > 0;
     struct name_row found;
     struct name_lease l;
