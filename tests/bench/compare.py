@@ -123,7 +123,7 @@ def main():
             ("--restart", growth.largest, "the memory of one node with --leases, and its start after kill -9"),
             ("--ipv6", ipv6.compare, "DHCPv6 beside Kea's, for an address and for an address with a prefix"),
             ("--ipv6-million", ipv6.million, "DHCPv6 of one node with --leases beside one with few"),
-            ("--ipv6-full", ipv6.full, "DHCPv6 with a pool of about --leases prefixes that is 10 % and 99.9 % full"),
+            ("--ipv6-full", ipv6.full, "DHCPv6 with a pool of about --leases prefixes that is 10 %% and 99.9 %% full"),
             ("--tls", tls, "the CPU of three nodes with TLS between them and without"),
             ("--generators", generators, "what dora_load and perfdhcp find of the same slow servers")):
         parser.add_argument(name, dest="part", action="store_const", const=part, help=f"instead: {text}")
