@@ -177,6 +177,7 @@ def test_a_program_is_told_each_event_and_one_that_fails_is_told_again(tmp_path)
             # What is found wrong has no line while all is well, and DNS none without names.
             names = re.findall(r'^METRIC\(\w+, "(\w+)", (?!status_(?:rogue|problem|alert|question|dns_update))',
                                table.read(), re.M)
+        names = [name for name in names if not re.search("6|leasequer", name)]  # the tests of IPv6 have these
         assert len(names) > 70
         assert [n for n in names if not re.search(rf"^{n}(_bucket)?[{{ ]", text, re.M)] == []
         values = dict(line.rsplit(" ", 1) for line in text.splitlines() if line[0] != "#")
@@ -225,7 +226,7 @@ def test_each_kind_of_event_happens_and_says_what_the_page_says(tmp_path):
     with open(os.path.join(ROOT, "docs/EVENTS.md")) as file:
         page = file.read()
     kinds = set(re.findall(r"^\| (\w+) \|", page.split("## Events of the cluster")[0], re.M)) - {"event"}
-    variables = set(re.findall(r"`(LEASEHOLD_\w+)`", page))
+    variables = set(re.findall(r"`(LEASEHOLD_\w+)`", re.sub(r".*only in IPv6.*", "", page)))
     program = tmp_path / "on-lease"
     program.write_text(RECORDER.format(folder=tmp_path))
     program.chmod(0o755)

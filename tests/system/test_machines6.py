@@ -157,6 +157,7 @@ def test_status_and_metrics_tell_who_serves_and_that_a_pool_has_only_what_is_res
     metrics = ask_for_text(lab.node, "GET", "/metrics")[2]
     for line in ('leasehold_leases6{kind="prefix",state="bound"} 2', 'leasehold_serving6{network="lan",node="1"} 1',
                  'leasehold_pool6_free{network="lan",kind="address",pool="fd77::100-fd77::1ff"} 255',
+                 'leasehold_node_deaf6{network="lan",node="1"} 0', 'leasehold_pool6_size{', 'leasehold_pool6_used{',
                  'leasehold_exchanges_total{kind="request",reason="BOUND",family="6"}',
                  'leasehold_exchanges_total{kind="discover",reason="OFFERED",family="4"}',
                  'leasehold_answer_seconds_count{from="log",family="6"}'):
