@@ -248,7 +248,7 @@ static void tell_fill(struct alerts *a, const struct status_pool6 *pool, double 
             pool->kind,
             pool->subnet,
             is_prefix ? "add a pool of prefixes" : "enlarge its pools");
-    } else if (n_free * ALERT_POOL_FREE_PART < size) {
+    } else if (n_free * (double)ALERT_POOL_FREE_PART < size) {
         alerts_add(
             a,
             ALERT_WARNING,
