@@ -18,7 +18,7 @@ unsigned dns_reverse_step(struct ip a)
 /* Returns how far the part of @a that begins at @bit is from the end of its octet. */
 static unsigned shift_of(struct ip a, unsigned bit)
 {
-    return OCTET - dns_reverse_step(a) - bit % OCTET;
+    return ip_is6(a) && bit % OCTET == 0 ? NIBBLE : 0;
 }
 
 static unsigned part_at(struct ip a, unsigned bit)
