@@ -9,6 +9,7 @@ from rawclient import ACK, DISCOVER, OFFER, RawClient
 from stopwatch import Stopwatch
 
 SQUATTED = "192.168.77.150"
+offered = set()
 
 
 def state_of(node, address):
@@ -33,7 +34,13 @@ def offer_of(lab, client, wanted):
     watch = Stopwatch(lab)
     client.send(DISCOVER, [(50, socket.inet_aton(wanted))])
     offer = client.receive(PATIENCE_S, (OFFER,))
+    offered.add(offer and offer.yiaddr)
     return offer, watch.seconds()
+
+
+def untouched(first):
+    """An address of the pool, from this one on, that no client of an earlier test has got by chance."""
+    return next(address for host in range(first, first + 5) if (address := f"192.168.77.{host}") not in offered)
 
 
 def test_a_squatted_address_is_passed_over_within_500_ms_and_quarantined_everywhere(cluster):
@@ -54,18 +61,19 @@ def test_a_squatted_address_is_passed_over_within_500_ms_and_quarantined_everywh
 
 
 def test_the_own_address_of_a_node_is_in_use(cluster):
-    cluster.ip(cluster.nodes[1].namespace, "address", "add", "192.168.77.160/24", "dev", "lan0")
-    cluster.ip(cluster.nodes[2].namespace, "address", "add", "192.168.77.161/24", "dev", "lan0")
+    own = {1: untouched(160), 2: untouched(165)}
+    for number, address in own.items():
+        cluster.ip(cluster.nodes[number].namespace, "address", "add", f"{address}/24", "dev", "lan0")
     time.sleep(1.5)  # some looks at the interfaces
     namespace = cluster.add_client("own", "02:00:00:00:05:03")
-    for address in ("192.168.77.160", "192.168.77.161"):
+    for address in own.values():
         client = RawClient(cluster, namespace)
         offer, _ = offer_of(cluster, client, address)
         assert offer and offer.yiaddr != address
         assert not state_of(cluster.nodes[3], address), "it is given to nobody, and needs no quarantine"
         client.close()
-    cluster.ip(cluster.nodes[1].namespace, "address", "del", "192.168.77.160/24", "dev", "lan0")
-    cluster.ip(cluster.nodes[2].namespace, "address", "del", "192.168.77.161/24", "dev", "lan0")
+    for number, address in own.items():
+        cluster.ip(cluster.nodes[number].namespace, "address", "del", f"{address}/24", "dev", "lan0")
 
 
 def test_a_client_that_answers_for_its_own_lease_keeps_it(cluster):
@@ -82,9 +90,9 @@ def test_a_client_that_answers_for_its_own_lease_keeps_it(cluster):
 
 
 def test_with_icmp_a_host_is_found_by_echo_and_with_no_it_is_not(cluster):
-    wanted = {"icmp": "192.168.77.170", "no": "192.168.77.171"}
     namespace = cluster.add_client("echo", "02:00:00:00:05:05")
-    for how, address in wanted.items():
+    for how, first in (("icmp", 170), ("no", 175)):
+        address = untouched(first)
         squat(cluster, f"sq{how}", f"02:00:00:00:05:1{len(how)}", address)
         path = f"{cluster.folder}/{how}.yaml"
         text = network().replace("        pools:", f"        conflict-detection: {how}\n        pools:")
