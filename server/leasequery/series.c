@@ -199,7 +199,7 @@ static void start_over(struct session *s, const struct query_view *v)
     tell_status(s, v, MESSAGE6_LEASEQUERY_DATA, STATUS6_DATA_MISSING);
 }
 
-/* Returns false when there is nothing more to do for now. */
+/* Returns false when the session has to wait. */
 static bool go_on(struct session *s, const struct query_view *v, size_t *work)
 {
     bool is_active = s->selection.query.is_active;
