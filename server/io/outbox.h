@@ -3,6 +3,7 @@
 
 #include <linux/if_packet.h>
 #include <netinet/in.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/socket.h>
 
@@ -11,16 +12,23 @@
  *
  * The way into the kernel and back costs a fifth of a send, so many go by one system call. Holds
  * OUTBOX_MAX; the next one sends them.
+ *
+ * Datagrams that may join, and differ in nothing but their contents, follow the first of them. From
+ * OUTBOX_JOINED_MIN on they go through the kernel as one, which is cut where it leaves the machine
+ * (UDP_SEGMENT in udp(7)).
  */
 enum {
     OUTBOX_MAX = 64,
+    OUTBOX_JOINED_MIN = 4,
     OUTBOX_DATAGRAM_MAX = 1500, /* longer than any reply, with the headers of a frame */
+    OUTBOX_CONTROL_MAX = CMSG_SPACE(sizeof(struct in6_pktinfo)) + CMSG_SPACE(sizeof(uint16_t)),
 };
 
 /* A datagram with all that sendmsg(2) needs. */
 struct outgoing {
     int fd;        /* open until the outbox was flushed */
     unsigned link; /* for the port's `sent` */
+    bool may_join; /* false unless it is set; only for a socket of UDP */
 
     union {
         struct sockaddr_in internet;
@@ -30,14 +38,14 @@ struct outgoing {
 
     socklen_t n_to;
     size_t n_control; /* 0: none */
-    _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(struct in6_pktinfo))];
+    _Alignas(struct cmsghdr) uint8_t control[OUTBOX_CONTROL_MAX];
     size_t n;
     uint8_t datagram[OUTBOX_DATAGRAM_MAX];
 };
 
 struct outbox_port {
     void *data;
-    /* Tells the result of each, in order: 0 or the errno. Must not use the outbox. */
+    /* Tells the result of each, as they leave: 0 or the errno. Must not use the outbox. */
     void (*sent)(void *data, const struct outgoing *o, int error);
 };
 

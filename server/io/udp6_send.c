@@ -39,6 +39,7 @@ static void set_source(struct outgoing *o, struct ip6 source)
     struct cmsghdr *c = control;
 
     memcpy(&info.ipi6_addr, source.octets, IP6_SIZE);
+    memset(o->control, 0, sizeof o->control); /* the outbox compares the padding too */
     c->cmsg_level = IPPROTO_IPV6;
     c->cmsg_type = IPV6_PKTINFO;
     c->cmsg_len = CMSG_LEN(sizeof info);
@@ -163,6 +164,7 @@ void udp6_send(struct udp6 *u, const struct arrival *arrival, uint16_t port, str
         frame6_build(&w, &ends, reply);
     } else {
         address_datagram(o, l, arrival, port);
+        o->may_join = port != MESSAGE6_PORT_CLIENT && intake_is_in_a_hurry(u->intake);
         writer_bytes(&w, reply);
     }
     if (w.overrun) {

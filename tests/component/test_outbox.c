@@ -1,8 +1,10 @@
 #include <arpa/inet.h>
 #include <errno.h>
+#include <netinet/udp.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "base/own.h"
 #include "server/io/outbox.h"
 #include "support/test.h"
 
@@ -46,8 +48,8 @@ static void close_ends(struct ends *e)
     assert_int_equal(close(e->to), 0);
 }
 
-/* Puts in a datagram of one octet, @number. */
-static void put(struct ends *e, int fd, uint16_t port, uint8_t number)
+/* Makes a datagram of one octet, @number. */
+static struct outgoing *make(struct ends *e, int fd, uint16_t port, uint8_t number)
 {
     struct outgoing *o = outbox_next(e->outbox);
 
@@ -59,7 +61,40 @@ static void put(struct ends *e, int fd, uint16_t port, uint8_t number)
     o->n_control = 0;
     o->datagram[0] = number;
     o->n = 1;
+    return o;
+}
+
+static void put(struct ends *e, int fd, uint16_t port, uint8_t number)
+{
+    (void)make(e, fd, port, number);
     outbox_add(e->outbox);
+}
+
+/* Puts in @size octets, all @number, that may join. */
+static void put_joining(struct ends *e, uint16_t port, uint8_t number, size_t size)
+{
+    struct outgoing *o = make(e, e->from, port, number);
+
+    memset(o->datagram, number, size);
+    o->n = size;
+    o->may_join = true;
+    outbox_add(e->outbox);
+}
+
+/* Reads the next datagram, and expects the octets of @expected, which has no zero. */
+static void expect(const struct ends *e, const char *expected)
+{
+    char got[OUTBOX_DATAGRAM_MAX] = { 0 };
+
+    assert_true(recv(e->to, got, sizeof got - 1, MSG_DONTWAIT) > 0);
+    assert_string_equal(got, expected);
+}
+
+static void turn_on(int fd, int level, int option)
+{
+    const int on = 1;
+
+    assert_int_equal(setsockopt(fd, level, option, &on, sizeof on), 0);
 }
 
 /* The next datagram that has come; -1: none. */
@@ -125,12 +160,78 @@ TEST(a_full_outbox_is_sent_to_make_room)
     close_ends(&e);
 }
 
+TEST(joined_datagrams_arrive_one_by_one)
+{
+    struct ends e;
+
+    open_ends(&e);
+    for (unsigned i = 0; i < OUTBOX_MAX; i++) {
+        put_joining(&e, e.address.sin_port, (uint8_t)('0' + i), 2);
+    }
+    outbox_flush(e.outbox);
+    for (unsigned i = 0; i < OUTBOX_MAX; i++) {
+        expect(&e, (const char[]){ (char)('0' + i), (char)('0' + i), 0 });
+        assert_int_equal(e.told[i], 0);
+    }
+    assert_int_equal(e.n_told, OUTBOX_MAX);
+    close_ends(&e);
+}
+
+TEST(only_enough_that_are_alike_and_may_do_so_join)
+{
+    static const char *const expected[] = { "abcd", "1", "2", "BB", "CC", "DD", "3", "4" };
+    struct ends e;
+
+    open_ends(&e);
+    turn_on(e.to, SOL_UDP, UDP_GRO); /* gets them as they were sent */
+    for (uint8_t i = 0; i < OUTBOX_JOINED_MIN; i++) {
+        put_joining(&e, e.address.sin_port, (uint8_t)('a' + i), 1);
+        put_joining(&e, 0, '-', 1);
+        put(&e, e.from, e.address.sin_port, (uint8_t)('1' + i));
+        if (i > 0) {
+            put_joining(&e, e.address.sin_port, (uint8_t)('A' + i), 2);
+        }
+    }
+    outbox_flush(e.outbox);
+    for (unsigned i = 0; i < ARRAY_LENGTH(expected); i++) {
+        expect(&e, expected[i]);
+    }
+    assert_int_equal(heard(&e), -1);
+    assert_int_equal(e.n_told, 4 * OUTBOX_JOINED_MIN - 1);
+    for (unsigned i = 0; i < e.n_told; i++) {
+        assert_int_equal(e.told[i], i / OUTBOX_JOINED_MIN == 1 ? EINVAL : 0);
+    }
+    close_ends(&e);
+}
+
+TEST(what_the_kernel_does_not_take_together_leaves_one_by_one)
+{
+    struct ends e;
+
+    open_ends(&e);
+    turn_on(e.from, SOL_SOCKET, SO_NO_CHECK); /* it cuts nothing that has no checksum */
+    put(&e, e.from, e.address.sin_port, 0);
+    for (uint8_t i = 1; i <= OUTBOX_JOINED_MIN; i++) {
+        put_joining(&e, e.address.sin_port, i, 1);
+    }
+    outbox_flush(e.outbox);
+    for (int i = 0; i <= OUTBOX_JOINED_MIN; i++) {
+        assert_int_equal(heard(&e), i);
+        assert_int_equal(e.told[i], 0);
+    }
+    assert_int_equal(e.n_told, OUTBOX_JOINED_MIN + 1);
+    close_ends(&e);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_put_in_leaves_with_the_flush_in_order),
         cmocka_unit_test(one_that_cannot_be_sent_is_told_and_holds_up_no_other),
         cmocka_unit_test(a_full_outbox_is_sent_to_make_room),
+        cmocka_unit_test(joined_datagrams_arrive_one_by_one),
+        cmocka_unit_test(only_enough_that_are_alike_and_may_do_so_join),
+        cmocka_unit_test(what_the_kernel_does_not_take_together_leaves_one_by_one),
     };
 
     return cmocka_run_group_tests_name("outbox", tests, NULL, NULL);
