@@ -43,7 +43,7 @@ int slots_reserve(struct slots *s)
     }
     s->marks = marks;
     memset(marks + (size_t)s->n_slabs * SLAB_WORDS, 0, SLAB_WORDS * sizeof *marks);
-    slabs[s->n_slabs] = malloc(SLAB_SLOTS * s->size);
+    slabs[s->n_slabs] = aligned_alloc(SLAB_ALIGNMENT, SLAB_SLOTS * s->size);
     if (slabs[s->n_slabs] == NULL) {
         return ERR_NOMEM;
     }

@@ -11,7 +11,10 @@
  * its first four octets, and is zero otherwise. Each slot has a mark, for the one keeper of a copy
  * of all rows. All zero, but for its size, is an empty one.
  */
-enum { SLAB_SLOTS = 1024 };
+enum {
+    SLAB_SLOTS = 1024,
+    SLAB_ALIGNMENT = 64, /* a line of the cache */
+};
 
 struct slots {
     size_t size; /* of a row */

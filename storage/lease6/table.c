@@ -12,7 +12,7 @@
 enum { TEXTS = 0 LEASE6_TEXT_MAP(COUNT) };
 
 struct row {
-    struct prefix6 prefix; /* first, for the tree */
+    struct prefix6 prefix;
     uint8_t hw_type, hw_source;
     uint32_t iaid;
     uint64_t id;
@@ -44,7 +44,7 @@ int lease6_table_new(struct lease6_table **ret_table, uint64_t seed)
         return ERR_NOMEM;
     }
     t->rows.size = sizeof(struct row);
-    tree_init(&t->by_prefix, &t->rows);
+    tree_init(&t->by_prefix);
     t->bound.seed = seed;
     t->seed = seed;
     t->era = 1;
@@ -373,7 +373,7 @@ int lease6_table_put(struct lease6_table *t, const struct lease6 *l)
         empty(t, number); /* @l may have borrowed from it */
     }
     *row_at(t, number) = fresh;
-    tree_put(&t->by_prefix, number, !lease_state_is_remembered(fresh.tenure.state));
+    tree_put(&t->by_prefix, fresh.prefix, number, !lease_state_is_remembered(fresh.tenure.state));
     relink(t, number, true);
     count(t, &fresh, true);
     slots_mark(&t->rows, number);
@@ -386,7 +386,7 @@ void lease6_table_remove(struct lease6_table *t, struct prefix6 p)
     uint32_t number = find(t, p);
 
     if (number != 0) {
-        tree_remove(&t->by_prefix, number);
+        tree_remove(&t->by_prefix, p);
         empty(t, number);
         slots_give_back(&t->rows, number);
         slots_mark(&t->rows, number);
@@ -460,7 +460,11 @@ static int index_in_order(struct lease6_table *t, const struct sorted_row *sorte
         if (tree_reserve(&t->by_prefix) != 0) {
             return ERR_NOMEM;
         }
-        tree_put(&t->by_prefix, sorted[i].number, !lease_state_is_remembered(r->tenure.state));
+        tree_put(
+            &t->by_prefix,
+            r->prefix,
+            sorted[i].number,
+            !lease_state_is_remembered(r->tenure.state));
     }
     return 0;
 }

@@ -7,37 +7,33 @@ enum {
     DEPTH_MAX = IP6_BITS + 2,
 };
 
-/* An address as a number: a way down compares it some forty times. */
-struct key {
-    uint64_t high, low;
-};
-
 struct span {
-    struct key first, last;
+    struct tree_key first, last;
 };
 
 struct fork {
-    struct key first; /* of the prefix that all in it share; the next bit tells its sides apart */
     struct branch sides[2];
 };
 
-static struct key key_of(struct ip6 a)
+_Static_assert(sizeof(struct fork) == SLAB_ALIGNMENT, "a fork is one line of the cache");
+
+static struct tree_key key_of(struct ip6 a)
 {
-    return (struct key){ ip6_high(a), ip6_low(a) };
+    return (struct tree_key){ ip6_high(a), ip6_low(a) };
 }
 
-static bool is_before(struct key a, struct key b)
+static bool is_before(struct tree_key a, struct tree_key b)
 {
     return a.high != b.high ? a.high < b.high : a.low < b.low;
 }
 
-static unsigned bit_at(struct key k, unsigned i)
+static unsigned bit_at(struct tree_key k, unsigned i)
 {
     return (unsigned)((i < 64 ? k.high : k.low) >> (63 - i % 64)) & 1;
 }
 
 /* Returns the block of @length that has @k. */
-static struct span span_of(struct key k, unsigned length)
+static struct span span_of(struct tree_key k, unsigned length)
 {
     uint64_t high = length >= 64 ? 0 : UINT64_MAX >> length;
     uint64_t low = length >= IP6_BITS ? 0 : length <= 64 ? UINT64_MAX : UINT64_MAX >> (length - 64);
@@ -48,7 +44,7 @@ static struct span span_of(struct key k, unsigned length)
     };
 }
 
-static unsigned shared_length(struct key a, struct key b)
+static unsigned shared_length(struct tree_key a, struct tree_key b)
 {
     if (a.high != b.high) {
         return (unsigned)__builtin_clzll(a.high ^ b.high);
@@ -61,19 +57,9 @@ static struct fork *fork_at(const struct tree *t, uint32_t number)
     return slots_at(&t->forks, number, sizeof(struct fork));
 }
 
-static const struct prefix6 *prefix_at(const struct tree *t, uint32_t number)
+void tree_init(struct tree *t)
 {
-    return slots_at(t->rows, number, t->rows->size);
-}
-
-static struct key first_of(const struct tree *t, const struct branch *b)
-{
-    return b->is_row ? key_of(prefix_at(t, b->number)->address) : fork_at(t, b->number)->first;
-}
-
-void tree_init(struct tree *t, const struct slots *rows)
-{
-    *t = (struct tree){ .rows = rows, .forks.size = sizeof(struct fork) };
+    *t = (struct tree){ .forks.size = sizeof(struct fork) };
 }
 
 void tree_deinit(struct tree *t)
@@ -118,18 +104,14 @@ struct way {
     struct branch *end;
 };
 
-static void go_down(struct tree *t, struct key k, struct way *w)
+static void go_down(struct tree *t, struct tree_key k, struct way *w)
 {
     w->n = 0;
     w->end = &t->root;
-    while (w->end->number != 0 && !w->end->is_row) {
-        struct fork *f = fork_at(t, w->end->number);
-
-        if (shared_length(f->first, k) < w->end->length) {
-            break;
-        }
+    while (w->end->number != 0 && !w->end->is_row &&
+           shared_length(w->end->first, k) >= w->end->length) {
         w->forks[w->n++] = w->end;
-        w->end = &f->sides[bit_at(k, w->end->length)];
+        w->end = &fork_at(t, w->end->number)->sides[bit_at(k, w->end->length)];
     }
 }
 
@@ -140,49 +122,52 @@ static void go_up(const struct tree *t, struct way *w)
     }
 }
 
-/* Puts a fork in the place of @b, between @b and @row, which begins at @k. */
-static void split(struct tree *t, struct branch *b, const struct branch *row, struct key k)
+/* Puts a fork in the place of @b, between @b and @row. */
+static void split(struct tree *t, struct branch *b, const struct branch *row)
 {
-    unsigned length = shared_length(first_of(t, b), k);
+    const struct tree_key k = row->first;
+    unsigned length = shared_length(b->first, k);
     uint32_t number = slots_take(&t->forks);
     struct fork *f = fork_at(t, number);
 
     require(length < b->length && length < row->length); /* or they overlap */
-    f->first = span_of(k, length).first;
     f->sides[bit_at(k, length)] = *row;
     f->sides[1 - bit_at(k, length)] = *b;
-    *b = (struct branch){ .number = number, .length = (uint8_t)length };
+    *b = (struct branch){ .first = span_of(k, length).first,
+                          .number = number,
+                          .length = (uint8_t)length };
     sum_up(t, b);
 }
 
-void tree_put(struct tree *t, uint32_t number, bool holds)
+void tree_put(struct tree *t, struct prefix6 p, uint32_t number, bool holds)
 {
-    const struct prefix6 *p = prefix_at(t, number);
-    const struct key k = key_of(p->address);
     const struct branch row = {
+        .first = key_of(p.address),
         .number = number,
         .n_holding = holds,
-        .length = p->length,
+        .length = p.length,
         .gap = { NO_GAP, NO_GAP },
         .is_row = true
     };
     struct way w;
 
-    go_down(t, k, &w);
+    go_down(t, row.first, &w);
     if (w.end->number == 0 || (w.end->is_row && w.end->number == number)) {
         *w.end = row;
     } else {
-        split(t, w.end, &row, k);
+        split(t, w.end, &row);
     }
     go_up(t, &w);
 }
 
-void tree_remove(struct tree *t, uint32_t number)
+void tree_remove(struct tree *t, struct prefix6 p)
 {
     struct way w;
 
-    go_down(t, key_of(prefix_at(t, number)->address), &w);
-    require(w.end->is_row && w.end->number == number);
+    go_down(t, key_of(p.address), &w);
+    require(
+        w.end->is_row && w.end->length == p.length &&
+        shared_length(w.end->first, key_of(p.address)) == IP6_BITS);
     if (w.n == 0) {
         t->root = (struct branch){ .number = 0 };
         return;
@@ -224,7 +209,7 @@ static const struct branch *walk_next(struct walk *w, const struct span *wanted,
         if (w->which == TREE_HOLDING && b->n_holding == 0) {
             continue;
         }
-        *ret = span_of(first_of(w->t, b), b->length);
+        *ret = span_of(b->first, b->length);
         if (is_before(wanted->last, ret->first)) {
             break;
         }
@@ -236,7 +221,8 @@ static const struct branch *walk_next(struct walk *w, const struct span *wanted,
 }
 
 /* Goes into the fork @b, which spans @s. Its left side is not fetched when it ends before @from. */
-static void walk_into(struct walk *w, const struct branch *b, const struct span *s, struct key from)
+static void walk_into(
+    struct walk *w, const struct branch *b, const struct span *s, struct tree_key from)
 {
     const struct branch *sides = fork_at(w->t, b->number)->sides;
 
@@ -298,7 +284,7 @@ uint32_t tree_count(const struct tree *t, struct ip6_range range)
 bool tree_next_free(
     const struct tree *t, struct prefix6 *block, struct ip6 last, enum tree_rows which)
 {
-    const struct key end = key_of(last);
+    const struct tree_key end = key_of(last);
     struct span wanted = span_of(key_of(block->address), block->length);
     const struct branch *b = NULL;
     struct span s;
@@ -306,7 +292,7 @@ bool tree_next_free(
 
     walk_begin(&w, t, which);
     while ((b = walk_next(&w, &wanted, &s)) != NULL) {
-        struct key k = is_before(s.last, wanted.last) ? wanted.last : s.last;
+        struct tree_key k = is_before(s.last, wanted.last) ? wanted.last : s.last;
 
         if (b->gap[which] <= block->length) {
             walk_into(&w, b, &s, wanted.first);

@@ -17,29 +17,35 @@ enum tree_rows {
     TREE_HOLDING, /* as if those that are only remembered were not there */
 };
 
+/* An address as a number: a way down compares it some forty times. */
+struct tree_key {
+    uint64_t high, low;
+};
+
+/* Tells all that a way down asks, so that it waits for no row, and for no fork that it passes. */
 struct branch {
-    uint32_t number;    /* of the row or the fork; 0: the tree is empty */
-    uint32_t n_holding; /* rows in it */
-    uint8_t length;     /* of the prefix that all in it share */
-    uint8_t gap[2];     /* the length of its largest free block, by enum tree_rows */
+    struct tree_key first; /* of the prefix that all in it share */
+    uint32_t number;       /* of the row or the fork; 0: the tree is empty */
+    uint32_t n_holding;    /* rows in it */
+    uint8_t length;        /* of that prefix; the next bit tells the sides of a fork apart */
+    uint8_t gap[2];        /* the length of its largest free block, by enum tree_rows */
     bool is_row;
 };
 
 struct tree {
-    const struct slots *rows; /* each begins with its struct prefix6 */
     struct slots forks;
     struct branch root;
 };
 
-void tree_init(struct tree *t, const struct slots *rows);
+void tree_init(struct tree *t);
 void tree_deinit(struct tree *t); /* leaves it empty */
 
 /* Makes sure that the next tree_put() has room. Returns 0 or ERR_NOMEM. */
 int tree_reserve(struct tree *t);
 
-/* Adds row @number, which overlaps no other, or notes anew whether it holds. */
-void tree_put(struct tree *t, uint32_t number, bool holds);
-void tree_remove(struct tree *t, uint32_t number);
+/* Adds row @number at @p, which overlaps no other, or notes anew whether it holds. */
+void tree_put(struct tree *t, struct prefix6 p, uint32_t number, bool holds);
+void tree_remove(struct tree *t, struct prefix6 p);
 
 /* Returns the first of @which rows that has an address of @range; 0: none has. */
 uint32_t tree_first(const struct tree *t, struct ip6_range range, enum tree_rows which);

@@ -5,10 +5,12 @@
 void *__real_malloc(size_t n);
 void *__real_calloc(size_t n, size_t size);
 void *__real_realloc(void *p, size_t n);
+void *__real_aligned_alloc(size_t alignment, size_t n);
 void __real_free(void *p);
 void *__wrap_malloc(size_t n);
 void *__wrap_calloc(size_t n, size_t size);
 void *__wrap_realloc(void *p, size_t n);
+void *__wrap_aligned_alloc(size_t alignment, size_t n);
 void __wrap_free(void *p);
 
 static int left = -1;
@@ -73,6 +75,11 @@ void *__wrap_realloc(void *p, size_t n)
     }
     in_use -= malloc_usable_size(p);
     return counted(__real_realloc(p, n));
+}
+
+void *__wrap_aligned_alloc(size_t alignment, size_t n)
+{
+    return must_fail() ? NULL : counted(__real_aligned_alloc(alignment, n));
 }
 
 void __wrap_free(void *p)
