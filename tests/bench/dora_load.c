@@ -206,6 +206,7 @@ int main(int argc, char **argv)
         config.address6 = relay_address6_of(argv[1]);
         config.server6 = relay_address6_of(argv[2]);
         config.take6 = take6;
+        config.run = (unsigned)(relay_now(CLOCK_MONOTONIC) / MILLISECOND_NS);
     } else {
         config.address = relay_address_of(argv[1]);
         config.server = relay_address_of(argv[2]);

@@ -5,6 +5,7 @@ wants. A relay sends to the address of one server, and to ff05::1:3 where there 
 """
 import contextlib
 import ipaddress
+import math
 import os
 import time
 
@@ -16,6 +17,7 @@ DELEGATED = "3fff::"
 WANTS = {"an address": [], "with a prefix": ["prefix"]}
 FULL, EMPTY = 0.999, 0.1
 FILL_TRIES = 20
+CALM_RATE = 4000
 
 
 class Ipv6:
@@ -124,6 +126,13 @@ def full(options):
     class Pooled(Leasehold6):
         slot_bits = (options.leases - 1).bit_length()
 
+        def clean_up(self, seen):
+            """Clients whose answers came too late have kept their prefixes, and would fill the pool. They come again."""
+            if seen.done < seen.begun:
+                after, self.next_client = self.next_client, seen.first_client
+                self.load(CALM_RATE, math.ceil(seen.begun / CALM_RATE))
+                self.next_client = max(after, self.next_client)
+
     with contextlib.ExitStack() as stack:
         servers = {}
         for share in (EMPTY, FULL):
@@ -134,3 +143,4 @@ def full(options):
             server.words = ["prefix", "release"]
         os.sync()
         in_turn(servers, options)
+        print("held at the end:", *(server.count("prefix") for server in servers.values()))

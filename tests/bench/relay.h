@@ -25,6 +25,7 @@ struct relay_config {
     bool has_names; /* each client says a host name */
     struct ip6 address6, server6;
     bool wants_prefixes; /* each client of IPv6 asks for one beside its address */
+    unsigned run;        /* sets the transactions of IPv6 apart from those of another run */
     void *data;
     /* Takes a reply, with the kernel's time of arrival by CLOCK_REALTIME. */
     void (*take)(void *data, unsigned client, const struct message *reply, int64_t came_at);

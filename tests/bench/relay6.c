@@ -25,8 +25,8 @@ static size_t begin(struct writer *w, const struct relay *r, unsigned client, ui
     writer_u64(w, UINT64_C(0xfe80) << 48);
     writer_u64(w, UINT64_C(0x0c010000) << 32 | number);
     message = run_open(w, OPTION6_RELAY_MESSAGE);
-    /* Each message of a client has a transaction id of its own. */
-    message6_put_header(w, type, ((uint32_t)type << 20 ^ client) & XID_MASK);
+    /* Each message of a client has a transaction id of its own, also in another run. */
+    message6_put_header(w, type, ((uint32_t)type << 20 ^ (client + config->run)) & XID_MASK);
     duid = run_open(w, OPTION6_CLIENT_ID);
     writer_u16(w, DUID_LINK_LAYER);
     writer_u16(w, HARDWARE_ETHERNET);

@@ -119,6 +119,7 @@ class Load:
         text = run("ip", "netns", "exec", server.generator, program, server.relay, server.target,
                    str(rate), str(seconds), str(server.next_client), *["answers"] * timers, *server.words)
         counts, *self.lines = text.splitlines()
+        self.first_client = server.next_client
         self.begun, _, self.done, _, _ = map(int, counts.split())
         self.loss = 1 - self.done / max(1, self.begun)
         self.rate = self.done / seconds
@@ -245,6 +246,9 @@ class Server:
         with Share(options.share, self.pids()):
             return self.search(start, options.probes, options.seconds)
 
+    def clean_up(self, seen):
+        """Undoes what a run has left in the way of the next."""
+
     def search(self, start, probes, seconds):
         low, high, found = 0, None, Found()
         rate = start
@@ -261,6 +265,7 @@ class Server:
                 high = rate
                 time.sleep(1)  # for what the server has still to answer
                 found.is_generator = seen.loss <= LOSS
+            self.clean_up(seen)
             rate = int((low + high) / 2) if high else int(rate * 1.5)
             if high and high < low * NEAR:
                 break
