@@ -29,6 +29,7 @@ enum exchange { UNUSED, DISCOVERED, REQUESTED, RELEASED, DONE };
 struct answer {
     uint32_t at_us; /* since the beginning */
     uint32_t delay_us;
+    unsigned client;
 };
 
 struct load {
@@ -67,6 +68,7 @@ static void note_answer(struct load *l, unsigned client, int64_t came_at)
     l->answers[l->n_answers++] = (struct answer){
         .at_us = us_between(l->began_at, came_at),
         .delay_us = us_between(relay_sent_at(l->relay, client), came_at),
+        .client = client,
     };
 }
 
@@ -129,10 +131,10 @@ static int64_t passed_for_clients(const struct load *l, int64_t passed_ns)
     return l->measures && passed_ns > HELD_UP_NS ? HELD_UP_NS : passed_ns;
 }
 
-static void run(struct load *l, unsigned seconds)
+static void run(struct load *l, unsigned ms)
 {
     int64_t at = relay_now(CLOCK_MONOTONIC), passed = 0;
-    int64_t last = at + (int64_t)seconds * SECOND_NS;
+    int64_t last = at + (int64_t)ms * MILLISECOND_NS;
     int64_t end = last + (int64_t)(l->measures ? MEASURING_GRACE_MS : GRACE_MS) * MILLISECOND_NS;
 
     l->began_at = relay_now(CLOCK_REALTIME);
@@ -161,7 +163,7 @@ static void print(const struct load *l)
         int64_t came_at = l->began_at + (int64_t)a->at_us * 1000;
         int64_t still = standstill_within(came_at - (int64_t)a->delay_us * 1000, came_at);
 
-        (void)printf("%u %u %u\n", a->at_us, a->delay_us, (uint32_t)(still / 1000));
+        (void)printf("%u %u %u %u\n", a->at_us, a->delay_us, (uint32_t)(still / 1000), a->client);
     }
 }
 
@@ -175,11 +177,22 @@ static bool has_word(int argc, char **argv, const char *word)
     return false;
 }
 
+static unsigned ms_of(char *text)
+{
+    char *unit = strstr(text, "ms");
+
+    if (unit != NULL) {
+        *unit = '\0';
+    }
+    return relay_number_of(text) * (unit == NULL ? 1000 : 1);
+}
+
 static const char usage[] =
     "usage: dora_load RELAY SERVER RATE SECONDS FIRST_CLIENT [answers] [names] [prefix] [release]\n"
+    "SECONDS may also be as 200ms.\n"
     "SERVER may be a broadcast or multicast address. Prints begun, offered, done, refused,\n"
     "unsent; then, if they are asked for, a line for each answer, in us: when it came, its delay,\n"
-    "and how long a processor of this machine stood still within it.\n"
+    "and how long a processor of this machine stood still within it; and its client.\n"
     "With names, each client of IPv4 calls itself c-NUMBER.\n"
     "With addresses of IPv6 it speaks DHCPv6. Then each client asks for a prefix too with prefix,\n"
     "and gives its leases back at once with release.\n";
@@ -196,6 +209,7 @@ int main(int argc, char **argv)
         .wants_prefixes = has_word(argc, argv, "prefix"),
         .data = &l,
     };
+    unsigned ms = 0;
 
     if (argc != FIRST_WORD + l.measures +
                     (l.is_ipv6 ? config.wants_prefixes + l.releases : config.has_names)) {
@@ -212,8 +226,9 @@ int main(int argc, char **argv)
         config.server = relay_address_of(argv[2]);
         config.take = take;
     }
+    ms = ms_of(argv[4]);
     l.rate = relay_number_of(argv[3]);
-    config.n_clients = l.n_exchanges = l.rate * relay_number_of(argv[4]);
+    config.n_clients = l.n_exchanges = (unsigned)((uint64_t)l.rate * ms / 1000);
     config.first_client = relay_number_of(argv[5]);
     l.relay = relay_new(&config);
     l.exchanges = calloc(l.n_exchanges + 1u, 1);
@@ -222,7 +237,7 @@ int main(int argc, char **argv)
     if (l.measures) {
         standstill_watch();
     }
-    run(&l, relay_number_of(argv[4]));
+    run(&l, ms);
     print(&l);
     free(l.exchanges);
     free(l.answers);

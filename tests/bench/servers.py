@@ -129,7 +129,7 @@ class Load:
         """(seconds since the start, delay in ms) of each answer; not of those in whose time a
         processor of this machine stood still: then the server may not be to blame."""
         rows = (map(int, line.split()) for line in self.lines)
-        return [(at / 1e6, delay / 1e3) for at, delay, standstill in rows if standstill == 0]
+        return [(at / 1e6, delay / 1e3) for at, delay, standstill, _ in rows if standstill == 0]
 
 
 class PerfdhcpLoad:
