@@ -18,10 +18,10 @@
  * port on all interfaces for a moment, before it goes to that of its virtual machines.
  */
 enum {
-    UDP_BATCH = 32,          /* datagrams read by one system call */
-    UDP_DATAGRAM_MAX = 4096, /* longer ones are no DHCP messages and are dropped */
-    UDP_CONTROL_MAX = 128,   /* room for the control messages of one datagram */
-    UDP_RECEIVE_BUFFER = 16 << 20,
+    UDP_BATCH = 32,                /* datagrams read by one system call */
+    UDP_DATAGRAM_MAX = 4096,       /* longer ones are no DHCP messages and are dropped */
+    UDP_CONTROL_MAX = 128,         /* room for the control messages of one datagram */
+    UDP_RECEIVE_BUFFER = 32 << 20, /* some 50 000 messages of a storm, while the node is busy */
 };
 
 struct udp_datagram {
