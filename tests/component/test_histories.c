@@ -23,7 +23,6 @@
  *   component_histories [SEEDS [FIRST]]       runs more than the tests do
  */
 enum {
-    SEEDS = 200,
     ENTRIES = 300,
     ENTRIES_OF_ZONE = 50, /* at most, after those */
     ANEW_EVERY = 90,      /* entries, on average */

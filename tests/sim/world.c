@@ -4,8 +4,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/check.h"
+#include "sim/breaks.h"
+#include "sim/database.h"
 #include "sim/machine.h"
 #include "sim/node.h"
 
@@ -156,5 +159,8 @@ void world_fail(const struct world *w, const char *format, ...)
     (void)vfprintf(stderr, format, args);
     (void)fprintf(stderr, "\n");
     va_end(args);
+    if (!is_broken(BREAK_NOTHING)) { /* else the databases stay, for whoever seeks the fault */
+        database_forget_process(getpid());
+    }
     exit(1);
 }
