@@ -88,7 +88,8 @@ static unsigned read_socket(struct intake_socket *s)
         }
         in->port.read_clocks(in->port.data);
         now = now_of(in);
-        for (unsigned j = 1; j < n; j++) { /* the first is handled at once */
+        for (unsigned j = 1; j < n && in->port.prefetch != NULL;
+             j++) { /* the first is handled at once */
             in->port.prefetch(s->owner, datagrams[j].bytes);
         }
         for (const struct udp_datagram *d = datagrams; d < datagrams + n && !in->is_stopped; d++) {

@@ -19,8 +19,6 @@ enum { UDP6_NO_LINK = NETWORKS_MAX };
 
 struct udp6_port {
     void *data;
-    /* Fetches from memory what the datagrams of a batch will need; may be NULL. */
-    void (*prefetch)(void *data, struct bytes network, struct bytes datagram);
     void (*receive)(void *data, const struct arrival *arrival, struct bytes datagram);
     struct instant (*monotonic)(void *data);
     struct instant (*wall)(void *data);

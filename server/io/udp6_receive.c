@@ -29,15 +29,6 @@ static void take(void *owner, const struct udp_datagram *d, struct instant recei
     u->port.receive(u->port.data, &arrival, d->bytes);
 }
 
-static void prefetch(void *owner, struct bytes datagram)
-{
-    const struct link6 *l = owner;
-
-    if (l->udp->port.prefetch != NULL) {
-        l->udp->port.prefetch(l->udp->port.data, l->config.network, datagram);
-    }
-}
-
 static void close_broken(void *owner, const char *why)
 {
     udp6_close_link(owner, why);
@@ -50,7 +41,6 @@ struct intake *udp6_intake_new(struct udp6 *u)
         .monotonic = u->port.monotonic,
         .wall = u->port.wall,
         .read_clocks = u->port.read_clocks,
-        .prefetch = prefetch,
         .take = take,
         .broken = close_broken,
     };
