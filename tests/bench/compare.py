@@ -22,12 +22,15 @@ The Kea of another release of Debian is asked as well, tuned, if it is in a fold
 
 Servers and generators go before whatever else the machine does (nice); the disk they share.
 """
+import functools
 import statistics
+import sys
 
 import growth
 import ipv6
+import pairs
 import tail
-from servers import (KEA_TUNED, KEAS, Buffers, Leasehold, kea_roots, make, measuring, median, ours, parser_of,
+from servers import (KEA_TUNED, KEAS, OTHER, Buffers, Leasehold, kea_roots, make, measuring, median, ours, parser_of,
                      percentile)
 
 
@@ -106,6 +109,23 @@ def tls(options):
           f" ratio {costs['with TLS'] / costs['without']:.2f}")
 
 
+def cost_of_round(server, rate):
+    before = server.cpu()
+    seen = server.load(rate, pairs.ROUND_MS / 1000)
+    return 1e6 * (server.cpu() - before) / max(1, seen.done)
+
+
+def costs(options):
+    """The CPU for a lease at one rate, beside that of another build. It takes a hundred rounds to tell 3 %."""
+    if not options.against:
+        sys.exit("--costs needs --against PROGRAM")
+    for name in ("one node", "three nodes"):
+        with make(name + OTHER, options) as other, make(name, options) as own:
+            found = pairs.measure(*(functools.partial(cost_of_round, s, options.start) for s in (other, own)), options.rounds)
+        print(f"{name:<12} {statistics.median(found[1]):.1f} us CPU a lease at {options.start}/s,"
+              f" the other build {statistics.median(found[0]):.1f} us: {pairs.Excess(*found)}", flush=True)
+
+
 def main():
     parser = parser_of(__doc__)
     parser.add_argument("--perfdhcp", action="store_true", help="look for rates with perfdhcp, too")
@@ -118,6 +138,7 @@ def main():
     parser.set_defaults(part=compare)
     for name, part, text in (
             ("--tail", tail.compare, "the slowest answers and the CPU at 1000 DORA/s, also right after a peak"),
+            ("--costs", costs, "the CPU for a lease at the rate of --start beside that of --against, in many short --rounds"),
             ("--million", growth.million, "one node as its leases grow to a million"),
             ("--growth", growth.compare, "the CPU for a lease with few leases and with --leases, snapshots included"),
             ("--restart", growth.largest, "the memory of one node with --leases, and its start after kill -9"),

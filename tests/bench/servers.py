@@ -40,9 +40,7 @@ LARGE_NETWORK = NETWORK.replace("/9", "/8").replace(POOL, "10.0.0.1-10.126.255.2
 
 
 def cpu_seconds(pid):
-    with open(f"/proc/{pid}/stat") as f:
-        fields = f.read().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+    return time.clock_gettime(~pid << 3 | 2)  # the clock of clock_getcpuclockid(3), which Python lacks
 
 
 def take_precedence(pid, nice):
@@ -117,7 +115,7 @@ class Load:
 
     def __init__(self, program, server, rate, seconds, timers=False):
         text = run("ip", "netns", "exec", server.generator, program, server.relay, server.target,
-                   str(rate), str(seconds), str(server.next_client), *["answers"] * timers, *server.words)
+                   str(rate), f"{round(1000 * seconds)}ms", str(server.next_client), *["answers"] * timers, *server.words)
         counts, *self.lines = text.splitlines()
         self.first_client = server.next_client
         self.begun, _, self.done, _, _ = map(int, counts.split())

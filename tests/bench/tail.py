@@ -1,6 +1,9 @@
 """The slowest answers at 1000 DORA/s, and what a lease costs then: the part of tests/bench/run for --tail."""
 import contextlib
+import mmap
+import os
 import statistics
+import tempfile
 import time
 
 from servers import KEA_TUNED, make, ours, percentile
@@ -10,6 +13,8 @@ SECONDS = 4
 PEAK = 25000                 # clients within half a second; Kea would lose them, and gets a tenth
 SETTLE_S = 61                # in their first minute, nodes may ask each other before each offer
 PHASES = ("calm", "after a peak")
+SHARES = (0.5, 0.99, 0.999)
+BLOCK = 4096
 
 
 def measure(server):
@@ -18,7 +23,22 @@ def measure(server):
     seen = server.load(RATE, SECONDS, timers=True)
     cost = 1e6 * (server.cpu() - before) / max(1, seen.done)
     delays = sorted(delay for _, delay in seen.answers())
-    return [percentile(delays, share) for share in (0.5, 0.99, 0.999)] + [cost]
+    return [percentile(delays, share) for share in SHARES] + [cost]
+
+
+def measure_disk():
+    """As measure(), for a server that takes no time but that of one write to the log for each ACK."""
+    delays = [0.0] * (RATE * SECONDS)  # the OFFERs
+    with tempfile.NamedTemporaryFile() as file, mmap.mmap(-1, BLOCK) as block:
+        os.posix_fallocate(file.fileno(), 0, BLOCK * RATE * SECONDS)
+        with open(os.open(file.name, os.O_WRONLY | os.O_DIRECT | os.O_DSYNC), "wb", buffering=0) as log:
+            for i in range(RATE * SECONDS):
+                began = time.monotonic()
+                os.pwrite(log.fileno(), block, i // 20 * BLOCK)  # twenty entries fill a block
+                delays.append(1000 * (time.monotonic() - began))
+                time.sleep(max(0.0, began + 1 / RATE - time.monotonic()))
+    delays.sort()
+    return [percentile(delays, share) for share in SHARES] + [0]
 
 
 def line(name, phase, figures):
@@ -31,6 +51,7 @@ def compare(options):
         servers = [stack.enter_context(make(name, options)) for name in (*ours(options), KEA_TUNED)]
         time.sleep(SETTLE_S)
         for turn in range(options.rounds):
+            found.setdefault(("the disk alone", PHASES[0]), []).append(measure_disk())
             for server in servers:
                 for phase in PHASES:
                     if phase == PHASES[1]:

@@ -1,0 +1,27 @@
+"""Small differences on a noisy machine: two things are measured in many short rounds, so that both meet the same machine."""
+import math
+import random
+import statistics
+
+ROUND_MS = 200
+
+
+def measure(first, second, rounds):
+    """Calls both once in each round, in any order. Returns the results of each."""
+    found = ([], [])
+    for _ in range(rounds):
+        for way, results in random.sample(list(zip((first, second), found)), 2):
+            results.append(way())
+    return found
+
+
+class Excess:
+    """By how much the second exceeds the first: the median of the rounds, and between which it lies with a confidence of 95 %."""
+
+    def __init__(self, firsts, seconds):
+        shares = sorted(second / first - 1 for first, second in zip(firsts, seconds))
+        beyond = max(0, int(len(shares) / 2 - math.sqrt(len(shares))))
+        self.median, self.low, self.high = statistics.median(shares), shares[beyond], shares[-1 - beyond]
+
+    def __str__(self):
+        return f"{self.median:+.1%} ({self.low:+.1%} to {self.high:+.1%})"
