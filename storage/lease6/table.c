@@ -337,6 +337,20 @@ uint32_t lease6_table_count_of_circuit(
     return tally_count(&t->bound, tag_of_circuit(c, p));
 }
 
+void lease6_table_prefetch(
+    const struct lease6_table *t,
+    const struct client6 *c,
+    const struct prefix6 *prefixes,
+    unsigned n)
+{
+    row_index_prefetch(&t->by_duid, tag_of_duid(t, c->duid));
+    for (unsigned i = 0; i < n; i++) {
+        tally_prefetch(&t->bound, tag_of_card(c, prefixes[i]));
+        tally_prefetch(&t->bound, tag_of_circuit(c, prefixes[i]));
+    }
+    tree_prefetch(&t->by_prefix, prefixes, n);
+}
+
 /* ---- changing */
 
 static bool reserve_by_client(struct lease6_table *t, const struct lease6 *l)
@@ -417,9 +431,7 @@ static int index_by_client(struct lease6_table *t)
     for (uint32_t number = 1; number <= t->rows.n_made; number++) {
         if (number + FETCHED_AHEAD <= t->rows.n_made) {
             lend(row_at(t, number + FETCHED_AHEAD), &l);
-            row_index_prefetch(&t->by_duid, tag_of_duid(t, l.client.duid));
-            tally_prefetch(&t->bound, tag_of_card(&l.client, l.prefix));
-            tally_prefetch(&t->bound, tag_of_circuit(&l.client, l.prefix));
+            lease6_table_prefetch(t, &l.client, &l.prefix, 1);
         }
         lend(row_at(t, number), &l);
         if (!reserve_by_client(t, &l)) {

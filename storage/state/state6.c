@@ -15,6 +15,17 @@ void state6_clear(struct state6 *six)
 
 /* ---- leases */
 
+void state6_prefetch(const struct state6 *six, const struct bind6_command *c)
+{
+    struct prefix6 prefixes[TREE_WAYS_MAX];
+    unsigned n = 0;
+
+    for (; n < c->n_items && n < TREE_WAYS_MAX; n++) {
+        prefixes[n] = c->items[n].prefix;
+    }
+    lease6_table_prefetch(six->leases, &c->client, prefixes, n);
+}
+
 /* Checks invariants 1 and 4 of docs/internals/PROTOCOL.md; the table refuses what overlaps. */
 static void require_sound_step(const struct step6 *step, struct instant now)
 {

@@ -111,6 +111,8 @@ void exchange6_decide(struct exchanges *x, struct exchange6 *e, struct instant c
         .data = x,
     };
 
+    lease6_table_prefetch(
+        facts.ground.leases, &e->asker.client, e->request.items, e->request.n_items);
     exchange6_classify(x, e);
     decide6(&facts, &e->head.decision, &e->plan);
     if (e->head.decision.verdict == VERDICT_PROPOSE_BIND) {

@@ -93,6 +93,13 @@ static inline bool exchange6_gives_up(const struct exchange6 *e)
     return e->kind == REQUEST6_RELEASE || e->kind == REQUEST6_DECLINE;
 }
 
+/* Returns the place of the transaction of @e, whichever is there now. */
+static inline struct transaction6 *exchange6_slot(
+    const struct exchanges *x, const struct exchange6 *e)
+{
+    return &x->six->transactions[e->transaction & (TRANSACTIONS6_MAX - 1)];
+}
+
 /* ---- handle.c */
 
 void exchange6_silence(struct exchange6 *e, enum reason reason);

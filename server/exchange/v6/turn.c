@@ -2,14 +2,9 @@
 
 /* Exchange, turn - is a message for this node, and now? With the soft state that this needs */
 
-static struct transaction6 *slot_of(const struct exchanges *x, const struct exchange6 *e)
-{
-    return &x->six->transactions[e->transaction & (TRANSACTIONS6_MAX - 1)];
-}
-
 static bool was_seen(const struct exchanges *x, const struct exchange6 *e)
 {
-    const struct transaction6 *t = slot_of(x, e);
+    const struct transaction6 *t = exchange6_slot(x, e);
 
     return t->hash == e->transaction && e->head.now.ms - t->seen_at.ms <= OBSERVED_QUIET_MS;
 }
@@ -17,12 +12,12 @@ static bool was_seen(const struct exchanges *x, const struct exchange6 *e)
 struct transaction6 *exchange6_transaction(const struct exchanges *x, const struct exchange6 *e)
 {
     if (!was_seen(x, e)) {
-        *slot_of(x, e) = (struct transaction6){ .hash = e->transaction,
-                                                .seen_at = e->head.now,
-                                                .seen_after = store_cluster_time(x->store),
-                                                .bound_at = INSTANT_NEVER };
+        *exchange6_slot(x, e) = (struct transaction6){ .hash = e->transaction,
+                                                       .seen_at = e->head.now,
+                                                       .seen_after = store_cluster_time(x->store),
+                                                       .bound_at = INSTANT_NEVER };
     }
-    return slot_of(x, e);
+    return exchange6_slot(x, e);
 }
 
 static struct last_bind6 *last_bind_of(const struct exchanges *x, const struct exchange6 *e)
@@ -35,7 +30,7 @@ void exchange6_note_bind(struct exchanges *x, const struct exchange6 *e, struct 
     *last_bind_of(x, e) =
         (struct last_bind6){ .client = e->client, .at = at, .told_at = e->head.now };
     if (was_seen(x, e)) {
-        slot_of(x, e)->bound_at = at;
+        exchange6_slot(x, e)->bound_at = at;
     }
 }
 
