@@ -72,9 +72,11 @@ static bool look(struct claim *c, struct verdict6 *v)
     const struct ground6 *g = c->g;
     const struct place6 place = network6_place_of(g->map, c->prefix);
     const bool is_address = lease6_kind_of(c->prefix) == LEASE6_ADDRESS;
+    struct lease6_walk walk = { .range = prefix6_range(c->prefix) };
 
     *v = (struct verdict6){ .outcome = OUTCOME_UNAVAILABLE, .place = place };
-    v->has_old = lease6_table_find(g->leases, c->prefix, &v->old);
+    v->is_clear = !lease6_table_next(g->leases, &walk, &v->old);
+    v->has_old = !v->is_clear && prefix6_equal(v->old.prefix, c->prefix);
     if (place.network == NULL || (is_address && place.subnet == NULL)) {
         return false;
     }
@@ -140,7 +142,7 @@ static enum outcome judge_by_rows(const struct claim *c, struct verdict6 *v)
     bool is_held = v->has_old && lease6_is_held(&v->old, c->g->now);
     struct lease6 l;
 
-    if (v->is_own || v->is_passed) {
+    if (v->is_clear || v->is_own || v->is_passed) {
         return OUTCOME_DONE;
     }
     while (!v->has_old && lease6_table_next(c->g->leases, &walk, &l)) {

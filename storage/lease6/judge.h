@@ -39,6 +39,7 @@ struct verdict6 {
     bool is_reserved; /* for this client */
     bool is_own;      /* the IA has it: its tenancy goes on */
     bool is_passed;   /* its hardware has it under another DUID or IAID, and it passes on */
+    bool is_clear;    /* no row overlaps the prefix */
     bool has_old, has_other;
     struct lease6 old;   /* the row of the prefix; TAKEN, DECLINED: the one that is in the way */
     struct lease6 other; /* the newest lease that the IA has beside it in its place */

@@ -119,7 +119,8 @@ static int end_lease(const struct application *a, const struct lease6 *old, enum
 static int put_judged(
     const struct application *a, const struct verdict6 *v, const struct lease6 *row)
 {
-    struct lease6_walk walk = { .range = prefix6_range(row->prefix), .is_over = v->has_old };
+    struct lease6_walk walk = { .range = prefix6_range(row->prefix),
+                                .is_over = v->is_clear || v->has_old };
     struct step6 step = { .old = v->has_old ? &v->old : NULL, .new = row };
     struct lease6 l;
     int r = 0;
