@@ -23,7 +23,7 @@
 enum {
     TRANSACTIONS6_MAX = 65536, /* that are remembered; a power of two */
     PENDING6_MAX = 8192,       /* places for new leases that wait for the log; likewise */
-    LAST_BINDS6_MAX = 256,     /* clients that were told a lease a moment ago; likewise */
+    LAST_BINDS6_MAX = 4096,    /* clients that were told a lease a moment ago; likewise */
     TOLD6_MAX = 1024,          /* DUIDs that an event has named within TOLD6_MS */
     TOLD6_MS = 3600000,
     TRIES6_MAX = 5,        /* commands for one message: the first, and four replacements */
