@@ -22,7 +22,6 @@ The Kea of another release of Debian is asked as well, tuned, if it is in a fold
 
 Servers and generators go before whatever else the machine does (nice); the disk they share.
 """
-import functools
 import statistics
 import sys
 
@@ -109,19 +108,13 @@ def tls(options):
           f" ratio {costs['with TLS'] / costs['without']:.2f}")
 
 
-def cost_of_round(server, rate):
-    before = server.cpu()
-    seen = server.load(rate, pairs.ROUND_MS / 1000)
-    return 1e6 * (server.cpu() - before) / max(1, seen.done)
-
-
 def costs(options):
     """The CPU for a lease at one rate, beside that of another build. It takes a hundred rounds to tell 3 %."""
     if not options.against:
         sys.exit("--costs needs --against PROGRAM")
     for name in ("one node", "three nodes"):
         with make(name + OTHER, options) as other, make(name, options) as own:
-            found = pairs.measure(*(functools.partial(cost_of_round, s, options.start) for s in (other, own)), options.rounds)
+            found = pairs.costs(other, own, options.start, options.rounds)
         print(f"{name:<12} {statistics.median(found[1]):.1f} us CPU a lease at {options.start}/s,"
               f" the other build {statistics.median(found[0]):.1f} us: {pairs.Excess(*found)}", flush=True)
 

@@ -9,6 +9,7 @@ import math
 import os
 import time
 
+import pairs
 from growth import restart
 from servers import KEA_TUNED, LAN6, Kea, Leasehold, median, memory_mb, ours
 
@@ -18,6 +19,7 @@ WANTS = {"an address": [], "with a prefix": ["prefix"]}
 FULL, EMPTY = 0.999, 0.1
 FILL_TRIES = 20
 CALM_RATE = 4000
+COST_ROUNDS = 50
 
 
 class Ipv6:
@@ -100,6 +102,8 @@ def compare(options):
 def in_turn(servers, options):
     """Asks two servers in turn, and prints how the second one does beside the first."""
     found = {name: [] for name in servers}
+    excess = pairs.Excess(*pairs.costs(*servers.values(), CALM_RATE, COST_ROUNDS))
+    print(f"CPU for a lease at {CALM_RATE}/s: {excess}", flush=True)
     for _ in range(options.rounds):
         for name, server in servers.items():
             found[name].append(server.best(options.start, options))

@@ -15,6 +15,16 @@ def measure(first, second, rounds):
     return found
 
 
+def costs(first, second, rate, rounds):
+    """The CPU microseconds for a lease of two servers (servers.py)."""
+    def cost(server):
+        before = server.cpu()
+        seen = server.load(rate, ROUND_MS / 1000)
+        return 1e6 * (server.cpu() - before) / max(1, seen.done)
+
+    return measure(lambda: cost(first), lambda: cost(second), rounds)
+
+
 class Excess:
     """By how much the second exceeds the first: the median of the rounds, and between which it lies with a confidence of 95 %."""
 
