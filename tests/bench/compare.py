@@ -3,7 +3,7 @@
 
 A generator stands behind a relay address on the LAN of network namespaces on this machine. The
 rate of a server is the highest rate seen with at most 1 % of the exchanges without their ACK:
-offered rates are raised by half until one fails, then the gap is halved. Every round asks each
+offered rates are raised by half until one fails twice, then the gap is halved. Every round asks each
 server; the table shows the medians and the ratios to Kea of the same run. Kea (Debian's, memfile,
 single-threaded, lease file written) does not wait for its disk; Leasehold acknowledges after a
 majority has. Kea is asked twice: with the sockets and the logger that Debian ships, raw ones and two
@@ -124,7 +124,7 @@ def main():
     parser.add_argument("--perfdhcp", action="store_true", help="look for rates with perfdhcp, too")
     parser.add_argument("--rounds", type=int, default=3, help="rounds, at least 3 for a median")
     parser.add_argument("--start", type=int, default=10000, help="first rate offered")
-    parser.add_argument("--probes", type=int, default=8, help="runs to find a rate, at most")
+    parser.add_argument("--probes", type=int, default=8, help="rates that are tried, at most")
     parser.add_argument("--seconds", type=int, default=2, help="length of a run")
     parser.add_argument("--share", type=int, default=0, metavar="PERCENT",
                         help="of one core for all processes of a server (default: no limit)")

@@ -23,6 +23,7 @@ RELAY = "10.127.255.250"
 BROADCAST = "10.127.255.255"
 POOL = "10.0.0.1-10.31.255.254"   # two million addresses
 LOSS = 0.01
+TRIES = 2                         # of a rate: one stall of the machine shall not end the search above it
 NEAR = 1.05                       # two rates closer than this are the same
 KEA_SHIPPED = "Kea as shipped"
 KEA_TUNED = "Kea, tuned"
@@ -247,26 +248,34 @@ class Server:
     def clean_up(self, seen):
         """Undoes what a run has left in the way of the next."""
 
+    def probe(self, rate, seconds):
+        """Whether the server keeps up with @rate, and what it has shown."""
+        before, generator = self.cpu(), generator_seconds()
+        seen = self.load(rate, seconds)
+        done, is_served = max(1, seen.done), seen.loss <= LOSS
+        shown = Found(seen.rate if is_served else 0, 1e6 * (self.cpu() - before) / done,
+                      1e6 * (generator_seconds() - generator) / done, is_served and not seen.is_kept_up_with)
+        if not (is_served and seen.is_kept_up_with):
+            time.sleep(1)  # for what the server has still to answer
+        self.clean_up(seen)
+        return is_served and seen.is_kept_up_with, shown
+
     def search(self, start, probes, seconds):
-        low, high, found = 0, None, Found()
+        low, high, found, is_generator = 0, None, Found(), False
         rate = start
         for _ in range(probes):
-            before, generator = self.cpu(), generator_seconds()
-            seen = self.load(rate, seconds)
-            if seen.loss <= LOSS and seen.rate > found.rate:
-                done = max(1, seen.done)
-                found = Found(seen.rate, 1e6 * (self.cpu() - before) / done,
-                              1e6 * (generator_seconds() - generator) / done, found.is_generator)
-            if seen.loss <= LOSS and seen.is_kept_up_with:
-                low = rate
+            for _ in range(TRIES):
+                keeps_up, shown = self.probe(rate, seconds)
+                found = max(found, shown, key=lambda f: f.rate)
+                if keeps_up:
+                    low = rate
+                    break
             else:
-                high = rate
-                time.sleep(1)  # for what the server has still to answer
-                found.is_generator = seen.loss <= LOSS
-            self.clean_up(seen)
+                high, is_generator = rate, shown.is_generator
             rate = int((low + high) / 2) if high else int(rate * 1.5)
             if high and high < low * NEAR:
                 break
+        found.is_generator = is_generator
         return found
 
 
