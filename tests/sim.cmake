@@ -90,6 +90,9 @@ sim_test(leasehold-sim names ARGS --names SEEDS 1 6)
 # DHCPv6 beside IPv4.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)
+# These found one in the simulator: it went by the time of a node that had not heard of an outage.
+sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1099 1099)
+sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 2081 2081)
 # A broken rule is noticed, and for the right reason: a crash or a usage error is no catch.
 # "N;FIRST" begins with the seed that showed it last time, where few do.
 function(caught rule seeds text)

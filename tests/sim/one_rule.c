@@ -142,6 +142,12 @@ static void note_entry(struct one_rule *r, const struct store *s, const struct s
     }
 }
 
+static void note_time(struct one_rule *r, unsigned number, const struct store *s)
+{
+    r->readings[number] =
+        (struct reading){ store_applied_index(s), store_cluster_time(s), r->world->queue.now };
+}
+
 int __real_store_apply(
     struct store *s,
     const struct store_entry *entry,
@@ -164,6 +170,7 @@ int __wrap_store_apply(
 
     if (r == 0 && !*ret_skipped && current != NULL && entry->index > current->applied) {
         current->applied = entry->index;
+        note_time(current, heap_owner(), s); /* its reply leaves before the next look */
         note_entry(current, s, entry);
         check6_entry(s, entry->index);
     }
@@ -224,8 +231,7 @@ void one_rule_look(struct one_rule *r, unsigned number, const struct node *n, bo
     note_voters(r, n);
     if (has_applied) {
         note_rows(r, s);
-        r->readings[number] =
-            (struct reading){ store_applied_index(s), store_cluster_time(s), r->world->queue.now };
+        note_time(r, number, s);
     }
 }
 
