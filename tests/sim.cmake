@@ -93,6 +93,8 @@ sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)
 # These found one in the simulator: it went by the time of a node that had not heard of an outage.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1099 1099)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 2081 2081)
+# Another one: it asked for a majority of an entry after one of its disks had been put back.
+sim_test(leasehold-sim ipv6_images ARGS --ipv6 --images SEEDS 6007 6007)
 # A broken rule is noticed, and for the right reason: a crash or a usage error is no catch.
 # "N;FIRST" begins with the seed that showed it last time, where few do.
 function(caught rule seeds text)

@@ -31,6 +31,7 @@ struct grant {
     unsigned client;
     uint64_t index;
     struct instant held_until;
+    bool was_stored; /* when it was applied: a disk may be put back to an older image later */
 };
 
 static struct world *world;
@@ -151,7 +152,11 @@ static void check_change(struct row *r, const struct row *old, struct instant no
         check_single(r, now);
     }
     seen.grants[seen.n_grants++ % GRANTS] =
-        (struct grant){ r->prefix, r->client, index, t->held_until };
+        (struct grant){ r->prefix,
+                        r->client,
+                        index,
+                        t->held_until,
+                        one_rule_is_stored(check_rule(world->check), index) };
 }
 
 static bool is_same(const struct row *a, const struct row *b)
@@ -278,7 +283,7 @@ static bool is_granted(unsigned client, const struct told6_lease *l, int64_t tol
 
         if (g->client == client && prefix6_equal(g->prefix, l->prefix) &&
             !instant_before(g->held_until, end) &&
-            one_rule_is_stored(check_rule(world->check), g->index)) {
+            (g->was_stored || one_rule_is_stored(check_rule(world->check), g->index))) {
             return true;
         }
     }
