@@ -90,6 +90,8 @@ sim_test(leasehold-sim names ARGS --names SEEDS 1 6)
 # DHCPv6 beside IPv4.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)
+# Before the upgrade was finished, the cluster lost time, and an old RELEASE freed the lease that its client had just renewed.
+sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1181 1181)
 # These found one in the simulator: it went by the time of a node that had not heard of an outage.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1099 1099)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 2081 2081)

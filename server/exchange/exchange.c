@@ -79,13 +79,11 @@ struct instant exchange_received_at(const struct exchange_head *h, struct instan
     return (struct instant){ cluster_time.ms - (age > 0 ? age : 0) };
 }
 
-struct instant exchange_before_unapplied(
-    const struct exchanges *x, const struct exchange_head *h, struct instant received)
+struct instant exchange_before_unapplied(const struct exchanges *x, struct instant received)
 {
     struct instant bound = instant_add_ms(store_cluster_time(x->store), 1);
-    bool is_steady = store_has(x->store, FEATURE_STEADY_TIME) || h->view.knows_holds;
 
-    return is_steady && instant_before(bound, received) ? bound : received;
+    return instant_before(bound, received) ? bound : received;
 }
 
 /* ---- From the start to the end */

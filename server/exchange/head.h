@@ -274,11 +274,9 @@ struct instant exchange_received_at(const struct exchange_head *h, struct instan
 
 /*
  * Makes @received earlier than every entry that this node has not applied. Its estimate runs ahead
- * when the cluster loses time, and an old message would then undo what the client got later. An
- * older leader's time may catch up instead, and its holds count from the estimate.
+ * when the cluster loses time, and an old message would then undo what the client got later.
  */
-struct instant exchange_before_unapplied(
-    const struct exchanges *x, const struct exchange_head *h, struct instant received);
+struct instant exchange_before_unapplied(const struct exchanges *x, struct instant received);
 
 /* ---- admission.c */
 

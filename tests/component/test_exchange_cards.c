@@ -395,7 +395,7 @@ TEST(an_old_request_ends_no_later_lease_when_the_cluster_has_lost_time)
     assert_int_equal(count_of(REASON_STALE), 1);
 }
 
-TEST(an_old_release_ends_no_later_renewal_when_the_cluster_has_lost_time)
+static void release_and_lose_time(void)
 {
     struct ip4 address = machine_obtain(1, "", IP4_ANY);
     const struct client_says release = {
@@ -407,6 +407,17 @@ TEST(an_old_release_ends_no_later_renewal_when_the_cluster_has_lost_time)
     assert_int_equal(node.n_queued, 1);
     lose_time_and_bind(machine_row(address), address, 1500);
     assert_int_equal(count_of(REASON_STALE), 1);
+}
+
+TEST(an_old_release_ends_no_later_renewal_when_the_cluster_has_lost_time)
+{
+    release_and_lose_time();
+}
+
+TEST(an_old_release_ends_no_later_renewal_before_the_upgrade_is_finished)
+{
+    machine_form(3);
+    release_and_lose_time();
 }
 
 int main(void)
@@ -430,6 +441,10 @@ int main(void)
             where_nobody_can_look_a_new_card_gets_the_address_of_the_old_one_when_no_other_is_free),
         CASE(an_old_request_ends_no_later_lease_when_the_cluster_has_lost_time),
         CASE(an_old_release_ends_no_later_renewal_when_the_cluster_has_lost_time),
+        cmocka_unit_test_setup_teardown(
+            an_old_release_ends_no_later_renewal_before_the_upgrade_is_finished,
+            exchange_case_setup,
+            exchange_case_teardown),
 #undef CASE
         cmocka_unit_test_setup_teardown(
             below_level_4_every_card_gets_an_address_of_its_own,

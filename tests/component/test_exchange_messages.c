@@ -30,7 +30,7 @@ static const struct lease *row_of(struct ip4 address)
 
 /* The messages that are not DISCOVER and REQUEST */
 
-TEST(rule_56_a_release_carries_when_it_came_and_whom_it_names)
+TEST(rule_56_a_release_carries_after_which_entry_it_came_and_whom_it_names)
 {
     struct ip4 address = client_get_lease(&node, 1);
     struct command c;
@@ -46,7 +46,7 @@ TEST(rule_56_a_release_carries_when_it_came_and_whom_it_names)
     c = one_node_last_command(&node);
     assert_int_equal(c.kind, COMMAND_RELEASE);
     assert_true(ip4_equal(c.release.server_id, id1));
-    assert_int_equal(c.release.received_at.ms, node.cluster_time.ms);
+    assert_int_equal(c.release.received_at.ms, store_cluster_time(node.store).ms + 1);
     one_node_commit(&node);
     assert_int_equal(node.n_sent, 2); /* OFFER and ACK */
     assert_int_equal(row_of(address)->state, LEASE_RELEASED);
@@ -371,7 +371,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
 #define CASE(name) \
     cmocka_unit_test_setup_teardown(name, exchange_case_setup, exchange_case_teardown)
-        CASE(rule_56_a_release_carries_when_it_came_and_whom_it_names),
+        CASE(rule_56_a_release_carries_after_which_entry_it_came_and_whom_it_names),
         CASE(rule_56_a_release_that_waited_in_the_socket_is_older_than_the_renewal),
         CASE(rule_57_a_decline_puts_the_address_away),
         CASE(rule_57_an_address_on_offer_may_be_declined),

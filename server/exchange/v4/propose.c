@@ -300,7 +300,10 @@ void exchange_propose(struct exchanges *x, struct exchange *e, struct instant cl
         exchange_silence(e, REASON_LIMITED);
         return;
     }
-    received = exchange_before_unapplied(x, &e->head, received);
+    /* An older leader's time may catch up, and the holds of its Binds count from the estimate. */
+    if (!is_bind || store_has(x->store, FEATURE_STEADY_TIME) || e->head.view.knows_holds) {
+        received = exchange_before_unapplied(x, received);
+    }
     if (is_bind) {
         c.kind = COMMAND_BIND;
         c.bind = bind_of(

@@ -120,7 +120,7 @@ struct instant exchange6_date(const struct exchanges *x, struct exchange6 *e)
     if (e->dated_at.ms < 0) {
         struct instant now = x->proposer.cluster_time(x->proposer.data);
 
-        e->dated_at = exchange_before_unapplied(x, h, exchange_received_at(h, now));
+        e->dated_at = exchange_before_unapplied(x, exchange_received_at(h, now));
     }
     if (exchange6_gives_up(e)) { /* a late copy is as old as the first one */
         struct instant first = instant_add_ms(exchange6_transaction(x, e)->seen_after, 1);
