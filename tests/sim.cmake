@@ -92,6 +92,8 @@ sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)
 # Before the upgrade was finished, the cluster lost time, and an old RELEASE freed the lease that its client had just renewed.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1181 1181)
+# A candidate with an old log raised its term for ever, and nobody else was elected.
+sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1239 1239)
 # These found one in the simulator: it went by the time of a node that had not heard of an outage.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1099 1099)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 2081 2081)

@@ -129,8 +129,24 @@ void guard_started(struct guard *g)
     }
 }
 
+/* libraft would raise its term at each timeout for ever, and each higher term ends a pre-vote of
+ * another node. */
+static void return_to_pre_vote(struct guard *g)
+{
+    struct raft *r = g->raft;
+
+    if (r->state == RAFT_CANDIDATE && r->pre_vote && !r->candidate_state.in_pre_vote &&
+        g->io->time(g->io) - r->election_timer_start >=
+            r->candidate_state.randomized_election_timeout &&
+        guard_acts(g, GUARD_PRE_VOTE_AGAIN)) {
+        r->candidate_state.in_pre_vote = true;
+        r->candidate_state.disrupt_leader = false;
+    }
+}
+
 void guard_election_tick(struct guard *g)
 {
+    return_to_pre_vote(g);
     if (g->is_lone && guard_election_may_stand(g)) {
         g->is_lone = false;
         g->raft->election_timer_start = 0; /* at once, if nobody leads */

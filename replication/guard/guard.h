@@ -30,6 +30,7 @@
     X(INSTALL_FATAL, "a failed snapshot install ends the process")                               \
     X(SNAPSHOT_BACKOFF, "a failed snapshot is not tried again at every entry")                   \
     X(PRE_VOTE_TERM, "a node that rejects a pre-vote tells its term, if it is higher")           \
+    X(PRE_VOTE_AGAIN, "a candidate whose election has failed begins with a pre-vote again")      \
     X(RESULT_SEND, "a result that cannot be sent is dropped, not an error")                      \
     X(UNAVAILABLE_FATAL, "an unavailable raft ends the process")                                 \
     X(QUORUM_COMMIT, "the commit index is computed from every result, own disk included")        \
