@@ -76,7 +76,7 @@ struct bytes config_without_mark(struct bytes text)
     static const uint8_t mark[] = { 0xef, 0xbb, 0xbf };
 
     return text.n >= sizeof mark && memcmp(text.at, mark, sizeof mark) == 0
-               ? bytes_slice(text, sizeof mark, SIZE_MAX)
+               ? (struct bytes){ text.at + sizeof mark, text.n - sizeof mark }
                : text;
 }
 

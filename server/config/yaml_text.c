@@ -124,7 +124,7 @@ static int with_parser(
     }
     text = config_without_mark(text); /* libyaml would count it as a column */
     yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
-    yaml_parser_set_input_string(&parser, text.at, text.n);
+    yaml_parser_set_input_string(&parser, text.n == 0 ? (const uint8_t *)"" : text.at, text.n);
 
     int r = run(&parser, problems, data);
 

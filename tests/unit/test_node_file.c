@@ -278,6 +278,12 @@ TEST(an_empty_file_is_refused)
     assert_string_equal(told(), "node.yaml: the file is empty\n");
 }
 
+TEST(a_file_with_nothing_but_a_byte_order_mark_is_empty)
+{
+    assert_null(parse("\xef\xbb\xbf"));
+    assert_string_equal(told(), "node.yaml: the file is empty\n");
+}
+
 TEST(nul_bytes_do_not_cut_a_text)
 {
     assert_null(parse("node: 1\ndata: \"/var\\0/lib\"\n" GOOD_CLUSTER "links: []\n"));
@@ -378,6 +384,7 @@ int main(void)
         cmocka_unit_test(deep_nesting_is_refused),
         cmocka_unit_test(too_many_values_are_refused),
         cmocka_unit_test(an_empty_file_is_refused),
+        cmocka_unit_test(a_file_with_nothing_but_a_byte_order_mark_is_empty),
         cmocka_unit_test(nul_bytes_do_not_cut_a_text),
         cmocka_unit_test(the_files_of_tls_are_read),
         cmocka_unit_test(a_cluster_without_tls_is_told_how_to_get_it),
