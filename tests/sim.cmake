@@ -94,6 +94,8 @@ sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1181 1181)
 # A candidate with an old log raised its term for ever, and nobody else was elected.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1239 1239)
+# A REQUEST that had its REPLY was answered again under new settings, and ended the prefix that its client used.
+sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 20219 20219)
 # These found one in the simulator: it went by the time of a node that had not heard of an outage.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1099 1099)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 2081 2081)

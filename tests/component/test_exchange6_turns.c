@@ -74,6 +74,23 @@ TEST(what_a_peer_has_not_stored_within_two_seconds_is_answered)
     assert_int_equal(node.n_proposed, 1);
 }
 
+/* The peer may have answered both, with a lease that a later date would let the copy end. */
+TEST(a_repetition_that_was_left_to_a_peer_is_as_old_as_the_first_message)
+{
+    struct instant first;
+
+    serve_behind_a_peer();
+    first = store_cluster_time(node.store);
+    (void)site6_say(&node, SAYS6(REQUEST, 1, .xid = 5, .na = ""));
+    (void)site6_wait(&node, 500);
+    assert_int_equal(site6_ask(&node, SAYS6(REQUEST, 2, .na = "", .waited_ms = 5000)), 1);
+    (void)site6_wait(&node, 500);
+    (void)site6_say(&node, SAYS6(REQUEST, 1, .xid = 5, .na = ""));
+    (void)site6_wait(&node, 2000);
+    assert_int_equal(node.n_proposed, 2);
+    assert_int_equal(one_node_last_command(&node).bind6.received_at.ms, first.ms + 1);
+}
+
 TEST(what_a_peer_has_answered_is_not_answered_again)
 {
     serve_behind_a_peer();
@@ -161,6 +178,7 @@ int main(void)
         CASE(who_has_advertised_answers_the_request_at_once_for_a_minute),
         CASE(what_was_left_to_a_peer_is_answered_when_it_is_gone_within_twelve_seconds),
         CASE(what_a_peer_has_not_stored_within_two_seconds_is_answered),
+        CASE(a_repetition_that_was_left_to_a_peer_is_as_old_as_the_first_message),
         CASE(what_a_peer_has_answered_is_not_answered_again),
         CASE(what_a_relay_sends_to_the_service_address_is_answered_at_once),
         CASE(a_relay_that_names_this_node_alone_is_served_and_told_of),

@@ -122,7 +122,9 @@ struct instant exchange6_date(const struct exchanges *x, struct exchange6 *e)
 
         e->dated_at = exchange_before_unapplied(x, exchange_received_at(h, now));
     }
-    if (exchange6_gives_up(e)) { /* a late copy is as old as the first one */
+    /* A late copy is as old as the first one. So is one that was left to another node, which may
+     * have answered it without an entry. */
+    if (exchange6_gives_up(e) || h->held_since.ms >= 0) {
         struct instant first = instant_add_ms(exchange6_transaction(x, e)->seen_after, 1);
 
         e->dated_at = instant_before(first, e->dated_at) ? first : e->dated_at;
