@@ -287,6 +287,23 @@ def test_a_draft_survives_a_reload_and_the_changes_of_others(lab, browser):
     assert apply(lab, browser) == theirs.replace("3h", "2h")
 
 
+def test_what_somebody_types_stays_when_the_page_is_drawn_anew(lab, browser):
+    text = OFFICE + "".join(f"  - {{name: n{i}, subnets: [{{subnet: 10.10.{i}.0/24}}]}}\n" for i in range(12))
+    text += "classes:\n" + "".join(f"  - {{name: c{i}, match: {{vendor-class: v{i}}}}}\n" for i in range(21))
+    for page, label, before, after in (("settings/lan", "DNS servers", "192.168.77.53, ", "9.9.9.9"),
+                                       ("settings/lan", "DNS servers", "[192.168.77.53,", " 9.9.9.9]"),
+                                       ("settings/lan", "Find a network", "gu", "e"),
+                                       ("settings?part=classes", "Find a class", "c1", "7")):
+        begin(lab, browser, text, page)
+        browser.type(label, before)
+        apply_settings(lab, text.replace("The office", "Ours"))
+        browser.until(lambda: "Ours" in draft(browser))
+        browser.keys(after)
+        assert browser.driver.switch_to.active_element.get_attribute("value") == before + after
+        assert ("[192.168.77.53, 9.9.9.9]" in draft(browser)) == (label == "DNS servers")
+    assert browser.named("c17") and not browser.named("c18")
+
+
 EDITS = [  # text, path, value, the text afterwards
     ("a: 'x' # c\n", ["a"], "it's", "a: 'it''s' # c\n"),
     ("a:\nb: 1", ["a"], "x: y", 'a: "x: y"\nb: 1'),

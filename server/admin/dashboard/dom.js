@@ -19,6 +19,7 @@ function fill(element, properties, content) {
 }
 
 export const at = (id) => document.getElementById(id);
+export const typedIn = (id) => (document.activeElement?.id === id ? document.activeElement.value : null);
 export const h = (tag, properties, ...content) => fill(document.createElement(tag), properties, content);
 export const svg = (tag, properties, ...content) => fill(document.createElementNS(SVG, tag), properties, content);
 

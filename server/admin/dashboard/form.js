@@ -1,6 +1,6 @@
 // Makes forms of the JSON Schema. Each field knows its path in the text, and changes only that.
 
-import { button, draw, h } from "./dom.js";
+import { button, draw, h, typedIn } from "./dom.js";
 import { draft, tryOut } from "./draft.js";
 import { act, field, propose } from "./tell.js";
 import { capital, count, prose } from "./words.js";
@@ -34,6 +34,16 @@ function typed(words, part, old) {
   return !list.length ? undefined : !isOne && (isList(part, old) || /^[\da-f:./, -]+$/i.test(words)) ? list : words;
 }
 
+// Keeps the words of somebody who types while the form is drawn anew, unless the text says something else now.
+function wordsOf(id, part, value) {
+  const words = typedIn(id);
+  try {
+    return words !== null && shown(typed(words.trim(), part, value)) === shown(value) ? words : shown(value);
+  } catch { // they are not complete
+    return words;
+  }
+}
+
 // Makes a field. `write` gives the path and value where they depend on what the text has.
 function fieldOf(part, path, value, usual, write = (text, v) => [path, v]) {
   const id = idOf(path), hint = h("small", { id: `${id}-hint` });
@@ -59,7 +69,7 @@ function fieldOf(part, path, value, usual, write = (text, v) => [path, v]) {
   const placeholder = usual === "" ? part["x-without"]?.replaceAll("`", "") ?? "" : `${usual} (as usual)`;
   const input = words ? h("select", { ...common, value: shown(value), disabled: form.isLocked }, h("option", { value: "" }, placeholder),
     [...new Set([...words, shown(value) || words[0]])].map((word) => h("option", {}, word)))
-    : h("input", { ...common, value: shown(value), placeholder, readonly: form.isLocked, autocomplete: "off", spellcheck: "false" });
+    : h("input", { ...common, value: wordsOf(id, part, value), placeholder, readonly: form.isLocked, autocomplete: "off", spellcheck: "false" });
   input.say = say;
   say();
   return h("div", { class: "field" }, h("label", { for: id }, part.title), input, hint);
@@ -162,17 +172,18 @@ const nameOf = (item) => ["name", "hostname", "subnet", "prefix", "range", "addr
   .map((key) => shown(item?.[key])).filter(Boolean).slice(0, 2).join(", ");
 
 export function itemsOf(schema, path, usual) {
-  const items = listOf(read(path)), place = h("div", { class: "items" });
-  const show = (words) => {
+  const items = listOf(read(path)), place = h("div", { class: "items" }), id = `find-${idOf(path)}`;
+  const show = (filter) => {
+    const words = filter?.trim().toLowerCase();
     const found = [...items.entries()].filter(([, item]) => !words || JSON.stringify(item).toLowerCase().includes(words));
     const last = found.length > SHOWN ? found.slice(-1) : []; // which is the one that was just added
     draw(place, found.slice(0, SHOWN - last.length).concat(last).map(([i, item]) => fold(nameOf(item) || capital(nounOf(schema)), [...path, i],
       () => [fieldsOf(schema, [...path, i], usual), remover(schema, [...path, i])])),
       last.length > 0 && h("small", {}, `${SHOWN} of ${count(found.length)} are shown.`));
   };
-  show();
-  return [items.length > SHOWN && h("input", { type: "search", "aria-label": `Find ${schema.description}`, placeholder: `Find ${schema.description}`,
-    oninput: (event) => show(event.target.value.trim().toLowerCase()) }), place];
+  show(typedIn(id));
+  return [items.length > SHOWN && h("input", { type: "search", id, value: typedIn(id), "aria-label": `Find ${schema.description}`, placeholder: `Find ${schema.description}`,
+    oninput: (event) => show(event.target.value) }), place];
 }
 
 // Sorts the keys of a mapping: `often` is shown at once, `lists` and the buttons of `adds` follow,

@@ -2,7 +2,7 @@
 
 import { ask, may } from "./ask.js";
 import { changesIn, diffOf, withLf } from "./diff.js";
-import { at, button, draw, h, to } from "./dom.js";
+import { at, button, draw, h, to, typedIn } from "./dom.js";
 import { asFile, draft, isDraft, meet, tryOut, write } from "./draft.js";
 import { editorOf } from "./editor.js";
 import { adder, fieldsOf, form, idOf, itemsOf, listOf, remover } from "./form.js";
@@ -83,7 +83,7 @@ export function render({ live, versions }, { rest: [name], query }) {
     const tab = (text, hash, isOpen) => h("a", { href: `#${hash}`, "aria-current": isOpen && "true" }, text);
     if (own && name) keep(to("settings", name = own));
     draw(tabs, names.length <= TABS_MAX ? names.map((n, i) => tab(n, to("settings", n), own !== null && i === path[1]))
-      : [own && tab(own, to("settings", own), true), h("input", { id: "network", list: "names", "aria-label": "Find a network", placeholder: `Find one of ${plural(names.length, "network")}`,
+      : [own && tab(own, to("settings", own), true), h("input", { id: "network", value: typedIn("network"), list: "names", "aria-label": "Find a network", placeholder: `Find one of ${plural(names.length, "network")}`,
         onchange: ({ target }) => names.includes(target.value) && go(to("settings", target.value)),
         oninput: ({ target }) => draw(at("names"), names.filter((n) => n.includes(target.value)).slice(0, 50).map((n) => h("option", {}, n))) }), h("datalist", { id: "names" })],
     tab("All networks", "settings?part=all", !path.length), tab("Classes", "settings?part=classes", path[0] === "classes"),
