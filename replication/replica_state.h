@@ -68,6 +68,7 @@ struct upkeep {
     struct proposal expire, expire6, identity, node, prune, names;
     bool is_expire_busy, is_expire6_busy, is_identity_busy;
     bool is_node_busy, is_prune_busy, is_names_busy;
+    bool may_prune_more; /* than the last command has named */
     struct instant node_not_before, prune_not_before;
     bool is_leader_new; /* since the last command of this node came back */
     struct instant status_due;

@@ -325,9 +325,16 @@ static void prune_done(struct proposal *p, const struct result *result)
     struct replica *r = p->data;
 
     r->upkeep.is_prune_busy = false;
-    if (result->outcome == OUTCOME_DONE) {
-        r->upkeep.prune_not_before = replica_now(r); /* there may be more */
+    if (result->outcome == OUTCOME_DONE && r->upkeep.may_prune_more) {
+        r->upkeep.prune_not_before = replica_now(r);
     }
+}
+
+/* A look for single rows takes a millisecond of the loop, however few it finds. */
+static bool may_leave_more(const struct prune_command *p)
+{
+    return p->events_through > 0 || p->history_through > 0 || p->n_events == PRUNE_SINGLE_MAX ||
+           p->n_history == PRUNE_SINGLE_MAX;
 }
 
 /* Removes the oldest events and history when the settings say so, in steps of the log. */
@@ -343,9 +350,10 @@ static void prune(struct replica *r)
     if (store_prunable(r->store, upkeep_stamp(r), &c.prune) != 0) {
         replica_fatal(r, "the database cannot be read");
     }
-    r->upkeep.is_prune_busy = (c.prune.events_through > 0 || c.prune.history_through > 0 ||
-                               c.prune.n_events > 0 || c.prune.n_history > 0) &&
-                              proposer_add(r, &r->upkeep.prune, &c, UPKEEP_TIMEOUT_MS) == 0;
+    r->upkeep.may_prune_more = may_leave_more(&c.prune);
+    r->upkeep.is_prune_busy =
+        (r->upkeep.may_prune_more || c.prune.n_events + c.prune.n_history > 0) &&
+        proposer_add(r, &r->upkeep.prune, &c, UPKEEP_TIMEOUT_MS) == 0;
 }
 
 static void identity_used_twice(struct replica *r) __attribute__((__noreturn__));

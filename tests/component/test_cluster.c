@@ -1,6 +1,11 @@
+#include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
+#include "proto/settings_codec.h"
 #include "support/cluster.h"
+#include "support/files.h"
+#include "support/sql.h"
 #include "support/test.h"
 
 TEST(three_nodes_form_a_cluster_and_make_themselves_known)
@@ -209,6 +214,38 @@ TEST(an_idle_cluster_s_time_follows_the_wall_clock)
     }
 }
 
+static bool has_pruned(struct cluster *c, void *data)
+{
+    const char *path = file_in(c->nodes[*(unsigned *)data].folder, "leases.db");
+
+    return strcmp(sql_text(path, "SELECT count(*) FROM events"), "3") == 0;
+}
+
+/* Each version of the settings is an event. A look for events to delete costs a millisecond. */
+TEST(a_trickle_of_events_is_pruned_once_a_second)
+{
+    enum { VERSIONS = 40, OTHER_ENTRIES = 3 };
+    const struct settings few = { .records.events = 3 };
+    unsigned leader = cluster_leader(&cluster);
+    const struct store *s = cluster.nodes[leader].store;
+    const uint64_t index = store_applied_index(s), began_ms = uv_now(&cluster.loop);
+    struct command c = cluster_settings_command(2);
+    uint8_t *document = NULL;
+
+    assert_int_equal(settings_encode(&few, &document, &c.put_settings.document.n), 0);
+    c.put_settings.document.at = document;
+    for (unsigned i = 0; i < VERSIONS; i++, c.put_settings.version++) {
+        assert_int_equal(cluster_propose(&cluster, leader, &c).outcome, OUTCOME_DONE);
+        cluster_run(&cluster, 50);
+    }
+    free(document);
+    assert_in_range(
+        store_applied_index(s) - index - VERSIONS,
+        1,
+        (uv_now(&cluster.loop) - began_ms) / 1000 + OTHER_ENTRIES);
+    assert_true(cluster_run_until(&cluster, 20000, has_pruned, &leader));
+}
+
 #define CASE(name, setup) cmocka_unit_test_setup_teardown(name, setup, cluster_done)
 
 int main(void)
@@ -225,6 +262,7 @@ int main(void)
         CASE(a_proposal_of_any_node_is_applied_on_every_node, cluster_formed),
         CASE(the_second_client_for_an_address_is_refused_whichever_node_it_asks, cluster_formed),
         CASE(an_idle_cluster_s_time_follows_the_wall_clock, cluster_formed),
+        CASE(a_trickle_of_events_is_pruned_once_a_second, cluster_formed),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
