@@ -333,7 +333,7 @@ void mesh_send(struct mesh *m, uint32_t node, const struct peer_message *message
 {
     struct link *l = mesh_link(m, node);
 
-    if (l != NULL) {
+    if (l != NULL && !mesh_overtakes(message)) {
         mesh_release(m, l);
     }
     if (l == NULL || l->current == NULL || connection_send(l->current, message, NULL, NULL) != 0) {

@@ -6,8 +6,9 @@
  * Each message wakes a node, and one with entries makes it flush its disk. A client waits only for
  * entries to the fastest followers, and for their results. All else is held for MESH_HOLD_MS at
  * most: a new commit index, entries to the other followers, results that change no commit. The next
- * message takes it along. An entry that the fastest have not committed in STALL_MS goes on at
- * once. To Raft this is a slower network that keeps the order.
+ * message takes it along, but entries tell a new commit index only once in that time. An entry that
+ * the fastest have not committed in STALL_MS goes on at once. To Raft this is a slower network that
+ * keeps the order.
  */
 enum {
     STALL_MS = 2,
@@ -107,6 +108,16 @@ static bool tells_news(struct mesh *m, struct link *l, const struct raft_message
     return true;
 }
 
+/* Lets the follower apply entries together, and not between its flush and its result. */
+static void keep_commit_back(struct held *h, uint64_t now)
+{
+    struct raft_append_entries *a = &h->message.append_entries;
+
+    if (now < h->told_until && h->told < a->leader_commit) {
+        a->leader_commit = h->told;
+    }
+}
+
 /* Calls back all senders but the last at once: libraft has done with their requests, and the last
  * one learns of a failure. */
 void mesh_release(struct mesh *m, struct link *l)
@@ -116,6 +127,11 @@ void mesh_release(struct mesh *m, struct link *l)
 
     if (n == 0) {
         return;
+    }
+    if (h->message.type == RAFT_IO_APPEND_ENTRIES &&
+        h->message.append_entries.leader_commit != h->told) {
+        h->told = h->message.append_entries.leader_commit;
+        h->told_until = uv_now(m->config.loop) + MESH_HOLD_MS;
     }
     h->n_senders = 0;
     mesh_send_now(m, l, &h->message, h->senders[n - 1]);
@@ -141,9 +157,22 @@ void mesh_send_or_hold(
     join(h, message, now);
     h->due = h->n_senders == 0 ? now + MESH_HOLD_MS : h->due;
     h->senders[h->n_senders++] = sender;
-    if (tells_news(m, l, message) || h->busy_until < now + BUSY_MS) {
+
+    const bool is_awaited = tells_news(m, l, message);
+    const bool is_busy = h->busy_until >= now + BUSY_MS;
+
+    if (is_awaited && is_busy && message->type == RAFT_IO_APPEND_ENTRIES) {
+        keep_commit_back(h, now);
+    }
+    if (is_awaited || !is_busy) {
         mesh_release(m, l);
     }
+}
+
+/* The results of forwarded commands come with nearly every lease, and need no entry. */
+bool mesh_overtakes(const struct peer_message *message)
+{
+    return message->kind == PEER_RESULTS;
 }
 
 static void on_due(uv_timer_t *timer)

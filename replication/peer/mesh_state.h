@@ -41,6 +41,8 @@ struct held {
     uint64_t came_at[HELD_MAX];          /* uv_now() of each entry */
     uint64_t due;                        /* uv_now() */
     uint64_t busy_until;                 /* uv_now(); each entry puts it off */
+    raft_index told;                     /* the commit index of the last message to the peer */
+    uint64_t told_until;                 /* uv_now(); entries in a hurry tell no later one before */
     raft_index known;                    /* the peer has committed it, or knows that we have it */
 };
 
@@ -194,6 +196,7 @@ void mesh_hold_note(struct mesh *m, struct link *l, const struct raft_message *r
 void mesh_release(
     struct mesh *m, struct link *l); /* before any other message, and after the last */
 void mesh_release_due(struct mesh *m);
+bool mesh_overtakes(const struct peer_message *message); /* it leaves what is held where it is */
 
 /* mesh_raft.c: Raft's messages */
 void mesh_send_now(

@@ -123,7 +123,7 @@ TEST(a_lone_entry_and_its_commit_are_not_held)
     assert_int_equal(held_by(0)->n_senders, 0);
 }
 
-TEST(in_a_crowd_the_next_entry_tells_the_commit_and_waits_for_nothing)
+TEST(in_a_crowd_the_next_entry_takes_the_commit_along_and_waits_for_nothing)
 {
     append_crowd();
     append(0, CROWD);
@@ -132,6 +132,26 @@ TEST(in_a_crowd_the_next_entry_tells_the_commit_and_waits_for_nothing)
     assert_int_equal(held_by(0)->n_senders, 0);
     assert_true(pair_run_until(5000, has_come));
     assert_int_equal(pair_nodes[1].n_raft, CROWD + 1);
+}
+
+TEST(in_a_crowd_commits_are_told_together_and_the_last_one_by_itself)
+{
+    append_crowd();
+
+    const raft_index told = held_by(0)->told;
+
+    append(1, CROWD);
+    assert_true(pair_run_until(5000, has_come));
+    assert_int_equal(heard.commit, told);
+    assert_in_range(told, 1, CROWD - 2);
+
+    pair_run(MESH_HOLD_MS + 1);
+    held_by(0)->busy_until = UINT64_MAX / 2; /* however long that has taken */
+    append(1, CROWD + 1);
+    append(0, CROWD + 2);
+    assert_int_equal(held_by(0)->told, CROWD + 1);
+    assert_true(pair_run_until(5000, has_come));
+    assert_int_equal(heard.commit, CROWD + 2);
 }
 
 TEST(a_follower_that_is_not_awaited_gets_all_entries_in_few_messages)
@@ -160,12 +180,15 @@ TEST(an_entry_that_the_others_do_not_commit_is_held_less_long)
     assert_int_equal(uv_timer_get_due_in(&m->release), MESH_HOLD_MS);
 }
 
-TEST(any_other_message_takes_along_what_is_held)
+TEST(any_other_message_but_results_takes_along_what_is_held)
 {
+    const struct peer_message results = { .kind = PEER_RESULTS, .results.boot_id = 1 };
     struct peer_message status = pair_some_status();
 
     append_crowd();
     append(0, CROWD);
+    mesh_send(pair_nodes[0].mesh, 2, &results);
+    assert_int_equal(held_by(0)->n_senders, 1);
     mesh_send(pair_nodes[0].mesh, 2, &status);
     assert_int_equal(held_by(0)->n_senders, 0);
 }
@@ -180,7 +203,7 @@ TEST(a_result_is_held_unless_it_can_commit_an_entry)
     append_crowd();
     assert_true(pair_run_until(5000, has_come));
     held_by(1)->busy_until = UINT64_MAX; /* however long that has taken */
-    answer(CROWD - 1);
+    answer(heard.commit);
     assert_int_equal(held_by(1)->n_senders, 1);
     answer(CROWD);
     assert_int_equal(held_by(1)->n_senders, 0);
@@ -205,10 +228,11 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         CASE(a_lone_entry_and_its_commit_are_not_held),
-        CASE(in_a_crowd_the_next_entry_tells_the_commit_and_waits_for_nothing),
+        CASE(in_a_crowd_the_next_entry_takes_the_commit_along_and_waits_for_nothing),
+        CASE(in_a_crowd_commits_are_told_together_and_the_last_one_by_itself),
         CASE(a_follower_that_is_not_awaited_gets_all_entries_in_few_messages),
         CASE(an_entry_that_the_others_do_not_commit_is_held_less_long),
-        CASE(any_other_message_takes_along_what_is_held),
+        CASE(any_other_message_but_results_takes_along_what_is_held),
         CASE(a_result_is_held_unless_it_can_commit_an_entry),
         CASE(a_peer_that_is_removed_gets_what_was_held_and_no_more),
     };
