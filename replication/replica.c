@@ -15,6 +15,7 @@ enum {
     STATUS_MS = 250,
     INSTALL_MS = 60000,
     COMMIT_MS = 20,
+    COMMIT_PAUSE_MS = 50, /* from one to the next */
     SNAPSHOT_THRESHOLD = 16384,
     SNAPSHOT_TRAILING = 8192,
     CATCH_UP_ROUNDS = 100,
@@ -393,12 +394,13 @@ void replica_commit(struct replica *r)
         return;
     }
     if (instant_is_never(r->commit_due)) {
-        r->commit_due = instant_add_ms(now, COMMIT_MS);
+        r->commit_due = instant_max(instant_add_ms(now, COMMIT_MS), r->commit_not_before);
     }
     if (!instant_before(now, r->commit_due)) {
         int rv = store_commit_step(r->store);
 
         r->commit_due = store_is_deriving(r->store) ? now : INSTANT_NEVER;
+        r->commit_not_before = instant_add_ms(now, COMMIT_PAUSE_MS);
         if (rv != 0) {
             replica_fatal(r, err_str(rv));
         }

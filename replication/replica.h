@@ -139,7 +139,7 @@ void replica_peer_changed(struct replica *r, uint32_t node, bool is_up);
  * out results. Call before the loop blocks, and after every event. */
 void replica_turn(struct replica *r);
 
-/* Commits to the database what was applied, at most once in 20 ms: entries that come close
+/* Commits to the database what was applied, at most once in 50 ms: entries that come close
  * together share one transaction and write each page once. New settings are written over several
  * turns. Nobody waits for it: the log is the truth. Call after each replica_turn(), when the
  * replies have left. */

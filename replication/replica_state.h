@@ -189,6 +189,7 @@ struct replica {
 
     struct role role;
     struct instant commit_due; /* never: nothing waits to be committed */
+    struct instant commit_not_before;
     struct succession succession;
     struct membership membership;
     struct catching_up catching_up;
