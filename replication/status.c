@@ -79,8 +79,10 @@ int status_put_member(
         memset(&t->members[i], 0, sizeof t->members[i]);
         t->members[i].node = m->id;
     }
-    t->members[i].role = role;
-    set_address(&t->members[i], m->address);
+    if (ret_change->has_changed) {
+        t->members[i].role = role;
+        set_address(&t->members[i], m->address);
+    }
     return i;
 }
 

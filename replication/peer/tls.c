@@ -10,7 +10,7 @@
 #include "replication/peer/tls_state.h"
 
 /* TLS, sessions - OpenSSL reads from a lent run of bytes and writes into a buffer that grows */
-enum { OUTPUT_MIN = 4096 };
+enum { OUTPUT_MIN = 1024 }; /* malloc() has blocks up to this size at hand */
 
 struct tls_session {
     struct tls *tls;
@@ -284,9 +284,17 @@ static int outcome_of_error(struct tls_session *s, int ssl_error)
     return explain(s, TLS_GARBAGE, "no TLS of ours: ", ERR_reason_error_string(error));
 }
 
+/* SSL_get_error() needs an empty queue. To look is much cheaper than to clear it. */
+static void forget_errors(void)
+{
+    if (ERR_peek_error() != 0) {
+        ERR_clear_error();
+    }
+}
+
 int tls_session_begin(struct tls_session *s)
 {
-    ERR_clear_error();
+    forget_errors();
 
     int r = SSL_do_handshake(s->ssl);
 
@@ -298,7 +306,11 @@ int tls_session_read(
 {
     size_t n_read = 0;
 
-    ERR_clear_error();
+    if (s->is_ready && sealed->n == 0 && SSL_has_pending(s->ssl) == 0) {
+        *ret_n = 0;
+        return 0;
+    }
+    forget_errors();
     s->sealed = sealed;
 
     int r = SSL_read_ex(s->ssl, at, n, &n_read);
@@ -324,7 +336,7 @@ int tls_session_write(struct tls_session *s, struct bytes plain)
     size_t n = 0;
 
     require(tls_session_is_ready(s));
-    ERR_clear_error();
+    forget_errors();
     if (plain.n == 0 || SSL_write_ex(s->ssl, plain.at, plain.n, &n) == 1) {
         return 0;
     }

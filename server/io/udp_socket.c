@@ -18,6 +18,7 @@ union source {
 };
 
 struct udp_batch {
+    unsigned n_used; /* headers that the kernel has written to; the others are ready */
     struct mmsghdr messages[UDP_BATCH];
     struct iovec vectors[UDP_BATCH];
     union source sources[UDP_BATCH];
@@ -28,7 +29,12 @@ struct udp_batch {
 
 struct udp_batch *udp_batch_new(void)
 {
-    return calloc(1, sizeof(struct udp_batch));
+    struct udp_batch *b = calloc(1, sizeof *b);
+
+    if (b != NULL) {
+        b->n_used = UDP_BATCH;
+    }
+    return b;
 }
 
 struct udp_batch *udp_batch_free(struct udp_batch *b)
@@ -134,7 +140,9 @@ int udp_socket_open6(unsigned index, uint16_t port, int *ret_fd)
 
 static void prepare(struct udp_batch *b)
 {
-    for (unsigned i = 0; i < UDP_BATCH; i++) {
+    while (b->n_used > 0) {
+        const unsigned i = --b->n_used;
+
         b->vectors[i] = (struct iovec){ b->buffers[i], UDP_DATAGRAM_MAX };
         b->messages[i].msg_hdr = (struct msghdr){
             .msg_name = &b->sources[i],
@@ -217,7 +225,8 @@ int udp_socket_receive(
     for (int i = 0; i < n; i++) {
         read_datagram(batch, (unsigned)i);
     }
+    batch->n_used = n < 0 ? 0 : (unsigned)n;
     *ret_datagrams = batch->datagrams;
-    *ret_n = n < 0 ? 0 : (unsigned)n;
+    *ret_n = batch->n_used;
     return 0;
 }
