@@ -32,6 +32,7 @@ static void take_files(void)
 void process_prepare(void)
 {
     give_memory_back();
+    (void)mallopt(M_MXFAST, 0); /* else one malloc() merges all that a peak has freed, for 1 ms */
     take_files();
     (void)umask(027);
     (void)signal(SIGPIPE, SIG_IGN);
