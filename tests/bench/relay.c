@@ -2,6 +2,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <netinet/udp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,6 +40,7 @@ struct relay {
     union port server;
     struct batch out, in;
     _Alignas(struct cmsghdr) uint8_t stamps[BATCH][CMSG_SPACE(sizeof(struct timespec))];
+    _Alignas(struct cmsghdr) uint8_t cuts[BATCH][CMSG_SPACE(sizeof(uint16_t))];
     unsigned clients[BATCH]; /* of those in `out` */
     unsigned n_out, n_unsent;
     int64_t sent_at[];
@@ -72,19 +74,47 @@ void relay_sleep_until(int64_t monotonic_ns)
 
 /* ---- Sending */
 
+/* Makes one message of each run of datagrams of one length. Returns how many there are. */
+static unsigned join(struct relay *r)
+{
+    struct batch *out = &r->out;
+    unsigned n = 0;
+
+    for (unsigned i = 0, end = 0; i < r->n_out; i = end, n++) {
+        const uint16_t size = (uint16_t)out->vectors[i].iov_len;
+        struct msghdr *m = &out->messages[n].msg_hdr;
+
+        while (end < r->n_out && out->vectors[end].iov_len == size) {
+            end++;
+        }
+        m->msg_iov = &out->vectors[i];
+        m->msg_iovlen = end - i;
+        m->msg_control = r->cuts[n];
+        m->msg_controllen = sizeof r->cuts[n];
+
+        struct cmsghdr *c = m->msg_control;
+
+        *c = (struct cmsghdr){ CMSG_LEN(sizeof size), SOL_UDP, UDP_SEGMENT };
+        memcpy(CMSG_DATA(c), &size, sizeof size);
+    }
+    return n;
+}
+
 void relay_flush(struct relay *r)
 {
+    const unsigned n_messages = r->config.joins ? join(r) : r->n_out;
     unsigned sent = 0;
     int64_t now = r->n_out == 0 ? 0 : relay_now(CLOCK_REALTIME);
 
     for (unsigned i = 0; i < r->n_out; i++) {
         r->sent_at[r->clients[i]] = now;
     }
-    while (sent < r->n_out) {
-        int n = sendmmsg(r->fd, r->out.messages + sent, r->n_out - sent, 0);
+    while (sent < n_messages) {
+        int n = sendmmsg(r->fd, r->out.messages + sent, n_messages - sent, 0);
 
         if (n <= 0) { /* they are lost, as in a full network */
-            r->n_unsent += r->n_out - sent;
+            r->n_unsent +=
+                r->n_out - (unsigned)(r->out.messages[sent].msg_hdr.msg_iov - r->out.vectors);
             break;
         }
         sent += (unsigned)n;

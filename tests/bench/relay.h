@@ -23,6 +23,7 @@ struct relay_config {
     uint32_t first_client; /* gives client 0 its hardware address */
     unsigned n_clients;
     bool has_names; /* each client says a host name */
+    bool joins; /* datagrams of one length pass the wires as one: each receiver's kernel cuts it */
     struct ip6 address6, server6;
     bool wants_prefixes; /* each client of IPv6 asks for one beside its address */
     unsigned run;        /* sets the transactions of IPv6 apart from those of another run */

@@ -158,7 +158,7 @@ static void run(struct storm *s, unsigned n_clients)
 int main(int argc, char **argv)
 {
     static struct storm s;
-    struct relay_config config = { .data = &s, .take = take };
+    struct relay_config config = { .joins = true, .data = &s, .take = take };
 
     if (argc != 6) {
         (void)fprintf(
