@@ -391,6 +391,8 @@ def parser_of(description):
     parser.add_argument("--against", metavar="PROGRAM", help="another build of leasehold, to be measured in turn")
     parser.add_argument("--nice", type=int, default=-19,
                         help="of servers and generators. Say 0 on a quiet machine, or the kernel's disk workers wait for them")
+    parser.add_argument("--awake", action="store_true",
+                        help="idle processors do not sleep: a busy host takes milliseconds to wake one of a virtual machine")
     return parser
 
 
@@ -402,11 +404,20 @@ def machine_ticks():
 
 
 @contextlib.contextmanager
+def awake():
+    """Idle processors poll, as long as this file is open (the kernel's PM QoS)."""
+    with open("/dev/cpu_dma_latency", "wb", buffering=0) as latency:
+        latency.write(bytes(4))  # 0 microseconds
+        yield
+
+
+@contextlib.contextmanager
 def measuring(options):
     """Goes before the other work of the machine, lets SIGTERM close the labs, and says how quiet the host was."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     take_precedence(os.getpid(), options.nice)
     before = machine_ticks()
-    yield
+    with awake() if options.awake else contextlib.nullcontext():
+        yield
     passed, stolen = (now - then for now, then in zip(machine_ticks(), before))
     print(f"the host took {100 * stolen / passed:.1f} % of the processors' time")
