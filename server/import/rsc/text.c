@@ -3,16 +3,12 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "server/config/read_file.h"
 #include "server/import/rsc/word.h"
 
 void rsc_reader_init(struct rsc_reader *r, struct bytes text, struct arena *arena)
 {
-    static const uint8_t mark[] = { 0xef, 0xbb, 0xbf };
-
-    *r = (struct rsc_reader){ .text = text, .line = 1, .arena = arena };
-    if (text.n >= sizeof mark && memcmp(text.at, mark, sizeof mark) == 0) {
-        r->at = sizeof mark;
-    }
+    *r = (struct rsc_reader){ .text = config_without_mark(text), .line = 1, .arena = arena };
 }
 
 static void pass_line(struct rsc_reader *r)
