@@ -25,6 +25,7 @@ POOL = "10.0.0.1-10.31.255.254"   # two million addresses
 LOSS = 0.01
 TRIES = 2                         # of a rate: one stall of the machine shall not end the search above it
 NEAR = 1.05                       # two rates closer than this are the same
+SETTLE_S = 61                     # in their first minute, nodes may ask each other before each offer
 KEA_SHIPPED = "Kea as shipped"
 KEA_TUNED = "Kea, tuned"
 KEAS = (KEA_SHIPPED, KEA_TUNED)
@@ -403,6 +404,17 @@ def machine_ticks():
     return sum(ticks), ticks[-1]
 
 
+class Stolen:
+    """The share of the processors' time that the host takes from now on."""
+
+    def __init__(self):
+        self.before = machine_ticks()
+
+    def share(self):
+        passed, stolen = (now - then for now, then in zip(machine_ticks(), self.before))
+        return stolen / passed
+
+
 @contextlib.contextmanager
 def awake():
     """Idle processors poll, as long as this file is open (the kernel's PM QoS)."""
@@ -416,8 +428,7 @@ def measuring(options):
     """Goes before the other work of the machine, lets SIGTERM close the labs, and says how quiet the host was."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     take_precedence(os.getpid(), options.nice)
-    before = machine_ticks()
+    stolen = Stolen()
     with awake() if options.awake else contextlib.nullcontext():
         yield
-    passed, stolen = (now - then for now, then in zip(machine_ticks(), before))
-    print(f"the host took {100 * stolen / passed:.1f} % of the processors' time")
+    print(f"the host took {100 * stolen.share():.1f} % of the processors' time")

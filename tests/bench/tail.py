@@ -6,15 +6,16 @@ import statistics
 import tempfile
 import time
 
-from servers import KEA_TUNED, make, ours, percentile
+from servers import KEA_TUNED, SETTLE_S, Stolen, make, ours, percentile
 
 RATE = 1000
 SECONDS = 4
 PEAK = 25000                 # clients within half a second; Kea would lose them, and gets a tenth
-SETTLE_S = 61                # in their first minute, nodes may ask each other before each offer
 PHASES = ("calm", "after a peak")
 SHARES = (0.5, 0.99, 0.999)
 BLOCK = 4096
+STOLEN_MAX = 0.003           # of the processors' time, by the host of a virtual machine
+TRIES = 6
 
 
 def measure(server):
@@ -41,8 +42,28 @@ def measure_disk():
     return [percentile(delays, share) for share in SHARES] + [0]
 
 
+def undisturbed(way, before=lambda: None):
+    """The figures of way(), the percentage that the host took meanwhile, and the tries. It tries again while the host
+    takes too much, whatever the figures are: then the machine was not the servers' alone."""
+    tried = []
+    while len(tried) < TRIES and all(share > STOLEN_MAX for share, _ in tried):
+        before()
+        stolen = Stolen()
+        figures = way()
+        tried.append((stolen.share(), figures))
+    share, figures = min(tried, key=lambda each: each[0])
+    return figures + [100 * share, len(tried)]
+
+
+def measure_in(phase, server):
+    def begin():
+        if phase == PHASES[1]:
+            server.storm(PEAK // 10 if server.name == KEA_TUNED else PEAK, 500)
+    return undisturbed(lambda: measure(server), begin)
+
+
 def line(name, phase, figures):
-    return f"{name:<18} {phase:<13}" + "".join(f"{figure:8.2f}" for figure in figures[:3]) + f"{figures[3]:8.0f}"
+    return f"{name:<18} {phase:<13}" + "".join(f"{figure:8.{digits}f}" for figure, digits in zip(figures, (2, 2, 2, 0, 1, 0)))
 
 
 def compare(options):
@@ -51,13 +72,11 @@ def compare(options):
         servers = [stack.enter_context(make(name, options)) for name in (*ours(options), KEA_TUNED)]
         time.sleep(SETTLE_S)
         for turn in range(options.rounds):
-            found.setdefault(("the disk alone", PHASES[0]), []).append(measure_disk())
+            found.setdefault(("the disk alone", PHASES[0]), []).append(undisturbed(measure_disk))
             for server in servers:
                 for phase in PHASES:
-                    if phase == PHASES[1]:
-                        server.storm(PEAK // 10 if server.name == KEA_TUNED else PEAK, 500)
-                    found.setdefault((server.name, phase), []).append(measure(server))
+                    found.setdefault((server.name, phase), []).append(measure_in(phase, server))
                     print(f"round {turn + 1}  {line(server.name, phase, found[server.name, phase][-1])}", flush=True)
-    print(f"\n{'medians, ms':<32}{'p50':>8}{'p99':>8}{'p99.9':>8}{'CPU us':>8}")
+    print(f"\n{'medians, ms':<32}{'p50':>8}{'p99':>8}{'p99.9':>8}{'CPU us':>8}{'host %':>8}{'tries':>8}")
     for (name, phase), rounds in found.items():
         print(line(name, phase, [statistics.median(column) for column in zip(*rounds)]))
