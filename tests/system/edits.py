@@ -17,6 +17,7 @@ import threading
 import time
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
+from audit import leader_of  # noqa: E402
 from conftest import network  # noqa: E402
 from lab import Lab, wait_for  # noqa: E402
 
@@ -88,15 +89,6 @@ class Change:
         self.words = ["settings", "apply", self.file("changed.yaml", network() + f"# change {self.serial}\n")]
         self.is_in_force = is_one(
             f"select count(*) from settings where instr(source, '# change {self.serial}' || char(10)) > 0")
-
-
-def leader_of(lab):
-    for node in lab.nodes.values():
-        if '"is_leader":true' in subprocess.run(
-                [lab.leasehold, "status", "--json", "--socket", node.socket],
-                capture_output=True, text=True).stdout.replace(" ", ""):
-            return node
-    return None
 
 
 def views(node):
