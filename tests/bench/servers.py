@@ -120,7 +120,7 @@ class Load:
                    str(rate), f"{round(1000 * seconds)}ms", str(server.next_client), *["answers"] * timers, *server.words)
         counts, *self.lines = text.splitlines()
         self.first_client = server.next_client
-        self.begun, _, self.done, _, _ = map(int, counts.split())
+        self.begun, _, self.done, self.refused, _ = map(int, counts.split())
         self.loss = 1 - self.done / max(1, self.begun)
         self.rate = self.done / seconds
         self.is_kept_up_with = self.begun >= 0.95 * rate * seconds  # by the generator
