@@ -30,7 +30,8 @@ def program(name):
 
 def surroundings(folder):
     """The environment in which an unpacked server finds its libraries, and has a folder for its files."""
-    return {"LD_LIBRARY_PATH": ":".join(glob.glob(f"{UNPACKED}/lib/*-linux-gnu")),
+    return {"KEA_LFC_EXECUTABLE": program("kea-lfc"),
+            "LD_LIBRARY_PATH": ":".join(glob.glob(f"{UNPACKED}/lib/*-linux-gnu")),
             "KEA_LOCKFILE_DIR": folder, "KEA_PIDFILE_DIR": folder}
 
 

@@ -99,7 +99,8 @@ def test_rule_120_a_duid_has_64_addresses_at_most_and_a_network_its_max_leases(s
     client = site.client()
     assert sum(len(client.ask(REQUEST, *[ia_na(10 * n + i) for i in range(10)]).addresses) for n in range(7)) == 64
     known = [site.bound(link=LIMITED) for _ in range(2)]
-    assert has_none_available(reply := site.client(link=LIMITED).obtain(), reply.na) and known[0].renew().addresses
+    reply = site.client(link=LIMITED).obtain()
+    assert has_none_available(reply, reply.na) and known[0].renew().addresses
 
 
 def test_rule_121_rapid_commit_needs_the_wish_of_both(site):
