@@ -134,6 +134,11 @@ TEST(in_a_crowd_the_next_entry_takes_the_commit_along_and_waits_for_nothing)
     assert_int_equal(pair_nodes[1].n_raft, CROWD + 1);
 }
 
+static bool is_all_committed(void)
+{
+    return heard.commit == n_appended;
+}
+
 TEST(in_a_crowd_commits_are_told_together_and_the_last_one_by_itself)
 {
     append_crowd();
@@ -150,8 +155,7 @@ TEST(in_a_crowd_commits_are_told_together_and_the_last_one_by_itself)
     append(1, CROWD + 1);
     append(0, CROWD + 2);
     assert_int_equal(held_by(0)->told, CROWD + 1);
-    assert_true(pair_run_until(5000, has_come));
-    assert_int_equal(heard.commit, CROWD + 2);
+    assert_true(pair_run_until(5000, is_all_committed));
 }
 
 TEST(a_follower_that_is_not_awaited_gets_all_entries_in_few_messages)
