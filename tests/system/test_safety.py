@@ -280,7 +280,11 @@ def test_a_snapshot_of_a_running_node_is_whole_and_a_damaged_one_is_refused(lab,
     code, saved = snapshot("save", file, "--socket", lab.nodes[1].socket)
     assert code == 0, saved
     assert snapshot("inspect", file) == (0, saved)
-    assert lab.nodes[1].sql("select digest from cluster")[0][0] in saved
+
+    def has_digest_of_sql():  # not if the log moves between the two
+        saved = snapshot("save", file, "--force", "--socket", lab.nodes[1].socket)[1]
+        return lab.nodes[1].sql("select digest from cluster")[0][0] in saved
+    assert wait_for(has_digest_of_sql)
     code, out = snapshot("save", file, "--socket", lab.nodes[1].socket)
     assert code == 1 and "exists already; --force" in out
     assert snapshot("save", file, "--force", "--socket", lab.nodes[1].socket)[0] == 0
