@@ -34,7 +34,7 @@ function typed(words, part, old) {
   return !list.length ? undefined : !isOne && (isList(part, old) || /^[\da-f:./, -]+$/i.test(words)) ? list : words;
 }
 
-// Keeps the words of somebody who types while the form is drawn anew, unless the text says something else now.
+// A redraw keeps what somebody is typing, unless the draft has another value now.
 function wordsOf(id, part, value) {
   const words = typedIn(id);
   try {
