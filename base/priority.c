@@ -1,13 +1,17 @@
 #include "base/priority.h"
 
+#include <sched.h>
 #include <stdint.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/monotonic.h"
+
 enum {
     NICE = 10, /* a tenth of the weight of the loop (sched(7)) */
     SLICE_NS = 100000,
+    ROWS_IN_A_ROW = 64, /* about as long as that */
 };
 
 /* sched_setattr(2), which glibc 2.36 has no name for. */
@@ -36,5 +40,25 @@ void priority_give(void)
 {
     if (getpriority(PRIO_PROCESS, 0) < NICE) { /* in Linux a thread has a nice value of its own */
         (void)setpriority(PRIO_PROCESS, 0, NICE);
+    }
+}
+
+void priority_let_pass(void)
+{
+    static _Thread_local unsigned n_rows;
+    static _Thread_local int64_t not_before_us;
+
+    if (++n_rows % ROWS_IN_A_ROW != 0) {
+        return;
+    }
+
+    int64_t began_us = monotonic_us();
+
+    if (began_us >= not_before_us) {
+        (void)sched_yield();
+
+        int64_t now_us = monotonic_us();
+
+        not_before_us = now_us + (now_us - began_us);
     }
 }

@@ -4,7 +4,7 @@
 /*
  * Priority - which thread goes first when two want a core (docs/internals/DECISIONS.md)
  *
- * Both calls are about the calling thread, and need no privilege. Where the kernel does not know
+ * The calls are about the calling thread, and need no privilege. Where the kernel does not know
  * them, everything works, and clients wait longer beside operators.
  */
 
@@ -17,5 +17,12 @@ void priority_take(void);
 
 /* For threads that answer operators: nicer than those above, for the rest of their lives. */
 void priority_give(void);
+
+/*
+ * For each row of a long work beside the loop. Now and then it lets pass who waits for this core:
+ * the kernel's worker that ends a write of the log would wait for milliseconds. The work takes at
+ * most twice as long by this.
+ */
+void priority_let_pass(void);
 
 #endif

@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "base/own.h"
+#include "base/priority.h"
 #include "storage/db/lease_store.h"
 #include "storage/db/set_aside.h"
 
@@ -140,6 +141,7 @@ static int check_rows(struct store_pin *p, struct store_problems *f)
     while ((r = db_step(state->db, STATEMENT_LEASE_SELECT)) == DB_ROW) {
         struct lease l;
 
+        priority_let_pass();
         if (!lease_store_read(state->db, STATEMENT_LEASE_SELECT, &l)) {
             found(f, "a row of the leases is none that this program could have written");
             db_reset(state->db, STATEMENT_LEASE_SELECT);

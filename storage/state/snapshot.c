@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "base/own.h"
+#include "base/priority.h"
 #include "base/reader.h"
 #include "storage/db/lease_store.h"
 #include "storage/db/set_aside.h"
@@ -67,6 +68,7 @@ static int write_table(struct store *state, const struct image_table *t, struct 
     while ((r = db_step(state->db, t->of.select)) == DB_ROW) {
         struct lease l;
 
+        priority_let_pass();
         r = image_writer_row(w, t->of.number, state->db, t->of.select, t->n_later);
         if (r == 0 && t->of.select == STATEMENT_LEASE_SELECT) {
             if (!lease_store_read(state->db, t->of.select, &l)) {

@@ -1,4 +1,5 @@
 #include "base/check.h"
+#include "base/priority.h"
 #include "storage/db/lease_store.h"
 #include "storage/state/state.h"
 
@@ -107,6 +108,7 @@ int state_count_lease6(struct store *s, enum row_table table)
     struct lease6 l;
 
     (void)table;
+    priority_let_pass();
     return read_lease(s, &l) ? 0 : STATE_DAMAGED;
 }
 
