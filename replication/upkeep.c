@@ -330,7 +330,7 @@ static void prune_done(struct proposal *p, const struct result *result)
     }
 }
 
-/* A look for single rows takes a millisecond of the loop, however few it finds. */
+/* A look for single rows ranks thousands of them, however few it finds. */
 static bool may_leave_more(const struct prune_command *p)
 {
     return p->events_through > 0 || p->history_through > 0 || p->n_events == PRUNE_SINGLE_MAX ||

@@ -104,6 +104,7 @@ add_library(store STATIC
   state/name_state.c
   state/naming.c
   state/node_state.c
+  state/oldest.c
   state/origins.c
   state/pin.c
   state/prune.c

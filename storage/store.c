@@ -36,6 +36,8 @@ struct store *store_free(struct store *s)
     s->decoder = command_decoder_free(s->decoder);
     s->decoder_ahead = command_decoder_free(s->decoder_ahead);
     origins_deinit(&s->origins);
+    oldest_deinit(&s->oldest[RECORD_EVENT]);
+    oldest_deinit(&s->oldest[RECORD_TENANCY]);
     free(s->nodes);
     free(s->path);
     free(s);

@@ -14,6 +14,8 @@
  */
 enum record_kind { RECORD_EVENT, RECORD_TENANCY };
 
+enum { RECORD_KINDS = RECORD_TENANCY + 1 };
+
 struct event_row {
     uint64_t sequence;
     struct instant at;

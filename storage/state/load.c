@@ -4,6 +4,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "base/own.h"
+#include "base/priority.h"
 #include "base/reader.h"
 #include "storage/db/lease_store.h"
 #include "storage/state/state.h"
@@ -39,6 +40,8 @@ int state_clear(struct store *s)
     s->events = (struct digest_events){ .first = 0 };
     s->events_counted = s->events;
     s->history = (struct record_span){ 0, 0 };
+    oldest_deinit(&s->oldest[RECORD_EVENT]);
+    oldest_deinit(&s->oldest[RECORD_TENANCY]);
     s->derivation = (struct derivation){ .is_pending = false };
     s->meta.digest = (struct digest){ 0, 0 };
     s->meta.cluster_id = 0;
@@ -215,6 +218,7 @@ static int load_name(struct store *s, enum row_table t)
 static int count_name(struct store *s, enum row_table t)
 {
     (void)t;
+    priority_let_pass();
     return names_count_row(s);
 }
 

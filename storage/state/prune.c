@@ -1,8 +1,5 @@
-#include <stdlib.h>
-
 #include "base/err.h"
 #include "storage/state/state.h"
-#include "storage/state/thin.h"
 
 /*
  * Prune - finds the events and ended tenancies that the settings do not keep
@@ -21,25 +18,7 @@ struct keeping {
     uint32_t rows;
     struct seconds age;
     bool keeps_first; /* a machine's first one tells since when it is here */
-    enum db_statement count, oldest;
-    void (*read)(struct db *db, enum db_statement s, struct thin_row *row);
 };
-
-/* Weighs what clients do all day 16 times as much as what nodes notice. */
-static void read_event(struct db *db, enum db_statement s, struct thin_row *row)
-{
-    row->group = hash64(db_column_bytes(db, s, 1), 0);
-    row->weight = db_column_type(db, s, 2) == DB_NULL ? 1 : 16;
-}
-
-/* Groups by card, or by identifier when the client named no card. */
-static void read_tenancy(struct db *db, enum db_statement s, struct thin_row *row)
-{
-    struct bytes card = db_column_bytes(db, s, 1);
-
-    row->group = card.n > 0 ? hash64(card, 0) : hash64(db_column_bytes(db, s, 2), 1);
-    row->weight = 1;
-}
 
 static struct keeping keeping_of_events(const struct record_settings *r)
 {
@@ -47,9 +26,6 @@ static struct keeping keeping_of_events(const struct record_settings *r)
         .kind = RECORD_EVENT,
         .rows = r->events == 0 ? RECORDS_EVENTS : r->events,
         .age = r->event_age.value == 0 ? (struct seconds){ RECORDS_EVENT_AGE_S } : r->event_age,
-        .count = STATEMENT_EVENT_COUNT,
-        .oldest = STATEMENT_EVENT_OLDEST,
-        .read = read_event,
     };
 }
 
@@ -60,9 +36,6 @@ static struct keeping keeping_of_history(const struct record_settings *r)
         .rows = r->history == 0 ? RECORDS_HISTORY : r->history,
         .age = r->history_age.value == 0 ? SECONDS_INFINITE : r->history_age,
         .keeps_first = true,
-        .count = STATEMENT_HISTORY_COUNT,
-        .oldest = STATEMENT_HISTORY_OLDEST,
-        .read = read_tenancy,
     };
 }
 
@@ -108,10 +81,11 @@ static int find_aged(
     return r;
 }
 
-/* Finds how many rows are too many. */
+/* Finds how many rows are too many. If any are, the oldest ones of @s are up to date. */
 static int find_excess(
-    struct db *db, const struct keeping *k, struct record_span span, uint64_t *ret_excess)
+    struct store *s, const struct keeping *k, struct record_span span, uint64_t *ret_excess)
 {
+    struct oldest *o = &s->oldest[k->kind];
     uint64_t most = span.last == 0 ? 0 : span.last - span.first + 1; /* when none is missing */
     uint64_t n = 0;
     int r = 0;
@@ -120,31 +94,13 @@ static int find_excess(
     if (most <= k->rows) {
         return 0;
     }
-    db_bind_integer(db, k->count, 1, THIN_MAX);
-    r = db_step(db, k->count);
-    if (r != DB_ROW) {
+    r = oldest_update(o, s->db, k->kind);
+    if (r != 0 || o->n == 0) {
         return r == 0 ? ERR_CORRUPT : r;
     }
-    n = (uint64_t)db_column_integer(db, k->count, 0) + span.last -
-        (uint64_t)db_column_integer(db, k->count, 1);
-    db_reset(db, k->count);
+    n = o->n + span.last - o->rows[o->n - 1].number;
     *ret_excess = n > k->rows + k->rows / PRUNE_SLACK ? n - k->rows : 0;
     return 0;
-}
-
-static int read_oldest(
-    struct db *db, const struct keeping *k, struct thin_row *rows, unsigned *ret_n)
-{
-    unsigned n = 0;
-    int r = 0;
-
-    db_bind_integer(db, k->oldest, 1, THIN_MAX);
-    while ((r = db_step(db, k->oldest)) == DB_ROW) {
-        rows[n].number = (uint64_t)db_column_integer(db, k->oldest, 0);
-        k->read(db, k->oldest, &rows[n++]);
-    }
-    *ret_n = n;
-    return r;
 }
 
 /* The rows of one kind that are to be forgotten. */
@@ -155,31 +111,18 @@ struct prunable {
 };
 
 /* Names the rows that go; those that are too far from the first wait for the next time. */
-static void name_rows(const struct thin_row *rows, unsigned n, struct prunable *p)
+static void find_frequent(
+    struct oldest *o, const struct keeping *k, uint64_t excess, struct prunable *p)
 {
-    p->after = n == 0 ? 0 : rows[0].number - 1;
-    while (p->n < n && rows[p->n].number - p->after <= UINT32_MAX) {
-        p->at[p->n].value = (uint32_t)(rows[p->n].number - p->after);
-        p->n++;
+    uint64_t gone[PRUNE_SINGLE_MAX];
+    unsigned most = o->n < PRUNE_SINGLE_MAX ? o->n : PRUNE_SINGLE_MAX;
+    unsigned n = excess < most ? (unsigned)excess : most;
+
+    thin(o->rows, o->n, n, k->keeps_first, gone);
+    p->after = gone[0] - 1;
+    for (; p->n < n && gone[p->n] - p->after <= UINT32_MAX; p->n++) {
+        p->at[p->n].value = (uint32_t)(gone[p->n] - p->after);
     }
-}
-
-static int find_frequent(
-    struct db *db, const struct keeping *k, uint64_t excess, struct prunable *p)
-{
-    struct thin_row *rows = malloc(THIN_MAX * sizeof *rows);
-    unsigned n = 0;
-    int r = rows == NULL ? ERR_NOMEM : read_oldest(db, k, rows, &n);
-
-    if (r == 0) {
-        unsigned most = n < PRUNE_SINGLE_MAX ? n : PRUNE_SINGLE_MAX;
-        unsigned n_gone = excess < most ? (unsigned)excess : most;
-
-        thin(rows, n, n_gone, k->keeps_first);
-        name_rows(rows, n_gone, p);
-    }
-    free(rows);
-    return r;
 }
 
 static int find(
@@ -190,14 +133,14 @@ static int find(
     struct prunable *p)
 {
     uint64_t excess = 0;
-    int r = find_excess(s->db, k, span, &excess);
+    int r = find_excess(s, k, span, &excess);
 
     if (r == 0 && excess > 0 && !store_has(s, FEATURE_RARE_STAYS)) { /* the oldest go */
         p->through = span.first - 1 + (excess < PRUNE_STEP ? excess : PRUNE_STEP);
         return 0;
     }
     if (r == 0 && excess > 0) {
-        r = find_frequent(s->db, k, excess, p);
+        find_frequent(&s->oldest[k->kind], k, excess, p);
     }
     return r == 0 ? find_aged(s->db, k, span, now, &p->through) : r;
 }

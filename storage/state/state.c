@@ -105,11 +105,17 @@ struct forgotten {
     unsigned n;
 };
 
+static int forget_run(struct store *s, enum record_kind kind, uint64_t first, uint64_t last)
+{
+    oldest_forget(&s->oldest[kind], first, last);
+    return event_store_forget(s->db, kind, first, last);
+}
+
 /* Forgets them all but the newest row, @last. */
 static int forget(struct store *s, const struct forgotten *f, uint64_t last)
 {
     uint64_t most = last == 0 ? 0 : last - 1;
-    int r = event_store_forget(s->db, f->kind, 0, f->through < most ? f->through : most);
+    int r = forget_run(s, f->kind, 0, f->through < most ? f->through : most);
 
     for (unsigned i = 0, end = 0; r == 0 && i < f->n; i = end) {
         end = i + 1;
@@ -118,7 +124,7 @@ static int forget(struct store *s, const struct forgotten *f, uint64_t last)
         }
         uint64_t to = f->after + f->at[end - 1].value;
 
-        r = event_store_forget(s->db, f->kind, f->after + f->at[i].value, to < most ? to : most);
+        r = forget_run(s, f->kind, f->after + f->at[i].value, to < most ? to : most);
     }
     return r;
 }

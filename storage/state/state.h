@@ -12,6 +12,7 @@
 #include "storage/state/digest.h"
 #include "storage/state/levels.h"
 #include "storage/state/name_state.h"
+#include "storage/state/oldest.h"
 #include "storage/state/origins.h"
 #include "storage/state/rows.h"
 #include "storage/state/state6.h"
@@ -97,6 +98,7 @@ struct store {
     struct digest_events events; /* as they are; under the digest when the entry is closed */
     struct digest_events events_counted; /* as they are under the digest */
     struct record_span history;
+    struct oldest oldest[RECORD_KINDS];
     struct distance pruned_events[PRUNE_SINGLE_MAX]; /* lent by store_prunable() */
     struct distance pruned_history[PRUNE_SINGLE_MAX];
     struct derivation derivation; /* of the settings in force, in the open transaction */

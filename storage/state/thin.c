@@ -36,7 +36,7 @@ static void rank(struct thin_row *rows, unsigned n, bool keeps_first)
     }
 }
 
-void thin(struct thin_row *rows, unsigned n, unsigned excess, bool keeps_first)
+void thin(struct thin_row *rows, unsigned n, unsigned excess, bool keeps_first, uint64_t *out)
 {
     unsigned counts[RANK_MAX + 1] = { 0 };
     unsigned limit = RANK_MAX;
@@ -56,7 +56,7 @@ void thin(struct thin_row *rows, unsigned n, unsigned excess, bool keeps_first)
 
         if (rows[i].rank > limit || (is_at_limit && of_limit > 0)) {
             of_limit -= is_at_limit;
-            rows[n_gone++] = rows[i];
+            out[n_gone++] = rows[i].number;
         }
     }
 }

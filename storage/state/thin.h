@@ -19,10 +19,10 @@ struct thin_row {
 };
 
 /*
- * Moves the @excess rows that go to the front of @rows, in their order. @n is at most THIN_MAX;
+ * Writes the numbers of the @excess rows that go into @out, in their order. @n is at most THIN_MAX;
  * the oldest rows come first. With @keeps_first, the first of a group counts as if only one were
  * newer.
  */
-void thin(struct thin_row *rows, unsigned n, unsigned excess, bool keeps_first);
+void thin(struct thin_row *rows, unsigned n, unsigned excess, bool keeps_first, uint64_t *out);
 
 #endif

@@ -1,6 +1,7 @@
 #include <stdlib.h>
 
 #include "proto/settings_codec.h"
+#include "storage/state/thin.h"
 #include "support/files.h"
 #include "support/folder.h"
 #include "support/script.h"
@@ -18,16 +19,23 @@ static uint64_t next_index, next_sequence;
 static uint32_t origin;
 static char card; /* the last octet of the clients' */
 
-static void open_store(void)
+static struct store *store_in(const char *file)
 {
     struct store_options o = {
-        .path = file_in(folder, "leases.db"), .cluster = "office", .node = 1, .is_volatile = true
+        .path = file_in(folder, file), .cluster = "office", .node = 1, .is_volatile = true
     };
+    struct store *s = NULL;
     bool rebuilt = true;
 
-    store = store_free(store);
-    assert_int_equal(store_open(&store, &o, &rebuilt), 0);
+    assert_int_equal(store_open(&s, &o, &rebuilt), 0);
     assert_false(rebuilt);
+    return s;
+}
+
+static void open_store(void)
+{
+    store = store_free(store);
+    store = store_in("leases.db");
 }
 
 static struct instant now(void)
@@ -418,6 +426,52 @@ TEST(the_first_and_the_last_tenancy_of_a_machine_stay)
     assert_string_equal(row_text("SELECT count(*), max(id) FROM lease_history"), "20|600");
 }
 
+static void restore_into(struct store *other)
+{
+    struct store_pin *pin = NULL;
+    uint8_t *image = NULL;
+    size_t n = 0;
+
+    assert_int_equal(store_pin_new(store, &pin), 0);
+    assert_int_equal(store_pin_build(pin, &image, &n), 0);
+    pin = store_pin_free(pin);
+    assert_int_equal(store_restore(other, bytes_of(image, n)), 0);
+    free(image);
+}
+
+/* A leader keeps the oldest rows in memory. A store that was restored must read them anew. */
+TEST(a_leader_finds_the_same_rows_as_one_that_looks_for_the_first_time)
+{
+    static const struct record_settings few = { .events = 50, .history = 20 };
+    struct store *other = store_in("other.db");
+    struct prune_command kept, anew;
+
+    begin_at_level(feature_level(FEATURE_RARE_STAYS));
+    assert_int_equal(apply_settings(1, &few), OUTCOME_DONE);
+    for (unsigned round = 0; round < 4; round++) {
+        for (unsigned i = 0; i < (round == 0 ? THIN_MAX / 2 + 100 : 300); i++) {
+            card = (char)(i % 7 == 0 ? i % 5 : 9);
+            bind(LAN(16), "tablet");
+            release(LAN(16), "tablet");
+        }
+        restore_into(other);
+        assert_int_equal(store_prunable(store, now(), &kept), 0);
+        assert_int_equal(store_prunable(other, now(), &anew), 0);
+        assert_int_equal(kept.n_events, PRUNE_SINGLE_MAX);
+        assert_int_equal(kept.n_history, PRUNE_SINGLE_MAX);
+        assert_int_equal(kept.events_after, anew.events_after);
+        assert_int_equal(kept.history_after, anew.history_after);
+        assert_memory_equal(kept.events, anew.events, PRUNE_SINGLE_MAX * sizeof *kept.events);
+        assert_memory_equal(kept.history, anew.history, PRUNE_SINGLE_MAX * sizeof *kept.history);
+        assert_int_equal(
+            apply((struct command){ .kind = COMMAND_PRUNE, .prune = kept }), OUTCOME_DONE);
+    }
+    other = store_free(other);
+    forget(now());
+    assert_string_equal(row_text("SELECT count(*) FROM events"), "50");
+    assert_string_equal(row_text("SELECT count(*) FROM lease_history"), "20");
+}
+
 /* Of a new database of this feature level, which is told of two peers. */
 static struct digest digest_of(unsigned level, const char *first, const char *second)
 {
@@ -473,6 +527,7 @@ int main(void)
         CASE(one_command_names_as_many_single_rows_as_may_be),
         CASE(a_busy_client_does_not_make_the_only_warning_forgotten),
         CASE(the_first_and_the_last_tenancy_of_a_machine_stay),
+        CASE(a_leader_finds_the_same_rows_as_one_that_looks_for_the_first_time),
         CASE(an_event_that_was_taken_away_by_hand_is_found),
 #undef CASE
     };

@@ -6,6 +6,7 @@
 /* Rows by their groups: each letter is a row, the oldest first. */
 
 static struct thin_row rows[THIN_MAX];
+static uint64_t gone[THIN_MAX];
 
 static void set_rows(const char *groups)
 {
@@ -23,9 +24,9 @@ static void assert_gone(const char *groups, bool keeps_first, const char *expect
     unsigned n = (unsigned)strlen(expected);
 
     set_rows(groups);
-    thin(rows, (unsigned)strlen(groups), n, keeps_first);
+    thin(rows, (unsigned)strlen(groups), n, keeps_first, gone);
     for (unsigned i = 0; i < n; i++) {
-        assert_int_equal(rows[i].number, expected[i] - '0');
+        assert_int_equal(gone[i], expected[i] - '0');
     }
 }
 
@@ -57,16 +58,16 @@ TEST(as_many_rows_as_there_may_be)
     for (unsigned i = 0; i < THIN_MAX; i++) {
         rows[i] = (struct thin_row){ .number = i + 1, .group = i == 9 ? 1 : 8192, .weight = 1 };
     }
-    thin(rows, THIN_MAX, THIN_MAX - 2, false);
-    assert_int_equal(rows[8].number, 9);
-    assert_int_equal(rows[9].number, 11);
-    assert_int_equal(rows[THIN_MAX - 3].number, THIN_MAX - 1);
+    thin(rows, THIN_MAX, THIN_MAX - 2, false, gone);
+    assert_int_equal(gone[8], 9);
+    assert_int_equal(gone[9], 11);
+    assert_int_equal(gone[THIN_MAX - 3], THIN_MAX - 1);
     for (unsigned i = 0; i < THIN_MAX; i++) { /* all of different groups, at neighbouring places */
         rows[i] =
             (struct thin_row){ .number = i + 1, .group = i / 2 + (i % 2) * 8192, .weight = 16 };
     }
-    thin(rows, THIN_MAX, 3, true);
-    assert_int_equal(rows[2].number, 3);
+    thin(rows, THIN_MAX, 3, true, gone);
+    assert_int_equal(gone[2], 3);
 }
 
 int main(void)

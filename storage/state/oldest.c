@@ -1,0 +1,80 @@
+#include "storage/state/oldest.h"
+
+#include <stdlib.h>
+
+#include "base/err.h"
+#include "base/hash.h"
+
+enum { GONE = 0 }; /* a weight */
+
+void oldest_deinit(struct oldest *o)
+{
+    free(o->rows);
+    *o = (struct oldest){ .n = 0 };
+}
+
+/* Weighs what clients do all day 16 times as much as what nodes notice. */
+static void read_event(struct db *db, enum db_statement s, struct thin_row *row)
+{
+    row->group = hash64(db_column_bytes(db, s, 1), 0);
+    row->weight = db_column_type(db, s, 2) == DB_NULL ? 1 : 16;
+}
+
+/* Groups by card, or by identifier when the client named no card. */
+static void read_tenancy(struct db *db, enum db_statement s, struct thin_row *row)
+{
+    struct bytes card = db_column_bytes(db, s, 1);
+
+    row->group = card.n > 0 ? hash64(card, 0) : hash64(db_column_bytes(db, s, 2), 1);
+    row->weight = 1;
+}
+
+static void close_gaps(struct oldest *o)
+{
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < o->n; i++) {
+        if (o->rows[i].weight != GONE) {
+            o->rows[n++] = o->rows[i];
+        }
+    }
+    o->n = n;
+}
+
+int oldest_update(struct oldest *o, struct db *db, enum record_kind kind)
+{
+    enum db_statement s = kind == RECORD_EVENT ? STATEMENT_EVENT_AFTER : STATEMENT_HISTORY_AFTER;
+    int r = 0;
+
+    if (o->rows == NULL && (o->rows = calloc(THIN_MAX, sizeof *o->rows)) == NULL) {
+        return ERR_NOMEM;
+    }
+    close_gaps(o);
+    db_bind_integer(db, s, 1, o->n == 0 ? 0 : (int64_t)o->rows[o->n - 1].number);
+    db_bind_integer(db, s, 2, THIN_MAX - o->n);
+    while ((r = db_step(db, s)) == DB_ROW) {
+        struct thin_row *row = &o->rows[o->n++];
+
+        row->number = (uint64_t)db_column_integer(db, s, 0);
+        (kind == RECORD_EVENT ? read_event : read_tenancy)(db, s, row);
+    }
+    return r;
+}
+
+void oldest_forget(struct oldest *o, uint64_t first, uint64_t last)
+{
+    unsigned at = 0;
+
+    for (unsigned end = o->n; at < end;) {
+        unsigned middle = at + (end - at) / 2;
+
+        if (o->rows[middle].number < first) {
+            at = middle + 1;
+        } else {
+            end = middle;
+        }
+    }
+    for (; at < o->n && o->rows[at].number <= last; at++) {
+        o->rows[at].weight = GONE;
+    }
+}
