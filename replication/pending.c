@@ -6,7 +6,7 @@
 
 void pending_init(struct pending_table *t)
 {
-    *t = (struct pending_table){ .next_sequence = 1 };
+    *t = (struct pending_table){ .next_sequence = 1, .oldest = 1 };
     TAILQ_INIT(&t->waiting);
     TAILQ_INIT(&t->sent);
     TAILQ_INIT(&t->resolved);
@@ -93,6 +93,15 @@ struct replica_pending *pending_find(struct pending_table *t, uint64_t sequence)
     return is_open && p->sequence == sequence ? p : NULL;
 }
 
+/* Finds the lowest sequence without a result; the next one if all have theirs. */
+static uint64_t find_oldest(struct pending_table *t)
+{
+    while (t->oldest < t->next_sequence && pending_find(t, t->oldest) == NULL) {
+        t->oldest++;
+    }
+    return t->oldest;
+}
+
 void pending_retry(struct pending_table *t, struct replica_pending *p)
 {
     struct replica_pending *after = TAILQ_FIRST(&t->waiting);
@@ -149,14 +158,12 @@ void pending_resolve(
 unsigned pending_expire(struct pending_table *t, struct instant now)
 {
     static const struct result timeout = { .outcome = OUTCOME_TIMEOUT };
-    bool is_any_open = !TAILQ_EMPTY(&t->waiting) || !TAILQ_EMPTY(&t->sent);
     unsigned n = 0;
 
-    for (unsigned i = 0; i < PENDING_SPAN && is_any_open; i++) {
-        struct replica_pending *p = &t->slots[i];
-        bool is_open = p->state == PENDING_WAITING || p->state == PENDING_SENT;
+    for (uint64_t sequence = find_oldest(t); sequence < t->next_sequence; sequence++) {
+        struct replica_pending *p = pending_find(t, sequence);
 
-        if (is_open && !instant_before(now, p->deadline)) {
+        if (p != NULL && !instant_before(now, p->deadline)) {
             pending_resolve(t, p, &timeout);
             n++;
         }
@@ -188,7 +195,9 @@ void pending_drop(struct pending_table *t, struct replica_pending *p)
     *p = (struct replica_pending){ .state = PENDING_FREE };
 }
 
-bool pending_is_expecting(const struct pending_table *t)
+bool pending_is_expecting(struct pending_table *t, uint64_t through)
 {
-    return !TAILQ_EMPTY(&t->waiting) || !TAILQ_EMPTY(&t->sent);
+    uint64_t oldest = find_oldest(t);
+
+    return oldest < t->next_sequence && oldest <= through;
 }

@@ -43,6 +43,7 @@ TAILQ_HEAD(pending_list, replica_pending);
 
 struct pending_table {
     uint64_t next_sequence; /* from 1 */
+    uint64_t oldest;        /* no sequence before it lacks its result */
     unsigned n;
     size_t n_bytes;
     struct pending_list waiting, sent, resolved; /* waiting: by sequence */
@@ -93,7 +94,7 @@ bool pending_pop(
 /* Forgets an entry in any state; its proposal is not touched. */
 void pending_drop(struct pending_table *t, struct replica_pending *p);
 
-/* Returns whether something is waiting or sent. */
-bool pending_is_expecting(const struct pending_table *t);
+/* Returns whether one with a sequence up to @through has no result yet. */
+bool pending_is_expecting(struct pending_table *t, uint64_t through);
 
 #endif

@@ -316,6 +316,15 @@ static bool is_in_flight(const struct replica *r, uint64_t index)
     return false;
 }
 
+/* Mostly no: the leader's results have come before the entry, and later commands are not in it. */
+static bool may_have_results(struct replica *r)
+{
+    uint64_t applied = 0;
+    bool is_known = store_last_command(r->store, r->config.node, &applied) == r->config.boot_id;
+
+    return pending_is_expecting(&r->pending, is_known ? applied : UINT64_MAX);
+}
+
 /* Hands out results of own commands in an entry of another leader, or from an earlier term. */
 void proposer_applied(struct replica *r, struct bytes entry)
 {
@@ -329,7 +338,7 @@ void proposer_applied(struct replica *r, struct bytes entry)
         replica_fatal(r, "an entry that was applied cannot be decoded");
     }
     count(r, batch.n_commands);
-    for (unsigned i = 0; i < batch.n_commands && pending_is_expecting(&r->pending); i++) {
+    for (unsigned i = 0; i < batch.n_commands && may_have_results(r); i++) {
         bool is_own = command_decode(r->decoder, batch.commands[i], &c) == 0 &&
                       c.origin == r->config.node && c.boot_id == r->config.boot_id;
 

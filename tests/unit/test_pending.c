@@ -109,7 +109,10 @@ TEST(a_deadline_gives_timeout_whether_waiting_or_sent)
     assert_int_equal(pending_expire(&table, (struct instant){ 100 }), 2);
     assert_true(pending_pop(&table, &p, &got));
     assert_int_equal(got.outcome, OUTCOME_TIMEOUT);
-    assert_true(pending_is_expecting(&table));
+    assert_false(pending_is_expecting(&table, 2));
+    assert_true(pending_is_expecting(&table, 3));
+    assert_int_equal(pending_expire(&table, (struct instant){ 101 }), 1);
+    assert_false(pending_is_expecting(&table, UINT64_MAX));
 }
 
 TEST(a_full_table_refuses)
