@@ -2,15 +2,30 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdatomic.h>
 #include <sys/stat.h>
 #include <time.h>
 
 #include "base/monotonic.h"
 
 enum {
+    PIECE = 128 * 1024,
+    PIECE_IN_A_HURRY = 8 * PIECE,
     PAUSE_MIN_US = 20,    /* a piece that took less was not dirty */
     PAUSE_MAX_US = 10000, /* enough for a flush of a slow disk */
 };
+
+static atomic_bool is_in_a_hurry;
+
+void write_out_hurry(bool is_on)
+{
+    atomic_store_explicit(&is_in_a_hurry, is_on, memory_order_relaxed);
+}
+
+unsigned write_out_piece(void)
+{
+    return atomic_load_explicit(&is_in_a_hurry, memory_order_relaxed) ? PIECE_IN_A_HURRY : PIECE;
+}
 
 void write_out_pause(int64_t began_us)
 {
@@ -31,10 +46,10 @@ int write_out(int fd, int64_t from)
     if (fstat(fd, &file) != 0 || !S_ISREG(file.st_mode)) {
         return 0;
     }
-    for (int64_t at = from; at + WRITE_OUT_PIECE < file.st_size; at += WRITE_OUT_PIECE) {
+    for (int64_t at = from, n = 0; at + (n = write_out_piece()) < file.st_size; at += n) {
         int64_t began_us = monotonic_us();
 
-        if (sync_file_range(fd, at, WRITE_OUT_PIECE, how) != 0) {
+        if (sync_file_range(fd, at, n, how) != 0) {
             return errno == ENOSYS || errno == EPERM ? 0 : errno; /* else it is not allowed here */
         }
         write_out_pause(began_us);

@@ -1,6 +1,7 @@
 #ifndef BASE_WRITE_OUT_H
 #define BASE_WRITE_OUT_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 /*
@@ -9,7 +10,13 @@
  * Each flush of the log waits for all that the disk was given before it, and a client waits for
  * the flush. For threads beside the loop: all of this blocks.
  */
-enum { WRITE_OUT_PIECE = 128 * 1024 };
+
+/* Returns the octets of the next piece. */
+unsigned write_out_piece(void);
+
+/* Makes the pieces of all threads larger, or small again: while clients stand in line, each flush
+ * takes time of the processor that they lack. It does not block. */
+void write_out_hurry(bool is_on);
 
 /* Writes what is dirty in the file @fd from @from on; an fsync() must follow. Returns 0, or the
  * errno of the disk, which that fsync() does not report again. */

@@ -1,3 +1,4 @@
+#include "base/write_out.h"
 #include "server/app_state.h"
 #include "server/process.h"
 
@@ -17,7 +18,10 @@ static void on_backlog(uv_timer_t *timer)
 
 void app_load_turn(struct app *a)
 {
-    if (exchanges_have_backlog(a->exchanges) && !uv_is_active((uv_handle_t *)&a->backlog)) {
+    bool has_backlog = exchanges_have_backlog(a->exchanges);
+
+    write_out_hurry(has_backlog);
+    if (has_backlog && !uv_is_active((uv_handle_t *)&a->backlog)) {
         (void)uv_timer_start(&a->backlog, on_backlog, BACKLOG_STEP_MS, 0);
     }
 }
