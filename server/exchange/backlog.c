@@ -117,6 +117,11 @@ bool backlog_stops(const struct exchanges *x, enum backlog_line line)
     return is_behind || !has_room(x, line);
 }
 
+void backlog_prefetch(const struct backlog *b, struct client_in_network place)
+{
+    client_table_prefetch(b->clients, place);
+}
+
 static void fill(struct backlogged *m, enum backlog_line line, const struct exchange_head *h)
 {
     uint8_t *datagram = m->bytes + h->place.client.n;
@@ -170,6 +175,21 @@ unsigned backlog_step(struct backlog *b)
     return b->n_late >= LATE_MIN ? STEP_BEHIND : STEP;
 }
 
+/* What has stood in line is in no cache. The head of @next was fetched one message earlier. */
+static void prefetch_next(const struct backlog *b, const struct backlogged *next)
+{
+    enum { CACHE_LINE = 64, USUAL = 320 /* octets of a key and a datagram */ };
+
+    const char *after = next == NULL ? NULL : (const char *)TAILQ_NEXT(next, link);
+
+    for (size_t at = 0; after != NULL && at < sizeof *next + USUAL; at += CACHE_LINE) {
+        __builtin_prefetch((const void *)((uintptr_t)after + at));
+    }
+    if (next != NULL) {
+        backlog_prefetch(b, next->place);
+    }
+}
+
 struct backlogged *backlog_take(struct exchanges *x, struct instant now, bool *ret_is_too_old)
 {
     for (unsigned i = 0; i < BACKLOG_LINES; i++) {
@@ -179,6 +199,7 @@ struct backlogged *backlog_take(struct exchanges *x, struct instant now, bool *r
         if (*ret_is_too_old || (first != NULL && has_room(x, i))) {
             take_out(x->backlog, first);
             client_table_remove(x->backlog->clients, first->place);
+            prefetch_next(x->backlog, TAILQ_FIRST(&x->backlog->lines[i]));
             return first;
         }
     }

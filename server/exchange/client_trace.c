@@ -33,6 +33,7 @@ void client_trace_prefetch(const struct client_traces *t, struct bytes client_ke
 
     __builtin_prefetch(c, 1);
     __builtin_prefetch(&c->messages, 1);
+    __builtin_prefetch(&c->messages[TRACE_MESSAGES - 1].reason, 1);
 }
 
 static struct client_trace *note(

@@ -68,12 +68,18 @@ static bool was_left_to_others(enum reason reason)
 void deferred_note(
     struct deferred_table *t, const struct exchange_head *h, struct instant cluster_time)
 {
+    bool is_kept = (h->arrival.was_broadcast || h->way.is_relayed) &&
+                   h->datagram.n <= EXCHANGE_DATAGRAM_MAX && was_left_to_others(h->turn.reason);
+
+    if (!is_kept && !instant_before(h->now, t->until)) {
+        return; /* all are over */
+    }
+
     uint64_t client = hash_of_client(t, exchange_on_path(h));
     unsigned slot = (unsigned)(client % DEFERRED_SLOTS);
     struct deferred *d = &t->slots[slot];
-    bool is_for_all = h->arrival.was_broadcast || h->way.is_relayed;
 
-    if (!is_for_all || h->datagram.n > sizeof d->datagram || !was_left_to_others(h->turn.reason)) {
+    if (!is_kept) {
         if (t->clients[slot] == client) {
             t->clients[slot] = 0;
             d->until.ms = 0;

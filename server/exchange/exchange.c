@@ -243,7 +243,6 @@ void exchanges_tick(struct exchanges *x)
     exchange_stand_ins_tick(x, now);
     offers_tick(x->offers, now);
     observed_tick(x->observed, now);
-    observed_tick(x->choosing, now);
     if (x->six != NULL) {
         exchanges6_tick(x->six, now);
     }

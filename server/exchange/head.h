@@ -82,9 +82,7 @@ struct waiting {
     uint64_t hash; /* of client, network and verdict */
     uint64_t network;
     uint16_t n_client, n_datagram;
-    uint8_t client[CLIENT_KEY_MAX];
-    uint8_t datagram[EXCHANGE_DATAGRAM_MAX];
-    uint8_t *long_datagram; /* owns one that has no room there, or is NULL */
+    uint8_t *long_datagram; /* owns one that has no room in `datagram`, or is NULL */
 
     /* IPv6 */
     uint64_t client_hash, transaction, path;
@@ -106,6 +104,10 @@ struct waiting {
     struct hardware holder;                 /* who answered last; n 0: nobody, or it was not seen */
     bool has_holders;                       /* several hosts have answered */
     struct ip4 answered[PROBES_OF_ONE_MAX]; /* the first addresses that somebody has answered for */
+
+    /* Last, for most of them is never touched. */
+    uint8_t client[CLIENT_KEY_MAX];
+    uint8_t datagram[EXCHANGE_DATAGRAM_MAX];
 };
 
 struct waiting_table {
@@ -145,7 +147,7 @@ struct exchanges {
     struct instant members_noted_at;
     struct quarantine quarantines[QUARANTINES_MAX];
     struct log_limit rogue_limit, search_limit, clone_limit, unheard_limit, newcomer_limit;
-    uint64_t newcomers[NEWCOMERS_MAX]; /* cards of the last ones, by their hashes */
+    uint32_t newcomers[NEWCOMERS_MAX]; /* cards of the last ones, by their hashes */
     unsigned n_newcomers;
 };
 
@@ -208,6 +210,8 @@ bool backlog_was_behind(const struct backlog *b, struct instant since);
 
 /* Returns whether a message for @line has to wait. If none for the last line has to, none has. */
 bool backlog_stops(const struct exchanges *x, enum backlog_line line);
+
+void backlog_prefetch(const struct backlog *b, struct client_in_network place);
 
 /* Keeps a copy of the message of @h; NULL: there is no room. It replaces the client's earlier one,
  * and has its place if the line is the same. */

@@ -6,28 +6,34 @@
 #include "base/check.h"
 #include "base/err.h"
 #include "base/hash.h"
+#include "storage/lease/row_index.h"
+#include "storage/lease/slots.h"
 
 enum {
-    BUCKETS_MIN = 64, /* a power of two */
     KEY_MAX = 255,
+    SHORT_KEY_MAX = 24, /* nearly all are */
 };
 
 struct entry {
     struct client_note note; /* first: a note that was lent is its entry */
-    uint64_t hash; /* beside the next one: a search passes by with one line of the cache */
-    struct entry *next_by_client, *next_by_address;
-    struct entry *older, *younger;
     uint64_t network;
+    uint32_t tag;                    /* of the client and the network */
+    uint32_t number, older, younger; /* of slots; 0: none */
     uint8_t n_key;
-    uint8_t key[];
+
+    union {
+        uint8_t short_key[SHORT_KEY_MAX];
+        uint8_t *long_key;
+    };
 };
 
+/* Most searches find nothing, and learn that from one line of an index. */
 struct client_table {
     unsigned max, n;
-    unsigned n_buckets; /* a power of two, at least twice n: a chain costs a cache miss for each */
     uint64_t seed;
-    struct entry **by_client, **by_address;
-    struct entry *oldest, *youngest;
+    uint32_t oldest, youngest;
+    struct slots entries;
+    struct row_part by_client, by_address;
 };
 
 struct client_in_network client_in_network_of(struct bytes client, struct bytes network_name)
@@ -40,16 +46,19 @@ struct client_in_network client_in_network_of_address(const struct ip4 *address)
     return (struct client_in_network){ bytes_of(address, sizeof *address), 0 };
 }
 
-static unsigned client_bucket(const struct client_table *t, uint64_t hash)
+static struct entry *entry_at(const struct client_table *t, uint32_t number)
 {
-    return (unsigned)(hash & (t->n_buckets - 1));
+    return number == 0 ? NULL : slots_at(&t->entries, number, sizeof(struct entry));
 }
 
-static unsigned address_bucket(const struct client_table *t, struct ip4 address)
+static struct client_note *note_of(struct entry *e)
 {
-    uint64_t mixed = (address.value ^ t->seed) * 0x9e3779b97f4a7c15u;
+    return e == NULL ? NULL : &e->note;
+}
 
-    return (unsigned)((mixed >> 32) & (t->n_buckets - 1));
+static uint8_t *long_key_of(const struct entry *e)
+{
+    return e->n_key > SHORT_KEY_MAX ? e->long_key : NULL;
 }
 
 int client_table_new(struct client_table **ret_table, unsigned max, uint64_t seed)
@@ -62,17 +71,9 @@ int client_table_new(struct client_table **ret_table, unsigned max, uint64_t see
     }
     t->max = max;
     t->seed = seed;
-    t->n_buckets = BUCKETS_MIN;
-    t->by_client = calloc(BUCKETS_MIN, sizeof *t->by_client);
-    t->by_address = calloc(BUCKETS_MIN, sizeof *t->by_address);
-    if (t->by_client == NULL || t->by_address == NULL) {
-        goto fail;
-    }
+    t->entries.size = sizeof(struct entry);
     *ret_table = t;
     return 0;
-fail:
-    client_table_free(t);
-    return ERR_NOMEM;
 }
 
 struct client_table *client_table_free(struct client_table *t)
@@ -80,27 +81,34 @@ struct client_table *client_table_free(struct client_table *t)
     if (t == NULL) {
         return NULL;
     }
-    for (struct entry *e = t->oldest; e != NULL;) {
-        struct entry *younger = e->younger;
-
-        free(e);
-        e = younger;
+    for (struct entry *e = entry_at(t, t->oldest); e != NULL; e = entry_at(t, e->younger)) {
+        free(long_key_of(e));
     }
-    free(t->by_client);
-    free(t->by_address);
+    slots_deinit(&t->entries);
+    row_part_deinit(&t->by_client);
+    row_part_deinit(&t->by_address);
     free(t);
     return NULL;
 }
 
-static uint64_t hash_of(const struct client_table *t, struct client_in_network place)
+/* ---- Searches */
+
+static uint32_t tag_of(const struct client_table *t, struct client_in_network place)
 {
-    return hash64(place.client, t->seed ^ place.network);
+    return (uint32_t)hash64(place.client, t->seed ^ place.network);
+}
+
+/* No two addresses have the same. */
+static uint32_t tag_of_address(const struct client_table *t, struct ip4 address)
+{
+    return address.value ^ (uint32_t)t->seed;
 }
 
 static bool is_of(const struct entry *e, struct client_in_network place)
 {
-    return e->network == place.network &&
-           bytes_equal((struct bytes){ e->key, e->n_key }, place.client);
+    const uint8_t *key = e->n_key > SHORT_KEY_MAX ? e->long_key : e->short_key;
+
+    return e->network == place.network && bytes_equal(bytes_of(key, e->n_key), place.client);
 }
 
 bool client_note_is_of(const struct client_note *note, struct client_in_network place)
@@ -109,150 +117,118 @@ bool client_note_is_of(const struct client_note *note, struct client_in_network 
 }
 
 static struct entry *find(
-    const struct client_table *t, struct client_in_network place, uint64_t hash)
+    const struct client_table *t, struct client_in_network place, uint32_t tag)
 {
-    struct entry *e = t->by_client[client_bucket(t, hash)];
+    uint32_t cursor = 0;
+    struct entry *e = NULL;
 
-    while (e != NULL && !(e->hash == hash && is_of(e, place))) {
-        e = e->next_by_client;
-    }
+    do {
+        e = entry_at(t, row_part_next(&t->by_client, tag, &cursor));
+    } while (e != NULL && !is_of(e, place));
     return e;
 }
 
 /* Most of the tables are empty most of the time: then nothing is hashed. */
 static struct entry *look_up(const struct client_table *t, struct client_in_network place)
 {
-    return t->n == 0 ? NULL : find(t, place, hash_of(t, place));
+    return t->n == 0 ? NULL : find(t, place, tag_of(t, place));
 }
 
 struct client_note *client_table_find(const struct client_table *t, struct client_in_network place)
 {
-    struct entry *e = look_up(t, place);
-
-    return e == NULL ? NULL : &e->note;
+    return note_of(look_up(t, place));
 }
 
 void client_table_prefetch(const struct client_table *t, struct client_in_network place)
 {
     if (t->n > 0) {
-        __builtin_prefetch(&t->by_client[client_bucket(t, hash_of(t, place))]);
+        row_part_prefetch(&t->by_client, tag_of(t, place));
     }
 }
 
 struct client_note *client_table_find_address(const struct client_table *t, struct ip4 address)
 {
-    struct entry *e = t->by_address[address_bucket(t, address)];
+    uint32_t cursor = 0;
 
-    while (e != NULL && !ip4_equal(e->note.address, address)) {
-        e = e->next_by_address;
-    }
-    return e == NULL ? NULL : &e->note;
+    return note_of(entry_at(t, row_part_next(&t->by_address, tag_of_address(t, address), &cursor)));
 }
 
-/* The list by age. */
-static void age_unlink(struct client_table *t, struct entry *e)
+/* ---- The list by age */
+
+static void age_unlink(struct client_table *t, const struct entry *e)
 {
-    *(e->older == NULL ? &t->oldest : &e->older->younger) = e->younger;
-    *(e->younger == NULL ? &t->youngest : &e->younger->older) = e->older;
-    e->older = NULL;
-    e->younger = NULL;
+    *(e->older == 0 ? &t->oldest : &entry_at(t, e->older)->younger) = e->younger;
+    *(e->younger == 0 ? &t->youngest : &entry_at(t, e->younger)->older) = e->older;
 }
 
 static void age_append(struct client_table *t, struct entry *e)
 {
     e->older = t->youngest;
-    *(t->youngest == NULL ? &t->oldest : &t->youngest->younger) = e;
-    t->youngest = e;
+    e->younger = 0;
+    *(t->youngest == 0 ? &t->oldest : &entry_at(t, t->youngest)->younger) = e->number;
+    t->youngest = e->number;
 }
 
-static void address_link(struct client_table *t, struct entry *e)
-{
-    struct entry **bucket = &t->by_address[address_bucket(t, e->note.address)];
+/* ---- Changes */
 
+static void clear_address(struct client_table *t, struct entry *e)
+{
     if (!ip4_is_any(e->note.address)) {
-        e->next_by_address = *bucket;
-        *bucket = e;
+        row_part_remove(&t->by_address, tag_of_address(t, e->note.address), e->number);
+        e->note.address = IP4_ANY;
     }
-}
-
-static void address_unlink(struct client_table *t, struct entry *e)
-{
-    struct entry **at = &t->by_address[address_bucket(t, e->note.address)];
-
-    if (ip4_is_any(e->note.address)) {
-        return;
-    }
-    while (*at != e) {
-        at = &(*at)->next_by_address;
-    }
-    *at = e->next_by_address;
-    e->next_by_address = NULL;
-}
-
-static void client_link(struct client_table *t, struct entry *e)
-{
-    struct entry **bucket = &t->by_client[client_bucket(t, e->hash)];
-
-    e->next_by_client = *bucket;
-    *bucket = e;
 }
 
 static void drop(struct client_table *t, struct entry *e)
 {
-    struct entry **at = &t->by_client[client_bucket(t, e->hash)];
-
-    while (*at != e) {
-        at = &(*at)->next_by_client;
-    }
-    *at = e->next_by_client;
-    address_unlink(t, e);
+    row_part_remove(&t->by_client, e->tag, e->number);
+    clear_address(t, e);
     age_unlink(t, e);
-    ensure(t->oldest != e);
+    free(long_key_of(e));
+    slots_give_back(&t->entries, e->number);
     t->n--;
-    free(e);
 }
 
-/* Doubles the buckets. Without memory for it the chains get longer, and that is all. */
-static void grow(struct client_table *t)
+/* The next one will follow soon, and no cache has it. */
+static void drop_oldest(struct client_table *t)
 {
-    unsigned n = t->n_buckets * 2;
-    struct entry **by_client = calloc(n, sizeof(struct entry *));
-    struct entry **by_address = calloc(n, sizeof(struct entry *));
+    drop(t, entry_at(t, t->oldest));
 
-    if (by_client == NULL || by_address == NULL) {
-        free(by_client);
-        free(by_address);
-        return;
-    }
-    free(t->by_client);
-    free(t->by_address);
-    t->by_client = by_client;
-    t->by_address = by_address;
-    t->n_buckets = n;
-    for (struct entry *e = t->oldest; e != NULL; e = e->younger) {
-        client_link(t, e);
-        address_link(t, e);
+    const struct entry *next = entry_at(t, t->oldest);
+
+    if (next != NULL) {
+        row_part_prefetch(&t->by_client, next->tag);
+        row_part_prefetch(&t->by_address, tag_of_address(t, next->note.address));
+        __builtin_prefetch(entry_at(t, next->younger));
     }
 }
 
-static struct entry *begin(struct client_table *t, struct client_in_network place, uint64_t hash)
+static struct entry *begin(struct client_table *t, struct client_in_network place, uint32_t tag)
 {
-    struct entry *e = NULL;
+    const size_t n_key = place.client.n;
+    uint8_t *long_key = NULL;
 
-    require(place.client.n > 0 && place.client.n <= KEY_MAX);
+    require(n_key > 0 && n_key <= KEY_MAX);
     if (t->n >= t->max) {
-        drop(t, t->oldest);
+        drop_oldest(t);
     }
-    if (2 * (t->n + 1) > t->n_buckets) {
-        grow(t);
-    }
-    e = malloc(sizeof *e + place.client.n);
-    if (e == NULL) {
+    if (slots_reserve(&t->entries) != 0 || row_part_reserve(&t->by_client) != 0 ||
+        (n_key > SHORT_KEY_MAX && (long_key = malloc(n_key)) == NULL)) {
         return NULL;
     }
-    *e = (struct entry){ .hash = hash, .network = place.network, .n_key = (uint8_t)place.client.n };
-    memcpy(e->key, place.client.at, place.client.n);
-    client_link(t, e);
+
+    const uint32_t number = slots_take(&t->entries);
+    struct entry *e = slots_at(&t->entries, number, sizeof *e);
+
+    *e = (struct entry){
+        .network = place.network,
+        .tag = tag,
+        .number = number,
+        .n_key = (uint8_t)n_key,
+        .long_key = long_key,
+    };
+    memcpy(long_key == NULL ? e->short_key : long_key, place.client.at, n_key);
+    row_part_add(&t->by_client, tag, number);
     age_append(t, e);
     t->n++;
     return e;
@@ -263,7 +239,7 @@ void client_table_renew(struct client_table *t, struct client_note *note, struct
     struct entry *e = (struct entry *)note;
 
     note->touched = now;
-    if (t->youngest != e) {
+    if (t->youngest != e->number) {
         age_unlink(t, e);
         age_append(t, e);
     }
@@ -272,17 +248,16 @@ void client_table_renew(struct client_table *t, struct client_note *note, struct
 struct client_note *client_table_touch(
     struct client_table *t, struct client_in_network place, struct instant now)
 {
-    uint64_t hash = hash_of(t, place);
-    struct entry *e = find(t, place, hash);
+    uint32_t tag = tag_of(t, place);
+    struct entry *e = find(t, place, tag);
 
     if (e == NULL) {
-        e = begin(t, place, hash);
+        e = begin(t, place, tag);
     }
-    if (e == NULL) {
-        return NULL;
+    if (e != NULL) {
+        client_table_renew(t, &e->note, now);
     }
-    client_table_renew(t, &e->note, now);
-    return &e->note;
+    return note_of(e);
 }
 
 void client_table_set_address(struct client_table *t, struct client_note *note, struct ip4 address)
@@ -298,9 +273,11 @@ void client_table_set_address(struct client_table *t, struct client_note *note, 
     if (holder != NULL) {
         drop(t, (struct entry *)holder);
     }
-    address_unlink(t, e);
-    note->address = address;
-    address_link(t, e);
+    clear_address(t, e);
+    if (row_part_reserve(&t->by_address) == 0) {
+        row_part_add(&t->by_address, tag_of_address(t, address), e->number);
+        note->address = address;
+    }
 }
 
 void client_table_remove(struct client_table *t, struct client_in_network place)
@@ -314,8 +291,8 @@ void client_table_remove(struct client_table *t, struct client_in_network place)
 
 void client_table_forget(struct client_table *t, struct instant limit)
 {
-    while (t->oldest != NULL && instant_before(t->oldest->note.touched, limit)) {
-        drop(t, t->oldest);
+    while (t->n > 0 && instant_before(entry_at(t, t->oldest)->note.touched, limit)) {
+        drop_oldest(t);
     }
 }
 

@@ -10,8 +10,8 @@
  * Client table - bounded soft state about clients: one note per client and network
  *
  * Found by client or by address at constant cost, and kept in order of the last touch, so that
- * the oldest give way when the table is full and are forgotten in time. Takes memory only for
- * the notes that are there. Times are of the caller's choice; the table orders by touch.
+ * the oldest give way when the table is full and are forgotten in time. Takes memory for the
+ * most notes that it has had. Times are of the caller's choice; the table orders by touch.
  */
 struct client_table;
 
@@ -30,8 +30,8 @@ struct client_note {
     struct instant since;         /* when the note was begun, monotonic */
     struct instant since_cluster; /* the same moment, or another one, in cluster time */
     struct instant touched;       /* monotonic */
-    unsigned count;               /* of whatever the owner counts */
     uint64_t mark;                /* of whatever the owner tells apart */
+    unsigned count;               /* of whatever the owner counts */
     struct ip4 address;           /* by client_table_set_address() only */
 };
 
@@ -55,7 +55,8 @@ struct client_note *client_table_touch(
 /* As client_table_touch() does with a note that the table lent. */
 void client_table_renew(struct client_table *t, struct client_note *note, struct instant now);
 
-/* Gives @note, which the table lent, an address; a note that had it before is removed. */
+/* Gives @note, which the table lent, an address; a note that had it before is removed. Without
+ * memory, @note has none afterwards. */
 void client_table_set_address(struct client_table *t, struct client_note *note, struct ip4 address);
 
 /* Lends the note with this address, or NULL. */

@@ -4,6 +4,7 @@
 
 #include "base/err.h"
 
+/* The count of a note says whether the client has chosen, and the mark when. */
 struct observed {
     struct client_table *table;
 };
@@ -59,6 +60,13 @@ int64_t observed_note(
         note->since = moment.now;
         note->since_cluster = moment.cluster_time;
     }
+    if (begins || moment.step == OBSERVED_SEARCHES) {
+        note->count = 0;
+    }
+    if (moment.step == OBSERVED_CHOOSES && note->count == 0) {
+        note->count = 1;
+        note->mark = (uint64_t)moment.now.ms;
+    }
     return moment.now.ms - note->since.ms;
 }
 
@@ -67,6 +75,14 @@ int64_t observed_age(const struct observed *o, struct client_in_network place, s
     const struct client_note *note = client_table_find(o->table, place);
 
     return note == NULL ? 0 : now.ms - note->since.ms;
+}
+
+int64_t observed_choosing(
+    const struct observed *o, struct client_in_network place, struct instant now)
+{
+    const struct client_note *note = client_table_find(o->table, place);
+
+    return note == NULL || note->count == 0 ? 0 : now.ms - (int64_t)note->mark;
 }
 
 void observed_remove(struct observed *o, struct client_in_network place)

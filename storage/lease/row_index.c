@@ -10,12 +10,10 @@ enum {
     PART_BITS_MAX = 23,
 };
 
-void row_index_deinit(struct row_index *x)
+void row_part_deinit(struct row_part *p)
 {
-    for (unsigned i = 0; i < ROW_INDEX_PARTS; i++) {
-        free(x->parts[i].slots);
-        x->parts[i] = (struct row_part){ .n = 0 };
-    }
+    free(p->slots);
+    *p = (struct row_part){ .n = 0 };
 }
 
 static uint32_t mask_of(const struct row_part *p)
@@ -33,11 +31,6 @@ static uint32_t hash_of(uint32_t tag)
     return (tag >> 3) * UINT32_C(0x9e3779b1);
 }
 
-static unsigned part_number(uint32_t tag)
-{
-    return hash_of(tag) / (UINT32_MAX / ROW_INDEX_PARTS + 1);
-}
-
 static uint32_t home_of(const struct row_part *p, uint32_t tag)
 {
     uint32_t line = hash_of(tag) * ROW_INDEX_PARTS >> (32 - p->bits);
@@ -45,7 +38,7 @@ static uint32_t home_of(const struct row_part *p, uint32_t tag)
     return (line & ~UINT32_C(7)) | (tag & 7);
 }
 
-static void add(struct row_part *p, uint32_t tag, uint32_t row)
+void row_part_add(struct row_part *p, uint32_t tag, uint32_t row)
 {
     uint32_t i = home_of(p, tag);
 
@@ -68,7 +61,7 @@ static int resize(struct row_part *p, unsigned bits)
     }
     for (uint32_t i = 0; p->slots != NULL && i <= mask_of(p); i++) {
         if (p->slots[i].row != 0) {
-            add(&bigger, p->slots[i].tag, p->slots[i].row);
+            row_part_add(&bigger, p->slots[i].tag, p->slots[i].row);
         }
     }
     free(p->slots);
@@ -76,10 +69,8 @@ static int resize(struct row_part *p, unsigned bits)
     return 0;
 }
 
-int row_index_reserve(struct row_index *x, uint32_t tag)
+int row_part_reserve(struct row_part *p)
 {
-    struct row_part *p = &x->parts[part_number(tag)];
-
     if (p->slots == NULL) {
         return resize(p, PART_BITS_FIRST);
     }
@@ -89,18 +80,11 @@ int row_index_reserve(struct row_index *x, uint32_t tag)
     return p->bits < PART_BITS_MAX ? resize(p, p->bits + 1) : ERR_NOMEM;
 }
 
-void row_index_prefetch(const struct row_index *x, uint32_t tag)
+void row_part_prefetch(const struct row_part *p, uint32_t tag)
 {
-    const struct row_part *p = &x->parts[part_number(tag)];
-
     if (p->slots != NULL) {
         __builtin_prefetch(&p->slots[home_of(p, tag)]);
     }
-}
-
-void row_index_add(struct row_index *x, uint32_t tag, uint32_t row)
-{
-    add(&x->parts[part_number(tag)], tag, row);
 }
 
 static uint32_t slot_of(const struct row_part *p, uint32_t tag, uint32_t row)
@@ -114,17 +98,9 @@ static uint32_t slot_of(const struct row_part *p, uint32_t tag, uint32_t row)
     return i;
 }
 
-void row_index_replace(struct row_index *x, uint32_t tag, uint32_t row, uint32_t by)
-{
-    struct row_part *p = &x->parts[part_number(tag)];
-
-    p->slots[slot_of(p, tag, row)].row = by;
-}
-
 /* Moves back what had to give way, so that every run from a home to its rows stays whole. */
-void row_index_remove(struct row_index *x, uint32_t tag, uint32_t row)
+void row_part_remove(struct row_part *p, uint32_t tag, uint32_t row)
 {
-    struct row_part *p = &x->parts[part_number(tag)];
     uint32_t hole = slot_of(p, tag, row);
 
     for (uint32_t i = (hole + 1) & mask_of(p); p->slots[i].row != 0; i = (i + 1) & mask_of(p)) {
@@ -140,10 +116,8 @@ void row_index_remove(struct row_index *x, uint32_t tag, uint32_t row)
     p->n--;
 }
 
-uint32_t row_index_next(const struct row_index *x, uint32_t tag, uint32_t *cursor)
+uint32_t row_part_next(const struct row_part *p, uint32_t tag, uint32_t *cursor)
 {
-    const struct row_part *p = &x->parts[part_number(tag)];
-
     if (p->slots == NULL) {
         return 0;
     }
@@ -154,4 +128,50 @@ uint32_t row_index_next(const struct row_index *x, uint32_t tag, uint32_t *curso
             return s->row;
         }
     }
+}
+
+/* ---- In parts */
+
+void row_index_deinit(struct row_index *x)
+{
+    for (unsigned i = 0; i < ROW_INDEX_PARTS; i++) {
+        row_part_deinit(&x->parts[i]);
+    }
+}
+
+static unsigned part_number(uint32_t tag)
+{
+    return hash_of(tag) / (UINT32_MAX / ROW_INDEX_PARTS + 1);
+}
+
+void row_index_add(struct row_index *x, uint32_t tag, uint32_t row)
+{
+    row_part_add(&x->parts[part_number(tag)], tag, row);
+}
+
+void row_index_replace(struct row_index *x, uint32_t tag, uint32_t row, uint32_t by)
+{
+    struct row_part *p = &x->parts[part_number(tag)];
+
+    p->slots[slot_of(p, tag, row)].row = by;
+}
+
+int row_index_reserve(struct row_index *x, uint32_t tag)
+{
+    return row_part_reserve(&x->parts[part_number(tag)]);
+}
+
+void row_index_prefetch(const struct row_index *x, uint32_t tag)
+{
+    row_part_prefetch(&x->parts[part_number(tag)], tag);
+}
+
+void row_index_remove(struct row_index *x, uint32_t tag, uint32_t row)
+{
+    row_part_remove(&x->parts[part_number(tag)], tag, row);
+}
+
+uint32_t row_index_next(const struct row_index *x, uint32_t tag, uint32_t *cursor)
+{
+    return row_part_next(&x->parts[part_number(tag)], tag, cursor);
 }

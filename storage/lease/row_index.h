@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 /*
- * Row index - row numbers by a 32-bit tag, for the lease table
+ * Row index - row numbers by a 32-bit tag, for large tables
  *
  * Open addressing with linear probing and without tombstones: it is as fast after a million
  * removals as before. Tags need not be unique. Row numbers are never 0. All zero is an empty one.
@@ -45,5 +45,13 @@ void row_index_remove(struct row_index *x, uint32_t tag, uint32_t row);
 
 /* Returns the rows under @tag, one after the other, then 0. Start with *@cursor = 0. */
 uint32_t row_index_next(const struct row_index *x, uint32_t tag, uint32_t *cursor);
+
+/* The same of a part by itself, for some 100 000 rows at most: it lies on few pages of memory. */
+void row_part_deinit(struct row_part *p);
+int row_part_reserve(struct row_part *p);
+void row_part_prefetch(const struct row_part *p, uint32_t tag);
+void row_part_add(struct row_part *p, uint32_t tag, uint32_t row);
+void row_part_remove(struct row_part *p, uint32_t tag, uint32_t row);
+uint32_t row_part_next(const struct row_part *p, uint32_t tag, uint32_t *cursor);
 
 #endif

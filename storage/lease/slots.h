@@ -5,7 +5,7 @@
 #include <stdint.h>
 
 /*
- * Slots - rows of one size that stay where they are, numbered from 1, for tables of many leases
+ * Slots - rows of one size that stay where they are, numbered from 1, for large tables
  *
  * A free slot is given again before a new one is made. It keeps the number of the next free one in
  * its first four octets, and is zero otherwise. Each slot has a mark, for the one keeper of a copy

@@ -91,6 +91,10 @@ uint64_t lease_table_count(const struct lease_table *t);
  */
 uint32_t lease_table_number(const struct lease_table *t, struct ip4 address);
 
+/* Begin to fetch what a search will need. */
+void lease_table_prefetch_address(const struct lease_table *t, struct ip4 address);
+void lease_table_prefetch_client(const struct lease_table *t, struct bytes client_key);
+
 /* Begins to fetch what lease_table_put() will need for @l; for loading a great many. */
 void lease_table_prefetch(const struct lease_table *t, const struct lease *l);
 

@@ -1,4 +1,5 @@
 #include <stdio.h>
+#include <string.h>
 
 #include "server/policy/client_table.h"
 #include "server/policy/observed.h"
@@ -80,6 +81,27 @@ TEST(all_are_found_while_the_table_grows_and_shrinks)
         client_table_remove(t, numbered(i));
     }
     assert_int_equal(client_table_count(t), 0);
+}
+
+/* Short ones are in their entries, long ones beside them. */
+TEST(keys_of_every_length_are_told_apart_by_their_last_octet)
+{
+    CLEANUP(client_table_freep) struct client_table *t = NULL;
+    uint8_t key[UINT8_MAX];
+
+    assert_int_equal(client_table_new(&t, 100, 7), 0);
+    for (unsigned n = 1; n <= sizeof key; n++) {
+        const struct client_in_network client = { bytes_of(key, n), 1 };
+        const struct client_note *note = NULL;
+
+        memset(key, 'k', sizeof key);
+        note = client_table_touch(t, client, at(n));
+        assert_non_null(note);
+        assert_ptr_equal(client_table_find(t, client), note);
+        key[n - 1] = 'x';
+        assert_false(client_note_is_of(note, client));
+    }
+    assert_int_equal(client_table_count(t), 100);
 }
 
 static const struct bytes nothing = { 0 };
@@ -213,7 +235,8 @@ TEST(rule_66_a_message_is_a_copy_by_its_xid_and_relay_for_a_moment)
 
 static struct observed_moment moment(int64_t ms, int64_t last_committed)
 {
-    return (struct observed_moment){ at(ms), at(1000000 + ms), at(last_committed) };
+    return (
+        struct observed_moment){ at(ms), at(1000000 + ms), at(last_committed), OBSERVED_GOES_ON };
 }
 
 TEST(rule_44_a_client_goes_unanswered_since_its_first_message)
@@ -240,6 +263,30 @@ TEST(a_lease_that_commits_on_any_node_ends_the_observation)
     assert_int_equal(observed_note(o, place("c1"), moment(9300, 1006000)), 0);
 }
 
+static int64_t choosing_after(struct observed *o, enum observed_step step, struct observed_moment m)
+{
+    m.step = step;
+    (void)observed_note(o, place("c1"), m);
+    return observed_choosing(o, place("c1"), m.now);
+}
+
+TEST(a_client_asks_for_its_choice_until_it_searches_again_or_has_a_lease)
+{
+    CLEANUP(observed_freep) struct observed *o = NULL;
+
+    assert_int_equal(observed_new(&o, 8, 1), 0);
+    assert_int_equal(observed_choosing(o, place("c1"), at(50)), 0);
+    assert_int_equal(choosing_after(o, OBSERVED_SEARCHES, moment(100, -1)), 0);
+    assert_int_equal(choosing_after(o, OBSERVED_CHOOSES, moment(1100, -1)), 0);
+    assert_int_equal(choosing_after(o, OBSERVED_GOES_ON, moment(2100, -1)), 1000);
+    assert_int_equal(choosing_after(o, OBSERVED_CHOOSES, moment(3100, -1)), 2000);
+    assert_int_equal(choosing_after(o, OBSERVED_SEARCHES, moment(4100, -1)), 0);
+    assert_int_equal(choosing_after(o, OBSERVED_CHOOSES, moment(5100, -1)), 0);
+    assert_int_equal(observed_age(o, place("c1"), at(5100)), 5000);
+    assert_int_equal(choosing_after(o, OBSERVED_CHOOSES, moment(7100, 1006000)), 0);
+    assert_int_equal(choosing_after(o, OBSERVED_CHOOSES, moment(7200, 1006000)), 100);
+}
+
 TEST(two_quiet_minutes_end_the_observation)
 {
     CLEANUP(observed_freep) struct observed *o = NULL;
@@ -261,6 +308,7 @@ int main(void)
         cmocka_unit_test(a_client_is_another_in_another_network),
         cmocka_unit_test(the_oldest_gives_way_and_a_touch_makes_young),
         cmocka_unit_test(all_are_found_while_the_table_grows_and_shrinks),
+        cmocka_unit_test(keys_of_every_length_are_told_apart_by_their_last_octet),
         cmocka_unit_test(rule_39_an_offer_is_kept_for_its_client_and_from_others),
         cmocka_unit_test(an_offer_ends_with_its_life),
         cmocka_unit_test(an_address_is_on_offer_to_one_client),
@@ -272,6 +320,7 @@ int main(void)
         cmocka_unit_test(rule_26_offers_that_are_not_taken_up_are_counted),
         cmocka_unit_test(rule_44_a_client_goes_unanswered_since_its_first_message),
         cmocka_unit_test(a_lease_that_commits_on_any_node_ends_the_observation),
+        cmocka_unit_test(a_client_asks_for_its_choice_until_it_searches_again_or_has_a_lease),
         cmocka_unit_test(two_quiet_minutes_end_the_observation),
     };
 

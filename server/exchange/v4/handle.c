@@ -64,6 +64,8 @@ bool exchange_joins(struct waiting_table *t, struct exchange *e)
 bool exchange_take_up(struct exchanges *x, struct waiting *w)
 {
     w->is_asking = false;
+    exchange_prefetch(
+        x, (struct client_in_network){ bytes_of(w->client, w->n_client), w->network });
     return exchange_read(x, &w->arrival, bytes_of(w->datagram, w->n_datagram));
 }
 
@@ -250,8 +252,10 @@ static bool stands_in_line(struct exchanges *x, struct exchange *e)
 
 void exchange_leave_line(struct exchanges *x, const struct backlogged *b, bool is_too_old)
 {
-    bool is_read = exchange_read(x, &b->arrival, b->datagram);
+    bool is_read = false;
 
+    exchange_prefetch(x, b->place);
+    is_read = exchange_read(x, &b->arrival, b->datagram);
     if (is_read && is_too_old) {
         exchange_silence(x->current, REASON_OVERLOADED);
     } else if (is_read) {

@@ -82,15 +82,16 @@ static bool is_remembered(const struct exchanges *x, const struct exchange *e)
 /* Notes the card, the same in all stages of a machine's start; true when it was told of lately. */
 static bool was_told(struct exchanges *x, struct bytes card)
 {
-    uint64_t hash = hash64(card, 0);
+    uint32_t hash = (uint32_t)hash64(card, 0);
+    unsigned n_same = 0;
 
-    for (unsigned i = 0; i < NEWCOMERS_MAX; i++) {
-        if (x->newcomers[i] == hash) {
-            return true;
-        }
+    for (unsigned i = 0; i < NEWCOMERS_MAX; i++) { /* without an exit, several at a time */
+        n_same += x->newcomers[i] == hash;
     }
-    x->newcomers[x->n_newcomers++ % NEWCOMERS_MAX] = hash;
-    return false;
+    if (n_same == 0) {
+        x->newcomers[x->n_newcomers++ % NEWCOMERS_MAX] = hash;
+    }
+    return n_same > 0;
 }
 
 static void look_for_newcomer(struct exchanges *x, const struct exchange *e)

@@ -105,6 +105,9 @@ struct client_in_network exchange_place_of(
 /* Says how a lease knows the client of @request. */
 struct lease_client exchange_client(const struct exchanges *x, const struct request *request);
 
+/* Fetches into the cache what is known of the client, all at once. */
+void exchange_prefetch(const struct exchanges *x, struct client_in_network place);
+
 /* Finds the lease of the address that the client names, if that is its own. */
 bool exchange_find_lease(
     const struct exchanges *x, const struct request *request, struct lease *ret_row);

@@ -109,9 +109,12 @@ void exchange_acknowledge(struct exchanges *x, struct exchange *e, struct second
 {
     enum message_type type = e->request.kind == REQUEST_BOOTP ? MESSAGE_BOOTP : MESSAGE_ACK;
 
-    offers_take_up(x->offers, e->head.place, e->grant.address);
+    if (exchange_is_offer_over(x, e->grant.address)) {
+        offers_remove(x->offers, e->head.place);
+    } else {
+        offers_take_up(x->offers, e->head.place, e->grant.address);
+    }
     observed_remove(x->observed, e->head.place);
-    observed_remove(x->choosing, e->head.place);
     if (lease.value > 0) {
         exchange_reply(x, e, type, lease);
     } else {

@@ -34,27 +34,30 @@ struct lease_client exchange_client(const struct exchanges *x, const struct requ
         request->client, hardware->type, hardware_address(hardware), store_level(x->store));
 }
 
-/* A client that comes for the first time, or after an hour, is in no cache. */
+/* ---- Ahead of time: a client that comes for the first time, or has waited, is in no cache */
+
+void exchange_prefetch(const struct exchanges *x, struct client_in_network place)
+{
+    client_table_prefetch(x->answered, place);
+    offers_prefetch(x->offers, place);
+    observed_prefetch(x->observed, place);
+    client_trace_prefetch(x->traces, place.client);
+    lease_table_prefetch_client(store_leases(x->store), place.client);
+}
+
 void exchanges_prefetch(const struct exchanges *x, struct bytes network, struct bytes datagram)
 {
     struct message m;
-    struct lease wanted = { .address = IP4_ANY };
+    struct bytes client;
 
-    if (message_parse(&m, datagram) != 0 || client_id_of(&m, &wanted.client_key) != 0) {
-        return;
+    if (message_parse(&m, datagram) == 0 && client_id_of(&m, &client) == 0) {
+        const struct client_in_network place =
+            exchange_place_of(x, client, &m.header.hardware, network);
+
+        exchange_prefetch(x, place);
+        backlog_prefetch(x->backlog, place);
+        lease_table_prefetch_address(store_leases(x->store), message_requested_address(&m));
     }
-    wanted.address = message_requested_address(&m);
-    wanted.hw_type = m.header.hardware.type;
-    wanted.hw_address = hardware_address(&m.header.hardware);
-    lease_table_prefetch(store_leases(x->store), &wanted);
-
-    struct client_in_network place =
-        exchange_place_of(x, wanted.client_key, &m.header.hardware, network);
-
-    offers_prefetch(x->offers, place);
-    observed_prefetch(x->observed, place);
-    observed_prefetch(x->choosing, place);
-    client_trace_prefetch(x->traces, wanted.client_key);
 }
 
 /* ---- From bytes to a request */

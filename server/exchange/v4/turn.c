@@ -54,18 +54,22 @@ static void observe(
     struct instant cluster_time,
     struct responder_facts *facts)
 {
-    struct observed_moment moment = { .now = e->head.now, .cluster_time = cluster_time };
-
-    if (e->request.kind == REQUEST_DISCOVER) {
-        observed_remove(x->choosing, e->head.place);
-    }
     if (!request_is_to_all(&e->request)) {
         return;
     }
-    moment.last_committed = last_commit(x, e);
+
+    const struct observed_moment moment = {
+        .now = e->head.now,
+        .cluster_time = cluster_time,
+        .last_committed = last_commit(x, e),
+        .step = e->request.kind == REQUEST_DISCOVER    ? OBSERVED_SEARCHES
+                : e->request.kind == REQUEST_SELECTING ? OBSERVED_CHOOSES
+                                                       : OBSERVED_GOES_ON,
+    };
+
     facts->observed_ms = observed_note(x->observed, e->head.place, moment);
-    if (e->request.kind == REQUEST_SELECTING) {
-        facts->choosing_ms = observed_note(x->choosing, e->head.place, moment);
+    if (moment.step == OBSERVED_CHOOSES) {
+        facts->choosing_ms = observed_choosing(x->observed, e->head.place, e->head.now);
     }
 }
 
