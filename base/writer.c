@@ -1,5 +1,6 @@
 #include "base/writer.h"
 
+#include <endian.h>
 #include <string.h>
 
 struct writer writer_of(void *buffer, size_t size)
@@ -29,30 +30,23 @@ void writer_u8(struct writer *w, uint8_t value)
 
 void writer_u16(struct writer *w, uint16_t value)
 {
-    uint8_t *to = reserve(w, 2);
+    const uint16_t big = htobe16(value);
 
-    if (to != NULL) {
-        to[0] = (uint8_t)(value >> 8);
-        to[1] = (uint8_t)value;
-    }
+    writer_bytes(w, bytes_of(&big, sizeof big));
 }
 
 void writer_u32(struct writer *w, uint32_t value)
 {
-    uint8_t *to = reserve(w, 4);
+    const uint32_t big = htobe32(value);
 
-    for (unsigned i = 0; to != NULL && i < 4; i++) {
-        to[i] = (uint8_t)(value >> (24 - 8 * i));
-    }
+    writer_bytes(w, bytes_of(&big, sizeof big));
 }
 
 void writer_u64(struct writer *w, uint64_t value)
 {
-    uint8_t *to = reserve(w, 8);
+    const uint64_t big = htobe64(value);
 
-    for (unsigned i = 0; to != NULL && i < 8; i++) {
-        to[i] = (uint8_t)(value >> (56 - 8 * i));
-    }
+    writer_bytes(w, bytes_of(&big, sizeof big));
 }
 
 void writer_bytes(struct writer *w, struct bytes b)

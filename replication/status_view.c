@@ -153,14 +153,16 @@ static bool is_held_back(const struct status_table *t, const struct places *p, u
     return is_unproven(t, p, i);
 }
 
-static bool someone_is_proven(const struct status_table *t, const struct places *p)
+/* Returns whether any member that is able is not held back, and which ones. */
+static bool find_proven(const struct status_table *t, const struct places *p, bool out[MEMBERS_MAX])
 {
+    bool is_any = false;
+
     for (unsigned i = 0; i < t->n; i++) {
-        if (p->is_able[i] && !is_held_back(t, p, i)) {
-            return true;
-        }
+        out[i] = p->is_able[i] && !is_held_back(t, p, i);
+        is_any = is_any || out[i];
     }
-    return false;
+    return is_any;
 }
 
 /* Returns whether a member has the address of the former member @i: a new machine in its place. */
@@ -197,7 +199,8 @@ static void find_serving(
 {
     static const struct member_network unknown;
     struct places p = find_places(t, network, family, monotonic);
-    bool is_choosy = someone_is_proven(t, &p);
+    bool is_proven[MEMBERS_MAX];
+    bool is_choosy = find_proven(t, &p, is_proven);
 
     ret_view->n = 0;
     for (unsigned i = 0; i < t->n; i++) {
@@ -205,7 +208,7 @@ static void find_serving(
         bool is_known = p.of[i] >= 0 && !has_lost_address(t, &p, i);
         const struct member_network *n = is_known ? &m->networks[p.of[i]] : &unknown;
         const struct member_service *s = &n->of[family];
-        bool is_serving = p.is_able[i] && !(is_choosy && is_held_back(t, &p, i));
+        bool is_serving = is_choosy ? is_proven[i] : p.is_able[i];
         bool misses_clients = is_serving && is_deaf(t, &p, i);
         const struct serving_node node = {
             .node = m->node,

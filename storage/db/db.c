@@ -158,8 +158,15 @@ int db_take_methods(struct db *db)
     return 0;
 }
 
-static void note_binding(struct db *db, int code)
+static uint64_t bit_of(int parameter)
 {
+    require(parameter < 64);
+    return UINT64_C(1) << parameter;
+}
+
+static void note_binding(struct db *db, enum db_statement s, int at, int code)
+{
+    db->not_null[s] |= bit_of(at);
     if (code != SQLITE_OK && db->bind_failed == SQLITE_OK) {
         db->bind_failed = code;
     }
@@ -167,27 +174,32 @@ static void note_binding(struct db *db, int code)
 
 void db_bind_integer(struct db *db, enum db_statement s, int at, int64_t value)
 {
-    note_binding(db, sqlite3_bind_int64(db->statements[s], at, value));
+    note_binding(db, s, at, sqlite3_bind_int64(db->statements[s], at, value));
 }
 
+/* A third of what a lease binds is NULL, and was so for the lease before it. */
 void db_bind_null(struct db *db, enum db_statement s, int at)
 {
-    note_binding(db, sqlite3_bind_null(db->statements[s], at));
+    if ((db->not_null[s] & bit_of(at)) != 0) {
+        note_binding(db, s, at, sqlite3_bind_null(db->statements[s], at));
+        db->not_null[s] &= ~bit_of(at);
+    }
 }
 
 void db_bind_text(struct db *db, enum db_statement s, int at, struct bytes text)
 {
     const char *from = text.n == 0 ? "" : (const char *)text.at;
+    int code = sqlite3_bind_text64(db->statements[s], at, from, text.n, SQLITE_STATIC, SQLITE_UTF8);
 
-    note_binding(
-        db, sqlite3_bind_text64(db->statements[s], at, from, text.n, SQLITE_STATIC, SQLITE_UTF8));
+    note_binding(db, s, at, code);
 }
 
 void db_bind_blob(struct db *db, enum db_statement s, int at, struct bytes blob)
 {
     const void *from = blob.n == 0 ? "" : (const void *)blob.at; /* NULL would be SQL NULL */
 
-    note_binding(db, sqlite3_bind_blob64(db->statements[s], at, from, blob.n, SQLITE_STATIC));
+    note_binding(
+        db, s, at, sqlite3_bind_blob64(db->statements[s], at, from, blob.n, SQLITE_STATIC));
 }
 
 void db_bind_optional(struct db *db, enum db_statement s, int at, struct bytes blob)

@@ -9,6 +9,7 @@
 struct db {
     sqlite3 *sqlite;
     sqlite3_stmt *statements[N_STATEMENTS];
+    uint64_t not_null[N_STATEMENTS]; /* a bit for each parameter that has a value */
     int bind_failed; /* SQLite's code of the first binding that failed since the last step */
     bool is_damaged;
     _Atomic unsigned wal_pages;

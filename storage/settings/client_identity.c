@@ -185,13 +185,13 @@ bool client_identity_text(
 
     bool has_any = false;
 
-    *ret_client = *c;
     for (unsigned i = 0; c->level >= LEVEL_OF_SAME_CARD && i < ARRAY_LENGTH(of_relay); i++) {
-        struct bytes *mark = &ret_client->marks[of_relay[i]];
-        struct bytes text = text_of_octets(*mark);
+        struct bytes mark = c->marks[of_relay[i]];
+        struct bytes text = (set >> of_relay[i] & 1) == 0 ? mark : text_of_octets(mark);
 
-        if ((set >> of_relay[i] & 1) != 0 && text.n > 0 && text.n < mark->n && is_printable(text)) {
-            *mark = text;
+        if (text.n > 0 && text.n < mark.n && is_printable(text)) {
+            *ret_client = has_any ? *ret_client : *c;
+            ret_client->marks[of_relay[i]] = text;
             has_any = true;
         }
     }
