@@ -122,7 +122,8 @@ void relay_flush(struct relay *r)
     r->n_out = 0;
 }
 
-struct writer relay_begin(struct relay *r)
+/* Inlined, it makes gcc 12 with -O3 warn of a buffer without room. */
+__attribute__((noinline)) struct writer relay_begin(struct relay *r)
 {
     return writer_of(r->out.datagrams[r->n_out], DATAGRAM_MAX);
 }
