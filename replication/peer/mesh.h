@@ -29,7 +29,7 @@ enum {
     MESH_RETRY_MS = 150,
     MESH_REFUSED_RETRY_MS = 1000, /* after the peer has told us why not */
     MESH_LONELY_MS = 3000,        /* until a node dials a peer that should dial it */
-    MESH_HOLD_MS = 10, /* of a message that no client waits for, while entries come fast */
+    MESH_HOLD_MS = 20, /* of a message that no client waits for, while entries come fast */
     MESH_TICK_MS = 50,
     MESH_CERTIFICATES_MS = 60000, /* between two looks at the files and the peers' certificates */
     MESH_REMAKE_MS = 1000,        /* between two connections that are made anew */
