@@ -121,6 +121,16 @@ def costs(options):
               f" the other build {statistics.median(found[0]):.1f} us: {pairs.Excess(*found)}", flush=True)
 
 
+def peak(options):
+    """The rate that is served as often as not, beside that of another build."""
+    if not options.against:
+        sys.exit("--peak needs --against PROGRAM")
+    for name in ("one node", "three nodes"):
+        with make(name + OTHER, options) as other, make(name, options) as own:
+            theirs, its = map(statistics.geometric_mean, pairs.peaks(other, own, options.start, options.rounds))
+        print(f"{name:<12} {its:.0f} DORA/s, the other build {theirs:.0f}: {its / theirs - 1:+.1%}", flush=True)
+
+
 def main():
     parser = parser_of(__doc__)
     parser.add_argument("--perfdhcp", action="store_true", help="look for rates with perfdhcp, too")
@@ -134,6 +144,7 @@ def main():
     for name, part, text in (
             ("--tail", tail.compare, "the slowest answers and the CPU at 1000 DORA/s, also right after a peak"),
             ("--costs", costs, "the CPU for a lease at the rate of --start beside that of --against, in many short --rounds"),
+            ("--peak", peak, "the highest rate beside that of --against, in --rounds of a second each"),
             ("--million", growth.million, "one node as its leases grow to a million"),
             ("--growth", growth.compare, "the CPU for a lease with few leases and with --leases, snapshots included"),
             ("--restart", growth.largest, "the memory of one node with --leases, and its start after kill -9"),

@@ -4,6 +4,8 @@ import random
 import statistics
 
 ROUND_MS = 200
+STEP = 1.06        # of a rate, up or down
+FIRST_STEPS = 5    # lead to the peak, and do not count
 
 
 def measure(first, second, rounds):
@@ -23,6 +25,18 @@ def costs(first, second, rate, rounds):
         return 1e6 * (server.cpu() - before) / max(1, seen.done)
 
     return measure(lambda: cost(first), lambda: cost(second), rounds)
+
+
+def peaks(first, second, start, rounds):
+    """The rates that two servers were offered: a step higher after each second that one kept up with, else a step lower."""
+    rates = {first: start, second: start}
+
+    def step(server):
+        keeps_up, _ = server.probe(int(rates[server]), 1)
+        rates[server] *= STEP if keeps_up else 1 / STEP
+        return rates[server]
+
+    return [found[FIRST_STEPS:] for found in measure(lambda: step(first), lambda: step(second), FIRST_STEPS + rounds)]
 
 
 class Excess:
