@@ -206,14 +206,15 @@ static void drop_oldest(struct client_table *t)
 static struct entry *begin(struct client_table *t, struct client_in_network place, uint32_t tag)
 {
     const size_t n_key = place.client.n;
-    uint8_t *long_key = NULL;
+    uint8_t *long_key = n_key > SHORT_KEY_MAX ? malloc(n_key) : NULL;
 
     require(n_key > 0 && n_key <= KEY_MAX);
     if (t->n >= t->max) {
         drop_oldest(t);
     }
-    if (slots_reserve(&t->entries) != 0 || row_part_reserve(&t->by_client) != 0 ||
-        (n_key > SHORT_KEY_MAX && (long_key = malloc(n_key)) == NULL)) {
+    if ((n_key > SHORT_KEY_MAX && long_key == NULL) || slots_reserve(&t->entries) != 0 ||
+        row_part_reserve(&t->by_client) != 0) {
+        free(long_key);
         return NULL;
     }
 

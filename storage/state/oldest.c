@@ -46,7 +46,8 @@ int oldest_update(struct oldest *o, struct db *db, enum record_kind kind)
     enum db_statement s = kind == RECORD_EVENT ? STATEMENT_EVENT_AFTER : STATEMENT_HISTORY_AFTER;
     int r = 0;
 
-    if (o->rows == NULL && (o->rows = calloc(THIN_MAX, sizeof *o->rows)) == NULL) {
+    o->rows = o->rows == NULL ? calloc(THIN_MAX, sizeof *o->rows) : o->rows;
+    if (o->rows == NULL) {
         return ERR_NOMEM;
     }
     close_gaps(o);
