@@ -60,16 +60,8 @@ static enum outcome apply_at(int64_t s, struct command c)
 
 static void make_copy(void)
 {
-    struct store_pin *pin = NULL;
-    uint8_t *image = NULL;
-    size_t n = 0;
-
-    assert_int_equal(store_pin_new(store, &pin), 0);
-    assert_int_equal(store_pin_build(pin, &image, &n), 0);
-    pin = store_pin_free(pin);
     copy = new_store(folder, "copy.db");
-    assert_int_equal(store_restore(copy, bytes_of(image, n)), 0);
-    free(image);
+    copy_store(copy, store);
 }
 
 static struct command bind(uint32_t address, const char *client, const char *card)

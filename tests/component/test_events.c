@@ -4,6 +4,7 @@
 #include "storage/state/thin.h"
 #include "support/files.h"
 #include "support/folder.h"
+#include "support/new_store.h"
 #include "support/script.h"
 #include "support/sql.h"
 #include "support/test.h"
@@ -19,23 +20,10 @@ static uint64_t next_index, next_sequence;
 static uint32_t origin;
 static char card; /* the last octet of the clients' */
 
-static struct store *store_in(const char *file)
-{
-    struct store_options o = {
-        .path = file_in(folder, file), .cluster = "office", .node = 1, .is_volatile = true
-    };
-    struct store *s = NULL;
-    bool rebuilt = true;
-
-    assert_int_equal(store_open(&s, &o, &rebuilt), 0);
-    assert_false(rebuilt);
-    return s;
-}
-
 static void open_store(void)
 {
     store = store_free(store);
-    store = store_in("leases.db");
+    store = new_store(folder, "leases.db");
 }
 
 static struct instant now(void)
@@ -426,35 +414,23 @@ TEST(the_first_and_the_last_tenancy_of_a_machine_stay)
     assert_string_equal(row_text("SELECT count(*), max(id) FROM lease_history"), "20|600");
 }
 
-static void restore_into(struct store *other)
-{
-    struct store_pin *pin = NULL;
-    uint8_t *image = NULL;
-    size_t n = 0;
-
-    assert_int_equal(store_pin_new(store, &pin), 0);
-    assert_int_equal(store_pin_build(pin, &image, &n), 0);
-    pin = store_pin_free(pin);
-    assert_int_equal(store_restore(other, bytes_of(image, n)), 0);
-    free(image);
-}
-
 /* A leader keeps the oldest rows in memory. A store that was restored must read them anew. */
 TEST(a_leader_finds_the_same_rows_as_one_that_looks_for_the_first_time)
 {
     static const struct record_settings few = { .events = 50, .history = 20 };
-    struct store *other = store_in("other.db");
+    struct store *other = NULL;
     struct prune_command kept, anew;
 
     begin_at_level(feature_level(FEATURE_RARE_STAYS));
     assert_int_equal(apply_settings(1, &few), OUTCOME_DONE);
+    other = new_store(folder, "other.db");
     for (unsigned round = 0; round < 4; round++) {
         for (unsigned i = 0; i < (round == 0 ? THIN_MAX / 2 + 100 : 300); i++) {
             card = (char)(i % 7 == 0 ? i % 5 : 9);
             bind(LAN(16), "tablet");
             release(LAN(16), "tablet");
         }
-        restore_into(other);
+        copy_store(other, store);
         assert_int_equal(store_prunable(store, now(), &kept), 0);
         assert_int_equal(store_prunable(other, now(), &anew), 0);
         assert_int_equal(kept.n_events, PRUNE_SINGLE_MAX);

@@ -213,20 +213,13 @@ static struct result apply_to_both(struct command c)
 static void make_of_snapshot(void)
 {
     static const char *const files[] = { "anew.db", "anew.db-wal", "anew.db-shm" };
-    struct store_pin *pin = NULL;
-    uint8_t *image = NULL;
-    size_t n = 0;
 
     run.anew = store_free(run.anew);
     for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {
         (void)remove(file_in(six.folder, files[i]));
     }
     run.anew = new_store(six.folder, "anew.db");
-    assert_int_equal(store_pin_new(six.store, &pin), 0);
-    assert_int_equal(store_pin_build(pin, &image, &n), 0);
-    pin = store_pin_free(pin);
-    assert_int_equal(store_restore(run.anew, bytes_of(image, n)), 0);
-    free(image);
+    copy_store(run.anew, six.store);
 }
 
 static void begin_anew(void)

@@ -1,5 +1,7 @@
 #include "support/new_store.h"
 
+#include <stdlib.h>
+
 #include "support/files.h"
 #include "support/test.h"
 
@@ -14,4 +16,17 @@ struct store *new_store(const char *folder, const char *name)
     assert_int_equal(store_open(&s, &o, &rebuilt), 0);
     assert_false(rebuilt);
     return s;
+}
+
+void copy_store(struct store *to, struct store *from)
+{
+    struct store_pin *pin = NULL;
+    uint8_t *image = NULL;
+    size_t n = 0;
+
+    assert_int_equal(store_pin_new(from, &pin), 0);
+    assert_int_equal(store_pin_build(pin, &image, &n), 0);
+    pin = store_pin_free(pin);
+    assert_int_equal(store_restore(to, bytes_of(image, n)), 0);
+    free(image);
 }

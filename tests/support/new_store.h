@@ -3,7 +3,10 @@
 
 #include "storage/store.h"
 
-/* Opens an empty store of node 1 in the file @name of @folder. */
+/* Opens the store of node 1 in the file @name of @folder; an empty one if there is no file. */
 struct store *new_store(const char *folder, const char *name);
+
+/* Restores @to from a snapshot of @from. */
+void copy_store(struct store *to, struct store *from);
 
 #endif
