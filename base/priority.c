@@ -16,7 +16,7 @@ enum {
 
 /* sched_setattr(2), which glibc 2.36 has no name for. */
 struct attributes {
-    uint32_t size, policy; /* policy 0: SCHED_OTHER */
+    uint32_t size, policy;
     uint64_t flags;
     int32_t nice;
     uint32_t priority;
@@ -25,15 +25,26 @@ struct attributes {
 
 _Static_assert(sizeof(struct attributes) == 48, "SCHED_ATTR_SIZE_VER0");
 
-void priority_take(void)
+static void take_short_slices(uint32_t policy)
 {
     const struct attributes wanted = {
         .size = sizeof wanted,
+        .policy = policy,
         .nice = getpriority(PRIO_PROCESS, 0),
         .runtime_ns = SLICE_NS,
     };
 
     (void)syscall(SYS_sched_setattr, 0, &wanted, 0U);
+}
+
+void priority_take(void)
+{
+    take_short_slices(SCHED_OTHER);
+}
+
+void priority_follow(void)
+{
+    take_short_slices(SCHED_BATCH);
 }
 
 void priority_give(void)

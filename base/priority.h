@@ -15,6 +15,9 @@
  */
 void priority_take(void);
 
+/* For a thread that takes work off the loop: as heavy, but it interrupts nobody when it wakes. */
+void priority_follow(void);
+
 /* For threads that answer operators: nicer than those above, for the rest of their lives. */
 void priority_give(void);
 

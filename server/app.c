@@ -71,18 +71,15 @@ static void receive(void *data, const struct arrival *arrival, struct bytes data
     exchanges_receive(((struct app *)data)->exchanges, arrival, datagram);
 }
 
-static void send_replies(struct app *a)
+static void flush(void *data)
 {
+    struct app *a = data;
+
     udp_flush(a->udp);
     if (a->udp6 != NULL) {
         udp6_flush(a->udp6);
     }
-}
-
-static void flush(void *data)
-{
-    send_replies(data);
-    app_load_turn(data);
+    app_load_turn(a);
 }
 
 /* Passes on what another server says on a link of node.yaml where this node answers clients. */
@@ -200,7 +197,10 @@ static void finish(struct app *a)
 {
     int r = 0;
 
-    send_replies(a);
+    udp_drain(a->udp);
+    if (a->udp6 != NULL) {
+        udp6_drain(a->udp6);
+    }
     a->admin = admin_free(a->admin);
     a->hooks = hooks_free(a->hooks);
     r = store_is_dirty(a->store) ? store_commit(a->store) : 0;

@@ -1,20 +1,114 @@
 #include "server/io/outbox.h"
 
 #include <errno.h>
-#include <netinet/udp.h>
+#include <pthread.h>
+#include <semaphore.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/check.h"
+#include "base/priority.h"
 
+enum { PARCELS = OUTBOX_AWAY_MAX + 1 };
+
+/* The parcels are a ring: first those that are away, then the one that is being filled. */
 struct outbox {
     struct outbox_port port;
-    unsigned n;
-    struct outgoing *order[OUTBOX_MAX]; /* in which they leave */
-    struct mmsghdr messages[OUTBOX_MAX];
-    struct iovec vectors[OUTBOX_MAX];
-    struct outgoing at[OUTBOX_MAX];
+    uint64_t n_given, n_back; /* parcels, to the courier and from it */
+    sem_t given, sent;        /* a post for each; with it the parcel changes hands */
+    pthread_t courier;        /* runs if one was given */
+    struct parcel parcels[PARCELS];
 };
+
+static struct parcel *parcel_at(struct outbox *b, uint64_t number)
+{
+    return &b->parcels[number % PARCELS];
+}
+
+static struct parcel *open_parcel(struct outbox *b)
+{
+    return parcel_at(b, b->n_given);
+}
+
+static void wait_for(sem_t *post)
+{
+    while (sem_wait(post) != 0) {
+        require(errno == EINTR);
+    }
+}
+
+/* The courier. An empty parcel ends it. */
+static void *carry(void *data)
+{
+    struct outbox *b = data;
+
+    (void)pthread_setname_np(pthread_self(), "courier");
+    priority_follow();
+    for (uint64_t number = 0;; number++) {
+        wait_for(&b->given);
+        if (parcel_at(b, number)->n == 0) {
+            return NULL;
+        }
+        parcel_send(parcel_at(b, number));
+        (void)sem_post(&b->sent);
+    }
+}
+
+static void tell(const struct outbox *b, struct parcel *p)
+{
+    for (unsigned i = 0; i < p->n; i++) {
+        b->port.sent(b->port.data, p->order[i], p->errors[i]);
+    }
+    p->n = 0;
+}
+
+static void take_back(struct outbox *b)
+{
+    while (b->n_back < b->n_given && sem_trywait(&b->sent) == 0) {
+        tell(b, parcel_at(b, b->n_back++));
+    }
+}
+
+/* Returns whether the courier has taken the open parcel. */
+static bool give(struct outbox *b)
+{
+    take_back(b);
+    if (b->n_given - b->n_back == OUTBOX_AWAY_MAX ||
+        (b->n_given == 0 && pthread_create(&b->courier, NULL, carry, b) != 0)) {
+        return false;
+    }
+    b->n_given++;
+    (void)sem_post(&b->given);
+    return true;
+}
+
+struct outgoing *outbox_next(struct outbox *b)
+{
+    return parcel_next(open_parcel(b));
+}
+
+void outbox_add(struct outbox *b)
+{
+    parcel_add(open_parcel(b));
+    if (open_parcel(b)->n == PARCEL_MAX && !give(b)) {
+        outbox_flush(b);
+    }
+}
+
+void outbox_flush(struct outbox *b)
+{
+    parcel_send(open_parcel(b));
+    tell(b, open_parcel(b));
+    take_back(b);
+}
+
+void outbox_drain(struct outbox *b)
+{
+    outbox_flush(b);
+    while (b->n_back < b->n_given) {
+        wait_for(&b->sent);
+        tell(b, parcel_at(b, b->n_back++));
+    }
+}
 
 struct outbox *outbox_new(const struct outbox_port *port)
 {
@@ -22,124 +116,24 @@ struct outbox *outbox_new(const struct outbox_port *port)
 
     if (b != NULL) {
         b->port = *port;
+        (void)sem_init(&b->given, 0, 0);
+        (void)sem_init(&b->sent, 0, 0);
     }
     return b;
 }
 
 struct outbox *outbox_free(struct outbox *b)
 {
+    if (b == NULL) {
+        return NULL;
+    }
+    if (b->n_given > 0) {
+        open_parcel(b)->n = 0;
+        (void)sem_post(&b->given);
+        (void)pthread_join(b->courier, NULL);
+    }
+    (void)sem_destroy(&b->given);
+    (void)sem_destroy(&b->sent);
     free(b);
     return NULL;
-}
-
-struct outgoing *outbox_next(struct outbox *b)
-{
-    if (b->n == OUTBOX_MAX) {
-        outbox_flush(b);
-    }
-    b->at[b->n].may_join = false;
-    return &b->at[b->n];
-}
-
-static bool can_join(const struct outgoing *a, const struct outgoing *b)
-{
-    return a->may_join && b->may_join && a->fd == b->fd && a->n == b->n && a->n_to == b->n_to &&
-           a->n_control == b->n_control && memcmp(&a->to, &b->to, a->n_to) == 0 &&
-           memcmp(a->control, b->control, a->n_control) == 0;
-}
-
-void outbox_add(struct outbox *b)
-{
-    require(b->n < OUTBOX_MAX);
-
-    struct outgoing *o = &b->at[b->n];
-    unsigned place = o->may_join ? b->n : 0;
-
-    while (place > 0 && !can_join(b->order[place - 1], o)) {
-        place--;
-    }
-    place = place == 0 ? b->n : place;
-    for (unsigned i = b->n++; i > place; i--) {
-        b->order[i] = b->order[i - 1];
-    }
-    b->order[place] = o;
-}
-
-/* Counts the datagrams from @first on that go as one. */
-static unsigned count_joined(const struct outbox *b, unsigned first)
-{
-    unsigned n = 1;
-
-    while (first + n < b->n && can_join(b->order[first], b->order[first + n])) {
-        n++;
-    }
-    return n < OUTBOX_JOINED_MIN ? 1 : n;
-}
-
-/* Tells the kernel behind the control messages of @o where to cut. Returns the length of all. */
-static size_t add_cuts(struct outgoing *o)
-{
-    const uint16_t size = (uint16_t)o->n;
-    void *end = o->control + o->n_control;
-    struct cmsghdr *c = end;
-
-    require(o->n_control + CMSG_SPACE(sizeof size) <= sizeof o->control);
-    c->cmsg_level = SOL_UDP;
-    c->cmsg_type = UDP_SEGMENT;
-    c->cmsg_len = CMSG_LEN(sizeof size);
-    memcpy(CMSG_DATA(c), &size, sizeof size);
-    return o->n_control + CMSG_SPACE(sizeof size);
-}
-
-/* Makes the messages of the datagrams from @first on that leave by one socket. Returns how many. */
-static unsigned make_messages(struct outbox *b, unsigned first)
-{
-    unsigned n = 0;
-
-    for (unsigned i = first; i < b->n && b->order[i]->fd == b->order[first]->fd; n++) {
-        struct outgoing *o = b->order[i];
-        const unsigned n_joined = count_joined(b, i);
-        const size_t n_control = n_joined > 1 ? add_cuts(o) : o->n_control;
-
-        b->messages[n].msg_hdr = (struct msghdr){
-            .msg_name = &o->to,
-            .msg_namelen = o->n_to,
-            .msg_iov = &b->vectors[i],
-            .msg_iovlen = n_joined,
-            .msg_control = n_control == 0 ? NULL : o->control,
-            .msg_controllen = n_control,
-        };
-        for (const unsigned end = i + n_joined; i < end; i++) {
-            b->vectors[i] = (struct iovec){ b->order[i]->datagram, b->order[i]->n };
-        }
-    }
-    return n;
-}
-
-/*
- * Sends all, also after a message that cannot be sent. The kernel stops before that one, and gives
- * its errno when it is the first of the next call. Joined datagrams then try it one by one: not
- * every way takes them together.
- */
-void outbox_flush(struct outbox *b)
-{
-    unsigned first = 0;
-
-    while (first < b->n) {
-        int n = sendmmsg(b->order[first]->fd, b->messages, make_messages(b, first), MSG_DONTWAIT);
-        int error = n < 0 ? errno : 0;
-        size_t n_datagrams = b->messages[0].msg_hdr.msg_iovlen;
-
-        for (int i = 1; i < n; i++) {
-            n_datagrams += b->messages[i].msg_hdr.msg_iovlen;
-        }
-        for (size_t i = 0; i < n_datagrams; i++) {
-            if (error != 0 && n_datagrams > 1) {
-                b->order[first + i]->may_join = false;
-            } else {
-                b->port.sent(b->port.data, b->order[first++], error);
-            }
-        }
-    }
-    b->n = 0;
 }

@@ -23,7 +23,7 @@ void udp_close_link(struct link *l, const char *why)
     if (why != NULL) {
         log_warning("link-closed", "interface=%s reason=\"%s\"", l->config.interface, why);
     }
-    udp_flush(l->udp);
+    udp_drain(l->udp);
     l->socket = intake_remove(l->socket);
     tap_close(&l->tap, l->udp->loop);
 }

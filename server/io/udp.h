@@ -103,6 +103,9 @@ void udp_send(
 /* Sends the replies of a turn of the loop together, at its end. */
 void udp_flush(struct udp *u);
 
+/* Flushes, and waits until all has left: in a crowd, another thread sends (outbox.h). */
+void udp_drain(struct udp *u);
+
 /* Returns our address in @subnet on the link; IP4_ANY: there is none. */
 struct ip4 udp_local_in(const struct udp *u, unsigned link, struct ip4_prefix subnet);
 

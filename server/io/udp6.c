@@ -28,7 +28,7 @@ void udp6_close_link(struct link6 *l, const char *why)
     if (why != NULL) {
         log_warning("link-closed", "interface=%s family=6 reason=\"%s\"", udp6_link_name(l), why);
     }
-    udp6_flush(l->udp);
+    udp6_drain(l->udp);
     l->socket = intake_remove(l->socket);
     l->senders = senders_free(l->senders, l->udp->loop);
 }

@@ -68,6 +68,9 @@ void udp6_send(struct udp6 *u, const struct arrival *arrival, uint16_t port, str
 /* Sends the replies of a turn of the loop together, at its end. */
 void udp6_flush(struct udp6 *u);
 
+/* Flushes, and waits until all has left: in a crowd, another thread sends (outbox.h). */
+void udp6_drain(struct udp6 *u);
+
 struct udp6_link_status udp6_link_status(const struct udp6 *u, unsigned link);
 
 /* Lends the addresses of this machine, until the next udp6_refresh(). Returns how many. */

@@ -39,7 +39,7 @@ static void set_source(struct outgoing *o, struct ip6 source)
     struct cmsghdr *c = control;
 
     memcpy(&info.ipi6_addr, source.octets, IP6_SIZE);
-    memset(o->control, 0, sizeof o->control); /* the outbox compares the padding too */
+    memset(o->control, 0, sizeof o->control); /* the parcel compares the padding too */
     c->cmsg_level = IPPROTO_IPV6;
     c->cmsg_type = IPV6_PKTINFO;
     c->cmsg_len = CMSG_LEN(sizeof info);
@@ -178,4 +178,9 @@ void udp6_send(struct udp6 *u, const struct arrival *arrival, uint16_t port, str
 void udp6_flush(struct udp6 *u)
 {
     outbox_flush(u->outbox);
+}
+
+void udp6_drain(struct udp6 *u)
+{
+    outbox_drain(u->outbox);
 }

@@ -136,3 +136,8 @@ void udp_flush(struct udp *u)
 {
     outbox_flush(u->outbox);
 }
+
+void udp_drain(struct udp *u)
+{
+    outbox_drain(u->outbox);
+}

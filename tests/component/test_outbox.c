@@ -1,6 +1,7 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/udp.h>
+#include <pthread.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -8,26 +9,53 @@
 #include "server/io/outbox.h"
 #include "support/test.h"
 
+enum { MANY = (OUTBOX_AWAY_MAX + 1) * PARCEL_MAX }; /* one parcel more than the courier takes */
+
+int __real_sendmmsg(int fd, struct mmsghdr *messages, unsigned n, int flags);
+int __wrap_sendmmsg(int fd, struct mmsghdr *messages, unsigned n, int flags);
+int __real_pthread_create(pthread_t *t, const pthread_attr_t *a, void *(*run)(void *), void *data);
+int __wrap_pthread_create(pthread_t *t, const pthread_attr_t *a, void *(*run)(void *), void *data);
+
+static pthread_mutex_t gate = PTHREAD_MUTEX_INITIALIZER; /* who has it holds up the courier */
+static bool refuses_threads;
+
+int __wrap_sendmmsg(int fd, struct mmsghdr *messages, unsigned n, int flags)
+{
+    if (gettid() != getpid()) {
+        (void)pthread_mutex_lock(&gate);
+        (void)pthread_mutex_unlock(&gate);
+    }
+    return __real_sendmmsg(fd, messages, n, flags);
+}
+
+int __wrap_pthread_create(pthread_t *t, const pthread_attr_t *a, void *(*run)(void *), void *data)
+{
+    return refuses_threads ? EAGAIN : __real_pthread_create(t, a, run, data);
+}
+
 /* Two sockets on the loopback interface: one sends, one hears. */
 struct ends {
     int from, to;
     struct sockaddr_in address; /* of `to` */
     struct outbox *outbox;
     unsigned n_told;
-    int told[2 * OUTBOX_MAX]; /* the errors, in order */
+    int told[MANY]; /* the errors, in order */
 };
 
 static void note(void *data, const struct outgoing *o, int error)
 {
     struct ends *e = data;
 
+    assert_int_equal(gettid(), getpid());
     assert_int_equal(o->link, 7);
+    assert_true(e->n_told < ARRAY_LENGTH(e->told));
     e->told[e->n_told++] = error;
 }
 
 static void open_ends(struct ends *e)
 {
     const struct outbox_port port = { .data = e, .sent = note };
+    const int room = MANY * 1024;
     socklen_t n = sizeof e->address;
 
     *e = (struct ends){
@@ -37,6 +65,7 @@ static void open_ends(struct ends *e)
         .outbox = outbox_new(&port),
     };
     assert_non_null(e->outbox);
+    assert_int_equal(setsockopt(e->to, SOL_SOCKET, SO_RCVBUF, &room, sizeof room), 0);
     assert_int_equal(bind(e->to, (const struct sockaddr *)&e->address, n), 0);
     assert_int_equal(getsockname(e->to, (struct sockaddr *)&e->address, &n), 0);
 }
@@ -84,7 +113,7 @@ static void put_joining(struct ends *e, uint16_t port, uint8_t number, size_t si
 /* Reads the next datagram, and expects the octets of @expected, which has no zero. */
 static void expect(const struct ends *e, const char *expected)
 {
-    char got[OUTBOX_DATAGRAM_MAX] = { 0 };
+    char got[OUTGOING_DATAGRAM_MAX] = { 0 };
 
     assert_true(recv(e->to, got, sizeof got - 1, MSG_DONTWAIT) > 0);
     assert_string_equal(got, expected);
@@ -143,20 +172,86 @@ TEST(one_that_cannot_be_sent_is_told_and_holds_up_no_other)
     close_ends(&e);
 }
 
-TEST(a_full_outbox_is_sent_to_make_room)
+/* Puts in the numbers from 0 to before @end. */
+static void put_row(struct ends *e, int end)
+{
+    for (int i = 0; i < end; i++) {
+        put(e, e->from, e->address.sin_port, (uint8_t)i);
+    }
+}
+
+/* Expects the numbers from @first to before @end, and nothing after them. */
+static void expect_row(const struct ends *e, int first, int end)
+{
+    for (int i = first; i < end; i++) {
+        assert_int_equal(heard(e), i);
+    }
+    assert_int_equal(heard(e), -1);
+}
+
+TEST(a_courier_that_is_held_up_holds_up_only_its_own_parcels)
 {
     struct ends e;
 
     open_ends(&e);
-    for (unsigned i = 0; i <= OUTBOX_MAX; i++) {
-        put(&e, e.from, e.address.sin_port, (uint8_t)i);
+    for (unsigned round = 0; round < 3; round++) { /* each begins elsewhere in the ring */
+        e.n_told = 0;
+        assert_int_equal(pthread_mutex_lock(&gate), 0);
+        put_row(&e, MANY);
+        outbox_flush(e.outbox);
+        expect_row(&e, MANY - PARCEL_MAX, MANY);
+        assert_int_equal(e.n_told, PARCEL_MAX);
+        assert_int_equal(pthread_mutex_unlock(&gate), 0);
+        outbox_drain(e.outbox);
+        assert_int_equal(e.n_told, MANY);
+        expect_row(&e, 0, MANY - PARCEL_MAX);
     }
-    for (int i = 0; i < OUTBOX_MAX; i++) {
-        assert_int_equal(heard(&e), i);
+    close_ends(&e);
+}
+
+TEST(a_later_flush_tells_what_the_courier_could_not_send)
+{
+    struct ends e;
+
+    open_ends(&e);
+    put(&e, e.from, 0, 0);
+    put_row(&e, PARCEL_MAX - 1);
+    assert_int_equal(e.n_told, 0);
+    for (unsigned i = 0; i < 20000 && e.n_told == 0; i++) {
+        (void)usleep(1000);
+        outbox_flush(e.outbox);
     }
-    assert_int_equal(heard(&e), -1);
+    assert_int_equal(e.n_told, PARCEL_MAX);
+    for (unsigned i = 0; i < PARCEL_MAX; i++) {
+        assert_int_equal(e.told[i], i == 0 ? EINVAL : 0);
+    }
+    expect_row(&e, 0, PARCEL_MAX - 1);
+    close_ends(&e);
+}
+
+TEST(without_a_thread_the_caller_sends_full_parcels_too)
+{
+    struct ends e;
+
+    open_ends(&e);
+    refuses_threads = true;
+    put_row(&e, PARCEL_MAX + 1);
+    refuses_threads = false;
+    expect_row(&e, 0, PARCEL_MAX);
     outbox_flush(e.outbox);
-    assert_int_equal(heard(&e), OUTBOX_MAX);
+    expect_row(&e, PARCEL_MAX, PARCEL_MAX + 1);
+    close_ends(&e);
+}
+
+TEST(the_courier_ends_with_its_outbox)
+{
+    struct ends e;
+
+    open_ends(&e);
+    put_row(&e, PARCEL_MAX + 1);
+    e.outbox = outbox_free(e.outbox);
+    assert_int_equal(e.n_told, 0);
+    expect_row(&e, 0, PARCEL_MAX);
     close_ends(&e);
 }
 
@@ -165,15 +260,15 @@ TEST(joined_datagrams_arrive_one_by_one)
     struct ends e;
 
     open_ends(&e);
-    for (unsigned i = 0; i < OUTBOX_MAX; i++) {
+    for (unsigned i = 0; i < PARCEL_MAX; i++) {
         put_joining(&e, e.address.sin_port, (uint8_t)('0' + i), 2);
     }
-    outbox_flush(e.outbox);
-    for (unsigned i = 0; i < OUTBOX_MAX; i++) {
+    outbox_drain(e.outbox);
+    for (unsigned i = 0; i < PARCEL_MAX; i++) {
         expect(&e, (const char[]){ (char)('0' + i), (char)('0' + i), 0 });
         assert_int_equal(e.told[i], 0);
     }
-    assert_int_equal(e.n_told, OUTBOX_MAX);
+    assert_int_equal(e.n_told, PARCEL_MAX);
     close_ends(&e);
 }
 
@@ -184,7 +279,7 @@ TEST(only_enough_that_are_alike_and_may_do_so_join)
 
     open_ends(&e);
     turn_on(e.to, SOL_UDP, UDP_GRO); /* gets them as they were sent */
-    for (uint8_t i = 0; i < OUTBOX_JOINED_MIN; i++) {
+    for (uint8_t i = 0; i < PARCEL_JOINED_MIN; i++) {
         put_joining(&e, e.address.sin_port, (uint8_t)('a' + i), 1);
         put_joining(&e, 0, '-', 1);
         put(&e, e.from, e.address.sin_port, (uint8_t)('1' + i));
@@ -197,9 +292,9 @@ TEST(only_enough_that_are_alike_and_may_do_so_join)
         expect(&e, expected[i]);
     }
     assert_int_equal(heard(&e), -1);
-    assert_int_equal(e.n_told, 4 * OUTBOX_JOINED_MIN - 1);
+    assert_int_equal(e.n_told, 4 * PARCEL_JOINED_MIN - 1);
     for (unsigned i = 0; i < e.n_told; i++) {
-        assert_int_equal(e.told[i], i / OUTBOX_JOINED_MIN == 1 ? EINVAL : 0);
+        assert_int_equal(e.told[i], i / PARCEL_JOINED_MIN == 1 ? EINVAL : 0);
     }
     close_ends(&e);
 }
@@ -211,15 +306,15 @@ TEST(what_the_kernel_does_not_take_together_leaves_one_by_one)
     open_ends(&e);
     turn_on(e.from, SOL_SOCKET, SO_NO_CHECK); /* it cuts nothing that has no checksum */
     put(&e, e.from, e.address.sin_port, 0);
-    for (uint8_t i = 1; i <= OUTBOX_JOINED_MIN; i++) {
+    for (uint8_t i = 1; i <= PARCEL_JOINED_MIN; i++) {
         put_joining(&e, e.address.sin_port, i, 1);
     }
     outbox_flush(e.outbox);
-    for (int i = 0; i <= OUTBOX_JOINED_MIN; i++) {
+    for (int i = 0; i <= PARCEL_JOINED_MIN; i++) {
         assert_int_equal(heard(&e), i);
         assert_int_equal(e.told[i], 0);
     }
-    assert_int_equal(e.n_told, OUTBOX_JOINED_MIN + 1);
+    assert_int_equal(e.n_told, PARCEL_JOINED_MIN + 1);
     close_ends(&e);
 }
 
@@ -228,7 +323,10 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_put_in_leaves_with_the_flush_in_order),
         cmocka_unit_test(one_that_cannot_be_sent_is_told_and_holds_up_no_other),
-        cmocka_unit_test(a_full_outbox_is_sent_to_make_room),
+        cmocka_unit_test(a_courier_that_is_held_up_holds_up_only_its_own_parcels),
+        cmocka_unit_test(a_later_flush_tells_what_the_courier_could_not_send),
+        cmocka_unit_test(without_a_thread_the_caller_sends_full_parcels_too),
+        cmocka_unit_test(the_courier_ends_with_its_outbox),
         cmocka_unit_test(joined_datagrams_arrive_one_by_one),
         cmocka_unit_test(only_enough_that_are_alike_and_may_do_so_join),
         cmocka_unit_test(what_the_kernel_does_not_take_together_leaves_one_by_one),

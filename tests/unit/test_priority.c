@@ -1,4 +1,5 @@
 #include <pthread.h>
+#include <sched.h>
 #include <sys/resource.h>
 
 #include "base/priority.h"
@@ -41,11 +42,23 @@ TEST(short_slices_change_no_nice_value)
     assert_int_equal(nice_of_this_thread(), before);
 }
 
+TEST(a_thread_that_follows_interrupts_nobody_and_is_no_nicer)
+{
+    int before = nice_of_this_thread();
+
+    priority_follow();
+    assert_int_equal(sched_getscheduler(0), SCHED_BATCH);
+    assert_int_equal(nice_of_this_thread(), before);
+    priority_take();
+    assert_int_equal(sched_getscheduler(0), SCHED_OTHER);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_thread_that_gives_way_is_nicer_and_the_others_are_not),
         cmocka_unit_test(short_slices_change_no_nice_value),
+        cmocka_unit_test(a_thread_that_follows_interrupts_nobody_and_is_no_nicer),
     };
 
     return cmocka_run_group_tests_name("precedence", tests, NULL, NULL);

@@ -1,11 +1,11 @@
-"""kill -9 while a thousand new clients come each second.
-
-Only then do the nodes hold messages back, and a follower answers clients whose entries it has not got yet.
-"""
+"""What befalls a node while a thousand new clients come each second."""
 import argparse
 import collections
 import concurrent.futures
+import json
 import os
+import pathlib
+import signal
 import sys
 import time
 
@@ -19,6 +19,7 @@ import servers  # noqa: E402
 
 RATE, SECONDS = 1000, 2
 GENERATOR = os.path.join(os.path.dirname(LEASEHOLD), "..", "tests", "dora_load")
+OPTIONS = argparse.Namespace(leasehold=LEASEHOLD, generator=GENERATOR, perfdhcp=False, nice=0)
 
 
 def bound_in(seen):
@@ -30,9 +31,9 @@ def bound_in(seen):
 
 
 def test_every_ack_outlives_the_death_of_each_node():
-    options = argparse.Namespace(leasehold=LEASEHOLD, generator=GENERATOR, perfdhcp=False, nice=0)
+    """Only in a crowd do the nodes hold messages back, and a follower answers clients whose entries it has not got yet."""
     bound = set()
-    with servers.make("three nodes", options) as cluster, concurrent.futures.ThreadPoolExecutor() as beside:
+    with servers.make("three nodes", OPTIONS) as cluster, concurrent.futures.ThreadPoolExecutor() as beside:
         nodes = cluster.lab.nodes.values()
         for victim in sorted(nodes, key=lambda n: n is not leader_of(cluster.lab)):
             crowd = beside.submit(cluster.load, RATE, SECONDS, timers=True)
@@ -45,3 +46,22 @@ def test_every_ack_outlives_the_death_of_each_node():
         assert len(bound) > RATE // 10
         assert not bound - {card for card, in victim.sql("select hw_address from leases where state = 'bound'")}
         no_crash(cluster.lab)
+
+
+def test_a_courier_sends_the_replies_to_all_who_waited_and_they_are_counted():
+    with servers.make("one node", OPTIONS) as server, concurrent.futures.ThreadPoolExecutor() as beside:
+        node = server.lab.nodes[1]
+
+        def count(what):
+            return json.loads(node.ctl("status", "--json"))["counters"][what]
+
+        crowd = beside.submit(server.load, RATE, 2 * SECONDS, timers=True)
+        assert wait_for(lambda: count("datagrams_sent") > 0, 20)
+        node.signal(signal.SIGSTOP)
+        time.sleep(0.4)
+        node.signal(signal.SIGCONT)
+        seen = crowd.result()
+        assert "courier\n" in [name.read_text() for name in pathlib.Path(f"/proc/{node.process.pid}/task").glob("*/comm")]
+        assert count("datagrams_sent") >= len(seen.lines) > RATE // 10
+        assert count("datagrams_send_failed") == 0
+        assert node.stop() == 0

@@ -1,0 +1,116 @@
+#include "server/io/parcel.h"
+
+#include <errno.h>
+#include <netinet/udp.h>
+#include <string.h>
+
+#include "base/check.h"
+
+struct outgoing *parcel_next(struct parcel *p)
+{
+    require(p->n < PARCEL_MAX);
+    p->at[p->n].may_join = false;
+    return &p->at[p->n];
+}
+
+static bool can_join(const struct outgoing *a, const struct outgoing *b)
+{
+    return a->may_join && b->may_join && a->fd == b->fd && a->n == b->n && a->n_to == b->n_to &&
+           a->n_control == b->n_control && memcmp(&a->to, &b->to, a->n_to) == 0 &&
+           memcmp(a->control, b->control, a->n_control) == 0;
+}
+
+void parcel_add(struct parcel *p)
+{
+    require(p->n < PARCEL_MAX);
+
+    struct outgoing *o = &p->at[p->n];
+    unsigned place = o->may_join ? p->n : 0;
+
+    while (place > 0 && !can_join(p->order[place - 1], o)) {
+        place--;
+    }
+    place = place == 0 ? p->n : place;
+    for (unsigned i = p->n++; i > place; i--) {
+        p->order[i] = p->order[i - 1];
+    }
+    p->order[place] = o;
+}
+
+/* Counts the datagrams from @first on that go as one. */
+static unsigned count_joined(const struct parcel *p, unsigned first)
+{
+    unsigned n = 1;
+
+    while (first + n < p->n && can_join(p->order[first], p->order[first + n])) {
+        n++;
+    }
+    return n < PARCEL_JOINED_MIN ? 1 : n;
+}
+
+/* Tells the kernel behind the control messages of @o where to cut. Returns the length of all. */
+static size_t add_cuts(struct outgoing *o)
+{
+    const uint16_t size = (uint16_t)o->n;
+    void *end = o->control + o->n_control;
+    struct cmsghdr *c = end;
+
+    require(o->n_control + CMSG_SPACE(sizeof size) <= sizeof o->control);
+    c->cmsg_level = SOL_UDP;
+    c->cmsg_type = UDP_SEGMENT;
+    c->cmsg_len = CMSG_LEN(sizeof size);
+    memcpy(CMSG_DATA(c), &size, sizeof size);
+    return o->n_control + CMSG_SPACE(sizeof size);
+}
+
+/* Makes the messages of the datagrams from @first on that leave by one socket. Returns how many. */
+static unsigned make_messages(struct parcel *p, unsigned first)
+{
+    unsigned n = 0;
+
+    for (unsigned i = first; i < p->n && p->order[i]->fd == p->order[first]->fd; n++) {
+        struct outgoing *o = p->order[i];
+        const unsigned n_joined = count_joined(p, i);
+        const size_t n_control = n_joined > 1 ? add_cuts(o) : o->n_control;
+
+        p->messages[n].msg_hdr = (struct msghdr){
+            .msg_name = &o->to,
+            .msg_namelen = o->n_to,
+            .msg_iov = &p->vectors[i],
+            .msg_iovlen = n_joined,
+            .msg_control = n_control == 0 ? NULL : o->control,
+            .msg_controllen = n_control,
+        };
+        for (const unsigned end = i + n_joined; i < end; i++) {
+            p->vectors[i] = (struct iovec){ p->order[i]->datagram, p->order[i]->n };
+        }
+    }
+    return n;
+}
+
+/*
+ * Sends all, also after a message that cannot be sent. The kernel stops before that one, and gives
+ * its errno when it is the first of the next call. Joined datagrams then try it one by one: not
+ * every way takes them together.
+ */
+void parcel_send(struct parcel *p)
+{
+    unsigned first = 0;
+
+    while (first < p->n) {
+        int n = sendmmsg(p->order[first]->fd, p->messages, make_messages(p, first), MSG_DONTWAIT);
+        int error = n < 0 ? errno : 0;
+        size_t n_datagrams = p->messages[0].msg_hdr.msg_iovlen;
+
+        for (int i = 1; i < n; i++) {
+            n_datagrams += p->messages[i].msg_hdr.msg_iovlen;
+        }
+        for (size_t i = 0; i < n_datagrams; i++) {
+            if (error != 0 && n_datagrams > 1) {
+                p->order[first + i]->may_join = false;
+            } else {
+                p->errors[first++] = error;
+            }
+        }
+    }
+}
