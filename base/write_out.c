@@ -22,9 +22,14 @@ void write_out_hurry(bool is_on)
     atomic_store_explicit(&is_in_a_hurry, is_on, memory_order_relaxed);
 }
 
+bool write_out_is_in_a_hurry(void)
+{
+    return atomic_load_explicit(&is_in_a_hurry, memory_order_relaxed);
+}
+
 unsigned write_out_piece(void)
 {
-    return atomic_load_explicit(&is_in_a_hurry, memory_order_relaxed) ? PIECE_IN_A_HURRY : PIECE;
+    return write_out_is_in_a_hurry() ? PIECE_IN_A_HURRY : PIECE;
 }
 
 void write_out_pause(int64_t began_us)

@@ -17,6 +17,7 @@ unsigned write_out_piece(void);
 /* Makes the pieces of all threads larger, or small again: while clients stand in line, each flush
  * takes time of the processor that they lack. It does not block. */
 void write_out_hurry(bool is_on);
+bool write_out_is_in_a_hurry(void);
 
 /* Writes what is dirty in the file @fd from @from on; an fsync() must follow. Returns 0, or the
  * errno of the disk, which that fsync() does not report again. */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "base/write_out.h"
 #include "storage/db/lock_holder.h"
 #include "storage/state/state.h"
 
@@ -12,7 +13,7 @@
  * It reads one number of the store, the length of the WAL, and must end before the store does.
  */
 enum {
-    WAL_PAGES_MIN = 1000,  /* 4 MB */
+    WAL_PAGES_MIN = 1000,  /* 4 MB; while clients stand in line, it may become long */
     WAL_PAGES_HELD = 4000, /* from there on, a reader that stays is looked for */
     WAL_PAGES_LONG = 8000, /* and from there on, the loop helps to end it */
     END_PAGES = 32,        /* so many it moves, and as many more for each pass that fell short */
@@ -89,11 +90,12 @@ static int move(struct store_checkpointer *c, unsigned pages)
 int store_checkpointer_run(struct store_checkpointer *c)
 {
     unsigned pages = pages_of(c);
+    unsigned pages_min = write_out_is_in_a_hurry() ? WAL_PAGES_LONG : WAL_PAGES_MIN;
     int r = 0;
 
     look_for_reader(c, pages);
     c->is_near_end = false;
-    if (pages < WAL_PAGES_MIN || pages == c->done_pages) {
+    if (pages < pages_min || pages == c->done_pages) {
         return 0;
     }
     r = move(c, pages);

@@ -6,6 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/write_out.h"
 #include "storage/db/db.h"
 #include "support/files.h"
 #include "support/folder.h"
@@ -202,6 +203,29 @@ TEST(checkpoints_move_the_write_ahead_log_and_keep_it_short)
     s = store_free(s);
 }
 
+TEST(while_clients_stand_in_line_a_short_write_ahead_log_is_not_moved)
+{
+    struct store *s = open_store("a.db", false);
+    struct store_checkpointer *c = NULL;
+    struct stat sizes[3];
+
+    assert_int_equal(store_checkpointer_new(s, &c), 0);
+    for (unsigned i = 0; i < CHECKPOINT; i++) {
+        assert_int_equal(script_apply(s, &script, i), 0);
+        assert_int_equal(store_commit(s), 0);
+    }
+    assert_int_equal(stat(file_in(folder, "a.db"), &sizes[0]), 0);
+    for (unsigned i = 1; i <= 2; i++) {
+        write_out_hurry(i == 1);
+        assert_int_equal(store_checkpointer_run(c), 0);
+        assert_int_equal(stat(file_in(folder, "a.db"), &sizes[i]), 0);
+    }
+    assert_int_equal(sizes[1].st_size, sizes[0].st_size);
+    assert_true(sizes[2].st_size > sizes[0].st_size);
+    c = store_checkpointer_free(c);
+    s = store_free(s);
+}
+
 TEST(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open)
 {
     enum { MANY = 4000, PAGES_MAX = 9000 };
@@ -213,6 +237,7 @@ TEST(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open)
     script_make(&busy, 22, MANY);
     assert_int_equal(store_checkpointer_new(s, &c), 0);
     for (unsigned i = 0; i < MANY; i++) {
+        write_out_hurry(i < MANY / 2);
         assert_int_equal(script_apply(s, &busy, i), 0);
         if (i % 100 == 0) {
             assert_int_equal(store_checkpointer_run(c), 0);
@@ -332,6 +357,7 @@ int main(void)
         CASE(the_files_at_any_moment_are_the_last_commit),
         CASE(a_torn_write_ahead_log_is_an_earlier_commit),
         CASE(checkpoints_move_the_write_ahead_log_and_keep_it_short),
+        CASE(while_clients_stand_in_line_a_short_write_ahead_log_is_not_moved),
         CASE(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open),
         CASE(a_long_write_ahead_log_becomes_shorter_by_parts),
         CASE(a_process_that_is_killed_leaves_a_prefix),
