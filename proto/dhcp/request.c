@@ -201,6 +201,12 @@ bool request_is_search(const struct request *q, uint64_t cluster)
         message_option(q->message, OPTION_CLIENT_IDENTIFIER), request_search_id(cluster, id));
 }
 
+bool request_is_starting(const struct request *q)
+{
+    return q->kind == REQUEST_DISCOVER || q->kind == REQUEST_SELECTING ||
+           q->kind == REQUEST_INIT_REBOOT;
+}
+
 bool request_is_to_all(const struct request *q)
 {
     return q->kind != REQUEST_RENEWING && q->kind != REQUEST_RELEASE && q->kind != REQUEST_DECLINE;

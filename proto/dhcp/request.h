@@ -91,6 +91,9 @@ bool request_is_search(const struct request *q, uint64_t cluster);
 /* True when every server gets it: all but renewals, and what gives something back. */
 bool request_is_to_all(const struct request *q);
 
+/* Returns whether it is of a client that starts, and uses no address yet. Not BOOTP. */
+bool request_is_starting(const struct request *q);
+
 /* True for the ROM of a network card that looks for something to boot (RFC 4578). */
 bool request_is_pxe(const struct request *q);
 

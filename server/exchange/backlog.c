@@ -117,6 +117,11 @@ bool backlog_stops(const struct exchanges *x, enum backlog_line line)
     return is_behind || !has_room(x, line);
 }
 
+bool backlog_is_long(const struct backlog *b)
+{
+    return client_table_count(b->clients) >= BACKLOG_LONG;
+}
+
 void backlog_prefetch(const struct backlog *b, struct client_in_network place)
 {
     client_table_prefetch(b->clients, place);

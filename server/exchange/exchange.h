@@ -76,6 +76,7 @@ enum {
     EXCHANGE_TIMEOUT_MS = 3000,
     BACKLOG_BYTES_MAX = 64 << 20, /* of messages that wait for time or room: 150 000 or so */
     BACKLOG_MS = 10000,           /* after a client's last message */
+    BACKLOG_LONG = 1024,          /* clients: from here on, those of other nodes are only counted */
     CLAIMED_MAX = 65536,          /* addresses that nodes have claimed within OFFER_LIFE_MS */
     PROBE_WAIT_MS = 200,
     PROBE_BUDGET_MS = 450, /* all looking for one OFFER ends this long after the DISCOVER */

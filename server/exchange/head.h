@@ -128,6 +128,13 @@ struct quarantine {
     enum probe_kind kind;
 };
 
+/* Who served the network of a link of IPv4 in one millisecond. */
+struct late_view {
+    struct instant at;
+    unsigned link;
+    struct serving_view view;
+};
+
 struct exchanges {
     struct store *store;
     struct proposer_port proposer;
@@ -149,6 +156,7 @@ struct exchanges {
     struct log_limit rogue_limit, search_limit, clone_limit, unheard_limit, newcomer_limit;
     uint32_t newcomers[NEWCOMERS_MAX]; /* cards of the last ones, by their hashes */
     unsigned n_newcomers;
+    struct late_view late_view;
 };
 
 /* ---- waiting.c */
@@ -211,6 +219,9 @@ bool backlog_was_behind(const struct backlog *b, struct instant since);
 /* Returns whether a message for @line has to wait. If none for the last line has to, none has. */
 bool backlog_stops(const struct exchanges *x, enum backlog_line line);
 
+/* Returns whether BACKLOG_LONG clients stand in line. */
+bool backlog_is_long(const struct backlog *b);
+
 void backlog_prefetch(const struct backlog *b, struct client_in_network place);
 
 /* Keeps a copy of the message of @h; NULL: there is no room. It replaces the client's earlier one,
@@ -264,6 +275,10 @@ void exchange_serving(
     const struct arrival *arrival,
     const struct exchange_way *way,
     struct serving_view *ret_view);
+
+/* Fills in the view of @h, which is of IPv4, as it was up to a millisecond ago, and without the
+ * nodes' other addresses. That is enough to leave a message to another node, never to answer. */
+void exchange_serving_lately(struct exchanges *x, struct exchange_head *h);
 
 /* Remembers the address of the relay that brought @h, to name it if some node does not hear it. */
 void exchange_note_relay6(struct exchanges *x, const struct exchange_head *h);

@@ -27,6 +27,23 @@ void exchange_ask_serving(
     (is_ipv6 ? x->proposer.serving6 : x->proposer.serving)(x->proposer.data, network, ret_view);
 }
 
+/* Narrows those who serve a network to those who get a message that has come this way. */
+static void narrow(
+    const struct exchanges *x,
+    const struct arrival *arrival,
+    const struct exchange_way *way,
+    struct serving_view *view)
+{
+    if (way->names_link) {
+        serving_view_for_relay(view);
+    }
+    if (way->is_relayed) {
+        hearing_apply(x->hearing, way->source, way->is_to_one_node, view);
+    } else if (!arrival->was_broadcast) {
+        count_alone(view);
+    }
+}
+
 void exchange_serving(
     const struct exchanges *x,
     const struct arrival *arrival,
@@ -34,14 +51,23 @@ void exchange_serving(
     struct serving_view *ret_view)
 {
     exchange_ask_serving(x, arrival->is_ipv6, arrival->network, ret_view);
-    if (way->names_link) {
-        serving_view_for_relay(ret_view);
+    narrow(x, arrival, way, ret_view);
+}
+
+void exchange_serving_lately(struct exchanges *x, struct exchange_head *h)
+{
+    struct late_view *l = &x->late_view;
+
+    if (l->at.ms != h->now.ms || l->link != h->arrival.link) {
+        exchange_ask_serving(x, false, h->arrival.network, &l->view);
+        for (unsigned i = 0; i < l->view.n; i++) {
+            l->view.nodes[i].n_other_ids = 0; /* they are only lent */
+        }
+        l->at = h->now;
+        l->link = h->arrival.link;
     }
-    if (way->is_relayed) {
-        hearing_apply(x->hearing, way->source, way->is_to_one_node, ret_view);
-    } else if (!arrival->was_broadcast) {
-        count_alone(ret_view);
-    }
+    h->view = l->view;
+    narrow(x, &h->arrival, &h->way, &h->view);
 }
 
 void exchanges_tell_heard(const struct exchanges *x, struct heard *ret_heard)

@@ -20,8 +20,8 @@ struct responder_facts {
     struct ip4 own_id;               /* this node's address on that link */
     int64_t observed_ms;             /* since this node first saw the client go unanswered */
     int64_t choosing_ms;             /* since this node first saw a REQUEST for a peer's offer */
-    bool offered;                    /* this node has the address on offer to the client */
-    uint32_t granter;                /* node of the client's committed lease; 0: unknown */
+    bool offered;                    /* SELECTING: this node has the address on offer to it */
+    uint32_t granter;                /* REBINDING: node of its committed lease; 0: unknown */
 };
 
 struct responder_verdict {

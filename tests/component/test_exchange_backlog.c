@@ -5,14 +5,22 @@
 enum { LATE_MS = 50, MANY = 1000 };
 
 static const struct ip4 id1 = { 0xc0a80101 };
+static const struct ip4 id2 = { 0xc0a80102 };
+
+/* Valid until the next call. */
+static struct bytes key_of(unsigned stranger)
+{
+    static uint8_t key[4];
+
+    for (unsigned i = 1; i < sizeof key; i++) {
+        key[i] = (uint8_t)(stranger >> 8 * (sizeof key - 1 - i));
+    }
+    return bytes_of(key, sizeof key);
+}
 
 static unsigned say_as(unsigned stranger, struct client_says says)
 {
-    const uint8_t key[] = {
-        0, (uint8_t)(stranger >> 16), (uint8_t)(stranger >> 8), (uint8_t)stranger
-    };
-
-    says.client_id = bytes_of(key, sizeof key);
+    says.client_id = key_of(stranger);
     return client_say(&node, says);
 }
 
@@ -139,6 +147,76 @@ TEST(a_node_that_is_behind_leaves_a_client_that_asks_again_to_its_first_node)
     assert_in_range(count_of(REASON_OVERLOADED), 150, 250);
 }
 
+/* Lets @n strangers stand in line, and then the other nodes serve. */
+static void make_line(unsigned n)
+{
+    fill_log();
+    for (unsigned i = 0; i < n; i++) {
+        assert_int_equal(say_as(10000 + i, client_selecting(2, lan_address(1, 102), id1)), 0);
+    }
+    node.view.nodes[1].is_serving = true;
+    node.view.nodes[2].is_serving = true;
+    one_node_wait(&node, 1);
+}
+
+static bool is_traced(unsigned stranger)
+{
+    return exchanges_trace_of(node.exchanges, key_of(stranger)) != NULL;
+}
+
+TEST(with_a_long_line_the_clients_of_other_nodes_are_only_counted)
+{
+    const struct client_says to_peer = client_selecting(2, lan_address(1, 103), id2);
+
+    make_line(BACKLOG_LONG - 1);
+    assert_int_equal(say_as(1 << 16, to_peer), 0);
+    assert_true(is_traced(1 << 16));
+    assert_int_equal(say_as(2 << 16, client_selecting(2, lan_address(1, 102), id1)), 0);
+    assert_int_equal(say_as(3 << 16, to_peer), 0);
+    assert_false(is_traced(3 << 16));
+    assert_int_equal(count_of(REASON_PEER_CHOSEN), 2);
+    for (unsigned i = 0; i < 300; i++) {
+        assert_int_equal(say_as(5000 + i, discover()), 0);
+        assert_false(is_traced(5000 + i));
+    }
+    assert_in_range(count_of(REASON_NOT_MY_TURN), 150, 250);
+    assert_int_equal(count_of(REASON_OVERLOADED), 0); /* the others stand in line */
+}
+
+TEST(with_a_long_line_a_node_still_takes_the_clients_of_one_that_is_gone)
+{
+    make_line(BACKLOG_LONG);
+    assert_int_equal(say_as(5000, client_selecting(2, lan_address(1, 103), id2)), 0);
+    assert_int_equal(count_of(REASON_PEER_CHOSEN), 1);
+    node.view.nodes[1].is_serving = false;
+    node.view.nodes[2].is_serving = false;
+    one_node_wait(&node, 1);
+    for (unsigned i = 0; i < 30; i++) {
+        assert_int_equal(say_as(6000 + i, discover()), 0);
+        assert_int_equal(say_as(7000 + i, client_selecting(2, lan_address(1, 103), id2)), 0);
+    }
+    assert_int_equal(count_of(REASON_PEER_CHOSEN), 1);
+    assert_int_equal(count_of(REASON_NOT_MY_TURN) + count_of(REASON_OVERLOADED), 0);
+}
+
+/* The identifier does not say whose offer it is, and the node that has made it may not be first. */
+TEST(with_a_long_line_a_request_to_all_nodes_is_looked_at)
+{
+    struct client_says says = client_selecting(2, lan_address(1, 103), lan_address(1, 9));
+
+    make_line(BACKLOG_LONG);
+    node.lan.networks[0].server_id_mode = SERVER_ID_FIXED;
+    node.lan.networks[0].server_id = lan_address(1, 9);
+    assert_int_equal(one_node_apply_settings(&node), 0);
+    for (unsigned i = 0; i < 30; i++) {
+        uint64_t n_left = count_of(REASON_NOT_MY_TURN);
+
+        assert_int_equal(say_as(5000 + i, says), 0);
+        assert_int_equal(is_traced(5000 + i), count_of(REASON_NOT_MY_TURN) > n_left);
+    }
+    assert_int_not_equal(count_of(REASON_NOT_MY_TURN), 0);
+}
+
 TEST(a_node_that_reads_late_does_not_say_what_it_has_heard)
 {
     struct heard heard;
@@ -164,6 +242,9 @@ int main(void)
         CASE(who_has_waited_too_long_is_counted_and_not_answered),
         CASE(the_backlog_is_bounded),
         CASE(a_node_that_is_behind_leaves_a_client_that_asks_again_to_its_first_node),
+        CASE(with_a_long_line_the_clients_of_other_nodes_are_only_counted),
+        CASE(with_a_long_line_a_node_still_takes_the_clients_of_one_that_is_gone),
+        CASE(with_a_long_line_a_request_to_all_nodes_is_looked_at),
         CASE(a_node_that_reads_late_does_not_say_what_it_has_heard),
     };
 

@@ -14,7 +14,8 @@
  *                                                              +-> refused: NAK
  *                                                              +-> no result: silent
  *
- * In a storm, a message waits in the backlog between turn and decide.
+ * In a storm, a message waits in the backlog between turn and decide. One that is for another
+ * node ends with a glance (turn.c).
  *
  * Who has to wait is read and decided anew when the answer is there. Each way ends in a report. An
  * ACK that gives or extends a lease leaves from the result alone (propose.c), unless the committed
@@ -226,11 +227,8 @@ static bool is_for_another_first(const struct exchange *e)
 /* Returns whether @e goes on later, or is over because too many do. */
 static bool stands_in_line(struct exchanges *x, struct exchange *e)
 {
-    enum request_kind kind = e->request.kind;
-    bool is_starting =
-        kind == REQUEST_DISCOVER || kind == REQUEST_SELECTING || kind == REQUEST_INIT_REBOOT;
-
-    if (!is_starting || e->head.turn.is_alone || !backlog_stops(x, BACKLOG_LINES - 1)) {
+    if (!request_is_starting(&e->request) || e->head.turn.is_alone ||
+        !backlog_stops(x, BACKLOG_LINES - 1)) {
         return false;
     }
 
@@ -321,7 +319,7 @@ void exchange_handle(
         exchange_act(x, e, cluster_time);
     }
     end(x);
-    if (e->head.network != NULL) {
+    if (e->head.network != NULL && !e->is_passed) {
         deferred_note(x->deferred, &e->head, cluster_time);
     }
 }

@@ -240,7 +240,7 @@ void exchange_report(struct exchanges *x, const struct exchange *e)
     unsigned suppressed = 0;
 
     exchange_count(x, &e->head, e->has_request ? q->kind : REQUEST_KIND_COUNT);
-    if (e->has_request) {
+    if (e->has_request && !e->is_passed) {
         client_trace_note(x->traces, &e->head, q->kind, e->grant.address, q->parameters);
         note_refusal(x, e, e->head.decision.reason);
         if (is_for_the_fastest(e)) {

@@ -46,6 +46,7 @@ struct exchange {
     const struct result *result; /* of its Bind, when that is done; else NULL */
     unsigned n_offers;       /* OFFERs in a row, this one or the one that is taken up included */
     bool is_confirmed;       /* a majority says that this node's rows are not old */
+    bool is_passed;          /* only counted: it is for another node, and the line here is long */
     bool waits;              /* for an answer, and goes on then */
     struct waiting *claimed; /* it goes on, for the other nodes were asked for its address */
     struct waiting *probed;  /* and for the network was asked for it */
@@ -107,6 +108,10 @@ struct lease_client exchange_client(const struct exchanges *x, const struct requ
 
 /* Fetches into the cache what is known of the client, all at once. */
 void exchange_prefetch(const struct exchanges *x, struct client_in_network place);
+
+/* And what else a message needs that has just come, and names the address @wanted. */
+void exchange_prefetch_new(
+    const struct exchanges *x, struct client_in_network place, struct ip4 wanted);
 
 /* Finds the lease of the address that the client names, if that is its own. */
 bool exchange_find_lease(

@@ -45,18 +45,26 @@ void exchange_prefetch(const struct exchanges *x, struct client_in_network place
     lease_table_prefetch_client(store_leases(x->store), place.client);
 }
 
+void exchange_prefetch_new(
+    const struct exchanges *x, struct client_in_network place, struct ip4 wanted)
+{
+    exchange_prefetch(x, place);
+    backlog_prefetch(x->backlog, place);
+    lease_table_prefetch_address(store_leases(x->store), wanted);
+}
+
+/* While the line is long, the turn does this, and only for the messages that it does not pass. */
 void exchanges_prefetch(const struct exchanges *x, struct bytes network, struct bytes datagram)
 {
     struct message m;
     struct bytes client;
 
-    if (message_parse(&m, datagram) == 0 && client_id_of(&m, &client) == 0) {
-        const struct client_in_network place =
-            exchange_place_of(x, client, &m.header.hardware, network);
-
-        exchange_prefetch(x, place);
-        backlog_prefetch(x->backlog, place);
-        lease_table_prefetch_address(store_leases(x->store), message_requested_address(&m));
+    if (!backlog_is_long(x->backlog) && message_parse(&m, datagram) == 0 &&
+        client_id_of(&m, &client) == 0) {
+        exchange_prefetch_new(
+            x,
+            exchange_place_of(x, client, &m.header.hardware, network),
+            message_requested_address(&m));
     }
 }
 
@@ -236,6 +244,7 @@ bool exchange_read(struct exchanges *x, const struct arrival *arrival, struct by
     e->result = NULL;
     e->n_offers = 0;
     e->is_confirmed = false;
+    e->is_passed = false;
     e->waits = false;
     e->claimed = NULL;
     e->probed = NULL;

@@ -172,14 +172,16 @@ static bool is_served(const struct exchanges *x, const struct exchange *e)
 /* Says why this node leaves the message alone, or REASON_NONE. */
 static enum reason judge(struct exchanges *x, struct exchange *e, struct instant cluster_time)
 {
-    struct ip4 offered = offers_of(x->offers, e->head.place, e->head.now);
+    enum request_kind kind = e->request.kind;
+    struct ip4 offered =
+        kind == REQUEST_SELECTING ? offers_of(x->offers, e->head.place, e->head.now) : IP4_ANY;
     struct responder_facts facts = {
         .request = &e->request,
         .network = e->head.network,
         .view = &e->head.view,
         .own_id = e->head.arrival.local,
         .offered = !ip4_is_any(offered) && ip4_equal(offered, e->request.address),
-        .granter = granter_of(x, &e->request),
+        .granter = kind == REQUEST_REBINDING ? granter_of(x, &e->request) : 0,
     };
     struct responder_verdict verdict;
 
@@ -196,7 +198,7 @@ static enum reason judge(struct exchanges *x, struct exchange *e, struct instant
     responder_decide(&facts, &verdict);
     e->head.turn = verdict.turn;
     e->server_id = verdict.server_id;
-    if (e->request.kind == REQUEST_SELECTING) {
+    if (kind == REQUEST_SELECTING) {
         note_choice(x, e, &facts);
         exchange_note_choice(x, e);
     }
@@ -206,15 +208,51 @@ static enum reason judge(struct exchanges *x, struct exchange *e, struct instant
     return verdict.turn.reason;
 }
 
+/* Returns whether another node answers first, as far as that shows without a look at what is known
+ * of the client. Then the message has its turn. */
+static bool glance(struct exchanges *x, struct exchange *e)
+{
+    const struct responder_facts facts = {
+        .request = &e->request,
+        .network = e->head.network,
+        .view = &e->head.view,
+        .own_id = e->head.arrival.local,
+    };
+    bool is_choice = e->request.kind == REQUEST_SELECTING;
+    struct responder_verdict verdict;
+
+    if (!request_is_starting(&e->request) || e->head.held_since.ms >= 0) {
+        return false;
+    }
+    exchange_serving_lately(x, &e->head);
+    responder_decide(&facts, &verdict);
+    if (verdict.turn.is_alone ||
+        verdict.turn.reason != (is_choice ? REASON_PEER_CHOSEN : REASON_NOT_MY_TURN)) {
+        return false;
+    }
+    e->head.turn = verdict.turn;
+    if (is_choice) {
+        note_choice(x, e, &facts);
+    }
+    return true;
+}
+
 bool exchange_take_turn(struct exchanges *x, struct exchange *e, struct instant cluster_time)
 {
-    enum reason reason = REASON_COPY;
+    bool is_crowded = backlog_is_long(x->backlog);
+    enum reason reason = REASON_NONE;
 
     note_hearing(x, e);
-    if (!exchange_is_copy(x, e)) {
-        reason = judge(x, e, cluster_time);
-        exchange_count_heard(x, e, cluster_time);
+    e->is_passed = is_crowded && glance(x, e);
+    if (e->is_passed) {
+        reason = e->head.turn.reason;
+    } else {
+        if (is_crowded) {
+            exchange_prefetch_new(x, e->head.place, e->request.address);
+        }
+        reason = exchange_is_copy(x, e) ? REASON_COPY : judge(x, e, cluster_time);
     }
+    exchange_count_heard(x, e, cluster_time);
     if (reason != REASON_NONE) {
         exchange_silence(e, reason);
     }
