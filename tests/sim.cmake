@@ -51,6 +51,8 @@ sim_test(leasehold-sim cluster SEEDS 5122 5122)
 # A member that was not heard yet was taken for a server outside the cluster, and an address was offered to two clients.
 sim_test(leasehold-sim cluster SEEDS 900608 900608)
 sim_test(leasehold-sim cluster SEEDS 900648 900648)
+# One in the simulator: it did not wait for links that a stopped node still held up, while the cluster had yet to form.
+sim_test(leasehold-sim cluster SEEDS 1336150 1336150)
 # Disks are put back to older images.
 sim_test(leasehold-sim images ARGS --images SEEDS 1 10)
 # What a leader had committed by the word of a follower was forgotten when both started again.

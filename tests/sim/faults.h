@@ -16,7 +16,8 @@ void faults_begin(struct world *w);
 /* No new faults, everything mended, every node up. */
 void faults_end(struct world *w);
 
-/* When the last one is over: a node that is stopped goes on by itself. */
+/* When the last one is over: a node that is stopped goes on by itself. What it has sent meanwhile
+ * holds up its links until then, also if its machine was started anew. */
 int64_t faults_over_at(const struct world *w);
 
 /* Node @a has met an error of its disk and ended; it starts again in a while. */
