@@ -169,22 +169,31 @@ static bool is_served(const struct exchanges *x, const struct exchange *e)
     return e->head.held_since.ms >= 0 && !instant_before(last_commit(x, e), e->head.held_since);
 }
 
-/* Says why this node leaves the message alone, or REASON_NONE. */
-static enum reason judge(struct exchanges *x, struct exchange *e, struct instant cluster_time)
+/* Those that need no look at what is known of the client. */
+static struct responder_facts facts_of(const struct exchange *e)
 {
-    enum request_kind kind = e->request.kind;
-    struct ip4 offered =
-        kind == REQUEST_SELECTING ? offers_of(x->offers, e->head.place, e->head.now) : IP4_ANY;
-    struct responder_facts facts = {
+    return (struct responder_facts){
         .request = &e->request,
         .network = e->head.network,
         .view = &e->head.view,
         .own_id = e->head.arrival.local,
-        .offered = !ip4_is_any(offered) && ip4_equal(offered, e->request.address),
-        .granter = kind == REQUEST_REBINDING ? granter_of(x, &e->request) : 0,
     };
+}
+
+/* Says why this node leaves the message alone, or REASON_NONE. */
+static enum reason judge(struct exchanges *x, struct exchange *e, struct instant cluster_time)
+{
+    enum request_kind kind = e->request.kind;
+    struct responder_facts facts = facts_of(e);
     struct responder_verdict verdict;
 
+    if (kind == REQUEST_SELECTING) {
+        struct ip4 offered = offers_of(x->offers, e->head.place, e->head.now);
+
+        facts.offered = !ip4_is_any(offered) && ip4_equal(offered, e->request.address);
+    } else if (kind == REQUEST_REBINDING) {
+        facts.granter = granter_of(x, &e->request);
+    }
     exchange_serving(x, &e->head.arrival, &e->head.way, &e->head.view);
     if (is_loop(x, e, &facts)) {
         return REASON_RELAY_LOOP;
@@ -212,12 +221,7 @@ static enum reason judge(struct exchanges *x, struct exchange *e, struct instant
  * of the client. Then the message has its turn. */
 static bool glance(struct exchanges *x, struct exchange *e)
 {
-    const struct responder_facts facts = {
-        .request = &e->request,
-        .network = e->head.network,
-        .view = &e->head.view,
-        .own_id = e->head.arrival.local,
-    };
+    const struct responder_facts facts = facts_of(e);
     bool is_choice = e->request.kind == REQUEST_SELECTING;
     struct responder_verdict verdict;
 
