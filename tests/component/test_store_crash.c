@@ -226,7 +226,7 @@ TEST(while_clients_stand_in_line_a_short_write_ahead_log_is_not_moved)
     s = store_free(s);
 }
 
-TEST(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open)
+static void assert_busy_log_begins_anew(void)
 {
     enum { MANY = 4000, PAGES_MAX = 9000 };
     struct store *s = open_store("busy.db", false);
@@ -237,7 +237,6 @@ TEST(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open)
     script_make(&busy, 22, MANY);
     assert_int_equal(store_checkpointer_new(s, &c), 0);
     for (unsigned i = 0; i < MANY; i++) {
-        write_out_hurry(i < MANY / 2);
         assert_int_equal(script_apply(s, &busy, i), 0);
         if (i % 100 == 0) {
             assert_int_equal(store_checkpointer_run(c), 0);
@@ -256,7 +255,17 @@ TEST(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open)
     s = open_store("busy-copy.db", true);
     assert_true(digest_equal(store_digest(s), digest));
     s = store_free(s);
+    remove_database("busy.db");
+    remove_database("busy-copy.db");
     script_free(&busy);
+}
+
+TEST(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open)
+{
+    assert_busy_log_begins_anew();
+    write_out_hurry(true);
+    assert_busy_log_begins_anew();
+    write_out_hurry(false);
 }
 
 static off_t length_of_wal(void)
