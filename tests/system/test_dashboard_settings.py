@@ -287,6 +287,22 @@ def test_a_draft_survives_a_reload_and_the_changes_of_others(lab, browser):
     assert apply(lab, browser) == theirs.replace("3h", "2h")
 
 
+@pytest.mark.parametrize("page", ["settings/guest", "home"])
+def test_who_leaves_right_after_typing_arrives(lab, browser, page):
+    begin(lab, browser)
+    # The page draws its form anew when the typing pauses. The data of the next page come after that.
+    address = browser.driver.execute_async_script("""
+        const [text, page, done] = arguments, area = document.querySelector("textarea"), { fetch } = window;
+        const paused = new Promise((over) => setTimeout(over, 1000));
+        window.fetch = (...what) => paused.then(() => fetch(...what));
+        area.value = text;
+        area.dispatchEvent(new Event("input", { bubbles: true }));
+        location.hash = page;
+        paused.then(() => { window.fetch = fetch; done(location.hash); });""", OFFICE.replace("8h", "9h"), page)
+    assert address == f"#{page}"
+    browser.until(lambda: browser.driver.find_element("css selector", f'a[aria-current][href="#{page}"]'))
+
+
 def test_what_somebody_types_stays_when_the_page_is_drawn_anew(lab, browser):
     text = OFFICE + "".join(f"  - {{name: n{i}, subnets: [{{subnet: 10.10.{i}.0/24}}]}}\n" for i in range(12))
     text += "classes:\n" + "".join(f"  - {{name: c{i}, match: {{vendor-class: v{i}}}}}\n" for i in range(21))

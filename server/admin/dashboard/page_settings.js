@@ -69,7 +69,7 @@ export function render({ live, versions }, { rest: [name], query }) {
   meet(live);
   const fields = h("section", { class: "card form" }), tabs = h("nav", { class: "tabs", "aria-label": "Parts of the settings" });
   const bar = h("div", { class: "draft-state" }), words = h("p", { role: "status" }), found = h("div", { class: "found" });
-  let path = [], verdict = null;
+  let path = [], verdict = null, address = location.hash;
   const editor = editorOf(schema, () => path, (text) => {
     write(text);
     editor.shade();
@@ -78,10 +78,17 @@ export function render({ live, versions }, { rest: [name], query }) {
   const values = () => (isMap(parse(draft.text).value) ? parse(draft.text).value : {});
   const adding = attempt(() => addNetwork(schema, query));
 
+  // A timer may ask for it when the person has gone on: the address is that of the next page then.
+  function keepOwn(hash) {
+    if (location.hash !== address) return;
+    keep(hash);
+    address = location.hash;
+  }
+
   function showTabs() {
     const names = listOf(values().networks).map((n) => `${n?.name ?? ""}`), own = path[0] === "networks" ? names[path[1]] : null;
     const tab = (text, hash, isOpen) => h("a", { href: `#${hash}`, "aria-current": isOpen && "true" }, text);
-    if (own && name) keep(to("settings", name = own));
+    if (own && name) keepOwn(to("settings", name = own));
     draw(tabs, names.length <= TABS_MAX ? names.map((n, i) => tab(n, to("settings", n), own !== null && i === path[1]))
       : [own && tab(own, to("settings", own), true), h("input", { id: "network", value: typedIn("network"), list: "names", "aria-label": "Find a network", placeholder: `Find one of ${plural(names.length, "network")}`,
         onchange: ({ target }) => names.includes(target.value) && go(to("settings", target.value)),
@@ -195,7 +202,7 @@ export function render({ live, versions }, { rest: [name], query }) {
   check(null, 0);
   setTimeout(attempt(() => { // when the page is there
     editor.reveal(path);
-    if (query.grow || query.add || query.field) keep(name ? to("settings", name) : "settings");
+    if (query.grow || query.add || query.field) keepOwn(name ? to("settings", name) : "settings");
     if (query.field) focusOn([...path, ...pathOf(schema.properties.networks.items, query.field) ?? []]);
     if (form.isLocked) return;
     if (query.add) adding();
