@@ -70,6 +70,7 @@ add_library(replication STATIC
   peer/transport.c
   peer/turn_clock.c
   raft/aio.c
+  raft/crc.c
   raft/disk.c
   raft/folder.c
   raft/fsync.c

@@ -7,6 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "replication/raft/crc.h"
+
 enum {
     SECTOR = 512, /* the smallest that a disk writes as a whole */
     FILE_HEAD = 8,
@@ -25,31 +27,6 @@ static uint64_t little(const uint8_t *at, unsigned n)
         value = value << 8 | at[i - 1];
     }
     return value;
-}
-
-static uint32_t of_byte[256];
-
-/* The CRC-32 of raft_uv: polynomial 04c11db7, the highest bit first, from 0. */
-static void fill_table(void)
-{
-    for (uint32_t i = 0; i < 256; i++) {
-        uint32_t crc = i << 24;
-
-        for (unsigned bit = 0; bit < 8; bit++) {
-            crc = crc << 1 ^ (crc >> 31) * 0x04c11db7U;
-        }
-        of_byte[i] = crc;
-    }
-}
-
-static uint32_t checksum(struct bytes b)
-{
-    uint32_t crc = 0;
-
-    for (size_t i = 0; i < b.n; i++) {
-        crc = crc << 8 ^ of_byte[crc >> 24 ^ b.at[i]];
-    }
-    return crc;
 }
 
 /* Returns whether all bytes are 0: the first one is, and each equals the one before it. */
@@ -115,7 +92,7 @@ static enum raft_segment_state judge_batch(
     if (n == 0 || n > ENTRIES_MAX) {
         return judge_sectors(used, at, at + BATCH_HEAD);
     }
-    if (head > rest.n || checksum(bytes_slice(rest, 8, head - 8)) != little(rest.at, 4)) {
+    if (head > rest.n || raft_crc_add(0, bytes_slice(rest, 8, head - 8)) != little(rest.at, 4)) {
         return are_heads(used, at + BATCH_HEAD, n) ? judge_sectors(used, at, at + head)
                                                    : RAFT_SEGMENT_DAMAGED;
     }
@@ -126,7 +103,7 @@ static enum raft_segment_state judge_batch(
         return RAFT_SEGMENT_DAMAGED;
     }
     if (length > rest.n ||
-        checksum(bytes_slice(rest, head, length - head)) != little(rest.at + 4, 4)) {
+        raft_crc_add(0, bytes_slice(rest, head, length - head)) != little(rest.at + 4, 4)) {
         return judge_sectors(used, at, at + length);
     }
     *ret_length = length;
@@ -141,7 +118,6 @@ enum raft_segment_state raft_segment_judge(struct bytes used, uint64_t size)
     if (is_zero(bytes_slice(used, 0, SECTOR))) {
         return is_zero(used) ? RAFT_SEGMENT_UNUSED : RAFT_SEGMENT_TORN;
     }
-    fill_table();
     while (at < size && length > 0 && state == RAFT_SEGMENT_WHOLE) {
         state = judge_batch(used, size, at, &length);
         at += length;

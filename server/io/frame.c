@@ -1,5 +1,8 @@
 #include "server/io/frame.h"
 
+#include <endian.h>
+#include <string.h>
+
 #include "base/reader.h"
 
 enum {
@@ -11,29 +14,34 @@ enum {
 };
 
 /* Adds four octets at a time: modulo 0xffff, two words count as their sum (RFC 1071, 2). */
+static uint16_t folded(uint64_t sum)
+{
+    while (sum > UINT16_MAX) {
+        sum = (sum & UINT16_MAX) + (sum >> 16);
+    }
+    return (uint16_t)sum;
+}
+
 uint32_t frame_checksum_add(uint32_t sum, struct bytes b)
 {
-    struct reader r = reader_of(b);
-    uint64_t total = sum;
+    const size_t n_whole = b.n / sizeof(uint32_t) * sizeof(uint32_t);
+    uint32_t word = 0;
+    uint64_t total = 0; /* in this machine's order of bytes, which needs no swap (RFC 1071 2B) */
 
-    while (r.rest.n >= sizeof(uint32_t)) {
-        total += reader_u32(&r);
+    for (size_t i = 0; i < n_whole; i += sizeof word) {
+        memcpy(&word, b.at + i, sizeof word);
+        total += word;
     }
-    for (size_t i = 0; i < r.rest.n; i++) {
-        total += i % 2 == 0 ? (uint32_t)r.rest.at[i] << 8 : r.rest.at[i];
+    word = 0;
+    for (size_t i = n_whole; i < b.n; i++) {
+        ((uint8_t *)&word)[i - n_whole] = b.at[i];
     }
-    while (total > UINT16_MAX) {
-        total = (total & UINT16_MAX) + (total >> 16);
-    }
-    return (uint32_t)total;
+    return folded((uint64_t)sum + be16toh(folded(total + word)));
 }
 
 uint16_t frame_checksum_fold(uint32_t sum)
 {
-    while (sum > 0xffff) {
-        sum = (sum & 0xffff) + (sum >> 16);
-    }
-    return (uint16_t)~sum;
+    return (uint16_t)~folded(sum);
 }
 
 static void build_ip_header(

@@ -4,6 +4,7 @@
 #include <unistd.h>
 #include <uv.h>
 
+#include "replication/raft/crc.h"
 #include "replication/raft/disk.h"
 #include "replication/raft/segment.h"
 #include "support/files.h"
@@ -347,6 +348,19 @@ TEST(anything_in_the_place_of_a_segment_is_judged)
     }
 }
 
+unsigned __real_byteCrc32(const void *at, size_t n, unsigned crc);
+
+/* Else no node could read the log of an earlier version, though it reads its own. */
+TEST(the_checksum_is_that_of_libraft)
+{
+    for (unsigned i = 0; i < N_DRAWN; i++) {
+        const struct bytes b = bytes_of(file + random_next(&drawn) % ends[N_BATCHES], i % 200);
+        const uint32_t before = i % 3 == 0 ? 0 : random_next(&drawn);
+
+        assert_int_equal(raft_crc_add(before, b), __real_byteCrc32(b.at, b.n, before));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -357,6 +371,7 @@ int main(void)
         cmocka_unit_test(only_zeros_behind_what_was_written_are_cut_off),
         cmocka_unit_test(only_the_last_segment_can_lack_what_was_written_to_it),
         cmocka_unit_test(anything_in_the_place_of_a_segment_is_judged),
+        cmocka_unit_test(the_checksum_is_that_of_libraft),
     };
 
     return cmocka_run_group_tests(tests, write_segment, remove_segment);
