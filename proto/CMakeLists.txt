@@ -40,5 +40,6 @@ add_library(codec STATIC
   settings_table.c
   wire.c
   wire_level.c
-  wire_memory.c)
+  wire_memory.c
+  wire_unpack.c)
 target_link_libraries(codec PUBLIC base PRIVATE flags messages)

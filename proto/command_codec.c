@@ -154,7 +154,12 @@ int command_decode(struct command_decoder *d, struct bytes encoded, struct comma
     if (encoded.n > SETTINGS_ENCODED_MAX) {
         return COMMAND_MALFORMED;
     }
-    m = leasehold__v1__command__unpack(&w.memory, encoded.n, encoded.at);
+    if (encoded.n <= COMMAND_ENCODED_MAX) {
+        m = (void *)wire_unpack_plain(&leasehold__v1__command__descriptor, encoded, &d->command);
+    }
+    if (m == NULL) {
+        m = leasehold__v1__command__unpack(&w.memory, encoded.n, encoded.at);
+    }
     if (m == NULL) {
         return d->command.is_exhausted ? ERR_NOMEM : COMMAND_MALFORMED;
     }

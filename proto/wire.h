@@ -7,6 +7,7 @@
 #include "base/instant.h"
 #include "base/ip6.h"
 #include "base/own.h"
+#include "base/reader.h"
 
 /*
  * Wire - our structs as messages of protobuf-c, and back, by a table that names each member once
@@ -117,6 +118,13 @@ ProtobufCMessage *wire_new(struct wire_work *w, const struct wire_message *m, co
 /* Fills the message at @to from @record and lends it the bytes there. */
 void wire_make(
     struct wire_work *w, const struct wire_message *m, const void *record, ProtobufCMessage *to);
+
+/* Takes a number of protobuf off @r. */
+uint64_t wire_take_varint(struct reader *r);
+
+/* Makes in @a what the library would unpack, but faster. NULL: the library has to do it. */
+ProtobufCMessage *wire_unpack_plain(
+    const ProtobufCMessageDescriptor *m, struct bytes encoded, struct arena *a);
 
 /* Fills @record from @from. */
 void wire_read(
