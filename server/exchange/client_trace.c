@@ -8,11 +8,17 @@
 #include "base/own.h"
 #include "server/exchange/head.h"
 
+enum { PLACES = 4 * TRACE_CLIENTS };
+
+/* A ring, so that new clients are written one after the other, and not all over its megabytes. */
 struct client_traces {
     uint64_t seed;
+    unsigned n_made;
+    uint16_t slots[PLACES];                /* in `at`, by the hash of the client */
     struct client_trace at[TRACE_CLIENTS]; /* memory is taken as it is used */
 };
 
+_Static_assert(TRACE_CLIENTS - 1 <= UINT16_MAX, "a slot has 16 bits");
 _Static_assert(REASON_COUNT <= UINT8_MAX, "a reason is kept in an octet");
 
 DEFINE_SEEDED_BLOCK(client_traces);
@@ -24,25 +30,24 @@ static uint64_t hash_of(const struct client_traces *t, struct bytes client_key)
 
 static size_t place_of(uint64_t hash)
 {
-    return hash >> 32 & (TRACE_CLIENTS - 1);
+    return hash >> 32 & (PLACES - 1);
 }
 
 void client_trace_prefetch(const struct client_traces *t, struct bytes client_key)
 {
-    const struct client_trace *c = &t->at[place_of(hash_of(t, client_key))];
-
-    __builtin_prefetch(c, 1);
-    __builtin_prefetch(&c->messages, 1);
-    __builtin_prefetch(&c->messages[TRACE_MESSAGES - 1].reason, 1);
+    __builtin_prefetch(&t->slots[place_of(hash_of(t, client_key))], 1);
 }
 
 static struct client_trace *note(
     struct client_traces *t, const struct exchange_head *h, unsigned kind, struct ip4 address)
 {
     uint64_t hash = hash_of(t, h->place.client);
-    struct client_trace *c = &t->at[place_of(hash)];
+    uint16_t *slot = &t->slots[place_of(hash)];
+    struct client_trace *c = &t->at[*slot];
 
     if (c->hash != hash || c->is_ipv6 != h->arrival.is_ipv6) {
+        *slot = (uint16_t)(t->n_made++ % TRACE_CLIENTS);
+        c = &t->at[*slot];
         *c = (struct client_trace){ .hash = hash, .is_ipv6 = h->arrival.is_ipv6 };
     }
     memmove(&c->messages[1], &c->messages[0], sizeof c->messages - sizeof c->messages[0]);
@@ -84,7 +89,7 @@ void client_trace_note6(
 const struct client_trace *client_trace_find(const struct client_traces *t, struct bytes client_key)
 {
     uint64_t hash = hash_of(t, client_key);
-    const struct client_trace *c = &t->at[place_of(hash)];
+    const struct client_trace *c = &t->at[t->slots[place_of(hash)]];
 
     return c->hash == hash ? c : NULL;
 }

@@ -10,7 +10,8 @@
  * Client trace - the last messages of a client, and what this node made of them; for an operator
  * who wonders
  *
- * Soft state of a fixed size. A client that falls on the place of another takes it.
+ * Soft state of a fixed size. A new client ends the oldest trace, and that of another with the same
+ * place in the index.
  */
 struct client_traces;
 struct exchange_head;

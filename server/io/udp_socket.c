@@ -17,6 +17,9 @@ union source {
     struct sockaddr_in6 internet6;
 };
 
+/* Datagrams that lie whole pages apart would push each other out of the first cache. */
+enum { STAGGER = 5 * 64 };
+
 struct udp_batch {
     unsigned n_used; /* headers that the kernel has written to; the others are ready */
     struct mmsghdr messages[UDP_BATCH];
@@ -24,7 +27,7 @@ struct udp_batch {
     union source sources[UDP_BATCH];
     struct udp_datagram datagrams[UDP_BATCH];
     _Alignas(struct cmsghdr) uint8_t controls[UDP_BATCH][UDP_CONTROL_MAX];
-    uint8_t buffers[UDP_BATCH][UDP_DATAGRAM_MAX];
+    uint8_t buffers[UDP_BATCH][UDP_DATAGRAM_MAX + STAGGER];
 };
 
 struct udp_batch *udp_batch_new(void)

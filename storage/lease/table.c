@@ -161,6 +161,7 @@ void lease_table_prefetch(const struct lease_table *t, const struct lease *l)
 {
     lease_table_prefetch_address(t, l->address);
     lease_table_prefetch_client(t, l->client_key);
+    address_bits_prefetch(&t->bits, l->address);
     tally_prefetch(&t->tally, tally_tag_of_hardware(l->hw_type, l->hw_address));
 }
 

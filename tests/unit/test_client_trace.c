@@ -1,3 +1,5 @@
+#include <stdio.h>
+
 #include "server/exchange/head.h"
 #include "support/test.h"
 
@@ -55,6 +57,32 @@ TEST(what_a_client_asked_for_stays_when_it_asks_for_nothing)
     assert_int_equal(client_trace_find(traces, bytes_of_text("a"))->n_parameters, TRACE_PARAMETERS);
 }
 
+static const char *name_of(unsigned number)
+{
+    static char name[16];
+
+    (void)snprintf(name, sizeof name, "%u", number);
+    return name;
+}
+
+TEST(the_oldest_clients_give_way_and_none_gets_the_messages_of_another)
+{
+    unsigned n_known = 0;
+
+    for (unsigned i = 0; i < 3 * TRACE_CLIENTS; i++) {
+        note(name_of(i), (struct bytes){ .n = 0 }, REASON_OFFERED, i);
+    }
+    for (unsigned i = 0; i < 3 * TRACE_CLIENTS; i++) {
+        const struct client_trace *c = client_trace_find(traces, bytes_of_text(name_of(i)));
+
+        n_known += c != NULL;
+        assert_true(
+            c == NULL ||
+            (i >= 2 * TRACE_CLIENTS && c->n_messages == 1 && c->messages[0].at.ms == i));
+    }
+    assert_in_range(n_known, TRACE_CLIENTS / 8 * 6, TRACE_CLIENTS);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -62,6 +90,8 @@ int main(void)
             the_last_messages_are_kept_the_newest_first, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             what_a_client_asked_for_stays_when_it_asks_for_nothing, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            the_oldest_clients_give_way_and_none_gets_the_messages_of_another, set_up, tear_down),
     };
 
     return cmocka_run_group_tests_name("client trace", tests, NULL, NULL);
