@@ -70,11 +70,13 @@ add_custom_command(
 # The replicated state: SQLite, and only here.
 add_library(store STATIC
   db/set_aside.c
+  db/cache_size.c
   db/checkpoint.c
   db/checkpointer.c
   db/db.c
   db/db_open.c
   db/event_store.c
+  db/gather.c
   db/operator_store.c
   db/lease_store.c
   db/lock_holder.c

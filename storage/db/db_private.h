@@ -3,15 +3,17 @@
 
 #include <sqlite3.h>
 
-#include "storage/db/db.h"
+#include "storage/db/gather.h"
 
-/* Db, from inside: for db.c, db_open.c, checkpoint.c, wal_length.c and write_lock.c alone. */
+/* Db, from inside: for the files that make up db.h alone. */
 struct db {
     sqlite3 *sqlite;
     sqlite3_stmt *statements[N_STATEMENTS];
     uint64_t not_null[N_STATEMENTS]; /* a bit for each parameter that has a value */
     int bind_failed; /* SQLite's code of the first binding that failed since the last step */
+    struct gatherer *gatherer;
     bool is_damaged;
+    int cache_pages; /* as SQLite was told last; 0: not yet */
     _Atomic unsigned wal_pages;
     int64_t wal_limit; /* as SQLite was told last; 0: not yet */
     bool has_write_lock;
@@ -30,6 +32,9 @@ int db_keep_write_lock(struct db *db, const char *path);
 
 /* Counts the pages of the WAL from now on, and keeps its file from staying long. */
 void db_watch_wal(struct db *db);
+
+/* Makes the cache as much larger as it has missed since the last time. Returns SQLite's code. */
+int db_fit_cache(struct db *db);
 
 /* Logs what SQLite says about @what, and returns our code for @code. */
 int db_failed(struct db *db, int code, const char *what);

@@ -29,9 +29,10 @@ static int note_length(void *data, sqlite3 *sqlite, const char *name, int pages)
     sqlite3_int64 length = 0;
     sqlite3_int64 limit = 0;
     char pragma[64];
-    int code = length_of_wal(db, &length);
+    int code = db_fit_cache(db);
 
     (void)name;
+    code = code == SQLITE_OK ? length_of_wal(db, &length) : code;
     atomic_store_explicit(&db->wal_pages, (unsigned)pages, memory_order_relaxed);
     limit = length > KEPT + PART ? length - PART : KEPT;
     if (code != SQLITE_OK || limit == db->wal_limit) {

@@ -1,0 +1,28 @@
+#include "storage/db/db_private.h"
+
+/*
+ * Cache size - SQLite's cache grows as far as pages are read again
+ *
+ * Most pages of new leases and events are not, and memory that is touched for the first time is
+ * dear: a storm would fill 17 MB with them. So the cache begins small, and uses its pages again.
+ */
+enum {
+    PAGES_FIRST = (1 << 20) / DB_PAGE_SIZE,
+    PAGES_MAX = (32 << 20) / DB_PAGE_SIZE,
+};
+
+int db_fit_cache(struct db *db)
+{
+    int n_missed = 0, highest = 0, pages = 0;
+    char pragma[64];
+
+    (void)sqlite3_db_status(db->sqlite, SQLITE_DBSTATUS_CACHE_MISS, &n_missed, &highest, 1);
+    pages = db->cache_pages == 0 ? PAGES_FIRST : db->cache_pages;
+    pages = n_missed >= 0 && n_missed < PAGES_MAX - pages ? pages + n_missed : PAGES_MAX;
+    if (pages == db->cache_pages) {
+        return SQLITE_OK;
+    }
+    db->cache_pages = pages;
+    (void)sqlite3_snprintf(sizeof pragma, pragma, "PRAGMA cache_size = %d", pages);
+    return sqlite3_exec(db->sqlite, pragma, NULL, NULL, NULL);
+}
