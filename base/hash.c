@@ -2,8 +2,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-
-#define XXH_INLINE_ALL /* a key is so short that the call would take as long as the hash */
 #include <xxhash.h>
 
 uint64_t hash64(struct bytes b, uint64_t seed)
