@@ -183,6 +183,20 @@ TEST(with_a_long_line_the_clients_of_other_nodes_are_only_counted)
     assert_int_equal(count_of(REASON_OVERLOADED), 0); /* the others stand in line */
 }
 
+TEST(with_a_long_line_the_clients_of_other_nodes_count_for_the_limits)
+{
+    make_line(BACKLOG_LONG);
+    node.lan.networks[0].limits.new_clients = 20;
+    assert_int_equal(one_node_apply_settings(&node), 0);
+    for (unsigned i = 0; i < 300; i++) {
+        assert_int_equal(say_as(5000 + i, discover()), 0);
+    }
+    one_node_commit(&node);
+    catch_up();
+    assert_int_equal(count_of(REASON_OFFERED), 0);
+    assert_int_equal(count_of(REASON_LIMITED), 300 - count_of(REASON_NOT_MY_TURN));
+}
+
 TEST(with_a_long_line_a_node_still_takes_the_clients_of_one_that_is_gone)
 {
     make_line(BACKLOG_LONG);
@@ -243,6 +257,7 @@ int main(void)
         CASE(the_backlog_is_bounded),
         CASE(a_node_that_is_behind_leaves_a_client_that_asks_again_to_its_first_node),
         CASE(with_a_long_line_the_clients_of_other_nodes_are_only_counted),
+        CASE(with_a_long_line_the_clients_of_other_nodes_count_for_the_limits),
         CASE(with_a_long_line_a_node_still_takes_the_clients_of_one_that_is_gone),
         CASE(with_a_long_line_a_request_to_all_nodes_is_looked_at),
         CASE(a_node_that_reads_late_does_not_say_what_it_has_heard),
