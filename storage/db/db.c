@@ -48,7 +48,8 @@ static bool takes_our_sql(void)
 int db_failed(struct db *db, int code, const char *what)
 {
     char text[LOG_TEXT_MAX];
-    const char *message = db->sqlite == NULL ? sqlite3_errstr(code) : sqlite3_errmsg(db->sqlite);
+    bool is_its = db->sqlite != NULL && (sqlite3_errcode(db->sqlite) & 0xff) == (code & 0xff);
+    const char *message = is_its ? sqlite3_errmsg(db->sqlite) : sqlite3_errstr(code);
 
     log_error(
         "database",

@@ -67,6 +67,14 @@ static int claim(struct db *db)
     return id == 0 && n_tables == 0 ? db_exec(db, claim_pragma) : DB_FOREIGN;
 }
 
+static int after_commit(void *data, sqlite3 *sqlite, const char *name, int wal_pages)
+{
+    int code = db_note_wal(data, wal_pages);
+
+    (void)sqlite, (void)name;
+    return code == SQLITE_OK ? db_fit_cache(data) : code;
+}
+
 static int begin_writing(struct db *db, const char *path, enum db_mode mode)
 {
     int64_t is_wal = 0;
@@ -90,7 +98,7 @@ static int begin_writing(struct db *db, const char *path, enum db_mode mode)
     if (mode == DB_VOLATILE_WRITER) {
         return 0;
     }
-    db_watch_wal(db);
+    (void)sqlite3_wal_hook(db->sqlite, after_commit, db);
     return db_keep_write_lock(db, path);
 }
 

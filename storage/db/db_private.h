@@ -30,8 +30,8 @@ struct db *db_of_file(const sqlite3_file *file);
 /* Takes the lock for writing until @db is freed. Waits for another program, and logs which one. */
 int db_keep_write_lock(struct db *db, const char *path);
 
-/* Counts the pages of the WAL from now on, and keeps its file from staying long. */
-void db_watch_wal(struct db *db);
+/* Notes that the WAL has @pages, and keeps its file from staying long. Returns SQLite's code. */
+int db_note_wal(struct db *db, int pages);
 
 /* Makes the cache as much larger as it has missed since the last time. Returns SQLite's code. */
 int db_fit_cache(struct db *db);

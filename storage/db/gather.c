@@ -29,6 +29,7 @@ struct pile {
 
 struct gatherer {
     sqlite3 *sqlite;
+    int failure;                /* rows are missing from the transaction since */
     uint8_t uses[N_STATEMENTS]; /* a bit for each table */
     struct pile piles[TABLES];
 };
@@ -67,6 +68,7 @@ struct gatherer *gatherer_free(struct gatherer *g)
 /* ---- What a statement uses */
 
 /* SQLite asks this for all that a statement will do, also behind a view. */
+/* NOLINTNEXTLINE(readability-function-size): the signature is SQLite's */
 static int note_use(
     void *data, int action, const char *name, const char *column, const char *file, const char *by)
 {
@@ -164,14 +166,14 @@ static int write_pile(sqlite3 *sqlite, struct pile *p)
 
 static int write_tables(struct gatherer *g, unsigned tables)
 {
-    int code = SQLITE_OK;
-
-    for (unsigned t = 0; t < TABLES && code == SQLITE_OK; t++) {
+    for (unsigned t = 0; t < TABLES && g->failure == SQLITE_OK; t++) {
         if ((tables >> t & 1) != 0 && g->piles[t].n_rows > 0) {
-            code = write_pile(g->sqlite, &g->piles[t]);
+            bool is_undone = sqlite3_get_autocommit(g->sqlite); /* by SQLite, after an error */
+
+            g->failure = is_undone ? SQLITE_ABORT : write_pile(g->sqlite, &g->piles[t]);
         }
     }
-    return code;
+    return g->failure;
 }
 
 int gatherer_write_before(struct gatherer *g, enum db_statement s)
@@ -186,6 +188,7 @@ int gatherer_write(struct gatherer *g)
 
 void gatherer_drop(struct gatherer *g)
 {
+    g->failure = SQLITE_OK;
     for (unsigned t = 0; t < TABLES; t++) {
         empty(&g->piles[t]);
     }
@@ -208,11 +211,11 @@ int gatherer_add(struct gatherer *g, enum db_statement s)
 {
     struct pile *p = &g->piles[table_of(s)];
 
-    if (p->texts.is_exhausted) {
-        empty(p);
-        return SQLITE_NOMEM;
+    if (g->failure == SQLITE_OK && p->texts.is_exhausted) {
+        g->failure = SQLITE_NOMEM;
     }
-    p->n_rows++;
-    return p->n_rows == ROWS || sqlite3_get_autocommit(g->sqlite) ? write_pile(g->sqlite, p)
-                                                                  : SQLITE_OK;
+    if (g->failure == SQLITE_OK && (++p->n_rows == ROWS || sqlite3_get_autocommit(g->sqlite))) {
+        g->failure = write_pile(g->sqlite, p);
+    }
+    return g->failure;
 }

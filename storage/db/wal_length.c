@@ -22,17 +22,13 @@ static int length_of_wal(const struct db *db, sqlite3_int64 *ret_length)
     return code == SQLITE_OK ? file->pMethods->xFileSize(file, ret_length) : code;
 }
 
-/* Runs after each commit. */
-static int note_length(void *data, sqlite3 *sqlite, const char *name, int pages)
+int db_note_wal(struct db *db, int pages)
 {
-    struct db *db = data;
     sqlite3_int64 length = 0;
     sqlite3_int64 limit = 0;
     char pragma[64];
-    int code = db_fit_cache(db);
+    int code = length_of_wal(db, &length);
 
-    (void)name;
-    code = code == SQLITE_OK ? length_of_wal(db, &length) : code;
     atomic_store_explicit(&db->wal_pages, (unsigned)pages, memory_order_relaxed);
     limit = length > KEPT + PART ? length - PART : KEPT;
     if (code != SQLITE_OK || limit == db->wal_limit) {
@@ -40,10 +36,5 @@ static int note_length(void *data, sqlite3 *sqlite, const char *name, int pages)
     }
     db->wal_limit = limit;
     (void)sqlite3_snprintf(sizeof pragma, pragma, "PRAGMA journal_size_limit = %lld", limit);
-    return sqlite3_exec(sqlite, pragma, NULL, NULL, NULL);
-}
-
-void db_watch_wal(struct db *db)
-{
-    (void)sqlite3_wal_hook(db->sqlite, note_length, db);
+    return sqlite3_exec(db->sqlite, pragma, NULL, NULL, NULL);
 }

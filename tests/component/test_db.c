@@ -1,6 +1,7 @@
 #include <stdio.h>
 
 #include "base/err.h"
+#include "storage/db/db_private.h"
 #include "storage/db/event_store.h"
 #include "storage/db/lease_store.h"
 #include "storage/db/migrate.h"
@@ -116,11 +117,27 @@ TEST(a_rollback_takes_waiting_rows_along_and_without_a_transaction_none_waits)
     assert_string_equal(sql_text(path(), "SELECT sequence FROM event"), "21");
 }
 
-TEST(a_row_that_is_refused_fails_the_commit)
+TEST(a_row_that_is_refused_fails_the_commit_though_a_reader_has_met_it_first)
 {
+    struct record_span events, history;
+
     add(1, 2);
-    add(2, 2);
+    add(2, 3);
+    assert_int_equal(event_store_span(db, &events, &history), ERR_CORRUPT);
     assert_int_equal(db_run(db, STATEMENT_COMMIT), ERR_CORRUPT);
+    assert_string_equal(sql_text(path(), "SELECT count(*) FROM event"), "0");
+    assert_int_equal(db_rollback(db), 0);
+    add(4, 4);
+    assert_string_equal(sql_text(path(), "SELECT sequence FROM event"), "4");
+}
+
+TEST(rows_do_not_outlive_a_transaction_that_sqlite_has_undone)
+{
+    struct record_span events, history;
+
+    add(1, 3);
+    assert_int_equal(sqlite3_exec(db->sqlite, "ROLLBACK", NULL, NULL, NULL), SQLITE_OK);
+    assert_int_equal(event_store_span(db, &events, &history), ERR_IO);
     assert_string_equal(sql_text(path(), "SELECT count(*) FROM event"), "0");
 }
 
@@ -149,7 +166,8 @@ int main(void)
         CASE(a_commit_has_any_number_of_rows_in_their_order_with_their_own_texts),
         CASE(each_statement_finds_the_rows_before_it),
         CASE(a_rollback_takes_waiting_rows_along_and_without_a_transaction_none_waits),
-        CASE(a_row_that_is_refused_fails_the_commit),
+        CASE(a_row_that_is_refused_fails_the_commit_though_a_reader_has_met_it_first),
+        CASE(rows_do_not_outlive_a_transaction_that_sqlite_has_undone),
         CASE(the_cache_grows_by_what_is_read_again_and_not_by_what_is_new),
     };
 
