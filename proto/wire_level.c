@@ -51,7 +51,12 @@ unsigned wire_level(const struct wire_message *m, const void *record)
 /* --- of octets --- */
 
 /* Protobuf's "wire types"; only these are in use. */
-enum { VARINT = 0, EIGHT = 1, COUNTED = 2, FOUR = 5 };
+enum {
+    VARINT = PROTOBUF_C_WIRE_TYPE_VARINT,
+    EIGHT = PROTOBUF_C_WIRE_TYPE_64BIT,
+    COUNTED = PROTOBUF_C_WIRE_TYPE_LENGTH_PREFIXED,
+    FOUR = PROTOBUF_C_WIRE_TYPE_32BIT,
+};
 
 static const struct wire_field *field_of(const struct wire_message *m, uint64_t number)
 {

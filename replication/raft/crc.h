@@ -10,7 +10,7 @@
  * which takes eight at a time.
  */
 
-/* Returns the checksum of what has @crc, with @b behind it. Nothing has 0. */
+/* Adds @b to the checksum @crc, which begins as 0. */
 uint32_t raft_crc_add(uint32_t crc, struct bytes b);
 
 #endif

@@ -13,7 +13,6 @@ enum {
     IP_DONT_FRAGMENT = 0x4000,
 };
 
-/* Adds four octets at a time: modulo 0xffff, two words count as their sum (RFC 1071, 2). */
 static uint16_t folded(uint64_t sum)
 {
     while (sum > UINT16_MAX) {
@@ -22,6 +21,7 @@ static uint16_t folded(uint64_t sum)
     return (uint16_t)sum;
 }
 
+/* Adds four octets at a time: modulo 0xffff, two words count as their sum (RFC 1071, 2). */
 uint32_t frame_checksum_add(uint32_t sum, struct bytes b)
 {
     const size_t n_whole = b.n / sizeof(uint32_t) * sizeof(uint32_t);

@@ -4,7 +4,7 @@
 #include "storage/db/value.h"
 
 /*
- * Gather - new leases and events go into SQLite several at a time; for db.c alone
+ * Gather - new leases and events go into SQLite several at a time; behind db.h
  *
  * A quarter of an INSERT is its beginning and its end, and in a calm node its code is in no cache.
  * So within a transaction such rows wait for each other. No statement can tell: they are written
