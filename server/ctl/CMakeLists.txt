@@ -69,6 +69,7 @@ add_library(ctl STATIC
   spawn.c
   sql.c
   status.c
+  stored_reservations.c
   table.c
   token.c
   refused.c

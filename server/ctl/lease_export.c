@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "proto/option/text.h"
 #include "server/ctl/csv.h"
 #include "server/ctl/json_out.h"
 #include "server/ctl/lease_pages.h"
@@ -23,6 +24,14 @@ const char *lease_export_text(const json_t *lease, const char *key)
     const char *text = json_string_value(json_object_get(lease, key));
 
     return text == NULL ? "" : text;
+}
+
+struct bytes lease_export_octets(
+    const json_t *lease, const char *key, uint8_t room[LEASE_EXPORT_OCTETS_MAX])
+{
+    struct writer out = writer_of(room, LEASE_EXPORT_OCTETS_MAX);
+
+    return bytes_of(room, text_parse_hex(lease_export_text(lease, key), &out) ? out.n : 0);
 }
 
 static bool is_state(const json_t *lease, const char *state)
@@ -215,16 +224,16 @@ static bool write_isc(struct lease_export *e, const json_t *lease)
 /* A running lease as a static one: RouterOS imports no others. */
 static bool write_rsc(struct lease_export *e, const json_t *lease)
 {
-    const char *mac = lease_export_text(lease, "hw_address");
-    const char *id = lease_export_text(lease, "client_id");
+    uint8_t room[2][LEASE_EXPORT_OCTETS_MAX];
+    struct bytes mac = lease_export_octets(lease, "hw_address", room[0]);
 
     if (!is_state(lease, "bound")) {
         return true;
     }
     (void)fputs("add", e->to);
     rsc_out_pair(e->to, "address", lease_export_text(lease, "address"));
-    if (mac[0] == '\0') {
-        rsc_out_client_id(e->to, "client-id", id);
+    if (mac.n == 0) {
+        rsc_out_client_id(e->to, "client-id", lease_export_octets(lease, "client_id", room[1]));
     }
     rsc_out_pair(e->to, "comment", lease_export_hostname(lease));
     rsc_out_hardware(e->to, "mac-address", mac);

@@ -21,6 +21,12 @@ struct lease_export {
 /* Returns "" for what is not there. */
 const char *lease_export_text(const json_t *lease, const char *key);
 
+/* Reads a member that is always in hex, like a MAC address or a DUID, into @room. */
+enum { LEASE_EXPORT_OCTETS_MAX = 256 };
+
+struct bytes lease_export_octets(
+    const json_t *lease, const char *key, uint8_t room[LEASE_EXPORT_OCTETS_MAX]);
+
 /* Returns seconds since 1970; -1: never. */
 long long lease_export_seconds(const json_t *lease, const char *key);
 

@@ -1,10 +1,13 @@
+#include <jansson.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "base/own.h"
+#include "proto/dhcp/message.h"
 #include "server/ctl/export_file.h"
-#include "server/ctl/reservation_rows.h"
 #include "server/ctl/rsc_out.h"
+#include "server/ctl/stored_reservations.h"
+#include "storage/settings/client_identity.h"
 
 /*
  * Reservation export - the static leases of RouterOS, with the options that they need
@@ -13,195 +16,198 @@
  * Ethernet. Options become entries of their own, one for each value.
  */
 struct reservation_export {
-    const struct ctl_line *line;
     FILE *to;
-    json_t *rows;
-    json_t *options; /* "150=0x0a0b" to the name of the entry */
+    json_t *options; /* the key of an option to the name of its entry */
     unsigned n_lines;
 };
 
-static const char *text_of(const json_t *row, const char *key)
+enum { OPTION_KEY_MAX = 16 + 2 * OPTION_VALUE_MAX };
+
+static const char *option_key(const struct option_value *o, char out[OPTION_KEY_MAX])
 {
-    return json_string_value(json_object_get(row, key));
+    int n = snprintf(out, OPTION_KEY_MAX, "%u%c", o->code, o->forced ? '!' : '=');
+
+    (void)bytes_format_hex(o->value, 0, out + n, OPTION_KEY_MAX - (size_t)n);
+    return out;
 }
 
-/* The options of a row, as the view has them; the caller gives them back. */
-static json_t *options_of(const json_t *row)
+/* Writes the entry for @o, unless an earlier reservation has the same. */
+static void write_option(struct reservation_export *e, const struct option_value *o)
 {
-    const char *text = text_of(row, "options");
+    char key[OPTION_KEY_MAX];
+    char entry[64];
 
-    return text == NULL ? NULL : json_loads(text, 0, NULL);
-}
-
-/* "150=0x0a0b" of a member "option-150". */
-static void option_key(const char *name, const json_t *value, char *out, size_t size)
-{
-    (void)snprintf(
-        out,
-        size,
-        "%s=%s",
-        strncmp(name, "option-", 7) == 0 ? name + 7 : name,
-        json_is_string(value) ? json_string_value(value) : "");
-}
-
-/* Writes an entry for each value of an option that some reservation has. */
-static void write_options(struct reservation_export *e)
-{
-    size_t i = 0;
-    json_t *row = NULL;
-
-    json_array_foreach(e->rows, i, row)
-    {
-        json_t *options = options_of(row);
-        const char *name = NULL;
-        json_t *value = NULL;
-
-        json_object_foreach(options, name, value)
-        {
-            char key[1024];
-            char entry[64];
-
-            option_key(name, value, key, sizeof key);
-            if (json_object_get(e->options, key) != NULL) {
-                continue;
-            }
-            (void)snprintf(entry, sizeof entry, "leasehold-%zu", json_object_size(e->options) + 1);
-            (void)json_object_set_new(e->options, key, json_string(entry));
-            (void)fputs(
-                json_object_size(e->options) == 1 ? "/ip dhcp-server option\nadd" : "add", e->to);
-            (void)fprintf(e->to, " code=%.*s", (int)strcspn(key, "="), key);
-            rsc_out_pair(e->to, "name", entry);
-            rsc_out_pair(e->to, "value", json_string_value(value));
-            (void)fputc('\n', e->to);
-            e->n_lines += json_object_size(e->options) == 1 ? 2 : 1;
-        }
-        json_decref(options);
+    if (o->withheld || json_object_get(e->options, option_key(o, key)) != NULL) {
+        return;
     }
+    if (json_object_size(e->options) == 0) {
+        (void)fputs("/ip dhcp-server option\n", e->to);
+        e->n_lines++;
+    }
+    (void)snprintf(entry, sizeof entry, "leasehold-%zu", json_object_size(e->options) + 1);
+    (void)json_object_set_new(e->options, key, json_string(entry));
+    (void)fprintf(e->to, "add code=%u", o->code);
+    rsc_out_pair(e->to, "force", o->forced ? "yes" : NULL);
+    rsc_out_pair(e->to, "name", entry);
+    rsc_out_hex(e->to, "value", "0x", o->value);
+    (void)fputc('\n', e->to);
+    e->n_lines++;
 }
 
 /* " dhcp-option=a,b" */
-static void write_option_names(struct reservation_export *e, const json_t *row)
+static void write_option_names(struct reservation_export *e, struct option_list options)
 {
-    json_t *options = options_of(row);
-    const char *name = NULL;
-    json_t *value = NULL;
+    char key[OPTION_KEY_MAX];
     unsigned n = 0;
 
-    json_object_foreach(options, name, value)
-    {
-        char key[1024];
-
-        option_key(name, value, key, sizeof key);
-        (void)fprintf(
-            e->to,
-            "%s%s",
-            n++ == 0 ? " dhcp-option=" : ",",
-            json_string_value(json_object_get(e->options, key)));
-    }
-    json_decref(options);
-}
-
-/* True when RouterOS can match by it; else that is told. */
-static bool is_sayable(const json_t *row)
-{
-    const char *address = text_of(row, "address");
-    json_int_t hw_type = json_integer_value(json_object_get(row, "hw_type"));
-    const char *why = address == NULL && text_of(row, "reserved6") != NULL ? "it is for IPv6"
-                      : address == NULL                                    ? "it has no address"
-                      : text_of(row, "duid") != NULL                       ? "it matches by DUID"
-                      : hw_type != 0 && hw_type != 1 ? "its hardware is no Ethernet"
-                                                     : NULL;
-
-    if (why != NULL) {
-        (void)fprintf(
-            stderr,
-            "left out: reservation %s: %s\n",
-            address == NULL ? text_of(row, "id") : address,
-            why);
-    } else if (text_of(row, "hostname") != NULL) {
-        (void)fprintf(stderr, "left out: the host name of reservation %s\n", address);
-    }
-    if (why == NULL && text_of(row, "reserved6") != NULL) {
-        (void)fprintf(stderr, "left out: what reservation %s has in IPv6\n", address);
-    }
-    return why == NULL;
-}
-
-/* Writes what a relay says, in hex: a text of hex digits would be read as that. */
-static void write_agent(FILE *to, const char *key, const char *value)
-{
-    bool is_hex = value != NULL && strncmp(value, "0x", 2) == 0;
-
-    if (value == NULL) {
-        return;
-    }
-    (void)fprintf(to, " %s=%s", key, is_hex ? value + 2 : "");
-    for (; !is_hex && *value != '\0'; value++) {
-        (void)fprintf(to, "%02x", (unsigned char)*value);
+    for (unsigned i = 0; i < options.n; i++) {
+        if (!options.at[i].withheld) {
+            (void)fprintf(
+                e->to,
+                "%s%s",
+                n++ == 0 ? " dhcp-option=" : ",",
+                json_string_value(json_object_get(e->options, option_key(&options.at[i], key))));
+        }
     }
 }
 
-static void write_row(struct reservation_export *e, const json_t *row)
+/* Returns why RouterOS can have no static lease for @s, or NULL. */
+static const char *why_not(const struct stored_reservation *s)
 {
+    const struct reservation *r = s->value;
+
+    return s->subnet == NULL                                    ? "it is for IPv6"
+           : ip4_is_any(r->address)                             ? "it has no address"
+           : r->duid.n > 0                                      ? "it matches by DUID"
+           : r->hw_type != 0 && r->hw_type != HARDWARE_ETHERNET ? "its hardware is no Ethernet"
+                                                                : NULL;
+}
+
+static void tell_left_out(const struct stored_reservation *s)
+{
+    const struct reservation *r = s->value;
+    char name[PREFIX6_TEXT_MAX];
+
+    if (!ip4_is_any(r->address)) {
+        (void)ip4_format(r->address, name);
+    } else if (r->n_addresses6 + r->n_prefixes > 0) {
+        (void)prefix6_format_short(r->n_addresses6 > 0 ? r->addresses6[0] : r->prefixes[0], name);
+    } else {
+        (void)bytes_format_hex(r->hw_address, ':', name, sizeof name);
+    }
+    (void)fprintf(
+        stderr,
+        "left out: reservation %s%sin network %.*s: %s\n",
+        name,
+        name[0] == '\0' ? "" : " ",
+        (int)s->network->name.n,
+        (const char *)s->network->name.at,
+        why_not(s));
+}
+
+static bool withholds(struct option_list options)
+{
+    unsigned i = 0;
+
+    while (i < options.n && !options.at[i].withheld) {
+        i++;
+    }
+    return i < options.n;
+}
+
+/* Tells what a static lease of RouterOS has no property for. */
+static void tell_missing(const struct reservation *r, const char *address)
+{
+    const struct {
+        bool is_there;
+        const char *what;
+    } parts[] = {
+        { r->hostname.n > 0,                "the host name"                 },
+        { r->boot.file.n > 0,               "the boot file"                 },
+        { r->boot.server_name.n > 0,        "the server name"               },
+        { !ip4_is_any(r->boot.next_server), "the next server"               },
+        { r->tags.n > 0,                    "the tags"                      },
+        { r->classes.n > 0,                 "the classes"                   },
+        { r->n_other_cards > 0,             "all but the first MAC address" },
+        { withholds(r->options),            "the withheld options"          },
+        { reservation_has_ipv6(r),          "the IPv6 part"                 },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(parts); i++) {
+        if (parts[i].is_there) {
+            (void)fprintf(stderr, "left out: %s of reservation %s\n", parts[i].what, address);
+        }
+    }
+}
+
+static void write_lease(struct reservation_export *e, const struct stored_reservation *s)
+{
+    const struct reservation *r = s->value;
+    char address[IP4_TEXT_MAX];
+
     (void)fputs("add", e->to);
-    rsc_out_pair(e->to, "address", text_of(row, "address"));
-    write_agent(e->to, "agent-circuit-id", text_of(row, "circuit_id"));
-    write_agent(e->to, "agent-remote-id", text_of(row, "remote_id"));
-    rsc_out_client_id(e->to, "client-id", text_of(row, "client_id"));
-    rsc_out_pair(e->to, "comment", text_of(row, "comment"));
-    write_option_names(e, row);
-    rsc_out_hardware(e->to, "mac-address", text_of(row, "hw_address"));
-    rsc_out_pair(e->to, "server", text_of(row, "network"));
+    rsc_out_pair(e->to, "address", ip4_format(r->address, address));
+    /* Always in hex: RouterOS would read a text of hex digits as hex. */
+    rsc_out_hex(e->to, "agent-circuit-id", "", r->circuit_id);
+    rsc_out_hex(e->to, "agent-remote-id", "", r->remote_id);
+    rsc_out_client_id(e->to, "client-id", r->client_id);
+    rsc_out_bytes(e->to, "comment", r->comment);
+    write_option_names(e, r->options);
+    rsc_out_hardware(e->to, "mac-address", r->hw_address);
+    rsc_out_bytes(e->to, "server", s->network->name);
     (void)fputc('\n', e->to);
     e->n_lines++;
-    if (text_of(row, "circuit_id") != NULL || text_of(row, "remote_id") != NULL) {
+    tell_missing(r, address);
+    if (r->circuit_id.n + r->remote_id.n > 0) {
         (void)fprintf(
             stderr,
             "line %u needs RouterOS 7.21, or 7.23 to read it in hex: reservation %s is known by "
             "what a relay says\n",
             e->n_lines,
-            text_of(row, "address"));
+            address);
     }
 }
 
-static int write_all(struct reservation_export *e)
+static void write_rsc(FILE *to, const struct stored_reservations *all)
 {
-    int exit = ctl_reservation_rows(e->line, e->rows);
-    size_t i = 0;
-    json_t *row = NULL;
+    struct reservation_export e = { .to = to, .options = json_object() };
 
-    if (exit != CTL_DONE) {
-        return exit;
-    }
-    write_options(e);
-    (void)fputs("/ip dhcp-server lease\n", e->to);
-    e->n_lines++;
-    json_array_foreach(e->rows, i, row)
-    {
-        if (is_sayable(row)) {
-            write_row(e, row);
+    for (const struct stored_reservation *s = all->at; s < all->at + all->n; s++) {
+        for (unsigned i = 0; why_not(s) == NULL && i < s->value->options.n; i++) {
+            write_option(&e, &s->value->options.at[i]);
         }
     }
-    return CTL_DONE;
+    (void)fputs("/ip dhcp-server lease\n", to);
+    e.n_lines++;
+    for (const struct stored_reservation *s = all->at; s < all->at + all->n; s++) {
+        if (why_not(s) == NULL) {
+            write_lease(&e, s);
+        } else {
+            tell_left_out(s);
+        }
+    }
+    json_decref(e.options);
 }
 
 int ctl_reservation_export(const struct ctl_line *line)
 {
     const char *format = line->values[CTL_OPTION_FORMAT];
-    struct reservation_export e = { .line = line };
-    int exit = CTL_REFUSED;
+    struct stored_reservations all;
+    FILE *to = NULL;
 
     if (format == NULL || strcmp(format, "rsc") != 0) {
         return ctl_fail(CTL_USAGE, "reservation export needs --format rsc");
     }
-    e.to = export_open(line, EXPORT_FOR_OWNER);
-    if (e.to == NULL) {
-        return CTL_REFUSED;
+
+    int exit = stored_reservations_read(line, &all);
+
+    if (exit == CTL_DONE && (to = export_open(line, EXPORT_FOR_OWNER)) == NULL) {
+        exit = CTL_REFUSED;
     }
-    e.rows = json_array();
-    e.options = json_object();
-    exit = export_close(line, e.to, write_all(&e));
-    json_decref(e.rows);
-    json_decref(e.options);
+    if (exit == CTL_DONE) {
+        write_rsc(to, &all);
+        exit = export_close(line, to, exit);
+    }
+    stored_reservations_deinit(&all);
     return exit;
 }

@@ -1,14 +1,17 @@
 #include "server/ctl/rsc_out.h"
 
-#include <ctype.h>
-#include <stdbool.h>
 #include <string.h>
 
-static bool is_plain(const char *value)
+static bool is_plain(struct bytes value)
 {
-    return strspn(
-               value, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.:,/-_@+") ==
-           strlen(value);
+    static const char plain[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.:,/-_@+";
+    size_t i = 0;
+
+    while (i < value.n && memchr(plain, value.at[i], sizeof plain - 1) != NULL) {
+        i++;
+    }
+    return i == value.n;
 }
 
 /* An octet within quotes. */
@@ -23,45 +26,51 @@ static void write_octet(FILE *to, unsigned char c)
     }
 }
 
+void rsc_out_bytes(FILE *to, const char *key, struct bytes value)
+{
+    const char *quote = is_plain(value) ? "" : "\"";
+
+    if (value.n == 0) {
+        return;
+    }
+    (void)fprintf(to, " %s=%s", key, quote);
+    for (size_t i = 0; i < value.n; i++) {
+        write_octet(to, value.at[i]);
+    }
+    (void)fputs(quote, to);
+}
+
 void rsc_out_pair(FILE *to, const char *key, const char *value)
 {
-    if (value == NULL || value[0] == '\0') {
-        return;
-    }
-    (void)fprintf(to, " %s=", key);
-    if (is_plain(value)) {
-        (void)fputs(value, to);
-        return;
-    }
-    (void)fputc('"', to);
-    for (; *value != '\0'; value++) {
-        write_octet(to, (unsigned char)*value);
-    }
-    (void)fputc('"', to);
+    rsc_out_bytes(to, key, bytes_of_text(value == NULL ? "" : value));
 }
 
-void rsc_out_hardware(FILE *to, const char *key, const char *value)
+void rsc_out_hex(FILE *to, const char *key, const char *prefix, struct bytes value)
 {
-    if (value == NULL || value[0] == '\0') {
-        return;
+    if (value.n > 0) {
+        (void)fprintf(to, " %s=%s", key, prefix);
     }
-    (void)fprintf(to, " %s=", key);
-    for (; *value != '\0'; value++) {
-        (void)fputc(toupper((unsigned char)*value), to);
+    for (size_t i = 0; i < value.n; i++) {
+        (void)fprintf(to, "%02x", value.at[i]);
     }
 }
 
-void rsc_out_client_id(FILE *to, const char *key, const char *hex)
+void rsc_out_hardware(FILE *to, const char *key, struct bytes address)
 {
-    if (hex == NULL || hex[0] == '\0') {
-        return;
+    if (address.n > 0) {
+        (void)fprintf(to, " %s=", key);
     }
-    (void)fprintf(to, " %s=", key);
-    for (size_t i = 0; hex[i] != '\0' && hex[i + 1] != '\0'; i += 2) {
-        (void)fputs(i == 0 ? "" : ":", to);
-        if (hex[i] != '0') {
-            (void)fputc(hex[i], to);
-        }
-        (void)fputc(hex[i + 1], to);
+    for (size_t i = 0; i < address.n; i++) {
+        (void)fprintf(to, "%s%02X", i == 0 ? "" : ":", address.at[i]);
+    }
+}
+
+void rsc_out_client_id(FILE *to, const char *key, struct bytes id)
+{
+    if (id.n > 0) {
+        (void)fprintf(to, " %s=", key);
+    }
+    for (size_t i = 0; i < id.n; i++) {
+        (void)fprintf(to, "%s%x", i == 0 ? "" : ":", id.at[i]);
     }
 }
