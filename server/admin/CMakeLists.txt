@@ -52,6 +52,7 @@ add_library(admin STATIC
   history_sql.c
   http.c
   http_arguments.c
+  http_body.c
   http_route.c
   import_read.c
   interfaces.c

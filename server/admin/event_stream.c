@@ -93,7 +93,7 @@ static ssize_t give(void *data, uint64_t at, char *out, size_t max)
     size_t n = 0;
 
     (void)at;
-    if (!pass_holds(&s->pass)) {
+    if (pass_role(&s->pass) == ROLE_NONE) {
         return MHD_CONTENT_READER_END_OF_STREAM;
     }
     if (s->text == NULL && !look(s)) {

@@ -14,6 +14,7 @@
 #include "base/priority.h"
 #include "server/admin/browser.h"
 #include "server/admin/certificate.h"
+#include "server/admin/http_body.h"
 #include "server/admin/visitors.h"
 
 struct http {
@@ -152,50 +153,14 @@ static enum MHD_Result send_stream(struct MHD_Connection *connection, struct htt
     return r;
 }
 
-/* A body on its way; the gate of long questions counts it until it has been read. */
-struct sent_body {
-    struct query_gate *gate;
-    char *body;
-    size_t n;
-};
-
-static void free_body(void *data)
-{
-    struct sent_body *s = data;
-
-    query_gate_release(s->gate, s->n);
-    free(s->body);
-    free(s);
-}
-
-/* Takes the body of @answer. Returns NULL when out of memory. */
-static struct MHD_Response *respond(struct query_gate *gate, const struct http_answer *answer)
-{
-    struct sent_body *s = malloc(sizeof *s);
-    struct MHD_Response *response = NULL;
-
-    if (s == NULL) {
-        free(answer->body);
-        return NULL;
-    }
-    *s = (struct sent_body){ gate, answer->body, answer->n > 0 ? answer->n : strlen(answer->body) };
-    query_gate_hold(gate, s->n);
-    response = MHD_create_response_from_buffer_with_free_callback_cls(s->n, s->body, free_body, s);
-    if (response == NULL) {
-        free_body(s);
-    }
-    return response;
-}
-
-static enum MHD_Result send_answer(
-    struct http *h, struct MHD_Connection *connection, struct http_answer *answer)
+static enum MHD_Result send_answer(const struct http_request *request, struct http_answer *answer)
 {
     static char no_memory[] = "{\"type\":\"about:blank\",\"title\":\"Internal Server Error\","
                               "\"status\":500,\"detail\":\"out of memory\"}\n";
     bool has_body = answer->body != NULL;
     struct MHD_Response *response =
         has_body
-            ? respond(h->gate, answer)
+            ? http_body_respond(request, answer)
             : MHD_create_response_from_buffer(strlen(no_memory), no_memory, MHD_RESPMEM_PERSISTENT);
     char etag[32];
 
@@ -226,7 +191,7 @@ static enum MHD_Result send_answer(
     }
 
     enum MHD_Result r = MHD_queue_response(
-        connection, has_body ? answer->status : MHD_HTTP_INTERNAL_SERVER_ERROR, response);
+        request->connection, has_body ? answer->status : MHD_HTTP_INTERNAL_SERVER_ERROR, response);
 
     MHD_destroy_response(response);
     return r;
@@ -342,9 +307,35 @@ static void refuse_access(struct http_answer *answer, const struct incoming *in)
     }
 }
 
-static enum MHD_Result answer_request(
-    struct http *h, struct MHD_Connection *connection, const struct incoming *in, const char *path)
+/* Checks the token or session again: it may have ended, or lost its role, since the headers came. */
+static void check_again(struct incoming *in)
 {
+    if (in->access == 0) {
+        in->grant.role = pass_role(&in->pass);
+        in->access = in->grant.role == ROLE_NONE ? TOKENS_UNKNOWN : 0;
+    }
+}
+
+/* A query may have waited for seconds. The outcome of a change is told in any case. */
+static void withhold_if_ended(struct incoming *in, struct http_answer *answer)
+{
+    if (answer->stream != NULL ||
+        (in->route->role != ROLE_READ && strcmp(in->route->method, "GET") != 0)) {
+        return;
+    }
+    check_again(in);
+    if (!may_ask(in)) {
+        free(answer->body);
+        *answer = (struct http_answer){ .body = NULL };
+        refuse_access(answer, in);
+    }
+}
+
+static enum MHD_Result answer_request(
+    struct http *h, struct MHD_Connection *connection, struct incoming *in, const char *path)
+{
+    check_again(in);
+
     struct http_request request = {
         .connection = connection,
         .calls = h->calls,
@@ -359,6 +350,7 @@ static enum MHD_Result answer_request(
         .from = address_of(connection),
         .pass = in->pass,
         .role = in->grant.role,
+        .needed = in->route == NULL ? ROLE_NONE : in->route->role,
         .author = in->grant.author[0] == '\0' ? NULL : in->grant.author,
         .body = bytes_of(in->body == NULL ? "" : in->body, in->n),
     };
@@ -377,9 +369,10 @@ static enum MHD_Result answer_request(
             in->route->handle(&request, &answer);
         }
         json_decref(request.object);
+        withhold_if_ended(in, &answer);
     }
     return answer.stream != NULL ? send_stream(connection, &answer)
-                                 : send_answer(h, connection, &answer);
+                                 : send_answer(&request, &answer);
 }
 
 /* --- libmicrohttpd's callbacks --- */

@@ -44,6 +44,7 @@ struct http_request {
     struct ip4 from;    /* over HTTPS */
     struct pass pass;   /* what was shown; a session need not be known */
     enum role role;     /* of who asks */
+    enum role needed;   /* by the route */
     const char *author; /* of the token or session; NULL: who is at the other end of the socket */
     struct bytes body;  /* with a NUL after it */
     json_t *object;     /* the body of a route that takes flags or texts; NULL: none */

@@ -42,6 +42,13 @@ struct call *ask(
         return NULL; /* an answer without a body says "out of memory" */
     }
 
+    /* The handler may have parsed a long body, or waited for the database, since the last check. */
+    if (pass_role(&request->pass) < request->needed) {
+        http_problem(
+            answer, MHD_HTTP_UNAUTHORIZED, "the token or session has ended meanwhile", NULL);
+        return call_free(call_take);
+    }
+
     int r = call_make(request->calls, call_take, wait_ms);
 
     if (r != 0) {

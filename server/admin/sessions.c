@@ -251,10 +251,12 @@ unsigned sessions_end_all(struct sessions *s, struct moment now)
     return n;
 }
 
-bool pass_holds(const struct pass *pass)
+enum role pass_role(const struct pass *pass)
 {
     struct grant grant;
 
-    return pass->sessions != NULL ? sessions_find(pass, moment_now(), &grant)
-                                  : tokens_role(&pass->token) != ROLE_NONE;
+    if (pass->sessions == NULL) {
+        return tokens_role(&pass->token);
+    }
+    return sessions_find(pass, moment_now(), &grant) ? grant.role : ROLE_NONE;
 }

@@ -96,7 +96,7 @@ bool sessions_end(const struct pass *pass, struct moment now);
 /* Ends all sessions, and the links that wait. Returns how many sessions there were. */
 unsigned sessions_end_all(struct sessions *s, struct moment now);
 
-/* Returns true while the token or session is known: its open connections end with it. */
-bool pass_holds(const struct pass *pass);
+/* Returns what the token or session allows now; ROLE_NONE once it has ended. */
+enum role pass_role(const struct pass *pass);
 
 #endif

@@ -1,8 +1,10 @@
 """The ways into the dashboard: the link of `leasehold dashboard`, a token, and `leasehold init` for a new user."""
+import contextlib
 import hashlib
 import http.client
 import json
 import os
+import pathlib
 import pty
 import re
 import select
@@ -19,7 +21,7 @@ from https import PORT, ROLES, offer
 from lab import PATIENCE_S, Inside, Lab, wait_for
 from office import Office, Page, printed
 from rawclient import ACK, RawClient
-from test_https import ask
+from test_https import CHANGES, ask, made, routes
 from test_init import machine, refused
 
 JSON = {"Content-Type": "application/json"}
@@ -142,11 +144,21 @@ def test_wrong_codes_lock_their_address_out_and_old_cookies_do_not(node):
     assert session(node, code=code)
 
 
-def follow(node, headers):
+def connect(node):
     with Inside(node.namespace):
         plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S)
     connection = http.client.HTTPSConnection(node.address)
     connection.sock = ssl.create_default_context(cafile=node.pem).wrap_socket(plain, server_hostname=node.address)
+    return connection
+
+
+def token_command(node, *words):
+    return subprocess.run([LEASEHOLD, "token", *words, "--tokens", node.tokens_file], check=True,
+                          capture_output=True, text=True).stdout.strip()
+
+
+def follow(node, headers):
+    connection = connect(node)
     connection.request("GET", "/v1/events?follow=yes", headers=headers)
     answer = connection.getresponse()
     assert answer.status == 200
@@ -154,20 +166,68 @@ def follow(node, headers):
 
 
 def test_sessions_end_with_their_token_or_all_at_once(node):
-    def token(*words):
-        return subprocess.run([LEASEHOLD, "token", *words, "--tokens", node.tokens_file], check=True,
-                              capture_output=True, text=True).stdout.strip()
     node.ctl("dashboard", "--sign-out")
-    secret = token("add", "guest", "--role", "admin")
+    secret = token_command(node, "add", "guest", "--role", "admin")
     passed_on = json.loads(ask(node, "POST", "/v1/invitations", secret)[2])["url"].partition("code=")[2]
     guests, other = [session(node, token=secret), session(node, code=passed_on)], session(node, code=code_of(node))
-    token("remove", "guest")
+    token_command(node, "remove", "guest")
     assert [status_of(node, one) for one in (*guests, other)] == [401, 401, 200]
 
     stream, unused = follow(node, other), code_of(node)
     assert "signed out 1 browser of" in node.ctl("dashboard", "--sign-out")
     assert status_of(node, other) == offer_of(node, "127.0.8.2", code=unused)[0] == 401
     assert wait_for(lambda: not stream.readline(), interval=0)
+
+
+def begin_request(node, method, path, headers):
+    """Sends the headers, and waits until the node has accepted them. Returns a function that sends the body, for the status."""
+    body = CHANGES.get((method, path)) or b"{}"
+    connection = connect(node)
+    connection.putrequest(method, path)
+    for name, value in {**headers, "Content-Length": len(body), "Expect": "100-continue"}.items():
+        connection.putheader(name, value)
+    connection.endheaders()
+    assert connection.sock.recv(100).startswith(b"HTTP/1.1 100 ")
+
+    def finish():
+        with contextlib.closing(connection):
+            connection.send(body)
+            return connection.getresponse().status
+    return finish
+
+
+@pytest.mark.parametrize("end", ["sign-out", "token", "token of a session", "lower role", "twelve hours"])
+def test_no_request_outlives_its_token_or_session(node, end):
+    name = end.replace(" ", "-")
+    secret = token_command(node, "add", name, "--role", "admin")
+    headers = {"Authorization": f"Bearer {secret}"} if end in ("token", "lower role") else session(node, token=secret)
+    changes = [(method, path) for method, path, role in routes() if method != "GET" and role in ("operate", "admin")]
+    before, waiting = made(node), {route: begin_request(node, *route, headers) for route in changes}
+    assert len(waiting) > 20
+    with skewed(node.lab, node, (12 * 3600 + 1) * 1000) if end == "twelve hours" else contextlib.nullcontext():
+        if end == "sign-out":
+            assert status_of(node, headers, "DELETE", "/v1/session") == 200
+        elif end == "lower role":
+            tokens = pathlib.Path(node.tokens_file)
+            tokens.write_text(re.sub(rf"{name}\s+admin", f"{name} read", tokens.read_text()))
+        elif end != "twelve hours":
+            token_command(node, "remove", name)
+        assert {route: finish() for route, finish in waiting.items()} == dict.fromkeys(changes, 403 if end == "lower role" else 401)
+    assert made(node) == before
+
+
+def test_a_long_download_ends_with_its_token(node):
+    def download():
+        connection = connect(node)
+        connection.request("POST", "/v1/sql", json.dumps({"sql": sql}), {"Authorization": f"Bearer {secret}"})
+        return connection.getresponse()
+    sql = "with recursive n(i) as (select 1 union all select i + 1 from n limit 7000) select printf('%2000d', i) from n"
+    secret = token_command(node, "add", "reader", "--role", "read")
+    assert len(json.load(download())["rows"]) == 7000
+    answer = download()  # more than the buffers of the sockets take
+    token_command(node, "remove", "reader")
+    with pytest.raises((http.client.IncompleteRead, OSError)):
+        answer.read()
 
 
 def test_a_link_ends_after_two_minutes_and_a_session_after_twelve_hours(node):
