@@ -35,6 +35,7 @@ add_library(admin STATIC
   browser.c
   bulk.c
   call.c
+  capacity.c
   certificate.c
   dashboard.c
   ${CMAKE_CURRENT_BINARY_DIR}/dashboard_files.c

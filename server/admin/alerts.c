@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "server/admin/alert_list.h"
+#include "server/admin/capacity.h"
 #include "server/admin/dns_port.h"
 #include "server/admin/dns_status.h"
 #include "server/admin/link_alerts.h"
@@ -302,10 +303,19 @@ static void look_at_problem(struct alerts *a, const struct status_problem *probl
 
 static bool has_unknown_relay(const struct status_refused *r)
 {
-    return strcmp(r->reason, "UNKNOWN_RELAY") == 0 && r->relay != NULL;
+    return strcmp(r->reason, "UNKNOWN_RELAY") == 0;
 }
 
-/* Names relays that the settings do not know: nobody else sees that their clients get nothing. */
+/* Returns whether the reason applies to every client of the relay. */
+static bool is_fault_of_relay(const struct status_refused *r)
+{
+    return r->relay != NULL &&
+           (has_unknown_relay(r) || strcmp(r->reason, "STRANGE_RELAY") == 0 ||
+            strcmp(r->reason, "RELAY_LOOP") == 0 || strcmp(r->reason, "BAD_AGENT_INFO") == 0 ||
+            strcmp(r->reason, "TOO_MANY_RELAYS") == 0);
+}
+
+/* Names relays whose messages are refused: nobody else sees that their clients get nothing. */
 static void look_at_relays(struct alerts *a, const struct status *status)
 {
     /* Machines are listed for a day, also when the relay has become known. */
@@ -314,19 +324,19 @@ static void look_at_relays(struct alerts *a, const struct status *status)
     (void)instant_format((struct instant){ (int64_t)time(NULL) * 1000 - RELAY_MS }, since);
     for (unsigned i = 0; i < status->refused.n; i++) {
         const struct status_refused *r = &status->refused.at[i];
-        bool is_new = has_unknown_relay(r) && strcmp(text_of(r->at), since) > 0;
+        bool is_new = is_fault_of_relay(r) && strcmp(text_of(r->at), since) > 0;
 
         for (unsigned k = 0; k < i && is_new; k++) {
             const struct status_refused *other = &status->refused.at[k];
 
-            is_new = !has_unknown_relay(other) || strcmp(other->relay, r->relay) != 0;
+            is_new = !is_fault_of_relay(other) || strcmp(other->relay, r->relay) != 0;
         }
         if (is_new) {
             alerts_about(a, 0, r->network, r->relay);
             a->since = r->first_at;
             WARN(
                 a,
-                ALERT_IS_RELAY_UNKNOWN,
+                has_unknown_relay(r) ? ALERT_IS_RELAY_UNKNOWN : ALERT_IS_RELAY_REFUSED,
                 "machines behind the relay %s get no address: %s; %s",
                 r->relay,
                 r->text,
@@ -352,6 +362,13 @@ static void look_at_pools(struct alerts *a, const struct status *status)
         alerts_about(a, 0, pool->network, subnet);
         if (n_free == 0) {
             ALARM(a, ALERT_IS_POOL_FULL, "no address of %s is free; enlarge its pools", subnet);
+        } else if (capacity_is_exhausted(status, subnet)) {
+            ALARM(
+                a,
+                ALERT_IS_POOL_FULL,
+                "no address of %s is free for a new client: those that are left are for classes, "
+                "blocked, or belong to routers, servers or nodes; enlarge its pools",
+                subnet);
         } else if (n_free * ALERT_POOL_FREE_PART < size) {
             WARN(
                 a,
@@ -484,6 +501,7 @@ static void look_at_all(struct alerts *a, const struct status *status, struct in
     dns_port_alerts(a, status);
     routers_alerts(a, status);
     look_at_relays(a, status);
+    capacity_alerts(a, status);
     look_at_pools(a, status); /* there can be more than have a place */
     status_six_alerts(a, status);
 }

@@ -307,7 +307,7 @@ static void refuse_access(struct http_answer *answer, const struct incoming *in)
     }
 }
 
-/* Checks the token or session again: it may have ended, or lost its role, since the headers came. */
+/* Checks the token or session again: it may have ended or lost its role since the headers came. */
 static void check_again(struct incoming *in)
 {
     if (in->access == 0) {

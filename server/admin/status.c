@@ -4,6 +4,7 @@
 #include "base/own.h"
 #include "proto/dhcp6/request.h"
 #include "replication/peer/mesh.h"
+#include "server/admin/capacity.h"
 #include "server/admin/certificate.h"
 #include "server/admin/dns_port.h"
 #include "server/admin/dns_status.h"
@@ -516,6 +517,7 @@ struct status *status_look(const struct admin_sources *sources, struct arena *ar
     dns_status_look(sources, arena, l.status);
     routers_look(sources, arena, l.status);
     status_six_look(sources, arena, l.status);
+    capacity_look(sources, arena, l.status);
     look_at_messages(&l);
     look_at_found(&l);
     look_at_answers(&l);

@@ -160,6 +160,16 @@ void status_read_list(
     memcpy(ret_list, &list, sizeof list);
 }
 
+static void read_texts(const json_t *array, struct arena *arena, struct status_texts *ret_texts)
+{
+    *ret_texts = (struct status_texts){ .n = 0 };
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        const char *text = json_string_value(json_array_get(array, i));
+
+        status_add(arena, ret_texts, bytes_of_text(text == NULL ? "" : text));
+    }
+}
+
 static void read_field(
     const struct status_field *f, const json_t *value, struct arena *arena, void *ret)
 {
@@ -183,7 +193,8 @@ static void read_field(
         memcpy(ret, &text, sizeof text);
         break;
     case STATUS_TEXTS:
-        break; /* nobody reads them */
+        read_texts(value, arena, ret);
+        break;
     case STATUS_LIST:
         status_read_list(f->shape, value, arena, ret);
         break;

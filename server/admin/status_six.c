@@ -1,5 +1,6 @@
 #include "server/admin/status_six.h"
 
+#include "storage/lease6/judge.h"
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
 
@@ -15,6 +16,7 @@ struct slots6 {
     uint64_t size;
     const struct ip6_range *excludes;
     unsigned n_excludes;
+    bool is_for_classes;
 };
 
 struct fill {
@@ -23,12 +25,14 @@ struct fill {
 
 static struct slots6 slots_of_pool(const struct pool6 *p)
 {
-    return (struct slots6){ p->range, IP6_BITS, pool6_size(p), p->excludes, p->n_excludes };
+    return (struct slots6){ p->range,    IP6_BITS,      pool6_size(p),
+                            p->excludes, p->n_excludes, !class_set_is_empty(&p->classes) };
 }
 
 static struct slots6 slots_of_delegation(const struct delegation *d)
 {
-    return (struct slots6){ prefix6_range(d->prefix), d->length, delegation_size(d), NULL, 0 };
+    return (struct slots6){ prefix6_range(d->prefix),        d->length, delegation_size(d), NULL, 0,
+                            !class_set_is_empty(&d->classes) };
 }
 
 /* Returns the last address of what keeps the free @slot from strangers; false: nothing does. */
@@ -100,7 +104,8 @@ struct use6 status_six_use(const struct store *s, const struct network *network)
         use.used += (uint64_t)f.used;
         is_full = is_full && f.free == 0;
     }
-    use.is_full = is_full;
+    use.is_full =
+        is_full || (n->max_leases > 0 && judge6_count_held(store6_leases(s), n) >= n->max_leases);
     for (const struct subnet6 *subnet = n->subnets; subnet < n->subnets + n->n_subnets; subnet++) {
         use.used += lease6_table_count_holding(store6_leases(s), prefix6_range(subnet->prefix));
         is_full = subnet->n_pools > 0;
@@ -133,6 +138,7 @@ static void add_pool(
     ret->size = f.size;
     ret->used = f.used;
     ret->free = f.free;
+    ret->for_classes = pool.is_for_classes;
 }
 
 static unsigned count_pools(const struct network6 *n)
@@ -234,19 +240,29 @@ void status_six_look(
 
 /* --- alerts --- */
 
-static void tell_fill(struct alerts *a, const struct status_pool6 *pool, double size, double n_free)
+/* Pools that stand in for each other. */
+struct sum {
+    double size, n_free;           /* two whole subnets are more than an integer counts */
+    double open_size, n_open_free; /* without the pools for classes */
+    const struct status_pool6 *last;
+};
+
+static void tell_fill(struct alerts *a, const struct sum *sum)
 {
+    const struct status_pool6 *pool = sum->last;
+    double size = sum->size, n_free = sum->n_free;
     bool is_prefix = pool->length != IP6_BITS;
 
     alerts_about(a, 0, pool->network, pool->subnet);
-    if (n_free < 1) {
+    if (n_free < 1 || (sum->open_size > 0 && sum->n_open_free < 1)) {
         alerts_add(
             a,
             ALERT_CRITICAL,
             ALERT_IS_POOL_FULL,
-            "no %s of %s is free; %s",
+            "no %s of %s is free%s; %s",
             pool->kind,
             pool->subnet,
+            n_free < 1 ? "" : " for a client without a class",
             is_prefix ? "add a pool of prefixes" : "enlarge its pools");
     } else if (n_free * (double)ALERT_POOL_FREE_PART < size) {
         alerts_add(
@@ -265,19 +281,18 @@ static void tell_fill(struct alerts *a, const struct status_pool6 *pool, double 
 /* The pools of a subnet stand in for each other, and so do those of prefixes of one length. */
 static void look_at_fill(struct alerts *a, const struct status_pool6 *pools, unsigned n)
 {
-    struct sum {
-        double size, n_free; /* two whole subnets are more than an integer counts */
-        const struct status_pool6 *last;
-    } sums[IP6_BITS + 1] = { 0 };
+    struct sum sums[IP6_BITS + 1] = { 0 };
 
     for (const struct status_pool6 *p = pools; p < pools + n; p++) {
         sums[p->length].size += (double)p->size;
         sums[p->length].n_free += (double)p->free;
+        sums[p->length].open_size += p->for_classes ? 0 : (double)p->size;
+        sums[p->length].n_open_free += p->for_classes ? 0 : (double)p->free;
         sums[p->length].last = p;
     }
     for (const struct status_pool6 *p = pools; p < pools + n; p++) {
         if (sums[p->length].last == p) {
-            tell_fill(a, p, sums[p->length].size, sums[p->length].n_free);
+            tell_fill(a, &sums[p->length]);
         }
     }
 }

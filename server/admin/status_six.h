@@ -13,7 +13,8 @@ void status_six_look_at_pools(const struct store *s, struct arena *arena, struct
 /* How full a network is. */
 struct use6 {
     uint64_t used;
-    bool is_full; /* the pools of a subnet, or all pools of prefixes, have nothing free */
+    bool
+        is_full; /* the pools of a subnet, or all pools of prefixes, have nothing free; or max-leases */
 };
 
 struct use6 status_six_use(const struct store *s, const struct network *network);

@@ -84,6 +84,9 @@ struct ia_place {
 bool judge6_next_of_ia(
     const struct ground6 *g, const struct ia_place *ia, uint64_t *cursor, struct lease6 *ret_lease);
 
+/* Counts the leases of @n that `max-leases` limits. */
+uint64_t judge6_count_held(const struct lease6_table *t, const struct network6 *n);
+
 /* Returns what reservations know @c by. */
 struct client_identity client6_identity(const struct client6 *c);
 

@@ -212,7 +212,8 @@ def test_no_request_outlives_its_token_or_session(node, end):
             tokens.write_text(re.sub(rf"{name}\s+admin", f"{name} read", tokens.read_text()))
         elif end != "twelve hours":
             token_command(node, "remove", name)
-        assert {route: finish() for route, finish in waiting.items()} == dict.fromkeys(changes, 403 if end == "lower role" else 401)
+        statuses = {route: finish() for route, finish in waiting.items()}
+    assert statuses == dict.fromkeys(changes, 403 if end == "lower role" else 401)
     assert made(node) == before
 
 

@@ -432,23 +432,24 @@ TEST(an_alert_names_the_network_and_the_node_that_it_is_about)
 
 TEST(every_kind_has_a_title_and_a_cure)
 {
-    static struct alerts all;
-    struct status status = { .node = 1 };
+    static struct alerts one; /* there are more kinds than a status has room for */
     struct arena arena;
 
     arena_init(&arena);
-    all.arena = &arena;
-    alerts_about(&all, 1, "lan", "eth0");
     for (unsigned kind = 0; kind < ALERT_KINDS; kind++) {
-        alerts_add(&all, ALERT_WARNING, (enum alert_kind)kind, "words");
+        struct status status = { .node = 1 };
+
+        one = (struct alerts){ .arena = &arena };
+        alerts_about(&one, 1, "lan", "eth0");
+        alerts_add(&one, ALERT_WARNING, (enum alert_kind)kind, "words");
+        alerts_finish(&one, &status);
+
+        json_t *alerts = status_json_list(&status_alert_shape, &status.alerts);
+
+        assert_int_equal(json_array_size(alerts), 1);
+        assert_cures(alerts);
+        json_decref(alerts);
     }
-    alerts_finish(&all, &status);
-
-    json_t *alerts = status_json_list(&status_alert_shape, &status.alerts);
-
-    assert_int_equal(json_array_size(alerts), ALERT_KINDS);
-    assert_cures(alerts);
-    json_decref(alerts);
     arena_deinit(&arena);
 }
 

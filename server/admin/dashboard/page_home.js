@@ -11,13 +11,14 @@ import { loadSummary, newToday } from "./page_machines.js";
 import { loadCards, networkCards } from "./page_networks.js";
 
 const REFUSED_LISTED = 20; // by the status
-const TOLD_BY = { POOL_EXHAUSTED: "pool-full", UNKNOWN_RELAY: "relay-unknown" };
+const TOLD_BY = { POOL_EXHAUSTED: "pool-full", UNKNOWN_RELAY: "relay-unknown", LIMITED: "max-leases-reached" };
 
 // Leads to the place that mends a kind of alert. The others, and weaker roles, get its steps.
 function placeOf({ kind, network, subject }) {
   if (kind === "other-server") return ["Show it", to("stranger", network, subject)];
   if (/^(node-silent|no-majority|nobody-answers|times-early)$/.test(kind)) return ["What to do", "cluster"];
   if (!may("admin")) return null;
+  if (kind.startsWith("max-leases-")) return ["Open the settings", to("settings", network, { field: "max-leases" })];
   if (kind.startsWith("pool-")) return subject.includes(":") ? ["Open the settings", to("settings", network)] : ["Add addresses", to("settings", network, { grow: subject })];
   const form = { "no-settings": {}, "network-unknown": { name: network, interface: subject }, "relay-unknown": { relay: subject } }[kind];
   return form && ["Add a network", to("settings", { add: 1, ...form })];
