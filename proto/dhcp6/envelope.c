@@ -61,7 +61,7 @@ struct bytes envelopes_option(const struct envelopes *e, uint16_t code)
 struct ip6 envelopes_link(const struct envelopes *e)
 {
     for (unsigned i = e->n; i > 0; i--) {
-        if (!ip6_is_any(e->at[i - 1].link) && !ip6_is_link_local(e->at[i - 1].link)) {
+        if (!ip6_is_any(e->at[i - 1].link)) {
             return e->at[i - 1].link;
         }
     }

@@ -43,8 +43,7 @@ int envelopes_open(
 /* Lends option @code of the relay nearest to the client that has one; {NULL, 0}: none has. */
 struct bytes envelopes_option(const struct envelopes *e, uint16_t code);
 
-/* Returns the innermost link-address that tells a link, so none that is :: or link-local (RFC 9915
- * 13.1); :: if there is none. */
+/* Returns the innermost link-address that is not :: (RFC 9915 13.1); :: if there is none. */
 struct ip6 envelopes_link(const struct envelopes *e);
 
 /* Finds the client's hardware address in option 79 (RFC 6939). False if no relay has told it. */

@@ -1,5 +1,11 @@
 #include "server/policy/choose6.h"
 
+#include <string.h>
+
+#include "proto/dhcp6/option.h"
+#include "proto/option/domain.h"
+#include "storage/settings/names.h"
+
 struct choosing {
     struct chosen *chosen;
     unsigned n;
@@ -46,11 +52,26 @@ static const struct subnet6 *subnet_of_link(const struct asker6 *a)
     return n->n_subnets > 0 ? &n->subnets[0] : NULL;
 }
 
+/* DHCPv6 has no option for the client's domain, so the zone is the search list (RFC 3646 4). */
+static void add_zone(struct options6 *o, const struct names_settings *names)
+{
+    struct writer labels = writer_of(o->zone, sizeof o->zone);
+    char zone[NAMES_ZONE_MAX + 1] = "";
+
+    if (names == NULL || o->chosen.n == CHOSEN_MAX) {
+        return;
+    }
+    memcpy(zone, names->zone.at, names->zone.n);
+    if (domain_build(zone, &labels)) {
+        chosen_add(&o->chosen, OPTION6_DOMAIN_SEARCH, false, writer_done(&labels));
+    }
+}
+
 void choose6(
     const struct network_map *map,
     const struct asker6 *asker,
     const struct plan6 *plan,
-    struct chosen *ret_chosen)
+    struct options6 *ret_options)
 {
     struct scopes scopes = {
         .at[SCOPE_NETWORK].options = asker->network->ipv6.options,
@@ -61,7 +82,7 @@ void choose6(
     };
     struct choosing c;
 
-    c.chosen = ret_chosen;
+    c.chosen = &ret_options->chosen;
     c.n = 0;
     for (unsigned i = 0; i < plan->n; i++) {
         if (planned6_is_given(&plan->at[i])) {
@@ -72,7 +93,8 @@ void choose6(
     if (asker->reservation != NULL) {
         scopes.at[SCOPE_RESERVATION].options = asker->reservation->options6;
     }
-    ret_chosen->n = 0;
-    ret_chosen->n_withheld = 0;
+    c.chosen->n = 0;
+    c.chosen->n_withheld = 0;
     scopes_visit(&scopes, visit, &c);
+    add_zone(ret_options, network_map_names(map, asker->network));
 }

@@ -10,10 +10,17 @@
  * The pools and subnets of all leases in @plan count, in their order. A client without an address
  * gets the options of the subnet of its link. The reply says which of them are sent. Pure.
  */
+
+/* Borrows from the map and from itself. */
+struct options6 {
+    struct chosen chosen;
+    uint8_t zone[NAMES_ZONE_MAX + 2]; /* as labels */
+};
+
 void choose6(
     const struct network_map *map,
     const struct asker6 *asker,
     const struct plan6 *plan,
-    struct chosen *ret_chosen);
+    struct options6 *ret_options);
 
 #endif

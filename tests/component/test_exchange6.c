@@ -412,11 +412,113 @@ TEST(rule_147_the_link_is_that_of_the_link_address_the_interface_id_or_the_arriv
     site6_apply(&node, SITE6_LAN("") FAR);
     (void)site6_ask(&node, SAYS6(REQUEST, 1, .na = "fd00:2::77", .link = "fd00:2::1"));
     (void)site6_ask(&node, SAYS6(REQUEST, 2, .na = "fd00:2::78", .link = "::", .line = "olt3"));
-    (void)site6_ask(&node, SAYS6(REQUEST, 3, .na = "fd00:1::79", .link = "::", .line = "olt4"));
+    (void)site6_ask(
+        &node,
+        SAYS6(REQUEST, 3, .na = "fd00:1::79", .link = "::", .line = "olt4", .relay = "fe80::3"));
     assert_int_equal(n_rows(), 3);
     assert_int_equal(node.sent_to_port, MESSAGE6_PORT_SERVER);
     assert_int_equal(site6_ask(&node, SAYS6(SOLICIT, 4, .na = "", .link = "fd00:3::1")), 0);
     assert_int_equal(site6_count(&node, REASON_UNKNOWN_RELAY), 1);
+}
+
+#define GUESTS \
+    "- name: guests\n  ipv6: {subnets: [{subnet: 'fd00:3::/64'}], links: ['fe80::3:1']}\n"
+
+/* Returns the subnet of the address that is advertised, or "" for silence. */
+static const char *subnet_for(struct says6 says)
+{
+    static char subnet[sizeof "fd00:1"];
+
+    says.na = "";
+    subnet[0] = '\0';
+    if (site6_ask(&node, says) > 0) {
+        const struct heard6 h = site6_heard(&node);
+
+        memcpy(subnet, h.address, sizeof subnet - 1);
+    }
+    return subnet;
+}
+
+#define SUBNET_FOR(...) subnet_for(SAYS6(SOLICIT, __VA_ARGS__))
+
+TEST(rule_147_a_relay_of_an_unknown_link_gets_nothing_of_the_link_of_the_node)
+{
+    static const char *const links[] = { "fe80::9:1", "::", "fd00:9::1", "ff02::1:2" };
+    static const struct says6 messages[] = {
+        { .type = MESSAGE6_SOLICIT, .client = 1, .na = "", .pd = "" },
+        { .type = MESSAGE6_REQUEST, .client = 1, .na = "", .line = "olt4" },
+        { .type = MESSAGE6_REBIND, .client = 1, .na = "fd00:9::7", .relay = "fe80::9:1" },
+        { .type = MESSAGE6_CONFIRM, .client = 1, .na = "fd00:9::7" },
+        { .type = MESSAGE6_INFORMATION_REQUEST, .client = 1, .outer_link = "::" },
+    };
+    unsigned n = 0;
+
+    site6_apply(&node, SITE6_LAN("") FAR GUESTS);
+    for (unsigned i = 0; i < sizeof links / sizeof *links; i++) {
+        for (unsigned k = 0; k < sizeof messages / sizeof *messages; k++) {
+            struct says6 says = messages[k];
+
+            says.link = links[i];
+            assert_int_equal(site6_ask(&node, says), 0);
+            assert_int_equal(site6_count(&node, REASON_UNKNOWN_RELAY), ++n);
+        }
+    }
+}
+
+TEST(rule_147_a_link_local_link_address_goes_by_the_interface_id_and_then_by_links)
+{
+    site6_apply(&node, SITE6_LAN("") FAR GUESTS);
+    assert_string_equal(SUBNET_FOR(1, .link = "fe80::3:1"), "fd00:3");
+    assert_string_equal(SUBNET_FOR(2, .link = "fe80::3:1", .line = "olt4"), "fd00:3");
+    assert_string_equal(SUBNET_FOR(3, .link = "fe80::3:1", .line = "olt3"), "fd00:2");
+    assert_string_equal(SUBNET_FOR(4, .link = "fd00:3::1", .line = "olt3"), "fd00:3");
+    assert_string_equal(SUBNET_FOR(5, .link = "::", .outer_link = "fe80::3:1"), "fd00:3");
+    assert_string_equal(
+        SUBNET_FOR(6, .link = "::", .line = "port", .outer_link = "fe80::9", .outer_line = "olt3"),
+        "fd00:2");
+}
+
+TEST(rule_147_relays_beyond_a_link_local_one_do_not_tell_the_link)
+{
+    site6_apply(&node, SITE6_LAN("") FAR GUESTS);
+    assert_string_equal(SUBNET_FOR(1, .link = "fe80::3:1", .outer_link = "fd00:2::1"), "fd00:3");
+    assert_string_equal(SUBNET_FOR(2, .link = "fe80::9:1", .outer_link = "fd00:2::1"), "");
+    assert_string_equal(
+        SUBNET_FOR(3, .link = "fe80::9:1", .outer_link = "::", .outer_line = "olt3"), "");
+}
+
+static bool search_list_is(const char *settings, const char *hex)
+{
+    static const char asks[] = "0006 0002 0018";
+    const struct says6 messages[] = { SAYS6(SOLICIT, 1, .na = "", .more = asks),
+                                      SAYS6(REQUEST, 1, .pd = "", .more = asks),
+                                      SAYS6(INFORMATION_REQUEST, 1, .more = asks),
+                                      SAYS6(INFORMATION_REQUEST, 1) };
+    bool is_right = true;
+
+    site6_apply(&node, settings);
+    for (unsigned i = 0; i < sizeof messages / sizeof *messages; i++) {
+        assert_int_equal(site6_ask(&node, messages[i]), 1);
+
+        const struct heard6 h = site6_heard(&node);
+
+        is_right &= bytes_are_hex(
+            message6_option(&h.message, OPTION6_DOMAIN_SEARCH),
+            messages[i].more != NULL ? hex : "");
+    }
+    return is_right;
+}
+
+#define ZONE "names: {zone: a.bc}\n"
+
+TEST(the_zone_is_the_search_list_unless_the_settings_have_one)
+{
+    assert_true(search_list_is(SITE6_LAN(""), ""));
+    assert_true(search_list_is(ZONE SITE6_LAN(""), "0161 026263 00"));
+    assert_true(search_list_is(ZONE SITE6_LAN("") "  names: {zone: d.bc}\n", "0164 026263 00"));
+    assert_true(search_list_is(ZONE "options: {domain-search: [e]}\n" SITE6_LAN(""), "0165 00"));
+    assert_true(search_list_is(ZONE SITE6_LAN(", options: {domain-search: [f]}"), "0166 00"));
+    assert_true(search_list_is(ZONE SITE6_LAN(", options: {domain-search: {send: no}}"), ""));
 }
 
 TEST(rule_149_strange_relays_and_loops_are_dropped)
@@ -464,6 +566,10 @@ int main(void)
         CASE(rule_143_only_the_card_of_a_lease_declines_and_only_its_addresses),
         CASE(rule_144_who_names_no_duid_gets_the_settings_that_are_for_everybody),
         CASE(rule_147_the_link_is_that_of_the_link_address_the_interface_id_or_the_arrival),
+        CASE(rule_147_a_relay_of_an_unknown_link_gets_nothing_of_the_link_of_the_node),
+        CASE(rule_147_a_link_local_link_address_goes_by_the_interface_id_and_then_by_links),
+        CASE(rule_147_relays_beyond_a_link_local_one_do_not_tell_the_link),
+        CASE(the_zone_is_the_search_list_unless_the_settings_have_one),
         CASE(rule_149_strange_relays_and_loops_are_dropped),
     };
 

@@ -83,7 +83,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         require(again.n == 0);
         return 0;
     }
-    require(came.n <= ENVELOPES_MAX && !ip6_is_link_local(envelopes_link(&came)));
+    require(came.n <= ENVELOPES_MAX && (came.n > 0 || ip6_is_any(envelopes_link(&came))));
     require(envelopes_hardware(&came, &hardware) == (hardware.n > 0));
     require(envelopes_reply_port(&came, 0) != 0);
     check_way_back();

@@ -120,6 +120,13 @@ unsigned site6_say(struct one_node *o, struct says6 says)
     if (says.line != NULL) {
         packet6_add(&p, OPTION6_INTERFACE_ID, bytes_of_text(says.line));
     }
+    if (says.outer_link != NULL) {
+        packet6_relay(&p, ip6_from(says.outer_link), arrival.source6);
+        arrival.source6 = ip6_from("fd00::fd");
+    }
+    if (says.outer_line != NULL) {
+        packet6_add(&p, OPTION6_INTERFACE_ID, bytes_of_text(says.outer_line));
+    }
     exchanges_receive6(o->exchanges, &arrival, packet6_bytes(&p));
     return o->n_sent - n_before;
 }

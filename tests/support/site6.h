@@ -39,6 +39,7 @@ struct says6 {
     const char *link;   /* of a relay; NULL: the client is on the link of network lan */
     const char *relay;  /* from which that sends; NULL: fd00::fe */
     const char *line;   /* its option 18 */
+    const char *outer_link, *outer_line; /* of a second relay, between that one and the node */
     bool is_unicast;
 };
 

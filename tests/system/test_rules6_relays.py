@@ -73,13 +73,14 @@ def length_of(prefix):
 @pytest.mark.parametrize("links, subnet", [
     ([FAR], "2001:db8:1"), (["2001:db8:ffff:1::1"], "2001:db8:1"), ([FAR, FEW_PREFIXES], "2001:db8:1"),
     (["::", FAR], "2001:db8:1"), ([FAR, "::"], "2001:db8:1"), (["::", FAR, FEW_PREFIXES], "2001:db8:1"),
-    (["::"], "2001:db8:77"), (["2001:db8:77::fe"], "2001:db8:77")])
+    (["2001:db8:77::fe"], "2001:db8:77")])
 def test_rule_147_the_link_is_the_innermost_link_address_that_is_not_0(site, links, subnet):
     assert subnet_of(chain(site, *links).obtain()) == subnet
 
 
-def test_rule_147_a_client_of_an_unknown_link_gets_nothing(site):
-    client = chain(site, "2001:db8:dead::1", FAR)
+@pytest.mark.parametrize("links", [["2001:db8:dead::1", FAR], ["fe80::20:1"], ["fe80::20:1", FAR], ["::"]])
+def test_rule_147_a_client_of_an_unknown_link_gets_nothing(site, links):
+    client = chain(site, *links)
     assert site.is_dropped(client, client.build(SOLICIT, ia_na()))
 
 

@@ -233,7 +233,7 @@ TEST(rule_147_the_link_is_the_innermost_link_address_that_tells_one)
 
     begin(MESSAGE6_SOLICIT, CLIENT);
     relay("::", "0012 0001 01");
-    relay("fe80::2", "004f 0008 0001 020000000009");
+    relay("::", "004f 0008 0001 020000000009");
     assert_int_equal(parse(), 0);
     assert_true(ip6_is_any(envelopes_link(&message.envelopes)));
     relay("2001:db8:1::1", "0012 0001 02");

@@ -65,6 +65,13 @@ TEST(rule_45_the_link_that_the_message_names_decides)
     assert_scope("lan", 2, lan_address(2, 1));
 }
 
+TEST(rule_45_a_relay_with_a_link_local_address_gets_nothing_of_the_link_of_the_node)
+{
+    const struct request request = { .link = ip4_of(0xa9fe0001) };
+
+    assert_false(scope_for(arrival_on("lan", lan_address(1, 1)), request));
+}
+
 TEST(a_relay_of_no_subnet_is_an_outcome_and_nothing_else)
 {
     struct request request = { .link = ip4_of(0xac100001) };
@@ -132,6 +139,8 @@ int main(void)
         cmocka_unit_test(the_link_s_network_gives_all_its_subnets_our_own_first),
         cmocka_unit_test(an_address_of_ours_outside_the_network_prefers_no_subnet),
         cmocka_unit_test(rule_45_the_link_that_the_message_names_decides),
+        cmocka_unit_test(
+            rule_45_a_relay_with_a_link_local_address_gets_nothing_of_the_link_of_the_node),
         cmocka_unit_test(a_relay_of_no_subnet_is_an_outcome_and_nothing_else),
         cmocka_unit_test(rule_49_the_address_of_a_unicast_renewal_decides),
         cmocka_unit_test(rule_52_a_broadcast_is_of_the_link_it_came_in_on),

@@ -80,7 +80,7 @@ struct exchanges6 {
     struct client_table *advertised; /* to whom, in the place of another node */
     struct client_table *told;
     struct log_limit told_limit;
-    struct chosen chosen;
+    struct options6 options;
     uint8_t reply[REPLY6_SIZE_MAX];
     struct pending6 pending[PENDING6_MAX];
     struct last_bind6 last_binds[LAST_BINDS6_MAX];

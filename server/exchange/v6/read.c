@@ -126,23 +126,51 @@ static void know_client(struct exchange6 *e)
 
 /* ---- From a request to its network */
 
+/* Looks no further than the first relay with a link-address: those beyond it are on other links. */
+static const struct network *network_of_interface_id(
+    const struct network_map *map, const struct envelopes *relays)
+{
+    for (unsigned i = relays->n; i > 0; i--) {
+        const struct envelope *relay = &relays->at[i - 1];
+        const struct network *network =
+            network6_of_interface_id(map, run_find(relay->options, OPTION6_INTERFACE_ID));
+
+        if (network != NULL || !ip6_is_any(relay->link)) {
+            return network;
+        }
+    }
+    return NULL;
+}
+
+/* A relay may have one link-local address on all its links, so its Interface-Id goes before it. */
+static const struct network *network_of_relays(
+    const struct network_map *map, const struct exchange6 *e)
+{
+    const struct ip6 link = e->asker.client.link_address;
+    const struct network *network = NULL;
+
+    if (ip6_is_any(link) || ip6_is_link_local(link)) {
+        network = network_of_interface_id(map, &e->message.envelopes);
+    }
+    return network != NULL || ip6_is_any(link) ? network : network6_of_link(map, link);
+}
+
+/* A lightweight relay has no link-address, and sends from the client's address (RFC 6221 6.1). */
+static bool is_bridged(const struct exchange6 *e)
+{
+    return ip6_is_any(e->asker.client.link_address) &&
+           ip6_equal(exchange6_next_hop(e), e->head.arrival.source6);
+}
+
 /* Finds the link by the relays' words, else by where the message came in (behaviour 147). */
 static enum reason find_network(const struct network_map *map, struct exchange6 *e)
 {
-    const struct client6 *c = &e->asker.client;
-    const struct network *network = NULL;
+    const struct network *network = network_of_relays(map, e);
 
-    if (!ip6_is_any(c->link_address)) {
-        network = network6_of_link(map, c->link_address);
-    } else if (c->interface_id.n > 0) {
-        network = network6_of_interface_id(map, c->interface_id);
-    }
     e->head.way = (struct exchange_way){ .is_relayed = e->message.envelopes.n > 0,
                                          .names_link = network != NULL };
-    if (network == NULL && !ip6_is_any(c->link_address)) {
-        return REASON_UNKNOWN_RELAY;
-    }
-    if (network == NULL && e->head.arrival.relays_only && e->head.way.is_relayed) {
+    if (network == NULL && e->head.way.is_relayed &&
+        (e->head.arrival.relays_only || !is_bridged(e))) {
         return REASON_UNKNOWN_RELAY;
     }
     network = network != NULL ? network : network_map_by_name(map, e->head.arrival.network);

@@ -83,9 +83,9 @@ void exchange6_reply(struct exchanges *x, struct exchange6 *e)
     add_ias(x, e, &ias, &reply);
     if (!e->plan.has_status) { /* CONFIRM, RELEASE and DECLINE get no settings */
         exchange6_classify(x, e);
-        choose6(store_map(x->store), &e->asker, &e->plan, &six->chosen);
-        reply.options = six->chosen.at;
-        reply.n_options = six->chosen.n;
+        choose6(store_map(x->store), &e->asker, &e->plan, &six->options);
+        reply.options = six->options.chosen.at;
+        reply.n_options = six->options.chosen.n;
     }
     if (!e->plan.has_status && !gets_nothing && e->plan.n > 0) {
         reply.fqdn = exchange6_tell_name(x, e, &name);
