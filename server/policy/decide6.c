@@ -194,6 +194,24 @@ static bool names_reserved(const struct giving6 *g)
     return false;
 }
 
+/* An IA_PD without a record gets a new prefix if it hints at another length than it names (RFC 8168
+ * 3.5). The REBIND of an unknown router may be meant for another server. */
+static bool gets_hinted_prefix(const struct giving6 *g, bool is_ours)
+{
+    const struct asker6 *a = g->f->asker;
+    const struct request6_ia *ia = &a->request->ias[g->ia];
+    const struct prefix6 *items = request6_items(a->request, ia);
+    struct instant renewed_at;
+
+    for (unsigned i = 0; i < ia->n_items; i++) {
+        if (items[i].length == ia->wished_length) {
+            return false;
+        }
+    }
+    return ia->wished_length != 0 && (is_ours || a->network->ipv6.is_authoritative ||
+                                      decide6_knows(&g->f->ground, a, &renewed_at));
+}
+
 /* RFC 9915 18.3.4 and 18.3.5. */
 static struct decision renew(struct giving6 *g)
 {
@@ -207,7 +225,8 @@ static struct decision renew(struct giving6 *g)
         g->is_known |= has_record[g->ia];
     }
     for (g->ia = 0; g->ia < q->n_ias; g->ia++) {
-        if (has_record[g->ia] || (is_ours && q->ias[g->ia].n_items == 0)) {
+        if (has_record[g->ia] || (is_ours && q->ias[g->ia].n_items == 0) ||
+            gets_hinted_prefix(g, is_ours)) {
             give6_leases(g);
         } else {
             renew_unknown(g);

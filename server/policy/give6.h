@@ -15,7 +15,6 @@ struct giving6 {
     bool is_repeat;   /* all that it gets was stored for this very message */
     enum reason lack; /* why an IA gets nothing; REASON_NONE: there is no such IA, or no pool */
     enum reason loss; /* why the client must give up a lease; REASON_NONE: it need not */
-    struct prefix6 passed; /* is not chosen; length 0: nothing */
 };
 
 /* Gives the IA an address in each subnet, or a prefix, and says what becomes of what it names. */

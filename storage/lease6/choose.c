@@ -59,6 +59,26 @@ static bool is_admitted(const struct search *s, const struct verdict6 *v)
                 p->pool != NULL ? &p->pool->classes : &p->delegation->classes, s->r->classes));
 }
 
+/* Returns the length that the client asks for; 0: any. */
+static unsigned length_wanted(const struct search *s)
+{
+    return s->r->ia.subnet != NULL ? 0 : s->r->hint != 0 ? s->r->hint : s->r->wanted.length;
+}
+
+/* Orders lengths as RFC 8168 3.2 does: the one asked for, then shorter ones, then longer ones. */
+static int distance_of(const struct search *s, int length)
+{
+    const int wanted = (int)length_wanted(s);
+
+    return wanted == 0 ? 0 : length <= wanted ? wanted - length : UINT8_MAX + length - wanted;
+}
+
+static bool is_near_enough(const struct search *s, int length)
+{
+    return s->r->length_to_beat == 0 ||
+           distance_of(s, length) < distance_of(s, s->r->length_to_beat);
+}
+
 /* Makes @p the choice, if the log would bind it. */
 static bool take(struct search *s, struct prefix6 p, enum choice6_source source)
 {
@@ -66,7 +86,7 @@ static bool take(struct search *s, struct prefix6 p, enum choice6_source source)
     const struct bind6_item item = { .prefix = p, .iaid = ia->iaid, .others = OTHERS_STAY };
     struct verdict6 v;
 
-    if (s->r->is_kept != NULL && s->r->is_kept(s->r->data, p)) {
+    if (!is_near_enough(s, p.length) || (s->r->is_kept != NULL && s->r->is_kept(s->r->data, p))) {
         return false;
     }
     if (judge6_bind(s->g, &s->bind, &item, &v) == OUTCOME_LIMITED) {
@@ -217,22 +237,12 @@ static bool take_free(struct search *s, const struct pool_view *p, enum tree_row
 
 enum { RANK_NONE = INT_MAX };
 
-/* Returns the length that the client asks for; 0: any. */
-static unsigned length_wanted(const struct search *s)
-{
-    return s->r->ia.subnet == NULL ? s->r->wanted.length : 0;
-}
-
 /* Tells how well a pool suits the client: the lower, the better. */
 static int rank_of(const struct search *s, const struct pool_view *p)
 {
-    const int wanted = (int)length_wanted(s);
-    const int distance = wanted == 0           ? 0
-                         : p->length <= wanted ? wanted - p->length
-                                               : UINT8_MAX + p->length - wanted;
-
-    return classes_admit(p->classes, s->r->classes) ? 2 * distance + class_set_is_empty(p->classes)
-                                                    : RANK_NONE;
+    return classes_admit(p->classes, s->r->classes) && is_near_enough(s, p->length)
+               ? 2 * distance_of(s, p->length) + class_set_is_empty(p->classes)
+               : RANK_NONE;
 }
 
 /* Returns the best rank above @after that a pool has, and the length that this one gives. */

@@ -28,7 +28,9 @@ struct choice6_request {
     struct ia_place ia;
     const struct class_set *classes; /* the client's */
     struct bytes address_key;
-    struct prefix6 wanted; /* what it names; with the address ::, a length alone; zero: nothing */
+    struct prefix6 wanted;  /* what it names; with the address ::, a length alone; zero: nothing */
+    uint8_t hint;           /* the length that it asks for beside that; 0: that of `wanted` */
+    uint8_t length_to_beat; /* only a length nearer to the one it asks for will do; 0: any */
     /* True for what is to be passed over, in each of the steps; may be NULL. */
     bool (*is_kept)(void *data, struct prefix6 p);
     void *data;
