@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/pasted.h"
+
 struct ip4 ip4_of(uint32_t value)
 {
     return (struct ip4){ value };
@@ -76,7 +78,7 @@ static const char *parse_octets(const char *text, struct ip4 *ret_address)
     return text;
 }
 
-bool ip4_parse(const char *text, struct ip4 *ret_address)
+bool ip4_parse_exact(const char *text, struct ip4 *ret_address)
 {
     struct ip4 a = IP4_ANY;
 
@@ -88,18 +90,52 @@ bool ip4_parse(const char *text, struct ip4 *ret_address)
     return true;
 }
 
+/* Reads "24" or "255.255.255.0". */
+static bool parse_length(const char *text, uint8_t *ret_length)
+{
+    struct ip4 mask = IP4_ANY;
+    uint32_t length = 0;
+
+    if (ip4_parse_exact(text, &mask)) {
+        *ret_length = (uint8_t)__builtin_popcount(mask.value);
+        return ip4_equal(mask, ip4_prefix_mask((struct ip4_prefix){ .length = *ret_length }));
+    }
+    text = parse_decimal(text, 32, &length);
+    *ret_length = (uint8_t)length;
+    return text != NULL && *text == '\0';
+}
+
+bool ip4_parse(const char *text, struct ip4 *ret_address)
+{
+    struct pasted_address parts;
+    uint8_t length = 32;
+
+    if (ip4_parse_exact(text, ret_address)) {
+        return true;
+    }
+    return pasted_address(bytes_of_text(text), &parts) &&
+           (parts.length[0] == '\0' || parse_length(parts.length, &length)) && length == 32 &&
+           ip4_parse_exact(parts.address, ret_address);
+}
+
+bool ip4_prefix_parse_host(const char *text, struct ip4_prefix *ret_prefix)
+{
+    struct pasted_address parts;
+    struct ip4_prefix p = { .length = 0 };
+
+    if (!pasted_address(bytes_of_text(text), &parts) ||
+        !ip4_parse_exact(parts.address, &p.network) || !parse_length(parts.length, &p.length)) {
+        return false;
+    }
+    *ret_prefix = p;
+    return true;
+}
+
 bool ip4_prefix_parse(const char *text, struct ip4_prefix *ret_prefix)
 {
     struct ip4_prefix p = { .length = 0 };
-    uint32_t length = 0;
 
-    text = parse_octets(text, &p.network);
-    if (text == NULL || *text != '/') {
-        return false;
-    }
-    text = parse_decimal(text + 1, 32, &length);
-    p.length = (uint8_t)length;
-    if (text == NULL || *text != '\0' || (p.network.value & ~ip4_prefix_mask(p).value) != 0) {
+    if (!ip4_prefix_parse_host(text, &p) || (p.network.value & ~ip4_prefix_mask(p).value) != 0) {
         return false;
     }
     *ret_prefix = p;

@@ -33,11 +33,17 @@ bool ip4_equal(struct ip4 a, struct ip4 b);
 /* Writes dotted text into @out, at least IP4_TEXT_MAX bytes. Returns @out. */
 char *ip4_format(struct ip4 a, char *out);
 
-/* Reads exactly four decimal octets, no leading zeros, nothing after. */
+/* Reads exactly four decimal octets, no leading zeros, nothing after: for stored and sent texts. */
+bool ip4_parse_exact(const char *text, struct ip4 *ret_address);
+
+/* Reads an address as people paste it (pasted.h), also with "/32". */
 bool ip4_parse(const char *text, struct ip4 *ret_address);
 
-/* Reads "192.168.1.0/24"; host bits must be zero. */
+/* Reads "192.168.1.0/24" likewise, also with a netmask; host bits must be zero. */
 bool ip4_prefix_parse(const char *text, struct ip4_prefix *ret_prefix);
+
+/* Does the same, and keeps the host bits: "192.168.1.10/24". */
+bool ip4_prefix_parse_host(const char *text, struct ip4_prefix *ret_prefix);
 char *ip4_prefix_format(struct ip4_prefix p, char *out); /* IP4_PREFIX_TEXT_MAX bytes */
 struct ip4 ip4_prefix_mask(struct ip4_prefix p);
 struct ip4 ip4_prefix_last(struct ip4_prefix p); /* the directed broadcast address */

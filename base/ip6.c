@@ -4,6 +4,8 @@
 #include <endian.h>
 #include <stdio.h>
 
+#include "base/pasted.h"
+
 enum {
     HALF_BITS = 64,
     GROUPS = 8,
@@ -142,7 +144,7 @@ char *ip6_format(struct ip6 a, char *out)
     return out;
 }
 
-bool ip6_parse(const char *text, struct ip6 *ret_address)
+bool ip6_parse_exact(const char *text, struct ip6 *ret_address)
 {
     struct ip6 a;
 
@@ -153,16 +155,33 @@ bool ip6_parse(const char *text, struct ip6 *ret_address)
     return true;
 }
 
-static bool parse_part(const char *text, size_t n, struct ip6 *ret_address)
+static bool parse_length(const char *digits, uint8_t *ret_length)
 {
-    char part[IP6_TEXT_MAX];
+    size_t n = strspn(digits, "0123456789");
+    unsigned length = 0;
 
-    if (n >= sizeof part) {
+    if (n == 0 || n > 3 || digits[n] != '\0' || (n > 1 && digits[0] == '0')) {
         return false;
     }
-    memcpy(part, text, n);
-    part[n] = '\0';
-    return ip6_parse(part, ret_address);
+    for (size_t i = 0; i < n; i++) {
+        length = length * 10 + (unsigned)(digits[i] - '0');
+    }
+    *ret_length = (uint8_t)(length & UINT8_MAX);
+    return length <= IP6_BITS;
+}
+
+static bool parse_pasted(struct bytes text, struct ip6 *ret_address)
+{
+    struct pasted_address parts;
+
+    return pasted_address(text, &parts) &&
+           (parts.length[0] == '\0' || strcmp(parts.length, "128") == 0) &&
+           ip6_parse_exact(parts.address, ret_address);
+}
+
+bool ip6_parse(const char *text, struct ip6 *ret_address)
+{
+    return ip6_parse_exact(text, ret_address) || parse_pasted(bytes_of_text(text), ret_address);
 }
 
 /* Makes a half with its first @bits set. */
@@ -202,26 +221,19 @@ bool prefix6_is_valid(struct prefix6 p)
     return p.length <= IP6_BITS && ip6_equal(p.address, ip6_cut(p.address, p.length));
 }
 
+bool prefix6_parse_host(const char *text, struct ip6 *ret_address, uint8_t *ret_length)
+{
+    struct pasted_address parts;
+
+    return pasted_address(bytes_of_text(text), &parts) && parse_length(parts.length, ret_length) &&
+           ip6_parse_exact(parts.address, ret_address);
+}
+
 bool prefix6_parse(const char *text, struct prefix6 *ret_prefix)
 {
-    const char *slash = strchr(text, '/');
     struct prefix6 p = { .length = 0 };
-    unsigned length = 0;
 
-    if (slash == NULL || !parse_part(text, (size_t)(slash - text), &p.address)) {
-        return false;
-    }
-    const char *digits = slash + 1;
-    size_t n = strspn(digits, "0123456789");
-
-    if (n == 0 || n > 3 || digits[n] != '\0' || (n > 1 && digits[0] == '0')) {
-        return false;
-    }
-    for (size_t i = 0; i < n; i++) {
-        length = length * 10 + (unsigned)(digits[i] - '0');
-    }
-    p.length = (uint8_t)(length & UINT8_MAX);
-    if (length > IP6_BITS || !prefix6_is_valid(p)) {
+    if (!prefix6_parse_host(text, &p.address, &p.length) || !prefix6_is_valid(p)) {
         return false;
     }
     *ret_prefix = p;
@@ -335,12 +347,12 @@ uint64_t prefix6_slot_number(struct prefix6 pool, unsigned length, struct ip6 a)
 
 bool ip6_range_parse(const char *text, struct ip6_range *ret_range)
 {
-    size_t n = strcspn(text, " -");
-    const char *dash = text + n + strspn(text + n, " ");
+    struct bytes first;
+    struct bytes last;
     struct ip6_range r;
 
-    if (*dash != '-' || !parse_part(text, n, &r.first) ||
-        !ip6_parse(dash + 1 + strspn(dash + 1, " "), &r.last) || ip6_compare(r.first, r.last) > 0) {
+    if (!pasted_range(bytes_of_text(text), &first, &last) || !parse_pasted(first, &r.first) ||
+        !parse_pasted(last, &r.last) || ip6_compare(r.first, r.last) > 0) {
         return false;
     }
     *ret_range = r;

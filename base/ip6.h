@@ -65,6 +65,9 @@ bool ip6_has_reserved_id(struct ip6 a);
 char *ip6_format(struct ip6 a, char *out);
 
 /* Reads any text of RFC 4291, 2.2: no brackets, no zone, nothing after. */
+bool ip6_parse_exact(const char *text, struct ip6 *ret_address);
+
+/* Reads an address as people paste it (pasted.h), also with "/128". */
 bool ip6_parse(const char *text, struct ip6 *ret_address);
 
 /* Clears all but the first @length bits. */
@@ -79,8 +82,11 @@ struct prefix6 prefix6_of(struct ip6 a, unsigned length);
 /* Tells whether a prefix that came from outside has a length up to 128 and no bit behind it. */
 bool prefix6_is_valid(struct prefix6 p);
 
-/* Reads "2001:db8::/48"; the bits behind the length must be zero. */
+/* Reads "2001:db8::/48" as people paste it; the bits behind the length must be zero. */
 bool prefix6_parse(const char *text, struct prefix6 *ret_prefix);
+
+/* Does the same for an address with the length of its subnet: "2001:db8::10/64". */
+bool prefix6_parse_host(const char *text, struct ip6 *ret_address, uint8_t *ret_length);
 char *prefix6_format(struct prefix6 p, char *out); /* PREFIX6_TEXT_MAX bytes */
 
 /* Do the same for what is leased: an address stands without its "/128". */

@@ -3,6 +3,9 @@ add_subdirectory(dhcp)
 add_subdirectory(dhcp6)
 add_subdirectory(dns)
 
+add_library(identifier STATIC identifier.c)
+target_link_libraries(identifier PUBLIC dhcp6 PRIVATE flags)
+
 pkg_check_modules(PROTOBUF_C REQUIRED IMPORTED_TARGET libprotobuf-c)
 find_program(PROTOC_C protoc-c REQUIRED)
 

@@ -20,6 +20,7 @@ unit_test(route LINK dhcp)
 unit_test(text LINK dhcp)
 fuzz_test(message LINK dhcp)
 
+unit_test(identifier LINK identifier)
 unit_test(ip6 LINK dhcp6)
 unit_test(message6 LINK dhcp6)
 unit_test(option6 LINK dhcp6)

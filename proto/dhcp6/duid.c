@@ -2,11 +2,16 @@
 
 #include <string.h>
 
+#include "base/own.h"
+#include "base/pasted.h"
 #include "base/reader.h"
-#include "proto/option/text.h"
+#include "proto/option/hex.h"
 
 enum {
     TYPE_SIZE = 2,
+    ETHERNET_LL_SIZE = 10,
+    ETHERNET_LLT_SIZE = 14,
+    SYSTEMD_EN_SIZE = 14,
     UUID_VERSION_AT = TYPE_SIZE + 6,
     UUID_VARIANT_AT = TYPE_SIZE + 8,
 };
@@ -44,13 +49,113 @@ struct duid duid_of_random(const uint8_t random[DUID_UUID_SIZE])
     return duid;
 }
 
+/* The types as networkctl names them. */
+static const struct type_name {
+    const char *name;
+    enum duid_type type;
+} type_names[] = {
+    { "duid-llt:",       DUID_LINK_LAYER_TIME },
+    { "duid-en/vendor:", DUID_ENTERPRISE      },
+    { "duid-en:",        DUID_ENTERPRISE      },
+    { "duid-ll:",        DUID_LINK_LAYER      },
+    { "duid-uuid:",      DUID_UUID            },
+    { "uuid:",           DUID_UUID            },
+};
+
+static const struct type_name *find_type_name(struct bytes text)
+{
+    for (size_t i = 0; i < ARRAY_LENGTH(type_names); i++) {
+        const char *name = type_names[i].name;
+        size_t n = 0;
+
+        while (n < text.n && name[n] != '\0' && ascii_lower((char)text.at[n]) == name[n]) {
+            n++;
+        }
+        if (name[n] == '\0') {
+            return &type_names[i];
+        }
+    }
+    return NULL;
+}
+
+struct bytes duid_without_name(struct bytes text)
+{
+    struct bytes trimmed = pasted_trim(text);
+    const struct type_name *named = find_type_name(trimmed);
+
+    return named == NULL ? text : bytes_slice(trimmed, strlen(named->name), trimmed.n);
+}
+
+/* Returns the length that the first octets of @duid call for; 0 if they allow many. */
+static size_t fixed_length(struct bytes duid)
+{
+    struct reader r = reader_of(duid);
+    uint16_t type = reader_u16(&r);
+
+    if (type == DUID_UUID) {
+        return TYPE_SIZE + DUID_UUID_SIZE;
+    }
+    if ((type != DUID_LINK_LAYER && type != DUID_LINK_LAYER_TIME) ||
+        reader_u16(&r) != HARDWARE_ETHERNET) {
+        return 0;
+    }
+    return type == DUID_LINK_LAYER ? ETHERNET_LL_SIZE : ETHERNET_LLT_SIZE;
+}
+
+bool duid_is_well_formed(struct bytes duid)
+{
+    struct reader r = reader_of(duid);
+    uint16_t type = reader_u16(&r);
+    uint16_t hardware_type = reader_u16(&r);
+    bool is_link_layer = type == DUID_LINK_LAYER || type == DUID_LINK_LAYER_TIME;
+
+    if (fixed_length(duid) != 0) {
+        return duid.n == fixed_length(duid);
+    }
+    /* Without its type, an Ethernet DUID begins with 00:01, too; no hardware type follows that. */
+    if (type == DUID_LINK_LAYER_TIME &&
+        (duid.n <= ETHERNET_LL_SIZE - TYPE_SIZE ||
+         (duid.n == ETHERNET_LLT_SIZE - TYPE_SIZE && hardware_type > UINT8_MAX))) {
+        return false;
+    }
+    return duid_is_valid(duid) && (is_link_layer || type == DUID_ENTERPRISE) && duid.n > 6;
+}
+
+/* Older versions of networkctl print two zero octets beyond the end of a DUID. */
+static bool is_padded(struct bytes duid)
+{
+    static const uint8_t of_systemd[] = { 0, DUID_ENTERPRISE, 0, 0, 0xab, 0x11 };
+    bool is_of_systemd = bytes_equal(
+        bytes_slice(duid, 0, sizeof of_systemd), bytes_of(of_systemd, sizeof of_systemd));
+    size_t n = is_of_systemd ? SYSTEMD_EN_SIZE : fixed_length(duid);
+
+    return n > 0 && duid.n == n + 2 && duid.at[n] == 0 && duid.at[n + 1] == 0;
+}
+
+bool duid_read(struct bytes text, struct writer *out)
+{
+    const struct type_name *named = find_type_name(pasted_trim(text));
+    size_t start = out->n;
+
+    if (named == NULL) {
+        return hex_is_string(text) ? hex_parse_string(text, out) : hex_parse(text, out);
+    }
+    writer_u16(out, (uint16_t)named->type);
+    if (!hex_parse(duid_without_name(text), out)) {
+        return false;
+    }
+    if (is_padded(bytes_slice(writer_done(out), start, out->n))) {
+        out->n -= 2;
+    }
+    return true;
+}
+
 bool duid_parse(const char *text, struct duid *ret_duid)
 {
     uint8_t octets[DUID_MAX];
     struct writer w = writer_of(octets, sizeof octets);
 
-    if (!text_parse_hex(strncmp(text, "0x", 2) == 0 ? text + 2 : text, &w) ||
-        !duid_is_valid(writer_done(&w))) {
+    if (!duid_read(bytes_of_text(text), &w) || !duid_is_valid(writer_done(&w))) {
         return false;
     }
     *ret_duid = duid_of(writer_done(&w));

@@ -2,6 +2,7 @@
 #define PROTO_DHCP6_DUID_H
 
 #include "base/bytes.h"
+#include "base/writer.h"
 #include "proto/dhcp/message.h"
 #include "proto/dhcp6/duid_size.h"
 
@@ -37,7 +38,19 @@ struct bytes duid_bytes(const struct duid *duid);
 /* Makes a DUID of type 4 from random octets, which become a UUID of version 4 (RFC 6355). */
 struct duid duid_of_random(const uint8_t random[DUID_UUID_SIZE]);
 
-/* Reads hex, with or without ':' or '-' between the octets and "0x" in front. */
+/* True if @duid has one of the four types, and a length that fits it. Clients send others, too. */
+bool duid_is_well_formed(struct bytes duid);
+
+/*
+ * Reads hex or a string (option/hex.h), or hex after the name of the type as networkctl prints it:
+ * "DUID-EN/Vendor:0000ab11...". Does not check the length. identifier.h adds causes and doubts.
+ */
+bool duid_read(struct bytes text, struct writer *out);
+
+/* Lends what follows the name of a type in @text; all of it if there is none. */
+struct bytes duid_without_name(struct bytes text);
+
+/* As duid_read(), for a valid DUID. */
 bool duid_parse(const char *text, struct duid *ret_duid);
 
 /* Writes @duid as "00:03:00:01:..." into @out, DUID_TEXT_MAX bytes. Returns @out. */

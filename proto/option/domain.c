@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/pasted.h"
 #include "proto/option/text.h"
 
 enum {
@@ -21,11 +22,13 @@ static const char *build_label(const char *tail, struct writer *out)
 
 bool domain_build_partial(const char *name, struct writer *out)
 {
-    if (!text_is_domain(name)) {
+    char plain[TEXT_HOST_NAME_MAX];
+
+    if (!text_parse_domain(name, plain)) {
         return false;
     }
-    while (*name != '\0') {
-        name = build_label(name, out);
+    for (const char *tail = plain; *tail != '\0';) {
+        tail = build_label(tail, out);
     }
     return true;
 }
@@ -40,17 +43,18 @@ bool domain_build(const char *name, struct writer *out)
 }
 
 /* Letters of either case are the same (RFC 1035 2.3.3). */
-static bool is_same_name(const char *a, const char *b)
+static bool is_same_name(struct bytes a, struct bytes b)
 {
-    while (*a != '\0' && ascii_lower(*a) == ascii_lower(*b)) {
-        a++;
-        b++;
+    size_t i = 0;
+
+    while (i < a.n && i < b.n && ascii_lower((char)a.at[i]) == ascii_lower((char)b.at[i])) {
+        i++;
     }
-    return ascii_lower(*a) == ascii_lower(*b);
+    return i == a.n && i == b.n;
 }
 
 /* Writes a pointer to @tail and returns true if @tail has been written before. */
-static bool build_pointer(const struct domain_list *list, const char *tail)
+static bool build_pointer(const struct domain_list *list, struct bytes tail)
 {
     for (size_t i = 0; i < list->n_tails; i++) {
         if (is_same_name(list->tails[i].text, tail)) {
@@ -61,7 +65,7 @@ static bool build_pointer(const struct domain_list *list, const char *tail)
     return false;
 }
 
-static void remember_tail(struct domain_list *list, const char *tail)
+static void remember_tail(struct domain_list *list, struct bytes tail)
 {
     size_t offset = list->out->n - list->start;
 
@@ -79,15 +83,22 @@ struct domain_list domain_list_of(struct writer *out)
 
 bool domain_list_add(struct domain_list *list, const char *name)
 {
-    if (!text_is_domain(name)) {
+    char plain[TEXT_HOST_NAME_MAX];
+
+    if (!text_parse_domain(name, plain)) {
         return false;
     }
-    while (*name != '\0') {
-        if (build_pointer(list, name)) {
+
+    /* The list outlives @plain, so it remembers the same characters in @name. */
+    struct bytes lent = bytes_slice(pasted_trim(bytes_of_text(name)), 0, strlen(plain));
+
+    for (const char *at = plain; *at != '\0'; at = build_label(at, list->out)) {
+        struct bytes tail = bytes_slice(lent, (size_t)(at - plain), lent.n);
+
+        if (build_pointer(list, tail)) {
             return true;
         }
-        remember_tail(list, name);
-        name = build_label(name, list->out);
+        remember_tail(list, tail);
     }
     writer_u8(list->out, 0);
     return true;

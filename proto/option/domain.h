@@ -8,7 +8,7 @@
 
 /* Domain - domain names as labels on the wire (RFC 1035 3.1) */
 
-/* Writes @name in full. False when it is not text_is_domain(). */
+/* Writes @name in full. False when text_parse_domain() refuses it. */
 bool domain_build(const char *name, struct writer *out);
 
 /* As domain_build(), without the root at the end: a name that somebody else may complete. */
@@ -25,7 +25,7 @@ struct domain_list {
     size_t start; /* of the list in the writer: pointers count from here */
 
     struct {
-        const char *text; /* a tail of a name is itself a text that ends where the name ends */
+        struct bytes text;
         size_t offset;
     } tails[DOMAIN_TAILS_MAX];
 
@@ -34,7 +34,7 @@ struct domain_list {
 
 struct domain_list domain_list_of(struct writer *out);
 
-/* Writes the next name. False when it is not text_is_domain(). */
+/* Writes the next name. False when text_parse_domain() refuses it. */
 bool domain_list_add(struct domain_list *list, const char *name);
 
 #endif

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/ip4.h"
+#include "base/ip6.h"
 #include "proto/option/domain.h"
 #include "proto/option/text.h"
 
@@ -220,11 +221,13 @@ int option_build_text(const struct option_spec *spec, const char *item, struct w
 
 int option_build_domain(const struct option_spec *spec, const char *item, struct writer *out)
 {
+    char name[TEXT_HOST_NAME_MAX];
+
     (void)spec;
-    if (!text_is_domain(item)) {
+    if (!text_parse_domain(item, name)) {
         return OPTION_VALUE_NOT_A_DOMAIN;
     }
-    writer_bytes(out, bytes_of_text(item));
+    writer_bytes(out, bytes_of_text(name));
     return 0;
 }
 
@@ -239,18 +242,18 @@ int option_build_data(const char *item, struct writer *out)
     if (strncmp(item, "0x", 2) != 0) {
         return option_build_text(NULL, item, out);
     }
-    return text_parse_hex(item + 2, out) || out->overrun ? 0 : OPTION_VALUE_NOT_HEX;
+    return text_parse_hex(item, out) || out->overrun ? 0 : OPTION_VALUE_NOT_HEX;
 }
 
 int option_build_ip6(const struct option_spec *spec, const char *item, struct writer *out)
 {
-    uint8_t octets[TEXT_IP6_SIZE];
+    struct ip6 address;
 
     (void)spec;
-    if (!text_parse_ip6(item, octets)) {
+    if (!ip6_parse(item, &address)) {
         return OPTION_VALUE_NOT_IP6;
     }
-    writer_bytes(out, bytes_of(octets, sizeof octets));
+    writer_bytes(out, ip6_bytes(&address));
     return 0;
 }
 

@@ -25,16 +25,13 @@ char *text_host_name(struct bytes raw, char *out);
 bool text_is_domain(const char *name);
 
 /*
- * Reads bytes in hex: two digits each, with nothing between bytes, one ':' or '-', or a '.'
- * between pairs of them, as switches print hardware addresses (0200.0000.0001). False, with the
- * writer in no useful state, when @text is not that or does not fit.
+ * Reads a host or domain name as people write it, perhaps with blanks around it and a final dot.
+ * Writes it without them into @out, TEXT_HOST_NAME_MAX bytes, in the case that it has.
  */
+bool text_parse_domain(const char *text, char *out);
+
+/* As hex_parse(). What a client or a relay is known by has its parser in identifier.h. */
 bool text_parse_hex(const char *text, struct writer *out);
-
-/* Reads an IPv6 address in hex groups, "::" for some that are zero (RFC 4291 2.2, 1 and 2). */
-enum { TEXT_IP6_SIZE = 16 };
-
-bool text_parse_ip6(const char *text, uint8_t ret_octets[TEXT_IP6_SIZE]);
 
 /*
  * Reads "600", "10m", "1h30m" or "1w2d3h4m5s" (units once each, in this order), or "infinite".

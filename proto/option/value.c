@@ -235,7 +235,7 @@ int option_value_build(const struct option_spec *spec, struct option_text *text,
 
     text->at = 0;
     if (is_hex) {
-        bool is_good = text_parse_hex(text->items[0] + 2, out) || out->overrun;
+        bool is_good = text_parse_hex(text->items[0], out) || out->overrun;
 
         r = is_good ? 0 : OPTION_VALUE_NOT_HEX;
     } else {

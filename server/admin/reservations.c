@@ -93,12 +93,14 @@ void api_get_reservation(const struct http_request *request, struct http_answer 
             "SELECT * FROM reservations WHERE instr(' ' || reserved6 || ' ', ' %s ') LIMIT 1",
             prefix6_format_short(name.six, text));
     } else {
+        char text[IP4_TEXT_MAX];
+
         (void)snprintf(
             sql,
             sizeof sql,
             "SELECT * FROM reservations WHERE %s = '%s' LIMIT 1",
             name.id != 0 ? "id" : "address",
-            request->captures[0]);
+            name.id != 0 ? request->captures[0] : ip4_format(name.address, text));
     }
 
     json_t *row = find_row(request, answer, sql, "there is no such reservation");

@@ -32,4 +32,4 @@ add_library(config STATIC
   yaml_pairs.c
   yaml_path.c
   yaml_text.c)
-target_link_libraries(config PUBLIC base PRIVATE flags codec dhcp dhcp6 lease policy PkgConfig::YAML)
+target_link_libraries(config PUBLIC base identifier PRIVATE flags codec dhcp dhcp6 lease policy PkgConfig::YAML)

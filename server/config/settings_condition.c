@@ -2,10 +2,12 @@
 
 #include <string.h>
 
+#include "base/pasted.h"
 #include "base/printable.h"
 #include "proto/dhcp/agent_info.h"
 #include "proto/dhcp/message.h"
 #include "proto/dhcp6/option.h"
+#include "proto/identifier.h"
 #include "proto/option/text.h"
 #include "server/config/condition_parts.h"
 #include "server/config/values.h"
@@ -127,9 +129,8 @@ static void read_one_hardware(
     static const char expected[] = "its first octets like \"00:11:22\", or bits \"00:11:22:30/28\"";
     const char *text = walk_text(c->w, value, expected);
     const char *slash = text == NULL ? NULL : strchr(text, '/');
-    char octets_text[HARDWARE_ADDRESS_MAX * 3];
-    uint8_t octets[HARDWARE_ADDRESS_MAX];
-    struct writer out = writer_of(octets, sizeof octets);
+    char octets_text[IDENTIFIER_TEXT_MAX];
+    struct identifier first;
     struct class_term term = *like;
     uint64_t bits = 0;
 
@@ -139,20 +140,18 @@ static void read_one_hardware(
 
     size_t n = slash == NULL ? strlen(text) : (size_t)(slash - text);
 
-    n = n < sizeof octets_text ? n : sizeof octets_text - 1;
-    memcpy(octets_text, text, n);
-    octets_text[n] = '\0';
-    if (!text_parse_hex(octets_text, &out) || out.overrun || out.n == 0 ||
-        (slash != NULL && !values_parse_number(slash + 1, out.n * 8, &bits))) {
+    if (!pasted_copy(bytes_of(text, n), octets_text, sizeof octets_text) ||
+        !identifier_parse(IDENTIFIER_MAC_PREFIX, octets_text, &first) ||
+        (slash != NULL && !values_parse_number(slash + 1, (uint64_t)first.n * 8, &bits))) {
         walk_not(c->w, value, "the beginning of a hardware address", expected);
         return;
     }
-    term.number = (uint32_t)(slash == NULL ? out.n * 8 : bits);
-    if ((term.number + 7) / 8 != out.n) {
+    term.number = (uint32_t)(slash == NULL ? (uint64_t)first.n * 8 : bits);
+    if ((term.number + 7) / 8 != first.n) {
         walk_problem(c->w, value, "%s: the octets and the number of bits do not agree", text);
         return;
     }
-    term.value = arena_copy(c->w->arena, writer_done(&out));
+    term.value = arena_copy(c->w->arena, identifier_bytes(&first));
     condition_put(c, value, term);
 }
 

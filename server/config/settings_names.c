@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip.h"
 #include "base/writer.h"
 #include "proto/option/text.h"
 #include "server/config/node_file.h"
@@ -138,15 +139,10 @@ WALK_READER(settings_read_never)
 /* Returns the octets of an address of either family; empty when @text is none. */
 static struct bytes parse_address(struct walk *w, const char *text)
 {
-    uint8_t octets[TEXT_IP6_SIZE];
-    struct writer out = writer_of(octets, sizeof octets);
-    struct ip4 address = IP4_ANY;
+    struct ip address = IP_NONE;
 
-    if (ip4_parse(text, &address)) {
-        writer_u32(&out, address.value);
-        return arena_copy(w->arena, bytes_of(octets, out.n));
-    }
-    return arena_copy(w->arena, bytes_of(octets, text_parse_ip6(text, octets) ? sizeof octets : 0));
+    (void)ip_parse(text, &address);
+    return arena_copy(w->arena, ip_bytes(&address));
 }
 
 /* Reads "ADDRESS", "ADDRESS:PORT" or, with IPv6, "[ADDRESS]:PORT". The address is empty if not. */
@@ -172,7 +168,7 @@ static struct names_endpoint parse_endpoint(struct walk *w, const char *text)
 
 static bool is_any(struct bytes address)
 {
-    static const uint8_t zeroes[TEXT_IP6_SIZE] = { 0 };
+    static const uint8_t zeroes[IP6_SIZE] = { 0 };
 
     return bytes_equal(address, bytes_of(zeroes, address.n));
 }

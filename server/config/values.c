@@ -4,7 +4,9 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/ip6.h"
 #include "base/own.h"
+#include "base/pasted.h"
 #include "base/utf8.h"
 #include "proto/command.h"
 #include "proto/option/text.h"
@@ -105,36 +107,21 @@ bool values_parse_permille(const char *text, uint32_t *ret_permille)
     return true;
 }
 
-/* Copies the piece [@from, @to) without spaces at its ends and reads it as an address. */
-static bool parse_address_piece(const char *from, const char *to, struct ip4 *ret_address)
+static bool parse_address_piece(struct bytes text, struct ip4 *ret_address)
 {
-    char piece[IP4_TEXT_MAX];
+    char piece[PASTED_PART_MAX];
 
-    while (from < to && *from == ' ') {
-        from++;
-    }
-    while (to > from && to[-1] == ' ') {
-        to--;
-    }
-    if ((size_t)(to - from) >= sizeof piece) {
-        return false;
-    }
-    memcpy(piece, from, (size_t)(to - from));
-    piece[to - from] = '\0';
-    return ip4_parse(piece, ret_address);
+    return pasted_copy(text, piece, sizeof piece) && ip4_parse(piece, ret_address);
 }
 
 bool values_parse_range(const char *text, struct ip4_range *ret_range)
 {
-    const char *end = text + strlen(text);
-    const char *dash = strchr(text, '-');
+    struct bytes first = bytes_of_text(text);
+    struct bytes last = first;
     struct ip4_range range = { .first = IP4_ANY };
 
-    if (!parse_address_piece(text, dash == NULL ? end : dash, &range.first)) {
-        return false;
-    }
-    range.last = range.first;
-    if (dash != NULL && !parse_address_piece(dash + 1, end, &range.last)) {
+    (void)pasted_range(bytes_of_text(text), &first, &last);
+    if (!parse_address_piece(first, &range.first) || !parse_address_piece(last, &range.last)) {
         return false;
     }
     *ret_range = range;
@@ -145,9 +132,11 @@ bool values_parse_endpoint(const char *text, struct ip4 *ret_address, uint16_t *
 {
     const char *colon = strchr(text, ':');
     struct ip4 address = IP4_ANY;
+    char host[IP4_TEXT_MAX];
     uint64_t port = 0;
 
-    if (colon == NULL || !parse_address_piece(text, colon, &address) || ip4_is_any(address) ||
+    if (colon == NULL || !pasted_copy(bytes_of(text, (size_t)(colon - text)), host, sizeof host) ||
+        !ip4_parse_exact(host, &address) || ip4_is_any(address) ||
         !values_parse_number(colon + 1, UINT16_MAX, &port) || port == 0) {
         return false;
     }
@@ -157,7 +146,7 @@ bool values_parse_endpoint(const char *text, struct ip4 *ret_address, uint16_t *
 }
 
 /* Reads "[ADDRESS]:PORT" or "[ADDRESS%INTERFACE]:PORT". */
-static bool parse_ip6_endpoint(const char *text, uint8_t ret_octets[TEXT_IP6_SIZE])
+static bool parse_ip6_endpoint(const char *text, struct ip6 *ret_address)
 {
     const char *end = text[0] == '[' ? strchr(text, ']') : NULL;
     char address[64]; /* longer than any */
@@ -169,32 +158,30 @@ static bool parse_ip6_endpoint(const char *text, uint8_t ret_octets[TEXT_IP6_SIZ
     }
     memcpy(address, text + 1, n);
     address[n] = '\0';
-    return text_parse_ip6(address, ret_octets) && values_parse_number(end + 2, UINT16_MAX, &port) &&
-           port > 0;
+    return ip6_parse_exact(address, ret_address) &&
+           values_parse_number(end + 2, UINT16_MAX, &port) && port > 0;
 }
 
 bool values_is_endpoint(const char *text)
 {
-    static const uint8_t any[TEXT_IP6_SIZE] = { 0 };
-    uint8_t ip6[TEXT_IP6_SIZE];
+    struct ip6 ip6;
     struct ip4 address = IP4_ANY;
     uint16_t port = 0;
 
     return values_parse_endpoint(text, &address, &port) ||
-           (parse_ip6_endpoint(text, ip6) && memcmp(ip6, any, sizeof any) != 0);
+           (parse_ip6_endpoint(text, &ip6) && !ip6_is_any(ip6));
 }
 
 bool values_is_local_endpoint(const char *text)
 {
     static const struct ip4_prefix loopback = { { 0x7f000000 }, 8 };
-    static const uint8_t loopback6[TEXT_IP6_SIZE] = { [TEXT_IP6_SIZE - 1] = 1 };
-    uint8_t ip6[TEXT_IP6_SIZE];
+    struct ip6 ip6;
     struct ip4 address = IP4_ANY;
     uint16_t port = 0;
 
     return values_parse_endpoint(text, &address, &port)
                ? ip4_prefix_contains(loopback, address)
-               : parse_ip6_endpoint(text, ip6) && memcmp(ip6, loopback6, sizeof ip6) == 0;
+               : parse_ip6_endpoint(text, &ip6) && ip6_equal(ip6, ip6_of(0, 1));
 }
 
 bool values_is_named_endpoint(const char *text)

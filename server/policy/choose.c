@@ -215,7 +215,7 @@ static struct ip4 address_of(struct bytes text)
     if (text.n < sizeof word) {
         memcpy(word, text.at, text.n);
     }
-    return ip4_parse(word, &address) ? address : IP4_ANY;
+    return ip4_parse_exact(word, &address) ? address : IP4_ANY;
 }
 
 /*

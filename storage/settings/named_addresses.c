@@ -58,7 +58,7 @@ static void add_text(struct finding *f, struct bytes text)
         if (n < sizeof word) {
             word[n] = (char)(goes_on ? c : 0);
         }
-        if (!goes_on && n < sizeof word && ip4_parse(word, &address)) {
+        if (!goes_on && n < sizeof word && ip4_parse_exact(word, &address)) {
             add(f, address);
         }
         n = goes_on ? n + 1 : 0;

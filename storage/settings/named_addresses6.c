@@ -30,7 +30,7 @@ static void add_host(struct finding6 *f, struct bytes text)
     for (size_t i = 0; i + 1 < text.n && i + 1 < sizeof word && text.at[i + 1] != ']'; i++) {
         word[i] = (char)text.at[i + 1];
     }
-    if (ip6_parse(word, &a)) {
+    if (ip6_parse_exact(word, &a)) {
         add(f, a);
     }
 }

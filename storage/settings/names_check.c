@@ -8,7 +8,7 @@
 
 static bool is_address(struct bytes address)
 {
-    return address.n == sizeof(uint32_t) || address.n == TEXT_IP6_SIZE;
+    return address.n == sizeof(uint32_t) || address.n == IP6_SIZE;
 }
 
 static bool is_endpoint(const struct names_endpoint *e)

@@ -197,7 +197,7 @@ static bool read_ip6(struct bytes b, struct ip6 *ret_address)
     }
     memcpy(text, b.at, b.n);
     text[b.n] = '\0';
-    return ip6_parse(text, ret_address);
+    return ip6_parse_exact(text, ret_address);
 }
 
 static bool read_bytes(const struct column *c, struct bytes b, void *at)

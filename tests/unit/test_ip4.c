@@ -20,7 +20,7 @@ TEST(reads_four_octets_and_nothing_else)
     struct ip4 a = IP4_ANY;
 
     for (size_t i = 0; i < ARRAY_LENGTH(wrong); i++) {
-        assert_false(ip4_parse(wrong[i], &a));
+        assert_false(ip4_parse_exact(wrong[i], &a));
         assert_true(ip4_is_any(a));
     }
     assert_true(ip4_parse("192.168.1.20", &a));

@@ -112,7 +112,7 @@ TEST(hex_is_pairs_of_digits_with_or_without_separators)
         { ":0a",       0 },
         { "0a::0b",    0 },
         { "0g",        0 },
-        { "0a 0b",     0 },
+        { "0a 0b",     2 },
         { "0a.0b",     0 },
         { "0a0b.",     0 },
     };

@@ -71,9 +71,9 @@ struct plan_dns_zone *plan_dns_zone(struct plan *p, const char *name)
 
 static bool is_ip6(const char *text)
 {
-    uint8_t octets[TEXT_IP6_SIZE];
+    struct ip6 address;
 
-    return text_parse_ip6(text, octets);
+    return ip6_parse(text, &address);
 }
 
 void plan_add_dns_server(

@@ -39,20 +39,12 @@ void plan_note_no_duid(struct plan *p, const char *path)
 
 bool plan_prefix6_parse(const char *text, struct prefix6 *ret_prefix)
 {
-    size_t n = strcspn(text, "/");
-    char address[IP6_TEXT_MAX];
-    uint64_t length = 0;
+    struct prefix6 p;
 
-    if (text[n] != '/' || n >= sizeof address ||
-        !values_parse_number(text + n + 1, IP6_BITS, &length)) {
+    if (!prefix6_parse_host(text, &p.address, &p.length)) {
         return false;
     }
-    memcpy(address, text, n);
-    address[n] = '\0';
-    if (!ip6_parse(address, &ret_prefix->address)) {
-        return false;
-    }
-    *ret_prefix = prefix6_of(ret_prefix->address, (unsigned)length);
+    *ret_prefix = prefix6_of(p.address, p.length);
     return true;
 }
 
