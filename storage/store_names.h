@@ -24,6 +24,12 @@ bool store_names_are_due(const struct store *s);
 uint64_t store_names_compares(const struct store *s);
 
 /*
+ * Copies the text of the settings of @version, for a DNS server that they name. The caller frees
+ * *@ret_text, which is NULL if they are not kept. Returns 0 or ERR_*.
+ */
+int store_former_settings(struct store *s, uint64_t version, uint8_t **ret_text, size_t *ret_n);
+
+/*
  * Tells @changed of every row with a DNS server that an entry adds, changes or removes, in the
  * middle of that entry. A snapshot tells nothing. NULL: nobody is told.
  */

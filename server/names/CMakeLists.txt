@@ -21,7 +21,7 @@ target_link_libraries(names PUBLIC zones PRIVATE io)
 
 # One message to a DNS server and its answer; for the updater and for `names check`.
 pkg_check_modules(LDNS REQUIRED IMPORTED_TARGET ldns)
-add_library(update STATIC errand.c keys.c update.c update_target.c)
+add_library(update STATIC dynamic_ranges.c errand.c keys.c update.c update_target.c)
 target_include_directories(update PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(update PUBLIC dns lease base PRIVATE flags config PkgConfig::LDNS)
 
@@ -30,7 +30,7 @@ add_library(updater STATIC updater.c updater_entries.c updater_steps.c updater_z
 target_link_libraries(updater PUBLIC update PRIVATE flags)
 
 # The thread that says it, and its side in the loop.
-add_library(updates STATIC confirmer.c notices.c update_thread.c updates.c)
+add_library(updates STATIC abandoned.c confirmer.c known_targets.c notices.c update_thread.c updates.c)
 target_link_libraries(updates
   PUBLIC updater replication store
-  PRIVATE flags dhcid PkgConfig::UV Threads::Threads)
+  PRIVATE flags config dhcid PkgConfig::UV Threads::Threads)

@@ -100,14 +100,9 @@ static void put(struct update_packet *p, struct role role, ldns_rr_type type, st
     }
 }
 
-static struct bytes address_of(const struct update_message *m, unsigned i)
+static ldns_rr_type type_of(struct ip address)
 {
-    return ip_bytes(&m->addresses[i]);
-}
-
-static ldns_rr_type family_of(const struct update_message *m)
-{
-    return m->addresses[0].n == 4 ? LDNS_RR_TYPE_A : LDNS_RR_TYPE_AAAA;
+    return ip_is6(address) ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A;
 }
 
 static ldns_rr_type type_asked(const struct update_message *m)
@@ -122,13 +117,14 @@ static ldns_rr_type type_asked(const struct update_message *m)
     if (!update_is_question(m->form)) {
         return LDNS_RR_TYPE_SOA;
     }
-    return m->form == UPDATE_ASK_ADDRESS ? family_of(m) : types[m->form];
+    return m->form == UPDATE_ASK_ADDRESS ? type_of(m->addresses[0]) : types[m->form];
 }
 
-static void put_addresses(struct update_packet *p)
+static void put_addresses(
+    struct update_packet *p, struct role role, const struct ip *addresses, unsigned n)
 {
-    for (unsigned i = 0; i < p->message->n_addresses; i++) {
-        put(p, ADD, family_of(p->message), address_of(p->message, i));
+    for (unsigned i = 0; i < n; i++) {
+        put(p, role, type_of(addresses[i]), ip_bytes(&addresses[i]));
     }
 }
 
@@ -136,12 +132,17 @@ static void put_adoption(struct update_packet *p, struct bytes dhcid)
 {
     const struct update_message *m = p->message;
     uint8_t text[UPDATE_MARK_SIZE] = { UPDATE_MARK_SIZE - 1 };
+    unsigned n_ipv6 = 0;
 
-    put(p, IF_EXACTLY, family_of(m), address_of(m, 0));
+    for (unsigned i = 0; i < m->n_addresses; i++) {
+        n_ipv6 += ip_is6(m->addresses[i]);
+    }
+    put_addresses(p, IF_EXACTLY, m->addresses, m->n_addresses);
+    if (n_ipv6 == 0 || n_ipv6 == m->n_addresses) {
+        put(p, IF_NONE, n_ipv6 == 0 ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A, NO_DATA);
+    }
     put(p, IF_NONE, LDNS_RR_TYPE_DHCID, NO_DATA);
     put(p, ADD, LDNS_RR_TYPE_DHCID, dhcid);
-    put(p, DELETE_ALL, family_of(m), NO_DATA);
-    put_addresses(p);
     if (m->mark[0] != '\0') {
         memcpy(text + 1, m->mark, sizeof text - 1);
         put(p, DELETE_ONE, LDNS_RR_TYPE_TXT, bytes_of(text, sizeof text));
@@ -156,25 +157,32 @@ static void put_all(struct update_packet *p)
     put(p, QUESTION, type_asked(m), NO_DATA);
     if (m->form == UPDATE_NEW) {
         put(p, IF_NONE, LDNS_RR_TYPE_ANY, NO_DATA);
-        put_addresses(p);
+        put_addresses(p, ADD, m->addresses, m->n_addresses);
         put(p, ADD, LDNS_RR_TYPE_DHCID, dhcid);
     } else if (m->form == UPDATE_EXCHANGE) {
         put(p, IF_SOME, LDNS_RR_TYPE_ANY, NO_DATA);
         put(p, IF_EXACTLY, LDNS_RR_TYPE_DHCID, dhcid);
-        put(p, DELETE_ALL, family_of(m), NO_DATA);
-        put_addresses(p);
+        put_addresses(p, DELETE_ONE, m->stale, m->n_stale);
+        put_addresses(p, DELETE_ONE, m->addresses, m->n_addresses); /* so that the TTL changes */
+        put_addresses(p, ADD, m->addresses, m->n_addresses);
     } else if (m->form == UPDATE_ADOPT) {
         put_adoption(p, dhcid);
     } else if (m->form == UPDATE_REMOVE_ADDRESS) {
         put(p, IF_EXACTLY, LDNS_RR_TYPE_DHCID, dhcid);
-        put(p, DELETE_ONE, family_of(m), address_of(m, 0));
+        put_addresses(p, DELETE_ONE, m->addresses, 1);
     } else if (m->form == UPDATE_REMOVE_DHCID) {
         put(p, IF_EXACTLY, LDNS_RR_TYPE_DHCID, dhcid);
         put(p, IF_NONE, LDNS_RR_TYPE_A, NO_DATA);
         put(p, IF_NONE, LDNS_RR_TYPE_AAAA, NO_DATA);
         put(p, DELETE_ALL, LDNS_RR_TYPE_DHCID, NO_DATA);
+    } else if (m->form == UPDATE_NEW_PTR) {
+        put(p, IF_NONE, LDNS_RR_TYPE_PTR, NO_DATA);
+        put(p, ADD, LDNS_RR_TYPE_PTR, dns_name_bytes(&m->target));
     } else if (m->form == UPDATE_PUT_PTR) {
-        put(p, DELETE_ALL, LDNS_RR_TYPE_PTR, NO_DATA);
+        if (m->stale_target.n > 0) {
+            put(p, DELETE_ONE, LDNS_RR_TYPE_PTR, dns_name_bytes(&m->stale_target));
+        }
+        put(p, DELETE_ONE, LDNS_RR_TYPE_PTR, dns_name_bytes(&m->target));
         put(p, ADD, LDNS_RR_TYPE_PTR, dns_name_bytes(&m->target));
     } else if (m->form == UPDATE_REMOVE_PTR) {
         put(p, DELETE_ONE, LDNS_RR_TYPE_PTR, dns_name_bytes(&m->target));
@@ -353,15 +361,21 @@ static void find_mark(const ldns_rr *rr, struct update_answer *a)
     }
 }
 
-static void find_other(const ldns_rr *rr, struct update_answer *a)
+static void find_other(const ldns_rr *rr, bool is_asked, struct update_answer *a)
 {
-    char *text = ldns_rr_rd_count(rr) == 0 ? NULL : ldns_rdf2str(ldns_rr_rdf(rr, 0));
+    bool is_first = a->other[0] == '\0' && ldns_rr_rd_count(rr) > 0;
+    char *text = is_first ? ldns_rdf2str(ldns_rr_rdf(rr, 0)) : NULL;
     size_t n = text == NULL ? 0 : strlen(text);
 
     if (n > 0) {
         (void)printable(bytes_of(text, n - (text[n - 1] == '.')), a->other, sizeof a->other);
     }
     free(text);
+    if (is_asked && ldns_rr_get_type(rr) == LDNS_RR_TYPE_PTR) {
+        a->other_target = is_first ? name_of(field_of(rr, 0)) : a->other_target;
+    } else if (is_asked && a->n_other_addresses < UPDATE_FOUND_MAX) {
+        a->other_addresses[a->n_other_addresses++] = ip_of_bytes(field_of(rr, 0));
+    }
 }
 
 static void find_record(const struct update_message *m, const ldns_rr *rr, struct update_answer *a)
@@ -378,11 +392,11 @@ static void find_record(const struct update_message *m, const ldns_rr *rr, struc
         }
     } else if (
         is_asked && (m->form == UPDATE_ASK_PTR ? is_name(name_of(data), m->target)
-                                               : bytes_equal(data, address_of(m, 0)))) {
+                                               : bytes_equal(data, ip_bytes(&m->addresses[0])))) {
         a->has_record = true;
         a->ttl = ldns_rr_ttl(rr);
-    } else if (a->other[0] == '\0') {
-        find_other(rr, a);
+    } else {
+        find_other(rr, is_asked, a);
     }
 }
 

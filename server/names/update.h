@@ -17,12 +17,13 @@ enum update_form {
     UPDATE_ASK_TXT,
     UPDATE_ASK_PTR,
     UPDATE_NEW,            /* the name is not in use: add addresses and DHCID */
-    UPDATE_EXCHANGE,       /* it has this DHCID: replace its addresses */
-    UPDATE_ADOPT,          /* it has the first address alone, and no DHCID: add that */
+    UPDATE_EXCHANGE,       /* it has this DHCID: delete the stale addresses, and add these */
+    UPDATE_ADOPT,          /* it has exactly these addresses, and no DHCID: add that */
     UPDATE_REMOVE_ADDRESS, /* it has this DHCID */
     UPDATE_REMOVE_DHCID,   /* it has this one, and no address */
-    UPDATE_PUT_PTR,
-    UPDATE_REMOVE_PTR, /* the one to `target` alone */
+    UPDATE_NEW_PTR,        /* the address has no PTR record: add one */
+    UPDATE_PUT_PTR,        /* delete the stale one, and add one beside the others */
+    UPDATE_REMOVE_PTR,     /* the one to `target` alone */
 };
 
 enum update_word {
@@ -37,6 +38,8 @@ enum {
     UPDATE_MARK_SIZE = 35,     /* the TXT record of dhcpd's style `interim`, with a NUL */
     UPDATE_ANSWER_MAX = 16384, /* ldns has 64 KiB to check a signature in, and no bounds */
     UPDATE_TEXT_MAX = 256,
+    UPDATE_STALE_MAX = 4, /* addresses that one message deletes */
+    UPDATE_FOUND_MAX = 2 * NAME_ADDRESSES_MAX,
 };
 
 struct update_message {
@@ -44,8 +47,11 @@ struct update_message {
     struct dns_name zone;   /* of an update */
     struct dns_name name;   /* whose records are meant */
     struct dns_name target; /* of a PTR record */
-    unsigned n_addresses;   /* of one family; the first is the one that the message is about */
+    unsigned n_addresses;   /* the first is the one that the message is about */
     struct ip addresses[NAME_ADDRESSES_MAX];
+    unsigned n_stale;
+    struct ip stale[UPDATE_STALE_MAX];
+    struct dns_name stale_target; /* may be empty */
     uint8_t dhcid[DHCID_SIZE];
     char mark[UPDATE_MARK_SIZE]; /* goes with an adoption; may be empty */
     uint32_t ttl;
@@ -60,6 +66,9 @@ struct update_answer {
     bool has_record;             /* the address or the target that the message names */
     uint32_t ttl;                /* of that one */
     char other[UPDATE_TEXT_MAX]; /* an address or a target besides; printable, may be empty */
+    unsigned n_other_addresses;
+    struct ip other_addresses[UPDATE_FOUND_MAX];
+    struct dns_name other_target; /* of the first other PTR record; may be empty */
     bool has_dhcid;
     uint8_t dhcid[DHCID_SIZE];
     char mark[UPDATE_MARK_SIZE];

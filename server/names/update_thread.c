@@ -34,6 +34,7 @@ struct update_thread {
     uint64_t reign;
     struct updater *updater; /* NULL in a reign: it is broken */
     struct tsig_keys *keys;
+    struct dynamic_ranges *ranges;
     struct instant ticked_at;
     struct log_limit refusals;
     struct update_news next;
@@ -62,6 +63,7 @@ struct update_orders *update_orders_free(struct update_orders *o)
     if (o != NULL) {
         (void)tsig_keys_free(o->keys);
         free((void *)o->targets);
+        (void)dynamic_ranges_free(o->ranges);
         free(o->rows);
     }
     free(o);
@@ -100,6 +102,18 @@ static void tell(void *data, uint64_t version, enum name_dns dns)
     }
 }
 
+static void abandon(void *data, const struct update_row *row, const struct update_server *server)
+{
+    const struct abandoned_zone one = { row->target->zone, *server, 1 };
+
+    abandoned_add(&((struct update_thread *)data)->next.abandoned, &one);
+}
+
+static bool is_dynamic(void *data, struct ip address)
+{
+    return dynamic_ranges_have(((struct update_thread *)data)->ranges, address);
+}
+
 static void end_updater(struct update_thread *t)
 {
     for (; t->n_trips > 0; t->n_trips--) {
@@ -126,7 +140,7 @@ static int follow(struct update_thread *t, const struct update_orders *o)
 
 static void take_orders(struct update_thread *t)
 {
-    const struct updater_port port = { .data = t, .tell = tell };
+    const struct updater_port port = { t, tell, abandon, is_dynamic };
     struct update_orders *o = atomic_exchange(&t->orders, NULL);
     uint64_t seed = 0;
 
@@ -137,6 +151,11 @@ static void take_orders(struct update_thread *t)
         (void)tsig_keys_free(t->keys);
         t->keys = o->keys;
         o->keys = NULL;
+    }
+    if (o->ranges != NULL) {
+        (void)dynamic_ranges_free(t->ranges);
+        t->ranges = o->ranges;
+        o->ranges = NULL;
     }
     if (o->reign != t->reign) {
         end_updater(t);
@@ -167,6 +186,7 @@ static void give_news(struct update_thread *t)
     }
     t->next.outcomes = NULL;
     t->next.n_outcomes = 0;
+    t->next.abandoned.n = 0;
     atomic_store(&t->news, n);
 }
 

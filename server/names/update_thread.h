@@ -1,6 +1,8 @@
 #ifndef NAMES_UPDATE_THREAD_H
 #define NAMES_UPDATE_THREAD_H
 
+#include "server/names/abandoned.h"
+#include "server/names/dynamic_ranges.h"
 #include "server/names/updater.h"
 
 /*
@@ -22,6 +24,7 @@ struct update_orders {
     struct tsig_keys *keys; /* NULL: as before */
     const struct update_target **targets; /* likewise */
     unsigned n_targets;
+    struct dynamic_ranges *ranges; /* come with the targets */
     struct update_row *rows;
     size_t n_rows;
     bool starts, hurries, compares; /* as the functions of the updater, after the rows */
@@ -48,6 +51,7 @@ struct update_news {
     bool is_broken; /* it has lacked memory, and wants a new reign */
     struct update_outcome *outcomes;
     size_t n_outcomes;
+    struct abandoned abandoned;
     bool knows_troubles;
     unsigned n_troubles;
     struct update_trouble troubles[UPDATE_TROUBLES_MAX];

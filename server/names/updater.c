@@ -54,18 +54,12 @@ struct updater *updater_free(struct updater *u)
 
 /* --- the life of an entry --- */
 
-static struct update_zone *zone_of(const struct update_entry *e)
-{
-    return step_is_reverse(e) ? e->reverse : e->forward;
-}
-
 /* Queues the next step. One that follows an answer goes first, so that few rows are half done. */
 static void queue(struct updater *u, struct update_entry *e, bool is_first)
 {
-    struct update_zone *z = zone_of(e);
-    bool compares = update_is_question(e->step) && e->step != UPDATE_ASK_TXT;
+    struct update_zone *z = step_zone(e);
 
-    entry_move(e, compares ? &z->compared : e->has_failed ? &z->due : &z->fresh, is_first);
+    entry_move(e, step_compares(e) ? &z->compared : e->has_failed ? &z->due : &z->fresh, is_first);
     zone_wake(u, z);
 }
 
@@ -171,7 +165,7 @@ static void rest(struct update_entry *e, struct instant now)
         e->failed_since = now;
     }
     e->due = instant_add_ms(now, zone_wait_ms(e->failed_since, now, WAIT_MAX_MS));
-    entry_move(e, &zone_of(e)->resting, false);
+    entry_move(e, &step_zone(e)->resting, false);
 }
 
 static void go_on(
@@ -194,7 +188,11 @@ static void pass(struct updater *u, struct update_entry *e, struct instant now)
     if (e->row.is_wanted && !step_is_reverse(e)) {
         finish(u, e, NAME_DNS_NO_ZONE, now);
     } else {
-        go_on(u, e, step_is_reverse(e) ? STEP_ALL_IS_DONE : STEP_NAME_IS_DONE, now);
+        /* A name that was never written has no PTR record: one that is there is an operator's. */
+        bool is_all =
+            step_is_reverse(e) || (e->forward->state == ZONE_MISSING && !e->forward->had_names);
+
+        go_on(u, e, is_all ? STEP_ALL_IS_DONE : STEP_NAME_IS_DONE, now);
     }
     wake_others(u, e);
 }
@@ -297,7 +295,7 @@ static bool is_to_compare(const struct update_entry *e)
         return false;
     }
     if (e->forward->wants_compare) {
-        return !e->is_at_work || step_is_reverse(e) || update_is_question(e->step);
+        return !e->is_at_work || step_is_reverse(e) || step_compares(e);
     }
     return e->reverse != NULL && e->reverse->wants_compare && !e->is_at_work;
 }
@@ -396,9 +394,12 @@ static void pass_missing(struct updater *u, struct update_zone *z, struct instan
     for (struct update_entry *e = NULL; (e = first_of(z, true)) != NULL;) {
         if (holds && !e->row.is_wanted) {
             rest(e, now);
-        } else {
-            pass(u, e, now);
+            continue;
         }
+        if (!e->row.is_wanted && (z->had_names || z->state != ZONE_MISSING)) {
+            u->port.abandon(u->port.data, &e->row, &z->way->servers[z->word_place]);
+        }
+        pass(u, e, now);
     }
 }
 
@@ -489,7 +490,7 @@ static void fail(
 {
     struct update_entry *e = r->entry;
     struct update_zone *z = r->zone;
-    bool is_question = update_is_question(e->step) && e->step != UPDATE_ASK_TXT;
+    bool is_question = step_compares(e);
 
     e->n_worked = e->has_failed ? e->n_worked : r->n_worked;
     if (e->n_worked == z->n_worked) {
@@ -513,8 +514,9 @@ static void take_answer(
 {
     struct update_entry *e = r->entry;
     enum update_form form = r->message.form;
-    enum step_result result = step_answer(e, a);
-    bool is_decided = result != STEP_GOES_ON || a->word == UPDATE_NOERROR;
+    bool leads_to_update = update_is_question(form) && !step_compares(e);
+    enum step_result result = step_answer(u, e, a);
+    bool is_decided = result != STEP_GOES_ON || (a->word == UPDATE_NOERROR && !leads_to_update);
 
     if (result == STEP_FAILED) {
         fail(u, r, a->word, now);

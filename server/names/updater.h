@@ -35,6 +35,10 @@ struct updater_port {
     void *data;
     /* Tells what the row of this version has become; NAME_DNS_WAITS: it was there and is not. */
     void (*tell)(void *data, uint64_t version, enum name_dns dns);
+    /* Tells that a removal was given up: @server may still have the records of @row. */
+    void (*abandon)(void *data, const struct update_row *row, const struct update_server *server);
+    /* Returns whether @address is for clients alone: then no operator has written its records. */
+    bool (*is_dynamic)(void *data, struct ip address);
 };
 
 struct update_request {

@@ -18,20 +18,49 @@ enum {
 TAILQ_HEAD(entry_list, update_entry);
 TAILQ_HEAD(zone_list, update_zone);
 
+/* The next message of a row; see updater_steps.c. Those from DO_COMPARE_PTR on are for its PTR. */
+enum update_step {
+    DO_COMPARE_ADDRESS,
+    DO_COMPARE_DHCID,
+    DO_NEW,
+    DO_FIND_STALE,
+    DO_EXCHANGE,
+    DO_FIND_MARK,
+    DO_ADOPT,
+    DO_REMOVE_ADDRESS,
+    DO_REMOVE_DHCID,
+    DO_FIND_OWNER,
+    DO_COMPARE_PTR,
+    DO_NEW_PTR,
+    DO_FIND_PTR,
+    DO_FIND_TARGET_DHCID,
+    DO_FIND_TARGET_MARK,
+    DO_PUT_PTR,
+    DO_REMOVE_PTR,
+};
+
 /* A row on its way: first the records of its name, then that of its address. */
 struct update_entry {
     struct update_row row;                 /* `dns` is what was told last */
     struct update_zone *forward, *reverse; /* the latter may be NULL */
     uint32_t number;
     bool is_at_work; /* else it waits for a reason to begin */
-    enum update_form step;
+    enum update_step step;
     bool is_under_way;
     bool is_parked;    /* until another row of its name or address has gone on */
     bool begins_again; /* when the answer has come */
     bool is_repeated;  /* because of a doubt */
     bool uses_twin;
-    uint8_t n_rounds; /* in which the name has changed between two steps */
+    uint8_t n_rounds;    /* in which the name has changed between two steps */
+    uint8_t n_adoptions; /* that were tried in this round */
     char mark[UPDATE_MARK_SIZE];
+    uint8_t n_stale; /* addresses of its name; for its PTR, octets of the stale target's label */
+
+    union {
+        struct ip stale[UPDATE_STALE_MAX];
+        uint8_t stale_label[DNS_LABEL_MAX];
+    };
+
     bool has_failed; /* since `failed_since`, when its zone had worked `n_worked` times */
     uint64_t n_worked;
     struct instant began, failed_since, due;
@@ -135,13 +164,16 @@ enum step_result {
 };
 
 bool step_is_reverse(const struct update_entry *e);
-void step_first(struct update_entry *e);           /* of the name */
-void step_first_reverse(struct update_entry *e);   /* after those of the name */
-void step_forget_conflict(struct update_entry *e); /* a removal may have ended it */
+bool step_compares(const struct update_entry *e);
+struct update_zone *step_zone(const struct update_entry *e); /* that gets the message */
+void step_first(struct update_entry *e);                     /* of the name */
+void step_first_reverse(struct update_entry *e);             /* after those of the name */
+void step_forget_conflict(struct update_entry *e);           /* a removal may have ended it */
 bool step_must_wait(const struct updater *u, const struct update_entry *e);
 bool step_is_needless(const struct updater *u, const struct update_entry *e);
 void step_message(const struct updater *u, const struct update_entry *e, struct update_message *m);
-enum step_result step_answer(struct update_entry *e, const struct update_answer *a);
+enum step_result step_answer(
+    const struct updater *u, struct update_entry *e, const struct update_answer *a);
 
 /* updater_zones.c: where the zones are, and how their servers do */
 struct update_zone *zone_get(/* NULL: out of memory */

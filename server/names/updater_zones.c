@@ -196,8 +196,13 @@ bool zone_wants_look(const struct update_zone *z, struct instant now)
 
 bool zone_is_given_up(const struct update_zone *z, struct instant now)
 {
-    return !z->is_current && (z->state == ZONE_MISSING ||
-                              (z->is_failing && now.ms - z->failing_since.ms >= GIVE_UP_MS));
+    if (z->is_current) {
+        return false;
+    }
+    if (z->state == ZONE_MISSING) { /* a server that starts may deny a zone for a moment */
+        return !z->had_names || now.ms - z->missing_since.ms >= GIVE_UP_MS;
+    }
+    return z->is_failing && now.ms - z->failing_since.ms >= GIVE_UP_MS;
 }
 
 /* --- what came of it --- */

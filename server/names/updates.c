@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "base/monotonic.h"
 #include "server/names/confirmer.h"
+#include "server/names/known_targets.h"
 #include "storage/settings/names.h"
 #include "storage/store_names.h"
 
@@ -21,12 +22,6 @@ enum {
 /* Stands for the lease of a reservation that has none, and gives the shortest of the usual TTLs. */
 #define NO_LEASE ((struct seconds){ 1800 })
 
-/* Stays for ever: the thread borrows it, and names may have to be removed there. */
-struct known_target {
-    struct update_target target;
-    struct known_target *next; /* the last ones in force come first */
-};
-
 struct updates {
     struct updates_config config;
     uv_timer_t timer;
@@ -36,7 +31,8 @@ struct updates {
     struct update_tallies tallies;
 
     uint64_t settings_version;
-    struct known_target *known;
+    struct known_targets known;
+    struct abandoned abandoned;           /* not told yet */
     const struct update_target **targets; /* in force */
     unsigned n_targets;
 
@@ -101,7 +97,9 @@ static void order_targets(struct updates *u)
     for (unsigned i = 0; i < u->n_targets && o->targets != NULL; i++) {
         o->targets[i] = u->targets[i];
     }
-    u->is_broken |= o->targets == NULL;
+    (void)dynamic_ranges_free(o->ranges);
+    o->ranges = dynamic_ranges_new(network_map_settings(store_map(u->config.store)));
+    u->is_broken |= o->targets == NULL || o->ranges == NULL;
     u->is_walking = true;
     u->cursor = 0;
 }
@@ -111,51 +109,36 @@ static void order_targets(struct updates *u)
 /* Returns the lasting copy; NULL: these `names` have no server, or there is no memory. */
 static const struct update_target *target_of(struct updates *u, const struct names_settings *names)
 {
-    struct known_target **at = &u->known;
-    struct update_target target;
+    const struct update_target *target = NULL;
 
-    if (!update_target_of(names, &target)) {
-        return NULL;
-    }
-    while (*at != NULL && memcmp(&(*at)->target, &target, sizeof target) != 0) {
-        at = &(*at)->next;
-    }
-
-    struct known_target *k = *at == NULL ? malloc(sizeof *k) : *at;
-
-    if (k == NULL) {
-        u->is_broken = true;
-        return NULL;
-    }
-    if (*at == NULL) {
-        memcpy(&k->target, &target, sizeof target);
-    } else {
-        *at = k->next;
-    }
-    k->next = u->known;
-    u->known = k;
-    return &k->target;
+    u->is_broken |= known_targets_add(&u->known, names, &target) != 0;
+    return target;
 }
 
-/* Goes by the network of the address, else by the last settings that had a server for the zone. */
-static const struct update_target *target_of_row(struct updates *u, const struct name_row *row)
+/*
+ * Goes by the network of the address, else by the last settings that had a server for the zone.
+ * False: former settings are being read, and all rows are walked after that.
+ */
+static bool find_target(
+    struct updates *u, const struct name_row *row, const struct update_target **ret_target)
 {
     const struct names_settings *names =
         network_map_names_of(store_map(u->config.store), ip_of_bytes(row->address));
-    struct dns_name zone;
 
     if (names != NULL && names->n_servers > 0 && bytes_equal(names->zone, row->zone)) {
-        return target_of(u, names);
+        *ret_target = target_of(u, names);
+        return *ret_target != NULL;
     }
-    if (!dns_name_make(row->zone, (struct bytes){ 0 }, &zone)) {
-        return NULL;
+    return known_targets_find(&u->known, row->zone, ret_target);
+}
+
+static void on_targets_known(void *data)
+{
+    struct updates *u = data;
+
+    if (u->reign != 0) {
+        order_targets(u);
     }
-    for (const struct known_target *k = u->known; k != NULL; k = k->next) {
-        if (bytes_equal(dns_name_bytes(&k->target.zone), dns_name_bytes(&zone))) {
-            return &k->target;
-        }
-    }
-    return NULL;
 }
 
 static void read_keys(struct updates *u)
@@ -185,6 +168,7 @@ static void follow_settings(struct updates *u)
 
     u->settings_version = network_map_version(map);
     u->n_targets = 0;
+    known_targets_follow(&u->known, u->settings_version);
     for (unsigned at = 0; network_map_has_names(map) &&
                           (names = settings_next_names(network_map_settings(map), &at)) != NULL;) {
         const struct update_target *target = target_of(u, names);
@@ -220,18 +204,29 @@ static void fill_row(const struct name_row *row, struct update_row *copy)
     copy->has_twin = dhcid_twin(row, copy->dhcids[1]);
 }
 
+/* No settings that are kept name a server for the zone of @row. */
+static void abandon_row(struct updates *u, const struct name_row *row)
+{
+    const struct update_outcome done = { row->version, NAME_DNS_DONE };
+    struct abandoned_zone one = { .n_rows = 1 };
+
+    if (row->state == NAME_LEAVING) {
+        (void)dns_name_make(row->zone, (struct bytes){ 0 }, &one.zone);
+        abandoned_add(&u->abandoned, &one);
+        u->is_broken |= confirmer_add(&u->confirmer, done) != 0;
+    }
+}
+
 static void order_row(struct updates *u, const struct name_row *row, bool is_gone)
 {
     struct update_row copy = { .version = row->version, .is_gone = is_gone };
 
     if (!is_gone) {
-        copy.target = target_of_row(u, row);
+        if (!find_target(u, row, &copy.target)) {
+            return;
+        }
         if (copy.target == NULL) {
-            /* This node has never known the server that was taken out of the settings. */
-            const struct update_outcome done = { row->version, NAME_DNS_DONE };
-
-            u->is_broken = u->is_broken ||
-                           (row->state == NAME_LEAVING && confirmer_add(&u->confirmer, done) != 0);
+            abandon_row(u, row);
             return;
         }
         fill_row(row, &copy);
@@ -261,8 +256,10 @@ static void walk(struct updates *u)
 
     for (unsigned i = 0; i < WALK_ROWS && o != NULL && o->n_rows < PARCEL_ROWS; i++) {
         if (!name_table_next(store_names(u->config.store), &u->cursor, &row)) {
-            o->starts |= !u->has_started;
-            u->has_started = true;
+            bool is_whole = !u->known.is_reading;
+
+            o->starts |= is_whole && !u->has_started;
+            u->has_started |= is_whole;
             u->is_walking = false;
             return;
         }
@@ -350,6 +347,9 @@ static void take_news(struct updates *u)
         return;
     }
     u->tallies = n->tallies;
+    for (unsigned i = 0; i < n->abandoned.n; i++) {
+        abandoned_add(&u->abandoned, &n->abandoned.at[i]);
+    }
     if (u->reign != 0 && n->reign == u->reign) {
         u->is_broken |= n->is_broken;
         for (size_t i = 0; i < n->n_outcomes; i++) {
@@ -402,6 +402,12 @@ int updates_new(struct updates **ret_updates, const struct updates_config *confi
     }
     u->config = *config;
     u->timer.data = u;
+    u->known = (struct known_targets){
+        .loop = config->loop,
+        .store = config->store,
+        .on_read = on_targets_known,
+        .data = u,
+    };
     follow_settings(u);
     *ret_updates = u;
     return 0;
@@ -410,6 +416,7 @@ int updates_new(struct updates **ret_updates, const struct updates_config *confi
 void updates_tick(struct updates *u)
 {
     follow(u);
+    abandoned_tell(&u->abandoned);
 }
 
 void updates_reload(struct updates *u)

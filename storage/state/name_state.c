@@ -1,6 +1,9 @@
 #include "storage/state/name_state.h"
 
+#include <stdlib.h>
+
 #include "base/check.h"
+#include "base/err.h"
 #include "base/writer.h"
 #include "storage/state/state.h"
 
@@ -214,6 +217,30 @@ bool store_names_are_due(const struct store *s)
 uint64_t store_names_compares(const struct store *s)
 {
     return s->names.n_compares;
+}
+
+int store_former_settings(struct store *s, uint64_t version, uint8_t **ret_text, size_t *ret_n)
+{
+    enum db_statement q = STATEMENT_VERSION_SOURCE;
+    int r = 0;
+
+    *ret_text = NULL;
+    *ret_n = 0;
+    db_bind_integer(s->db, q, 1, (int64_t)version);
+    r = db_step(s->db, q);
+    if (r != DB_ROW) {
+        return r < 0 ? r : 0;
+    }
+
+    struct bytes text = db_column_bytes(s->db, q, 0);
+
+    *ret_text = malloc(text.n + 1);
+    if (*ret_text != NULL && text.n > 0) {
+        memcpy(*ret_text, text.at, text.n);
+        *ret_n = text.n;
+    }
+    db_reset(s->db, q);
+    return *ret_text == NULL ? ERR_NOMEM : 0;
 }
 
 void store_names_watch(struct store *s, struct name_watcher watcher)

@@ -1,5 +1,6 @@
 """A machine has one name in both families: in the answers of a node, and in BIND."""
 import json
+import re
 import subprocess
 
 import pytest
@@ -7,11 +8,13 @@ from conftest import LEASEHOLD, apply_settings, no_crash
 from dhcp6 import FQDN, fqdn, ia_na, ia_pd
 from dns_servers import Bind, add_host, dig, empty_zone
 from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
+from names import NamedClient
 from rawclient import ACK, RawClient
 from rawclient6 import Cable, Client6
-from updated import pointer_of
+from updated import dhcid_of, pointer_of
 
 ZONE = "office.example"
+MAC = bytes.fromhex("02000000cc01")
 SERVER = f"{LAN}.53"
 REVERSE6 = pointer_of(f"{LAN6}::")[2 * 16:]
 
@@ -98,3 +101,25 @@ def test_rule_199_bind_gets_both_families_under_one_dhcid(lab):
         assert six.release() is not None
         assert wait_for(lambda: bind.values(name, "AAAA") == bind.values("-x", reply.addresses[0]) == [], PATIENCE_S, 0.2)
         assert bind.values(name, "A") == [address] and len(bind.values(name, "DHCID")) == 1
+
+
+def test_an_operators_address_stays_beside_the_clients_and_names_without_a_known_server_are_told(lab):
+    """The AAAA record is in the subnet, as one of SLAAC is. Then the settings with the server are forgotten."""
+    node, name, own = lab.nodes[1], f"nas.{ZONE}", f"{LAN6}::10"
+    manual = f"carla AAAA {LAN6}::ff:fe00:1\ncarla DHCID {dhcid_of(MAC, f'carla.{ZONE}')}\n"
+    zones = {ZONE: empty_zone(ZONE, f"nas A {LAN}.10\nnas AAAA {own}\n{manual}")}
+    config = f'zone "{ZONE}" {{ type primary; file "{ZONE}.zone"; allow-update {{ any; }}; }};\n'
+    with Bind(lab, lab.host, SERVER, config, zones) as bind:
+        apply_settings(lab, settings(f"server: {SERVER}, key: none, reverse: no"))
+        four = NamedClient(lab, lab.raw, "carla", mac=MAC)
+        four.get()
+        four.close()
+        reply = Client6(lab.cable, mac=MAC, extra=[fqdn("carla")]).obtain(ia_na(1))
+        both = sorted([*reply.addresses, f"{LAN6}::ff:fe00:1"])
+        assert wait_for(lambda: bind.values(f"carla.{ZONE}", "AAAA") == both, 3 * PATIENCE_S, 0.2)
+        assert wait_for(lambda: bind.values(name, "DHCID"), 3 * PATIENCE_S, 0.2) and bind.values(name, "AAAA") == [own]
+    for ttl in range(60, 93):
+        apply_settings(lab, settings(f"ttl: {ttl}s"))
+    node.stop()
+    node.start()
+    assert wait_for(lambda: re.search(f"event=dns-names-left .*zone={ZONE} names=[1-9]", node.log_text()))

@@ -1,7 +1,6 @@
 """The leader keeps BIND, Knot and PowerDNS up to date, all three at once, whatever fails."""
 import base64
 import contextlib
-import hashlib
 import json
 import os
 import re
@@ -15,7 +14,7 @@ import pytest
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
 from dns_servers import add_host
 from lab import LAN, PATIENCE_S, Inside, Lab, wait_for
-from updated import KINDS, Machine, Site, give_keys, leader_of, pointer_of, settings_of, start, status_of
+from updated import KINDS, Machine, Site, dhcid_of, give_keys, leader_of, pointer_of, settings_of, start, status_of
 
 LOOK_S = 0.2  # each look starts dig twice
 
@@ -65,12 +64,6 @@ def add_by_hand(world, site, name, kind, value):
     world.others[site].add((name, kind, "" if kind == "DHCID" else value))
 
 
-def dhcid_of(machine, label):
-    """RFC 4701 3.5, for a client without an identifier."""
-    name = b"".join(bytes([len(part)]) + part.encode() for part in f"{label}.{machine.site.zone}.".split("."))
-    return base64.b64encode(b"\0\0\1" + hashlib.sha256(b"\1" + machine.mac + name).digest()).decode()
-
-
 def alerts_of(node, kind):
     return [alert["text"] for alert in status_of(node).get("alerts", []) if alert["kind"] == kind]
 
@@ -92,7 +85,7 @@ def test_a_name_comes_changes_and_ends_with_its_lease(world):
     machines = each(world, "anna")
     assert_in_dns(world, named(machines))
     for m in machines:
-        assert m.site.server.values(f"anna.{m.site.zone}", "DHCID") == [dhcid_of(m, "anna")]
+        assert m.site.server.values(f"anna.{m.site.zone}", "DHCID") == [dhcid_of(m.mac, f"anna.{m.site.zone}")]
         assert [r.ttl for r in m.site.server.dig(f"anna.{m.site.zone}").records] == [1200]
         m.name = "berta"
     assert_in_dns(world, named(world.relay.get(*machines)), named(machines, "anna"))
@@ -107,7 +100,7 @@ def test_names_of_others_stay_and_those_of_a_former_server_are_adopted(world):
     for site in world.sites:
         add_by_hand(world, site, f"nas.{site.zone}", "A", "10.1.1.1")
         add_by_hand(world, site, f"carl.{site.zone}", "A", "10.1.1.2")
-        add_by_hand(world, site, f"carl.{site.zone}", "DHCID", dhcid_of(Machine(site, "carl"), "carl"))
+        add_by_hand(world, site, f"carl.{site.zone}", "DHCID", dhcid_of(os.urandom(6), f"carl.{site.zone}"))
     machines = each(world, "new")
     for m in machines:
         m.site.update(f"add dora.{m.site.zone} 600 A {m.address}",
@@ -115,6 +108,34 @@ def test_names_of_others_stay_and_those_of_a_former_server_are_adopted(world):
         m.name = "dora"
     world.relay.get(*machines)
     assert_in_dns(world, named(each(world, "nas"), "nas-2") + named(each(world, "carl"), "carl-2") + named(machines))
+
+
+def test_records_of_the_other_family_and_ptr_records_of_an_operator_stay(world):
+    """A name with an AAAA record is not adopted. Under a client's DHCID, only an address of a pool is stale."""
+    machines, others = each(world, "first"), each(world, "hans")
+    assert_in_dns(world, named(machines + others))
+    world.relay.release(*machines)
+    assert_in_dns(world, lacks=named(machines))
+    for m, other in zip(machines, others):
+        site, name = m.site, f"files.{m.site.zone}"
+        add_by_hand(world, site, name, "A", m.address)
+        add_by_hand(world, site, name, "AAAA", "2001:db8::1")
+        add_by_hand(world, site, pointer_of(m.address), "PTR", name)
+        add_by_hand(world, site, f"ida.{site.zone}", "A", f"{site.prefix}.0.9")
+        site.update(f"add ida.{site.zone} 600 A {site.prefix}.63.255",
+                    f"add ida.{site.zone} 600 DHCID {dhcid_of(other.mac, f'ida.{site.zone}')}",
+                    f"add {pointer_of(other.address)} 600 PTR gone.{site.zone}")
+        m.name, other.name = "files", "ida"
+    world.relay.get(*machines, *others)
+    assert_in_dns(world, named(machines, "files-2") + named(others))
+    world.relay.release(*machines)
+    assert_in_dns(world, lacks=named(machines, "files-2"))
+    for m in others:
+        m.site.update(f"delete ida.{m.site.zone} A {m.site.prefix}.0.9")
+        world.others[m.site].remove((f"ida.{m.site.zone}", "A", f"{m.site.prefix}.0.9"))
+    for m in machines:  # another client may get the address
+        m.site.update(f"delete {pointer_of(m.address)} PTR")
+        world.others[m.site].remove((pointer_of(m.address), "PTR", f"files.{m.site.zone}"))
 
 
 def test_no_name_is_missing_after_dns_was_down_and_the_leader_was_killed(world):
@@ -243,7 +264,8 @@ def test_false_answers_are_not_believed_and_the_next_server_is_asked(world):
 
 
 def test_a_missing_zone_is_told_and_names_leave_with_their_settings(world):
-    """Each server is asked for the reverse zone of another. Then `names` go, and so do their records."""
+    """Each server is asked for the reverse zone of another. Then `names` go, and so do their records,
+    although all nodes restart and get newer settings before a DNS server is back."""
     lab, sites = world.lab, world.sites
     crossed = {site.kind: f"server: {site.address}, reverse: {sites[i - 1].address}" for i, site in enumerate(sites)}
     apply_settings(lab, re.sub(r"key: \w+", "key: none", settings_of(sites, **crossed)))
@@ -251,6 +273,16 @@ def test_a_missing_zone_is_told_and_names_leave_with_their_settings(world):
         assert wait_for(lambda s=site: s.reverse in events_of(lab.nodes[1], "dns-zone-missing"), interval=LOOK_S)
     apply_settings(lab, settings_of(sites))
     assert wait_for(lambda: not any(status_of(node)["dns_problems"] for node in lab.nodes.values()), interval=LOOK_S)
-    apply_settings(lab, re.sub(r"    names: .*\n", "", settings_of(sites)))
+    for site in sites[1:]:
+        site.server.stop()
+    without_names = re.sub(r"    names: .*\n", "", settings_of(sites))
+    apply_settings(lab, without_names)
+    apply_settings(lab, without_names.replace("1h", "2h"))
     assert wait_for(lambda: not any(names_of(world, site) for site in sites))
+    assert_in_dns(world, sites=sites[:1])
+    for node in lab.nodes.values():
+        node.stop()
+    for program in [site.server for site in sites[1:]] + list(lab.nodes.values()):
+        program.start()
+    leader_of(lab)
     assert_in_dns(world)

@@ -2,6 +2,8 @@
 
 Each server has a network of its own behind one relay: 172.16.0.0/16 with the zone bind.example, and so on.
 """
+import base64
+import hashlib
 import ipaddress
 import json
 import os
@@ -86,6 +88,12 @@ class Site:
 
 def pointer_of(address):
     return ipaddress.ip_address(address).reverse_pointer
+
+
+def dhcid_of(mac, name):
+    """RFC 4701 3.5, for a client without an identifier."""
+    wire = b"".join(bytes([len(part)]) + part.encode() for part in f"{name}.".split("."))
+    return base64.b64encode(b"\0\0\1" + hashlib.sha256(b"\1" + mac + wire).digest()).decode()
 
 
 def settings_of(sites, **names):

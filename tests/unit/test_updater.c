@@ -10,7 +10,7 @@ static void assert_named(char label, unsigned address)
 {
     assert_int_equal(at(label)->addresses, 1u << address);
     assert_true(at(label)->has_dhcid);
-    assert_int_equal(w.dns.pointers[address], label);
+    assert_int_equal(w.dns.pointers[address], toy_bit(label));
 }
 
 /* Returns the one trouble that is told; its word is NOERROR if there is none. */
@@ -33,11 +33,11 @@ TEST(a_name_comes_with_two_updates_and_leaves_what_people_wrote)
     assert_int_equal(w.rows[anna].dns, NAME_DNS_DONE);
     assert_int_equal(w.n_updates, 2);
     at('a')->has_other = true;
-    w.dns.pointers[1] = 'z';
+    w.dns.pointers[1] |= toy_bit('z');
     end(anna);
     run(500);
     assert_true(at('a')->addresses == 0 && !at('a')->has_dhcid && at('a')->has_other);
-    assert_int_equal(w.dns.pointers[1], 'z');
+    assert_int_equal(w.dns.pointers[1], toy_bit('z'));
     assert_int_equal(count_waiting(), 0);
 }
 
@@ -95,12 +95,93 @@ TEST(what_another_server_wrote_for_the_client_is_adopted_and_nothing_else)
 
         run(1000);
         assert_int_equal(w.rows[anna].dns, cases[i].dns);
-        assert_int_equal(w.dns.pointers[1], cases[i].dns == NAME_DNS_DONE ? 'a' : 0);
+        assert_int_equal(w.dns.pointers[1], cases[i].dns == NAME_DNS_DONE ? toy_bit('a') : 0);
         end(anna);
         run(1000);
         assert_int_equal(at('a')->addresses, after.addresses);
         assert_int_equal(at('a')->has_dhcid, after.has_dhcid);
         assert_int_equal(at('a')->has_mark, after.has_mark);
+    }
+}
+
+TEST(a_name_with_all_addresses_of_the_machine_or_with_one_is_adopted)
+{
+    static const unsigned before[] = { 2, 4, 6, 6 | 8 };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(before); i++) {
+        (void)set_up(NULL);
+        at('a')->addresses = before[i];
+        (void)name('a', 1, 1);
+        (void)name('a', 2, 1);
+        run(2000);
+        assert_int_equal(at('a')->addresses, before[i] | 6);
+        assert_int_equal(w.n_taken, (before[i] & 8) == 0 ? 0 : 2);
+    }
+}
+
+TEST(of_the_addresses_under_the_clients_dhcid_only_those_of_pools_are_stale)
+{
+    *at('a') = (struct toy_name){
+        .addresses = 0x3fc, .has_dhcid = true, .dhcid = { 0, 0, 1, 1 }
+    };
+    w.outside_pools = 1u << 9;
+
+    uint64_t anna = name('a', 1, 1);
+
+    run(2000);
+    assert_int_equal(at('a')->addresses, 1u << 9 | 1u << 1);
+    end(anna);
+    run(1000);
+    assert_int_equal(at('a')->addresses, 1u << 9);
+}
+
+TEST(a_ptr_record_is_replaced_only_if_it_named_a_client)
+{
+    static const struct {
+        struct toy_name target;
+        bool is_in_pool, stays;
+    } cases[] = {
+        { { .addresses = 2 },                    true,  true  },
+        { { .has_other = true },                 true,  true  },
+        { { .addresses = 0 },                    false, true  },
+        { { .addresses = 0 },                    true,  false },
+        { { .addresses = 2, .has_dhcid = true }, false, false },
+        { { .addresses = 2, .has_mark = true },  false, false },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(cases); i++) {
+        unsigned kept = cases[i].stays ? toy_bit('z') : 0;
+
+        (void)set_up(NULL);
+        *at('z') = cases[i].target;
+        w.dns.pointers[1] = toy_bit('z');
+        w.outside_pools = cases[i].is_in_pool ? 0 : 2;
+
+        uint64_t anna = name('a', 1, 1);
+
+        run(1000);
+        assert_int_equal(w.dns.pointers[1], kept | toy_bit('a'));
+        end(anna);
+        run(1000);
+        assert_int_equal(w.dns.pointers[1], kept);
+    }
+}
+
+TEST(the_end_of_a_name_that_was_never_written_leaves_the_operators_ptr_record)
+{
+    for (unsigned lacks_zone = 0; lacks_zone < 2; lacks_zone++) {
+        (void)set_up(NULL);
+        w.dns.lacks_forward = lacks_zone != 0;
+        at('a')->addresses = 6;
+        w.dns.pointers[1] = toy_bit('a');
+
+        uint64_t anna = name('a', 1, 1);
+
+        run(1000);
+        end(anna);
+        run(1000);
+        assert_int_equal(count_waiting() + w.n_abandoned, 0);
+        assert_int_equal(w.dns.pointers[1], toy_bit('a'));
     }
 }
 
@@ -241,16 +322,23 @@ TEST(a_removal_waits_for_a_zone_that_has_had_names)
 
 TEST(a_server_that_has_left_the_settings_is_given_up)
 {
-    uint64_t anna = name('a', 1, 1);
+    for (unsigned lacks_zone = 0; lacks_zone < 2; lacks_zone++) {
+        (void)set_up(NULL);
 
-    run(500);
-    assert_int_equal(updater_configure(w.updater, NULL, 0), 0);
-    w.faults[FIRST].word = UPDATE_UNREACHABLE;
-    end(anna);
-    run(200000);
-    assert_int_equal(count_waiting(), 1);
-    run(60000);
-    assert_int_equal(count_waiting(), 0);
+        uint64_t anna = name('a', 1, 1);
+
+        run(500);
+        assert_int_equal(updater_configure(w.updater, NULL, 0), 0);
+        w.faults[FIRST].word = lacks_zone != 0 ? UPDATE_NOERROR : UPDATE_UNREACHABLE;
+        w.dns.lacks_forward = lacks_zone != 0;
+        end(anna);
+        run(200000);
+        assert_int_equal(count_waiting(), 1);
+        assert_int_equal(w.n_abandoned, 0);
+        run(60000);
+        assert_int_equal(count_waiting(), 0);
+        assert_int_not_equal(w.n_abandoned, 0);
+    }
 }
 
 /* --- comparing --- */
@@ -287,7 +375,7 @@ TEST(every_name_is_compared_once_an_hour_by_questions_alone)
     run(1000);
     w.n_updates = 0;
     at('j')->addresses = 0;
-    w.dns.pointers[3] = 'x';
+    w.dns.pointers[3] = toy_bit('x');
     run(3600000);
     assert_named('j', 9);
     assert_named('d', 3);
@@ -322,7 +410,7 @@ static void assert_as_the_rows_say(const uint64_t holders[TOY_ADDRESSES])
     unsigned addresses[TOY_NAMES] = { 0 };
 
     for (unsigned i = 0; i < TOY_ADDRESSES; i++) {
-        assert_int_equal(w.dns.pointers[i], w.rows[holders[i]].label[0]);
+        assert_int_equal(w.dns.pointers[i], toy_bit(w.rows[holders[i]].label[0]));
         if (holders[i] != 0) {
             addresses[w.rows[holders[i]].label[0] - 'a'] |= 1u << i;
         }
@@ -376,6 +464,10 @@ int main(void)
         CASE(a_machine_that_moves_is_never_without_its_name),
         CASE(the_former_owner_goes_before_the_next_one_comes),
         CASE(what_another_server_wrote_for_the_client_is_adopted_and_nothing_else),
+        CASE(a_name_with_all_addresses_of_the_machine_or_with_one_is_adopted),
+        CASE(of_the_addresses_under_the_clients_dhcid_only_those_of_pools_are_stale),
+        CASE(a_ptr_record_is_replaced_only_if_it_named_a_client),
+        CASE(the_end_of_a_name_that_was_never_written_leaves_the_operators_ptr_record),
         CASE(every_fault_is_told_after_ten_seconds_spares_the_server_and_loses_nothing),
         CASE(a_name_that_the_server_does_not_take_holds_up_no_other),
         CASE(the_next_server_is_asked_when_one_is_silent_and_the_first_when_that_refuses),

@@ -20,10 +20,20 @@ struct toy_name {
 
 struct toy_dns {
     struct toy_name names[TOY_NAMES];
-    char pointers[TOY_ADDRESSES]; /* 0: none */
+    unsigned pointers[TOY_ADDRESSES]; /* toy_bit() of each name */
     uint32_t serial;
     bool lacks_forward, lacks_reverse;
 };
+
+static inline unsigned toy_bit(int label)
+{
+    return label == 0 ? 0 : 1u << (label - 'a');
+}
+
+static inline bool toy_is_used(const struct toy_name *n)
+{
+    return n->addresses != 0 || n->has_dhcid || n->has_mark || n->has_other;
+}
 
 static inline bool toy_is_reverse(const struct update_message *m)
 {
@@ -42,15 +52,15 @@ static inline unsigned toy_addresses(const struct update_message *m, unsigned n)
 
 static inline enum update_word toy_check(const struct toy_name *n, const struct update_message *m)
 {
-    bool is_used = n->addresses != 0 || n->has_dhcid || n->has_mark || n->has_other;
+    bool is_used = toy_is_used(n);
 
     if (m->form == UPDATE_NEW) {
         return is_used ? UPDATE_YXDOMAIN : UPDATE_NOERROR;
     }
     if (m->form == UPDATE_ADOPT) {
-        return n->has_dhcid                          ? UPDATE_YXRRSET
-               : n->addresses == toy_addresses(m, 1) ? UPDATE_NOERROR
-                                                     : UPDATE_NXRRSET;
+        return n->has_dhcid                                       ? UPDATE_YXRRSET
+               : n->addresses == toy_addresses(m, m->n_addresses) ? UPDATE_NOERROR
+                                                                  : UPDATE_NXRRSET;
     }
     if (m->form == UPDATE_EXCHANGE && !is_used) {
         return UPDATE_NXDOMAIN;
@@ -68,7 +78,10 @@ static inline void toy_change(struct toy_name *n, const struct update_message *m
     } else if (m->form == UPDATE_REMOVE_DHCID) {
         n->has_dhcid = false;
     } else {
-        n->addresses = toy_addresses(m, m->n_addresses);
+        for (unsigned i = 0; i < m->n_stale; i++) {
+            n->addresses &= ~(1u << m->stale[i].at[3]);
+        }
+        n->addresses |= toy_addresses(m, m->n_addresses);
         n->has_dhcid = true;
         n->has_mark = n->has_mark && !(m->form == UPDATE_ADOPT && m->mark[0] != '\0');
         memcpy(n->dhcid, m->dhcid, DHCID_SIZE);
@@ -78,13 +91,20 @@ static inline void toy_change(struct toy_name *n, const struct update_message *m
 static inline void toy_point(
     struct toy_dns *t, const struct update_message *m, struct update_answer *a)
 {
-    char *pointer = &t->pointers[m->name.at[1] - '0'];
+    unsigned *pointers = &t->pointers[m->name.at[1] - '0'];
+    unsigned own = toy_bit(m->target.at[1]);
 
-    a->has_record = *pointer == (char)m->target.at[1];
-    if (m->form == UPDATE_PUT_PTR) {
-        *pointer = (char)m->target.at[1];
-    } else if (m->form == UPDATE_REMOVE_PTR && a->has_record) {
-        *pointer = 0;
+    a->has_record = (*pointers & own) != 0;
+    if ((*pointers & ~own) != 0) {
+        a->other_target = m->target;
+        a->other_target.at[1] = (uint8_t)('a' + __builtin_ctz(*pointers & ~own));
+    }
+    if (m->form == UPDATE_NEW_PTR && *pointers != 0) {
+        a->word = UPDATE_YXRRSET;
+    } else if (m->form == UPDATE_REMOVE_PTR) {
+        *pointers &= ~own;
+    } else if (!update_is_question(m->form)) {
+        *pointers = (*pointers & ~toy_bit(m->stale_target.at[1])) | own;
     }
 }
 
@@ -108,6 +128,14 @@ static inline struct update_answer toy_answer(struct toy_dns *t, const struct up
     struct toy_name *n = &t->names[m->name.at[1] - 'a'];
 
     a.has_record = (n->addresses & toy_addresses(m, 1)) != 0;
+    for (uint8_t i = 0; i < TOY_ADDRESSES; i++) {
+        if ((n->addresses & ~toy_addresses(m, 1) & 1u << i) != 0) {
+            a.other_addresses[a.n_other_addresses++] = (struct ip){
+                4, { 10, 0, 0, i }
+            };
+        }
+    }
+    a.word = toy_is_used(n) ? UPDATE_NOERROR : UPDATE_NXDOMAIN;
     a.has_dhcid = n->has_dhcid;
     memcpy(a.dhcid, n->dhcid, DHCID_SIZE);
     a.mark[0] = n->has_mark ? '3' : '\0';

@@ -41,7 +41,8 @@ static struct world {
     bool is_slow;                   /* every message was sent twice */
     struct trip trips[TRIPS_MAX];
     int64_t now_ms;
-    unsigned n_updates, n_questions, most_under_way, n_taken;
+    unsigned n_updates, n_questions, most_under_way, n_taken, n_abandoned;
+    unsigned outside_pools; /* a bit for each address */
     unsigned short random[3];
 } w;
 
@@ -62,6 +63,20 @@ static void tell(void *data, uint64_t version, enum name_dns dns)
     (void)data;
     w.rows[version].dns = dns;
     w.n_taken += dns == NAME_DNS_TAKEN;
+}
+
+static void abandon(void *data, const struct update_row *row, const struct update_server *server)
+{
+    (void)data;
+    (void)server;
+    assert_false(row->is_wanted);
+    w.n_abandoned++;
+}
+
+static bool is_dynamic(void *data, struct ip address)
+{
+    (void)data;
+    return (w.outside_pools & 1u << address.at[3]) == 0;
 }
 
 static void drop(uint64_t version)
@@ -118,6 +133,7 @@ static unsigned count_waiting(void)
 static void new_leader(void)
 {
     const struct update_target *target = &w.target;
+    const struct updater_port port = { NULL, tell, abandon, is_dynamic };
 
     for (unsigned i = 0; i < TRIPS_MAX; i++) {
         if (w.trips[i].ends_ms != 0 && w.trips[i].arrives_ms != 0) {
@@ -126,7 +142,7 @@ static void new_leader(void)
         w.trips[i].ends_ms = 0;
     }
     (void)updater_free(w.updater);
-    assert_int_equal(updater_new(&w.updater, &(struct updater_port){ .tell = tell }, 1), 0);
+    assert_int_equal(updater_new(&w.updater, &port, 1), 0);
     assert_int_equal(updater_configure(w.updater, &target, 1), 0);
     for (uint64_t i = w.n_rows; i > 0; i--) {
         assert_int_equal(updater_put(w.updater, &w.rows[i]), 0);
