@@ -241,7 +241,7 @@ static void offer_argument(const struct ctl_command *c, const char *current, con
     } else if (strcmp(word, "FORMAT") == 0) {
         offer_formats(c, current);
     } else if (strcmp(word, "RESOLVER") == 0) {
-        offer_words(current, "dnsmasq pihole unbound bind coredns windows routeros");
+        offer_words(current, "dnsmasq pihole adguard unbound bind coredns windows routeros");
     } else if (strcmp(word, "SERVER") == 0) {
         offer_words(current, "bind knot powerdns");
     }

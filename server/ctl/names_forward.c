@@ -6,6 +6,7 @@
 #include "server/ctl/export_file.h"
 #include "server/ctl/names.h"
 #include "server/ctl/names_zones.h"
+#include "storage/settings/names.h"
 
 /* Names forward - the lines by which a resolver asks the nodes for their zones */
 
@@ -166,16 +167,27 @@ static void print_nodes(const struct forward *f, struct spelling s)
     }
 }
 
-/* Prints no exception from DNSSEC: dnsmasq makes it by itself for a zone with its own servers. */
-static void print_dnsmasq_lines(const struct forward *f)
+static void print_dnsmasq_servers(const struct forward *f, const char *before, const char *zone)
+{
+    for (unsigned i = 0; i < f->n_nodes; i++) {
+        (void)printf("server=/%s%s/", before, zone);
+        print_node(f, i, "#");
+        (void)putchar('\n');
+    }
+}
+
+/*
+ * Prints no exception from DNSSEC: dnsmasq makes it by itself for a zone with its own servers.
+ * Since dnsmasq 2.92, local=/ZONE/ wins over server=/ZONE/. A wildcard is longer than both.
+ */
+static void print_dnsmasq_lines(const struct forward *f, bool may_be_local)
 {
     for (size_t i = 0; i < f->zones.n; i++) {
         const struct names_zone *z = &f->zones.at[i];
 
-        for (unsigned k = 0; k < f->n_nodes; k++) {
-            (void)printf("server=/%s/", z->name);
-            print_node(f, k, "#");
-            (void)putchar('\n');
+        print_dnsmasq_servers(f, "", z->name);
+        if (!z->is_reverse && may_be_local) {
+            print_dnsmasq_servers(f, "*.", z->name);
         }
         if (!z->is_reverse) {
             (void)printf("rebind-domain-ok=/%s/\n", z->name);
@@ -188,17 +200,81 @@ static void print_dnsmasq(const struct forward *f)
     (void)puts(
         "# Save this as /etc/dnsmasq.d/leasehold.conf, and restart dnsmasq.\n"
         "# Remove other lines for these zones: local=, server=, and \"local\" behind domain=.");
-    print_dnsmasq_lines(f);
+    print_dnsmasq_lines(f, false);
 }
 
+/* Pi-hole writes local= for its own domain, since 6.2 for home.arpa, since 6.3 for internal. */
 static void print_pihole(const struct forward *f)
 {
     (void)puts(
         "# Pi-hole 6: paste the lines into Settings, All settings (Expert), Miscellaneous,\n"
         "# misc.dnsmasq_lines. Pi-hole 5: save this as /etc/dnsmasq.d/10-leasehold.conf, and\n"
         "# run pihole restartdns.\n"
-        "# Switch off Pi-hole's DHCP server, and its conditional forwarding for these zones.");
-    print_dnsmasq_lines(f);
+        "# Switch off Pi-hole's DHCP server, and its conditional forwarding for these zones.\n"
+        "# The lines with * are needed where Pi-hole keeps the zone to itself, like home.arpa.");
+    print_dnsmasq_lines(f, true);
+}
+
+/* The ranges of RFC 6303 4, which AdGuard Home takes for private unless it is told others. */
+static bool is_locally_served(const struct names_zone *z)
+{
+    static const struct {
+        const char *network;
+        unsigned length;
+    } ranges[] = {
+        { "10.0.0.0",     8  },
+        { "127.0.0.0",    8  },
+        { "169.254.0.0",  16 },
+        { "172.16.0.0",   12 },
+        { "192.0.2.0",    24 },
+        { "192.168.0.0",  16 },
+        { "198.51.100.0", 24 },
+        { "203.0.113.0",  24 },
+        { "2001:db8::",   32 },
+        { "fd00::",       8  },
+        { "fe80::",       10 },
+    };
+
+    for (unsigned i = 0; z->is_reverse && i < ARRAY_LENGTH(ranges); i++) {
+        struct ip network = IP_NONE;
+
+        if (ip_parse(ranges[i].network, &network) &&
+            ip_prefix_overlaps(ip_prefix_of(network, ranges[i].length), z->prefix)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void print_adguard_lines(const struct forward *f, bool is_private, const char *comment)
+{
+    for (size_t i = 0; i < f->zones.n; i++) {
+        if (is_locally_served(&f->zones.at[i]) != is_private) {
+            continue;
+        }
+        (void)fputs(comment, stdout);
+        comment = "";
+        for (unsigned k = 0; k < f->n_nodes; k++) {
+            (void)printf("[/%s/]", f->zones.at[i].name);
+            print_node(f, k, ":");
+            (void)putchar('\n');
+        }
+    }
+}
+
+/* It asks other servers for private addresses, and refuses any other zone in the list of these. */
+static void print_adguard(const struct forward *f)
+{
+    print_adguard_lines(
+        f,
+        false,
+        "# Switch off the DHCP server of AdGuard Home, and open Settings, DNS settings.\n"
+        "# Add these lines to those in Upstream DNS servers:\n");
+    print_adguard_lines(
+        f,
+        true,
+        "# Add these to Private reverse DNS servers, and tick Use private reverse DNS resolvers.\n"
+        "# That field also needs a server for all other zones: if it is empty, add your router.\n");
 }
 
 /* Opens each zone by "transparent": "nodefault" does not work below a built-in zone. */
@@ -314,15 +390,62 @@ static const struct resolver {
     const char *name;
     void (*print)(const struct forward *f);
     bool knows_ports;
+    const char *ends_at_alias; /* for the warning; NULL: it looks up the target (RFC 1034 5.3.3) */
 } resolvers[] = {
-    { "dnsmasq",  print_dnsmasq,  true  },
-    { "pihole",   print_pihole,   true  },
-    { "unbound",  print_unbound,  true  },
-    { "bind",     print_bind,     true  },
-    { "coredns",  print_coredns,  true  },
-    { "windows",  print_windows,  false },
-    { "routeros", print_routeros, false },
+    { "dnsmasq",  print_dnsmasq,  true,  "does not" },
+    { "pihole",   print_pihole,   true,  "does not" },
+    { "adguard",  print_adguard,  true,  "does not" },
+    { "unbound",  print_unbound,  true,  NULL       },
+    { "bind",     print_bind,     true,  NULL       },
+    { "coredns",  print_coredns,  true,  "does not" },
+    { "windows",  print_windows,  false, NULL       },
+    { "routeros", print_routeros, false, "may not"  },
 };
+
+/* --- aliases --- */
+
+static bool is_answered(const struct forward *f, struct bytes text)
+{
+    struct dns_name name;
+    struct dns_name zone;
+
+    for (size_t i = 0; i < f->zones.n && !f->zones.at[i].is_reverse; i++) {
+        if (dns_name_make(text, (struct bytes){ 0 }, &name) &&
+            dns_name_make(bytes_of_text(f->zones.at[i].name), (struct bytes){ 0 }, &zone) &&
+            dns_name_is_in(dns_name_bytes(&name), dns_name_bytes(&zone))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The nodes answer with the CNAME alone, and a mere forwarder passes that on as it is. */
+static void warn_of_aliases(const struct forward *f, const struct resolver *r)
+{
+    const struct names_settings *names = NULL;
+
+    for (unsigned at = 0; (names = settings_next_names(&f->zones.file->value, &at)) != NULL;) {
+        for (unsigned i = 0; i < names->n_records; i++) {
+            const struct name_record *alias = &names->records[i];
+
+            if (alias->target.n > 0 && !is_answered(f, alias->target)) {
+                (void)ctl_fail(
+                    0,
+                    "warning: %.*s.%.*s is an alias for %.*s, outside the nodes' zones. %s %s look "
+                    "that up, which leaves clients without an address; write the address under "
+                    "`records` instead",
+                    (int)alias->name.n,
+                    (const char *)alias->name.at,
+                    (int)names->zone.n,
+                    (const char *)names->zone.at,
+                    (int)alias->target.n,
+                    (const char *)alias->target.at,
+                    r->name,
+                    r->ends_at_alias);
+            }
+        }
+    }
+}
 
 int ctl_names_forward(const struct ctl_line *line)
 {
@@ -337,8 +460,8 @@ int ctl_names_forward(const struct ctl_line *line)
     if (r == NULL) {
         return ctl_fail(
             CTL_USAGE,
-            "names forward %s: expected dnsmasq, pihole, unbound, bind, coredns, windows or "
-            "routeros",
+            "names forward %s: expected dnsmasq, pihole, adguard, unbound, bind, coredns, "
+            "windows or routeros",
             line->arguments[0]);
     }
     exit = given == NULL ? CTL_DONE : read_nodes(&f, given);
@@ -349,6 +472,9 @@ int ctl_names_forward(const struct ctl_line *line)
     }
     if (exit == CTL_DONE) {
         r->print(&f);
+    }
+    if (exit == CTL_DONE && r->ends_at_alias != NULL) {
+        warn_of_aliases(&f, r);
     }
     names_zones_deinit(&f.zones);
     return export_close(line, stdout, exit);

@@ -40,7 +40,8 @@ static bool add_network(
                 return false;
             }
             zone->is_reverse = true;
-            (void)dns_reverse_format(dns_reverse_zone(names_subnet(n, i), k), zone->name);
+            zone->prefix = dns_reverse_zone(names_subnet(n, i), k);
+            (void)dns_reverse_format(zone->prefix, zone->name);
         }
     }
     return true;

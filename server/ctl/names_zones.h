@@ -1,6 +1,7 @@
 #ifndef CTL_NAMES_ZONES_H
 #define CTL_NAMES_ZONES_H
 
+#include "base/ip.h"
 #include "server/ctl/settings_text.h"
 
 /* Names zones - the zones that another DNS server has to know of, for the lines printed for it */
@@ -8,6 +9,7 @@
 struct names_zone {
     char name[NAMES_ZONE_MAX + 1];
     bool is_reverse;
+    struct ip_prefix prefix;            /* of a reverse one */
     const struct names_settings *names; /* of a network in it */
 };
 

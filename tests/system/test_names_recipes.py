@@ -66,7 +66,7 @@ def test_the_secret_of_an_import_is_in_one_file_and_nowhere_else(tmp_path, kind,
     assert not (tmp_path / "old.keys").exists()
 
 
-@pytest.mark.parametrize("resolver", "dnsmasq pihole unbound bind coredns windows routeros".split())
+@pytest.mark.parametrize("resolver", "dnsmasq pihole adguard unbound bind coredns windows routeros".split())
 def test_a_resolver_is_told_of_the_zones_that_the_nodes_answer_and_no_others(tmp_path, resolver):
     (tmp_path / "n.yaml").write_text(TWO_ZONES)
     lines = run(tmp_path, "names", "forward", resolver, "n.yaml", "--nodes", "10.0.0.1,10.0.0.2").stdout
@@ -75,6 +75,34 @@ def test_a_resolver_is_told_of_the_zones_that_the_nodes_answer_and_no_others(tmp
     has_ports = resolver not in ("windows", "routeros")
     done = run(tmp_path, "names", "forward", resolver, "n.yaml", "--nodes", "10.0.0.1:5353", status=0 if has_ports else 2)
     assert "5353" in done.stdout if has_ports else "only at port 53" in done.stderr
+
+
+def test_adguard_home_gets_private_reverse_zones_in_their_own_field(tmp_path):
+    (tmp_path / "n.yaml").write_text("""\
+names: {zone: home.arpa}
+networks:
+  - {name: a, subnets: [{subnet: 172.31.0.0/24}], ipv6: {subnets: [{subnet: "fd00:1::/64"}]}}
+  - {name: b, subnets: [{subnet: 100.64.0.0/24}], ipv6: {subnets: [{subnet: "3fff::/64"}]}}
+""")
+    lines = run(tmp_path, "names", "forward", "adguard", "n.yaml", "--nodes", "10.0.0.1:5300").stdout
+    upstream, private = (re.findall(r"^\[/(?:[0.]*\.)?(.*)/\]10.0.0.1:5300$", part, re.M)
+                         for part in lines.split("Private reverse DNS servers"))
+    assert sorted(upstream) == ["64.100.in-addr.arpa", "f.f.f.3.ip6.arpa", "home.arpa"]
+    assert sorted(private) == ["1.0.0.0.0.0.d.f.ip6.arpa", "31.172.in-addr.arpa"]
+
+
+@pytest.mark.parametrize("resolver", "dnsmasq pihole adguard unbound bind coredns windows routeros".split())
+def test_an_alias_that_leaves_the_zones_is_told_where_the_resolver_does_not_follow_it(tmp_path, resolver):
+    (tmp_path / "n.yaml").write_text("""\
+names: {zone: home.arpa, records: {nas: 10.0.0.6, files: nas, far: x.lab.example, out: x.example.org, near: x.myhome.arpa}}
+networks:
+  - {name: a, subnets: [{subnet: 10.0.0.0/24}]}
+  - {name: b, names: {zone: lab.example, records: {upd: x.ad.example}}, subnets: [{subnet: 10.1.0.0/24}]}
+  - {name: c, names: {zone: ad.example, server: 10.2.0.53}, subnets: [{subnet: 10.2.0.0/24}]}
+""")
+    done = run(tmp_path, "names", "forward", resolver, "n.yaml", "--nodes", "10.0.0.1")
+    told = set() if resolver in ("unbound", "bind", "windows") else {"out.home.arpa", "near.home.arpa", "upd.lab.example"}
+    assert set(re.findall(r"warning: (\S+) is an alias", done.stderr)) == told
 
 
 def test_each_key_is_new_and_replaces_no_file(tmp_path):
@@ -138,6 +166,29 @@ def test_dnsmasq_and_unbound_find_the_names_with_all_their_guards_on(office, pag
     guards = f'    private-address: 192.168.0.0/16\n    trust-anchor: ". DS 1 8 2 {"ab" * 32}"\n'
     with Unbound(office.lab, office.resolver, "192.168.1.53", guards + node.sh(page.block("forward unbound"))) as unbound:
         assert has_laptop(office, unbound, "home.arpa"), unbound.text()
+
+
+def test_pihole_finds_the_names_of_a_zone_that_it_keeps_local(office):
+    """Since dnsmasq 2.92, local= hides server= for the same zone. Taking these lines out does that in any version."""
+    lines = office.node.sh("leasehold names forward pihole").replace("server=/home.arpa/", "#")
+    with Dnsmasq(office.lab, office.resolver, "192.168.1.53", f"local=/home.arpa/\nlocal=//\nbogus-priv\n{lines}") as dnsmasq:
+        assert has_laptop(office, dnsmasq, "home.arpa"), dnsmasq.text()
+
+
+def test_unbound_and_bind_follow_an_alias_out_of_the_zone(office):
+    node = office.node
+    write_settings(office, "names: {zone: home.arpa, records: {files: nas.corp.example}}\n")
+    node.sh(f"leasehold settings apply {SETTINGS}")
+    zones = {"corp.example": empty_zone("corp.example", "nas A 192.0.2.7\n")}
+    bind = Bind(office.lab, office.resolver, "192.168.1.53", node.sh("leasehold names forward bind") +
+                'zone "corp.example" { type primary; file "corp.example.zone"; };', zones)
+    bind.options = "recursion yes;"
+    unbound = Unbound(office.lab, office.resolver, "192.168.1.53", node.sh("leasehold names forward unbound") +
+                      'auth-zone:\n    name: corp.example\n    zonefile: corp.example.zone\n', zones)
+    for resolver in (bind, unbound):
+        with resolver:
+            assert has_laptop(office, resolver, "home.arpa"), resolver.text()
+            assert wait_for(lambda r=resolver: "192.0.2.7" in r.values("files.home.arpa")), resolver.text()
 
 
 def test_a_zone_that_the_resolver_has_and_a_server_that_is_a_node_are_told(office):
