@@ -75,7 +75,7 @@ networks:
           - {range: 192.168.77.100-192.168.77.200, exclude: [192.168.77.150]}
         reservations:
           - {hw-address: "02:00:00:00:00:99", address: 192.168.77.9, hostname: printer, comment: "Büro \"2\"", tags: [floor-2],
-             address6: "::9", prefixes: ["2001:db8:8000:900::/56"]}
+             address6: "::9", prefixes: ["2001:db8:8000:900::/56"], options6: {acme-six: 9}}
   - name: floor
     collapse: no
     delay-source: observed
