@@ -5,7 +5,9 @@ of that is said by today's date, in ten years either. The lab has the networks a
 """
 import glob
 import os
+import sqlite3
 import time
+from contextlib import closing
 
 import faults
 from conftest import ROOT
@@ -45,6 +47,7 @@ def store(lab, archive):
 def bring_back(lab, archive):
     run("tar", "-C", lab.folder, "-xJf", archive)
     _rewrite(lab, PLACE, lab.folder)
+    lab.stored_at_ms = max(node.sql("select cluster_time_ms from meta")[0][0] for node in lab.nodes.values())
     then = max(node.sql("select cluster_time_ms from cluster")[0][0] for node in lab.nodes.values())
     for node in lab.nodes.values():
         faults.make_skewable(lab, node)
@@ -60,10 +63,17 @@ def views(node):
     return found
 
 
-def lost(before, node, but=()):
-    """The rows of @before, of views(), that the node does not show any more."""
-    for view, (columns, rows) in before.items():
-        kept = [i for i, name in enumerate(columns) if name not in PASSING.get(view, ())]
-        now = set(node.sql(f"select {', '.join(columns[i] for i in kept)} from {view}"))
-        if view not in but:
-            yield from ((view, row) for row in rows if tuple(row[i] for i in kept) not in now)
+def lost(before, node, but=(), changing=()):
+    """The rows of @before, of views(), that the node does not show any more. @but names views, and @changing columns.
+
+    Each start loses some cluster time, and then the views show all future times later. That is undone in a copy.
+    """
+    uri = f"file:{node.database}?mode=ro"
+    with closing(sqlite3.connect(uri, uri=True)) as file, closing(sqlite3.connect(":memory:")) as copy:
+        file.backup(copy)
+        copy.execute("delete from wall where since_ms > ?", (node.lab.stored_at_ms,))
+        for view, (columns, rows) in before.items():
+            kept = [i for i, name in enumerate(columns) if name not in (*PASSING.get(view, ()), *changing)]
+            now = set(copy.execute(f"select {', '.join(columns[i] for i in kept)} from {view}"))
+            if view not in but:
+                yield from ((view, row) for row in rows if tuple(row[i] for i in kept) not in now)
