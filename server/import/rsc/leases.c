@@ -175,7 +175,7 @@ static void take_own(struct json_leases *in, const json_t *entry)
         return;
     }
     l.hw_type = (uint8_t)hw_type;
-    l.is_released = !lease_is(state, "bound");
+    l.is_released = state.n > 0 && !lease_is(state, "bound");
     l.hostname = hostname_of(in, entry, "hostname");
     plan_add_lease(in->plan, &l);
 }
