@@ -22,7 +22,7 @@ bool decide6_knows(const struct ground6 *g, const struct asker6 *a, struct insta
 
     *ret_renewed = (struct instant){ -1 };
     while (lease6_table_next_of_duid(g->leases, a->client.duid, &cursor, &row)) {
-        if (bytes_equal(row.network, a->network->name) &&
+        if (lease6_network(g->map, &row) == a->network &&
             lease6_is_of(&row, &a->client, row.iaid, a->network->ipv6.ignores_duid)) {
             *ret_renewed = instant_max(*ret_renewed, row.renewed_at);
         }
@@ -49,7 +49,7 @@ bool decide6_find_twin(const struct ground6 *g, const struct asker6 *a, struct l
     while (lease6_table_next_of_duid(g->leases, a->client.duid, &cursor, ret_row)) {
         if (ret_row->state == LEASE_BOUND && client6_has_other_card(&ret_row->client, &a->client) &&
             lease6_is_held(ret_row, g->now) && has_ia_of(a->request, ret_row) &&
-            bytes_equal(ret_row->network, a->network->name)) {
+            lease6_network(g->map, ret_row) == a->network) {
             return true;
         }
     }

@@ -22,6 +22,7 @@ enum {
 /* What the routes were made for: another plan needs a round. */
 struct plan {
     uint64_t era;
+    uint64_t settings_version; /* says which network a prefix belongs to */
     bool is_current;
     unsigned own[NETWORKS_MAX];
     unsigned n;
@@ -95,8 +96,12 @@ static unsigned index_of(const struct routes *r, const struct lease6 *l)
         l->state != LEASE_BOUND) {
         return 0;
     }
-    for (unsigned i = 0; i < r->plan.n; i++) {
-        if (bytes_equal(l->network, bytes_of(r->plan.routed[i].name, r->plan.routed[i].n_name))) {
+
+    const struct network *network = lease6_network(store_map(r->store), l);
+
+    for (unsigned i = 0; network != NULL && i < r->plan.n; i++) {
+        if (bytes_equal(
+                network->name, bytes_of(r->plan.routed[i].name, r->plan.routed[i].n_name))) {
             return r->plan.routed[i].index;
         }
     }
@@ -212,6 +217,7 @@ static void make_plan(const struct routes *r, const struct links6 *links, struct
     struct plan *p = memset(ret_plan, 0, sizeof *ret_plan); /* is compared as a whole */
 
     p->era = lease6_table_era(store6_leases(r->store));
+    p->settings_version = network_map_version(store_map(r->store));
     p->is_current = r->plan.is_current || r->port.is_caught_up(r->port.data);
     for (unsigned i = 0; i < NETWORKS_MAX; i++) {
         const struct network *network = links->at[i].network;
@@ -227,7 +233,8 @@ static void make_plan(const struct routes *r, const struct links6 *links, struct
 
 static bool plan_equal(const struct plan *a, const struct plan *b)
 {
-    bool is_equal = a->era == b->era && a->is_current == b->is_current && a->n == b->n &&
+    bool is_equal = a->era == b->era && a->settings_version == b->settings_version &&
+                    a->is_current == b->is_current && a->n == b->n &&
                     memcmp(a->own, b->own, sizeof a->own) == 0;
 
     for (unsigned i = 0; i < a->n && is_equal; i++) {

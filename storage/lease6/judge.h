@@ -22,6 +22,13 @@ struct ground6 {
     struct instant now; /* cluster time */
 };
 
+/*
+ * Returns the network of @l, or NULL. That is the one which has its address or prefix: a network
+ * may have been renamed since the last renewal. The stored name counts only for a lease whose
+ * subnet or pool has left the settings.
+ */
+const struct network *lease6_network(const struct network_map *map, const struct lease6 *l);
+
 /* The limit that a LIMITED verdict has met. */
 enum limit6 {
     LIMIT6_NONE,

@@ -50,8 +50,7 @@ static bool find_reserved(
     const struct verdict6 *v,
     struct prefix6 *ret_to)
 {
-    const struct network *n =
-        v->place.network != NULL ? v->place.network : network_map_by_name(map, l->network);
+    const struct network *n = lease6_network(map, l);
     const struct reservation *r = n == NULL ? NULL : judge6_reservation_of(map, n, &l->client);
 
     if (r != NULL && lease6_kind_of(l->prefix) == LEASE6_PREFIX && r->n_prefixes > 0) {
