@@ -100,6 +100,7 @@ add_library(store STATIC
   state/forecast6.c
   state/image_read.c
   state/image_write.c
+  state/import_times.c
   state/levels.c
   state/load.c
   state/name_choice.c state/name_lease.c

@@ -4,6 +4,7 @@
 #include "server/admin/import_read.h"
 #include "server/admin/routes.h"
 #include "storage/lease/import_rules.h"
+#include "storage/state/import_times.h"
 #include "storage/store6.h"
 
 /*
@@ -74,16 +75,6 @@ static void judge_network(
     }
 }
 
-/* The other server goes by the wall clock. */
-static void read_times(
-    const struct wall *wall, struct instant *started_at, struct instant *expires_at)
-{
-    if (started_at->ms != 0) {
-        *started_at = instant_max(wall_to_cluster(wall, *started_at), (struct instant){ 1 });
-    }
-    *expires_at = instant_max(wall_to_cluster(wall, *expires_at), (struct instant){ 0 });
-}
-
 static void show_times(const struct wall *wall, struct import_verdict *v)
 {
     v->old.held_until = wall_of(wall, v->old.held_until);
@@ -116,10 +107,9 @@ static void judge6(
     struct call *call, struct call_item *item, const struct store *store, struct instant now)
 {
     const struct ground6 ground = store6_ground(store, now);
-    struct import_lease6_command *c = &item->command.import_lease6;
+    const struct import_lease6_command *c = &item->command.import_lease6;
     struct verdict6 v;
 
-    read_times(store_wall(store), &c->started_at, &c->expires_at);
     item->result.outcome = judge6_import(&ground, c, &v);
     item->detail = explain6(&call->arena, store_wall(store), &v);
     judge_network(&call->arena, item, v.place.network);
@@ -138,14 +128,14 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 
     for (unsigned i = 0; i < call->n_items; i++) {
         struct call_item *item = &call->items[i];
-        struct import_lease_command *c = &item->command.import_lease;
+        const struct import_lease_command *c = &item->command.import_lease;
         struct import_verdict v;
 
+        import_times_convert(sources->store, ground.now, &item->command);
         if (item->command.kind == COMMAND_IMPORT_LEASE6) {
             judge6(call, item, sources->store, ground.now);
             continue;
         }
-        read_times(wall, &c->started_at, &c->expires_at);
         import_judge(&ground, c, &v);
         show_times(wall, &v);
         item->result.outcome = v.outcome;

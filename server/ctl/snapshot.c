@@ -272,12 +272,40 @@ int ctl_snapshot_inspect(const struct ctl_line *line)
     return exit;
 }
 
-static int print_restored(
-    const struct ctl_line *line, const struct recovery_node *node, uint64_t cluster_id)
+/* Says how old the backup is, and what the new cluster therefore cannot know. */
+static void print_age(const char *saved_at, long long age_s)
 {
+    enum { MINUTE_S = 60, HOUR_S = 3600, DAY_S = 86400 };
+
+    (void)printf("the backup is of %s, ", saved_at);
+    if (age_s >= DAY_S) {
+        (void)printf("%lld d %lld h", age_s / DAY_S, age_s % DAY_S / HOUR_S);
+    } else if (age_s >= HOUR_S) {
+        (void)printf("%lld h %lld min", age_s / HOUR_S, age_s % HOUR_S / MINUTE_S);
+    } else {
+        (void)printf("%lld min %lld s", age_s / MINUTE_S, age_s % MINUTE_S);
+    }
+    (void)printf(
+        " old\n"
+        "its running leases are held for at least one lease time from the new cluster's start\n"
+        "missing may be: leases, reservations, blocks and settings from after the backup\n"
+        "an address or a prefix of such a lease can go to a second client; in IPv4, "
+        "conflict-detection prevents that if the first one answers\n");
+}
+
+static int print_restored(
+    const struct ctl_line *line,
+    const struct recovery_node *node,
+    const struct store_image *head,
+    uint64_t cluster_id)
+{
+    const struct seconds age = instant_seconds_until(node->wall, head->shown_time);
+    char saved_at[INSTANT_TEXT_MAX];
+
+    (void)instant_format(head->shown_time, saved_at);
     if (ctl_wants_json(line)) {
         return ctl_print_json(json_pack(
-            "{s:s, s:I, s:o, s:I}",
+            "{s:s, s:I, s:o, s:I, s:s, s:I}",
             "folder",
             node->folder,
             "node",
@@ -285,20 +313,28 @@ static int print_restored(
             "cluster_id",
             json_hex64(cluster_id),
             "members",
-            (json_int_t)node->n_members));
+            (json_int_t)node->n_members,
+            "saved_at",
+            saved_at,
+            "age_s",
+            (json_int_t)age.value));
     }
     (void)printf(
-        "%s is that of node %u of a new cluster, id %016llx, with %u members\n"
-        "next: the same with this file on every other member, then start all of them\n",
+        "%s is that of node %u of a new cluster, id %016llx, with %u members\n",
         node->folder,
         node->node,
         (unsigned long long)cluster_id,
         node->n_members);
+    print_age(saved_at, age.value);
+    (void)puts("next: the same with this file on every other member, then start all of them");
     return CTL_DONE;
 }
 
 static int restore_image(
-    const struct ctl_line *line, const struct recovery_node *node, struct bytes image)
+    const struct ctl_line *line,
+    const struct recovery_node *node,
+    const struct store_image *head,
+    struct bytes image)
 {
     struct as_owner before;
     int r = 0;
@@ -311,7 +347,7 @@ static int restore_image(
     if (r != 0) {
         return ctl_fail(CTL_REFUSED, "%s was not made", node->folder);
     }
-    return print_restored(line, node, recluster_id(image, node->identity));
+    return print_restored(line, node, head, recluster_id(image, node->identity));
 }
 
 static int restore(const struct ctl_line *line, const struct node_file *file)
@@ -336,7 +372,7 @@ static int restore(const struct ctl_line *line, const struct node_file *file)
     } else if (exit == CTL_DONE && head.applied_index == 0) {
         exit = ctl_fail(CTL_REFUSED, "%s is of a cluster that was not formed yet", path);
     } else if (exit == CTL_DONE) {
-        exit = restore_image(line, &node, bytes_of(image, n));
+        exit = restore_image(line, &node, &head, bytes_of(image, n));
     }
     free(image);
     return exit;

@@ -1,6 +1,7 @@
 #include "server/policy/times.h"
 
 #include "base/hash.h"
+#include "storage/lease/tenure.h"
 #include "storage/settings/network.h"
 
 struct seconds times_lease(const struct lease_times *times, struct seconds wanted)
@@ -110,10 +111,7 @@ struct times6 times6_with_classes(
 
 struct seconds times_hold(const struct lease_times *times, struct seconds lease)
 {
-    uint64_t hold =
-        (uint64_t)lease.value + times->headroom.value + TIMES_MARGIN_S + lease.value / TIMES_DRIFT;
-
-    return hold < SECONDS_INFINITE.value ? (struct seconds){ (uint32_t)hold } : SECONDS_INFINITE;
+    return tenure_hold(lease, times->headroom);
 }
 
 static uint32_t part_of(struct seconds lease, uint32_t permille)

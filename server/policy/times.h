@@ -22,10 +22,7 @@ struct lease_times times_with_classes(
     const struct settings *settings,
     const struct class_set *classes);
 
-/* Says what is committed for a promise of @lease: longer by the headroom, and by what the clocks of
- * cluster and client may drift apart. */
-enum { TIMES_MARGIN_S = 10, TIMES_DRIFT = 1000 };
-
+/* Returns tenure_hold() for the headroom of @times. */
 struct seconds times_hold(const struct lease_times *times, struct seconds lease);
 
 /*

@@ -43,6 +43,15 @@ bool tenure_outdates(const struct tenure *t, struct instant received_at, struct 
            instant_before(instant_add_ms(now, AHEAD_MS), received_at);
 }
 
+struct seconds tenure_hold(struct seconds lease, struct seconds headroom)
+{
+    enum { MARGIN_S = 10, DRIFT = 1000 };
+
+    uint64_t hold = (uint64_t)lease.value + headroom.value + MARGIN_S + lease.value / DRIFT;
+
+    return hold < SECONDS_INFINITE.value ? (struct seconds){ (uint32_t)hold } : SECONDS_INFINITE;
+}
+
 struct tenure tenure_in_quarantine(struct instant now, struct seconds probation, uint32_t node)
 {
     return (struct tenure){

@@ -52,6 +52,12 @@ bool tenure_is_held(const struct tenure *t, struct instant now);
  */
 bool tenure_outdates(const struct tenure *t, struct instant received_at, struct instant now);
 
+/*
+ * Returns the hold for a promise of @lease: @headroom longer, and a margin by which the clocks of
+ * cluster and client may drift apart.
+ */
+struct seconds tenure_hold(struct seconds lease, struct seconds headroom);
+
 /* For a declined address whose network has left the settings. */
 enum { PROBATION_DEFAULT_S = 3600 };
 

@@ -42,7 +42,10 @@ int store_image_read(struct bytes image, struct store_image *ret_image)
 
 uint64_t recluster_id(struct bytes image, enum recluster_identity identity)
 {
-    return hash64(image, identity) | 1;
+    /* Raise it when recluster() makes other rows: nodes that differ then refuse each other. */
+    enum { RULES = 1 };
+
+    return hash64(image, RULES << 8 | identity) | 1;
 }
 
 /* Forgets what belongs to the nodes of the old cluster. */
@@ -57,6 +60,65 @@ static void forget_nodes(struct store *s)
         digest_cluster_id(&s->meta.digest, DIGEST_SUBTRACT, s->meta.cluster_id);
         s->meta.cluster_id = 0;
     }
+}
+
+/*
+ * The old cluster may have renewed the lease until its last moment, which for cluster time is
+ * @now. Extends the hold of @t to cover such a renewal. Returns whether it was too short.
+ */
+static bool cover_renewal(struct tenure *t, struct instant now)
+{
+    const struct seconds lease = instant_seconds_until(t->expires_at, t->renewed_at);
+    const struct instant end = instant_add_seconds(now, tenure_hold(lease, (struct seconds){ 0 }));
+
+    if (t->state != LEASE_BOUND || !tenure_is_held(t, now) || !instant_before(t->held_until, end)) {
+        return false;
+    }
+    t->held_until = end;
+    return true;
+}
+
+static int cover_renewals4(struct store *s, struct instant now)
+{
+    uint64_t cursor = 0;
+    struct lease old;
+    int r = 0;
+
+    while (r == 0 && lease_table_next(s->leases, &cursor, &old)) {
+        struct lease row = old;
+
+        if (cover_renewal(&row.tenure, now)) {
+            r = state_put_lease(s, &old, &row, TENANCY_GOES_ON, now);
+        }
+    }
+    return r;
+}
+
+static int cover_renewals6(struct store *s, struct instant now)
+{
+    const uint64_t end = lease6_table_slots(s->six.leases);
+    uint64_t cursor = 0;
+    struct lease6 old;
+    int r = 0;
+
+    while (r == 0 && lease6_table_next_slot(s->six.leases, &cursor, end, &old)) {
+        struct lease6 row = old;
+        const struct step6 step = { &old, &row, TENANCY_GOES_ON };
+
+        if (cover_renewal(&row.tenure, now)) {
+            r = state_put_lease6(s, &step, s->meta.applied_index, now);
+        }
+    }
+    return r;
+}
+
+/* The time since the backup is no outage: the old cluster went on serving in it. */
+static int keep_leases(struct store *s)
+{
+    int r = state_forget_outages(s);
+
+    r = r == 0 ? cover_renewals4(s, s->meta.cluster_time) : r;
+    return r == 0 ? cover_renewals6(s, s->meta.cluster_time) : r;
 }
 
 int recluster(struct store *s, struct bytes image, enum recluster_identity identity)
@@ -74,6 +136,9 @@ int recluster(struct store *s, struct bytes image, enum recluster_identity ident
     }
     if (r == 0 && identity == RECLUSTER_NEW_IDENTITY) {
         r = state_put_identity(s, &(struct identity6){ .version = 0 });
+    }
+    if (r == 0) {
+        r = keep_leases(s);
     }
     if (r == 0) {
         forget_nodes(s);

@@ -10,6 +10,9 @@
  * Everything that clients and operators were promised stays. What belongs to the old cluster's
  * nodes goes: their data folders' numbers, who was drained, added or removed, the windows of their
  * commands. The cluster gets another id, so that no old node can join.
+ *
+ * The old cluster may have renewed any lease after the snapshot. So the age of the snapshot counts
+ * as no outage, and each running lease is held for at least its lease time from the restore on.
  */
 enum store_image_outcome {
     STORE_IMAGE_MALFORMED = 1, /* no snapshot, cut short or damaged */

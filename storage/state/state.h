@@ -164,6 +164,7 @@ int state_raise_level(struct store *s, unsigned level, uint64_t index, struct in
  */
 int state_begin_wall(struct store *s, const struct wall_period *p);
 int state_confirm_wall(struct store *s, struct instant right_at);
+int state_forget_outages(struct store *s); /* those that are counted, and where one may begin */
 bool state_remember_wall(struct store *s, const struct wall_period *p); /* false: it cannot be */
 
 /* Sets the cluster id, which has to be unset. */

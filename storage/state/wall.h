@@ -36,6 +36,12 @@ struct instant wall_to_cluster(const struct wall *w, struct instant wall);
 /* Returns how much sooner a lease ends that was renewed at @renewed_at. */
 int64_t wall_passed(const struct wall *w, struct instant renewed_at);
 
+/*
+ * Also counts a step of the wall clock that no time server has confirmed yet. It becomes an outage
+ * when one does.
+ */
+int64_t wall_passed_at_most(const struct wall *w, struct instant renewed_at);
+
 /* Returns the last period that a time server has confirmed, or NULL. */
 const struct wall_period *wall_last_right(const struct wall *w);
 

@@ -62,3 +62,16 @@ int state_confirm_wall(struct store *s, struct instant right_at)
     confirmed.right_at = right_at;
     return replace(s, last, &confirmed);
 }
+
+int state_forget_outages(struct store *s)
+{
+    int r = 0;
+
+    require(s->in_transaction);
+    for (unsigned i = 0; r == 0 && i < s->wall.n; i++) {
+        struct wall_period *p = &s->wall.at[i];
+
+        r = replace(s, p, &(struct wall_period){ .since = p->since, .offset_ms = p->offset_ms });
+    }
+    return r;
+}

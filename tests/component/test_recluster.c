@@ -115,10 +115,21 @@ TEST(an_image_that_is_cut_short_or_damaged_is_refused)
     }
 }
 
+/* test_store_outage.c shows which holds grow. */
+static void expect_same_leases_but_for_holds(void)
+{
+    char *before = NULL;
+
+    sql_write(file_in(folder, "from.db"), "UPDATE lease SET held_until_ms = expires_at_ms");
+    sql_write(file_in(folder, "to.db"), "UPDATE lease SET held_until_ms = expires_at_ms");
+    before = strdup(sql_text(file_in(folder, "from.db"), "SELECT * FROM lease"));
+    assert_string_equal(before, sql_text(file_in(folder, "to.db"), "SELECT * FROM lease"));
+    free(before);
+}
+
 TEST(the_new_cluster_keeps_what_was_promised_and_no_node)
 {
-    static const char *const same[] = { "SELECT * FROM lease",
-                                        "SELECT * FROM lease_history",
+    static const char *const same[] = { "SELECT * FROM lease_history",
                                         "SELECT * FROM setting",
                                         "SELECT * FROM setting_version",
                                         "SELECT * FROM kept_reservation",
@@ -150,6 +161,7 @@ TEST(the_new_cluster_keeps_what_was_promised_and_no_node)
     to = store_free(to);
     to = new_store(folder, "to.db"); /* whose digest is checked */
     to = store_free(to);
+    expect_same_leases_but_for_holds();
 }
 
 TEST(every_node_makes_the_same_cluster_of_one_image)

@@ -158,6 +158,11 @@ def make_skewable(lab, node):
     _preload(lab, node, "skew", SKEW_FILE=_skew_file(node))
 
 
+def give_time_server(lab, node):
+    """Before the node's start: the kernel says that NTP keeps its wall clock right, whatever that shows."""
+    _preload(lab, node, "time_server")
+
+
 def _skew_file(node):
     return os.path.join(node.folder, "skew")
 

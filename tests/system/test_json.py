@@ -62,7 +62,7 @@ COMMANDS = [
     ("verify", {"sound"}),
     ("snapshot save {folder}/backup", {"cluster", "index", "digest", "bytes"}),
     ("snapshot inspect {folder}/backup", {"cluster_id", "feature_level", "term"}),
-    ("snapshot restore {folder}/backup --config {folder}/node.yaml", {"folder", "cluster_id", "members"}),
+    ("snapshot restore {folder}/backup --config {folder}/node.yaml", {"folder", "cluster_id", "members", "saved_at", "age_s"}),
     ("settings check {folder}/other.yaml", {"problems", "count", "notes"}),
     ("settings apply {folder}/other.yaml", {"version"}),
     ("names list", {"name", "zone", "address"}),

@@ -18,6 +18,7 @@ from test_nodes import check, load_on
 from test_upgrade import OLDER, restart
 
 KNOWN = "02:00:00:00:01:00"  # a client that has a lease
+HOLDS = "select address, held_until_ms from lease"
 COUNTS = ("pools", "pool_use", "held_address")  # of leases, which new clients change
 
 
@@ -76,14 +77,16 @@ def test_one_node_alone_takes_up_the_backup_of_all(release):
     with Lab(LEASEHOLD, nodes=1) as lab:
         stored.bring_back(lab, os.path.join(release, "cluster.tar.xz"))
         node = lab.nodes[1]
-        before = stored.views(node)
+        before, held = stored.views(node), dict(node.sql(HOLDS))
         address = node.sql(f"select address from leases where hw_address = '{KNOWN}'")[0][0]
         shutil.rmtree(os.path.join(node.folder, "data"))
         node.configure([1], "")
         run(LEASEHOLD, "snapshot", "restore", os.path.join(release, "backup"), "--config", os.path.join(node.folder, "node.yaml"))
         node.start()
         assert wait_for(node.is_ready), node.log_text()[-3000:]
-        assert not list(stored.lost(before, node, but=("cluster", "nodes")))  # it is another one
+        holds = ("held_until", "held_until_ms")  # a restore extends those that are shorter than a lease time
+        assert not list(stored.lost(before, node, but=("cluster", "nodes"), changing=holds))  # it is another one
+        assert all(now >= held[address] for address, now in node.sql(HOLDS))
         client = RawClient(lab, lab.add_client("known", KNOWN), mac=bytes.fromhex(KNOWN.replace(":", "")))
         assert client.obtain().yiaddr == address
         client.close()
