@@ -26,15 +26,18 @@ static const struct kind {
     [IDENTIFIER_MAC_PREFIX] = { "the beginning of a MAC address",
                         1,                                    HARDWARE_ADDRESS_MAX,
                         "00:11:22"                                                                                  },
-    [IDENTIFIER_CLIENT_ID] = { "a client id",
-                        CLIENT_ID_MIN,                        CLIENT_ID_MAX,
-                        "01:02:00:00:00:00:01"                                                                      },
+    [IDENTIFIER_CLIENT_ID] = { "a client id",                    1, CLIENT_ID_MAX,        "01:02:00:00:00:00:01"          },
     [IDENTIFIER_DUID] = { "a DUID",
                         CLIENT_DUID_MIN,                      CLIENT_DUID_MAX,
                         "00:03:00:01:02:00:00:00:00:01"                                                             },
     [IDENTIFIER_AGENT_ID] = { "an id of a relay",               1, AGENT_ID_MAX,         "0x0a0b, or a text without 0x"  },
     [IDENTIFIER_RELAY_ID] = { "a relay id",                     1, AGENT_ID_MAX,         "00:03:00:01:02:00:00:00:00:01" },
 };
+
+const char *identifier_name(enum identifier_kind kind)
+{
+    return kinds[kind].name;
+}
 
 struct bytes identifier_bytes(const struct identifier *id)
 {
@@ -261,14 +264,6 @@ static void doubt_client_id(struct identifier *id)
     }
 }
 
-/* "00:5" may be 00:05 without its zero, or all from 00:50 to 00:5f. */
-static bool ends_in_one_digit(const char *text)
-{
-    struct bytes b = pasted_trim(bytes_of_text(text));
-
-    return b.n >= 2 && hex_digit_value(b.at[b.n - 2]) < 0;
-}
-
 bool identifier_parse(enum identifier_kind kind, const char *text, struct identifier *ret_id)
 {
     ret_id->remark[0] = '\0';
@@ -281,7 +276,7 @@ bool identifier_parse(enum identifier_kind kind, const char *text, struct identi
     if (!read_octets(kind, text, ret_id)) {
         return false;
     }
-    if (kind == IDENTIFIER_MAC_PREFIX && ends_in_one_digit(text)) {
+    if (kind == IDENTIFIER_MAC_PREFIX && hex_ends_in_one_digit(bytes_of_text(text))) {
         return refuse(kind, "its last digit could be either half of an octet", ret_id);
     }
     if (kind == IDENTIFIER_DUID) {
@@ -315,6 +310,12 @@ bool identifier_parse_setting(
             advice(identifier_bytes(&duid), ':', hex));
     }
     return true;
+}
+
+bool identifier_parse_any(const char *text, struct identifier *ret_id)
+{
+    return identifier_parse(IDENTIFIER_DUID, text, ret_id) ||
+           identifier_parse(IDENTIFIER_CLIENT_ID, text, ret_id);
 }
 
 /* Copies @value into @out, and tells whether it is read back from there without any doubt. */

@@ -34,6 +34,9 @@ struct identifier {
     char remark[IDENTIFIER_REMARK_MAX];
 };
 
+/* Returns "a MAC address", for a message. */
+const char *identifier_name(enum identifier_kind kind);
+
 struct bytes identifier_bytes(const struct identifier *id);
 
 /* Reads @text in any spelling. Fills in @ret_id also if it returns false: no octets, a remark. */
@@ -45,6 +48,9 @@ bool identifier_parse(enum identifier_kind kind, const char *text, struct identi
  */
 bool identifier_parse_setting(
     enum identifier_kind kind, const char *text, struct identifier *ret_id);
+
+/* Reads a MAC address, a client id or a DUID, for a search that may find either. */
+bool identifier_parse_any(const char *text, struct identifier *ret_id);
 
 /*
  * Writes @value into @out, IDENTIFIER_TEXT_MAX bytes, as hex with colons. An agent id is written as

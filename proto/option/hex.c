@@ -80,6 +80,13 @@ bool hex_parse(struct bytes text, struct writer *out)
     }
 }
 
+bool hex_ends_in_one_digit(struct bytes text)
+{
+    text = pasted_trim(text);
+    return text.n >= 2 && hex_digit_value(text.at[text.n - 1]) >= 0 &&
+           hex_digit_value(text.at[text.n - 2]) < 0;
+}
+
 /* Reads the escape after a backslash at *@at, and moves past it. Returns its octet, or -1. */
 static int read_escape(struct bytes text, size_t *at)
 {

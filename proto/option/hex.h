@@ -22,6 +22,9 @@ bool hex_has_prefix(struct bytes text);
  */
 bool hex_parse(struct bytes text, struct writer *out);
 
+/* As a beginning, "00:5" is ambiguous: 00:05 without its zero, or all from 00:50 to 00:5f. */
+bool hex_ends_in_one_digit(struct bytes text);
+
 /*
  * Tells and reads a string: Kea's 'text', or dhcpd's "text\001" with its escapes. One that begins
  * with an escape may have lost its quotes to a shell. Reading fails as in hex_parse().

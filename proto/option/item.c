@@ -4,6 +4,7 @@
 
 #include "base/ip4.h"
 #include "base/ip6.h"
+#include "base/pasted.h"
 #include "proto/option/domain.h"
 #include "proto/option/text.h"
 
@@ -164,23 +165,20 @@ int option_build_ip4(const struct option_spec *spec, const char *item, struct wr
     return 0;
 }
 
-/* Copies the word before the first space of @item and returns what follows it; NULL if none. */
+/* Copies what stands before the last space of @item, and returns the word after it. NULL: none. */
 static const char *split_pair(const char *item, char *first, size_t size)
 {
-    const char *space = strchr(item, ' ');
-    size_t n = space == NULL ? size : (size_t)(space - item);
+    struct bytes whole = pasted_trim(bytes_of_text(item));
+    const uint8_t *space = whole.n == 0 ? NULL : memrchr(whole.at, ' ', whole.n);
 
-    if (n >= size) {
-        return NULL;
-    }
-    memcpy(first, item, n);
-    first[n] = '\0';
-    return space + strspn(space, " ");
+    return space != NULL && pasted_copy(bytes_of(whole.at, (size_t)(space - whole.at)), first, size)
+               ? (const char *)space + 1
+               : NULL;
 }
 
 int option_build_pair(const struct option_spec *spec, const char *item, struct writer *out)
 {
-    char first[IP4_TEXT_MAX];
+    char first[PASTED_PART_MAX];
     const char *second = split_pair(item, first, sizeof first);
 
     if (second == NULL || option_build_ip4(spec, first, out) != 0 ||
@@ -193,7 +191,7 @@ int option_build_pair(const struct option_spec *spec, const char *item, struct w
 /* Prefix length, the octets of the network that it covers, gateway (RFC 3442). */
 int option_build_route(const struct option_spec *spec, const char *item, struct writer *out)
 {
-    char first[IP4_TEXT_MAX + sizeof "/32"];
+    char first[PASTED_PART_MAX];
     const char *gateway = split_pair(item, first, sizeof first);
     struct ip4_prefix prefix = { .length = 0 };
 

@@ -24,6 +24,7 @@ add_library(config STATIC
   settings_values.c
   settings_values6.c
   token_file.c
+  value_mistakes.c
   values.c
   walk.c
   walk_read.c

@@ -1,8 +1,9 @@
 #include <string.h>
 
 #include "proto/dhcp/agent_info.h"
+#include "proto/dhcp6/duid.h"
 #include "proto/dhcp6/option.h"
-#include "proto/option/text.h"
+#include "proto/option/hex.h"
 #include "server/config/condition_parts.h"
 #include "server/config/settings_definitions.h"
 #include "server/config/settings_options.h"
@@ -16,6 +17,37 @@ static bool is_duid(const struct class_term *like, const char *text)
             (like->number == OPTION6_RELAY_ID && strchr(text, ':') != NULL));
 }
 
+/* Finds what kind of identifier @term compares with. False: it is none. */
+static bool find_kind(const struct class_term *term, enum identifier_kind *ret_kind)
+{
+    *ret_kind = IDENTIFIER_AGENT_ID;
+    if (term->kind != TERM_OPTION6) {
+        return term->kind == TERM_AGENT_INFO ||
+               (term->kind == TERM_OPTION && term->number == OPTION_CLIENT_IDENTIFIER);
+    }
+    if (term->number == OPTION6_CLIENT_ID || term->number == OPTION6_RELAY_ID) {
+        *ret_kind = term->number == OPTION6_CLIENT_ID ? IDENTIFIER_DUID : IDENTIFIER_RELAY_ID;
+        return true;
+    }
+    return term->number == OPTION6_INTERFACE_ID || term->number == OPTION6_REMOTE_ID ||
+           term->number == OPTION6_SUBSCRIBER_ID;
+}
+
+/* Notes the same doubts as a reservation does. A part of a DUID needs no type and no length. */
+static void note_doubt(
+    struct condition *c, const struct class_term *term, yaml_node_t *value, const char *text)
+{
+    bool is_part = term->comparison != COMPARISON_EQUALS;
+    enum identifier_kind kind = IDENTIFIER_AGENT_ID;
+    struct identifier id;
+
+    if (find_kind(term, &kind) &&
+        !(is_part && (is_duid(term, text) || strncmp(text, "0x", 2) == 0)) &&
+        identifier_parse_setting(kind, text, &id) && id.remark[0] != '\0') {
+        walk_note(c->w, value, id.remark);
+    }
+}
+
 /* Reads a text, or bytes in hex after 0x, to compare with the octets of an option or sub-option. */
 static void read_compared(struct condition *c, const struct class_term *like, yaml_node_t *value)
 {
@@ -27,14 +59,18 @@ static void read_compared(struct condition *c, const struct class_term *like, ya
     if (text == NULL) {
         return;
     }
+
+    struct bytes b = bytes_of_text(text);
+    bool is_cut = like->comparison != COMPARISON_EQUALS && hex_ends_in_one_digit(b);
+
     if (is_duid(like, text)) {
-        if (!text_parse_hex(text + (strncmp(text, "0x", 2) == 0 ? 2 : 0), &out) && !out.overrun) {
+        if (is_cut || (!duid_read(b, &out) && !out.overrun)) {
             walk_not(c->w, value, "a DUID or a part of one", "hex, like \"00:03:00:01\"");
             return;
         }
     } else if (strncmp(text, "0x", 2) != 0) {
-        writer_bytes(&out, bytes_of_text(text));
-    } else if (!text_parse_hex(text + 2, &out) && !out.overrun) {
+        writer_bytes(&out, b);
+    } else if (is_cut || (!hex_parse(b, &out) && !out.overrun)) {
         walk_not(c->w, value, "bytes in hex", "two digits for each, like 0x0a0b");
         return;
     }
@@ -42,6 +78,7 @@ static void read_compared(struct condition *c, const struct class_term *like, ya
         walk_problem(c->w, value, "the value is longer than %d octets", CLASS_VALUE_MAX);
         return;
     }
+    note_doubt(c, like, value, text);
     term.value = arena_copy(c->w->arena, writer_done(&out));
     condition_put(c, value, term);
 }

@@ -1,10 +1,12 @@
 #include "server/config/node_file.h"
 
 #include <net/if.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
+#include "proto/option/text.h"
 #include "server/config/values.h"
 #include "server/config/walk.h"
 
@@ -19,23 +21,30 @@ const char *node_text(struct bytes text)
     return text.at == NULL ? "" : (const char *)text.at;
 }
 
-static void keep_endpoint(struct walk *w, yaml_node_t *value, const struct field *f, void *record)
+static void keep_endpoint(
+    struct walk *w, yaml_node_t *value, const char *text, struct bytes *ret_endpoint)
 {
-    static const struct number_range any = { 1, MEMBER_ADDRESS_MAX - 1 };
-    struct field as_string = { .name = f->name, .offset = f->offset, .detail = &any };
-
-    walk_read_string(w, value, &as_string, record);
+    if (strlen(text) >= MEMBER_ADDRESS_MAX) {
+        walk_problem(
+            w,
+            value,
+            "the address has %zu characters; expected at most %d",
+            strlen(text),
+            MEMBER_ADDRESS_MAX - 1);
+    } else {
+        *ret_endpoint = bytes_of_text(text);
+    }
 }
 
 static WALK_READER(read_endpoint)
 {
     static const char expected[] = "an address with a port, like 10.0.0.1:6767";
-    const char *text = walk_text(w, value, expected);
+    const char *text = walk_trimmed_text(w, value, expected);
     struct ip4 address = IP4_ANY;
     uint16_t port = 0;
 
     if (text != NULL && values_parse_endpoint(text, &address, &port)) {
-        keep_endpoint(w, value, f, record);
+        keep_endpoint(w, value, text, walk_member(record, f->offset));
     } else if (text != NULL) {
         walk_not(w, value, "an address with a port", expected);
     }
@@ -45,10 +54,10 @@ static WALK_READER(read_endpoint)
 static WALK_READER(read_listen)
 {
     static const char expected[] = "an address with a port, like 10.0.0.1:6767 or [fd00::1]:6767";
-    const char *text = walk_text(w, value, expected);
+    const char *text = walk_trimmed_text(w, value, expected);
 
     if (text != NULL && values_is_endpoint(text)) {
-        keep_endpoint(w, value, f, record);
+        keep_endpoint(w, value, text, walk_member(record, f->offset));
     } else if (text != NULL) {
         walk_not(w, value, "an address with a port", expected);
     }
@@ -58,10 +67,14 @@ static WALK_READER(read_listen)
 static WALK_READER(read_place)
 {
     static const char expected[] = "an address or a name with a port, like 10.0.0.1:6767";
-    const char *text = walk_text(w, value, expected);
+    const char *text = walk_trimmed_text(w, value, expected);
 
     if (text != NULL && values_is_named_endpoint(text)) {
-        keep_endpoint(w, value, f, record);
+        char name[TEXT_HOST_NAME_MAX];
+
+        (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(text, ":"), text);
+        walk_note_typo(w, value, name);
+        keep_endpoint(w, value, text, walk_member(record, f->offset));
     } else if (text != NULL) {
         read_listen(w, value, f, record);
     }
@@ -426,9 +439,12 @@ const struct schema node_schema = {
 
 static int read_node(struct walk *w, yaml_node_t *root, void *data)
 {
+    struct node_file *file = data;
+
     if (!walk_is_other_file(w, root, "cluster")) {
-        walk_mapping(w, root, &node_schema, data);
+        walk_mapping(w, root, &node_schema, &file->value);
     }
+    file->notes = w->notes;
     return 0;
 }
 
@@ -442,7 +458,7 @@ int node_file_parse(
         return ERR_NOMEM;
     }
     arena_init(&file->arena);
-    reader.data = &file->value;
+    reader.data = file;
 
     int r = walk_document(text, &file->arena, problems, &reader);
 

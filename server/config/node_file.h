@@ -76,7 +76,8 @@ struct node_config {
 };
 
 struct node_file {
-    struct node_config value; /* borrows from the arena */
+    struct node_config value;            /* borrows from the arena */
+    const struct config_problems *notes; /* on values that look wrong; NULL: none */
     struct arena arena;
 };
 

@@ -53,6 +53,15 @@ void problems_sort(struct config_problems *problems)
     qsort(problems->list, problems_kept(problems), sizeof problems->list[0], compare_places);
 }
 
+void problems_add_all(struct config_problems *problems, const struct config_problems *others)
+{
+    for (unsigned i = 0; i < problems_kept(others); i++) {
+        problems_add(problems, others->list[i].at, "%s", others->list[i].text);
+    }
+    problems->n += others->n - problems_kept(others);
+    problems_sort(problems);
+}
+
 char *problem_format(const struct config_problem *problem, const char *file, char *out)
 {
     if (problem->at.line == 0) {

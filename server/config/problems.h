@@ -36,6 +36,9 @@ struct config_problems {
 __attribute__((format(printf, 3, 4))) void problems_add(
     struct config_problems *problems, struct config_position at, const char *format, ...);
 
+/* Adds those of @others, and sorts them in. */
+void problems_add_all(struct config_problems *problems, const struct config_problems *others);
+
 /* Returns problem @i, also one after the kept ones; NULL: there is no place for it. */
 struct config_problem *problems_at(struct config_problems *problems, unsigned i);
 

@@ -24,9 +24,11 @@ static int read_single(struct walk *w, yaml_node_t *root, void *data)
     };
 
     w->context = &definitions;
+    w->is_command = true;
     walk_mapping(w, root, is_alone ? &single_reservation6_schema : &single_reservation_schema, r);
     w->context = NULL;
     r->is_ipv6_alone = is_alone;
+    r->note = w->notes == NULL ? NULL : w->notes->list[0].text;
     return 0;
 }
 

@@ -181,7 +181,7 @@ static void read_one_relay(struct condition *c, const struct class_term *like, y
         return;
     }
     if (!ip4_parse(text, &prefix.network) && !ip4_prefix_parse(text, &prefix)) {
-        walk_not(c->w, value, "where relays are", expected);
+        walk_not_address(c->w, value, "where relays are", expected);
         return;
     }
     writer_u32(&out, prefix.network.value);

@@ -241,6 +241,7 @@ static int read_settings(struct walk *w, yaml_node_t *root, void *data)
     w->context = &definitions;
     settings_read_definitions(w, root, &definitions);
     walk_mapping(w, root, &settings_schema, &record);
+    file->notes = w->notes;
 
     int r = w->arena->is_exhausted ? ERR_NOMEM : assemble(&record, w->arena, &file->value);
 

@@ -17,6 +17,7 @@ struct settings_file {
     struct settings value; /* borrows from the arena */
     struct bytes encoded;
     struct bytes packed; /* the same with the text, if both are too long for an entry; else empty */
+    const struct config_problems *notes; /* on single values, for settings_notes(); NULL: none */
     struct arena arena;
 };
 

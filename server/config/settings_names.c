@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/ip.h"
+#include "base/pasted.h"
 #include "base/writer.h"
 #include "proto/option/text.h"
 #include "server/config/node_file.h"
@@ -49,21 +50,27 @@ static struct bytes read_domain(
     struct walk *w, const yaml_node_t *node, const char *what, const char *expected)
 {
     const char *text = walk_text(w, node, expected);
-    size_t n = text == NULL ? 0 : strlen(text);
-    char name[TEXT_HOST_NAME_MAX] = "";
+    char name[TEXT_HOST_NAME_MAX];
 
     if (text == NULL) {
         return bytes_of(NULL, 0);
     }
-    n -= text[n - 1] == '.';
-    for (size_t i = 0; n < sizeof name && i < n; i++) {
-        name[i] = ascii_lower(text[i]);
-    }
-    if (!text_is_domain(name) || strspn(name, "0123456789.") == n) {
-        walk_not(w, node, what, expected);
+    if (!text_parse_domain(text, name) || name[strspn(name, "0123456789.")] == '\0') {
+        walk_not_address(w, node, what, expected);
         return bytes_of(NULL, 0);
     }
-    return arena_copy(w->arena, bytes_of(name, n));
+    for (char *at = name; *at != '\0'; at++) {
+        *at = ascii_lower(*at);
+    }
+    return arena_copy(w->arena, bytes_of_text(name));
+}
+
+/* True if the name in @node, which read_domain() has taken, has its final dot. */
+static bool is_absolute(const yaml_node_t *node)
+{
+    struct bytes text = pasted_trim(bytes_of(node->data.scalar.value, node->data.scalar.length));
+
+    return text.at[text.n - 1] == '.';
 }
 
 WALK_READER(settings_read_zone)
@@ -176,13 +183,13 @@ static bool is_any(struct bytes address)
 static struct names_endpoint read_endpoint(
     struct walk *w, const yaml_node_t *node, const char *expected, bool may_be_any)
 {
-    const char *text = walk_text(w, node, expected);
+    const char *text = walk_trimmed_text(w, node, expected);
     struct names_endpoint e = { .port = 0 };
 
     if (text != NULL) {
         e = parse_endpoint(w, text);
         if (e.address.n == 0 || (!may_be_any && is_any(e.address))) {
-            walk_not(w, node, "an address for this key", expected);
+            walk_not_address(w, node, "an address for this key", expected);
         }
     }
     return e;
@@ -243,7 +250,19 @@ static struct bytes read_target(struct walk *w, const yaml_node_t *node, struct 
     uint8_t whole[TEXT_HOST_NAME_MAX];
     struct writer out = writer_of(whole, sizeof whole);
 
-    if (name.n == 0 || strchr((const char *)node->data.scalar.value, '.') != NULL) {
+    if (name.n == 0) {
+        return name;
+    }
+    walk_note_typo(w, node, (const char *)node->data.scalar.value);
+    if (memchr(name.at, '.', name.n) != NULL) {
+        return name;
+    }
+    if (is_absolute(node)) {
+        walk_note(
+            w,
+            node,
+            "is read as a top-level domain because of its final dot; leave the dot out for the "
+            "name in the zone");
         return name;
     }
     writer_bytes(&out, name);
@@ -268,7 +287,7 @@ static void read_record_value(
         } else if (text != NULL && item == value) {
             r->target = read_target(w, value, zone);
         } else if (text != NULL) {
-            walk_not(w, item, "an address", record_expected);
+            walk_not_address(w, item, "an address", record_expected);
         }
     }
     r->addresses = addresses;
@@ -286,7 +305,7 @@ static struct bytes read_record_name(struct walk *w, const yaml_node_t *key, str
         return bytes_slice(name, 0, dot);
     }
     if (name.n > 0 && (bytes_equal(name, zone) || name.n + 1 + zone.n >= TEXT_HOST_NAME_MAX ||
-                       key->data.scalar.value[key->data.scalar.length - 1] == '.')) {
+                       is_absolute(key))) {
         walk_not(w, key, what, expected);
     }
     return name;

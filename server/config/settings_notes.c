@@ -504,6 +504,9 @@ int settings_notes(
         arena_deinit(&arena);
         ret_notes->n = l->found.n;
     }
+    if (r >= 0 && file->notes != NULL) {
+        problems_add_all(ret_notes, file->notes);
+    }
     free(found);
     free(l);
     return r < 0 ? r : 0;

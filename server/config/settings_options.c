@@ -9,6 +9,7 @@
 #include "server/config/settings_definitions.h"
 #include "server/config/settings_s46.h"
 #include "server/config/settings_values6.h"
+#include "server/config/value_mistakes.h"
 
 enum { OPTION_ITEMS_MAX = 256 };
 
@@ -115,6 +116,13 @@ static size_t collect_items(
 typedef int value_builder(
     const struct option_spec *spec, struct option_text *text, struct writer *out);
 
+/* True for an option that names a server, where a typo makes a name of an address. */
+static bool takes_name_or_address(const struct option_spec *spec)
+{
+    return spec->type == OPTION_TYPE_SIP_SERVERS || spec->type == OPTION_TYPE_NTP_SERVERS ||
+           strcmp(spec->name, "tftp-server-name") == 0;
+}
+
 /* Writes the texts of @value with @build. Returns false after a problem. */
 static bool build_texts(
     struct walk *w,
@@ -136,14 +144,22 @@ static bool build_texts(
 
     if (outcome != 0) {
         yaml_node_t *at = walk_item(w, value, (int)text.at);
+        bool is_address = outcome == OPTION_VALUE_NOT_AN_ADDRESS || outcome == OPTION_VALUE_NOT_IP6;
+        char cause[VALUE_MISTAKE_MAX];
 
         walk_problem(
             w,
             at == NULL ? value : at,
-            "option %s (%s): %s",
+            "option %s (%s): %s%s",
             spec->name,
             option_type_name(spec->type),
-            option_value_str(outcome));
+            option_value_str(outcome),
+            value_mistake_in_address(is_address && text.at < n ? items[text.at] : "", cause));
+    }
+    for (size_t i = 0; outcome == 0 && i < n && takes_name_or_address(spec); i++) {
+        yaml_node_t *item = walk_item(w, value, (int)i);
+
+        walk_note_typo(w, item == NULL ? value : item, items[i]);
     }
     return outcome == 0;
 }

@@ -79,17 +79,11 @@ static void finish_reservation6(struct walk *w, yaml_node_t *node, void *record)
     finish_cards(w, node, record);
 }
 
-/* Reads a DUID with colons as its octets: as a text it would match no relay. */
 static WALK_READER(read_relay_id)
 {
-    const char *text =
-        value->type == YAML_SCALAR_NODE ? (const char *)value->data.scalar.value : "";
+    struct bytes *id = walk_member(record, f->offset);
 
-    if (strchr(text, ':') != NULL) {
-        settings_read_server_duid(w, value, f, record);
-    } else {
-        settings_read_agent_id(w, value, f, record);
-    }
+    *id = walk_identifier(w, value, IDENTIFIER_RELAY_ID);
 }
 
 static const char for_all_ias[] = "a reservation counts for any IAID; leave the key out";

@@ -11,6 +11,7 @@ struct single_reservation {
     struct reservation value;
     struct ip4_prefix subnet; /* for a reservation without an address */
     bool is_ipv6_alone;       /* then `value.network` is empty where the text has not said it */
+    const char *note;         /* the first value that was probably meant otherwise; NULL: none */
 };
 
 /* In a subnet of IPv4, where it may be for both families, and in `ipv6`. */

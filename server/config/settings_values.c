@@ -11,7 +11,6 @@ enum {
     LEASE_DEFAULT_S = 3600,
     LEASE_MIN_S = 60,
     LEASE_MAX_S = 86400,
-    AGENT_ID_MAX = AGENT_INFO_MAX - 2, /* a sub-option alone: its code and length */
 };
 
 WALK_READER(settings_read_prefix)
@@ -28,7 +27,7 @@ WALK_READER(settings_read_prefix)
         return;
     }
     if (!ip4_prefix_parse(text, &prefix)) {
-        walk_not(w, value, "a network", expected);
+        walk_not_address(w, value, "a network", expected);
         return;
     }
     memcpy(walk_member(record, f->offset), &prefix, sizeof prefix);
@@ -44,7 +43,7 @@ static bool read_range(struct walk *w, const yaml_node_t *value, struct ip4_rang
         return false;
     }
     if (!values_parse_range(text, &range)) {
-        walk_not(w, value, "a range of addresses", expected);
+        walk_not_address(w, value, "a range of addresses", expected);
         return false;
     }
     if (range.first.value > range.last.value) {
@@ -87,39 +86,6 @@ WALK_READER(settings_read_excludes)
     pool->n_excludes = ranges == NULL ? 0 : (unsigned)n;
 }
 
-/* Reads hex octets, with or without "0x" before them and ':' or '-' between. */
-static void read_hex(
-    struct walk *w,
-    const yaml_node_t *value,
-    const char *expected,
-    struct number_range length,
-    struct bytes *ret_bytes)
-{
-    const char *text = walk_text(w, value, expected);
-    uint8_t octets[256];
-    struct writer out = writer_of(octets, sizeof octets);
-
-    if (text == NULL) {
-        return;
-    }
-    if (!text_parse_hex(strncmp(text, "0x", 2) == 0 ? text + 2 : text, &out) ||
-        writer_done(&out).n < length.min || writer_done(&out).n > length.max) {
-        walk_not(w, value, "what this key needs", expected);
-        return;
-    }
-    *ret_bytes = arena_copy(w->arena, writer_done(&out));
-}
-
-static void read_card(struct walk *w, yaml_node_t *value, struct bytes *ret_address)
-{
-    read_hex(
-        w,
-        value,
-        "a hardware address like \"02:00:00:00:00:01\"",
-        (struct number_range){ 1, HARDWARE_ADDRESS_MAX },
-        ret_address);
-}
-
 WALK_READER(settings_read_hw_address)
 {
     struct reservation *r = record;
@@ -129,7 +95,7 @@ WALK_READER(settings_read_hw_address)
     if (first == NULL) {
         walk_problem(w, value, "expected at least one hardware address");
     } else {
-        read_card(w, first, &r->hw_address);
+        r->hw_address = walk_identifier(w, first, IDENTIFIER_MAC);
     }
 }
 
@@ -147,7 +113,7 @@ void settings_read_other_cards(struct walk *w, yaml_node_t *value, struct reserv
             walk_problem(w, item, "expected at most %d hardware addresses", 1 + OTHER_CARDS_MAX);
             break;
         }
-        read_card(w, item, &address);
+        address = walk_identifier(w, item, IDENTIFIER_MAC);
         if (address.n > 0) {
             memcpy(card + 1, address.at, address.n);
         }
@@ -174,12 +140,10 @@ WALK_READER(settings_read_client_id)
     struct reservation *r = record;
 
     (void)f;
-    read_hex(
-        w,
-        value,
-        "a client identifier (option 61) in hex, 2 to 255 octets, like \"01:02:00:00:00:00:01\"",
-        (struct number_range){ CLIENT_ID_MIN, CLIENT_ID_MAX },
-        &r->client_id);
+    r->client_id = walk_identifier(w, value, IDENTIFIER_CLIENT_ID);
+    if (r->client_id.n > 0 && r->client_id.n < CLIENT_ID_MIN) {
+        walk_not(w, value, "a client id", "at least 2 octets, like 01:02:00:00:00:00:01");
+    }
 }
 
 WALK_READER(settings_read_duid)
@@ -187,43 +151,26 @@ WALK_READER(settings_read_duid)
     struct reservation *r = record;
 
     (void)f;
-    read_hex(
-        w,
-        value,
-        "a DUID in hex, 3 to 250 octets, like \"00:03:00:01:02:00:00:00:00:01\"",
-        (struct number_range){ CLIENT_DUID_MIN, CLIENT_DUID_MAX },
-        &r->duid);
+    r->duid = walk_identifier(w, value, IDENTIFIER_DUID);
 }
 
 WALK_READER(settings_read_agent_id)
 {
-    static const char expected[] = "a text, or 0x and hex, of 1 to 253 octets";
-    static const struct number_range length = { 1, AGENT_ID_MAX };
-    const char *text = walk_text(w, value, expected);
     struct bytes *id = walk_member(record, f->offset);
 
-    if (text == NULL) {
-        return;
-    }
-    if (strncmp(text, "0x", 2) == 0) {
-        read_hex(w, value, expected, length, id);
-    } else if (strlen(text) > length.max) {
-        walk_not(w, value, "what this key needs", expected);
-    } else {
-        *id = arena_copy(w->arena, bytes_of_text(text));
-    }
+    *id = walk_identifier(w, value, IDENTIFIER_AGENT_ID);
 }
 
 WALK_READER(settings_read_hostname)
 {
     const char *text = walk_text(w, value, "a host name");
-    struct bytes name = { .n = 0 };
+    struct bytes *hostname = walk_member(record, f->offset);
+    char name[TEXT_HOST_NAME_MAX];
 
-    if (text != NULL && !text_is_domain(text)) {
+    if (text != NULL && !text_parse_domain(text, name)) {
         walk_not(w, value, "a host name", "labels of letters, digits and '-', with '.' between");
     } else if (text != NULL) {
-        name = arena_copy(w->arena, bytes_of_text(text));
-        memcpy(walk_member(record, f->offset), &name, sizeof name);
+        *hostname = arena_copy(w->arena, bytes_of_text(name));
     }
 }
 
@@ -292,7 +239,7 @@ WALK_READER(settings_read_server_id)
     if (strcmp(text, "shared") == 0) {
         n->server_id_mode = SERVER_ID_SHARED;
     } else if (!ip4_parse(text, &n->server_id) || ip4_is_any(n->server_id)) {
-        walk_not(w, value, "a server identifier", expected);
+        walk_not_address(w, value, "a server identifier", expected);
     } else {
         n->server_id_mode = SERVER_ID_FIXED;
     }

@@ -12,7 +12,7 @@ static bool read_address(
     const char *text = walk_text(w, value, expected);
 
     if (text != NULL && (!ip6_parse(text, ret_address) || ip6_is_any(*ret_address))) {
-        walk_not(w, value, "an address", expected);
+        walk_not_address(w, value, "an address", expected);
         return false;
     }
     return text != NULL;
@@ -48,7 +48,7 @@ WALK_READER(settings_read_prefix6)
     } else if (text[0] >= 'a' && values_is_name(text)) {
         walk_not(w, value, "a prefix, and this version has no named prefixes", expected);
     } else {
-        walk_not(w, value, "an IPv6 prefix", expected);
+        walk_not_address(w, value, "an IPv6 prefix", expected);
     }
 }
 
@@ -58,7 +58,7 @@ static WALK_READER(read_place)
     const char *text = walk_text(w, value, expected);
 
     if (text != NULL && !prefix6_parse_short(text, walk_member(record, f->offset))) {
-        walk_not(w, value, "an IPv6 address or prefix", expected);
+        walk_not_address(w, value, "an IPv6 address or prefix", expected);
     }
 }
 
@@ -76,7 +76,7 @@ WALK_READER(settings_read_range6)
     if (prefix6_parse_short(text, &prefix)) {
         *range = prefix6_range(prefix);
     } else {
-        walk_not(w, value, "a range of IPv6 addresses", expected);
+        walk_not_address(w, value, "a range of IPv6 addresses", expected);
     }
 }
 
@@ -113,15 +113,11 @@ WALK_READER(settings_read_not)
 
 WALK_READER(settings_read_server_duid)
 {
-    static const char expected[] = "3 to 130 octets in hex, like \"00:03:00:01:02:00:00:00:00:01\"";
-    const char *text = walk_text(w, value, expected);
     struct bytes *to = walk_member(record, f->offset);
-    struct duid duid;
 
-    if (text != NULL && duid_parse(text, &duid)) {
-        *to = arena_copy(w->arena, duid_bytes(&duid));
-    } else if (text != NULL) {
-        walk_not(w, value, "a DUID", expected);
+    *to = walk_identifier(w, value, IDENTIFIER_DUID);
+    if (to->n > DUID_MAX) {
+        walk_not(w, value, "the DUID of a server", "at most 130 octets");
     }
 }
 

@@ -6,7 +6,10 @@
 
 #include "base/check.h"
 #include "base/err.h"
+#include "base/ip6.h"
+#include "base/pasted.h"
 #include "base/printable.h"
+#include "server/config/value_mistakes.h"
 #include "server/config/yaml_fault.h"
 
 enum { QUOTE_MAX = 64 };
@@ -27,17 +30,73 @@ static struct bytes scalar_bytes(const yaml_node_t *node)
     return (struct bytes){ node->data.scalar.value, node->data.scalar.length };
 }
 
-void walk_not(struct walk *w, const yaml_node_t *node, const char *what, const char *expected)
+static void add_not(
+    struct walk *w,
+    const yaml_node_t *node,
+    const char *what,
+    const char *expected,
+    const char *cause)
 {
     char quoted[QUOTE_MAX];
 
     walk_problem(
         w,
         node,
-        "\"%s\" is not %s; expected %s",
+        "\"%s\" is not %s; expected %s%s",
         printable(scalar_bytes(node), quoted, sizeof quoted),
         what,
-        expected);
+        expected,
+        cause);
+}
+
+void walk_not(struct walk *w, const yaml_node_t *node, const char *what, const char *expected)
+{
+    add_not(w, node, what, expected, "");
+}
+
+void walk_not_address(
+    struct walk *w, const yaml_node_t *node, const char *what, const char *expected)
+{
+    const char *text = (const char *)node->data.scalar.value;
+    char cause[VALUE_MISTAKE_MAX];
+
+    add_not(w, node, what, expected, value_mistake_in_address(text, cause));
+}
+
+static void add_remark(struct config_problems *list, const yaml_node_t *node, const char *remark)
+{
+    char quoted[QUOTE_MAX];
+
+    problems_add(
+        list,
+        yaml_position(node->start_mark),
+        "\"%s\" %s",
+        printable(scalar_bytes(node), quoted, sizeof quoted),
+        remark);
+}
+
+void walk_note(struct walk *w, const yaml_node_t *node, const char *remark)
+{
+    struct config_position at = yaml_position(node->start_mark);
+
+    w->notes = w->notes != NULL ? w->notes : arena_array(w->arena, 1, sizeof *w->notes);
+
+    /* An option can be read for both families, and an alias repeats a node. */
+    for (unsigned i = 0; w->notes != NULL && i < problems_kept(w->notes); i++) {
+        if (w->notes->list[i].at.line == at.line && w->notes->list[i].at.column == at.column) {
+            return;
+        }
+    }
+    if (w->notes != NULL) {
+        add_remark(w->notes, node, remark);
+    }
+}
+
+void walk_note_typo(struct walk *w, const yaml_node_t *node, const char *text)
+{
+    if (value_is_mistyped_address(text)) {
+        walk_note(w, node, "is read as a name, but looks like an address with a typing mistake");
+    }
 }
 
 void *walk_member(void *record, size_t offset)
@@ -87,12 +146,37 @@ static bool is_null(const yaml_node_t *node)
            (scalar_is(node, "") || scalar_is(node, "~") || scalar_is(node, "null"));
 }
 
+/* YAML reads [fd00::1] as a list, and [fd00::1]:53 inside a list as a mapping with such a key. */
+static bool is_address_in_brackets(const struct walk *w, const yaml_node_t *node)
+{
+    if (node->type == YAML_MAPPING_NODE &&
+        node->data.mapping.pairs.top - node->data.mapping.pairs.start == 1) {
+        node = walk_node(w, node->data.mapping.pairs.start->key);
+    }
+    if (node->type != YAML_SEQUENCE_NODE ||
+        node->data.sequence.items.top - node->data.sequence.items.start != 1) {
+        return false;
+    }
+    node = walk_node(w, *node->data.sequence.items.start);
+    return node->type == YAML_SCALAR_NODE &&
+           prefix6_parse_short(
+               (const char *)node->data.scalar.value, &(struct prefix6){ .length = 0 });
+}
+
 const char *walk_text(struct walk *w, const yaml_node_t *node, const char *expected)
 {
     if (node->type != YAML_SCALAR_NODE) {
         const char *kind = node->type == YAML_MAPPING_NODE ? "a mapping" : "a list";
+        bool has_advice = is_address_in_brackets(w, node);
 
-        walk_problem(w, node, "this is %s; expected %s", kind, expected);
+        walk_problem(
+            w,
+            node,
+            "this is %s; expected %s%s%s",
+            kind,
+            expected,
+            has_advice ? "; " : "",
+            has_advice ? yaml_fault_brackets : "");
         return NULL;
     }
     if (is_null(node) || node->data.scalar.length == 0) {
@@ -107,6 +191,33 @@ const char *walk_text(struct walk *w, const yaml_node_t *node, const char *expec
         return NULL;
     }
     return text;
+}
+
+const char *walk_trimmed_text(struct walk *w, const yaml_node_t *node, const char *expected)
+{
+    const char *text = walk_text(w, node, expected);
+    size_t size = text == NULL ? 0 : strlen(text) + 1;
+    char *trimmed = text == NULL ? NULL : arena_alloc(w->arena, size);
+
+    return trimmed != NULL && pasted_copy(bytes_of_text(text), trimmed, size) ? trimmed : NULL;
+}
+
+struct bytes walk_identifier(struct walk *w, const yaml_node_t *node, enum identifier_kind kind)
+{
+    const char *text = walk_text(w, node, identifier_name(kind));
+    struct identifier id;
+
+    if (text == NULL) {
+        return bytes_of(NULL, 0);
+    }
+    if (!(w->is_command ? identifier_parse : identifier_parse_setting)(kind, text, &id)) {
+        add_remark(w->problems, node, id.remark);
+        return bytes_of(NULL, 0);
+    }
+    if (id.remark[0] != '\0') {
+        walk_note(w, node, id.remark);
+    }
+    return arena_copy(w->arena, identifier_bytes(&id));
 }
 
 /* Names what stands there, for a sentence. */

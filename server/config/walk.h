@@ -5,6 +5,7 @@
 
 #include "base/arena.h"
 #include "base/own.h"
+#include "proto/identifier.h"
 #include "server/config/yaml_text.h"
 
 /*
@@ -19,6 +20,8 @@ struct walk {
     struct arena *arena;
     struct config_problems *problems;
     void *context; /* shared by the readers of one file; the caller's of walk_document() */
+    struct config_problems *notes; /* of walk_note(), in the arena; NULL: there are none */
+    bool is_command;               /* the document is the body of a command, and no settings file */
 };
 
 enum walk_outcome {
@@ -82,6 +85,16 @@ __attribute__((format(printf, 3, 4))) void walk_problem(
 /* Adds `"<text of the node>" is not <what>; expected <expected>`. */
 void walk_not(struct walk *w, const yaml_node_t *node, const char *what, const char *expected);
 
+/* Does the same for an address or a prefix, and adds the cause if it is a usual one. */
+void walk_not_address(
+    struct walk *w, const yaml_node_t *node, const char *what, const char *expected);
+
+/* Notes `"<text of the node>" <remark>`: the value is taken, but was probably meant otherwise. */
+void walk_note(struct walk *w, const yaml_node_t *node, const char *remark);
+
+/* Notes that the name @text in @node is rather an address with a typo, if it is. */
+void walk_note_typo(struct walk *w, const yaml_node_t *node, const char *text);
+
 /* Returns the member of @record at @offset. */
 void *walk_member(void *record, size_t offset);
 
@@ -97,6 +110,12 @@ yaml_node_t *walk_item(const struct walk *w, yaml_node_t *node, int i);
 /* Lends the text of a scalar without NULs. Returns NULL, and adds a problem, if @node is no
  * scalar, is empty or holds a NUL byte (`expected`: what it should have been). */
 const char *walk_text(struct walk *w, const yaml_node_t *node, const char *expected);
+
+/* As walk_text(), without the blanks around it; the text lives in the arena. */
+const char *walk_trimmed_text(struct walk *w, const yaml_node_t *node, const char *expected);
+
+/* Returns the octets of an identifier, in the arena. Empty after a problem. */
+struct bytes walk_identifier(struct walk *w, const yaml_node_t *node, enum identifier_kind kind);
 
 /* Returns whether @node is a mapping or a list as asked; if not, adds a problem. */
 bool walk_is_mapping(struct walk *w, const yaml_node_t *node, const char *what);

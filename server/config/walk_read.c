@@ -88,7 +88,7 @@ WALK_READER(walk_read_address)
         return;
     }
     if (!ip4_parse(text, &address)) {
-        walk_not(w, value, "an address", expected);
+        walk_not_address(w, value, "an address", expected);
         return;
     }
     memcpy(walk_member(record, f->offset), &address, sizeof address);

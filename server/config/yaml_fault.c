@@ -7,6 +7,9 @@
 const char yaml_fault_kea[] =
     "this is a configuration of Kea: leasehold import kea FILE makes a network.yaml of it";
 
+const char yaml_fault_brackets[] =
+    "an address in brackets needs quotes, like \"[fd00::1]:6767\", or YAML takes it for a list";
+
 static bool is_first_octet(uint8_t octet)
 {
     return (octet & 0xc0) != 0x80; /* of a UTF-8 character */
@@ -107,8 +110,34 @@ static size_t find_kea(struct bytes text)
     return at == NULL ? text.n : (size_t)(at - text.at);
 }
 
-static const char *advice_for(const char *problem, uint8_t octet)
+/* True if @offset is in, or right after, what looks like "[fd00::1]:53" or "[fd00::]/64". */
+static bool is_at_address_in_brackets(struct bytes text, size_t offset)
 {
+    size_t open = offset < text.n ? offset : text.n;
+    unsigned n_colons = 0;
+
+    while (open > 0 && strchr("[ \n", text.at[open - 1]) == NULL) {
+        open--;
+    }
+    if (open == 0 || text.at[open - 1] != '[') {
+        return false;
+    }
+    for (size_t i = open; i + 1 < text.n && strchr(" \n,\"'", text.at[i]) == NULL; i++) {
+        n_colons += text.at[i] == ':';
+        if (text.at[i] == ']') {
+            return n_colons >= 2 && (text.at[i + 1] == ':' || text.at[i + 1] == '/');
+        }
+    }
+    return false;
+}
+
+static const char *advice_for(const char *problem, struct bytes text, size_t offset)
+{
+    uint8_t octet = offset < text.n ? text.at[offset] : 0;
+
+    if (is_at_address_in_brackets(text, offset)) {
+        return yaml_fault_brackets;
+    }
     if (strstr(problem, "cannot start any token") != NULL) {
         return octet == '\t' ? "a tab cannot indent a line; use spaces"
                              : "a value that begins like this needs quotes";
@@ -132,7 +161,7 @@ int yaml_fault_add(const yaml_parser_t *parser, struct config_problems *problems
     size_t offset = offset_of(text, parser->problem_mark.index);
     size_t kea = find_kea(text);
     size_t no_break_space = find_no_break_space(text, offset);
-    const char *advice = advice_for(problem, offset < text.n ? text.at[offset] : 0);
+    const char *advice = advice_for(problem, text, offset);
 
     if (parser->error == YAML_MEMORY_ERROR) {
         return ERR_NOMEM;

@@ -13,6 +13,9 @@
 /* What to say of a file with the key "Dhcp4", which may be good YAML, too. */
 extern const char yaml_fault_kea[];
 
+/* What to do about "[fd00::1]:6767" without quotes. */
+extern const char yaml_fault_brackets[];
+
 /* Adds the error of @parser, which reads a string. Returns YAML_TEXT_INVALID or ERR_NOMEM. */
 int yaml_fault_add(const yaml_parser_t *parser, struct config_problems *problems);
 

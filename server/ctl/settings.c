@@ -150,15 +150,21 @@ static bool is_node_file(struct bytes text)
     return false;
 }
 
+/* What is found, of either file. */
+struct findings {
+    struct config_problems problems, notes;
+    int exit; /* if the file has no mistakes */
+};
+
 static int check_node_file(
-    const struct ctl_line *line,
-    struct bytes text,
-    struct config_problems *problems,
-    const char *path)
+    const struct ctl_line *line, struct bytes text, struct findings *found, const char *path)
 {
     struct node_file *file = NULL;
-    int r = node_file_parse(text, problems, &file);
+    int r = node_file_parse(text, &found->problems, &file);
 
+    if (r == 0 && file->notes != NULL) {
+        problems_add_all(&found->notes, file->notes);
+    }
     if (r == 0 && path != NULL) {
         char links[16];
 
@@ -169,17 +175,12 @@ static int check_node_file(
             file->value.node,
             file->value.n_members,
             file->value.links_are_auto ? "auto" : links);
+        ctl_print_notes(&found->notes, path);
         ctl_tell_of_networks(line, &file->value);
     }
     file = node_file_free(file);
     return r;
 }
-
-/* What is found, of either file. */
-struct findings {
-    struct config_problems problems, notes;
-    int exit; /* if the file has no mistakes */
-};
 
 static int check_settings(
     const struct ctl_line *line, struct bytes text, struct findings *found, const char *path)
@@ -215,9 +216,8 @@ int ctl_settings_check(const struct ctl_line *line)
         free(found);
         return CTL_REFUSED;
     }
-    r = is_node_file(bytes_of(text, n))
-            ? check_node_file(line, bytes_of(text, n), &found->problems, printed)
-            : check_settings(line, bytes_of(text, n), found, printed);
+    r = is_node_file(bytes_of(text, n)) ? check_node_file(line, bytes_of(text, n), found, printed)
+                                        : check_settings(line, bytes_of(text, n), found, printed);
     if (r < 0) {
         (void)ctl_fail(0, "out of memory");
     } else if (printed == NULL) {

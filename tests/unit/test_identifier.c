@@ -86,7 +86,7 @@ TEST(a_refusal_names_its_cause)
         { IDENTIFIER_MAC, NBSP, NULL, "no hex digits" },
         { IDENTIFIER_MAC, LL LL, NULL, "too long for 1 to 16 octets" },
         { IDENTIFIER_MAC_PREFIX, "00:5", NULL, "either half" },
-        { IDENTIFIER_CLIENT_ID, "01", NULL, "too short" },
+        { IDENTIFIER_DUID, "0001", NULL, "too short" },
         { IDENTIFIER_CLIENT_ID, "\"\\400a\"", NULL, "no hex digit" },
         { IDENTIFIER_CLIENT_ID, "IAID:0x5de26c15/DUID", NULL, "use the DUID" },
         { IDENTIFIER_DUID, "DUID-LL:00g1", NULL, "\"g\" is no hex digit" },

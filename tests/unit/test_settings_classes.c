@@ -254,7 +254,7 @@ TEST(every_mistake_in_a_class_is_told_with_its_place)
         "f:12:49: \"circuit\" is not a sub-option of the relay; expected circuit-id, remote-id, "
         "subscriber-id, relay-id, or sub-option-N for code N\n"
         "f:13:30: \"10.0.0.1/8\" is not where relays are; expected an address, or a network like "
-        "10.0.0.0/8\n"
+        "10.0.0.0/8; the address is 10.0.0.1, its network 10.0.0.0/8\n"
         "f:14:30: \"perhaps\" is not one of the words for this key; expected yes, no, true or "
         "false\n"
         "f:15:28: here is a mapping; expected a list of conditions\n"

@@ -233,8 +233,8 @@ TEST(every_mistake_is_told_with_its_place_and_what_was_meant)
         "network.yaml:7:57: option routers (ip4-list): expected an IPv4 address\n"
         "network.yaml:10:17: pool 192.168.2.1-192.168.2.9: expected host addresses of the "
         "subnet\n"
-        "network.yaml:12:26: \"02:00:00:00:00:zz\" is not what this key needs; expected a "
-        "hardware address like \"02:00:00:00:00:01\"\n"
+        "network.yaml:12:26: \"02:00:00:00:00:zz\" is not a MAC address: \"z\" is no hex digit; "
+        "expected one like 02:00:00:00:00:01\n"
         "network.yaml:14:13: 192.168.1.11 is reserved twice; for several cards of one machine: "
         "hw-address: [A, B]\n"
         "network.yaml:15:17: \"192.168.1.128/33\" is not a network; expected a network like "
@@ -412,10 +412,10 @@ TEST(a_reservation_of_nobody_is_none)
         "network.yaml:6:13: a reservation needs at least one of the keys \"hw-address\", "
         "\"client-id\", \"duid\", \"circuit-id\" and \"remote-id\"\n"
         "network.yaml:7:26: an Ethernet address has 6 octets, this one 2\n"
-        "network.yaml:8:20: \"0003\" is not what this key needs; expected a DUID in hex, 3 to 250 "
-        "octets, like \"00:03:00:01:02:00:00:00:00:01\"\n"
-        "network.yaml:9:26: \"0x\" is not what this key needs; expected a text, or 0x and hex, of "
-        "1 to 253 octets\n");
+        "network.yaml:8:20: \"0003\" is not a DUID: it is too short for 3 to 250 octets; expected "
+        "one like 00:03:00:01:02:00:00:00:00:01\n"
+        "network.yaml:9:26: \"0x\" is not an id of a relay: it has no hex digits; expected one "
+        "like 0x0a0b, or a text without 0x\n");
 }
 
 /* The value of an option at the top, in hex; or what is told. */

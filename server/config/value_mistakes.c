@@ -1,0 +1,86 @@
+#include "server/config/value_mistakes.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/ip.h"
+#include "base/pasted.h"
+
+static const char digits[] = "0123456789";
+static const char like_digits[] = "oOlI";
+
+/* Programs disagree on "010": inet_aton() reads it as 8, others as 10. */
+static bool has_leading_zero(const char *address)
+{
+    for (const char *at = address; *at != '\0'; at++) {
+        if ((at == address || at[-1] == '.') && at[0] == '0' && strspn(at, digits) > 1) {
+            return strspn(address, "0123456789.") == strlen(address) &&
+                   strchr(address, '.') != NULL;
+        }
+    }
+    return false;
+}
+
+/* Writes the two things that an address with the length of its subnet can mean. */
+static bool write_both_meanings(const char *text, char out[VALUE_MISTAKE_MAX])
+{
+    char address[IP6_TEXT_MAX];
+    char network[PREFIX6_TEXT_MAX];
+    struct ip4_prefix four;
+    struct prefix6 six;
+
+    if (ip4_prefix_parse_host(text, &four) && !ip4_prefix_parse(text, &four)) {
+        (void)ip4_format(four.network, address);
+        four.network.value &= ip4_prefix_mask(four).value;
+        (void)ip4_prefix_format(four, network);
+    } else if (prefix6_parse_host(text, &six.address, &six.length) && !prefix6_is_valid(six)) {
+        (void)ip6_format(six.address, address);
+        (void)prefix6_format(prefix6_of(six.address, six.length), network);
+    } else {
+        return false;
+    }
+    (void)snprintf(out, VALUE_MISTAKE_MAX, "; the address is %s, its network %s", address, network);
+    return true;
+}
+
+const char *value_mistake_in_address(const char *text, char out[VALUE_MISTAKE_MAX])
+{
+    struct pasted_address parts;
+    const char *cause = "";
+
+    if (write_both_meanings(text, out)) {
+        return out;
+    }
+    if (!pasted_address(bytes_of_text(text), &parts)) {
+        cause = "";
+    } else if (has_leading_zero(parts.address)) {
+        cause = "; a number with a leading zero could be octal, so leave the zero out";
+    } else if (strchr(parts.address, ':') != NULL && strchr(parts.address, '%') != NULL) {
+        cause = "; the zone after % names an interface of one machine, so leave it out";
+    } else if (
+        value_is_mistyped_address(parts.address) && strpbrk(parts.address, like_digits) != NULL) {
+        cause = "; a letter stands for a digit";
+    }
+    (void)snprintf(out, VALUE_MISTAKE_MAX, "%s", cause);
+    return out;
+}
+
+bool value_is_mistyped_address(const char *text)
+{
+    struct bytes name = pasted_trim(bytes_of_text(text));
+    unsigned n_digits = 0;
+    unsigned n_separators = 0;
+    unsigned n_others = 0;
+    struct ip address;
+
+    for (size_t i = 0; i < name.n; i++) {
+        if (strchr(digits, name.at[i]) != NULL) {
+            n_digits++;
+        } else if (strchr(".-_", name.at[i]) != NULL) {
+            n_separators++;
+        } else if (strchr(like_digits, name.at[i]) == NULL) {
+            n_others++;
+        }
+    }
+    return n_digits >= 2 && n_separators >= 2 && n_others <= 1 && !ip_parse(text, &address);
+}
