@@ -9,6 +9,10 @@ add_library(rows STATIC question_answer.c reservation_words.c rows.c)
 target_include_directories(rows PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(rows PUBLIC store base PRIVATE flags config PkgConfig::JANSSON)
 
+# The values in the paths of the API; the command line reads them, too.
+add_library(path_values STATIC block_value.c leases/address.c)
+target_link_libraries(path_values PUBLIC base identifier PRIVATE flags codec config)
+
 # The JSON Schemas of the configuration files; for the API and the command line.
 add_library(schema STATIC schema.c)
 target_include_directories(schema PUBLIC ${PROJECT_SOURCE_DIR})
@@ -60,7 +64,6 @@ add_library(admin STATIC
   lease_filter.c
   lease_import.c
   lease_routes.c
-  leases/address.c
   leases/census.c
   leases/changes.c
   leases/columns.c
@@ -116,5 +119,5 @@ add_library(admin STATIC
   whom.c)
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
-  PUBLIC base io
+  PUBLIC base io path_values
   PRIVATE flags config events exchange codec dhcp6 leasequery names pki routes rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "base/writer.h"
-#include "proto/option/text.h"
+#include "server/admin/block_value.h"
 #include "server/admin/leases/one.h"
 #include "server/config/values.h"
 
@@ -35,61 +35,23 @@ static void explain(struct call *call, const struct admin_sources *sources)
 
 static const struct call_task block_task = { prepare, explain };
 
-static bool read_value(enum block_kind kind, const char *text, struct writer *out)
-{
-    struct ip4 address = IP4_ANY;
-    struct ip6 six = IP6_ANY;
-
-    if (kind == BLOCK_ADDRESS6) {
-        bool is_read = ip6_parse(text, &six);
-
-        writer_bytes(out, ip6_bytes(&six));
-        return is_read && !ip6_is_any(six);
-    }
-    if (kind != BLOCK_ADDRESS) {
-        return text_parse_hex(text, out);
-    }
-    writer_u32(out, ip4_parse(text, &address) ? address.value : 0);
-    return !ip4_is_any(address);
-}
-
-/* Reads kind and value in the path; the value lives in @arena. */
-static bool read_subject(
-    const struct http_request *request, struct arena *arena, struct block_subject *ret_subject)
-{
-    uint8_t octets[CLIENT_KEY_MAX];
-    struct writer out = writer_of(octets, sizeof octets);
-
-    for (enum block_kind named = BLOCK_CLIENT_ID; named <= BLOCK_DUID; named++) {
-        if (strcmp(request->captures[0], block_kind_name(named)) == 0) {
-            bool is_six = named == BLOCK_ADDRESS && strchr(request->captures[1], ':') != NULL;
-            enum block_kind kind = is_six ? BLOCK_ADDRESS6 : named;
-            bool is_read = read_value(kind, request->captures[1], &out) && !out.overrun;
-
-            *ret_subject = (struct block_subject){ kind, arena_copy(arena, writer_done(&out)) };
-            return is_read && block_subject_is_within_limits(ret_subject);
-        }
-    }
-    return false;
-}
-
 /* A call for the subject in the path; NULL with @answer filled in when there is none. */
 static struct call *new_call(
     const struct http_request *request, struct http_answer *answer, struct block_subject *ret)
 {
     struct call *call = call_new(CALL_PROPOSE);
+    struct block_value *v = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *v);
 
-    if (call != NULL && !read_subject(request, &call->arena, ret)) {
-        http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            "expected client-id, hw-address, hw-prefix, duid or address, and a value of that kind",
-            NULL);
+    if (v == NULL) {
         return call_free(call);
     }
-    if (call != NULL) {
-        call->task = &block_task;
+    if (!block_value_parse(request->captures[0], request->captures[1], v)) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, v->remark, NULL);
+        return call_free(call);
     }
+    *ret = (struct block_subject){ v->kind, identifier_bytes(&v->id) };
+    call->task = &block_task;
+    call->note = v->remark[0] == '\0' ? NULL : v->remark;
     return call;
 }
 
@@ -236,6 +198,7 @@ void api_delete_block(const struct http_request *request, struct http_answer *an
     struct call *call = new_call(request, answer, &unblock.subject);
 
     if (call != NULL) {
+        call->note = NULL;
         call->command = (struct command){ .kind = COMMAND_UNBLOCK, .unblock = unblock };
         answer_change(request, answer, call);
     }

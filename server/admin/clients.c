@@ -4,7 +4,7 @@
 
 #include "proto/dhcp/option.h"
 #include "proto/dhcp6/request.h"
-#include "proto/option/text.h"
+#include "proto/identifier.h"
 #include "server/admin/routes.h"
 
 /* Tells what a client has asked this node for, with the reasons of answers. */
@@ -84,15 +84,16 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
     return false;
 }
 
-static bool read_key(const char *hex, struct client_input *input)
+static bool read_key(const char *text, struct client_input *input)
 {
-    struct writer out = writer_of(input->key, sizeof input->key);
+    struct identifier id = { .n = 0 };
 
-    if (hex[strspn(hex, "0123456789abcdefABCDEF")] != '\0' ||
-        (hex[0] != '\0' && !text_parse_hex(hex, &out))) {
+    if (text[0] != '\0' && !identifier_parse_any(text, &id)) {
         return false;
     }
-    input->n = out.n;
+    _Static_assert(sizeof input->key >= sizeof id.octets, "any identifier fits");
+    memcpy(input->key, id.octets, id.n);
+    input->n = id.n;
     return true;
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/pasted.h"
 #include "proto/option/text.h"
 #include "server/admin/look.h"
 #include "storage/lease/name.h"
@@ -189,11 +190,10 @@ void api_take_name(const struct http_request *request, struct http_answer *answe
             answer, MHD_HTTP_BAD_REQUEST, "address: expected an IPv4 or IPv6 address", NULL);
         return;
     }
-    if (strlen(request->captures[0]) >= sizeof input.name) {
+    if (!pasted_copy(bytes_of_text(request->captures[0]), input.name, sizeof input.name)) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "the name is too long", NULL);
         return;
     }
-    memcpy(input.name, request->captures[0], strlen(request->captures[0]) + 1);
 
     struct call *call = call_new(CALL_PROPOSE);
     void *copy = call == NULL ? NULL : arena_alloc(&call->arena, sizeof input);

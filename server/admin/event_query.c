@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "proto/identifier.h"
 #include "server/admin/rows.h"
 #include "server/config/values.h"
 
@@ -40,12 +41,11 @@ bool event_query_set(
             (void)snprintf(q->kinds, sizeof q->kinds, "%s", value);
         }
     } else if (strcmp(key, "client-id") == 0) {
+        struct identifier id;
+
         expected = "a client id in hex, as leases have it";
-        is_set = value[0] != '\0' && strlen(value) < sizeof q->client &&
-                 value[strspn(value, "0123456789abcdef")] == '\0';
-        if (is_set) {
-            (void)snprintf(q->client, sizeof q->client, "%s", value);
-        }
+        is_set = identifier_parse_any(value, &id);
+        (void)bytes_format_hex(identifier_bytes(&id), '\0', q->client, sizeof q->client);
     } else if (strcmp(key, "last") == 0) {
         is_set = set_count(&q->last, value);
     } else {

@@ -121,6 +121,9 @@ void http_answer_text(struct http_answer *answer, char *text_take);
 void http_problem(
     struct http_answer *answer, unsigned status, const char *detail, json_t *more_take);
 
+/* Reads the body as JSON. NULL, with @answer filled in, if it is none: that names the place. */
+json_t *http_json_body(const struct http_request *request, struct http_answer *answer);
+
 /* Where and to whom a server answers; all is borrowed. */
 struct http_options {
     int listen_fd_take;

@@ -60,6 +60,27 @@ const char *http_unknown_argument(
     return u.name;
 }
 
+json_t *http_json_body(const struct http_request *request, struct http_answer *answer)
+{
+    json_error_t error;
+    const char *text = request->body.n == 0 ? "" : (const char *)request->body.at;
+    json_t *body = json_loadb(text, request->body.n, 0, &error);
+    char cause[JSON_ERROR_TEXT_LENGTH];
+    char detail[2 * JSON_ERROR_TEXT_LENGTH];
+
+    if (body == NULL) {
+        (void)snprintf(
+            detail,
+            sizeof detail,
+            "the body is not valid JSON: line %d, column %d: %s",
+            error.line,
+            error.column,
+            printable(bytes_of_text(error.text), cause, sizeof cause));
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
+    }
+    return body;
+}
+
 /* --- changes --- */
 
 static bool is_known(const struct http_route *route, const char *argument)
@@ -125,9 +146,12 @@ static bool is_in(const char *const names[API_MEMBERS_MAX], const char *name)
     return false;
 }
 
-static void refuse_body(struct http_answer *answer, const struct http_route *route)
+/* @member is the one that is wrong; NULL: the whole body is. */
+static void refuse_body(
+    struct http_answer *answer, const struct http_route *route, const char *member)
 {
-    char detail[256] = "expected no body";
+    char detail[320] = "expected no body";
+    char shown[48];
     size_t n = 0;
 
     for (unsigned i = 0; i < 2 * API_MEMBERS_MAX; i++) {
@@ -145,28 +169,38 @@ static void refuse_body(struct http_answer *answer, const struct http_route *rou
         }
     }
     n = strlen(detail);
+    if (member != NULL) {
+        (void)printable(bytes_of_text(member), shown, sizeof shown);
+        n += (size_t)snprintf(
+            detail + n, sizeof detail - n, "; the member \"%s\" does not fit", shown);
+    }
     (void)snprintf(detail + n, sizeof detail - n, "; nothing is changed");
     http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
 }
 
 /* Many programs send an empty object where nothing is to be said. */
-static bool read_object(struct http_request *request, const struct http_route *route)
+static bool read_object(
+    struct http_request *request, const struct http_route *route, struct http_answer *answer)
 {
-    bool is_good = request->body.n == 0;
     const char *name = NULL;
     json_t *value = NULL;
 
-    if (!is_good) {
-        request->object = json_loadb((const char *)request->body.at, request->body.n, 0, NULL);
-        is_good = json_is_object(request->object);
+    if (request->body.n == 0) {
+        return true;
+    }
+    request->object = http_json_body(request, answer);
+    if (request->object != NULL && !json_is_object(request->object)) {
+        refuse_body(answer, route, NULL);
     }
     json_object_foreach(request->object, name, value)
     {
-        is_good = is_good && (json_is_boolean(value)  ? is_in(route->takes.flags, name)
-                              : json_is_string(value) ? is_in(route->takes.texts, name)
-                                                      : false);
+        if (!(json_is_boolean(value) && is_in(route->takes.flags, name)) &&
+            !(json_is_string(value) && is_in(route->takes.texts, name))) {
+            refuse_body(answer, route, name);
+            return false;
+        }
     }
-    return is_good;
+    return json_is_object(request->object);
 }
 
 bool http_check_change(
@@ -182,9 +216,5 @@ bool http_check_change(
         refuse_argument(answer, &j);
         return false;
     }
-    if (route->takes.body_max == 0 && !read_object(request, route)) {
-        refuse_body(answer, route);
-        return false;
-    }
-    return true;
+    return route->takes.body_max > 0 || read_object(request, route, answer);
 }

@@ -1,10 +1,23 @@
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/own.h"
 #include "server/admin/http.h"
 
 /* HTTP route - which handler a request is for */
+
+/* A pasted value may have a slash of its own: "2001:db8::1/128", "DUID-EN/Vendor:0000ab11...". */
+static size_t value_length(const char *path)
+{
+    size_t n = strcspn(path, "/");
+    const char *rest = path + n + (path[n] == '/');
+    bool is_address = memchr(path, '.', n) != NULL || memchr(path, ':', n) != NULL;
+    bool goes_on = path[n] == '/' && ((is_address && rest[0] >= '0' && rest[0] <= '9') ||
+                                      strncasecmp(rest, "vendor:", strlen("vendor:")) == 0);
+
+    return goes_on ? n + 1 + strcspn(rest, "/") : n;
+}
 
 /*
  * Copies what a {word} stands for: up to the last @end before a slash, as an IPv6 address has
@@ -12,8 +25,8 @@
  */
 static size_t capture(const char *path, char end, char *out)
 {
-    size_t n = strcspn(path, "/");
-    const char *last = memrchr(path, end, n);
+    size_t n = value_length(path);
+    const char *last = end == '/' ? NULL : memrchr(path, end, n);
 
     n = last == NULL ? n : (size_t)(last - path);
     if (n == 0 || n >= HTTP_CAPTURE_MAX) {

@@ -4,9 +4,11 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "base/printable.h"
 #include "base/writer.h"
 #include "proto/dhcp/message.h"
 #include "proto/dhcp6/duid.h"
+#include "proto/identifier.h"
 #include "proto/option/text.h"
 
 /* One lease while it is read. */
@@ -31,21 +33,34 @@ static const char *text_of(struct reading *r, const char *key, const char *error
     return json_string_value(value);
 }
 
-/* Octets in hex, up to @max of them. */
-static struct bytes octets_of(struct reading *r, const char *key, size_t max, const char *error)
+/* Makes the error of the member @key, which has the value @text. */
+static void refuse_value(struct reading *r, const char *key, const char *text, const char *remark)
 {
-    uint8_t octets[CLIENT_KEY_MAX];
-    struct writer out = writer_of(octets, max);
+    char *error = arena_alloc(r->arena, IMPORT_ERROR_MAX);
+    char shown[48];
+
+    r->error = error == NULL ? "out of memory" : error;
+    if (error != NULL) {
+        (void)printable(bytes_of_text(text), shown, sizeof shown);
+        (void)snprintf(error, IMPORT_ERROR_MAX, "%s: \"%s\" %s", key, shown, remark);
+    }
+}
+
+/* Reads the member @key; @error is for one that is no text. */
+static struct bytes octets_of(
+    struct reading *r, const char *key, enum identifier_kind kind, const char *error)
+{
     const char *text = text_of(r, key, error);
+    struct identifier id;
 
     if (text == NULL) {
         return bytes_of(NULL, 0);
     }
-    if (!text_parse_hex(text, &out) || out.overrun || out.n == 0) {
-        r->error = error;
+    if (!identifier_parse(kind, text, &id)) {
+        refuse_value(r, key, text, id.remark);
         return bytes_of(NULL, 0);
     }
-    return arena_copy(r->arena, writer_done(&out));
+    return arena_copy(r->arena, identifier_bytes(&id));
 }
 
 static struct instant instant_of(struct reading *r, const char *key, struct instant none)
@@ -72,9 +87,9 @@ static void read_client(struct reading *r)
     uint8_t key[1 + HW_ADDRESS_MAX];
 
     c->hw_address =
-        octets_of(r, "hw_address", HW_ADDRESS_MAX, "hw_address: expected 02:00:00:00:00:01");
-    c->client_key =
-        octets_of(r, "client_id", CLIENT_KEY_MAX, "client_id: expected 1 to 255 octets in hex");
+        octets_of(r, "hw_address", IDENTIFIER_MAC, "hw_address: expected 02:00:00:00:00:01");
+    c->client_key = octets_of(
+        r, "client_id", IDENTIFIER_CLIENT_ID, "client_id: expected 1 to 255 octets in hex");
     if (hw_type < 0 || hw_type > UINT8_MAX || (type != NULL && !json_is_integer(type))) {
         r->error = "hw_type: expected 0 to 255";
         return;
@@ -157,13 +172,18 @@ static void read_keys(struct reading *r)
     json_object_foreach((json_t *)(uintptr_t)r->lease, key, value)
     {
         if (!is_known(r, key)) {
-            r->error =
+            refuse_value(
+                r,
+                "member",
+                key,
                 r->is_ipv6
-                    ? "expected address, prefix_length, duid, iaid, hw_address, hw_type, "
+                    ? "is unknown; expected address, prefix_length, duid, iaid, hw_address, "
+                      "hw_type, "
                       "hw_source, hostname, state, network, started_at_ms, expires_at_ms and no "
                       "other member"
-                    : "expected address, client_id, hw_address, hw_type, hostname, state, network, "
-                      "started_at_ms, expires_at_ms and no other member";
+                    : "is unknown; expected address, client_id, hw_address, hw_type, hostname, "
+                      "state, network, "
+                      "started_at_ms, expires_at_ms and no other member");
         }
     }
 }
@@ -185,7 +205,7 @@ static void read_client6(struct reading *r, struct client6 *c)
     struct hardware in_duid;
 
     *c = (struct client6){
-        .duid = octets_of(r, "duid", DUID_MAX, no_duid),
+        .duid = octets_of(r, "duid", IDENTIFIER_DUID, no_duid),
         .hw_type = r->c->hw_address.n > 0 ? r->c->hw_type : 0,
         .hw_address = r->c->hw_address,
         .hw_source = r->c->hw_address.n > 0 ? HW_SOURCE_DUID : HW_SOURCE_NONE,
@@ -204,7 +224,7 @@ static void read_client6(struct reading *r, struct client6 *c)
         c->hw_address = arena_copy(r->arena, bytes_of(in_duid.address, in_duid.n));
         c->hw_source = HW_SOURCE_DUID;
     }
-    if (!duid_is_valid(c->duid)) {
+    if (!duid_is_valid(c->duid) && r->error == NULL) {
         r->error = no_duid;
     }
 }

@@ -9,7 +9,7 @@
 /* Import read - the leases of a body as commands; pure */
 
 enum {
-    IMPORT_ERROR_MAX = 200,
+    IMPORT_ERROR_MAX = 320,
     IMPORT_LEASES_MAX = BATCH_COMMANDS_MAX, /* of one body */
 };
 

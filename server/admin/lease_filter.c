@@ -1,13 +1,15 @@
 #include "server/admin/lease_filter.h"
 
-#include <ctype.h>
 #include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/ip4.h"
 #include "base/own.h"
+#include "base/pasted.h"
 #include "base/printable.h"
+#include "proto/identifier.h"
+#include "proto/option/hex.h"
 #include "server/admin/rows.h"
 #include "server/config/problems.h"
 #include "server/config/values.h"
@@ -49,9 +51,14 @@ static bool is_state(const char *value)
     return false;
 }
 
-static bool is_hex(const char *value)
+static bool is_hardware(const char *value)
 {
-    return value[0] != '\0' && strspn(value, "0123456789abcdefABCDEF:-") == strlen(value);
+    return identifier_parse(IDENTIFIER_MAC, value, &(struct identifier){ .n = 0 });
+}
+
+static bool is_identifier(const char *value)
+{
+    return identifier_parse_any(value, &(struct identifier){ .n = 0 });
 }
 
 static bool is_text(const char *value)
@@ -87,7 +94,8 @@ static bool is_rank(const char *value)
 
 static bool is_part(const char *value)
 {
-    return is_text(value) && strlen(value) < LEASE_FILTER_SEARCH_MAX;
+    return (is_text(value) || is_identifier(value) || is_address(value)) &&
+           strlen(value) < LEASE_FILTER_SEARCH_MAX;
 }
 
 /* Beside each key: its test, and its column. */
@@ -98,8 +106,8 @@ static const struct {
     { is_address,     LEASE_COLUMN_ADDRESS       },
     { values_is_name, LEASE_COLUMN_NETWORK       },
     { is_state,       LEASE_COLUMN_STATE         },
-    { is_hex,         LEASE_COLUMN_HW_ADDRESS    },
-    { is_hex,         LEASE_COLUMN_CLIENT_ID     },
+    { is_hardware,    LEASE_COLUMN_HW_ADDRESS    },
+    { is_identifier,  LEASE_COLUMN_CLIENT_ID     },
     { is_text,        LEASE_COLUMN_HOSTNAME      },
     { is_node,        LEASE_COLUMN_NODE          },
     { is_text,        LEASE_COLUMN_SUBNET        },
@@ -115,7 +123,7 @@ static const struct {
     { is_text,        LEASE_COLUMN_VENDOR_CLASS  },
     { is_text,        LEASE_COLUMN_USER_CLASS    },
     { is_text,        LEASE_COLUMN_DNS_NAME      },
-    { is_hex,         LEASE_COLUMN_DUID          },
+    { is_identifier,  LEASE_COLUMN_DUID          },
     { is_node,        LEASE_COLUMN_IAID          },
     { is_kind,        LEASE_COLUMN_KIND          },
     { is_node,        LEASE_COLUMN_PREFIX_LENGTH },
@@ -192,23 +200,17 @@ static bool is_sort(const char *value)
 
 /* --- the place where a page begins --- */
 
-static unsigned digit_of(char c)
-{
-    return (unsigned)(isdigit((unsigned char)c) ? c - '0' : (c | ' ') - 'a' + 10);
-}
-
 static bool parse_rank(const char *value, struct lease_rank *ret)
 {
     const char *at = strchr(value, '@');
     size_t n = at == NULL ? 0 : (size_t)(at - value);
+    struct writer key = writer_of(ret->key, sizeof ret->key);
 
-    *ret = (struct lease_rank){ .n_key = (uint16_t)(n / 2) };
-    if (n % 2 != 0 || n / 2 > sizeof ret->key || strspn(value, "0123456789abcdefABCDEF") < n) {
+    *ret = (struct lease_rank){ .n_key = 0 };
+    if (n > 0 && !hex_parse(bytes_of(value, n), &key)) {
         return false;
     }
-    for (size_t i = 0; i < n / 2; i++) {
-        ret->key[i] = (uint8_t)(digit_of(value[2 * i]) << 4 | digit_of(value[2 * i + 1]));
-    }
+    ret->n_key = (uint16_t)key.n;
     return lease_address_parse(at == NULL ? value : at + 1, &ret->address);
 }
 
@@ -231,42 +233,99 @@ const char *lease_rank_text(const struct lease_rank *rank, char out[LEASE_RANK_T
 
 /* --- the keys --- */
 
-/* Hex as the view shows it: lower case, with colons (hardware address) or without (client id). */
-static void normalise_hex(const char *value, bool has_colons, char *out)
+static bool is_of_identifiers(enum lease_column column)
 {
-    size_t n = 0;
-    size_t digits = 0;
-
-    for (const char *p = value; *p != '\0' && n + 2 < LEASE_FILTER_VALUE_MAX; p++) {
-        if (isxdigit((unsigned char)*p)) {
-            if (has_colons && digits > 0 && digits % 2 == 0) {
-                out[n++] = ':';
-            }
-            out[n++] = (char)tolower((unsigned char)*p);
-            digits++;
-        }
-    }
-    out[n] = '\0';
+    return column == LEASE_COLUMN_HW_ADDRESS || column == LEASE_COLUMN_CLIENT_ID ||
+           column == LEASE_COLUMN_DUID;
 }
 
-static void add_condition(struct lease_filter *f, enum lease_column column, const char *value)
+static bool is_of_addresses(enum lease_column column)
 {
-    struct lease_condition *c = &f->conditions[f->n++];
-    bool is_address = column == LEASE_COLUMN_ADDRESS || column == LEASE_COLUMN_RELAY;
+    return column == LEASE_COLUMN_ADDRESS || column == LEASE_COLUMN_RELAY ||
+           column == LEASE_COLUMN_SERVER_ID;
+}
 
-    c->column = column;
-    c->address = (struct lease_address){ .four = IP4_ANY };
-    c->is_pattern = strpbrk(value, "*?[") != NULL;
-    f->is_about_six = f->is_about_six || !lease_column_is_of(column, LEASE_IPV4) ||
-                      (is_address && strchr(value, ':') != NULL);
-    if (!c->is_pattern && (column == LEASE_COLUMN_HW_ADDRESS || column == LEASE_COLUMN_CLIENT_ID ||
-                           column == LEASE_COLUMN_DUID)) {
-        normalise_hex(value, column == LEASE_COLUMN_HW_ADDRESS, c->value);
-    } else if (is_address && lease_address_parse(value, &c->address)) {
+bool lease_filter_ignores_case(enum lease_column column)
+{
+    return column == LEASE_COLUMN_HOSTNAME || column == LEASE_COLUMN_DNS_NAME ||
+           column == LEASE_COLUMN_NETWORK || column == LEASE_COLUMN_SUBNET ||
+           is_of_addresses(column) || is_of_identifiers(column);
+}
+
+/* Writes a whole value in any spelling as its column shows it. False: it is none of these. */
+static bool write_whole(struct lease_condition *c, const char *value)
+{
+    struct identifier id;
+    struct ip4_prefix four;
+    struct prefix6 six;
+
+    if (is_of_addresses(c->column) && lease_address_parse(value, &c->address)) {
         (void)lease_address_format(&c->address, c->value);
+    } else if (is_of_identifiers(c->column) && identifier_parse_any(value, &id)) {
+        char separator = c->column == LEASE_COLUMN_HW_ADDRESS ? ':' : '\0';
+
+        (void)bytes_format_hex(identifier_bytes(&id), separator, c->value, sizeof c->value);
+    } else if (c->column == LEASE_COLUMN_SUBNET && ip4_prefix_parse(value, &four)) {
+        (void)ip4_prefix_format(four, c->value);
+    } else if (c->column == LEASE_COLUMN_SUBNET && prefix6_parse(value, &six)) {
+        (void)prefix6_format(six, c->value);
     } else {
-        (void)snprintf(c->value, sizeof c->value, "%s", value);
+        return false;
     }
+    return true;
+}
+
+/* Gives a pattern of hex the separators of its column: colons in a MAC address, else none. */
+static void adapt_separators(struct lease_condition *c)
+{
+    char *out = c->value;
+
+    for (const char *at = c->value; *at != '\0'; at++) {
+        if (*at != ':' && *at != '-') {
+            *out++ = *at;
+        } else if (c->column == LEASE_COLUMN_HW_ADDRESS) {
+            *out++ = ':';
+        }
+    }
+    *out = '\0';
+}
+
+/* Writes a text or a pattern; a name loses its final dot. False if it is too long. */
+static bool write_text(struct lease_condition *c, const char *value)
+{
+    bool is_name = c->column == LEASE_COLUMN_HOSTNAME || c->column == LEASE_COLUMN_DNS_NAME;
+    size_t n = (size_t)snprintf(c->value, sizeof c->value, "%s", value);
+
+    if (n >= sizeof c->value) {
+        return false;
+    }
+    c->is_pattern = strpbrk(value, "*?[") != NULL;
+    if (is_name && n > 1 && c->value[n - 1] == '.') {
+        c->value[n - 1] = '\0';
+    }
+    if (is_of_identifiers(c->column) && strchr(value, '[') == NULL) {
+        adapt_separators(c);
+    }
+    return true;
+}
+
+static bool add_condition(struct lease_filter *f, enum lease_column column, const char *value)
+{
+    struct lease_condition *c = &f->conditions[f->n];
+
+    *c = (struct lease_condition){ .column = column };
+    if (!write_whole(c, value) && !write_text(c, value)) {
+        return false;
+    }
+    if (column == LEASE_COLUMN_CIRCUIT_ID || column == LEASE_COLUMN_REMOTE_ID ||
+        column == LEASE_COLUMN_INTERFACE_ID) {
+        (void)identifier_parse(IDENTIFIER_AGENT_ID, value, &c->agent_id);
+    }
+    f->n++;
+    f->is_about_six = f->is_about_six || !lease_column_is_of(column, LEASE_IPV4) ||
+                      ((is_of_addresses(column) || column == LEASE_COLUMN_SUBNET) &&
+                       strchr(c->value, ':') != NULL);
+    return true;
 }
 
 /* What is no condition; the value was found good. */
@@ -310,12 +369,20 @@ unsigned lease_filter_families(const struct lease_filter *f)
     return f->families != 0 ? f->families : f->is_about_six ? LEASE_IPV6 : LEASE_IPV4;
 }
 
+bool lease_condition_may_be_dns_name(const struct lease_condition *c)
+{
+    return c->column == LEASE_COLUMN_HOSTNAME && strchr(c->value, '.') != NULL;
+}
+
 bool lease_filter_reads(const struct lease_filter *f, enum lease_column column)
 {
     bool reads = f->sort == column;
 
     for (unsigned i = 0; i < f->n; i++) {
-        reads = reads || f->conditions[i].column == column;
+        const struct lease_condition *c = &f->conditions[i];
+
+        reads = reads || c->column == column ||
+                (column == LEASE_COLUMN_DNS_NAME && lease_condition_may_be_dns_name(c));
     }
     return reads;
 }
@@ -344,6 +411,39 @@ const char *lease_filter_unknown(const char *key, char error[LEASE_FILTER_ERROR_
     return error;
 }
 
+/* Copies @value; without blanks and in small letters, where these do not count. */
+static bool write_plain(enum lease_column column, const char *value, char *out, size_t size)
+{
+    if (column != LEASE_COLUMN_COUNT && !lease_filter_ignores_case(column)) {
+        return (size_t)snprintf(out, size, "%s", value) < size;
+    }
+    if (!pasted_copy(bytes_of_text(value), out, size)) {
+        return false;
+    }
+    if (column != LEASE_COLUMN_COUNT && !hex_is_string(bytes_of_text(out))) {
+        for (char *at = out; *at != '\0'; at++) {
+            *at = ascii_lower(*at);
+        }
+    }
+    return true;
+}
+
+/* Sets the key at place @i of the table. */
+static bool set_plain(struct lease_filter *f, unsigned i, const char *value)
+{
+    bool is_condition = checks[i].column != LEASE_COLUMN_COUNT;
+    bool is_pattern = is_condition && strchr(value, '*') != NULL && is_text(value);
+
+    if (!is_pattern && !checks[i].is_good(value)) {
+        return false;
+    }
+    if (is_condition) {
+        return f->n < LEASE_FILTER_KEYS_MAX && add_condition(f, checks[i].column, value);
+    }
+    set_page(f, lease_filter_keys[i].name, value);
+    return true;
+}
+
 bool lease_filter_set(
     struct lease_filter *f, const char *key, const char *value, char error[LEASE_FILTER_ERROR_MAX])
 {
@@ -354,19 +454,19 @@ bool lease_filter_set(
         return false;
     }
 
-    bool is_condition = checks[i].column != LEASE_COLUMN_COUNT;
-    bool is_pattern = is_condition && strchr(value, '*') != NULL && is_text(value);
+    enum lease_column column = checks[i].column;
+    char plain[2 * LEASE_FILTER_VALUE_MAX];
+    char cause[VALUE_MISTAKE_MAX];
 
-    if (strlen(value) >= LEASE_FILTER_VALUE_MAX || (!is_pattern && !checks[i].is_good(value)) ||
-        (is_condition && f->n == LEASE_FILTER_KEYS_MAX)) {
+    if (!write_plain(column, value, plain, sizeof plain) || !set_plain(f, i, plain)) {
         (void)snprintf(
-            error, LEASE_FILTER_ERROR_MAX, "%s: expected %s", key, lease_filter_keys[i].expected);
+            error,
+            LEASE_FILTER_ERROR_MAX,
+            "%s: expected %s%s",
+            key,
+            lease_filter_keys[i].expected,
+            lease_address_mistake(is_of_addresses(column) ? value : "", cause));
         return false;
-    }
-    if (is_condition) {
-        add_condition(f, checks[i].column, value);
-    } else {
-        set_page(f, key, value);
     }
     return true;
 }

@@ -1,6 +1,7 @@
 #ifndef ADMIN_LEASE_FILTER_H
 #define ADMIN_LEASE_FILTER_H
 
+#include "proto/identifier.h"
 #include "server/admin/leases/address.h"
 #include "server/admin/leases/columns.h"
 
@@ -13,7 +14,7 @@
 enum {
     LEASE_FILTER_VALUE_MAX = 520, /* a client id in hex */
     LEASE_FILTER_KEYS_MAX = 8,
-    LEASE_FILTER_SEARCH_MAX = 64,
+    LEASE_FILTER_SEARCH_MAX = 401, /* any domain name, and any DUID with colons */
     LEASE_FILTER_ERROR_MAX = 480,
     LEASE_FILTER_LIMIT_DEFAULT = 1000,
 };
@@ -23,6 +24,7 @@ struct lease_condition {
     bool is_pattern;
     char value[LEASE_FILTER_VALUE_MAX]; /* as the column shows it */
     struct lease_address address;       /* that the value is, if any */
+    struct identifier agent_id; /* likewise: 0x and hex also finds what is shown as a text */
 };
 
 /* The place of a lease in the order that was asked for: what it is sorted by, and its address. */
@@ -73,6 +75,12 @@ const char *lease_filter_unknown(const char *key, char error[LEASE_FILTER_ERROR_
 /* Adds one condition. False, with a sentence in @error, for an unknown key or a bad value. */
 bool lease_filter_set(
     struct lease_filter *f, const char *key, const char *value, char error[LEASE_FILTER_ERROR_MAX]);
+
+/* True if conditions on @column are in small letters, and count for its values in any case. */
+bool lease_filter_ignores_case(enum lease_column column);
+
+/* True for a host name with a dot, which a lease also meets by its name in DNS. */
+bool lease_condition_may_be_dns_name(const struct lease_condition *c);
 
 /* `*` stands for anything, `?` for one letter, and a set for one of its own. fnmatch() alone
  * takes ten times as long. */

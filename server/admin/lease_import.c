@@ -156,9 +156,9 @@ void api_import_leases(const struct http_request *request, struct http_answer *a
         return;
     }
 
-    json_t *body = json_loadb((const char *)request->body.at, request->body.n, 0, NULL);
+    json_t *body = http_json_body(request, answer);
 
-    call->items = import_read(body, &call->arena, &call->n_items, error);
+    call->items = body == NULL ? NULL : import_read(body, &call->arena, &call->n_items, error);
     json_decref(body);
     if (call->items == NULL) {
         if (error[0] != '\0') {

@@ -121,10 +121,12 @@ static bool matches(const struct listed *l, const char *search)
 {
     char subnet[IP4_PREFIX_TEXT_MAX];
     struct ip4 address;
+    struct ip4_prefix wanted;
 
     return search == NULL || strcasestr(l->name, search) != NULL || matches_six(l, search) ||
            (l->n_subnets > 0 &&
             (strstr(ip4_prefix_format(l->subnet, subnet), search) != NULL ||
+             (ip4_prefix_parse(search, &wanted) && ip4_prefix_overlaps(l->subnet, wanted)) ||
              (ip4_parse(search, &address) && ip4_prefix_contains(l->subnet, address))));
 }
 

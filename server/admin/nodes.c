@@ -2,6 +2,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/pasted.h"
 #include "server/admin/routes.h"
 #include "server/admin/served.h"
 #include "server/config/values.h"
@@ -305,7 +306,8 @@ static void change_node(
 
 void api_add_node(const struct http_request *request, struct http_answer *answer)
 {
-    const char *address = json_string_value(json_object_get(request->object, "address"));
+    const char *text = json_string_value(json_object_get(request->object, "address"));
+    char address[MEMBER_ADDRESS_MAX];
     bool is_standby = json_is_true(json_object_get(request->object, "standby"));
     struct change_node_command c = {
         .change = is_standby ? NODE_CHANGE_ADD_STANDBY : NODE_CHANGE_ADD_VOTER,
@@ -314,7 +316,8 @@ void api_add_node(const struct http_request *request, struct http_answer *answer
     if (!read_node(request, answer, &c.node)) {
         return;
     }
-    if (address == NULL || strlen(address) >= MEMBER_ADDRESS_MAX || !values_is_endpoint(address)) {
+    if (text == NULL || !pasted_copy(bytes_of_text(text), address, sizeof address) ||
+        !values_is_endpoint(address)) {
         http_problem(
             answer,
             MHD_HTTP_BAD_REQUEST,

@@ -187,7 +187,9 @@ static bool prepare_put(struct call *call, const struct admin_sources *sources)
     if (!encode_put(call, row == NULL ? input->name.id : row->id, version)) {
         return false;
     }
-    call->note = note_of(input, store_map(sources->store));
+    if (call->note == NULL) {
+        call->note = note_of(input, store_map(sources->store));
+    }
     return row == NULL || version != row->version || !is_so_already(call, row);
 }
 

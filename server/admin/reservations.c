@@ -149,6 +149,7 @@ static bool read_body(
             problem_list(problems));
     }
     input->value = r.value;
+    call->note = r.note;
     input->is_ipv6_alone = r.is_ipv6_alone;
     input->subnet_id = r.subnet.network.value;
     free(problems);

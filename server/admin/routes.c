@@ -359,13 +359,16 @@ static int question_through_gate(
 /* The body is {"sql": "...", "limit": n}. */
 void api_sql(const struct http_request *request, struct http_answer *answer)
 {
-    json_t *body = json_loadb((const char *)request->body.at, request->body.n, 0, NULL);
+    json_t *body = http_json_body(request, answer);
     const char *sql = json_string_value(json_object_get(body, "sql"));
     json_t *limit = json_object_get(body, "limit");
     json_int_t n =
         limit == NULL ? ROWS_MAX : json_integer_value(limit); /* 0 when it is no number */
     struct rows rows;
 
+    if (body == NULL) {
+        return;
+    }
     if (sql == NULL || n < 1 || n > ROWS_MAX) {
         http_problem(
             answer,

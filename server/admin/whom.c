@@ -4,42 +4,18 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/pasted.h"
+#include "proto/identifier.h"
 #include "server/admin/rows.h"
-
-static const char hex_digits[] = "0123456789abcdefABCDEF";
-
-/* Some systems leave out zeros: "0:1c:42:0:0:9". Returns @text, or the same with them in @out. */
-static const char *fill_up(const char *text, char *out, size_t size)
-{
-    size_t n = 0;
-
-    for (const char *at = text; *at != '\0' && n + 4 < size;) {
-        size_t digits = strspn(at, hex_digits);
-
-        if (digits == 0 || digits > 2 || (at[digits] != ':' && at[digits] != '\0')) {
-            return text;
-        }
-        n += (size_t)snprintf(out + n, size - n, "%s%.*s", digits == 1 ? "0" : "", (int)digits, at);
-        at += digits + (at[digits] == ':');
-    }
-    return out;
-}
 
 static void read_octets(const char *text, struct whom *w)
 {
-    char filled[sizeof w->client_id] = "";
-    uint8_t octets[CLIENT_KEY_MAX];
-    struct writer out = writer_of(octets, sizeof octets);
+    struct identifier id;
 
-    if (strchr(text, ':') != NULL) {
-        text = fill_up(text, filled, sizeof filled);
-    }
-    if (text[0] != '\0' && text_parse_hex(text, &out)) {
-        struct bytes read = writer_done(&out);
-
-        (void)bytes_format_hex(read, '\0', w->client_id, sizeof w->client_id);
-        if (read.n <= HW_ADDRESS_MAX) {
-            (void)bytes_format_hex(read, ':', w->hw_address, sizeof w->hw_address);
+    if (identifier_parse_any(text, &id)) {
+        (void)bytes_format_hex(identifier_bytes(&id), '\0', w->client_id, sizeof w->client_id);
+        if (id.n <= HW_ADDRESS_MAX) {
+            (void)bytes_format_hex(identifier_bytes(&id), ':', w->hw_address, sizeof w->hw_address);
         }
     }
 }
@@ -49,13 +25,14 @@ static void read_name(const char *text, struct whom *w)
 {
     static const char letters[] =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.";
+    struct bytes name = pasted_trim(bytes_of_text(text));
     size_t n = 0;
 
-    while (text[n] != '\0' && (strchr(letters, text[n]) != NULL || (text[n] & 0x80) != 0)) {
+    while (n < name.n && (strchr(letters, name.at[n]) != NULL || name.at[n] >= 0x80)) {
         n++;
     }
-    if (n < sizeof w->name && text[n] == '\0') {
-        (void)text_host_name(bytes_of(text, n), w->name);
+    if (n <= sizeof w->name && n == name.n) {
+        (void)text_host_name(name, w->name);
     }
 }
 

@@ -76,4 +76,4 @@ add_library(ctl STATIC
   who.c
   verify.c)
 target_compile_definitions(ctl PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(ctl PUBLIC base PRIVATE flags config dhcp dns import io pki policy replication rows schema store update PkgConfig::CURL PkgConfig::JANSSON)
+target_link_libraries(ctl PUBLIC base PRIVATE flags config dhcp dns import io path_values pki policy replication rows schema store update PkgConfig::CURL PkgConfig::JANSSON)

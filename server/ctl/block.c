@@ -1,7 +1,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/ip.h"
 #include "base/own.h"
+#include "server/admin/block_value.h"
 #include "server/ctl/change.h"
 #include "server/ctl/listing.h"
 
@@ -47,23 +49,34 @@ static bool subject_path(const struct ctl_line *line, char path[BLOCK_PATH_MAX])
         { CTL_OPTION_ADDRESS,    "address"    },
     };
 
-    const char *value = NULL;
+    struct block_value value;
+    char text[IDENTIFIER_TEXT_MAX];
+    unsigned given = 0;
     unsigned n = 0;
 
     for (unsigned i = 0; i < ARRAY_LENGTH(kinds); i++) {
         if (line->values[kinds[i].option] != NULL) {
-            value = line->values[kinds[i].option];
-            (void)snprintf(path, BLOCK_PATH_MAX, "/v1/blocks/%s/%.580s", kinds[i].kind, value);
+            given = i;
             n++;
         }
     }
-    if (n != 1 || value[0] == '\0' || strspn(value, "0123456789abcdefABCDEF:-.") != strlen(value)) {
+    if (n != 1) {
         (void)ctl_fail(
             0,
             "expected one of --client-id, --hw-address, --hw-prefix and --duid with hex, or "
             "--address with an address");
         return false;
     }
+    if (!block_value_parse(kinds[given].kind, line->values[kinds[given].option], &value)) {
+        (void)ctl_fail(0, "--%s: %s", kinds[given].kind, value.remark);
+        return false;
+    }
+    if (kinds[given].option == CTL_OPTION_ADDRESS) {
+        (void)ip_format(ip_of_bytes(identifier_bytes(&value.id)), text);
+    } else {
+        (void)bytes_format_hex(identifier_bytes(&value.id), '\0', text, sizeof text);
+    }
+    (void)snprintf(path, BLOCK_PATH_MAX, "/v1/blocks/%s/%.580s", kinds[given].kind, text);
     return true;
 }
 

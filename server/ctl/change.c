@@ -7,6 +7,10 @@
 
 #include "base/ip6.h"
 #include "base/own.h"
+#include "base/pasted.h"
+#include "proto/option/text.h"
+#include "server/admin/leases/address.h"
+#include "server/config/value_mistakes.h"
 #include "server/ctl/json_out.h"
 #include "server/ctl/table.h"
 
@@ -196,15 +200,29 @@ static const char *why_no_part(const char *word, const char *argument)
                                                                                 : parts[i].expected;
 }
 
+/* Returns @argument without blanks around it, and an address as it is printed. May use @out. */
+static const char *plain_argument(const char *argument, char out[TEXT_HOST_NAME_MAX])
+{
+    struct lease_address address;
+
+    if (lease_address_parse(argument, &address)) {
+        return lease_address_format(&address, out);
+    }
+    return pasted_copy(bytes_of_text(argument), out, TEXT_HOST_NAME_MAX) ? out : argument;
+}
+
 bool ctl_path(const struct ctl_line *line, char path[CTL_PATH_MAX])
 {
     const char *pattern = line->command->request->path;
     int n = (int)strcspn(pattern, "{");
     const char *word = pattern[n] == '\0' ? NULL : pattern + n;
-    const char *why = word == NULL ? NULL : why_no_part(word, line->arguments[0]);
+    char plain[TEXT_HOST_NAME_MAX];
+    const char *argument = word == NULL ? "" : plain_argument(line->arguments[0], plain);
+    const char *why = word == NULL ? NULL : why_no_part(word, argument);
+    char cause[VALUE_MISTAKE_MAX];
 
     if (why != NULL) {
-        (void)ctl_fail(0, "expected %s", why);
+        (void)ctl_fail(0, "expected %s%s", why, value_mistake_in_address(argument, cause));
         return false;
     }
     (void)snprintf(
@@ -213,10 +231,10 @@ bool ctl_path(const struct ctl_line *line, char path[CTL_PATH_MAX])
         "%.*s%s%s",
         n,
         pattern,
-        word == NULL ? "" : line->arguments[0],
+        argument,
         word == NULL ? "" : strchr(word, '}') + 1);
 
-    char *slash = word == NULL ? NULL : memchr(path + n, '/', strlen(line->arguments[0]));
+    char *slash = memchr(path + n, '/', strlen(argument));
 
     if (slash != NULL) {
         *slash = '_'; /* as a path spells the length of a prefix */

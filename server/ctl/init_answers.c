@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "base/pasted.h"
 #include "proto/option/text.h"
 #include "server/config/values.h"
 #include "server/ctl/json_out.h"
@@ -34,7 +35,7 @@ unsigned init_read_addresses(const char *text, struct ip4 *out, unsigned max)
 
     for (text += strspn(text, ", "); *text != '\0'; text += strspn(text, ", ")) {
         size_t length = strcspn(text, ", ");
-        char one[IP4_TEXT_MAX];
+        char one[PASTED_PART_MAX];
 
         if (n == max || length >= sizeof one) {
             return 0;
@@ -202,10 +203,16 @@ static enum suggestion suggest_resolvers(const struct init_answers *a, char *out
 static bool take_zone(struct init_answers *a, const char *text)
 {
     bool is_none = strcmp(text, "no") == 0 || strcmp(text, "none") == 0;
-    bool is_zone = strlen(text) < sizeof a->network.zone && text_is_domain(text) &&
-                   strchr(text, '.') != NULL && text[strspn(text, "0123456789.")] != '\0';
+    char zone[TEXT_HOST_NAME_MAX];
+    bool is_zone = text_parse_domain(text, zone) && strlen(zone) < sizeof a->network.zone &&
+                   strchr(zone, '.') != NULL && zone[strspn(zone, "0123456789.")] != '\0';
 
-    (void)snprintf(a->network.zone, sizeof a->network.zone, "%s", is_zone ? text : "");
+    (void)snprintf(
+        a->network.zone,
+        sizeof a->network.zone,
+        "%.*s",
+        (int)sizeof a->network.zone - 1,
+        is_zone ? zone : "");
     return is_none || is_zone;
 }
 
@@ -223,7 +230,7 @@ static bool read_subnets6(struct first_network *n, const char *text)
 {
     for (text += strspn(text, ", "); *text != '\0'; text += strspn(text, ", ")) {
         size_t length = strcspn(text, ", ");
-        char one[PREFIX6_TEXT_MAX];
+        char one[PASTED_PART_MAX];
 
         (void)snprintf(one, sizeof one, "%.*s", (int)length, text);
         if (n->n_subnets6 == MACHINE_SUBNETS6_MAX || length >= sizeof one ||

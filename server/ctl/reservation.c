@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/ip.h"
 #include "base/own.h"
 #include "server/ctl/change.h"
 #include "server/ctl/listing.h"
@@ -99,7 +100,9 @@ static const struct {
 static void set(json_t *words, const char *key, const char *value)
 {
     if (strcmp(key, "address") == 0 && strchr(value, ':') != NULL) {
-        key = strchr(value, '/') != NULL ? "prefixes" : "address6";
+        bool is_prefix = strchr(value, '/') != NULL && !ip6_parse(value, &(struct ip6){ { 0 } });
+
+        key = is_prefix ? "prefixes" : "address6";
     }
     if (value[0] == '\0') {
         (void)json_object_del(words, key);
@@ -272,6 +275,8 @@ int ctl_reservation_add(const struct ctl_line *line)
     static const struct client_request request = { .method = "POST", .path = "/v1/reservations" };
     json_t *words = json_object();
     int exit = CTL_USAGE;
+    struct ip address;
+    char text[IP_TEXT_MAX];
 
     if (line->n_arguments > 0) {
         set(words, "address", line->arguments[0]);
@@ -279,8 +284,8 @@ int ctl_reservation_add(const struct ctl_line *line)
     if (take_options(line, words)) {
         exit = ctl_change(line, &request, words, "added reservation");
     }
-    if (exit == CTL_DONE && line->n_arguments > 0) {
-        tell_of_node(line, line->arguments[0]);
+    if (exit == CTL_DONE && line->n_arguments > 0 && ip_parse(line->arguments[0], &address)) {
+        tell_of_node(line, ip_format(address, text));
     }
     json_decref(words);
     return exit;

@@ -129,7 +129,7 @@ def test_who_shows_a_machine_with_all_it_has(lab):
         assert all(one in text for one in ["nas", NAS, nas.duid.hex(), nas.address4, *all_of(nas)]), text
     for query in f"hw-address={NAS}", "search=na":
         assert sorted(leased(ask(lab, f"history?{query}")["history"])) == sorted([nas.address4, *all_of(nas)]), query
-    for query in "hw-address=020", "who=na", "who=abc", "duid=0001&address=10.0.0.1":
+    for query in "hw-address=0200", "who=na", "who=abc", "duid=0001&address=10.0.0.1":
         assert ask(lab, f"history?{query}")["history"] == [], query
     assert leased(ask(lab, "history?who=nas&family=4")["history"]) == [nas.address4]
     assert ask(lab, "history?who=2001:db8:77::1")["history"] == []

@@ -17,7 +17,7 @@ const filterOf = ({ show, find, search = find ?? "", sort = "name" }) => ({ sear
 const choose = (more) => { keep(to("machines", { ...where().query, find: "", offset: "", ...more })); changed(); };
 
 let last = null, typing = 0;
-const narrow = h("input", { type: "search", id: "narrow", class: "narrow", maxlength: 63, autocomplete: "off", "aria-label": "Show only machines with",
+const narrow = h("input", { type: "search", id: "narrow", class: "narrow", maxlength: 400, autocomplete: "off", "aria-label": "Show only machines with",
   placeholder: "Name, address, MAC, maker, port, network",
   oninput() {
     clearTimeout(typing);

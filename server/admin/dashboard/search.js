@@ -55,7 +55,7 @@ export function openSearch() {
     looking = null;
   }
   const input = h("input", { enterkeyhint: "go", placeholder: "Name, address, MAC, maker, port, network", "aria-label": "Search", role: "combobox",
-    "aria-expanded": "true", "aria-controls": "found", autocomplete: "off", spellcheck: "false", maxlength: 63,
+    "aria-expanded": "true", "aria-controls": "found", autocomplete: "off", spellcheck: "false", maxlength: 400,
     oninput() { looking ??= look(); },
     async onkeydown(event) {
       const step = { ArrowDown: 1, ArrowUp: -1, Enter: 0 }[event.key];

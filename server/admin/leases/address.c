@@ -1,24 +1,39 @@
 #include "server/admin/leases/address.h"
 
-bool lease_address_parse(const char *text, struct lease_address *ret)
+#include "base/pasted.h"
+
+enum { SLASHED_MAX = 2 * PASTED_PART_MAX };
+
+/* Copies @text with a slash for the underscore of a path; "" if it is too long. Returns @out. */
+static const char *with_slash(const char *text, char out[SLASHED_MAX])
 {
-    char slashed[PREFIX6_TEXT_MAX];
-    size_t n = strlen(text);
-
-    *ret = (struct lease_address){ .four = IP4_ANY };
-    if (ip4_parse(text, &ret->four)) {
-        return true;
+    if (!pasted_copy(bytes_of_text(text), out, SLASHED_MAX)) {
+        out[0] = '\0';
     }
-    if (n >= sizeof slashed) {
-        return false;
-    }
-    memcpy(slashed, text, n + 1);
 
-    char *bar = strchr(slashed, '_');
-    struct prefix6 six;
+    char *bar = strchr(out, '_');
 
     if (bar != NULL) {
         *bar = '/';
+    }
+    return out;
+}
+
+const char *lease_address_mistake(const char *text, char out[VALUE_MISTAKE_MAX])
+{
+    char slashed[SLASHED_MAX];
+
+    return value_mistake_in_address(with_slash(text, slashed), out);
+}
+
+bool lease_address_parse(const char *text, struct lease_address *ret)
+{
+    char slashed[SLASHED_MAX];
+    struct prefix6 six;
+
+    *ret = (struct lease_address){ .four = IP4_ANY };
+    if (ip4_parse(with_slash(text, slashed), &ret->four)) {
+        return true;
     }
     if (!prefix6_parse_short(slashed, &six) || ip6_is_any(six.address)) {
         return false;

@@ -2,6 +2,7 @@
 #define ADMIN_LEASES_ADDRESS_H
 
 #include "base/ip.h"
+#include "server/config/value_mistakes.h"
 
 /* Lease address - what a lease of either family is known by; pure */
 struct lease_address {
@@ -18,6 +19,9 @@ static inline bool lease_address_is_six(const struct lease_address *a)
 
 /* Reads "10.0.0.1", "2001:db8::1" or "2001:db8:8000::/56", which a path spells with "_56". */
 bool lease_address_parse(const char *text, struct lease_address *ret);
+
+/* As value_mistake_in_address(), for a text that lease_address_parse() has refused. */
+const char *lease_address_mistake(const char *text, char out[VALUE_MISTAKE_MAX]);
 
 /* Writes it into @out, PREFIX6_TEXT_MAX bytes, with a slash before a length. Returns @out. */
 char *lease_address_format(const struct lease_address *a, char *out);

@@ -166,14 +166,17 @@ static char *look_through(
 }
 
 static int read_names(
-    const struct http_request *request, struct named *ret, char error[QUERY_ERROR_MAX])
+    const struct http_request *request,
+    const char *beginning,
+    struct named *ret,
+    char error[QUERY_ERROR_MAX])
 {
     wait_until_fresh(request);
     if (query_gate_enter(request->gate) != 0) {
         return ROWS_SHUT_OUT;
     }
 
-    int r = named_read(ret, request->database, error);
+    int r = named_read(ret, request->database, beginning, error);
 
     query_gate_leave(request->gate);
     return r;
@@ -184,9 +187,11 @@ static void answer_listing(
 {
     struct named named = { .n = 0 };
     char error[QUERY_ERROR_MAX] = "";
+    char name[TEXT_HOST_NAME_MAX];
     int r = lease_filter_reads(&l->filter, LEASE_COLUMN_DNS_NAME)
-                ? read_names(request, &named, error)
-                : 0;
+                ? read_names(request, NULL, &named, error)
+            : named_is_wanted_by(l->filter.search, name) ? read_names(request, name, &named, error)
+                                                         : 0;
     char *text = r == 0 ? look_through(request, answer, l, &named) : NULL;
 
     if (r != 0) {

@@ -1,9 +1,10 @@
 #include "server/admin/leases/named.h"
 
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/err.h"
-#include "proto/option/text.h"
 #include "server/admin/rows.h"
 
 enum { FIRST_ROOM = 1024 };
@@ -45,13 +46,38 @@ static bool keep(void *data, unsigned n_cells, const struct query_cell *cells)
     return !n->arena.is_exhausted;
 }
 
-int named_read(struct named *ret, const char *database, char error[QUERY_ERROR_MAX])
+bool named_is_wanted_by(const char *search, char name[TEXT_HOST_NAME_MAX])
 {
-    static const char sql[] = "SELECT address, printf('%s.%s', label, zone) FROM dns_record "
-                              "WHERE +lease_slot <> 0 AND state = 1";
+    if (!text_parse_domain(search, name) || strchr(name, '.') == NULL ||
+        name[strspn(name, "0123456789.")] == '\0') {
+        return false;
+    }
+    for (char *at = name; *at != '\0'; at++) {
+        *at = ascii_lower(*at);
+    }
+    return true;
+}
+
+int named_read(
+    struct named *ret, const char *database, const char *beginning, char error[QUERY_ERROR_MAX])
+{
     static const struct query_limits limits = { .rows = UINT32_MAX, .ms = ROWS_LEASES_MS };
     const struct query_sink sink = { ret, rows_pass_columns, keep };
+    char sql[256 + 2 * TEXT_HOST_NAME_MAX] =
+        "SELECT address, printf('%s.%s', label, zone) AS name FROM dns_record WHERE state = 1 AND ";
+    size_t n = strlen(sql);
 
+    if (beginning == NULL) {
+        (void)snprintf(sql + n, sizeof sql - n, "+lease_slot <> 0");
+    } else { /* a domain name needs no quoting */
+        (void)snprintf(
+            sql + n,
+            sizeof sql - n,
+            "label = CAST('%.*s' AS BLOB) AND instr(name, '%s') = 1",
+            (int)strcspn(beginning, "."),
+            beginning,
+            beginning);
+    }
     *ret = (struct named){ .n = 0 };
     arena_init(&ret->arena);
 

@@ -2,6 +2,7 @@
 #define ADMIN_LEASES_NAMED_H
 
 #include "base/arena.h"
+#include "proto/option/text.h"
 #include "server/admin/leases/address.h"
 #include "storage/db/query.h"
 
@@ -16,8 +17,19 @@ struct named {
     size_t n, room;
 };
 
-/* Returns 0, ERR_* or a query_outcome with @error. named_deinit() follows in any case. */
-int named_read(struct named *ret, const char *database, char error[QUERY_ERROR_MAX]);
+/*
+ * True if @search may be a whole name in DNS, or one up to a part of its zone. Then @name has it in
+ * small letters and without a final dot.
+ */
+bool named_is_wanted_by(const char *search, char name[TEXT_HOST_NAME_MAX]);
+
+/*
+ * Reads the names of all leases; or, of leases and reservations, those with the @beginning that
+ * named_is_wanted_by() has written. Returns 0, ERR_* or a query_outcome with @error.
+ * named_deinit() follows in any case.
+ */
+int named_read(
+    struct named *ret, const char *database, const char *beginning, char error[QUERY_ERROR_MAX]);
 void named_deinit(struct named *n);
 
 /* Lends the whole name of a lease; empty: it has none. */

@@ -1,5 +1,7 @@
 #include "server/admin/leases/one.h"
 
+#include <stdio.h>
+
 #include "server/admin/dns_names.h"
 #include "server/admin/look.h"
 #include "server/admin/makers.h"
@@ -10,11 +12,16 @@ bool one_lease_read(
     const struct http_request *request, struct http_answer *answer, struct lease_address *ret)
 {
     if (!lease_address_parse(request->captures[0], ret)) {
-        http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            "expected an IPv4 address in the path, an IPv6 address, or a prefix like 2001:db8::_56",
-            NULL);
+        char cause[VALUE_MISTAKE_MAX];
+        char detail[2 * VALUE_MISTAKE_MAX];
+
+        (void)snprintf(
+            detail,
+            sizeof detail,
+            "expected an IPv4 address in the path, an IPv6 address, or a prefix like "
+            "2001:db8::_56%s",
+            lease_address_mistake(request->captures[0], cause));
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
         return false;
     }
     return true;

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/pasted.h"
 #include "proto/dhcp/agent_info.h"
+#include "proto/dhcp/client_id.h"
 #include "server/admin/makers.h"
 
 enum {
@@ -68,6 +70,19 @@ bool lease_part_is_in(const struct lease_part *p, struct bytes text)
     return has((const char *)text.at, text.n, p->text, p->n);
 }
 
+bool lease_part_is(const struct lease_part *p, struct bytes octets)
+{
+    return octets.n == p->whole.n && octets.n > 0 &&
+           bytes_equal(octets, identifier_bytes(&p->whole));
+}
+
+static bool begins_dns_name(const struct lease_part *p, const struct lease_address *address)
+{
+    struct bytes name = bytes_slice(named_find(p->named, address), 0, p->n);
+
+    return bytes_equal(name, bytes_of(p->text, p->n));
+}
+
 /* Compares numbers: to write a million addresses as texts takes as long as all the rest. */
 bool lease_part_is_in_address(const struct lease_part *p, struct ip4 address)
 {
@@ -79,7 +94,7 @@ bool lease_part_is_in_address(const struct lease_part *p, struct ip4 address)
             return true;
         }
     }
-    return false;
+    return p->named != NULL && begins_dns_name(p, &(struct lease_address){ .four = address });
 }
 
 bool lease_part_begins_address(const struct lease_part *p, struct ip4 address)
@@ -137,7 +152,7 @@ bool lease_part_is_in_card(const struct lease_part *p, struct bytes card)
             return true;
         }
     }
-    return makers_is_with(p->makers, card, p->text);
+    return lease_part_is(p, card) || makers_is_with(p->makers, card, p->text);
 }
 
 /* Rules most DUIDs out by two whole octets of the part, however it is cut. */
@@ -157,8 +172,8 @@ static bool may_be_in_duid(const struct lease_part *p, struct bytes duid)
 
 bool lease_part_is_in_duid(const struct lease_part *p, struct bytes duid)
 {
-    return p->may_be_hardware && p->n_digits >= DUID_DIGITS_MIN && may_be_in_duid(p, duid) &&
-           is_in_hex(p, duid);
+    return lease_part_is(p, duid) || (p->may_be_hardware && p->n_digits >= DUID_DIGITS_MIN &&
+                                      may_be_in_duid(p, duid) && is_in_hex(p, duid));
 }
 
 /* Rules most addresses out by their groups, before they are written. */
@@ -181,7 +196,8 @@ bool lease_part_is_in_six(const struct lease_part *p, struct prefix6 six)
 {
     char text[PREFIX6_TEXT_MAX];
 
-    if (p->six.length != 0 && prefix6_overlaps(p->six, six)) {
+    if ((p->six.length != 0 && prefix6_overlaps(p->six, six)) ||
+        (p->named != NULL && begins_dns_name(p, &(struct lease_address){ .six = six }))) {
         return true;
     }
     return p->may_be_six && may_be_in_six(p, &six.address) &&
@@ -194,11 +210,17 @@ static bool is_in_port(const struct lease_part *p, struct bytes agent_info)
 
     while (agent_info.n > 0 && agent_info_next(&agent_info, &item) == 0) {
         if ((item.code == AGENT_INFO_CIRCUIT_ID || item.code == AGENT_INFO_REMOTE_ID) &&
-            lease_part_is_in(p, item.value)) {
+            (lease_part_is_in(p, item.value) || lease_part_is(p, item.value))) {
             return true;
         }
     }
     return false;
+}
+
+/* A client of IPv4 is found by its whole client id, or by the DUID in it (RFC 4361). */
+static bool is_client(const struct lease_part *p, struct bytes key)
+{
+    return p->whole.n > 0 && (lease_part_is(p, key) || lease_part_is(p, client_id_duid(key)));
 }
 
 bool lease_has_part(
@@ -207,7 +229,7 @@ bool lease_has_part(
     return lease_part_is_in(p, l->hostname) || lease_part_is_in(p, l->client_hostname) ||
            (subnet != NULL && lease_part_is_in(p, bytes_of(subnet->network, subnet->n_network))) ||
            lease_part_is_in_address(p, l->address) || lease_part_is_in_card(p, l->hw_address) ||
-           is_in_port(p, l->agent_info);
+           is_client(p, l->client_key) || is_in_port(p, l->agent_info);
 }
 
 bool lease6_has_part(
@@ -337,12 +359,36 @@ static void read_six(struct lease_part *p)
     }
 }
 
-void lease_part_of(const char *text, struct lease_part *ret)
+/* Writes @typed in small letters without blanks around it, and an address or a name as printed. */
+static void write_text(const char *typed, struct lease_part *p)
 {
-    ret->n = strlen(text);
-    for (size_t i = 0; i <= ret->n; i++) {
-        ret->text[i] = ascii_lower(text[i]);
+    char name[TEXT_HOST_NAME_MAX];
+    struct ip4_prefix subnet;
+
+    p->address = IP4_ANY;
+    p->may_be_dns_name = named_is_wanted_by(typed, name);
+    p->named = NULL;
+    if (ip4_parse(typed, &p->address)) {
+        (void)ip4_format(p->address, p->text);
+    } else if (ip4_prefix_parse(typed, &subnet)) {
+        (void)ip4_prefix_format(subnet, p->text);
+    } else if (text_parse_domain(typed, name) && name[strspn(name, "0123456789.")] != '\0') {
+        (void)snprintf(p->text, sizeof p->text, "%s", name);
+    } else if (!pasted_copy(bytes_of_text(typed), p->text, sizeof p->text) || p->text[0] == '\0') {
+        (void)snprintf(p->text, sizeof p->text, "%s", typed);
     }
+    p->n = strlen(p->text);
+    for (size_t i = 0; i < p->n; i++) {
+        p->text[i] = ascii_lower(p->text[i]);
+    }
+}
+
+void lease_part_of(const char *typed, struct lease_part *ret)
+{
+    const char *text = ret->text;
+
+    write_text(typed, ret);
+    (void)identifier_parse_any(typed, &ret->whole);
     ret->may_be_address = strspn(text, "0123456789.") == ret->n && !has_long_group(text);
     ret->may_be_hardware = strspn(ret->text, "0123456789abcdef:-. ") == ret->n &&
                            !(ret->may_be_address && strchr(text, '.') != NULL);
@@ -351,9 +397,6 @@ void lease_part_of(const char *text, struct lease_part *ret)
     read_digits(ret);
     read_pieces(ret);
     read_six(ret);
-    if (!ip4_parse(text, &ret->address)) {
-        ret->address = IP4_ANY;
-    }
     ret->makers = ret->n == 0 ? NULL : makers_with(ret->text);
 }
 

@@ -2,6 +2,7 @@
 #define ADMIN_LEASES_PART_H
 
 #include "server/admin/lease_filter.h"
+#include "server/admin/leases/named.h"
 
 /*
  * Part - a text of at most LEASE_FILTER_SEARCH_MAX - 1 octets, to be looked for in many leases
@@ -20,18 +21,26 @@ struct lease_part {
     unsigned n_digits;
     uint8_t *makers; /* makers_with() it */
 
+    struct identifier
+        whole; /* the MAC address, client id, DUID or 0x and hex that it is; or empty */
+    bool may_be_dns_name;
+    const struct named *named; /* then the caller may lend names that it is to be found in */
+
     bool may_be_six;
     struct prefix6 six;      /* that the text is; length 0: none */
     unsigned group, n_group; /* its longest run of digits as a number, and how many they are */
 };
 
-void lease_part_of(const char *text, struct lease_part *ret);
+void lease_part_of(const char *typed, struct lease_part *ret);
 void lease_part_deinit(struct lease_part *p);
 
 /* Look in a text whatever its capitals; in an address; in a card in any notation, and its maker. */
 bool lease_part_is_in(const struct lease_part *p, struct bytes text);
 bool lease_part_is_in_address(const struct lease_part *p, struct ip4 address);
 bool lease_part_is_in_card(const struct lease_part *p, struct bytes card);
+
+/* True if the text spells exactly @octets, in whatever way. */
+bool lease_part_is(const struct lease_part *p, struct bytes octets);
 
 /* Look in a DUID in any notation; in an IPv6 address, or a prefix and all that it holds. */
 bool lease_part_is_in_duid(const struct lease_part *p, struct bytes duid);

@@ -48,21 +48,35 @@ static struct lease_cell cell_of(
                                 .bytes = name };
 }
 
+static bool cell_meets(const struct lease_condition *c, struct lease_cell cell)
+{
+    char text[LEASE_CELL_TEXT_MAX];
+    size_t n = lease_cell_text(&cell, text);
+
+    if (cell.kind == LEASE_CELL_NONE) {
+        return false;
+    }
+    if (cell.kind == LEASE_CELL_TEXT && lease_filter_ignores_case(c->column)) {
+        for (size_t i = 0; i < n; i++) {
+            text[i] = ascii_lower(text[i]);
+        }
+    }
+    if (c->is_pattern) {
+        return lease_pattern_matches(c->value, text);
+    }
+    return strcmp(c->value, text) == 0 ||
+           (c->agent_id.n > 0 && bytes_equal(identifier_bytes(&c->agent_id), cell.bytes));
+}
+
 static bool meets(
     const struct search *s, const struct lease_condition *c, const struct candidate *of)
 {
     if (c->column == LEASE_COLUMN_ADDRESS && lease_address_is_six(&c->address)) {
         return of->six != NULL && prefix6_overlaps(c->address.six, of->six->prefix);
     }
-
-    struct lease_cell cell = cell_of(s, c->column, of);
-    char text[LEASE_CELL_TEXT_MAX];
-
-    if (cell.kind == LEASE_CELL_NONE) {
-        return false;
-    }
-    (void)lease_cell_text(&cell, text);
-    return c->is_pattern ? lease_pattern_matches(c->value, text) : strcmp(c->value, text) == 0;
+    return cell_meets(c, cell_of(s, c->column, of)) ||
+           (lease_condition_may_be_dns_name(c) &&
+            cell_meets(c, cell_of(s, LEASE_COLUMN_DNS_NAME, of)));
 }
 
 static bool is_wanted(const struct search *s, const struct candidate *c)
@@ -199,6 +213,7 @@ int lease_search(
         return ERR_NOMEM;
     }
     lease_part_of(f->search, &s.part);
+    s.part.named = s.part.may_be_dns_name && named != NULL && named->n > 0 ? named : NULL;
     for (enum lease_family family = LEASE_IPV4; family <= LEASE_IPV6; family++) {
         ret_page->n_all +=
             (lease_filter_families(f) & family) == 0 ? 0 : look_through(&s, copy, family);

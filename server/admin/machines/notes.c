@@ -140,7 +140,8 @@ static bool has_part(const struct lease_part *p, const struct note *note, const 
                         lease_part_is_in(p, note->port) || lease_part_is_in_card(p, note->card) ||
                         lease_part_is_in(p, bytes_of_text(parts[IS_COMMENT])) ||
                         lease_part_is_in(p, bytes_of_text(parts[IS_CLIENT])) ||
-                        lease_part_is_in_duid(p, note->duid) ||
+                        lease_part_is_in_duid(p, note->duid) || lease_part_is(p, note->client) ||
+                        lease_part_is(p, note->port) ||
                         (!ip4_is_any(note->address) && lease_part_is_in_address(p, note->address)));
 }
 

@@ -33,7 +33,12 @@ const char *machines_read_search(
     char detail[64];
 
     if (text == NULL || text[0] == '\0' || strlen(text) >= LEASE_FILTER_SEARCH_MAX) {
-        (void)snprintf(detail, sizeof detail, "%s: expected 1 to 63 letters", name);
+        (void)snprintf(
+            detail,
+            sizeof detail,
+            "%s: expected 1 to %d letters",
+            name,
+            LEASE_FILTER_SEARCH_MAX - 1);
         refuse(answer, detail);
         return NULL;
     }
@@ -52,7 +57,7 @@ static bool read_page(
         (q->search != NULL && strlen(q->search) >= LEASE_FILTER_SEARCH_MAX)) {
         refuse(
             answer,
-            "expected a number as offset, 1 to 1000 as limit, and a search of at most 63 letters");
+            "expected a number as offset, 1 to 1000 as limit, and a search of at most 400 letters");
         return false;
     }
     return true;

@@ -340,6 +340,7 @@ static bool has_part(const struct lease_part *p, const struct refused *r)
     return p->n > 0 &&
            (lease_part_is_in(p, r->hostname) || lease_part_is_in(p, r->network) ||
             lease_part_is_in(p, r->circuit_id) || lease_part_is_in_card(p, survey_card_of(r)) ||
+            lease_part_is(p, r->client_key) || lease_part_is(p, r->circuit_id) ||
             lease_part_is_in(
                 p, bytes_of_text(bytes_format_hex(r->client_key, '\0', key, sizeof key))));
 }
@@ -393,6 +394,15 @@ static void note_all(struct survey *s, const struct whom *whom)
     }
 }
 
+/* Lets the search find the addresses that have it as their name in DNS. */
+static int find_dns_name(struct survey *s, const char *database, char error[QUERY_ERROR_MAX])
+{
+    int r = s->part.may_be_dns_name ? named_read(&s->named, database, s->part.text, error) : 0;
+
+    s->part.named = s->named.n > 0 ? &s->named : NULL;
+    return r;
+}
+
 static int look_through(
     struct survey *s, const char *database, json_t **ret_found, char error[QUERY_ERROR_MAX])
 {
@@ -407,6 +417,7 @@ static int look_through(
     int r = block_table_new(&s->prefixes);
 
     r = r == 0 ? census_take(s->census, s->copy, database, error) : r;
+    r = r == 0 ? find_dns_name(s, database, error) : r;
     r = r == 0 ? survey_read_notes(s, database, error) : r;
     if (r != 0) {
         return r;
@@ -443,6 +454,7 @@ int survey_run(
     slots_deinit(&s->machines);
     (void)block_table_free(s->prefixes);
     lease_part_deinit(&s->part);
+    named_deinit(&s->named);
     arena_deinit(&s->arena);
     return r;
 }

@@ -62,6 +62,7 @@ struct survey {
     struct census *census;
     const struct refused_list *refused;
     struct lease_part part; /* that somebody looks for */
+    struct named named;     /* the names in DNS that begin with it */
     struct ip4 address;     /* that is the id of the query; IP4_ANY: it is none */
     struct prefix6 six;     /* likewise; length 0: it is none */
     uint32_t n_places4;     /* of the copy */
