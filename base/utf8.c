@@ -53,3 +53,13 @@ bool utf8_is_valid(struct bytes b)
     }
     return true;
 }
+
+size_t utf8_column(struct bytes text, size_t offset)
+{
+    size_t column = 1;
+
+    for (size_t i = offset < text.n ? offset : text.n; i > 0 && text.at[i - 1] != '\n'; i--) {
+        column += (text.at[i - 1] & 0xc0) != 0x80;
+    }
+    return column;
+}

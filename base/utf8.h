@@ -10,4 +10,7 @@ size_t utf8_length(const uint8_t *at, size_t n);
 
 bool utf8_is_valid(struct bytes text);
 
+/* Returns the column of the octet at @offset in its line, from 1, as editors count. */
+size_t utf8_column(struct bytes text, size_t offset);
+
 #endif

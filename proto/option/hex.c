@@ -4,6 +4,8 @@
 
 #include "base/pasted.h"
 
+enum { MAC_SIZE = 6 };
+
 int hex_digit_value(int c)
 {
     if (c >= '0' && c <= '9') {
@@ -45,19 +47,16 @@ static void write_group(struct bytes digits, struct writer *out)
     }
 }
 
-/* Dots stand only after pairs of octets (Cisco), so that no IPv4 address passes for hex. */
-static size_t separator_length(struct bytes rest, size_t n_octets)
+static size_t separator_length(struct bytes rest)
 {
-    bool is_mark =
-        rest.at[0] == ':' || rest.at[0] == '-' || (rest.at[0] == '.' && n_octets % 2 == 0);
-
-    return is_mark ? 1 : pasted_blanks(rest);
+    return rest.at[0] == ':' || rest.at[0] == '-' || rest.at[0] == '.' ? 1 : pasted_blanks(rest);
 }
 
 bool hex_parse(struct bytes text, struct writer *out)
 {
     bool has_short = false; /* a group of one digit */
-    bool has_long = false;  /* a group of several octets */
+    bool has_long = false;  /* a group of several octets, or a dot */
+    size_t n_least = 1;
     size_t n_octets = 0;
 
     text = pasted_trim(text);
@@ -73,11 +72,36 @@ bool hex_parse(struct bytes text, struct writer *out)
         n_octets += (n + 1) / 2;
         at += n;
         if (at == text.n) {
-            return !out->overrun && !(has_short && n_octets == 1);
+            return !out->overrun && n_octets >= n_least && !(has_short && n_octets == 1);
         }
-        has_long |= text.at[at] == '.';
-        at += separator_length(bytes_slice(text, at, text.n), n_octets);
+        if (text.at[at] == '.') {
+            /* No IPv4 address may pass for hex: dots between single octets need a MAC address. */
+            n_least = n_octets % 2 != 0 ? MAC_SIZE : n_least;
+            has_long = true;
+        }
+        at += separator_length(bytes_slice(text, at, text.n));
     }
+}
+
+bool hex_parse_colons(struct bytes text, struct writer *out)
+{
+    bool has_colon = false;
+
+    for (size_t at = 0; at < text.n; at++) {
+        size_t n = count_digits(text, at);
+
+        at += n;
+        if (n > 2 || (at < text.n && text.at[at] != ':')) {
+            return false;
+        }
+        has_colon |= at < text.n;
+    }
+    text.n -= has_colon && text.at[text.n - 1] == ':';
+    if (has_colon && text.n == 1 && count_digits(text, 0) == 1) {
+        write_group(text, out);
+        return !out->overrun;
+    }
+    return has_colon && hex_parse(text, out);
 }
 
 bool hex_ends_in_one_digit(struct bytes text)

@@ -47,6 +47,7 @@ TEST(pasted_spellings_are_read)
         { IDENTIFIER_MAC, "02-00-00-00-0A-03", "020000000a03", NULL },
         { IDENTIFIER_MAC, "0200.0000.0a03", "020000000a03", NULL },
         { IDENTIFIER_MAC, "020000-000a03", "020000000a03", NULL },
+        { IDENTIFIER_MAC, "02.00.00.00.0A.03", "020000000a03", NULL },
         { IDENTIFIER_MAC, "2:0:0:0:a:3", "020000000a03", NULL },
         { IDENTIFIER_MAC, "\xef\xbb\xbf" "0X020000000A03\r\n", "020000000a03", NULL },
         { IDENTIFIER_MAC, "\xe2\x80\xaa" "02" NBSP "00 00 00 0a 03\xe2\x80\xac", "020000000a03", NULL },

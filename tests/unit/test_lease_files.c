@@ -401,6 +401,43 @@ TEST(the_leases_of_windows_stand_in_its_export)
     assert_problem(0);
 }
 
+#define KEA4 "address,hwaddr,client_id,valid_lifetime,expire\n"
+#define KEA6 "address,duid,expire,lease_type,iaid,prefix_len\n"
+
+/* clang-format off */
+TEST(a_mistake_is_named_by_its_line_and_its_field)
+{
+    static const struct {
+        const char *format, *file;
+        unsigned line;
+        const char *words;
+    } rows[] = {
+        { "kea", KEA4 "10.0.0.x,02:01,,60,1700000060\n", 2, "address is \"10.0.0.x\"" },
+        { "kea", KEA4 "10.0.0.1,02:zz,,60,1700000060\n", 2, "hwaddr is \"02:zz\"" },
+        { "kea", KEA4 "10.0.0.1,02:01,012,60,1700000060\n", 2, "client_id is \"012\"" },
+        { "kea", KEA4 "10.0.0.1,02:01,,1h,1700000060\n", 2, "valid_lifetime is \"1h\"" },
+        { "kea", KEA4 "10.0.0.1,02:01,,60,1.7E+09\n", 2, "expire is \"1.7E+09\"" },
+        { "kea", KEA4 "10.0.0.1,02:01\n", 2, "expire is missing" },
+        { "kea", KEA4 "10.0.0.1,02:01,,60,1700000060,x\n", 2, "column 6 is \"x\"" },
+        { "kea", KEA6 "2001:db8::1,00:03:0g,1700000060,0,1,128\n", 2, "duid is" },
+        { "kea", KEA6 "2001:db8::1,00:03:01,1700000060,2,1,56\n", 2, "prefix_len is \"56\"" },
+        { "dhcpd", "lease 10.0.0.1 {\n ends 4 2026/13/01 00:00:00;\n}", 2, "ends is \"4 2026/13/01" },
+        { "dhcpd", "lease 10.0.0.1 {\n\n hardware ethernet 2:zz;\n uid;\n}", 3, "hardware is" },
+        { "dhcpd", "\nlease 10.0.0.o {\n}", 2, "lease is \"10.0.0.o\"" },
+        { "dhcpd", "\n  }", 2, "column 4" },
+    };
+
+    for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {
+        read_file(rows[i].format, rows[i].file);
+        assert_problem(rows[i].line);
+        if (strstr(plan->notes->text, rows[i].words) == NULL) {
+            fail_msg("%s lacks %s", plan->notes->text, rows[i].words);
+        }
+    }
+}
+
+/* clang-format on */
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -408,6 +445,7 @@ int main(void)
             a_lease_file_of_kea_counts_its_last_line_of_an_address, tear_down),
         cmocka_unit_test_teardown(columns_of_kea_may_stand_in_any_order, tear_down),
         cmocka_unit_test_teardown(a_spreadsheet_may_have_saved_the_file_of_kea_again, tear_down),
+        cmocka_unit_test_teardown(a_mistake_is_named_by_its_line_and_its_field, tear_down),
         cmocka_unit_test_teardown(a_damaged_line_of_kea_is_a_problem, tear_down),
         cmocka_unit_test_teardown(
             clients_without_a_hardware_address_are_known_by_their_identifiers, tear_down),

@@ -4,6 +4,7 @@
 
 #include "base/err.h"
 #include "base/reader.h"
+#include "base/utf8.h"
 #include "proto/command.h"
 #include "proto/dhcp/message.h"
 #include "proto/dhcp6/duid.h"
@@ -37,6 +38,7 @@ struct dhcpd_leases {
     bool is_big_endian; /* the machine that has written the IAIDs */
     unsigned n_temporary;
     struct bytes server_duid; /* the last one */
+    struct lease_mistake mistake;
 };
 
 /* --- words --- */
@@ -271,26 +273,42 @@ struct lease_state {
     bool is_bound, is_quarantined;
 };
 
+/* Names the value of the statement that has just been read. Returns @is_read. */
+static bool expect(struct dhcpd_leases *in, bool is_read, const char *field, const char *expected)
+{
+    const char *value = "";
+
+    for (unsigned i = 1; !is_read && i < in->s.n; i++) {
+        const struct bytes *word = &in->s.words[i];
+
+        value = plan_text(
+            in->plan, "%s%s%.*s", value, i > 1 ? " " : "", (int)word->n, (const char *)word->at);
+    }
+    return lease_expect(&in->mistake, is_read, field, bytes_of_text(value), expected);
+}
+
 /* One statement of a lease. False when it cannot be read. */
 static bool take(struct dhcpd_leases *in, struct plan_lease *l, struct lease_state *state)
 {
+    static const char a_time[] = "a time like 4 2026/01/01 12:00:00";
     const struct statement *s = &in->s;
 
     if (is_word(s, 0, "starts")) {
-        return read_time(s, &l->started_at) && !instant_is_never(l->started_at);
+        return expect(
+            in, read_time(s, &l->started_at) && !instant_is_never(l->started_at), "starts", a_time);
     }
     if (is_word(s, 0, "ends")) {
-        return read_time(s, &l->expires_at);
+        return expect(in, read_time(s, &l->expires_at), "ends", a_time);
     }
     if (is_word(s, 0, "binding") && is_word(s, 1, "state")) {
         state->is_bound = is_word(s, 2, "active");
         state->is_quarantined = is_word(s, 2, "abandoned");
         l->is_released = is_word(s, 2, "released");
     } else if (is_word(s, 0, "hardware") && l->ipv6 == NULL) {
-        return read_hardware(in, l);
+        return expect(in, read_hardware(in, l), "hardware", "a type and " LEASE_EXPECTED_HEX);
     } else if (is_word(s, 0, "uid") && l->ipv6 == NULL) {
         l->client_id = read_id(in);
-        return l->client_id.n > 0;
+        return expect(in, l->client_id.n > 0, "uid", "a text in quotes, or " LEASE_EXPECTED_HEX);
     } else if (is_word(s, 0, "client-hostname") && s->n == 2) {
         l->hostname = plan_decode(in->plan, s->words[1], in->options->charset);
     }
@@ -299,7 +317,12 @@ static bool take(struct dhcpd_leases *in, struct plan_lease *l, struct lease_sta
 
 static void note_skipped(struct dhcpd_leases *in, unsigned line)
 {
-    plan_note(in->plan, PLAN_PROBLEM, line, "the line cannot be read: its lease is skipped");
+    plan_note(
+        in->plan,
+        PLAN_PROBLEM,
+        line,
+        "the line cannot be read: %s; its lease is skipped",
+        lease_mistake_text(in->plan, &in->mistake));
 }
 
 /* Only an active lease is held for its client. */
@@ -327,8 +350,8 @@ static bool read_lease(struct dhcpd_leases *in, struct plan_lease *l)
         if (!read_statement(in) || in->s.end == 0) {
             return false;
         }
-        if (in->s.end == ';' && depth == 1 && !take(in, l, &state)) {
-            odd_line = odd_line == 0 ? in->line : odd_line;
+        if (in->s.end == ';' && depth == 1 && odd_line == 0 && !take(in, l, &state)) {
+            odd_line = in->line;
         }
         depth += in->s.end == '{';
         depth -= in->s.end == '}';
@@ -386,6 +409,11 @@ static bool read_in_ia(struct dhcpd_leases *in, const struct plan_lease *of_ia)
         (six.is_delegated || six.prefix.length == IP6_BITS)) {
         return read_lease(in, &l);
     }
+    (void)expect(
+        in,
+        false,
+        six.is_delegated ? "iaprefix" : "iaaddr",
+        six.is_delegated ? "an IPv6 prefix" : LEASE_EXPECTED_ADDRESS6);
     note_skipped(in, in->line);
     return pass_block(in);
 }
@@ -395,7 +423,11 @@ static bool read_ia(struct dhcpd_leases *in)
     struct plan_lease6 six = { .is_delegated = is_word(&in->s, 0, "ia-pd") };
     struct plan_lease l = { .ipv6 = &six };
 
-    if (!read_ia_key(in, &l, &six)) {
+    if (!expect(
+            in,
+            read_ia_key(in, &l, &six),
+            six.is_delegated ? "ia-pd" : "ia-na",
+            "an IAID and a DUID")) {
         note_skipped(in, in->line);
         return pass_block(in);
     }
@@ -444,9 +476,17 @@ static bool read_item(struct dhcpd_leases *in)
         return read_ia(in);
     }
     in->n_temporary += is_word(&in->s, 0, "ia-ta");
-    if (is_lease) {
-        return in->s.n == 2 && lease_address(in->s.words[1], &l.address) && read_lease(in, &l);
+    if (!is_lease) {
+        return pass_block(in);
     }
+    if (expect(
+            in,
+            in->s.n == 2 && lease_address(in->s.words[1], &l.address),
+            "lease",
+            LEASE_EXPECTED_ADDRESS)) {
+        return read_lease(in, &l);
+    }
+    note_skipped(in, in->line);
     return pass_block(in);
 }
 
@@ -459,7 +499,14 @@ int leases_dhcpd(struct plan *p, struct bytes text, const struct import_options 
         is_sound = read_statement(&in) && (in.s.end == 0 || read_item(&in));
     } while (is_sound && in.s.end != 0);
     if (!is_sound) {
-        plan_note(p, PLAN_PROBLEM, in.line, "the line cannot be read");
+        plan_note(
+            p,
+            PLAN_PROBLEM,
+            in.line,
+            "the line cannot be read at column %zu: a quote, a brace or a semicolon is missing or "
+            "too "
+            "much; all that follows is skipped",
+            utf8_column(text, in.at));
     }
     (void)plan_add_server_duid(p, in.server_duid);
     lease_note_not_leased(p, in.n_temporary);

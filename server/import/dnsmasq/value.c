@@ -1,6 +1,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "proto/option/hex.h"
 #include "proto/option/text.h"
 #include "server/import/dnsmasq/parts.h"
 
@@ -8,26 +9,6 @@
  * The values of options that dnsmasq knows no type of: it looks at them. Octets in hex with colons,
  * numbers (as short as they can be, or as long as a letter behind them says), addresses, else text.
  */
-
-static bool put_hex(const char *text, struct writer *out)
-{
-    if (strchr(text, ':') == NULL || strspn(text, "0123456789abcdefABCDEF:") != strlen(text)) {
-        return false;
-    }
-    while (*text != '\0') {
-        size_t length = strcspn(text, ":");
-        char digits[3] = { '0', text[0], '\0' };
-
-        if (length == 2) {
-            memcpy(digits, text, 2);
-        }
-        if (length < 1 || length > 2 || !text_parse_hex(digits, out)) {
-            return false;
-        }
-        text += length + (text[length] == ':');
-    }
-    return true;
-}
 
 /* 12, 12b, 12s or 12i: of one, two or four octets. */
 static bool put_number(const char *text, struct writer *out)
@@ -90,7 +71,7 @@ struct bytes dnsmasq_octets(struct dnsmasq_import *in, const struct dnsmasq_line
     struct writer out = writer_of(buffer, sizeof buffer);
     bool is_one = first + 1 == l->n;
 
-    if (!is_one || !put_hex(l->items[first].text, &out)) {
+    if (!is_one || !hex_parse_colons(bytes_of_text(l->items[first].text), &out)) {
         out = writer_of(buffer, sizeof buffer);
         if (!(is_one && put_number(l->items[first].text, &out)) && !put_addresses(l, first, &out)) {
             out = writer_of(buffer, sizeof buffer);

@@ -15,26 +15,14 @@ static const char *comment_of(struct tree *o)
     return comment != NULL ? comment : tree_text(tree_inside(o, "user-context"), "comment");
 }
 
-/* Reads octets with spaces or colons between them, or a text in apostrophes. */
-static const char *identifier(struct kea_import *in, struct tree *o, const char *key)
+/* Spells the value of @key in one way, so that one that comes twice is seen. */
+static const char *identifier(
+    struct kea_import *in, struct tree *o, const char *key, enum identifier_kind kind)
 {
     const char *text = tree_text(o, key);
-    size_t n = text == NULL ? 0 : strlen(text);
-    char hex[3 * 255 + 1];
-    char *octets = NULL;
+    const char *printed = plan_identifier(in->plan, kind, text);
 
-    if (n >= 3 && text[0] == '\'' && text[n - 1] == '\'') {
-        return plan_text(
-            in->plan, "%s", bytes_format_hex(bytes_of(text + 1, n - 2), ':', hex, sizeof hex));
-    }
-    if (text == NULL || text[strspn(text, "0123456789abcdefABCDEF ")] != '\0') {
-        return text;
-    }
-    octets = arena_alloc(&in->plan->arena, n + 1);
-    for (size_t i = 0; octets != NULL && i <= n; i++) {
-        octets[i] = (char)(text[i] == ' ' ? ':' : text[i]);
-    }
-    return octets;
+    return printed != NULL ? printed : text;
 }
 
 const char *kea_suffix(struct kea_import *in, struct tree *o, const char *outer)
@@ -105,15 +93,19 @@ static const char *host_name(struct kea_import *in, struct tree *o)
 static const char *circuit_id(struct kea_import *in, struct tree *o)
 {
     const char *text = tree_text(o, "circuit-id");
-    size_t n = text == NULL ? 0 : strlen(text);
+    char printed[IDENTIFIER_TEXT_MAX];
+    struct identifier id;
 
-    if (n >= 3 && text[0] == '\'' && text[n - 1] == '\'') {
-        return plan_text(in->plan, "%.*s", (int)(n - 2), text + 1);
+    /* Kea spells it like a client id: hex, or a text in apostrophes. */
+    if (text == NULL || !identifier_parse(IDENTIFIER_CLIENT_ID, text, &id)) {
+        return text;
     }
-    if (text != NULL && n > 0 && text[strspn(text, "0123456789abcdefABCDEF")] == '\0') {
-        return plan_text(in->plan, "0x%s", text);
+    if (text[0] == '\'') {
+        (void)identifier_format(IDENTIFIER_AGENT_ID, identifier_bytes(&id), printed);
+        return plan_text(in->plan, "%s", printed);
     }
-    return text == NULL || strchr(text, ':') == NULL ? text : plan_packed_hex(in->plan, text);
+    return plan_text(
+        in->plan, "0x%s", bytes_format_hex(identifier_bytes(&id), 0, printed, sizeof printed));
 }
 
 /*
@@ -122,20 +114,12 @@ static const char *circuit_id(struct kea_import *in, struct tree *o)
  */
 static bool read_card(struct kea_import *in, struct tree *o, struct plan_reservation *r)
 {
-    const char *text = identifier(in, o, "hw-address");
-    uint8_t octets[HW_ADDRESS_MAX];
-    struct writer out = writer_of(octets, sizeof octets);
-    char hex[3 * HW_ADDRESS_MAX];
+    const char *text = tree_text(o, "hw-address");
 
     if (text == NULL) {
         return true;
     }
-    r->hw_address = rsc_hw_address(in->plan, bytes_of_text(text));
-    if (r->hw_address == NULL &&
-        text_parse_hex(strncasecmp(text, "0x", 2) == 0 ? text + 2 : text, &out)) {
-        r->hw_address =
-            plan_text(in->plan, "%s", bytes_format_hex(writer_done(&out), ':', hex, sizeof hex));
-    }
+    r->hw_address = plan_identifier(in->plan, IDENTIFIER_MAC, text);
     if (r->hw_address == NULL) {
         plan_note(
             in->plan,
@@ -271,16 +255,8 @@ void kea_place_global(struct kea_import *in, struct plan_reservation *list)
 
 /* --- one of them --- */
 
-/* Spells the DUID in one way, so that one that comes twice is seen. */
 static void take_ipv6(struct kea_import *in, struct tree *o, struct plan_reservation *r)
 {
-    const char *packed = r->duid == NULL ? NULL : plan_packed_hex(in->plan, r->duid);
-    char text[DUID_TEXT_MAX];
-    struct duid duid;
-
-    if (r->duid != NULL && duid_parse(packed != NULL ? packed : r->duid, &duid)) {
-        r->duid = plan_text(in->plan, "%s", duid_format(duid_bytes(&duid), text));
-    }
     r->client_id = r->circuit_id = NULL;
     kea_take_reserved6(in, o, r);
 }
@@ -319,8 +295,8 @@ static void take_reservation(struct kea_import *in, struct tree *o, struct plan_
     const char *address = plan_is_ipv6(in->plan) ? NULL : tree_text(o, "ip-address");
     struct plan_reservation made = {
         .line = o->line,
-        .client_id = identifier(in, o, "client-id"),
-        .duid = identifier(in, o, "duid"),
+        .client_id = identifier(in, o, "client-id", IDENTIFIER_CLIENT_ID),
+        .duid = identifier(in, o, "duid", IDENTIFIER_DUID),
         .circuit_id = circuit_id(in, o),
         .hostname = host_name(in, o),
         .comment = comment_of(o),

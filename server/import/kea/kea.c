@@ -36,12 +36,9 @@ static struct plan_pool *add_pool(struct kea_import *in, struct tree *o, struct 
     if (plan_is_ipv6(in->plan)) {
         return kea_add_pool6(in, o, subnet);
     }
-    if (text != NULL && plan_prefix_parse(text, &prefix)) {
+    if (text != NULL && ip4_prefix_parse_host(text, &prefix)) {
         /* Kea begins with the address as it stands, "10.0.0.20/27". */
-        const char *first = plan_text(in->plan, "%.*s", (int)strcspn(text, "/"), text);
-
-        range.last = ip4_prefix_last(prefix);
-        (void)ip4_parse(first, &range.first);
+        range = (struct ip4_range){ prefix.network, ip4_prefix_last(prefix) };
     } else if (text == NULL || !values_parse_range(text, &range)) {
         kea_note_pool(in, o);
         return NULL;

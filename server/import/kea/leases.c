@@ -1,4 +1,5 @@
 #include <ctype.h>
+#include <inttypes.h>
 #include <string.h>
 
 #include "base/err.h"
@@ -45,6 +46,13 @@ struct kea_leases {
     unsigned n_fields;
     enum column columns[FIELDS_MAX]; /* COLUMNS: not of use */
     unsigned line;
+    struct bytes fields[COLUMNS + 1]; /* of that line */
+    struct lease_mistake mistake;
+};
+
+static const char *const names[COLUMNS] = {
+    "address", "hwaddr",     "client_id", "valid_lifetime", "expire", "hostname",     "state",
+    "duid",    "lease_type", "iaid",      "prefix_len",     "hwtype", "hwaddr_source"
 };
 
 /* Lends the next field. A spreadsheet that has saved the file again may have put it into quotes. */
@@ -86,10 +94,6 @@ static bool is_header(struct bytes line)
 
 static bool read_names(struct kea_leases *in, struct bytes line)
 {
-    static const char *const names[COLUMNS] = {
-        "address", "hwaddr",     "client_id", "valid_lifetime", "expire", "hostname",     "state",
-        "duid",    "lease_type", "iaid",      "prefix_len",     "hwtype", "hwaddr_source"
-    };
     unsigned needed = 1u << ADDRESS | 1u << EXPIRE;
     unsigned found = 0;
 
@@ -139,12 +143,40 @@ static struct bytes unescaped(struct plan *p, struct bytes field)
     return bytes_of(out, out == NULL ? 0 : n);
 }
 
-/* The times: it ends at `expire`, and was renewed a lifetime before. */
-static bool read_times(const struct bytes *fields, struct plan_lease *l, uint64_t *ret_lifetime)
+static bool expect(struct kea_leases *in, bool is_read, enum column column, const char *expected)
 {
+    return lease_expect(&in->mistake, is_read, names[column], in->fields[column], expected);
+}
+
+static bool read_number(
+    struct kea_leases *in, enum column column, uint64_t max, uint64_t *ret_number)
+{
+    return lease_number(in->fields[column], max, ret_number) ||
+           expect(in, false, column, plan_text(in->plan, "a whole number up to %" PRIu64, max));
+}
+
+/* Leaves *@number as it is if the field is empty. */
+static bool read_optional(struct kea_leases *in, enum column column, uint64_t max, uint64_t *number)
+{
+    return in->fields[column].n == 0 || read_number(in, column, max, number);
+}
+
+static bool read_octets(
+    struct kea_leases *in, enum column column, size_t max, struct bytes *ret_octets)
+{
+    *ret_octets = lease_octets(in->plan, in->fields[column], max);
+    return expect(in, in->fields[column].n == 0 || ret_octets->n > 0, column, LEASE_EXPECTED_HEX);
+}
+
+/* The times: it ends at `expire`, and was renewed a lifetime before. */
+static bool read_times(struct kea_leases *in, struct plan_lease *l, uint64_t *ret_lifetime)
+{
+    const struct bytes *fields = in->fields;
+
     *ret_lifetime = UINT32_MAX - 1;
-    if (!lease_instant(fields[EXPIRE], &l->expires_at) ||
-        (fields[LIFETIME].n > 0 && !lease_number(fields[LIFETIME], UINT32_MAX, ret_lifetime))) {
+    if (!expect(
+            in, lease_instant(fields[EXPIRE], &l->expires_at), EXPIRE, LEASE_EXPECTED_SECONDS) ||
+        !read_optional(in, LIFETIME, UINT32_MAX, ret_lifetime)) {
         return false;
     }
     if (*ret_lifetime == UINT32_MAX) {
@@ -159,15 +191,13 @@ static bool read_times(const struct bytes *fields, struct plan_lease *l, uint64_
  * Keeps the hardware address only where a relay has told it: Kea works the others out of the DUID
  * or of a link-local address, and may be wrong.
  */
-static bool read_hardware6(
-    const struct bytes *fields, struct plan_lease *l, struct plan_lease6 *six)
+static bool read_hardware6(struct kea_leases *in, struct plan_lease *l, struct plan_lease6 *six)
 {
     uint64_t type = HARDWARE_ETHERNET;
     uint64_t source = 0;
 
-    if ((fields[HWTYPE].n > 0 && !lease_number(fields[HWTYPE], UINT16_MAX, &type)) ||
-        (fields[HWADDR_SOURCE].n > 0 &&
-         !lease_number(fields[HWADDR_SOURCE], UINT32_MAX, &source))) {
+    if (!read_optional(in, HWTYPE, UINT16_MAX, &type) ||
+        !read_optional(in, HWADDR_SOURCE, UINT32_MAX, &source)) {
         return false;
     }
     if (source == KEA_SOURCE_RELAY && type <= UINT8_MAX && l->hw_address.n > 0) {
@@ -180,42 +210,52 @@ static bool read_hardware6(
 }
 
 /* Reads the columns of IPv6 into @six, but for the type of the lease. */
-static bool read_ipv6(const struct bytes *fields, struct plan_lease *l, struct plan_lease6 *six)
+static bool read_ipv6(struct kea_leases *in, struct plan_lease *l, struct plan_lease6 *six)
 {
     uint64_t iaid = 0;
     uint64_t length = IP6_BITS;
+    bool is_address =
+        lease_prefix(in->fields[ADDRESS], &six->prefix) && six->prefix.length == IP6_BITS;
 
-    if (!lease_prefix(fields[ADDRESS], &six->prefix) || six->prefix.length != IP6_BITS ||
-        !lease_number(fields[IAID], UINT32_MAX, &iaid) ||
-        (six->is_delegated && !lease_number(fields[PREFIX_LEN], IP6_BITS, &length))) {
+    if (!expect(in, is_address, ADDRESS, LEASE_EXPECTED_ADDRESS6) ||
+        !read_number(in, IAID, UINT32_MAX, &iaid) ||
+        (six->is_delegated && !read_number(in, PREFIX_LEN, IP6_BITS, &length))) {
         return false;
     }
     six->prefix.length = (uint8_t)length;
     six->iaid = (uint32_t)iaid;
     l->ipv6 = six;
-    return prefix6_is_valid(six->prefix) && read_hardware6(fields, l, six);
+    return expect(
+               in,
+               prefix6_is_valid(six->prefix),
+               PREFIX_LEN,
+               "a length after which the address has zeros") &&
+           read_hardware6(in, l, six);
 }
 
 /* Reads what is kept of a line; false when it cannot be read. */
-static bool read_lease(struct kea_leases *in, const struct bytes *fields)
+static bool read_lease(struct kea_leases *in)
 {
     struct plan_lease l = { .line = in->line, .hw_type = HARDWARE_ETHERNET };
     struct plan_lease6 six = { .iaid = 0 };
-    struct bytes client = fields[in->is_ipv6 ? DUID : CLIENT_ID];
+    const struct bytes *fields = in->fields;
     uint64_t lifetime = 0;
     uint64_t state = KEA_ASSIGNED;
     uint64_t type = 0;
 
-    if (!read_times(fields, &l, &lifetime) ||
-        (fields[STATE].n > 0 && !lease_number(fields[STATE], UINT32_MAX, &state)) ||
-        (in->is_ipv6 && !lease_number(fields[LEASE_TYPE], KEA_TYPE_PREFIX, &type))) {
+    if (!read_times(in, &l, &lifetime) || !read_optional(in, STATE, UINT32_MAX, &state) ||
+        (in->is_ipv6 && !read_number(in, LEASE_TYPE, KEA_TYPE_PREFIX, &type))) {
         return false;
     }
     six.is_delegated = type == KEA_TYPE_PREFIX;
-    l.hw_address = lease_octets(in->plan, fields[HWADDR], HW_ADDRESS_MAX);
-    l.client_id = lease_octets(in->plan, client, in->is_ipv6 ? DUID_MAX : CLIENT_KEY_MAX);
-    if ((fields[HWADDR].n > 0 && l.hw_address.n == 0) || (client.n > 0 && l.client_id.n == 0) ||
-        !(in->is_ipv6 ? read_ipv6(fields, &l, &six) : lease_address(fields[ADDRESS], &l.address))) {
+    if (!read_octets(in, HWADDR, HW_ADDRESS_MAX, &l.hw_address) ||
+        !(in->is_ipv6 ? read_octets(in, DUID, DUID_MAX, &l.client_id) && read_ipv6(in, &l, &six)
+                      : read_octets(in, CLIENT_ID, CLIENT_KEY_MAX, &l.client_id) &&
+                            expect(
+                                in,
+                                lease_address(fields[ADDRESS], &l.address),
+                                ADDRESS,
+                                LEASE_EXPECTED_ADDRESS))) {
         return false;
     }
     if (in->is_ipv6 && (type == KEA_TYPE_TEMPORARY || state == KEA_REGISTERED)) {
@@ -237,22 +277,24 @@ static bool read_lease(struct kea_leases *in, const struct bytes *fields)
 
 static bool read_line(struct kea_leases *in, struct bytes line)
 {
-    struct bytes fields[COLUMNS + 1] = {
-        { NULL, 0 }
-    };
     unsigned n = 0;
     bool is_empty = true;
 
+    memset(in->fields, 0, sizeof in->fields);
     while (line.n > 0) {
+        struct bytes rest = line;
         struct bytes field = next_field(in, &line);
 
         if (n == in->n_fields) {
-            return false;
+            const char *name = plan_text(in->plan, "column %u", n + 1);
+
+            return lease_expect(
+                &in->mistake, false, name, rest, "no more than the first line names");
         }
-        fields[in->columns[n++]] = field;
+        in->fields[in->columns[n++]] = field;
         is_empty = is_empty && field.n == 0;
     }
-    return is_empty || read_lease(in, fields);
+    return is_empty || read_lease(in);
 }
 
 static void read_file(struct kea_leases *in, struct bytes text, bool is_older)
@@ -280,10 +322,10 @@ static void read_file(struct kea_leases *in, struct bytes text, bool is_older)
                 in->plan,
                 PLAN_PROBLEM,
                 in->line,
-                "%s cannot be read: expected an address, %s in hex, expire in whole seconds",
+                "%s cannot be read: %s",
                 is_older ? plan_text(in->plan, "line %u of the older leases", lines.line)
                          : "the line",
-                in->is_ipv6 ? "whole numbers for iaid, lease_type and prefix_len, duid" : "hwaddr");
+                lease_mistake_text(in->plan, &in->mistake));
         }
     }
 }

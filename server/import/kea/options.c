@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "proto/dhcp6/option.h"
+#include "proto/option/hex.h"
 #include "proto/option/text.h"
 #include "server/config/values.h"
 #include "server/import/kea/parts.h"
@@ -204,28 +205,12 @@ static bool is_text(enum option_type type)
 /* Hex with spaces or colons, or "0x", or a text in apostrophes. False when it is none of them. */
 static bool read_hex(struct kea_import *in, const char *data, struct bytes *ret_value)
 {
-    size_t n = strlen(data);
-    char *hex = arena_alloc(&in->plan->arena, n + 2);
-    uint8_t *octets = arena_alloc(&in->plan->arena, n + 1);
-    struct writer out = writer_of(octets, n + 1);
-    size_t n_hex = 0;
+    struct bytes text = bytes_of_text(data);
+    uint8_t *octets = arena_alloc(&in->plan->arena, text.n + 1);
+    struct writer out = writer_of(octets, text.n + 1);
 
-    if (hex == NULL || octets == NULL) {
-        return false;
-    }
-    if (n >= 2 && data[0] == '\'' && data[n - 1] == '\'') {
-        writer_bytes(&out, bytes_of(data + 1, n - 2));
-        *ret_value = writer_done(&out);
-        return true;
-    }
-    data += strncmp(data, "0x", 2) == 0 ? 2 : 0;
-    for (; *data != '\0'; data++) {
-        if (*data != ' ' && *data != ':') {
-            hex[n_hex++] = *data;
-        }
-    }
-    hex[n_hex] = '\0';
-    if (!text_parse_hex(hex, &out) || out.overrun) {
+    if (octets == NULL || !(strcmp(data, "''") == 0 ||
+                            (data[0] == '\'' ? hex_parse_string : hex_parse)(text, &out))) {
         return false;
     }
     *ret_value = writer_done(&out);

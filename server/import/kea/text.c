@@ -3,6 +3,8 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "base/utf8.h"
+
 enum { DEPTH_MAX = 64 };
 
 struct reading {
@@ -29,7 +31,13 @@ static bool is_next(const struct reading *r, const char *text)
 static void fail(struct reading *r, const char *expected)
 {
     if (!r->is_bad) {
-        plan_note(r->plan, PLAN_PROBLEM, r->line, "no JSON: expected %s", expected);
+        plan_note(
+            r->plan,
+            PLAN_PROBLEM,
+            r->line,
+            "no JSON: expected %s in column %zu",
+            expected,
+            utf8_column(r->text, r->at));
     }
     r->is_bad = true;
 }

@@ -15,18 +15,14 @@ enum { CLASSES_FOR_CLIENTS_MAX = 100 };
 
 static struct plan_node *identifier(struct plan *p, const char *text, enum match_how how)
 {
-    uint8_t octets[CLIENT_KEY_MAX];
-    struct writer out = writer_of(octets, sizeof octets);
-    const char *packed = plan_packed_hex(p, text);
+    struct identifier id;
 
-    text = packed != NULL ? packed : text;
-    return !text_parse_hex(strncmp(text, "0x", 2) == 0 ? text + 2 : text, &out) || out.overrun
-               ? NULL
-               : match_compares(
-                     p,
-                     match_option(p, OPTION_CLIENT_IDENTIFIER),
-                     how,
-                     arena_copy(&p->arena, writer_done(&out)));
+    return !identifier_parse_any(text, &id) ? NULL
+                                            : match_compares(
+                                                  p,
+                                                  match_option(p, OPTION_CLIENT_IDENTIFIER),
+                                                  how,
+                                                  arena_copy(&p->arena, identifier_bytes(&id)));
 }
 
 /* Asks for all marks of the reservation; NULL: that cannot be said. */

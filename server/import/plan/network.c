@@ -114,22 +114,10 @@ void plan_settle_names(struct plan *p)
 
 bool plan_prefix_parse(const char *text, struct ip4_prefix *ret_prefix)
 {
-    const char *slash = strchr(text, '/');
-    size_t n = slash == NULL ? 0 : (size_t)(slash - text);
-    char address[IP4_TEXT_MAX];
-    uint64_t length = 0;
-    struct ip4 inside = IP4_ANY;
-
-    if (slash == NULL || n >= sizeof address || !values_parse_number(slash + 1, 32, &length)) {
+    if (!ip4_prefix_parse_host(text, ret_prefix)) {
         return false;
     }
-    memcpy(address, text, n);
-    address[n] = '\0';
-    if (!ip4_parse(address, &inside)) {
-        return false;
-    }
-    *ret_prefix = (struct ip4_prefix){ .length = (uint8_t)length };
-    ret_prefix->network = ip4_of(inside.value & ip4_prefix_mask(*ret_prefix).value);
+    ret_prefix->network.value &= ip4_prefix_mask(*ret_prefix).value;
     return true;
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/err.h"
 #include "base/printable.h"
+#include "proto/option/hex.h"
 #include "server/config/values.h"
 
 int plan_new(struct plan **ret_plan)
@@ -243,29 +244,29 @@ const char *plan_duration(struct plan *p, uint64_t seconds)
     return plan_text(p, "%s", text);
 }
 
+const char *plan_identifier(struct plan *p, enum identifier_kind kind, const char *text)
+{
+    char printed[IDENTIFIER_TEXT_MAX];
+    struct identifier id;
+
+    return text != NULL && identifier_parse(kind, text, &id)
+               ? plan_text(p, "%s", identifier_format(kind, identifier_bytes(&id), printed))
+               : NULL;
+}
+
 const char *plan_packed_hex(struct plan *p, const char *value)
 {
-    char *hex = arena_alloc(&p->arena, 2 * strlen(value) + 3);
-    size_t n = 2;
+    size_t n = strlen(value);
+    uint8_t *octets = arena_alloc(&p->arena, n + 1);
+    char *hex = arena_alloc(&p->arena, 2 * n + 3);
+    struct writer out = writer_of(octets, n);
 
-    if (hex == NULL || strchr(value, ':') == NULL) {
+    if (octets == NULL || hex == NULL || !hex_parse_colons(bytes_of(value, n), &out)) {
         return NULL;
     }
-    memcpy(hex, "0x", 2);
-    while (*value != '\0') {
-        size_t length = strspn(value, "0123456789abcdefABCDEF");
-
-        if (length < 1 || length > 2 || (value[length] != ':' && value[length] != '\0')) {
-            return NULL;
-        }
-        if (length == 1) {
-            hex[n++] = '0';
-        }
-        memcpy(hex + n, value, length);
-        n += length;
-        value += length + (value[length] == ':');
-    }
-    hex[n] = '\0';
+    hex[0] = '0';
+    hex[1] = 'x';
+    (void)bytes_format_hex(writer_done(&out), '\0', hex + 2, 2 * n + 1);
     return hex;
 }
 

@@ -9,6 +9,7 @@
 #include "base/ip6.h"
 #include "base/own.h"
 #include "proto/dhcp/option.h"
+#include "proto/identifier.h"
 #include "server/import/plan/name_index.h"
 
 /*
@@ -484,6 +485,9 @@ void plan_set_authoritative(struct plan *p, const char *authoritative);
  */
 unsigned plan_split(
     struct plan *p, const char *text, const char *separators, const char *items[PLAN_ITEMS_MAX]);
+
+/* Returns @text, an identifier in any spelling, as it is printed. NULL: it is NULL or none. */
+const char *plan_identifier(struct plan *p, enum identifier_kind kind, const char *text);
 
 /* "1:2:aa" as "0x0102aa"; NULL when @value is no octets in hex with colons between. */
 const char *plan_packed_hex(struct plan *p, const char *value);

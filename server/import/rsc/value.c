@@ -3,8 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/pasted.h"
 #include "base/writer.h"
 #include "proto/dhcp/option.h"
+#include "proto/option/hex.h"
 
 enum { CLIENT_ID_TEXT = 3 * 255 };
 
@@ -105,95 +107,28 @@ bool rsc_parse_time(struct bytes value, uint64_t *ret_seconds)
 
 /* --- identifiers --- */
 
-static int hex_digit(uint8_t c)
-{
-    return c >= '0' && c <= '9'   ? c - '0'
-           : c >= 'a' && c <= 'f' ? c - 'a' + 10
-           : c >= 'A' && c <= 'F' ? c - 'A' + 10
-                                  : -1;
-}
-
-/* Octets of one or two digits with one of @separators between. False when it is anything else. */
-static bool read_octets(struct bytes value, const char *separators, struct writer *out)
-{
-    size_t at = 0;
-
-    while (at < value.n) {
-        int high = hex_digit(value.at[at++]);
-        int low = at < value.n ? hex_digit(value.at[at]) : -1;
-
-        if (high < 0) {
-            return false;
-        }
-        if (low >= 0) {
-            at++;
-        }
-        writer_u8(out, (uint8_t)(low >= 0 ? high * 16 + low : high));
-        if (at < value.n) {
-            bool is_separator = value.at[at] != '\0' && strchr(separators, value.at[at]) != NULL;
-
-            if (!is_separator || ++at == value.n) {
-                return false;
-            }
-        }
-    }
-    return !out->overrun && out->n > 0;
-}
-
-/* Pairs of digits with nothing between them. */
-static bool read_packed(struct bytes value, struct writer *out)
-{
-    for (size_t i = 0; i + 1 < value.n; i += 2) {
-        int high = hex_digit(value.at[i]);
-        int low = hex_digit(value.at[i + 1]);
-
-        if (high < 0 || low < 0) {
-            return false;
-        }
-        writer_u8(out, (uint8_t)(high * 16 + low));
-    }
-    return value.n > 0 && value.n % 2 == 0 && !out->overrun;
-}
-
-static bool begins_with_0x(struct bytes value)
-{
-    return value.n > 2 && value.at[0] == '0' && (value.at[1] == 'x' || value.at[1] == 'X');
-}
-
-static const char *colon_hex(struct plan *p, const struct writer *octets)
-{
-    char text[CLIENT_ID_TEXT + 1];
-
-    return plan_text(p, "%s", bytes_format_hex(writer_done(octets), ':', text, sizeof text));
-}
-
 const char *rsc_hw_address(struct plan *p, struct bytes value)
 {
-    uint8_t buffer[16];
-    struct writer octets = writer_of(buffer, sizeof buffer);
+    char text[IDENTIFIER_TEXT_MAX];
 
-    if (!read_octets(value, ":-.", &octets)) {
-        return NULL;
-    }
-    return colon_hex(p, &octets);
+    return pasted_copy(value, text, sizeof text) ? plan_identifier(p, IDENTIFIER_MAC, text) : NULL;
 }
 
 const char *rsc_client_id(struct plan *p, struct bytes value)
 {
-    uint8_t buffer[255];
+    uint8_t buffer[IDENTIFIER_MAX];
     struct writer octets = writer_of(buffer, sizeof buffer);
-    bool has_colon = value.n > 0 && memchr(value.at, ':', value.n) != NULL;
+    char text[IDENTIFIER_TEXT_MAX];
+    bool may_be_hex = value.n > 0 && value.at[value.n - 1] != ':';
 
-    if (has_colon && read_octets(value, ":", &octets)) {
-        return octets.n < 2 ? NULL : colon_hex(p, &octets);
+    if (!may_be_hex || !(hex_has_prefix(value) ? hex_parse : hex_parse_colons)(value, &octets)) {
+        octets = writer_of(buffer, sizeof buffer);
+        writer_bytes(&octets, value);
     }
-    octets = writer_of(buffer, sizeof buffer);
-    if (begins_with_0x(value) && read_packed(bytes_slice(value, 2, SIZE_MAX), &octets)) {
-        return octets.n < 2 ? NULL : colon_hex(p, &octets);
+    if (octets.overrun || octets.n < 2) {
+        return NULL;
     }
-    octets = writer_of(buffer, sizeof buffer);
-    writer_bytes(&octets, value);
-    return octets.overrun || octets.n < 2 ? NULL : colon_hex(p, &octets);
+    return plan_text(p, "%s", identifier_format(IDENTIFIER_CLIENT_ID, writer_done(&octets), text));
 }
 
 bool rsc_is_plain_client_id(const char *client_id, const char *hw_address)
@@ -249,10 +184,10 @@ static size_t read_hex_part(struct bytes value, size_t at, struct writer *out)
     size_t n = 0;
 
     at += 2;
-    while (at + n < value.n && hex_digit(value.at[at + n]) >= 0) {
+    while (at + n < value.n && hex_digit_value(value.at[at + n]) >= 0) {
         n++;
     }
-    return read_packed(bytes_slice(value, at, n), out) ? at + n : 0;
+    return hex_parse(bytes_slice(value, at, n), out) ? at + n : 0;
 }
 
 static bool is_at(struct bytes value, size_t at, const char *text)

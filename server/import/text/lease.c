@@ -2,10 +2,36 @@
 
 #include <string.h>
 
+#include "base/pasted.h"
+#include "base/printable.h"
 #include "base/writer.h"
 #include "proto/command.h"
 #include "proto/option/text.h"
 #include "server/config/values.h"
+
+bool lease_expect(
+    struct lease_mistake *m,
+    bool is_read,
+    const char *field,
+    struct bytes value,
+    const char *expected)
+{
+    if (!is_read) {
+        *m = (struct lease_mistake){ field, value, expected };
+    }
+    return is_read;
+}
+
+const char *lease_mistake_text(struct plan *p, const struct lease_mistake *m)
+{
+    char shown[64];
+
+    if (m->value.n == 0) {
+        return plan_text(p, "%s is missing; expected %s", m->field, m->expected);
+    }
+    (void)printable(m->value, shown, sizeof shown);
+    return plan_text(p, "%s is \"%s\"; expected %s", m->field, shown, m->expected);
+}
 
 bool lease_line(struct lease_lines *lines, struct bytes *ret_line)
 {
@@ -34,13 +60,7 @@ struct bytes lease_field(struct bytes *rest, char separator)
 
 struct bytes lease_trimmed(struct bytes b)
 {
-    while (b.n > 0 && b.at[0] == ' ') {
-        b = bytes_slice(b, 1, b.n);
-    }
-    while (b.n > 0 && b.at[b.n - 1] == ' ') {
-        b.n--;
-    }
-    return b;
+    return pasted_trim(b);
 }
 
 bool lease_is(struct bytes b, const char *text)
@@ -70,14 +90,14 @@ bool lease_number(struct bytes b, uint64_t max, uint64_t *ret_number)
 
 bool lease_address(struct bytes b, struct ip4 *ret_address)
 {
-    char text[IP4_TEXT_MAX];
+    char text[PASTED_PART_MAX];
 
     return to_text(b, text, sizeof text) && ip4_parse(text, ret_address);
 }
 
 bool lease_prefix(struct bytes b, struct prefix6 *ret_prefix)
 {
-    char text[PREFIX6_TEXT_MAX];
+    char text[PASTED_PART_MAX];
 
     return to_text(b, text, sizeof text) && prefix6_parse_short(text, ret_prefix);
 }

@@ -13,6 +13,30 @@ struct lease_lines {
     unsigned line; /* of what lease_line() has lent last, from 1 */
 };
 
+/* The field of a lease that could not be read. */
+struct lease_mistake {
+    const char *field;
+    struct bytes value;
+    const char *expected;
+};
+
+#define LEASE_EXPECTED_ADDRESS  "an IPv4 address"
+#define LEASE_EXPECTED_ADDRESS6 "an IPv6 address"
+#define LEASE_EXPECTED_HEX      "octets in hex"
+#define LEASE_EXPECTED_NUMBER   "a whole number"
+#define LEASE_EXPECTED_SECONDS  "whole seconds since 1970"
+
+/* Returns @is_read, and notes the field in @m if that is false. Readers chain it with &&. */
+bool lease_expect(
+    struct lease_mistake *m,
+    bool is_read,
+    const char *field,
+    struct bytes value,
+    const char *expected);
+
+/* Returns `hwaddr is "zz"; expected octets in hex`, for a note. */
+const char *lease_mistake_text(struct plan *p, const struct lease_mistake *m);
+
 /* Lends the next line without its end. False at the end of the text. */
 bool lease_line(struct lease_lines *lines, struct bytes *ret_line);
 

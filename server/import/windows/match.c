@@ -27,8 +27,7 @@ static struct bytes data_of(struct windows_import *in, const char *type, const c
             data = tree_text(c, "Data");
         }
     }
-    if (data == NULL || !text_parse_hex(strncasecmp(data, "0x", 2) == 0 ? data + 2 : data, &out) ||
-        out.overrun) {
+    if (data == NULL || !text_parse_hex(data, &out) || out.overrun) {
         return bytes_of(NULL, 0);
     }
     return arena_copy(&in->plan->arena, writer_done(&out));
