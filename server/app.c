@@ -235,6 +235,7 @@ static void on_signal(uv_signal_t *handle, int number)
     a->is_stopping = true;
     a->stop_began = app_monotonic(a);
     app_service_stop(a);
+    app_routers_stop(a);
     replica_tell(host_replica(a->host)); /* others take our place now, not in a second */
     udp_stop(a->udp);
     if (a->udp6 != NULL) {

@@ -3,6 +3,7 @@
 #include "base/log.h"
 #include "server/app_state.h"
 #include "server/io/nd.h"
+#include "server/leasequery/isolation.h"
 #include "server/leasequery/leasequery.h"
 #include "server/routes/advertisements.h"
 #include "server/routes/routes.h"
@@ -14,6 +15,7 @@ struct app_routers {
     struct nd *nd; /* NULL while no link has clients of IPv6 */
     int nd_error;
     bool has_had_ipv6;
+    struct isolation isolation;
     uv_timer_t round, wake;
 };
 
@@ -32,32 +34,54 @@ static struct query_view view(void *data)
     return (struct query_view){
         .leases = store6_leases(a->store),
         .map = store_map(a->store),
+        .wall = store_wall(a->store),
         .server = server,
         .is_sure = server.n > 0 && replica_has_majority(replica_of(a)) &&
                    replica_is_caught_up(replica_of(a)),
+        .is_stopping = a->is_stopping,
         .now = app_cluster_time(a),
         .applied_at = store_cluster_time(a->store),
+        .isolated_until = a->routers->isolation.until,
+        .clock = app_wall(a),
         .monotonic = app_monotonic(a),
     };
 }
 
-void app_routers_query(void *data, const struct arrival *arrival, struct bytes datagram)
+static void confirm(void *data, struct confirmation *c)
 {
-    struct app *a = data;
-    uint8_t buffer[REPLY6_SIZE_MAX];
-    struct message6 m;
+    replica_confirm(replica_of(data), c);
+}
 
-    if (message6_parse(&m, datagram) != 0) {
-        return;
-    }
+static void send_answer(
+    void *data, const struct arrival *arrival, uint16_t port, struct bytes answer)
+{
+    const struct app *a = data;
 
-    struct bytes answer = leasequery_answer(a->leasequery, &m, arrival->source6, buffer);
-    uint16_t port = m.envelopes.n == 0 ? arrival->source_port
-                                       : envelopes_reply_port(&m.envelopes, arrival->source_port);
-
-    if (answer.n > 0) {
+    if (a->udp6 != NULL) {
         udp6_send(a->udp6, arrival, port, answer);
     }
+}
+
+void app_routers_query(void *data, const struct arrival *arrival, struct bytes datagram)
+{
+    leasequery_receive(((struct app *)data)->leasequery, arrival, datagram);
+}
+
+static void follow_isolation(struct app *a)
+{
+    struct replica_peer peers[MEMBERS_MAX];
+    unsigned n = replica_peers(replica_of(a), peers);
+    struct isolation_facts facts = { .now = app_cluster_time(a), .monotonic = app_monotonic(a) };
+
+    for (const struct replica_peer *p = peers; p < peers + n; p++) {
+        if (p->is_self) {
+            facts.has_quorum = p->role == MEMBER_VOTER ? p->has_majority : view(a).is_sure;
+        } else if (p->role == MEMBER_VOTER) {
+            facts.n_others++;
+            facts.n_well += p->is_fresh && p->has_majority;
+        }
+    }
+    isolation_follow(&a->routers->isolation, &facts);
 }
 
 static void on_wake(uv_timer_t *timer)
@@ -65,12 +89,13 @@ static void on_wake(uv_timer_t *timer)
     leasequery_wake(((struct app *)timer->data)->leasequery);
 }
 
-static void changed(void *data, const struct lease6 *old, const struct lease6 *new)
+static void changed(
+    void *data, const struct lease6 *old, const struct lease6 *new, struct instant at)
 {
     struct app *a = data;
 
     routes_note(a->routes, old, new);
-    if (leasequery_note(a->leasequery, old, new) &&
+    if (leasequery_note(a->leasequery, old, new, at) &&
         uv_is_active((uv_handle_t *)&a->routers->wake) == 0) {
         (void)uv_timer_start(&a->routers->wake, on_wake, 0, 0);
     }
@@ -161,6 +186,7 @@ void app_routers_tick(struct app *a)
     }
     follow_nd(a, look_at_links(a, &links));
     advertisements_tick(a->advertisements, &links, network_map_settings(map), app_monotonic(a));
+    follow_isolation(a);
     leasequery_tick(a->leasequery);
     routes_tick(a->routes, &links);
     if (routes_step(a->routes)) {
@@ -168,12 +194,17 @@ void app_routers_tick(struct app *a)
     }
 }
 
+void app_routers_stop(struct app *a)
+{
+    leasequery_wake(a->leasequery);
+}
+
 int app_routers_open(struct app *a)
 {
     static struct app_routers r; /* lives as long as the app */
     const struct routes_port routes = { a, app_cluster_time, is_caught_up };
     const struct advertisements_port advertisements = { a, solicit };
-    const struct leasequery_port leasequery = { a, view };
+    const struct leasequery_port leasequery = { a, view, confirm, send_answer };
     uint32_t node = a->file->value.node;
 
     a->routers = &r;

@@ -184,6 +184,7 @@ void app_networks_tick(struct app *a);
 /* app_routers.c: kernel routes of prefixes, leasequery, and what routers advertise */
 int app_routers_open(struct app *a); /* 0 or an app_exit */
 void app_routers_tick(struct app *a);
+void app_routers_stop(struct app *a); /* tells the requestors of leasequery */
 void app_routers_query(void *data, const struct arrival *arrival, struct bytes datagram);
 void app_routers_announce(const struct app *a, unsigned link, struct ip6 address);
 

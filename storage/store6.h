@@ -32,11 +32,12 @@ bool store6_lacks_identity(const struct store *s);
 
 /*
  * Tells one watcher of each change of a row, in the order of the log; NULL: nobody. @old is NULL
- * for a new row, and @new for one that goes. It is called while an entry is applied, before the
- * table changes: it only takes notes. A snapshot tells nothing, and begins a new
- * lease6_table_era().
+ * for a new row, and @new for one that goes. It is called while an entry of the cluster time @at
+ * is applied, before the table changes: it only takes notes. A snapshot tells nothing, and begins a
+ * new lease6_table_era().
  */
-typedef void store6_watcher(void *data, const struct lease6 *old, const struct lease6 *new);
+typedef void store6_watcher(
+    void *data, const struct lease6 *old, const struct lease6 *new, struct instant at);
 
 void store6_watch(struct store *s, store6_watcher *watcher, void *data);
 

@@ -62,12 +62,10 @@ static enum status6 read_query(struct query6 *q, const struct message6 *m, struc
         }
     }
 
-    struct bytes asked = find(m, r.rest, OPTION6_REQUESTED);
     struct bytes start = find(m, r.rest, OPTION6_START_TIME);
     struct bytes end = find(m, r.rest, OPTION6_END_TIME);
 
-    q->wants_relay_data = run_lists(asked, OPTION6_RELAY_DATA); /* RFC 5007, 4.1.2.4 */
-    q->wants_base_time = q->is_active || run_lists(asked, OPTION6_BASE_TIME);
+    q->requested[0] = run_find(r.rest, OPTION6_REQUESTED);
     q->has_start = start.at != NULL;
     if (!read_time(start, &q->start) || !read_time(end, &q->end) ||
         (q->is_active && end.at != NULL)) {
@@ -85,6 +83,7 @@ bool query6_read(const struct message6 *m, struct query6 *ret_query)
         .is_active = m->type == MESSAGE6_ACTIVE_LEASEQUERY,
         .requestor = message6_option(m, OPTION6_CLIENT_ID),
         .server = message6_option(m, OPTION6_SERVER_ID),
+        .requested[1] = message6_option(m, OPTION6_REQUESTED),
         .end = INSTANT_NEVER,
     };
 
@@ -95,6 +94,11 @@ bool query6_read(const struct message6 *m, struct query6 *ret_query)
     q.flaw = read_query(&q, m, query);
     *ret_query = q;
     return true;
+}
+
+bool query6_asks_for(const struct query6 *q, uint16_t code)
+{
+    return run_lists(q->requested[0], code) || run_lists(q->requested[1], code);
 }
 
 void query6_put_reply(struct writer *out, const struct query6 *q, struct bytes server)

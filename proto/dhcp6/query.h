@@ -26,14 +26,16 @@ struct query6 {
     enum query6_type type;  /* an active one without a query is by link */
     struct ip6 link;        /* IP6_ANY: all links */
     struct ip6 address;
-    struct bytes id; /* of the client, the relay or the remote end */
-    bool wants_relay_data, wants_base_time;
+    struct bytes id;           /* of the client, the relay or the remote end */
+    struct bytes requested[2]; /* the Option Request options inside the query, and beside it */
     bool has_start;
-    struct instant start, end; /* of the changes that it asks for; 0 and never, if it names none */
+    struct instant start, end; /* wall time; 0 and never, if it names none */
 };
 
 /* Reads a LEASEQUERY or ACTIVELEASEQUERY. False: it is to be dropped (RFC 5007, 4.2.1). */
 bool query6_read(const struct message6 *m, struct query6 *ret_query);
+
+bool query6_asks_for(const struct query6 *q, uint16_t code);
 
 /* Writes the header of the first answer to @q, with both DUIDs. */
 void query6_put_reply(struct writer *out, const struct query6 *q, struct bytes server);

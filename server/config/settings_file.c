@@ -73,6 +73,7 @@ static struct settings settings_of(
         .former_duids = record->former_duids,
         .n_requestors = record->leasequery.n_from,
         .requestors = record->leasequery.from,
+        .refuses_active_leasequery = record->leasequery.refuses_active,
     };
 
     s.names.is_off = false; /* says nothing at the top level */

@@ -417,6 +417,9 @@ static const struct field leasequery_fields[] = {
       .count = offsetof(struct leasequery_record, n_from),
       .detail = &settings_places6,
       .is_required = true },
+    { .name = "active",
+      .read = settings_read_not,
+      .offset = offsetof(struct leasequery_record, refuses_active) },
 };
 /* clang-format on */
 

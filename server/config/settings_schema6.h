@@ -12,6 +12,7 @@ extern const struct schema settings_leasequery_schema; /* of a struct leasequery
 struct leasequery_record {
     unsigned n_from;
     const struct prefix6 *from;
+    bool refuses_active;
 };
 
 /* Skips the key in its turn: `ipv6` inherits from keys that may stand behind it. */

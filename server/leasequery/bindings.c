@@ -1,5 +1,6 @@
 #include "server/leasequery/bindings.h"
 
+#include "base/own.h"
 #include "proto/dhcp6/option.h"
 #include "proto/dhcp6/reply.h"
 #include "server/policy/times.h"
@@ -9,7 +10,7 @@ enum {
     TIMES_SIZE = 2 * (RUN_HEADER_SIZE + 4), /* of the last transaction, and the base time */
 };
 
-/* --- which leases --- */
+/* --- who asks --- */
 
 bool bindings_may_ask(const struct query_view *v, struct ip6 requestor)
 {
@@ -29,41 +30,117 @@ bool bindings_is_for_us(const struct query_view *v, const struct query6 *q)
     return is_ours;
 }
 
+/* --- links --- */
+
+/* A pool of prefixes counts too: a network that goes by interface ids may have nothing else. */
+static const struct network *network_of_link(const struct query_view *v, struct ip6 link)
+{
+    const struct network *network = network6_of_link(v->map, link);
+
+    return network != NULL ? network
+                           : network6_place_of(v->map, prefix6_of(link, IP6_BITS - 1)).network;
+}
+
+static bool is_global(struct ip6 link)
+{
+    return !ip6_is_any(link) && !ip6_is_link_local(link);
+}
+
+/* The name in a row is that of its last renewal, and the network may have another one by now. So it
+ * counts last: for a client without a relay whose pool has left the settings. May return NULL. */
+static const struct network *network_of(const struct query_view *v, const struct lease6 *l)
+{
+    const struct ip6 link = l->client.link_address;
+    const struct network *n = is_global(link) ? network_of_link(v, link) : NULL;
+
+    n = n != NULL ? n : network6_place_of(v->map, l->prefix).network;
+    n = n != NULL || is_global(link) ? n : network6_of_interface_id(v->map, l->client.interface_id);
+    n = n != NULL || ip6_is_any(link) ? n : network6_of_link(v->map, link);
+    return n != NULL || !ip6_is_any(link) ? n : network_map_by_name(v->map, l->network);
+}
+
+struct ip6 bindings_link(const struct query_view *v, const struct lease6 *l)
+{
+    const struct network *network = network_of(v, l);
+    const struct ip6 link = l->client.link_address;
+
+    if (is_global(link) && network_of_link(v, link) == network) {
+        return link;
+    }
+    if (network == NULL) {
+        return l->prefix.address;
+    }
+    if (network->ipv6.n_subnets > 0) {
+        return network->ipv6.subnets[0].prefix.address;
+    }
+    for (unsigned i = 0; i < network->ipv6.n_links; i++) {
+        if (is_global(network->ipv6.links[i].address)) {
+            return network->ipv6.links[i].address;
+        }
+    }
+    return network->ipv6.n_delegations > 0 ? network->ipv6.delegations[0].prefix.address
+                                           : l->prefix.address;
+}
+
 /* A lease counts too: its pool may have left the settings. */
-static bool is_configured(const struct query_view *v, struct ip6 address)
+bool bindings_is_configured(const struct query_view *v, const struct query6 *q)
 {
     struct lease6 l;
 
-    return lease6_table_find_around(v->leases, address, &l) ||
-           network6_of_link(v->map, address) != NULL ||
-           network6_place_of(v->map, prefix6_of(address, IP6_BITS - 1)).network != NULL;
+    if (!ip6_is_any(q->link)) {
+        return network_of_link(v, q->link) != NULL;
+    }
+    return q->type != QUERY6_BY_ADDRESS || network_of_link(v, q->address) != NULL ||
+           lease6_table_find_around(v->leases, q->address, &l);
 }
 
-enum status6 bindings_select(
-    const struct query_view *v, const struct query6 *q, struct selection *ret_selection)
+bool bindings_is_on_link(const struct query_view *v, const struct query6 *q, const struct lease6 *l)
 {
-    const struct network *network = ip6_is_any(q->link) ? NULL : network6_of_link(v->map, q->link);
-
-    if (q->flaw != STATUS6_SUCCESS) {
-        return q->flaw;
-    }
-    if (network == NULL &&
-        (!ip6_is_any(q->link) || (q->type == QUERY6_BY_ADDRESS && !is_configured(v, q->address)))) {
-        return STATUS6_NOT_CONFIGURED;
-    }
-    *ret_selection = (struct selection){ .query = *q };
-    if (network != NULL) {
-        ret_selection->n_network = network->name.n;
-        memcpy(ret_selection->network, network->name.at, network->name.n);
-    }
-    return STATUS6_SUCCESS;
+    return ip6_is_any(q->link) || network_of_link(v, q->link) == network_of(v, l);
 }
 
-bool bindings_is_valid(const struct lease6 *l, struct instant now)
+static bool share_link(const struct query_view *v, const struct lease6 *a, const struct lease6 *b)
+{
+    return prefix6_equal(a->prefix, b->prefix) || network_of(v, a) == network_of(v, b);
+}
+
+/* --- times --- */
+
+/* Moves a time of @l back by the outages since its renewal, which its client has lived through. */
+static struct instant lived(const struct query_view *v, const struct lease6 *l, struct instant t)
+{
+    return instant_add_ms(t, -wall_passed(v->wall, l->renewed_at));
+}
+
+/* The latest end that a node without a quorum can have told: a lease time, inside the hold. */
+static struct instant end_in_hold(const struct query_view *v, const struct lease6 *l)
+{
+    const struct times6 *times = network6_place_of(v->map, l->prefix).times;
+    const struct instant hold = lived(v, l, l->held_until);
+    struct instant end = instant_add_ms(v->isolated_until, l->expires_at.ms - l->renewed_at.ms);
+
+    if (times != NULL) {
+        end = instant_max(end, instant_add_seconds(v->isolated_until, times->valid.default_));
+    }
+    return instant_before(end, hold) ? end : hold;
+}
+
+struct instant bindings_end(const struct query_view *v, const struct lease6 *l)
+{
+    const struct instant promise = lived(v, l, l->expires_at);
+
+    return instant_before(v->isolated_until, l->renewed_at)
+               ? promise
+               : instant_max(promise, end_in_hold(v, l));
+}
+
+bool bindings_is_valid(const struct query_view *v, const struct lease6 *l)
 {
     return (l->state == LEASE_BOUND || l->state == LEASE_REVOKED) &&
-           instant_before(now, l->expires_at);
+           instant_before(v->now, bindings_end(v, l));
 }
+
+/* --- which leases --- */
 
 /* Any relay on the way counts. */
 static bool came_with(const struct lease6 *l, uint16_t code, struct bytes value)
@@ -79,7 +156,7 @@ static bool came_with(const struct lease6 *l, uint16_t code, struct bytes value)
     return false;
 }
 
-static bool is_subject(const struct query6 *q, const struct lease6 *l)
+static bool has_subject(const struct query6 *q, const struct lease6 *l)
 {
     switch (q->type) {
     case QUERY6_BY_ADDRESS:
@@ -96,17 +173,22 @@ static bool is_subject(const struct query6 *q, const struct lease6 *l)
     return true;
 }
 
-bool bindings_match(const struct query_view *v, const struct selection *s, const struct lease6 *l)
+bool bindings_is_subject(const struct query_view *v, const struct query6 *q, const struct lease6 *l)
 {
-    return bindings_is_valid(l, v->now) && !instant_before(l->renewed_at, s->query.start) &&
-           !instant_before(s->query.end, l->renewed_at) &&
-           (s->n_network == 0 || bytes_equal(l->network, bytes_of(s->network, s->n_network))) &&
-           is_subject(&s->query, l);
+    return bindings_is_on_link(v, q, l) && has_subject(q, l);
+}
+
+bool bindings_match(const struct query_view *v, const struct query6 *q, const struct lease6 *l)
+{
+    const struct instant renewed_at = wall_of(v->wall, l->renewed_at);
+
+    return bindings_is_valid(v, l) && !instant_before(renewed_at, q->start) &&
+           !instant_before(q->end, renewed_at) && bindings_is_subject(v, q, l);
 }
 
 bool bindings_oldest(
     const struct query_view *v,
-    const struct selection *s,
+    const struct query6 *q,
     const struct lease6 *of,
     struct lease6 *ret_oldest,
     size_t *work)
@@ -116,8 +198,8 @@ bool bindings_oldest(
     struct lease6 l;
 
     for (; lease6_table_next_of_duid(v->leases, of->client.duid, &cursor, &l); ++*work) {
-        if ((!is_found || l.id < ret_oldest->id) && bytes_equal(l.network, of->network) &&
-            bindings_match(v, s, &l)) {
+        if ((!is_found || l.id < ret_oldest->id) && share_link(v, &l, of) &&
+            bindings_match(v, q, &l)) {
             *ret_oldest = l;
             is_found = true;
         }
@@ -128,35 +210,28 @@ bool bindings_oldest(
 /* --- the option --- */
 
 /* Follows from the settings in force, and from the lifetime at the last renewal. */
-static struct seconds preferred_left(const struct query_view *v, const struct lease6 *l)
+static struct instant preferred_until(const struct query_view *v, const struct lease6 *l)
 {
     const struct times6 *times = network6_place_of(v->map, l->prefix).times;
     struct seconds whole = instant_seconds_until(l->expires_at, l->renewed_at);
 
     if (times == NULL || l->state == LEASE_REVOKED) {
-        return (struct seconds){ 0 };
+        return (struct instant){ 0 };
     }
-    return instant_seconds_until(
-        instant_add_seconds(l->renewed_at, times6_of(times, whole).preferred), v->now);
+    return lived(v, l, instant_add_seconds(l->renewed_at, times6_of(times, whole).preferred));
 }
 
-static struct reply6_lease lease_told(const struct query_view *v, const struct lease6 *l)
+static void put_lease(
+    struct writer *out, const struct query_view *v, const struct lease6 *l, struct instant base)
 {
     struct reply6_lease told = { .prefix = l->prefix };
-
-    if (bindings_is_valid(l, v->now)) {
-        told.valid = instant_seconds_until(l->expires_at, v->now);
-        told.valid.value += told.valid.value == 0; /* 0 would say that it has ended */
-        told.preferred = preferred_left(v, l);
-    }
-    return told;
-}
-
-static void put_lease(struct writer *out, const struct query_view *v, const struct lease6 *l)
-{
-    const struct reply6_lease told = lease_told(v, l);
     bool is_prefix = lease6_kind_of(l->prefix) == LEASE6_PREFIX;
 
+    if (bindings_is_valid(v, l)) {
+        told.valid = instant_seconds_until(bindings_end(v, l), base);
+        told.valid.value += told.valid.value == 0; /* 0 would say that it has ended */
+        told.preferred = instant_seconds_until(preferred_until(v, l), base);
+    }
     reply6_put_lease(out, is_prefix ? IA_PREFIXES : IA_ADDRESSES, &told, false);
 }
 
@@ -165,14 +240,42 @@ static size_t room_of(const struct writer *out)
     return out->size - out->n;
 }
 
-static void put_relay_data(struct writer *out, const struct lease6 *l)
+/* Writes what the Option Request option asks for, of what relays have said (RFC 5007, 4.4.2). */
+static void put_requested(struct writer *out, const struct query6 *q, const struct lease6 *l)
 {
-    if (l->relay.n > 0 && RUN_HEADER_SIZE + IP6_SIZE + l->relay.n <= room_of(out)) {
+    static const uint16_t codes[] = { OPTION6_INTERFACE_ID,
+                                      OPTION6_REMOTE_ID,
+                                      OPTION6_SUBSCRIBER_ID,
+                                      OPTION6_RELAY_ID,
+                                      OPTION6_CLIENT_HARDWARE };
+    struct envelopes relays;
+
+    if (query6_asks_for(q, OPTION6_RELAY_DATA) && l->relay.n > 0 &&
+        RUN_HEADER_SIZE + IP6_SIZE + l->relay.n <= room_of(out)) {
         size_t opened = run_open(out, OPTION6_RELAY_DATA);
 
         writer_bytes(out, ip6_bytes(&l->relay_address));
         writer_bytes(out, l->relay);
         run_close(out, opened);
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(codes); i++) {
+        if (query6_asks_for(q, codes[i])) {
+            envelopes_of_kept(l->relay, &relays);
+
+            const struct bytes value = envelopes_option(&relays, codes[i]);
+
+            if (value.n > 0 && RUN_HEADER_SIZE + value.n <= room_of(out)) {
+                run_put(out, codes[i], value);
+            }
+        }
+    }
+}
+
+void bindings_put_base_time(
+    struct writer *out, const struct query_view *v, const struct query6 *q, struct instant base)
+{
+    if (q->is_active || query6_asks_for(q, OPTION6_BASE_TIME)) {
+        query6_put_base_time(out, wall_of(v->wall, base));
     }
 }
 
@@ -181,7 +284,7 @@ void bindings_put(
     const struct query_view *v,
     const struct query6 *q,
     const struct lease6 *first,
-    struct instant base_time)
+    struct instant base)
 {
     size_t opened = run_open(out, OPTION6_CLIENT_DATA);
     struct lease6 latest = *first;
@@ -189,25 +292,22 @@ void bindings_put(
     struct lease6 l;
 
     run_put(out, OPTION6_CLIENT_ID, first->client.duid);
-    put_lease(out, v, first);
+    put_lease(out, v, first, base);
     while (lease6_table_next_of_duid(v->leases, first->client.duid, &cursor, &l)) {
-        if (bytes_equal(l.network, first->network) && bindings_is_valid(&l, v->now) &&
-            !prefix6_equal(l.prefix, first->prefix) &&
-            LEASE_SIZE_MAX + TIMES_SIZE <= room_of(out)) {
-            put_lease(out, v, &l);
+        if (!prefix6_equal(l.prefix, first->prefix) && share_link(v, &l, first) &&
+            bindings_is_valid(v, &l) && LEASE_SIZE_MAX + TIMES_SIZE <= room_of(out)) {
+            put_lease(out, v, &l, base);
             latest = instant_before(latest.renewed_at, l.renewed_at) ? l : latest;
         }
     }
 
     size_t time = run_open(out, OPTION6_CLIENT_TIME);
 
-    writer_u32(out, instant_seconds_until(v->now, latest.renewed_at).value);
+    writer_u32(
+        out,
+        instant_seconds_until(wall_of(v->wall, base), wall_of(v->wall, latest.renewed_at)).value);
     run_close(out, time);
-    if (q->wants_base_time) {
-        query6_put_base_time(out, base_time);
-    }
-    if (q->wants_relay_data) {
-        put_relay_data(out, latest.relay.n > 0 ? &latest : first);
-    }
+    bindings_put_base_time(out, v, q, base); /* the query's own ORO asks for options of a client */
+    put_requested(out, q, &latest);
     run_close(out, opened);
 }

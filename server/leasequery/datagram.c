@@ -19,63 +19,68 @@ static bool is_allowed(const struct query_view *v, const struct message6 *m, str
     return may_ask;
 }
 
-/* Returns an address that finds the network of @l in the next query. */
-static struct ip6 link_of(const struct query_view *v, const struct lease6 *l)
-{
-    const struct network *network = network_map_by_name(v->map, l->network);
-
-    if (!ip6_is_any(l->client.link_address)) {
-        return l->client.link_address;
-    }
-    if (network != NULL && network->ipv6.n_subnets > 0) {
-        return network->ipv6.subnets[0].prefix.address;
-    }
-    if (network != NULL && network->ipv6.n_links > 0) {
-        return network->ipv6.links[0].address;
-    }
-    return l->prefix.address;
-}
-
 /* Tells only the links of a client that is on several (RFC 5007, 4.4.1). */
-static void put_client(struct writer *out, const struct query_view *v, const struct selection *s)
+static void put_client(struct writer *out, const struct query_view *v, const struct query6 *q)
 {
     struct ip6 links[LINKS_TOLD_MAX];
     struct lease6 l, oldest, found;
     uint64_t cursor = 0;
     size_t n = 0, work = 0;
 
-    while (n < LINKS_TOLD_MAX && lease6_table_next_of_duid(v->leases, s->query.id, &cursor, &l)) {
-        if (bindings_oldest(v, s, &l, &oldest, &work) && oldest.id == l.id) {
-            links[n++] = link_of(v, &l);
+    while (n < LINKS_TOLD_MAX && lease6_table_next_of_duid(v->leases, q->id, &cursor, &l)) {
+        if (bindings_oldest(v, q, &l, &oldest, &work) && oldest.id == l.id) {
+            links[n++] = bindings_link(v, &l);
             found = l;
         }
     }
     if (n == 1) {
-        bindings_put(out, v, &s->query, &found, v->now);
+        bindings_put(out, v, q, &found, v->now);
     } else if (n > 1) {
         run_put(out, OPTION6_CLIENT_LINK, bytes_of(links, n * sizeof *links));
     }
 }
 
+/* Returns the status for what is wrong with @q whatever the rows say, or Success. */
+static enum status6 refusal_of(const struct query6 *q, bool may_ask)
+{
+    bool needs_tcp = q->flaw == STATUS6_SUCCESS && q->type > QUERY6_BY_CLIENT; /* RFC 5460, 4 */
+
+    return !may_ask || needs_tcp ? STATUS6_NOT_ALLOWED : q->flaw;
+}
+
 static enum query_fate put_answer(
     struct writer *out, const struct query_view *v, const struct query6 *q, bool may_ask)
 {
-    struct selection s;
+    enum status6 status = refusal_of(q, may_ask);
     struct lease6 l;
-    bool needs_tcp = q->flaw == STATUS6_SUCCESS && q->type > QUERY6_BY_CLIENT; /* RFC 5460, 4 */
-    enum status6 status = !may_ask || needs_tcp ? STATUS6_NOT_ALLOWED : bindings_select(v, q, &s);
 
+    if (status == STATUS6_SUCCESS && !bindings_is_configured(v, q)) {
+        status = STATUS6_NOT_CONFIGURED;
+    }
     query6_put_reply(out, q, q->server.n > 0 ? q->server : v->server);
+    bindings_put_base_time(out, v, q, v->now);
     if (status != STATUS6_SUCCESS) {
         message6_put_status(out, status);
         return may_ask ? QUERY_FLAWED : QUERY_NOT_ALLOWED;
     }
     if (q->type == QUERY6_BY_CLIENT) {
-        put_client(out, v, &s);
-    } else if (lease6_table_find_around(v->leases, q->address, &l) && bindings_match(v, &s, &l)) {
+        put_client(out, v, q);
+    } else if (lease6_table_find_around(v->leases, q->address, &l) && bindings_match(v, q, &l)) {
         bindings_put(out, v, q, &l, v->now);
     }
     return QUERY_ANSWERED;
+}
+
+static bool read_query(const struct query_view *v, const struct message6 *m, struct query6 *ret_q)
+{
+    return query6_read(m, ret_q) && !ret_q->is_active && bindings_is_for_us(v, ret_q);
+}
+
+bool datagram_needs_rows(const struct query_view *v, const struct message6 *m, struct ip6 source)
+{
+    struct query6 q;
+
+    return read_query(v, m, &q) && refusal_of(&q, is_allowed(v, m, source)) == STATUS6_SUCCESS;
 }
 
 struct bytes datagram_answer(
@@ -92,7 +97,7 @@ struct bytes datagram_answer(
     enum query_fate outcome = QUERY_DROPPED;
     struct query6 q;
 
-    if (query6_read(m, &q) && !q.is_active && bindings_is_for_us(v, &q)) {
+    if (read_query(v, m, &q)) {
         outcome =
             v->is_sure ? put_answer(&answer, v, &q, is_allowed(v, m, source)) : QUERY_NOT_SURE;
     }

@@ -3,32 +3,57 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "base/check.h"
 #include "base/err.h"
 #include "base/log.h"
 #include "server/leasequery/bindings.h"
 #include "server/leasequery/session.h"
 
+/* A query by UDP. */
+struct waiting_query {
+    TAILQ_ENTRY(waiting_query) link;
+    uint64_t round; /* of confirmations: the first that began after it came */
+    struct arrival arrival;
+    size_t n;
+    uint8_t octets[];
+};
+
+struct talker {
+    LIST_ENTRY(talker) link;
+    struct leasequery *owner;
+    struct session *session;
+    unsigned *places; /* of which it has one; NULL: another has taken it */
+};
+
 struct leasequery {
     uv_loop_t *loop;
     struct leasequery_port port;
     struct streams *streams;
+    LIST_HEAD(, talker) talkers;
     struct changes *changes; /* NULL while the settings name no requestor */
     struct instant unnoted_until;
     uint64_t era;
     unsigned n_strangers;
-    struct leasequery_state state;
-};
 
-struct talker {
-    struct leasequery *owner;
-    struct session *session;
-    unsigned *places; /* of which it has one */
+    struct confirmation confirmation;
+    bool is_confirming;
+    struct instant asked_at; /* of the round that is under way */
+    struct confirmed_rows confirmed;
+    TAILQ_HEAD(, waiting_query) waiting;
+    unsigned n_waiting;
+
+    struct leasequery_state state;
 };
 
 static struct query_view view_of(const struct leasequery *q)
 {
-    return q->port.view(q->port.data);
+    struct query_view v = q->port.view(q->port.data);
+
+    v.confirmed = q->confirmed;
+    return v;
 }
+
+static void on_confirmed(struct confirmation *c, bool is_current);
 
 int leasequery_new(
     struct leasequery **ret_leasequery, uv_loop_t *loop, const struct leasequery_port *port)
@@ -40,6 +65,9 @@ int leasequery_new(
     }
     q->loop = loop;
     q->port = *port;
+    q->confirmation = (struct confirmation){ .done = on_confirmed, .data = q };
+    LIST_INIT(&q->talkers);
+    TAILQ_INIT(&q->waiting);
 
     struct query_view v = view_of(q);
 
@@ -54,15 +82,102 @@ const struct leasequery_state *leasequery_state(const struct leasequery *q)
     return &q->state;
 }
 
-struct bytes leasequery_answer(
+struct leasequery *leasequery_free(struct leasequery *q)
+{
+    if (q != NULL) {
+        require(!q->is_confirming);
+        (void)streams_free(q->streams);
+        free(q->changes);
+    }
+    free(q);
+    return NULL;
+}
+
+/* --- confirmed rows --- */
+
+/* All queries share one round. Those that come while it is under way wait for the next. */
+static void confirm(struct leasequery *q, const struct query_view *v)
+{
+    if (!q->is_confirming) {
+        q->is_confirming = true;
+        q->asked_at = v->now;
+        q->confirmed.begun++;
+        q->port.confirm(q->port.data, &q->confirmation);
+    }
+}
+
+static void answer(
     struct leasequery *q,
-    const struct message6 *m,
-    struct ip6 source,
-    uint8_t buffer[REPLY6_SIZE_MAX])
+    const struct query_view *v,
+    const struct arrival *arrival,
+    const struct message6 *m)
+{
+    uint8_t buffer[REPLY6_SIZE_MAX];
+    struct bytes octets = datagram_answer(v, m, arrival->source6, buffer, &q->state.counters);
+    uint16_t port = m->envelopes.n == 0 ? arrival->source_port
+                                        : envelopes_reply_port(&m->envelopes, arrival->source_port);
+
+    if (octets.n > 0) {
+        q->port.send(q->port.data, arrival, port, octets);
+    }
+}
+
+static void on_confirmed(struct confirmation *c, bool is_current)
+{
+    struct leasequery *q = c->data;
+    struct query_view v = view_of(q);
+    struct waiting_query *w = TAILQ_FIRST(&q->waiting);
+    struct message6 m;
+
+    q->is_confirming = false;
+    if (is_current) {
+        q->confirmed.done = q->confirmed.begun;
+        q->confirmed.asked_at = q->asked_at;
+        q->confirmed.done_at = v.monotonic;
+    }
+    v.is_sure = v.is_sure && is_current;
+    while (w != NULL && w->round <= q->confirmed.begun) {
+        struct waiting_query *next = TAILQ_NEXT(w, link);
+
+        if (message6_parse(&m, bytes_of(w->octets, w->n)) == 0) {
+            answer(q, &v, &w->arrival, &m);
+        }
+        TAILQ_REMOVE(&q->waiting, w, link);
+        q->n_waiting--;
+        free(w);
+        w = next;
+    }
+    if (q->n_waiting > 0) {
+        confirm(q, &v);
+    }
+    leasequery_wake(q);
+}
+
+void leasequery_receive(struct leasequery *q, const struct arrival *arrival, struct bytes datagram)
 {
     struct query_view v = view_of(q);
+    struct waiting_query *w = NULL;
+    struct message6 m;
 
-    return datagram_answer(&v, m, source, buffer, &q->state.counters);
+    if (message6_parse(&m, datagram) != 0) {
+        return;
+    }
+    if (!v.is_sure || !datagram_needs_rows(&v, &m, arrival->source6)) {
+        answer(q, &v, arrival, &m);
+        return;
+    }
+    w = q->n_waiting < DATAGRAMS_MAX ? malloc(sizeof *w + datagram.n) : NULL;
+    if (w == NULL) {
+        q->state.counters.of[QUERY_NOT_SURE]++;
+        return;
+    }
+    w->round = q->confirmed.begun + 1;
+    w->arrival = *arrival;
+    w->n = datagram.n;
+    memcpy(w->octets, datagram.at, datagram.n);
+    TAILQ_INSERT_TAIL(&q->waiting, w, link);
+    q->n_waiting++;
+    confirm(q, &v);
 }
 
 /* --- changes --- */
@@ -74,20 +189,21 @@ static void follow_era(struct leasequery *q, const struct query_view *v)
         q->era = lease6_table_era(v->leases);
         q->unnoted_until = v->applied_at;
         if (q->changes != NULL) {
-            changes_begin(q->changes, q->unnoted_until);
+            changes_begin(q->changes, v, q->unnoted_until);
         }
     }
 }
 
-bool leasequery_note(struct leasequery *q, const struct lease6 *old, const struct lease6 *new)
+bool leasequery_note(
+    struct leasequery *q, const struct lease6 *old, const struct lease6 *new, struct instant at)
 {
     struct query_view v = view_of(q);
 
     follow_era(q, &v);
     if (q->changes == NULL) {
-        q->unnoted_until = v.now;
+        q->unnoted_until = at;
     } else {
-        changes_note(q->changes, &v, old, new);
+        changes_note(q->changes, &v, old, new, at);
     }
     return q->state.n_requestors > 0;
 }
@@ -101,15 +217,44 @@ void leasequery_wake(struct leasequery *q)
 
 /* --- connections --- */
 
+/* Closes the connection that has been idle for longest, to keep the limit (RFC 5460, 7.4). */
+static void make_room(struct leasequery *q, const struct query_view *v)
+{
+    struct talker *t = NULL, *idlest = NULL;
+    int64_t longest = REQUESTOR_IDLE_MS;
+
+    LIST_FOREACH(t, &q->talkers, link) {
+        if (t->places == &q->state.n_requestors && session_idle_ms(t->session, v) >= longest) {
+            longest = session_idle_ms(t->session, v);
+            idlest = t;
+        }
+    }
+    if (idlest != NULL) {
+        session_cut_off(idlest->session);
+        idlest->places = NULL;
+        q->state.n_requestors--;
+    }
+}
+
+static bool is_wanted(const struct query_view *v)
+{
+    return network_map_settings(v->map)->n_requestors > 0;
+}
+
 static void *accept_talker(void *data, struct ip6 from)
 {
     struct leasequery *q = data;
     struct query_view v = view_of(q);
     bool may_ask = bindings_may_ask(&v, from);
     unsigned *places = may_ask ? &q->state.n_requestors : &q->n_strangers;
-    struct talker *t =
-        *places < (may_ask ? REQUESTORS_MAX : UNINVITED_MAX) ? calloc(1, sizeof *t) : NULL;
+    struct talker *t = NULL;
 
+    if (may_ask && *places == REQUESTORS_MAX) {
+        make_room(q, &v);
+    }
+    if (is_wanted(&v) && *places < (may_ask ? REQUESTORS_MAX : UNINVITED_MAX)) {
+        t = calloc(1, sizeof *t);
+    }
     if (t == NULL || session_new(&t->session, &v, from, q->changes, &q->state.counters) != 0) {
         q->state.counters.of[QUERY_TURNED_AWAY]++;
         free(t);
@@ -118,6 +263,7 @@ static void *accept_talker(void *data, struct ip6 from)
     t->owner = q;
     t->places = places;
     ++*places;
+    LIST_INSERT_HEAD(&q->talkers, t, link);
     return t;
 }
 
@@ -126,7 +272,10 @@ static void end(void *data, void *talker)
     struct talker *t = talker;
 
     (void)data;
-    --*t->places;
+    if (t->places != NULL) {
+        --*t->places;
+    }
+    LIST_REMOVE(t, link);
     (void)session_free(t->session);
     free(t);
 }
@@ -137,6 +286,9 @@ static struct stream_wish wish(void *talker)
     struct query_view v = view_of(t->owner);
     struct session_wish w = session_wish(t->session, &v);
 
+    if (w.confirms && !w.is_over) {
+        confirm(t->owner, &v);
+    }
     return (struct stream_wish){ w.reads, w.steps, w.is_over };
 }
 
@@ -169,7 +321,7 @@ static void sent(void *talker, size_t n)
 
 /* --- the port --- */
 
-static int open_port(struct leasequery *q)
+static int open_port(struct leasequery *q, const struct query_view *v)
 {
     const struct streams_port port = { q, accept_talker, end, wish, room, received, step, sent };
 
@@ -178,30 +330,33 @@ static int open_port(struct leasequery *q)
         if (q->changes == NULL) {
             return ENOMEM;
         }
-        changes_begin(q->changes, q->unnoted_until);
+        changes_begin(q->changes, v, q->unnoted_until);
     }
-    return streams_new(&q->streams, q->loop, MESSAGE6_PORT_SERVER, SESSION_PATIENCE_MS, &port);
+    return streams_new(&q->streams, q->loop, MESSAGE6_PORT_SERVER, SESSION_BULK_TIMEOUT_MS, &port);
 }
 
 void leasequery_tick(struct leasequery *q)
 {
     struct query_view v = view_of(q);
-    bool is_wanted = network_map_settings(v.map)->n_requestors > 0;
 
     follow_era(q, &v);
 
-    int error = is_wanted && q->streams == NULL ? open_port(q) : 0;
+    int error = is_wanted(&v) && q->streams == NULL ? open_port(q, &v) : 0;
 
     if (error != 0 && error != q->state.error) {
         log_warning(
             "leasequery-port", "port=%d reason=\"%s\"", MESSAGE6_PORT_SERVER, strerror(error));
     }
     q->state.error = error;
-    if (!is_wanted && q->changes != NULL) {
+    /* Requestors are told NotAllowed before the port closes. */
+    if (!is_wanted(&v) && q->changes != NULL && LIST_EMPTY(&q->talkers)) {
         q->streams = streams_free(q->streams);
         q->unnoted_until = v.now;
         free(q->changes);
         q->changes = NULL;
+    }
+    if (q->changes != NULL) {
+        changes_tick(q->changes, &v);
     }
     leasequery_wake(q);
 }

@@ -1,8 +1,10 @@
 #ifndef LEASEQUERY_LEASEQUERY_H
 #define LEASEQUERY_LEASEQUERY_H
 
+#include "replication/replica.h"
 #include "server/io/streams.h"
 #include "server/leasequery/datagram.h"
+#include "server/policy/arrival.h"
 
 /*
  * Leasequery - tells relays and routers about leases of IPv6, from memory
@@ -12,13 +14,17 @@
 struct leasequery;
 
 enum {
-    REQUESTORS_MAX = 10, /* connections (RFC 5460, 5.6) */
-    UNINVITED_MAX = 4,   /* beside them, that wait for their NotAllowed */
+    REQUESTORS_MAX = 10,       /* connections (RFC 5460, 5.6) */
+    UNINVITED_MAX = 4,         /* beside them, that wait for their NotAllowed */
+    REQUESTOR_IDLE_MS = 30000, /* without a query: then a new connection may take its place */
+    DATAGRAMS_MAX = 1024,      /* that wait for a confirmation */
 };
 
 struct leasequery_port {
     void *data;
-    struct query_view (*view)(void *data);
+    struct query_view (*view)(void *data);               /* all but `confirmed` */
+    void (*confirm)(void *data, struct confirmation *c); /* as replica_confirm() */
+    void (*send)(void *data, const struct arrival *arrival, uint16_t port, struct bytes answer);
 };
 
 struct leasequery_state {
@@ -31,19 +37,19 @@ struct leasequery_state {
 int leasequery_new(
     struct leasequery **ret_leasequery, uv_loop_t *loop, const struct leasequery_port *port);
 
+/* Only when no confirmation is under way; the loop must run once more. Takes NULL. */
+struct leasequery *leasequery_free(struct leasequery *q);
+
 /* Follows the settings, and ends connections that are idle. Call a few times a second. */
 void leasequery_tick(struct leasequery *q);
 
 /* As store6_watcher. Returns whether requestors want to be woken when the entry is applied. */
-bool leasequery_note(struct leasequery *q, const struct lease6 *old, const struct lease6 *new);
+bool leasequery_note(
+    struct leasequery *q, const struct lease6 *old, const struct lease6 *new, struct instant at);
 void leasequery_wake(struct leasequery *q);
 
-/* As datagram_answer(). */
-struct bytes leasequery_answer(
-    struct leasequery *q,
-    const struct message6 *m,
-    struct ip6 source,
-    uint8_t buffer[REPLY6_SIZE_MAX]);
+/* Answers a LEASEQUERY that came by UDP, when a quorum has confirmed the rows. Copies it. */
+void leasequery_receive(struct leasequery *q, const struct arrival *arrival, struct bytes datagram);
 
 const struct leasequery_state *leasequery_state(const struct leasequery *q);
 

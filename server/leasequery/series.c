@@ -4,7 +4,7 @@
  * Series - the messages that answer one query by TCP
  *
  * The first is a LEASEQUERY-REPLY. If that has a client, more follow as LEASEQUERY-DATA, and a
- * LEASEQUERY-DONE ends them. An active query has no end.
+ * LEASEQUERY-DONE ends them. An active query has no end, and its reply has no client.
  */
 enum {
     WORK_PER_STEP = 2048, /* rows that are read */
@@ -26,7 +26,7 @@ static struct writer open_frame(struct session *s)
 /* Begins a message of @later, or the reply if there has been none. */
 static struct writer open_message(struct session *s, const struct query_view *v, uint8_t later)
 {
-    const struct query6 *q = &s->selection.query;
+    const struct query6 *q = &s->query;
     struct writer w = open_frame(s);
 
     if (s->has_replied) {
@@ -46,13 +46,28 @@ static void close_frame(struct session *s, const struct writer *w)
     s->n_out += FRAME_HEADER_SIZE + w->n;
 }
 
-/* Returns the time from which the requestor can go on at any node, and miss nothing. */
+/*
+ * Returns the present, as far as the rows are known to be complete. An active requestor resumes
+ * from the highest base time after its catch-up (RFC 7653, 8.4), so that is never later than a
+ * change that is still to be told.
+ */
 static struct instant base_time(const struct session *s, const struct query_view *v)
 {
-    bool is_behind =
-        s->phase == PHASE_CHANGES && s->change >= s->changes->first && s->change < s->changes->next;
+    struct instant complete_at = view_complete_at(v);
 
-    return is_behind ? changes_at(s->changes, s->change)->base_time : changes_base_time(v);
+    if (s->phase != PHASE_CHANGES && s->phase != PHASE_WALK) {
+        return v->now; /* of a refusal */
+    }
+    if (!s->query.is_active || s->is_catching_up || s->change == s->changes->next) {
+        return complete_at;
+    }
+    if (s->change < s->changes->first) {
+        return s->told_at;
+    }
+
+    struct instant at = changes_at(s->changes, s->change)->at;
+
+    return instant_before(at, complete_at) ? at : complete_at;
 }
 
 static void tell_status(
@@ -63,21 +78,18 @@ static void tell_status(
     if (status != STATUS6_SUCCESS) {
         message6_put_status(&w, status);
     }
-    if (s->selection.query.wants_base_time && !s->is_stranger && v->is_sure) {
-        query6_put_base_time(&w, base_time(s, v));
-    }
+    s->told_at = base_time(s, v);
+    bindings_put_base_time(&w, v, &s->query, s->told_at);
     close_frame(s, &w);
 }
 
 static void tell_client(struct session *s, const struct query_view *v, const struct lease6 *l)
 {
-    const struct query6 *q = &s->selection.query;
     struct writer w = open_message(s, v, MESSAGE6_LEASEQUERY_DATA);
 
-    if (q->is_active) {
-        query6_put_base_time(&w, base_time(s, v));
-    }
-    bindings_put(&w, v, q, l, base_time(s, v));
+    s->told_at = base_time(s, v);
+    bindings_put_base_time(&w, v, &s->query, s->told_at);
+    bindings_put(&w, v, &s->query, l, s->told_at);
     close_frame(s, &w);
 }
 
@@ -91,6 +103,17 @@ void series_break_off(struct session *s, const struct query_view *v, enum status
 {
     finish(s, v, status);
     s->phase = PHASE_CLOSING;
+}
+
+/* Only a bulk query that fails before its reply leaves the connection open (RFC 5460, 6.5.1 and
+ * 7.2; RFC 7653, 9.3). */
+static void refuse(struct session *s, const struct query_view *v, enum status6 status)
+{
+    bool closes = s->query.is_active || s->has_replied;
+
+    s->counters->of[QUERY_FLAWED]++;
+    finish(s, v, status);
+    s->phase = closes ? PHASE_CLOSING : PHASE_IDLE;
 }
 
 /* --- the walk --- */
@@ -109,8 +132,8 @@ static void visit(
 {
     struct lease6 oldest;
 
-    if (bindings_match(v, &s->selection, l) &&
-        bindings_oldest(v, &s->selection, l, &oldest, work) && oldest.id == l->id) {
+    if (bindings_match(v, &s->query, l) && bindings_oldest(v, &s->query, l, &oldest, work) &&
+        oldest.id == l->id) {
         tell_client(s, v, l);
     }
 }
@@ -131,7 +154,7 @@ static bool walk_on(struct session *s, const struct query_view *v, size_t *work)
 /* Answers at once what needs no walk. Returns false if the output is too small for it. */
 static bool tell_few(struct session *s, const struct query_view *v)
 {
-    const struct query6 *q = &s->selection.query;
+    const struct query6 *q = &s->query;
     uint64_t cursor = 0;
     size_t work = 0;
     struct lease6 l;
@@ -150,40 +173,33 @@ static bool tell_few(struct session *s, const struct query_view *v)
 
 /* --- changes --- */
 
-/* An ended lease has left no row, or one that is another's by now. */
-static struct lease6 lease_of(const struct query_view *v, const struct change *c)
-{
-    const struct network *network = network6_place_of(v->map, c->prefix).network;
-
-    return (struct lease6){
-        .prefix = c->prefix,
-        .renewed_at = c->base_time,
-        .state = LEASE_RELEASED,
-        .client.duid = duid_bytes(&c->duid),
-        .network = network == NULL ? bytes_of(NULL, 0) : network->name,
-    };
-}
-
 /* The walk has missed a client whose oldest lease ended after another was passed over for it. */
-static void tell_change(struct session *s, const struct query_view *v, size_t *work)
+static void tell_missed(
+    struct session *s, const struct query_view *v, const struct change *c, size_t *work)
 {
-    const struct change *c = changes_at(s->changes, s->change);
-    struct lease6 l = lease_of(v, c);
+    const struct lease6 ended = change_ended_lease(c);
     struct lease6 row;
 
-    if (!s->selection.query.is_active) {
-        if (c->has_ended && bindings_oldest(v, &s->selection, &l, &row, work)) {
-            tell_client(s, v, &row);
-        }
-    } else if (c->has_ended) {
-        tell_client(s, v, &l);
-    } else if (
-        lease6_table_find(v->leases, c->prefix, &row) && bindings_is_valid(&row, v->now) &&
-        bytes_equal(row.client.duid, l.client.duid)) {
+    if (c->has_ended && bindings_oldest(v, &s->query, &ended, &row, work)) {
         tell_client(s, v, &row);
     }
-    s->change++;
-    ++*work;
+}
+
+/* Tells the present state of the lease (RFC 7653, 7): no end of one that the client has again. */
+static void tell_change(struct session *s, const struct query_view *v, const struct change *c)
+{
+    const struct lease6 ended = change_ended_lease(c);
+    struct lease6 row;
+
+    if (lease6_table_find(v->leases, c->prefix, &row) && bindings_is_valid(v, &row) &&
+        bytes_equal(row.client.duid, ended.client.duid) &&
+        bindings_is_subject(v, &s->query, &row)) {
+        if (!c->has_ended) {
+            tell_client(s, v, &row);
+        }
+    } else if (c->has_ended && change_ends_subject(c, v, &s->query)) {
+        tell_client(s, v, &ended);
+    }
 }
 
 static bool has_lost_track(const struct session *s, const struct query_view *v)
@@ -191,99 +207,79 @@ static bool has_lost_track(const struct session *s, const struct query_view *v)
     return s->change < s->changes->first || s->era != lease6_table_era(v->leases);
 }
 
-/* Begins an active query again with all that there is. */
-static void start_over(struct session *s, const struct query_view *v)
+/* DataMissing ends the catch-up, and only new changes follow it (RFC 7653, 8.4.1). */
+static void skip_changes(struct session *s, const struct query_view *v)
 {
-    begin_walk(s, v);
-    s->is_catching_up = true;
+    s->era = lease6_table_era(v->leases);
+    s->change = s->changes->next;
+    s->is_catching_up = false;
     tell_status(s, v, MESSAGE6_LEASEQUERY_DATA, STATUS6_DATA_MISSING);
 }
 
-/* Returns false when the session has to wait. */
-static bool go_on(struct session *s, const struct query_view *v, size_t *work)
+/* These two return false when the session has to wait, or the answer is over. */
+static bool go_on_active(struct session *s, const struct query_view *v, size_t *work)
 {
-    bool is_active = s->selection.query.is_active;
-
-    if (has_lost_track(s, v) && is_active) {
-        start_over(s, v);
-    } else if (has_lost_track(s, v)) {
-        finish(s, v, STATUS6_QUERY_TERMINATED);
-    } else if (s->phase == PHASE_WALK) {
-        s->phase = walk_on(s, v, work) ? PHASE_WALK : PHASE_CHANGES;
-        s->last_change = s->changes->next;
-    } else if (s->change == s->last_change && !is_active) {
-        finish(s, v, STATUS6_SUCCESS);
-    } else if (s->change == s->last_change && s->is_catching_up) {
+    if (has_lost_track(s, v)) {
+        skip_changes(s, v);
+    } else if (s->is_catching_up && s->change == s->last_change) {
         s->is_catching_up = false;
         tell_status(s, v, MESSAGE6_LEASEQUERY_DATA, STATUS6_CATCH_UP_COMPLETE);
     } else if (s->change < s->changes->next) {
-        tell_change(s, v, work);
+        tell_change(s, v, changes_at(s->changes, s->change));
+        s->change++;
+        ++*work;
     } else {
         return false;
     }
-    return s->phase != PHASE_IDLE;
+    return true;
 }
 
-static bool owes_sign_of_life(const struct session *s, const struct query_view *v)
+static bool go_on_bulk(struct session *s, const struct query_view *v, size_t *work)
 {
-    return s->selection.query.is_active &&
-           v->monotonic.ms - s->moved_at.ms >= SESSION_SIGN_OF_LIFE_MS;
-}
-
-bool series_is_due(const struct session *s, const struct query_view *v)
-{
-    return !s->selection.query.is_active || s->is_catching_up || s->change < s->changes->next ||
-           has_lost_track(s, v) || owes_sign_of_life(s, v);
-}
-
-void series_step(struct session *s, const struct query_view *v)
-{
-    bool has_more = true;
-
-    for (size_t work = 0; has_more && work < WORK_PER_STEP && has_room(s);) {
-        has_more = go_on(s, v, &work);
+    if (has_lost_track(s, v)) {
+        series_break_off(s, v, STATUS6_QUERY_TERMINATED);
+    } else if (s->phase == PHASE_WALK) {
+        s->phase = walk_on(s, v, work) ? PHASE_WALK : PHASE_CHANGES;
+        s->last_change = s->changes->next;
+    } else if (s->change < s->last_change) {
+        tell_missed(s, v, changes_at(s->changes, s->change++), work);
+        ++*work;
+    } else {
+        finish(s, v, STATUS6_SUCCESS);
     }
-    if (s->n_out == 0 && owes_sign_of_life(s, v)) {
-        tell_status(s, v, MESSAGE6_LEASEQUERY_DATA, STATUS6_SUCCESS);
-    }
+    return s->phase == PHASE_WALK || s->phase == PHASE_CHANGES;
 }
 
 /* --- the beginning --- */
 
-/* An active query is about all leases. Its reply has none, and says that it was taken. */
+/* Only a start time asks for changes from before the query (RFC 7653, 9.3). */
 static void begin_active(struct session *s, const struct query_view *v)
 {
-    struct query6 *q = &s->selection.query;
-    struct instant start = q->start;
+    uint64_t first = s->change;
 
-    q->type = QUERY6_BY_LINK;
-    q->start.ms = 0;
-    s->selection.n_network = 0;
-    s->is_catching_up = true;
-    begin_walk(s, v);
-    if (q->has_start && !changes_find(s->changes, start, &s->change)) {
-        start_over(s, v);
+    s->phase = PHASE_CHANGES;
+    s->last_change = s->changes->next;
+    s->is_catching_up = s->query.has_start;
+    if (has_lost_track(s, v) ||
+        (s->query.has_start && !changes_find(s->changes, s->query.start, &first))) {
+        skip_changes(s, v);
         return;
     }
-    if (q->has_start) {
-        s->phase = PHASE_CHANGES;
-        s->last_change = s->changes->next;
-    }
+    s->change = first < s->change ? first : s->change;
     tell_status(s, v, MESSAGE6_LEASEQUERY_DATA, STATUS6_SUCCESS);
 }
 
-static void begin_answer(struct session *s, const struct query_view *v)
+static void begin_bulk(struct session *s, const struct query_view *v)
 {
-    if (s->selection.query.is_active) {
-        begin_active(s, v);
-    } else if (s->selection.query.type > QUERY6_BY_CLIENT) {
-        begin_walk(s, v);
-    } else if (tell_few(s, v)) {
+    begin_walk(s, v);
+    if (s->query.type > QUERY6_BY_CLIENT) {
+        return;
+    }
+    if (tell_few(s, v)) {
         finish(s, v, STATUS6_SUCCESS);
     } else {
         s->n_out = 0;
         s->has_replied = false;
-        begin_walk(s, v);
     }
 }
 
@@ -294,40 +290,64 @@ static void refuse_tls(struct session *s, const struct message6 *m)
     message6_put_header(&w, MESSAGE6_REPLY, m->xid);
     message6_put_status(&w, STATUS6_TLS_CONNECTION_REFUSED);
     close_frame(s, &w);
+    s->counters->of[QUERY_FLAWED]++;
     s->phase = s->is_stranger ? PHASE_CLOSING : PHASE_IDLE;
 }
 
-static enum query_fate begin(struct session *s, const struct query_view *v, const struct query6 *q)
+void series_accept(struct session *s, const struct query_view *v, const struct message6 *m)
 {
-    enum status6 status = STATUS6_SUCCESS;
-
-    s->selection.query = *q;
     s->has_replied = false;
-    if (s->is_stranger || !v->is_sure) {
-        series_break_off(s, v, s->is_stranger ? STATUS6_NOT_ALLOWED : STATUS6_QUERY_TERMINATED);
-        return s->is_stranger ? QUERY_NOT_ALLOWED : QUERY_NOT_SURE;
-    }
-    status = bindings_select(v, q, &s->selection);
-    if (status != STATUS6_SUCCESS) {
-        finish(s, v, status);
-        return QUERY_FLAWED;
-    }
-    begin_answer(s, v);
-    return QUERY_ANSWERED;
-}
-
-void series_begin(struct session *s, const struct query_view *v, const struct message6 *m)
-{
-    enum query_fate outcome = QUERY_FLAWED;
-    struct query6 q;
-
     if (m->type == MESSAGE6_STARTTLS) {
         refuse_tls(s, m);
-    } else if (query6_read(m, &q) && bindings_is_for_us(v, &q) && v->server.n > 0) {
-        outcome = begin(s, v, &q);
-    } else {
-        outcome = QUERY_DROPPED;
+    } else if (
+        !query6_read(m, &s->query) || !bindings_is_for_us(v, &s->query) || v->server.n == 0) {
+        s->counters->of[QUERY_DROPPED]++;
         s->phase = PHASE_CLOSING;
+    } else if (s->is_stranger) {
+        s->counters->of[QUERY_NOT_ALLOWED]++;
+        series_break_off(s, v, STATUS6_NOT_ALLOWED);
+    } else if (s->query.is_active && network_map_settings(v->map)->refuses_active_leasequery) {
+        refuse(s, v, STATUS6_NOT_SUPPORTED); /* RFC 7653, 9.2 */
+    } else if (s->query.flaw != STATUS6_SUCCESS) {
+        refuse(s, v, s->query.flaw);
+    } else {
+        s->phase = PHASE_ACCEPTED;
+        s->round = v->confirmed.begun + 1;
+        s->era = lease6_table_era(v->leases);
+        s->change = s->changes->next;
     }
-    s->counters->of[outcome]++;
+}
+
+/* --- steps --- */
+
+static bool owes_sign_of_life(const struct session *s, const struct query_view *v)
+{
+    return s->query.is_active && v->monotonic.ms - s->moved_at.ms >= SESSION_SIGN_OF_LIFE_MS;
+}
+
+bool series_is_due(const struct session *s, const struct query_view *v)
+{
+    return s->phase == PHASE_ACCEPTED || !s->query.is_active || s->is_catching_up ||
+           s->change < s->changes->next || has_lost_track(s, v) || owes_sign_of_life(s, v) ||
+           !bindings_is_configured(v, &s->query);
+}
+
+void series_step(struct session *s, const struct query_view *v)
+{
+    size_t work = 0;
+
+    if (!bindings_is_configured(v, &s->query)) {
+        refuse(s, v, STATUS6_NOT_CONFIGURED);
+        return;
+    }
+    if (s->phase == PHASE_ACCEPTED) {
+        s->counters->of[QUERY_ANSWERED]++;
+        (s->query.is_active ? begin_active : begin_bulk)(s, v);
+    }
+    for (bool has_more = s->phase != PHASE_IDLE; has_more && work < WORK_PER_STEP && has_room(s);) {
+        has_more = s->query.is_active ? go_on_active(s, v, &work) : go_on_bulk(s, v, &work);
+    }
+    if (s->n_out == 0 && owes_sign_of_life(s, v)) {
+        tell_status(s, v, MESSAGE6_LEASEQUERY_DATA, STATUS6_SUCCESS);
+    }
 }

@@ -36,9 +36,8 @@ struct session *session_free(struct session *s)
 static size_t frame_size(const struct session *s)
 {
     struct reader r = reader_of(bytes_of(s->in, s->n_in));
-    size_t n = reader_u16(&r);
 
-    return FRAME_HEADER_SIZE + n;
+    return FRAME_HEADER_SIZE + (s->n_in < FRAME_HEADER_SIZE ? 0U : reader_u16(&r));
 }
 
 static bool has_frame(const struct session *s)
@@ -46,32 +45,35 @@ static bool has_frame(const struct session *s)
     return s->n_in >= frame_size(s);
 }
 
-static bool is_active(const struct session *s)
+static bool has_query(const struct session *s)
 {
-    return (s->phase == PHASE_WALK || s->phase == PHASE_CHANGES) && s->selection.query.is_active;
+    return s->phase != PHASE_IDLE && s->phase != PHASE_CLOSING;
 }
 
+static bool is_active(const struct session *s)
+{
+    return has_query(s) && s->query.is_active;
+}
+
+/* Reads no query while another is in hand (RFC 5460, 7.3). An active one is the last of its
+ * connection: what follows it is thrown away, and read only to notice the close. */
 size_t session_room(struct session *s, uint8_t **ret_at)
 {
+    if (is_active(s)) {
+        *ret_at = s->ignored;
+        return sizeof s->ignored;
+    }
     *ret_at = s->in + s->n_in;
-    return sizeof s->in - s->n_in;
+    return frame_size(s) > sizeof s->in ? 0 : frame_size(s) - s->n_in;
 }
 
 void session_received(struct session *s, size_t n)
 {
     s->has_ended = s->has_ended || n == 0;
-    s->n_in += is_active(s) ? 0 : n; /* an active query is the last of its connection */
+    s->n_in += is_active(s) ? 0 : n;
 }
 
-static void drop_frame(struct session *s)
-{
-    size_t n = frame_size(s);
-
-    s->n_in -= n;
-    memmove(s->in, s->in + n, s->n_in);
-}
-
-static void begin_query(struct session *s, const struct query_view *v)
+static void accept_query(struct session *s, const struct query_view *v)
 {
     struct bytes frame = bytes_of(s->in + FRAME_HEADER_SIZE, frame_size(s) - FRAME_HEADER_SIZE);
     struct message6 m;
@@ -81,17 +83,21 @@ static void begin_query(struct session *s, const struct query_view *v)
         s->phase = PHASE_CLOSING;
         return;
     }
-    series_begin(s, v, &m);
-    if (s->phase == PHASE_WALK) {
-        series_step(s, v);
-    }
+    s->moved_at = s->sure_at = v->monotonic;
+    series_accept(s, v, &m);
 }
 
 /* --- what is due --- */
 
-static bool has_work(const struct session *s)
+static bool is_confirmed(const struct session *s, const struct query_view *v)
 {
-    return s->phase == PHASE_IDLE ? has_frame(s) : s->phase != PHASE_CLOSING;
+    return v->is_sure && v->confirmed.done >= s->round &&
+           v->monotonic.ms - v->confirmed.done_at.ms <= SESSION_FRESH_MS;
+}
+
+static bool needs_rows(const struct session *s, const struct query_view *v)
+{
+    return has_query(s) && s->n_out == 0 && series_is_due(s, v);
 }
 
 static bool is_unsure_for_long(const struct session *s, const struct query_view *v)
@@ -99,23 +105,29 @@ static bool is_unsure_for_long(const struct session *s, const struct query_view 
     return v->monotonic.ms - s->sure_at.ms >= SESSION_UNSURE_MS;
 }
 
-static bool is_due(const struct session *s, const struct query_view *v)
+static bool must_break_off(const struct session *s, const struct query_view *v)
 {
-    if (!has_work(s)) {
-        return false;
-    }
-    if (!v->is_sure && !s->is_stranger) {
-        return is_unsure_for_long(s, v);
-    }
-    return s->phase == PHASE_IDLE || s->is_stranger || series_is_due(s, v);
+    return has_query(s) &&
+           (s->is_stranger || v->is_stopping || is_unsure_for_long(s, v) ||
+            (s->query.is_active && network_map_settings(v->map)->refuses_active_leasequery));
 }
 
-static bool is_finished(const struct session *s)
+static bool is_due(const struct session *s, const struct query_view *v)
 {
+    return (s->phase == PHASE_IDLE && has_frame(s)) || must_break_off(s, v) ||
+           (needs_rows(s, v) && is_confirmed(s, v));
+}
+
+/* A bulk query is still answered when the requestor has closed its end (RFC 5460, 7.4). */
+static bool is_finished(const struct session *s, const struct query_view *v)
+{
+    bool is_waiting = s->phase == PHASE_IDLE && !has_frame(s);
+
     if (s->has_ended && is_active(s)) {
         return true;
     }
-    return s->n_out == 0 && (s->phase == PHASE_CLOSING || (s->has_ended && !has_work(s)));
+    return s->n_out == 0 &&
+           (s->phase == PHASE_CLOSING || (is_waiting && (s->has_ended || v->is_stopping)));
 }
 
 static void cut_off(struct session *s, enum query_fate why)
@@ -124,43 +136,77 @@ static void cut_off(struct session *s, enum query_fate why)
     s->is_over = true;
 }
 
+void session_cut_off(struct session *s)
+{
+    cut_off(s, QUERY_CUT_OFF);
+}
+
+int64_t session_idle_ms(const struct session *s, const struct query_view *v)
+{
+    bool is_idle = s->phase == PHASE_IDLE && !has_frame(s) && s->n_out == 0;
+
+    return is_idle ? v->monotonic.ms - s->moved_at.ms : 0;
+}
+
+static int64_t timeout_ms(const struct session *s)
+{
+    return s->is_stranger ? SESSION_STRANGER_MS
+           : is_active(s) ? SESSION_ACTIVE_TIMEOUT_MS
+                          : SESSION_BULK_TIMEOUT_MS;
+}
+
 struct session_wish session_wish(struct session *s, const struct query_view *v)
 {
+    const bool waits = needs_rows(s, v) && !is_confirmed(s, v);
+    uint8_t *at = NULL;
+
     if (!s->is_stranger && !bindings_may_ask(v, s->from)) { /* the settings have changed */
         s->is_stranger = true;
         s->moved_at = v->monotonic;
     }
-    if (v->is_sure || !has_work(s)) {
+    if (v->is_sure && !(waits && s->has_waited)) {
         s->sure_at = v->monotonic;
     }
-    if (v->monotonic.ms - s->moved_at.ms >=
-        (s->is_stranger ? SESSION_STRANGER_MS : SESSION_PATIENCE_MS)) {
+    s->has_waited = waits;
+    if (v->monotonic.ms - s->moved_at.ms >= timeout_ms(s)) {
         cut_off(s, QUERY_CUT_OFF);
     }
     if (s->phase == PHASE_IDLE && frame_size(s) > sizeof s->in && s->n_out == 0) {
         cut_off(s, QUERY_DROPPED);
     }
     return (struct session_wish){
-        .reads = !s->has_ended && s->n_in < sizeof s->in,
+        .reads = !s->has_ended && session_room(s, &at) > 0,
         .steps = s->n_out > 0 || is_due(s, v),
-        .is_over = s->is_over || is_finished(s),
+        .is_over = s->is_over || is_finished(s, v),
+        .confirms = waits && v->is_sure,
     };
 }
 
 /* --- what goes out --- */
 
+static void break_off(struct session *s, const struct query_view *v)
+{
+    s->counters->of
+        [s->is_stranger             ? QUERY_NOT_ALLOWED
+         : is_unsure_for_long(s, v) ? QUERY_NOT_SURE
+                                    : QUERY_FLAWED]++;
+    series_break_off(s, v, s->is_stranger ? STATUS6_NOT_ALLOWED : STATUS6_QUERY_TERMINATED);
+}
+
 static void work(struct session *s, const struct query_view *v)
 {
     if (s->phase == PHASE_IDLE) {
-        begin_query(s, v);
-    } else if (s->is_stranger || !v->is_sure) {
-        s->counters->of[s->is_stranger ? QUERY_NOT_ALLOWED : QUERY_NOT_SURE]++;
-        series_break_off(s, v, s->is_stranger ? STATUS6_NOT_ALLOWED : STATUS6_QUERY_TERMINATED);
+        accept_query(s, v);
+    } else if (must_break_off(s, v)) {
+        break_off(s, v);
     } else {
         series_step(s, v);
     }
     if (s->phase == PHASE_IDLE) {
-        drop_frame(s);
+        s->n_in = 0;
+    }
+    if (s->n_out > 0) {
+        s->moved_at = v->monotonic;
     }
 }
 

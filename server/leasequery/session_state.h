@@ -12,8 +12,9 @@ enum {
 
 enum phase {
     PHASE_IDLE,
-    PHASE_WALK,    /* through all rows */
-    PHASE_CHANGES, /* of an active query; of a bulk one, those that its walk may have missed */
+    PHASE_ACCEPTED, /* the query waits for its first confirmation */
+    PHASE_WALK,     /* of a bulk query, through all rows */
+    PHASE_CHANGES,  /* of an active query; of a bulk one, those that its walk may have missed */
     PHASE_CLOSING,
 };
 
@@ -22,28 +23,32 @@ struct session {
     bool is_stranger;
     bool has_ended; /* nothing more comes in */
     bool is_over;
+    bool has_waited; /* for a confirmation, at the last look */
     const struct changes *changes;
     struct query_counters *counters;
     struct instant moved_at, sure_at; /* monotonic */
 
-    /* The query in hand, which borrows the first frame of `in`. */
+    /* The query in hand, which borrows `in`. */
     enum phase phase;
-    struct selection selection;
+    struct query6 query;
+    uint64_t round; /* of confirmations: the first that began after it came */
     bool has_replied;
-    bool is_catching_up; /* CatchUpComplete is to come */
+    bool is_catching_up;    /* CatchUpComplete is to come */
+    struct instant told_at; /* the last base time */
     uint64_t era, slot;
     uint64_t change;      /* the next to tell */
-    uint64_t last_change; /* the first that is no part of the answer */
+    uint64_t last_change; /* the first that is no part of a bulk answer, or of the catch-up */
 
     size_t n_in, n_out, n_sent;
     uint8_t in[FRAME_HEADER_SIZE + MESSAGE6_SIZE_MAX];
+    uint8_t ignored[64];
     uint8_t out[SESSION_OUT_SIZE];
 };
 
-/* Begins the answer to @m. Leaves the phase idle when that is all. The output must be empty. */
-void series_begin(struct session *s, const struct query_view *v, const struct message6 *m);
+/* Accepts the query @m, or refuses it for a reason that needs no rows. The output must be empty. */
+void series_accept(struct session *s, const struct query_view *v, const struct message6 *m);
 
-/* Returns whether series_step() has something to do. */
+/* Returns whether series_step(), which needs confirmed rows, has something to do. */
 bool series_is_due(const struct session *s, const struct query_view *v);
 void series_step(struct session *s, const struct query_view *v);
 

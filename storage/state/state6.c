@@ -79,7 +79,7 @@ int state_put_lease6(struct store *s, const struct step6 *step, uint64_t index, 
     }
     row.id = step->old != NULL ? step->old->id : next_id(&s->six, index);
     if (s->six.watcher != NULL) {
-        s->six.watcher(s->six.watcher_data, step->old, step->new == NULL ? NULL : &row);
+        s->six.watcher(s->six.watcher_data, step->old, step->new == NULL ? NULL : &row, now);
     }
     if (step->old != NULL) {
         rows_digest(&s->meta.digest, DIGEST_SUBTRACT, ROWS_LEASE6, step->old);

@@ -254,10 +254,12 @@ TEST(a_cluster_made_anew_keeps_the_leases_and_unless_it_is_a_copy_the_identity)
     copy = store_free(copy);
 }
 
-static void note_change(void *data, const struct lease6 *old, const struct lease6 *new)
+static void note_change(
+    void *data, const struct lease6 *old, const struct lease6 *new, struct instant at)
 {
     char *notes = data;
 
+    assert_true(new == NULL || instant_equal(new->renewed_at, at));
     notes[strlen(notes)] = *(old == NULL ? "+" : new == NULL ? "-" : "=");
 }
 

@@ -40,9 +40,17 @@ static void as_datagram(struct bytes input, struct ip6 from, bool is_stranger)
     }
 }
 
+static bool wants_step(struct session *s)
+{
+    if (session_wish(s, &c.view).confirms) {
+        query_case_confirm(&c);
+    }
+    return session_wish(s, &c.view).steps;
+}
+
 static void drain(struct session *s, bool is_stranger)
 {
-    for (unsigned i = 0; session_wish(s, &c.view).steps; i++) {
+    for (unsigned i = 0; wants_step(s); i++) {
         struct bytes out = session_step(s, &c.view);
 
         require(i < STEPS_MAX);

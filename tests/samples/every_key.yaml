@@ -12,7 +12,7 @@ preferred: 80%
 options6: {dns-servers: ["2001:db8:77::53"], acme-six: 6}
 server-duid: "00:02:00:00:7e:d9:01"
 former-duids: ["00:02:00:00:7e:d9:00"]
-leasequery: {from: ["2001:db8:77::/64"]}
+leasequery: {from: ["2001:db8:77::/64"], active: no}
 option-definitions:
   - {name: acme-six, code: 65001, type: u8, family: ipv6}
   - {name: acme-servers, code: 224, type: ip4, array: yes}

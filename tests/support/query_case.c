@@ -8,36 +8,41 @@
 #include "proto/settings_codec.h"
 #include "server/config/settings_file.h"
 
-static const char settings[] = "leasequery: {from: ['2001:db8:ffff::/48']}\n"
-                               "networks:\n"
-                               "  - name: east\n"
-                               "    ipv6:\n"
-                               "      links: ['2001:db8:e::/64']\n"
-                               "      delegation: [{prefix: '2001:db8:8000::/36', length: 56}]\n"
-                               "  - name: west\n"
-                               "    ipv6: {subnets: [{subnet: '2001:db8:f::/64'}]}\n";
-
-void query_case_init(struct query_case *c)
+void query_case_apply(struct query_case *c, const char *settings)
 {
     static struct config_problems problems;
     struct settings_document *document = NULL;
     struct settings_file *file = NULL;
 
-    *c = (struct query_case){ .changes = calloc(1, sizeof *c->changes) };
-    require(c->changes != NULL && lease6_table_new(&c->leases, 1) == 0);
+    c->map = network_map_free(c->map);
     require(settings_file_parse(bytes_of_text(settings), &problems, &file) == 0 && file != NULL);
     require(settings_decode(file->encoded, &document) == 0);
     require(network_map_new(&c->map, document, 1) == 0);
     (void)settings_file_free(file);
+    c->view.map = c->map;
+}
+
+void query_case_init(struct query_case *c)
+{
+    *c = (struct query_case){ .changes = calloc(1, sizeof *c->changes), .relay_link = CASE_EAST };
+    require(c->changes != NULL && lease6_table_new(&c->leases, 1) == 0);
     c->view = (struct query_view){
         .leases = c->leases,
-        .map = c->map,
+        .wall = &c->wall,
         .server = bytes_of("\0\2server", 8),
         .is_sure = true,
         .now = { 1800000000000 },
     };
-    changes_begin(c->changes, c->view.now);
+    query_case_apply(c, CASE_SETTINGS("", "east", "west"));
+    changes_begin(c->changes, &c->view, c->view.now);
     query_case_wait(c, 10000);
+}
+
+void query_case_confirm(struct query_case *c)
+{
+    const uint64_t round = c->view.confirmed.begun + 1;
+
+    c->view.confirmed = (struct confirmed_rows){ round, round, c->view.now, c->view.monotonic };
 }
 
 void query_case_deinit(struct query_case *c)
@@ -104,9 +109,9 @@ void query_case_bind(struct query_case *c, unsigned client, struct prefix6 p)
         l.network = bytes_of_text("east");
         l.relay = envelope_of(envelope);
         l.relay_address = CASE_REQUESTOR;
-        l.client.link_address = CASE_EAST;
+        l.client.link_address = c->relay_link;
     }
-    changes_note(c->changes, &c->view, has_old ? &old : NULL, &l);
+    changes_note(c->changes, &c->view, has_old ? &old : NULL, &l, c->view.now);
     require(lease6_table_put(c->leases, &l) == 0);
     c->view.applied_at = c->view.now;
 }
@@ -116,7 +121,7 @@ void query_case_release(struct query_case *c, struct prefix6 p)
     struct lease6 old;
 
     if (lease6_table_find(c->leases, p, &old)) {
-        changes_note(c->changes, &c->view, &old, NULL);
+        changes_note(c->changes, &c->view, &old, NULL, c->view.now);
         lease6_table_remove(c->leases, p);
     }
     c->view.applied_at = c->view.now;

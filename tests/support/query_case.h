@@ -7,7 +7,7 @@
  * Query case - rows and settings that leasequery answers from
  *
  * The network `east` is behind a relay at 2001:db8:e::1, and `west` is on the link 2001:db8:f::/64.
- * Leases last for an hour.
+ * Leases last for an hour, and are held for two.
  */
 struct query_case {
     struct lease6_table *leases;
@@ -15,6 +15,8 @@ struct query_case {
     struct changes *changes;
     struct query_view view;
     struct query_counters counters;
+    struct wall wall;
+    struct ip6 relay_link; /* of the next prefixes */
     uint64_t n_rows;
 };
 
@@ -24,9 +26,20 @@ struct query_case {
 #define CASE_RELAY_ID  bytes_of("\0\3relay", 7)
 #define CASE_REMOTE_ID bytes_of("\0\0\0\11line", 8)
 
+/* @more are further keys of `leasequery`, each after a comma; the others name the networks. */
+#define CASE_SETTINGS(more, east, west)                                               \
+    "leasequery: {from: ['2001:db8:ffff::/48']" more "}\nlease-time: 1h\nnetworks:\n" \
+    "- name: " east "\n  ipv6: {links: ['2001:db8:e::/64'], "                         \
+    "delegation: [{prefix: '2001:db8:8000::/36', length: 56}]}\n"                     \
+    "- name: " west "\n  ipv6: {subnets: [{subnet: '2001:db8:f::/64'}]}\n"
+
 void query_case_init(struct query_case *c);
 void query_case_deinit(struct query_case *c);
 void query_case_wait(struct query_case *c, int64_t ms);
+void query_case_apply(struct query_case *c, const char *settings);
+
+/* Lets a quorum confirm the rows, in a round that begins now. */
+void query_case_confirm(struct query_case *c);
 
 struct duid query_case_duid(unsigned client);
 struct prefix6 query_case_prefix(unsigned number);  /* in east */

@@ -1,6 +1,7 @@
 """What routers and relays need of IPv6: kernel routes, leasequery, a word on advertisements, the service address."""
 import json
 import os
+import select
 import socket
 from contextlib import ExitStack, contextmanager
 
@@ -9,10 +10,11 @@ import pytest
 import old_servers
 from conftest import apply_settings, ask_for_text, serving
 from dhcp6 import CLIENT_ID, INTERFACE_ID, LEASEQUERY_DONE, RELAY_ID, USER_CLASS, Envelope, ia_na, ia_pd, packed
+from faults import cut_off
 from lab import LAN6, Inside, wait_for
 from rawclient6 import Cable, Client6, Relay6
-from requestor import (BASE_TIME, BY_CLIENT, BY_RELAY_ID, CATCH_UP_COMPLETE, NOT_ALLOWED, RELAY_DATA, Connection, active,
-                       ask_by_udp, by_address, client_of, query)
+from requestor import (BASE_TIME, BY_CLIENT, BY_RELAY_ID, CATCH_UP_COMPLETE, CLIENT_TIME, NOT_ALLOWED, QUERY_TERMINATED,
+                       RELAY_DATA, Connection, active, ask_by_udp, by_address, client_of, opened, query)
 
 PROTOCOL = "76"
 SERVICE, REQUESTOR, STRANGER = f"{LAN6}::547", f"{LAN6}::a1", f"{LAN6}::b1"
@@ -183,7 +185,7 @@ def test_rule_181_a_stranger_gets_not_allowed(lab, cable, host):
     assert 'leasehold_leasequeries_total{answer="not-allowed"} 2' in ask_for_text(lab.nodes[1], "GET", "/metrics")[2]
 
 
-def catch_up(connection, start=None):
+def catch_up(connection, start):
     """The valid lifetime of each lease that is told."""
     connection.send(active(start))
     told = {}
@@ -197,13 +199,47 @@ def test_rule_182_an_active_requestor_goes_on_at_another_node(lab, cable, host):
     client, first = router(cable)
     assert all_route(lab, first, client.link_local)
     with Connection(host, REQUESTOR, lab.nodes[1]) as connection:
-        assert catch_up(connection)[first]
+        connection.send(active())
+        assert connection.read().status == 0
         second = router(cable)[1]
         while second not in client_of(change := connection.read()).leases:
             pass
+        assert lab.nodes[1].stop() == 0
+        while (last := connection.read()).type != LEASEQUERY_DONE:
+            pass
+        assert last.status == QUERY_TERMINATED and last.number(BASE_TIME) >= change.number(BASE_TIME)
+        assert not connection.read_octets()
+    start_again(lab, lab.nodes[1])
     assert client.release() and all_route(lab, first, None)
     with Connection(host, REQUESTOR, lab.nodes[2]) as connection:
-        assert catch_up(connection, change.number(BASE_TIME))[first] == 0
+        assert catch_up(connection, last.number(BASE_TIME))[first] == 0
+
+
+def test_rule_183_a_node_that_was_cut_off_a_moment_ago_denies_no_new_prefix(lab, cable, host):
+    node = lab.nodes[3]
+    assert wait_for(node.is_ready)
+    with Connection(host, REQUESTOR, node) as connection, opened(host, REQUESTOR, node, socket.SOCK_DGRAM) as udp:
+        with cut_off(lab, node, ("peers",)):
+            asked = by_address(router(cable)[1].split("/")[0])
+            udp.send(asked)
+            assert [answer.status for answer in connection.bulk(asked)] == [QUERY_TERMINATED]
+            assert not select.select([udp], [], [], 0)[0]
+    assert wait_for(node.is_ready)
+
+
+def test_rule_186_a_lease_lasts_longer_while_a_node_is_unheard(lab, cable, host):
+    def lease():
+        return client_of(ask_by_udp(host, REQUESTOR, lab.nodes[1], by_address(prefix.split("/")[0])))
+
+    def end_of(told):
+        """Seconds from the last renewal."""
+        return told.number(CLIENT_TIME) + told.leases[prefix].valid
+    client, prefix = router(cable)
+    promised = client.last.pd.leases[0].valid
+    assert lab.nodes[3].stop() == 0
+    assert wait_for(lambda: lab.nodes[1].is_ready() and end_of(lease()) > promised + 1)
+    start_again(lab, lab.nodes[3])
+    assert wait_for(lambda: client.renew() and end_of(lease()) <= promised)
 
 
 def test_rule_184_ten_requestors_at_a_time(lab, host):

@@ -96,7 +96,8 @@ TEST(a_command_needs_the_level_of_what_it_carries)
     assert_int_equal(level_with("", 0), LEVEL_FIRST);
     assert_int_equal(level_with("\x0a\x02\x08\x01", 4), LEVEL_FIRST); /* an option */
     assert_int_equal(level_with("\x0a\x7f", 2), LEVEL_FIRST);         /* no document */
-    assert_int_equal(level_with("\xf8\x07\x01", 3), LEVEL_UNKNOWN);   /* a key to come */
+    assert_int_equal(level_with("\x80\x01\x01", 3), 5);             /* `active: no` of leasequery */
+    assert_int_equal(level_with("\xf8\x07\x01", 3), LEVEL_UNKNOWN); /* a key to come */
     assert_int_equal(command_level(&reservation), LEVEL_FIRST);
     reservation.put_reservation.reservation = bytes_of("\xf8\x07\x01", 3);
     assert_int_equal(command_level(&reservation), LEVEL_UNKNOWN);
