@@ -2,6 +2,7 @@ add_executable(leasehold-sim
   sim/audit.c sim/breaks.c sim/check.c sim/client.c sim/clocks.c sim/database.c sim/disk.c sim/entropy.c sim/event.c sim/faults.c sim/growth.c sim/heap.c sim/images.c sim/io.c sim/jobs.c
   sim/lan.c sim/late_clocks.c sim/losses.c sim/machine.c sim/main.c sim/matching.c sim/members.c sim/names.c
   sim/node.c sim/node_folder.c sim/node_log.c sim/node_ports.c sim/node_wire.c sim/office.c sim/one_rule.c sim/outgoing.c sim/random.c sim/records.c sim/settings.c sim/settled.c sim/upgrade.c sim/world.c
+  sim/backup.c sim/imports.c sim/recovery.c
   sim/breaks6.c sim/check6.c sim/client6.c sim/ipv6.c sim/lan6.c)
 target_include_directories(leasehold-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(leasehold-sim PRIVATE flags test_support exchange dhcp6 replication store raft PkgConfig::SQLITE)
@@ -10,6 +11,7 @@ target_link_libraries(leasehold-sim PRIVATE flags test_support exchange dhcp6 re
 as_older_program(leasehold-sim)
 foreach(function clock_latest event_store_put getrandom guard_new headroom_is_sure headroom_room lease_is_held lease_is_of name_table_of_name names_add named_folders_are_applied named_folders_lack origin_admit owed_describe pending_resolve
     levels_at levels_has levels_lowest status_confirms store_apply store_level subnet_pool_of transition_release upkeep_stamp wall_clocks_judge
+    state_forget_outages tenure_hold wall_passed_at_most
     headroom_left judge6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
 endforeach()
@@ -87,6 +89,8 @@ sim_test(leasehold-sim clocks ARGS --clocks SEEDS 900316 900316)
 sim_test(leasehold-sim clocks ARGS --clocks SEEDS 901007 901007)
 # Clocks and power do what they like.
 sim_test(leasehold-sim clocks ARGS --clocks SEEDS 1 12)
+# Outages, imports, restores and renamed networks.
+sim_test(leasehold-sim recovery ARGS --recovery --ipv6 SEEDS 1 4)
 # Clients of the office have names, and whoever leads keeps a zone up to date.
 sim_test(leasehold-sim names ARGS --names SEEDS 1 6)
 # DHCPv6 beside IPv4.
@@ -134,6 +138,9 @@ caught(owed-forgotten 20 "${other_log}" --images)
 caught(old-term 20 "another entry [0-9]+ of term" --nodes 1)
 caught(holder-unseen 5 "a name has two" --names)
 caught(removal-lost 5 "that no row knows|that the cluster had written" --names)
+caught(outage-twice 20 "imported lease [0-9]+ has ended" --recovery)
+caught(backup-aged "40;8" "has expired, and client" --recovery)
+caught(renewal-lost "40;11" "has expired, and client" --recovery)
 set(unstored6 "a lease of IPv6 which no majority has stored")
 set(lost6 "loses [0-9a-f:/]+, which it uses|which is not held for it|overlaps")
 caught(reply-early 5 "${unstored6}" --ipv6)

@@ -317,3 +317,30 @@ bool __wrap_status_confirms(
 {
     return is_broken(BREAK_NAK_EARLY) || __real_status_confirms(t, question, own_end, applied);
 }
+
+int64_t __real_wall_passed_at_most(const struct wall *w, struct instant renewed_at);
+int64_t __wrap_wall_passed_at_most(const struct wall *w, struct instant renewed_at);
+
+int64_t __wrap_wall_passed_at_most(const struct wall *w, struct instant renewed_at)
+{
+    return is_broken(BREAK_OUTAGE_TWICE) ? 0 : __real_wall_passed_at_most(w, renewed_at);
+}
+
+int __real_state_forget_outages(struct store *s);
+int __wrap_state_forget_outages(struct store *s);
+
+int __wrap_state_forget_outages(struct store *s)
+{
+    return is_broken(BREAK_BACKUP_AGED) ? 0 : __real_state_forget_outages(s);
+}
+
+struct seconds __real_tenure_hold(struct seconds lease, struct seconds headroom);
+struct seconds __wrap_tenure_hold(struct seconds lease, struct seconds headroom);
+
+/* A restore runs outside every node. */
+struct seconds __wrap_tenure_hold(struct seconds lease, struct seconds headroom)
+{
+    const bool is_lost = is_broken(BREAK_RENEWAL_LOST) && heap_owner() == 0;
+
+    return is_lost ? (struct seconds){ 0 } : __real_tenure_hold(lease, headroom);
+}

@@ -190,7 +190,7 @@ static void read_rows(const struct store *s)
 static void read_settings(const struct store *s)
 {
     const struct network_map *map = store_map(s);
-    const char *const names[] = { "lan", "access" };
+    const struct settings *settings = network_map_settings(map);
 
     if (seen.on_since == 0 && store6_server_duid(s).n > 0) {
         seen.on_since = world->queue.now;
@@ -202,8 +202,8 @@ static void read_settings(const struct store *s)
     seen.settings = network_map_version(map);
     seen.changed_at = world->queue.now;
     seen.n_pools = 0;
-    for (unsigned i = 0; i < 2; i++) {
-        const struct network6 *n = &network_map_by_name(map, bytes_of_text(names[i]))->ipv6;
+    for (unsigned i = 0; i < settings->n_networks; i++) {
+        const struct network6 *n = &settings->networks[i].ipv6;
 
         for (unsigned j = 0; j < n->n_delegations && seen.n_pools < POOLS_MAX6; j++) {
             seen.pools[seen.n_pools++] = n->delegations[j];
@@ -268,6 +268,23 @@ void check6_entry(const struct store *s, uint64_t index)
     }
     for (; old < end; old++) {
         check_kept(old, NULL);
+    }
+}
+
+bool check6_is_on(void)
+{
+    return world != NULL;
+}
+
+void check6_restored(const struct store *s)
+{
+    check6_begin(world);
+    read_settings(s);
+    read_rows(s);
+    for (struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
+        r->since = world->queue.now;
+        seen.grants[seen.n_grants++] =
+            (struct grant){ r->prefix, r->client, 0, r->tenure.held_until, true };
     }
 }
 

@@ -17,6 +17,10 @@
  * Invariant 5, equal rows, is that of IPv4: both are under one digest.
  */
 void check6_begin(struct world *w);
+bool check6_is_on(void);
+
+/* Forgets the log: a new cluster begins with the rows of @s. */
+void check6_restored(const struct store *s);
 
 /* @s is the first to have applied the entry @index. */
 void check6_entry(const struct store *s, uint64_t index);

@@ -154,7 +154,7 @@ void ipv6_add_to(struct settings *settings, struct network *networks, const stru
         .on_move = wanted.on_move,
     };
     *far = *lan;
-    far->name = bytes_of_text("access");
+    far->name = sim_settings_name(SIM_NETWORK_ACCESS);
     far->n_subnets = 0;
     far->ipv6.subnets = &subnets[2];
     far->ipv6.delegations = &delegations[2];

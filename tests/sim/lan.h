@@ -96,6 +96,9 @@ void lan_send(struct world *w, const struct outgoing *o);
 const struct client *lan_other_with(
     const struct lan *l, const struct client *c, struct ip4 address);
 
+/* Client @number no longer uses its address, and tells nobody. */
+void lan_forget(struct lan *l, unsigned number);
+
 /* Visits the clients that believe to have an address. */
 struct belief {
     unsigned client;

@@ -376,6 +376,12 @@ const struct store *node_store(const struct node *n)
     return n->is_alive ? n->store : NULL;
 }
 
+struct store *node_own_store(struct node *n)
+{
+    require(n->is_alive);
+    return n->store;
+}
+
 const struct replica *node_replica(const struct node *n)
 {
     return n->is_alive ? n->replica : NULL;

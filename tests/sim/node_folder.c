@@ -69,6 +69,29 @@ void node_lose_disk(struct node *n)
     renew(n, 0);
 }
 
+void node_restore(struct node *n, struct bytes image, uint64_t index, uint64_t term)
+{
+    struct raft_buffer buffer = { (void *)(uintptr_t)image.at, image.n };
+    struct raft_snapshot snapshot = {
+        .index = index, .term = term, .configuration_index = index, .bufs = &buffer, .n_bufs = 1
+    };
+
+    require(!n->is_alive);
+    raft_configuration_init(&snapshot.configuration);
+    for (unsigned i = 1; i <= n->world->n_nodes; i++) {
+        require(
+            raft_configuration_add(&snapshot.configuration, i, node_address(i), RAFT_VOTER) == 0);
+    }
+    node_damage_database(n, NODE_DATABASE_LOST);
+    disk_deinit(&n->disk);
+    disk_init(&n->disk);
+    disk_put_snapshot(&n->disk, &snapshot, 0);
+    raft_configuration_close(&snapshot.configuration);
+    n->disk.term = term;
+    n->folder.incarnation += RENEWED;
+    n->folder.reached = (struct reached_all){ 0 };
+}
+
 void node_folder_refused(struct node *n)
 {
     if (!n->joins && n->folder.former == 0 && !replica_is_named(n->replica)) {

@@ -9,6 +9,7 @@
 #include "sim/check.h"
 #include "sim/check6.h"
 #include "sim/heap.h"
+#include "sim/recovery.h"
 
 enum {
     BINDS_KEPT = 16, /* of an address: an ACK comes soon after its Bind, or never */
@@ -173,6 +174,7 @@ int __wrap_store_apply(
         note_time(current, heap_owner(), s); /* its reply leaves before the next look */
         note_entry(current, s, entry);
         check6_entry(s, entry->index);
+        recovery_check_entry(s);
     }
     return r;
 }

@@ -20,4 +20,10 @@ enum sim_floors { SIM_FLOORS_ONE, SIM_FLOORS_APART, SIM_FLOORS_JOINED };
 void sim_settings_want_floors(struct world *w, struct node *n, enum sim_floors floors);
 enum sim_floors sim_settings_floors(const struct node *n);
 
+/* The networks behind relays. Each rename gives the first the former name of the second. */
+enum sim_network { SIM_NETWORK_UPSTAIRS, SIM_NETWORK_ACCESS };
+
+struct bytes sim_settings_name(enum sim_network network);
+void sim_settings_rename(void); /* from the next settings on */
+
 #endif
