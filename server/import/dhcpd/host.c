@@ -215,6 +215,20 @@ static void take_statements(
     }
 }
 
+/* Keeps the name behind "host", which is often all that tells people which machine it is. */
+static void keep_name(struct plan_reservation *host, const char *name)
+{
+    static const char numbered[] = "reservation-"; /* by `settings export` */
+
+    if (host->comment == NULL && (host->hostname == NULL || strcmp(host->hostname, name) != 0) &&
+        strncmp(name, numbered, sizeof numbered - 1) != 0) {
+        host->comment = name;
+    }
+    if (host->comment != NULL && host->comment[0] == '\0') {
+        host->comment = NULL;
+    }
+}
+
 void dhcpd_take_host(
     struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *outer)
 {
@@ -242,6 +256,7 @@ void dhcpd_take_host(
     if (made.hostname == NULL && scope.names_hosts) {
         made.hostname = name;
     }
+    keep_name(&made, name);
     dhcpd_settle_vendor_options(in, &scope);
     made.options = scope.given.options;
     made.boot = scope.given.boot;

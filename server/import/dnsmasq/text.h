@@ -23,7 +23,7 @@ struct dnsmasq_line {
     unsigned n; /* an item may be empty */
     const struct dnsmasq_item *items;
     const char *network; /* of a dhcp-range, where a router names it; or NULL */
-    const char *comment; /* of a dhcp-host, where a router has one; or NULL */
+    const char *comment; /* of a dhcp-host: its remark, or what a router says; or NULL */
 };
 
 bool dnsmasq_begins_with(const char *text, const char *prefix);

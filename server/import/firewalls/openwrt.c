@@ -60,6 +60,20 @@ static const char *prefix_of(struct tree *o)
     return NULL;
 }
 
+const char *openwrt_comment_of(struct tree *host)
+{
+    const char *comment = tree_text(host, "comment");
+    const char *id = host->id;
+
+    comment = comment != NULL ? comment : tree_text(host, "description");
+    /* UCI calls a section without a name "@host[0]" or "cfg05fe63". */
+    if (comment != NULL || id == NULL || id[0] == '@' || tree_says(host, "name", id) ||
+        (strncmp(id, "cfg", 3) == 0 && id[3 + strspn(id + 3, "0123456789abcdef")] == '\0')) {
+        return comment;
+    }
+    return id;
+}
+
 /* dhcp-host=ADDRESS,...,set:TAG,...,IP,NAME,TIME */
 static void take_host(struct openwrt_import *in, struct tree *s)
 {
@@ -67,6 +81,7 @@ static void take_host(struct openwrt_import *in, struct tree *s)
     const char *name = tree_text(s, "name");
     const char *address = tree_text(s, "ip");
     const char *time = tree_text(s, "leasetime");
+    struct dnsmasq_line *l = NULL;
 
     if (tree_text(s, "enable") != NULL && !uci_is_yes(s, "enable")) {
         plan_note(in->plan, PLAN_UNRELATED, s->line, "a host that is switched off");
@@ -93,13 +108,16 @@ static void take_host(struct openwrt_import *in, struct tree *s)
     if (name != NULL) {
         text = plan_text(in->plan, "%s,%s", text, name);
     }
-    (void)inner_put(
+    l = inner_put(
         &in->lines,
         s->line,
         "dhcp-host=%s%s%s",
         text + 1,
         time == NULL ? "" : ",",
         time == NULL ? "" : time);
+    if (l != NULL) {
+        l->comment = openwrt_comment_of(s);
+    }
     openwrt_put_options(in, s, tree_text(s, "networkid"), uci_is_yes(s, "force"));
 }
 

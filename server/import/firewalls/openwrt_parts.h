@@ -23,6 +23,9 @@ struct openwrt_import {
 void openwrt_put_options(
     struct openwrt_import *in, struct tree *s, const char *tag, bool is_forced);
 
+/* Returns what people know a host by, beside its host name: its comment, or its section's name. */
+const char *openwrt_comment_of(struct tree *host);
+
 void openwrt_take_dhcp(struct openwrt_import *in, struct tree *s);
 
 #endif

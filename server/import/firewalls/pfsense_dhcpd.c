@@ -77,9 +77,9 @@ static void put_host(
         hostname = pfsense_quoted(in, host_name(in, hostname));
         (void)pfsense_put(in, &inside, m->line, "option host-name %s;", hostname);
     }
-    if (comment != NULL) {
-        (void)pfsense_put(in, &inside, m->line, "comment %s;", pfsense_quoted(in, comment));
-    }
+    /* Even an empty comment keeps the made-up name of the host from becoming one. */
+    comment = pfsense_quoted(in, comment == NULL ? "" : comment);
+    (void)pfsense_put(in, &inside, m->line, "comment %s;", comment);
     if (gateway != NULL && strcmp(gateway, "none") != 0) {
         (void)pfsense_put(in, &inside, m->line, "option routers %s;", pfsense_bare(in, gateway));
     }

@@ -201,6 +201,7 @@ static void join(struct plan *p, struct plan_reservation *first, const struct pl
     first->options = options;
     first->classes = classes;
     first->hostname = first->hostname != NULL ? first->hostname : r->hostname;
+    first->comment = first->comment != NULL ? first->comment : r->comment;
     plan_note(
         p,
         PLAN_CHANGED,

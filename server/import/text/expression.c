@@ -27,20 +27,39 @@ static struct plan_node *read_in_brackets(struct expression *e)
     return inner;
 }
 
-/* Any of @operands is equal to @value. */
-static struct plan_node *compare(
-    struct expression *e, const struct operand *operands, unsigned n, struct bytes value)
+/* The client sends none of @operands. NULL: every client has one, like its MAC address. */
+static struct plan_node *lacks_all(struct plan *p, const struct operand *operands, unsigned n)
 {
     struct plan_node *each[OPERANDS_MAX];
 
     for (unsigned i = 0; i < n; i++) {
-        each[i] = operand_equals(e->plan, &operands[i], value);
-        if (each[i] == NULL) {
-            expression_fail(e, "it compares a part in the middle, or what can never be equal");
-            return NULL;
-        }
+        each[i] = match_not(p, operand_exists(p, &operands[i]));
     }
-    return match_join(e->plan, "any", each, n);
+    return match_join(p, "all", each, n);
+}
+
+/* Any of @operands is equal to @value. A constant at their end stands in if the client has none. */
+static struct plan_node *compare(
+    struct expression *e, const struct operand *operands, unsigned n, struct bytes value)
+{
+    const struct operand *fallback = operands[n - 1].kind == OPERAND_VALUE ? &operands[--n] : NULL;
+    struct plan_node *each[OPERANDS_MAX];
+    struct plan_node *any = NULL;
+    unsigned n_each = 0;
+
+    /* Without a fallback, the empty value stands for what the client does not send. */
+    for (; n_each < n && (fallback == NULL || value.n > 0); n_each++) {
+        each[n_each] = operand_equals(e->plan, &operands[n_each], value);
+    }
+    if (fallback != NULL && bytes_equal(fallback->value, value)) {
+        each[n_each] = lacks_all(e->plan, operands, n);
+        n_each += each[n_each] != NULL;
+    }
+    any = match_join(e->plan, "any", each, n_each);
+    if (any == NULL) {
+        expression_fail(e, "it compares a part in the middle, or what can never be equal");
+    }
+    return any;
 }
 
 /* Reads behind "~=" a pattern that is plain text, perhaps with "^" before it. */
@@ -91,13 +110,13 @@ static struct plan_node *read_comparison(struct expression *e)
         return match_everybody(e->plan); /* how a test says that it asks for nothing */
     }
 
-    if (n_right != 1 || is_other ||
+    if (n_right == 0 || is_other ||
         (left[0].kind == OPERAND_VALUE) == (right[0].kind == OPERAND_VALUE)) {
         expression_fail(e, "it compares something else than what clients send with a value");
         return NULL;
     }
 
-    struct plan_node *equal = left[0].kind == OPERAND_VALUE ? compare(e, right, 1, left[0].value)
+    struct plan_node *equal = left[0].kind == OPERAND_VALUE ? compare(e, right, n_right, left[0].value)
                                                             : compare(e, left, n, right[0].value);
 
     return is_unequal ? match_not(e->plan, equal) : equal;

@@ -14,6 +14,10 @@ static const char unknown_part[] = "it looks at something that conditions here d
 /* Reads one operand; false after a failure. */
 static bool read_one(struct expression *e, struct operand *o, bool *ret_exists);
 
+/* Reads an operand, or up to @max alternatives. Returns how many; 0 after a failure. */
+static unsigned read_list(
+    struct expression *e, struct operand *operands, unsigned max, bool *ret_exists);
+
 static uint32_t read_length(struct expression *e)
 {
     uint64_t n = 0;
@@ -292,31 +296,44 @@ static bool read_named_option(struct expression *e, struct operand *o, bool *ret
     return true;
 }
 
-/* substring(DATA, FROM, LENGTH) */
-static bool read_substring(struct expression *e, struct operand *o)
+static void cut(struct expression *e, struct operand *o, uint32_t from, uint32_t n)
+{
+    if (o->kind == OPERAND_VALUE && !o->is_hex) {
+        o->value = bytes_slice(o->value, from, n);
+        return;
+    }
+    if (o->is_hex && from == 0 && o->separator != '\0' && n % 3 == 2) {
+        n = (n + 1) / 3; /* octets with two digits and a separator each */
+    } else if (o->is_hex) {
+        expression_fail(e, unknown_part);
+    }
+    o->from += from;
+    o->n = n < o->n ? n : o->n;
+}
+
+/* substring(DATA, FROM, LENGTH), of each alternative in DATA. Returns as read_list(). */
+static unsigned read_substring(struct expression *e, struct operand *operands, unsigned max)
 {
     bool is_question = false;
+    unsigned n_operands = 0;
     uint32_t from = 0;
     uint32_t n = 0;
 
     expression_next(e);
     expression_pass(e, "(");
-    if (!read_one(e, o, &is_question)) {
-        return false;
-    }
+    n_operands = read_list(e, operands, max, &is_question);
     expression_pass(e, ",");
     from = read_length(e);
     expression_pass(e, ",");
     n = read_length(e);
     expression_pass(e, ")");
-    if (o->is_hex && from == 0 && o->separator != '\0' && n % 3 == 2) {
-        n = (n + 1) / 3; /* octets with two digits and a separator each */
-    } else if (o->is_hex || o->kind == OPERAND_VALUE || is_question || from == OPERAND_ALL) {
+    if (is_question || from == OPERAND_ALL) {
         expression_fail(e, unknown_part);
     }
-    o->from += from;
-    o->n = n < o->n ? n : o->n;
-    return e->why == NULL;
+    for (unsigned i = 0; i < n_operands; i++) {
+        cut(e, &operands[i], from, n);
+    }
+    return e->why == NULL ? n_operands : 0;
 }
 
 /* binary-to-ascii(16, 8, ":", DATA) of dhcpd, hexstring(DATA, ':') of Kea */
@@ -437,9 +454,6 @@ static bool read_any(struct expression *e, struct operand *o, bool *ret_exists)
     if (e->token.kind == TOKEN_TEXT) {
         return read_text_value(e, o);
     }
-    if (expression_is(e, "substring")) {
-        return read_substring(e, o);
-    }
     if (expression_is(e, "binary-to-ascii") || expression_is(e, "hexstring")) {
         return read_hex(e, o);
     }
@@ -463,43 +477,88 @@ static bool read_any(struct expression *e, struct operand *o, bool *ret_exists)
     return false;
 }
 
-static bool read_one(struct expression *e, struct operand *o, bool *ret_exists)
+/* pick-first-value(DATA, DATA, ...) of dhcpd */
+static unsigned read_first_value(struct expression *e, struct operand *operands, unsigned max)
 {
-    bool is_read = false;
-
-    *o = (struct operand){ .n = OPERAND_ALL };
-    *ret_exists = false;
-    if (++e->depth > 24) {
-        expression_fail(e, "it is too long");
-        return false;
-    }
-    is_read = read_any(e, o, ret_exists);
-    e->depth--;
-    return is_read;
-}
-
-unsigned expression_operands(
-    struct expression *e, struct operand operands[OPERANDS_MAX], bool *ret_exists)
-{
+    bool is_question = false;
     unsigned n = 0;
-    bool is_list = expression_is(e, "pick-first-value");
 
-    *ret_exists = false;
-    if (!is_list) {
-        return read_one(e, &operands[0], ret_exists) ? 1 : 0;
-    }
     expression_next(e);
     expression_pass(e, "(");
     do {
         if (n > 0) {
             expression_next(e);
         }
-        if (n == OPERANDS_MAX || !read_one(e, &operands[n], ret_exists)) {
-            expression_fail(e, unknown_part);
-            return 0;
-        }
-        n++;
-    } while (expression_is(e, ","));
+        n += read_list(e, operands + n, max - n, &is_question);
+    } while (e->why == NULL && !is_question && expression_is(e, ","));
+    if (is_question) {
+        expression_fail(e, unknown_part);
+    }
     expression_pass(e, ")");
     return e->why == NULL ? n : 0;
+}
+
+/* Kea says the same as ifelse(option[N].exists, option[N].hex, DATA). */
+static unsigned read_ifelse(struct expression *e, struct operand *operands, unsigned max)
+{
+    struct operand asked = { .kind = OPERAND_VALUE };
+    bool is_question[3] = { false };
+    unsigned n = 0;
+
+    expression_next(e);
+    expression_pass(e, "(");
+    (void)read_one(e, &asked, &is_question[0]);
+    expression_pass(e, ",");
+    n = read_one(e, &operands[0], &is_question[1]) ? 1 : 0;
+    expression_pass(e, ",");
+    n += read_list(e, operands + n, max - n, &is_question[2]);
+    expression_pass(e, ")");
+    if (n < 2 || !is_question[0] || is_question[1] || is_question[2] || asked.value.n > 0 ||
+        asked.kind != operands[0].kind || asked.code != operands[0].code) {
+        expression_fail(e, unknown_part);
+    }
+    return e->why == NULL ? n : 0;
+}
+
+static unsigned read_list(
+    struct expression *e, struct operand *operands, unsigned max, bool *ret_exists)
+{
+    unsigned n = 0;
+
+    *ret_exists = false;
+    if (max == 0 || e->depth >= 24) {
+        expression_fail(e, max == 0 ? unknown_part : "it is too long");
+        return 0;
+    }
+    operands[0] = (struct operand){ .n = OPERAND_ALL };
+    e->depth++;
+    if (expression_is(e, "pick-first-value")) {
+        n = read_first_value(e, operands, max);
+    } else if (expression_is(e, "ifelse")) {
+        n = read_ifelse(e, operands, max);
+    } else if (expression_is(e, "substring")) {
+        n = read_substring(e, operands, max);
+    } else {
+        n = read_any(e, &operands[0], ret_exists) ? 1 : 0;
+    }
+    e->depth--;
+    return n;
+}
+
+static bool read_one(struct expression *e, struct operand *o, bool *ret_exists)
+{
+    return read_list(e, o, 1, ret_exists) == 1;
+}
+
+unsigned expression_operands(
+    struct expression *e, struct operand operands[OPERANDS_MAX], bool *ret_exists)
+{
+    unsigned n = read_list(e, operands, OPERANDS_MAX, ret_exists);
+
+    for (unsigned i = 0; i < n; i++) {
+        if (operands[i].kind == OPERAND_VALUE) {
+            return i + 1; /* a constant is always there, so nothing behind it counts */
+        }
+    }
+    return n;
 }

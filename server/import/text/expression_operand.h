@@ -63,7 +63,8 @@ bool expression_is(const struct expression *e, const char *symbol_or_word);
 void expression_pass(struct expression *e, const char *symbol);
 
 /*
- * Reads what can be compared. Several are alternatives, the first that the client has.
+ * Reads what can be compared. Several are alternatives, the first that the client has; only
+ * the last one can be a constant.
  * *@ret_exists: it is no value but the question whether the client sends it. Returns how many; 0
  * after a failure.
  */
