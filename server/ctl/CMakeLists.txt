@@ -53,6 +53,7 @@ add_library(ctl STATIC
   reservation_export.c
   reservation_import.c
   reservation_rows.c
+  rsc_export6.c
   rsc_out.c
   serve.c
   server_file.c

@@ -456,7 +456,8 @@ const struct ctl_command ctl_commands[] = {
         .name = "settings export",
         .arguments = "FORMAT [FILE]",
         .text = "write the settings as a configuration for another server",
-        .more = "FORMAT is kea or dhcpd (ISC). Exports the settings in force with all "
+        .more = "FORMAT is kea, dhcpd (ISC), or with --ipv6 rsc (RouterOS). "
+                "Exports the settings in force with all "
                 "reservations that somebody added; or FILE, a network.yaml, which needs no "
                 "server. Standard error reports what the other server cannot express. "
                 "The other server has a file for each family; --ipv6 writes that of IPv6.",

@@ -15,7 +15,9 @@
 #include "server/ctl/client.h"
 #include "server/ctl/import_keys.h"
 #include "server/ctl/import_notes.h"
+#include "server/ctl/settings_text.h"
 #include "server/ctl/table.h"
+#include "server/import/export/export.h"
 
 static_assert(
     (int)CTL_REPEATED_MAX <= (int)IMPORT_BESIDE_MAX, "all files of the command line are read");
@@ -223,6 +225,17 @@ static int choose_names(const struct ctl_line *line, struct import_options *opti
     return CTL_DONE;
 }
 
+/* Leases of IPv6 beside them must not keep those of IPv4 out of a cluster that has no IPv6. */
+static void spare_ipv4(const struct ctl_line *line, struct plan *p)
+{
+    struct settings_file *file = plan_has_both_families(p) ? ctl_settings_in_force(line) : NULL;
+
+    if (file != NULL && !export_has_ipv6(&file->value)) {
+        plan_drop_ipv6(p);
+    }
+    (void)settings_file_free(file);
+}
+
 int import_file_read(
     const struct ctl_line *line,
     const struct import_format *format,
@@ -258,6 +271,9 @@ int import_file_read(
                : read_beside(line, format, beside, &options);
     if (exit == CTL_DONE) {
         exit = read_plan(format, path, max, &options, ret_plan);
+    }
+    if (exit == CTL_DONE && !is_configuration) {
+        spare_ipv4(line, *ret_plan);
     }
     for (unsigned i = 0; i < IMPORT_BESIDE_MAX; i++) {
         free(beside[i]);

@@ -242,6 +242,31 @@ static bool write_rsc(struct lease_export *e, const json_t *lease)
     return true;
 }
 
+/* A running lease of IPv6 as a static binding. */
+static bool write_rsc6(struct lease_export *e, const json_t *lease)
+{
+    uint8_t room[LEASE_EXPORT_OCTETS_MAX];
+    long long length = json_integer_value(json_object_get(lease, "prefix_length"));
+    char address[PREFIX6_TEXT_MAX];
+
+    if (!is_state(lease, "bound")) {
+        return true;
+    }
+    (void)snprintf(address, sizeof address, "%s/%lld", lease_export_text(lease, "address"), length);
+    (void)fputs("add", e->to);
+    rsc_out_pair(e->to, "address", address);
+    rsc_out_pair(e->to, "comment", lease_export_hostname(lease));
+    rsc_out_hex(e->to, "duid", "0x", lease_export_octets(lease, "duid", room));
+    (void)fprintf(
+        e->to,
+        " ia-type=%s iaid=%lld",
+        length == IP6_BITS ? "na" : "pd",
+        (long long)json_integer_value(json_object_get(lease, "iaid")));
+    rsc_out_pair(e->to, "server", lease_export_text(lease, "network"));
+    (void)fputc('\n', e->to);
+    return true;
+}
+
 /* --- CSV and JSON --- */
 
 static const char *const columns[] = {
@@ -310,20 +335,20 @@ static const struct format {
     { "json", "[",                       "\n]\n", NULL,             write_json },
 };
 
-static const struct format formats6[] = {
-    { "kea",  "",  "",      lease_export_begin_kea6, lease_export_kea6 },
-    { "isc",  "",  "",      lease_export_begin_isc6, lease_export_isc6 },
-    { "csv",  "",  "",      write_csv_header,        write_csv         },
-    { "json", "[", "\n]\n", NULL,                    write_json        },
+static const struct format formats6[ARRAY_LENGTH(formats)] = {
+    { "kea",  "",                            "",      lease_export_begin_kea6, lease_export_kea6 },
+    { "isc",  "",                            "",      lease_export_begin_isc6, lease_export_isc6 },
+    { "rsc",  "/ipv6 dhcp-server binding\n", "",      NULL,                    write_rsc6        },
+    { "csv",  "",                            "",      write_csv_header,        write_csv         },
+    { "json", "[",                           "\n]\n", NULL,                    write_json        },
 };
 
 static const struct format *format_of(const struct ctl_line *line)
 {
     const char *name = ctl_wants_json(line) ? "json" : line->values[CTL_OPTION_FORMAT];
     const struct format *all = is_ipv6(line) ? formats6 : formats;
-    size_t n = is_ipv6(line) ? ARRAY_LENGTH(formats6) : ARRAY_LENGTH(formats);
 
-    for (size_t i = 0; name != NULL && i < n; i++) {
+    for (size_t i = 0; name != NULL && i < ARRAY_LENGTH(formats); i++) {
         if (strcmp(name, all[i].name) == 0) {
             return &all[i];
         }
@@ -392,10 +417,7 @@ int ctl_lease_export(const struct ctl_line *line)
     int exit = CTL_USAGE;
 
     if (format == NULL) {
-        return ctl_fail(
-            CTL_USAGE,
-            "lease export needs --format kea, isc, %scsv or json",
-            is_ipv6(line) ? "" : "rsc, ");
+        return ctl_fail(CTL_USAGE, "lease export needs --format kea, isc, rsc, csv or json");
     }
     run = calloc(1, sizeof *run);
     if (run == NULL) {

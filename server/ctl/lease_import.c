@@ -461,7 +461,7 @@ int ctl_lease_import(const struct ctl_line *line)
     if (format == NULL) {
         return ctl_fail(
             CTL_USAGE,
-            "%s: expected kea, dhcpd, dnsmasq, rsc, rest, windows or json",
+            "%s: expected kea, dhcpd, dnsmasq, odhcpd, rsc, rest, windows or json",
             line->arguments[0]);
     }
     exit = import_file_read(

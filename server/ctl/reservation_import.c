@@ -57,7 +57,9 @@ static void take_result(
         "%s:%u: refused: %s: %s\n",
         run->path,
         r->line,
-        ip4_format(r->address, address),
+        r->addresses6 != NULL ? r->addresses6->name
+        : r->prefixes != NULL ? r->prefixes->name
+                              : ip4_format(r->address, address),
         text == NULL ? "out of memory" : text);
     free(text);
 }

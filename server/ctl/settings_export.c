@@ -6,6 +6,9 @@
 #include "server/ctl/export_file.h"
 #include "server/ctl/import_notes.h"
 #include "server/ctl/json_out.h"
+#include "server/ctl/lease_export.h"
+#include "server/ctl/lease_pages.h"
+#include "server/ctl/rsc_export6.h"
 #include "server/ctl/settings_text.h"
 #include "server/ctl/stored_reservations.h"
 #include "server/import/export/export.h"
@@ -21,6 +24,7 @@ struct settings_export {
     struct settings_file *file;
     struct stored_reservations in_force;
     struct settings settings; /* of one of the two */
+    json_t *leases;           /* for RouterOS: those of IPv6, by their addresses */
     struct duid duid;         /* of the cluster */
 };
 
@@ -53,6 +57,24 @@ static bool is_ipv6(const struct settings_export *e)
     return e->line->values[CTL_OPTION_FAMILY6] != NULL;
 }
 
+static bool is_rsc(const struct ctl_line *line)
+{
+    return strcmp(line->arguments[0], "rsc") == 0;
+}
+
+static bool keep_lease(void *leases, const json_t *lease)
+{
+    json_t *client = json_pack(
+        "{s:O?, s:O?}",
+        "duid",
+        json_object_get(lease, "duid"),
+        "iaid",
+        json_object_get(lease, "iaid"));
+
+    return json_object_set_new(leases, lease_export_text(lease, "address"), client) == 0 ||
+           ctl_fail(0, "out of memory");
+}
+
 static int take_in_force(struct settings_export *e)
 {
     int exit = stored_reservations_read(e->line, &e->in_force);
@@ -60,6 +82,10 @@ static int take_in_force(struct settings_export *e)
     e->settings = e->in_force.settings;
     if (exit == CTL_DONE && is_ipv6(e) && ctl_ask_server_duid(e->line, &e->duid)) {
         e->settings.server_duid = duid_bytes(&e->duid);
+    }
+    if (exit == CTL_DONE && is_rsc(e->line)) {
+        e->leases = json_object();
+        exit = lease_pages(e->line, UINT64_MAX, keep_lease, e->leases);
     }
     return exit == CTL_DONE ? note_blocks(e) : exit;
 }
@@ -77,7 +103,9 @@ static int write_text(struct settings_export *e, const char *text)
 
 static int write_out(struct settings_export *e, const struct export_format *format)
 {
-    char *text = (is_ipv6(e) ? format->write6 : format->write)(e->notes, &e->settings);
+    char *text = is_rsc(e->line)
+                     ? rsc_export6(e->notes, &e->settings, e->leases)
+                     : (is_ipv6(e) ? format->write6 : format->write)(e->notes, &e->settings);
     int exit = CTL_REFUSED;
 
     if (text == NULL || plan_is_exhausted(e->notes)) {
@@ -89,7 +117,7 @@ static int write_out(struct settings_export *e, const struct export_format *form
         exit = write_text(e, text);
     }
     if (exit == CTL_DONE) {
-        import_notes_print_all(e->notes, format->name);
+        import_notes_print_all(e->notes, e->line->arguments[0]);
     }
     free(text);
     return exit;
@@ -101,8 +129,11 @@ int ctl_settings_export(const struct ctl_line *line)
     struct settings_export e = { .line = line };
     int exit = CTL_REFUSED;
 
-    if (format == NULL) {
-        return ctl_fail(CTL_USAGE, "settings export %s: expected kea or dhcpd", line->arguments[0]);
+    if (format == NULL && !(is_rsc(line) && is_ipv6(&e))) {
+        return ctl_fail(
+            CTL_USAGE,
+            "settings export %s: expected kea or dhcpd, or rsc with --ipv6",
+            line->arguments[0]);
     }
     if (plan_new(&e.notes) != 0) {
         return ctl_fail(CTL_REFUSED, "out of memory");
@@ -121,6 +152,7 @@ int ctl_settings_export(const struct ctl_line *line)
     }
     stored_reservations_deinit(&e.in_force);
     (void)settings_file_free(e.file);
+    json_decref(e.leases);
     (void)plan_free(e.notes);
     return exit;
 }

@@ -24,12 +24,15 @@ add_library(import STATIC
   dnsmasq/dnsmasq.c
   dnsmasq/domain.c
   dnsmasq/host.c
+  dnsmasq/host6.c
   dnsmasq/interface.c
   dnsmasq/known.c
   dnsmasq/leases.c
   dnsmasq/match.c
   dnsmasq/options.c
+  dnsmasq/options6.c
   dnsmasq/range.c
+  dnsmasq/range6.c
   dnsmasq/reserved.c
   dnsmasq/tags.c
   dnsmasq/text.c
@@ -45,11 +48,15 @@ add_library(import STATIC
   export/kea6.c
   export/kea_class.c
   export/kea_scope.c
+  firewalls/odhcpd_leases.c
   firewalls/openwrt.c
+  firewalls/openwrt6.c
   firewalls/openwrt_range.c
   firewalls/opnsense.c
   firewalls/opnsense_dnsmasq.c
+  firewalls/opnsense_dnsmasq6.c
   firewalls/pfsense.c
+  firewalls/pfsense6.c
   firewalls/pfsense_dhcpd.c
   firewalls/pfsense_dns.c
   firewalls/pfsense_pool.c
@@ -83,6 +90,7 @@ add_library(import STATIC
   plan/match.c
   plan/name_index.c
   plan/network.c
+  plan/network6.c
   plan/option_inside.c
   plan/option_items.c
   plan/option_names.c
@@ -94,6 +102,7 @@ add_library(import STATIC
   plan/sweep.c
   plan/words.c
   plan/yaml.c
+  rsc/binding.c
   rsc/lease.c
   rsc/leases.c
   rsc/matcher.c
@@ -102,6 +111,7 @@ add_library(import STATIC
   rsc/pool.c
   rsc/rsc.c
   rsc/server.c
+  rsc/server6.c
   rsc/text.c
   rsc/value.c
   rsc/word.c
@@ -115,6 +125,7 @@ add_library(import STATIC
   windows/client.c
   windows/dns.c
   windows/host.c
+  windows/ipv6.c
   windows/leases.c
   windows/match.c
   windows/netsh.c

@@ -23,6 +23,7 @@ const struct import_format lease_formats[] = {
     { "rest",    "RouterOS: GET /rest/ip/dhcp-server/lease",  leases_rest    },
     { "json",    "Leasehold: lease export --format json",     leases_json    },
     { "windows", "Windows Server: Export-DhcpServer -Leases", leases_windows },
+    { "odhcpd",  "OpenWrt: the leasefile of odhcpd",          leases_odhcpd  },
 };
 
 const unsigned lease_n_formats = ARRAY_LENGTH(lease_formats);
@@ -93,6 +94,7 @@ struct plan_network *import_network(
     if (n != NULL) {
         n->is_mapped = ours != NULL;
         n->instead = theirs.instead;
+        n->map_by = theirs.name;
     }
     return n;
 }

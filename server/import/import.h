@@ -49,7 +49,10 @@ int import_configuration(
     X(rsc, "FILE", "a RouterOS export (/export)", import_rsc)                                      \
     X(kea, "FILE [FILE...]", "a configuration of kea-dhcp4, kea-dhcp6 or both", import_kea)        \
     X(dhcpd, "FILE [FILE...]", "a dhcpd.conf of ISC dhcpd, for IPv4, IPv6 or both,", import_dhcpd) \
-    X(dnsmasq, "FILE", "a configuration of dnsmasq, or its dhcp-hostsfile,", import_dnsmasq)       \
+    X(dnsmasq,                                                                                     \
+      "FILE [LEASES_FILE]",                                                                        \
+      "a configuration of dnsmasq, or its dhcp-hostsfile,",                                        \
+      import_dnsmasq)                                                                              \
     X(windows, "FILE", "the output of Export-DhcpServer or netsh (Windows)", import_windows)       \
     X(openwrt,                                                                                     \
       "FILE [NETWORK_FILE]",                                                                       \
@@ -97,6 +100,7 @@ int leases_dhcpd(struct plan *p, struct bytes text, const struct import_options 
 int leases_dnsmasq(struct plan *p, struct bytes text, const struct import_options *options);
 int leases_rest(struct plan *p, struct bytes text, const struct import_options *options);
 int leases_json(struct plan *p, struct bytes text, const struct import_options *options);
+int leases_odhcpd(struct plan *p, struct bytes text, const struct import_options *options);
 int leases_windows(struct plan *p, struct bytes text, const struct import_options *options);
 
 #endif

@@ -875,3 +875,166 @@ networks:
 classes:
 - name: client-13
   match: {option: {dhcp-client-identifier: 0x01020304}, hw-address-prefix: "02:00:00:00:00:01"}
+=== a DHCPv6 server joins the network on its interface, with pools, options and bindings
+# 2026-03-01 10:00:00 by RouterOS 7.20
+/ip pool
+add name=four ranges=10.7.0.100-10.7.0.199
+/ip dhcp-server
+add address-pool=four interface=bridge name=lan
+/ip dhcp-server network
+add address=10.7.0.0/24 dns-server=10.7.0.1 gateway=10.7.0.1
+/ipv6 pool
+add name=hosts prefix=2001:db8:7::/120 prefix-length=128
+add name=routers prefix=2001:db8:8000::/40 prefix-length=56
+/ipv6 address
+add address=2001:db8:7::1 interface=bridge
+/ipv6 dhcp-server option
+add code=23 name=dns1 value="'2001:db8::53'"
+add code=23 name=dns2 value=0x20010db8000000000000000000000054
+add code=24 name=search value="0x07'example'0x03'net'0x00"
+add code=59 name=boot value="'tftp://[2001:db8::69]/ipxe.efi'"
+/ipv6 dhcp-server option sets
+add name=usual options=dns1,dns2,search
+/ipv6 dhcp-server
+add address-pool=hosts dhcp-option=usual interface=bridge lease-time=1d name=lan6 preference=10 \
+    prefix-pool=routers rapid-commit=no
+/ipv6 dhcp-server binding
+add address=2001:db8:7::1234/128 comment="Hall 2" dhcp-option=boot duid=0x00030001020000000001 \
+    ia-type=na iaid=1 life-time=1d prefix-pool=hosts server=lan6
+add address=2001:db8:8000:100::/56 duid=0x00030001020000000001 ia-type=pd iaid=2 server=lan6
+add address=2001:db8:9000::/48 duid=0x020000000002 iaid=1 life-time=1w rate-limit=10M/10M
+add address=2001:db8:8000:300::/56 duid=0x2b7e1a44020000000003 iaid=1 server=lan6
+add address=2001:db8:8000:400::/56 disabled=yes duid=0x00030001020000000004 iaid=1 server=lan6
+--- told
+21 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in docs/IPV6.md
+27 changed: a binding whose duid has six octets and no type: they are taken for the MAC address of its client
+28 left out: a binding whose duid "0x2b7e1a44020000000003" is no whole DUID: its client gets another prefix or address; write a reservation with the DUID that it sends
+0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they ask all servers; write it as server-duid (/ipv6 dhcp-server print detail shows it)
+27 left out: rate-limit=10M/10M of a binding: queues of the router limit how fast its clients are, and none are made here: write them for their addresses
+26 changed: a host: line 24 is about the same client in the same network; one reservation has what both say
+--- made
+networks:
+- name: lan
+  authoritative: yes
+  lease-time: {default: 30m, max: 30m}
+  subnets:
+  - subnet: 10.7.0.0/24
+    options:
+      routers: 10.7.0.1
+      domain-name-servers: 10.7.0.1
+    pools:
+    - {range: 10.7.0.100-10.7.0.199}
+  ipv6:
+    preference: 10
+    lease-time: {default: 1d, min: 1d, max: 1d}
+    preferred: "90%"
+    options:
+      dns-servers: ["2001:db8::53", "2001:db8::54"]
+      domain-search: example.net
+    subnets:
+    - subnet: "2001:db8:7::/64"
+      pools:
+      - {range: "2001:db8:7::2-2001:db8:7::ff"}
+    delegation:
+    - {prefix: "2001:db8:8000::/40", length: 56}
+    reservations:
+    - {duid: "00:03:00:01:02:00:00:00:00:01", address6: "2001:db8:7::1234", prefixes: ["2001:db8:8000:100::/56"],
+      comment: "Hall 2", options: {boot-file-url: "tftp://[2001:db8::69]/ipxe.efi"}}
+    - {hw-address: "02:00:00:00:00:02", prefixes: ["2001:db8:9000::/48"], classes: [lease-1w]}
+classes:
+- name: lease-1w
+  lease-time: {default: 1w, max: 1w}
+=== before 7.17 address-pool has the prefixes, and servers of one name may be on two links
+/ip pool
+add name=four ranges=10.7.0.100-10.7.0.199
+/ip dhcp-server
+add address-pool=four interface=ether2 name=server1
+/ip dhcp-server network
+add address=10.7.0.0/24 dns-server=10.7.0.1 gateway=10.7.0.1
+/ip dns
+set servers=192.0.2.53,2001:db8::53
+/ipv6 pool
+add name=a prefix=2001:db8:a000::/40 prefix-length=48
+add name=b prefix=2001:db8:b000::/56 prefix-length=64
+/ipv6 address
+add address=::1 from-pool=b interface=ether4
+/ipv6 dhcp-server
+add address-pool=a interface=ether3 name=server1
+add address-pool=b binding-script=":log info x" interface=ether4 name=server2
+add address-pool=a interface=ether5 name=server3
+/ipv6 dhcp-server binding
+add address=2001:db8:b000:5::/64 duid=0x00030001020000000001 iaid=1 server=all
+--- told
+15 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in docs/IPV6.md
+16 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in docs/IPV6.md
+13 left out: from-pool=b: the router took a prefix of this pool for itself, and here a client may get that; give the interface a fixed prefix outside the pool
+17 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in docs/IPV6.md
+0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they ask all servers; write it as server-duid (/ipv6 dhcp-server print detail shows it)
+16 left out: binding-script=:log info x of a DHCPv6 server: the old server ran it for each lease, and here it does not run, so what it did is missing: let a hook do it (docs/EVENTS.md)
+15 changed: the network server1-ipv6 has IPv6 alone: if it is on the link of a network of IPv4, join them with --map ether3=NAME
+16 changed: the network server2 has IPv6 alone: if it is on the link of a network of IPv4, join them with --map server2=NAME
+17 changed: the network server3 has IPv6 alone: if it is on the link of a network of IPv4, join them with --map server3=NAME
+10 left out: a pool of prefixes: the pool of prefixes 2001:db8:a000::/40 overlaps the pool of prefixes 2001:db8:a000::/40 of network server1-ipv6
+--- made
+networks:
+- name: server1
+  authoritative: yes
+  lease-time: {default: 30m, max: 30m}
+  subnets:
+  - subnet: 10.7.0.0/24
+    options:
+      routers: 10.7.0.1
+      domain-name-servers: 10.7.0.1
+    pools:
+    - {range: 10.7.0.100-10.7.0.199}
+- name: server1-ipv6
+  ipv6:
+    preference: 255
+    rapid-commit: yes
+    lease-time: {default: 3d, min: 3d, max: 3d}
+    preferred: "90%"
+    options:
+      dns-servers: "2001:db8::53"
+    delegation:
+    - {prefix: "2001:db8:a000::/40", length: 48}
+- name: server2
+  ipv6:
+    preference: 255
+    rapid-commit: yes
+    lease-time: {default: 3d, min: 3d, max: 3d}
+    preferred: "90%"
+    options:
+      dns-servers: "2001:db8::53"
+    delegation:
+    - {prefix: "2001:db8:b000::/56", length: 64}
+    reservations:
+    - {duid: "00:03:00:01:02:00:00:00:00:01", prefixes: ["2001:db8:b000:5::/64"]}
+- name: server3
+  ipv6:
+    preference: 255
+    rapid-commit: yes
+    lease-time: {default: 3d, min: 3d, max: 3d}
+    preferred: "90%"
+    options:
+      dns-servers: "2001:db8::53"
+=== DHCPv6 that the file does not say whole is left out
+/ipv6 dhcp-client
+add interface=ether1 pool-name=provider request=prefix
+/ipv6 pool
+add name=ppp prefix=2001:db8:c000::/40 prefix-length=56
+/ppp profile
+add dhcpv6-pd-pool=ppp name=customers
+/ipv6 dhcp-server
+add address-pool=provider interface=bridge name=home
+add disabled=yes interface=ether5 name=old
+set [ find name=home ] lease-time=1h
+/ipv6 dhcp-server binding
+add address=2001:db8:1::/64 duid=0x00030001020000000001 iaid=1 server=old
+--- told
+6 left out: dhcpv6-pd-pool=ppp: the router starts a DHCPv6 server for each PPP session; leave these clients and their pool to it
+10 left out: /ipv6 dhcp-server set: only "add" is taken over; write what it changes into the settings
+8 left out: the IPv6 pool provider: the file does not have its prefix, which a DHCPv6 client of the router may get from the provider; if it is fixed, write it under ipv6
+12 left out: a binding of the server old, which is disabled or not in the file
+8 left out: the network home: no subnet of the file is in it, so nobody is served there; add its subnet and import again
+--- made
+networks: []

@@ -18,8 +18,8 @@ networks:
     - {client-id: 0x01020a}
     - {hw-address: "02:00:00:00:00:07", address: 192.0.2.7, hostname: printer, next-server: 192.0.2.6, boot-file: printer.img,
       server-name: boothost}
-    - {hw-address: "02:00:00:00:00:08"}
-    - {hw-address: "02:00:00:00:00:09", hostname: roamer}
+    - {hw-address: "02:00:00:00:00:08", comment: roams}
+    - {hw-address: "02:00:00:00:00:09", hostname: roamer, comment: anywhere}
 - name: campus
   authoritative: yes
   subnets:
@@ -27,11 +27,11 @@ networks:
     pools:
     - {range: 198.51.100.9}
     reservations:
-    - {hw-address: "02:00:00:00:00:09", hostname: roamer}
+    - {hw-address: "02:00:00:00:00:09", hostname: roamer, comment: anywhere}
   - subnet: 198.51.100.128/25
     reservations:
-    - {client-id: 0x01020a, address: 198.51.100.200}
-    - {hw-address: "02:00:00:00:00:09", hostname: roamer}
+    - {client-id: 0x01020a, address: 198.51.100.200, comment: id}
+    - {hw-address: "02:00:00:00:00:09", hostname: roamer, comment: anywhere}
 classes:
 - name: unknown-clients
   match: {not: {known: yes}}

@@ -20,8 +20,8 @@ networks:
     - {prefix: "2001:db8:7700::/49", length: 56}
     - {prefix: "2001:db8:7700:8000::/50", length: 56}
     reservations:
-    - {duid: "00:03:00:01:02:00:00:00:06:05", address6: "2001:db8:77::5", prefixes: ["2001:db8:5500::/56"]}
-    - {hw-address: "02:00:00:00:06:06", address6: "2001:db8:77::6", options: {dns-servers: "2001:db8:77::53"}}
+    - {duid: "00:03:00:01:02:00:00:00:06:05", address6: "2001:db8:77::5", prefixes: ["2001:db8:5500::/56"], comment: gate}
+    - {hw-address: "02:00:00:00:06:06", address6: "2001:db8:77::6", comment: printer, options: {dns-servers: "2001:db8:77::53"}}
 - name: customers
   ipv6:
     preference: 255
@@ -41,7 +41,7 @@ networks:
     - {prefix: "2001:db8:9000::/40", length: 48, classes: [business]}
     - {prefix: "2001:db8:8000::/40", length: 56, classes: [range-44]}
     reservations:
-    - {interface-id: olt1/7, prefixes: ["2001:db8:8000:700::/56"]}
+    - {interface-id: olt1/7, prefixes: ["2001:db8:8000:700::/56"], comment: line-7}
 classes:
 - name: business
   match: {interface-id: {starts-with: olt3/}}

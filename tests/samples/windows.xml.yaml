@@ -33,12 +33,20 @@ networks:
     lease-time: {default: 12h, max: 12h}
     pools:
     - {range: 10.20.2.10-10.20.2.200}
+- name: six
+  ipv6:
+    lease-time: {default: 1w5d, min: 1w5d, max: 1w5d}
+    preferred: 1w1d
+    subnets:
+    - subnet: "fd00:20::/64"
+      pools:
+      - {range: "fd00:20::-fd00:20::ffff:ffff:ffff:ffff"}
 classes:
 - name: denied
-  match: {hw-address-prefix: ["02:00:00:00:00:66", "02:66"]}
+  match: {family: ipv4, hw-address-prefix: ["02:00:00:00:00:66", "02:66"]}
   block: yes
 - name: head-office-phones
-  match: {network: head-office, any: [{vendor-class: {starts-with: DeskPhone}}, {hw-address-prefix: "02:11:11"}]}
+  match: {family: ipv4, network: head-office, any: [{vendor-class: {starts-with: DeskPhone}}, {hw-address-prefix: "02:11:11"}]}
   lease-time: {default: 1h, max: 1h}
   options:
     ip-telephone: sip.example.net

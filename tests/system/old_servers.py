@@ -74,12 +74,12 @@ class OldServer:
             return f.read()
 
     def __enter__(self):
-        begun = {"kea": "DHCP4_STARTED", "dhcpd": "Server starting service", "dnsmasq": "DHCP, ",
+        begun = {"kea": "DHCP4_STARTED", "dhcpd": "Server starting service", "dnsmasq": "DHCP(v6)?, ",
                  "kea6": "DHCP6_STARTED", "dhcpd6": "Server starting service"}[self.kind]
         with open(self.log, "wb") as log:
             self.process = self.lab.spawn(self.namespace, *self.words(), output=log,
                                           environment=surroundings(self.folder))
-        assert wait_for(lambda: begun in self.text() or self.process.poll() is not None) and \
+        assert wait_for(lambda: re.search(begun, self.text()) or self.process.poll() is not None) and \
             self.process.poll() is None, self.text()[-3000:]
         return self
 

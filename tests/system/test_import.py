@@ -126,7 +126,7 @@ def test_a_file_that_cannot_be_read_imports_nothing(cluster, tmp_path):
                           capture_output=True, text=True, check=False)
     assert made.returncode == 1 and "nothing of that name; it has: 10.0.0.0" in made.stderr
     code, _, err = ctl(cluster.nodes[1], "lease", "import", "bind", str(path))
-    assert code == 2 and "expected kea, dhcpd, dnsmasq, rsc, rest, windows or json" in err
+    assert code == 2 and "expected kea, dhcpd, dnsmasq, odhcpd, rsc, rest, windows or json" in err
 
 
 @pytest.mark.parametrize("form, text, step", [

@@ -131,6 +131,46 @@ def test_clients_renew_with_the_cluster_and_then_with_the_old_server_again(kind,
                 assert not (found := changes(clients, had)), str(found)
 
 
+def test_clients_of_dnsmasq_renew_with_the_cluster_and_go_on_to_routeros(tmp_path):
+    """After the import of dnsmasq's two files its clients get the same under its DUID. The script for RouterOS has the DUID and
+    the IAID of a reserved client from its lease, and exported bindings come back as reservations."""
+    printer = bytes.fromhex("020000000606")
+    config = (f"port=0\ndhcp-range={LAN6}::100,{LAN6}::1ff,64,2h\ndhcp-option=option6:dns-server,[2001:db8::53]\n"
+              f"dhcp-option=option6:domain-search,example.net\ndhcp-host=id:{duid_ll(printer).hex(':')},[::66]\n")
+    with Lab(LEASEHOLD, 1, families="46") as lab:
+        lab.start(IPV4_ALONE)
+        node, apart = lab.nodes[1], f"{lab.prefix}old"
+        lab.add_namespace(apart)
+        lab.plug(apart, "lan0", "lan", f"{LAN6}::547/64")
+        with Cable(lab, lab.add_client("raw", "02:00:00:00:aa:aa")) as cable:
+            clients = {"unknown": Client6(cable, extra=[oro(*ASKED)]),
+                       "printer": Client6(cable, extra=[oro(*ASKED)], mac=printer, duid=duid_ll(printer))}
+            with OldServer(lab, apart, "dnsmasq", config) as old:
+                had = {name: told(client.obtain(ia_na(77))) for name, client in clients.items()}
+            leases = os.path.join(old.folder, "leases")
+            with open(leases) as f:  # a cluster without IPv6 takes the others
+                (tmp_path / "both").write_text("0 02:00:00:00:01:01 10.0.0.5 * *\n" + f.read())
+            _, out, err = ctl(node, "lease", "import", "dnsmasq", str(tmp_path / "both"), "--dry-run")
+            assert "left out: 2 leases of IPv6" in err and err.count("refused: ") == 1, (out, err)
+            _, err = done(node, "import", "dnsmasq", old.config, leases, "--map", f"{LAN6}::/64=lan",
+                          "--output", tmp_path / "network.yaml")
+            assert "left out: 0, problems: 0" in err, err
+            done(node, "settings", "apply", tmp_path / "network.yaml", "--yes")
+            assert json.loads(done(node, "lease", "import", "dnsmasq", leases, "--json")[0])["imported"] == 2
+            assert not (found := changes(clients, had)), str(found)
+
+        binding = f"add address={LAN6}::66/128 duid=0x{duid_ll(printer).hex()} ia-type=na iaid=77 "
+        assert binding + "life-time=2h server=lan\n" in done(node, "settings", "export", "rsc", "--ipv6")[0]
+        bindings, _ = done(node, "lease", "export", "--ipv6", "--format", "rsc")
+        assert binding + "server=lan\n" in bindings
+        (tmp_path / "bindings.rsc").write_text(bindings.replace(binding + "server=lan\n", ""))
+        assert "imported: 1 reservations" in done(node, "lease", "import", "rsc", tmp_path / "bindings.rsc")[0]
+        (tmp_path / "far.rsc").write_text("/ipv6 dhcp-server binding\n" + binding.replace(LAN6, "2001:db8:5"))
+        code, _, err = ctl(node, "lease", "import", "rsc", str(tmp_path / "far.rsc"))
+        assert code == 1 and ":2: refused: 2001:db8:5::66" in err, err
+        no_crash(lab)
+
+
 def test_leases_that_do_not_fit_are_refused_by_their_lines_and_a_strange_duid_is_told(tmp_path):
     """Nothing is imported while a lease is in no pool, or another client holds it. Kea gives out the first address of a
     subnet too, and that is taken."""

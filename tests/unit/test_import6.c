@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "proto/dhcp6/duid.h"
+#include "server/ctl/rsc_export6.h"
 #include "server/import/export/export.h"
 #include "support/plan_case.h"
 #include "support/test.h"
@@ -181,6 +182,95 @@ TEST(ranges_go_back_without_what_they_exclude_and_hosts_of_both_families_with_th
     }
 }
 
+TEST(dnsmasq_has_its_duid_in_the_lease_file)
+{
+    const struct settings *s = import(
+        "dnsmasq",
+        FILES("dhcp-range=2001:db8::10,2001:db8::ff\n", "duid 00:03:00:01:02:00:00:00:00:0a\n"),
+        NULL);
+
+    assert_duid(s->server_duid, "00:03:00:01:02:00:00:00:00:0a");
+    assert_string_equal(file_of_note("DUID"), "no note");
+    (void)import("dnsmasq", FILES("dhcp-range=2001:db8::10,2001:db8::ff\n", "port=0\n"), NULL);
+    assert_string_equal(file_of_note("begins with duid"), "1");
+}
+
+/* --- RouterOS --- */
+
+/* Returns the script for @yaml; its notes are in the plan. The caller frees it. */
+static char *script_of(const char *yaml, const char *leases)
+{
+    static struct config_problems problems;
+    json_t *rows = json_loads(leases, 0, NULL);
+    char *script = NULL;
+
+    (void)tear_down(NULL);
+    assert_int_equal(settings_file_parse(bytes_of_text(yaml), &problems, &file), 0);
+    assert_int_equal(plan_new(&plan), 0);
+    script = rsc_export6(plan, &file->value, rows);
+    json_decref(rows);
+    return script;
+}
+
+TEST(routeros_gets_a_server_with_its_pools_and_bindings_and_they_come_back)
+{
+    char *script = script_of(
+        "options6: {dns-servers: '2001:db8::1', sntp-servers: '2001:db8::123'}\n"
+        "networks:\n- name: lan\n  ipv6:\n    lease-time: 1h\n    preference: 7\n"
+        "    options: {dns-servers: '2001:db8::53', sntp-servers: {send: no}}\n"
+        "    subnets: [{subnet: '2001:db8:1::/64'}]\n"
+        "    delegation: [{prefix: '2001:db8:8000::/40', length: 56}]\n    reservations:\n"
+        "    - {hw-address: '02:00:00:00:00:01', address6: '::5', comment: 'a\"; /system $x'}\n"
+        "    - {duid: '00030001020000000002', prefixes: ['2001:db8:9000::/48'],\n"
+        "       options: {dns-servers: '2001:db8::53'}}\n",
+        "{\"2001:db8:1::5\": {\"duid\": \"000400000000000000000000000000000001\", \"iaid\": 9}}");
+    const struct network6 *n = NULL;
+
+    assert_string_equal(
+        script,
+        "/ipv6 pool\n"
+        "add name=lan-addresses prefix=2001:db8:1::/64 prefix-length=128\n"
+        "add name=lan-prefixes prefix=2001:db8:8000::/40 prefix-length=56\n"
+        "/ipv6 dhcp-server option\n"
+        "add code=23 name=leasehold-1 value=0x20010db8000000000000000000000053\n"
+        "/ipv6 dhcp-server\n"
+        "add address-pool=lan-addresses dhcp-option=leasehold-1 interface=lan lease-time=1h "
+        "name=lan preference=7 prefix-pool=lan-prefixes rapid-commit=no\n"
+        "/ipv6 dhcp-server binding\n"
+        "add address=2001:db8:1::5/128 comment=\"a\\\"; /system \\$x\" "
+        "duid=0x000400000000000000000000000000000001 ia-type=na iaid=9 life-time=1h server=lan\n"
+        "add address=2001:db8:9000::/48 dhcp-option=leasehold-1 duid=0x00030001020000000002 "
+        "ia-type=pd iaid=0 life-time=1h server=lan\n");
+    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "2001:db8:9000::/48: no lease says the IAID"));
+    n = &import("rsc", FILES(script), NULL)->networks[0].ipv6;
+    free(script);
+    assert_true(n->preference == 7 && !n->rapid_commit && n->times.valid.default_.value == 3600);
+    assert_true(n->n_subnets == 1 && n->n_delegations == 1 && n->options.n == 1);
+    assert_int_equal(n->n_reservations, 2);
+    assert_true(bytes_equal(n->reservations[0].comment, bytes_of_text("a\"; /system $x")));
+    assert_int_equal(n->reservations[1].options6.n, 1);
+}
+
+TEST(what_routeros_cannot_have_is_told)
+{
+    char *script = script_of(
+        "classes: [{name: gold, match: {interface-id: a}}]\nnetworks:\n- name: lan\n  ipv6:\n"
+        "    subnets: [{subnet: '2001:db8:1::/64', range: '::100-::4ff'}, {subnet: 'fd00::/64'}]\n"
+        "    delegation: [{prefix: '2001:db8:8000::/40', length: 48, classes: [gold]}]\n"
+        "    reservations: [{hw-address: '02:00:00:00:00:01', address6: '2001:db8:1::5'}]\n",
+        "{}");
+
+    assert_non_null(strstr(script, "prefix=2001:db8:1::200/119 prefix-length=128\n"));
+    assert_null(strstr(script, "prefix-pool"));
+    assert_null(strstr(script, "duid"));
+    free(script);
+    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "2001:db8:1::200/119"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "begins with fd00::"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "delegation 2001:db8:8000::/40"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "class gold"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "needs the DUID"));
+}
+
 /* --- leases --- */
 
 /* Returns the leases as "address DUID IAID hardware start end state hostname", in seconds. */
@@ -266,6 +356,76 @@ TEST(dhcpd_writes_the_iaid_in_the_order_of_its_machine)
     assert_true(plan_case_has(plan, PLAN_PROBLEM, 11, "skipped"));
 }
 
+#define DUID_A "00:03:00:01:02:00:00:00:00:0a"
+
+TEST(dnsmasq_has_its_leases_of_ipv6_behind_its_duid)
+{
+    assert_string_equal(
+        leases(
+            "dnsmasq",
+            "duid 00:03:00:01:02:00:00:00:00:ff\n"
+            "1700000600 4294967295 2001:db8::5 nas " DUID_A "\n"
+            "0 1 2001:db8::6 * " DUID_A "\n"
+            "1700000600 T2 2001:db8::7 * " DUID_A "\n"
+            "1700000600 x 2001:db8::8 * " DUID_A "\n"
+            "vendorclass 2001:db8::5 00:00\n"),
+        "2001:db8::5 " DUID_A " ffffffff - 0 1700000600 held nas\n"
+        "2001:db8::6 " DUID_A " 1 - 0 -1 held -\n");
+    assert_string_equal(plan->server_duids->name, "00:03:00:01:02:00:00:00:00:ff");
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "1 lines of temporary"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 5, "IAID"));
+    assert_int_equal(plan->n_notes[PLAN_PROBLEM], 1);
+}
+
+TEST(odhcpd_has_all_addresses_of_an_ia_in_one_line)
+{
+    const struct import_options options = { .charset = "UTF-8" };
+
+    assert_string_equal(
+        leases(
+            "odhcpd",
+            "2001:db8::5\tnas.lan\tnas\n"
+            "# br-lan 0003000102000000000a 1f nas 1700000600 5 128 2001:db8::5/128 fd00::5/128 \n"
+            "# br-lan 0003000102000000000a 2 - -1 4 62 fd00:0:0:4::/62\n"
+            "# br-lan 0003000102000000000a x - -1 4 62 fd00:0:0:8::/62\n"),
+        "2001:db8::5 " DUID_A " 1f - 0 1700000600 held nas\n"
+        "fd00::5 " DUID_A " 1f - 0 1700000600 held nas\n"
+        "fd00:0:0:4::/62 " DUID_A " 2 - 0 -1 held -\n");
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 4, "IAID"));
+    assert_int_equal(plan->n_notes[PLAN_PROBLEM], 1);
+    assert_int_equal(
+        leases_odhcpd(
+            plan,
+            bytes_of_text("# br-lan 2:0:0:0:0:b ipv4 tv -1 a000009 32 10.0.0.9/32\n"),
+            &options),
+        0);
+    assert_true(plan->leases->address.value == 0x0a000009 && plan->leases->hw_address.n == 6);
+}
+
+TEST(windows_and_routeros_have_leases_of_ipv6_too)
+{
+    assert_string_equal(
+        leases(
+            "windows",
+            "<DHCPServer><IPv6><Scopes><Scope><Leases>\n"
+            "<Lease><IPAddress>2001:db8::5</IPAddress><HostName>nas</HostName><IAID>31</IAID>"
+            "<ClientDuid>00-03-00-01-02-00-00-00-00-0A</ClientDuid><AddressType>IANA</AddressType>"
+            "<LeaseExpiryTime>2023-11-14T22:23:20Z</LeaseExpiryTime></Lease>\n"
+            "<Lease><IPAddress>2001:db8::6</IPAddress><AddressType>IATA</AddressType></Lease>\n"
+            "</Leases></Scope></Scopes></IPv6></DHCPServer>"),
+        "2001:db8::5 " DUID_A " 1f - 0 1700000600 held nas\n");
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "1 lines of temporary"));
+    assert_string_equal(
+        leases(
+            "rest",
+            "[{\"address\": \"2001:db8:a::/56\", \"duid\": \"0x0003000102000000000a\", \"iaid\": "
+            "\"31\", \"dynamic\": \"true\", \"status\": \"bound\", \"expires-after\": \"10m\"},"
+            " {\"address\": \"2001:db8:b::/56\", \"duid\": \"0x6c3b6b7c413e\", \"iaid\": \"1\","
+            " \"dynamic\": \"true\", \"status\": \"bound\", \"expires-after\": \"10m\"}]"),
+        "2001:db8:a::/56 " DUID_A " 1f - 0 600 held -\n");
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 0, "a whole DUID"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -282,6 +442,13 @@ int main(void)
         cmocka_unit_test_teardown(
             kea_has_addresses_and_prefixes_and_only_a_relays_hardware_counts, tear_down),
         cmocka_unit_test_teardown(dhcpd_writes_the_iaid_in_the_order_of_its_machine, tear_down),
+        cmocka_unit_test_teardown(dnsmasq_has_its_duid_in_the_lease_file, tear_down),
+        cmocka_unit_test_teardown(
+            routeros_gets_a_server_with_its_pools_and_bindings_and_they_come_back, tear_down),
+        cmocka_unit_test_teardown(what_routeros_cannot_have_is_told, tear_down),
+        cmocka_unit_test_teardown(dnsmasq_has_its_leases_of_ipv6_behind_its_duid, tear_down),
+        cmocka_unit_test_teardown(odhcpd_has_all_addresses_of_an_ia_in_one_line, tear_down),
+        cmocka_unit_test_teardown(windows_and_routeros_have_leases_of_ipv6_too, tear_down),
     };
 
     return cmocka_run_group_tests_name("import6", tests, NULL, NULL);

@@ -58,21 +58,6 @@ static void take_range6(
     }
 }
 
-/* Returns the largest prefix that begins with @first and ends with @last or before. */
-static struct prefix6 largest(struct prefix6 first, struct ip6 last)
-{
-    while (first.length > 0) {
-        struct prefix6 wider = prefix6_of(first.address, first.length - 1u);
-
-        if (!ip6_equal(wider.address, first.address) ||
-            ip6_compare(prefix6_last(wider), last) > 0) {
-            break;
-        }
-        first = wider;
-    }
-    return first;
-}
-
 /* "prefix6 FIRST LAST /LENGTH" is as many pools as it takes prefixes to say it. */
 static void take_prefix6(
     struct dhcpd_import *in,
@@ -94,22 +79,7 @@ static void take_prefix6(
             in->plan, PLAN_PROBLEM, s->line, "prefix6: expected FIRST LAST /LENGTH, in a subnet6");
         return;
     }
-    range.last = prefix6_last(prefix6_of(range.last, (unsigned)length));
-    for (;;) {
-        struct prefix6 part = largest(prefix6_of(range.first, (unsigned)length), range.last);
-        struct plan_pool *pool =
-            plan_add_delegation(in->plan, scope->subnet, part, (unsigned)length, s->line);
-
-        if (pool == NULL) {
-            return;
-        }
-        pool->classes = like->classes;
-        pool->scope = plan_copy_scope(in->plan, &like->scope);
-        if (ip6_equal(prefix6_last(part), range.last)) {
-            return;
-        }
-        range.first = ip6_add(prefix6_last(part), 1);
-    }
+    plan_add_delegations(in->plan, scope->subnet, range, (unsigned)length, like);
 }
 
 void dhcpd_take_range6(
@@ -118,7 +88,7 @@ void dhcpd_take_range6(
     const struct dhcpd_scope *scope,
     struct plan_name *classes)
 {
-    struct plan_pool like = { .classes = classes };
+    struct plan_pool like = { .line = s->line, .classes = classes };
 
     if (scope->kind == DHCPD_POOL) {
         like.scope = scope->given;
@@ -200,20 +170,13 @@ bool dhcpd_take_of_host6(
 
 void dhcpd_place_hosts6(struct dhcpd_import *in)
 {
-    struct plan_member *networks = NULL;
     bool is_known_far = in->is_known_used;
 
     for (struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
-        struct plan_member *m = arena_array(&in->plan->arena, 1, sizeof *m);
-
         n->asks_for_known = n->asks_for_known || in->is_known_used;
         is_known_far = is_known_far || n->knows_far;
-        if (m != NULL) {
-            *m = (struct plan_member){ .next = networks, .network = n };
-            networks = m;
-        }
     }
-    plan_place6(in->plan, in->hosts, networks, is_known_far);
+    plan_place6(in->plan, in->hosts, plan_members(in->plan), is_known_far);
 }
 
 /* --- the server --- */

@@ -46,8 +46,10 @@ static void read_item(
         h->cards[h->n_cards++] = card;
     } else if (strncmp(text, "id:*", 4) == 0) {
         h->is_without_id = true; /* the client is known by its card alone, as it is here */
-    } else if (text[0] == '\0' || text[0] == '[') {
-        return; /* IPv6 */
+    } else if (text[0] == '\0') {
+        return;
+    } else if (text[0] == '[') {
+        plan_add_name(in->plan, &h->addresses6, text);
     } else if (dnsmasq_begins_with(text, "id:")) {
         h->made.client_id = client_id(in, item);
     } else if (ip4_parse(text, &h->made.address)) {

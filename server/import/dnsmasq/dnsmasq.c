@@ -4,6 +4,7 @@
 #include "server/config/values.h"
 #include "server/import/dnsmasq/parts.h"
 #include "server/import/inner.h"
+#include "server/import/plan/ipv6.h"
 
 /* --- lines by their keys --- */
 
@@ -328,9 +329,34 @@ static bool has_line(const struct dnsmasq_import *in, const char *key, const cha
     return l != NULL;
 }
 
+/* A second file has the leases, and with them the DUID of the server. */
+static void take_duid(struct plan *p, const struct import_options *options)
+{
+    CLEANUP(plan_freep) struct plan *leases = NULL;
+
+    if (plan_new(&leases) != 0 || leases_dnsmasq(leases, options->beside[0].text, options) != 0) {
+        p->arena.is_exhausted = true;
+    } else if (leases->server_duids != NULL) {
+        plan_add_name(p, &p->server_duids, plan_text(p, "%s", leases->server_duids->name));
+    } else {
+        p->file = options->beside[0].name;
+        plan_note(p, PLAN_PROBLEM, 0, "expected dnsmasq.leases with a line that begins with duid");
+        p->file = NULL;
+    }
+}
+
 int import_dnsmasq(struct plan *p, struct bytes text, const struct import_options *options)
 {
-    return import_dnsmasq_lines(p, dnsmasq_parse(p, text, options->charset), options);
+    int r = 0;
+
+    if (options->beside[0].text.n > 0) {
+        take_duid(p, options);
+    }
+    r = import_dnsmasq_lines(p, dnsmasq_parse(p, text, options->charset), options);
+    if (p->ipv6 != NULL) {
+        plan_note_no_duid(p->ipv6, "/var/lib/misc/dnsmasq.leases");
+    }
+    return r;
 }
 
 /* Writes down what dnsmasq gives by itself. */
@@ -387,6 +413,9 @@ int import_dnsmasq_lines(
     dnsmasq_settle_reserved(&in);
     dnsmasq_settle_tags(&in);
     dnsmasq_make_known(&in);
-    plan_place(p, in.hosts, in.is_known_used);
+    dnsmasq_take_ipv6(&in);
+    if (in.pools != NULL || in.ranges6 == NULL) { /* else the hosts are for DHCPv6 alone */
+        plan_place(p, in.hosts, in.is_known_used);
+    }
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;
 }

@@ -93,6 +93,9 @@ void dnsmasq_take_host(struct dnsmasq_import *in, const struct dnsmasq_line *l)
 {
     struct dnsmasq_host h = dnsmasq_read_host(in, l);
 
+    if (h.addresses6 != NULL && h.n_cards == 0 && ip4_is_any(h.made.address)) {
+        return; /* its id is a DUID: host6.c */
+    }
     if (h.state != DNSMASQ_TAG_SAID) {
         note_tags(in, &h);
     } else if (h.is_ignored) {

@@ -302,13 +302,15 @@ static bool is_known(struct dnsmasq_import *in, const struct dnsmasq_line *l, co
     if (h->spec != NULL && !is_of_ip6) {
         return true;
     }
-    plan_note(
-        in->plan,
-        is_of_ip6 ? PLAN_UNRELATED : PLAN_LEFT_OUT,
-        l->line,
-        "%s for %s: no option is known by this name; write it by its number",
-        h->what,
-        h->needs.text);
+    if (!is_of_ip6) { /* options6.c has the others */
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            l->line,
+            "%s for %s: no option is known by this name; write it by its number",
+            h->what,
+            h->needs.text);
+    }
     return false;
 }
 

@@ -23,6 +23,9 @@
  *   domain.c     domain
  *   dns.c        names in DNS
  *   value.c      the values of options as octets
+ *   range6.c     DHCPv6: ranges, and the server as a whole
+ *   options6.c   its options
+ *   host6.c      its hosts
  *
  * A tag is what dnsmasq knows of a client: by its range, its host, or something that it sends. Here
  * this is a pool, a class that reservations name, or the condition of a class.
@@ -69,6 +72,16 @@ struct dnsmasq_source {
     const struct plan_name *together; /* all tags that its host sets */
 };
 
+/* A dhcp-range of DHCPv6. */
+struct dnsmasq_range6 {
+    struct dnsmasq_range6 *next;
+    struct plan_network *network;
+    struct prefix6 prefix;      /* length 0: not known */
+    struct plan_subnet *subnet; /* NULL: its clients get options alone */
+    struct plan_scope *scope;   /* for what its tags ask for */
+    struct plan_name *tags;     /* that its clients have: its own, and their interface */
+};
+
 struct dnsmasq_inside; /* see options.c */
 
 struct dnsmasq_import {
@@ -77,6 +90,8 @@ struct dnsmasq_import {
     const struct dnsmasq_line *lines;
     struct name_index keys; /* the first line with each */
     struct dnsmasq_pool *pools;
+    struct dnsmasq_range6 *ranges6;
+    struct name_index networks6;    /* by prefix, and by interface or tag */
     struct name_index sources;      /* the first one of each tag */
     struct plan_reservation *hosts; /* their subnet is that of their address */
     struct name_index tagged; /* those that count only for clients with a tag, by their clients */
@@ -84,6 +99,7 @@ struct dnsmasq_import {
     const struct plan_class *of_ranges; /* the first that needs the tag of one; or NULL */
     struct dnsmasq_inside *inside;
     bool is_known_used;
+    bool has_dhcpv6; /* some range serves it, even if it is left out */
     bool has_no_dns; /* port=0 */
     bool has_no_ids; /* dhcp-ignore-clid */
 };
@@ -126,10 +142,11 @@ struct dnsmasq_host {
     unsigned n_cards;
     struct plan_name *tags; /* that it sets */
     const char *time;
-    struct dnsmasq_needs needs; /* the tags that its clients must have */
-    enum dnsmasq_tag state;     /* of them */
-    struct plan_node *when;     /* who has them; NULL: everybody */
-    struct plan_node *some;     /* cards that begin alike */
+    struct plan_name *addresses6; /* as they stand there, in brackets */
+    struct dnsmasq_needs needs;   /* the tags that its clients must have */
+    enum dnsmasq_tag state;       /* of them */
+    struct plan_node *when;       /* who has them; NULL: everybody */
+    struct plan_node *some;       /* cards that begin alike */
     bool is_pattern;
     bool is_everybody; /* any card at all */
     bool is_without_id;
@@ -261,6 +278,17 @@ struct dnsmasq_targets dnsmasq_targets(
 
 /* Puts the classes that others ask for above them. */
 void dnsmasq_settle_tags(struct dnsmasq_import *in);
+
+/* --- DHCPv6 --- */
+
+/* True for a dhcp-range of IPv6, which dnsmasq_take_ipv6() reads. */
+bool dnsmasq_is_range6(const struct dnsmasq_line *l);
+
+/* Reads all that the file says of DHCPv6 into the second plan, once IPv4 has its networks. */
+void dnsmasq_take_ipv6(struct dnsmasq_import *in);
+
+void dnsmasq_take_options6(struct dnsmasq_import *in);
+void dnsmasq_take_hosts6(struct dnsmasq_import *in);
 
 /* --- values --- */
 

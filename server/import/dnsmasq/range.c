@@ -110,11 +110,6 @@ static bool read_range(
 /* Why a line is no range of ours. */
 static const char *reason_of(struct plan *p, const struct dnsmasq_line *l, unsigned first)
 {
-    const char *start = first < l->n ? l->items[first].text : "";
-
-    if (strchr(start, ':') != NULL || dnsmasq_begins_with(start, "constructor")) {
-        return "a range of IPv6, which is not served here: keep dnsmasq for it";
-    }
     if (first + 1 < l->n && strcmp(l->items[first + 1].text, "proxy") == 0) {
         p->has_silent = true;
         return "a range where dnsmasq only helps another DHCP server with booting: write "
@@ -158,6 +153,7 @@ static struct plan_subnet *subnet_of(
     subnet = *ret_network == NULL ? NULL : plan_subnet(in->plan, *ret_network, prefix);
     if (subnet != NULL) {
         subnet->line = l->line;
+        (*ret_network)->interface = l->network;
     }
     return subnet;
 }
@@ -313,7 +309,7 @@ void dnsmasq_take_ranges(struct dnsmasq_import *in)
     for (unsigned is_later = 0; is_later < 2; is_later++) {
         for (const struct dnsmasq_line *l = dnsmasq_lines(in, "dhcp-range"); l != NULL;
              l = l->same) {
-            if (names_mask(l) != (is_later != 0)) {
+            if (!dnsmasq_is_range6(l) && names_mask(l) != (is_later != 0)) {
                 take_range(in, l);
             }
         }

@@ -191,11 +191,13 @@ static const char *missing_key(struct plan *p, const struct clean *c, const char
         return NULL;
     }
     if (dnsmasq_begins_with(text, "tag:") || dnsmasq_begins_with(text, "option:") ||
-        text[strspn(text, "0123456789")] == ',') {
+        dnsmasq_begins_with(text, "option6:") || text[strspn(text, "0123456789")] == ',') {
         return "dhcp-option";
     }
     for (size_t from = find(c, 0, ',') + 1; from < c->n; from = find(c, from, ',') + 1) {
-        if (ip4_parse(plan_decode(p, trimmed(c, from, find(c, from, ',')), charset), &address)) {
+        const char *item = plan_decode(p, trimmed(c, from, find(c, from, ',')), charset);
+
+        if (item[0] == '[' || ip4_parse(item, &address)) {
             return "dhcp-host";
         }
     }

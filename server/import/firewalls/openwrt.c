@@ -339,6 +339,9 @@ static void take_section(struct openwrt_import *in, struct tree *s)
             "dhcp-relay=%s,%s",
             tree_text(s, "local_addr") == NULL ? "" : tree_text(s, "local_addr"),
             tree_text(s, "server_addr") == NULL ? "" : tree_text(s, "server_addr"));
+    } else if (tree_is(s, "boot6")) {
+        plan_note(in->plan, PLAN_LEFT_OUT, s->line, "boot6: write boot-file-url under ipv6");
+        s->is_told = true;
     } else if (!take_match(in, s) && !take_record(in, s)) {
         plan_note(in->plan, PLAN_UNRELATED, s->line, "%s", s->name);
         s->is_told = true;
@@ -356,6 +359,7 @@ static void note_rest(struct openwrt_import *in)
         /* of names in DNS, of IPv6, and of how the server runs */
         { "captive_portal_uri", NULL },
         { "dhcpv4_forcereconf", NULL },
+        { "dhcpv6_raw", "write its options by their names" },
         { "dhcpv6*", NULL },
         { "dhcp_option*", NULL }, /* odhcpd does not know it */
         { "dns", NULL },
@@ -409,6 +413,7 @@ int import_openwrt(struct plan *p, struct bytes text, const struct import_option
     for (struct tree *s = in.sections; s != NULL; s = s->next) {
         take_section(&in, s);
     }
+    openwrt_take_ipv6(&in, options);
     note_rest(&in);
     return plan_is_exhausted(p) ? ERR_NOMEM : import_dnsmasq_lines(p, in.lines.first, options);
 }

@@ -9,6 +9,7 @@
  *
  *   openwrt.c        the sections, hosts, tags, what dnsmasq itself is told
  *   openwrt_range.c  ranges
+ *   openwrt6.c       DHCPv6, which odhcpd serves
  */
 struct openwrt_import {
     struct plan *plan;
@@ -27,5 +28,17 @@ void openwrt_put_options(
 const char *openwrt_comment_of(struct tree *host);
 
 void openwrt_take_dhcp(struct openwrt_import *in, struct tree *s);
+
+/* The name of the interface of a section dhcp, and that interface's section or NULL. */
+const char *openwrt_name_of(struct tree *s);
+struct tree *openwrt_interface(const struct openwrt_import *in, const char *name);
+
+/* The IPv4 subnet of an interface. False: it has none. */
+bool openwrt_subnet_of(struct tree *interface, struct ip4 *ret_address, struct ip4 *ret_mask);
+
+/* The domain of the router itself, which odhcpd gives where a section names none; or NULL. */
+const char *openwrt_own_domain(const struct openwrt_import *in);
+
+void openwrt_take_ipv6(struct openwrt_import *in, const struct import_options *options);
 
 #endif

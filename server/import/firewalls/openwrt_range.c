@@ -7,8 +7,7 @@
 /* Sections "dhcp": a range in the network of an interface, with what its clients are given. */
 enum { START = 100, LIMIT = 150 };
 
-/* The domain of the router itself, which odhcpd gives where a section names none. */
-static const char *own_domain(const struct openwrt_import *in)
+const char *openwrt_own_domain(const struct openwrt_import *in)
 {
     struct tree *s = in->sections;
 
@@ -46,8 +45,9 @@ static void put_servers(struct openwrt_import *in, struct tree *s, const char *t
                 line = o->line;
             }
         }
-        if (keys[i].code == OPTION_DOMAIN_SEARCH && list[0] == '\0' && own_domain(in) != NULL) {
-            list = plan_text(in->plan, ",%s", own_domain(in));
+        if (keys[i].code == OPTION_DOMAIN_SEARCH && list[0] == '\0' &&
+            openwrt_own_domain(in) != NULL) {
+            list = plan_text(in->plan, ",%s", openwrt_own_domain(in));
         }
         if (list[0] != '\0') {
             (void)inner_put(&in->lines, line, "dhcp-option=tag:%s,%u%s", tag, keys[i].code, list);
@@ -57,7 +57,7 @@ static void put_servers(struct openwrt_import *in, struct tree *s, const char *t
 
 /* --- ranges --- */
 
-static struct tree *interface_of(const struct openwrt_import *in, const char *name)
+struct tree *openwrt_interface(const struct openwrt_import *in, const char *name)
 {
     struct tree *lists[] = { in->network, in->sections };
 
@@ -102,6 +102,11 @@ static bool read_address(
     }
     *ret_mask = ip4_prefix_mask(prefix);
     return true;
+}
+
+bool openwrt_subnet_of(struct tree *interface, struct ip4 *ret_address, struct ip4 *ret_mask)
+{
+    return read_address(interface, NULL, ret_address, ret_mask);
 }
 
 /* "100", or the last parts of an address: "1.100". */
@@ -158,8 +163,7 @@ static const char *silence_of(
                : NULL;
 }
 
-/* The interface of a section. */
-static const char *name_of(struct tree *s)
+const char *openwrt_name_of(struct tree *s)
 {
     const char *interface = tree_text(s, "interface");
 
@@ -171,7 +175,7 @@ static const char *tag_of(struct tree *s)
 {
     const char *tag = tree_text(s, "networkid");
 
-    return tag != NULL ? tag : name_of(s);
+    return tag != NULL ? tag : openwrt_name_of(s);
 }
 
 /* The tags that clients must have for an address of the range. */
@@ -207,7 +211,7 @@ static void put_range(
         time == NULL ? "12h" : time);
 
     if (l != NULL) {
-        l->network = name_of(s);
+        l->network = openwrt_name_of(s);
     }
 }
 
@@ -237,8 +241,8 @@ static void note_no_address(struct openwrt_import *in, struct tree *s, const cha
 
 void openwrt_take_dhcp(struct openwrt_import *in, struct tree *s)
 {
-    const char *name = name_of(s);
-    struct tree *interface = interface_of(in, name);
+    const char *name = openwrt_name_of(s);
+    struct tree *interface = openwrt_interface(in, name);
     const char *silence = silence_of(in, s, interface);
     struct ip4 address = IP4_ANY;
     struct ip4 mask = IP4_ANY;

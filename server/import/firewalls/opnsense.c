@@ -227,10 +227,9 @@ static void add_reservations(
     }
 }
 
-/* "A - B" as "A-B", for a space stands between pools too. */
-static const char *without_gaps(struct pfsense_import *in, const char *text)
+const char *opnsense_without_gaps(struct plan *p, const char *text)
 {
-    char *out = arena_alloc(&in->plan->arena, strlen(text) + 1);
+    char *out = arena_alloc(&p->arena, strlen(text) + 1);
     size_t n = 0;
 
     for (; out != NULL && *text != '\0'; text++) {
@@ -250,8 +249,9 @@ static const char *without_gaps(struct pfsense_import *in, const char *text)
 /* Pools have line ends, spaces or commas between them. */
 static void add_pools(struct pfsense_import *in, struct tree *n, struct tree *subnet)
 {
-    const char *text =
-        tree_text(n, "pools") == NULL ? NULL : without_gaps(in, tree_text(n, "pools"));
+    const char *text = tree_text(n, "pools") == NULL
+                           ? NULL
+                           : opnsense_without_gaps(in->plan, tree_text(n, "pools"));
     const char *items[PLAN_ITEMS_MAX];
     unsigned n_items = text == NULL ? 0 : plan_split(in->plan, text, " ,", items);
     struct tree *list = tree_add(in->plan, subnet, "pools", "", n->line);

@@ -231,12 +231,11 @@ static void put_range(struct lines *lines, struct tree *n)
     char texts[2][IP4_TEXT_MAX];
 
     if (range_at(n) != n) {
-        plan_note(
-            lines->in->plan,
-            PLAN_LEFT_OUT,
-            n->line,
-            "a range of IPv6, which is not served here: keep OPNsense for it");
-        n->is_told = true;
+        if (is_served(lines, key)) {
+            opnsense_put_range6(lines->in, &lines->made, n);
+        } else {
+            n->is_told = true;
+        }
         return;
     }
     if (!is_served(lines, key)) {
@@ -309,8 +308,7 @@ static void put_option(struct lines *lines, struct tree *n)
     const char *tag = tree_text(n, "set_tag");
 
     if (code == NULL) {
-        plan_note(lines->in->plan, PLAN_UNRELATED, n->line, "an option of IPv6");
-        n->is_told = true;
+        opnsense_put_option6(lines->in, &lines->made, n);
     } else if (type != NULL && strcmp(type, "match") == 0) {
         (void)inner_put(
             &lines->made,
@@ -325,20 +323,23 @@ static void put_option(struct lines *lines, struct tree *n)
     }
 }
 
-/* The first IPv4 address of a list that has those of IPv6 too; NULL: there is none. */
-static const char *address_of(struct lines *lines, struct tree *n)
+/* Returns the first IPv4 address of a host, and all of IPv6 in brackets; NULL: it has none. */
+static const char *addresses_of(struct lines *lines, struct tree *n)
 {
     const char *text = tree_text(n, "ip");
     const char *items[PLAN_ITEMS_MAX];
     unsigned n_items = text == NULL ? 0 : plan_split(lines->in->plan, text, ", ", items);
+    const char *all = "";
     struct ip4 address = IP4_ANY;
 
     for (unsigned i = 0; i < n_items; i++) {
-        if (ip4_parse(items[i], &address)) {
-            return items[i];
+        if (strchr(items[i], ':') != NULL) {
+            all = plan_text(lines->in->plan, "%s,[%s]", all, items[i]);
+        } else if (ip4_is_any(address) && ip4_parse(items[i], &address)) {
+            all = plan_text(lines->in->plan, "%s,%s", all, items[i]);
         }
     }
-    return NULL;
+    return all[0] == '\0' ? NULL : all + 1;
 }
 
 /* A host with neither a hardware address nor an identifier is a name of DNS alone. */
@@ -348,7 +349,7 @@ static void put_host(struct lines *lines, struct tree *n)
     const char *card = tree_text(n, "hwaddr");
     const char *tag = tree_text(n, "set_tag");
     const char *items[] = {
-        address_of(lines, n),
+        addresses_of(lines, n),
         tree_text(n, "host"),
         time_of(n),
         pfsense_is_on(n, "ignore") && tree_text(n, "ignore") != NULL ? "ignore" : NULL,
@@ -438,6 +439,9 @@ static void put_habits(struct lines *lines, struct tree *dhcp)
     }
     if (domain != NULL && (tree_inside(dhcp, "fqdn") == NULL || pfsense_is_on(dhcp, "fqdn"))) {
         (void)inner_put(&lines->made, lines->dnsmasq->line, "domain=%s", domain);
+    }
+    if (tree_says(dhcp, "enable_ra", "1")) {
+        (void)inner_put(&lines->made, line, "enable-ra");
     }
     if (delay != NULL && strcmp(delay, "0") != 0) {
         (void)inner_put(&lines->made, line, "dhcp-reply-delay=%s", delay);

@@ -5,6 +5,7 @@
 #include "proto/settings.h"
 #include "server/config/values.h"
 #include "server/import/firewalls/pfsense_parts.h"
+#include "server/import/plan/ipv6.h"
 #include "server/import/plan/match.h"
 #include "server/import/plan/options.h"
 
@@ -181,7 +182,7 @@ static int import_all(struct pfsense_import *in)
                        : import_apart(in, servers[i].import, servers[i].node);
         }
     }
-    if (n == 0) {
+    if (!pfsense_take_ipv6(in) && n == 0) {
         plan_note(
             in->plan,
             PLAN_LEFT_OUT,
@@ -205,6 +206,19 @@ static void spare_interfaces(struct pfsense_import *in)
 
         if (subnet != NULL) {
             plan_spare(in->plan, subnet, interface.address);
+        }
+    }
+}
+
+/* Networks of both families join by their interface, whichever server each is of. */
+static void name_interfaces(struct pfsense_import *in)
+{
+    for (struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
+        const char *key = n->subnets == NULL ? NULL : pfsense_interface_in(in, n->subnets->prefix);
+        struct pfsense_interface interface;
+
+        if (key != NULL && pfsense_interface(in, key, &interface)) {
+            n->interface = interface.name;
         }
     }
 }
@@ -246,6 +260,11 @@ int import_pfsense(struct plan *p, struct bytes text, const struct import_option
     if (in.root != NULL && !plan_is_exhausted(p)) {
         (void)import_all(&in);
         spare_interfaces(&in);
+    }
+    if (p->ipv6 != NULL) {
+        name_interfaces(&in);
+        plan_note_hidden_duid(
+            p->ipv6, "leasehold lease import says it for the leases of dhcpd and dnsmasq");
     }
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;
 }

@@ -13,6 +13,7 @@
  *   pfsense_pool.c    its pools, and who may have their addresses
  *   pfsense_values.c  the options and boot files of <dhcpd>
  *   pfsense_dns.c     names in DNS
+ *   pfsense6.c        DHCPv6: <dhcpdv6> of both, and Kea of OPNsense
  *   opnsense.c        what OPNsense writes for Kea, and for dnsmasq
  */
 struct pfsense_import {
@@ -47,9 +48,26 @@ int pfsense_import_dhcpd(struct pfsense_import *in, struct tree *dhcpd);
 int opnsense_import_kea(struct pfsense_import *in, struct tree *kea);
 int opnsense_import_dnsmasq(struct pfsense_import *in, struct tree *dnsmasq);
 
+/* Reads the fixed IPv6 address of interface @key, and its subnet. False: it has none. */
+bool pfsense_address6(
+    const struct pfsense_import *in,
+    const char *key,
+    struct ip6 *ret_own,
+    struct prefix6 *ret_subnet);
+
+/* Takes over DHCPv6 but that of dnsmasq. Returns false if no such server is switched on. */
+bool pfsense_take_ipv6(struct pfsense_import *in);
+
+/* Write a range of <dnsmasq> that is of IPv6, and an option that has option6. */
+void opnsense_put_range6(struct pfsense_import *in, struct inner_lines *lines, struct tree *n);
+void opnsense_put_option6(struct pfsense_import *in, struct inner_lines *lines, struct tree *n);
+
 /* Take over the names of a section of <dhcpd>, or of a subnet of Kea, once it is imported. */
 void pfsense_take_dns(struct pfsense_import *in, struct tree *section);
 void opnsense_take_dns(struct pfsense_import *in, struct tree *n);
+
+/* Returns "A - B" as "A-B", for a space stands between pools too. */
+const char *opnsense_without_gaps(struct plan *p, const char *text);
 
 /* Lets the elements of @list be found by their uuids; nothing when it is NULL. */
 void opnsense_know(struct pfsense_import *in, const struct tree *list);

@@ -16,7 +16,7 @@ const char plan_names_of_ipv6[] =
 
 struct plan *plan_add_ipv6(struct plan *p)
 {
-    if (plan_new(&p->ipv6) != 0) {
+    if (p->ipv6 == NULL && plan_new(&p->ipv6) != 0) {
         p->arena.is_exhausted = true;
         return NULL;
     }
@@ -24,9 +24,20 @@ struct plan *plan_add_ipv6(struct plan *p)
     return p->ipv6;
 }
 
+/* True if clients have leases to renew with a server whose DUID is not known. */
+static bool lacks_duid(const struct plan *p)
+{
+    const struct plan_network *n = p->networks;
+
+    while (n != NULL && n->subnets == NULL) {
+        n = n->next;
+    }
+    return n != NULL && p->first->server_duids == NULL;
+}
+
 void plan_note_no_duid(struct plan *p, const char *path)
 {
-    if (p->first->server_duids == NULL && p->networks != NULL) {
+    if (lacks_duid(p)) {
         plan_note(
             p,
             PLAN_LEFT_OUT,
@@ -35,6 +46,29 @@ void plan_note_no_duid(struct plan *p, const char *path)
             "when they ask all servers; name its file %s too, and import again",
             path);
     }
+}
+
+void plan_note_hidden_duid(struct plan *p, const char *where)
+{
+    if (lacks_duid(p)) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            0,
+            "the DUID of the old server: its clients renew in vain, and keep their leases only "
+            "when they ask all servers; write it as server-duid (%s)",
+            where);
+    }
+}
+
+void plan_note_routes(struct plan *p, unsigned line)
+{
+    plan_note(
+        p,
+        PLAN_LEFT_OUT,
+        line,
+        "the routes of delegated prefixes, which the router made as their server: let it relay to "
+        "the nodes, or see Routes of prefixes in docs/IPV6.md");
 }
 
 bool plan_prefix6_parse(const char *text, struct prefix6 *ret_prefix)
@@ -46,6 +80,18 @@ bool plan_prefix6_parse(const char *text, struct prefix6 *ret_prefix)
     }
     *ret_prefix = prefix6_of(p.address, p.length);
     return true;
+}
+
+bool plan_host6_parse(const char *text, struct ip6 *ret_address)
+{
+    uint8_t length = 0;
+
+    return ip6_parse(text, ret_address) || prefix6_parse_host(text, ret_address, &length);
+}
+
+const char *plan_address6_text(struct plan *p, struct ip6 address)
+{
+    return plan_prefix6_text(p, prefix6_of(address, IP6_BITS));
 }
 
 const char *plan_prefix6_text(struct plan *p, struct prefix6 prefix)
@@ -383,27 +429,75 @@ static void spare_all_subnets(struct plan *p)
     }
 }
 
+/* Returns a pool of @s for every client, or else one for a class; NULL: it has none. */
+static const struct plan_pool *widest_pool(const struct plan_subnet *s)
+{
+    const struct plan_pool *pool = s->pools;
+
+    while (pool != NULL && pool->classes != NULL) {
+        pool = pool->next;
+    }
+    return pool != NULL ? pool : s->pools;
+}
+
 static void note_several(struct plan *p, const struct plan_network *n)
 {
+    unsigned n_with_pools = 0;
     unsigned n_for_all = 0;
 
     for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
-        const struct plan_pool *pool = s->pools;
+        const struct plan_pool *pool = widest_pool(s);
 
-        while (pool != NULL && pool->classes != NULL) {
-            pool = pool->next;
-        }
-        n_for_all += pool != NULL;
+        n_with_pools += pool != NULL;
+        n_for_all += pool != NULL && pool->classes == NULL;
     }
-    if (n_for_all > 1) {
+    if (n_with_pools > 1) {
         plan_note(
             p,
             PLAN_CHANGED,
             n->line,
             "the network %s has ranges in %u subnets of IPv6: a client had an address of one, and "
-            "gets one of each here",
+            "gets one of each here%s",
             n->name,
-            n_for_all);
+            n_for_all > 1 ? n_for_all : n_with_pools,
+            n_for_all > 1 ? "" : " that has a range for its classes");
+    }
+}
+
+static bool has_address_in(const struct plan_reservation *r, struct prefix6 subnet)
+{
+    struct ip6 address;
+
+    for (const struct plan_name *a = r->addresses6; a != NULL; a = a->next) {
+        if (ip6_parse(a->name, &address) && prefix6_contains(subnet, address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A reserved address stands in for the pools of its own subnet only. */
+static void note_second_addresses(struct plan *p, const struct plan_network *n)
+{
+    unsigned n_subnets = 0;
+
+    for (const struct plan_subnet *s = n->subnets; s != NULL && n_subnets < SUBNETS6_MAX;
+         s = s->next, n_subnets++) {
+        const struct plan_pool *pool = widest_pool(s);
+
+        for (const struct plan_reservation *r = n->reservations; r != NULL && pool != NULL;
+             r = r->next) {
+            if (r->addresses6 != NULL && !has_address_in(r, s->prefix6)) {
+                plan_note(
+                    p,
+                    PLAN_CHANGED,
+                    r->line,
+                    "a host with a reserved address outside %s: it had that address alone, and "
+                    "here it gets a second address from this subnet%s",
+                    plan_prefix6_text(p, s->prefix6),
+                    pool->classes == NULL ? "" : " if a range there is for its class");
+            }
+        }
     }
 }
 
@@ -411,6 +505,10 @@ static void settle_network(struct plan *p, struct plan_network *n)
 {
     struct plan_pool **end = &n->delegations;
 
+    if (n->subnets != NULL && n->subnets->is_placeholder) {
+        move_delegations(p, n->subnets, &end);
+        n->subnets = n->subnets->next;
+    }
     /* What the only subnet says is for clients without an address, too. */
     if (n->subnets != NULL && n->subnets->next == NULL) {
         inherit(p, &n->subnets->scope, &n->scope);
@@ -422,7 +520,10 @@ static void settle_network(struct plan *p, struct plan_network *n)
         move_delegations(p, s, &end);
     }
     divide_wide(p, n);
-    note_several(p, n);
+    if (!n->gave_each_subnet) {
+        note_several(p, n);
+        note_second_addresses(p, n);
+    }
 }
 
 void plan_settle_ipv6(struct plan *p)

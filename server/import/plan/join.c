@@ -16,6 +16,13 @@ static void put(struct plan *p, struct name_index *x, const char *key, struct pl
     }
 }
 
+/* RouterOS names the servers of each family by itself, so a name can stand for two links. */
+static bool are_apart(const struct plan_network *n, const struct plan_network *six)
+{
+    return !six->is_mapped && n->interface != NULL && six->interface != NULL &&
+           strcmp(n->interface, six->interface) != 0;
+}
+
 /* Joins what has the same name, by --map or in both files, or is on the same interface. */
 static void join_by_names(struct plan *p)
 {
@@ -29,7 +36,10 @@ static void join_by_names(struct plan *p)
     for (struct plan_network *six = p->ipv6->networks; six != NULL; six = six->next) {
         struct plan_network *n = name_index_find(&names, six->name);
 
-        if (n != NULL) {
+        if (n != NULL && are_apart(n, six)) {
+            six->name = plan_text(p, "%.50s-ipv6", six->name);
+            six->map_by = six->interface;
+        } else if (n != NULL) {
             n->ipv6 = six;
             six->is_joined = true;
         }
@@ -63,7 +73,7 @@ static void join_only_ones(struct plan *p)
         p->ipv6,
         PLAN_CHANGED,
         six->line,
-        "each file has one network, so both are the network %s here; if they are on different "
+        "each family has one network, so both are the network %s here; if they are on different "
         "links, give each a name with --map",
         n->name);
 }
@@ -89,7 +99,7 @@ static void add_others(struct plan *p)
                 "the network %s has IPv6 alone: if it is on the link of a network of IPv4, join "
                 "them with --map %s=NAME",
                 six->name,
-                six->name);
+                six->map_by == NULL ? six->name : six->map_by);
         }
     }
 }

@@ -154,3 +154,48 @@ void plan_settle_leases(struct plan *p)
     }
     free(all);
 }
+
+static bool is_of_ipv6(const struct plan_reservation *r)
+{
+    return ip4_is_any(r->address) && (r->addresses6 != NULL || r->prefixes != NULL);
+}
+
+bool plan_has_both_families(const struct plan *p)
+{
+    bool has[2] = { p->networks != NULL, false };
+
+    for (const struct plan_lease *l = p->leases; l != NULL; l = l->next) {
+        has[l->ipv6 != NULL] = true;
+    }
+    for (const struct plan_reservation *r = p->loose; r != NULL; r = r->next) {
+        has[is_of_ipv6(r)] = true;
+    }
+    return has[0] && has[1];
+}
+
+void plan_drop_ipv6(struct plan *p)
+{
+    unsigned n = 0;
+
+    p->last_lease = NULL;
+    for (struct plan_lease **at = &p->leases; *at != NULL;) {
+        if ((*at)->ipv6 != NULL) {
+            *at = (*at)->next;
+            n++;
+        } else {
+            p->last_lease = *at;
+            at = &(*at)->next;
+        }
+    }
+    p->n_leases -= n;
+    for (struct plan_reservation **at = &p->loose; *at != NULL;) {
+        if (is_of_ipv6(*at)) {
+            *at = (*at)->next;
+            n++;
+        } else {
+            at = &(*at)->next;
+        }
+    }
+    p->n_notes[PLAN_TAKEN] -= n;
+    plan_note(p, PLAN_LEFT_OUT, 0, "%u leases of IPv6: no network of the settings has ipv6", n);
+}

@@ -92,7 +92,7 @@ static const struct {
     { OPTION_NAMES_DNSMASQ, 125, "vendor-id-encap"         },
 };
 
-/* Kea and dhcpd call no two options of IPv6 alike, so one list does for both. */
+/* Kea, dhcpd and dnsmasq call no two options of IPv6 alike, so one list does for all. */
 static const struct {
     uint16_t code;
     const char *name;
@@ -103,11 +103,18 @@ static const struct {
     { 17,  "vendor-opts"              },
     { 21,  "sip-server-dns"           },
     { 21,  "sip-servers-names"        },
+    { 21,  "sip-server-domain"        },
     { 22,  "sip-server-addr"          },
     { 22,  "sip-servers-addresses"    },
+    { 22,  "sip-server"               },
+    { 23,  "dns-server"               },
     { 23,  "name-servers"             },
+    { 27,  "nis-server"               },
+    { 28,  "nis+-server"              },
     { 29,  "nis-domain-name"          },
     { 30,  "nisp-domain-name"         },
+    { 30,  "nis+-domain"              },
+    { 31,  "sntp-server"              },
     { 32,  "info-refresh-time"        },
     { 32,  "information-refresh-time" },
     { 33,  "bcmcs-server-dns"         },

@@ -104,17 +104,6 @@ static unsigned find_homes(
     return n;
 }
 
-static void add_copy(struct plan *p, struct plan_subnet *s, const struct plan_reservation *r)
-{
-    struct plan_reservation *copy = arena_array(&p->arena, 1, sizeof *copy);
-
-    if (copy != NULL) {
-        *copy = *r;
-        copy->next = s->reservations;
-        s->reservations = copy;
-    }
-}
-
 /* Returns how many networks have it without any address or prefix. */
 static unsigned place(
     struct plan *p,
@@ -140,7 +129,7 @@ static unsigned place(
         }
         if (m->network != NULL && m->network->subnets != NULL &&
             (is_home || (is_away && (!plan_gives_nothing(r) || m->network->asks_for_known)))) {
-            add_copy(p, m->network->subnets, &here);
+            (void)plan_add_host6(p, &m->network->subnets->reservations, &here);
             n_away += !is_home;
         }
     }

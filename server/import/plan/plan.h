@@ -128,6 +128,7 @@ struct plan_subnet {
     struct plan_subnet *same;             /* with this prefix in another network; or NULL */
     unsigned n_spared;                    /* of them, by plan_spare_reserved() */
     const struct plan_dns_wish *dns_wish; /* NULL: its clients had no names in DNS */
+    bool is_placeholder;                  /* see plan_any_subnet6() */
     bool is_refused;
 };
 
@@ -180,6 +181,7 @@ struct plan_network {
     const char *name;      /* plan_settle_names() has the last word, unless --map says it */
     const char *instead;   /* what a name can be made of when the first one is no good; or NULL */
     const char *theirs;    /* what other parts of the file know it by; or NULL */
+    const char *map_by;    /* what --map knows it by */
     const char *interface; /* on which their server had it; or NULL */
     bool is_mapped;
     bool asks_for_known; /* a pool of it is for clients that have a reservation, or have none */
@@ -198,7 +200,8 @@ struct plan_network {
     struct plan_name *links, *interface_ids;
     struct plan_pool *delegations;
     struct plan_reservation *reservations;
-    bool is_stateless; /* it has no subnet, and its clients get options alone */
+    bool is_stateless;     /* it has no subnet, and its clients get options alone */
+    bool gave_each_subnet; /* its clients had an address in each subnet, as they will here */
     bool is_joined;
     bool is_refused;
 };
@@ -404,6 +407,12 @@ bool plan_add_server_duid(struct plan *p, struct bytes duid);
  * can have, are counted in a note and left out.
  */
 void plan_settle_leases(struct plan *p);
+
+/* True if the leases, or the reservations of no subnet, are of both families. */
+bool plan_has_both_families(const struct plan *p);
+
+/* Leaves out those of IPv6, with a note that the settings have no place for them. */
+void plan_drop_ipv6(struct plan *p);
 
 /*
  * Moves each of @list into the subnet of its address, and one without an address into every subnet;

@@ -78,10 +78,29 @@ static bool read_client(struct json_leases *in, const json_t *entry, struct plan
     return (mac.n == 0 || l->hw_address.n > 0) && (id.n == 0 || l->client_id.n > 0);
 }
 
+/* Reads an entry of GET /rest/ipv6/dhcp-server/binding. */
+static bool read_binding(
+    struct json_leases *in, const json_t *entry, struct plan_lease *l, struct plan_lease6 *six)
+{
+    uint64_t iaid = 0;
+
+    l->ipv6 = six;
+    l->client_id = lease_identifier(in->plan, IDENTIFIER_DUID, field(entry, "duid"));
+    if (!lease_prefix(field(entry, "address"), &six->prefix) ||
+        !lease_number(field(entry, "iaid"), UINT32_MAX, &iaid)) {
+        return false;
+    }
+    six->iaid = (uint32_t)iaid;
+    six->is_delegated = six->prefix.length < IP6_BITS;
+    return duid_is_well_formed(l->client_id);
+}
+
 static void take_rest(struct json_leases *in, const json_t *entry)
 {
     struct plan_lease l = { .hw_type = HARDWARE_ETHERNET };
     struct bytes server = active(entry, "active-server", "server");
+    struct plan_lease6 six = { .iaid = 0 };
+    bool is_binding = field(entry, "duid").n > 0;
     uint64_t seconds = 0;
 
     if (!lease_is(field(entry, "dynamic"), "true")) {
@@ -89,10 +108,16 @@ static void take_rest(struct json_leases *in, const json_t *entry)
     } else if (!lease_is(field(entry, "status"), "bound")) {
         note(in, PLAN_LEFT_OUT, entry, "not bound");
     } else if (
-        !lease_address(active(entry, "active-address", "address"), &l.address) ||
         !rsc_parse_time(field(entry, "expires-after"), &seconds) || seconds > UINT32_MAX ||
-        !read_client(in, entry, &l)) {
-        note(in, PLAN_PROBLEM, entry, "expected address, mac-address or client-id, expires-after");
+        !(is_binding ? read_binding(in, entry, &l, &six)
+                     : lease_address(active(entry, "active-address", "address"), &l.address) &&
+                           read_client(in, entry, &l))) {
+        note(
+            in,
+            PLAN_PROBLEM,
+            entry,
+            is_binding ? "expected address, a whole DUID with its type, iaid, expires-after"
+                       : "expected address, mac-address or client-id, expires-after");
     } else {
         l.expires_at = instant_add_ms(in->options->now, (int64_t)seconds * 1000);
         l.hostname = hostname_of(in, entry, "host-name");

@@ -16,6 +16,8 @@
  *   options.c  DHCP options and their sets
  *   matcher.c  matchers: classes here
  *   lease.c    static leases
+ *   server6.c  DHCPv6 servers with their pools and options
+ *   binding.c  static bindings of DHCPv6
  *
  * The file is read whole into records first, because servers, pools and networks refer to each
  * other by name and by address, in any order.
@@ -36,6 +38,8 @@ struct rsc_import {
     bool has_short_leases; /* their time was 10m by itself before version 7.9 */
     struct rsc_record *pools, *servers, *networks, *leases, *dhcp_options, *option_sets;
     struct rsc_record *matchers, *vendor_classes, *addresses, *dns;
+    struct rsc_record *pools6, *servers6, *bindings, *options6, *option_sets6, *addresses6;
+    struct name_index networks6; /* of the second plan, by the names of their servers */
     struct name_index servers_by_name, networks_by_server; /* records, and networks of the plan */
     struct prefix_index networks_by_prefix;                /* records */
 };
@@ -116,5 +120,17 @@ void rsc_take_option_set(
 
 void rsc_take_matchers(struct rsc_import *in);
 void rsc_take_lease(struct rsc_import *in, const struct rsc_command *c);
+
+/* --- IPv6 --- */
+
+/* Reads the time of @key as a duration; NULL if there is none, or after a note. */
+const char *rsc_duration(struct rsc_import *in, const struct rsc_command *c, const char *key);
+
+/* Takes over the options and option sets that `dhcp-option` of @c names. */
+void rsc_take_options6(
+    struct rsc_import *in, const struct rsc_command *c, struct plan_option **list);
+
+void rsc_take_servers6(struct rsc_import *in);
+void rsc_take_bindings(struct rsc_import *in);
 
 #endif

@@ -1,6 +1,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "server/import/plan/ipv6.h"
 #include "server/import/rsc/parts.h"
 
 static const char lost_queue[] =
@@ -66,6 +67,12 @@ static struct rsc_record **list_of(struct rsc_import *in, const struct rsc_comma
         { "ip dhcp-server matcher",         "add", &in->matchers       },
         { "ip dhcp-server vendor-class-id", "add", &in->vendor_classes },
         { "ip address",                     "add", &in->addresses      },
+        { "ipv6 pool",                      "add", &in->pools6         },
+        { "ipv6 dhcp-server",               "add", &in->servers6       },
+        { "ipv6 dhcp-server binding",       "add", &in->bindings       },
+        { "ipv6 dhcp-server option",        "add", &in->options6       },
+        { "ipv6 dhcp-server option sets",   "add", &in->option_sets6   },
+        { "ipv6 address",                   "add", &in->addresses6     },
         { "ip dns",                         "set", &in->dns            },
     };
 
@@ -82,9 +89,22 @@ static void note_other(struct rsc_import *in, const struct rsc_command *c)
 {
     static const char *const habits[] = { "ip dhcp-server config", "ip dhcp-server alert" };
     bool is_dhcp =
-        (strncmp(c->menu, "ip dhcp-server", 14) == 0 || strcmp(c->menu, "ip pool") == 0) &&
+        (strncmp(c->menu, "ip dhcp-server", 14) == 0 || strcmp(c->menu, "ip pool") == 0 ||
+         strncmp(c->menu, "ipv6 dhcp-server", 16) == 0 || strcmp(c->menu, "ipv6 pool") == 0) &&
         strcmp(c->verb, "enable") != 0;
+    const char *ppp_pool =
+        strcmp(c->menu, "ppp profile") == 0 ? rsc_text(in, c, "dhcpv6-pd-pool") : NULL;
 
+    if (ppp_pool != NULL && !plan_says_nothing(ppp_pool)) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            c->line,
+            "dhcpv6-pd-pool=%s: the router starts a DHCPv6 server for each PPP session; leave "
+            "these clients and their pool to it",
+            ppp_pool);
+        return;
+    }
     for (unsigned i = 0; i < ARRAY_LENGTH(habits); i++) {
         is_dhcp = is_dhcp && strcmp(c->menu, habits[i]) != 0;
     }
@@ -229,6 +249,8 @@ static int read_all(struct rsc_import *in, struct bytes file)
     in->servers = reversed(in->servers);
     in->networks = reversed(in->networks);
     in->leases = reversed(in->leases);
+    in->servers6 = reversed(in->servers6);
+    in->bindings = reversed(in->bindings);
     read_prefixes(in, in->networks);
     read_prefixes(in, in->addresses);
     index_records(in);
@@ -241,7 +263,8 @@ static int read_all(struct rsc_import *in, struct bytes file)
 
 static const struct plan_unread words[] = {
     { "lease-script", plan_lost_script },
-    { "add-dns-entries-suffix", plan_lost_names },
+    { "binding-script", plan_lost_script },
+    { "add-dns-entries*", plan_lost_names },
     { "rate-limit", lost_queue },
     { "parent-queue", lost_queue },
     /* of queues that other keys ask for */
@@ -252,6 +275,9 @@ static const struct plan_unread words[] = {
     { "support-broadband-tr101", NULL },
     { "use-framed-as-classless", NULL },
     { "use-reconfigure", NULL },
+    /* of DHCPv6: a client without an address is told so, and the routes have a note */
+    { "ignore-ia-na-bindings", NULL },
+    { "route-distance", NULL },
     /* for people */
     { "comment", NULL },
     { .word = NULL },
@@ -288,14 +314,19 @@ static void note_rest(struct rsc_import *in)
         /* That is read where anything has use of it; NULL: nothing else asks for it. */
         const char *key;
     } lists[] = {
-        { in->servers,        "a server",  NULL      },
-        { in->networks,       "a network", NULL      },
-        { in->leases,         "a lease",   NULL      },
-        { in->matchers,       "a matcher", NULL      },
-        { in->vendor_classes, "a matcher", NULL      },
-        { in->pools,          "a pool",    "ranges"  },
-        { in->dhcp_options,   "an option", "value"   },
-        { in->option_sets,    "a set",     "options" },
+        { in->servers,                                     "a server",        NULL      },
+        { in->networks,                                    "a network",       NULL      },
+        { in->leases,                                      "a lease",         NULL      },
+        { in->matchers,                                    "a matcher",       NULL      },
+        { in->vendor_classes,                              "a matcher",       NULL      },
+        { in->pools,                                       "a pool",          "ranges"  },
+        { in->dhcp_options,                                "an option",       "value"   },
+        { in->option_sets,                                 "a set",           "options" },
+        { in->options->is_for_hosts ? NULL : in->servers6, "a DHCPv6 server", NULL      },
+        { in->bindings,                                    "a binding",       NULL      },
+        { in->pools6,                                      "an IPv6 pool",    "prefix"  },
+        { in->options6,                                    "a DHCPv6 option", "value"   },
+        { in->option_sets6,                                "a set",           "options" },
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(lists); i++) {
@@ -332,6 +363,13 @@ int import_rsc(struct plan *p, struct bytes text, const struct import_options *o
     }
     for (const struct rsc_record *l = in.leases; l != NULL; l = l->next) {
         rsc_take_lease(&in, &l->command);
+    }
+    if (!options->is_for_hosts) {
+        rsc_take_servers6(&in);
+    }
+    rsc_take_bindings(&in);
+    if (p->ipv6 != NULL) {
+        plan_note_hidden_duid(p->ipv6, "/ipv6 dhcp-server print detail shows it");
     }
     note_rest(&in);
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;

@@ -25,7 +25,7 @@ static const char *authoritative_of(const char *value)
     return NULL;
 }
 
-static const char *duration(struct rsc_import *in, const struct rsc_command *c, const char *key)
+const char *rsc_duration(struct rsc_import *in, const struct rsc_command *c, const char *key)
 {
     const struct bytes *value = rsc_value(c, key);
     uint64_t seconds = 0;
@@ -114,8 +114,9 @@ static const char *bootp_lease_time(struct rsc_import *in, const struct rsc_comm
 {
     const char *value = rsc_text(in, c, "bootp-lease-time");
 
-    return value != NULL && strcmp(value, "lease-time") == 0 ? value
-                                                             : duration(in, c, "bootp-lease-time");
+    return value != NULL && strcmp(value, "lease-time") == 0
+               ? value
+               : rsc_duration(in, c, "bootp-lease-time");
 }
 
 /* Words that are the same here, or are left to be what they are without. */
@@ -221,13 +222,16 @@ void rsc_take_server(struct rsc_import *in, const struct rsc_command *c)
         return;
     }
     network->theirs = name;
+    if (rsc_text(in, c, "relay") == NULL || strcmp(rsc_text(in, c, "relay"), "0.0.0.0") == 0) {
+        network->interface = rsc_text(in, c, "interface");
+    }
     if (name != NULL) {
         name_index_put(&in->networks_by_server, &in->plan->arena, name, network);
     }
     id = id == NULL ? rsc_text(in, c, "server-address") : id;
     network->server_identifier = id != NULL && strcmp(id, "0.0.0.0") == 0 ? NULL : id;
     network->authoritative = authoritative_of(rsc_text(in, c, "authoritative"));
-    network->scope.lease_time = duration(in, c, "lease-time");
+    network->scope.lease_time = rsc_duration(in, c, "lease-time");
     fill_in(in, network);
     take_habits(in, c, network);
     if (pool == NULL || strcmp(pool, "static-only") == 0) {

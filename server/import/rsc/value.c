@@ -7,6 +7,7 @@
 #include "base/writer.h"
 #include "proto/dhcp/option.h"
 #include "proto/option/hex.h"
+#include "server/import/text/lease.h"
 
 enum { CLIENT_ID_TEXT = 3 * 255 };
 
@@ -163,8 +164,20 @@ static void write_quoted(struct writer *out, struct bytes inside, bool is_text)
     writer_bytes(out, inside);
 }
 
+static bool write_address6(struct writer *out, struct bytes inside)
+{
+    struct prefix6 address;
+
+    if (!lease_prefix(inside, &address) || address.length != IP6_BITS) {
+        return false;
+    }
+    writer_bytes(out, ip6_bytes(&address.address));
+    return true;
+}
+
 /* Reads 'text' at @at. Returns what follows it, or 0 when there is no closing apostrophe. */
-static size_t read_apostrophes(struct bytes value, size_t at, bool is_text, struct writer *out)
+static size_t read_apostrophes(
+    struct bytes value, size_t at, bool is_text, const struct rsc_names *names, struct writer *out)
 {
     const uint8_t *end = memchr(value.at + at + 1, '\'', value.n - at - 1);
 
@@ -174,7 +187,9 @@ static size_t read_apostrophes(struct bytes value, size_t at, bool is_text, stru
 
     size_t n = (size_t)(end - value.at) - at - 1;
 
-    write_quoted(out, bytes_slice(value, at + 1, n), is_text);
+    if (is_text || !names->is_ipv6 || !write_address6(out, bytes_slice(value, at + 1, n))) {
+        write_quoted(out, bytes_slice(value, at + 1, n), is_text);
+    }
     return at + n + 2;
 }
 
@@ -207,10 +222,10 @@ static size_t read_part(
 
     *ret_why = "the value cannot be read";
     if (value.at[at] == '\'') {
-        return read_apostrophes(value, at, false, out);
+        return read_apostrophes(value, at, false, names, out);
     }
     if (is_at(value, at, "s'")) {
-        return read_apostrophes(value, at + 1, true, out);
+        return read_apostrophes(value, at + 1, true, names, out);
     }
     if (is_at(value, at, "0x")) {
         return read_hex_part(value, at, out);

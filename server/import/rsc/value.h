@@ -8,6 +8,7 @@
 /* May stand in an option value; NULL: not known. */
 struct rsc_names {
     const char *gateway; /* $(NETWORK_GATEWAY) */
+    bool is_ipv6;        /* an IPv6 address between apostrophes is its 16 octets */
 };
 
 /* "1w2d3h4m5s", "03:04:05", "1w2d03:04:05", "forever", "none" (0). False when it is no time. */

@@ -116,8 +116,9 @@ static struct plan_node *read_comparison(struct expression *e)
         return NULL;
     }
 
-    struct plan_node *equal = left[0].kind == OPERAND_VALUE ? compare(e, right, n_right, left[0].value)
-                                                            : compare(e, left, n, right[0].value);
+    struct plan_node *equal = left[0].kind == OPERAND_VALUE
+                                  ? compare(e, right, n_right, left[0].value)
+                                  : compare(e, left, n, right[0].value);
 
     return is_unequal ? match_not(e->plan, equal) : equal;
 }

@@ -115,6 +115,16 @@ struct bytes lease_octets(struct plan *p, struct bytes b, size_t max)
     return arena_copy(&p->arena, writer_done(&out));
 }
 
+struct bytes lease_identifier(struct plan *p, enum identifier_kind kind, struct bytes b)
+{
+    char text[IDENTIFIER_TEXT_MAX];
+    struct identifier id;
+
+    return to_text(b, text, sizeof text) && identifier_parse(kind, text, &id)
+               ? arena_copy(&p->arena, identifier_bytes(&id))
+               : bytes_of(NULL, 0);
+}
+
 bool lease_instant(struct bytes b, struct instant *ret_instant)
 {
     uint64_t seconds = 0;

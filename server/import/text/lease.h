@@ -60,6 +60,9 @@ bool lease_prefix(struct bytes b, struct prefix6 *ret_prefix);
 /* Octets in hex, 1 to @max, copied into the plan; empty when @b is not that. */
 struct bytes lease_octets(struct plan *p, struct bytes b, size_t max);
 
+/* Reads an identifier of @kind, copied into the plan; empty when @b is none. */
+struct bytes lease_identifier(struct plan *p, enum identifier_kind kind, struct bytes b);
+
 /* Seconds since 1970, no later than the year 9999. */
 bool lease_instant(struct bytes b, struct instant *ret_instant);
 

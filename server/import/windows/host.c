@@ -25,8 +25,7 @@ static bool read_client(struct windows_import *in, const char *text, struct plan
     return true;
 }
 
-/* Windows shows the name and sends it to nobody. */
-static const char *comment_of(struct windows_import *in, struct tree *n)
+const char *windows_comment_of(struct windows_import *in, struct tree *n)
 {
     const char *name = tree_text(n, "Name");
     const char *description = tree_text(n, "Description");
@@ -53,7 +52,7 @@ void windows_take_reservation(
     struct windows_import *in, const struct windows_scope *scope, struct tree *n)
 {
     const char *address = tree_text(n, "IPAddress");
-    struct plan_reservation made = { .line = n->line, .comment = comment_of(in, n) };
+    struct plan_reservation made = { .line = n->line, .comment = windows_comment_of(in, n) };
     struct plan_scope given = { .lease_time = NULL };
     const struct windows_target target = {
         .scope = &given,

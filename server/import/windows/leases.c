@@ -5,6 +5,7 @@
 #include "proto/command.h"
 #include "proto/dhcp/message.h"
 #include "server/config/values.h"
+#include "server/import/text/lease.h"
 #include "server/import/windows/parts.h"
 
 /*
@@ -15,6 +16,7 @@ enum { TIME_MAX = 40, ZONES_MS = 12 * 3600 * 1000 };
 struct windows_leases {
     struct plan *plan;
     unsigned n_without_zone;
+    unsigned n_temporary;
 };
 
 static bool has_zone(const char *text)
@@ -88,20 +90,68 @@ static void take_lease(struct windows_leases *in, struct tree *n)
     plan_add_lease(in->plan, &l);
 }
 
+static void take_lease6(struct windows_leases *in, struct tree *n)
+{
+    struct plan_lease6 six = { .prefix.length = IP6_BITS };
+    struct plan_lease l = { .line = n->line, .ipv6 = &six, .hostname = tree_text(n, "HostName") };
+    const char *address = tree_text(n, "IPAddress");
+    const char *duid = tree_text(n, "ClientDuid");
+    const char *iaid = tree_text(n, "Iaid");
+    uint64_t number = 0;
+
+    if (tree_says(n, "AddressType", "IATA")) {
+        in->n_temporary++;
+        return;
+    }
+    if (tree_text(n, "LeaseExpiryTime") == NULL) {
+        plan_note(in->plan, PLAN_UNRELATED, n->line, "no lease: a reservation alone");
+        return;
+    }
+    l.client_id =
+        lease_identifier(in->plan, IDENTIFIER_DUID, bytes_of_text(duid == NULL ? "" : duid));
+    if (address == NULL || !ip6_parse(address, &six.prefix.address) || l.client_id.n == 0 ||
+        iaid == NULL || !values_parse_number(iaid, UINT32_MAX, &number) ||
+        !read_expiry(in, tree_text(n, "LeaseExpiryTime"), &l.expires_at)) {
+        plan_note(
+            in->plan,
+            PLAN_PROBLEM,
+            n->line,
+            "the lease of %s: expected IPAddress, ClientDuid in hex, Iaid, and LeaseExpiryTime "
+            "like 2026-01-02T03:04:05Z",
+            address == NULL ? "no address" : address);
+        return;
+    }
+    six.iaid = (uint32_t)number;
+    plan_add_lease(in->plan, &l);
+}
+
+/* Takes the leases in the element IPv4 or IPv6. Returns how many there are. */
+static unsigned take_all(
+    struct windows_leases *in,
+    struct tree *server,
+    void (*take)(struct windows_leases *in, struct tree *n))
+{
+    unsigned n = 0;
+
+    for (struct tree *s = tree_inside(tree_inside(server, "Scopes"), "Scope"); s != NULL;
+         s = tree_beside(s)) {
+        for (struct tree *l = tree_inside(tree_inside(s, "Leases"), "Lease"); l != NULL;
+             l = tree_beside(l)) {
+            take(in, l);
+            n++;
+        }
+    }
+    return n;
+}
+
 int leases_windows(struct plan *p, struct bytes text, const struct import_options *options)
 {
     struct windows_leases in = { .plan = p };
     struct tree *root = xml_parse(p, text, options->charset);
-    struct tree *scopes = tree_inside(tree_inside(root, "IPv4"), "Scopes");
-    unsigned n = 0;
+    unsigned n = take_all(&in, tree_inside(root, "IPv4"), take_lease);
 
-    for (struct tree *s = tree_inside(scopes, "Scope"); s != NULL; s = tree_beside(s)) {
-        for (struct tree *l = tree_inside(tree_inside(s, "Leases"), "Lease"); l != NULL;
-             l = tree_beside(l)) {
-            take_lease(&in, l);
-            n++;
-        }
-    }
+    n += take_all(&in, tree_inside(root, "IPv6"), take_lease6);
+    lease_note_not_leased(p, in.n_temporary);
     if (root != NULL && n == 0) {
         plan_note(
             p,

@@ -342,8 +342,13 @@ static void take_line(struct dump *d, const struct words *w)
         return;
     }
     d->n_commands++;
-    if (is(w, i, "v6") && tree_inside(d->root, "IPv6") == NULL && is(w, i + 1, "scope")) {
-        (void)add(d, tree_add(d->plan, d->root, "IPv6", "", w->line), "Scopes", "Scope", w->line);
+    if (is(w, i, "v6") &&
+        (is(w, i + 1, "scope") || is(w, i + 2, "scope") || is(w, i + 2, "optionvalue"))) {
+        plan_note(
+            d->plan,
+            PLAN_LEFT_OUT,
+            w->line,
+            "DHCPv6 in a dump of netsh: import what Export-DhcpServer writes instead");
     } else if (!take_server_command(d, w, i)) {
         plan_note(d->plan, PLAN_UNRELATED, w->line, "%s %s", word(w, i), word(w, i + 1));
     }

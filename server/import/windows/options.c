@@ -116,7 +116,7 @@ static struct plan_definition *define(struct windows_import *in, const struct va
     struct option_spec spec = { .code = v->code };
 
     if (v->definition.name == NULL || theirs == WINDOWS_UNKNOWN || theirs == WINDOWS_BINARY ||
-        theirs == WINDOWS_DWORD_DWORD) {
+        theirs == WINDOWS_DWORD_DWORD || theirs == WINDOWS_ADDRESS6) {
         return NULL;
     }
     spec.type = types[theirs];

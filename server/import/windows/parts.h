@@ -19,6 +19,7 @@
  *   match.c    user and vendor classes, and what else conditions look at
  *   client.c   who a client is, also in leases
  *   netsh.c    the dump of netsh
+ *   ipv6.c     DHCPv6
  *
  * Both files say the same in other words: netsh.c makes of a dump the elements that
  * Export-DhcpServer writes.
@@ -35,7 +36,7 @@ struct windows_scope {
 struct windows_import {
     struct plan *plan;
     const struct import_options *options;
-    struct tree *server; /* the element IPv4 */
+    struct tree *server; /* the element IPv4; for a second plan, IPv6 */
     struct windows_scope *scopes, *last_scope;
 };
 
@@ -50,6 +51,15 @@ bool windows_client(
 
 void windows_take_reservation(
     struct windows_import *in, const struct windows_scope *scope, struct tree *n);
+
+/* Returns the comment for a reservation: Windows shows its name and sends it to nobody. */
+const char *windows_comment_of(struct windows_import *in, struct tree *n);
+
+/* False after a note: the scope @n, which people know as @id, serves nobody. */
+bool windows_is_active(struct windows_import *in, struct tree *n, const char *id);
+
+/* Reads the element IPv6, which may be NULL, into the second plan of @p. */
+void windows_take_ipv6(struct plan *p, struct tree *server, const struct import_options *options);
 
 /* --- conditions --- */
 
@@ -93,6 +103,7 @@ enum windows_type {
     WINDOWS_DWORD,
     WINDOWS_DWORD_DWORD,
     WINDOWS_ADDRESS,
+    WINDOWS_ADDRESS6,
     WINDOWS_STRING,
     WINDOWS_BINARY,
 };

@@ -20,6 +20,7 @@ static enum windows_type type_of(const char *name)
         { "DWordDWord",       WINDOWS_DWORD_DWORD },
         { "IPv4Address",      WINDOWS_ADDRESS     },
         { "IPAddress",        WINDOWS_ADDRESS     },
+        { "IPv6Address",      WINDOWS_ADDRESS6    },
         { "String",           WINDOWS_STRING      },
         { "BinaryData",       WINDOWS_BINARY      },
         { "Binary",           WINDOWS_BINARY      },
@@ -143,6 +144,13 @@ static bool put_value(const char *text, enum windows_type type, struct writer *o
     }
     if (type == WINDOWS_BINARY) {
         return put_hex(text, out);
+    }
+    if (type == WINDOWS_ADDRESS6) {
+        struct ip6 six = IP6_ANY;
+        bool is_read = ip6_parse(text, &six);
+
+        writer_bytes(out, ip6_bytes(&six));
+        return is_read;
     }
     if (type == WINDOWS_ADDRESS) {
         writer_u32(out, ip4_parse(text, &address) ? address.value : 0);

@@ -117,7 +117,7 @@ static void fill_scope(struct windows_import *in, const struct windows_scope *sc
 }
 
 /* People who prepare to move have often switched the old scopes off already. */
-static bool is_active(struct windows_import *in, struct tree *n, const char *id)
+bool windows_is_active(struct windows_import *in, struct tree *n, const char *id)
 {
     const char *state = tree_text(n, "State");
 
@@ -153,7 +153,7 @@ static void take_scope(struct windows_import *in, struct tree *n)
         n->is_told = true;
         return;
     }
-    if (scope == NULL || !is_active(in, n, id)) {
+    if (scope == NULL || !windows_is_active(in, n, id)) {
         return;
     }
     scope->node = n;
@@ -262,25 +262,18 @@ int import_windows(struct plan *p, struct bytes text, const struct import_option
 {
     struct windows_import in = { .plan = p, .options = options };
     struct tree *root = read_root(p, text, options->charset);
-    struct tree *ip6 = tree_inside(tree_inside(root, "IPv6"), "Scopes");
 
     in.server = tree_inside(root, "IPv4");
-    if (root != NULL && in.server == NULL) {
+    if (root != NULL && in.server == NULL && tree_inside(root, "IPv6") == NULL) {
         plan_note(
             p,
             PLAN_PROBLEM,
             0,
             "there is no element IPv4: expected what Export-DhcpServer or netsh dhcp server dump "
             "has written");
-    } else if (root != NULL) {
+    } else if (in.server != NULL) {
         take_server(&in);
     }
-    if (ip6 != NULL && ip6->inside != NULL) {
-        plan_note(
-            p,
-            PLAN_LEFT_OUT,
-            ip6->inside->line,
-            "the scopes of IPv6, which is not served here: keep the Windows server for them");
-    }
+    windows_take_ipv6(p, tree_inside(root, "IPv6"), options);
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;
 }

@@ -1,0 +1,152 @@
+#include <string.h>
+
+#include "proto/dhcp6/duid.h"
+#include "proto/identifier.h"
+#include "server/import/dnsmasq/parts.h"
+#include "server/import/plan/ipv6.h"
+
+/* dhcp-host and dhcp-ignore for clients of DHCPv6. */
+
+/* An id is a client id of IPv4 or a DUID; only its form, or an IPv6 address beside it, tells. */
+static const char *duid_of_host(struct plan *p, const struct dnsmasq_host *h)
+{
+    struct identifier id;
+
+    return h->made.client_id != NULL && identifier_parse(IDENTIFIER_DUID, h->made.client_id, &id) &&
+                   (duid_is_well_formed(identifier_bytes(&id)) ||
+                    (h->addresses6 != NULL && ip4_is_any(h->made.address)))
+               ? plan_identifier(p, IDENTIFIER_DUID, h->made.client_id)
+               : NULL;
+}
+
+/* Adds "[2001:db8::5]" to the addresses of @host, and "[::5]" in each /64 that has a range. */
+static void reserve(struct plan *p, const char *item, struct plan_reservation *host)
+{
+    struct prefix6 given = { .length = IP6_BITS };
+
+    if (!ip6_parse(item, &given.address) &&
+        !plan_prefix6_parse(plan_text(p, "%.*s", (int)strcspn(item + 1, "]"), item + 1), &given)) {
+        plan_note(p, PLAN_PROBLEM, host->line, "dhcp-host: %s is no IPv6 address", item);
+        return;
+    }
+    if (given.length < IP6_BITS) {
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            host->line,
+            "a host with the addresses %s, one for each of its DUIDs: it has the first for all",
+            item);
+    }
+    if (ip6_high(given.address) != 0) {
+        plan_add_name(p, &host->addresses6, plan_address6_text(p, given.address));
+        return;
+    }
+    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
+            struct ip6 address = prefix6_host(s->prefix6, given.address);
+
+            plan_add_name(p, &host->addresses6, plan_address6_text(p, address));
+        }
+    }
+}
+
+static void take_host(
+    struct dnsmasq_import *in, const struct dnsmasq_host *h, struct plan_reservation **hosts)
+{
+    struct plan *p = in->plan->ipv6;
+    struct plan_reservation made = { .line = h->made.line,
+                                     .hw_address = h->n_cards == 0 ? NULL : h->cards[0],
+                                     .duid = duid_of_host(p, h),
+                                     .hostname = h->made.hostname,
+                                     .comment = h->made.comment };
+
+    for (unsigned i = 1; i < h->n_cards; i++) {
+        plan_add_name(p, &made.other_cards, h->cards[i]);
+    }
+    if (h->addresses6 == NULL && made.duid == NULL && !h->is_ignored && in->pools != NULL) {
+        return; /* its reservation of IPv4 gives its name and its lease time in IPv6, too */
+    }
+    if (h->needs.n > 0 || (made.duid == NULL && made.hw_address == NULL)) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            made.line,
+            "what a host has in IPv6: it is known by a name, a pattern or a tag; write a "
+            "reservation or a block with its DUID or MAC address");
+        return;
+    }
+    if (h->is_ignored) {
+        plan_block6(p, &made);
+        return;
+    }
+    for (const struct plan_name *a = h->addresses6; a != NULL; a = a->next) {
+        reserve(p, a->name, &made);
+    }
+    if (h->time != NULL) {
+        plan_add_name(p, &made.classes, plan_time_class(p, h->time, made.line));
+    }
+    (void)plan_add_host6(p, hosts, &made);
+    plan_note(p, PLAN_TAKEN, made.line, "a host");
+}
+
+static void take_ignore(struct dnsmasq_import *in, const struct dnsmasq_line *l)
+{
+    struct plan *p = in->plan->ipv6;
+    struct dnsmasq_needs needs = dnsmasq_needs(in, l);
+    struct plan_class *c = NULL;
+
+    if (needs.n == 1 && strcmp(needs.tags[0], "!known") == 0) {
+        c = plan_class_in_front(p, plan_line_class_name(p, "ignored", l->line), l->line);
+    } else if (needs.n > 0) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            l->line,
+            "dhcp-ignore for %s, in IPv6: they are served; write a class with block",
+            needs.text);
+    }
+    if (c != NULL) {
+        c->match = match_not(p, match_is(p, "known"));
+        c->is_blocked = true;
+        for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
+            n->asks_for_known = true;
+        }
+    }
+}
+
+static bool has_subnets(const struct dnsmasq_import *in)
+{
+    const struct dnsmasq_range6 *r = in->ranges6;
+
+    while (r != NULL && r->subnet == NULL) {
+        r = r->next;
+    }
+    return r != NULL;
+}
+
+void dnsmasq_take_hosts6(struct dnsmasq_import *in)
+{
+    struct plan_reservation *hosts = NULL;
+    bool is_stateful = has_subnets(in);
+
+    for (const struct dnsmasq_line *l = dnsmasq_lines(in, "dhcp-host"); l != NULL; l = l->same) {
+        struct dnsmasq_host h = dnsmasq_read_host(in, l);
+
+        if (h.addresses6 != NULL && !is_stateful) {
+            plan_note(
+                in->plan,
+                PLAN_LEFT_OUT,
+                l->line,
+                "the IPv6 address of a host: no DHCPv6 range with addresses is taken over");
+        } else if (in->ranges6 != NULL) {
+            take_host(in, &h, &hosts);
+        }
+    }
+    if (in->ranges6 == NULL) {
+        return;
+    }
+    for (const struct dnsmasq_line *l = dnsmasq_lines(in, "dhcp-ignore"); l != NULL; l = l->same) {
+        take_ignore(in, l);
+    }
+    plan_place6(in->plan->ipv6, hosts, plan_members(in->plan->ipv6), false);
+}

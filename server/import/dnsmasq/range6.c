@@ -1,0 +1,343 @@
+#include <string.h>
+
+#include "proto/dhcp6/duid.h"
+#include "proto/option/text.h"
+#include "server/config/values.h"
+#include "server/import/dnsmasq/parts.h"
+#include "server/import/plan/ipv6.h"
+
+/* dhcp-range=[TAGS,]FIRST[,LAST][,constructor:INTERFACE][,MODES][,LENGTH][,TIME] of IPv6 */
+
+struct range {
+    struct ip6_range addresses;
+    unsigned length;
+    const char *interface, *tag;
+    const char *needed; /* a tag that is no interface */
+    const char *time;
+    bool has_pool, is_static, is_stateless, is_constructed, is_deprecated, advertises;
+};
+
+/* Returns the place of the first address; l->n if the range is not of IPv6. */
+static unsigned first_address(const struct dnsmasq_line *l, struct ip6 *ret_address)
+{
+    unsigned i = 0;
+
+    while (i < l->n && !ip6_parse(l->items[i].text, ret_address)) {
+        i++;
+    }
+    return i;
+}
+
+bool dnsmasq_is_range6(const struct dnsmasq_line *l)
+{
+    struct ip6 address;
+
+    return first_address(l, &address) < l->n;
+}
+
+/* --- reading --- */
+
+static void read_tag(const struct dnsmasq_import *in, const char *item, struct range *r)
+{
+    if (dnsmasq_begins_with(item, "interface:")) {
+        r->interface = item + strlen("interface:");
+    } else if (!dnsmasq_begins_with(item, "tag:")) {
+        r->tag = dnsmasq_begins_with(item, "set:") ? item + 4 : item;
+    } else if (dnsmasq_is_interface(in, item + 4)) {
+        r->interface = item + 4;
+    } else if (strcmp(item, "tag:dhcpv6") != 0) {
+        r->needed = item + 4;
+    }
+}
+
+/* Reads an item behind the addresses. False: dnsmasq does not know it. */
+static bool read_word(struct dnsmasq_import *in, const char *item, struct range *r)
+{
+    uint64_t length = 0;
+
+    if (dnsmasq_begins_with(item, "constructor:")) {
+        r->is_constructed = true;
+        r->interface = item + strlen("constructor:");
+    } else if (strcmp(item, "static") == 0) {
+        r->is_static = true;
+    } else if (dnsmasq_begins_with(item, "ra-") || strcmp(item, "slaac") == 0) {
+        r->advertises = true;
+        r->is_stateless = r->is_stateless || strcmp(item, "ra-stateless") == 0;
+    } else if (strcmp(item, "deprecated") == 0) {
+        r->is_deprecated = true;
+    } else if (values_parse_number(item, IP6_BITS, &length)) {
+        r->length = (unsigned)length;
+    } else {
+        return strcmp(item, "off-link") == 0 || dnsmasq_lease_time(in, item, &r->time);
+    }
+    return true;
+}
+
+/* False after a note. */
+static bool read_range(struct dnsmasq_import *in, const struct dnsmasq_line *l, struct range *r)
+{
+    struct ip6_range *a = &r->addresses;
+    unsigned i = first_address(l, &a->first);
+    bool is_read = true;
+
+    for (unsigned k = 0; k < i; k++) {
+        read_tag(in, l->items[k].text, r);
+    }
+    r->has_pool = ++i < l->n && ip6_parse(l->items[i].text, &a->last);
+    a->last = r->has_pool ? a->last : a->first;
+    if (ip6_compare(a->first, a->last) > 0) { /* dnsmasq takes it so, too */
+        *a = (struct ip6_range){ a->last, a->first };
+    }
+    for (i += r->has_pool; i < l->n; i++) {
+        is_read = is_read && read_word(in, l->items[i].text, r);
+    }
+    if (!is_read || r->length < LINK_BITS ||
+        !prefix6_contains(prefix6_of(a->first, r->length), a->last)) {
+        plan_note(
+            in->plan,
+            PLAN_PROBLEM,
+            l->line,
+            "a dhcp-range of IPv6: expected FIRST,LAST in one prefix of 64 bits or more, modes, "
+            "the length of the prefix and a time; nobody gets its addresses");
+        return false;
+    }
+    r->has_pool = r->has_pool && !r->is_static && !r->is_stateless;
+    return true;
+}
+
+/* --- networks --- */
+
+/* The only interface that dnsmasq listens on; or NULL. */
+static const char *only_interface(const struct dnsmasq_import *in)
+{
+    for (const struct dnsmasq_line *l = dnsmasq_lines(in, "interface"); l != NULL; l = l->same) {
+        for (unsigned i = 0; i < l->n; i++) {
+            if (strcmp(l->items[i].text, "lo") != 0) {
+                return dnsmasq_is_only_interface(in, l->items[i].text) ? l->items[i].text : NULL;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* Ranges of both families that have the same interface or tag are on one link. */
+static void pair_with_ipv4(
+    const struct dnsmasq_import *in, const struct dnsmasq_range6 *range, const char *link)
+{
+    for (const struct dnsmasq_pool *four = in->pools; four != NULL; four = four->next) {
+        if (four->tag != NULL && four->network->interface == NULL &&
+            plan_has_name(range->tags, four->tag)) {
+            four->network->interface = range->network->interface = link;
+        }
+    }
+}
+
+/* Finds the network of another range with the same prefix, or on the same @link, or makes one. */
+static struct plan_network *network_of(
+    struct dnsmasq_import *in,
+    const struct dnsmasq_line *l,
+    const struct range *r,
+    const char *link)
+{
+    struct plan *p = in->plan->ipv6;
+    const char *prefix = plan_prefix6_text(p, prefix6_of(r->addresses.first, r->length));
+    bool has_prefix = ip6_high(r->addresses.first) != 0;
+    struct plan_network *n = name_index_find(&in->networks6, has_prefix ? prefix : "");
+
+    n = n != NULL || link == NULL ? n : name_index_find(&in->networks6, link);
+    if (n == NULL) {
+        n = import_network(
+            p,
+            in->options,
+            (struct import_named){ .name = link != NULL ? link
+                                           : has_prefix ? prefix
+                                                        : "network",
+                                   .instead = link != NULL && has_prefix ? prefix : NULL,
+                                   .line = l->line });
+    }
+    if (n == NULL) {
+        return NULL;
+    }
+    name_index_put(&in->networks6, &p->arena, link != NULL ? link : has_prefix ? prefix : "", n);
+    if (has_prefix) {
+        name_index_put(&in->networks6, &p->arena, prefix, n);
+    }
+    n->interface = l->network != NULL ? l->network : n->interface;
+    n->gave_each_subnet = true;
+    n->rapid_commit = "yes";
+    n->preference = dnsmasq_lines(in, "dhcp-authoritative") != NULL ? "255" : NULL;
+    n->scope.preferred = "100%";
+    n->scope.rebind_time = "87.5%";
+    return n;
+}
+
+static void add_addresses(
+    struct plan *p, const struct range *r, unsigned line, struct dnsmasq_range6 *range)
+{
+    const char *time = r->time == NULL ? "1d" : r->time;
+    struct plan_scope *outer = &range->network->scope;
+    struct plan_pool *pool = NULL;
+
+    range->subnet = plan_subnet6(p, range->network, range->prefix);
+    if (range->subnet == NULL) {
+        return;
+    }
+    range->subnet->line = line;
+    range->scope = &range->subnet->scope;
+    if (r->has_pool && r->needed != NULL) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            line,
+            "the IPv6 addresses of a range for clients with the tag %s: write a class with a "
+            "match, and the range for it. When it is an interface, leave out the tag",
+            r->needed);
+    } else if (r->has_pool) {
+        pool = plan_add_pool6(p, range->subnet, r->addresses, line);
+    }
+    if (pool != NULL && pool != range->subnet->pools) {
+        range->scope = &pool->scope;
+    }
+    if (outer->lease_time == NULL || strcmp(outer->lease_time, time) != 0) {
+        plan_fix_lease_time(outer->lease_time == NULL ? outer : range->scope, time);
+    }
+}
+
+static void add_range(
+    struct dnsmasq_import *in, const struct dnsmasq_line *l, const struct range *r)
+{
+    struct plan *p = plan_add_ipv6(in->plan);
+    const char *interface = r->interface != NULL ? r->interface : only_interface(in);
+    const char *link = l->network != NULL ? l->network : interface != NULL ? interface : r->tag;
+    struct dnsmasq_range6 *range = p == NULL ? NULL : arena_array(&p->arena, 1, sizeof *range);
+
+    if (range == NULL || (range->network = network_of(in, l, r, link)) == NULL) {
+        return;
+    }
+    range->next = in->ranges6;
+    in->ranges6 = range;
+    range->scope = &range->network->scope;
+    range->prefix =
+        prefix6_of(r->addresses.first, ip6_high(r->addresses.first) == 0 ? 0 : r->length);
+    if (interface != NULL) {
+        plan_add_name(p, &range->tags, interface);
+    }
+    if (r->tag != NULL) {
+        plan_add_name(p, &range->tags, r->tag);
+    }
+    pair_with_ipv4(in, range, link);
+    if (r->is_stateless || range->prefix.length == 0) {
+        range->network->is_stateless = true;
+    } else {
+        add_addresses(p, r, l->line, range);
+    }
+    plan_note(p, PLAN_TAKEN, l->line, "a range");
+}
+
+static void note_advertisements(struct plan *p, unsigned line)
+{
+    plan_note(
+        p,
+        PLAN_LEFT_OUT,
+        line,
+        "the router advertisements of dnsmasq: the nodes send none, and clients need them; keep "
+        "dnsmasq for that with ra-only, or see leasehold settings radvd");
+}
+
+static void take_range(struct dnsmasq_import *in, const struct dnsmasq_line *l)
+{
+    struct range r = { .length = LINK_BITS };
+
+    if (!read_range(in, l, &r)) {
+        return;
+    }
+    if (r.advertises) {
+        note_advertisements(in->plan, l->line);
+    }
+    /* A prefix alone is only advertised, but "::" alone serves options on all interfaces. */
+    if (!r.has_pool && !r.is_static && !r.is_stateless &&
+        (r.advertises || r.is_constructed || !ip6_is_any(r.addresses.first))) {
+        if (!r.advertises) {
+            note_advertisements(in->plan, l->line);
+        }
+        return;
+    }
+    in->has_dhcpv6 = true;
+    if (r.is_deprecated) {
+        plan_note(
+            in->plan, PLAN_LEFT_OUT, l->line, "a deprecated range of IPv6: its leases run out");
+    } else if (
+        ip6_high(r.addresses.first) == 0 && (r.has_pool || (r.is_static && r.is_constructed))) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            l->line,
+            "a DHCPv6 range that takes its prefix from the interface %s: the nodes do not follow "
+            "a prefix; if it is fixed, write whole addresses in place of the constructor, and "
+            "import again",
+            r.interface == NULL ? "of dnsmasq" : r.interface);
+    } else {
+        add_range(in, l, &r);
+    }
+}
+
+/* --- the server --- */
+
+/* dhcp-duid=ENTERPRISE,HEX is a DUID-EN. That of the lease file goes first, as in dnsmasq. */
+static void take_duid(struct dnsmasq_import *in, const struct dnsmasq_line *l)
+{
+    uint8_t buffer[DUID_MAX];
+    struct writer out = writer_of(buffer, sizeof buffer);
+    uint64_t enterprise = 0;
+    bool is_read = l->n == 2 && values_parse_number(l->items[0].text, UINT32_MAX, &enterprise);
+
+    writer_u16(&out, DUID_ENTERPRISE);
+    writer_u32(&out, (uint32_t)enterprise);
+    if (!is_read || !text_parse_hex(l->items[1].text, &out) || out.overrun ||
+        !plan_add_server_duid(in->plan, writer_done(&out))) {
+        plan_note(
+            in->plan, PLAN_PROBLEM, l->line, "dhcp-duid: expected a number, and octets in hex");
+    }
+}
+
+/* Takes the addresses of dnsmasq itself out of the pools. */
+static void spare_own(struct dnsmasq_import *in)
+{
+    for (const struct dnsmasq_line *l = dnsmasq_lines(in, "listen-address"); l != NULL;
+         l = l->same) {
+        for (unsigned i = 0; i < l->n; i++) {
+            struct ip6 own;
+            struct plan_subnet *subnet =
+                ip6_parse(l->items[i].text, &own) ? plan_subnet6_of(in->plan->ipv6, own) : NULL;
+
+            if (subnet != NULL) {
+                plan_exclude6(in->plan->ipv6, subnet, (struct ip6_range){ own, own });
+            }
+        }
+    }
+}
+
+void dnsmasq_take_ipv6(struct dnsmasq_import *in)
+{
+    const struct dnsmasq_line *duid = dnsmasq_lines(in, "dhcp-duid");
+    const struct dnsmasq_line *advertised = dnsmasq_lines(in, "enable-ra");
+
+    for (const struct dnsmasq_line *l = dnsmasq_lines(in, "dhcp-range"); l != NULL; l = l->same) {
+        if (dnsmasq_is_range6(l)) {
+            take_range(in, l);
+        }
+    }
+    if (in->has_dhcpv6 && advertised != NULL) {
+        note_advertisements(in->plan, advertised->line);
+    }
+    dnsmasq_take_options6(in);
+    if (in->has_dhcpv6) {
+        dnsmasq_take_hosts6(in);
+    }
+    if (in->ranges6 != NULL) {
+        spare_own(in);
+    }
+    if (in->ranges6 != NULL && duid != NULL) {
+        take_duid(in, duid);
+    }
+}

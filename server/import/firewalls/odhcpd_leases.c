@@ -1,0 +1,98 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "proto/dhcp/message.h"
+#include "proto/identifier.h"
+#include "server/import/import.h"
+#include "server/import/text/lease.h"
+
+/*
+ * odhcpd of OpenWrt: "# DEVICE DUID IAID HOSTNAME EXPIRES ID LENGTH ADDRESS/LENGTH...", with the
+ * IAID in hex. In IPv4 the DUID is a MAC address and the IAID is "ipv4". EXPIRES is in seconds
+ * since 1970, -1 for never and 0 for ended. Lines without the '#' are those of a hosts file.
+ */
+
+static bool read_iaid(struct plan *p, struct bytes field, uint32_t *ret_iaid)
+{
+    const char *text = plan_printable(p, field);
+
+    *ret_iaid = (uint32_t)strtoul(text, NULL, 16);
+    return field.n > 0 && field.n <= 8 && strspn(text, "0123456789abcdefABCDEF") == field.n;
+}
+
+/* Adds @like once for each address or prefix in @rest. */
+static bool add_each(struct plan *p, struct bytes rest, const struct plan_lease *like)
+{
+    while (rest.n > 0) {
+        struct bytes field = lease_field(&rest, ' ');
+        struct plan_lease l = *like;
+        struct plan_lease6 six;
+
+        if (like->ipv6 != NULL) {
+            six = *like->ipv6;
+            l.ipv6 = &six;
+        }
+        if (like->ipv6 == NULL ? !lease_address(lease_field(&field, '/'), &l.address)
+                               : !lease_prefix(field, &six.prefix)) {
+            return false;
+        }
+        six.is_delegated = like->ipv6 != NULL && six.prefix.length < IP6_BITS;
+        plan_add_lease(p, &l);
+    }
+    return true;
+}
+
+static bool read_line(struct plan *p, struct bytes line, unsigned number, const char *charset)
+{
+    enum { DEVICE = 1, CLIENT, IAID, HOSTNAME, EXPIRES, ID, LENGTH, FIELDS };
+
+    struct bytes f[FIELDS];
+    struct plan_lease6 six = { .iaid = 0 };
+    struct plan_lease l = { .line = number, .expires_at = INSTANT_NEVER };
+
+    for (unsigned i = 0; i < FIELDS; i++) {
+        f[i] = lease_field(&line, ' ');
+    }
+    if (lease_is(f[IAID], "ipv4")) {
+        l.hw_type = HARDWARE_ETHERNET;
+        l.hw_address = lease_identifier(p, IDENTIFIER_MAC, f[CLIENT]);
+    } else if (read_iaid(p, f[IAID], &six.iaid)) {
+        l.ipv6 = &six;
+        l.client_id = lease_identifier(p, IDENTIFIER_DUID, f[CLIENT]);
+    }
+    if (l.hw_address.n + l.client_id.n == 0 || f[LENGTH].n == 0 ||
+        (!lease_is(f[EXPIRES], "-1") && !lease_instant(f[EXPIRES], &l.expires_at))) {
+        return false;
+    }
+    l.hostname = lease_is(f[HOSTNAME], "-") ? NULL : plan_decode(p, f[HOSTNAME], charset);
+    return add_each(p, line, &l);
+}
+
+int leases_odhcpd(struct plan *p, struct bytes text, const struct import_options *options)
+{
+    struct lease_lines lines = { .text = text };
+    struct bytes line;
+
+    while (lease_line(&lines, &line)) {
+        struct bytes rest = lease_trimmed(line);
+        struct bytes first = rest;
+        struct prefix6 address6;
+        struct ip4 address = IP4_ANY;
+
+        first = lease_field(&first, '\t');
+        if (rest.n == 0 || lease_prefix(first, &address6) || lease_address(first, &address)) {
+            continue;
+        }
+        if (rest.at[0] != '#' || !read_line(p, rest, lines.line, options->charset)) {
+            plan_note(
+                p,
+                PLAN_PROBLEM,
+                lines.line,
+                "expected: #, device, DUID, IAID, host name, seconds since 1970, id, length, "
+                "addresses");
+        }
+    }
+    plan_settle_leases(p);
+    return plan_is_exhausted(p) ? ERR_NOMEM : 0;
+}

@@ -1,0 +1,369 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/dhcp6/option.h"
+#include "proto/identifier.h"
+#include "proto/option/text.h"
+#include "server/config/values.h"
+#include "server/import/firewalls/openwrt_parts.h"
+#include "server/import/plan/ipv6.h"
+
+/*
+ * OpenWrt serves DHCPv6 by odhcpd, in each prefix that an interface has. The file says two kinds
+ * of these: its ip6addr, and its part of the router's ula_prefix.
+ */
+enum { FIRST_HOST_ID = 0x100, HOST_ID_BITS = 12 };
+
+/* Lists the values of all options and lists @key of @s, which may have spaces between them. */
+static struct plan_name *values_of(struct plan *p, struct tree *s, const char *key)
+{
+    struct plan_name *all = NULL;
+    const char *items[PLAN_ITEMS_MAX];
+
+    for (struct tree *o = tree_inside(s, key); o != NULL; o = tree_beside(o)) {
+        for (unsigned i = 0, n = plan_split(p, o->text, " ", items); i < n; i++) {
+            plan_add_name(p, &all, items[i]);
+        }
+    }
+    return all;
+}
+
+static bool is_off(struct tree *s, const char *key)
+{
+    return tree_text(s, key) != NULL && !uci_is_yes(s, key);
+}
+
+/* Reads "12h" or "infinite"; NULL if @key is not there, or after a note. */
+static const char *time_of(struct plan *p, struct tree *s, const char *key)
+{
+    const char *text = tree_text(s, key);
+    struct seconds seconds = { 0 };
+
+    if (text != NULL && !text_parse_seconds(text, &seconds)) {
+        plan_note(p, PLAN_PROBLEM, s->line, "%s %s: expected a time like 12h", key, text);
+        return NULL;
+    }
+    return text == NULL ? NULL : plan_duration(p, seconds.value);
+}
+
+/* --- the prefixes of an interface --- */
+
+/* Finds @key of the section globals; *@ret_n_assigned interfaces get a part of each prefix. */
+static const char *global_of(
+    const struct openwrt_import *in, const char *key, unsigned *ret_n_assigned)
+{
+    struct tree *const lists[] = { in->network, in->sections };
+    const char *text = NULL;
+
+    *ret_n_assigned = 0;
+    for (unsigned i = 0; i < ARRAY_LENGTH(lists); i++) {
+        for (struct tree *s = lists[i]; s != NULL; s = s->next) {
+            text = text == NULL && tree_is(s, "globals") ? tree_text(s, key) : text;
+            *ret_n_assigned += tree_is(s, "interface") && tree_text(s, "ip6assign") != NULL;
+        }
+    }
+    return text;
+}
+
+/*
+ * Finds the address that netifd gives @interface in the ula_prefix. Without an ip6hint, only the
+ * part of a single interface is certain.
+ */
+static bool find_local(struct openwrt_import *in, struct tree *interface, struct ip6 *ret_address)
+{
+    unsigned n_assigned = 0;
+    const char *ula = global_of(in, "ula_prefix", &n_assigned);
+    const char *hint = tree_text(interface, "ip6hint");
+    const char *id = tree_text(interface, "ip6ifaceid");
+    const struct plan_name *classes = values_of(in->plan, interface, "ip6class");
+    struct prefix6 prefix;
+    uint64_t length = 0;
+
+    if (ula == NULL || !plan_prefix6_parse(ula, &prefix) || (hint == NULL && n_assigned > 1) ||
+        (classes != NULL && !plan_has_name(classes, "local")) ||
+        !values_parse_number(tree_text(interface, "ip6assign"), LINK_BITS, &length) ||
+        length < prefix.length) {
+        return false;
+    }
+    prefix = prefix6_slot(prefix, LINK_BITS, hint == NULL ? 0 : strtoull(hint, NULL, 16));
+    prefix = prefix6_of(ip6_cut(prefix.address, (unsigned)length), LINK_BITS);
+    /* "eui64" and "random" leave the router's own address unknown. */
+    if (!ip6_parse(id == NULL ? "::1" : id, ret_address)) {
+        *ret_address = IP6_ANY;
+    }
+    *ret_address = prefix6_host(prefix, *ret_address);
+    return true;
+}
+
+/* Lists the addresses of the router on the interface of @s, and tells of those that are missing. */
+static struct plan_name *own_addresses(struct openwrt_import *in, struct tree *s)
+{
+    struct plan *p = in->plan;
+    const char *name = openwrt_name_of(s);
+    struct tree *interface = openwrt_interface(in, name);
+    bool is_assigned = tree_text(interface, "ip6assign") != NULL;
+    struct plan_name *all = NULL;
+    struct ip6 own;
+
+    for (const struct plan_name *a = values_of(p, interface, "ip6addr"); a != NULL; a = a->next) {
+        if (plan_host6_parse(a->name, &own) && !ip6_is_link_local(own)) {
+            plan_add_name(p, &all, plan_address6_text(p, own));
+        }
+    }
+    if (is_assigned && find_local(in, interface, &own)) {
+        plan_add_name(p, &all, plan_address6_text(p, own));
+    }
+    if (all == NULL) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            s->line,
+            "the DHCPv6 server of %s: /etc/config/network does not say its prefix, by ip6addr or "
+            "by ula_prefix and ip6hint; if the prefix is fixed, write it under ipv6",
+            name);
+    } else if (is_assigned) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            s->line,
+            "what clients of %s have of a provider's prefix, and prefixes delegated to them: the "
+            "nodes do not follow a prefix; if it is fixed, write it as a subnet or a delegation",
+            name);
+    }
+    return all;
+}
+
+/* --- a section dhcp --- */
+
+static void add_subnet(struct plan *p, struct tree *s, struct plan_network *n, struct ip6 own)
+{
+    const char *text = tree_text(s, "dhcpv6_hostidlength");
+    const char *dynamic = tree_text(s, "dynamicdhcpv6") != NULL ? "dynamicdhcpv6" : "dynamicdhcp";
+    struct plan_subnet *subnet = plan_subnet6_at(p, n, own);
+    uint64_t bits = 0;
+
+    if (text == NULL || !values_parse_number(text, LINK_BITS, &bits) || bits < HOST_ID_BITS) {
+        bits = HOST_ID_BITS;
+    }
+    if (subnet == NULL || is_off(s, dynamic)) {
+        return;
+    }
+    if (subnet->pools == NULL) {
+        const struct ip6_range range = { ip6_of(ip6_high(own), FIRST_HOST_ID),
+                                         ip6_of(ip6_high(own), UINT64_MAX >> (LINK_BITS - bits)) };
+
+        (void)plan_add_pool6(p, subnet, range, s->line);
+    }
+    plan_exclude6(p, subnet, (struct ip6_range){ own, own });
+}
+
+/* Leaves out the IPv4 addresses of a list that is for both families. */
+static struct plan_name *without_ipv4(struct plan *p, const struct plan_name *list)
+{
+    struct plan_name *left = NULL;
+    struct ip4 address = IP4_ANY;
+
+    for (; list != NULL; list = list->next) {
+        if (!ip4_parse(list->name, &address)) {
+            plan_add_name(p, &left, list->name);
+        }
+    }
+    return left;
+}
+
+static void take_options(
+    struct openwrt_import *in,
+    struct tree *s,
+    const struct plan_name *own,
+    struct plan_option **list)
+{
+    struct plan *p = in->plan->ipv6;
+    const struct plan_name *servers = without_ipv4(p, values_of(p, s, "dns"));
+    const struct plan_name *domains = values_of(p, s, "domain");
+    const struct plan_name own_domain = { .name = openwrt_own_domain(in) };
+    const struct plan_name own_server = { .name = own->name };
+    struct ip6 address = IP6_ANY;
+
+    if (servers == NULL && !is_off(s, "dns_service")) {
+        servers = ip6_parse(own->name, &address) && ip6_low(address) != 0 ? &own_server : NULL;
+        if (servers == NULL) {
+            plan_note(
+                p,
+                PLAN_LEFT_OUT,
+                s->line,
+                "the DNS server of clients of DHCPv6: it is the router, whose address the file "
+                "does not say; write dns-servers");
+        }
+    }
+    domains = domains == NULL && own_domain.name != NULL ? &own_domain : domains;
+    plan_give6(p, list, OPTION6_DNS_SERVERS, servers, s->line);
+    plan_give6(p, list, OPTION6_DOMAIN_SEARCH, domains, s->line);
+    plan_give6(p, list, OPTION6_NTP_SERVERS, without_ipv4(p, values_of(p, s, "ntp")), s->line);
+    plan_give6(p, list, OPTION6_CAPTIVE_PORTAL, values_of(p, s, "captive_portal_uri"), s->line);
+}
+
+static void take_server(
+    struct openwrt_import *in, struct tree *s, const struct import_options *options)
+{
+    const struct plan_name *own = own_addresses(in, s);
+    const struct import_named theirs = { .name = openwrt_name_of(s), .line = s->line };
+    struct plan *p = own == NULL ? NULL : plan_add_ipv6(in->plan);
+    struct plan_network *n = p == NULL ? NULL : import_network(p, options, theirs);
+    const char *time = NULL;
+    struct ip6 address;
+
+    if (n == NULL) {
+        return;
+    }
+    in->plan->has_serving = true;
+    n->interface = theirs.name;
+    n->gave_each_subnet = !is_off(s, "dhcpv6_assignall");
+    n->is_stateless = is_off(s, "dhcpv6_na");
+    n->rapid_commit = "yes";
+    time = time_of(p, s, "max_valid_lifetime");
+    time = time != NULL ? time : time_of(p, s, "leasetime");
+    plan_fix_lease_time(&n->scope, time == NULL ? "12h" : time);
+    time = time_of(p, s, "max_preferred_lifetime");
+    time = time != NULL ? time : time_of(p, s, "preferred_lifetime");
+    n->scope.preferred = time == NULL ? "100%" : time;
+    for (const struct plan_name *a = own; a != NULL && !n->is_stateless; a = a->next) {
+        if (ip6_parse(a->name, &address)) {
+            add_subnet(p, s, n, address);
+        }
+    }
+    take_options(in, s, own, &n->scope.options);
+    plan_note(p, PLAN_TAKEN, s->line, "a DHCPv6 server");
+}
+
+/* --- hosts --- */
+
+/* Without a hostid, odhcpd reads the last part of the IPv4 address as hex: .23 gets ::23. */
+static uint64_t host_id_of(struct plan *p, struct tree *s, struct ip4 address)
+{
+    const char *text = tree_text(s, "hostid");
+    char *end = NULL;
+    uint64_t id =
+        strtoull(text != NULL ? text : plan_text(p, "%u", address.value & 0xff), &end, 16);
+
+    if (*end != '\0') {
+        plan_note(p, PLAN_PROBLEM, s->line, "hostid %s: expected digits in hex", text);
+        return 0;
+    }
+    return id;
+}
+
+/* False after a note, or if the section names no client. A DUID may have "%IAID" behind it. */
+static bool read_client(struct plan *p, struct tree *s, struct plan_reservation *host)
+{
+    const struct plan_name *duids = values_of(p, s, "duid");
+
+    for (const struct plan_name *m = values_of(p, s, "mac"); m != NULL; m = m->next) {
+        const char *mac = plan_identifier(p, IDENTIFIER_MAC, m->name);
+
+        if (mac != NULL && host->hw_address != NULL) {
+            plan_add_name(p, &host->other_cards, mac);
+        }
+        host->hw_address = host->hw_address == NULL ? mac : host->hw_address;
+    }
+    if (duids == NULL) {
+        return host->hw_address != NULL;
+    }
+    host->duid = plan_identifier(
+        p, IDENTIFIER_DUID, plan_text(p, "%.*s", (int)strcspn(duids->name, "%"), duids->name));
+    if (host->duid == NULL) {
+        plan_note(p, PLAN_PROBLEM, s->line, "duid %s: expected a DUID in hex", duids->name);
+    }
+    if (duids->next != NULL) {
+        plan_note(
+            p, PLAN_LEFT_OUT, s->line, "all but the first duid of a host: a reservation has one");
+    }
+    return host->duid != NULL || host->hw_address != NULL;
+}
+
+/* True if @address is in the IPv4 subnet beside @n, or if the host has none and is anywhere. */
+static bool is_at_home(
+    const struct openwrt_import *in, const struct plan_network *n, struct ip4 address)
+{
+    struct ip4 own = IP4_ANY;
+    struct ip4 mask = IP4_ANY;
+
+    return ip4_is_any(address) ||
+           (openwrt_subnet_of(openwrt_interface(in, n->interface), &own, &mask) &&
+            ((own.value ^ address.value) & mask.value) == 0);
+}
+
+static void take_host(struct openwrt_import *in, struct tree *s)
+{
+    struct plan *p = in->plan->ipv6;
+    const char *name = tree_text(s, "name");
+    struct plan_reservation host = { .line = s->line,
+                                     .hostname = name,
+                                     .comment = openwrt_comment_of(s) };
+    struct ip4 address = IP4_ANY;
+    const char *time = NULL;
+    uint64_t id = 0;
+
+    if (is_off(s, "enable") || !read_client(p, s, &host)) {
+        return;
+    }
+    if (tree_says(s, "hostid", "ignore")) {
+        plan_block6(p, &host);
+        return;
+    }
+    if (tree_text(s, "ip") == NULL || !ip4_parse(tree_text(s, "ip"), &address)) {
+        address = IP4_ANY;
+    }
+    id = host_id_of(p, s, address);
+    time = time_of(p, s, "leasetime");
+    if (id == 0 && (host.duid == NULL || (name == NULL && time == NULL))) {
+        return; /* a reservation of IPv4 gives its name in IPv6, too */
+    }
+    if (time != NULL) {
+        plan_add_name(p, &host.classes, plan_time_class(p, time, s->line));
+    }
+    for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        host.addresses6 = NULL;
+        for (const struct plan_subnet *in6 = n->subnets; in6 != NULL && id != 0; in6 = in6->next) {
+            struct ip6 whole = ip6_of(ip6_high(in6->prefix6.address), id);
+
+            plan_add_name(p, &host.addresses6, plan_address6_text(p, whole));
+        }
+        if (n->subnets != NULL && is_at_home(in, n, address)) {
+            (void)plan_add_host6(p, &n->subnets->reservations, &host);
+        }
+    }
+}
+
+/* --- the file --- */
+
+void openwrt_take_ipv6(struct openwrt_import *in, const struct import_options *options)
+{
+    unsigned n_assigned = 0;
+    const char *duid = global_of(in, "dhcp_default_duid", &n_assigned);
+
+    for (struct tree *s = in->sections; s != NULL; s = s->next) {
+        if (tree_is(s, "dhcp") && tree_says(s, "dhcpv6", "server")) {
+            take_server(in, s, options);
+        } else if (tree_is(s, "dhcp") && tree_says(s, "dhcpv6", "hybrid")) {
+            plan_note(
+                in->plan,
+                PLAN_LEFT_OUT,
+                s->line,
+                "DHCPv6 in hybrid mode, which relays or serves: where it serves, say server and "
+                "import again");
+        }
+    }
+    if (in->plan->ipv6 == NULL) {
+        return;
+    }
+    for (struct tree *s = in->sections; s != NULL; s = s->next) {
+        if (tree_is(s, "host")) {
+            take_host(in, s);
+        }
+    }
+    duid = plan_identifier(in->plan, IDENTIFIER_DUID, duid);
+    if (duid != NULL) {
+        plan_add_name(in->plan, &in->plan->server_duids, duid);
+    }
+    plan_note_hidden_duid(in->plan->ipv6, "its clients show it as their server's");
+}

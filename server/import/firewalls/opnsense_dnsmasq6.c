@@ -1,0 +1,131 @@
+#include <string.h>
+
+#include "server/import/firewalls/pfsense_parts.h"
+#include "server/import/plan/ipv6.h"
+
+/* OPNsense: the ranges and options of <dnsmasq> that are of IPv6, as lines of dnsmasq.conf. */
+
+static bool is_range6(struct tree *range)
+{
+    const char *first = tree_text(range, "start_addr");
+
+    return first != NULL && strchr(first, ':') != NULL;
+}
+
+/* The interface of a range; or NULL. */
+static const char *key_of(struct tree *range)
+{
+    const char *key = tree_text(range, "interface");
+
+    return key != NULL ? key : tree_text(range, "constructor");
+}
+
+/* Makes a tag for the clients of this range alone. */
+static const char *tag_of(struct plan *p, struct tree *range)
+{
+    return plan_text(
+        p,
+        "%s %s",
+        key_of(range) == NULL ? "range" : key_of(range),
+        tree_text(range, "start_addr"));
+}
+
+/* Returns @text in @subnet if it is like "::1000", and else as it is. */
+static const char *whole(struct plan *p, const char *text, const struct prefix6 *subnet)
+{
+    struct ip6 address;
+
+    return subnet != NULL && ip6_parse(text, &address) && ip6_high(address) == 0
+               ? plan_address6_text(p, prefix6_host(*subnet, address))
+               : text;
+}
+
+void opnsense_put_range6(struct pfsense_import *in, struct inner_lines *lines, struct tree *n)
+{
+    static const char *const rest[] = { "mode", "ra_mode", "prefix_len" };
+    struct plan *p = in->plan;
+    const char *constructor = tree_text(n, "constructor");
+    const char *time = tree_says(n, "lease_time", "0") ? "infinite" : tree_text(n, "lease_time");
+    const char *text = NULL;
+    struct pfsense_interface interface = { .name = NULL };
+    struct prefix6 subnet;
+    struct ip6 own;
+    bool is_fixed =
+        pfsense_address6(in, constructor != NULL ? constructor : key_of(n), &own, &subnet);
+    const struct prefix6 *around = is_fixed && constructor != NULL ? &subnet : NULL;
+    struct dnsmasq_line *l = NULL;
+
+    if (!is_range6(n)) {
+        plan_note(p, PLAN_PROBLEM, n->line, "a range: expected an address as start_addr");
+        n->is_told = true;
+        return;
+    }
+    if (key_of(n) != NULL) {
+        (void)pfsense_interface(in, key_of(n), &interface);
+    }
+    if (is_fixed) {
+        (void)inner_put(lines, n->line, "listen-address=%s", plan_address6_text(p, own));
+    }
+    text = whole(p, tree_text(n, "start_addr"), around);
+    if (tree_text(n, "end_addr") != NULL) {
+        text = plan_text(p, "%s,%s", text, whole(p, tree_text(n, "end_addr"), around));
+    }
+    if (constructor != NULL && !is_fixed) {
+        text = plan_text(p, "%s,constructor:%s", text, constructor);
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(rest); i++) {
+        text = tree_text(n, rest[i]) == NULL ? text
+                                             : plan_text(p, "%s,%s", text, tree_text(n, rest[i]));
+    }
+    (void)tree_inside(n, "set_tag"); /* options look for it */
+    l = inner_put(
+        lines, n->line, "dhcp-range=set:%s,%s,%s", tag_of(p, n), text, time == NULL ? "1d" : time);
+    if (l != NULL) {
+        l->network = interface.name;
+    }
+}
+
+static void put_value(struct inner_lines *lines, struct tree *n, const char *tag)
+{
+    const char *value = tree_text(n, "value");
+
+    (void)inner_put(
+        lines,
+        n->line,
+        "dhcp-option%s=%s%s%soption6:%s%s%s",
+        pfsense_is_on(n, "force") ? "-force" : "",
+        tag == NULL ? "" : "tag:",
+        tag == NULL ? "" : tag,
+        tag == NULL ? "" : ",",
+        tree_text(n, "option6"),
+        value == NULL ? "" : ",",
+        value == NULL ? "" : value);
+}
+
+void opnsense_put_option6(struct pfsense_import *in, struct inner_lines *lines, struct tree *n)
+{
+    const char *interface = tree_text(n, "interface");
+    const char *tag = tree_text(n, "tag");
+    bool is_put = false;
+
+    n->is_told = true;
+    if (tree_text(n, "option6") == NULL || tree_says(n, "type", "match")) {
+        plan_note(in->plan, PLAN_UNRELATED, n->line, "a tag of IPv6: what needs it is reported");
+        return;
+    }
+    for (struct tree *r = tree_inside(n->outer, "dhcp_ranges");
+         r != NULL && (interface != NULL || tag != NULL);
+         r = tree_beside(r)) {
+        if (is_range6(r) && (tag == NULL || tree_says(r, "set_tag", tag)) &&
+            (interface == NULL || (key_of(r) != NULL && strcmp(key_of(r), interface) == 0))) {
+            put_value(lines, n, tag_of(in->plan, r));
+            is_put = true;
+        }
+    }
+    if (!is_put) {
+        const char *name =
+            tag == NULL ? NULL : tree_text(name_index_find(&in->by_uuid, tag), "tag");
+
+        put_value(lines, n, name != NULL ? name : tag != NULL ? tag : interface);
+    }
+}

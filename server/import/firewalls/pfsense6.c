@@ -1,0 +1,479 @@
+#include <string.h>
+
+#include "proto/dhcp6/option.h"
+#include "proto/identifier.h"
+#include "server/config/values.h"
+#include "server/import/firewalls/pfsense_parts.h"
+#include "server/import/plan/ipv6.h"
+
+/* DHCPv6 of pfSense and OPNsense: <dhcpdv6>, a section for each interface, and Kea's <dhcp6>. */
+
+/* Needs other words than its name where nobody reads it. */
+static const struct plan_unread words[] = {
+    { "ddnsupdate", plan_names_of_ipv6 },
+    { "numberoptions", "write them as option-N under ipv6" },
+    /* the router goes on sending its advertisements */
+    { "ra*", NULL },
+    { "Adv*", NULL },
+    /* by these no client gets anything, or it gets it as here without them */
+    { "allocator", NULL },
+    { "bootfile_url", NULL }, /* without netboot */
+    { "ddns*", NULL },
+    { "description", NULL },
+    { "dhcpv6leaseinlocaltime", NULL },
+    { "dnsreg*", NULL },
+    { "domain", NULL },
+    { "earlydnsregpolicy", NULL },
+    { "ha*", NULL },
+    { "lexpire", NULL },
+    { "maxleasetime", NULL },
+    { "pd-allocator", NULL },
+    { "prefixlength", NULL }, /* without a range */
+    { "subnet_id", NULL },
+    { .word = NULL },
+};
+
+static struct tree *interface_of(const struct pfsense_import *in, const char *key)
+{
+    return key == NULL ? NULL : tree_inside(tree_inside(in->root, "interfaces"), key);
+}
+
+bool pfsense_address6(
+    const struct pfsense_import *in,
+    const char *key,
+    struct ip6 *ret_own,
+    struct prefix6 *ret_subnet)
+{
+    const char *address = tree_text(interface_of(in, key), "ipaddrv6");
+    const char *length = tree_text(interface_of(in, key), "subnetv6");
+    uint64_t bits = 0;
+
+    if (address == NULL || length == NULL || !ip6_parse(address, ret_own) ||
+        !values_parse_number(length, IP6_BITS, &bits)) {
+        return false;
+    }
+    *ret_subnet = prefix6_of(*ret_own, (unsigned)bits);
+    return true;
+}
+
+/* --- what both have --- */
+
+static struct plan_network *add_network(
+    struct pfsense_import *in, const char *key, const char *instead, unsigned line)
+{
+    struct pfsense_interface interface = { .name = instead };
+    struct plan *p = plan_add_ipv6(in->plan);
+    struct plan_network *n = p == NULL ? NULL : p->networks;
+
+    if (key != NULL) {
+        (void)pfsense_interface(in, key, &interface);
+    }
+    while (n != NULL && (n->interface == NULL || strcmp(n->interface, interface.name) != 0)) {
+        n = n->next;
+    }
+    if (n == NULL && p != NULL) {
+        n = import_network(
+            p,
+            in->options,
+            (struct import_named){ .name = interface.name, .instead = instead, .line = line });
+    }
+    if (n != NULL) {
+        n->interface = interface.name;
+        n->scope.preferred = plan_usual_preferred;
+    }
+    return n;
+}
+
+/* Lists the texts of all elements @name of @n, each of which may be several with a separator. */
+static struct plan_name *list_of(struct plan *p, struct tree *n, const char *name)
+{
+    struct plan_name *all = NULL;
+    const char *items[PLAN_ITEMS_MAX];
+
+    for (struct tree *i = tree_inside(n, name); i != NULL; i = tree_beside(i)) {
+        for (unsigned k = 0, n_items = plan_split(p, i->text, " ;,", items); k < n_items; k++) {
+            plan_add_name(p, &all, items[k]);
+        }
+    }
+    return all;
+}
+
+static struct plan_name *only_ipv6(struct plan *p, const struct plan_name *list)
+{
+    struct plan_name *left = NULL;
+    struct ip6 address;
+
+    for (; list != NULL; list = list->next) {
+        if (ip6_parse(list->name, &address)) {
+            plan_add_name(p, &left, list->name);
+        }
+    }
+    return left;
+}
+
+static const char *time_of(struct plan *p, struct tree *n, const char *name, const char *usual)
+{
+    const char *text = tree_text(n, name);
+    uint64_t seconds = 0;
+
+    if (text != NULL && !values_parse_number(text, UINT32_MAX, &seconds)) {
+        plan_note(p, PLAN_PROBLEM, n->line, "%s %s: expected seconds", name, text);
+    }
+    return seconds == 0 ? usual : plan_duration(p, seconds);
+}
+
+/* What the elements of a reservation are called. */
+struct host_names {
+    const char *address, *prefix, *comment, *search;
+};
+
+static void take_host(
+    struct plan *p, struct tree *m, struct plan_subnet *subnet, const struct host_names *names)
+{
+    const char *duid = tree_text(m, "duid");
+    const char *mac = tree_text(m, "hw_address");
+    struct plan_reservation host = {
+        .line = m->line,
+        .duid = plan_identifier(p, IDENTIFIER_DUID, duid),
+        .hw_address = plan_identifier(p, IDENTIFIER_MAC, mac),
+        .hostname = tree_text(m, "hostname"),
+        .comment = tree_text(m, names->comment),
+    };
+    bool is_read = host.duid != NULL || (duid == NULL && host.hw_address != NULL);
+
+    for (const struct plan_name *a = list_of(p, m, names->address); a != NULL; a = a->next) {
+        is_read = is_read && plan_reserve6(p, &host.addresses6, a->name);
+    }
+    for (const struct plan_name *a = list_of(p, m, names->prefix); a != NULL; a = a->next) {
+        is_read = is_read && plan_reserve6(p, &host.prefixes, a->name);
+    }
+    if (!is_read) {
+        plan_note(
+            p,
+            PLAN_PROBLEM,
+            m->line,
+            "a reservation of IPv6: expected a DUID, and an address or a prefix");
+        m->is_told = true;
+        return;
+    }
+    plan_give6(p, &host.options, OPTION6_DOMAIN_SEARCH, list_of(p, m, names->search), m->line);
+    (void)plan_add_host6(p, &subnet->reservations, &host);
+    plan_note(p, PLAN_TAKEN, m->line, "a host");
+}
+
+/* --- <dhcpdv6> --- */
+
+/* Reads <from> and <to>. False if there are none, or after a note. */
+static bool read_range(struct plan *p, struct tree *n, struct ip6_range *ret_range)
+{
+    const char *from = tree_text(n, "from");
+    const char *to = tree_text(n, "to");
+
+    if (from == NULL && to == NULL) {
+        return false;
+    }
+    if (from == NULL || to == NULL ||
+        !ip6_range_parse(plan_text(p, "%s-%s", from, to), ret_range)) {
+        plan_note(
+            p, PLAN_PROBLEM, n->line, "%s: expected two IPv6 addresses; nobody gets them", n->name);
+        return false;
+    }
+    return true;
+}
+
+static void take_ranges(struct plan *p, struct tree *section, struct plan_subnet *subnet)
+{
+    struct tree *prefixes = tree_inside(section, "prefixrange");
+    struct ip6_range range;
+    uint64_t length = 0;
+
+    if (read_range(p, tree_inside(section, "range"), &range)) {
+        (void)plan_add_pool6(p, subnet, range, tree_inside(section, "range")->line);
+    }
+    for (struct tree *pool = tree_inside(section, "pool"); pool != NULL; pool = tree_beside(pool)) {
+        (void)tree_inside(pool, "descr");
+        if (read_range(p, tree_inside(pool, "range"), &range)) {
+            (void)plan_add_pool6(p, subnet, range, pool->line);
+        }
+    }
+    if (read_range(p, prefixes, &range)) {
+        const char *text = tree_text(prefixes, "prefixlength");
+
+        (void)values_parse_number(text == NULL ? "" : text, IP6_BITS, &length);
+        plan_add_delegations(
+            p, subnet, range, (unsigned)length, &(struct plan_pool){ .line = prefixes->line });
+        plan_note_routes(p, prefixes->line);
+    }
+}
+
+/* Without DNS servers of the section, clients get the router if it answers, else the router's. */
+static void take_options(
+    struct pfsense_import *in, struct tree *section, struct ip6 own, struct plan_option **list)
+{
+    struct plan *p = in->plan->ipv6;
+    struct tree *system = tree_inside(in->root, "system");
+    const struct plan_name router = { .name = plan_address6_text(p, own) };
+    const struct plan_name *servers = list_of(p, section, "dnsserver");
+    const struct plan_name *domains = list_of(p, section, "domainsearchlist");
+    const struct plan_name url = { .name = tree_text(section, "bootfile_url") };
+
+    if (servers == NULL) {
+        servers = pfsense_has_dns(in) ? &router : only_ipv6(p, list_of(p, system, "dnsserver"));
+    }
+    if (!tree_says(section, "dhcp6c-dns", "disabled")) {
+        plan_give6(p, list, OPTION6_DNS_SERVERS, servers, section->line);
+    }
+    domains = domains == NULL && in->is_opnsense ? list_of(p, system, "domain") : domains;
+    plan_give6(p, list, OPTION6_DOMAIN_SEARCH, domains, section->line);
+    plan_give6(
+        p,
+        list,
+        OPTION6_SNTP_SERVERS,
+        only_ipv6(p, list_of(p, section, "ntpserver")),
+        section->line);
+    if (pfsense_is_on(section, "netboot") && url.name != NULL) {
+        plan_give6(p, list, OPTION6_BOOT_FILE_URL, &url, section->line);
+    }
+}
+
+static void note_tracked(struct pfsense_import *in, const char *key, unsigned line)
+{
+    struct pfsense_interface interface;
+
+    (void)pfsense_interface(in, key, &interface);
+    plan_note(
+        in->plan,
+        PLAN_LEFT_OUT,
+        line,
+        "the DHCPv6 server of %s, whose interface has no fixed IPv6 address: the nodes do not "
+        "follow a provider's prefix; if it is fixed, write it under ipv6",
+        interface.name);
+}
+
+static void take_section(struct pfsense_import *in, struct tree *section)
+{
+    static const struct host_names names = { "ipaddrv6", "pdprefix", "descr", "domainsearchlist" };
+    struct plan *p = NULL;
+    struct plan_network *n = NULL;
+    struct plan_subnet *subnet = NULL;
+    struct prefix6 prefix;
+    struct ip6 own;
+
+    if (!pfsense_address6(in, section->name, &own, &prefix)) {
+        note_tracked(in, section->name, section->line);
+        return;
+    }
+    n = add_network(in, section->name, section->name, section->line);
+    p = in->plan->ipv6;
+    subnet = n == NULL ? NULL : plan_subnet6(p, n, prefix);
+    if (subnet == NULL) {
+        return;
+    }
+    subnet->line = section->line;
+    section->whom = plan_text(p, "DHCPv6 on %s", n->interface);
+    n->rapid_commit = in->is_opnsense ? "yes" : NULL;
+    plan_fix_lease_time(&n->scope, time_of(p, section, "defaultleasetime", "2h"));
+    take_ranges(p, section, subnet);
+    plan_exclude6(p, subnet, (struct ip6_range){ own, own });
+    take_options(in, section, own, &n->scope.options);
+    for (struct tree *m = tree_inside(section, "staticmap"); m != NULL; m = tree_beside(m)) {
+        if (m->inside != NULL) {
+            take_host(p, m, subnet, &names);
+        }
+    }
+    plan_note(p, PLAN_TAKEN, section->line, "a DHCPv6 server");
+    tree_note_rest(p, section, words);
+}
+
+static bool is_switched_on(struct tree *section)
+{
+    return pfsense_is_on(section, "enable") && !tree_says(section, "enable", "-1");
+}
+
+static bool take_sections(struct pfsense_import *in)
+{
+    struct tree *all = tree_inside(in->root, "dhcpdv6");
+    bool is_on = false;
+
+    for (struct tree *s = all == NULL ? NULL : all->inside; s != NULL; s = s->next) {
+        if (is_switched_on(s)) {
+            take_section(in, s);
+            is_on = true;
+        }
+    }
+    /* OPNsense starts a server by itself on an interface that tracks a prefix. */
+    for (struct tree *i = in->is_opnsense ? tree_list(in->root, "interfaces") : NULL; i != NULL;
+         i = i->next) {
+        if (tree_says(i, "ipaddrv6", "track6") && !pfsense_is_on(i, "dhcpd6track6allowoverride") &&
+            !pfsense_is_on(tree_inside(all, i->name), "enable")) {
+            note_tracked(in, i->name, i->line);
+            is_on = true;
+        }
+    }
+    return is_on;
+}
+
+/* --- Kea of OPNsense --- */
+
+static void take_kea_pools(struct plan *p, struct tree *n, struct plan_subnet *subnet)
+{
+    const char *text = tree_text(n, "pools");
+    const char *items[PLAN_ITEMS_MAX];
+    unsigned n_items =
+        text == NULL ? 0 : plan_split(p, opnsense_without_gaps(p, text), " ,", items);
+
+    for (unsigned i = 0; i < n_items; i++) {
+        struct prefix6 prefix;
+        struct ip6_range range;
+
+        if (plan_prefix6_parse(items[i], &prefix)) {
+            (void)plan_add_pool6(p, subnet, prefix6_range(prefix), n->line);
+        } else if (ip6_range_parse(items[i], &range)) {
+            (void)plan_add_pool6(p, subnet, range, n->line);
+        } else {
+            plan_note(
+                p,
+                PLAN_PROBLEM,
+                n->line,
+                "the pool %s: expected FIRST-LAST, or a prefix",
+                items[i]);
+        }
+    }
+}
+
+/* Returns NULL after a note. */
+static struct plan_subnet *take_kea_subnet(
+    struct pfsense_import *in, struct tree *n, const char *time)
+{
+    const char *text = tree_text(n, "subnet");
+    struct plan_network *network = NULL;
+    struct plan_subnet *subnet = NULL;
+    struct plan *p = NULL;
+    struct prefix6 prefix;
+
+    if (text == NULL || !plan_prefix6_parse(text, &prefix) || ip6_high(prefix.address) == 0 ||
+        tree_says(n, "dynamic_prefix", "1")) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            n->line,
+            "a DHCPv6 subnet without a fixed prefix: the nodes do not follow a provider's prefix");
+        n->is_told = true;
+        return NULL;
+    }
+    network = add_network(in, tree_text(n, "interface"), text, n->line);
+    p = in->plan->ipv6;
+    subnet = network == NULL ? NULL : plan_subnet6(p, network, prefix);
+    if (subnet == NULL) {
+        return NULL;
+    }
+    subnet->line = n->line;
+    n->whom = plan_text(p, "clients of %s", text);
+    plan_fix_lease_time(&subnet->scope, time_of(p, n, "valid_lifetime", time));
+    take_kea_pools(p, n, subnet);
+    plan_give6(
+        p,
+        &subnet->scope.options,
+        OPTION6_DNS_SERVERS,
+        list_of(p, tree_inside(n, "option_data"), "dns_servers"),
+        n->line);
+    plan_give6(
+        p,
+        &subnet->scope.options,
+        OPTION6_DOMAIN_SEARCH,
+        list_of(p, tree_inside(n, "option_data"), "domain_search"),
+        n->line);
+    plan_note(p, PLAN_TAKEN, n->line, "a subnet");
+    return subnet;
+}
+
+/* Finds the subnet whose uuid @n names; NULL after a note. */
+static struct plan_subnet *home_of(struct plan *p, const struct name_index *subnets, struct tree *n)
+{
+    const char *uuid = tree_text(n, "subnet");
+    struct plan_subnet *subnet = uuid == NULL ? NULL : name_index_find(subnets, uuid);
+
+    if (subnet == NULL) {
+        plan_note(
+            p, PLAN_LEFT_OUT, n->line, "a %s of DHCPv6 whose subnet is not taken over", n->name);
+        n->is_told = true;
+    }
+    return subnet;
+}
+
+static void take_kea_prefixes(struct plan *p, struct tree *n, struct plan_subnet *subnet)
+{
+    const char *address = tree_text(n, "prefix");
+    const char *length = tree_text(n, "prefix_len");
+    const char *text = tree_text(n, "delegated_len");
+    struct prefix6 prefix;
+    uint64_t delegated = 0;
+
+    if (address == NULL || length == NULL || text == NULL ||
+        !plan_prefix6_parse(plan_text(p, "%s/%s", address, length), &prefix) ||
+        !values_parse_number(text, IP6_BITS, &delegated)) {
+        plan_note(
+            p, PLAN_PROBLEM, n->line, "a pd_pool: expected prefix, prefix_len and delegated_len");
+    } else if (plan_add_delegation(p, subnet, prefix, (unsigned)delegated, n->line) != NULL) {
+        plan_note_routes(p, n->line);
+    }
+}
+
+static void take_kea(struct pfsense_import *in, struct tree *kea)
+{
+    static const struct host_names names = {
+        "ip_address", "prefix", "description", "domain_search"
+    };
+    struct tree *general = tree_inside(kea, "general");
+    const char *time = time_of(in->plan, general, "valid_lifetime", plan_duration(in->plan, 4000));
+    struct name_index subnets = { .n = 0 };
+    struct plan_subnet *subnet = NULL;
+
+    for (struct tree *n = tree_list(kea, "subnets"); n != NULL; n = n->next) {
+        subnet = take_kea_subnet(in, n, time);
+        if (subnet != NULL && n->id != NULL) {
+            name_index_put(&subnets, &in->plan->arena, n->id, subnet);
+        }
+    }
+    for (struct tree *n = tree_list(kea, "pd_pools"); n != NULL; n = n->next) {
+        if ((subnet = home_of(in->plan, &subnets, n)) != NULL) {
+            take_kea_prefixes(in->plan->ipv6, n, subnet);
+        }
+    }
+    for (struct tree *n = tree_list(kea, "reservations"); n != NULL; n = n->next) {
+        if ((subnet = home_of(in->plan, &subnets, n)) != NULL) {
+            take_host(in->plan->ipv6, n, subnet, &names);
+        }
+    }
+    if (pfsense_is_on(general, "manual_config") || tree_list(kea, "subnets") == NULL) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            kea->line,
+            "what Kea serves in IPv6 beside the subnets of this file: import "
+            "/usr/local/etc/kea/kea-dhcp6.conf with leasehold import kea");
+    }
+    general->is_told = true;
+    kea->whom = "Kea's DHCPv6";
+    tree_note_rest(in->plan, kea, words);
+}
+
+bool pfsense_take_ipv6(struct pfsense_import *in)
+{
+    struct tree *kea = tree_inside(tree_inside(tree_inside(in->root, "OPNsense"), "Kea"), "dhcp6");
+    bool is_kea_on = pfsense_is_on(tree_inside(kea, "general"), "enabled");
+    bool is_on = take_sections(in);
+
+    if (is_kea_on) {
+        take_kea(in, kea);
+    }
+    if (is_on && tree_text(tree_inside(in->root, "kea6"), "custom_kea_config") != NULL) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            tree_inside(in->root, "kea6")->line,
+            "the settings that somebody wrote by hand for Kea (custom_kea_config): import "
+            "/usr/local/etc/kea/kea-dhcp6.conf with leasehold import kea");
+    }
+    return is_on || is_kea_on;
+}

@@ -1,0 +1,183 @@
+#include "server/import/plan/ipv6.h"
+#include "server/import/plan/match.h"
+#include "server/import/plan/options.h"
+
+/* Fills in a network of IPv6 for formats that have no subnets, or no ranges, of their own. */
+
+/* --- subnets --- */
+
+struct plan_subnet *plan_subnet6_at(
+    struct plan *p, struct plan_network *network, struct ip6 address)
+{
+    struct plan_subnet *s = plan_subnet6_of(p, address);
+
+    if (s == NULL || s->network != network) {
+        s = plan_subnet6(p, network, prefix6_of(address, LINK_BITS));
+    }
+    if (s != NULL && s->line == 0) {
+        s->line = network->line;
+    }
+    return s;
+}
+
+struct plan_subnet *plan_any_subnet6(struct plan *p, struct plan_network *network)
+{
+    if (network->subnets == NULL) {
+        network->subnets = network->last_subnet =
+            arena_array(&p->arena, 1, sizeof *network->subnets);
+        if (network->subnets != NULL) {
+            *network->subnets = (struct plan_subnet){ .network = network, .is_placeholder = true };
+        }
+    }
+    return network->subnets;
+}
+
+/* --- pools --- */
+
+struct prefix6 plan_largest_prefix(struct prefix6 first, struct ip6 last)
+{
+    while (first.length > 0) {
+        struct prefix6 wider = prefix6_of(first.address, first.length - 1u);
+
+        if (!ip6_equal(wider.address, first.address) ||
+            ip6_compare(prefix6_last(wider), last) > 0) {
+            break;
+        }
+        first = wider;
+    }
+    return first;
+}
+
+void plan_add_delegations(
+    struct plan *p,
+    struct plan_subnet *subnet,
+    struct ip6_range range,
+    unsigned length,
+    const struct plan_pool *like)
+{
+    range.last = prefix6_last(prefix6_of(range.last, length));
+    for (;;) {
+        struct prefix6 part = plan_largest_prefix(prefix6_of(range.first, length), range.last);
+        struct plan_pool *pool = plan_add_delegation(p, subnet, part, length, like->line);
+
+        if (pool == NULL) {
+            return;
+        }
+        pool->classes = like->classes;
+        pool->scope = plan_copy_scope(p, &like->scope);
+        if (ip6_equal(prefix6_last(part), range.last)) {
+            return;
+        }
+        range.first = ip6_add(prefix6_last(part), 1);
+    }
+}
+
+void plan_exclude6(struct plan *p, struct plan_subnet *subnet, struct ip6_range range)
+{
+    subnet->last_pool = NULL;
+    for (struct plan_pool **at = &subnet->pools; *at != NULL;) {
+        struct plan_pool *pool = *at;
+        bool is_cut = pool->delegation.length == 0 && ip6_range_overlaps(pool->range6, range);
+        struct plan_pool *upper = is_cut && ip6_compare(range.last, pool->range6.last) < 0
+                                      ? arena_array(&p->arena, 1, sizeof *upper)
+                                      : NULL;
+
+        if (upper != NULL) {
+            *upper = *pool;
+            upper->range6.first = ip6_add(range.last, 1);
+            pool->next = upper;
+        }
+        /* The first address of a /64 is the routers' anycast address (RFC 4291, 2.6.1). */
+        if (is_cut &&
+            (ip6_compare(range.first, pool->range6.first) <= 0 || ip6_low(range.first) == 1)) {
+            *at = pool->next;
+            continue;
+        }
+        if (is_cut) {
+            pool->range6.last = ip6_of(ip6_high(range.first), ip6_low(range.first) - 1);
+        }
+        subnet->last_pool = pool;
+        at = &pool->next;
+    }
+}
+
+/* --- what clients get --- */
+
+void plan_give6(
+    struct plan *p,
+    struct plan_option **list,
+    uint16_t code,
+    const struct plan_name *items,
+    unsigned line)
+{
+    const char *texts[PLAN_ITEMS_MAX];
+    struct plan_given given = {
+        .line = line, .whom = "clients of DHCPv6", .spec = plan_option_spec(p, code), .items = texts
+    };
+
+    for (; items != NULL && given.n_items < PLAN_ITEMS_MAX; items = items->next) {
+        texts[given.n_items++] = items->name;
+    }
+    if (given.n_items > 0 && given.spec != NULL) {
+        given.name = given.spec->name;
+        plan_give(p, list, &given);
+    }
+}
+
+void plan_fix_lease_time(struct plan_scope *scope, const char *duration)
+{
+    scope->lease_time = scope->min_lease_time = scope->max_lease_time = duration;
+}
+
+/* --- hosts --- */
+
+struct plan_reservation *plan_add_host6(
+    struct plan *p, struct plan_reservation **list, const struct plan_reservation *host)
+{
+    struct plan_reservation *copy = arena_array(&p->arena, 1, sizeof *copy);
+
+    if (copy != NULL) {
+        *copy = *host;
+        copy->next = *list;
+        *list = copy;
+    }
+    return copy;
+}
+
+void plan_block6(struct plan *p, const struct plan_reservation *host)
+{
+    struct plan_class *c =
+        plan_class_in_front(p, plan_line_class_name(p, "ignored", host->line), host->line);
+    struct plan_node *who[PLAN_ITEMS_MAX];
+    unsigned n = 0;
+
+    if (host->duid != NULL) {
+        who[n++] = match_says(p, "duid", plan_packed_hex(p, host->duid));
+    }
+    if (host->hw_address != NULL) {
+        who[n++] = match_says(p, "hw-address-prefix", host->hw_address);
+    }
+    for (const struct plan_name *mac = host->other_cards; mac != NULL && n < PLAN_ITEMS_MAX;
+         mac = mac->next) {
+        who[n++] = match_says(p, "hw-address-prefix", mac->name);
+    }
+    if (c != NULL) {
+        c->match = match_join(p, "any", who, n);
+        c->is_blocked = c->match != NULL;
+    }
+}
+
+struct plan_member *plan_members(struct plan *p)
+{
+    struct plan_member *networks = NULL;
+
+    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        struct plan_member *m = arena_array(&p->arena, 1, sizeof *m);
+
+        if (m != NULL) {
+            *m = (struct plan_member){ .next = networks, .network = n };
+            networks = m;
+        }
+    }
+    return networks;
+}

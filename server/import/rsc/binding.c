@@ -1,0 +1,167 @@
+#include <string.h>
+
+#include "proto/dhcp6/duid.h"
+#include "proto/identifier.h"
+#include "server/import/plan/ipv6.h"
+#include "server/import/rsc/parts.h"
+
+/* /ipv6 dhcp-server binding: reservations. Here they count for any IAID of their client. */
+
+enum { MAC_SIZE = 6 };
+
+/* Some versions show a DUID without its first four octets, so six are the MAC address in it. */
+static bool read_client(struct rsc_import *in, const char *text, struct plan_reservation *host)
+{
+    struct identifier id;
+
+    if (identifier_parse(IDENTIFIER_MAC, text, &id) && id.n == MAC_SIZE) {
+        host->hw_address = plan_identifier(in->plan, IDENTIFIER_MAC, text);
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            host->line,
+            "a binding whose duid has six octets and no type: they are taken for the MAC address "
+            "of its client");
+        return true;
+    }
+    if (!identifier_parse(IDENTIFIER_DUID, text, &id) ||
+        !duid_is_well_formed(identifier_bytes(&id))) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            host->line,
+            "a binding whose duid \"%s\" is no whole DUID: its client gets another prefix or "
+            "address; write a reservation with the DUID that it sends",
+            text);
+        return false;
+    }
+    host->duid = plan_identifier(in->plan, IDENTIFIER_DUID, text);
+    return true;
+}
+
+/* False after a note: @c makes no reservation. */
+static bool read_binding(
+    struct rsc_import *in,
+    const struct rsc_command *c,
+    struct plan_reservation *host,
+    struct prefix6 *ret_leased)
+{
+    const char *address = rsc_text(in, c, "address");
+    const char *duid = rsc_text(in, c, "duid");
+
+    *host = (struct plan_reservation){ .line = c->line, .comment = rsc_text(in, c, "comment") };
+    /* The address says these too, but for the IAID. */
+    (void)rsc_value(c, "ia-type");
+    (void)rsc_value(c, "prefix-pool");
+    (void)rsc_value(c, "iaid");
+    if (rsc_is_yes(c, "disabled")) {
+        plan_note(in->plan, PLAN_UNRELATED, c->line, "a binding that is disabled");
+        return false;
+    }
+    if (address == NULL || duid == NULL || !prefix6_parse_short(address, ret_leased)) {
+        plan_note(in->plan, PLAN_PROBLEM, c->line, "a binding: expected address and duid");
+        return false;
+    }
+    plan_add_name(
+        in->plan,
+        ret_leased->length == IP6_BITS ? &host->addresses6 : &host->prefixes,
+        plan_prefix6_text(in->plan, *ret_leased));
+    return read_client(in, duid, host);
+}
+
+/* --- for `lease import rsc` --- */
+
+/* A client has a binding for its address and one for its prefix, and one reservation here. */
+static void add_loose(
+    struct rsc_import *in,
+    const struct rsc_command *c,
+    struct plan_reservation *host,
+    struct name_index *clients)
+{
+    struct plan *p = in->plan;
+    const char *server = rsc_text(in, c, "server");
+    const char *key = plan_text(
+        p,
+        "%s %s",
+        host->duid != NULL ? host->duid : host->hw_address,
+        server == NULL ? "" : server);
+    struct plan_reservation *r = name_index_find(clients, key);
+
+    if (r != NULL) {
+        plan_add_name(
+            p,
+            host->prefixes != NULL ? &r->prefixes : &r->addresses6,
+            (host->prefixes != NULL ? host->prefixes : host->addresses6)->name);
+        return;
+    }
+    host->network = server == NULL ? NULL : import_mapped(p, in->options, server);
+    r = plan_add_host6(p, &p->loose, host);
+    if (r != NULL) {
+        name_index_put(clients, &p->arena, key, r);
+    }
+}
+
+/* --- for the settings --- */
+
+/* False after a note. A binding for all servers goes to @anywhere, unless there is only one. */
+static bool place(
+    struct rsc_import *in,
+    const struct rsc_command *c,
+    struct plan_reservation *host,
+    struct prefix6 leased,
+    struct plan_reservation **anywhere)
+{
+    struct plan *p = in->plan->ipv6;
+    const char *server = rsc_text(in, c, "server");
+    bool is_for_all = server == NULL || strcmp(server, "all") == 0;
+    struct plan_network *n = is_for_all ? NULL : name_index_find(&in->networks6, server);
+    const char *time = rsc_duration(in, c, "life-time");
+    struct plan_subnet *subnet = NULL;
+
+    if (p == NULL || p->networks == NULL || (n == NULL && !is_for_all)) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            c->line,
+            "a binding of the server %s, which is disabled or not in the file",
+            server == NULL ? "all" : server);
+        return false;
+    }
+    n = n == NULL && p->networks->next == NULL ? p->networks : n;
+    rsc_take_options6(in, c, &host->options);
+    if (time != NULL && (n == NULL || strcmp(time, n->scope.lease_time) != 0)) {
+        plan_add_name(p, &host->classes, plan_time_class(p, time, c->line));
+    }
+    if (n != NULL) {
+        subnet = leased.length == IP6_BITS ? plan_subnet6_at(p, n, leased.address)
+                                           : plan_any_subnet6(p, n);
+    }
+    (void)plan_add_host6(p, subnet == NULL ? anywhere : &subnet->reservations, host);
+    return true;
+}
+
+void rsc_take_bindings(struct rsc_import *in)
+{
+    struct plan_reservation *anywhere = NULL;
+    struct name_index clients = { .n = 0 };
+
+    for (const struct rsc_record *b = in->bindings; b != NULL; b = b->next) {
+        struct plan_reservation host;
+        struct prefix6 leased;
+        bool is_taken = read_binding(in, &b->command, &host, &leased);
+
+        if (is_taken && in->options->is_for_hosts) {
+            add_loose(in, &b->command, &host, &clients);
+        } else if (is_taken) {
+            is_taken = place(in, &b->command, &host, leased, &anywhere);
+        }
+        if (is_taken) {
+            plan_note(in->plan, PLAN_TAKEN, b->command.line, "a binding");
+        } else {
+            rsc_settle(&b->command);
+        }
+    }
+    if (anywhere != NULL) {
+        plan_place6(in->plan->ipv6, anywhere, plan_members(in->plan->ipv6), false);
+    }
+}

@@ -1,0 +1,244 @@
+#include <string.h>
+
+#include "proto/dhcp6/option.h"
+#include "server/config/values.h"
+#include "server/import/plan/ipv6.h"
+#include "server/import/rsc/parts.h"
+#include "server/import/rsc/value.h"
+
+/* /ipv6 dhcp-server: each server is the IPv6 part of the network on its interface. */
+
+/* --- options --- */
+
+static void take_option(
+    struct rsc_import *in, const struct rsc_command *c, const char *name, struct plan_scope *to)
+{
+    struct plan *p = in->plan->ipv6;
+    const struct rsc_record *option = rsc_by_name(in->options6, name);
+    const struct bytes *value = option == NULL ? NULL : rsc_value(&option->command, "value");
+    const char *text = option == NULL ? NULL : rsc_text(in, &option->command, "code");
+    const char *why = option == NULL ? "it is not defined in the file" : "it has no value";
+    const char *hex =
+        value == NULL ? NULL
+                      : rsc_option_value(p, *value, &(struct rsc_names){ .is_ipv6 = true }, &why);
+    struct plan_given given = {
+        .line = c->line, .whom = "clients of DHCPv6", .items = &hex, .n_items = 1
+    };
+    const char *before = NULL;
+    uint64_t code = 0;
+
+    if (hex == NULL || text == NULL || !values_parse_number(text, UINT16_MAX, &code)) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            c->line,
+            "dhcp-option %s: %s",
+            name,
+            hex == NULL ? why : "it has no code");
+        return;
+    }
+    given.name = plan_text(p, "dhcp-option %s", name);
+    given.spec = plan_option_spec(p, (uint16_t)code);
+    before = plan_option_text(plan_option_of(to, (uint16_t)code));
+    /* People define one option for each DNS server, and name them all. */
+    if (before != NULL && given.spec != NULL && option_type_is_list(given.spec->type)) {
+        hex = plan_text(p, "%s%s", before, hex + 2);
+    }
+    plan_give(p, &to->options, &given);
+}
+
+void rsc_take_options6(
+    struct rsc_import *in, const struct rsc_command *c, struct plan_option **list)
+{
+    const char *text = rsc_text(in, c, "dhcp-option");
+    const char *names[PLAN_ITEMS_MAX];
+    unsigned n = text == NULL ? 0 : plan_split(in->plan, text, ",", names);
+    struct plan_scope made = { .options = NULL };
+
+    for (unsigned i = 0; i < n; i++) {
+        const struct rsc_record *set = rsc_by_name(in->option_sets6, names[i]);
+        const char *members[PLAN_ITEMS_MAX] = { names[i] };
+        unsigned n_members = 1;
+
+        if (set != NULL) {
+            text = rsc_text(in, &set->command, "options");
+            n_members = text == NULL ? 0 : plan_split(in->plan, text, ",", members);
+        }
+        for (unsigned k = 0; k < n_members; k++) {
+            take_option(in, c, members[k], &made);
+        }
+    }
+    *list = made.options;
+}
+
+/* Without option 23, clients get the IPv6 addresses among the servers of /ip dns. */
+static void fill_in_dns(struct rsc_import *in, const struct rsc_command *c, struct plan_scope *to)
+{
+    struct plan *p = in->plan->ipv6;
+    const char *text = NULL;
+    const char *items[PLAN_ITEMS_MAX];
+    struct plan_name *servers = NULL;
+    struct ip6 address;
+
+    if (rsc_is_yes(c, "dns-none") || plan_option_of(to, OPTION6_DNS_SERVERS) != NULL) {
+        return;
+    }
+    for (const struct rsc_record *r = in->dns; r != NULL && text == NULL; r = r->next) {
+        text = rsc_text(in, &r->command, "servers");
+    }
+    for (unsigned i = 0, n = text == NULL ? 0 : plan_split(p, text, ",", items); i < n; i++) {
+        if (ip6_parse(items[i], &address)) {
+            plan_add_name(p, &servers, items[i]);
+        }
+    }
+    plan_give6(p, &to->options, OPTION6_DNS_SERVERS, servers, c->line);
+}
+
+/* --- pools --- */
+
+/* Keeps clients from what the router's own interfaces have of the pool @name. */
+static void spare_router(struct rsc_import *in, const char *name, struct plan_subnet *subnet)
+{
+    struct plan *p = in->plan->ipv6;
+
+    for (const struct rsc_record *r = in->addresses6; r != NULL; r = r->next) {
+        const struct bytes *pool = rsc_value(&r->command, "from-pool");
+        const char *text = subnet == NULL ? NULL : rsc_text(in, &r->command, "address");
+        struct ip6 own;
+
+        if (pool != NULL && bytes_equal(*pool, bytes_of_text(name))) {
+            plan_note(
+                p,
+                PLAN_LEFT_OUT,
+                r->command.line,
+                "from-pool=%s: the router took a prefix of this pool for itself, and here a client "
+                "may get that; give the interface a fixed prefix outside the pool",
+                name);
+        } else if (text != NULL && plan_host6_parse(text, &own)) {
+            plan_exclude6(p, subnet, (struct ip6_range){ own, own });
+        }
+    }
+}
+
+/* False after a note: the file does not say which prefix the pool has. */
+static bool read_pool(
+    struct rsc_import *in,
+    const struct rsc_command *c,
+    const char *name,
+    struct plan_pool *ret_pool)
+{
+    const struct rsc_record *pool = rsc_by_name(in->pools6, name);
+    const char *prefix = pool == NULL ? NULL : rsc_text(in, &pool->command, "prefix");
+    const char *text = pool == NULL ? NULL : rsc_text(in, &pool->command, "prefix-length");
+    uint64_t length = 0;
+
+    if (pool == NULL || rsc_text(in, &pool->command, "from-pool") != NULL) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            c->line,
+            "the IPv6 pool %s: the file does not have its prefix, which a DHCPv6 client of the "
+            "router may get from the provider; if it is fixed, write it under ipv6",
+            name);
+        return false;
+    }
+    if (prefix == NULL || !plan_prefix6_parse(prefix, &ret_pool->delegation.prefix) ||
+        text == NULL || !values_parse_number(text, IP6_BITS, &length)) {
+        plan_note(
+            in->plan,
+            PLAN_PROBLEM,
+            pool->command.line,
+            "the IPv6 pool %s: expected prefix and prefix-length",
+            name);
+        return false;
+    }
+    ret_pool->line = pool->command.line;
+    ret_pool->delegation.length = (uint8_t)length;
+    return true;
+}
+
+/* Before 7.17 address-pool named the pool of prefixes, so prefix-length says which it is. */
+static void take_pool(
+    struct rsc_import *in, const struct rsc_command *c, const char *name, struct plan_network *n)
+{
+    struct plan *p = in->plan->ipv6;
+    struct plan_pool read = { .line = 0 };
+    const struct plan_delegation *d = &read.delegation;
+    struct plan_subnet *subnet = NULL;
+
+    if (name == NULL || strcmp(name, "static-only") == 0 || !read_pool(in, c, name, &read)) {
+        return;
+    }
+    subnet =
+        d->length == IP6_BITS ? plan_subnet6_at(p, n, d->prefix.address) : plan_any_subnet6(p, n);
+    if (subnet == NULL) {
+        return;
+    }
+    if (d->length == IP6_BITS) {
+        (void)plan_add_pool6(p, subnet, prefix6_range(d->prefix), read.line);
+    } else if (plan_add_delegation(p, subnet, d->prefix, d->length, read.line) != NULL) {
+        plan_note_routes(p, c->line);
+    }
+    /* In a whole /64, no hash comes to the router's address. */
+    spare_router(in, name, d->prefix.length > LINK_BITS ? subnet : NULL);
+}
+
+/* --- servers --- */
+
+static void take_habits(struct rsc_import *in, const struct rsc_command *c, struct plan_network *n)
+{
+    const char *time = rsc_duration(in, c, "lease-time");
+    const char *preference = rsc_text(in, c, "preference");
+    const char *radius = rsc_text(in, c, "use-radius");
+
+    plan_fix_lease_time(&n->scope, time == NULL ? "3d" : time);
+    n->scope.preferred = "90%";
+    n->preference = preference == NULL ? "255" : preference;
+    n->rapid_commit =
+        rsc_value(c, "rapid-commit") == NULL || rsc_is_yes(c, "rapid-commit") ? "yes" : NULL;
+    if (radius != NULL && strcmp(radius, "yes") == 0) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            c->line,
+            "use-radius=yes: clients get what the RADIUS server says of them; here they get a "
+            "prefix like any other: write reservations");
+    }
+}
+
+static void take_server(struct rsc_import *in, const struct rsc_command *c)
+{
+    const char *name = rsc_text(in, c, "name");
+    const struct import_named theirs = { .name = name == NULL ? "dhcp6" : name,
+                                         .instead = rsc_text(in, c, "interface"),
+                                         .line = c->line };
+    struct plan *p = plan_add_ipv6(in->plan);
+    struct plan_network *n = p == NULL ? NULL : import_network(p, in->options, theirs);
+
+    if (n == NULL) {
+        return;
+    }
+    in->plan->has_serving = true;
+    n->interface = theirs.instead;
+    name_index_put(&in->networks6, &p->arena, theirs.name, n);
+    take_habits(in, c, n);
+    rsc_take_options6(in, c, &n->scope.options);
+    fill_in_dns(in, c, &n->scope);
+    n->is_stateless = n->scope.options != NULL;
+    take_pool(in, c, rsc_text(in, c, "address-pool"), n);
+    take_pool(in, c, rsc_text(in, c, "prefix-pool"), n);
+    plan_note(p, PLAN_TAKEN, c->line, "a DHCPv6 server");
+}
+
+void rsc_take_servers6(struct rsc_import *in)
+{
+    for (const struct rsc_record *s = in->servers6; s != NULL; s = s->next) {
+        if (rsc_is_yes(&s->command, "disabled")) {
+            plan_note(
+                in->plan, PLAN_UNRELATED, s->command.line, "a DHCPv6 server that is disabled");
+            rsc_settle(&s->command);
+        } else {
+            take_server(in, &s->command);
+        }
+    }
+}
