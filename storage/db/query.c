@@ -16,6 +16,7 @@ enum {
     VALUE_MAX = 16 * 1024 * 1024,
     COLUMNS_MAX = 200,
     BUSY_MS = 1000,
+    KEY_CURSORS_MAX = 64, /* as many tables as a join may have */
 };
 
 struct query {
@@ -25,6 +26,7 @@ struct query {
     int64_t deadline_ms;
     char *hex; /* of the blobs of a row */
     char *error;
+    int key_page, key_column; /* where the address key is: the root page of its table */
 };
 
 static int is_late(void *data)
@@ -44,9 +46,6 @@ static int authorize(
     (void)by;
     switch (action) {
     case SQLITE_READ: /* the role `read` may ask too, so the secret is NULL */
-        if (sqlite3_stricmp(one, "sqlite_dbpage") == 0) {
-            return SQLITE_DENY; /* some builds have this table of the raw pages */
-        }
         return sqlite3_stricmp(one, "identity") == 0 && sqlite3_stricmp(two, "address_key") == 0
                    ? SQLITE_IGNORE
                    : SQLITE_OK;
@@ -85,6 +84,36 @@ static int failed(struct query *q, int code)
     }
 }
 
+/*
+ * Keeps the table-valued functions of JSON, and no other virtual table: some builds have one of the
+ * raw pages. The first use of each declares its columns, which the authorizer would take for a write.
+ */
+static int choose_modules(struct query *q)
+{
+    const char *kept[] = { "json_each", "json_tree", NULL };
+    int code = sqlite3_drop_modules(q->sqlite, kept);
+
+    return code != SQLITE_OK
+               ? code
+               : sqlite3_exec(
+                     q->sqlite, "SELECT 1 FROM json_each('[]'), json_tree('[]')", NULL, NULL, NULL);
+}
+
+static int find_key(struct query *q)
+{
+    static const char sql[] =
+        "SELECT s.rootpage, c.cid FROM sqlite_schema AS s, pragma_table_info('identity') AS c "
+        "WHERE s.name = 'identity' AND c.name = 'address_key'";
+    sqlite3_stmt *s = NULL;
+    int code = sqlite3_prepare_v2(q->sqlite, sql, -1, &s, NULL);
+
+    if (code == SQLITE_OK && sqlite3_step(s) == SQLITE_ROW) {
+        q->key_page = sqlite3_column_int(s, 0);
+        q->key_column = sqlite3_column_int(s, 1);
+    }
+    return code == SQLITE_OK ? sqlite3_finalize(s) : code;
+}
+
 static int open_database(struct query *q, const char *path)
 {
     int code = sqlite3_open_v2(path, &q->sqlite, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, NULL);
@@ -102,6 +131,8 @@ static int open_database(struct query *q, const char *path)
     (void)sqlite3_limit(q->sqlite, SQLITE_LIMIT_ATTACHED, 0);
     (void)sqlite3_limit(q->sqlite, SQLITE_LIMIT_WORKER_THREADS, 0);
     code = sqlite3_exec(q->sqlite, "PRAGMA temp_store = MEMORY", NULL, NULL, NULL);
+    code = code == SQLITE_OK ? find_key(q) : code;
+    code = code == SQLITE_OK ? choose_modules(q) : code;
     if (code != SQLITE_OK) {
         return failed(q, code);
     }
@@ -123,12 +154,66 @@ static bool is_end(struct query *q, const char *tail)
     return code == SQLITE_OK && next == NULL;
 }
 
-/* Goes by the words, since SQLite does not ask authorize() about the columns that a join matches by
- * name, and a full join shows their values. No view reads this table. */
-static bool may_join_the_secret(const char *sql)
+/* Steps to the next instruction @opcode of @program whose second operand is @p2. Returns its first. */
+static bool next_instruction(sqlite3_stmt *program, const char *opcode, int p2, int *ret_p1)
 {
-    return strcasestr(sql, "identity") != NULL && strcasestr(sql, "join") != NULL &&
-           (strcasestr(sql, "using") != NULL || strcasestr(sql, "natural") != NULL);
+    enum { OPCODE = 1, P1, P2 }; /* the columns of EXPLAIN */
+
+    while (sqlite3_step(program) == SQLITE_ROW) {
+        const char *name = (const char *)sqlite3_column_text(program, OPCODE);
+
+        /* Without memory for its name, it may be that one. */
+        if (sqlite3_column_int(program, P2) == p2 && (name == NULL || strcmp(name, opcode) == 0)) {
+            *ret_p1 = sqlite3_column_int(program, P1);
+            return true;
+        }
+    }
+    return false;
+}
+
+/*
+ * SQLite does not ask authorize() about the columns that a join matches by name. So this reads the
+ * compiled statement, and refuses one that would load the key from where it is stored.
+ */
+static int guard_key(struct query *q)
+{
+    const char *text = sqlite3_sql(q->statement);
+    sqlite3_stmt *program = NULL;
+    int cursors[KEY_CURSORS_MAX];
+    unsigned n = 0;
+    int cursor = 0;
+
+    if (sqlite3_stmt_isexplain(q->statement) != 0) {
+        return 0;
+    }
+
+    char *sql = sqlite3_mprintf("EXPLAIN %s", text + strspn(text, "; \t\r\n"));
+    int code = sql == NULL ? SQLITE_NOMEM : sqlite3_prepare_v2(q->sqlite, sql, -1, &program, NULL);
+
+    sqlite3_free(sql);
+    if (code != SQLITE_OK) {
+        return failed(q, code);
+    }
+    while (n < KEY_CURSORS_MAX && next_instruction(program, "OpenRead", q->key_page, &cursors[n])) {
+        n++;
+    }
+
+    bool loads = n == KEY_CURSORS_MAX;
+
+    code = sqlite3_reset(program);
+    while (code == SQLITE_OK && n > 0 &&
+           next_instruction(program, "Column", q->key_column, &cursor)) {
+        for (unsigned i = 0; i < n; i++) {
+            loads |= cursors[i] == cursor;
+        }
+    }
+    code = code == SQLITE_OK ? sqlite3_reset(program) : code;
+    (void)sqlite3_finalize(program);
+    if (code != SQLITE_OK) {
+        return failed(q, code);
+    }
+    return loads ? refuse(q, "identity.address_key is secret: leave this column out of the join")
+                 : 0;
 }
 
 static int prepare(struct query *q, const char *sql)
@@ -142,16 +227,14 @@ static int prepare(struct query *q, const char *sql)
     if (q->statement == NULL) {
         return refuse(q, "no statement");
     }
-    if (may_join_the_secret(sql)) {
-        return refuse(q, "the table identity is joined by ON alone, not by USING or NATURAL");
-    }
     if (!is_end(q, tail)) {
         return refuse(q, "one statement at a time");
     }
     if (sqlite3_bind_parameter_count(q->statement) > 0) { /* it would be null, and find nothing */
         return refuse(q, "a parameter (? : @ $) has no value here: write the value in its place");
     }
-    return sqlite3_stmt_readonly(q->statement) ? 0 : refuse(q, "not a reading statement");
+    return sqlite3_stmt_readonly(q->statement) ? guard_key(q)
+                                               : refuse(q, "not a reading statement");
 }
 
 static int give_columns(struct query *q)

@@ -168,6 +168,23 @@ TEST(the_address_key_is_not_for_who_may_only_ask_sql)
         "SELECT * FROM (SELECT NULL AS address_key) FULL JOIN identity USING (address_key)",
         "SELECT * FROM identity AS a NATURAL LEFT RIGHT JOIN main.IDENTITY AS b",
         "SELECT data FROM sqlite_dbpage",
+        "SELECT * FROM (SELECT NULL AS data) FULL JOIN sqlite_dbpage USING (data)",
+        "; SELECT 1 FROM (SELECT x'00' AS address_key) JOIN \"main\".[Identity] USING "
+        "(address_key)",
+        "WITH k AS MATERIALIZED (SELECT * FROM (SELECT 1 AS address_key) NATURAL RIGHT JOIN "
+        "identity) "
+        "SELECT hex(address_key) FROM k",
+        "SELECT (SELECT address_key FROM (SELECT 1 AS address_key) RIGHT JOIN identity USING "
+        "(address_key)) FROM json_each('[1]')",
+        "SELECT * FROM pragma_table_info('identity')",
+    };
+    static const char *const innocent[] = {
+        "SELECT 1 AS identity FROM leases JOIN reservations USING (client_id)",
+        "SELECT 'identity', 'a natural join'",
+        "SELECT server_duid FROM identity JOIN (SELECT 1 AS id) USING (id)",
+        "SELECT address_key FROM (SELECT 1 AS address_key) AS identity NATURAL JOIN (SELECT 1)",
+        "SELECT j.key FROM reservations AS r, json_each(r.options) AS j",
+        "; SELECT fullkey FROM json_tree('{\"a\": [1]}')",
     };
     char error[QUERY_ERROR_MAX];
     unsigned n = 0;
@@ -186,6 +203,11 @@ TEST(the_address_key_is_not_for_who_may_only_ask_sql)
         assert_int_equal(
             query_run(six_path(), joins[i], &(struct query_limits){ 10, 60000 }, &sink, error),
             QUERY_REFUSED);
+    }
+    for (unsigned i = 0; i < sizeof innocent / sizeof *innocent; i++) {
+        assert_int_equal(
+            query_run(six_path(), innocent[i], &(struct query_limits){ 10, 60000 }, &sink, error),
+            0);
     }
 }
 
