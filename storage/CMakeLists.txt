@@ -43,6 +43,7 @@ add_library(lease STATIC
   settings/problem_list.c
   settings/reservation6_check.c
   settings/reservation6_index.c
+  settings/scoped_index.c
   settings/reservation_check.c
   settings/reservation_index.c
   settings/reservation_rules.c

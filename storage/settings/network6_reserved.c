@@ -54,9 +54,9 @@ static const struct reservation *find_octets(
 
     for (unsigned i = 0; i < N_INDEXES && found == NULL; i++) {
         const struct reserved6 *r = NULL;
-        uint32_t cursor = 0;
+        struct reserved6_walk walk = { .network = n };
 
-        while ((r = reservation6_index_of_client(index_of(m, i), client, set, &cursor)) != NULL) {
+        while ((r = reservation6_index_of_client(index_of(m, i), client, set, &walk)) != NULL) {
             found = r->value != but && network_of(m, r) == n ? first_of(found, r) : found;
         }
     }
@@ -128,9 +128,9 @@ static const struct reservation *find_address(
 
     for (unsigned i = 0; i < N_INDEXES && found == NULL; i++) {
         const struct reserved6 *r = NULL;
-        uint32_t cursor = 0;
+        struct reserved6_walk walk = { .network = n };
 
-        while ((r = reservation6_index_of_address(index_of(m, i), written, &cursor)) != NULL) {
+        while ((r = reservation6_index_of_address(index_of(m, i), written, &walk)) != NULL) {
             bool counts = r->value != but && (n == NULL || network_of(m, r) == n);
 
             found = counts ? first_of(found, r) : found;

@@ -4,7 +4,6 @@
 
 #include "base/err.h"
 #include "base/hash.h"
-#include "storage/lease/row_index.h"
 
 enum {
     ROOM_FIRST = 16,
@@ -27,20 +26,25 @@ struct reservation6_index {
     uint32_t first_free;   /* 0: none */
     unsigned n_prefixes, n_sorted, prefixes_room;
     struct prefix_entry *prefixes;
-    struct row_index by_client, by_address;
+    struct scoped_index by_client, by_address;
     unsigned n_of_set[1u << CLIENT_MARK_COUNT];
 };
 
 struct reservation6_index *reservation6_index_free(struct reservation6_index *x)
 {
     if (x != NULL) {
-        row_index_deinit(&x->by_client);
-        row_index_deinit(&x->by_address);
+        scoped_index_deinit(&x->by_client);
+        scoped_index_deinit(&x->by_address);
         free(x->entries);
         free(x->prefixes);
         free(x);
     }
     return NULL;
+}
+
+uint32_t reservation6_scope(struct bytes network_name)
+{
+    return (uint32_t)hash64(network_name, 0);
 }
 
 static uint32_t tag_of_address(struct ip6 a)
@@ -50,7 +54,7 @@ static uint32_t tag_of_address(struct ip6 a)
 
 /* One of the ways by which a reservation is found: its identities, and then its addresses. */
 struct key {
-    struct row_index *index;
+    struct scoped_index *index;
     uint32_t tag;
     unsigned set; /* 0: an address */
 };
@@ -75,28 +79,30 @@ static struct key key_of(struct reservation6_index *x, const struct reservation 
 }
 
 static void remove_keys(
-    struct reservation6_index *x, const struct reservation *r, unsigned n, uint32_t number)
+    struct reservation6_index *x, const struct reservation *r, unsigned n, struct scoped_row row)
 {
     for (unsigned i = 0; i < n; i++) {
         struct key key = key_of(x, r, i);
 
-        row_index_remove(key.index, key.tag, number);
+        scoped_index_remove(key.index, key.tag, row);
         x->n_of_set[key.set]--;
     }
 }
 
 /*
- * True when @n has this key many times already, so that the settings will be refused. One more is
+ * True when the network of @of has this key many times already, so that the settings will be refused. One more is
  * left out: thousands of one client would take minutes to add.
  */
-static bool is_crowded(const struct reservation6_index *x, struct key key, const struct network *n)
+static bool is_crowded(const struct reservation6_index *x, struct key key, struct reserved6 of)
 {
-    uint32_t cursor = 0;
-    uint32_t number = 0;
+    const struct scoped_rows same =
+        scoped_rows_within(scoped_index_find(key.index, key.tag), of.scope, of.scope);
     unsigned count = 0;
 
-    while (count < SAME_KEY_MAX && (number = row_index_next(key.index, key.tag, &cursor)) != 0) {
-        count += number <= x->n_entries && x->entries[number - 1].public.network == n;
+    for (unsigned i = 0; i < same.n && count < SAME_KEY_MAX; i++) {
+        uint32_t number = same.at[i].row;
+
+        count += number <= x->n_entries && x->entries[number - 1].public.network == of.network;
     }
     return count == SAME_KEY_MAX;
 }
@@ -104,19 +110,18 @@ static bool is_crowded(const struct reservation6_index *x, struct key key, const
 static bool add_keys(struct reservation6_index *x, struct reserved6 of, uint32_t number)
 {
     const struct reservation *r = of.value;
+    const struct scoped_row row = { of.scope, number };
 
     for (unsigned i = 0; i < n_keys(r); i++) {
         struct key key = key_of(x, r, i);
 
-        if (of.network != NULL && is_crowded(x, key, of.network)) {
+        if (of.network != NULL && is_crowded(x, key, of)) {
             continue;
         }
-        if (row_index_reserve(key.index, key.tag) != 0) {
-            remove_keys(
-                x, r, of.network == NULL ? i : 0, number); /* that of settings is given up */
+        if (scoped_index_add(key.index, key.tag, row) != 0) {
+            remove_keys(x, r, of.network == NULL ? i : 0, row); /* that of settings is given up */
             return false;
         }
-        row_index_add(key.index, key.tag, number);
         x->n_of_set[key.set]++;
     }
     return true;
@@ -232,7 +237,8 @@ void reservation6_index_remove(struct reservation6_index *x, uint32_t number)
 {
     const struct reservation *r = x->entries[number - 1].public.value;
 
-    remove_keys(x, r, n_keys(r), number);
+    remove_keys(
+        x, r, n_keys(r), (struct scoped_row){ x->entries[number - 1].public.scope, number });
     for (unsigned i = 0; i < r->n_prefixes; i++) {
         struct prefix_entry e = { r->prefixes[i], number };
         unsigned at = place_of(x, &e);
@@ -246,6 +252,7 @@ void reservation6_index_remove(struct reservation6_index *x, uint32_t number)
 
 static bool add_network(struct reservation6_index **x, const struct network *n)
 {
+    const uint32_t scope = reservation6_scope(n->name);
     bool is_done = true;
 
     for (unsigned i = 0; i < n->n_subnets; i++) {
@@ -253,11 +260,12 @@ static bool add_network(struct reservation6_index **x, const struct network *n)
             const struct reservation *r = &n->subnets[i].reservations[k];
 
             is_done = !reservation_has_ipv6(r) ||
-                      reservation6_index_add(x, (struct reserved6){ r, n }) != 0;
+                      reservation6_index_add(x, (struct reserved6){ r, n, scope }) != 0;
         }
     }
     for (unsigned i = 0; is_done && i < n->ipv6.n_reservations; i++) {
-        is_done = reservation6_index_add(x, (struct reserved6){ &n->ipv6.reservations[i], n }) != 0;
+        is_done = reservation6_index_add(
+                      x, (struct reserved6){ &n->ipv6.reservations[i], n, scope }) != 0;
     }
     return is_done;
 }
@@ -285,11 +293,39 @@ static bool asks_for(const struct reservation *r, const struct client_identity *
     return false;
 }
 
+/* Returns the next row of @tag, or 0. A network's scopes are its name and its IPv4 subnets. */
+static uint32_t next_row(const struct scoped_index *index, uint32_t tag, struct reserved6_walk *w)
+{
+    const struct network *n = w->network;
+
+    if (w->n_scopes == 0) {
+        w->all = scoped_index_find(index, tag);
+        w->n_scopes = 1;
+        if (n == NULL || w->all.n <= n->n_subnets + 1) { /* to look at each is less work */
+            w->rest = w->all;
+            w->all.n = 0;
+        } else {
+            w->rest = scoped_rows_within(
+                w->all, reservation6_scope(n->name), reservation6_scope(n->name));
+        }
+    }
+    while (w->rest.n == 0 && w->all.n > 0 && n != NULL && w->n_scopes <= n->n_subnets) {
+        const struct ip4_prefix subnet = n->subnets[w->n_scopes++ - 1].prefix;
+
+        w->rest = scoped_rows_within(w->all, subnet.network.value, ip4_prefix_last(subnet).value);
+    }
+    if (w->rest.n == 0) {
+        return 0;
+    }
+    w->rest.n--;
+    return w->rest.at++->row;
+}
+
 const struct reserved6 *reservation6_index_of_client(
     const struct reservation6_index *x,
     const struct client_identity *client,
     unsigned set,
-    uint32_t *cursor)
+    struct reserved6_walk *walk)
 {
     if (x == NULL || x->n_of_set[set] == 0) {
         return NULL;
@@ -298,7 +334,7 @@ const struct reserved6 *reservation6_index_of_client(
     uint32_t tag = (uint32_t)client_identity_hash(client, set, 0);
     uint32_t number = 0;
 
-    while ((number = row_index_next(&x->by_client, tag, cursor)) != 0) {
+    while ((number = next_row(&x->by_client, tag, walk)) != 0) {
         if (asks_for(x->entries[number - 1].public.value, client, set)) {
             return &x->entries[number - 1].public;
         }
@@ -307,11 +343,11 @@ const struct reserved6 *reservation6_index_of_client(
 }
 
 const struct reserved6 *reservation6_index_of_address(
-    const struct reservation6_index *x, struct ip6 a, uint32_t *cursor)
+    const struct reservation6_index *x, struct ip6 a, struct reserved6_walk *walk)
 {
     uint32_t number = 0;
 
-    while (x != NULL && (number = row_index_next(&x->by_address, tag_of_address(a), cursor)) != 0) {
+    while (x != NULL && (number = next_row(&x->by_address, tag_of_address(a), walk)) != 0) {
         const struct reserved6 *r = &x->entries[number - 1].public;
 
         for (unsigned i = 0; i < r->value->n_addresses6; i++) {

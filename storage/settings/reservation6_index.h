@@ -2,6 +2,7 @@
 #define STORAGE_SETTINGS_RESERVATION6_INDEX_H
 
 #include "storage/settings/client_identity.h"
+#include "storage/settings/scoped_index.h"
 
 /*
  * Reservation6 index - finds reservations for IPv6 by client, by address and by prefix
@@ -14,6 +15,17 @@ struct reservation6_index;
 struct reserved6 {
     const struct reservation *value;
     const struct network *network; /* NULL: of a command, whose network the settings decide */
+    uint32_t
+        scope; /* reservation6_scope() of the network's name, or an IPv4 address in the network */
+};
+
+uint32_t reservation6_scope(struct bytes network_name);
+
+/* A walk through those that have one key. Begin it with `network` and zeroes. */
+struct reserved6_walk {
+    const struct network *network; /* most of other networks are passed over; NULL: none is */
+    unsigned n_scopes;             /* that were begun */
+    struct scoped_rows all, rest;
 };
 
 struct reservation6_index *reservation6_index_free(struct reservation6_index *x);
@@ -35,16 +47,16 @@ void reservation6_index_remove(struct reservation6_index *x, uint32_t number);
 int reservation6_index_of_settings(struct reservation6_index **x, const struct settings *s);
 
 /*
- * Return one after the other, then NULL; *@cursor begins as 0: those that ask for exactly @set of
+ * Return one after the other, then NULL: those that ask for exactly @set of
  * the marks of @client, and those that have @a as it is written, which may be like ::10.
  */
 const struct reserved6 *reservation6_index_of_client(
     const struct reservation6_index *x,
     const struct client_identity *client,
     unsigned set,
-    uint32_t *cursor);
+    struct reserved6_walk *walk);
 const struct reserved6 *reservation6_index_of_address(
-    const struct reservation6_index *x, struct ip6 a, uint32_t *cursor);
+    const struct reservation6_index *x, struct ip6 a, struct reserved6_walk *walk);
 
 /*
  * Returns one with a prefix that overlaps @p, and is not @but; or NULL. While prefixes in the index

@@ -14,7 +14,6 @@ enum {
     ROWS_FIRST = 16,
     BY_ID = 0,
     BY_ADDRESS,
-    BY_CLIENT,
     N_INDEXES,
 };
 
@@ -31,6 +30,7 @@ struct reservation_table {
     uint32_t first_free; /* row number, from 1; 0: none */
     struct row **rows;   /* row number - 1 */
     struct row_index indexes[N_INDEXES];
+    struct scoped_index by_client; /* the rows that IPv4 knows, by locator_of() */
     struct reservation6_index *index6;
     unsigned n_of_set[1u << CLIENT_MARK_COUNT]; /* rows by the set of marks they ask for */
 };
@@ -42,17 +42,15 @@ static uint32_t tag_of_id(uint64_t id)
 
 static uint32_t tag_of(const struct operator_reservation *row, unsigned index)
 {
-    struct client_identity client = client_identity_of_reservation(&row->value);
-    unsigned set = client_identity_set(&client);
+    /* Rows without an address are never looked for by one: they only have to be spread. */
+    return index == BY_ID || ip4_is_any(row->value.address) ? tag_of_id(row->id)
+                                                            : row->value.address.value;
+}
 
-    switch (index) {
-    case BY_ID:
-        return tag_of_id(row->id);
-    case BY_ADDRESS: /* rows without one are never looked for: they only have to be spread */
-        return ip4_is_any(row->value.address) ? tag_of_id(row->id) : row->value.address.value;
-    default: /* and so those that IPv4 knows nothing of */
-        return set == 0 ? tag_of_id(row->id) : (uint32_t)client_identity_hash(&client, set, 0);
-    }
+/* Returns an address in the IPv4 subnet of @row. */
+static uint32_t locator_of(const struct operator_reservation *row)
+{
+    return row->subnet_id == 0 ? row->value.address.value : row->subnet_id;
 }
 
 int reservation_table_new(struct reservation_table **ret_table)
@@ -78,6 +76,7 @@ struct reservation_table *reservation_table_free(struct reservation_table *t)
     for (unsigned i = 0; i < N_INDEXES; i++) {
         row_index_deinit(&t->indexes[i]);
     }
+    scoped_index_deinit(&t->by_client);
     t->index6 = reservation6_index_free(t->index6);
     free(t->rows);
     free(t);
@@ -154,9 +153,9 @@ const struct operator_reservation *reservation_table_row6(
     struct client_identity client = client_identity6_of_reservation(value, 0);
     unsigned set = client_identity_set(&client);
     const struct reserved6 *r = NULL;
-    uint32_t cursor = 0;
+    struct reserved6_walk walk = { .network = NULL };
 
-    while ((r = reservation6_index_of_client(t->index6, &client, set, &cursor)) != NULL) {
+    while ((r = reservation6_index_of_client(t->index6, &client, set, &walk)) != NULL) {
         if (r->value == value) {
             return reservation_row_of(value);
         }
@@ -177,37 +176,41 @@ static unsigned set_of(const struct operator_reservation *row)
     return client_identity_set(&client);
 }
 
-/* Returns the next row that asks for exactly @set of @client's marks, or NULL. */
-static const struct operator_reservation *next_of_client(
-    const struct reservation_table *t,
-    const struct client_identity *client,
-    unsigned set,
-    uint32_t *cursor)
+static uint32_t client_tag_of(const struct operator_reservation *row)
 {
-    uint32_t tag;
-    uint32_t number = 0;
+    struct client_identity client = client_identity_of_reservation(&row->value);
 
-    if (t->n_of_set[set] == 0) {
-        return NULL;
-    }
-    tag = (uint32_t)client_identity_hash(client, set, 0);
-    while ((number = row_index_next(&t->indexes[BY_CLIENT], tag, cursor)) != 0) {
-        const struct operator_reservation *row = &t->rows[number - 1]->public;
-        struct client_identity wanted = client_identity_of_reservation(&row->value);
+    return (uint32_t)client_identity_hash(&client, client_identity_set(&client), 0);
+}
 
-        if (client_identity_set(&wanted) == set && client_identity_equal(&wanted, client, set)) {
-            return row;
-        }
-    }
-    return NULL;
+/* Lends the rows that may ask for @set of @client's marks. */
+static struct scoped_rows rows_like(
+    const struct reservation_table *t, const struct client_identity *client, unsigned set)
+{
+    return t->n_of_set[set] == 0
+               ? (struct scoped_rows){ NULL, 0 }
+               : scoped_index_find(&t->by_client, (uint32_t)client_identity_hash(client, set, 0));
+}
+
+static bool asks_for(
+    const struct operator_reservation *row, const struct client_identity *client, unsigned set)
+{
+    struct client_identity wanted = client_identity_of_reservation(&row->value);
+
+    return client_identity_set(&wanted) == set && client_identity_equal(&wanted, client, set);
 }
 
 bool reservation_table_has_client(
     const struct reservation_table *t, const struct client_identity *client, unsigned set)
 {
-    uint32_t cursor = 0;
+    const struct scoped_rows like = rows_like(t, client, set);
 
-    return next_of_client(t, client, set, &cursor) != NULL;
+    for (unsigned i = 0; i < like.n; i++) {
+        if (asks_for(&t->rows[like.at[i].row - 1]->public, client, set)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 const struct operator_reservation *reservation_table_of_client(
@@ -216,12 +219,15 @@ const struct operator_reservation *reservation_table_of_client(
     const struct client_identity *client,
     unsigned set)
 {
-    uint32_t cursor = 0;
-    const struct operator_reservation *row = NULL;
+    const struct scoped_rows like = scoped_rows_within(
+        rows_like(t, client, set), prefix.network.value, ip4_prefix_last(prefix).value);
     const struct operator_reservation *first = NULL;
 
-    while ((row = next_of_client(t, client, set, &cursor)) != NULL) {
-        if (is_in(row, prefix) && (first == NULL || reservation_row_is_before(row, first))) {
+    for (unsigned i = 0; i < like.n; i++) {
+        const struct operator_reservation *row = &t->rows[like.at[i].row - 1]->public;
+
+        if (is_in(row, prefix) && asks_for(row, client, set) &&
+            (first == NULL || reservation_row_is_before(row, first))) {
             first = row;
         }
     }
@@ -295,6 +301,30 @@ static int copy(const struct operator_reservation *from, struct row *ret_row)
     return 0;
 }
 
+/* Adds @fresh, which is to be row @number, to the indexes that need memory; or to none of them. */
+static bool index_clients(struct reservation_table *t, struct row *fresh, uint32_t number)
+{
+    const struct operator_reservation *row = &fresh->public;
+    const struct scoped_row scoped = { locator_of(row), number };
+    const struct reserved6 reserved = {
+        .value = &row->value,
+        .scope = row->value.network.n > 0 ? reservation6_scope(row->value.network) : scoped.scope,
+    };
+
+    if (set_of(row) != 0 && scoped_index_add(&t->by_client, client_tag_of(row), scoped) != 0) {
+        return false;
+    }
+    if (reservation_has_ipv6(&row->value)) {
+        fresh->number6 = reservation6_index_add(&t->index6, reserved);
+        if (fresh->number6 == 0) {
+            scoped_index_remove(&t->by_client, client_tag_of(row), scoped);
+            return false;
+        }
+        reservation6_index_settle(t->index6);
+    }
+    return true;
+}
+
 int reservation_table_put(struct reservation_table *t, const struct operator_reservation *row)
 {
     struct row fresh;
@@ -303,21 +333,17 @@ int reservation_table_put(struct reservation_table *t, const struct operator_res
     if (reserve(t, row) != 0 || copy(row, &fresh) != 0) {
         return ERR_NOMEM;
     }
-    if (reservation_has_ipv6(&fresh.public.value)) {
-        fresh.number6 =
-            reservation6_index_add(&t->index6, (struct reserved6){ &fresh.public.value, NULL });
-        if (fresh.number6 == 0) {
-            arena_deinit(&fresh.arena);
-            return ERR_NOMEM;
-        }
-        reservation6_index_settle(t->index6);
+
+    uint32_t former = number_of(t, row->id);
+    uint32_t number = former != 0 ? former : t->first_free; /* a removal frees `former` first */
+
+    if (!index_clients(t, &fresh, number)) {
+        arena_deinit(&fresh.arena);
+        return ERR_NOMEM;
     }
-    if (number_of(t, row->id) != 0) {
+    if (former != 0) {
         reservation_table_remove(t, row->id);
     }
-
-    uint32_t number = t->first_free;
-
     t->first_free = t->rows[number - 1]->next_free;
     *t->rows[number - 1] = fresh;
     if (fresh.number6 != 0) {
@@ -343,6 +369,10 @@ void reservation_table_remove(struct reservation_table *t, uint64_t id)
     for (unsigned i = 0; i < N_INDEXES; i++) {
         row_index_remove(&t->indexes[i], tag_of(&row->public, i), number);
     }
+    scoped_index_remove(
+        &t->by_client,
+        client_tag_of(&row->public),
+        (struct scoped_row){ locator_of(&row->public), number });
     if (row->number6 != 0) {
         reservation6_index_remove(t->index6, row->number6);
     }
