@@ -8,10 +8,9 @@
 
 #include "base/err.h"
 #include "base/own.h"
+#include "base/pasted.h"
 #include "proto/dns/name.h"
 #include "server/config/read_file.h"
-
-enum { FILE_MAX = 256 * 1024 };
 
 /* A sequence of words, of which `{`, `}` and `;` stand for themselves. */
 struct scanner {
@@ -60,12 +59,31 @@ static void skip_blanks(struct scanner *s)
         } else if (begins(s, "/*")) {
             advance_to(s, "*/");
             advance(s, 2);
-        } else if (is_one_of(s->rest.at[0], " \t\r\n")) {
-            advance(s, 1);
+        } else if (pasted_blanks(s->rest) > 0) {
+            advance(s, pasted_blanks(s->rest));
         } else {
             return;
         }
     }
+}
+
+/* Returns the length of the quotation mark that @text begins with, or 0. Web pages have curly ones. */
+static size_t quote_length(struct bytes text)
+{
+    static const char *const quotes[] = { "\"", "\xe2\x80\x9c", "\xe2\x80\x9d", "\xe2\x80\x9e" };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(quotes); i++) {
+        if (bytes_equal(bytes_slice(text, 0, strlen(quotes[i])), bytes_of_text(quotes[i]))) {
+            return strlen(quotes[i]);
+        }
+    }
+    return 0;
+}
+
+static bool ends_word(struct bytes rest)
+{
+    return rest.n == 0 || is_one_of(rest.at[0], "{};") || quote_length(rest) > 0 ||
+           pasted_blanks(rest) > 0;
 }
 
 static void scan(struct scanner *s)
@@ -75,16 +93,18 @@ static void scan(struct scanner *s)
     skip_blanks(s);
     if (s->rest.n == 0) {
         s->word = (struct bytes){ 0 };
-    } else if (begins(s, "\"")) {
-        advance(s, 1);
+    } else if (quote_length(s->rest) > 0) {
+        advance(s, quote_length(s->rest));
         s->word = s->rest;
-        advance_to(s, "\"");
+        while (s->rest.n > 0 && quote_length(s->rest) == 0) {
+            advance(s, 1);
+        }
         s->word.n -= s->rest.n;
+        s->word = pasted_trim(s->word);
         (void)(s->rest.n > 0 || refuse(s, "a quotation mark is not closed"));
-        advance(s, 1);
+        advance(s, quote_length(s->rest));
     } else {
-        while (!is_one_of(s->rest.at[0], "{};") && n < s->rest.n &&
-               !is_one_of(s->rest.at[n], "{};\" \t\r\n")) {
+        while (!is_one_of(s->rest.at[0], "{};") && !ends_word(bytes_slice(s->rest, n, SIZE_MAX))) {
             n++;
         }
         s->word = bytes_slice(s->rest, 0, n);
@@ -158,13 +178,11 @@ static bool read_secret(struct scanner *s, struct tsig_key *key)
     static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     size_t n = 0;
 
-    for (size_t i = 0; i < s->word.n; i++) {
+    for (size_t i = 0; i < s->word.n; i += pasted_blanks(bytes_slice(s->word, i, SIZE_MAX))) {
         if (n + 1 == TSIG_SECRET_MAX) {
-            return refuse(s, "the secret is too long");
+            return refuse(s, "the secret is too long: it has more than 1023 characters");
         }
-        if (!is_one_of(s->word.at[i], " \t\r\n")) {
-            key->secret[n++] = (char)s->word.at[i];
-        }
+        key->secret[n++] = (char)s->word.at[i++];
     }
     key->secret[n] = '\0';
 
@@ -248,9 +266,9 @@ void tsig_keys_read(const char *path, struct tsig_keys *ret_keys)
     const char *why = "it is no regular file"; /* a pipe would hold the node up */
 
     if (!is_there || S_ISREG(about.st_mode)) {
-        int r = config_read_text(path, FILE_MAX, &text, &n);
+        int r = config_read_text(path, TSIG_FILE_MAX, &text, &n);
 
-        why = r == 0 ? NULL : r < 0 ? err_str(r) : config_read_why(r, FILE_MAX);
+        why = r == 0 ? NULL : r < 0 ? err_str(r) : config_read_why(r, TSIG_FILE_MAX);
     }
     if (why != NULL) {
         memset(ret_keys, 0, sizeof *ret_keys);

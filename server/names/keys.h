@@ -11,6 +11,7 @@
  * No sentence of this part repeats a word of the file: each might be a secret in the wrong place.
  */
 enum {
+    TSIG_FILE_MAX = 256 * 1024,
     TSIG_KEYS_MAX = 64,
     TSIG_NAME_MAX = 254,
     TSIG_SECRET_MAX = 1024,

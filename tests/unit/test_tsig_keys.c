@@ -39,6 +39,25 @@ TEST(of_several_keys_none_signs_by_itself)
     assert_string_equal(chosen("b")->secret, "a//b+w==");
 }
 
+#define NO_BREAK "\xc2\xa0"
+
+TEST(a_key_is_read_as_a_web_page_has_it)
+{
+    static const char *const texts[] = {
+        "key \"a\" {\n" NO_BREAK " algorithm hmac-md5;\n" NO_BREAK "secret \"YWJj\";\n};" NO_BREAK,
+        "key" NO_BREAK "a" NO_BREAK "{algorithm" NO_BREAK "hmac-md5" NO_BREAK ";secret YWJj;};",
+        "key a {algorithm hmac-md5; secret \"" NO_BREAK "YW\xe2\x80\x8bJj" NO_BREAK "\";};",
+        "key \xe2\x80\x9c"
+        "a\xe2\x80\x9d {algorithm hmac-md5; secret \xe2\x80\x9eYWJj\xe2\x80\x9c;};",
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(texts); i++) {
+        tsig_keys_parse(bytes_of_text(texts[i]), &keys);
+        assert_string_equal(keys.problem, "");
+        assert_string_equal(chosen("a")->secret, "YWJj");
+    }
+}
+
 TEST(a_mistake_is_named_with_its_line_and_gives_no_key)
 {
     static const char *const cases[][2] = {
@@ -73,6 +92,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_only_key_signs_unless_another_is_named),
         cmocka_unit_test(of_several_keys_none_signs_by_itself),
+        cmocka_unit_test(a_key_is_read_as_a_web_page_has_it),
         cmocka_unit_test(a_mistake_is_named_with_its_line_and_gives_no_key),
     };
 
