@@ -28,11 +28,15 @@ static bool ask(const struct app *a, unsigned link, struct probe *p, enum probe_
 }
 
 /* Asks by ARP, which no firewall keeps out; else by ping, if a route leads there. */
-static bool probe(void *data, struct probe *p)
+static bool probe(void *data, struct ip address, struct probe *p)
 {
     struct app *a = data;
     unsigned n_links = a->file->value.n_links;
 
+    if (ip_is6(address)) {
+        return false;
+    }
+    p->address = ip_as4(address);
     for (unsigned i = 0; i < n_links; i++) {
         if (is_on_link(a, i, p->address)) {
             return ask(a, i, p, udp_link_state(a->udp, i)->is_ethernet ? PROBE_ARP : PROBE_ICMP);

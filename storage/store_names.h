@@ -41,7 +41,7 @@ struct name_watcher {
 void store_names_watch(struct store *s, struct name_watcher watcher);
 
 /*
- * Look - a lease has come whose name other addresses have: is anybody still there?
+ * Look - a lease has come or was renewed whose name other addresses have: is anybody still there?
  *
  * Every node notes the last NAME_LOOKS_KEPT, so that a new leader can take up the recent ones.
  */
@@ -52,10 +52,13 @@ struct name_look {
     struct ip address; /* of the lease */
     uint64_t version;  /* this and the label are for TakeName */
     struct packed_label label;
-    bool
-        is_own; /* they are the machine's own: each that is silent loses the name. Else all must be */
+    /* The holders are the machine's own: each that is silent loses the name. Else all must be. */
+    bool is_own;
+    bool is_renewal; /* the client had the lease, and asked for this name, before */
     unsigned n_holders;
-    struct ip4 holders[NAME_ADDRESSES_MAX]; /* each answers for those of IPv6 in its network too */
+    struct ip holders[NAME_ADDRESSES_MAX];
+    /* The holder of IPv4 on the same interface, which speaks for one of IPv6 too; else itself. */
+    uint8_t stand_ins[NAME_ADDRESSES_MAX];
 };
 
 /* Room for what a TakeName lends. */

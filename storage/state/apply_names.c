@@ -139,8 +139,9 @@ struct losers {
 
 /* Judges the end of a look: nobody must have come, or come back, since it began. */
 static enum outcome judge_look(
-    const struct name_bid *c, const struct take_name_command *t, struct losers *ret_losers)
+    const struct application *a, const struct name_bid *c, struct losers *ret_losers)
 {
+    const struct take_name_command *t = &a->c->take_name;
     struct name_row rows[NAME_ADDRESSES_MAX];
     unsigned n = name_bid_holders(c, t->label, rows);
     bool is_own = bytes_equal(c->row.label, t->label);
@@ -160,7 +161,7 @@ static enum outcome judge_look(
             !instant_before(t->looked_at, l.tenure.renewed_at)) {
             ret_losers->at[ret_losers->n++] = address;
             silent[n_silent] = ip_as4(address);
-            n_silent += !ip_is6(address);
+            n_silent += !ip_is6(address) && a->level < LEVEL_OF_SILENT_LISTED;
         }
     }
     return (is_own ? ret_losers->n > 0 : ret_losers->n == n) ? OUTCOME_DONE : OUTCOME_STALE;
@@ -270,7 +271,7 @@ int apply_take_name(const struct application *a, struct result *result)
     } else {
         recall(&c, &copy);
         result->outcome =
-            t->version == 0 ? judge_word(&c, t->label, &losers) : judge_look(&c, t, &losers);
+            t->version == 0 ? judge_word(&c, t->label, &losers) : judge_look(a, &c, &losers);
         return result->outcome == OUTCOME_DONE ? take(a, &c, &losers) : 0;
     }
     return 0;

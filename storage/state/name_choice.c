@@ -354,6 +354,30 @@ bool name_bid_choose(struct name_bid *c)
 
 /* --- whom to look for --- */
 
+bool name_bid_is_elsewhere(const struct name_bid *c, const struct name_row *row)
+{
+    struct name_lease l;
+
+    return row->source == NAME_OF_CLIENT && name_lease_find(c->s, ip_of_bytes(row->address), &l) &&
+           name_leases_are_apart(c->s, &c->lease, &l);
+}
+
+/* Returns the first holder of IPv4 on the interface of holder @i, which is of IPv6; else @i. */
+static uint8_t stand_in_of(const struct store *s, const struct name_look *look, unsigned i)
+{
+    struct name_lease own;
+    struct name_lease other;
+
+    for (unsigned k = 0; ip_is6(look->holders[i]) && !ip_is6(look->holders[k]); k++) {
+        if (name_lease_find(s, look->holders[i], &own) &&
+            name_lease_find(s, look->holders[k], &other) &&
+            !name_leases_are_apart(s, &own, &other)) {
+            return (uint8_t)k;
+        }
+    }
+    return (uint8_t)i;
+}
+
 static bool make_look(const struct store *s, const struct noted_look *noted, struct name_look *look)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
@@ -368,7 +392,6 @@ static bool make_look(const struct store *s, const struct noted_look *noted, str
 
     struct bytes label = noted->is_own ? row.label : row.wanted;
     unsigned n = name_bid_holders(&c, label, rows);
-    unsigned n_found = 0;
 
     *look = (struct name_look){
         .at = noted->at,
@@ -376,22 +399,18 @@ static bool make_look(const struct store *s, const struct noted_look *noted, str
         .version = row.version,
         .label = label_pack(label),
         .is_own = noted->is_own,
+        .is_renewal = noted->is_renewal,
     };
     for (unsigned i = 0; i < n; i++) { /* those of IPv4 come first */
-        struct ip address = ip_of_bytes(rows[i].address);
-
-        if (rows[i].source != NAME_OF_CLIENT ||
-            (noted->is_own &&
-             names_network_of(s->map, address) == names_network_of(s->map, c.address))) {
-            continue;
+        if (noted->is_own ? name_bid_is_elsewhere(&c, &rows[i])
+                          : rows[i].source == NAME_OF_CLIENT) {
+            look->holders[look->n_holders] = ip_of_bytes(rows[i].address);
+            look->stand_ins[look->n_holders] = stand_in_of(s, look, look->n_holders);
+            look->n_holders++;
         }
-        if (!ip_is6(address)) {
-            look->holders[look->n_holders++] = ip_as4(address);
-        }
-        n_found += !ip_is6(address) || name_is_beside(s, address, look->holders, look->n_holders);
     }
     return look->n_holders > 0 &&
-           (noted->is_own || (n_found == n && name_bid_is_allowed(&c, label)));
+           (noted->is_own || (look->n_holders == n && name_bid_is_allowed(&c, label)));
 }
 
 struct take_name_command name_look_command(
@@ -399,7 +418,7 @@ struct take_name_command name_look_command(
 {
     room->address = look->address;
     for (unsigned i = 0; i < look->n_holders; i++) {
-        room->silent[i] = ip_of4(look->holders[i]);
+        room->silent[i] = look->holders[i];
         room->texts[i] = ip_bytes(&room->silent[i]);
     }
     return (struct take_name_command){

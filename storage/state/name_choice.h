@@ -56,6 +56,9 @@ bool name_bid_row_of_card(const struct name_bid *c, struct name_row *ret_row);
 /* True when that card has another name than @label for the same wish. */
 bool name_bid_is_apart(const struct name_bid *c, struct bytes label);
 
+/* True when @row is a client's, on another interface than the lease of @c. */
+bool name_bid_is_elsewhere(const struct name_bid *c, const struct name_row *row);
+
 /* Sets the name that its machine has, else the one that it wants, else one with a number. */
 bool name_bid_choose(struct name_bid *c);
 

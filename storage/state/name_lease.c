@@ -116,6 +116,21 @@ bool name_leases_are_kin(const struct name_lease *a, const struct name_lease *b)
             share(x.marks[CLIENT_MARK_HARDWARE], y.marks[CLIENT_MARK_HARDWARE]));
 }
 
+bool name_leases_are_apart(
+    const struct store *s, const struct name_lease *a, const struct name_lease *b)
+{
+    const struct bytes x = name_lease_client(a, false).marks[CLIENT_MARK_HARDWARE];
+    const struct bytes y = name_lease_client(b, false).marks[CLIENT_MARK_HARDWARE];
+
+    if (names_network_of(s->map, a->address) != names_network_of(s->map, b->address)) {
+        return true;
+    }
+    /* Before that level, a silent IPv4 address takes all of IPv6 in its network with it. */
+    return store_level(s) >= LEVEL_OF_SILENT_LISTED &&
+           ((x.n > 0 && y.n > 0 && !bytes_equal(x, y)) ||
+            (ip_is6(a->address) && ip_is6(b->address) && a->v6.iaid != b->v6.iaid));
+}
+
 bool name_is_beside(const struct store *s, struct ip address, const struct ip4 *list, unsigned n)
 {
     for (unsigned i = 0; ip_is6(address) && i < n; i++) {

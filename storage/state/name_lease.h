@@ -39,6 +39,10 @@ const struct reservation *name_lease_reservation(
 /* True when the two are of one machine: by their DUID, or by one card in the two families. */
 bool name_leases_are_kin(const struct name_lease *a, const struct name_lease *b);
 
+/* True when two leases of one machine are on different interfaces, as far as they show it. */
+bool name_leases_are_apart(
+    const struct store *s, const struct name_lease *a, const struct name_lease *b);
+
 /* True when @address is of IPv6, and in the network of one of the @n of @list. */
 bool name_is_beside(const struct store *s, struct ip address, const struct ip4 *list, unsigned n);
 

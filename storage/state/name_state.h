@@ -33,7 +33,7 @@ struct name_head {
 struct noted_look {
     uint64_t version;
     struct instant at;
-    bool is_own;
+    bool is_own, is_renewal;
 };
 
 struct store_names {

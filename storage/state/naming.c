@@ -245,7 +245,7 @@ static int promote(const struct application *a, struct name_bid *c)
     return naming_rename(a, c->row.label, &bare);
 }
 
-static void note_looks(const struct application *a, const struct name_bid *c)
+static void note_looks(const struct application *a, const struct name_bid *c, bool is_renewal)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
     struct name_row row;
@@ -253,11 +253,14 @@ static void note_looks(const struct application *a, const struct name_bid *c)
     if (!name_table_of_address(a->s->names.table, c->row.address, &row)) {
         return;
     }
-    if (name_bid_holders(c, row.label, rows) > 0) {
-        names_note_look(a->s, &(struct noted_look){ row.version, a->now, true });
+    for (unsigned i = 0, n = name_bid_holders(c, row.label, rows); i < n; i++) {
+        if (name_bid_is_elsewhere(c, &rows[i])) {
+            names_note_look(a->s, &(struct noted_look){ row.version, a->now, true, is_renewal });
+            break;
+        }
     }
     if (row.number > 1 && row.n_refused == 0 && c->names->taken == NAME_TAKEN_FOLLOW) {
-        names_note_look(a->s, &(struct noted_look){ row.version, a->now, false });
+        names_note_look(a->s, &(struct noted_look){ row.version, a->now, false, is_renewal });
     }
 }
 
@@ -289,6 +292,7 @@ static int name_client(
     const struct name_word *word)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
+    bool was_silent = old != NULL && old->state == NAME_SILENT;
     bool is_kept = false;
     int r = 0;
 
@@ -303,9 +307,7 @@ static int name_client(
     r = r == 0 ? naming_put(a, &c->row) : r;
     if (r == 0 && word != NULL) {
         r = promote(a, c);
-        if (!is_kept || word->is_arriving) {
-            note_looks(a, c);
-        }
+        note_looks(a, c, !word->is_arriving && (is_kept || was_silent));
     }
     return r;
 }

@@ -254,7 +254,7 @@ TEST(a_name_follows_when_its_holder_is_silent)
     assert_false(store_next_name_look(named.store, &cursor, &look));
     (void)named_get(2, WIFI + 10, "anna");
     assert_true(store_next_name_look(named.store, &cursor, &look));
-    assert_true(!look.is_own && look.n_holders == 1 && look.holders[0].value == LAN + 10);
+    assert_true(!look.is_own && look.n_holders == 1 && ip_as4(look.holders[0]).value == LAN + 10);
     named.s++;
     (void)named_get(1, LAN + 10, NULL);
     assert_int_equal(take(&look, before), OUTCOME_STALE);

@@ -43,12 +43,17 @@ struct result named_apply(struct command c)
 
 int named_set_up(void **state)
 {
+    (void)state;
+    return named_set_up_at(LEVEL_HIGHEST);
+}
+
+int named_set_up_at(unsigned level)
+{
     const struct command node = {
         .kind = COMMAND_PUT_NODE,
-        .put_node = { 1, 11, bytes_of_text("Alpha.office.example:6767"), 77, LEVEL_HIGHEST },
+        .put_node = { 1, 11, bytes_of_text("Alpha.office.example:6767"), 77, level },
     };
 
-    (void)state;
     folder_make(folder);
     named = (struct named_store){ .store = new_store(folder, "leases.db"),
                                   .names.zone = bytes_of_text("office.example") };

@@ -27,6 +27,7 @@ extern struct named_store named;
 
 /* For cmocka. The store begins without settings; `names` has the zone "office.example". */
 int named_set_up(void **state);
+int named_set_up_at(unsigned level);
 int named_tear_down(void **state);
 
 struct instant named_now(void);

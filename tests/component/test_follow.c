@@ -1,0 +1,306 @@
+#include "base/own.h"
+#include "server/names/follow.h"
+#include "support/named_store.h"
+#include "support/test.h"
+
+/* A name follows its machine: the leader's probes, between a real store and a toy network. */
+
+#define CABLE  "10.1.0.10"
+#define WIFI   "10.1.0.11"
+#define CABLE6 "2001:db8:1::a"
+#define WIFI6  "2001:db8:1::b"
+
+enum { ARRIVES = true, RENEWS = false };
+
+static struct {
+    struct follow *follow;
+    const char *answering[4];
+    bool has_no_ipv6, shares_duid;
+    unsigned n_probes, n_waiting;
+    struct probe *waiting[PROBES_MAX];
+    bool answers[PROBES_MAX];
+    struct proposal *proposal;
+    struct result result;
+} net;
+
+static struct ip ip(const char *text)
+{
+    struct ip address = IP_NONE;
+
+    assert_true(ip_parse(text, &address));
+    return address;
+}
+
+static bool is_leader(void *data)
+{
+    (void)data;
+    return true;
+}
+
+static struct instant cluster_time(void *data)
+{
+    (void)data;
+    return named_now();
+}
+
+static bool probe(void *data, struct ip address, struct probe *p)
+{
+    bool answers = false;
+
+    (void)data;
+    if (ip_is6(address) && net.has_no_ipv6) {
+        return false;
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(net.answering) && net.answering[i] != NULL; i++) {
+        answers |= ip_equal(ip(net.answering[i]), address);
+    }
+    net.n_probes++;
+    net.answers[net.n_waiting] = answers;
+    net.waiting[net.n_waiting++] = p;
+    return true;
+}
+
+static int propose(void *data, struct proposal *p, const struct command *c, unsigned timeout_ms)
+{
+    (void)data;
+    (void)timeout_ms;
+    net.result = named_apply(*c);
+    net.proposal = p;
+    return 0;
+}
+
+static void new_leader(void)
+{
+    const struct follow_port port = { NULL, is_leader, cluster_time, probe, propose };
+
+    (void)follow_free(net.follow);
+    assert_int_equal(follow_new(&net.follow, named.store, &port), 0);
+}
+
+static void run_probes(void)
+{
+    follow_tick(net.follow);
+    named.s += 2;
+    for (unsigned i = 0; i < net.n_waiting; i++) {
+        net.waiting[i]->done(net.waiting[i], &(struct probe_result){ .is_in_use = net.answers[i] });
+        if (net.proposal != NULL) {
+            net.proposal->done(net.proposal, &net.result);
+            net.proposal = NULL;
+        }
+    }
+    net.n_waiting = 0;
+}
+
+/* Binds @address for the interface @number, which is called "anna", and lets the leader probe. */
+static void bind_to(uint8_t number, const char *address, bool is_arriving)
+{
+    const uint8_t key[] = { 255, 0, 0, 0, number, 0, 4, 7, 7, net.shares_duid ? 0 : number };
+    const struct bind6_item item = {
+        .prefix = prefix6_of(ip_as6(ip(address)), IP6_BITS),
+        .iaid = number,
+        .lease = { 3600 },
+        .hold = { 7200 },
+    };
+    struct command c = named_bind(number, ip_as4(ip(address)).value, "anna");
+    const struct bind6_command six = {
+        .client = { .duid = bytes_of(key + 5, 5),
+                   .hw_type = 1,
+                   .hw_address = c.bind.hw_address,
+                   .hw_source = HW_SOURCE_LINK },
+        .n_items = 1,
+        .items = &item,
+        .received_at = named_now(),
+        .name_wish = NAME_WISH_NAME,
+        .name_label = c.bind.name_label,
+        .is_arriving = is_arriving,
+    };
+
+    c.bind.client_key = bytes_of(key, sizeof key);
+    c.bind.lease = item.lease;
+    c.bind.hold = item.hold;
+    c.bind.is_arriving = is_arriving;
+    (void)named_ack(
+        ip_is6(ip(address)) ? (struct command){ .kind = COMMAND_BIND6, .bind6 = six } : c);
+    run_probes();
+}
+
+static void answer_at(const char *one, const char *other)
+{
+    memset((void *)net.answering, 0, sizeof net.answering);
+    net.answering[0] = one;
+    net.answering[1] = other;
+}
+
+static void expect(const char *addresses)
+{
+    assert_string_equal(
+        named_ask("SELECT address FROM names WHERE name = 'anna' ORDER BY address"), addresses);
+}
+
+static int tear_down(void **state)
+{
+    net.follow = follow_free(net.follow);
+    return named_tear_down(state);
+}
+
+static void begin(unsigned level, bool shares_duid)
+{
+    if (net.follow != NULL) {
+        (void)tear_down(NULL);
+    }
+    memset(&net, 0, sizeof net);
+    assert_int_equal(named_set_up_at(level), 0);
+    named.has_ipv6 = true;
+    named_settings();
+    net.shares_duid = shares_duid;
+    new_leader();
+}
+
+/* Both interfaces are up, and have a lease. */
+static void dock(const char *cable, const char *wifi)
+{
+    answer_at(cable, wifi);
+    bind_to(1, cable, ARRIVES);
+    bind_to(2, wifi, ARRIVES);
+}
+
+TEST(a_name_leaves_a_dead_address_at_the_next_renewal_of_the_other_interface)
+{
+    static const char *const pairs[][2] = {
+        { CABLE,  WIFI        },
+        { CABLE6, WIFI6       },
+        { CABLE,  WIFI6       },
+        { CABLE6, WIFI        },
+        { CABLE,  "10.2.0.10" },
+    };
+
+    for (unsigned i = 0; i < 2 * ARRAY_LENGTH(pairs); i++) {
+        const char *cable = pairs[i / 2][0];
+        const char *wifi = pairs[i / 2][1];
+
+        begin(LEVEL_HIGHEST, i % 2 != 0);
+        dock(cable, wifi);
+        bind_to(2, wifi, RENEWS);
+        assert_non_null(strstr(named_ask("SELECT address FROM names WHERE name = 'anna'"), cable));
+        named.s += 60;
+        new_leader();
+        answer_at(wifi, NULL);
+        bind_to(2, wifi, RENEWS);
+        expect(wifi);
+    }
+}
+
+TEST(an_interface_keeps_its_addresses_of_both_families_together)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        begin(LEVEL_HIGHEST, i % 2 != 0);
+        net.has_no_ipv6 = i >= 2;
+        dock(CABLE, WIFI);
+        bind_to(1, CABLE6, ARRIVES);
+        bind_to(2, WIFI6, ARRIVES);
+        bind_to(2, WIFI, RENEWS);
+        assert_non_null(strstr(named_all(), "anna " CABLE6));
+        answer_at(WIFI, NULL);
+        bind_to(2, WIFI, RENEWS);
+        expect(WIFI ";" WIFI6);
+    }
+}
+
+TEST(a_holder_that_answers_in_ipv6_alone_keeps_its_name)
+{
+    begin(LEVEL_HIGHEST, false);
+    dock(CABLE, WIFI);
+    bind_to(1, CABLE6, ARRIVES);
+    answer_at(CABLE6, WIFI);
+    bind_to(2, WIFI, RENEWS);
+    expect(CABLE ";" CABLE6);
+}
+
+TEST(at_level_4_ipv6_goes_with_ipv4_so_a_machines_own_network_is_not_probed)
+{
+    const struct ip wifi = ip(WIFI);
+    const struct ip cable = ip(CABLE);
+    const struct bytes silent = ip_bytes(&cable);
+    struct name_row row;
+
+    begin(4, true);
+    dock(CABLE, WIFI);
+    bind_to(2, WIFI6, ARRIVES);
+    assert_int_equal(net.n_probes, 0);
+    assert_true(name_table_of_address(store_names(named.store), ip_bytes(&wifi), &row));
+
+    const struct take_name_command take = {
+        .address = ip_bytes(&wifi),
+        .label = bytes_of_text("anna"),
+        .version = row.version,
+        .n_silent = 1,
+        .silent = &silent,
+        .looked_at = named_now(),
+    };
+
+    (void)named_apply((struct command){ .kind = COMMAND_TAKE_NAME, .take_name = take });
+    expect(WIFI);
+}
+
+TEST(a_name_moves_once_between_live_machines_that_answer_no_probe)
+{
+    for (unsigned i = 0; i < 4; i++) {
+        begin(LEVEL_HIGHEST, i % 2 != 0);
+        answer_at(i < 2 ? NULL : WIFI, NULL);
+        bind_to(1, CABLE, ARRIVES);
+        bind_to(2, WIFI, ARRIVES);
+        for (unsigned k = 0; k < 10; k++) {
+            named.s += 60;
+            bind_to(1, CABLE, RENEWS);
+            bind_to(2, WIFI, RENEWS);
+        }
+        expect(net.shares_duid ? CABLE ";" WIFI : WIFI);
+        /* Of one machine, each silent address has left once, and has come back for good. */
+        assert_string_equal(
+            named_ask("SELECT count(*) FROM events WHERE kind = 'name-moved'"), i == 1 ? "2" : "1");
+    }
+}
+
+TEST(a_name_goes_back_to_a_client_that_answers_again)
+{
+    begin(LEVEL_HIGHEST, false);
+    dock(CABLE, WIFI);
+    answer_at(WIFI, NULL);
+    bind_to(2, WIFI, RENEWS);
+    answer_at(CABLE, NULL);
+    bind_to(1, CABLE, RENEWS);
+    expect(CABLE);
+}
+
+TEST(renewals_probe_a_holder_at_a_limited_rate_and_one_interface_not_at_all)
+{
+    begin(LEVEL_HIGHEST, false);
+    answer_at(CABLE, CABLE6);
+    for (unsigned i = 0; i < 4; i++) {
+        bind_to(1, i % 2 == 0 ? CABLE : CABLE6, i < 2);
+    }
+    assert_int_equal(net.n_probes, 0);
+    bind_to(2, WIFI, ARRIVES);
+    net.n_probes = 0;
+    for (unsigned i = 0; i < 150; i++) { /* five minutes */
+        bind_to(2, WIFI, RENEWS);
+    }
+    assert_int_equal(net.n_probes, 2 * (FOLLOW_RENEWAL_BURST - 1 + 300000 / FOLLOW_RENEWAL_MS));
+}
+
+#define CASE(name) cmocka_unit_test_teardown(name, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        CASE(a_name_leaves_a_dead_address_at_the_next_renewal_of_the_other_interface),
+        CASE(an_interface_keeps_its_addresses_of_both_families_together),
+        CASE(a_holder_that_answers_in_ipv6_alone_keeps_its_name),
+        CASE(at_level_4_ipv6_goes_with_ipv4_so_a_machines_own_network_is_not_probed),
+        CASE(a_name_moves_once_between_live_machines_that_answer_no_probe),
+        CASE(a_name_goes_back_to_a_client_that_answers_again),
+        CASE(renewals_probe_a_holder_at_a_limited_rate_and_one_interface_not_at_all),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
