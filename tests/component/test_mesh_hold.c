@@ -226,6 +226,77 @@ TEST(a_peer_that_is_removed_gets_what_was_held_and_no_more)
     assert_int_equal(n_failed, 1);
 }
 
+static struct raft_message last_heard; /* without its entries */
+
+static void note_last(const struct raft_message *m)
+{
+    last_heard = *m;
+}
+
+static bool is_all_heard(void)
+{
+    return held_by(0)->n_senders == 0 && n_called_back == n_requests && last_heard.type != 0 &&
+           last_heard.append_entries.leader_commit == CROWD + 1;
+}
+
+/* Sends an entry of @term after index @previous, behind a held entry of term 1 at CROWD + 1. */
+static void assert_goes_alone(raft_term term, raft_index previous)
+{
+    struct raft_entry entry = { .term = term, .type = RAFT_COMMAND };
+    const struct raft_append_entries *got = &last_heard.append_entries;
+
+    entry.buf = (struct raft_buffer){ numbers, sizeof *numbers };
+    last_heard = (struct raft_message){ .type = 0 };
+    pair_nodes[1].on_raft = note_last;
+    pair_nodes[0].is_ahead_of_peer = true;
+    append_crowd();
+    append(1, CROWD);
+    assert_true(held_by(0)->n_senders > 0);
+    send_from(
+        0,
+        (struct raft_message){
+            .type = RAFT_IO_APPEND_ENTRIES,
+            .append_entries = { term, previous, 1, CROWD + 1, &entry, 1 }
+    });
+    assert_true(pair_run_until(5000, is_all_heard));
+    assert_int_equal(got->term, term);
+    assert_int_equal(got->prev_log_index, previous);
+    assert_int_equal(got->n_entries, 1);
+}
+
+TEST(an_entry_of_a_later_term_does_not_leave_under_the_earlier_one)
+{
+    assert_goes_alone(2, CROWD + 1);
+}
+
+TEST(an_entry_that_is_sent_again_does_not_get_the_next_index)
+{
+    assert_goes_alone(1, CROWD);
+}
+
+TEST(an_entry_after_a_gap_does_not_close_it)
+{
+    assert_goes_alone(1, CROWD + 2);
+}
+
+static bool are_three_heard(void)
+{
+    return pair_nodes[0].n_raft == 3;
+}
+
+TEST(a_result_of_a_later_term_or_a_rejection_replaces_no_result_that_is_held)
+{
+    struct raft_message m = { .type = RAFT_IO_APPEND_ENTRIES_RESULT };
+
+    held_by(1)->busy_until = UINT64_MAX;
+    answer(0);
+    m.append_entries_result.term = 2;
+    send_from(1, m);
+    m.append_entries_result.rejected = 1;
+    send_from(1, m);
+    assert_true(pair_run_until(5000, are_three_heard));
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -239,6 +310,10 @@ int main(void)
         CASE(any_other_message_but_results_takes_along_what_is_held),
         CASE(a_result_is_held_unless_it_can_commit_an_entry),
         CASE(a_peer_that_is_removed_gets_what_was_held_and_no_more),
+        CASE(an_entry_of_a_later_term_does_not_leave_under_the_earlier_one),
+        CASE(an_entry_that_is_sent_again_does_not_get_the_next_index),
+        CASE(an_entry_after_a_gap_does_not_close_it),
+        CASE(a_result_of_a_later_term_or_a_rejection_replaces_no_result_that_is_held),
     };
 
     return cmocka_run_group_tests_name("mesh hold", tests, NULL, NULL);

@@ -299,6 +299,50 @@ TEST(only_enough_that_are_alike_and_may_do_so_join)
     close_ends(&e);
 }
 
+/* Puts in an octet that may join, and is to come from 127.0.0.@host. */
+static void put_from(struct ends *e, int fd, uint8_t host)
+{
+    const struct in_pktinfo info = { .ipi_spec_dst.s_addr = htonl(INADDR_LOOPBACK - 1 + host) };
+    struct outgoing *o = make(e, fd, e->address.sin_port, host);
+    void *control = memset(o->control, 0, sizeof o->control);
+    struct cmsghdr *c = control;
+
+    c->cmsg_level = IPPROTO_IP;
+    c->cmsg_type = IP_PKTINFO;
+    c->cmsg_len = CMSG_LEN(sizeof info);
+    memcpy(CMSG_DATA(c), &info, sizeof info);
+    o->n_control = CMSG_SPACE(sizeof info);
+    o->may_join = true;
+    outbox_add(e->outbox);
+}
+
+/* A joined datagram leaves by the socket, and from the address, of the first. */
+TEST(datagrams_from_other_addresses_or_sockets_do_not_join)
+{
+    struct ends e;
+
+    open_ends(&e);
+    for (unsigned i = 0; i < PARCEL_JOINED_MIN; i++) {
+        put_from(&e, e.from, 1);
+        put_from(&e, e.from, 2);
+    }
+    for (unsigned i = 0; i < PARCEL_JOINED_MIN; i++) {
+        put_from(&e, e.from, 3);
+        put_from(&e, e.to, 3);
+    }
+    outbox_flush(e.outbox);
+    for (unsigned i = 0; i < 4 * PARCEL_JOINED_MIN; i++) {
+        struct sockaddr_in source = { 0 };
+        socklen_t n = sizeof source;
+        uint8_t host = 0;
+
+        assert_int_equal(recvfrom(e.to, &host, 1, MSG_DONTWAIT, (struct sockaddr *)&source, &n), 1);
+        assert_int_equal(ntohl(source.sin_addr.s_addr), INADDR_LOOPBACK - 1 + host);
+        assert_int_equal(source.sin_port == e.address.sin_port, i >= 3 * PARCEL_JOINED_MIN);
+    }
+    close_ends(&e);
+}
+
 TEST(what_the_kernel_does_not_take_together_leaves_one_by_one)
 {
     struct ends e;
@@ -329,6 +373,7 @@ int main(void)
         cmocka_unit_test(the_courier_ends_with_its_outbox),
         cmocka_unit_test(joined_datagrams_arrive_one_by_one),
         cmocka_unit_test(only_enough_that_are_alike_and_may_do_so_join),
+        cmocka_unit_test(datagrams_from_other_addresses_or_sockets_do_not_join),
         cmocka_unit_test(what_the_kernel_does_not_take_together_leaves_one_by_one),
     };
 

@@ -24,6 +24,17 @@ static char folder[FOLDER_PATH_MAX];
 static struct script script;
 static struct digest digests[ENTRIES]; /* of an undisturbed store, after each entry */
 
+static unsigned n_checkpoints;
+
+int __real_db_checkpoint_in_pieces(struct db *db, unsigned from_page, unsigned *ret_pages);
+int __wrap_db_checkpoint_in_pieces(struct db *db, unsigned from_page, unsigned *ret_pages);
+
+int __wrap_db_checkpoint_in_pieces(struct db *db, unsigned from_page, unsigned *ret_pages)
+{
+    n_checkpoints++;
+    return __real_db_checkpoint_in_pieces(db, from_page, ret_pages);
+}
+
 static struct store *open_store(const char *name, bool is_volatile)
 {
     struct store_options o = {
@@ -226,6 +237,27 @@ TEST(while_clients_stand_in_line_a_short_write_ahead_log_is_not_moved)
     s = store_free(s);
 }
 
+/* The next commit may begin the WAL anew, and a checkpoint at that moment can lose it. */
+TEST(a_write_ahead_log_that_was_moved_whole_gets_no_checkpoint_until_the_next_commit)
+{
+    struct store *s = open_store("a.db", false);
+    struct store_checkpointer *c = NULL;
+
+    assert_int_equal(store_checkpointer_new(s, &c), 0);
+    for (unsigned i = 0; i < CHECKPOINT; i++) {
+        assert_int_equal(script_apply(s, &script, i), 0);
+        assert_int_equal(store_commit(s), 0);
+    }
+    n_checkpoints = 0;
+    assert_int_equal(store_checkpointer_run(c), 0);
+    assert_int_equal(store_checkpointer_run(c), 0);
+    assert_int_equal(script_apply(s, &script, CHECKPOINT), 0);
+    assert_int_equal(store_checkpointer_run(c), 0);
+    assert_int_equal(n_checkpoints, 1);
+    c = store_checkpointer_free(c);
+    s = store_free(s);
+}
+
 static void assert_busy_log_begins_anew(void)
 {
     enum { MANY = 4000, PAGES_MAX = 9000 };
@@ -367,6 +399,7 @@ int main(void)
         CASE(a_torn_write_ahead_log_is_an_earlier_commit),
         CASE(checkpoints_move_the_write_ahead_log_and_keep_it_short),
         CASE(while_clients_stand_in_line_a_short_write_ahead_log_is_not_moved),
+        CASE(a_write_ahead_log_that_was_moved_whole_gets_no_checkpoint_until_the_next_commit),
         CASE(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open),
         CASE(a_long_write_ahead_log_becomes_shorter_by_parts),
         CASE(a_process_that_is_killed_leaves_a_prefix),
