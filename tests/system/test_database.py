@@ -103,5 +103,5 @@ def test_a_reader_without_an_end_is_named_and_the_disk_does_not_fill(lab):
     node.start()  # as a supervisor does; the reader is still there
     assert wait_for(node.is_ready)
     assert not [f for f in os.listdir(os.path.dirname(wal)) if "damaged" in f], "it was sound, and is not kept"
-    assert node.sql("select address from active_leases") == [(given.yiaddr,)]
+    assert wait_for(lambda: node.sql("select address from active_leases") == [(given.yiaddr,)])
     holder.end()

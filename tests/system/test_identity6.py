@@ -73,7 +73,7 @@ def test_a_new_address_key_gives_other_addresses_and_leaves_leases_and_duid(lab)
     node.ctl("settings", "address-key", before["key"])
     assert wait_for(lambda: newcomer.solicit().addresses == offered)
     assert before["key"] not in node.ctl("events") + node.log_text()
-    assert node.sql("select count(*) from events where kind = 'address-key-changed'") == [(2,)]
+    assert wait_for(lambda: node.sql("select count(*) from events where kind = 'address-key-changed'") == [(2,)])
 
 
 def test_a_dry_run_tells_whom_settings_hit(lab):

@@ -151,6 +151,7 @@ def test_a_stranger_cannot_decline(cluster, client, namespace):
 
 
 def test_inform_gets_parameters_and_makes_no_lease(cluster, client):
+    assert equal_rows(cluster)
     before = len(rows(cluster.nodes[1]))
     client.new_transaction()
     client.address = "192.168.77.77"
@@ -158,7 +159,7 @@ def test_inform_gets_parameters_and_makes_no_lease(cluster, client):
     ack = client.receive(PATIENCE_S, (ACK,))
     assert ack and ack.yiaddr == "0.0.0.0" and 51 not in ack.options
     assert ack.options[6] == socket.inet_aton("192.168.77.53")
-    assert len(rows(cluster.nodes[1])) == before
+    assert equal_rows(cluster) and len(rows(cluster.nodes[1])) == before
 
 
 def test_a_request_that_names_a_strange_server_is_met_with_silence(cluster, client):

@@ -210,7 +210,7 @@ def test_a_name_moves_only_from_where_nobody_answers(lab, client):
         assert leads_to(lab, name, holders[name].address)
     assert leads_to(lab, "laptop", cable.address, radio.address)
     assert holders["gone"].renew().options[HOST_NAME] == b"gone-2"
-    assert {kind for (kind,) in lab.nodes[1].sql("select kind from events")} >= {"name-taken", "name-moved"}
+    assert wait_for(lambda: {kind for (kind,) in lab.nodes[1].sql("select kind from events")} >= {"name-taken", "name-moved"})
 
     holders["here"].release()
     assert leads_to(lab, "here")

@@ -97,4 +97,4 @@ def test_the_only_node_of_a_cluster_comes_back_by_its_database_when_its_log_is_d
         assert code == 0, out
         node.start()
         assert wait_for(node.is_ready)
-        assert [row[0] for row in rows(node)] == [given]
+        assert wait_for(lambda: [row[0] for row in rows(node)] == [given])

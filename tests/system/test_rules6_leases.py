@@ -320,11 +320,13 @@ def test_rule_142_a_release_frees_what_it_names_and_no_more(site):
 
 
 def test_rule_142_a_release_right_after_the_reply_is_obeyed(site):
-    clients = [site.client() for _ in range(30)]
-    for client in clients:
-        client.ask(REQUEST, ia_na())
-        client.new_transaction()
-        client.send_octets(client.build(RELEASE, *client.held()))
+    """A REQUEST is sent once: a second copy would be a renewal, which may overtake the RELEASE."""
+    clients = []
+    for client in [site.client() for _ in range(30)]:
+        if client.ask(REQUEST, ia_na(), seconds=REPEAT_S):
+            client.new_transaction()
+            client.send_octets(client.build(RELEASE, *client.held()))
+            clients.append(client)
     by_one_node = {(c.hw_address,) for c in clients if (reply := c.receive()) and reply.source == c.last.source}
     assert by_one_node and not by_one_node & set(site.sql("select hw_address from active_leases6"))
 

@@ -23,7 +23,8 @@
 enum {
     TRANSACTIONS6_MAX = 65536, /* that are remembered; a power of two */
     PENDING6_MAX = 8192,       /* places for new leases that wait for the log; likewise */
-    LAST_BINDS6_MAX = 4096,    /* clients that were told a lease a moment ago; likewise */
+    LAST_BIND6_SETS = 1024,    /* of clients that were told a lease a moment ago; likewise */
+    LAST_BIND6_WAYS = 4,       /* clients in a set */
     TOLD6_MAX = 1024,          /* DUIDs that an event has named within TOLD6_MS */
     TOLD6_MS = 3600000,
     TRIES6_MAX = 5,        /* commands for one message: the first, and four replacements */
@@ -43,7 +44,7 @@ struct pending6 {
     uint64_t lease, client; /* hashes */
 };
 
-/* The last Bind6 that this node has told a client of. A later one takes its place. */
+/* The last Bind6 that this node has told a client of. The oldest of a set gives way. */
 struct last_bind6 {
     uint64_t client;        /* its hash */
     struct instant at;      /* cluster time of the entry */
@@ -83,7 +84,7 @@ struct exchanges6 {
     struct options6 options;
     uint8_t reply[REPLY6_SIZE_MAX];
     struct pending6 pending[PENDING6_MAX];
-    struct last_bind6 last_binds[LAST_BINDS6_MAX];
+    struct last_bind6 last_binds[LAST_BIND6_SETS][LAST_BIND6_WAYS];
     struct transaction6 transactions[TRANSACTIONS6_MAX];
     struct plan6 plans[EXCHANGES_MAX]; /* of those that wait for the log, by their places */
 };

@@ -20,9 +20,20 @@ struct transaction6 *exchange6_transaction(const struct exchanges *x, const stru
     return exchange6_slot(x, e);
 }
 
+/* Finds the note of the client of @e, or else the oldest of those that it may replace. A RELEASE
+ * that waits for a majority needs its note afterwards, whoever got a lease meanwhile. */
 static struct last_bind6 *last_bind_of(const struct exchanges *x, const struct exchange6 *e)
 {
-    return &x->six->last_binds[e->client & (LAST_BINDS6_MAX - 1)];
+    struct last_bind6 *set = x->six->last_binds[e->client & (LAST_BIND6_SETS - 1)];
+    struct last_bind6 *oldest = set;
+
+    for (struct last_bind6 *b = set; b < set + LAST_BIND6_WAYS; b++) {
+        if (b->client == e->client) {
+            return b;
+        }
+        oldest = instant_before(b->told_at, oldest->told_at) ? b : oldest;
+    }
+    return oldest;
 }
 
 void exchange6_note_bind(struct exchanges *x, const struct exchange6 *e, struct instant at)
