@@ -367,6 +367,7 @@ void replica_peer_changed(struct replica *r, uint32_t node, bool is_up)
     }
     status_connected(&r->status, (unsigned)member, is_up);
     if (!is_up) {
+        guard_connection_lost(r->guard, node);
         return;
     }
     r->membership.refused[member] = (struct refused_folder){ .incarnation = 0 };

@@ -46,6 +46,7 @@
     X(SNAPSHOT_SKIPPED, "a follower is not asked again for what it has in a snapshot")           \
     X(SOLE_TERM, "the only voter leads in a new term after a start")                             \
     X(NEXT_KEPT, "a follower that was not connected gets what it lacks, not everything")         \
+    X(SNAPSHOT_AGAIN, "a snapshot that may be lost with its connection is sent again at once")   \
     X(FAST_RETRY, "a rejected append is retried at once, not at the next heartbeat")             \
     X(DISK_HANGS, "a node whose disk hangs lets others lead, and promises nothing")
 
@@ -128,6 +129,9 @@ bool guard_leader_is_ready(const struct guard *g);
 /* Returns whether the next commit waits for follower @id: it catches up, or it is one of the
  * fastest, who make a majority with this leader. */
 bool guard_leader_awaits(struct guard *g, raft_id id);
+
+/* Call when the connection to node @id has ended. */
+void guard_connection_lost(struct guard *g, raft_id id);
 
 /* Returns how often a rule had to act. */
 uint64_t guard_count(const struct guard *g, enum guard_rule rule);

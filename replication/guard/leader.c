@@ -122,6 +122,20 @@ static void keep_next(struct guard *g)
     }
 }
 
+/* A snapshot counts as sent when the kernel has it. This lets libraft's wait for it run out. */
+void guard_connection_lost(struct guard *g, raft_id id)
+{
+    struct raft *r = g->raft;
+    unsigned i = index_of(&r->configuration, id);
+
+    if (r->state == RAFT_LEADER && i < r->configuration.n &&
+        r->leader_state.progress[i].state == GUARD_PROGRESS_SNAPSHOT &&
+        guard_acts(g, GUARD_SNAPSHOT_AGAIN)) {
+        r->leader_state.progress[i].snapshot_last_send =
+            r->io->time(r->io) - r->install_snapshot_timeout;
+    }
+}
+
 /* Returns whether a count of matches can only be of entries of our own term. */
 static bool has_own_entry(const struct guard *g)
 {

@@ -188,7 +188,8 @@ void guard_follower_vote(struct guard *g, struct raft_message *m); /* delivers a
 bool guard_follower_result(struct guard *g, struct raft_append_entries_result *result);
 
 /* leader.c */
-enum { GUARD_PROGRESS_PROBE = 0, GUARD_PROGRESS_PIPELINE = 1 }; /* libraft's src/progress.h */
+/* As in libraft's src/progress.h. */
+enum { GUARD_PROGRESS_PROBE = 0, GUARD_PROGRESS_PIPELINE = 1, GUARD_PROGRESS_SNAPSHOT = 2 };
 
 /* Returns what is known of follower @id; at first, nothing. */
 struct guard_follower *guard_leader_follower(struct guard *g, raft_id id);

@@ -234,3 +234,33 @@ enum lab_verdict a_configuration_is_taken_back_after_a_restart(uint64_t rules_of
     lab_run(lab, 3000);
     return has_three_servers(&lab->nodes[0]) ? LAB_SAFE : LAB_BROKEN;
 }
+
+static bool has_sent_snapshot(struct lab *lab)
+{
+    return raft_fixture_n_send(&lab->fixture, 0, RAFT_IO_INSTALL_SNAPSHOT) > 0;
+}
+
+/* The log has gone on since the snapshot, so the follower's rejections do not name its index. */
+enum lab_verdict a_snapshot_is_lost_with_its_connection(uint64_t rules_off)
+{
+    struct lab *lab = lab_led_by_0(rules_off);
+    const struct lab_put *put;
+
+    raft_fixture_kill(&lab->fixture, 2);
+    raft_set_snapshot_threshold(lab->nodes[0].raft, 8);
+    raft_set_snapshot_trailing(lab->nodes[0].raft, 4);
+    for (unsigned i = 0; i < 20; i++) {
+        (void)lab_put(lab, 0, 100 + i);
+        lab_run(lab, 50);
+    }
+    lab_run(lab, 1000);
+    raft_fixture_revive(&lab->fixture, 2);
+    require(lab_run_until(lab, has_sent_snapshot, 5000));
+    lab_cut(lab, 0, 2);
+    put = lab_put(lab, 0, 300);
+    lab_run(lab, 200);
+    guard_connection_lost(lab->nodes[0].guard, 3);
+    lab_join(lab, 0, 2);
+    lab_run(lab, 3000);
+    return lab_n_stored(lab, put->index, 300) == 3 ? LAB_SAFE : LAB_BROKEN;
+}
