@@ -25,6 +25,7 @@ add_library(replication STATIC
   replica.c
   serving.c
   status.c
+  status_progress.c
   status_view.c
   succession.c
   upkeep.c
@@ -56,6 +57,7 @@ add_library(replication STATIC
   peer/mesh_listen.c
   peer/mesh_names.c
   peer/mesh_raft.c
+  peer/mesh_segments.c
   peer/mesh_trouble.c
   peer/mesh_trust.c
   peer/node_uri.c

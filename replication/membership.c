@@ -214,14 +214,15 @@ static void change_done(struct raft_change *request, int status)
 }
 
 /* Returns whether member number @i is there, as far as can be known. A step that counts on a dead
- * node leaves the cluster without a majority, so this asks for more than a fresh status. */
+ * or stalled node leaves the cluster without a majority, so a fresh status is not enough. */
 static bool is_there(const struct replica *r, unsigned i)
 {
     const struct member *m = &r->status.members[i];
     int64_t age = replica_now(r).ms - m->heard_at.ms;
 
-    return i == r->status.self || (status_is_fresh(&r->status, i, replica_now(r)) && !m->is_cut &&
-                                   age <= (int64_t)HEARD_INTERVALS * r->config.status_ms);
+    return i == r->status.self ||
+           (status_is_fresh(&r->status, i, replica_now(r)) && !m->is_cut &&
+            !m->progress.is_stalled && age <= (int64_t)HEARD_INTERVALS * r->config.status_ms);
 }
 
 /* Counts the voters that are heard, and all voters, each without @node. */

@@ -40,6 +40,7 @@ void notices_forget(struct replica *r, unsigned i)
     n->peer_down[i] = (struct event_latch){ .on_ms = PEER_DOWN_MS, .off_ms = PEER_UP_MS };
     n->skew[i] = (struct event_latch){ .on_ms = SKEW_MS, .off_ms = SKEW_GONE_MS };
     n->disk[i] = (struct event_latch){ .on_ms = DISK_MS };
+    n->is_stalled[i] = false;
 }
 
 static void notice_majority(struct replica *r, struct instant now)
@@ -93,6 +94,18 @@ static void notice_peer(struct replica *r, unsigned i, struct instant now)
         event_raise(
             l->is_on ? EVENT_PEER_DOWN : EVENT_PEER_UP, "peer=%u", r->status.members[i].node);
     }
+}
+
+/* A stalled node that falls silent has not caught up: `peer-down` tells of that. */
+static void notice_progress(struct replica *r, unsigned i, struct instant now)
+{
+    const struct member *m = &r->status.members[i];
+    bool *is_told = &r->notices.is_stalled[i];
+
+    if (*is_told != m->progress.is_stalled && status_is_fresh(&r->status, i, now)) {
+        event_raise(*is_told ? EVENT_PEER_CAUGHT_UP : EVENT_PEER_STALLED, "peer=%u", m->node);
+    }
+    *is_told = m->progress.is_stalled;
 }
 
 /* A clock that is not heard says nothing, so it changes nothing. */
@@ -157,6 +170,7 @@ void notices_tick(struct replica *r)
         notice_disk(r, i, now);
         if (i != r->status.self && r->status.members[i].role != MEMBER_ABSENT) {
             notice_peer(r, i, now);
+            notice_progress(r, i, now);
             notice_skew(r, i, now);
         }
     }

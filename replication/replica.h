@@ -305,8 +305,8 @@ extern const char replica_was_removed[];
 void replica_end_removed(struct replica *r) __attribute__((__noreturn__));
 
 /* Returns whether the applied index has passed what the leader had committed when this node
- * (re)joined. False again while a snapshot is being installed, or the leader has been unknown for
- * longer than a change of leaders takes (rule 72). */
+ * (re)joined. False again while a snapshot is being installed, this node is stalled, or the leader
+ * has been unknown for longer than a change of leaders takes (rule 72). */
 bool replica_is_caught_up(const struct replica *r);
 
 /* Returns whether this node started a moment ago and answers nobody yet: no fault to mend. */
@@ -316,6 +316,7 @@ bool replica_is_starting(const struct replica *r);
 struct replica_peer {
     uint32_t node;
     bool is_self, is_fresh; /* a status message younger than peer_timeout_ms */
+    bool is_stalled;        /* it does not keep up with the log; also in short silences */
     int64_t age_ms;
     bool has_majority;
     uint64_t applied_index;

@@ -130,6 +130,7 @@ struct notices {
     struct event_settled leader;
     /* By index in the status table. */
     struct event_latch peer_down[MEMBERS_MAX], skew[MEMBERS_MAX], disk[MEMBERS_MAX];
+    bool is_stalled[MEMBERS_MAX];
 };
 
 /* Callers that wait until this node has applied what was committed before they asked. */

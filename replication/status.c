@@ -324,6 +324,7 @@ void status_describe(
         .is_self = i == t->self,
         .is_fresh = status_is_fresh(t, i, monotonic),
         .age_ms = m->is_heard ? monotonic.ms - m->heard_at.ms : -1,
+        .is_stalled = m->progress.is_stalled,
         .has_majority = m->has_majority,
         .role = m->role,
         .applied_index = m->applied_index,

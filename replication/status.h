@@ -38,6 +38,12 @@ static inline bool status_has_open(const struct member_network *n)
     return n->of[SERVING_IPV4].is_open || n->of[SERVING_IPV6].is_open;
 }
 
+struct member_progress {
+    uint64_t target;   /* the index that it is to apply next */
+    int64_t waited_ms; /* for that, while it was heard */
+    bool is_stalled;
+};
+
 struct member {
     uint32_t node;
     enum member_role role;
@@ -52,6 +58,7 @@ struct member {
     int64_t offset_ms; /* our monotonic clock less its own, for what is read at once */
     int64_t skew_ms;
     uint64_t applied_index, term;
+    struct member_progress progress;
     uint32_t leader;
     bool has_majority, has_time_server;
     struct instant since; /* cluster time; it promises no older holds without the log; 0: none */
@@ -70,6 +77,7 @@ struct member {
 struct status_table {
     unsigned n, self; /* `self` is the index of this node */
     unsigned timeout_ms;
+    struct instant judged_at;           /* monotonic; by status_judge_progress() */
     struct member members[MEMBERS_MAX]; /* those of node.yaml by node id, then as they came */
 };
 
@@ -132,6 +140,15 @@ void status_describe(
     unsigned i,
     struct instant monotonic,
     struct replica_peer *ret_peer);
+
+/* ---- status_progress.c */
+
+/* A member is stalled when it has been heard for so long, and still lacks an entry that another
+ * member had applied before. It counts for nothing then, whatever it says of itself. */
+enum { STATUS_STALLED_MS = 10000 };
+
+/* Notes who is stalled at @monotonic, this node included; call often. */
+void status_judge_progress(struct status_table *t, struct instant monotonic);
 
 /* ---- status_view.c */
 

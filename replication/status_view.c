@@ -10,7 +10,7 @@ static bool is_able(
     struct instant monotonic)
 {
     return service->is_open && t->members[member].has_majority &&
-           status_is_fresh(t, member, monotonic);
+           !t->members[member].progress.is_stalled && status_is_fresh(t, member, monotonic);
 }
 
 bool status_tick(struct status_table *t, struct instant monotonic)
@@ -216,7 +216,8 @@ static void find_serving(
             .is_voter = m->role == MEMBER_VOTER,
             .is_serving = is_serving && !misses_clients,
             .is_deaf = misses_clients,
-            .relays_only = s->relays_only && m->has_majority && status_is_fresh(t, i, monotonic),
+            .relays_only = s->relays_only && m->has_majority && !m->progress.is_stalled &&
+                           status_is_fresh(t, i, monotonic),
             .server_id = n->server_id,
             .n_other_ids = n->n_other_ids,
             .other_ids = is_known ? n->other_ids : NULL,

@@ -44,7 +44,7 @@ static void find_candidates(const struct replica *r, struct leadership_candidate
         c[i] = (struct leadership_candidate){
             .node = m->node,
             .can_lead = m->role == MEMBER_VOTER && status_is_fresh(&r->status, i, now),
-            .is_ready = m->has_majority,
+            .is_ready = m->has_majority && !m->progress.is_stalled,
             .is_leaving = store_is_draining(r->store, m->node) ||
                           store_role(r->store, m->node) == STORE_REMOVED ||
                           store_role(r->store, m->node) == STORE_STANDBY || m->disk_hangs,
@@ -111,7 +111,7 @@ int replica_transfer(struct replica *r, uint32_t node)
         return REPLICA_NO_LEADER;
     }
     if (!status_is_fresh(&r->status, (unsigned)i, replica_now(r)) ||
-        !r->status.members[i].has_majority) {
+        !r->status.members[i].has_majority || r->status.members[i].progress.is_stalled) {
         return REPLICA_NOT_READY;
     }
     if (replica_is_leader(r)) {

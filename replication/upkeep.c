@@ -39,8 +39,11 @@ struct instant upkeep_stamp(const struct replica *r)
 
 static bool has_caught_up(const struct replica *r)
 {
-    return replica_is_leader(r) ? replica_is_ready_leader(r)
-                                : replica_leader(r) != 0 && r->catching_up.is_done;
+    if (replica_is_leader(r)) {
+        return replica_is_ready_leader(r);
+    }
+    return replica_leader(r) != 0 && r->catching_up.is_done &&
+           !r->status.members[r->status.self].progress.is_stalled;
 }
 
 /* Returns whether the leadership is passing to another node. Nobody falls behind then, so nobody
@@ -480,6 +483,7 @@ void upkeep_tick(struct replica *r)
     note_current(r);
     disk_watch_tick(r, now);
     tell_status(r);
+    status_judge_progress(&r->status, now);
     wall_tick(r, now);
     for (unsigned i = 0; i < r->status.n; i++) {
         compare_digest(r, &r->status.members[i]);

@@ -56,6 +56,7 @@ static void on_closed(void *data)
 void connection_close(struct connection *c)
 {
     if (c->state != CONNECTION_CLOSING) {
+        c->owner->closing(c->owner->data, c);
         c->state = CONNECTION_CLOSING;
         transport_close(&c->transport, on_closed);
     }
@@ -98,11 +99,13 @@ static void on_arrived(void *data, size_t n)
     struct bytes message;
     int r = 0;
 
+    if (c->state == CONNECTION_UP) { /* on a slow path, one long message takes seconds */
+        c->heard_at = uv_now(c->transport.tcp.loop);
+    }
     frame_reader_filled(&c->reader, n);
     while (r == 0 && c->state != CONNECTION_CLOSING && !c->closes_when_sent) {
         r = frame_reader_next(&c->reader, &message);
         if (r == 0) {
-            c->heard_at = uv_now(c->transport.tcp.loop);
             c->owner->message(c->owner->data, c, message);
         }
     }
@@ -363,7 +366,9 @@ int connection_dial(
         return r;
     }
     c->request.data = c;
-    if (uv_tcp_connect(&c->request, &c->transport.tcp, address, on_connected) != 0) {
+    r = transport_open(&c->transport, address->sa_family);
+    transport_limit_segments(&c->transport.tcp, config->segment_size);
+    if (r != 0 || uv_tcp_connect(&c->request, &c->transport.tcp, address, on_connected) != 0) {
         transport_close(&c->transport, free_unborn);
         return ERR_IO;
     }
@@ -375,5 +380,6 @@ void connection_set_up(struct connection *c)
 {
     require(c->state == CONNECTION_GREETING);
     c->state = CONNECTION_UP;
+    c->heard_at = uv_now(c->transport.tcp.loop);
     frame_reader_set_max(&c->reader, PEER_MESSAGE_MAX);
 }

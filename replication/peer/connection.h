@@ -44,6 +44,7 @@ struct connection_owner {
     /* Reports a tls_outcome; transport_reason() tells more. The connection then closes itself. */
     void (*refused)(void *data, struct connection *c, int outcome);
     void (*drained)(void *data, struct connection *c);
+    void (*closing)(void *data, const struct connection *c); /* it has its state and socket yet */
     void (*closed)(void *data, struct connection *c);
 };
 
@@ -73,6 +74,7 @@ struct connection_config {
     uv_loop_t *loop;
     struct tls *tls; /* NULL: plain TCP */
     const struct connection_owner *owner;
+    unsigned segment_size; /* of those that are dialled */
 };
 
 enum connection_outcome {

@@ -298,6 +298,7 @@ static void on_tick(uv_timer_t *timer)
         }
     }
     mesh_look_at_address(m, now);
+    mesh_segments_tick(m, now);
     mesh_trust_tick(m);
     for (unsigned i = 0; i < m->n_links; i++) {
         struct link *l = &m->links[i];
@@ -355,6 +356,7 @@ int mesh_new(struct mesh **ret_mesh, const struct mesh_config *config, const str
     m->port = *port;
     m->log_limit = (struct log_limit){ .burst = LOG_BURST, .interval_ms = MESH_LOG_INTERVAL_MS };
     m->naming.limit = m->log_limit;
+    m->stuck_limit = m->log_limit;
     m->admission = mesh_admission_limit(m);
     m->owner = (struct connection_owner){
         .data = m,
@@ -363,12 +365,14 @@ int mesh_new(struct mesh **ret_mesh, const struct mesh_config *config, const str
         .message = on_message,
         .refused = mesh_distrust,
         .drained = on_drained,
+        .closing = mesh_note_closing,
         .closed = on_connection_closed,
     };
     m->connecting = (struct connection_config){
         .loop = config->loop,
         .tls = config->tls,
         .owner = &m->owner,
+        .segment_size = MESH_SEGMENT,
     };
     TAILQ_INIT(&m->connections);
     r = mesh_add_links(m) ? peer_decoder_new(&m->decoder) : ERR_CONFIG;

@@ -31,6 +31,8 @@ enum {
     MESH_LONELY_MS = 3000,        /* until a node dials a peer that should dial it */
     MESH_HOLD_MS = 20, /* of a message that no client waits for, while entries come fast */
     MESH_TICK_MS = 50,
+    MESH_SEGMENT = 1220, /* bytes of TCP in a packet of 1280, the least MTU of IPv6 (RFC 8200) */
+    MESH_SEGMENT_SMALL = 536,     /* after a stuck connection; the default of RFC 9293, 3.7.1 */
     MESH_CERTIFICATES_MS = 60000, /* between two looks at the files and the peers' certificates */
     MESH_REMAKE_MS = 1000,        /* between two connections that are made anew */
     MESH_NAME_MS = 1000,          /* between two questions for the address of a name */
@@ -123,8 +125,9 @@ bool mesh_has_ended(const struct mesh *m, uint32_t node);
 
 bool mesh_is_up(const struct mesh *m, uint32_t node);
 
-/* Returns why there is no connection to @node, or why another node with its number is refused,
- * with the next step. Empty: nothing is wrong. *@ret_is_refusal: one node refuses the other. */
+/* Returns why there is no connection to @node, or why the last one got stuck, or why another node
+ * with its number is refused, with the next step. Empty: nothing is wrong. *@ret_is_refusal: one
+ * node refuses the other. */
 const char *mesh_trouble(const struct mesh *m, uint32_t node, bool *ret_is_refusal);
 
 void mesh_places_of_peers(const struct mesh *m, struct mesh_places *ret_places);

@@ -122,8 +122,8 @@ int mesh_listen(
     if (is_of_link(address) && m->interface == 0) {
         return 0; /* mesh_look_at_address() finds it when it is there */
     }
+    transport_limit_segments(&m->listener, m->connecting.segment_size);
     r = bind_to(m, (const struct sockaddr *)address);
-
     r = r == 0 ? uv_listen((uv_stream_t *)&m->listener, BACKLOG, on_connection) : r;
     if (r != 0) {
         log_error(

@@ -61,6 +61,7 @@ struct link {
     struct trouble trouble;
     bool is_refused;    /* it refused us the last time: its connections are not logged */
     uint64_t lonely_at; /* uv_now(); from then on, this node dials although the peer should */
+    uint64_t stuck_at;  /* uv_now() when a connection last ended stuck; 0: never */
     struct held held;
     struct snapshot_sender sender;
     struct raft_io_send *snapshot_request; /* NULL: no snapshot on its way */
@@ -104,9 +105,11 @@ struct mesh {
     struct log_limit admission;          /* limits connections from all others */
     uint64_t certificates_at, remake_at; /* uv_now(); not earlier */
     uint64_t address_at;                 /* uv_now(); not earlier */
-    bool lacks_address;                  /* the one it listens on */
-    uint32_t interface;                  /* the listener is bound to it; 0: none */
-    bool is_listening_anew;              /* the listener is being closed for that */
+    uint64_t small_segments_until;       /* uv_now() */
+    struct log_limit stuck_limit;
+    bool lacks_address;     /* the one it listens on */
+    uint32_t interface;     /* the listener is bound to it; 0: none */
+    bool is_listening_anew; /* the listener is being closed for that */
     uv_connection_cb on_connection;
     bool is_open, is_closing;
     void (*closed)(void *data);
@@ -182,6 +185,10 @@ void mesh_note_closed(
     struct mesh *m, struct link *l, const struct connection *c); /* one that was dialled */
 void mesh_note_refusal(
     struct mesh *m, struct link *l, const struct connection *c, const char *why, bool refuses_us);
+
+/* mesh_segments.c: smaller TCP segments after a connection got stuck */
+void mesh_note_closing(void *data, const struct connection *c);
+void mesh_segments_tick(struct mesh *m, uint64_t now);
 
 /* mesh_trust.c: certificates of peers, when they connect and later */
 void mesh_distrust(void *data, struct connection *c, int outcome);

@@ -11,6 +11,7 @@
  */
 enum {
     TROUBLE_MS = 10000,
+    QUIET_MS = 1000,        /* several status messages are missing */
     UNREACHABLE_MS = 10000, /* until the log tells why: a restart takes less */
 };
 
@@ -90,17 +91,30 @@ void mesh_note_closed(struct mesh *m, struct link *l, const struct connection *c
     }
 }
 
+/* A new connection is made at once, and may get stuck again. */
+static bool is_still_stuck(const struct link *l, uint64_t now)
+{
+    return l->stuck_at != 0 && now - l->stuck_at < TROUBLE_MS &&
+           (l->current == NULL || now - l->current->heard_at > QUIET_MS);
+}
+
 const char *mesh_trouble(const struct mesh *m, uint32_t node, bool *ret_is_refusal)
 {
+    const uint64_t now = uv_now(m->config.loop);
+
+    *ret_is_refusal = false;
     for (unsigned i = 0; i < m->n_links; i++) {
         const struct link *l = &m->links[i];
         const struct trouble *t = &l->trouble;
 
-        if (l->node == node && t->text[0] != '\0' && uv_now(m->config.loop) - t->at < TROUBLE_MS) {
+        if (l->node == node && t->text[0] != '\0' && now - t->at < TROUBLE_MS) {
             *ret_is_refusal = t->is_refusal;
             return t->text;
         }
+        if (l->node == node && is_still_stuck(l, now)) {
+            return "its connection got stuck although its machine answers; it hung, or large "
+                   "packets are lost on the way (check the MTU)";
+        }
     }
-    *ret_is_refusal = false;
     return "";
 }

@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "base/err.h"
@@ -29,6 +30,30 @@ int transport_init(
     }
     t->tcp.data = t;
     return 0;
+}
+
+int transport_open(struct transport *t, sa_family_t family)
+{
+    int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+    if (fd < 0) {
+        return ERR_IO;
+    }
+    if (uv_tcp_open(&t->tcp, fd) != 0) {
+        (void)close(fd);
+        return ERR_IO;
+    }
+    return 0;
+}
+
+/* If the kernel refuses, its own size still works on every sound path. */
+void transport_limit_segments(uv_tcp_t *tcp, unsigned size)
+{
+    uv_os_fd_t fd;
+
+    if (uv_fileno((uv_handle_t *)tcp, &fd) == 0) {
+        (void)setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &size, sizeof size);
+    }
 }
 
 static int prepare(uv_tcp_t *tcp)
@@ -252,6 +277,24 @@ bool transport_is_outdated(const struct transport *t)
 bool transport_has_ended(const struct transport *t)
 {
     return t->session != NULL && tls_session_has_ended(t->session);
+}
+
+bool transport_health(const struct transport *t, struct transport_health *ret_health)
+{
+    struct tcp_info info = { 0 };
+    socklen_t n = sizeof info;
+    uv_os_fd_t fd;
+
+    if (uv_fileno((const uv_handle_t *)&t->tcp, &fd) != 0 ||
+        getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &n) != 0) {
+        return false;
+    }
+    *ret_health = (struct transport_health){
+        .quiet_ms = info.tcpi_last_ack_recv < info.tcpi_last_data_recv ? info.tcpi_last_ack_recv
+                                                                       : info.tcpi_last_data_recv,
+        .n_retransmits = info.tcpi_retransmits,
+    };
+    return true;
 }
 
 bool transport_peer(const struct transport *t, struct sockaddr_storage *ret_peer)

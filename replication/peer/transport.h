@@ -54,6 +54,13 @@ int transport_init(
     uint32_t node,
     const struct transport_owner *owner);
 
+/* Limits the TCP segments of a socket that is yet to connect, or of the connections that a listener
+ * accepts from now on, to @size bytes in both directions. */
+void transport_limit_segments(uv_tcp_t *tcp, unsigned size);
+
+/* Gives it a socket of @family to dial with. Returns 0 or ERR_IO. */
+int transport_open(struct transport *t, sa_family_t family);
+
 /* Begins on a connected socket, with the handshake. Returns 0, ERR_NOMEM or ERR_IO. */
 int transport_begin(struct transport *t, bool is_dialler);
 
@@ -73,6 +80,15 @@ int transport_check(struct transport *t);
 /* Returns whether this node has another certificate now than when the connection began. */
 bool transport_is_outdated(const struct transport *t);
 bool transport_has_ended(const struct transport *t); /* tls_session_has_ended() */
+
+/* What the kernel knows of the connection. */
+struct transport_health {
+    unsigned quiet_ms;      /* since the other machine's last packet, if only an ACK */
+    unsigned n_retransmits; /* of the oldest segment that is not acknowledged */
+};
+
+/* Returns false if the kernel does not tell. */
+bool transport_health(const struct transport *t, struct transport_health *ret_health);
 
 /* Finds the address of the other side. Returns false if that is gone. */
 bool transport_peer(const struct transport *t, struct sockaddr_storage *ret_peer);

@@ -23,6 +23,16 @@ static const char *text_of(const char *text)
 #define WARN(a, ...)  alerts_add(a, ALERT_WARNING, __VA_ARGS__)
 #define ALARM(a, ...) alerts_add(a, ALERT_CRITICAL, __VA_ARGS__)
 
+static bool is_self_stalled(const struct status *status)
+{
+    for (unsigned i = 0; i < status->members.n; i++) {
+        if (status->members.at[i].self) {
+            return status->members.at[i].stalled;
+        }
+    }
+    return false;
+}
+
 static void look_at_node(struct alerts *a, const struct status *status)
 {
     if (status->starting) {
@@ -37,7 +47,7 @@ static void look_at_node(struct alerts *a, const struct status *status)
             "this node hears no majority: no new client gets an address here");
     } else if (status->leader == 0) {
         WARN(a, ALERT_IS_NO_LEADER, "no node leads; the next one does within seconds");
-    } else if (!status->caught_up) {
+    } else if (!status->caught_up && !is_self_stalled(status)) {
         WARN(
             a,
             ALERT_IS_NODE_BEHIND,
@@ -108,11 +118,32 @@ static void look_at_cluster(struct alerts *a, const struct status *status)
 static void about_member(struct alerts *a, const struct status_member *member, struct instant now)
 {
     const char *address = text_of(member->address);
-    struct bytes host = bytes_of(address, strcspn(address, ":"));
+    bool is_ipv6 = address[0] == '[';
+    struct bytes host = is_ipv6 ? bytes_of(address + 1, strcspn(address + 1, "]"))
+                                : bytes_of(address, strcspn(address, ":"));
 
     alerts_about(a, member->node, NULL, status_text(a->arena, host));
     if (!member->fresh && member->age_ms >= 0) {
         a->since = status_instant(a->arena, instant_add_ms(now, -member->age_ms));
+    }
+}
+
+/* A disk that hangs has an alert of its own. */
+static bool is_stalled(const struct status_member *member)
+{
+    return member->stalled && !member->disk_hangs;
+}
+
+/* The text has no figure that changes: it is a label of the metric. */
+static void look_at_progress(struct alerts *a, const struct status_member *member)
+{
+    if (is_stalled(member)) {
+        WARN(
+            a,
+            ALERT_IS_NODE_STALLED,
+            "node %lld runs, but does not catch up with the log, so stop no other node; check "
+            "whether the network between the nodes loses large packets (MTU), and its disk",
+            member->node);
     }
 }
 
@@ -142,7 +173,9 @@ static void look_at_member(struct alerts *a, const struct status_member *member,
             node,
             node);
     }
-    if (!member->fresh) {
+    if (is_stalled(member)) {
+        /* told in its short silences too, so that one alert lasts */
+    } else if (!member->fresh) {
         WARN(
             a,
             ALERT_IS_NODE_SILENT,
@@ -488,6 +521,7 @@ static void look_at_all(struct alerts *a, const struct status *status, struct in
     }
     for (unsigned i = 0; i < status->members.n; i++) {
         about_member(a, &status->members.at[i], now);
+        look_at_progress(a, &status->members.at[i]);
         look_at_member(a, &status->members.at[i], status->applied_index);
     }
     look_at_disks(a, status);

@@ -97,14 +97,14 @@ static bool has_another(const struct admin_sources *sources, uint32_t node)
 
     for (unsigned i = 0; i < n; i++) {
         if (peers[i].node != node && peers[i].is_fresh && peers[i].has_majority &&
-            !peers[i].is_draining) {
+            !peers[i].is_stalled && !peers[i].is_draining) {
             return true;
         }
     }
     return false;
 }
 
-/* A majority of those that vote without @node is heard. */
+/* A majority of those that vote without @node is heard, and keeps up with the log. */
 static bool is_safe_without(const struct admin_sources *sources, uint32_t node)
 {
     struct replica_peer peers[MEMBERS_MAX];
@@ -114,7 +114,7 @@ static bool is_safe_without(const struct admin_sources *sources, uint32_t node)
     for (unsigned i = 0; i < n; i++) {
         if (peers[i].node != node && peers[i].role == MEMBER_VOTER) {
             n_voters++;
-            n_heard += peers[i].is_fresh;
+            n_heard += peers[i].is_fresh && !peers[i].is_stalled;
         }
     }
     return n_heard * 2 > n_voters;
@@ -221,7 +221,9 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         (void)snprintf(
             call->detail,
             sizeof call->detail,
-            "without it no majority of the voters would be heard; bring one back or add one first");
+            "without it no majority of the voters would be heard and keep up; bring one back or "
+            "add "
+            "one first");
         return false;
     }
     return c->change != NODE_CHANGE_DRAIN || input->is_forced || may_drain(call, sources);

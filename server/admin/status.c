@@ -101,6 +101,7 @@ static struct status_member member_of(
         .role = role_name(p),
         .self = p->is_self,
         .fresh = p->is_fresh,
+        .stalled = p->is_stalled,
         .age_ms = p->age_ms,
         .majority = p->has_majority,
         .draining = p->is_draining,

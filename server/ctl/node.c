@@ -32,6 +32,9 @@ static json_t *state_of(const json_t *row)
     if (!is_set(row, "fresh")) {
         return json_string(number_of(row, "age_ms") < 0 ? "never heard" : "silent");
     }
+    if (is_set(row, "stalled")) {
+        return json_string("stalled");
+    }
     if (is_set(row, "draining")) {
         return json_string("drained");
     }

@@ -169,14 +169,15 @@ static void print_edited(const json_t *s)
 static json_t *age_text(const json_t *member)
 {
     long long ms = number_of(member, "age_ms");
+    bool is_stalled = is_set(member, "stalled");
 
     if (is_set(member, "self")) {
-        return json_string("this node");
+        return json_string(is_stalled ? "this node, stalled" : "this node");
     }
     if (ms < 0) {
         return json_string("never heard");
     }
-    return is_set(member, "fresh") ? json_string("up")
+    return is_set(member, "fresh") ? json_string(is_stalled ? "stalled" : "up")
                                    : json_sprintf("silent for %lld s", ms / 1000);
 }
 

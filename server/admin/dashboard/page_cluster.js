@@ -8,8 +8,9 @@ import { ago, plural, prose, sentence } from "./words.js";
 
 const LAG_SHOWN = 100; // entries; a few are always on their way
 const isUp = (m) => m.self || m.fresh;
-const stateOf = (m) => (!isUp(m) ? "silent" : m.draining ? "paused" : m.role === "voter" ? "ready" : m.role);
-const lampOf = (m) => ({ silent: "silent", ready: "" }[stateOf(m)] ?? "paused");
+const counts = (m) => isUp(m) && !m.stalled;
+const stateOf = (m) => (!isUp(m) ? "silent" : m.stalled ? "stalled" : m.draining ? "paused" : m.role === "voter" ? "ready" : m.role);
+const lampOf = (m) => ({ silent: "silent", stalled: "silent", ready: "" }[stateOf(m)] ?? "paused");
 
 export const answers = (m) => stateOf(m) === "ready" && m.majority && m.links.length > m.unserved.length;
 export const told = (alert) => sentence(alert.text.slice(alert.network ? alert.network.length + 2 : 0).replace(/^node \d+ is silent: /, ""));
@@ -17,16 +18,16 @@ export const stepsOf = (alert) => h("ol", { class: "steps" }, alert.steps.map((s
 
 // Says what the next failure would cost.
 export function outlook({ members, majority }) {
-  const voters = members.filter((m) => m.role === "voter"), spare = voters.filter(isUp).length - Math.floor(voters.length / 2) - 1;
+  const voters = members.filter((m) => m.role === "voter"), spare = voters.filter(counts).length - Math.floor(voters.length / 2) - 1;
   if (!majority) return "Machines keep their addresses for now, but new ones get none.";
   if (voters.length === 1) return "This node works alone. If it fails, nobody gets an address.";
-  return (voters.every(isUp) ? "" : "The other nodes go on. ")
+  return (voters.every(counts) ? "" : "The other nodes go on. ")
     + (spare > 0 ? `${plural(spare, "node")} may fail, and the others still give out addresses.` : "If one more fails, new machines get no address.");
 }
 
 function turnOf(network, m) {
   const [four, six] = [network.nodes, network.nodes6].map((nodes) => nodes.find((other) => other.node === m.node)), n = network.ipv4 || !network.ipv6 ? four : six;
-  if (!isUp(m) || m.draining) return [lampOf(m), stateOf(m)];
+  if (!counts(m) || m.draining) return [lampOf(m), stateOf(m)];
   if (network.ipv4 && network.ipv6 && four?.serving !== six?.serving) return ["paused", `IPv${four?.serving ? 4 : 6} only`];
   if (n?.serving) return ["", (n.effective_ms ? `after ${n.effective_ms / 1000} s` : "at once") + (n.holds_service_address ? ` with ${n === four ? network.service_address : network.service_address6}` : "")];
   return n?.deaf ? ["silent", "does not hear"] : ["paused", n?.relays_only ? "relays only" : "does not answer"];
@@ -62,11 +63,12 @@ const finish = (level) => propose({ title: "Finish the upgrade", verb: "Finish t
 
 function wordsOf(m) {
   if (!isUp(m)) return m.age_ms < 0 ? "Never heard" : "Silent";
+  if (m.stalled) return "Does not catch up";
   if (stateOf(m) !== "ready") return m.draining ? "Paused" : `Keeps a copy (${m.role})`;
   return answers(m) ? `Answers in ${plural(m.links.length - m.unserved.length, "network")}` : "Answers no new machine";
 }
 
-const isBehind = (m, status) => isUp(m) && status.applied_index - m.applied_index > LAG_SHOWN;
+const isBehind = (m, status) => counts(m) && status.applied_index - m.applied_index > LAG_SHOWN;
 
 function card(m) {
   const { status } = state, { node } = m, { leader } = status;

@@ -1,0 +1,92 @@
+"""The network between the nodes drops large packets without an ICMP message: the nodes get through, or say so."""
+import json
+
+import pytest
+from audit import let_lead
+from browser import Browser
+from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash
+from https import offer
+from lab import PATIENCE_S, PEERS, Lab, wait_for
+
+LONG_S = 4 * PATIENCE_S
+
+
+def with_reservations(n):
+    """Settings that take many packets."""
+    hosts = "".join(f"          - {{hw-address: '02:11:00:00:00:{i:02x}', address: 10.0.0.{i}}}\n" for i in range(1, n))
+    return network() + f"      - subnet: 10.0.0.0/24\n        reservations:\n{hosts}"
+
+
+def drop_above(lab, node, size):
+    """Packets to the node. The lab's cables would carry many segments as one packet (GSO), which no real one does."""
+    for sender in lab.nodes.values():
+        lab.ip(sender.namespace, "link", "set", "peer0", "gso_max_segs", "1")
+    lab.run_in(node.namespace, "nft", "add table inet path; flush table inet path; "
+               "add chain inet path in { type filter hook input priority 0; }; "
+               f"add rule inet path in iifname peer0 meta length > {size} drop")
+
+
+def start(lab, family):
+    for node in lab.nodes.values():
+        node.configure(lab.nodes, network())
+        if family == 6:
+            lab.ip(node.namespace, "address", "add", f"fd00:99::{node.number}/64", "dev", "peer0")
+            with open(f"{node.folder}/node.yaml") as f:
+                text = f.read()
+            for number in lab.nodes:
+                text = text.replace(f"{PEERS}.{number}:6767", f"'[fd00:99::{number}]:6767'")
+            with open(f"{node.folder}/node.yaml", "w") as f:
+                f.write(text)
+        node.start()
+    assert wait_for(lambda: all(node.is_ready() and node.counts_all() for node in lab.nodes.values()), LONG_S)
+
+
+def alerts(node):
+    return {(alert["id"], alert["node"]): alert for alert in json.loads(ask_for_text(node, "GET", "/v1/status")[2])["alerts"]}
+
+
+@pytest.mark.parametrize("family, mtu", [(4, 1280), (6, 1280), (4, 576), (6, 600)])
+def test_a_cluster_forms_forwards_and_catches_up_through_a_narrow_path(family, mtu):
+    """Below 1280 the TLS handshake is too large already."""
+    with Lab(LEASEHOLD, families="46") as lab:
+        for node in lab.nodes.values():
+            drop_above(lab, node, mtu)
+        start(lab, family)
+        let_lead(lab, lab.nodes[1])
+        lab.nodes[3].stop()
+        apply_settings(lab, with_reservations(80), by=2)
+        lab.nodes[3].start()
+        assert wait_for(lab.nodes[3].is_ready, LONG_S) and equal_rows(lab)
+        assert wait_for(lambda: not alerts(lab.nodes[1])), alerts(lab.nodes[1])
+        no_crash(lab)
+
+
+def test_a_node_that_is_heard_and_cannot_catch_up_does_not_count(tmp_path):
+    """Without TLS, the greeting and the status messages fit the path, and only entries do not."""
+    with Lab(LEASEHOLD, tls=False) as lab:
+        first, stalled = lab.nodes[1], lab.nodes[3]
+        drop_above(lab, stalled, 1500)
+        offer(first)
+        lab.start(network())
+        let_lead(lab, first)
+        drop_above(lab, stalled, 500)
+        (tmp_path / "large.yaml").write_text(with_reservations(80))
+        first.ctl("settings", "apply", str(tmp_path / "large.yaml"))
+        for node in lab.nodes.values():
+            assert wait_for(lambda n=node: ("node-stalled", 3) in alerts(n), LONG_S), alerts(node)
+            assert "MTU" in alerts(node)["node-stalled", 3]["text"]
+        assert wait_for(lambda: " stalled " in first.ctl("status") and " voter  stalled " in first.ctl("node", "list"))
+        assert 'leasehold_peer_stalled{node="3"} 1' in ask_for_text(first, "GET", "/metrics")[2]
+        assert ask_for_text(first, "DELETE", "/v1/nodes/2")[0] == 409, "the stalled node would be needed for every lease"
+        assert ask_for_text(first, "POST", "/v1/nodes/3:transfer", "{}")[0] == 409
+        assert not stalled.is_ready() and "connection-stuck" in first.log_text()
+        with Browser(first.namespace, lab.folder) as page:
+            page.enter(first, "admin")
+            page.go("cluster")
+            page.sees("2 of 3 nodes answer", "Does not catch up", "If one more fails, new machines get no address.")
+
+        drop_above(lab, stalled, 576)
+        assert wait_for(lambda: stalled.is_ready() and not alerts(first), LONG_S), alerts(first)
+        assert wait_for(lambda: first.sql("select count(distinct kind) from events where fields = 'peer=3' "
+                                          "and kind in ('peer-stalled', 'peer-caught-up')") == [(2,)])
+        no_crash(lab)
