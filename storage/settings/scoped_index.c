@@ -117,7 +117,8 @@ void scoped_index_remove(struct scoped_index *x, uint32_t tag, struct scoped_row
     const struct scoped_rows all = scoped_index_find(x, tag);
     unsigned at = count_before(all, row.scope, row.row);
 
-    if (at == all.n || all.at[at].scope != row.scope || all.at[at].row != row.row) {
+    if (all.at == NULL || at == all.n || all.at[at].scope != row.scope ||
+        all.at[at].row != row.row) {
         return;
     }
 

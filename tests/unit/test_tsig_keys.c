@@ -40,6 +40,8 @@ TEST(of_several_keys_none_signs_by_itself)
 }
 
 #define NO_BREAK "\xc2\xa0"
+#define OPEN     "\xe2\x80\x9c"
+#define CLOSE    "\xe2\x80\x9d"
 
 TEST(a_key_is_read_as_a_web_page_has_it)
 {
@@ -47,8 +49,7 @@ TEST(a_key_is_read_as_a_web_page_has_it)
         "key \"a\" {\n" NO_BREAK " algorithm hmac-md5;\n" NO_BREAK "secret \"YWJj\";\n};" NO_BREAK,
         "key" NO_BREAK "a" NO_BREAK "{algorithm" NO_BREAK "hmac-md5" NO_BREAK ";secret YWJj;};",
         "key a {algorithm hmac-md5; secret \"" NO_BREAK "YW\xe2\x80\x8bJj" NO_BREAK "\";};",
-        "key \xe2\x80\x9c"
-        "a\xe2\x80\x9d {algorithm hmac-md5; secret \xe2\x80\x9eYWJj\xe2\x80\x9c;};",
+        "key " OPEN "a" CLOSE " {algorithm hmac-md5; secret " OPEN "YWJj" CLOSE ";};",
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(texts); i++) {
