@@ -7,6 +7,7 @@
 #include "base/instant.h"
 #include "base/ip4.h"
 #include "base/ip6.h"
+#include "base/writer.h"
 #include "proto/dhcp6/duid_size.h"
 #include "proto/lease_said.h"
 
@@ -26,13 +27,15 @@ enum {
     CLASS_TEXT_MAX = 255,
     EXPIRE_MAX = 256,           /* addresses in one Expire */
     PRUNE_SINGLE_MAX = 384,     /* single rows of each kind in one Prune */
-    COMMAND_ENCODED_MAX = 4096, /* of every command but PutSettings */
+    COMMAND_ENCODED_MAX = 4096, /* of every command but the long ones */
     BATCH_COMMANDS_MAX = 256,
-    BATCH_ENCODED_MAX = 64 * 1024, /* a batch of one PutSettings may be larger: */
+    BATCH_ENCODED_MAX = 64 * 1024, /* a batch of one long command may be larger: */
     SETTINGS_ENCODED_MAX = 1024 * 1024,
     PUT_SETTINGS_MAX = SETTINGS_ENCODED_MAX - 1024, /* document and source together, or packed */
     SETTINGS_MAX = 8 * 1024 * 1024,                 /* document and source together, unpacked */
     RESERVATION_ENCODED_MAX = 3072,
+    ADD_RESERVATIONS_MAX = 10000, /* in one AddReservations: the loop waits while it is applied */
+    ADD_RESERVATIONS_ENCODED_MAX = PUT_SETTINGS_MAX,
     AUTHOR_MAX = 64,
     BLOCK_COMMENT_MAX = 255,
     SETTINGS_COMMENT_MAX = 255,
@@ -160,6 +163,17 @@ enum outcome result_of_item(const struct result *r, unsigned i);
 
 /* Notes it, and what follows for the whole command. Items are noted in their order. */
 void result_set_item(struct result *r, unsigned i, enum outcome outcome);
+
+/* One of the rows of an AddReservations, as in a PutReservation. */
+struct added_reservation {
+    uint32_t subnet_id;
+    struct bytes encoded;
+};
+
+void added_reservation_write(struct writer *rows, struct added_reservation row);
+
+/* Takes the first row off *@rest. False: there is no whole one. */
+bool added_reservation_next(struct bytes *rest, struct added_reservation *ret_row);
 
 /* Lends the prefixes of @c. */
 const struct prefix6 *expire6_prefixes(const struct expire6_command *c, unsigned *ret_n);

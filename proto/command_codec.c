@@ -18,6 +18,12 @@ enum {
     ENTRY_ALIGN = 8,
 };
 
+/* True for the kinds that may be longer than COMMAND_ENCODED_MAX. */
+static bool is_long(enum command_kind kind)
+{
+    return kind == COMMAND_PUT_SETTINGS || kind == COMMAND_ADD_RESERVATIONS;
+}
+
 /* --- encoding --- */
 
 /* Room for what the library wants, over the caller's bytes; on the stack of one call. */
@@ -76,7 +82,7 @@ size_t command_encode(const struct command *c, uint8_t *out)
 int command_encode_new(const struct command *c, uint8_t **ret_encoded, size_t *ret_n)
 {
     uint8_t small[COMMAND_ENCODED_MAX];
-    bool is_small = c->kind != COMMAND_PUT_SETTINGS;
+    bool is_small = !is_long(c->kind);
     size_t n = is_small ? command_encode(c, small) : command_encoded_size(c);
     uint8_t *encoded = n == 0 ? NULL : malloc(n);
 
@@ -169,7 +175,7 @@ int command_decode(struct command_decoder *d, struct bytes encoded, struct comma
     c.kind = (enum command_kind)wire_which(command_bodies, COMMAND_BODIES, m->body_case);
     w.is_foreign = m->base.n_unknown_fields > 0;
     w.is_bad = c.kind == 0 || c.origin == 0 || c.boot_id == 0 || c.sequence == 0 ||
-               (encoded.n > COMMAND_ENCODED_MAX && c.kind != COMMAND_PUT_SETTINGS);
+               (encoded.n > COMMAND_ENCODED_MAX && !is_long(c.kind));
     if (c.kind != 0) { /* every member of the union begins at the same place */
         wire_read(&w, &command_bodies[c.kind].message, &m->bind->base, &c.bind);
     }

@@ -21,6 +21,18 @@ static bool put_settings_is_sound(const void *record)
     return c->document.n + c->source.n + c->packed.n <= PUT_SETTINGS_MAX;
 }
 
+static bool add_reservations_is_sound(const void *record)
+{
+    struct bytes rest = ((const struct add_reservations_command *)record)->rows;
+    struct added_reservation row;
+    unsigned n = 0;
+
+    while (added_reservation_next(&rest, &row)) {
+        n++;
+    }
+    return rest.n == 0 && n <= ADD_RESERVATIONS_MAX;
+}
+
 static bool block_is_sound(const void *record)
 {
     return block_subject_is_within_limits(&((const struct block_command *)record)->subject);

@@ -25,8 +25,24 @@ unsigned level_highest(void)
     return LEVEL_HIGHEST;
 }
 
+static unsigned level_of_rows(struct bytes rows)
+{
+    struct added_reservation row;
+    unsigned highest = 0;
+
+    while (added_reservation_next(&rows, &row)) {
+        unsigned level = wire_encoded_level(&reservation_message, row.encoded);
+
+        highest = level > highest ? level : highest;
+    }
+    return highest;
+}
+
 unsigned command_carried_level(const struct command *c)
 {
+    if (c->kind == COMMAND_ADD_RESERVATIONS) {
+        return level_of_rows(c->add_reservations.rows);
+    }
     return c->kind == COMMAND_PUT_SETTINGS
                ? wire_encoded_level(&settings_message, c->put_settings.document)
            : c->kind == COMMAND_PUT_RESERVATION

@@ -46,6 +46,7 @@ add_library(lease STATIC
   settings/scoped_index.c
   settings/reservation_check.c
   settings/reservation_index.c
+  settings/reservation_batch.c
   settings/reservation_rules.c
   settings/reservation_table.c
   settings/service_check.c

@@ -66,6 +66,14 @@ bool store_has(const struct store *s, enum feature feature); /* @feature is in f
 const struct lease_table *store_leases(const struct store *s);
 const struct network_map *store_map(const struct store *s); /* never NULL */
 
+/*
+ * Judges @batch as an AddReservations at @now would be, and changes nothing. The times in its
+ * verdicts are cluster time. Returns what reservation_batch_try() does; an error is not final.
+ */
+struct reservation_batch;
+int store_try_reservations(
+    struct store *s, const struct reservation_batch *batch, struct instant now);
+
 /* True when @image is as it was made, by its checksum. */
 bool store_image_is_whole(struct bytes image);
 

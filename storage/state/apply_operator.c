@@ -2,7 +2,7 @@
 #include "base/err.h"
 #include "storage/lease/import_rules.h"
 #include "storage/lease/transition.h"
-#include "storage/settings/reservation_rules.h"
+#include "storage/settings/reservation_batch.h"
 #include "storage/state/apply.h"
 #include "storage/state/apply_event.h"
 #include "storage/state/naming.h"
@@ -36,22 +36,23 @@ static enum outcome outcome_of(enum reservation_fault fault)
     return OUTCOME_CONFLICT;
 }
 
+static int store_row(const struct application *a, const struct operator_reservation *row)
+{
+    const struct owned_name old = owned_name_of_row(a->s->map, find_reservation(a, row->id));
+    const struct owned_name new = owned_name_of_row(a->s->map, row);
+    int r = state_put_reservation(a->s, row);
+
+    return r == 0 ? naming_follow_reservation(a, &old, &new) : r;
+}
+
 /* Puts a decoded row if nothing speaks against it. */
 static int put_row(
     const struct application *a, const struct operator_reservation *row, struct result *result)
 {
     const struct ground6 ground = store6_ground(a->s, a->now);
-    struct reservation_verdict verdict = reservation_judge(&ground, a->s->leases, row, a->level);
-    const struct owned_name old = owned_name_of_row(a->s->map, find_reservation(a, row->id));
-    const struct owned_name new = owned_name_of_row(a->s->map, row);
-    int r = 0;
 
-    result->outcome = outcome_of(verdict.fault);
-    if (result->outcome != OUTCOME_DONE) {
-        return 0;
-    }
-    r = state_put_reservation(a->s, row);
-    return r == 0 ? naming_follow_reservation(a, &old, &new) : r;
+    result->outcome = outcome_of(reservation_judge(&ground, a->s->leases, row, a->level).fault);
+    return result->outcome == OUTCOME_DONE ? store_row(a, row) : 0;
 }
 
 static int decode_and_put(
@@ -94,6 +95,97 @@ int apply_put_reservation(const struct application *a, struct result *result)
         return 0;
     }
     return decode_and_put(a, &row, result);
+}
+
+/* Notes the outcome of the first row that is refused. */
+static void note_verdict(void *data, unsigned row, const struct reservation_verdict *verdict)
+{
+    struct result *result = data;
+
+    (void)row;
+    if (result->outcome == OUTCOME_DONE) {
+        result->outcome = outcome_of(verdict->fault);
+    }
+}
+
+/* Decodes the rows into @arena. Returns 0, ERR_NOMEM or what reservation_decode() does. */
+static int decode_added(
+    const struct application *a, struct arena *arena, struct reservation_batch *ret_batch)
+{
+    const struct add_reservations_command *c = &a->c->add_reservations;
+    struct added_reservation added;
+    struct bytes rest = c->rows;
+    unsigned n = 0;
+    int r = 0;
+
+    while (added_reservation_next(&rest, &added)) {
+        n++;
+    }
+
+    struct operator_reservation *rows = arena_array(arena, n, sizeof *rows);
+
+    if (rows == NULL) {
+        return ERR_NOMEM;
+    }
+    rest = c->rows;
+    for (unsigned i = 0; r == 0 && added_reservation_next(&rest, &added); i++) {
+        rows[i] = (struct operator_reservation){ .id = c->first_id + i,
+                                                 .version = a->index,
+                                                 .put_at = a->now,
+                                                 .author = c->author,
+                                                 .subnet_id = added.subnet_id,
+                                                 .encoded = added.encoded };
+        r = reservation_decode(added.encoded, arena, &rows[i].value);
+    }
+    *ret_batch = (struct reservation_batch){ .rows = rows, .n = n };
+    return r;
+}
+
+static int add_all(const struct application *a, struct reservation_batch *b, struct result *result)
+{
+    const struct ground6 ground = store6_ground(a->s, a->now);
+
+    b->judged = note_verdict;
+    b->data = result;
+    result->outcome = OUTCOME_DONE;
+
+    int r = reservation_batch_try(b, a->s->map, &ground, a->s->leases, a->level);
+
+    if (r == RESERVATION_BATCH_ID_TAKEN) {
+        result->outcome = OUTCOME_STALE;
+        return 0;
+    }
+    for (unsigned i = 0; r == 0 && result->outcome == OUTCOME_DONE && i < b->n; i++) {
+        r = store_row(a, &b->rows[i]);
+    }
+    return r;
+}
+
+int apply_add_reservations(const struct application *a, struct result *result)
+{
+    struct reservation_batch batch;
+    struct arena arena;
+
+    arena_init(&arena);
+
+    int r = decode_added(a, &arena, &batch);
+
+    if (r == 0) {
+        r = add_all(a, &batch, result);
+    } else if (r > 0) {
+        result->outcome = OUTCOME_INVALID;
+        r = 0;
+    }
+    arena_deinit(&arena);
+    return r;
+}
+
+int store_try_reservations(
+    struct store *s, const struct reservation_batch *batch, struct instant now)
+{
+    const struct ground6 ground = store6_ground(s, now);
+
+    return reservation_batch_try(batch, s->map, &ground, s->leases, store_level(s));
 }
 
 /* Leaves the lease as it is: the address stays held to the old promise. */
@@ -478,6 +570,8 @@ bool apply_is_in_force(const struct application *a)
     enum command_kind kind = c->kind;
 
     return (kind == COMMAND_PUT_RESERVATION && is_put(a, &c->put_reservation)) ||
+           (kind == COMMAND_ADD_RESERVATIONS &&
+            find_reservation(a, c->add_reservations.first_id) != NULL) ||
            (kind == COMMAND_DELETE_RESERVATION &&
             find_reservation(a, c->delete_reservation.id) == NULL) ||
            (kind == COMMAND_BLOCK && find_block(a, &c->block.subject) != NULL) ||
