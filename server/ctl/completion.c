@@ -216,7 +216,7 @@ static void offer_formats(const struct ctl_command *c, const char *current)
     unsigned n = is_of_settings ? import_n_formats : lease_n_formats;
 
     if (c->run == ctl_settings_export) {
-        offer_words(current, "kea dhcpd");
+        offer_words(current, "kea dhcpd dnsmasq");
         return;
     }
     for (unsigned i = 0; i < n; i++) {

@@ -50,7 +50,7 @@ const char *lease_export_hostname(const json_t *lease)
 {
     const char *name = lease_export_text(lease, "hostname");
 
-    return strncmp(name, "0x", 2) == 0 ? "" : name;
+    return text_is_domain(name) ? name : "";
 }
 
 void lease_export_colons(FILE *to, const char *hex)
@@ -137,25 +137,6 @@ static void number_subnets(struct lease_export *e)
 
 /* --- ISC dhcpd --- */
 
-/* Text in quotes, with what is no plain character in octal. */
-static void write_octal(FILE *to, unsigned char c)
-{
-    if (c >= 0x20 && c < 0x7f && c != '"' && c != '\\') {
-        (void)fputc(c, to);
-    } else {
-        (void)fprintf(to, "\\%03o", c);
-    }
-}
-
-void lease_export_octal(FILE *to, const char *hex)
-{
-    for (size_t i = 0; hex[i] != '\0' && hex[i + 1] != '\0'; i += 2) {
-        char octet[] = { hex[i], hex[i + 1], '\0' };
-
-        write_octal(to, (unsigned char)strtoul(octet, NULL, 16));
-    }
-}
-
 void lease_export_time(FILE *to, const char *what, long long seconds)
 {
     if (seconds < 0) {
@@ -169,24 +150,38 @@ void lease_export_time(FILE *to, const char *what, long long seconds)
  * Leaves out the identifier of a client that sends none, which is its hardware type and address
  * (RFC 2131 4.2): a uid of these would be one that it never sends.
  */
-static bool is_of_hardware(const json_t *lease)
+static bool is_of_hardware(struct bytes id, uint8_t type, struct bytes mac)
 {
-    const char *id = lease_export_text(lease, "client_id");
-    const char *mac = lease_export_text(lease, "hw_address");
-    char type[3];
+    return mac.n > 0 && id.n > 0 && id.at[0] == type && bytes_equal(bytes_slice(id, 1, id.n), mac);
+}
 
-    (void)snprintf(
-        type,
-        sizeof type,
-        "%02x",
-        (unsigned)json_integer_value(json_object_get(lease, "hw_type")) & UINT8_MAX);
-    if (strncmp(id, type, 2) != 0) {
-        return false;
+static void write_string(FILE *to, const char *what, struct bytes value)
+{
+    if (value.n > 0) {
+        (void)fprintf(to, "  %s ", what);
+        export_dhcpd_string(to, value);
+        (void)fputs(";\n", to);
     }
-    for (id += 2; *id != '\0' && *id == *mac; id++) {
-        mac += 1 + (mac[1] == ':');
+}
+
+static void write_client(FILE *to, const json_t *lease)
+{
+    uint8_t room[2][LEASE_EXPORT_OCTETS_MAX];
+    struct bytes mac = lease_export_octets(lease, "hw_address", room[0]);
+    struct bytes id = lease_export_octets(lease, "client_id", room[1]);
+    uint8_t type = (uint8_t)json_integer_value(json_object_get(lease, "hw_type"));
+    const char *kind = export_dhcpd_hardware(type);
+    const char *address = lease_export_text(lease, "hw_address");
+
+    if (mac.n > 0 && kind != NULL) {
+        (void)fprintf(to, "  hardware %s %s;\n", kind, address);
+    } else if (mac.n > 0) {
+        (void)fprintf(to, "  hardware unknown-%u %s;\n", type, address);
     }
-    return *id == '\0' && *mac == '\0';
+    if (!is_of_hardware(id, type, mac)) {
+        write_string(to, "uid", id);
+    }
+    write_string(to, "client-hostname", bytes_of_text(lease_export_hostname(lease)));
 }
 
 const char *lease_export_isc_state(const json_t *lease)
@@ -203,18 +198,7 @@ static bool write_isc(struct lease_export *e, const json_t *lease)
     lease_export_time(e->to, "ends", lease_export_seconds(lease, "expires_at_ms"));
     lease_export_time(e->to, "cltt", lease_export_seconds(lease, "renewed_at_ms"));
     (void)fprintf(e->to, "  binding state %s;\n", lease_export_isc_state(lease));
-    if (json_integer_value(json_object_get(lease, "hw_type")) == 1 &&
-        lease_export_text(lease, "hw_address")[0] != '\0') {
-        (void)fprintf(e->to, "  hardware ethernet %s;\n", lease_export_text(lease, "hw_address"));
-    }
-    if (lease_export_text(lease, "client_id")[0] != '\0' && !is_of_hardware(lease)) {
-        (void)fputs("  uid \"", e->to);
-        lease_export_octal(e->to, lease_export_text(lease, "client_id"));
-        (void)fputs("\";\n", e->to);
-    }
-    if (lease_export_hostname(lease)[0] != '\0') {
-        (void)fprintf(e->to, "  client-hostname \"%s\";\n", lease_export_hostname(lease));
-    }
+    write_client(e->to, lease);
     (void)fputs("}\n", e->to);
     return true;
 }

@@ -30,7 +30,7 @@ struct bytes lease_export_octets(
 /* Returns seconds since 1970; -1: never. */
 long long lease_export_seconds(const json_t *lease, const char *key);
 
-/* Returns the host name as another server may have it; what is no text is left out. */
+/* Returns the host name, which needs no quoting in any format; "" if it would. */
 const char *lease_export_hostname(const json_t *lease);
 
 /* Writes octets in hex with colons between. */
@@ -49,9 +49,6 @@ long long lease_export_kea_times(FILE *to, const json_t *lease);
 /* --- ISC dhcpd --- */
 
 const char *lease_export_isc_state(const json_t *lease);
-
-/* Writes octets, given in hex, as they stand between quotes. */
-void lease_export_octal(FILE *to, const char *hex);
 
 /* Writes a statement of a time. */
 void lease_export_time(FILE *to, const char *what, long long seconds);

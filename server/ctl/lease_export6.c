@@ -105,13 +105,12 @@ bool lease_export_kea6(struct lease_export *e, const json_t *lease)
 void lease_export_begin_isc6(struct lease_export *e)
 {
     struct duid duid;
-    char hex[DUID_TEXT_MAX];
 
     (void)fputs("authoring-byte-order little-endian;\n", e->to);
     if (ctl_ask_server_duid(e->line, &duid)) {
-        (void)fputs("server-duid \"", e->to);
-        lease_export_octal(e->to, bytes_format_hex(duid_bytes(&duid), 0, hex, sizeof hex));
-        (void)fputs("\";\n", e->to);
+        (void)fputs("server-duid ", e->to);
+        export_dhcpd_string(e->to, duid_bytes(&duid));
+        (void)fputs(";\n", e->to);
     }
 }
 
@@ -120,17 +119,19 @@ bool lease_export_isc6(struct lease_export *e, const json_t *lease)
     long long renewed = lease_export_seconds(lease, "renewed_at_ms");
     long long expires = lease_export_seconds(lease, "expires_at_ms");
     long long lifetime = expires < 0 ? UINT32_MAX : expires > renewed ? expires - renewed : 1;
-    char iaid[2 * sizeof(uint32_t) + 1];
+    uint8_t room[LEASE_EXPORT_OCTETS_MAX];
+    uint8_t key_room[sizeof(uint32_t) + LEASE_EXPORT_OCTETS_MAX];
+    struct bytes duid = lease_export_octets(lease, "duid", room);
+    struct writer key = writer_of(key_room, sizeof key_room);
 
-    if (lease_export_text(lease, "duid")[0] == '\0') {
+    if (duid.n == 0) {
         return true; /* the file has leases within the IA of a client alone */
     }
-    (void)snprintf(
-        iaid, sizeof iaid, "%08x", __builtin_bswap32((uint32_t)number_of(lease, "iaid")));
-    (void)fprintf(e->to, "ia-%s \"", is_prefix(lease) ? "pd" : "na");
-    lease_export_octal(e->to, iaid);
-    lease_export_octal(e->to, lease_export_text(lease, "duid"));
-    (void)fputs("\" {\n", e->to);
+    writer_u32(&key, __builtin_bswap32((uint32_t)number_of(lease, "iaid")));
+    writer_bytes(&key, duid);
+    (void)fprintf(e->to, "ia-%s ", is_prefix(lease) ? "pd" : "na");
+    export_dhcpd_string(e->to, writer_done(&key));
+    (void)fputs(" {\n", e->to);
     lease_export_time(e->to, "cltt", renewed);
     if (is_prefix(lease)) {
         (void)fprintf(
@@ -148,6 +149,11 @@ bool lease_export_isc6(struct lease_export *e, const json_t *lease)
         preferred_of(lifetime),
         lifetime);
     lease_export_time(e->to, "ends", expires);
+    if (lease_export_hostname(lease)[0] != '\0') { /* a variable: dhcpd -6 has no field for it */
+        (void)fputs("    set leasehold-hostname = ", e->to);
+        export_dhcpd_string(e->to, bytes_of_text(lease_export_hostname(lease)));
+        (void)fputs(";\n", e->to);
+    }
     (void)fputs("  }\n}\n", e->to);
     return true;
 }

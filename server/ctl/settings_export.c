@@ -132,7 +132,7 @@ int ctl_settings_export(const struct ctl_line *line)
     if (format == NULL && !(is_rsc(line) && is_ipv6(&e))) {
         return ctl_fail(
             CTL_USAGE,
-            "settings export %s: expected kea or dhcpd, or rsc with --ipv6",
+            "settings export %s: expected kea, dhcpd or dnsmasq, or rsc with --ipv6",
             line->arguments[0]);
     }
     if (plan_new(&e.notes) != 0) {

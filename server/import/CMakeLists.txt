@@ -42,6 +42,8 @@ add_library(import STATIC
   export/dhcpd6.c
   export/dhcpd_class.c
   export/dhcpd_scope.c
+  export/dnsmasq.c
+  export/dnsmasq_option.c
   export/export.c
   export/ipv6.c
   export/kea.c

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "proto/option/hex.h"
 #include "proto/settings.h"
 #include "server/import/dhcpd/parts.h"
 
@@ -25,6 +26,10 @@ static const char *agent_value(struct dhcpd_import *in, struct dhcpd_statement *
     const char *value = dhcpd_word(s, 3);
     const char *hex = dhcpd_is_quoted(s, 3) ? NULL : plan_packed_hex(in->plan, value);
 
+    if (!dhcpd_is_quoted(s, 3) && strlen(value) == 2 && hex_digit_value(value[0]) >= 0 &&
+        hex_digit_value(value[1]) >= 0) {
+        return plan_text(in->plan, "0x%s", value); /* a single octet has no colon */
+    }
     return hex != NULL ? hex : value;
 }
 

@@ -311,6 +311,8 @@ static bool take(struct dhcpd_leases *in, struct plan_lease *l, struct lease_sta
         return expect(in, l->client_id.n > 0, "uid", "a text in quotes, or " LEASE_EXPECTED_HEX);
     } else if (is_word(s, 0, "client-hostname") && s->n == 2) {
         l->hostname = plan_decode(in->plan, s->words[1], in->options->charset);
+    } else if (is_word(s, 0, "set") && is_word(s, 1, "leasehold-hostname") && s->n == 4) {
+        l->hostname = plan_decode(in->plan, s->words[3], in->options->charset); /* our export's */
     }
     return true;
 }

@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/printable.h"
+#include "proto/option/hex.h"
 #include "proto/settings_codec.h"
 #include "server/import/export/dhcpd_parts.h"
 #include "server/import/plan/option_items.h"
@@ -81,18 +83,40 @@ void to_dhcpd_write_boot(struct dhcpd_export *e, const struct boot_settings *boo
     write_name(e, "server-name", boot->server_name);
 }
 
+void export_dhcpd_string(FILE *to, struct bytes value)
+{
+    (void)fputc('"', to);
+    for (size_t i = 0; i < value.n; i++) {
+        uint8_t c = value.at[i];
+
+        if (c >= ' ' && c <= '~' && c != '\\' && c != '"') {
+            (void)fputc(c, to);
+        } else {
+            (void)fprintf(to, "\\%03o", c);
+        }
+    }
+    (void)fputc('"', to);
+}
+
 const char *to_dhcpd_text(struct plan *p, struct bytes value)
 {
-    const char *plain = export_quoted(p, value, '"');
-    const char *text = "\"";
+    char text[4 * OPTION_VALUE_MAX + sizeof "\"\""] = "";
+    FILE *to = fmemopen(text, sizeof text, "w");
 
-    for (size_t i = 0; plain == NULL && i < value.n; i++) {
-        uint8_t c = value.at[i];
-        bool is_plain = c >= 0x20 && c <= 0x7e && c != '\\' && c != '"';
-
-        text = plan_text(p, is_plain ? "%s%c" : "%s\\%03o", text, c);
+    if (to == NULL) {
+        p->arena.is_exhausted = true;
+        return "";
     }
-    return plain == NULL ? plan_text(p, "%s\"", text) : plain;
+    export_dhcpd_string(to, value);
+    (void)fclose(to);
+    return plan_text(p, "%s", text);
+}
+
+const char *to_dhcpd_octets(struct plan *p, struct bytes value)
+{
+    bool is_text = value.n != 1 && is_printable(value) && !hex_has_prefix(value);
+
+    return is_text ? to_dhcpd_text(p, value) : export_hex(p, value, "", ':');
 }
 
 /* Texts of our options are in quotes there, lists have commas. */
@@ -135,12 +159,7 @@ void to_dhcpd_write_options(struct dhcpd_export *e, struct option_list list)
                 e, "option %s %s;", option_names_theirs(OPTION_NAMES_DHCPD, o->code), value);
         } else {
             e->is_defined[o->code] = true;
-            to_dhcpd_write(
-                e,
-                "option option-%u %s;",
-                o->code,
-                o->value.n == 1 ? to_dhcpd_text(e->plan, o->value)
-                                : export_hex(e->plan, o->value, "", ':'));
+            to_dhcpd_write(e, "option option-%u %s;", o->code, to_dhcpd_octets(e->plan, o->value));
         }
         e->is_forced[o->code] = e->is_forced[o->code] || o->forced;
     }
@@ -171,14 +190,19 @@ void to_dhcpd_close(struct dhcpd_export *e)
     to_dhcpd_write(e, "}");
 }
 
-/* Defines options that are known here alone, and names those that all clients get. */
+/* Defines the options that are written as octets, and names those that all clients get. */
 static void write_head(const struct dhcpd_export *e, FILE *to)
 {
     unsigned n = 0;
 
-    for (unsigned code = 1; code < OPTION_END; code++) {
+    for (unsigned code = 1; code <= UINT16_MAX; code++) {
         if (e->is_defined[code]) {
-            (void)fprintf(to, "option option-%u code %u = string;\n", code, code);
+            (void)fprintf(
+                to,
+                "option %soption-%u code %u = string;\n",
+                e->is_ipv6 ? "dhcp6." : "",
+                code,
+                code);
         }
     }
     for (unsigned code = 1; code < OPTION_END; code++) {
@@ -213,25 +237,23 @@ static void write_body(struct dhcpd_export *e)
     to_dhcpd_write_hosts(e);
 }
 
-char *export_dhcpd(struct plan *notes, const struct settings *settings)
+char *to_dhcpd_file(struct dhcpd_export *e, void (*write)(struct dhcpd_export *e))
 {
-    struct dhcpd_export e = { .plan = notes,
-                              .settings = export_prepare(notes, settings, to_dhcpd_is_by_card) };
     char *body = NULL;
     char *text = NULL;
     size_t n = 0;
     FILE *to = NULL;
     bool is_whole = false;
 
-    e.to = open_memstream(&body, &n);
-    if (e.to == NULL) {
+    e->to = open_memstream(&body, &n);
+    if (e->to == NULL) {
         return NULL;
     }
-    write_body(&e);
-    is_whole = fclose(e.to) == 0;
+    write(e);
+    is_whole = fclose(e->to) == 0;
     to = open_memstream(&text, &n);
     if (to != NULL) {
-        write_head(&e, to);
+        write_head(e, to);
         (void)fputs(body, to);
         is_whole = fclose(to) == 0 && is_whole;
     }
@@ -241,4 +263,12 @@ char *export_dhcpd(struct plan *notes, const struct settings *settings)
         return NULL;
     }
     return text;
+}
+
+char *export_dhcpd(struct plan *notes, const struct settings *settings)
+{
+    struct dhcpd_export e = { .plan = notes,
+                              .settings = export_prepare(notes, settings, to_dhcpd_is_by_card) };
+
+    return to_dhcpd_file(&e, write_body);
 }

@@ -1,5 +1,3 @@
-#include <stdlib.h>
-
 #include "base/reader.h"
 #include "proto/dhcp6/option.h"
 #include "server/import/export/dhcpd_parts.h"
@@ -24,17 +22,7 @@ static void write_times(
     }
 }
 
-/* A single octet would be a number there. */
-static const char *octets_of(struct plan *p, struct bytes value)
-{
-    const char *text = export_quoted(p, value, '"');
-
-    return text != NULL   ? text
-           : value.n == 1 ? to_dhcpd_text(p, value)
-                          : export_hex(p, value, "", ':');
-}
-
-/* dhcpd has a name "unknown-N" for every code, whose value is octets. */
+/* dhcpd reads "unknown-N" by the type that it knows for the code, so octets need a definition. */
 static void write_options(struct dhcpd_export *e, struct option_list list)
 {
     struct export_option6 made;
@@ -46,8 +34,12 @@ static void write_options(struct dhcpd_export *e, struct option_list list)
         if (made.name != NULL) {
             to_dhcpd_write(e, "option dhcp6.%s %s;", made.name, made.items);
         } else {
+            e->is_defined[list.at[i].code] = true;
             to_dhcpd_write(
-                e, "option dhcp6.unknown-%u %s;", list.at[i].code, octets_of(e->plan, made.octets));
+                e,
+                "option dhcp6.option-%u %s;",
+                list.at[i].code,
+                to_dhcpd_octets(e->plan, made.octets));
         }
         if (list.at[i].forced) {
             plan_note(
@@ -84,7 +76,9 @@ static const char *write_term(struct plan *p, const struct class_term *t)
         what,
         term.from,
         term.value.n + (term.comparison == COMPARISON_EQUALS),
-        octets_of(p, term.value));
+        term.value.n == 1
+            ? to_dhcpd_text(p, term.value) /* in an expression, hex would be a number */
+            : to_dhcpd_octets(p, term.value));
 }
 
 static const char *write_member(struct plan *p, const struct reservation *r)
@@ -287,32 +281,28 @@ static void write_network(struct dhcpd_export *e, const struct network *n)
     }
 }
 
-char *export_dhcpd6(struct plan *notes, const struct settings *settings)
+static void write_body(struct dhcpd_export *e)
 {
-    struct dhcpd_export e = { .plan = notes, .settings = settings };
+    const struct settings *settings = e->settings;
     struct reader duid = reader_of(settings->server_duid);
     uint16_t type = reader_u16(&duid);
-    char *text = NULL;
-    size_t n = 0;
 
-    e.to = open_memstream(&text, &n);
-    if (e.to == NULL) {
-        return NULL;
-    }
-    export_tell_of_ipv6(notes, settings);
+    export_tell_of_ipv6(e->plan, settings);
     if (!duid.overrun) {
-        to_dhcpd_write(&e, "server-duid %u %s;", type, to_dhcpd_text(notes, duid.rest));
+        to_dhcpd_write(e, "server-duid %u %s;", type, to_dhcpd_text(e->plan, duid.rest));
     }
-    write_options(&e, settings->options6);
-    write_classes(&e);
+    write_options(e, settings->options6);
+    write_classes(e);
     for (unsigned i = 0; i < settings->n_networks; i++) {
         if (settings->networks[i].ipv6.is_on) {
-            write_network(&e, &settings->networks[i]);
+            write_network(e, &settings->networks[i]);
         }
     }
-    if (fclose(e.to) != 0) {
-        free(text);
-        return NULL;
-    }
-    return text;
+}
+
+char *export_dhcpd6(struct plan *notes, const struct settings *settings)
+{
+    struct dhcpd_export e = { .plan = notes, .settings = settings, .is_ipv6 = true };
+
+    return to_dhcpd_file(&e, write_body);
 }

@@ -11,12 +11,16 @@ struct dhcpd_export {
     struct plan *plan;
     const struct settings *settings;
     FILE *to;
-    unsigned depth;                  /* of the block that is written */
-    struct lease_times usual;        /* of most subnets: it stands at the top */
-    bool is_defined[OPTION_END + 1]; /* options that dhcpd knows by our definition */
+    unsigned depth;           /* of the block that is written */
+    struct lease_times usual; /* of most subnets: it stands at the top */
+    bool is_ipv6;
+    bool is_defined[UINT16_MAX + 1]; /* options that dhcpd knows by our definition */
     bool is_forced[OPTION_END + 1];
     bool has_told_of_known; /* whom dhcpd takes for that */
 };
+
+/* Returns the malloc()ed file that @write makes, after the definitions that it needs; or NULL. */
+char *to_dhcpd_file(struct dhcpd_export *e, void (*write)(struct dhcpd_export *e));
 
 /* Writes a line; a block's begin and end. */
 __attribute__((format(printf, 2, 3))) void to_dhcpd_write(
@@ -26,6 +30,9 @@ void to_dhcpd_close(struct dhcpd_export *e);
 
 /* @value in quotes, with what is no plain character in octal. */
 const char *to_dhcpd_text(struct plan *p, struct bytes value);
+
+/* @value for a statement: a text if nobody could take that for anything else, otherwise hex. */
+const char *to_dhcpd_octets(struct plan *p, struct bytes value);
 
 /* The times that are not those of @outer. */
 void to_dhcpd_write_times(

@@ -131,7 +131,7 @@ void to_dhcpd_write_network(struct dhcpd_export *e, const struct network *n)
 
 /* --- hosts --- */
 
-static const char *hardware_name(uint8_t type)
+const char *export_dhcpd_hardware(uint8_t type)
 {
     return type == 1 ? "ethernet" : type == 6 ? "token-ring" : type == 8 ? "fddi" : NULL;
 }
@@ -151,15 +151,17 @@ static void write_mark(struct dhcpd_export *e, const struct reservation *r)
         to_dhcpd_write(
             e,
             "host-identifier option agent.circuit-id %s;",
-            to_dhcpd_text(e->plan, r->circuit_id));
+            to_dhcpd_octets(e->plan, r->circuit_id));
     } else if (r->remote_id.n > 0) {
         to_dhcpd_write(
-            e, "host-identifier option agent.remote-id %s;", to_dhcpd_text(e->plan, r->remote_id));
+            e,
+            "host-identifier option agent.remote-id %s;",
+            to_dhcpd_octets(e->plan, r->remote_id));
     } else {
         to_dhcpd_write(
             e,
             "hardware %s %s;",
-            hardware_name(r->hw_type),
+            export_dhcpd_hardware(r->hw_type),
             export_hex(e->plan, r->hw_address, "", ':'));
     }
 }
@@ -216,7 +218,8 @@ static void write_host(
 
 static bool is_known_there(const struct reservation *r)
 {
-    return !to_dhcpd_is_by_card(r) || (r->hw_address.n > 0 && hardware_name(r->hw_type) != NULL);
+    return !to_dhcpd_is_by_card(r) ||
+           (r->hw_address.n > 0 && export_dhcpd_hardware(r->hw_type) != NULL);
 }
 
 static bool gives_something(const struct reservation *r)

@@ -4,13 +4,16 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "base/pasted.h"
+#include "base/printable.h"
 #include "server/config/settings_options.h"
 #include "server/import/export/parts.h"
 #include "storage/settings/names.h"
 
 static const struct export_format formats[] = {
-    { "kea",   export_kea,   export_kea6   },
-    { "dhcpd", export_dhcpd, export_dhcpd6 },
+    { "kea",     export_kea,     export_kea6     },
+    { "dhcpd",   export_dhcpd,   export_dhcpd6   },
+    { "dnsmasq", export_dnsmasq, export_dnsmasq6 },
 };
 
 const struct export_format *export_format_by_name(const char *name)
@@ -166,7 +169,9 @@ const struct settings *export_prepare(
         give_domain(p, settings, made);
         for (unsigned k = 0; k < n->n_subnets && subnets != NULL; k++) {
             subnets[k] = n->subnets[k];
-            part_reservations(p, &subnets[k], is_by_card);
+            if (is_by_card != NULL) {
+                part_reservations(p, &subnets[k], is_by_card);
+            }
         }
         made->subnets = subnets == NULL ? n->subnets : subnets;
     }
@@ -192,6 +197,13 @@ bool export_is_plain(const struct option_spec *spec)
         }
     }
     return false;
+}
+
+bool export_is_plain_text(const char *text)
+{
+    struct bytes b = bytes_of_text(text);
+
+    return is_printable(b) && pasted_trim(b).n == b.n && strpbrk(text, ",\\\"") == NULL;
 }
 
 /* --- networks --- */

@@ -1,6 +1,8 @@
 #ifndef IMPORT_EXPORT_EXPORT_H
 #define IMPORT_EXPORT_EXPORT_H
 
+#include <stdio.h>
+
 #include "proto/settings.h"
 #include "server/import/plan/plan.h"
 
@@ -21,8 +23,16 @@ const struct export_format *export_format_by_name(const char *name); /* or NULL 
 
 char *export_kea(struct plan *notes, const struct settings *settings);
 char *export_dhcpd(struct plan *notes, const struct settings *settings);
+char *export_dnsmasq(struct plan *notes, const struct settings *settings);
 char *export_kea6(struct plan *notes, const struct settings *settings);
 char *export_dhcpd6(struct plan *notes, const struct settings *settings);
+char *export_dnsmasq6(struct plan *notes, const struct settings *settings);
+
+/* Writes @value as a string of dhcpd's files: in quotes, and in octal what is no plain character. */
+void export_dhcpd_string(FILE *to, struct bytes value);
+
+/* Returns what dhcpd calls the hardware @type, or NULL. */
+const char *export_dhcpd_hardware(uint8_t type);
 
 /*
  * Writes the subnets in the order of their addresses, at most @max. Kea knows them by their place

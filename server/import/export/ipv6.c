@@ -154,7 +154,7 @@ static const char *items_of(struct plan *p, const struct option_value *o, const 
     const char *joined = "";
 
     for (unsigned i = 0; i < n; i++) {
-        if (strncmp(items[i], "0x", 2) == 0 || strpbrk(items[i], ",\\\"") != NULL) {
+        if (strncmp(items[i], "0x", 2) == 0 || !export_is_plain_text(items[i])) {
             return NULL;
         }
         joined = plan_text(p, "%s%s%s%s%s", joined, i == 0 ? "" : ", ", quote, items[i], quote);

@@ -120,7 +120,7 @@ void to_kea_add_option(struct plan *p, json_t *list, const struct option_value *
     }
     option = json_object();
     if (text == NULL || strncmp(text, "0x", 2) == 0 ||
-        (spec->type == OPTION_TYPE_TEXT && strpbrk(text, ",\\") != NULL)) {
+        (spec->type == OPTION_TYPE_TEXT && !export_is_plain_text(text))) {
         (void)json_object_set_new(option, "code", json_integer(o->code));
         (void)json_object_set_new(option, "csv-format", json_false());
         to_kea_set_text(option, "data", export_hex(p, o->value, "", 0));

@@ -61,7 +61,7 @@ typedef bool export_is_by_card(const struct reservation *r);
 /*
  * The same settings with a reservation for each card of a machine, for other servers know a client
  * by one, and with the domain that `names` gives; @settings itself when there is no memory. Tells
- * what becomes of the names.
+ * what becomes of the names. Without @is_by_card, the reservations stay as they are.
  */
 const struct settings *export_prepare(
     struct plan *p, const struct settings *settings, export_is_by_card *is_by_card);
@@ -73,6 +73,9 @@ const struct settings *export_prepare(
  * are written for people, all others as octets.
  */
 bool export_is_plain(const struct option_spec *spec);
+
+/* True when @text can be an item of such a list: Kea splits at commas, and trims each item. */
+bool export_is_plain_text(const char *text);
 
 /* --- networks --- */
 

@@ -1,6 +1,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "server/config/values.h"
 #include "server/import/rsc/parts.h"
 #include "server/import/rsc/value.h"
 
@@ -135,7 +136,12 @@ static const char *comment_of(struct rsc_import *in, const struct rsc_command *c
             comment);
         in->plan->recoded = NULL;
     }
-    return comment;
+    if (value != NULL && value->n > 0) { /* what a reservation can have comes back whole */
+        const char *whole = plan_text(in->plan, "%.*s", (int)value->n, (const char *)value->at);
+
+        comment = strlen(whole) == value->n && values_is_note(whole) ? whole : comment;
+    }
+    return comment != NULL && comment[0] != '\0' ? comment : NULL;
 }
 
 /* The network of its server, as far as --map says that. */
