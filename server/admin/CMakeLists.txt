@@ -5,9 +5,9 @@ pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 find_package(Threads REQUIRED)
 
 # What a query gives, as JSON; for whoever shows rows.
-add_library(rows STATIC question_answer.c reservation_words.c rows.c)
+add_library(rows STATIC csv_read.c question_answer.c reservation_csv.c reservation_words.c rows.c)
 target_include_directories(rows PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(rows PUBLIC store base PRIVATE flags config PkgConfig::JANSSON)
+target_link_libraries(rows PUBLIC store base PRIVATE flags codec config dhcp6 identifier PkgConfig::JANSSON)
 
 # The values in the paths of the API; the command line reads them, too.
 add_library(path_values STATIC block_value.c leases/address.c)
@@ -99,7 +99,9 @@ add_library(admin STATIC
   refused.c
   reservations.c
   reservation_import.c
+  reservation_import_task.c
   reservation_seen.c
+  reservation_stored.c
   reservation_task.c
   rogues.c
   routers.c

@@ -10,6 +10,7 @@ enum {
     API_SQL_MAX = 64 * 1024,
     API_CHANGE_MAX = 16 * 1024, /* of one reservation or block */
     API_IMPORT_MAX = 512 * 1024,
+    API_RESERVATIONS_MAX = 4 * 1024 * 1024, /* of their import */
     API_ARGUMENTS_MAX = 3,
     API_MEMBERS_MAX = 2,
 };

@@ -51,13 +51,18 @@ bool browser_is_same_origin(const char *host, const char *origin)
            (host != NULL && strncmp(origin, scheme, n) == 0 && strcmp(origin + n, host) == 0);
 }
 
-bool browser_is_guarded_type(const char *type)
+bool browser_is_type(const char *type, const char *name)
 {
     /* Of a list of types, a browser may go by the last one. */
     size_t n = type == NULL || strchr(type, ',') != NULL ? 0 : strcspn(type, "; ");
 
-    return n == strlen("application/json") && (strncasecmp(type, "application/json", n) == 0 ||
-                                               strncasecmp(type, "application/yaml", n) == 0);
+    return n > 0 && n == strlen(name) && strncasecmp(type, name, n) == 0;
+}
+
+bool browser_is_guarded_type(const char *type)
+{
+    return browser_is_type(type, "application/json") || browser_is_type(type, "application/yaml") ||
+           browser_is_type(type, "text/csv");
 }
 
 /* Finds the first of @marks in @agent: a browser also names those that it imitates. */

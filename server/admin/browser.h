@@ -28,6 +28,9 @@ bool browser_is_same_origin(const char *host, const char *origin);
 /* Returns true for a Content-Type that no form, and no script of another site, can send. */
 bool browser_is_guarded_type(const char *type);
 
+/* True if the Content-Type @type, which may be NULL, is @name with any parameters. */
+bool browser_is_type(const char *type, const char *name);
+
 /* Return a constant for the header User-Agent, like "Firefox" and "Linux"; NULL: not known. */
 const char *browser_name(const char *agent);
 const char *browser_system(const char *agent);

@@ -80,8 +80,7 @@ static json_t *item_json(const struct call_item *item)
     return json;
 }
 
-/* What became of each, in the order of the body. */
-static json_t *results_json(const struct call *call)
+json_t *bulk_results(const struct call *call)
 {
     const struct bulk_input *input = call->input;
     json_t *results = json_array();
@@ -123,11 +122,12 @@ static bool is_cut_short(const struct call *call)
     return false;
 }
 
-static void answer_results(struct http_answer *answer, const struct call *call)
+void bulk_answer_results(struct http_answer *answer, const struct call *call, json_t *results_take)
 {
     const struct bulk_input *input = call->input;
 
     if (!call->has_majority) {
+        json_decref(results_take);
         http_problem(
             answer,
             MHD_HTTP_SERVICE_UNAVAILABLE,
@@ -138,15 +138,15 @@ static void answer_results(struct http_answer *answer, const struct call *call)
             answer,
             MHD_HTTP_SERVICE_UNAVAILABLE,
             "no result in time for some; import the same again: what is there already stays",
-            results_json(call));
+            results_take);
     } else if (input->n_refused > 0 && !input->is_partial && !input->is_dry_run) {
         http_problem(
             answer,
             MHD_HTTP_CONFLICT,
             "some cannot be taken over; nothing is imported",
-            results_json(call));
+            results_take);
     } else {
-        http_answer_json(answer, MHD_HTTP_OK, results_json(call));
+        http_answer_json(answer, MHD_HTTP_OK, results_take);
     }
 }
 
@@ -156,7 +156,7 @@ void bulk_answer(
     struct call *call = ask(request, call_take, CALL_WAIT_MS, answer);
 
     if (call != NULL) {
-        answer_results(answer, call);
+        bulk_answer_results(answer, call, bulk_results(call));
     }
     (void)call_free(call);
 }

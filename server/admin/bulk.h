@@ -30,6 +30,10 @@ bool bulk_decide(struct call *call);
 __attribute__((format(printf, 2, 3))) const char *bulk_sentence(
     struct arena *arena, const char *format, ...);
 
+/* What became of each, in the order of the body; and the answer with it. */
+json_t *bulk_results(const struct call *call);
+void bulk_answer_results(struct http_answer *answer, const struct call *call, json_t *results_take);
+
 /* Asks the loop thread and answers with what became of each. */
 void bulk_answer(
     const struct http_request *request, struct http_answer *answer, struct call *call_take);

@@ -1,286 +1,361 @@
+#include "server/admin/reservation_import.h"
+
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
-#include "server/admin/bulk.h"
-#include "server/admin/change.h"
-#include "server/admin/reservation_task.h"
-#include "server/config/reservation_text.h"
-#include "storage/settings/reservation6_check.h"
+#include "base/printable.h"
+#include "base/utf8.h"
+#include "proto/settings_codec.h"
+#include "server/admin/browser.h"
+#include "server/admin/reservation_csv.h"
+#include "server/admin/reservation_words.h"
+#include "server/config/read_file.h"
 
-/* Many reservations in one request: all of them are put, in one turn, or none. */
+/* Many reservations in one request, as JSON or as CSV: all of them are added, or none. */
 
-/* Keeps what an item is about, beside its command. */
-struct wanted {
-    struct operator_reservation row;
-    const char *network; /* that it must be of; NULL: any */
-    bool is_ipv6_alone;
+enum { CHARSET_MAX = 64 };
+
+struct reading {
+    const struct http_request *request;
+    struct http_answer *answer;
+    struct call *call;
+    struct reservation_import *import;
+    struct config_problems *problems;
+    struct arena scratch;
+    json_t *notes; /* what a person should know about a CSV file */
 };
 
-static bool is_same_client(const struct reservation *a, const struct reservation *b)
+static bool make_room(struct reading *in, size_t n)
 {
-    const struct client_identity left = client_identity_of_reservation(a);
-    const struct client_identity right = client_identity_of_reservation(b);
-
-    return left.hw_type == right.hw_type && client_identity_compare(&left, &right) == 0;
+    in->call->items = arena_array(&in->call->arena, n, sizeof *in->call->items);
+    in->import->rows = arena_array(&in->call->arena, n, sizeof *in->import->rows);
+    return !in->call->arena.is_exhausted;
 }
 
-/* Tells it of one that is for IPv6 alone. */
-static bool is_there6(const struct network_map *map, const struct operator_reservation *row)
+/* Copies @r, whose reading has left much more behind in its arena. False when out of memory. */
+static bool keep(struct arena *arena, const struct reservation *r, struct reservation *ret_copy)
 {
-    const struct reservation *r = &row->value;
-    const struct network *n = operator_reservation_network(map, row);
-    struct client_identity client = client_identity6_of_reservation(r, 0);
-    const struct reservation *like = network6_reservation_like(map, n, &client, NULL);
-    const struct operator_reservation *kept =
-        like == NULL ? NULL : reservation_table_row6(operator_reservations(map), like);
+    struct bytes encoded;
 
-    if (kept != NULL) {
-        return bytes_equal(kept->encoded, row->encoded);
-    }
-    return like != NULL && reservation6_gives_the_same(like, r);
+    return reservation_encode(r, arena, &encoded) == 0 &&
+           reservation_decode(encoded, arena, ret_copy) == 0;
 }
 
-/* It is there: put by a command just so, or for the same client in the settings. */
-static bool is_there(const struct network_map *map, const struct operator_reservation *row)
+/* Reads the next one. Its words are as in a settings file, but for `network`. */
+static int read_words(struct reading *in, json_t *words)
 {
-    const struct operator_reservation *kept =
-        ip4_is_any(row->value.address)
-            ? NULL
-            : reservation_table_of_address(operator_reservations(map), row->value.address);
-    const struct reservation *of_address =
-        network_map_reservation_of_address(map, row->value.address);
-
-    if (row->value.network.n > 0) {
-        return is_there6(map, row);
-    }
-    if (kept != NULL) {
-        return bytes_equal(kept->encoded, row->encoded) && kept->subnet_id == row->subnet_id;
-    }
-    return of_address != NULL && is_same_client(of_address, &row->value) &&
-           (!reservation_has_ipv6(&row->value) ||
-            reservation6_gives_the_same(of_address, &row->value));
-}
-
-/* Another of the same request that is in its way; NULL when none is. */
-static const char *rival_of(struct call *call, const struct network_map *map, unsigned number)
-{
-    const struct bulk_input *input = call->input;
-    const struct wanted *wanted = input->more;
-    const struct reservation *r = &wanted[number].row.value;
-
-    for (unsigned i = 0; i < number; i++) {
-        const struct reservation *before = &wanted[i].row.value;
-        char address[IP4_TEXT_MAX];
-
-        if (call->items[i].result.outcome != OUTCOME_DONE) {
-            continue;
-        }
-        if (!ip4_is_any(r->address) && ip4_equal(r->address, before->address)) {
-            return "this request reserves the same address before";
-        }
-        if (reservation6_rows_clash(map, &wanted[i].row, &wanted[number].row)) {
-            return "this request reserves the same in IPv6 before, or for the same client";
-        }
-        if (r->network.n == 0 && before->network.n == 0 &&
-            wanted[i].row.subnet_id == wanted[number].row.subnet_id && is_same_client(r, before)) {
-            return bulk_sentence(
-                &call->arena,
-                "this request reserves %s for the same client",
-                ip4_is_any(before->address) ? "another address"
-                                            : ip4_format(before->address, address));
-        }
-    }
-    return NULL;
-}
-
-static void judge_network(
-    const struct network_map *map, struct arena *arena, struct call_item *item, struct wanted *w)
-{
-    const struct network *network = operator_reservation_network(map, &w->row);
-
-    if (network == NULL) {
-        return;
-    }
-    item->network =
-        bulk_sentence(arena, "%.*s", (int)network->name.n, (const char *)network->name.at);
-    if (w->network != NULL && item->network != NULL && strcmp(w->network, item->network) != 0) {
-        item->result.outcome = OUTCOME_INVALID;
-        item->detail = bulk_sentence(
-            arena, "the address is of network %.64s, not of %.64s", item->network, w->network);
-    }
-}
-
-/* Makes the command of @w. False when it is too long, or memory is short. */
-static bool encode(struct arena *arena, struct wanted *w, struct call_item *item)
-{
-    int r = reservation_encode(&w->row.value, arena, &w->row.encoded);
-
-    item->command = (struct command){
-        .kind = COMMAND_PUT_RESERVATION,
-        .put_reservation = { .id = w->row.id,
-                            .reservation = w->row.encoded,
-                            .author = w->row.author,
-                            .subnet_id = w->row.subnet_id },
-    };
-    return r == 0 && w->row.encoded.n <= RESERVATION_ENCODED_MAX;
-}
-
-/* Finds the network of one that is for IPv6 alone. False: @item is refused. */
-static bool place(
-    const struct network_map *map, struct arena *arena, struct call_item *item, struct wanted *w)
-{
-    w->row.value.network = bytes_of_text(w->network == NULL ? "" : w->network);
-    item->result.outcome = OUTCOME_INVALID;
-    item->detail = reservation_find_network(&w->row.value, map, arena);
-    if (item->detail == NULL && !encode(arena, w, item)) {
-        item->detail = "the reservation and its options are too long";
-    }
-    return item->detail == NULL;
-}
-
-static void judge(struct call *call, const struct admin_sources *sources, unsigned number)
-{
-    struct bulk_input *input = call->input;
-    struct wanted *w = &((struct wanted *)input->more)[number];
-    struct call_item *item = &call->items[number];
-    const struct network_map *map = store_map(sources->store);
-    struct reservation_verdict verdict;
-    char detail[CALL_DETAIL_MAX];
-
-    if (w->is_ipv6_alone && !place(map, &call->arena, item, w)) {
-        return;
-    }
-    item->result.outcome = OUTCOME_STALE;
-    if (!is_there(map, &w->row)) {
-        verdict = reservation_verdict_now(sources, &w->row);
-        item->result.outcome = verdict.fault == RESERVATION_FITS ? OUTCOME_DONE : OUTCOME_CONFLICT;
-        change_explain_verdict(&w->row, &verdict, detail);
-        item->detail = verdict.fault == RESERVATION_FITS
-                           ? rival_of(call, map, number)
-                           : bulk_sentence(&call->arena, "%s", detail);
-        if (item->detail != NULL) {
-            item->result.outcome = OUTCOME_CONFLICT;
-        }
-    }
-    judge_network(map, &call->arena, item, w);
-}
-
-static bool prepare(struct call *call, const struct admin_sources *sources)
-{
-    for (unsigned i = 0; i < call->n_items; i++) {
-        judge(call, sources, i);
-    }
-    return bulk_decide(call);
-}
-
-static const struct call_task import_task = { prepare, NULL };
-
-/* --- the body --- */
-
-/* Reads the words of one; they are as in a settings file, but for `network`. */
-static int read_words(
-    json_t *words,
-    struct arena *arena,
-    struct config_problems *problems,
-    struct single_reservation *ret)
-{
-    char *text = json_dumps(words, JSON_COMPACT);
-    int r = text == NULL ? ERR_NOMEM
-                         : reservation_text_parse(bytes_of_text(text), arena, problems, ret);
-
-    free(text);
-    return r;
-}
-
-static int read_one(
-    struct call *call, json_t *words, unsigned number, struct config_problems *problems)
-{
-    struct bulk_input *input = call->input;
-    struct wanted *w = &((struct wanted *)input->more)[number];
+    struct call *call = in->call;
+    struct reservation_import_row *w = &in->import->rows[call->n_items];
+    struct call_item *item = &call->items[call->n_items++];
     struct single_reservation r = { .subnet = { .length = 0 } };
     const char *network = json_string_value(json_object_get(words, "network"));
-    int rv = 0;
 
     if (network != NULL) {
         w->network = bulk_sentence(&call->arena, "%s", network);
         (void)json_object_del(words, "network");
     }
-    rv = read_words(words, &call->arena, problems, &r);
+    arena_reset(&in->scratch);
+
+    int rv = reservation_words_read(words, &in->scratch, in->problems, &r);
+
     if (rv != 0) {
         return rv;
     }
-    w->row = (struct operator_reservation){
-        .id = reservation_new_id(),
-        .author = w->row.author,
-        .subnet_id = r.subnet.network.value,
-        .value = r.value,
-    };
-    w->is_ipv6_alone = r.is_ipv6_alone;
-    call->items[number].address = w->row.value.address;
-    if (!encode(&call->arena, w, &call->items[number])) {
-        return call->arena.is_exhausted ? ERR_NOMEM : RESERVATION_TEXT_INVALID;
+    if (r.note != NULL) {
+        (void)json_array_append_new(in->notes, json_sprintf("line %u: %s", w->line, r.note));
     }
-    return 0;
+    w->row.subnet_id = r.subnet.network.value;
+    w->subnet = r.subnet;
+    w->is_ipv6_alone = r.is_ipv6_alone;
+    item->address = r.value.address;
+    return keep(&call->arena, &r.value, &w->row.value) ? 0 : ERR_NOMEM;
 }
 
-/* False with @answer filled in when one has mistakes. */
-static bool read_all(
-    const struct http_request *request, struct http_answer *answer, struct call *call, json_t *list)
+/* Prefers the mistake of a value to what follows from it for the whole, which is in column 1. */
+static const char *first_mistake(const struct config_problems *problems)
 {
-    const struct bulk_input *input = call->input;
-    struct config_problems *problems = calloc(1, sizeof *problems);
-    char author[HTTP_AUTHOR_MAX];
-    struct bytes by = arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
-    int r = problems == NULL ? ERR_NOMEM : 0;
-    unsigned i = 0;
-
-    for (; i < call->n_items && r == 0; i++) {
-        ((struct wanted *)input->more)[i].row.author = by;
-        r = read_one(call, json_array_get(list, i), i, problems);
-    }
-    if (r > 0) {
-        const char *detail = bulk_sentence(
-            &call->arena,
-            "reservations[%u]: %s; nothing is imported",
-            i - 1,
-            problems->n > 0 ? problems->list[0].text
-                            : "the reservation and its options are too long");
-
-        if (detail != NULL) {
-            http_problem(answer, MHD_HTTP_UNPROCESSABLE_CONTENT, detail, problem_list(problems));
+    for (unsigned i = 0; i < problems_kept(problems); i++) {
+        if (problems->list[i].at.column > 1) {
+            return problems->list[i].text;
         }
     }
-    free(problems);
-    return r == 0 && !call->arena.is_exhausted;
+    return problems->list[0].text;
+}
+
+/* --- JSON --- */
+
+static bool read_list(struct reading *in, json_t *list)
+{
+    int r = make_room(in, json_array_size(list)) ? 0 : ERR_NOMEM;
+
+    while (r == 0 && in->call->n_items < json_array_size(list)) {
+        r = read_words(in, json_array_get(list, in->call->n_items));
+    }
+
+    const char *detail = r <= 0 ? NULL
+                                : bulk_sentence(
+                                      &in->call->arena,
+                                      "reservations[%u]: %s; nothing is imported",
+                                      in->call->n_items - 1,
+                                      first_mistake(in->problems));
+
+    if (detail != NULL) {
+        http_problem(
+            in->answer, MHD_HTTP_UNPROCESSABLE_CONTENT, detail, problem_list(in->problems));
+    }
+    return r == 0;
+}
+
+static bool read_json(struct reading *in)
+{
+    json_t *body = json_loadb((const char *)in->request->body.at, in->request->body.n, 0, NULL);
+    json_t *list = json_object_get(body, "reservations");
+    size_t n = json_array_size(list);
+    bool is_read = n > 0 && n <= CALL_ITEMS_MAX && json_object_size(body) == 1;
+
+    if (!is_read) {
+        http_problem(
+            in->answer,
+            MHD_HTTP_BAD_REQUEST,
+            "expected a JSON object with \"reservations\", a list of 1 to 1024; or "
+            "Content-Type: text/csv",
+            NULL);
+    }
+    is_read = is_read && read_list(in, list);
+    json_decref(body);
+    return is_read;
+}
+
+/* --- CSV --- */
+
+static bool refuse_file(struct reading *in, json_t *why_take)
+{
+    const char *detail =
+        why_take == NULL
+            ? NULL
+            : bulk_sentence(
+                  &in->call->arena, "%s; nothing is imported", json_string_value(why_take));
+
+    if (detail != NULL) {
+        http_problem(in->answer, MHD_HTTP_UNPROCESSABLE_CONTENT, detail, NULL);
+    }
+    json_decref(why_take);
+    return false;
+}
+
+/* A row with a mistake is kept, so that one answer names all of them. False when out of memory. */
+static bool read_row(struct reading *in, const struct reservation_csv_row *row)
+{
+    struct reservation_import_row *w = &in->import->rows[in->call->n_items];
+    struct call_item *item = &in->call->items[in->call->n_items];
+    const char *fault = json_string_value(row->fault);
+    int r = 0;
+
+    w->line = row->line;
+    if (fault != NULL) {
+        in->call->n_items++;
+    } else {
+        r = row->words == NULL ? ERR_NOMEM : read_words(in, row->words);
+        fault = r > 0 ? first_mistake(in->problems) : NULL;
+    }
+    w->is_unreadable = fault != NULL;
+    item->detail = fault == NULL ? NULL : bulk_sentence(&in->call->arena, "%s", fault);
+    return r >= 0;
+}
+
+static size_t count_rows(struct reservation_csv csv)
+{
+    struct reservation_csv_row row;
+    size_t n = 0;
+
+    while (n <= ADD_RESERVATIONS_MAX && reservation_csv_next(&csv, &row)) {
+        json_decref(row.words);
+        json_decref(row.fault);
+        n++;
+    }
+    return n;
+}
+
+static bool read_table(struct reading *in, struct bytes text)
+{
+    struct reservation_csv csv;
+    struct reservation_csv_row row;
+    json_t *fault = reservation_csv_begin(&csv, text, in->notes);
+    size_t n = fault != NULL ? 0 : count_rows(csv);
+
+    if (fault != NULL || n > ADD_RESERVATIONS_MAX) {
+        return refuse_file(
+            in,
+            fault != NULL
+                ? fault
+                : json_sprintf(
+                      "the file has more than %d reservations; split it", ADD_RESERVATIONS_MAX));
+    }
+
+    bool is_read = make_room(in, n + 1);
+
+    while (is_read && in->call->n_items < n && reservation_csv_next(&csv, &row)) {
+        is_read = read_row(in, &row);
+        json_decref(row.words);
+        json_decref(row.fault);
+    }
+    return is_read;
+}
+
+/* Copies the parameter `charset` of a Content-Type; without one, what Excel saves in the West. */
+static const char *charset_of(const char *type, char out[CHARSET_MAX])
+{
+    const char *at = strcasestr(type, "charset=");
+
+    if (at == NULL) {
+        return "windows-1252";
+    }
+    at += strlen("charset=");
+    at += *at == '"';
+    (void)printable(bytes_of(at, strcspn(at, "\"; /")), out, CHARSET_MAX);
+    return out;
+}
+
+static bool read_csv(struct reading *in, const char *type)
+{
+    char room[CHARSET_MAX];
+    const char *charset = charset_of(type, room);
+    size_t n = in->request->body.n;
+    uint8_t *text = malloc(n + 1);
+    int r = text == NULL ? ERR_NOMEM : 0;
+
+    if (r == 0 && n > 0) {
+        memcpy(text, in->request->body.at, n);
+        r = config_decode_text(&text, &n);
+    }
+    if (r == 0 && !utf8_is_valid(bytes_of(text, n))) {
+        (void)json_array_append_new(
+            in->notes,
+            json_sprintf(
+                "the file is not in UTF-8, and is read as %s; name its charset if that is wrong",
+                charset));
+        r = config_recode(charset, &text, &n);
+    }
+
+    bool is_read = r == 0 && read_table(in, bytes_of(text, n));
+
+    if (r > 0) {
+        (void)refuse_file(
+            in,
+            r == EINVAL ? json_sprintf("there is no charset %s", charset)
+                        : json_sprintf(
+                              "the file is no text in UTF-8, UTF-16 or %s; in a spreadsheet, save "
+                              "it as CSV, or name its charset",
+                              charset));
+    }
+    free(text);
+    return is_read;
+}
+
+/* --- the answer --- */
+
+/* Adds what a preview needs: where each row stands, and what it is read as. */
+static json_t *results_of(const struct reading *in)
+{
+    json_t *all = bulk_results(in->call);
+
+    for (unsigned i = 0; in->import->is_csv && i < in->call->n_items; i++) {
+        const struct reservation_import_row *w = &in->import->rows[i];
+        const struct single_reservation r = { .value = w->row.value,
+                                              .subnet = w->subnet,
+                                              .is_ipv6_alone = w->is_ipv6_alone };
+        json_t *result = json_array_get(json_object_get(all, "results"), i);
+
+        (void)json_object_set_new(result, "line", json_integer(w->line));
+        (void)json_object_set_new(
+            result, "reservation", w->is_unreadable ? json_null() : reservation_words(&r));
+    }
+    if (in->import->is_csv) {
+        (void)json_object_set(all, "notes", in->notes);
+    }
+    return all;
+}
+
+/* Answers for the one command that was to add them all, and has not. */
+static void refuse_all(const struct reading *in)
+{
+    const struct call *call = in->call;
+    enum outcome outcome = call->result.outcome;
+
+    if (outcome == OUTCOME_UNSUPPORTED) {
+        http_problem(in->answer, MHD_HTTP_CONFLICT, call->detail, NULL);
+    } else if (
+        outcome == OUTCOME_TIMEOUT || outcome == OUTCOME_OVERLOADED ||
+        outcome == OUTCOME_REPEATED) {
+        http_problem(
+            in->answer,
+            MHD_HTTP_SERVICE_UNAVAILABLE,
+            "no result in time; either all is imported or nothing: import the same again",
+            NULL);
+    } else {
+        http_problem(
+            in->answer,
+            MHD_HTTP_CONFLICT,
+            "a lease, a reservation or the settings have changed meanwhile; nothing is imported: "
+            "import the same again to see which row is in the way",
+            results_of(in));
+    }
+}
+
+static void conclude(struct reading *in)
+{
+    struct call *call = in->call;
+    bool is_one_command = call->kind == CALL_PROPOSE;
+
+    if (call->has_majority && call->result.outcome != OUTCOME_DONE &&
+        (is_one_command || call->result.outcome == OUTCOME_OVERLOADED)) {
+        refuse_all(in);
+        return;
+    }
+    for (unsigned i = 0; is_one_command && i < call->n_items; i++) {
+        if (call->items[i].is_wanted) {
+            call->items[i].result = call->result;
+        }
+    }
+    bulk_answer_results(in->answer, call, results_of(in));
+}
+
+/* False with the answer filled in, or out of memory. */
+static bool read_request(struct reading *in)
+{
+    const char *type = http_header(in->request, MHD_HTTP_HEADER_CONTENT_TYPE);
+    struct arena *arena = &in->call->arena;
+    char author[HTTP_AUTHOR_MAX];
+
+    in->import = arena_array(arena, 1, sizeof *in->import);
+    if (in->import == NULL || in->problems == NULL || in->notes == NULL) {
+        return false;
+    }
+    ((struct bulk_input *)in->call->input)->more = in->import;
+    in->import->author = arena_copy(arena, bytes_of_text(http_author(in->request, author)));
+    in->import->is_csv = browser_is_type(type, "text/csv");
+    return (in->import->is_csv ? read_csv(in, type) : read_json(in)) && !arena->is_exhausted;
 }
 
 void api_import_reservations(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = bulk_call(request, answer, &import_task);
-    json_t *body = json_loadb((const char *)request->body.at, request->body.n, 0, NULL);
-    json_t *list = json_object_get(body, "reservations");
-    size_t n = json_array_size(list);
+    struct reading in = { .request = request,
+                          .answer = answer,
+                          .call = bulk_call(request, answer, &reservation_import_task),
+                          .problems = calloc(1, sizeof *in.problems),
+                          .notes = json_array() };
 
-    if (call != NULL && (n == 0 || n > CALL_ITEMS_MAX || json_object_size(body) != 1)) {
-        http_problem(
-            answer,
-            MHD_HTTP_BAD_REQUEST,
-            "expected a JSON object with \"reservations\", a list of 1 to 1024",
-            NULL);
-        call = call_free(call);
-    }
-    if (call != NULL) {
-        call->n_items = (unsigned)n;
-        call->items = arena_array(&call->arena, n, sizeof *call->items);
-        ((struct bulk_input *)call->input)->more =
-            arena_array(&call->arena, n, sizeof(struct wanted));
-        if (call->arena.is_exhausted || !read_all(request, answer, call, list)) {
-            call = call_free(call);
+    arena_init(&in.scratch);
+    if (in.call != NULL && read_request(&in)) {
+        in.call = ask(request, in.call, CALL_WAIT_MS, answer);
+        if (in.call != NULL) {
+            conclude(&in);
         }
     }
-    json_decref(body);
-    if (call != NULL) {
-        bulk_answer(request, answer, call);
-    }
+    (void)call_free(in.call);
+    arena_deinit(&in.scratch);
+    free(in.problems);
+    json_decref(in.notes);
 }

@@ -1,8 +1,7 @@
 #ifndef ADMIN_RESERVATION_TASK_H
 #define ADMIN_RESERVATION_TASK_H
 
-#include "server/admin/call.h"
-#include "server/admin/leases/copy.h"
+#include "server/admin/http.h"
 #include "storage/settings/reservation_rules.h"
 
 /* Reservation task - changes of reservations on the loop thread, where the state can be asked */
@@ -46,6 +45,11 @@ struct reservation_verdict reservation_verdict_now(
 
 /* A new id; never 0. */
 uint64_t reservation_new_id(void);
+
+/* Returns the words of what is stored for @row of the view `reservations`. NULL with @answer
+ * filled in, or out of memory. */
+json_t *reservation_stored_words(
+    const struct http_request *request, struct http_answer *answer, const json_t *row);
 
 /* Adds to @rows of the view `reservations` when each client was seen last (`seen_at`), and who
  * has made it (`maker`). The caller has entered @copy. */

@@ -9,7 +9,6 @@
 #include "server/admin/reservation_task.h"
 #include "server/admin/reservation_words.h"
 #include "server/admin/routes.h"
-#include "server/config/reservation_text.h"
 #include "server/config/values.h"
 
 /* Reservations: all of them, one, and changes of those that commands have made. */
@@ -105,11 +104,16 @@ void api_get_reservation(const struct http_request *request, struct http_answer 
 
     json_t *row = find_row(request, answer, sql, "there is no such reservation");
 
-    if (row != NULL) {
-        answer->etag = (uint64_t)json_integer_value(json_object_get(row, "version"));
-        (void)json_object_set_new(row, "reservation", reservation_words(row));
-        http_answer_json(answer, MHD_HTTP_OK, row);
+    /* The words may be newer than the row, never older: then its version lets no change pass. */
+    json_t *words = row == NULL ? NULL : reservation_stored_words(request, answer, row);
+
+    if (words == NULL) {
+        json_decref(row);
+        return;
     }
+    answer->etag = (uint64_t)json_integer_value(json_object_get(row, "version"));
+    (void)json_object_set_new(row, "reservation", words);
+    http_answer_json(answer, MHD_HTTP_OK, row);
 }
 
 /* A call with an input; NULL when out of memory. */
@@ -139,7 +143,7 @@ static bool read_body(
     struct config_problems *problems = calloc(1, sizeof *problems);
     struct single_reservation r = { .subnet = { .length = 0 } };
     int rv = problems == NULL ? ERR_NOMEM
-                              : reservation_text_parse(request->body, &call->arena, problems, &r);
+                              : reservation_words_parse(request->body, &call->arena, problems, &r);
 
     if (rv == RESERVATION_TEXT_INVALID) {
         http_problem(

@@ -103,13 +103,12 @@ static const char *wide_encoding(const uint8_t *text, size_t n)
     return text[0] == 0 ? "UTF-16BE" : "UTF-16LE";
 }
 
-/* Replaces *@text by the same in UTF-8. */
-static int recode(const char *encoding, uint8_t **text, size_t *n)
+int config_recode(const char *encoding, uint8_t **text, size_t *n)
 {
-    size_t size = *n * 2; /* two octets become three at most */
+    size_t size = *n * 4; /* an octet becomes one character at most */
     uint8_t *out = malloc(size + 1);
     iconv_t from = iconv_open("UTF-8", encoding);
-    int r = out == NULL || from == (iconv_t)-1 ? ERR_NOMEM : 0;
+    int r = out == NULL ? ERR_NOMEM : from == (iconv_t)-1 ? EINVAL : 0;
 
     if (r == 0) {
         char *in = (char *)*text;
@@ -138,6 +137,21 @@ static void end_lines(uint8_t *text, size_t n)
     }
 }
 
+int config_decode_text(uint8_t **text, size_t *n)
+{
+    const char *encoding = wide_encoding(*text, *n);
+    int r = encoding == NULL ? 0 : config_recode(encoding, text, n);
+
+    if (r == 0) {
+        struct bytes rest = config_without_mark(bytes_of(*text, *n));
+
+        memmove(*text, rest.at, rest.n);
+        end_lines(*text, rest.n);
+        *n = rest.n;
+    }
+    return r;
+}
+
 int config_read_text(const char *path, size_t max, uint8_t **ret_text, size_t *ret_n)
 {
     /* Duplicates it: opened by its name, it may be another user's, or a socket. */
@@ -146,21 +160,13 @@ int config_read_text(const char *path, size_t max, uint8_t **ret_text, size_t *r
     uint8_t *text = NULL;
     size_t n = 0;
     int r = read_whole(fd, max, &text, &n);
-    const char *encoding = r == 0 ? wide_encoding(text, n) : NULL;
 
-    if (encoding != NULL) {
-        r = recode(encoding, &text, &n);
-    }
+    r = r == 0 ? config_decode_text(&text, &n) : r;
     if (r != 0) {
         free(text);
         return r;
     }
-
-    struct bytes rest = config_without_mark(bytes_of(text, n));
-
-    memmove(text, rest.at, rest.n);
-    end_lines(text, rest.n);
     *ret_text = text;
-    *ret_n = rest.n;
+    *ret_n = n;
     return 0;
 }

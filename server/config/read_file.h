@@ -15,6 +15,12 @@ int config_read_file(const char *path, size_t max, uint8_t **ret_text, size_t *r
  * line ends. Returns EILSEQ also if the text breaks its encoding. "-" is standard input. */
 int config_read_text(const char *path, size_t max, uint8_t **ret_text, size_t *ret_n);
 
+/* Does that to *@text, which is malloc()ed and may be replaced. Returns as above. */
+int config_decode_text(uint8_t **text, size_t *n);
+
+/* Replaces *@text likewise, from @encoding to UTF-8. EINVAL: iconv has no such encoding. */
+int config_recode(const char *encoding, uint8_t **text, size_t *n);
+
 /* Says why one of these did not read a file; @max as there. Lent until the thread's next call. */
 const char *config_read_why(int r, size_t max);
 

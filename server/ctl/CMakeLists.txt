@@ -50,6 +50,7 @@ add_library(ctl STATIC
   pools6.c
   probe.c
   reservation.c
+  reservation_csv.c
   reservation_export.c
   reservation_import.c
   reservation_rows.c

@@ -212,6 +212,7 @@ int ctl_prefix_list(const struct ctl_line *line);
 int ctl_lease_import(const struct ctl_line *line);
 int ctl_lease_export(const struct ctl_line *line);
 int ctl_reservation_export(const struct ctl_line *line);
+int ctl_reservation_import_csv(const struct ctl_line *line);
 int ctl_reservation_list(const struct ctl_line *line);
 int ctl_reservation_add(const struct ctl_line *line);
 int ctl_reservation_set(const struct ctl_line *line);

@@ -99,10 +99,23 @@ const struct ctl_command ctl_commands[] = {
 #include "server/ctl/lease_commands.def"
     {
         .name = "reservation export",
-        .text = "write the reservations, with their options, as static leases of RouterOS",
-        .more = "--format is rsc. Standard error reports what RouterOS cannot express.",
+        .text = "write the reservations as a table, or as static leases of RouterOS",
+        .more = "--format is csv, which has all of each reservation and which reservation import "
+                "reads, or rsc. Standard error reports what RouterOS cannot express.",
         .options = API | BIT(FORMAT) | BIT(OUTPUT),
         .run = ctl_reservation_export,
+    },
+    {
+        .name = "reservation import",
+        .arguments = "FILE",
+        .text = "add the reservations of a CSV file: all of them, or none",
+        .more = "The file is from reservation export, or from a spreadsheet whose header names "
+                "columns like IP address, MAC address, Host name and Comment. If a row is "
+                "refused, the command names its line and imports nothing, unless you add "
+                "--partial. Reservations that exist already stay as they are. MIGRATION.md in "
+                "/usr/share/doc/leasehold has the details.",
+        .options = API | BIT(JSON) | BIT(CHARSET) | BIT(DRY_RUN) | BIT(PARTIAL),
+        .run = ctl_reservation_import_csv,
     },
     {
         .name = "reservation list",
@@ -456,7 +469,7 @@ const struct ctl_command ctl_commands[] = {
         .name = "settings export",
         .arguments = "FORMAT [FILE]",
         .text = "write the settings as a configuration for another server",
-        .more = "FORMAT is kea, dhcpd (ISC), or with --ipv6 rsc (RouterOS). "
+        .more = "FORMAT is kea, dhcpd (ISC), dnsmasq, or with --ipv6 rsc (RouterOS). "
                 "Exports the settings in force with all "
                 "reservations that somebody added; or FILE, a network.yaml, which needs no "
                 "server. Standard error reports what the other server cannot express. "

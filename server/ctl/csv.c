@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "server/admin/csv_read.h"
+
 static void put(FILE *to, const char *before, const char *text, bool is_quoted)
 {
     if (!is_quoted && strpbrk(text, ",\"\r\n") == NULL) {
@@ -27,7 +29,5 @@ void csv_put(FILE *to, const char *text, bool is_quoted)
 
 void csv_put_text(FILE *to, const char *text, bool is_quoted)
 {
-    bool is_formula = text[0] != '\0' && strchr("=+-@", text[0]) != NULL;
-
-    put(to, is_formula ? "'" : "", text, is_quoted);
+    put(to, csv_needs_guard(text) ? "'" : "", text, is_quoted);
 }

@@ -23,6 +23,8 @@ const char *const ctl_examples[] = {
     "prefix list --where network=wlan",
     "reservation add 192.168.1.20 --hw-address 02:00:00:00:00:01 --hostname nas",
     "reservation set 192.168.1.20 --comment 'in the cellar'",
+    "reservation import printers.csv --dry-run",
+    "reservation export --format csv --output reservations.csv",
     "reservation remove 192.168.1.20",
     "block add --hw-address 02:00:00:00:00:01 --comment lost",
     "block remove --hw-address 02:00:00:00:00:01",

@@ -38,7 +38,7 @@ static bool are_maps(const struct ctl_line *line)
     return true;
 }
 
-static bool is_charset(const char *name)
+bool import_is_charset(const char *name)
 {
     iconv_t from = iconv_open("UTF-8", name);
 
@@ -262,7 +262,7 @@ int import_file_read(
     };
     int exit = CTL_DONE;
 
-    if (!are_maps(line) || !is_charset(options.charset) ||
+    if (!are_maps(line) || !import_is_charset(options.charset) ||
         choose_names(line, &options) != CTL_DONE) {
         return CTL_USAGE;
     }

@@ -20,4 +20,7 @@ int import_file_read(
     size_t max,
     struct plan **ret_plan);
 
+/* True if iconv knows the encoding of --charset. False after a complaint. */
+bool import_is_charset(const char *name);
+
 #endif

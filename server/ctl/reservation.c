@@ -4,6 +4,8 @@
 
 #include "base/ip.h"
 #include "base/own.h"
+#include "proto/dhcp/option.h"
+#include "proto/dhcp6/option.h"
 #include "server/ctl/change.h"
 #include "server/ctl/listing.h"
 
@@ -133,6 +135,33 @@ static json_t *option_value(const char *text)
     return list;
 }
 
+static void drop_code(json_t *options, unsigned code)
+{
+    char key[sizeof "option-65535"];
+
+    (void)snprintf(key, sizeof key, "option-%u", code);
+    (void)json_object_del(options, key);
+}
+
+/* Removes what the option @name has been: the node tells stored options by their codes. */
+static void drop_former(json_t *words, const char *name, const char *value, bool is_ipv6_alone)
+{
+    const struct option_spec *four = is_ipv6_alone ? NULL : option_by_name(name);
+    struct option_spec six;
+    /* Where both families have the name, the addresses tell, and a search list is for both. */
+    bool has_six = option6_by_name(name, &six) &&
+                   (four == NULL || strncmp(name, "option-", strlen("option-")) != 0);
+    bool is_for_both = value[0] == '\0' || (has_six && six.code == OPTION6_DOMAIN_SEARCH);
+    bool is_for_six = has_six && (four == NULL || strchr(value, ':') != NULL);
+
+    if (four != NULL && (is_for_both || !is_for_six)) {
+        drop_code(json_object_get(words, "options"), four->code);
+    }
+    if (has_six && (is_for_both || is_for_six)) {
+        drop_code(json_object_get(words, is_ipv6_alone ? "options" : "options6"), six.code);
+    }
+}
+
 /* NAME=VALUE into the options of @words. False after a complaint. */
 static bool set_option(json_t *words, const char *text)
 {
@@ -146,6 +175,7 @@ static bool set_option(json_t *words, const char *text)
     }
     memcpy(name, text, (size_t)(equals - text));
     name[equals - text] = '\0';
+    drop_former(words, name, equals + 1, json_object_get(words, "network") != NULL);
     if (options == NULL) {
         options = json_object();
         (void)json_object_set_new(words, "options", options);

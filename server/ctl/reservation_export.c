@@ -5,6 +5,7 @@
 #include "base/own.h"
 #include "proto/dhcp/message.h"
 #include "server/ctl/export_file.h"
+#include "server/ctl/reservation_csv.h"
 #include "server/ctl/rsc_out.h"
 #include "server/ctl/stored_reservations.h"
 #include "storage/settings/client_identity.h"
@@ -193,10 +194,11 @@ int ctl_reservation_export(const struct ctl_line *line)
 {
     const char *format = line->values[CTL_OPTION_FORMAT];
     struct stored_reservations all;
+    bool is_csv = format != NULL && strcmp(format, "csv") == 0;
     FILE *to = NULL;
 
-    if (format == NULL || strcmp(format, "rsc") != 0) {
-        return ctl_fail(CTL_USAGE, "reservation export needs --format rsc");
+    if (!is_csv && (format == NULL || strcmp(format, "rsc") != 0)) {
+        return ctl_fail(CTL_USAGE, "reservation export needs --format rsc or csv");
     }
 
     int exit = stored_reservations_read(line, &all);
@@ -204,10 +206,12 @@ int ctl_reservation_export(const struct ctl_line *line)
     if (exit == CTL_DONE && (to = export_open(line, EXPORT_FOR_OWNER)) == NULL) {
         exit = CTL_REFUSED;
     }
-    if (exit == CTL_DONE) {
+    if (to != NULL && !is_csv) {
         write_rsc(to, &all);
-        exit = export_close(line, to, exit);
+    } else if (to != NULL && !reservation_csv_write(to, all.at, all.n)) {
+        exit = ctl_fail(CTL_REFUSED, "out of memory");
     }
+    exit = to == NULL ? exit : export_close(line, to, exit);
     stored_reservations_deinit(&all);
     return exit;
 }

@@ -134,64 +134,6 @@ struct reservation6_clash reservation6_clash_of(
     return c;
 }
 
-static bool have_same_address(
-    const struct network6 *n, const struct reservation *a, const struct reservation *b)
-{
-    for (unsigned i = 0; i < a->n_addresses6 * b->n_addresses6; i++) {
-        struct ip6 of_a = a->addresses6[i / b->n_addresses6].address;
-        struct ip6 of_b = b->addresses6[i % b->n_addresses6].address;
-
-        for (unsigned k = 0; k < n->n_subnets; k++) {
-            struct ip6 x;
-            struct ip6 y;
-
-            if (subnet6_address_of(&n->subnets[k], of_a, &x) &&
-                subnet6_address_of(&n->subnets[k], of_b, &y) && ip6_equal(x, y)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static bool have_same_client(const struct reservation *a, const struct reservation *b)
-{
-    unsigned n = client_identity6_count(b);
-
-    for (unsigned i = 0; i < client_identity6_count(a) * n; i++) {
-        struct client_identity x = client_identity6_of_reservation(a, i / n);
-        struct client_identity y = client_identity6_of_reservation(b, i % n);
-
-        if (client_identity_compare(&x, &y) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool reservation6_rows_clash(
-    const struct network_map *m,
-    const struct operator_reservation *a,
-    const struct operator_reservation *b)
-{
-    const struct reservation *x = &a->value;
-    const struct reservation *y = &b->value;
-
-    if (!reservation_has_ipv6(x) || !reservation_has_ipv6(y)) {
-        return false;
-    }
-    for (unsigned i = 0; i < x->n_prefixes * y->n_prefixes; i++) {
-        if (prefix6_overlaps(x->prefixes[i / y->n_prefixes], y->prefixes[i % y->n_prefixes])) {
-            return true;
-        }
-    }
-
-    const struct network *n = operator_reservation_network(m, a);
-
-    return n != NULL && n == operator_reservation_network(m, b) &&
-           (have_same_client(x, y) || have_same_address(&n->ipv6, x, y));
-}
-
 static bool are_equal(const struct prefix6 *a, const struct prefix6 *b, unsigned n)
 {
     return n == 0 || memcmp(a, b, n * sizeof *a) == 0;

@@ -29,12 +29,6 @@ struct reservation6_clash reservation6_clash_of(
     const struct reservation *r,
     const struct reservation *but);
 
-/* True when two rows that no map has yet are in each other's way in IPv6. */
-bool reservation6_rows_clash(
-    const struct network_map *m,
-    const struct operator_reservation *a,
-    const struct operator_reservation *b);
-
 /* True when both name the same addresses and prefixes of IPv6, in the same order. */
 bool reservation6_gives_the_same(const struct reservation *a, const struct reservation *b);
 

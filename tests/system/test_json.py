@@ -12,7 +12,7 @@ WITHOUT = {
     "serve": "answers nothing",
     "settings schema": "prints JSON alone",
     "completion": "prints a script for bash",
-    "reservation export": "prints a script for RouterOS",
+    "reservation export": "prints a table, or a script for RouterOS",
     "names hosts": "prints a hosts file",
     "names forward": "prints lines for a resolver",
     "names server": "prints lines for a DNS server",
@@ -37,6 +37,7 @@ COMMANDS = [
     ("reservation set {held} --comment Bad", {"index"}),
     ("reservation remove {held}", {"index"}),
     ("reservation add 192.168.77.20 --hw-address " + MAC, {"index"}),
+    ("reservation import {folder}/hosts.csv", {"imported", "unchanged", "refused", "notes", "results"}),
     ("lease label {held} Copier", {"index"}),
     ("lease block {held}", {"index"}),
     ("lease revoke {held}", {"free_at"}),
@@ -110,6 +111,7 @@ def places(cluster, tmp_path_factory):
     client = RawClient(cluster, cluster.add_client("raw", MAC))
     held = client.obtain().yiaddr
     client.close()
+    (folder / "hosts.csv").write_text("ip,mac\n192.168.77.21,02:00:00:00:aa:02\n")
     (folder / "leases").write_text("[]")
     (folder / "other.yaml").write_text(network(lease="20m") + "names: {zone: lab.example}\n")
     with open(os.path.join(cluster.nodes[1].folder, "node.yaml")) as f:

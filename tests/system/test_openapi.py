@@ -120,6 +120,8 @@ REQUESTS = [
     ("POST", "/v1/reservations:import", {"reservations": [WORDS]}, {}, 200),
     ("POST", "/v1/reservations:import", {"reservations": [{**WORDS, "address": "10.9.9.9"}]}, {}, 409),
     ("POST", "/v1/reservations:import", {"reservations": [{"address": "x"}]}, {}, 422),
+    ("POST", "/v1/reservations:import?dry-run=yes", "ip,mac,room\n192.168.77.31,02:00:00:00:00:31\nx\n",
+     {"Content-Type": "text/csv"}, 200),
     ("POST", "/v1/reservations:import", {"reservations": []}, {}, 400),
     ("GET", "/v1/reservations", None, {}, 200),
     ("GET", "/v1/reservations?seen=yes", None, {}, 200),

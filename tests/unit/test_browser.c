@@ -39,6 +39,7 @@ TEST(a_session_is_for_the_page_of_the_same_origin)
     assert_false(browser_is_same_origin(NULL, "https://"));
     assert_true(browser_is_guarded_type("Application/JSON; charset=utf-8"));
     assert_true(browser_is_guarded_type("application/yaml"));
+    assert_true(browser_is_guarded_type("text/csv; charset=windows-1252"));
     assert_false(browser_is_guarded_type("text/plain; application/json"));
     assert_false(browser_is_guarded_type("application/json,text/plain"));
     assert_false(browser_is_guarded_type("application/json; a=b, text/plain"));

@@ -28,7 +28,7 @@ char *export_kea6(struct plan *notes, const struct settings *settings);
 char *export_dhcpd6(struct plan *notes, const struct settings *settings);
 char *export_dnsmasq6(struct plan *notes, const struct settings *settings);
 
-/* Writes @value as a string of dhcpd's files: in quotes, and in octal what is no plain character. */
+/* Writes @value as a string of dhcpd's files: in quotes, with octal escapes. */
 void export_dhcpd_string(FILE *to, struct bytes value);
 
 /* Returns what dhcpd calls the hardware @type, or NULL. */

@@ -1,0 +1,144 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/own.h"
+#include "server/admin/reservation_csv.h"
+#include "support/test.h"
+
+/* Tables of reservations as people save them. */
+
+#define MAC    "02:00:00:00:00:01"
+#define HEADER "address,hw-address,hostname,comment\n"
+#define PRINTER                                                                         \
+    "{\"address\":\"10.0.0.5\",\"comment\":\"floor 2, left\",\"hostname\":\"printer\"," \
+    "\"hw-address\":[\"" MAC "\"]}"
+
+/* Returns the notes, or the fault of the file; and the line and words, or fault, of each row. */
+static const char *read_all(const char *text, bool wants_notes)
+{
+    static char all[2048];
+    FILE *to = fmemopen(all, sizeof all, "w");
+    json_t *notes = json_array();
+    struct reservation_csv csv;
+    struct reservation_csv_row row;
+    json_t *fault = reservation_csv_begin(&csv, bytes_of_text(text), notes);
+
+    all[0] = '\0';
+    for (size_t i = 0; wants_notes && i < json_array_size(notes); i++) {
+        (void)fprintf(to, "%s\n", json_string_value(json_array_get(notes, i)));
+    }
+    (void)fputs(fault == NULL ? "" : json_string_value(fault), to);
+    while (fault == NULL && !wants_notes && reservation_csv_next(&csv, &row)) {
+        if (row.fault != NULL) {
+            (void)fprintf(to, "line %u: %s\n", row.line, json_string_value(row.fault));
+        } else {
+            (void)json_dumpf(row.words, to, JSON_COMPACT | JSON_SORT_KEYS);
+        }
+        json_decref(row.words);
+        json_decref(row.fault);
+    }
+    json_decref(fault);
+    json_decref(notes);
+    assert_int_equal(fclose(to), 0);
+    return all;
+}
+
+TEST(a_table_as_people_save_it_is_read_like_a_clean_one)
+{
+    static const char *const files[] = {
+        HEADER "10.0.0.5," MAC ",printer,\"floor 2, left\"\n",
+        HEADER "10.0.0.5," MAC ",printer,\"floor 2, left\"",
+        "IP Address;MAC Address;Host Name;Description\r\n10.0.0.5;" MAC
+        ";printer;floor 2, left\r\n",
+        "IP\tMAC\tNAME\tNOTES\r10.0.0.5\t" MAC "\tprinter\tfloor 2, left\r",
+        "ip_address | hw_address | host | comment\n10.0.0.5 | " MAC " | printer | floor 2, left\n",
+        "sep=;\nOffice, 2nd floor;;;\n;;;\n\nip;mac;name;comment;;\n;;;\n10.0.0.5;" MAC
+        ";printer;floor 2, left;;\n\n;;;\n",
+        "\"Comment\", \"MAC\", \"Room\", \"Hostname\", \"IP\"\n \"floor 2, left\" , \" " MAC
+        "\", \"17\", \"printer\xc2\xa0\", \"10.0.0.5\"\n",
+        ",ip,mac,hostname,comment\n,10.0.0.5," MAC ",printer,\"floor 2,\nleft\"\nspare,,,,\n",
+        "Name,Hostname,IP,MAC,Comment\nBig printer,printer,10.0.0.5," MAC ",\"floor 2, left\"\n",
+        HEADER "# old\n#10.0.0.4," MAC "\n" HEADER "10.0.0.5," MAC ",printer,\"floor 2, left\"\n",
+        "address,subnet,mac,hostname,comment\n10.0.0.5,10.0.0.0/24," MAC
+        ",printer,\"floor 2, left\"",
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {
+        assert_string_equal(read_all(files[i], false), PRINTER);
+    }
+}
+
+TEST(the_tables_of_other_commands_and_of_windows_are_read)
+{
+    assert_string_equal(
+        read_all(
+            "ADDRESS,CLIENT,ORIGIN,ID\n10.0.0.5 2001:db8::5 2001:db8:1::/56," MAC ",command,1f\n",
+            false),
+        "{\"address\":\"10.0.0.5\",\"address6\":[\"2001:db8::5\"],\"hw-address\":\"" MAC
+        "\",\"prefixes\":[\"2001:db8:1::/56\"]}");
+    assert_string_equal(
+        read_all(
+            "#TYPE Microsoft.Management.Infrastructure.CimInstance\n"
+            "\"IPAddress\",\"ScopeId\",\"ClientId\"\n\"10.0.0.5\",\"10.0.0.0\",\"02-00-00-00-00-"
+            "01\"\n",
+            false),
+        "{\"address\":\"10.0.0.5\",\"hw-address\":\"" MAC "\"}");
+}
+
+TEST(what_is_ignored_is_told)
+{
+    assert_string_equal(
+        read_all("Office\nip,mac,Hostnmae\n", true),
+        "the header is in line 2; what is above is ignored\ncolumn 3, \"Hostnmae\", is ignored\n");
+    assert_string_equal(read_all("\n\n" HEADER, true), "");
+}
+
+TEST(a_text_that_begins_like_a_remark_is_a_row)
+{
+    assert_string_equal(
+        read_all("comment,mac\n#3 desk," MAC "\n", false),
+        "{\"comment\":\"#3 desk\",\"hw-address\":[\"" MAC "\"]}");
+}
+
+TEST(what_is_wrong_or_ambiguous_is_named)
+{
+    static const struct {
+        const char *file, *said;
+    } rows[] = {
+        { "",                                              "no header is found"                                       },
+        { "10.0.0.5," MAC "\n",                            "no header is found"                                       },
+        { "ip,hostname\n10.0.0.5,a\n",                     "no header is found"                                       },
+        { "ip,mac,IP address\n",                           "line 1: the columns \"ip\" and \"IP address\" could both" },
+        { "ip,mac,name,host\n",                            "line 1: the columns \"name\" and \"host\" could both"     },
+        { HEADER "\r\n10.0.0.5," MAC ",a,floor 2, left\n", "line 3: the row has 5 cells"                              },
+        { HEADER "10.0.0.5," MAC ",a,\"x\n10.0.0.6\n",     "line 2: a cell begins with a quote"                       },
+        { HEADER ",,,\"a\nb\"\n,,,\"19\" rack\"\n",        "line 4: a cell goes on after its closing"                 },
+        { "ip,client\n10.0.0.5,01020000000001\n",          "line 2: client: \"01020000000001\" may be any"            },
+        { "ip,client\n10.0.0.5,020000000001\n",            "line 2: client: \"020000000001\" may be any"              },
+        { "ip,circuit id\n10.0.0.5,00:04:00:01\n",         "line 2: circuit id: \"00:04:00:01\" "                     },
+        { "mac,ip\n" MAC ",10.0.0.5 10.0.0.6 ::7\n",       "line 2: ip: expected one IPv4 address"                    },
+        { "mac,options\n" MAC ",routers=1\n",              "line 2: options: expected a JSON object"                  },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
+        const char *said = read_all(rows[i].file, false);
+
+        if (strstr(said, rows[i].said) == NULL) {
+            fail_msg("%s: %s", rows[i].file, said);
+        }
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_table_as_people_save_it_is_read_like_a_clean_one),
+        cmocka_unit_test(the_tables_of_other_commands_and_of_windows_are_read),
+        cmocka_unit_test(what_is_ignored_is_told),
+        cmocka_unit_test(a_text_that_begins_like_a_remark_is_a_row),
+        cmocka_unit_test(what_is_wrong_or_ambiguous_is_named),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
