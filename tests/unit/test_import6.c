@@ -373,7 +373,7 @@ TEST(dnsmasq_has_its_leases_of_ipv6_behind_its_duid)
         "2001:db8::6 " DUID_A " 1 - 0 -1 held -\n");
     assert_string_equal(plan->server_duids->name, "00:03:00:01:02:00:00:00:00:ff");
     assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "1 lines of temporary"));
-    assert_true(plan_case_has(plan, PLAN_PROBLEM, 5, "IAID"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 5, "the IAID is \"x\""));
     assert_int_equal(plan->n_notes[PLAN_PROBLEM], 1);
 }
 
@@ -391,7 +391,7 @@ TEST(odhcpd_has_all_addresses_of_an_ia_in_one_line)
         "2001:db8::5 " DUID_A " 1f - 0 1700000600 held nas\n"
         "fd00::5 " DUID_A " 1f - 0 1700000600 held nas\n"
         "fd00:0:0:4::/62 " DUID_A " 2 - 0 -1 held -\n");
-    assert_true(plan_case_has(plan, PLAN_PROBLEM, 4, "IAID"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 4, "the IAID is \"x\""));
     assert_int_equal(plan->n_notes[PLAN_PROBLEM], 1);
     assert_int_equal(
         leases_odhcpd(
@@ -412,9 +412,12 @@ TEST(windows_and_routeros_have_leases_of_ipv6_too)
             "<ClientDuid>00-03-00-01-02-00-00-00-00-0A</ClientDuid><AddressType>IANA</AddressType>"
             "<LeaseExpiryTime>2023-11-14T22:23:20Z</LeaseExpiryTime></Lease>\n"
             "<Lease><IPAddress>2001:db8::6</IPAddress><AddressType>IATA</AddressType></Lease>\n"
+            "<Lease><IPAddress>2001:db8::7</IPAddress><ClientDuid>zz</ClientDuid>"
+            "<LeaseExpiryTime>2023-11-14T22:23:20Z</LeaseExpiryTime></Lease>\n"
             "</Leases></Scope></Scopes></IPv6></DHCPServer>"),
         "2001:db8::5 " DUID_A " 1f - 0 1700000600 held nas\n");
     assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 0, "1 lines of temporary"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 4, "ClientDuid is \"zz\""));
     assert_string_equal(
         leases(
             "rest",
@@ -423,7 +426,7 @@ TEST(windows_and_routeros_have_leases_of_ipv6_too)
             " {\"address\": \"2001:db8:b::/56\", \"duid\": \"0x6c3b6b7c413e\", \"iaid\": \"1\","
             " \"dynamic\": \"true\", \"status\": \"bound\", \"expires-after\": \"10m\"}]"),
         "2001:db8:a::/56 " DUID_A " 1f - 0 600 held -\n");
-    assert_true(plan_case_has(plan, PLAN_PROBLEM, 0, "a whole DUID"));
+    assert_true(plan_case_has(plan, PLAN_PROBLEM, 0, "duid is \"0x6c3b6b7c413e\""));
 }
 
 int main(void)

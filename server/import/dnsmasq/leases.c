@@ -24,6 +24,7 @@ struct dnsmasq_leases {
     const struct import_options *options;
     unsigned line;
     unsigned n_temporary;
+    struct lease_mistake mistake;
 };
 
 static bool read_expiry(struct bytes field, struct instant *ret_instant)
@@ -51,54 +52,71 @@ static bool read_hardware(struct dnsmasq_leases *in, struct bytes field, struct 
                     : l->hw_address.n > 0;
 }
 
-static bool read_line(struct dnsmasq_leases *in, struct bytes line)
+/* Reads the fields that both families end with. "*" is a name or an id that is not known. */
+static bool read_client(
+    struct dnsmasq_leases *in, struct bytes line, enum identifier_kind kind, struct plan_lease *l)
 {
-    struct plan_lease l = { .line = in->line };
-    struct bytes expiry = lease_field(&line, ' ');
-    struct bytes hardware = lease_field(&line, ' ');
-    struct bytes address = lease_field(&line, ' ');
     struct bytes hostname = lease_field(&line, ' ');
-    struct bytes client_id = lease_field(&line, ' ');
+    struct bytes id = lease_field(&line, ' ');
+    bool is_duid = kind == IDENTIFIER_DUID;
 
-    if (!read_expiry(expiry, &l.expires_at) || !read_hardware(in, hardware, &l) ||
-        !lease_address(address, &l.address) || hostname.n == 0 || line.n > 0) {
-        return false;
-    }
-    if (!lease_is(hostname, "*")) {
-        l.hostname = plan_decode(in->plan, hostname, in->options->charset);
-    }
-    if (client_id.n > 0 && !lease_is(client_id, "*")) {
-        l.client_id = lease_octets(in->plan, client_id, CLIENT_KEY_MAX);
-        if (l.client_id.n == 0) {
-            return false;
-        }
-    }
-    plan_add_lease(in->plan, &l);
-    return true;
+    l->hostname =
+        lease_is(hostname, "*") ? NULL : plan_decode(in->plan, hostname, in->options->charset);
+    l->client_id =
+        is_duid ? lease_identifier(in->plan, kind, id) : lease_octets(in->plan, id, CLIENT_KEY_MAX);
+    return lease_expect(&in->mistake, hostname.n > 0, "the host name", hostname, "a name or *") &&
+           lease_expect(
+               &in->mistake,
+               l->client_id.n > 0 || lease_is(id, "*") || (id.n == 0 && !is_duid),
+               is_duid ? "the DUID" : "the client id",
+               id,
+               LEASE_EXPECTED_HEX) &&
+           lease_expect(&in->mistake, lease_trimmed(line).n == 0, "a sixth field", line, "five");
 }
 
-static bool read_line6(struct dnsmasq_leases *in, struct bytes line)
+static bool read_lease(struct dnsmasq_leases *in, struct bytes line)
 {
+    struct lease_mistake *m = &in->mistake;
     struct plan_lease6 six = { .iaid = 0 };
-    struct plan_lease l = { .line = in->line, .ipv6 = &six };
+    struct plan_lease l = { .line = in->line };
     struct bytes expiry = lease_field(&line, ' ');
-    struct bytes iaid = lease_field(&line, ' ');
+    struct bytes who = lease_field(&line, ' ');
     struct bytes address = lease_field(&line, ' ');
-    struct bytes hostname = lease_field(&line, ' ');
-    struct bytes duid = lease_field(&line, ' ');
-    bool is_temporary = iaid.n > 0 && iaid.at[0] == 'T';
-    uint64_t number = 0;
+    bool is_ipv6 = address.n > 0 && memchr(address.at, ':', address.n) != NULL;
+    bool is_temporary = is_ipv6 && who.n > 0 && who.at[0] == 'T';
+    bool is_read = lease_expect(
+        m, read_expiry(expiry, &l.expires_at), "the expiry", expiry, LEASE_EXPECTED_SECONDS);
+    uint64_t iaid = 0;
 
-    l.client_id = lease_identifier(in->plan, IDENTIFIER_DUID, duid);
-    if (!read_expiry(expiry, &l.expires_at) ||
-        !lease_number(bytes_slice(iaid, is_temporary, iaid.n), UINT32_MAX, &number) ||
-        !lease_prefix(address, &six.prefix) || six.prefix.length != IP6_BITS ||
-        (l.client_id.n == 0 && !lease_is(duid, "*")) || lease_trimmed(line).n > 0) {
-        return false;
+    if (is_ipv6) {
+        is_read = is_read &&
+                  lease_expect(
+                      m,
+                      lease_number(bytes_slice(who, is_temporary, who.n), UINT32_MAX, &iaid),
+                      "the IAID",
+                      who,
+                      LEASE_EXPECTED_NUMBER) &&
+                  lease_expect(
+                      m,
+                      lease_prefix(address, &six.prefix) && six.prefix.length == IP6_BITS,
+                      "the address",
+                      address,
+                      LEASE_EXPECTED_ADDRESS6);
+        six.iaid = (uint32_t)iaid;
+        l.ipv6 = &six;
+    } else {
+        is_read = is_read &&
+                  lease_expect(
+                      m, read_hardware(in, who, &l), "the MAC address", who, LEASE_EXPECTED_HEX) &&
+                  lease_expect(
+                      m,
+                      lease_address(address, &l.address),
+                      "the address",
+                      address,
+                      LEASE_EXPECTED_ADDRESS);
     }
-    six.iaid = (uint32_t)number;
-    if (!lease_is(hostname, "*")) {
-        l.hostname = plan_decode(in->plan, hostname, in->options->charset);
+    if (!is_read || !read_client(in, line, is_ipv6 ? IDENTIFIER_DUID : IDENTIFIER_CLIENT_ID, &l)) {
+        return false;
     }
     if (is_temporary) {
         in->n_temporary++;
@@ -108,30 +126,21 @@ static bool read_line6(struct dnsmasq_leases *in, struct bytes line)
     return true;
 }
 
-/* Returns what the line should have been; NULL: it is read. */
-static const char *take_line(struct dnsmasq_leases *in, struct bytes line)
+static bool read_line(struct dnsmasq_leases *in, struct bytes line)
 {
     struct bytes rest = line;
     struct bytes first = lease_field(&rest, ' ');
-    struct bytes address;
 
     if (lease_is(first, "duid")) {
-        return plan_add_server_duid(in->plan, lease_identifier(in->plan, IDENTIFIER_DUID, rest))
-                   ? NULL
-                   : "the DUID of the server";
+        return lease_expect(
+            &in->mistake,
+            plan_add_server_duid(in->plan, lease_identifier(in->plan, IDENTIFIER_DUID, rest)),
+            "the DUID of the server",
+            rest,
+            LEASE_EXPECTED_HEX);
     }
     /* Newer versions keep these of a lease in lines of their own, for leasequery. */
-    if (lease_is(first, "vendorclass") || lease_is(first, "agent-info")) {
-        return NULL;
-    }
-    (void)lease_field(&rest, ' ');
-    address = lease_field(&rest, ' ');
-    if (address.n > 0 && memchr(address.at, ':', address.n) != NULL) {
-        return read_line6(in, line) ? NULL : "seconds since 1970, IAID, address, host name, DUID";
-    }
-    return read_line(in, line)
-               ? NULL
-               : "seconds since 1970, hardware address, address, host name, client id";
+    return lease_is(first, "vendorclass") || lease_is(first, "agent-info") || read_lease(in, line);
 }
 
 int leases_dnsmasq(struct plan *p, struct bytes text, const struct import_options *options)
@@ -141,12 +150,9 @@ int leases_dnsmasq(struct plan *p, struct bytes text, const struct import_option
     struct bytes line;
 
     while (lease_line(&lines, &line)) {
-        const char *expected = NULL;
-
         in.line = lines.line;
-        expected = lease_trimmed(line).n == 0 ? NULL : take_line(&in, line);
-        if (expected != NULL) {
-            plan_note(p, PLAN_PROBLEM, in.line, "expected: %s", expected);
+        if (lease_trimmed(line).n > 0 && !read_line(&in, line)) {
+            plan_note(p, PLAN_PROBLEM, in.line, "%s", lease_mistake_text(p, &in.mistake));
         }
     }
     lease_note_not_leased(p, in.n_temporary);

@@ -21,31 +21,36 @@ static bool read_iaid(struct plan *p, struct bytes field, uint32_t *ret_iaid)
     return field.n > 0 && field.n <= 8 && strspn(text, "0123456789abcdefABCDEF") == field.n;
 }
 
-/* Adds @like once for each address or prefix in @rest. */
-static bool add_each(struct plan *p, struct bytes rest, const struct plan_lease *like)
+/* Adds @l once for each address or prefix in @rest. */
+static bool add_each(
+    struct plan *p,
+    struct bytes rest,
+    struct plan_lease *l,
+    struct plan_lease6 *six,
+    struct lease_mistake *m)
 {
     while (rest.n > 0) {
-        struct bytes field = lease_field(&rest, ' ');
-        struct plan_lease l = *like;
-        struct plan_lease6 six;
+        const struct bytes field = lease_field(&rest, ' ');
+        bool is_read =
+            l->ipv6 == NULL ? lease_address(field, &l->address) : lease_prefix(field, &six->prefix);
 
-        if (like->ipv6 != NULL) {
-            six = *like->ipv6;
-            l.ipv6 = &six;
-        }
-        if (like->ipv6 == NULL ? !lease_address(lease_field(&field, '/'), &l.address)
-                               : !lease_prefix(field, &six.prefix)) {
+        if (!lease_expect(m, is_read, "an address", field, "ADDRESS/LENGTH")) {
             return false;
         }
-        six.is_delegated = like->ipv6 != NULL && six.prefix.length < IP6_BITS;
-        plan_add_lease(p, &l);
+        six->is_delegated = six->prefix.length < IP6_BITS;
+        plan_add_lease(p, l);
     }
     return true;
 }
 
-static bool read_line(struct plan *p, struct bytes line, unsigned number, const char *charset)
+static bool read_line(
+    struct plan *p,
+    struct bytes line,
+    unsigned number,
+    const char *charset,
+    struct lease_mistake *m)
 {
-    enum { DEVICE = 1, CLIENT, IAID, HOSTNAME, EXPIRES, ID, LENGTH, FIELDS };
+    enum { MARK, DEVICE, CLIENT, IAID, HOSTNAME, EXPIRES, ID, LENGTH, FIELDS };
 
     struct bytes f[FIELDS];
     struct plan_lease6 six = { .iaid = 0 };
@@ -57,16 +62,32 @@ static bool read_line(struct plan *p, struct bytes line, unsigned number, const 
     if (lease_is(f[IAID], "ipv4")) {
         l.hw_type = HARDWARE_ETHERNET;
         l.hw_address = lease_identifier(p, IDENTIFIER_MAC, f[CLIENT]);
-    } else if (read_iaid(p, f[IAID], &six.iaid)) {
+    } else {
         l.ipv6 = &six;
         l.client_id = lease_identifier(p, IDENTIFIER_DUID, f[CLIENT]);
     }
-    if (l.hw_address.n + l.client_id.n == 0 || f[LENGTH].n == 0 ||
-        (!lease_is(f[EXPIRES], "-1") && !lease_instant(f[EXPIRES], &l.expires_at))) {
-        return false;
-    }
     l.hostname = lease_is(f[HOSTNAME], "-") ? NULL : plan_decode(p, f[HOSTNAME], charset);
-    return add_each(p, line, &l);
+    return lease_expect(m, lease_is(f[MARK], "#"), "the first field", f[MARK], "# or an address") &&
+           lease_expect(
+               m,
+               l.hw_address.n + l.client_id.n > 0,
+               "the client",
+               f[CLIENT],
+               LEASE_EXPECTED_HEX) &&
+           lease_expect(
+               m,
+               l.ipv6 == NULL || read_iaid(p, f[IAID], &six.iaid),
+               "the IAID",
+               f[IAID],
+               "a number in hex") &&
+           lease_expect(
+               m,
+               lease_is(f[EXPIRES], "-1") || lease_instant(f[EXPIRES], &l.expires_at),
+               "the expiry",
+               f[EXPIRES],
+               LEASE_EXPECTED_SECONDS) &&
+           lease_expect(m, f[LENGTH].n > 0, "the length", f[LENGTH], LEASE_EXPECTED_NUMBER) &&
+           add_each(p, line, &l, &six, m);
 }
 
 int leases_odhcpd(struct plan *p, struct bytes text, const struct import_options *options)
@@ -77,6 +98,7 @@ int leases_odhcpd(struct plan *p, struct bytes text, const struct import_options
     while (lease_line(&lines, &line)) {
         struct bytes rest = lease_trimmed(line);
         struct bytes first = rest;
+        struct lease_mistake mistake;
         struct prefix6 address6;
         struct ip4 address = IP4_ANY;
 
@@ -84,13 +106,8 @@ int leases_odhcpd(struct plan *p, struct bytes text, const struct import_options
         if (rest.n == 0 || lease_prefix(first, &address6) || lease_address(first, &address)) {
             continue;
         }
-        if (rest.at[0] != '#' || !read_line(p, rest, lines.line, options->charset)) {
-            plan_note(
-                p,
-                PLAN_PROBLEM,
-                lines.line,
-                "expected: #, device, DUID, IAID, host name, seconds since 1970, id, length, "
-                "addresses");
+        if (!read_line(p, rest, lines.line, options->charset, &mistake)) {
+            plan_note(p, PLAN_PROBLEM, lines.line, "%s", lease_mistake_text(p, &mistake));
         }
     }
     plan_settle_leases(p);

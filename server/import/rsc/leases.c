@@ -56,29 +56,29 @@ static struct bytes octets(struct json_leases *in, const char *text, size_t max)
 
 /* --- RouterOS --- */
 
-/* Prefers what RouterOS knows of the client by now to what was set. */
-static struct bytes active(const json_t *entry, const char *active_key, const char *key)
+/* Returns @key, what RouterOS knows of the client by now, or else the key of what was set. */
+static const char *active(const json_t *entry, const char *key)
 {
-    struct bytes value = field(entry, active_key);
-
-    return value.n > 0 ? value : field(entry, key);
+    return field(entry, key).n > 0 ? key : key + strlen("active-");
 }
 
-static bool read_client(struct json_leases *in, const json_t *entry, struct plan_lease *l)
+/* Returns @is_read. If that is false, it tells that member @key of @entry is wrong. */
+static bool expect(
+    struct json_leases *in,
+    const json_t *entry,
+    bool is_read,
+    const char *key,
+    const char *expected)
 {
-    struct bytes mac = active(entry, "active-mac-address", "mac-address");
-    struct bytes id = active(entry, "active-client-id", "client-id");
+    const struct lease_mistake mistake = { key, field(entry, key), expected };
 
-    if (mac.n > 0) {
-        l->hw_address = octets(in, rsc_hw_address(in->plan, mac), HW_ADDRESS_MAX);
+    if (!is_read) {
+        note(in, PLAN_PROBLEM, entry, lease_mistake_text(in->plan, &mistake));
     }
-    if (id.n > 0) {
-        l->client_id = octets(in, rsc_client_id(in->plan, id), CLIENT_KEY_MAX);
-    }
-    return (mac.n == 0 || l->hw_address.n > 0) && (id.n == 0 || l->client_id.n > 0);
+    return is_read;
 }
 
-/* Reads an entry of GET /rest/ipv6/dhcp-server/binding. */
+/* Reads an entry of GET /rest/ipv6/dhcp-server/binding. False after a note. */
 static bool read_binding(
     struct json_leases *in, const json_t *entry, struct plan_lease *l, struct plan_lease6 *six)
 {
@@ -86,39 +86,72 @@ static bool read_binding(
 
     l->ipv6 = six;
     l->client_id = lease_identifier(in->plan, IDENTIFIER_DUID, field(entry, "duid"));
-    if (!lease_prefix(field(entry, "address"), &six->prefix) ||
-        !lease_number(field(entry, "iaid"), UINT32_MAX, &iaid)) {
+    if (!expect(
+            in,
+            entry,
+            lease_prefix(field(entry, "address"), &six->prefix),
+            "address",
+            "an IPv6 address or prefix") ||
+        !expect(
+            in, entry, duid_is_well_formed(l->client_id), "duid", "a whole DUID, with its type") ||
+        !expect(
+            in,
+            entry,
+            lease_number(field(entry, "iaid"), UINT32_MAX, &iaid),
+            "iaid",
+            LEASE_EXPECTED_NUMBER)) {
         return false;
     }
     six->iaid = (uint32_t)iaid;
     six->is_delegated = six->prefix.length < IP6_BITS;
-    return duid_is_well_formed(l->client_id);
+    return true;
+}
+
+/* Reads one of /rest/ip/dhcp-server/lease. False after a note. */
+static bool read_lease(struct json_leases *in, const json_t *entry, struct plan_lease *l)
+{
+    const char *address = active(entry, "active-address");
+    const char *mac = active(entry, "active-mac-address");
+    const char *id = active(entry, "active-client-id");
+
+    if (field(entry, mac).n > 0) {
+        l->hw_address = octets(in, rsc_hw_address(in->plan, field(entry, mac)), HW_ADDRESS_MAX);
+    }
+    if (field(entry, id).n > 0) {
+        l->client_id = octets(in, rsc_client_id(in->plan, field(entry, id)), CLIENT_KEY_MAX);
+    }
+    return expect(
+               in,
+               entry,
+               lease_address(field(entry, address), &l->address),
+               address,
+               LEASE_EXPECTED_ADDRESS) &&
+           expect(
+               in,
+               entry,
+               field(entry, mac).n == 0 || l->hw_address.n > 0,
+               mac,
+               LEASE_EXPECTED_HEX) &&
+           expect(in, entry, field(entry, id).n == 0 || l->client_id.n > 0, id, "2 to 255 octets");
 }
 
 static void take_rest(struct json_leases *in, const json_t *entry)
 {
     struct plan_lease l = { .hw_type = HARDWARE_ETHERNET };
-    struct bytes server = active(entry, "active-server", "server");
+    struct bytes server = field(entry, active(entry, "active-server"));
     struct plan_lease6 six = { .iaid = 0 };
-    bool is_binding = field(entry, "duid").n > 0;
     uint64_t seconds = 0;
+    bool has_time =
+        rsc_parse_time(field(entry, "expires-after"), &seconds) && seconds <= UINT32_MAX;
 
     if (!lease_is(field(entry, "dynamic"), "true")) {
         note(in, PLAN_LEFT_OUT, entry, "a static lease; leasehold lease import rsc takes those");
     } else if (!lease_is(field(entry, "status"), "bound")) {
         note(in, PLAN_LEFT_OUT, entry, "not bound");
     } else if (
-        !rsc_parse_time(field(entry, "expires-after"), &seconds) || seconds > UINT32_MAX ||
-        !(is_binding ? read_binding(in, entry, &l, &six)
-                     : lease_address(active(entry, "active-address", "address"), &l.address) &&
-                           read_client(in, entry, &l))) {
-        note(
-            in,
-            PLAN_PROBLEM,
-            entry,
-            is_binding ? "expected address, a whole DUID with its type, iaid, expires-after"
-                       : "expected address, mac-address or client-id, expires-after");
-    } else {
+        (field(entry, "duid").n > 0 ? read_binding(in, entry, &l, &six)
+                                    : read_lease(in, entry, &l)) &&
+        expect(in, entry, has_time, "expires-after", "a time like 1d2h3m")) {
         l.expires_at = instant_add_ms(in->options->now, (int64_t)seconds * 1000);
         l.hostname = hostname_of(in, entry, "host-name");
         l.network =

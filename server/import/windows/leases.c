@@ -59,6 +59,45 @@ static bool is_state(struct tree *n, const char *state)
     return its != NULL && strcasecmp(its, state) == 0;
 }
 
+/* Returns @is_read. If that is false, it tells that the element @name of @lease is wrong. */
+static bool expect(
+    struct windows_leases *in,
+    struct tree *lease,
+    bool is_read,
+    const char *name,
+    const char *expected)
+{
+    const char *text = tree_text(lease, name);
+    const char *address = tree_text(lease, "IPAddress");
+    const struct lease_mistake mistake = { name,
+                                           bytes_of_text(text == NULL ? "" : text),
+                                           expected };
+
+    if (!is_read) {
+        plan_note(
+            in->plan,
+            PLAN_PROBLEM,
+            lease->line,
+            "the lease of %s: %s",
+            address == NULL ? "no address" : address,
+            lease_mistake_text(in->plan, &mistake));
+    }
+    return is_read;
+}
+
+static bool expect_expiry(
+    struct windows_leases *in, struct tree *lease, struct instant *ret_instant)
+{
+    static const char name[] = "LeaseExpiryTime";
+
+    return expect(
+        in,
+        lease,
+        read_expiry(in, tree_text(lease, name), ret_instant),
+        name,
+        "a time like 2026-01-02T03:04:05Z");
+}
+
 static void take_lease(struct windows_leases *in, struct tree *n)
 {
     struct plan_lease l = { .line = n->line, .hw_type = HARDWARE_ETHERNET };
@@ -70,16 +109,19 @@ static void take_lease(struct windows_leases *in, struct tree *n)
         plan_note(in->plan, PLAN_UNRELATED, n->line, "no lease: an offer, or a reservation alone");
         return;
     }
-    if (address == NULL || !ip4_parse(address, &l.address) ||
-        !windows_client(in->plan, tree_text(n, "ClientId"), &l.hw_address, &l.client_id) ||
-        !read_expiry(in, tree_text(n, "LeaseExpiryTime"), &l.expires_at)) {
-        plan_note(
-            in->plan,
-            PLAN_PROBLEM,
-            n->line,
-            "the lease of %s: expected IPAddress, ClientId in hex, and LeaseExpiryTime like "
-            "2026-01-02T03:04:05Z",
-            address == NULL ? "no address" : address);
+    if (!expect(
+            in,
+            n,
+            address != NULL && ip4_parse(address, &l.address),
+            "IPAddress",
+            LEASE_EXPECTED_ADDRESS) ||
+        !expect(
+            in,
+            n,
+            windows_client(in->plan, tree_text(n, "ClientId"), &l.hw_address, &l.client_id),
+            "ClientId",
+            LEASE_EXPECTED_HEX) ||
+        !expect_expiry(in, n, &l.expires_at)) {
         return;
     }
     l.hostname = tree_text(n, "HostName");
@@ -109,16 +151,20 @@ static void take_lease6(struct windows_leases *in, struct tree *n)
     }
     l.client_id =
         lease_identifier(in->plan, IDENTIFIER_DUID, bytes_of_text(duid == NULL ? "" : duid));
-    if (address == NULL || !ip6_parse(address, &six.prefix.address) || l.client_id.n == 0 ||
-        iaid == NULL || !values_parse_number(iaid, UINT32_MAX, &number) ||
-        !read_expiry(in, tree_text(n, "LeaseExpiryTime"), &l.expires_at)) {
-        plan_note(
-            in->plan,
-            PLAN_PROBLEM,
-            n->line,
-            "the lease of %s: expected IPAddress, ClientDuid in hex, Iaid, and LeaseExpiryTime "
-            "like 2026-01-02T03:04:05Z",
-            address == NULL ? "no address" : address);
+    if (!expect(
+            in,
+            n,
+            address != NULL && ip6_parse(address, &six.prefix.address),
+            "IPAddress",
+            LEASE_EXPECTED_ADDRESS6) ||
+        !expect(in, n, l.client_id.n > 0, "ClientDuid", LEASE_EXPECTED_HEX) ||
+        !expect(
+            in,
+            n,
+            iaid != NULL && values_parse_number(iaid, UINT32_MAX, &number),
+            "Iaid",
+            LEASE_EXPECTED_NUMBER) ||
+        !expect_expiry(in, n, &l.expires_at)) {
         return;
     }
     six.iaid = (uint32_t)number;
