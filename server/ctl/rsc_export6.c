@@ -141,12 +141,15 @@ static bool is_open(const struct class_set *classes)
 static struct served served_of(struct script *s, const struct network *n)
 {
     struct served found = { .subnet = n->ipv6.n_subnets == 0 ? NULL : n->ipv6.subnets };
+    bool has_pool = false;
+    bool has_delegation = false;
 
     for (unsigned i = 0; i < n->ipv6.n_subnets; i++) {
         const struct subnet6 *subnet = &n->ipv6.subnets[i];
 
         for (unsigned k = 0; k < subnet->n_pools; k++) {
-            if (found.pool == NULL && is_open(&subnet->pools[k].classes)) {
+            if (!has_pool && is_open(&subnet->pools[k].classes)) {
+                has_pool = true;
                 found.subnet = subnet;
                 found.pool = &subnet->pools[k];
             } else {
@@ -163,7 +166,8 @@ static struct served served_of(struct script *s, const struct network *n)
     for (unsigned i = 0; i < n->ipv6.n_delegations; i++) {
         const struct delegation *d = &n->ipv6.delegations[i];
 
-        if (found.delegation == NULL && is_open(&d->classes)) {
+        if (!has_delegation && is_open(&d->classes)) {
+            has_delegation = true;
             found.delegation = d;
         } else {
             export_miss(

@@ -101,9 +101,10 @@ static int write_text(struct settings_export *e, const char *text)
     return export_close(e->line, to, CTL_DONE);
 }
 
+/* RouterOS has no @format: its script needs the leases, too. */
 static int write_out(struct settings_export *e, const struct export_format *format)
 {
-    char *text = is_rsc(e->line)
+    char *text = format == NULL
                      ? rsc_export6(e->notes, &e->settings, e->leases)
                      : (is_ipv6(e) ? format->write6 : format->write)(e->notes, &e->settings);
     int exit = CTL_REFUSED;

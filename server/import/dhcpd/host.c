@@ -225,8 +225,8 @@ static void keep_name(struct plan_reservation *host, const char *name)
 {
     static const char numbered[] = "reservation-"; /* by `settings export` */
 
-    if (host->comment == NULL && (host->hostname == NULL || strcmp(host->hostname, name) != 0) &&
-        strncmp(name, numbered, sizeof numbered - 1) != 0) {
+    if (host->comment == NULL && strncmp(name, numbered, sizeof numbered - 1) != 0 &&
+        (host->hostname == NULL || strcmp(host->hostname, name) != 0)) {
         host->comment = name;
     }
     if (host->comment != NULL && host->comment[0] == '\0') {

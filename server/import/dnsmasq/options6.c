@@ -92,16 +92,19 @@ static void give(
     struct plan_scope *scope)
 {
     struct plan *p = in->plan->ipv6;
-    const char *items[PLAN_ITEMS_MAX];
+    const char *items[PLAN_ITEMS_MAX] = { "" };
     struct plan_given given = o->given;
     struct ip6 address;
 
     given.items = items;
     for (unsigned i = o->first; i < o->line->n && given.n_items < PLAN_ITEMS_MAX; i++) {
-        items[given.n_items] = item_of(in, o, range, o->line->items[i].text);
-        given.n_items += items[given.n_items] != NULL;
+        const char *item = item_of(in, o, range, o->line->items[i].text);
+
+        if (item != NULL) {
+            items[given.n_items++] = item;
+        }
     }
-    if (given.n_items == 0 || items[0][0] == '\0') {
+    if (items[0][0] == '\0') {
         plan_withhold(p, &scope->options, &given);
     } else if (given.spec == NULL || given.spec->type != OPTION_TYPE_BYTES) {
         plan_give(p, &scope->options, &given);

@@ -83,7 +83,8 @@ static bool read_range(struct dnsmasq_import *in, const struct dnsmasq_line *l, 
     for (unsigned k = 0; k < i; k++) {
         read_tag(in, l->items[k].text, r);
     }
-    r->has_pool = ++i < l->n && ip6_parse(l->items[i].text, &a->last);
+    i++;
+    r->has_pool = i < l->n && ip6_parse(l->items[i].text, &a->last);
     a->last = r->has_pool ? a->last : a->first;
     if (ip6_compare(a->first, a->last) > 0) { /* dnsmasq takes it so, too */
         *a = (struct ip6_range){ a->last, a->first };
@@ -209,11 +210,14 @@ static void add_range(
     struct plan *p = plan_add_ipv6(in->plan);
     const char *interface = r->interface != NULL ? r->interface : only_interface(in);
     const char *link = l->network != NULL ? l->network : interface != NULL ? interface : r->tag;
-    struct dnsmasq_range6 *range = p == NULL ? NULL : arena_array(&p->arena, 1, sizeof *range);
+    struct plan_network *network = p == NULL ? NULL : network_of(in, l, r, link);
+    struct dnsmasq_range6 *range =
+        network == NULL ? NULL : arena_array(&p->arena, 1, sizeof *range);
 
-    if (range == NULL || (range->network = network_of(in, l, r, link)) == NULL) {
+    if (range == NULL) {
         return;
     }
+    range->network = network;
     range->next = in->ranges6;
     in->ranges6 = range;
     range->scope = &range->network->scope;

@@ -436,12 +436,14 @@ static void take_kea(struct pfsense_import *in, struct tree *kea)
         }
     }
     for (struct tree *n = tree_list(kea, "pd_pools"); n != NULL; n = n->next) {
-        if ((subnet = home_of(in->plan, &subnets, n)) != NULL) {
+        subnet = home_of(in->plan, &subnets, n);
+        if (subnet != NULL) {
             take_kea_prefixes(in->plan->ipv6, n, subnet);
         }
     }
     for (struct tree *n = tree_list(kea, "reservations"); n != NULL; n = n->next) {
-        if ((subnet = home_of(in->plan, &subnets, n)) != NULL) {
+        subnet = home_of(in->plan, &subnets, n);
+        if (subnet != NULL) {
             take_host(in->plan->ipv6, n, subnet, &names);
         }
     }
