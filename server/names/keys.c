@@ -67,7 +67,7 @@ static void skip_blanks(struct scanner *s)
     }
 }
 
-/* Returns the length of the quotation mark that @text begins with, or 0. Web pages have curly ones. */
+/* Returns the length of the quotation mark at @text, or 0. Web pages have curly ones. */
 static size_t quote_length(struct bytes text)
 {
     static const char *const quotes[] = { "\"", "\xe2\x80\x9c", "\xe2\x80\x9d", "\xe2\x80\x9e" };

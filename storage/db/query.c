@@ -86,7 +86,8 @@ static int failed(struct query *q, int code)
 
 /*
  * Keeps the table-valued functions of JSON, and no other virtual table: some builds have one of the
- * raw pages. The first use of each declares its columns, which the authorizer would take for a write.
+ * raw pages. The first use of each declares its columns, which the authorizer would take for a
+ * write.
  */
 static int choose_modules(struct query *q)
 {
@@ -154,7 +155,7 @@ static bool is_end(struct query *q, const char *tail)
     return code == SQLITE_OK && next == NULL;
 }
 
-/* Steps to the next instruction @opcode of @program whose second operand is @p2. Returns its first. */
+/* Steps to the next @opcode of @program whose second operand is @p2. Returns its first operand. */
 static bool next_instruction(sqlite3_stmt *program, const char *opcode, int p2, int *ret_p1)
 {
     enum { OPCODE = 1, P1, P2 }; /* the columns of EXPLAIN */

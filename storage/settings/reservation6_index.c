@@ -90,8 +90,8 @@ static void remove_keys(
 }
 
 /*
- * True when the network of @of has this key many times already, so that the settings will be refused. One more is
- * left out: thousands of one client would take minutes to add.
+ * True when the network of @of has this key many times already, so that the settings will be
+ * refused. One more is left out: thousands of one client would take minutes to add.
  */
 static bool is_crowded(const struct reservation6_index *x, struct key key, struct reserved6 of)
 {
