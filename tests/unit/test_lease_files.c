@@ -425,6 +425,17 @@ TEST(a_mistake_is_named_by_its_line_and_its_field)
         { "dhcpd", "lease 10.0.0.1 {\n\n hardware ethernet 2:zz;\n uid;\n}", 3, "hardware is" },
         { "dhcpd", "\nlease 10.0.0.o {\n}", 2, "lease is \"10.0.0.o\"" },
         { "dhcpd", "\n  }", 2, "column 4" },
+        { "dnsmasq", "\n17 02:01 10.0.0.1 a *", 2, "the expiry is \"17\"" },
+        { "dnsmasq", "0 06-zz 10.0.0.1 a *", 1, "the MAC address is \"06-zz\"" },
+        { "dnsmasq", "0 02:01 10.0.0 a *", 1, "the address is \"10.0.0\"" },
+        { "dnsmasq", "0 02:01 10.0.0.1 my pc *", 1, "the client id is \"pc\"" },
+        { "dnsmasq", "0 x 2001:db8::1 a 00:03:01", 1, "the IAID is" },
+        { "json", "[\n {\"a\": 1,}]", 2, "column 10" },
+        { "json", "[{\"address\": \"10.0.0.1\", \"started_at_ms\": 1.5}]", 0, "started_at_ms is \"1.5\"" },
+        { "json", "[{\"address\": \"10.0.0.1\", \"hw_address\": \"z\"}]", 0, "hw_address is \"z\"" },
+        { "rest", "[{\"dynamic\": \"true\", \"status\": \"bound\"}]", 0, "expires-after is missing" },
+        { "windows", "<DHCPServer><IPv4><Scopes><Scope><Leases>\n<Lease><IPAddress>10.0.0.1</IPAddress>"
+                     "<ClientId>zz</ClientId></Lease></Leases></Scope></Scopes></IPv4></DHCPServer>", 2, "ClientId is \"zz\"" },
     };
 
     for (size_t i = 0; i < ARRAY_LENGTH(rows); i++) {

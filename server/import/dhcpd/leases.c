@@ -253,7 +253,7 @@ static bool read_hardware(struct dhcpd_leases *in, struct plan_lease *l)
     if (s->n == 2 || is_word(s, 2, "<null>")) {
         return true;
     }
-    l->hw_address = lease_octets(in->plan, s->words[2], HW_ADDRESS_MAX);
+    l->hw_address = lease_identifier(in->plan, IDENTIFIER_MAC, s->words[2]);
     return l->hw_address.n > 0;
 }
 
@@ -266,7 +266,7 @@ static struct bytes read_id(struct dhcpd_leases *in)
         return bytes_of(NULL, 0);
     }
     return s->n_buffer > 0 ? arena_copy(&in->plan->arena, s->words[1])
-                           : lease_octets(in->plan, s->words[1], CLIENT_KEY_MAX);
+                           : lease_identifier(in->plan, IDENTIFIER_CLIENT_ID, s->words[1]);
 }
 
 struct lease_state {

@@ -3,6 +3,7 @@
 #include "base/err.h"
 #include "proto/command.h"
 #include "proto/dhcp/message.h"
+#include "proto/option/hex.h"
 #include "server/import/import.h"
 #include "server/import/text/lease.h"
 
@@ -38,18 +39,15 @@ static bool read_expiry(struct bytes field, struct instant *ret_instant)
 
 static bool read_hardware(struct dnsmasq_leases *in, struct bytes field, struct plan_lease *l)
 {
-    bool has_type = field.n >= TYPE_LENGTH && field.at[TYPE_LENGTH - 1] == '-';
-    struct bytes type =
-        has_type ? lease_octets(in->plan, bytes_slice(field, 0, 2), 1) : bytes_of(NULL, 0);
+    struct bytes rest = bytes_slice(field, TYPE_LENGTH, field.n);
+    struct writer type = writer_of(&l->hw_type, 1);
+    bool has_type = field.n >= TYPE_LENGTH && field.at[TYPE_LENGTH - 1] == '-' &&
+                    (rest.n == 0 || memchr(rest.at, '-', rest.n) == NULL) &&
+                    hex_parse(bytes_slice(field, 0, 2), &type);
 
-    l->hw_type = type.n == 1 ? type.at[0] : HARDWARE_ETHERNET;
-    if (lease_is(field, "*")) {
-        return true;
-    }
-    l->hw_address = lease_octets(
-        in->plan, bytes_slice(field, has_type ? TYPE_LENGTH : 0, field.n), HW_ADDRESS_MAX);
-    return has_type ? type.n == 1 && (l->hw_address.n > 0 || field.n == TYPE_LENGTH)
-                    : l->hw_address.n > 0;
+    l->hw_type = has_type ? l->hw_type : HARDWARE_ETHERNET;
+    l->hw_address = lease_identifier(in->plan, IDENTIFIER_MAC, has_type ? rest : field);
+    return l->hw_address.n > 0 || lease_is(field, "*") || (has_type && rest.n == 0);
 }
 
 /* Reads the fields that both families end with. "*" is a name or an id that is not known. */
@@ -62,8 +60,7 @@ static bool read_client(
 
     l->hostname =
         lease_is(hostname, "*") ? NULL : plan_decode(in->plan, hostname, in->options->charset);
-    l->client_id =
-        is_duid ? lease_identifier(in->plan, kind, id) : lease_octets(in->plan, id, CLIENT_KEY_MAX);
+    l->client_id = lease_identifier(in->plan, kind, id);
     return lease_expect(&in->mistake, hostname.n > 0, "the host name", hostname, "a name or *") &&
            lease_expect(
                &in->mistake,

@@ -39,7 +39,7 @@ static bool read_duid(struct plan *p, struct bytes text, struct duid *ret_duid)
 
     while (n < 2 && lease_line(&lines, &line)) {
         if (lease_trimmed(line).n > 0 && n++ == 0) {
-            *ret_duid = duid_of(lease_octets(p, lease_trimmed(line), DUID_MAX));
+            *ret_duid = duid_of(lease_identifier(p, IDENTIFIER_DUID, line));
         }
     }
     ret_duid->n = n == 1 ? ret_duid->n : 0;

@@ -160,7 +160,9 @@ static void take_reserved(
     struct kea_import *in, struct tree *items, struct plan_name **list, bool are_prefixes)
 {
     for (const struct tree *i = items; i != NULL; i = i->next) {
-        if ((strchr(i->text, '/') != NULL) != are_prefixes ||
+        bool is_address = ip6_parse(i->text, &(struct ip6){ { 0 } });
+
+        if (!(are_prefixes ? strchr(i->text, '/') != NULL : is_address) ||
             !plan_reserve6(in->plan, list, i->text)) {
             plan_note(
                 in->plan,

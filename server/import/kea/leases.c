@@ -162,10 +162,13 @@ static bool read_optional(struct kea_leases *in, enum column column, uint64_t ma
 }
 
 static bool read_octets(
-    struct kea_leases *in, enum column column, size_t max, struct bytes *ret_octets)
+    struct kea_leases *in, enum column column, enum identifier_kind kind, struct bytes *ret_octets)
 {
-    *ret_octets = lease_octets(in->plan, in->fields[column], max);
-    return expect(in, in->fields[column].n == 0 || ret_octets->n > 0, column, LEASE_EXPECTED_HEX);
+    *ret_octets = lease_identifier(in->plan, kind, in->fields[column]);
+
+    bool is_read = ret_octets->n > 0 && (column != DUID || ret_octets->n <= DUID_MAX);
+
+    return expect(in, is_read || in->fields[column].n == 0, column, identifier_name(kind));
 }
 
 /* The times: it ends at `expire`, and was renewed a lifetime before. */
@@ -247,10 +250,14 @@ static bool read_lease(struct kea_leases *in)
         (in->is_ipv6 && !read_number(in, LEASE_TYPE, KEA_TYPE_PREFIX, &type))) {
         return false;
     }
+
+    /* A declined lease may have a single zero octet in the place of its DUID. */
+    enum identifier_kind of_duid = state == KEA_DECLINED ? IDENTIFIER_CLIENT_ID : IDENTIFIER_DUID;
+
     six.is_delegated = type == KEA_TYPE_PREFIX;
-    if (!read_octets(in, HWADDR, HW_ADDRESS_MAX, &l.hw_address) ||
-        !(in->is_ipv6 ? read_octets(in, DUID, DUID_MAX, &l.client_id) && read_ipv6(in, &l, &six)
-                      : read_octets(in, CLIENT_ID, CLIENT_KEY_MAX, &l.client_id) &&
+    if (!read_octets(in, HWADDR, IDENTIFIER_MAC, &l.hw_address) ||
+        !(in->is_ipv6 ? read_octets(in, DUID, of_duid, &l.client_id) && read_ipv6(in, &l, &six)
+                      : read_octets(in, CLIENT_ID, IDENTIFIER_CLIENT_ID, &l.client_id) &&
                             expect(
                                 in,
                                 lease_address(fields[ADDRESS], &l.address),

@@ -1,4 +1,5 @@
 #include <jansson.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
@@ -18,6 +19,7 @@ struct json_leases {
     struct plan *plan;
     const struct import_options *options;
     size_t number; /* of the entry, from 1 */
+    struct lease_mistake mistake;
 };
 
 static struct bytes field(const json_t *entry, const char *key)
@@ -48,37 +50,76 @@ static const char *hostname_of(struct json_leases *in, const json_t *entry, cons
     return name.n == 0 ? NULL : plan_decode(in->plan, name, in->options->charset);
 }
 
-/* Octets that value.c has written as text with colons. */
-static struct bytes octets(struct json_leases *in, const char *text, size_t max)
+/* Returns @is_read, and notes the member @key of @entry as the mistake if that is false. */
+static bool expect(
+    struct json_leases *in,
+    bool is_read,
+    const json_t *entry,
+    const char *key,
+    const char *expected)
 {
-    return text == NULL ? bytes_of(NULL, 0) : lease_octets(in->plan, bytes_of_text(text), max);
+    const json_t *value = json_object_get(entry, key);
+    struct bytes shown = field(entry, key);
+
+    if (!is_read && value != NULL && !json_is_string(value)) {
+        char *text = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT);
+
+        shown = bytes_of_text(plan_text(in->plan, "%s", text == NULL ? "" : text));
+        free(text);
+    }
+    return lease_expect(&in->mistake, is_read, key, shown, expected);
+}
+
+static bool read_address(
+    struct json_leases *in, const json_t *entry, const char *key, struct ip4 *ret_address)
+{
+    return expect(
+        in, lease_address(field(entry, key), ret_address), entry, key, LEASE_EXPECTED_ADDRESS);
+}
+
+static bool read_prefix(struct json_leases *in, const json_t *entry, struct prefix6 *ret_prefix)
+{
+    bool is_read = lease_prefix(field(entry, "address"), ret_prefix);
+
+    return expect(in, is_read, entry, "address", "an IPv6 address or prefix");
+}
+
+/* Reads the member @key, which may be missing. */
+static bool read_identifier(
+    struct json_leases *in,
+    const json_t *entry,
+    const char *key,
+    enum identifier_kind kind,
+    struct bytes *ret_octets)
+{
+    *ret_octets = lease_identifier(in->plan, kind, field(entry, key));
+    return expect(
+        in, ret_octets->n > 0 || field(entry, key).n == 0, entry, key, identifier_name(kind));
 }
 
 /* --- RouterOS --- */
 
-/* Returns @key, what RouterOS knows of the client by now, or else the key of what was set. */
-static const char *active(const json_t *entry, const char *key)
+/* Prefers what RouterOS knows of the client by now to what was set. */
+static const char *active(const json_t *entry, const char *active_key)
 {
-    return field(entry, key).n > 0 ? key : key + strlen("active-");
+    return field(entry, active_key).n > 0 ? active_key : active_key + strlen("active-");
 }
 
-/* Returns @is_read. If that is false, it tells that member @key of @entry is wrong. */
-static bool expect(
-    struct json_leases *in,
-    const json_t *entry,
-    bool is_read,
-    const char *key,
-    const char *expected)
+static bool read_client(struct json_leases *in, const json_t *entry, struct plan_lease *l)
 {
-    const struct lease_mistake mistake = { key, field(entry, key), expected };
+    const char *key = active(entry, "active-client-id");
+    struct bytes id = field(entry, key);
+    const char *in_hex = id.n == 0 ? NULL : rsc_client_id(in->plan, id);
 
-    if (!is_read) {
-        note(in, PLAN_PROBLEM, entry, lease_mistake_text(in->plan, &mistake));
+    if (in_hex != NULL) {
+        l->client_id = lease_identifier(in->plan, IDENTIFIER_CLIENT_ID, bytes_of_text(in_hex));
     }
-    return is_read;
+    return read_identifier(
+               in, entry, active(entry, "active-mac-address"), IDENTIFIER_MAC, &l->hw_address) &&
+           expect(in, id.n == 0 || l->client_id.n > 0, entry, key, "2 to 255 octets");
 }
 
-/* Reads an entry of GET /rest/ipv6/dhcp-server/binding. False after a note. */
+/* Reads an entry of GET /rest/ipv6/dhcp-server/binding. */
 static bool read_binding(
     struct json_leases *in, const json_t *entry, struct plan_lease *l, struct plan_lease6 *six)
 {
@@ -86,53 +127,19 @@ static bool read_binding(
 
     l->ipv6 = six;
     l->client_id = lease_identifier(in->plan, IDENTIFIER_DUID, field(entry, "duid"));
-    if (!expect(
-            in,
-            entry,
-            lease_prefix(field(entry, "address"), &six->prefix),
-            "address",
-            "an IPv6 address or prefix") ||
-        !expect(
-            in, entry, duid_is_well_formed(l->client_id), "duid", "a whole DUID, with its type") ||
+    if (!read_prefix(in, entry, &six->prefix) ||
         !expect(
             in,
-            entry,
             lease_number(field(entry, "iaid"), UINT32_MAX, &iaid),
+            entry,
             "iaid",
             LEASE_EXPECTED_NUMBER)) {
         return false;
     }
     six->iaid = (uint32_t)iaid;
     six->is_delegated = six->prefix.length < IP6_BITS;
-    return true;
-}
-
-/* Reads one of /rest/ip/dhcp-server/lease. False after a note. */
-static bool read_lease(struct json_leases *in, const json_t *entry, struct plan_lease *l)
-{
-    const char *address = active(entry, "active-address");
-    const char *mac = active(entry, "active-mac-address");
-    const char *id = active(entry, "active-client-id");
-
-    if (field(entry, mac).n > 0) {
-        l->hw_address = octets(in, rsc_hw_address(in->plan, field(entry, mac)), HW_ADDRESS_MAX);
-    }
-    if (field(entry, id).n > 0) {
-        l->client_id = octets(in, rsc_client_id(in->plan, field(entry, id)), CLIENT_KEY_MAX);
-    }
     return expect(
-               in,
-               entry,
-               lease_address(field(entry, address), &l->address),
-               address,
-               LEASE_EXPECTED_ADDRESS) &&
-           expect(
-               in,
-               entry,
-               field(entry, mac).n == 0 || l->hw_address.n > 0,
-               mac,
-               LEASE_EXPECTED_HEX) &&
-           expect(in, entry, field(entry, id).n == 0 || l->client_id.n > 0, id, "2 to 255 octets");
+        in, duid_is_well_formed(l->client_id), entry, "duid", "a whole DUID with its type");
 }
 
 static void take_rest(struct json_leases *in, const json_t *entry)
@@ -140,6 +147,7 @@ static void take_rest(struct json_leases *in, const json_t *entry)
     struct plan_lease l = { .hw_type = HARDWARE_ETHERNET };
     struct bytes server = field(entry, active(entry, "active-server"));
     struct plan_lease6 six = { .iaid = 0 };
+    bool is_binding = field(entry, "duid").n > 0;
     uint64_t seconds = 0;
     bool has_time =
         rsc_parse_time(field(entry, "expires-after"), &seconds) && seconds <= UINT32_MAX;
@@ -149,9 +157,12 @@ static void take_rest(struct json_leases *in, const json_t *entry)
     } else if (!lease_is(field(entry, "status"), "bound")) {
         note(in, PLAN_LEFT_OUT, entry, "not bound");
     } else if (
-        (field(entry, "duid").n > 0 ? read_binding(in, entry, &l, &six)
-                                    : read_lease(in, entry, &l)) &&
-        expect(in, entry, has_time, "expires-after", "a time like 1d2h3m")) {
+        !expect(in, has_time, entry, "expires-after", "a duration like 9m30s") ||
+        !(is_binding ? read_binding(in, entry, &l, &six)
+                     : read_address(in, entry, active(entry, "active-address"), &l.address) &&
+                           read_client(in, entry, &l))) {
+        note(in, PLAN_PROBLEM, entry, lease_mistake_text(in->plan, &in->mistake));
+    } else {
         l.expires_at = instant_add_ms(in->options->now, (int64_t)seconds * 1000);
         l.hostname = hostname_of(in, entry, "host-name");
         l.network =
@@ -164,42 +175,69 @@ static void take_rest(struct json_leases *in, const json_t *entry)
 
 /* --- our own --- */
 
-static bool read_instant(const json_t *entry, const char *key, struct instant *ret_instant)
+/* Reads the whole number @key, from @min to @max. */
+static bool read_number(
+    struct json_leases *in,
+    const json_t *entry,
+    const char *key,
+    json_int_t min,
+    json_int_t max,
+    json_int_t *ret_number)
 {
     const json_t *value = json_object_get(entry, key);
 
-    if (json_is_null(value)) {
-        *ret_instant = INSTANT_NEVER;
-        return true;
-    }
-    *ret_instant = (struct instant){ json_integer_value(value) };
-    return json_is_integer(value) && ret_instant->ms >= 0 &&
-           ret_instant->ms <= IMPORT_INSTANT_MAX_MS;
+    *ret_number = json_integer_value(value);
+    return (json_is_integer(value) && *ret_number >= min && *ret_number <= max) ||
+           expect(
+               in,
+               false,
+               entry,
+               key,
+               plan_text(in->plan, "a number from %lld to %lld", (long long)min, (long long)max));
+}
+
+static bool read_times(struct json_leases *in, const json_t *entry, struct plan_lease *l)
+{
+    json_int_t start = 0;
+    json_int_t end = INSTANT_NEVER.ms;
+    bool is_read = read_number(in, entry, "started_at_ms", 0, IMPORT_INSTANT_MAX_MS, &start) &&
+                   (json_is_null(json_object_get(entry, "expires_at_ms")) ||
+                    read_number(in, entry, "expires_at_ms", 0, IMPORT_INSTANT_MAX_MS, &end));
+
+    l->started_at.ms = start;
+    l->expires_at.ms = end;
+    return is_read;
 }
 
 /* Reads what a row of IPv6 has of its own. */
 static bool read_own6(
     struct json_leases *in, const json_t *entry, struct plan_lease *l, struct plan_lease6 *six)
 {
-    const json_t *iaid = json_object_get(entry, "iaid");
-    json_int_t length = json_integer_value(json_object_get(entry, "prefix_length"));
     struct bytes source = field(entry, "hw_source");
+    json_int_t iaid = 0;
+    json_int_t length = 0;
 
-    if (!lease_prefix(field(entry, "address"), &six->prefix) || length < 1 || length > IP6_BITS ||
-        !json_is_integer(iaid) || json_integer_value(iaid) < 0 ||
-        json_integer_value(iaid) > UINT32_MAX) {
+    if (!read_prefix(in, entry, &six->prefix) ||
+        !read_number(in, entry, "prefix_length", 1, IP6_BITS, &length) ||
+        !read_number(in, entry, "iaid", 0, UINT32_MAX, &iaid)) {
         return false;
     }
     six->prefix.length = (uint8_t)length;
     six->is_delegated = length < IP6_BITS;
-    six->iaid = (uint32_t)json_integer_value(iaid);
+    six->iaid = (uint32_t)iaid;
     six->hw_source = l->hw_address.n == 0        ? NULL
                      : lease_is(source, "link")  ? "link"
                      : lease_is(source, "relay") ? "relay"
                                                  : "duid";
-    l->client_id = lease_octets(in->plan, field(entry, "duid"), DUID_MAX);
+    l->client_id = lease_identifier(in->plan, IDENTIFIER_DUID, field(entry, "duid"));
     l->ipv6 = six;
-    return prefix6_is_valid(six->prefix) && duid_is_valid(l->client_id);
+    return expect(
+               in,
+               prefix6_is_valid(six->prefix),
+               entry,
+               "prefix_length",
+               "a length after which the address has zeros") &&
+           expect(in, duid_is_valid(l->client_id), entry, "duid", LEASE_EXPECTED_DUID);
 }
 
 static void take_own(struct json_leases *in, const json_t *entry)
@@ -207,8 +245,6 @@ static void take_own(struct json_leases *in, const json_t *entry)
     struct plan_lease l = { .hw_type = HARDWARE_ETHERNET };
     struct bytes state = field(entry, "state");
     json_int_t hw_type = json_integer_value(json_object_get(entry, "hw_type"));
-    struct bytes mac = field(entry, "hw_address");
-    struct bytes id = field(entry, "client_id");
     struct plan_lease6 six = { .iaid = 0 };
     bool is_ipv6 =
         json_object_get(entry, "iaid") != NULL && !json_is_null(json_object_get(entry, "iaid"));
@@ -217,19 +253,13 @@ static void take_own(struct json_leases *in, const json_t *entry)
         note(in, PLAN_LEFT_OUT, entry, "declined or revoked");
         return;
     }
-    l.hw_address = lease_octets(in->plan, mac, HW_ADDRESS_MAX);
-    l.client_id = lease_octets(in->plan, id, CLIENT_KEY_MAX);
-    if (!(is_ipv6 ? read_own6(in, entry, &l, &six)
-                  : lease_address(field(entry, "address"), &l.address)) ||
-        hw_type < 0 || hw_type > UINT8_MAX || (mac.n > 0 && l.hw_address.n == 0) ||
-        (id.n > 0 && l.client_id.n == 0) || !read_instant(entry, "started_at_ms", &l.started_at) ||
-        instant_is_never(l.started_at) || !read_instant(entry, "expires_at_ms", &l.expires_at)) {
-        note(
-            in,
-            PLAN_PROBLEM,
-            entry,
-            is_ipv6 ? "expected address, prefix_length, duid, iaid, started_at_ms, expires_at_ms"
-                    : "expected address, hw_address, client_id, started_at_ms, expires_at_ms");
+    if (!read_identifier(in, entry, "hw_address", IDENTIFIER_MAC, &l.hw_address) ||
+        !read_identifier(in, entry, "client_id", IDENTIFIER_CLIENT_ID, &l.client_id) ||
+        !(is_ipv6 ? read_own6(in, entry, &l, &six)
+                  : read_address(in, entry, "address", &l.address)) ||
+        !expect(in, hw_type >= 0 && hw_type <= UINT8_MAX, entry, "hw_type", "a number up to 255") ||
+        !read_times(in, entry, &l)) {
+        note(in, PLAN_PROBLEM, entry, lease_mistake_text(in->plan, &in->mistake));
         return;
     }
     l.hw_type = (uint8_t)hw_type;
@@ -250,14 +280,16 @@ static int read_list(
     size_t i = 0;
     json_t *entry = NULL;
 
-    if (!json_is_array(root)) {
+    if (root == NULL) {
         plan_note(
             in->plan,
             PLAN_PROBLEM,
-            root == NULL && error.line > 0 ? (unsigned)error.line : 0,
-            "expected a JSON array of leases%s%s",
-            root == NULL ? ": " : "",
-            root == NULL ? plan_printable(in->plan, bytes_of_text(error.text)) : "");
+            error.line > 0 ? (unsigned)error.line : 0,
+            "expected a JSON array of leases: %s in column %d",
+            plan_printable(in->plan, bytes_of_text(error.text)),
+            error.column);
+    } else if (!json_is_array(root)) {
+        plan_note(in->plan, PLAN_PROBLEM, 0, "expected a JSON array of leases");
     }
     json_array_foreach(root, i, entry)
     {

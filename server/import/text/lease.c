@@ -102,19 +102,6 @@ bool lease_prefix(struct bytes b, struct prefix6 *ret_prefix)
     return to_text(b, text, sizeof text) && prefix6_parse_short(text, ret_prefix);
 }
 
-struct bytes lease_octets(struct plan *p, struct bytes b, size_t max)
-{
-    uint8_t octets[CLIENT_KEY_MAX];
-    struct writer out = writer_of(octets, max < sizeof octets ? max : sizeof octets);
-    char text[3 * CLIENT_KEY_MAX + 1];
-
-    if (!to_text(b, text, sizeof text) || !text_parse_hex(text, &out) || out.overrun ||
-        out.n == 0) {
-        return bytes_of(NULL, 0);
-    }
-    return arena_copy(&p->arena, writer_done(&out));
-}
-
 struct bytes lease_identifier(struct plan *p, enum identifier_kind kind, struct bytes b)
 {
     char text[IDENTIFIER_TEXT_MAX];

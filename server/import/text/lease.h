@@ -24,6 +24,7 @@ struct lease_mistake {
 #define LEASE_EXPECTED_ADDRESS6 "an IPv6 address"
 #define LEASE_EXPECTED_HEX      "octets in hex"
 #define LEASE_EXPECTED_NUMBER   "a whole number"
+#define LEASE_EXPECTED_DUID     "a DUID"
 #define LEASE_EXPECTED_SECONDS  "whole seconds since 1970"
 
 /* Returns @is_read, and notes the field in @m if that is false. Readers chain it with &&. */
@@ -56,9 +57,6 @@ bool lease_address(struct bytes b, struct ip4 *ret_address);
 
 /* Reads an IPv6 address, which gets the length 128, or ADDRESS/LENGTH. */
 bool lease_prefix(struct bytes b, struct prefix6 *ret_prefix);
-
-/* Octets in hex, 1 to @max, copied into the plan; empty when @b is not that. */
-struct bytes lease_octets(struct plan *p, struct bytes b, size_t max);
 
 /* Reads an identifier of @kind, copied into the plan; empty when @b is none. */
 struct bytes lease_identifier(struct plan *p, enum identifier_kind kind, struct bytes b);
