@@ -130,6 +130,15 @@ networks:
 """
 
 
+def test_a_form_takes_a_subnet_with_its_netmask(lab, browser):
+    begin(lab, browser, OFFICE, "settings?add=1")
+    browser.type("Name", "pasted")
+    browser.type("Subnet", "10.66.0.0 255.255.255.0")
+    browser.press("Add to the draft")
+    browser.until(lambda: "10.66.0.50-10.66.0.254" in draft(browser))
+    apply(lab, browser)
+
+
 def test_the_text_completes_keys_and_a_mistake_has_its_place(lab, browser):
     begin(lab, browser)
     browser.write("networks:\n  - nam: lan")

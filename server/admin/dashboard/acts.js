@@ -17,7 +17,7 @@ export const lamp = (m) => h("i", { class: `lamp ${m.waiting ? "silent" : m.onli
 const send = (method, path, body, headers) => ask(`/v1/${path}`, { method, body, headers });
 const end = (address, how, body = {}) => send("POST", `leases/${address.replace("/", "_")}:${how}`, body);
 const filled = (words) => Object.fromEntries(Object.entries(words).filter(([, value]) => value)
-  .map(([key, value]) => [key, /^(address6|prefixes)$/.test(key) ? `${value}`.split(/[\s,]+/) : value]));
+  .map(([key, value]) => [key, /^(address6|prefixes)$/.test(key) ? `${value}`.replace(/\s*\/\s*/g, "/").split(/[\s,]+/) : value]));
 
 // Takes one step for each item, and returns how to undo them all. A failure undoes those before it.
 async function each(items, step) {

@@ -27,7 +27,8 @@ const shown = (value) => (isWords(value) ? value.join(", ") : value instanceof O
 // Reads what was typed: a text, several with commas, or YAML in braces.
 function typed(words, part, old) {
   if (part.type === "string" || part.title === "Comment") return words || undefined;
-  if (/^[[{]/.test(words)) return parse(words).value;
+  const isInBrackets = /^\[[\da-f:.]+\][:/]/i.test(words); // an address with a port or a length
+  if (/^[[{]/.test(words) && !isInBrackets) return parse(words).value;
   words = words.replace(/^"([^"]*)"$/, "$1"); // as the hints write it
   const list = words.split(",").map((word) => word.trim().replaceAll('"', "")).filter(Boolean);
   const isOne = list.length === 1 && part.type !== "array" && !Array.isArray(old) && (old || !part["x-list"]);
