@@ -50,6 +50,7 @@ system_test(side_by_side TIMEOUT 900)
 system_test(way_back TIMEOUT 900)
 set_property(TEST system.side_by_side system.way_back PROPERTY COST 900) # the longest: else the others have ended before them
 system_test(json)
+system_test(spellings TIMEOUT 300)
 system_test(https)
 system_test(sign_in TIMEOUT 300)
 system_test(questions TIMEOUT 200)

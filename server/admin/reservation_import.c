@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "base/pasted.h"
 #include "base/printable.h"
 #include "base/utf8.h"
 #include "proto/settings_codec.h"
@@ -110,12 +111,14 @@ static bool read_list(struct reading *in, json_t *list)
 
 static bool read_json(struct reading *in)
 {
-    json_t *body = json_loadb((const char *)in->request->body.at, in->request->body.n, 0, NULL);
+    struct bytes text = pasted_trim(in->request->body);
+    bool is_json = text.n > 0 && (text.at[0] == '{' || text.at[0] == '['); /* else perhaps CSV */
+    json_t *body = is_json ? http_json_body(in->request, in->answer) : NULL;
     json_t *list = json_object_get(body, "reservations");
     size_t n = json_array_size(list);
     bool is_read = n > 0 && n <= CALL_ITEMS_MAX && json_object_size(body) == 1;
 
-    if (!is_read) {
+    if (!is_read && (body != NULL || !is_json)) {
         http_problem(
             in->answer,
             MHD_HTTP_BAD_REQUEST,

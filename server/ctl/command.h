@@ -35,7 +35,7 @@
     X(PREFIX, "prefix", 0, "PREFIX", "IPv6 prefix to delegate; repeatable")                               \
     X(INTERFACE_ID, "interface-id", 0, "ID", "interface id from the relay (DHCPv6 option 18)")            \
     X(SUBSCRIBER_ID, "subscriber-id", 0, "ID", "subscriber id from the relay (DHCPv6 option 38)")         \
-    X(RELAY_ID, "relay-id", 0, "ID", "DUID of the relay, after 0x (DHCPv6 option 53)")                    \
+    X(RELAY_ID, "relay-id", 0, "ID", "DUID of the relay (DHCPv6 option 53)")                    \
     X(NETWORK, "network", 0, "NAME", "network of a reservation for IPv6 alone")                           \
     X(HOSTNAME, "hostname", 0, "NAME", "host name for the client")                                        \
     X(OPTION, "option", 0, "NAME=VALUE", "a DHCP option; [A, B] is a list; repeatable")                   \

@@ -169,7 +169,8 @@ def test_a_story_tells_leases_that_are_over_and_renewals_as_one(lab, given):
 
 
 def test_bad_input_gets_a_clear_answer(lab, given):
-    for path, words in (("search", "text: expected"), ("search?text=", "text: expected"), (f"search?text={'x' * 401}", "1 to 400"),
+    for path, words in (("search", "text: expected"), ("search?text=", "text: expected"),
+                        (f"search?text={'x' * 401}", "1 to 400"),
                         ("machines?sort=size", "sort: expected"), ("machines?sort=-", "sort: expected"),
                         ("machines?online=x", "online"), ("waiting?limit=1001", "1 to 1000"),
                         ("machines/printer", "expected an address"), ("machines/%27/story", "expected"),
