@@ -133,11 +133,13 @@ bool values_parse_endpoint(const char *text, struct ip4 *ret_address, uint16_t *
     const char *colon = strchr(text, ':');
     struct ip4 address = IP4_ANY;
     char host[IP4_TEXT_MAX];
+    char digits[24];
     uint64_t port = 0;
 
     if (colon == NULL || !pasted_copy(bytes_of(text, (size_t)(colon - text)), host, sizeof host) ||
         !ip4_parse_exact(host, &address) || ip4_is_any(address) ||
-        !values_parse_number(colon + 1, UINT16_MAX, &port) || port == 0) {
+        !pasted_copy(bytes_of_text(colon + 1), digits, sizeof digits) ||
+        !values_parse_number(digits, UINT16_MAX, &port) || port == 0) {
         return false;
     }
     *ret_address = address;

@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/pasted.h"
 #include "proto/dns/question.h"
 #include "server/config/values.h"
 #include "server/ctl/export_file.h"
@@ -38,7 +39,7 @@ static int read_nodes(struct forward *f, const char *text)
 {
     do {
         size_t n = strcspn(text, ", ");
-        char one[IP4_TEXT_MAX + 8];
+        char one[PASTED_PART_MAX];
         struct ip4 address = IP4_ANY;
         uint16_t port = DNS_PORT;
 
