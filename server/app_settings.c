@@ -23,13 +23,18 @@ int app_settings_open(struct app *a)
         log_error("no-settings", "reason=\"the path of node.yaml is too long\"");
         return APP_REFUSED;
     }
-    edited_begin(a->settings_path);
-    if (edited_file(a->database, network_map_version(store_map(a->store))) != NULL) {
+    edited_begin(a->settings_path, a->file->value.node);
+
+    struct edited edited = edited_file(a->database, network_map_version(store_map(a->store)));
+
+    if (edited.file != NULL) {
         log_warning(
             "settings-edited",
-            "file=%s reason=\"it was edited, and what it says is not in force\" next=\"leasehold "
-            "settings apply\"",
-            a->settings_path);
+            "file=%s reason=\"it was edited, and what it says is not in force%s\" "
+            "next=\"leasehold settings %s\"",
+            a->settings_path,
+            edited.is_outdated ? "; applying it would undo later changes" : "",
+            edited.is_outdated ? "edit" : "apply");
     }
     return 0;
 }
@@ -64,7 +69,7 @@ static bool read_first(struct first_settings *f, const char *path)
     if (r == ENOENT) {
         log_warning(
             "no-settings",
-            "next=\"nobody is served until `leasehold settings apply` brings some into force\"");
+            "next=\"nobody is served until you write some with `leasehold settings edit`\"");
     } else if (r > 0) {
         log_error("no-settings", "file=%s reason=\"%s\"", path, strerror(r));
     }
@@ -106,12 +111,16 @@ static void on_first_done(struct proposal *p, const struct result *result)
 static void propose_first(struct app *a)
 {
     struct first_settings *f = &a->first;
+    char name[OUTDATED_NAME_MAX];
     struct command command = {
         .kind = COMMAND_PUT_SETTINGS,
         .put_settings = { .version = 1,
                          .comment = bytes_of_text("the network.yaml of the first start") },
     };
 
+    if (store_level(a->store) >= LEVEL_OF_SETTINGS_FILE) {
+        command.put_settings.file = bytes_of_text(edited_name(name));
+    }
     settings_file_put(f->file, bytes_of(f->text, f->n_text), &command.put_settings);
     f->proposal = (struct proposal){ .done = on_first_done, .data = f };
     f->is_waiting =

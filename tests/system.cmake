@@ -24,6 +24,7 @@ system_test(dns TIMEOUT 300)
 system_test(doors)
 system_test(terminal)
 system_test(capacity)
+system_test(settings_edit)
 system_test(nodes)
 system_test(members)
 # The same program as one of before would be: it can apply the first feature level alone.

@@ -91,6 +91,7 @@ add_library(admin STATIC
   network_list.c
   network_problems.c
   nodes.c
+  outdated.c
   phrase.c
   pool_rows.c
   query_gate.c
@@ -118,7 +119,8 @@ add_library(admin STATIC
   upgrade.c
   verify.c
   visitors.c
-  whom.c)
+  whom.c
+  yaml_lines.c)
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base io path_values

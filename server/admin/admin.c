@@ -135,6 +135,7 @@ static int serve(struct admin *a, const struct admin_sources *sources)
         .leases = a->leases,
         .questions = { "/proc/self/exe", a->stop_fd },
         .sessions = a->sessions,
+        .node = sources->config->node,
     };
 
     a->address.sun_family = AF_UNIX;

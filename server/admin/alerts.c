@@ -110,7 +110,7 @@ static void look_at_cluster(struct alerts *a, const struct status *status)
         ALARM(
             a,
             ALERT_IS_NO_SETTINGS,
-            "there are no settings: nobody is served before leasehold settings apply");
+            "there are no settings: nobody is served before leasehold settings edit or apply");
     }
 }
 

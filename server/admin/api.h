@@ -26,4 +26,7 @@ struct api_takes {
 #define TAKES_NOTHING { .body_max = 0 }
 #define TAKES(...)    { __VA_ARGS__ }
 
+/* The header of PUT /v1/settings that names the file which is its body. */
+#define API_FILE_HEADER "Leasehold-File"
+
 #endif

@@ -72,7 +72,7 @@ struct call {
     bool is_prompt; /* CALL_BULK: answer when a majority has it, wherever it is applied yet */
 
     struct status *status; /* answer of CALL_STATUS; in the arena */
-    json_t *json;          /* what a CALL_LOOK has found, if it is JSON */
+    json_t *json;          /* what a CALL_LOOK has found; more members for the answer to a change */
 
     uint32_t node;    /* of CALL_LEAD */
     int lead_outcome; /* its answer: what replica_transfer() says */

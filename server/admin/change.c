@@ -54,7 +54,7 @@ const char *change_describe_client(const struct reservation *r, char out[CHANGE_
 static const char *where_is(uint64_t id, char out[64])
 {
     if (id == 0) {
-        (void)snprintf(out, 64, "by the settings; change it there and apply them");
+        (void)snprintf(out, 64, "by the settings; change it with leasehold settings edit");
     } else {
         (void)snprintf(out, 64, "by reservation %016" PRIx64, id);
     }
@@ -311,6 +311,7 @@ static json_t *done(const struct call *call, uint64_t version)
         (void)json_object_set_new(
             body, "id", json_sprintf("%016llx", (unsigned long long)call->id));
     }
+    (void)json_object_update(body, call->json);
     return body;
 }
 

@@ -27,6 +27,7 @@ struct http {
     struct question_way questions;
     struct tokens *tokens;
     struct sessions *sessions;
+    uint32_t node;
     char cookie[32];
     struct visitors visitors; /* where tokens are wanted */
 };
@@ -347,6 +348,7 @@ static enum MHD_Result answer_request(
         .tokens = h->tokens,
         .sessions = h->sessions,
         .cookie = h->cookie,
+        .node = h->node,
         .from = address_of(connection),
         .pass = in->pass,
         .role = in->grant.role,
@@ -528,6 +530,7 @@ int http_new(struct http **ret_http, const struct http_options *options)
     h->questions = options->questions;
     h->tokens = options->tokens;
     h->sessions = options->sessions;
+    h->node = options->node;
     /* Names the node, because a browser mixes the cookies of all ports of a host. */
     (void)snprintf(h->cookie, sizeof h->cookie, "__Host-leasehold-%u", options->node);
     if (visitors_init(&h->visitors) != 0) {

@@ -41,6 +41,7 @@ struct http_request {
     struct tokens *tokens; /* NULL: none is wanted */
     struct sessions *sessions;
     const char *cookie; /* the name of that of a session */
+    uint32_t node;      /* this one */
     struct ip4 from;    /* over HTTPS */
     struct pass pass;   /* what was shown; a session need not be known */
     enum role role;     /* of who asks */

@@ -103,7 +103,7 @@ static const struct operator_reservation *find(
 }
 
 static const char of_settings[] =
-    "this reservation is of the settings; change it in their file and apply it";
+    "this reservation is of the settings; change it with leasehold settings edit";
 
 static bool encode_put(struct call *call, uint64_t id, uint64_t expected_version)
 {

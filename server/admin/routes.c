@@ -179,13 +179,16 @@ static void add_events(const struct http_request *request, json_t *status)
     }
 }
 
-/* A file that somebody has edited and not applied. */
-static void add_edited(const struct http_request *request, uint64_t version, json_t *status)
+/* Adds a file that somebody has edited and not applied, and one that has undone changes. */
+static void add_files(const struct http_request *request, uint64_t version, json_t *status)
 {
-    const char *file = edited_file(request->database, version);
+    struct edited edited = edited_file(request->database, version);
+    json_t *loss = outdated_last_loss(request->database, version);
 
     (void)json_object_set_new(
-        status, "edited_settings", file == NULL ? json_null() : rows_text(file));
+        status, "edited_settings", edited.file == NULL ? json_null() : rows_text(edited.file));
+    (void)json_object_set_new(status, "edited_settings_outdated", json_boolean(edited.is_outdated));
+    (void)json_object_set_new(status, "undone_settings", loss == NULL ? json_null() : loss);
 }
 
 void api_get_status(const struct http_request *request, struct http_answer *answer)
@@ -196,7 +199,7 @@ void api_get_status(const struct http_request *request, struct http_answer *answ
         json_t *status = status_json(&status_shape, call->status);
 
         add_events(request, status);
-        add_edited(request, (uint64_t)call->status->settings_version, status);
+        add_files(request, (uint64_t)call->status->settings_version, status);
         http_answer_json(answer, MHD_HTTP_OK, status);
         (void)call_free(call);
     }

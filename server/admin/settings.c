@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "server/admin/change.h"
 #include "server/admin/links_ahead.h"
+#include "server/admin/outdated.h"
 #include "server/admin/routes.h"
 #include "server/admin/schema.h"
 #include "server/config/settings_notes.h"
@@ -51,7 +52,7 @@ void api_list_settings(const struct http_request *request, struct http_answer *a
     answer_list(
         request,
         answer,
-        "SELECT version, applied_at, author, comment, in_force, applied_index FROM settings "
+        "SELECT version, applied_at, author, comment, in_force, applied_index, file FROM settings "
         "ORDER BY version DESC",
         "versions");
 }
@@ -73,6 +74,12 @@ void api_get_settings_version(const struct http_request *request, struct http_an
     answer_version(request, answer, sql);
 }
 
+/* Where a text comes from. */
+struct origin {
+    char file[OUTDATED_NAME_MAX]; /* empty: it is a change of the version in force */
+    struct outdated outdated;
+};
+
 struct settings_input {
     uint64_t expected_version;           /* of the settings in force; UINT64_MAX: any */
     struct put_settings_command command; /* but for the version */
@@ -89,6 +96,10 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         .put_settings = input->command,
     };
     call->command.put_settings.version = version + 1;
+    if (store_level(sources->store) < LEVEL_OF_SETTINGS_FILE) {
+        call->command.put_settings.file = bytes_of(NULL, 0);
+        call->command.put_settings.undone_since = 0;
+    }
     call->version = version + 1;
     call->result.outcome = OUTCOME_STALE;
     return input->expected_version == UINT64_MAX || input->expected_version == version;
@@ -118,7 +129,10 @@ static const struct call_task put_task = { .prepare = prepare, .explain = explai
 
 /* Makes the call; settings and text are copied. Returns NULL when out of memory. */
 static struct call *settings_call(
-    const struct http_request *request, const struct settings_file *settings, uint64_t version)
+    const struct http_request *request,
+    const struct settings_file *settings,
+    uint64_t version,
+    const struct origin *origin)
 {
     struct call *call = call_new(CALL_PROPOSE);
     struct settings_input *input =
@@ -142,6 +156,9 @@ static struct call *settings_call(
     c->packed = arena_copy(&call->arena, c->packed);
     c->comment = arena_copy(&call->arena, bytes_of_text(comment == NULL ? "" : comment));
     c->author = arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
+    c->file = arena_copy(&call->arena, bytes_of_text(origin->file));
+    c->undone_since = origin->outdated.since;
+    call->json = json_pack("{s:O*}", "undoes", origin->outdated.undoes);
     return call->arena.is_exhausted ? call_free(call) : call;
 }
 
@@ -261,7 +278,8 @@ static json_t *notes_of(const struct settings_file *settings, struct bytes text)
 static void answer_forecast(
     const struct http_request *request,
     struct http_answer *answer,
-    const struct settings_file *settings)
+    const struct settings_file *settings,
+    const struct origin *origin)
 {
     struct forecast f;
     struct links_ahead links;
@@ -276,9 +294,12 @@ static void answer_forecast(
 
     if (r == 0) {
         json_t *misplaced = links_ahead_misplaced(&links, f.map);
+        json_t *told = forecast_json(&f, misplaced, notes_of(settings, request->body));
 
-        http_answer_json(
-            answer, MHD_HTTP_OK, forecast_json(&f, misplaced, notes_of(settings, request->body)));
+        if (origin->outdated.undoes != NULL) {
+            (void)json_object_set(told, "undoes", origin->outdated.undoes);
+        }
+        http_answer_json(answer, MHD_HTTP_OK, told);
     } else if (r == FORECAST_MISFIT) {
         change_explain_misfit(f.map, operator_reservations(f.kept), detail);
         http_problem(answer, MHD_HTTP_CONFLICT, detail, NULL);
@@ -343,21 +364,69 @@ static bool answer_unchanged(
     return is_same;
 }
 
+/*
+ * A request with If-Match has seen the version in force, unless it names a file. Any other text is
+ * checked as a file. Returns false with @answer filled in.
+ */
+static bool find_origin(
+    const struct http_request *request, struct http_answer *answer, struct origin *ret)
+{
+    const char *path = http_header(request, API_FILE_HEADER);
+
+    if (path != NULL && path[0] != '\0') {
+        (void)outdated_name(request->tokens == NULL ? request->node : 0, path, ret->file);
+    } else if (http_header(request, MHD_HTTP_HEADER_IF_MATCH) == NULL) {
+        (void)outdated_name(0, "-", ret->file);
+    } else {
+        return true;
+    }
+    wait_until_fresh(request);
+    if (outdated_check(request->database, ret->file, request->body, &ret->outdated) != 0) {
+        http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
+        return false;
+    }
+    return true;
+}
+
+static void refuse_outdated(struct http_answer *answer, const struct outdated *outdated)
+{
+    char detail[CALL_DETAIL_MAX];
+
+    (void)snprintf(
+        detail,
+        sizeof detail,
+        "the file would undo changes that were made elsewhere, from version %llu on; nothing is "
+        "changed. A dry run shows them, and `leasehold settings edit` keeps them",
+        (unsigned long long)outdated->since);
+    http_problem(answer, MHD_HTTP_CONFLICT, detail, json_pack("{s:O}", "undoes", outdated->undoes));
+}
+
 void api_put_settings(const struct http_request *request, struct http_answer *answer)
 {
     bool is_dry_run = false;
+    bool is_strict = false;
     uint64_t version = UINT64_MAX;
     struct settings_file *settings = NULL;
+    struct origin origin = { .file = "" };
 
     if (read_flag(request, answer, "dry-run", &is_dry_run) &&
+        read_flag(request, answer, "strict", &is_strict) &&
         read_if_match(request, answer, &version) && comment_is_good(request, answer)) {
         settings = read_settings(request, answer);
     }
-    if (settings != NULL && is_dry_run) {
-        answer_forecast(request, answer, settings);
-    } else if (settings != NULL && !answer_unchanged(request, answer, version)) {
-        answer_change(request, answer, settings_call(request, settings, version));
+    if (settings == NULL || !find_origin(request, answer, &origin)) {
+        /* the answer says why */
+    } else if (is_strict && origin.outdated.since > 0) {
+        refuse_outdated(answer, &origin.outdated);
+    } else if (is_dry_run) {
+        answer_forecast(request, answer, settings, &origin);
+    } else if (!answer_unchanged(request, answer, version)) {
+        if (is_strict && origin.file[0] != '\0' && version == UINT64_MAX) {
+            version = origin.outdated.in_force; /* a change since the check must not be lost */
+        }
+        answer_change(request, answer, settings_call(request, settings, version, &origin));
     }
+    json_decref(origin.outdated.undoes);
     settings = settings_file_free(settings);
 }
 

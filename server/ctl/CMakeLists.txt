@@ -13,6 +13,7 @@ add_library(ctl STATIC
   csv.c
   ctl.c
   dashboard.c
+  editor.c
   event_text.c
   events.c
   examples.c
@@ -63,8 +64,10 @@ add_library(ctl STATIC
   settings_apply.c
   settings_diff.c
   settings_dns.c
+  settings_edit.c
   settings_export.c
   settings_left.c
+  settings_outdated.c
   settings_radvd.c
   settings_links.c
   snapshot.c

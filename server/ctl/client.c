@@ -92,6 +92,7 @@ static struct curl_slist *headers_of(const struct client_request *request, const
     struct curl_slist *headers = add_header(NULL, "Content-Type", request->type);
 
     headers = add_header(headers, "Authorization", token[0] == '\0' ? NULL : token);
+    headers = add_header(headers, API_FILE_HEADER, request->file);
     return add_header(headers, "If-Match", request->if_match);
 }
 

@@ -13,6 +13,7 @@ struct client_request {
     struct bytes body;    /* empty: none */
     const char *type;     /* of the body */
     const char *if_match; /* NULL: none; else an ETag */
+    const char *file;     /* the path of the settings file that is the body; NULL: none */
     bool wants_bytes;     /* the answer is no JSON */
     bool is_quiet;        /* a failure is not told */
 };

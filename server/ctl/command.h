@@ -235,6 +235,7 @@ int ctl_pki_renew(const struct ctl_line *line);
 int ctl_pki_revoke(const struct ctl_line *line);
 int ctl_settings_check(const struct ctl_line *line);
 int ctl_settings_apply(const struct ctl_line *line);
+int ctl_settings_edit(const struct ctl_line *line);
 int ctl_settings_show(const struct ctl_line *line);
 int ctl_import(const struct ctl_line *line);
 int ctl_import_compare(const struct ctl_line *line);

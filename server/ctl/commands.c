@@ -431,6 +431,19 @@ const struct ctl_command ctl_commands[] = {
         .run = ctl_settings_schema,
     },
     {
+        .name = "settings edit",
+        .arguments = "[FILE]",
+        .text = "change the settings in force in an editor, and apply them on every node",
+        .more = "The editor is $VISUAL, $EDITOR, or that of the system. If you change nothing, "
+                "or empty the file, nothing is applied. After a mistake you can edit again. "
+                "Changes that others make meanwhile are merged with yours. On a terminal, the "
+                "command asks before it changes more than three clients, unless you add --yes. "
+                "An edit that is not applied stays in a file in $TMPDIR or /var/tmp; give that as "
+                "FILE to continue.",
+        .options = API | BIT(JSON) | BIT(COMMENT) | BIT(DRY_RUN) | BIT(YES),
+        .run = ctl_settings_edit,
+    },
+    {
         .name = "settings apply",
         .arguments = "FILE",
         .text = "apply a settings file on every node",
@@ -438,8 +451,11 @@ const struct ctl_command ctl_commands[] = {
                 "either: it shows how many clients would get another address, would be refused "
                 "at their next renewal, or would no longer be served, and the first ten of "
                 "each. On a terminal, the command always shows this first, and asks before it "
-                "changes more than three clients, unless you add --yes.",
-        .options = API | BIT(JSON) | BIT(COMMENT) | BIT(DRY_RUN) | BIT(YES),
+                "changes more than three clients, unless you add --yes. The file replaces all "
+                "settings. If it would undo changes that were made elsewhere since it was last "
+                "applied, a terminal shows them and asks, and so does --dry-run without asking. "
+                "A script applies the file with a warning, unless you add --strict.",
+        .options = API | BIT(JSON) | BIT(COMMENT) | BIT(DRY_RUN) | BIT(YES) | BIT(STRICT),
         .run = ctl_settings_apply,
     },
     {

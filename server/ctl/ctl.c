@@ -114,6 +114,9 @@ const char *ctl_option_text(const struct ctl_command *c, unsigned option)
     if (option == CTL_OPTION_SUBNET && c->run != ctl_init) {
         return "subnet of a reservation without an address";
     }
+    if (option == CTL_OPTION_STRICT && c->run == ctl_settings_apply) {
+        return "refuse a file that would undo changes made elsewhere";
+    }
     return ctl_options[option].text;
 }
 

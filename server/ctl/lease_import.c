@@ -442,7 +442,7 @@ static void tell_of_duid(const struct ctl_line *line, const struct plan *p)
         (void)ctl_fail(
             0,
             "the clients of these leases renew with the server %s, and nobody answers them; next "
-            "step: write it under former-duids in network.yaml",
+            "step: write it under former-duids with leasehold settings edit",
             p->server_duids->name);
     }
 }

@@ -75,14 +75,15 @@ static int refuse(enum names_way way, bool has_names)
         return ctl_fail(
             CTL_REFUSED,
             "the settings name no DNS server to keep up to date; next step: write names: {zone: "
-            "office.example, server: ADDRESS} into network.yaml, and name that file here");
+            "office.example, server: ADDRESS} into a copy of the settings (leasehold settings "
+            "show), and name that file here");
     }
     return ctl_fail(
         CTL_REFUSED,
         has_names ? "the nodes answer for no zone, because all names go to a server; next step: "
                     "leasehold names server prints the lines for that one"
                   : "the settings have no names; next step: write names: {zone: office.example} "
-                    "into network.yaml, and run leasehold settings apply");
+                    "into them with leasehold settings edit");
 }
 
 int names_zones_read(const struct ctl_line *line, enum names_way way, struct names_zones *ret_zones)

@@ -79,7 +79,7 @@ static char *body_of(const struct import_run *run)
             (void)fprintf(
                 stderr,
                 "%s:%u: %s alone gets the address; for all cards of the machine write them into "
-                "network.yaml\n",
+                "the settings with leasehold settings edit\n",
                 run->path,
                 r->line,
                 r->hw_address);

@@ -6,9 +6,10 @@
 #include "base/own.h"
 #include "server/ctl/json_out.h"
 #include "server/ctl/listing.h"
+#include "server/ctl/settings_outdated.h"
 #include "server/ctl/settings_text.h"
 
-enum { SETTINGS_PATH_MAX = 1200, A_FEW = 3 /* clients */ };
+enum { SETTINGS_PATH_MAX = 1200, ETAG_MAX = 24, A_FEW = 3 /* clients */ };
 
 /* --- apply and roll back --- */
 
@@ -130,89 +131,145 @@ static FILE *open_answers(const struct ctl_line *line, const char *file)
     return isatty(STDOUT_FILENO) == 1 && !ctl_wants_json(line) ? fopen("/dev/tty", "re") : NULL;
 }
 
+bool ctl_agrees(FILE *answers, const char *question, bool by_default)
+{
+    char *said = NULL;
+    size_t size = 0;
+    bool agrees = false;
+
+    (void)printf("%s %s ", question, by_default ? "[Y/n]" : "[y/N]");
+    (void)fflush(stdout);
+    if (getline(&said, &size, answers) > 0) {
+        agrees = said[0] == 'y' || said[0] == 'Y' || (by_default && said[0] == '\n');
+    }
+    free(said);
+    return agrees;
+}
+
+static const char *format_etag(uint64_t version, char out[ETAG_MAX])
+{
+    (void)snprintf(out, ETAG_MAX, "\"%llu\"", (unsigned long long)version);
+    return version == SETTINGS_ANY_VERSION ? "*" : out;
+}
+
+static bool is_refused_as_outdated(const struct ctl_line *line, const json_t *answer)
+{
+    return line->values[CTL_OPTION_STRICT] != NULL && json_object_get(answer, "undoes") != NULL;
+}
+
+/* Shows what the settings hit and undo. Returns whether a person must agree to that. */
+static bool print_review(const json_t *forecast, const char *file)
+{
+    long long n_hit = number_of(forecast, "moves") + number_of(forecast, "refused") +
+                      number_of(forecast, "dropped") + number_of(forecast, "rebinds");
+    bool is_cut_off = json_array_size(json_object_get(forecast, "misplaced")) > 0;
+    bool is_outdated = ctl_print_undone(forecast, file);
+
+    if (is_cut_off ||
+        n_hit + number_of(forecast, "until_boot") + number_of(forecast, "by_class") > 0) {
+        print_forecast(forecast, "");
+    }
+    return n_hit > A_FEW || is_cut_off || is_outdated;
+}
+
 /*
- * Shows a person at a terminal whom the settings hit, and asks when these are more than a few.
- * Returns the exit code, CTL_DONE to go on.
+ * Shows a person at a terminal what the settings would do, and asks if that is much. Unless the
+ * request has a version, it gets the one that was reviewed in @etag. Returns the exit code,
+ * CTL_DONE to go on.
  */
-static int ask_person(const struct client_request *request, const char *file, FILE *answers)
+static int ask_person(
+    const struct ctl_line *line,
+    struct client_request *request,
+    const struct settings_put *put,
+    FILE *answers,
+    char etag[ETAG_MAX])
 {
     struct client_request ahead = *request;
     struct client_answer answer;
-    char said[16] = "";
+    uint64_t version = put->version;
+    int exit =
+        version == SETTINGS_ANY_VERSION ? ctl_ask_settings_version(line, &version) : CTL_DONE;
 
     ahead.path = "/v1/settings?dry-run=yes";
-
-    int exit = client_ask(&ahead, file, &answer);
-
+    exit = exit == CTL_DONE ? client_ask(&ahead, put->name, &answer) : exit;
     if (exit != CTL_DONE) {
         return exit;
     }
 
-    long long n_hit = number_of(answer.body, "moves") + number_of(answer.body, "refused") +
-                      number_of(answer.body, "dropped") + number_of(answer.body, "rebinds");
-    bool is_cut_off = json_array_size(json_object_get(answer.body, "misplaced")) > 0;
+    bool is_grave = print_review(answer.body, put->name);
+    bool is_refused = is_refused_as_outdated(line, answer.body);
 
-    if (is_cut_off ||
-        n_hit + number_of(answer.body, "until_boot") + number_of(answer.body, "by_class") > 0) {
-        print_forecast(answer.body, "");
-    }
     client_answer_deinit(&answer);
-    if (n_hit <= A_FEW && !is_cut_off) {
-        return CTL_DONE;
-    }
-    (void)printf("bring these settings into force? [y/N] ");
-    (void)fflush(stdout);
-    return fgets(said, sizeof said, answers) != NULL && (said[0] == 'y' || said[0] == 'Y')
+    request->if_match = format_etag(version, etag);
+    return !is_refused &&
+                   (!is_grave || ctl_agrees(answers, "bring these settings into force?", false))
                ? CTL_DONE
                : ctl_fail(CTL_REFUSED, "nothing is changed");
 }
 
-/* Brings @text into force, or with --dry-run says what that would do. @file: for the mistakes. */
-static int put_text(
-    const struct ctl_line *line, struct bytes text, const char *file, const char *comment)
+/* Prints the answer of the node. @is_reviewed: a person has seen the forecast. */
+static int print_answer(
+    const struct ctl_line *line, json_t *answer, const char *file, bool is_reviewed)
+{
+    int exit = CTL_DONE;
+
+    if (line->values[CTL_OPTION_DRY_RUN] == NULL) {
+        ctl_warn_of_undone(answer, file, !is_reviewed);
+    }
+    if (ctl_wants_json(line)) {
+        exit = ctl_print_json(json_incref(answer));
+    } else if (line->values[CTL_OPTION_DRY_RUN] != NULL) {
+        (void)ctl_print_undone(answer, file);
+        print_forecast(answer, "nothing is changed; ");
+    } else {
+        print_applied(answer);
+    }
+    return is_refused_as_outdated(line, answer) ? CTL_REFUSED : exit;
+}
+
+int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put)
 {
     char path[SETTINGS_PATH_MAX] = "/v1/settings";
+    char etag[ETAG_MAX];
     const char *given = line->values[CTL_OPTION_COMMENT];
+    const char *comment = given != NULL ? given : put->comment;
     bool is_dry = line->values[CTL_OPTION_DRY_RUN] != NULL;
+    bool is_strict = line->values[CTL_OPTION_STRICT] != NULL && !is_dry;
     struct client_answer answer;
-    const struct client_request request = {
+    struct client_request request = {
         .socket = ctl_socket(line),
         .method = "PUT",
         .path = path,
-        .body = text,
+        .body = put->text,
         .type = "application/yaml",
+        .if_match = format_etag(put->version, etag),
+        .file = put->file,
     };
 
-    comment = given != NULL ? given : comment;
     if ((comment != NULL && !client_add_argument(path, sizeof path, "comment", comment)) ||
-        (is_dry && !client_add_argument(path, sizeof path, "dry-run", "yes"))) {
+        (is_dry && !client_add_argument(path, sizeof path, "dry-run", "yes")) ||
+        (is_strict && !client_add_argument(path, sizeof path, "strict", "yes"))) {
         return ctl_fail(CTL_USAGE, "--comment: the text is too long");
     }
 
-    ctl_tell_of_settings(line, text, file); /* while the settings before them are in force */
+    ctl_tell_of_settings(line, put->text, put->name); /* while the former settings are in force */
 
     bool may_ask = !is_dry && line->values[CTL_OPTION_YES] == NULL;
-    FILE *answers = may_ask ? open_answers(line, file) : NULL;
-    int exit = answers != NULL ? ask_person(&request, file, answers) : CTL_DONE;
+    FILE *answers = may_ask ? open_answers(line, put->name) : NULL;
+    bool is_reviewed = answers != NULL;
+    int exit = is_reviewed ? ask_person(line, &request, put, answers, etag) : CTL_DONE;
 
-    if (answers != NULL) { /* nobody reads more of it */
+    if (answers != NULL && answers != stdin) {
         (void)fclose(answers);
     }
-    exit = exit == CTL_DONE ? client_ask(&request, file, &answer) : exit;
+    exit = exit == CTL_DONE ? client_ask(&request, put->name, &answer) : exit;
     if (exit == CTL_REFUSED) {
-        ctl_tell_of_left(line, text);
+        ctl_tell_of_left(line, put->text);
     }
-    if (exit != CTL_DONE) {
-        return exit;
+    if (exit == CTL_DONE) {
+        exit = print_answer(line, answer.body, put->name, is_reviewed);
+        client_answer_deinit(&answer);
     }
-    if (ctl_wants_json(line)) {
-        exit = ctl_print_json(json_incref(answer.body));
-    } else if (is_dry) {
-        print_forecast(answer.body, "nothing is changed; ");
-    } else {
-        print_applied(answer.body);
-    }
-    client_answer_deinit(&answer);
     return exit;
 }
 
@@ -229,7 +286,15 @@ int ctl_settings_apply(const struct ctl_line *line)
     if (n == 0) {
         (void)ctl_fail(0, "%s: the file is empty", path);
     } else {
-        exit = put_text(line, bytes_of(text, n), path, NULL);
+        char file[CTL_FILE_NAME_MAX];
+        const struct settings_put put = {
+            .text = bytes_of(text, n),
+            .name = path,
+            .file = ctl_name_file(line, path, file),
+            .version = SETTINGS_ANY_VERSION,
+        };
+
+        exit = ctl_put_settings(line, &put);
     }
     free(text);
     return exit;
@@ -254,6 +319,22 @@ int ctl_ask_settings(
     return client_ask(&request, NULL, ret_answer);
 }
 
+int ctl_ask_settings_version(const struct ctl_line *line, uint64_t *ret_version)
+{
+    const struct client_request request = { .socket = ctl_socket(line),
+                                            .method = "GET",
+                                            .path = "/v1/settings/versions" };
+    struct client_answer answer;
+    int exit = client_ask(&request, NULL, &answer);
+
+    if (exit == CTL_DONE) {
+        *ret_version = (uint64_t)number_of(
+            json_array_get(json_object_get(answer.body, "versions"), 0), "version");
+        client_answer_deinit(&answer);
+    }
+    return exit;
+}
+
 int ctl_settings_rollback(const struct ctl_line *line)
 {
     struct client_answer answer;
@@ -265,10 +346,16 @@ int ctl_settings_rollback(const struct ctl_line *line)
     }
 
     const char *source = json_string_value(json_object_get(answer.body, "source"));
+    const struct settings_put put = {
+        .text = bytes_of_text(source == NULL ? "" : source),
+        .name = "settings",
+        .comment = comment,
+        .version = SETTINGS_ANY_VERSION,
+    };
 
     (void)snprintf(comment, sizeof comment, "back to version %s", line->arguments[0]);
     exit = source == NULL ? ctl_fail(CTL_REFUSED, "these settings are no text")
-                          : put_text(line, bytes_of_text(source), "settings", comment);
+                          : ctl_put_settings(line, &put);
     client_answer_deinit(&answer);
     return exit;
 }

@@ -1,6 +1,8 @@
 #ifndef CTL_SETTINGS_TEXT_H
 #define CTL_SETTINGS_TEXT_H
 
+#include <stdio.h>
+
 #include "proto/dhcp6/duid.h"
 #include "server/config/node_file.h"
 #include "server/config/settings_file.h"
@@ -25,6 +27,25 @@ int ctl_read_settings(const char *path, struct settings_file **ret_settings);
 /* Asks for the settings of @version, NULL for those in force. Returns the exit code. */
 int ctl_ask_settings(
     const struct ctl_line *line, const char *version, struct client_answer *ret_answer);
+
+/* Asks for the number of the version in force, 0 if there is none. Returns the exit code. */
+int ctl_ask_settings_version(const struct ctl_line *line, uint64_t *ret_version);
+
+#define SETTINGS_ANY_VERSION UINT64_MAX
+
+struct settings_put {
+    struct bytes text;
+    const char *name;    /* for messages */
+    const char *file;    /* from ctl_name_file(); NULL: the text is an edit or a rollback */
+    const char *comment; /* unless --comment gives one; may be NULL */
+    uint64_t version;    /* that must be in force, or SETTINGS_ANY_VERSION */
+};
+
+/* Brings settings into force, or with --dry-run says what that would do. Returns the exit code. */
+int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put);
+
+/* Asks a question on standard output. The end of @answers means no. */
+bool ctl_agrees(FILE *answers, const char *question, bool by_default);
 
 /* Asks for the settings in force and reads them. Returns the exit code, after a complaint. */
 int ctl_need_settings(const struct ctl_line *line, struct settings_file **ret_settings);

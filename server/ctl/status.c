@@ -9,6 +9,7 @@
 #include "server/ctl/event_text.h"
 #include "server/ctl/pools6.h"
 #include "server/ctl/refused.h"
+#include "server/ctl/settings_outdated.h"
 #include "server/ctl/table.h"
 
 /* Status - the state of a node and of its cluster on one screen */
@@ -153,17 +154,6 @@ static void print_needs(const json_t *s)
         print_need(json_array_get(alerts, i));
     }
     (void)putchar('\n');
-}
-
-/* A person may think that it is in force. */
-static void print_edited(const json_t *s)
-{
-    char *file = table_text(text_of(s, "edited_settings"));
-
-    if (file != NULL && file[0] != '\0') {
-        (void)printf("note: %s was edited and is not in force: leasehold settings apply\n", file);
-    }
-    free(file);
 }
 
 static json_t *age_text(const json_t *member)
@@ -426,7 +416,7 @@ static int show(const struct ctl_line *line, enum table_format format)
             print_head(answer.body);
             print_alerts(answer.body);
         }
-        print_edited(answer.body);
+        ctl_print_file_notes(answer.body);
         print_members(answer.body);
         print_networks(answer.body);
         print_pools(answer.body);

@@ -21,6 +21,8 @@ static int put_version(struct db *db, const struct setting_row *row)
     db_bind_blob(db, s, 4, row->source);
     db_bind_optional(db, s, 5, row->comment);
     db_bind_optional(db, s, 6, row->author);
+    db_bind_optional(db, s, 7, row->file);
+    db_bind_count(db, s, 8, (uint32_t)row->undone_since);
     r = db_run(db, s);
     if (r == 0) {
         db_bind_integer(db, STATEMENT_VERSION_TRIM, 1, (int64_t)row->version - SETTINGS_KEPT);
@@ -69,6 +71,8 @@ struct setting_row settings_store_read_version(struct db *db)
         .source = db_column_bytes(db, s, 3),
         .comment = db_column_bytes(db, s, 4),
         .author = db_column_bytes(db, s, 5),
+        .file = db_column_bytes(db, s, 6),
+        .undone_since = (uint64_t)db_column_integer(db, s, 7),
     };
 }
 
@@ -78,8 +82,11 @@ struct digest_version settings_store_version_member(const struct setting_row *ro
         .version = row->version,
         .applied_index = row->applied_index,
         .applied_at = row->applied_at,
+        .has_file = row->file.n > 0 || row->undone_since > 0,
+        .undone_since = row->undone_since,
     };
 
+    digest_add(&member.file, row->file);
     digest_add(&member.source, row->source);
     digest_add(&member.comment, row->comment);
     digest_add(&member.author, row->author);

@@ -10,7 +10,8 @@ struct setting_row {
     uint64_t version, applied_index;
     struct instant applied_at;
     struct bytes document, source;
-    struct bytes comment, author; /* of a row to be put */
+    struct bytes comment, author, file; /* of a row to be put */
+    uint64_t undone_since;
 };
 
 /* Settings of the past that are kept, the ones in force included. */

@@ -71,6 +71,8 @@ static int apply_whole(
         .source = p->source,
         .comment = p->comment,
         .author = p->author,
+        .file = p->file,
+        .undone_since = p->undone_since,
     };
     int r = 0;
 

@@ -83,6 +83,10 @@ void digest_version(struct digest *d, enum digest_change change, const struct di
     write_digest(&f, v->source);
     write_digest(&f, v->comment);
     write_digest(&f, v->author);
+    if (v->has_file) {
+        write_digest(&f, v->file);
+        writer_u64(&f.w, v->undone_since);
+    }
     end(&f, d, change);
 }
 

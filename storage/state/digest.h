@@ -36,6 +36,9 @@ struct digest_version {
     struct instant applied_at;
     struct digest source, comment, author;
     bool is_whole; /* a member whatever it lacks */
+    bool has_file; /* else the next two are left out, as before FEATURE_SETTINGS_FILE */
+    struct digest file;
+    uint64_t undone_since;
 };
 
 void digest_version(struct digest *d, enum digest_change change, const struct digest_version *v);

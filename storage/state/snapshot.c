@@ -36,7 +36,7 @@ static const struct image_table large[] = {
     TABLE(1, SETTING, PUT, 0),
     TABLE(4, LEASE, INSERT, LEASE_LATER),
     TABLE(5, HISTORY, PUT, LEASE6_COLUMNS),
-    TABLE(8, VERSION, PUT, 0),
+    TABLE(8, VERSION, PUT, 2),
     TABLE(9, EVENT, PUT, 1 + LEASE6_COLUMNS),
     TABLE(10, HOOK, PUT, 0),
     TABLE(17, EVENT_DIGEST, PUT, 0),

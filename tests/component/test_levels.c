@@ -299,6 +299,38 @@ TEST(from_level_2_on_an_edit_of_settings_without_an_author_is_found)
     assert_true(is_rebuilt);
 }
 
+static struct command settings_of_file(uint64_t version)
+{
+    struct command c = settings(version, script_document());
+
+    c.put_settings.file = bytes_of_text("node 1:/etc/leasehold/network.yaml");
+    c.put_settings.undone_since = 1;
+    return c;
+}
+
+TEST(below_level_5_settings_name_no_file)
+{
+    form(4);
+    assert_int_equal(apply(settings_of_file(2)), OUTCOME_UNSUPPORTED);
+}
+
+TEST(the_file_of_settings_is_stored_and_under_the_digest)
+{
+    bool is_rebuilt = true;
+
+    form(5);
+    assert_int_equal(apply(settings_of_file(2)), OUTCOME_DONE);
+    assert_int_equal(store_commit(store), 0);
+    assert_int_equal(open_as(LEVEL_HIGHEST, &is_rebuilt), 0);
+    assert_false(is_rebuilt);
+    store = store_free(store);
+    sql_write(
+        file_in(folder, "leases.db"),
+        "UPDATE setting_version SET file = x'78' WHERE undone_since = 1");
+    assert_int_equal(open_as(LEVEL_HIGHEST, &is_rebuilt), 0);
+    assert_true(is_rebuilt);
+}
+
 /* The same entries, by a program of before and one of today. */
 TEST(an_entry_is_applied_alike_by_every_program_that_can)
 {
@@ -472,6 +504,8 @@ int main(void)
         CASE(from_level_4_on_a_machine_has_the_label_that_it_got_last_until_that_is_empty),
         CASE(a_level_is_in_force_from_the_entry_after_the_one_that_raises_it),
         CASE(from_level_2_on_an_edit_of_settings_without_an_author_is_found),
+        CASE(below_level_5_settings_name_no_file),
+        CASE(the_file_of_settings_is_stored_and_under_the_digest),
         CASE(an_entry_is_applied_alike_by_every_program_that_can),
         CASE(an_older_program_ends_at_the_entry_that_brings_what_it_cannot_apply),
         CASE(settings_with_something_new_are_refused_below_its_level),

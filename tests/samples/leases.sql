@@ -7,7 +7,7 @@ INSERT INTO pool VALUES (1, 3232235776, 3232235876, 3232235885), (2, 169082880, 
 INSERT INTO pool_exclude VALUES (1, 3232235880, 3232235880);
 INSERT INTO node VALUES (1, 4660, CAST('10.0.0.1:6767' AS BLOB)), (2, 22136, CAST('10.0.0.2:6767' AS BLOB)), (3, 39612, CAST('10.0.0.3:6767' AS BLOB));
 INSERT INTO setting VALUES (1, 3, 90011, 1772445600000, x'00', CAST('networks: []' AS BLOB));
-INSERT INTO setting_version VALUES
+INSERT INTO setting_version (version, applied_index, applied_at_ms, source, comment, author) VALUES
     (1, 4, 1771000000000, CAST('networks: []' AS BLOB), CAST('first' AS BLOB), CAST('root' AS BLOB)),
     (2, 50817, 1772200000000, CAST('networks: []' AS BLOB), CAST('guests in a network of their own' AS BLOB), CAST('ada' AS BLOB)),
     (3, 90011, 1772445600000, CAST('networks: []' AS BLOB), CAST('shorter leases' AS BLOB), CAST('token night-shift' AS BLOB));

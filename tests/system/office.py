@@ -112,7 +112,7 @@ class Machine:
 
     def words(self, command):
         return ["nsenter", "-t", str(self.process.pid), "-m", "-n", "-r", f"--wd={self.office.folder}",
-                "env", f"PATH={PATH}", "sh", "-e", "-c", command]
+                "env", f"PATH={PATH}", "VISUAL=cp /run/edited.yaml", "TMPDIR=/run", "sh", "-e", "-c", command]
 
     def try_(self, command):
         return subprocess.run(self.words(command), stdin=subprocess.DEVNULL, capture_output=True).returncode
@@ -122,6 +122,10 @@ class Machine:
         done = subprocess.run(self.words(command), stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60)
         assert done.returncode == status, f"{self.name}: {command}\n{done.stdout}{done.stderr}\n{self.log()[-2000:]}"
         return done.stdout
+
+    def edits(self, text):
+        """From now on, the editor of this machine saves @text."""
+        self.write("/run/edited.yaml", text)
 
     def write(self, path, text, how=">"):
         subprocess.run(self.words(f"cat {how}{path}"), input=text, text=True, check=True)

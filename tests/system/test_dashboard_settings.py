@@ -255,6 +255,57 @@ def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_w
     assert in_force(lab)["source"] == grown["source"]
 
 
+def paste_and_apply(lab, browser, text):
+    browser.write(text)
+    browser.driver.execute_script("document.querySelector('textarea').focus()")
+    assert apply(lab, browser) == text
+
+
+def test_undo_asks_only_if_it_affects_a_machine(lab, browser):
+    for address, in lab.nodes[1].sql("select address from active_leases"):
+        lab.nodes[1].ctl("lease", "release", address)
+    begin(lab, browser, small := OFFICE.replace("77.100-192.168.77.102", "77.120-192.168.77.120"))
+    paste_and_apply(lab, browser, small.replace("-192.168.77.120", "-192.168.77.121"))
+    browser.click("Undo")
+    browser.sees("Undone.")
+    assert in_force(lab)["source"] == small
+
+    browser.sees(f"Version {in_force(lab)['version']}, by")
+    paste_and_apply(lab, browser, moved := small.replace("77.120", "77.121"))
+    client = RawClient(lab, lab.add_client("late", "02:00:00:00:ee:02"))
+    assert client.obtain().yiaddr == "192.168.77.121"
+    client.close()
+    browser.click("Undo")
+    browser.sees("Undo: ", "192.168.77.121", "Why?")
+    assert in_force(lab)["source"] == moved and "Undone." not in browser.text()
+    browser.looks_right("settings-undo")
+    browser.press("Apply")
+    browser.until(lambda: in_force(lab)["source"] == small)
+    lab.nodes[1].ctl("lease", "release", "192.168.77.121")
+
+
+def test_home_brings_back_what_an_outdated_file_has_undone_and_keeps_what_it_added(lab, browser):
+    lab_network, added = "  - name: lab\n    subnets: [{subnet: 10.8.0.0/24}]\n", "    bootp: dynamic\n"
+    apply_settings(lab, old := OFFICE + "# of the file\n")
+    begin(lab, browser, old)
+    paste_and_apply(lab, browser, old + lab_network)
+    apply_settings(lab, old + added)
+    browser.go("home")
+    browser.sees("An outdated file has undone changes", "applied.yaml")
+    browser.looks_right("home-undone")
+    browser.click("Bring them back")
+    browser.sees("+   - name: lab")
+    browser.looks_right("home-undone-review")
+    browser.press("Apply")
+    browser.misses("An outdated file")
+    assert in_force(lab)["source"] == old + added + lab_network
+
+    apply_settings(lab, old + added)
+    browser.click("Leave it so")
+    browser.misses("An outdated file")
+    assert in_force(lab)["source"] == old + added
+
+
 def test_a_subnet_grows_as_one_and_what_is_removed_comes_back(lab, browser):
     begin(lab, browser, page="settings/guest?grow=1")
     browser.sees("No pool of guest has room to grow")

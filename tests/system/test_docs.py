@@ -124,6 +124,8 @@ def test_what_changes_every_day_is_changed(office, install):
     shown = office.machines[2].sh(install.block("--dry-run"))
     assert "nothing is changed" in shown and "leaves 1 as they are" in shown, shown
     assert "get new values when they renew" in shown, shown
+    office.machines[2].edits("# edited\n" + office.machines[2].sh("leasehold settings show"))
+    assert "are in force" in office.machines[2].sh(install.block("leasehold settings edit"))
 
 
 def test_every_settings_file_of_the_pages_is_right(office):

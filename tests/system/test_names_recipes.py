@@ -146,6 +146,7 @@ def office():
 
 def write_settings(office, lines):
     office.node.write(SETTINGS, lines + office.first_settings)
+    office.node.edits(lines + office.first_settings)
 
 
 def has_laptop(office, server, zone):
@@ -178,7 +179,7 @@ def test_pihole_finds_the_names_of_a_zone_that_it_keeps_local(office):
 def test_unbound_and_bind_follow_an_alias_out_of_the_zone(office):
     node = office.node
     write_settings(office, "names: {zone: home.arpa, records: {files: nas.corp.example}}\n")
-    node.sh(f"leasehold settings apply {SETTINGS}")
+    node.sh("leasehold settings edit")
     zones = {"corp.example": empty_zone("corp.example", "nas A 192.0.2.7\n")}
     bind = Bind(office.lab, office.resolver, "192.168.1.53", node.sh("leasehold names forward bind") +
                 'zone "corp.example" { type primary; file "corp.example.zone"; };', zones)
@@ -219,6 +220,7 @@ def test_the_commands_know_another_port_of_the_node(office):
 def test_bind_is_kept_up_to_date(office, page):
     node = office.node
     write_settings(office, page.block("server: 192.168.1.54").lstrip())
+    node.sh(f"cp {SETTINGS} draft.yaml")
     lines = node.sh(page.block("names server bind")).replace("/var/lib/bind/", "")
     new_zone = "".join(re.findall(r"^#   (@ .*\n)", lines, re.M))
     zones = {"office.example": empty_zone("office.example"), "1.168.192.in-addr.arpa": new_zone}
@@ -230,7 +232,7 @@ def test_bind_is_kept_up_to_date(office, page):
 
 def test_the_recipe_for_windows_applies(office, page):
     write_settings(office, re.sub(r"^   ", "", page.block("dhcp.corp.example"), flags=re.M))
-    office.node.sh(f"leasehold settings apply {SETTINGS}")
+    office.node.sh("leasehold settings edit")
     lines = office.node.sh(page.block("forward windows"))
     assert '-Name "corp.example" -ChildZoneName "dhcp"' in lines and "-MasterServers 192.168.1.2 " in lines
     page.all_used()

@@ -325,8 +325,8 @@ def test_a_vlan_needs_an_interface_and_the_settings_alone(office):
     office.lab.add_bridge("vlan")
     for number, one in enumerate(nodes, 2):
         office.lab.plug(one.namespace, interface, "vlan", address.replace(".2/", f".{number}/"))
-    office.first.write("both.yaml", office.first.sh("cat /etc/leasehold/network.yaml") + textwrap.dedent(page.block("name: lab")))
-    office.first.sh("leasehold settings apply both.yaml")
+    office.first.edits(office.first.sh("leasehold settings show") + textwrap.dedent(page.block("name: lab")))
+    office.first.sh("leasehold settings edit")
     client = RawClient(office.lab, office.lab.add_client("vlan", "02:00:00:00:40:01", "vlan"))
     assert wait_for(lambda: all(is_serving(office.first, number, "lab") for number in (1, 2))), office.second.log()
     assert client.obtain().type == ACK and client.address.startswith("10.40.0.")

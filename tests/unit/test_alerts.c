@@ -119,7 +119,8 @@ TEST(each_thing_that_is_wrong_has_its_sentence)
         { "'caught_up': true",
          "'caught_up': false",                                     "warning: this node has not caught up, and leaves clients to the others\n"                       },
         { "'settings_version': 3",
-         "'settings_version': 0",                                  "critical: there are no settings: nobody is served before leasehold settings apply\n"            },
+         "'settings_version': 0",                                  "critical: there are no settings: nobody is served before leasehold settings edit or "
+          "apply\n"                                                                                                                },
         { "'settings_version': 3",
          "'settings_version': 3, 'counters': {'wal_pages': 8192}", "warning: the write-ahead log of this node's database has 32 MB: a program reads in a "
           "transaction that does not end; event=database-held in the log of this node names it\n" },

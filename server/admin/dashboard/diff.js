@@ -40,6 +40,13 @@ function patched(lines, changes, from, to) {
   return [...parts, lines.slice(changes.at(-1)?.to ?? from, to)].flat();
 }
 
+/**
+ * Of two insertions at one place, the one that is indented more belongs to the lines above.
+ * @param {{lines: string[]}} change
+ * @returns {number}
+ */
+const indentOf = ({ lines }) => lines.find((line) => /^\s*[^\s#]/.test(line))?.search(/\S/) ?? 0;
+
 // Puts the changes of two people together. Where both changed the same lines, those of `winner`
 // count, and `collisions` has their numbers in my text.
 export function merge(base, mine, theirs, winner = "mine") {
@@ -47,7 +54,7 @@ export function merge(base, mine, theirs, winner = "mine") {
   const all = Object.entries({ theirs, mine }).flatMap(([who, text]) => changesIn(base, text).flatMap((c) => (
     c.to - c.from !== c.lines.length ? { ...c, who }
       : c.lines.map((line, i) => ({ from: c.from + i, to: c.from + i + 1, at: c.at + i, lines: [line], who })))));
-  for (const c of all.sort((p, q) => p.from - q.from || p.to - q.to)) {
+  for (const c of all.sort((p, q) => p.from - q.from || p.to - q.to || indentOf(q) - indentOf(p))) {
     const last = groups.at(-1), isTwin = last?.from === c.from && last.to === c.to && `${last.all[0].lines}` === `${c.lines}`;
     if (last && (c.from < last.to || isTwin)) Object.assign(last, { to: Math.max(last.to, c.to) }).all.push(c);
     else groups.push({ ...c, all: [c] });

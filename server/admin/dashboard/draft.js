@@ -39,7 +39,7 @@ export function meet(live, winner) {
 }
 
 export const put = (body, query, version) => ask(`/v1/settings?${new URLSearchParams(query)}`,
-  { method: "PUT", body, headers: { "Content-Type": "application/yaml", ...(version >= 0 && ifMatch(version)) } });
+  { method: "PUT", body, headers: { "Content-Type": "application/yaml", ...(version >= 0 ? ifMatch(version) : { "If-Match": "*" }) } });
 export const asFile = (text) => withEndsOf(draft.live.source, text);
 export const tryOut = (text) => put(text, { "dry-run": "yes" });
 

@@ -4,6 +4,7 @@ import { button, h, icon, link, to } from "./dom.js";
 import { ask, may } from "./ask.js";
 import { state } from "./state.js";
 import { explain } from "./tell.js";
+import { undoneProblems } from "./undone.js";
 import { ago, listed, plural } from "./words.js";
 import { eventsList } from "./page_activity.js";
 import { answers, outlook, stepsOf, told, whoAnswers, whoAnswersFacts } from "./page_cluster.js";
@@ -25,10 +26,11 @@ function placeOf({ kind, network, subject }) {
 }
 
 // Lists the alerts, and then the machines without an address that no alert and no block explains.
-export function problems({ alerts, refused, cluster_time: now }) {
+export function problems({ alerts, refused, cluster_time: now, undone_settings: loss }) {
+  const known = [...undoneProblems(loss), ...alerts];
   const names = refused.filter((r) => new Date(now) - new Date(r.at) < 3600000 && !/^(BLOCKED|STRANGER_CHOSEN)$/.test(r.reason)
     && !alerts.some((a) => a.kind === TOLD_BY[r.reason] && a.network === r.network)).map((r) => r.hostname || r.hw_address || r.client_id);
-  return names.length === 0 ? alerts : [...alerts, { place: ["See why", "machines?show=none"],
+  return names.length === 0 ? known : [...known, { place: ["See why", "machines?show=none"],
     title: `${refused.length < REFUSED_LISTED ? "" : "At least "}${plural(names.length, "machine")} got no address`,
     words: `${listed(names.length > 4 ? [...names.slice(0, 3), "others"] : names)} asked in the last hour.` }];
 }
@@ -41,15 +43,15 @@ function wordsOf(p) {
 }
 
 function problem(p) {
-  const isGrave = p.kind === "other-server", place = p.place ?? placeOf(p);
+  const isGrave = p.kind === "other-server", place = !p.actions && (p.place ?? placeOf(p));
   return h("li", { class: isGrave ? "grave" : p.severity }, icon(p.severity === "critical" ? "alarm" : "warning"),
     h("div", {}, h("h2", {}, p.title), h("p", {}, wordsOf(p), p.since && [" It began ", ago(p.since), "."])),
-    place ? link(...place, `button ${isGrave ? "white" : ""}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p))));
+    p.actions ? p.actions() : place ? link(...place, `button ${isGrave ? "white" : ""}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p))));
 }
 
 export const every = 10000;
 export const watch = (status) => [state.isGone, problems(status).map((p) => [p.title, p.text, p.words]), outlook(status),
-  whoAnswersFacts(status), status.events?.[0], status.edited_settings];
+  whoAnswersFacts(status), status.events?.[0], status.edited_settings, status.edited_settings_outdated];
 
 // Lets each part fail alone: the problems must show when the database does not answer.
 export const load = () => (state.isGone ? []
@@ -63,7 +65,8 @@ export function render([cards, summary, recent]) {
     h("header", { class: "lead" }, h("h1", {}, title),
       !isGone && h("p", {}, Number.isInteger(summary?.online) && `${plural(summary.online, "machine is", "machines are")} online. `,
         `${status.members.filter(answers).length} of ${plural(status.members.length, "node gives", "nodes give")} out addresses.`),
-      status.edited_settings && h("p", {}, `${status.edited_settings} was edited, and is not in force.`)),
+      status.edited_settings && h("p", {}, `${status.edited_settings} was edited, and is not in force.`,
+        status.edited_settings_outdated && " It lacks later changes, so make yours under Settings.")),
     h("ul", { class: "problems", "aria-label": "What needs you" }, list.map(problem)),
     !isGone && h("div", { class: "halves" },
       h("section", {}, label("Networks"), cards ? networkCards(cards) : missing.cloneNode(true),

@@ -6,7 +6,7 @@ import { h } from "./dom.js";
 import { draft, put, tryOut } from "./draft.js";
 import { listOf } from "./form.js";
 import { askMap, blankCells, cellsOf, picture, withPools } from "./map.js";
-import { field, propose } from "./tell.js";
+import { ASKS, field, propose } from "./tell.js";
 import { count, listed, plural } from "./words.js";
 import { parse, same } from "./yaml.js";
 
@@ -65,26 +65,46 @@ async function mapsOf(before, after, forecast) {
     touched.length > MAPS_MAX && h("small", {}, `The change touches ${plural(touched.length - MAPS_MAX, "more subnet")}.`)];
 }
 
-// Asks whether to apply the file `body`, and calls `done` when it is in force.
-export async function review(body, { title, done }) {
-  const { source, version } = draft.live, forecast = await tryOut(body), { hits } = forecast;
+/**
+ * Goes back to an earlier version: at once if that affects no client, else after a review.
+ * @param {{source: string, version: number}} earlier
+ * @param {{source: string, version: number}} live the version that is undone
+ * @returns {Promise<symbol | object>}
+ */
+async function undo(earlier, live) {
+  const forecast = await tryOut(earlier.source);
+  const comment = `back to version ${earlier.version}`;
+  const hitsClients = FATES.some(([fate]) => forecast[fate] > 0) || forecast.rebinds > 0;
+  if (!hitsClients && forecast.misplaced.length === 0) {
+    return put(earlier.source, { comment }, live.version);
+  }
+  await review(earlier.source, { title: "Undo", live, comment, forecast });
+  return ASKS;
+}
+
+// Asks whether to apply the file `body` in place of `live`, and calls `done` when it is in force.
+export async function review(body, { title, done, live = draft.live, comment = "", forecast }) {
+  forecast ??= await tryOut(body);
+  const { source, version } = live, { hits } = forecast;
   const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast);
   const total = FATES.reduce((n, [fate]) => n + forecast[fate], 0);
   propose({
     title: (title ? `${title}: ` : "") + effectOf(forecast),
-    says: [...cutLinks(forecast), total > 0 && h("p", {}, hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
+    says: [...cutLinks(forecast), forecast.rebinds > 0 && h("p", { class: "alarm" },
+      `The server DUID changes: ${plural(forecast.rebinds, "IPv6 lease")} cannot be renewed until the clients rebind.`),
+    total > 0 && h("p", {}, hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
       h("b", {}, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`,
     !maps ? "." : forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
     fields: [h("div", { class: "review stack" }, maps, diffOf(before, after)),
-      field("Why?", { name: "comment", maxlength: 255, autofocus: true, placeholder: "so that others understand it later" })],
+      field("Why?", { name: "comment", value: comment, maxlength: 255, autofocus: true, placeholder: "so that others understand it later" })],
     verb: "Apply",
     isGrave: forecast.misplaced.length + forecast.dropped + forecast.refused + forecast.moves > 0,
-    async act({ comment }) {
+    async act({ comment: why }) {
       try {
-        const made = await put(body, comment && { comment }, version);
+        const made = await put(body, why && { comment: why }, version);
         done?.();
         return { told: `Version ${made.version} is in force.${made.lagging.length ? ` Node ${listed(made.lagging)} gets it later.` : ""}`,
-          undo: version > 0 && (() => put(source, { comment: `back to version ${version}` }, made.version)) };
+          undo: version > 0 && (() => undo(live, { source: body, version: made.version })) };
       } catch (error) {
         if (error.status !== 412) throw error;
         return { told: "Nothing is applied: somebody else changed the settings meanwhile. Look at them, and apply again." };

@@ -6,6 +6,7 @@ import { changed } from "./state.js";
 import { prose, sentence } from "./words.js";
 
 const SHOWN_MS = 15000;
+export const ASKS = Symbol("asks"); // an undo returns it if it has opened a dialog instead
 let timer = 0;
 
 // Shows a message for a while. One with Undo or a failure stays until it is replaced or closed.
@@ -16,7 +17,7 @@ export function tell(words, undo = null, stays = undo) {
   };
   const takeBack = () => {
     close();
-    act(async () => (await undo(), { told: "Undone." }), "This cannot be undone: ");
+    act(async () => (await undo() === ASKS ? null : { told: "Undone." }), "This cannot be undone: ");
   };
   draw(at("told"), h("div", { class: "told" }, h("span", {}, words),
     undo && h("button", { id: "undo", class: "button plain", title: "Ctrl-Z", "aria-keyshortcuts": "Control+Z", onclick: takeBack }, "Undo"),

@@ -355,7 +355,9 @@ SELECT
     v.applied_at_wall AS applied_at_ms,
     CAST(v.author AS TEXT) AS author, -- who brought it into force
     CAST(v.comment AS TEXT) AS comment,
-    v.version = s.version AS in_force
+    v.version = s.version AS in_force,
+    CAST(v.file AS TEXT) AS file,
+    v.undone_since
 FROM (SELECT *,
     applied_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= applied_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS applied_at_wall FROM setting_version) AS v, setting AS s;
 

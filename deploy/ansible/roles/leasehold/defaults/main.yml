@@ -9,7 +9,7 @@ leasehold_port: 6767
 leasehold_package: leasehold.deb
 # The interfaces of each node, and their networks.
 leasehold_links: [{interface: eth0, network: lan}]
-# The first settings: a file on this machine. Change them later with `leasehold settings apply`.
+# The first settings: a file on this machine. Change them later with `leasehold settings edit`.
 leasehold_settings: network.yaml
 # The CA: a folder on this machine. It stays here; keep a copy.
 leasehold_pki: pki
