@@ -50,10 +50,21 @@ unsigned command_carried_level(const struct command *c)
                : 0;
 }
 
+/* wire_level() does not look into the items of a list. */
+static bool hands_over(const struct command *c)
+{
+    for (unsigned i = 0; c->kind == COMMAND_BIND6 && i < c->bind6.n_items; i++) {
+        if (c->bind6.items[i].holder_renewed_at.ms != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 unsigned command_level(const struct command *c)
 {
     unsigned level = wire_level(&command_bodies[c->kind].message, &c->bind);
-    unsigned carried = command_carried_level(c);
+    unsigned carried = hands_over(c) ? LEVEL_OF_HANDOVER : command_carried_level(c);
 
     return carried > level ? carried : level;
 }

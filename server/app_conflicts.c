@@ -267,6 +267,32 @@ bool app_probe(const struct app *a, unsigned link, struct probe *p)
     return neighbours_ask(a->neighbours, &place, p);
 }
 
+/* Finds the interface on which this node serves the clients of @network, or NULL. */
+static const struct link_state *link_of_network6(const struct app *a, struct bytes network)
+{
+    for (unsigned i = 0; a->udp6 != NULL && i < a->file->value.n_links; i++) {
+        const struct udp6_link_status status = udp6_link_status(a->udp6, i);
+
+        if (status.is_open && status.is_up && !status.relays_only &&
+            bytes_equal(a->file->value.links[i].network, network)) {
+            return udp_link_state(a->udp, i);
+        }
+    }
+    return NULL;
+}
+
+bool app_probe6(void *data, struct bytes network, struct probe *p)
+{
+    const struct app *a = data;
+    const struct neighbour_place place = { .link = link_of_network6(a, network) };
+
+    if (place.link == NULL && ip6_is_link_local(p->address6)) {
+        return false;
+    }
+    p->kind = place.link == NULL || !place.link->is_ethernet ? PROBE_ICMP6 : p->kind;
+    return neighbours_ask(a->neighbours, &place, p);
+}
+
 int app_conflicts_open(struct app *a)
 {
     const struct neighbour_port port = { .data = a, .heard = heard };

@@ -41,6 +41,7 @@ int app_exchanges_open(struct app *a)
         .send = reply,
         .monotonic = app_monotonic,
         .probe = ask,
+        .probe6 = app_probe6,
         .cancel_probe = withdraw,
         .local_in = local_in,
         .send6 = reply6,

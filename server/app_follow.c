@@ -1,4 +1,6 @@
 #include "server/app_state.h"
+#include "server/policy/handover6.h"
+#include "storage/store6.h"
 
 /* App, follow - where and how this node looks for a machine that has a name */
 
@@ -27,6 +29,21 @@ static bool ask(const struct app *a, unsigned link, struct probe *p, enum probe_
     return udp_link_state(a->udp, link)->is_up && app_probe(a, link, p);
 }
 
+static bool probe6(struct app *a, struct ip6 address, struct probe *p)
+{
+    struct lease6 row;
+
+    if (!lease6_table_find(store6_leases(a->store), prefix6_of(address, IP6_BITS), &row)) {
+        return false;
+    }
+
+    const struct network *network = lease6_network(store_map(a->store), &row);
+    const struct holder_probe6 how = handover6_probe_of_address(&row);
+
+    probe_aim6(p, &how);
+    return network != NULL && app_probe6(a, network->name, p);
+}
+
 /* Asks by ARP, which no firewall keeps out; else by ping, if a route leads there. */
 static bool probe(void *data, struct ip address, struct probe *p)
 {
@@ -34,7 +51,7 @@ static bool probe(void *data, struct ip address, struct probe *p)
     unsigned n_links = a->file->value.n_links;
 
     if (ip_is6(address)) {
-        return false;
+        return probe6(a, ip_as6(address), p);
     }
     p->address = ip_as4(address);
     for (unsigned i = 0; i < n_links; i++) {

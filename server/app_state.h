@@ -168,6 +168,7 @@ bool app_sole_is_router(const struct app *a, const struct sole_address *sole);
 int app_conflicts_open(struct app *a); /* 0 or an app_exit */
 void app_conflicts_tick(struct app *a);
 bool app_probe(const struct app *a, unsigned link, struct probe *p); /* as neighbours_ask() */
+bool app_probe6(void *data, struct bytes network, struct probe *p);  /* as exchange_port.probe6 */
 
 /* app_updates.c: keeps other DNS servers up to date */
 int app_updates_open(struct app *a); /* 0 or an app_exit */

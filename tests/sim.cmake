@@ -12,7 +12,7 @@ as_older_program(leasehold-sim)
 foreach(function clock_latest event_store_put getrandom guard_new headroom_is_sure headroom_room lease_is_held lease_is_of name_table_of_name names_add named_folders_are_applied named_folders_lack origin_admit owed_describe pending_resolve
     levels_at levels_has levels_lowest status_confirms store_apply store_level subnet_pool_of transition_release upkeep_stamp wall_clocks_judge
     state_forget_outages tenure_hold wall_passed_at_most
-    headroom_left judge6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
+    exchange6_holder_state headroom_left judge6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
 endforeach()
 
@@ -150,4 +150,5 @@ caught(overlap-unseen 10 "${lost6}" --ipv6)
 caught(second-lease 5 "one IA of client [0-9]+ has both" --ipv6)
 caught(reserved-unseen 20 "is reserved, and client" --ipv6)
 caught(late-release "40;29" "${lost6}" --ipv6)
+caught(blind-handover 5 "${lost6}" --ipv6)
 caught(local-hop 5 "has other rows than another node|differs from the leader.s" --ipv6)

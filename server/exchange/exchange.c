@@ -165,6 +165,9 @@ static void withdraw_all(struct exchanges *x)
         x->port.cancel_probe(x->port.data, &w->probe);
         waiting_end(x->probing, w);
     }
+    if (x->six != NULL) {
+        exchanges6_withdraw(x);
+    }
     for (unsigned i = 0; i < QUARANTINES_MAX; i++) {
         if (x->quarantines[i].is_busy) {
             x->proposer.cancel(x->proposer.data, &x->quarantines[i].proposal);

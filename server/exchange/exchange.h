@@ -28,6 +28,8 @@ struct exchange_port {
     struct instant (*monotonic)(void *data);
     /* Asks the network of @arrival the question @p. False when that cannot be done. */
     bool (*probe)(void *data, const struct arrival *arrival, struct probe *p);
+    /* The same for IPv6 in @network. Without Ethernet there, PROBE_ND becomes PROBE_ICMP6. */
+    bool (*probe6)(void *data, struct bytes network, struct probe *p);
     void (*cancel_probe)(void *data, struct probe *p);
     /* This node's address in @subnet on the link of @arrival; IP4_ANY when there is none. */
     struct ip4 (*local_in)(void *data, const struct arrival *arrival, struct ip4_prefix subnet);

@@ -79,12 +79,14 @@ static bool set(int fd, int option, int value)
     return setsockopt(fd, IPPROTO_IPV6, option, &value, sizeof value) == 0;
 }
 
-static bool open_socket(int *ret_fd)
+bool nd_open_socket(const uint8_t *types, unsigned n, int *ret_fd)
 {
     struct icmp6_filter filter;
 
     memset(&filter, UINT8_MAX, sizeof filter); /* a bit that is set blocks its type */
-    filter.icmp6_filt[ND_ROUTER_ADVERTISEMENT / 32] &= ~(1U << ND_ROUTER_ADVERTISEMENT % 32);
+    for (unsigned i = 0; i < n; i++) {
+        filter.icmp6_filt[types[i] / 32] &= ~(1U << types[i] % 32);
+    }
     *ret_fd = socket(AF_INET6, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_ICMPV6);
     return *ret_fd >= 0 &&
            setsockopt(*ret_fd, IPPROTO_ICMPV6, ICMP6_FILTER, &filter, sizeof filter) == 0 &&
@@ -99,7 +101,8 @@ int nd_new(struct nd **ret_nd, uv_loop_t *loop, const struct nd_port *port)
         return ENOMEM;
     }
 
-    int error = open_socket(&n->fd) ? -uv_poll_init(loop, &n->poll, n->fd) : errno;
+    const uint8_t type = ND_ROUTER_ADVERTISEMENT;
+    int error = nd_open_socket(&type, 1, &n->fd) ? -uv_poll_init(loop, &n->poll, n->fd) : errno;
 
     if (error != 0) {
         if (n->fd >= 0) {

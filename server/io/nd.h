@@ -18,6 +18,10 @@ struct nd_port {
     void (*heard)(void *data, unsigned index, const struct advertisement *advertisement);
 };
 
+/* Opens a raw ICMPv6 socket that hears the @n @types alone. On failure errno says why, and the
+ * caller closes *@ret_fd unless it is negative. */
+bool nd_open_socket(const uint8_t *types, unsigned n, int *ret_fd);
+
 /* Returns 0 or the errno: EPERM without CAP_NET_RAW. */
 int nd_new(struct nd **ret_nd, uv_loop_t *loop, const struct nd_port *port);
 

@@ -4,8 +4,9 @@
 #include "base/writer.h"
 
 enum {
+    ECHO_REQUEST = 128,
     ROUTER_SOLICITATION = 133,
-    NEIGHBOUR_ADVERTISEMENT = 136,
+    NEIGHBOUR_SOLICITATION = 135,
     OPTION_SOURCE_MAC = 1,
     OPTION_TARGET_MAC = 2,
     OPTION_PREFIX = 3,
@@ -112,8 +113,58 @@ struct bytes nd_solicitation_build(uint8_t out[ND_PACKET_MAX], const uint8_t *ma
 struct bytes nd_announcement_build(
     uint8_t out[ND_PACKET_MAX], const uint8_t *mac, struct ip6 address)
 {
-    struct writer w = begin(out, NEIGHBOUR_ADVERTISEMENT, FLAG_OVERRIDE);
+    struct writer w = begin(out, ND_NEIGHBOUR_ADVERTISEMENT, FLAG_OVERRIDE);
 
     writer_bytes(&w, ip6_bytes(&address));
     return end_with(&w, OPTION_TARGET_MAC, mac);
+}
+
+struct bytes nd_probe_build(uint8_t out[ND_PACKET_MAX], const uint8_t *mac, struct ip6 target)
+{
+    struct writer w = begin(out, NEIGHBOUR_SOLICITATION, 0);
+
+    writer_bytes(&w, ip6_bytes(&target));
+    return end_with(&w, OPTION_SOURCE_MAC, mac);
+}
+
+struct ip6 nd_group_of(struct ip6 target)
+{
+    return ip6_of(UINT64_C(0xff02) << 48, UINT64_C(0x1ff000000) | (ip6_low(target) & 0xffffff));
+}
+
+bool nd_probe_parse(struct bytes packet, struct ip6 *ret_target)
+{
+    struct reader r = reader_of(packet);
+    uint8_t type = reader_u8(&r);
+
+    (void)reader_take(&r, 7); /* code, checksum and flags */
+    return type == ND_NEIGHBOUR_ADVERTISEMENT &&
+           ip6_from_bytes(reader_take(&r, IP6_SIZE), ret_target);
+}
+
+struct bytes nd_echo_build(
+    uint8_t out[ND_PACKET_MAX], uint16_t id, uint16_t sequence, struct ip6 target)
+{
+    struct writer w = writer_of(out, ND_PACKET_MAX);
+
+    writer_u8(&w, ECHO_REQUEST);
+    writer_fill(&w, 0, 3); /* the code and the checksum */
+    writer_u16(&w, id);
+    writer_u16(&w, sequence);
+    writer_bytes(&w, ip6_bytes(&target));
+    return writer_done(&w);
+}
+
+bool nd_echo_parse(struct bytes packet, uint16_t id, struct ip6 *ret_target)
+{
+    struct reader r = reader_of(packet);
+    uint8_t type = reader_u8(&r);
+
+    (void)reader_take(&r, 3); /* the code and the checksum */
+
+    bool is_ours = reader_u16(&r) == id;
+
+    (void)reader_u16(&r);
+    return type == ND_ECHO_REPLY && is_ours &&
+           ip6_from_bytes(reader_take(&r, IP6_SIZE), ret_target);
 }

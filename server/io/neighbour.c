@@ -15,6 +15,8 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "base/own.h"
+#include "server/io/nd.h"
+#include "server/io/nd_packet.h"
 #include "server/io/poll_again.h"
 
 enum {
@@ -26,17 +28,21 @@ struct question {
     struct probe *probe; /* NULL: free */
     uv_timer_t timer;
     struct neighbours *all;
-    unsigned index; /* the interface's */
+    unsigned index; /* the interface's; 0: none */
     char name[IFNAMSIZ];
+    bool is_ethernet;
     uint8_t mac[PROBE_MAC_SIZE];
-    bool is_own;      /* the address is this machine's */
+    bool is_own;     /* the address is this machine's */
+    bool has_failed; /* a request could not be sent */
+    bool has_witness_answered;
     unsigned left_ms; /* the rest of the wait, when the timer ends */
 };
 
 struct neighbours {
     struct neighbour_port port;
     int arp, icmp; /* descriptors */
-    uv_poll_t arp_poll, icmp_poll;
+    int icmp6;     /* -1 until the first probe of IPv6 */
+    uv_poll_t arp_poll, icmp_poll, icmp6_poll;
     uint16_t echo_id, echo_sequence;
     struct question questions[PROBES_MAX];
 };
@@ -90,25 +96,81 @@ void neighbours_look(
     }
 }
 
-static void send_echo(struct neighbours *n, const struct question *q)
+static bool send_echo(struct neighbours *n, struct ip4 address)
 {
     uint8_t packet[PROBE_ECHO_SIZE];
     const struct sockaddr_in to = {
         .sin_family = AF_INET,
-        .sin_addr.s_addr = htonl(q->probe->address.value),
+        .sin_addr.s_addr = htonl(address.value),
     };
 
     probe_echo_build(packet, n->echo_id, n->echo_sequence++);
-    (void)sendto(n->icmp, packet, sizeof packet, 0, (const struct sockaddr *)&to, sizeof to);
+    return sendto(n->icmp, packet, sizeof packet, 0, (const struct sockaddr *)&to, sizeof to) >= 0;
 }
 
-static void send_question(const struct question *q)
+static bool send6(const struct question *q, struct ip6 address, struct bytes packet)
 {
-    if (q->probe->kind == PROBE_ARP) {
+    struct sockaddr_in6 to = { .sin6_family = AF_INET6, .sin6_scope_id = q->index };
+
+    memcpy(&to.sin6_addr, address.octets, IP6_SIZE);
+    return sendto(q->all->icmp6, packet.at, packet.n, 0, (const struct sockaddr *)&to, sizeof to) >=
+           0;
+}
+
+static bool send_echo6(const struct question *q, struct ip6 address)
+{
+    struct neighbours *n = q->all;
+    uint8_t packet[ND_PACKET_MAX];
+
+    return send6(q, address, nd_echo_build(packet, n->echo_id, n->echo_sequence++, address));
+}
+
+/* The source is the link-local address. From ::, it would be duplicate address detection, and a
+ * host that is just taking the address would give it up (RFC 4862 5.4.3). */
+static bool send_solicitation(const struct question *q, struct ip6 target)
+{
+    uint8_t packet[ND_PACKET_MAX];
+
+    return send6(q, nd_group_of(target), nd_probe_build(packet, q->mac, target));
+}
+
+static bool send_request(const struct question *q, struct ip address)
+{
+    switch (q->probe->kind) {
+    case PROBE_ARP:
         send_arp(q->all, q);
-    } else {
-        send_echo(q->all, q);
+        return true;
+    case PROBE_ICMP:
+        return send_echo(q->all, ip_as4(address));
+    case PROBE_ND:
+        return send_solicitation(q, ip_as6(address));
+    case PROBE_ICMP6:
+        if (q->is_ethernet) {
+            (void)send_solicitation(q, ip_as6(address));
+        }
+        return send_echo6(q, ip_as6(address));
+    case PROBE_NONE:
+        break;
     }
+    return false;
+}
+
+static bool is_of_ipv6(const struct probe *p)
+{
+    return p->kind == PROBE_ND || p->kind == PROBE_ICMP6;
+}
+
+static struct ip target_of(const struct probe *p)
+{
+    return is_of_ipv6(p) ? ip_of6(p->address6) : ip_of4(p->address);
+}
+
+static bool send_question(const struct question *q)
+{
+    if (q->probe->witness.n > 0 && !q->has_witness_answered) {
+        (void)send_request(q, q->probe->witness);
+    }
+    return send_request(q, target_of(q->probe));
 }
 
 /* --- answers --- */
@@ -130,19 +192,32 @@ static struct hardware hardware_of(const struct question *q)
     return h;
 }
 
+/* True when an answer for @heard on the interface @index is one for @asked of @q. */
+static bool is_answer_to(const struct question *q, struct ip asked, unsigned index, struct ip heard)
+{
+    if (!ip_equal(asked, heard)) {
+        return false;
+    }
+    if (ip_is6(heard)) { /* each link may have the same link-local address */
+        return !ip6_is_link_local(ip_as6(heard)) || index == 0 || index == q->index;
+    }
+    return index == (q->probe->kind == PROBE_ICMP ? 0 : q->index);
+}
+
 /* Ends every question about @address, which somebody has. @index 0: by whatever link. */
 static void heard(
-    struct neighbours *n, unsigned index, struct ip4 address, const struct hardware *hardware)
+    struct neighbours *n, unsigned index, struct ip address, const struct hardware *hardware)
 {
     struct probe_result result = { .is_in_use = true, .hardware = *hardware };
 
     for (unsigned i = 0; i < PROBES_MAX; i++) {
         struct question *q = &n->questions[i];
-        bool is_meant = q->probe != NULL && ip4_equal(q->probe->address, address) &&
-                        (q->probe->kind == PROBE_ICMP ? index == 0 : index == q->index);
+        bool is_meant = q->probe != NULL && is_answer_to(q, target_of(q->probe), index, address);
         bool is_ours =
             hardware->n == PROBE_MAC_SIZE && memcmp(hardware->address, q->mac, PROBE_MAC_SIZE) == 0;
 
+        q->has_witness_answered |=
+            q->probe != NULL && is_answer_to(q, q->probe->witness, index, address);
         if (is_meant && !is_ours) {
             finish(q, &result);
         }
@@ -165,7 +240,7 @@ static void read_arp(struct neighbours *n)
             return;
         }
         if (probe_arp_parse(bytes_of(packet, (size_t)size), &claim)) {
-            heard(n, index, claim.address, &claim.hardware);
+            heard(n, index, ip_of4(claim.address), &claim.hardware);
             n->port.heard(n->port.data, index, &claim);
         }
     }
@@ -184,7 +259,30 @@ static void read_icmp(struct neighbours *n)
             return;
         }
         if (probe_echo_parse(bytes_of(packet, (size_t)size), n->echo_id, &source)) {
-            heard(n, 0, source, &unseen);
+            heard(n, 0, ip_of4(source), &unseen);
+        }
+    }
+}
+
+/* The scope of a link-local source is its interface, and that of any other is 0. */
+static void read_icmp6(struct neighbours *n)
+{
+    const struct hardware unseen = { .n = 0 };
+    uint8_t packet[PACKET_MAX];
+
+    for (unsigned i = 0; i < READS_PER_TURN; i++) {
+        struct sockaddr_in6 from = { .sin6_family = AF_INET6 };
+        socklen_t n_from = sizeof from;
+        ssize_t size = recvfrom(
+            n->icmp6, packet, sizeof packet, MSG_DONTWAIT, (struct sockaddr *)&from, &n_from);
+        struct ip6 target;
+
+        if (size < 0) {
+            return;
+        }
+        if (nd_probe_parse(bytes_of(packet, (size_t)size), &target) ||
+            nd_echo_parse(bytes_of(packet, (size_t)size), n->echo_id, &target)) {
+            heard(n, from.sin6_scope_id, ip_of6(target), &unseen);
         }
     }
 }
@@ -205,6 +303,14 @@ static void on_icmp(uv_poll_t *handle, int status, int events)
     }
 }
 
+static void on_icmp6(uv_poll_t *handle, int status, int events)
+{
+    (void)events;
+    if (poll_goes_on(handle, status, on_icmp6)) {
+        read_icmp6(handle->data);
+    }
+}
+
 static void on_timer(uv_timer_t *timer);
 
 /* Asks once. The last question has its whole time, too. */
@@ -214,7 +320,7 @@ static void ask_once(struct question *q)
     unsigned now_ms = q->left_ms < 2 * every_ms ? q->left_ms : every_ms;
 
     q->left_ms -= now_ms;
-    send_question(q);
+    q->has_failed |= !send_question(q);
     (void)uv_timer_start(&q->timer, on_timer, now_ms, 0);
 }
 
@@ -223,6 +329,8 @@ static bool is_answered(struct question *q)
 {
     if (q->probe->kind == PROBE_ARP) {
         read_arp(q->all);
+    } else if (is_of_ipv6(q->probe)) {
+        read_icmp6(q->all);
     } else {
         read_icmp(q->all);
     }
@@ -237,7 +345,8 @@ static void on_timer(uv_timer_t *timer)
     if (!q->is_own && is_answered(q)) {
         return;
     }
-    result.was_cut = !q->is_own && !link_is_up(q->all->icmp, q->name);
+    result.was_cut = !q->is_own && q->name[0] != '\0' && !link_is_up(q->all->icmp, q->name);
+    result.is_inconclusive = q->has_failed || (q->probe->witness.n > 0 && !q->has_witness_answered);
     if (q->left_ms > 0 && !result.was_cut) {
         ask_once(q);
         return;
@@ -260,24 +369,56 @@ static struct question *free_question(struct neighbours *n)
     return NULL;
 }
 
+/* Opens the socket at its first use: most clusters have no IPv6, and some kernels have none. */
+static bool has_icmp6(struct neighbours *n)
+{
+    static const uint8_t types[] = { ND_NEIGHBOUR_ADVERTISEMENT, ND_ECHO_REPLY };
+    int fd = -1;
+
+    if (n->icmp6 >= 0) {
+        return true;
+    }
+    if (!nd_open_socket(types, ARRAY_LENGTH(types), &fd) ||
+        uv_poll_init(n->arp_poll.loop, &n->icmp6_poll, fd) != 0) {
+        if (fd >= 0) {
+            (void)close(fd);
+        }
+        return false;
+    }
+    n->icmp6 = fd;
+    n->icmp6_poll.data = n;
+    (void)uv_poll_start(&n->icmp6_poll, UV_READABLE, on_icmp6);
+    return true;
+}
+
 bool neighbours_ask(struct neighbours *n, const struct neighbour_place *place, struct probe *p)
 {
+    static const struct link_state no_link;
     struct question *q = free_question(n);
-    const struct link_state *link = place->link;
+    const struct link_state *link = place->link != NULL ? place->link : &no_link;
+    bool needs_ethernet = p->kind == PROBE_ARP || p->kind == PROBE_ND;
 
-    if (q == NULL || (p->kind == PROBE_ARP && (!link->is_up || !link->is_ethernet))) {
+    if (q == NULL || (needs_ethernet && (!link->is_up || !link->is_ethernet)) ||
+        (is_of_ipv6(p) && !has_icmp6(n))) {
         return false;
     }
     q->probe = p;
+    q->has_failed = false;
+    q->has_witness_answered = false;
     q->index = link->index;
+    q->is_ethernet = link->is_ethernet;
     memcpy(q->name, link->name, sizeof q->name);
     memcpy(q->mac, link->mac, sizeof q->mac);
-    q->is_own = own_addresses_contain(place->own, p->address);
+    q->is_own = !is_of_ipv6(p) && own_addresses_contain(place->own, p->address);
     q->left_ms = q->is_own ? 0 : p->wait_ms;
     if (q->is_own) {
         (void)uv_timer_start(&q->timer, on_timer, 0, 0);
     } else {
         ask_once(q);
+    }
+    if (q->has_failed && (p->kind == PROBE_ND || (p->kind == PROBE_ICMP6 && !q->is_ethernet))) {
+        neighbours_withdraw(n, p);
+        return false;
     }
     return true;
 }
@@ -375,6 +516,7 @@ int neighbours_new(
     n->port = *port;
     n->arp = -1;
     n->icmp = -1;
+    n->icmp6 = -1;
     if (!open_arp(&n->arp) || !open_icmp(&n->icmp) ||
         getrandom(&n->echo_id, sizeof n->echo_id, 0) != (ssize_t)sizeof n->echo_id ||
         !start(n, loop)) {

@@ -8,11 +8,11 @@
 #include "server/io/probe_packet.h"
 
 /*
- * Neighbour - asks the network whether somebody uses an address, by ARP on a link or by ICMP echo,
- * and announces one of ours
+ * Neighbour - asks the network whether somebody uses an address, by ARP or Neighbor Solicitation on
+ * a link or by ICMP echo, and announces one of ours
  *
- * Owns a packet socket that hears ARP, a raw socket that hears echo replies, and a timer per
- * question. Each question is sent again and again during its wait. One thread.
+ * Owns a packet socket that hears ARP, a raw socket of each family, and a timer per question. Each
+ * question is sent again and again during its wait. One thread.
  */
 struct neighbours;
 
@@ -33,11 +33,12 @@ int neighbours_new(
 
 /* The link on which a question is asked. */
 struct neighbour_place {
-    const struct link_state *link;
+    const struct link_state *link;   /* may be NULL for PROBE_ICMP6 */
     const struct own_addresses *own; /* an address of this machine is in use by us */
 };
 
-/* Asks @p. Returns false if PROBES_MAX are on their way, or the link is no Ethernet. */
+/* Asks @p. Returns false if PROBES_MAX are on their way, if the link is no Ethernet, or if a probe
+ * of IPv6 cannot be sent. */
 bool neighbours_ask(struct neighbours *n, const struct neighbour_place *place, struct probe *p);
 
 /* Asks a link once who has @address, for @sender or IP4_ANY. The port hears all that answer. */

@@ -152,7 +152,7 @@ static void on_probed(struct probe *p, const struct probe_result *found)
     if (found->is_in_use) {
         s->found[i] = PRESENCE_ANSWERS;
         trust(s->all, probed_address(s, i));
-    } else if (!found->was_cut) {
+    } else if (!found->was_cut && !found->is_inconclusive) {
         s->found[i] = PRESENCE_SILENT;
     }
     if (--s->n_asking == 0 && !(conclude(s) && propose(s))) {

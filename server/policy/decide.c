@@ -132,14 +132,17 @@ static struct grant grant_of(const struct decide_facts *f, const struct standing
         .hold = times_hold(&times, lease),
         .was_clients = s->is_clients,
         .has_new_card = s->has_new_card,
+        .has_new_id = s->has_new_id,
         .takes_over = s->may_take_over,
+        .is_last_resort = s->may_take_over && !pick_has_other(f),
+        .holder_relay = s->may_take_over ? s->row.relay : IP4_ANY,
         .was_declined = s->is_held && s->row.state == LEASE_DECLINED,
     };
 }
 
 static bool is_known(const struct standing *s)
 {
-    return standing_has_claim(s) || s->has_new_card;
+    return standing_has_claim(s) || s->has_new_card || s->has_new_id;
 }
 
 static struct decision bind(
@@ -222,12 +225,14 @@ static struct decision over_limit(const struct decide_facts *f, struct grant *re
     looked.looked_at = hand_over_look(&row);
     s = standing_of(f, row.address);
     if (!(s.may_take_over || s.is_clients) || standing_is_refused(&looked, &s, &reason) ||
-        !pick_can_look(f, s.subnet) || pick_is_kept(f, s.address, KEPT_BY_OFFER | KEPT_BY_OWNER)) {
+        f->level < LEVEL_OF_SAME_CARD ||
+        pick_is_kept(f, s.address, KEPT_BY_OFFER | KEPT_BY_OWNER)) {
         return silence(REASON_LIMITED);
     }
     *ret_grant = grant_of(f, &s);
     ret_grant->takes_over = true;
     ret_grant->was_clients = false;
+    ret_grant->is_last_resort = true;
     return (struct decision){ .verdict = VERDICT_OFFER, .reason = REASON_OFFERED };
 }
 
@@ -244,7 +249,7 @@ static struct decision discover(const struct decide_facts *f, struct grant *ret_
     struct standing s = standing_of(f, a.address);
 
     ret_grant->address = a.address;
-    if (!standing_has_claim(&s) && is_over_limit(f, a.address)) {
+    if (!standing_has_claim(&s) && !s.has_new_id && is_over_limit(f, a.address)) {
         return over_limit(f, ret_grant);
     }
     if (is_bound_at_once(f, a.address)) {
@@ -254,12 +259,12 @@ static struct decision discover(const struct decide_facts *f, struct grant *ret_
     return (struct decision){ VERDICT_OFFER, REASON_OFFERED, is_known(&s) };
 }
 
-/* Before a machine with a new card is refused its own address, the old card is looked for. */
+/* Probes the holder before a machine with a new MAC address or identifier is refused. */
 static bool is_to_be_looked_for(
     const struct decide_facts *f, const struct standing *s, enum reason reason)
 {
-    return reason == REASON_LEASED_TO_OTHER && s->has_new_card && s->may_take_over &&
-           pick_can_look(f, s->subnet) && !pick_is_kept(f, s->address, KEPT_BY_NEW_OFFER);
+    return reason == REASON_LEASED_TO_OTHER && (s->has_new_card || s->has_new_id) &&
+           s->may_take_over && !pick_is_kept(f, s->address, KEPT_BY_NEW_OFFER);
 }
 
 static struct decision look_and_bind(
@@ -295,7 +300,7 @@ static struct decision unknown(const struct decide_facts *f)
  * clients take siaddr for the server, which is mostly empty. */
 static bool has_claim(const struct decide_facts *f, const struct standing *s)
 {
-    return standing_has_claim(s) || s->has_new_card || ip4_equal(f->offered, s->address);
+    return is_known(s) || ip4_equal(f->offered, s->address);
 }
 
 /* The client's lease is over, and somebody else was just offered the address. */

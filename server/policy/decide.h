@@ -54,9 +54,12 @@ struct grant {
     struct seconds hold;  /* PROPOSE_BIND: >= lease */
     bool was_clients;     /* the client was the last one to have the address */
     bool has_new_card;    /* that one had its identifier, and another card */
+    bool has_new_id;      /* it is held with the client's MAC address and another identifier */
     bool takes_over;      /* another card of the client's machine holds it: to be looked for anew */
     bool is_unlooked;     /* and nobody has looked since that one was last there */
     bool was_declined;    /* it is in quarantine: likewise */
+    bool is_last_resort;  /* it is taken over, and the client could have no other address */
+    struct ip4 holder_relay; /* of the lease that is taken over */
 };
 
 void decide(

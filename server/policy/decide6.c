@@ -30,7 +30,7 @@ bool decide6_knows(const struct ground6 *g, const struct asker6 *a, struct insta
     return ret_renewed->ms >= 0 || a->reservation != NULL;
 }
 
-static bool has_ia_of(const struct request6 *q, const struct lease6 *row)
+bool decide6_has_ia_of(const struct request6 *q, const struct lease6 *row)
 {
     enum ia_kind kind = lease6_kind_of(row->prefix) == LEASE6_ADDRESS ? IA_ADDRESSES : IA_PREFIXES;
 
@@ -48,7 +48,7 @@ bool decide6_find_twin(const struct ground6 *g, const struct asker6 *a, struct l
 
     while (lease6_table_next_of_duid(g->leases, a->client.duid, &cursor, ret_row)) {
         if (ret_row->state == LEASE_BOUND && client6_has_other_card(&ret_row->client, &a->client) &&
-            lease6_is_held(ret_row, g->now) && has_ia_of(a->request, ret_row) &&
+            lease6_is_held(ret_row, g->now) && decide6_has_ia_of(a->request, ret_row) &&
             lease6_network(g->map, ret_row) == a->network) {
             return true;
         }
@@ -154,8 +154,8 @@ static bool is_anothers(const struct giving6 *g, struct prefix6 p)
            !bytes_equal(row.client.duid, g->f->asker->client.duid);
 }
 
-/* Answers an IA without a record. Who renews asks anew after NoBinding; who rebinds may meet
- * silence, so it is told what is certainly wrong. */
+/* Answers an IA without a record. NoBinding alone lets a client go on using what it names (RFC 9915
+ * 18.2.10.1), so it is also told what is certainly wrong. */
 static void renew_unknown(struct giving6 *g)
 {
     const struct request6 *q = request_of_giving(g);
@@ -166,7 +166,7 @@ static void renew_unknown(struct giving6 *g)
     for (unsigned i = 0; i < ia->n_items; i++) {
         bool is_off_link = give6_is_off_link(g, items[i]);
 
-        if (is_off_link || (q->kind == REQUEST6_REBIND && is_anothers(g, items[i]))) {
+        if (is_off_link || is_anothers(g, items[i])) {
             give6_take_away(
                 g, items[i], is_off_link ? REASON_WRONG_NETWORK : REASON_LEASED_TO_OTHER);
             n_wrong++;

@@ -9,12 +9,14 @@
 struct giving6 {
     const struct decide6_facts *f;
     struct plan6 *plan;
-    unsigned ia;      /* in work: its place in the request */
-    bool is_known;    /* the client has, had or has reserved something that it gets */
-    bool has_new;     /* it gets something that it does not have */
-    bool is_repeat;   /* all that it gets was stored for this very message */
-    enum reason lack; /* why an IA gets nothing; REASON_NONE: there is no such IA, or no pool */
-    enum reason loss; /* why the client must give up a lease; REASON_NONE: it need not */
+    unsigned ia;         /* in work: its place in the request */
+    bool is_known;       /* the client has, had or has reserved something that it gets */
+    bool has_new;        /* it gets something that it does not have */
+    bool is_repeat;      /* all that it gets was stored for this very message */
+    enum reason lack;    /* why an IA gets nothing; REASON_NONE: there is no such IA, or no pool */
+    enum reason loss;    /* why the client must give up a lease; REASON_NONE: it need not */
+    bool is_last_resort; /* the IA gets nothing but by a handover */
+    bool was_refused;    /* a handover, in the last choice */
 };
 
 /* Gives the IA an address in each subnet, or a prefix, and says what becomes of what it names. */

@@ -8,11 +8,6 @@ bool pick_is_kept(const struct decide_facts *f, struct ip4 address, unsigned kee
     return f->is_kept != NULL && f->is_kept(f->data, address, keepers);
 }
 
-bool pick_can_look(const struct decide_facts *f, const struct subnet *subnet)
-{
-    return f->level >= LEVEL_OF_SAME_CARD && probe_kind_in(subnet, f->request) != PROBE_NONE;
-}
-
 /* A question to the allocator, and what it points to. */
 struct question {
     const struct decide_facts *facts;
@@ -28,30 +23,12 @@ static bool is_kept(void *data, struct ip4 address)
     return pick_is_kept(q->facts, address, q->keepers);
 }
 
-static bool can_look(void *data, const struct subnet *subnet)
-{
-    const struct question *q = data;
-
-    return pick_can_look(q->facts, subnet);
-}
-
 static bool can_look_for_declined(void *data, const struct subnet *subnet)
 {
     const struct question *q = data;
 
     return q->facts->level >= LEVEL_OF_SAME_CARD &&
            probe_kind_of_declined(subnet, q->facts->request) != PROBE_NONE;
-}
-
-/* The machine at the port has its address. The one before it is gone, unless it answers a ping. */
-static bool can_look_at_port(void *data, const struct subnet *subnet)
-{
-    const struct decide_facts *f = ((const struct question *)data)->facts;
-    const struct reservation *r = decide_reservation(f->map, subnet, f->request);
-    bool is_of_port = r != NULL && (r->circuit_id.n > 0 || r->remote_id.n > 0) &&
-                      r->hw_address.n == 0 && r->client_id.n == 0 && r->duid.n == 0;
-
-    return is_of_port ? can_look_for_declined(data, subnet) : can_look(data, subnet);
 }
 
 static struct ip4 wanted_of(const struct decide_facts *f)
@@ -92,7 +69,7 @@ static void ask(const struct decide_facts *f, struct question *ret_question)
         .rank = f->share.rank,
         .n_ranks = f->share.n,
         .is_offered = f->is_kept == NULL ? NULL : is_kept,
-        .can_look = can_look,
+        .may_take_over = f->level >= LEVEL_OF_SAME_CARD,
         .can_look_for_declined = can_look_for_declined,
         .data = q,
     };
@@ -103,7 +80,6 @@ int pick_own(const struct decide_facts *f, struct allocation *ret_allocation)
     struct question q;
 
     ask(f, &q);
-    q.request.can_look = can_look_at_port;
     return allocate_reserved(f->map, f->leases, &q.request, ret_allocation);
 }
 
@@ -130,7 +106,17 @@ int pick_address(const struct decide_facts *f, struct allocation *ret_allocation
         q.keepers = KEPT_BY_NEW_OFFER | KEPT_BY_OWNER;
         r = allocate(f->map, f->leases, &q.request, ret_allocation);
     }
-    return r == ALLOCATE_EXHAUSTED ? pick_own(f, ret_allocation) : r;
+    return r;
+}
+
+bool pick_has_other(const struct decide_facts *f)
+{
+    struct allocation other;
+    struct question q;
+
+    ask(f, &q);
+    q.request.may_take_over = false;
+    return allocate(f->map, f->leases, &q.request, &other) == 0;
 }
 
 int pick_reserved(const struct decide_facts *f, struct allocation *ret_allocation)
@@ -138,6 +124,6 @@ int pick_reserved(const struct decide_facts *f, struct allocation *ret_allocatio
     struct question q;
 
     ask(f, &q);
-    q.request.can_look = NULL;
+    q.request.may_take_over = false;
     return allocate_reserved(f->map, f->leases, &q.request, ret_allocation);
 }

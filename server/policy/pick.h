@@ -26,7 +26,7 @@ int pick_reserved(const struct decide_facts *f, struct allocation *ret_allocatio
 /* One of @keepers (enum keeper) keeps @address from the client. */
 bool pick_is_kept(const struct decide_facts *f, struct ip4 address, unsigned keepers);
 
-/* Can this node find out whether somebody uses an address of @subnet? */
-bool pick_can_look(const struct decide_facts *f, const struct subnet *subnet);
+/* Returns whether the client could have an address without a handover. */
+bool pick_has_other(const struct decide_facts *f);
 
 #endif

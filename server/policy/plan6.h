@@ -3,6 +3,7 @@
 
 #include "proto/command.h"
 #include "proto/dhcp6/request.h"
+#include "server/policy/handover6.h"
 #include "server/policy/times.h"
 
 /*
@@ -22,6 +23,7 @@ struct planned6 {
     enum other_leases others;
     struct lifetimes6 times; /* all 0: the client must not use it */
     struct seconds hold;
+    struct instant holder_renewed_at; /* as in the item; 0: it is no handover */
 };
 
 struct plan6 {
@@ -29,6 +31,8 @@ struct plan6 {
     bool has_status;
     enum status6 status;                   /* of the whole message */
     uint8_t ia_statuses[REQUEST6_IAS_MAX]; /* enum status6 */
+    enum handover6 refusal;  /* of a handover that operators are to hear of; else ALLOWED */
+    struct prefix6 withheld; /* the lease that this is about */
     unsigned n, n_items;
     struct planned6 at[PLAN6_LEASES_MAX]; /* in the order of their IAs */
 };

@@ -37,12 +37,15 @@ static bool is_first_answer(enum verdict verdict, enum request_kind kind)
     return verdict == VERDICT_OFFER || (verdict == VERDICT_PROPOSE_BIND && binds_unasked);
 }
 
-enum probe_kind probe_kind_in(const struct subnet *subnet, const struct request *request)
+static bool is_on_link(const struct request *request)
 {
-    bool is_on_link = ip4_is_any(request->relay) && ip4_is_any(request->link);
+    return ip4_is_any(request->relay) && ip4_is_any(request->link);
+}
 
-    return is_on_link ? kind_on_link(subnet->conflict_detection)
-                      : kind_beyond_relay(subnet->conflict_detection);
+static enum probe_kind probe_kind_in(const struct subnet *subnet, const struct request *request)
+{
+    return is_on_link(request) ? kind_on_link(subnet->conflict_detection)
+                               : kind_beyond_relay(subnet->conflict_detection);
 }
 
 enum probe_kind probe_kind_of_declined(const struct subnet *subnet, const struct request *request)
@@ -62,8 +65,23 @@ enum probe_kind probe_kind_of(
     if (!(is_first_answer(verdict, request->kind) || grant->is_unlooked) || grant->was_clients) {
         return PROBE_NONE;
     }
-    return grant->was_declined || grant->takes_over ? probe_kind_of_declined(subnet, request)
-                                                    : probe_kind_in(subnet, request);
+    if (grant->was_declined) {
+        return probe_kind_of_declined(subnet, request);
+    }
+    if (grant->takes_over) { /* a unicast renewal passes no relay, so the lease's counts too */
+        return is_on_link(request) && ip4_is_any(grant->holder_relay) ? PROBE_ARP : PROBE_ICMP;
+    }
+    return probe_kind_in(subnet, request);
+}
+
+struct ip4 probe_relay_of(
+    const struct grant *grant, const struct subnet *subnet, const struct request *request)
+{
+    if (!grant->takes_over || grant->was_declined || grant->has_new_id || grant->is_last_resort ||
+        kind_beyond_relay(subnet->conflict_detection) == PROBE_ICMP) {
+        return IP4_ANY;
+    }
+    return ip4_is_any(grant->holder_relay) ? request->relay : grant->holder_relay;
 }
 
 const char *probe_kind_name(enum probe_kind kind)
@@ -75,6 +93,10 @@ const char *probe_kind_name(enum probe_kind kind)
         return "arp";
     case PROBE_ICMP:
         return "icmp";
+    case PROBE_ND:
+        return "nd";
+    case PROBE_ICMP6:
+        return "icmp6";
     }
     return "";
 }

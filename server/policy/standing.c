@@ -1,5 +1,6 @@
 #include "server/policy/standing.h"
 
+#include "proto/dhcp/client_id.h"
 #include "server/policy/pick.h"
 #include "storage/lease/hand_over.h"
 #include "storage/lease/limit.h"
@@ -11,12 +12,32 @@ static bool may_take_over(
     if (f->level < LEVEL_OF_SAME_CARD || !s->is_held || s->is_clients || s->is_reserved_for_other) {
         return false;
     }
-    if (s->row.state == LEASE_DECLINED ||
+    if (s->row.state == LEASE_DECLINED || s->has_new_id ||
         (f->level >= LEVEL_OF_NEW_CARD && hand_over_is_to_new_card(&s->row, client, f->now))) {
         return true;
     }
     return s->is_reserved_for_client ? hand_over_is_possible(f->map, &s->row, f->now)
                                      : limit_hands_over(f->map, f->leases, &s->row, client, f->now);
+}
+
+/*
+ * True when the client itself holds @row under another identifier, so that it would answer a probe.
+ * That is so under `match-client-id: no`; when it renews a lease from the time of that setting;
+ * and when it names an imported lease, whose server may have kept no identifier.
+ */
+static bool is_holder_itself(const struct decide_facts *f, const struct lease *row)
+{
+    const enum request_kind kind = f->request->kind;
+    const struct bytes of_mac = client_id_of_hardware(&f->request->message->header.hardware);
+
+    if (f->scope->network->ignores_client_id) {
+        return true;
+    }
+    if (!bytes_equal(row->client_key, of_mac) || kind == REQUEST_DISCOVER ||
+        kind == REQUEST_SELECTING) {
+        return false;
+    }
+    return kind == REQUEST_RENEWING || kind == REQUEST_REBINDING || ip4_is_any(row->server_id);
 }
 
 struct standing standing_of(const struct decide_facts *f, struct ip4 address)
@@ -38,6 +59,8 @@ struct standing standing_of(const struct decide_facts *f, struct ip4 address)
     client.has_reserved = s.is_reserved_for_client;
     s.is_clients = s.has_row && lease_is_of(&s.row, &client);
     s.has_new_card = s.has_row && !s.is_clients && bytes_equal(s.row.client_key, client.key);
+    s.has_new_id = s.is_clients && hand_over_is_to_new_id(&s.row, &client, f->now);
+    s.is_clients = s.is_clients && (!s.has_new_id || is_holder_itself(f, &s.row));
     s.may_take_over = may_take_over(f, &s, &client);
     return s;
 }

@@ -11,6 +11,7 @@ struct standing {
     bool has_row, is_held;
     bool is_clients;   /* the row is of this client */
     bool has_new_card; /* of its identifier, with another card */
+    bool has_new_id;   /* of its MAC address, held with another client identifier */
     bool is_reserved_for_client, is_reserved_for_other;
     bool may_take_over; /* another card of the client's machine holds it (hand_over.h) */
     struct lease row;

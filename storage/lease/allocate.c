@@ -95,9 +95,8 @@ static bool take(struct search *s, struct ip4 a, const struct subnet *subnet)
     return true;
 }
 
-/* @r is the client's. Another card of its machine may hold the address, if a probe can tell. */
-static bool is_reservation_free(
-    const struct search *s, const struct subnet *subnet, const struct reservation *r)
+/* @r is the client's. Another MAC address or identifier of its machine may hold the address. */
+static bool is_reservation_free(const struct search *s, const struct reservation *r)
 {
     const struct allocate_request *q = s->request;
     struct lease l;
@@ -106,11 +105,12 @@ static bool is_reservation_free(
         return false;
     }
     if (lease_table_find(s->leases, r->address, &l) && lease_is_held(&l, q->now)) {
-        if (l.state == LEASE_BOUND && is_clients(s, &l, true)) {
+        const bool is_machines = l.state == LEASE_BOUND && is_clients(s, &l, true);
+
+        if (is_machines && bytes_equal(l.client_key, q->client_key)) {
             return true;
         }
-        if (q->can_look == NULL || !q->can_look(q->data, subnet) ||
-            !hand_over_is_possible(s->map, &l, q->now)) {
+        if (!q->may_take_over || !(is_machines || hand_over_is_possible(s->map, &l, q->now))) {
             return false;
         }
     }
@@ -126,7 +126,7 @@ static bool take_reservation(struct search *s)
     for (unsigned i = 0; i < s->request->n_subnets; i++) {
         const struct reservation *r = reservation_in(s, s->request->subnets[i]);
 
-        if (r != NULL && is_reservation_free(s, s->request->subnets[i], r)) {
+        if (r != NULL && is_reservation_free(s, r)) {
             return take(s, r->address, s->request->subnets[i]);
         }
     }
@@ -191,7 +191,7 @@ static bool take_own(struct search *s, bool any_card)
  * others are copies with the same identifier: an address that was found in use shows that, and no
  * more are probed.
  */
-static bool take_over(struct search *s, bool (*can_look)(void *data, const struct subnet *subnet))
+static bool take_over(struct search *s)
 {
     const struct allocate_request *q = s->request;
     const struct lease_client client = client_of(q);
@@ -199,7 +199,7 @@ static bool take_over(struct search *s, bool (*can_look)(void *data, const struc
     struct lease l;
 
     s->source = ALLOCATE_CURRENT;
-    for (unsigned i = 0; i < ALLOCATE_ROWS_MAX && q->level >= LEVEL_OF_NEW_CARD && can_look != NULL;
+    for (unsigned i = 0; i < ALLOCATE_ROWS_MAX && q->level >= LEVEL_OF_NEW_CARD && q->may_take_over;
          i++) {
         const struct subnet *subnet = NULL;
 
@@ -215,7 +215,7 @@ static bool take_over(struct search *s, bool (*can_look)(void *data, const struc
             s->found = false;
             break;
         }
-        if (is_allowed(s, subnet, l.address) && can_look(q->data, subnet) &&
+        if (is_allowed(s, subnet, l.address) &&
             (!s->found || instant_before(s->best_ended, l.held_until))) {
             s->best_ended = l.held_until;
             (void)take(s, l.address, subnet);
@@ -532,9 +532,8 @@ int allocate(
     for (unsigned i = 0; i < 64; i++) {
         s.shares[i % request->n_ranks] |= UINT64_C(1) << i;
     }
-    if (!take_reservation(&s) && !take_own(&s, false) && !take_over(&s, request->can_look) &&
-        !take_own(&s, true) && !take_wanted(&s) && !search_pools(&s) &&
-        !take_over(&s, request->can_look_for_declined) && !take_quarantined(&s)) {
+    if (!take_reservation(&s) && !take_own(&s, false) && !take_over(&s) && !take_own(&s, true) &&
+        !take_wanted(&s) && !search_pools(&s) && !take_quarantined(&s)) {
         return ALLOCATE_EXHAUSTED;
     }
     *ret_allocation = s.best;

@@ -14,8 +14,7 @@
  * 4. the last address that its identifier had with another card;
  * 5. the address that it asks for (option 50);
  * 6. a free address in the pools for its classes, then in those for everyone;
- * 7. what another card holds, then what another client has declined, where a ping can tell that
- *    nobody uses it.
+ * 7. what another client has declined, where a probe can tell that nobody uses it.
  *
  * The pools are searched from the client's hash slot on, first in this node's share of all
  * candidates, then outside it. Addresses without a row come first, then remembered rows of other
@@ -47,9 +46,8 @@ struct allocate_request {
     /* True when this node has offered @address to another client a moment ago, or has found it in
      * use; may be NULL. */
     bool (*is_offered)(void *data, struct ip4 address);
-    /* True when an address of @subnet can be looked for on the client's network; NULL: never. */
-    bool (*can_look)(void *data, const struct subnet *subnet);
-    /* The same for an address that was declined, where a lesser proof is enough. */
+    bool may_take_over; /* a lease that the machine has under another MAC address or identifier */
+    /* True when a declined address of @subnet can be probed; NULL: never. */
     bool (*can_look_for_declined)(void *data, const struct subnet *subnet);
     void *data;
 };

@@ -20,6 +20,13 @@ bool hand_over_is_to_new_card(
            bytes_equal(row->client_key, client->key);
 }
 
+bool hand_over_is_to_new_id(
+    const struct lease *row, const struct lease_client *client, struct instant now)
+{
+    return row->state == LEASE_BOUND && lease_is_held(row, now) &&
+           !bytes_equal(row->client_key, client->key) && lease_is_of(row, client);
+}
+
 static struct instant last_change(const struct lease *row)
 {
     return row->state == LEASE_DECLINED ? row->expires_at : row->renewed_at;

@@ -25,6 +25,14 @@ bool hand_over_is_to_new_card(
     const struct lease *row, const struct lease_client *client, struct instant now);
 
 /*
+ * True when @row counts as a lease of @client by its MAC address, and another client identifier
+ * holds it: an earlier stage of a boot, or another host behind a Wi-Fi repeater that rewrites
+ * chaddr. A probe tells which.
+ */
+bool hand_over_is_to_new_id(
+    const struct lease *row, const struct lease_client *client, struct instant now);
+
+/*
  * Returns the moment up to which a probe vouches for @row, as the row was when the probe began:
  * just after its last change, by the clock of that change. So a later renewal shows, whatever the
  * clocks of the nodes say.

@@ -90,7 +90,7 @@ bool limit_last_of_card(
     const struct lease_table *leases, const struct lease_client *client, struct lease *ret_row)
 {
     uint64_t tag = tally_tag_of_hardware(client->hw_type, client->hw_address);
-    struct ip4 address = tally_last(lease_table_tally(leases), tag);
+    struct ip4 address = ip4_of(tally_last(lease_table_tally(leases), tag));
 
     return lease_table_find(leases, address, ret_row) && ret_row->state == LEASE_BOUND &&
            is_of_card(ret_row, client);

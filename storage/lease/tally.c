@@ -91,7 +91,7 @@ void tally_prefetch(const struct tally *t, uint64_t tag)
     }
 }
 
-static void add_tag(struct tally *t, uint64_t tag, struct ip4 address)
+void tally_add_row(struct tally *t, uint64_t tag, uint32_t row)
 {
     uint64_t hash = hash_of(t, tag);
     struct tally_part *p = &t->parts[hash % TALLY_PARTS];
@@ -104,12 +104,12 @@ static void add_tag(struct tally *t, uint64_t tag, struct ip4 address)
     p->n += s->tag == 0;
     s->tag = tag;
     s->n++;
-    s->last = address;
+    s->last = row;
 }
 
 void tally_add_tag(struct tally *t, uint64_t tag)
 {
-    add_tag(t, tag, IP4_ANY);
+    tally_add_row(t, tag, 0);
 }
 
 /* Moves back what had to give way, so that every run from a home to its tags stays whole. */
@@ -155,8 +155,8 @@ int tally_reserve(struct tally *t, const struct lease *l)
 void tally_add(struct tally *t, const struct lease *l)
 {
     if (l->state == LEASE_BOUND) {
-        add_tag(t, tally_tag_of_hardware(l->hw_type, l->hw_address), l->address);
-        add_tag(t, tally_tag_of_circuit(l->relay, l->agent_info), l->address);
+        tally_add_row(t, tally_tag_of_hardware(l->hw_type, l->hw_address), l->address.value);
+        tally_add_row(t, tally_tag_of_circuit(l->relay, l->agent_info), l->address.value);
     }
 }
 
@@ -206,9 +206,9 @@ uint32_t tally_count(const struct tally *t, uint64_t tag)
     return s == NULL ? 0 : s->n;
 }
 
-struct ip4 tally_last(const struct tally *t, uint64_t tag)
+uint32_t tally_last(const struct tally *t, uint64_t tag)
 {
     const struct tally_slot *s = find(t, tag);
 
-    return s == NULL ? IP4_ANY : s->last;
+    return s == NULL ? 0 : s->last;
 }

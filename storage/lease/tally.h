@@ -20,7 +20,7 @@ enum { TALLY_PARTS = 256 };
 struct tally_slot {
     uint64_t tag; /* 0: empty */
     uint32_t n;
-    struct ip4 last; /* the address of the row that was counted last; it may be gone */
+    uint32_t last; /* the address or number of the row that was counted last; it may be gone */
 };
 
 struct tally_part {
@@ -51,6 +51,9 @@ void tally_prefetch(const struct tally *t, uint64_t tag);
 void tally_add_tag(struct tally *t, uint64_t tag);
 void tally_remove_tag(struct tally *t, uint64_t tag);
 
+/* Counts one more of @tag, and remembers @row for tally_last(). */
+void tally_add_row(struct tally *t, uint64_t tag, uint32_t row);
+
 /* Return the tag of a hardware address, or of a relay's circuit (option 82.1); 0: there is none. */
 uint64_t tally_tag_of_hardware(uint8_t hw_type, struct bytes hw_address);
 uint64_t tally_tag_of_circuit(struct ip4 relay, struct bytes agent_info);
@@ -58,7 +61,7 @@ uint64_t tally_tag_of_circuit(struct ip4 relay, struct bytes agent_info);
 /* Returns how many leases are bound with @tag; 0 for no tag. */
 uint32_t tally_count(const struct tally *t, uint64_t tag);
 
-/* Returns the address that was bound or renewed last with @tag; IP4_ANY: none is known. */
-struct ip4 tally_last(const struct tally *t, uint64_t tag);
+/* Returns the IPv4 address, or the row, that was counted last with @tag; 0: none is known. */
+uint32_t tally_last(const struct tally *t, uint64_t tag);
 
 #endif

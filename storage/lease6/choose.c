@@ -83,21 +83,30 @@ static bool is_near_enough(const struct search *s, int length)
 static bool take(struct search *s, struct prefix6 p, enum choice6_source source)
 {
     const struct ia_place *ia = &s->r->ia;
-    const struct bind6_item item = { .prefix = p, .iaid = ia->iaid, .others = OTHERS_STAY };
+    struct bind6_item item = { .prefix = p, .iaid = ia->iaid, .others = OTHERS_STAY };
     struct verdict6 v;
 
     if (!is_near_enough(s, p.length) || (s->r->is_kept != NULL && s->r->is_kept(s->r->data, p))) {
         return false;
     }
-    if (judge6_bind(s->g, &s->bind, &item, &v) == OUTCOME_LIMITED) {
+    if (judge6_bind(s->g, &s->bind, &item, &v) == OUTCOME_TAKEN && v.may_pass) {
+        item.holder_renewed_at = v.old.renewed_at;
+        (void)judge6_bind(s->g, &s->bind, &item, &v);
+    }
+    if (v.outcome == OUTCOME_LIMITED) {
         s->refusal = v;
     }
-    if (v.outcome != OUTCOME_DONE || v.place.network != ia->network || !is_admitted(s, &v) ||
+
+    const bool is_withheld = v.outcome == OUTCOME_TAKEN && v.is_reserved;
+
+    if ((v.outcome != OUTCOME_DONE && !is_withheld) || v.place.network != ia->network ||
+        !is_admitted(s, &v) ||
         (ia->subnet == NULL ? lease6_kind_of(p) != LEASE6_PREFIX : v.place.subnet != ia->subnet)) {
         return false;
     }
-    if (v.is_passed && v.has_other && bytes_equal(v.old.client.duid, ia->client->duid)) {
-        return false; /* two IAs of one client would take it from each other at each renewal */
+    if ((v.is_passed || is_withheld) &&
+        (s->r->may_take_over == NULL || !s->r->may_take_over(s->r->data, &v) || is_withheld)) {
+        return false;
     }
     *s->choice = (struct choice6){ .prefix = p, .source = source, .verdict = v };
     return true;
@@ -288,6 +297,25 @@ static bool take_of_pools(struct search *s)
     return false;
 }
 
+/* Takes over the last lease that counts against a limit which the client has reached. */
+static bool take_at_limit(const struct search *s)
+{
+    const struct ia_place *ia = &s->r->ia;
+    const struct network_limits *limits = &ia->network->ipv6.limits;
+    const struct prefix6 like = ia->subnet != NULL
+                                    ? prefix6_of(ia->subnet->prefix.address, IP6_BITS)
+                                    : (struct prefix6){ .length = 0 };
+    struct search aside = *s; /* the refusal of the pools stays as it is */
+    struct lease6 l;
+
+    return (limits->leases_per_hardware > 0 &&
+            lease6_table_last_of_mac(s->g->leases, ia->client, like, &l) &&
+            take(&aside, l.prefix, CHOICE6_AT_LIMIT)) ||
+           (limits->leases_per_circuit > 0 &&
+            lease6_table_last_of_circuit(s->g->leases, ia->client, like, &l) &&
+            take(&aside, l.prefix, CHOICE6_AT_LIMIT));
+}
+
 enum outcome lease6_choose(
     const struct ground6 *g, const struct choice6_request *request, struct choice6 *ret_choice)
 {
@@ -303,7 +331,9 @@ enum outcome lease6_choose(
 
     if (network6_is_client_blocked(g->map, client->duid, client->hw_address)) {
         s.refusal.outcome = OUTCOME_BLOCKED;
-    } else if (take_reserved(&s) || take_own(&s, true, 0) || take_wanted(&s) || take_of_pools(&s)) {
+    } else if (
+        take_reserved(&s) || take_own(&s, true, 0) || take_wanted(&s) || take_of_pools(&s) ||
+        take_at_limit(&s)) {
         return OUTCOME_DONE;
     } else if (!is_limited(&s)) {
         s.refusal.outcome = OUTCOME_UNAVAILABLE;

@@ -13,7 +13,10 @@
  * 4. what the IA had last, unless the client asks for another length and a pool comes nearer;
  * 5. something free. Pools go by the length that the client asks for: that one, then the shorter
  *    ones, then the longer ones, the nearest first (RFC 8168 3.2). Among equals, those for the
- *    client's classes go first. What another client had is taken when nothing else is left there.
+ *    client's classes go first. What another client had is taken when nothing else is left there;
+ * 6. at a limit, the last lease of its MAC address or its circuit.
+ *
+ * What another IA holds is chosen only if `may_take_over` agrees.
  *
  * In a pool, the candidates are hashes of the client with the address key (RFC 7943). After
  * CHOICE6_HASHES in vain, the free slots follow from the first hash on. Pure: all nodes with the
@@ -33,6 +36,9 @@ struct choice6_request {
     uint8_t length_to_beat; /* only a length nearer to the one it asks for will do; 0: any */
     /* True for what is to be passed over, in each of the steps; may be NULL. */
     bool (*is_kept)(void *data, struct prefix6 p);
+    /* Is asked about a lease that the log would hand over (`is_passed`), and is also told of a
+     * reserved one that it would not. NULL: nothing is taken over. */
+    bool (*may_take_over)(void *data, const struct verdict6 *v);
     void *data;
 };
 
@@ -42,6 +48,7 @@ enum choice6_source {
     CHOICE6_WANTED,
     CHOICE6_REMEMBERED,
     CHOICE6_NEW,
+    CHOICE6_AT_LIMIT,
 };
 
 struct choice6 {

@@ -20,6 +20,7 @@ struct ground6 {
     const struct network_map *map;
     const struct lease6_table *leases;
     struct instant now; /* cluster time */
+    unsigned level;     /* the feature level in force */
 };
 
 /*
@@ -45,7 +46,8 @@ struct verdict6 {
     bool in_pool;     /* and of the length that the pool gives */
     bool is_reserved; /* for this client */
     bool is_own;      /* the IA has it: its tenancy goes on */
-    bool is_passed;   /* its hardware has it under another DUID or IAID, and it passes on */
+    bool may_pass;    /* another IA holds it under the client's reservation, or its full limit */
+    bool is_passed;   /* it is handed over from that IA */
     bool is_clear;    /* no row overlaps the prefix */
     bool has_old, has_other;
     struct lease6 old;   /* the row of the prefix; TAKEN, DECLINED: the one that is in the way */
@@ -59,7 +61,7 @@ struct verdict6 {
  *   BLOCKED      the client or the address
  *   RESERVED     for another client, or a part of it is
  *   STALE        the IA has another lease of which the origin did not know
- *   TAKEN, DECLINED  it is held, or something is that overlaps it
+ *   TAKEN, DECLINED  it is held and not handed over, or something is held that overlaps it
  *   LIMITED      it is new and not reserved, and a limit is reached
  *   STALE        the pool is for classes, and the origin judged these by other settings
  */

@@ -40,6 +40,17 @@ bool client6_has_other_card(const struct client6 *a, const struct client6 *b)
     return are_seen(a, b) && !names_same_card(a, b);
 }
 
+bool client6_shares_mac(const struct client6 *a, const struct client6 *b)
+{
+    return a->hw_address.n > 0 && names_same_card(a, b);
+}
+
+bool client6_shares_circuit(const struct client6 *a, const struct client6 *b)
+{
+    return a->interface_id.n > 0 && bytes_equal(a->interface_id, b->interface_id) &&
+           ip6_equal(a->link_address, b->link_address);
+}
+
 bool lease6_is_sound(const struct lease6 *l)
 {
     bool fits = l->client.duid.n >= DUID_MIN && (unsigned)l->client.hw_source <= HW_SOURCE_LINK;

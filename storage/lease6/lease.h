@@ -71,6 +71,12 @@ bool lease6_is_of(const struct lease6 *l, const struct client6 *c, uint32_t iaid
 bool client6_has_same_card(const struct client6 *a, const struct client6 *b);
 bool client6_has_other_card(const struct client6 *a, const struct client6 *b);
 
+/*
+ * True when `leases-per-hw-address`, or `leases-per-circuit`, counts the leases of both together.
+ */
+bool client6_shares_mac(const struct client6 *a, const struct client6 *b);
+bool client6_shares_circuit(const struct client6 *a, const struct client6 *b);
+
 /* True when this program could have written @l. */
 bool lease6_is_sound(const struct lease6 *l);
 

@@ -290,17 +290,19 @@ static uint64_t tag_of_circuit(const struct client6 *c, struct prefix6 p)
     return tag_like(p, c->interface_id, hash64(ip6_bytes(&c->link_address), 0));
 }
 
-/* Counts the row @r from now on, or (@is_there false) no longer. */
-static void count(struct lease6_table *t, const struct row *r, bool is_there)
+/* Counts row @number from now on, or (@is_there false) no longer. */
+static void count(struct lease6_table *t, uint32_t number, bool is_there)
 {
     struct lease6 l;
 
-    lend(r, &l);
+    lend(row_at(t, number), &l);
     t->n_of[lease6_kind_of(l.prefix)][l.state] += is_there ? 1 : UINT32_MAX;
-    if (l.state == LEASE_BOUND) {
-        (is_there ? tally_add_tag : tally_remove_tag)(&t->bound, tag_of_card(&l.client, l.prefix));
-        (is_there ? tally_add_tag : tally_remove_tag)(
-            &t->bound, tag_of_circuit(&l.client, l.prefix));
+    if (l.state == LEASE_BOUND && is_there) {
+        tally_add_row(&t->bound, tag_of_card(&l.client, l.prefix), number);
+        tally_add_row(&t->bound, tag_of_circuit(&l.client, l.prefix), number);
+    } else if (l.state == LEASE_BOUND) {
+        tally_remove_tag(&t->bound, tag_of_card(&l.client, l.prefix));
+        tally_remove_tag(&t->bound, tag_of_circuit(&l.client, l.prefix));
     }
 }
 
@@ -337,6 +339,37 @@ uint32_t lease6_table_count_of_circuit(
     return tally_count(&t->bound, tag_of_circuit(c, p));
 }
 
+/* The row that was counted last may have gone, and its place may have another one. */
+static bool lend_last(
+    const struct lease6_table *t,
+    uint64_t (*tag_of)(const struct client6 *c, struct prefix6 p),
+    uint64_t tag,
+    struct lease6 *ret_lease)
+{
+    const uint32_t number = tally_last(&t->bound, tag);
+
+    return number != 0 && row_at(t, number)->texts != NULL && lend_number(t, number, ret_lease) &&
+           ret_lease->state == LEASE_BOUND && tag_of(&ret_lease->client, ret_lease->prefix) == tag;
+}
+
+bool lease6_table_last_of_mac(
+    const struct lease6_table *t,
+    const struct client6 *c,
+    struct prefix6 p,
+    struct lease6 *ret_lease)
+{
+    return lend_last(t, tag_of_card, tag_of_card(c, p), ret_lease);
+}
+
+bool lease6_table_last_of_circuit(
+    const struct lease6_table *t,
+    const struct client6 *c,
+    struct prefix6 p,
+    struct lease6 *ret_lease)
+{
+    return lend_last(t, tag_of_circuit, tag_of_circuit(c, p), ret_lease);
+}
+
 void lease6_table_prefetch(
     const struct lease6_table *t,
     const struct client6 *c,
@@ -366,7 +399,7 @@ static void empty(struct lease6_table *t, uint32_t number)
     struct row *r = row_at(t, number);
 
     relink(t, number, false);
-    count(t, r, false);
+    count(t, number, false);
     free(r->texts);
     t->n--;
 }
@@ -389,7 +422,7 @@ int lease6_table_put(struct lease6_table *t, const struct lease6 *l)
     *row_at(t, number) = fresh;
     tree_put(&t->by_prefix, fresh.prefix, number, !lease_state_is_remembered(fresh.tenure.state));
     relink(t, number, true);
-    count(t, &fresh, true);
+    count(t, number, true);
     slots_mark(&t->rows, number);
     t->n++;
     return 0;
@@ -438,7 +471,7 @@ static int index_by_client(struct lease6_table *t)
             return ERR_NOMEM;
         }
         relink(t, number, true);
-        count(t, row_at(t, number), true);
+        count(t, number, true);
     }
     return 0;
 }

@@ -93,6 +93,18 @@ uint32_t lease6_table_count_of_card(
 uint32_t lease6_table_count_of_circuit(
     const struct lease6_table *t, const struct client6 *c, struct prefix6 p);
 
+/* Lend the one of these leases that was bound or renewed last; after a start, any one of them. */
+bool lease6_table_last_of_mac(
+    const struct lease6_table *t,
+    const struct client6 *c,
+    struct prefix6 p,
+    struct lease6 *ret_lease);
+bool lease6_table_last_of_circuit(
+    const struct lease6_table *t,
+    const struct client6 *c,
+    struct prefix6 p,
+    struct lease6 *ret_lease);
+
 /* ---- following */
 
 /*

@@ -182,6 +182,22 @@ static bool is_handed_over(
                : limit_hands_over(a->s->map, a->s->leases, old, &client, a->now);
 }
 
+/* True when another client identifier of the MAC address holds @old, and the origin has not found
+ * it gone. Hosts behind a repeater ask together after its restart, so its rows may be too old. */
+static bool lacks_probe(
+    const struct application *a,
+    const struct lease *old,
+    const struct network *network,
+    bool is_reserved)
+{
+    struct lease_client client = client_of(a, &a->c->bind);
+
+    client.has_reserved = is_reserved;
+    return a->level >= LEVEL_OF_HANDOVER && old != NULL && !network->ignores_client_id &&
+           hand_over_is_to_new_id(old, &client, a->now) &&
+           !hand_over_is_due(old, a->c->bind.looked_at);
+}
+
 int apply_bind(const struct application *a, struct result *result)
 {
     const struct bind_command *b = &a->c->bind;
@@ -204,6 +220,10 @@ int apply_bind(const struct application *a, struct result *result)
     result->outcome = transition_bind(is_moved ? &moved : old, b, &facts, &row);
     if (result->outcome == OUTCOME_DONE && is_overtaken(a, b, network)) {
         result->outcome = OUTCOME_STALE;
+    }
+    if (result->outcome == OUTCOME_DONE && network != NULL &&
+        lacks_probe(a, old, network, facts.reserved_for_client)) {
+        result->outcome = OUTCOME_TAKEN;
     }
     if (result->outcome != OUTCOME_DONE) {
         return 0;
@@ -234,7 +254,8 @@ void apply_bind_again(const struct application *a, struct result *result)
     struct lease l;
 
     if (lease_table_find(a->s->leases, a->c->bind.address, &l) && l.state == LEASE_BOUND &&
-        lease_is_of(&l, &client) && instant_before(a->now, l.expires_at)) {
+        lease_is_of(&l, &client) && instant_before(a->now, l.expires_at) &&
+        (a->level < LEVEL_OF_HANDOVER || bytes_equal(l.client_key, client.key))) {
         promise(&l, result);
         result->name = naming_label(a->s, ip_of4(l.address));
     }

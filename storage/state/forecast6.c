@@ -98,7 +98,7 @@ static enum forecast_fate fate_of(
 static int count_lease(
     struct forecast *f, struct lease6_table *alone, const struct lease6 *l, struct instant now)
 {
-    const struct ground6 g = { f->map, alone, now };
+    const struct ground6 g = { .map = f->map, .leases = alone, .now = now };
     struct forecast_hit hit = { .prefix = l->prefix, .hostname = l->hostname };
     struct prefix6 to = { .length = 0 };
     enum forecast_fate fate = FORECAST_STAYS;

@@ -42,9 +42,7 @@ static void require_sound_step(const struct step6 *step, struct instant now)
     require(prefix6_equal(old->prefix, new->prefix));
     require(goes_on == lease6_is_held(old, now));
     require(implies(
-        goes_on,
-        lease6_is_of(old, &new->client, new->iaid, false) ||
-            client6_has_same_card(&old->client, &new->client)));
+        goes_on, lease6_is_of(old, &new->client, new->iaid, false) || step->end == TENANCY_MOVED));
     require(implies(goes_on, !instant_before(new->expires_at, old->expires_at)));
     require(implies(goes_on, !instant_before(new->held_until, old->held_until)));
 }

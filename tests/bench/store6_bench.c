@@ -71,7 +71,8 @@ static void add_client(struct batch6 *b, uint32_t number)
     require(lease6_choose(&g, &r, &choice) == OUTCOME_DONE);
     r.wanted = choice.prefix;
     require(lease6_choose(&g, &r, &choice) == OUTCOME_DONE);
-    b->items[b->n++] = (struct bind6_item){ choice.prefix, 0, { 3600 }, { 7200 }, OTHERS_NONE };
+    b->items[b->n++] =
+        (struct bind6_item){ .prefix = choice.prefix, .lease = { 3600 }, .hold = { 7200 } };
 }
 
 static void apply(const struct batch6 *b)

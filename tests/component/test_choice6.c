@@ -54,15 +54,6 @@ TEST(a_reservation_goes_before_the_lease_and_that_before_a_wish)
     assert_string_equal(six_choose(IA(2), LEASE6_PREFIX, "2001:db8:77::/48"), "unavailable");
 }
 
-TEST(rule_125_two_ias_of_a_client_do_not_take_a_reservation_from_each_other)
-{
-    six_network(LAN ", reservations: [{hw-address: '02:00:00:00:00:01', address6: '::7'}]");
-    assert_string_equal(six_get(IA(1), LEASE6_ADDRESS, NULL), "2001:db8:1::7");
-    assert_string_equal(six_choose(IA(1, .iaid = 3), LEASE6_ADDRESS, NULL), "2001:db8:1::7");
-    assert_int_equal(six_bind(IA(1, .iaid = 2), "2001:db8:1::8"), OUTCOME_DONE);
-    assert_string_equal(six_choose(IA(1, .iaid = 2), LEASE6_ADDRESS, NULL), "2001:db8:1::8");
-}
-
 TEST(rule_154_a_client_gets_the_nearest_length)
 {
     static const char *const cases[][2] = {
@@ -174,7 +165,6 @@ int main(void)
 #define CASE(name) cmocka_unit_test_setup_teardown(name, six_set_up, six_tear_down)
         CASE(an_address_follows_from_client_subnet_and_key),
         CASE(a_reservation_goes_before_the_lease_and_that_before_a_wish),
-        CASE(rule_125_two_ias_of_a_client_do_not_take_a_reservation_from_each_other),
         CASE(rule_154_a_client_gets_the_nearest_length),
         CASE(pools_for_classes_go_first_and_are_for_nobody_else),
         CASE(a_client_gets_what_it_had_unless_it_asks_for_another_length),

@@ -311,11 +311,13 @@ TEST(where_nobody_can_look_a_new_card_gets_the_address_of_the_old_one_when_no_ot
     first = machine_obtain_seen(1, laptop, NULL);
     relayed.giaddr = lan_address(1, 9);
     relayed.client = 2;
-    assert_int_equal(client_say(&node, relayed), 1); /* ARP does not get there */
+    node.filters_pings = true;
+    assert_int_equal(client_say(&node, relayed), 0);
+    one_node_probed(&node, NULL);
     assert_int_not_equal(client_heard(&node)->header.yiaddr.value, first.value);
     machine_select(2, "another", client_heard(&node)->header.yiaddr);
     relayed.client = 3;
-    one_node_wait(&node, 1000);
+    one_node_wait(&node, 61000);
     assert_int_equal(client_say(&node, relayed), 0);
     assert_int_equal(node.probes[0]->kind, PROBE_ICMP);
     one_node_probed(&node, NULL);

@@ -26,12 +26,10 @@ TEST(every_stage_of_a_machine_gets_what_is_reserved_for_its_card)
     static const char *const stages[] = { "\1firmware", "", "\377system", "\1installer" };
     const struct ip4 reserved = lan_address(1, 10);
 
-    for (unsigned i = 0; i < ARRAY_LENGTH(stages); i++) {
-        assert_int_equal(machine_obtain(DIRECTOR, stages[i], IP4_ANY).value, reserved.value);
+    assert_int_equal(machine_obtain(DIRECTOR, stages[0], IP4_ANY).value, reserved.value);
+    for (unsigned i = 1; i < ARRAY_LENGTH(stages); i++) {
         one_node_wait(&node, 5);
-    }
-    for (unsigned i = 0; i < ARRAY_LENGTH(stages);
-         i++) { /* whoever runs goes on, and no other row is made */
+        assert_int_equal(machine_obtain_seen(DIRECTOR, stages[i], NULL).value, reserved.value);
         assert_int_equal(machine_renew(DIRECTOR, stages[i], reserved), MESSAGE_ACK);
     }
     assert_int_equal(lease_table_count(store_leases(node.store)), 1);
@@ -82,6 +80,8 @@ TEST(machines_that_share_an_identifier_have_an_address_each_and_are_told_of)
     struct ip4 first = machine_obtain(1, "\377copy", IP4_ANY);
 
     assert_int_equal(event_counts()[EVENT_CLIENT_ID_SHARED], told);
+
+    node.cannot_probe = true;
 
     struct ip4 second = machine_obtain(2, "\377copy", first);
 

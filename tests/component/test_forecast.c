@@ -40,6 +40,7 @@ static void obtain(struct tenant *t)
 {
     struct client_says says = says_of(t, MESSAGE_DISCOVER);
 
+    node.cannot_probe = true; /* so clients with one identifier keep an address each */
     assert_int_equal(client_say(&node, says), 1);
     says.type = MESSAGE_REQUEST;
     says.wanted = client_heard(&node)->header.yiaddr;

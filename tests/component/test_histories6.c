@@ -16,8 +16,9 @@
 /*
  * Random commands of IPv6 in two histories: one store goes on, and the other one is opened again or
  * made of a snapshot now and then. Both have the same results, digests, choices and records. And a
- * plain list of what machines were told has no two that overlap. Other logs have names, with leases
- * and reservations of both families: each name has one owner, and a toy zone ends as the rows say.
+ * plain list of what machines were told has no two that overlap, though leases are handed over,
+ * also by probes that a renewal has overtaken. Other logs have names, with leases and reservations
+ * of both families: each name has one owner, and a toy zone ends as the rows say.
  *
  *   component_histories6 [SEEDS]       runs more than the tests do
  */
@@ -32,12 +33,21 @@ struct grant {
     struct instant until;
 };
 
+/* A probe that met silence, and whose Bind6 is not in the log yet. */
+struct probe_made {
+    struct asker who;
+    struct bind6_item item;
+    bool is_overtaken; /* the address has been bound since */
+};
+
 struct run {
     uint32_t seed;
     struct store *anew;
     unsigned n_grants;
-    struct grant grants[ENTRIES];
+    struct grant grants[2 * ENTRIES];
     unsigned n_outcomes[OUTCOME_UNSUPPORTED + 1];
+    struct probe_made probe;
+    unsigned n_handovers, n_overtaken;
     struct toy_zone zone;
     uint64_t look_cursor;
     unsigned n_done[COMMAND_IMPORT_LEASE6 + 1];
@@ -50,7 +60,7 @@ static uint32_t below(uint32_t n)
     return random_below(&run.seed, n);
 }
 
-/* Machines 1 and 2 have one card, which has a reservation: they are stages of one boot. */
+/* Machines 1 and 2 share a MAC address with a reservation, and 3 and 4 one without. */
 static struct asker somebody(void)
 {
     uint32_t machine = 1 + below(MACHINES);
@@ -58,7 +68,7 @@ static struct asker somebody(void)
     return IA(
         machine,
         .iaid = below(2),
-        .card = machine == 2 ? 1 : machine,
+        .card = machine == 2 || machine == 4 ? machine - 1 : machine,
         .line = below(2) ? "a" : NULL);
 }
 
@@ -82,6 +92,10 @@ static struct command put_settings(const char *yaml)
 
 static struct command new_settings(void)
 {
+    static const char *const limits[] = { "", "leases-per-hw-address: 1", "leases-per-circuit: 2" };
+    static const char *const reserved[] = { "hw-address: '02:00:00:00:00:01'",
+                                            "duid: '00020000000900000001'",
+                                            "interface-id: a" };
     static char yaml[512];
 
     (void)snprintf(
@@ -89,12 +103,14 @@ static struct command new_settings(void)
         sizeof yaml,
         "networks: [{name: lan, probation: 300s, ipv6: {subnets: [{subnet: '2001:db8:1::/64'%s}], "
         "delegation: [{prefix: '2001:db8:80::/48', length: %u}], on-move: %s, match-duid: %s, "
-        "max-leases: %u, reservations: [{hw-address: '02:00:00:00:00:01', address6: '::%u'}]}}]",
+        "max-leases: %u, limits: {%s}, reservations: [{%s, address6: '::%u'}]}}]",
         below(2) ? ", range: '::1-::6'" : "",
         50 + below(3),
         below(2) ? "keep" : "nak",
         below(2) ? "yes" : "no",
         8 + below(20),
+        limits[below(ARRAY_LENGTH(limits))],
+        reserved[below(ARRAY_LENGTH(reserved))],
         1 + below(2));
     return put_settings(yaml);
 }
@@ -154,13 +170,10 @@ static void give_up(struct asker who, struct prefix6 p, bool is_beside)
 static void grant(struct asker who, struct prefix6 p, struct instant until)
 {
     for (struct grant *g = run.grants; g < run.grants + run.n_grants; g++) {
-        bool is_reserved = g->who.card == 1 && who.card == 1 && p.length == IP6_BITS;
-
         if (instant_before(six.now, g->until) && instant_before(six.now, until) &&
             prefix6_overlaps(g->prefix, p)) {
-            assert_true(is_same_ia(g->who, who) || is_reserved);
+            assert_true(is_same_ia(g->who, who));
             assert_true(prefix6_equal(g->prefix, p));
-            g->who = who; /* the next stage of the machine speaks for it from now on */
         }
     }
     run.grants[run.n_grants++] = (struct grant){ p, who, until };
@@ -172,6 +185,7 @@ static void follow(const struct command *c, struct asker who, struct prefix6 p)
         give_up(who, p, true);
     }
     if (c->kind == COMMAND_BIND6) {
+        run.probe.is_overtaken |= prefix6_equal(p, run.probe.item.prefix);
         grant(who, p, instant_add_seconds(six.now, c->bind6.items[0].hold));
     } else if (c->kind == COMMAND_IMPORT_LEASE6) {
         grant(who, p, c->import_lease6.expires_at);
@@ -277,9 +291,38 @@ static void run_seeds(void (*run_one)(void))
     }
 }
 
+/* Only the holder that a probe has found gone may lose its lease. Then makes the next probe. */
+static void hand_over(void)
+{
+    const struct probe_made made = run.probe;
+    const struct prefix6 p = made.item.prefix;
+    char text[PREFIX6_TEXT_MAX];
+
+    if (p.length > 0) {
+        struct command c = six_bind_of(made.who, prefix6_format_short(p, text), OTHERS_STAY);
+
+        c.bind6.items = &made.item;
+        run.n_overtaken += made.is_overtaken;
+        if (apply_to_both(c).outcome == OUTCOME_DONE) {
+            for (struct grant *g = run.grants; g < run.grants + run.n_grants; g++) {
+                if (!made.is_overtaken && prefix6_equal(g->prefix, p)) {
+                    run.n_handovers +=
+                        instant_before(six.now, g->until) && !is_same_ia(g->who, made.who);
+                    g->who = made.who;
+                }
+            }
+            follow(&c, made.who, p);
+        }
+    }
+    run.probe = (struct probe_made){ .who = somebody() };
+    (void)prefix6_format_short(something(), text);
+    run.probe.item = six_handover_of(run.probe.who, text).bind6.items[0];
+}
+
 static void run_leases(void)
 {
     run.n_grants = 0;
+    run.probe.item.prefix.length = 0;
     assert_int_equal(apply_to_both(new_settings()).outcome, OUTCOME_DONE);
     for (unsigned i = 0; i < ENTRIES; i++) {
         const struct asker who = somebody();
@@ -294,6 +337,9 @@ static void run_leases(void)
         if (outcome == OUTCOME_DONE) {
             follow(&c, who, p);
         }
+        if (below(3) == 0) {
+            hand_over();
+        }
         if (below(ANEW_EVERY) == 0) {
             begin_anew();
         }
@@ -307,6 +353,7 @@ TEST(two_histories_agree_and_nothing_is_given_twice)
         assert_true(o == OUTCOME_BLOCKED || run.n_outcomes[o] > 0);
     }
     assert_true(run.n_outcomes[OUTCOME_LIMITED] > 0 && run.n_outcomes[OUTCOME_CONFLICT] > 0);
+    assert_true(run.n_handovers > 0 && run.n_overtaken > 0);
 }
 
 /* ---- names */

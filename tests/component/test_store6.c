@@ -219,29 +219,61 @@ TEST(rule_122_a_blocked_client_gets_nothing)
     assert_string_equal(six_choose(IA(1), LEASE6_ADDRESS, NULL), "blocked");
 }
 
+static enum outcome hand_over(struct asker who, const char *prefix)
+{
+    return six_apply(six_handover_of(who, prefix)).outcome;
+}
+
 TEST(rule_125_what_is_reserved_for_a_card_passes_from_firmware_to_system)
 {
     six_network(LAN ", " RESERVED);
     ASSERT_OUTCOME(six_bind(IA(1), A), "reserved");
 
-    const struct command firmware = six_bind_of(IA(1, .card = 7), A, OTHERS_NONE);
+    struct command late = six_bind_of(IA(1, .card = 7), A, OTHERS_NONE);
+    const struct instant received_at = late.bind6.received_at;
 
-    ASSERT_OUTCOME(six_apply(firmware).outcome, "done");
-    ASSERT_OUTCOME(six_bind(IA(2, .card = 7, .source = HW_SOURCE_DUID), A), "taken");
-    ASSERT_OUTCOME(six_bind(IA(2, .card = 7, .source = HW_SOURCE_RELAY), A), "done");
-    ASSERT_OUTCOME(six_bind(IA(2, .card = 7, .iaid = 5), A), "done");
-    ASSERT_OUTCOME(six_apply(firmware).outcome, "taken"); /* read late */
+    ASSERT_OUTCOME(six_apply(late).outcome, "done");
+    ASSERT_OUTCOME(six_bind(IA(2, .card = 7), A), "taken"); /* without a probe */
+    ASSERT_OUTCOME(hand_over(IA(2, .card = 7, .source = HW_SOURCE_RELAY), A), "done");
+    ASSERT_OUTCOME(hand_over(IA(2, .card = 7, .iaid = 5), A), "done");
+    late = six_handover_of(IA(1, .card = 7), A);
+    late.bind6.received_at = received_at;
+    ASSERT_OUTCOME(six_apply(late).outcome, "taken");
     assert_string_equal(six_ask("SELECT duid, iaid FROM leases6"), "00020000000900000002|5");
     assert_string_equal(ends(), A "|moved;" A "|moved");
 }
 
+TEST(rule_125_a_renewal_after_the_probe_wins)
+{
+    six_network(LAN ", " RESERVED);
+    ASSERT_OUTCOME(six_bind(IA(1, .card = 7), A), "done");
+
+    struct command probed = six_handover_of(IA(2, .card = 7), A);
+
+    ASSERT_OUTCOME(six_bind(IA(1, .card = 7), A), "done");
+    probed.bind6.received_at = instant_add_ms(six.now, 1);
+    ASSERT_OUTCOME(six_apply(probed).outcome, "taken");
+}
+
 TEST(rule_125_nothing_else_passes_on)
 {
-    six_network(LAN ", reservations: [{duid: '00020000000900000001', address6: '::10'}]");
+    six_network(LAN ", limits: {leases-per-hw-address: 2}");
     ASSERT_OUTCOME(six_bind(IA(1), A), "done");
-    ASSERT_OUTCOME(six_bind(IA(1, .iaid = 2), A), "taken");
-    ASSERT_OUTCOME(six_bind(IA(2), B), "done");
-    ASSERT_OUTCOME(six_bind(IA(3, .card = 2), B), "taken");
+    ASSERT_OUTCOME(hand_over(IA(1, .iaid = 2), A), "taken");
+    ASSERT_OUTCOME(hand_over(IA(3, .card = 1), A), "taken"); /* below its limit */
+    six_network(LAN ", " RESERVED);
+    ASSERT_OUTCOME(hand_over(IA(2, .card = 7), A), "taken"); /* the holder was there before */
+}
+
+TEST(rule_152_a_handover_at_one_limit_does_not_exceed_the_other)
+{
+    six_network(LAN ", limits: {leases-per-hw-address: 1, leases-per-circuit: 1}");
+    ASSERT_OUTCOME(six_bind(IA(1, .line = "port1"), A), "done");
+    ASSERT_OUTCOME(six_bind(IA(2, .line = "port2"), B), "done");
+    ASSERT_OUTCOME(hand_over(IA(3, .card = 2, .line = "port1"), A), "limited");
+    ASSERT_OUTCOME(hand_over(IA(3, .card = 2, .line = "port1"), B), "limited");
+    ASSERT_OUTCOME(hand_over(IA(3, .line = "port1"), B), "taken");
+    ASSERT_OUTCOME(hand_over(IA(3, .line = "port1"), A), "done");
 }
 
 TEST(rule_126_copies_of_a_machine_are_two_clients_with_match_duid_no)
@@ -416,7 +448,9 @@ int main(void)
         CASE(a_pool_for_classes_is_bound_only_by_the_settings_that_the_node_knew),
         CASE(rule_122_a_blocked_client_gets_nothing),
         CASE(rule_125_what_is_reserved_for_a_card_passes_from_firmware_to_system),
+        CASE(rule_125_a_renewal_after_the_probe_wins),
         CASE(rule_125_nothing_else_passes_on),
+        CASE(rule_152_a_handover_at_one_limit_does_not_exceed_the_other),
         CASE(rule_126_copies_of_a_machine_are_two_clients_with_match_duid_no),
         CASE(rule_142_a_release_frees_nothing_that_was_renewed_after_it),
         CASE(rule_143_a_declined_address_is_in_quarantine_for_a_while),

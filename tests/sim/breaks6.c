@@ -1,3 +1,4 @@
+#include "server/policy/handover6.h"
 #include "server/policy/headroom.h"
 #include "sim/breaks.h"
 #include "sim/heap.h"
@@ -90,4 +91,17 @@ struct seconds __wrap_headroom_left(const struct headroom_facts *facts, const st
 struct seconds __wrap_headroom_left(const struct headroom_facts *facts, const struct tenure *t)
 {
     return is_broken(BREAK_HOLD_UNSEEN) ? SECONDS_INFINITE : __real_headroom_left(facts, t);
+}
+
+enum holder_state6 __real_exchange6_holder_state(
+    void *data, const struct lease6 *holder, struct ip6 target);
+enum holder_state6 __wrap_exchange6_holder_state(
+    void *data, const struct lease6 *holder, struct ip6 target);
+
+enum holder_state6 __wrap_exchange6_holder_state(
+    void *data, const struct lease6 *holder, struct ip6 target)
+{
+    enum holder_state6 state = __real_exchange6_holder_state(data, holder, target);
+
+    return is_broken(BREAK_BLIND_HANDOVER) && state == HOLDER6_ANSWERS ? HOLDER6_GONE : state;
 }

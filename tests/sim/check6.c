@@ -45,12 +45,18 @@ static struct {
     int64_t changed_at; /* when they came into force */
     int64_t on_since;   /* the cluster has had IPv6 and an identity; 0: not yet */
     struct duid server;
+    unsigned level;
 } seen;
 
 void check6_begin(struct world *w)
 {
     world = w;
     memset(&seen, 0, sizeof seen);
+}
+
+unsigned check6_level(void)
+{
+    return seen.level;
 }
 
 static const char *text_of(struct prefix6 p)
@@ -141,7 +147,8 @@ static void check_change(struct row *r, const struct row *old, struct instant no
     if (t->state != LEASE_BOUND) {
         return;
     }
-    if (owner != 0 && owner != r->client) {
+    if (owner != 0 && owner != r->client &&
+        !(owner == IPV6_BY_HARDWARE && r->client == IPV6_GUEST)) {
         world_fail(world, "%s is reserved, and client %u has it", text_of(r->prefix), r->client);
     }
     if (goes_on && (instant_before(t->expires_at, old->tenure.expires_at) ||
@@ -149,6 +156,7 @@ static void check_change(struct row *r, const struct row *old, struct instant no
         world_fail(world, "the promise of %s has shrunk", text_of(r->prefix));
     }
     if (!goes_on) {
+        lan6_counts()->handed_over += old != NULL && old->ia != r->ia && is_bound(old, now);
         check_single(r, now);
     }
     seen.grants[seen.n_grants++ % GRANTS] =
@@ -211,25 +219,9 @@ static void read_settings(const struct store *s)
     }
 }
 
-/* Returns the belief of client @number that overlaps @p, but not one of @except; or NULL. */
-static const struct belief6 *belief_in(
-    unsigned number, struct prefix6 p, const struct client6_ia *except)
-{
-    const struct sim_client6 *c = lan6_client(number);
-
-    for (const struct client6_ia *ia = c->ias; ia < c->ias + c->n_ias; ia++) {
-        for (const struct belief6 *b = ia->leases; ia != except && b < ia->leases + ia->n; b++) {
-            if (b->until > world->queue.now && prefix6_overlaps(b->prefix, p)) {
-                return b;
-            }
-        }
-    }
-    return NULL;
-}
-
 static void check_kept(const struct row *old, const struct row *now)
 {
-    const struct belief6 *b = belief_in(old->client, old->prefix, NULL);
+    const struct belief6 *b = client6_belief_in(lan6_client(old->client), old->prefix, NULL);
 
     if (b != NULL && prefix6_equal(b->prefix, old->prefix) && !is_held_for(now, old->client)) {
         world_fail(
@@ -251,6 +243,7 @@ void check6_entry(const struct store *s, uint64_t index)
         return;
     }
     memcpy(before, seen.rows, seen.n_rows * sizeof *before);
+    seen.level = store_level(s);
     read_settings(s);
     read_rows(s);
     for (struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
@@ -445,7 +438,7 @@ void check6_belief(
         return;
     }
     for (unsigned i = 1; i <= LAN6_CLIENTS; i++) {
-        const struct belief6 *other = belief_in(i, b->prefix, ia);
+        const struct belief6 *other = client6_belief_in(lan6_client(i), b->prefix, ia);
 
         if (other != NULL) {
             world_fail(
@@ -522,7 +515,7 @@ void check6_settled(void)
         }
     }
     for (unsigned i = 1; i <= LAN6_CLIENTS; i++) {
-        n += belief_in(i, prefix6_of(IP6_ANY, 0), NULL) != NULL;
+        n += client6_belief_in(lan6_client(i), prefix6_of(IP6_ANY, 0), NULL) != NULL;
     }
     if (n < LAN6_CLIENTS / 2) {
         world_fail(world, "only %u clients have a lease of IPv6 after all faults are over", n);

@@ -25,6 +25,9 @@ void check6_restored(const struct store *s);
 /* @s is the first to have applied the entry @index. */
 void check6_entry(const struct store *s, uint64_t index);
 
+/* Returns the feature level in force at the last entry. */
+unsigned check6_level(void);
+
 /* True when @m promises nothing, counted from @told_at, that a majority has not stored. */
 bool check6_is_covered(const struct message6 *m, int64_t told_at);
 

@@ -1,6 +1,7 @@
 #include "sim/client6.h"
 
 #include "base/check.h"
+#include "proto/level.h"
 #include "sim/check6.h"
 #include "sim/ipv6.h"
 #include "sim/lan.h"
@@ -38,6 +39,12 @@ unsigned client6_number(struct bytes duid)
     return duid.n == 0 ? 0 : duid.at[duid.n - 1];
 }
 
+/* Those that have to do with reservations stay on the LAN. */
+static bool may_be_far(unsigned number)
+{
+    return number > IPV6_BY_DUID && number != IPV6_GUEST;
+}
+
 static int64_t now_of(const struct sim_client6 *c)
 {
     return c->world->queue.now;
@@ -63,6 +70,19 @@ static void set_timer(struct sim_client6 *c, int64_t ms, enum act act)
 }
 
 /* ---- what a client believes */
+
+const struct belief6 *client6_belief_in(
+    const struct sim_client6 *c, struct prefix6 p, const struct client6_ia *except)
+{
+    for (const struct client6_ia *ia = c->ias; ia < c->ias + c->n_ias; ia++) {
+        for (const struct belief6 *b = ia->leases; ia != except && b < ia->leases + ia->n; b++) {
+            if (b->until > now_of(c) && prefix6_overlaps(b->prefix, p)) {
+                return b;
+            }
+        }
+    }
+    return NULL;
+}
 
 static void drop(struct client6_ia *ia, struct prefix6 p)
 {
@@ -183,6 +203,11 @@ static void solicit(struct sim_client6 *c)
     if (c->number == IPV6_BY_HARDWARE) {
         c->stage = (c->stage + 1) % 3;
     }
+    /* Below that level, the log hands a lease over to whoever has its MAC address. */
+    if (c->number == IPV6_GUEST && check6_level() >= LEVEL_OF_HANDOVER) {
+        c->is_guest = true;
+        c->stage = dares(c, 300) ? (c->stage + 1) % 3 : c->stage;
+    }
     c->asks_since = c->asks_since == 0 ? now_of(c) : c->asks_since;
     begin(c, MESSAGE6_SOLICIT);
 }
@@ -235,7 +260,7 @@ static void power_on(struct sim_client6 *c)
 {
     bool is_router = c->ias[c->n_ias - 1].kind == IA_PREFIXES;
 
-    c->is_far ^= c->is_off && c->number > IPV6_BY_DUID && dares(c, 200);
+    c->is_far ^= c->is_off && may_be_far(c->number) && dares(c, 200);
     c->is_off = false;
     if (prune(c) == 0 || c->changes_iaids || c->number == IPV6_BY_HARDWARE) {
         solicit(c);
@@ -427,15 +452,15 @@ void client6_wake(struct sim_client6 *c)
 void client6_init(struct sim_client6 *c, struct world *w, unsigned number)
 {
     static const char *const shapes[] = { "ap", "a", "ap", "aap", "p", "app" };
-    const char *shape = shapes[number <= IPV6_BY_DUID ? number : random_below(&w->random, 6)];
+    const char *shape = shapes[may_be_far(number) ? random_below(&w->random, 6) : 0];
 
     *c = (struct sim_client6){ .world = w, .number = number };
     for (; shape[c->n_ias] != '\0'; c->n_ias++) {
         c->ias[c->n_ias].kind = shape[c->n_ias] == 'a' ? IA_ADDRESSES : IA_PREFIXES;
         c->ias[c->n_ias].iaid = c->n_ias > 0 && shape[c->n_ias] == shape[c->n_ias - 1] ? 2 : 1;
     }
-    c->is_far = number > IPV6_BY_DUID && random_chance(&w->random, 300);
-    c->changes_iaids = number != IPV6_BY_DUID && random_chance(&w->random, 250);
+    c->is_far = may_be_far(number) && random_chance(&w->random, 300);
+    c->changes_iaids = random_chance(&w->random, may_be_far(number) ? 250 : 500);
     c->wants_rapid_commit = random_chance(&w->random, 300);
     c->hides_age = random_chance(&w->random, 200);
     c->drift_ppm = between(c, -50, 50);

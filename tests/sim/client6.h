@@ -8,8 +8,8 @@
  * Client6 - one that follows RFC 9915 18.2
  *
  * It solicits, requests, renews, rebinds, confirms, releases and declines, with up to three IAs.
- * When it comes back it may have other IAIDs, or be on the other link. It counts its lifetimes from
- * the reply, not from the request as in IPv4.
+ * When it comes back it may have another DUID or other IAIDs, or be on the other link. It counts
+ * its lifetimes from the reply, not from the request as in IPv4.
  */
 enum {
     CLIENT6_IAS_MAX = 3,
@@ -34,7 +34,8 @@ struct sim_client6 {
     unsigned number;
     unsigned stage; /* of its boot: each has a DUID of its own */
     bool is_off;
-    bool is_far; /* behind the relays */
+    bool is_far;   /* behind the relays */
+    bool is_guest; /* has moved behind the repeater (IPV6_GUEST) */
     bool wants_rapid_commit, hides_age, changes_iaids;
     int64_t drift_ppm;
     unsigned n_ias;
@@ -65,6 +66,10 @@ struct client6_reply {
 };
 
 void client6_reply(struct sim_client6 *c, const struct client6_reply *r);
+
+/* Returns a lease that @c uses and that overlaps @p, but none of the IA @except; or NULL. */
+const struct belief6 *client6_belief_in(
+    const struct sim_client6 *c, struct prefix6 p, const struct client6_ia *except);
 
 /* Return what client @number is known by; and the number in a DUID. */
 struct hardware client6_card(unsigned number);

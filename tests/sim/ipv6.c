@@ -22,6 +22,7 @@ static const uint64_t whole_subnet = UINT64_C(0xfd00000100000000);
 static const uint64_t changing_pool = UINT64_C(0x20010db880000000);
 static const uint64_t small_pool = UINT64_C(0x20010db881000000);
 static const uint64_t reserved_prefix = UINT64_C(0x20010db880000300);
+static const uint64_t repeaters_prefix = UINT64_C(0x20010db882000000);
 static const uint64_t far_subnet = UINT64_C(0x3fff000000010000);
 static const uint64_t far_pool = UINT64_C(0x3fff000080000000);
 
@@ -52,6 +53,9 @@ unsigned ipv6_reserved_for(struct prefix6 p)
 {
     if (p.length == IP6_BITS) {
         return ip6_low(p.address) == RESERVED_HOST && !ipv6_is_far(p) ? IPV6_BY_HARDWARE : 0;
+    }
+    if (prefix6_overlaps(p, prefix_at(repeaters_prefix, 56))) {
+        return IPV6_BY_HARDWARE;
     }
     return prefix6_overlaps(p, prefix_at(reserved_prefix, 56)) ? IPV6_BY_DUID : 0;
 }
@@ -100,13 +104,14 @@ static struct delegation delegation_of(struct prefix6 pool, uint8_t length)
 
 static void reserve(struct network6 *lan)
 {
-    static struct prefix6 host, prefix;
+    static struct prefix6 host, prefix, of_repeater;
     static struct hardware card;
     static struct duid duid;
     static struct reservation reservations[2];
 
     host = prefix6_of(ip6_of(0, RESERVED_HOST), IP6_BITS);
     prefix = prefix_at(reserved_prefix, 56);
+    of_repeater = prefix_at(repeaters_prefix, 56);
     card = client6_card(IPV6_BY_HARDWARE);
     duid = client6_duid(IPV6_BY_DUID, 0);
     reservations[0] = (struct reservation){
@@ -114,6 +119,8 @@ static void reserve(struct network6 *lan)
         .hw_address = hardware_address(&card),
         .addresses6 = &host,
         .n_addresses6 = 1,
+        .prefixes = &of_repeater,
+        .n_prefixes = 1,
     };
     reservations[1] =
         (struct reservation){ .duid = duid_bytes(&duid), .prefixes = &prefix, .n_prefixes = 1 };
@@ -260,7 +267,7 @@ void ipv6_report(void)
     if (is_on) {
         (void)printf(
             "seed %llu: IPv6: %u replies (%u addresses, %u prefixes, %u ended), %u released, %u "
-            "declined, %u expired\n",
+            "declined, %u expired, %u handed over\n",
             (unsigned long long)world->seed,
             n->replies,
             n->leases[IA_ADDRESSES],
@@ -268,7 +275,8 @@ void ipv6_report(void)
             n->ended,
             n->released,
             n->declined,
-            n->expired);
+            n->expired,
+            n->handed_over);
     }
     world = NULL;
 }

@@ -14,8 +14,9 @@
  * here does anything, or draws anything.
  */
 enum {
-    IPV6_BY_HARDWARE = 1, /* the client with a reserved address in both subnets of the LAN */
+    IPV6_BY_HARDWARE = 1, /* the client with a reserved prefix, and an address in both subnets */
     IPV6_BY_DUID = 2,     /* the one with a reserved prefix, inside a pool */
+    IPV6_GUEST = 16, /* sits behind the first one, a repeater, whose MAC address its frames have */
 };
 
 void ipv6_switch_on(void); /* for all seeds */

@@ -79,7 +79,7 @@ static void relay(const struct sim_client6 *c, unsigned number, const struct pac
 
 void lan6_send(const struct sim_client6 *c, const struct packet6 *p)
 {
-    const struct hardware card = client6_card(c->number);
+    const struct hardware card = client6_card(c->is_guest ? IPV6_BY_HARDWARE : c->number);
     struct arrival arrival = {
         .source6 = ip6_of(link_local, c->number),
         .source_port = MESSAGE6_PORT_CLIENT,
@@ -98,6 +98,23 @@ void lan6_send(const struct sim_client6 *c, const struct packet6 *p)
 }
 
 /* ---- from a node to a client */
+
+/* A client that is switched off answers too while it has a lease: one that sleeps through a probe
+ * is not covered (docs/internals/PROTOCOL.md). */
+bool lan6_answers(unsigned node, struct ip6 address)
+{
+    for (const struct sim_client6 *c = clients; c < clients + LAN6_CLIENTS; c++) {
+        const bool is_link_local = ip6_equal(address, ip6_of(link_local, c->number));
+        const bool answers =
+            is_link_local ? !c->is_off || client6_belief_in(c, prefix6_of(IP6_ANY, 0), NULL) != NULL
+                          : client6_belief_in(c, prefix6_of(address, IP6_BITS), NULL) != NULL;
+
+        if (answers && !world->lan_cut[node] && !lan_are_apart(world, node, c->number)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static void reach(void *data)
 {

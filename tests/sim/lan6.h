@@ -14,7 +14,7 @@
 enum { LAN6_CLIENTS = 16 };
 
 struct lan6_counts {
-    unsigned replies, leases[2], ended, released, declined, expired;
+    unsigned replies, leases[2], ended, released, declined, expired, handed_over;
 };
 
 void lan6_begin(struct world *w);
@@ -22,6 +22,9 @@ struct sim_client6 *lan6_client(unsigned number); /* from 1 on */
 struct lan6_counts *lan6_counts(void);
 
 void lan6_send(const struct sim_client6 *c, const struct packet6 *p);
+
+/* Tells whether a client answers a probe of node @node for @address. */
+bool lan6_answers(unsigned node, struct ip6 address);
 
 /* Node @node answers what came to it by @arrival. */
 void lan6_deliver(unsigned node, const struct arrival *arrival, uint16_t port, struct bytes reply);

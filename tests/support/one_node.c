@@ -58,6 +58,12 @@ static bool ask(void *data, const struct arrival *arrival, struct probe *p)
     return true;
 }
 
+static bool ask6(void *data, struct bytes network, struct probe *p)
+{
+    (void)network;
+    return ask(data, NULL, p);
+}
+
 static struct ip4 local_in(void *data, const struct arrival *arrival, struct ip4_prefix subnet)
 {
     const struct one_node *o = data;
@@ -231,6 +237,7 @@ int one_node_restart(struct one_node *o)
         .send = send_reply,
         .monotonic = monotonic,
         .probe = ask,
+        .probe6 = ask6,
         .cancel_probe = withdraw,
         .local_in = local_in,
         .send6 = send_reply6,
@@ -347,6 +354,7 @@ void one_node_probed(struct one_node *o, const struct hardware *hardware)
         result.hardware = *hardware;
     }
     for (unsigned i = 0; i < n; i++) {
+        result.is_inconclusive = o->filters_pings && asked[i]->witness.n > 0;
         asked[i]->done(asked[i], &result);
     }
 }

@@ -35,6 +35,7 @@ struct one_node {
     struct ip6 own6;         /* its address of IPv6 */
     bool cannot_probe;       /* the network cannot be asked */
     bool loses_link;         /* while it asks */
+    bool filters_pings;      /* no relay answers one */
     unsigned n_probes;       /* that wait for one_node_probed() */
     struct probe *probes[PROBES_MAX];
 

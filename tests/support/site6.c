@@ -40,7 +40,7 @@ void site6_apply(struct one_node *o, const char *text)
 
 /* ---- What clients say */
 
-static void add_ia(struct packet6 *p, enum ia_kind kind, const char *named)
+static void add_ia(struct packet6 *p, enum ia_kind kind, uint32_t iaid, const char *named)
 {
     struct prefix6 items[NAMED_MAX];
     char text[PREFIX6_TEXT_MAX];
@@ -55,7 +55,7 @@ static void add_ia(struct packet6 *p, enum ia_kind kind, const char *named)
         at += length;
     }
     if (named != NULL) {
-        packet6_add_ia(p, kind, 1, items, n);
+        packet6_add_ia(p, kind, iaid != 0 ? iaid : 1, items, n);
     }
 }
 
@@ -80,8 +80,8 @@ static void build(struct packet6 *p, const struct says6 *s)
             bytes_of(s->server == NULL ? SITE6_SERVER : s->server, SERVER_SIZE));
     }
     packet6_add(p, OPTION6_ELAPSED, bytes_of(waited, sizeof waited));
-    add_ia(p, IA_ADDRESSES, s->na);
-    add_ia(p, IA_PREFIXES, s->pd);
+    add_ia(p, IA_ADDRESSES, s->iaid, s->na);
+    add_ia(p, IA_PREFIXES, s->iaid, s->pd);
     if (s->more != NULL) {
         packet6_add_hex(p, s->more);
     }
@@ -111,6 +111,9 @@ unsigned site6_say(struct one_node *o, struct says6 says)
     struct packet6 p;
 
     build(&p, &says);
+    if (says.host != 0) {
+        arrival.source6 = site6_arrival(o, says.host).source6;
+    }
     arrival.was_broadcast = !says.is_unicast && says.link == NULL;
     if (says.link != NULL) {
         packet6_relay(&p, ip6_from(says.link), arrival.source6);

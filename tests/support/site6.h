@@ -30,6 +30,8 @@ struct says6 {
     uint8_t type;
     unsigned client;    /* its DUID, which holds no hardware address; 0: it names none */
     unsigned card;      /* 0: as `client` */
+    unsigned host;      /* of its link-local address; 0: as `card` */
+    uint32_t iaid;      /* 0: 1 */
     uint32_t xid;       /* 0: a new one */
     unsigned waited_ms; /* option 8 */
     const char *na;     /* addresses with spaces between; NULL: no such IA */

@@ -166,7 +166,11 @@ struct command six_bind_of(struct asker who, const char *prefix, enum other_leas
     static unsigned next;
     struct bind6_item *item = &items[next++ % LENT];
 
-    *item = (struct bind6_item){ six_prefix(prefix), who.iaid, { 600 }, { 1200 }, others };
+    *item = (struct bind6_item){ .prefix = six_prefix(prefix),
+                                 .iaid = who.iaid,
+                                 .lease = { 600 },
+                                 .hold = { 1200 },
+                                 .others = others };
     return (struct command){
         .kind = COMMAND_BIND6,
         .bind6 = { .client = six_client(who),
@@ -176,6 +180,22 @@ struct command six_bind_of(struct asker who, const char *prefix, enum other_leas
                   .settings_version = network_map_version(store_map(six.store)),
                   .next_hop = ip6_of(UINT64_C(0xfe80) << 48, who.duid) },
     };
+}
+
+struct command six_handover_of(struct asker who, const char *prefix)
+{
+    static struct bind6_item items[LENT];
+    static unsigned next;
+    struct bind6_item *item = &items[next++ % LENT];
+    struct command c = six_bind_of(who, prefix, OTHERS_STAY);
+    struct lease6 holder;
+
+    *item = c.bind6.items[0];
+    c.bind6.items = item;
+    if (lease6_table_find(store6_leases(six.store), item->prefix, &holder)) {
+        item->holder_renewed_at = holder.renewed_at;
+    }
+    return c;
 }
 
 struct command six_word_of(enum command_kind kind, struct asker who, const char *prefix)

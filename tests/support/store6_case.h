@@ -51,6 +51,9 @@ struct client6 six_client(struct asker who);
 struct command six_bind_of(struct asker who, const char *prefix, enum other_leases others);
 struct command six_word_of(enum command_kind kind, struct asker who, const char *prefix);
 
+/* Makes the Bind6 of a node that has found the present holder of @prefix gone. */
+struct command six_handover_of(struct asker who, const char *prefix);
+
 enum outcome six_bind(struct asker who, const char *prefix);
 enum outcome six_release(struct asker who, const char *prefix);
 

@@ -87,6 +87,22 @@ def test_rule_198_the_node_answers_for_both_families_under_one_name(lab):
     assert values(lab, node.address, f"anna.{ZONE}", "A") == [address]
 
 
+def test_rule_201_a_name_leaves_an_ipv6_address_that_answers_no_solicitation(lab):
+    def named(host):
+        return values(lab, lab.nodes[1].address, f"{host}.{ZONE}", "AAAA")
+
+    def client(host):
+        made = Client6(lab.cable, extra=[fqdn(host)])
+        return made, made.obtain().addresses
+    present, at = client("cora")
+    lab.cable.macs[at[0]] = present.mac
+    client("cora")
+    client("dora")
+    _, successor = client("dora")
+    assert wait_for(lambda: named("dora") == successor)
+    assert named("cora") == at
+
+
 def test_rule_199_bind_gets_both_families_under_one_dhcid(lab):
     zones = {name: empty_zone(name) for name in (ZONE, REVERSE6, pointer_of(f"{LAN}.0")[2:])}
     config = "".join(f'zone "{name}" {{ type primary; file "{name}.zone"; allow-update {{ any; }}; }};\n' for name in zones)

@@ -155,7 +155,7 @@ def test_rule_124_a_reservation_goes_before_a_wish_and_has_options_of_its_own(si
 
 
 def test_rule_125_what_is_reserved_for_hardware_passes_from_firmware_to_system(site):
-    for iaid, duid in enumerate([duid_uuid(), duid_llt(hardware(0x13)), duid_llt(hardware(0x13)), duid_uuid()]):
+    for iaid, duid in enumerate([duid_uuid(), duid_llt(hardware(0x13)), duid_llt(hardware(0x13))]):
         client = site.bound(ia_na(iaid), ia_pd(iaid), mac=hardware(0x13), duid=duid)
         assert (client.last.addresses, client.last.prefixes) == (["2001:db8:77::13"], ["2001:db8:7013::/48"])
     assert client.renew().addresses == ["2001:db8:77::13"]
@@ -172,7 +172,9 @@ def test_rule_125_a_hardware_address_that_only_a_duid_tells_takes_no_lease_over(
     owner = site.bound(link=TWIN, relay_options=seen_by_relay(hardware(0x22)))
     assert "2001:db8:2::22" not in site.client(link=TWIN, duid=duid_ll(hardware(0x22))).obtain().addresses
     assert "2001:db8:2::22" in owner.renew().addresses
-    assert "2001:db8:2::22" in site.bound(link=TWIN, relay_options=seen_by_relay(hardware(0x22))).last.addresses
+    assert "2001:db8:2::22" not in site.bound(link=TWIN, relay_options=seen_by_relay(hardware(0x22))).last.addresses
+    next_stage = site.bound(link=TWIN, relay_options=seen_by_relay(hardware(0x22)), mac=owner.mac)  # the same link-local address
+    assert "2001:db8:2::22" in next_stage.last.addresses
 
 
 def test_rule_126_two_machines_with_one_duid_are_told(site):

@@ -51,7 +51,8 @@ static struct command largest(enum command_kind kind)
 
     for (unsigned i = 0; i < EXPIRE6_MAX; i++) {
         expired[i] = (struct prefix6){ prefix.address, IP6_BITS };
-        items[i % ITEMS6_MAX] = (struct bind6_item){ expired[i], 7, { 60 }, { 120 }, OTHERS_END };
+        items[i % ITEMS6_MAX] =
+            (struct bind6_item){ expired[i], 7, { 60 }, { 120 }, OTHERS_END, { 0 } };
         named[i % ITEMS6_MAX] = (struct named_lease6){ expired[i], 7 };
     }
     if (kind == COMMAND_PUT_IDENTITY) {
@@ -101,6 +102,20 @@ TEST(the_largest_of_each_fits_needs_the_level_of_ipv6_and_keeps_its_bytes)
     assert_int_equal(sum, 0x2553a1c3b685149f);
 }
 
+TEST(handovers_fit_and_need_their_level)
+{
+    struct command c = largest(COMMAND_BIND6);
+    struct bind6_item handed[ITEMS6_MAX];
+
+    for (unsigned i = 0; i < ITEMS6_MAX; i++) {
+        handed[i] = c.bind6.items[i];
+        handed[i].holder_renewed_at.ms = 1000;
+    }
+    c.bind6.items = handed;
+    assert_in_range(command_encoded_size(&c), 1, COMMAND_ENCODED_MAX);
+    assert_int_equal(command_level(&c), feature_level(FEATURE_HANDOVER));
+}
+
 TEST(what_is_no_prefix_or_promises_more_than_it_holds_is_outside_the_limits)
 {
     static const struct prefix6 bad[] = {
@@ -147,6 +162,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_largest_of_each_fits_needs_the_level_of_ipv6_and_keeps_its_bytes),
+        cmocka_unit_test(handovers_fit_and_need_their_level),
         cmocka_unit_test(what_is_no_prefix_or_promises_more_than_it_holds_is_outside_the_limits),
         cmocka_unit_test(a_result_has_an_outcome_for_each_item_and_is_done_when_one_is),
     };

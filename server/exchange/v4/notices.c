@@ -6,6 +6,7 @@
 #include "proto/dhcp/client_id.h"
 #include "proto/option/text.h"
 #include "server/exchange/v4/parts.h"
+#include "server/policy/handover6.h"
 
 /* Exchange, notices - what operators are told of exchanges and of the clients in them */
 
@@ -63,6 +64,31 @@ static void look_for_clone(struct exchanges *x, const struct exchange *e)
         format_hardware(row.hw_address, other_hardware),
         suppressed,
         client_id_format(e->request.client, client));
+}
+
+void exchange_tell_of_holder(struct exchanges *x, const struct exchange *e, struct ip4 address)
+{
+    char other[IP4_TEXT_MAX], hardware[HARDWARE_TEXT_MAX];
+    char client[CLIENT_ID_TEXT_MAX], holder[CLIENT_ID_TEXT_MAX];
+    unsigned suppressed = 0;
+    struct lease row;
+
+    if (!lease_table_find(store_leases(x->store), address, &row) ||
+        !log_limit_pass(&x->clone_limit, e->head.now.ms, &suppressed)) {
+        return;
+    }
+    event_raise(
+        EVENT_HANDOVER_REFUSED,
+        "hardware=%s other-address=%s network=%.*s reason=\"%s\" suppressed=%u client-id=%s "
+        "other-client-id=%s",
+        format_hardware(row.hw_address, hardware),
+        ip4_format(address, other),
+        (int)e->head.network->name.n,
+        (const char *)e->head.network->name.at,
+        handover6_refusal(HANDOVER6_IN_USE),
+        suppressed,
+        client_id_format(e->request.client, client),
+        client_id_format(row.client_key, holder));
 }
 
 /* A lease that is over is remembered until somebody else needs its address. */

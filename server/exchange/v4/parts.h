@@ -168,6 +168,9 @@ struct instant exchange_look_now(const struct exchanges *x, struct ip4 address);
 struct instant exchange_looked_at(
     const struct exchanges *x, const struct exchange *e, struct ip4 address);
 
+/* Returns `looked_at` for the Bind of @e. */
+struct instant exchange_vouched_until(const struct exchanges *x, const struct exchange *e);
+
 /* Somebody has answered for @address, and nobody has got it, renewed it or given it back since. */
 bool exchange_is_in_use(const struct exchanges *x, const struct exchange *e, struct ip4 address);
 
@@ -194,6 +197,11 @@ void exchange_tell_name(
     const struct exchanges *x, struct exchange *e, struct told_name *room, struct reply *reply);
 
 /* ---- notices.c */
+
+/*
+ * Tells that the client of @e does not get @address, whose holder has its MAC address and answers.
+ */
+void exchange_tell_of_holder(struct exchanges *x, const struct exchange *e, struct ip4 address);
 
 /* Counts, notes and logs how @e ended. */
 void exchange_report(struct exchanges *x, const struct exchange *e);

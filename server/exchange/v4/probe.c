@@ -145,6 +145,12 @@ static void note(
     const struct probe *probe,
     const struct probe_result *found)
 {
+    if (!found->is_in_use && found->is_inconclusive && probe->witness.n > 0) {
+        x->counters.probes_impossible++;
+        offers_remove(x->offers, e->head.place);
+        probed_note(x->probed, probe->address, PROBED_HELD, e->probed->looked_at, e->head.now);
+        return;
+    }
     if (!found->is_in_use || is_clients_own(x, e, probe, found)) {
         x->counters.probes_clear++;
         probed_note(x->probed, probe->address, PROBED_CLEAR, e->probed->looked_at, e->head.now);
@@ -156,6 +162,9 @@ static void note(
         e->probed->answered[e->probed->n_probes - 1] = probe->address;
     }
     offers_remove(x->offers, e->head.place);
+    if (e->probed->grant.has_new_id) {
+        exchange_tell_of_holder(x, e, probe->address);
+    }
     if (e->probed->grant.takes_over) {
         probed_note(x->probed, probe->address, PROBED_HELD, e->probed->looked_at, e->head.now);
     } else {
@@ -197,6 +206,15 @@ struct instant exchange_looked_at(
 
     return probed_of(x->probed, address, e->head.now, &at) == PROBED_CLEAR ? at
                                                                            : (struct instant){ 0 };
+}
+
+struct instant exchange_vouched_until(const struct exchanges *x, const struct exchange *e)
+{
+    if (e->grant.takes_over) {
+        return exchange_looked_at(x, e, e->grant.address);
+    }
+    /* Without a take-over, the holder with the other identifier is the client itself. */
+    return e->grant.has_new_id ? exchange_look_now(x, e->grant.address) : (struct instant){ 0 };
 }
 
 static bool is_held(const struct exchanges *x, struct ip4 address)
@@ -291,12 +309,12 @@ static unsigned look_for_holder(struct exchanges *x, const struct exchange *e, s
     return (unsigned)settling;
 }
 
-/* Where somebody would lose a lease, no few lost frames are to look like silence. */
-static unsigned often_in(unsigned wait_ms)
+static struct ip relay_to_ping(const struct exchanges *x, const struct exchange *e)
 {
-    enum { QUESTIONS_MAX = 16, EVERY_MIN_MS = 40 };
+    const struct subnet *subnet = scope_subnet_of(&e->scope, store_map(x->store), e->grant.address);
+    const struct ip4 relay = probe_relay_of(&e->grant, subnet, &e->request);
 
-    return wait_ms / QUESTIONS_MAX > EVERY_MIN_MS ? wait_ms / QUESTIONS_MAX : EVERY_MIN_MS;
+    return ip4_is_any(relay) ? IP_NONE : ip_of4(relay);
 }
 
 /* False when there is no time left, or the port cannot ask. */
@@ -313,13 +331,18 @@ static bool ask(struct exchanges *x, struct exchange *e, struct waiting *w, enum
     w->n_probes++;
     w->probe = (struct probe){
         .address = e->grant.address,
+        .witness = relay_to_ping(x, e),
         .kind = kind,
         .wait_ms = wait_ms,
-        .every_ms = e->grant.takes_over ? often_in(wait_ms) : wait_ms / 2,
+        .every_ms = e->grant.takes_over ? probe_interval_for_holder(wait_ms) : wait_ms / 2,
         .done = on_probed,
         .data = w,
     };
     w->is_asking = x->port.probe(x->port.data, &e->head.arrival, &w->probe);
+    if (!w->is_asking && kind == PROBE_ARP && e->grant.takes_over) {
+        w->probe.kind = PROBE_ICMP; /* the link has no ARP */
+        w->is_asking = x->port.probe(x->port.data, &e->head.arrival, &w->probe);
+    }
     e->waits = w->is_asking;
     return e->waits;
 }
@@ -338,6 +361,13 @@ static void pass_over(struct exchanges *x, struct exchange *e)
         e->head.now);
     exchange_decide(x, e, cluster_time);
     exchange_act(x, e, cluster_time);
+}
+
+/* True when the client's next message may find more time, or room for the probe of a handover. */
+static bool is_worth_a_retry(const struct exchanges *x, const struct exchange *e)
+{
+    return e->probed != NULL ? e->probed->has_holders
+                             : e->grant.takes_over && x->probing->n >= PROBES_MAX;
 }
 
 bool exchange_looks_first(struct exchanges *x, struct exchange *e)
@@ -359,7 +389,7 @@ bool exchange_looks_first(struct exchanges *x, struct exchange *e)
     if (w != NULL && w != e->probed) {
         waiting_end(x->probing, w);
     }
-    if (e->probed != NULL && e->probed->has_holders && e->head.turn.elapsed_ms < PATIENCE_MS) {
+    if (is_worth_a_retry(x, e) && e->head.turn.elapsed_ms < PATIENCE_MS) {
         exchange_silence(e, REASON_PROBING);
         return true;
     }

@@ -313,8 +313,7 @@ void exchange_propose(struct exchanges *x, struct exchange *e, struct instant cl
             x,
             e,
             received,
-            e->grant.takes_over ? exchange_looked_at(x, e, e->grant.address)
-                                : (struct instant){ 0 },
+            exchange_vouched_until(x, e),
             request_client_name(&e->request, hostname));
         add_given_name(x, e, &c.bind);
         exchange_say_name(x, e, label, &c.bind);

@@ -9,6 +9,9 @@
 int exchanges6_new(struct exchanges6 **ret_six, uint64_t seed);
 struct exchanges6 *exchanges6_free(struct exchanges6 *six);
 
+/* Withdraws the probes that are under way, and drops the messages that wait for them. */
+void exchanges6_withdraw(struct exchanges *x);
+
 /* Handles a datagram that came at @held_since, or just now (-1). */
 void exchange6_handle(
     struct exchanges *x,

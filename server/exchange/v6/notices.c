@@ -11,6 +11,7 @@ enum {
     HARDWARE_TEXT_MAX = HW_ADDRESS_MAX * 3 + 1,
     TOLD_SERVER = 1,
     TOLD_TWIN,
+    TOLD_HANDOVER,
 };
 
 static const char *format_hardware(struct bytes address, char out[HARDWARE_TEXT_MAX])
@@ -82,6 +83,35 @@ void exchange6_look_for_twin(struct exchanges *x, const struct exchange6 *e, str
         row.iaid,
         suppressed,
         duid_format(e->request.client, duid));
+}
+
+/* Tells why the client of @e does not get a lease that another IA holds. */
+static void tell_of_refusal(struct exchanges *x, const struct exchange6 *e)
+{
+    const struct client_in_network client = { e->request.client, TOLD_HANDOVER };
+    const char *why = handover6_refusal(e->plan.refusal);
+    char hardware[HARDWARE_TEXT_MAX], other[HARDWARE_TEXT_MAX];
+    char address[PREFIX6_TEXT_MAX], duid[DUID_TEXT_MAX], other_duid[DUID_TEXT_MAX];
+    unsigned suppressed = 0;
+    struct lease6 row;
+
+    if (why == NULL || !lease6_table_find(store6_leases(x->store), e->plan.withheld, &row) ||
+        !is_news(x, e, client, &suppressed)) {
+        return;
+    }
+    event_raise(
+        EVENT_HANDOVER_REFUSED,
+        "hardware=%s other-hardware=%s other-address=%s network=%.*s reason=\"%s\" suppressed=%u "
+        "duid=%s other-duid=%s",
+        format_hardware(e->asker.client.hw_address, hardware),
+        format_hardware(row.client.hw_address, other),
+        prefix6_format_short(row.prefix, address),
+        (int)e->head.network->name.n,
+        (const char *)e->head.network->name.at,
+        why,
+        suppressed,
+        duid_format(e->request.client, duid),
+        duid_format(row.client.duid, other_duid));
 }
 
 /* ---- Clients that get nothing */
@@ -181,6 +211,7 @@ void exchange6_report(struct exchanges *x, const struct exchange6 *e)
     if (e->has_request && e->request.client.n > 0) {
         client_trace_note6(x->traces, &e->head, e->kind, lease_of(e));
         note_refusal(x, e);
+        tell_of_refusal(x, e);
     }
     if (verdict == VERDICT_OFFER || verdict == VERDICT_PROPOSE_BIND) {
         exchange_note_stand_in(x, &e->head);

@@ -15,6 +15,7 @@
  *   read.c     from bytes to a request, its client, and the network that it is about
  *   turn.c     is it this node's turn?
  *   decide.c   the question to the policy, with what this node alone knows; strangers
+ *   probe.c    is the holder of a lease gone, so that it can be handed over?
  *   propose.c  the commands to the log, and what their results lead to
  *   reply.c    the reply
  *   names.c    what a client says of its name, and what it is told
@@ -27,6 +28,9 @@ enum {
     LAST_BIND6_WAYS = 4,       /* clients in a set */
     TOLD6_MAX = 1024,          /* DUIDs that an event has named within TOLD6_MS */
     TOLD6_MS = 3600000,
+    PROBES6_KEPT = 4 * PROBES_MAX, /* that run, or whose results still count */
+    LOST6_MAX = 1024, /* clients that have renewed a lease after its handover, within LOST6_MS */
+    LOST6_MS = 24 * 3600000,
     TRIES6_MAX = 5,        /* commands for one message: the first, and four replacements */
     OF_ONE_CLIENT_MAX = 8, /* messages that wait at a time, their copies included */
 };
@@ -50,6 +54,17 @@ struct last_bind6 {
     struct instant at;      /* cluster time of the entry */
     struct instant told_at; /* monotonic */
     uint64_t newest;        /* the last transaction that the client has begun since, or 0 */
+};
+
+/* A probe for the holder of a lease, and for a while its result. */
+struct probe6 {
+    struct probe probe;
+    struct exchanges *all;
+    struct waiting *waiting; /* the messages that wait for it, linked by `copy` */
+    struct prefix6 lease;
+    struct instant started_at, renewed_at; /* of the lease, when the probe began */
+    struct instant kept_until;             /* monotonic; never: it is running */
+    enum holder_state6 state;
 };
 
 /* One datagram in work. Borrows from the datagram, the map in force and itself. */
@@ -80,6 +95,10 @@ struct exchanges6 {
     struct exchange6 current;
     struct client_table *advertised; /* to whom, in the place of another node */
     struct client_table *told;
+    struct client_table *lost; /* as decide6_facts.has_lost_lease */
+    struct waiting_table *probing;
+    unsigned n_probes; /* that run */
+    struct probe6 probes[PROBES6_KEPT];
     struct log_limit told_limit;
     struct options6 options;
     uint8_t reply[REPLY6_SIZE_MAX];
@@ -116,6 +135,9 @@ struct waiting *exchange6_wait(
 /* Says when @e came, in cluster time. That stays, whatever this node applies while @e waits. */
 struct instant exchange6_date(const struct exchanges *x, struct exchange6 *e);
 
+/* Decides @e once more after it has waited, for much may have changed since, and acts. */
+void exchange6_resume(struct exchanges *x, struct exchange6 *e);
+
 /* Decides @e anew when a majority has confirmed this node's rows. */
 void exchange6_confirm(struct exchanges *x, struct exchange6 *e);
 
@@ -129,9 +151,6 @@ void exchange6_end(struct exchanges *x, const struct exchange6 *e);
 
 /* Reads @datagram into the exchange in work. False when that is the end of it, with its reason. */
 bool exchange6_read(struct exchanges *x, const struct arrival *arrival, struct bytes datagram);
-
-/* Returns the client's own address on its link. */
-struct ip6 exchange6_next_hop(const struct exchange6 *e);
 
 /* ---- turn.c */
 
@@ -171,6 +190,22 @@ void exchange6_count_heard(struct exchanges *x, struct exchange6 *e, struct inst
 /* Keeps the new leases of @plan from other clients than @client, or ends that. */
 void exchange6_set_pending(
     struct exchanges6 *six, const struct plan6 *plan, uint64_t client, bool is_pending);
+
+/* ---- probe.c */
+
+enum probing6 {
+    PROBING6_DONE,     /* the plan hands nothing over, or only from holders that are gone */
+    PROBING6_HAS_NEWS, /* a holder cannot be probed: the message is to be decided anew */
+    PROBING6_STOPPED,  /* the message waits, or is over with its reason */
+};
+
+/* Probes the holders of the leases that the plan of @e hands over, unless that is done. */
+enum probing6 exchange6_probe_holders(
+    struct exchanges *x, struct exchange6 *e, struct instant cluster_time);
+
+/* As decide6_facts.holder_state; @data is the exchanges. */
+enum holder_state6 exchange6_holder_state(
+    void *data, const struct lease6 *holder, struct ip6 target);
 
 /* ---- propose.c: sends the command of a PROPOSE_* decision. */
 void exchange6_propose(struct exchanges *x, struct exchange6 *e);

@@ -6,7 +6,10 @@
 
 _Static_assert((int)REQUEST6_KIND_COUNT <= (int)REQUEST_KIND_COUNT, "the counters have its rows");
 
-enum { PLACE_OF_IPV6 = 6 }; /* sets its notes apart from those of IPv4 */
+enum {
+    PLACE_OF_IPV6 = 6, /* sets its notes apart from those of IPv4 */
+    ETHERNET_MAC_SIZE = 6,
+};
 
 /* ---- From bytes to a request */
 
@@ -61,6 +64,13 @@ static enum reason parse(const struct exchanges *x, struct exchange6 *e)
 
 /* ---- Who the client is */
 
+static struct ip6 next_hop_of(const struct exchange6 *e)
+{
+    const struct envelopes *envelopes = &e->message.envelopes;
+
+    return envelopes->n > 0 ? envelopes->at[envelopes->n - 1].peer : e->head.arrival.source6;
+}
+
 /* Believes the frame, then the relay, and the DUID last (behaviour 123). */
 static enum hw_source find_hardware(const struct exchange6 *e, struct hardware *ret_hardware)
 {
@@ -89,13 +99,6 @@ static struct bytes relay_id_of(const struct envelopes *envelopes, uint16_t code
     return id.n <= max ? id : bytes_of(NULL, 0);
 }
 
-struct ip6 exchange6_next_hop(const struct exchange6 *e)
-{
-    const struct envelopes *envelopes = &e->message.envelopes;
-
-    return envelopes->n > 0 ? envelopes->at[envelopes->n - 1].peer : e->head.arrival.source6;
-}
-
 static void know_client(struct exchange6 *e)
 {
     const struct envelopes *envelopes = &e->message.envelopes;
@@ -108,6 +111,8 @@ static void know_client(struct exchange6 *e)
                    .hw_type = e->hardware.type,
                    .hw_address = hardware_address(&e->hardware),
                    .hw_source = source },
+        .next_hop = next_hop_of(e),
+        .relay_address = envelopes->n > 0 ? e->head.arrival.source6 : IP6_ANY,
     };
     if (envelopes->n > 0) {
         c->link_address = envelopes_link(envelopes);
@@ -122,6 +127,40 @@ static void know_client(struct exchange6 *e)
             envelopes->n > 0 ? &envelopes->at[envelopes->n - 1].peer : &e->head.arrival.source6);
     }
     e->has_request = true;
+}
+
+/* Finds the MAC address on which the DUID and the link-local address (RFC 4291 A) agree. */
+static bool find_own_mac(const struct asker6 *a, struct hardware *ret_mac)
+{
+    if (!ip6_is_link_local(a->next_hop) || !duid_hardware(a->client.duid, ret_mac) ||
+        ret_mac->type != HARDWARE_ETHERNET || ret_mac->n != ETHERNET_MAC_SIZE) {
+        return false;
+    }
+
+    const uint8_t *m = ret_mac->address;
+    const uint8_t eui64[] = { m[0] ^ 2, m[1], m[2], 0xff, 0xfe, m[3], m[4], m[5] };
+
+    return memcmp(a->next_hop.octets + IP6_SIZE - sizeof eui64, eui64, sizeof eui64) == 0;
+}
+
+/* A Wi-Fi repeater puts its own MAC address on the frames of the clients behind it. Its reservation
+ * is not for one that shows another MAC address of its own. */
+static void see_through_repeater(const struct exchanges *x, struct exchange6 *e)
+{
+    struct client6 *c = &e->asker.client;
+    const struct reservation *r = NULL;
+    struct hardware own;
+
+    if (!find_own_mac(&e->asker, &own) || bytes_equal(hardware_address(&own), c->hw_address) ||
+        !store_has(x->store, FEATURE_HANDOVER)) {
+        return;
+    }
+    r = judge6_reservation_of(store_map(x->store), e->asker.network, c);
+    if (r != NULL && r->hw_address.n > 0) {
+        e->hardware = own;
+        c->hw_type = own.type;
+        c->hw_address = hardware_address(&e->hardware);
+    }
 }
 
 /* ---- From a request to its network */
@@ -159,7 +198,7 @@ static const struct network *network_of_relays(
 static bool is_bridged(const struct exchange6 *e)
 {
     return ip6_is_any(e->asker.client.link_address) &&
-           ip6_equal(exchange6_next_hop(e), e->head.arrival.source6);
+           ip6_equal(e->asker.next_hop, e->head.arrival.source6);
 }
 
 /* Finds the link by the relays' words, else by where the message came in (behaviour 147). */
@@ -302,6 +341,7 @@ static enum reason place(const struct exchanges *x, struct exchange6 *e)
     if (reason != REASON_NONE) {
         return reason;
     }
+    see_through_repeater(x, e);
     find_place(x, e);
     if (e->head.way.is_relayed) {
         reason = judge_relays(x, e);

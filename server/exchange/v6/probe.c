@@ -1,0 +1,212 @@
+#include "server/exchange/v6/parts.h"
+
+/*
+ * Exchange, probe - an answer that hands a lease over waits until its holder has been probed
+ *
+ *   decided -> each holder is probed, side by side -+-> decided anew, with what was found
+ *                                                   +-> the link goes down, or too many probes are
+ *                                                       under way: silence, and the client retries
+ *
+ * A result is kept for a moment, so that the REQUEST after an ADVERTISE does not wait again.
+ */
+enum {
+    SILENCE_KEPT_MS = 5000,           /* a client collects ADVERTISEs for a second or more */
+    ANSWER_KEPT_MS = 1000,            /* another answer is quickly had */
+    RUNNING_MAX = PROBES_MAX * 3 / 4, /* with those of IPv4; the rest are for names in DNS */
+};
+
+/* ---- Results */
+
+/* A node that got the holder's first REQUEST late stores it once more. That is no sign of life, so
+ * the holder is probed again. */
+static bool is_outdated(const struct probe6 *p, const struct lease6 *holder)
+{
+    return p->state != HOLDER6_UNKNOWN && !instant_equal(p->renewed_at, holder->renewed_at) &&
+           holder->renewed_at.ms - holder->started_at.ms < DECIDE6_REPEAT_MS;
+}
+
+static struct probe6 *find(
+    const struct exchanges *x, const struct lease6 *holder, struct ip6 target)
+{
+    const struct instant now = x->six->current.head.now;
+
+    for (struct probe6 *p = x->six->probes; p < x->six->probes + PROBES6_KEPT; p++) {
+        if (instant_before(now, p->kept_until) && prefix6_equal(p->lease, holder->prefix) &&
+            !is_outdated(p, holder) && instant_equal(p->started_at, holder->started_at) &&
+            ip6_equal(p->probe.address6, target)) {
+            return p;
+        }
+    }
+    return NULL;
+}
+
+enum holder_state6 exchange6_holder_state(
+    void *data, const struct lease6 *holder, struct ip6 target)
+{
+    const struct probe6 *p = find(data, holder, target);
+
+    if (p == NULL || p->state == HOLDER6_UNKNOWN) {
+        return HOLDER6_UNKNOWN;
+    }
+    if (p->state == HOLDER6_ANSWERS || instant_equal(p->renewed_at, holder->renewed_at)) {
+        return p->state;
+    }
+    return HOLDER6_RENEWED;
+}
+
+static void keep(const struct exchanges *x, struct probe6 *p, enum holder_state6 state)
+{
+    p->state = state;
+    p->kept_until = instant_add_ms(
+        exchanges_now(x), state == HOLDER6_ANSWERS ? ANSWER_KEPT_MS : SILENCE_KEPT_MS);
+}
+
+static enum holder_state6 state_of(const struct probe *probe, const struct probe_result *found)
+{
+    if (found->is_in_use) {
+        return HOLDER6_ANSWERS;
+    }
+    if (found->is_inconclusive) {
+        return HOLDER6_UNREACHABLE;
+    }
+    return probe->kind == PROBE_ND ? HOLDER6_GONE : HOLDER6_SILENT;
+}
+
+static void go_on(struct exchanges *x, struct waiting *w, bool was_cut)
+{
+    struct exchange6 *e = &x->six->current;
+    const bool is_read = exchange6_take_up(x, w);
+
+    w->transaction = 0; /* the message may wait for another probe, and is no copy of itself */
+    if (is_read && (was_cut || e->head.now.ms - w->arrival.received.ms > BACKLOG_MS)) {
+        exchange6_silence(e, REASON_PROBING);
+    } else if (is_read) {
+        exchange6_resume(x, e);
+    }
+    exchange6_end(x, e);
+    waiting_end(x->six->probing, w);
+}
+
+static void on_probed(struct probe *probe, const struct probe_result *found)
+{
+    struct probe6 *p = probe->data;
+    struct exchanges *x = p->all;
+    struct waiting *first = p->waiting;
+
+    x->six->n_probes--;
+    x->counters.probes_in_use += found->is_in_use;
+    x->counters.probes_clear += !found->is_in_use && !found->was_cut;
+    p->waiting = NULL;
+    keep(x, p, state_of(probe, found));
+    if (found->was_cut) {
+        p->kept_until = (struct instant){ 0 };
+    }
+    for (struct waiting *w = first, *next = NULL; w != NULL; w = next) {
+        next = w->copy;
+        go_on(x, w, found->was_cut);
+    }
+}
+
+/* ---- Probing */
+
+/* Returns the result that ends first. A running probe never ends, and few run. */
+static struct probe6 *oldest(struct exchanges6 *six)
+{
+    struct probe6 *found = six->probes;
+
+    for (struct probe6 *p = six->probes; p < six->probes + PROBES6_KEPT; p++) {
+        found = instant_before(p->kept_until, found->kept_until) ? p : found;
+    }
+    return found;
+}
+
+static struct probe6 *begin(
+    struct exchanges *x,
+    const struct decide6_facts *f,
+    const struct lease6 *holder,
+    const struct holder_probe6 *how)
+{
+    const int64_t age_ms = f->ground.now.ms - holder->renewed_at.ms;
+    const int64_t settle_ms = age_ms < 0 ? HANDOVER6_SETTLE_MS : HANDOVER6_SETTLE_MS - age_ms;
+    const unsigned wait_ms = HANDOVER6_PROBE_MS + (settle_ms > 0 ? (unsigned)settle_ms : 0);
+    struct probe6 *p = oldest(x->six);
+
+    *p = (struct probe6){
+        .probe = { .wait_ms = wait_ms,
+                  .every_ms = probe_interval_for_holder(wait_ms),
+                  .done = on_probed,
+                  .data = p },
+        .all = x,
+        .lease = holder->prefix,
+        .started_at = holder->started_at,
+        .renewed_at = holder->renewed_at,
+        .kept_until = INSTANT_NEVER,
+    };
+    probe_aim6(&p->probe, how);
+    if (x->port.probe6(x->port.data, f->asker->network->name, &p->probe)) {
+        x->six->n_probes++;
+        x->counters.probes++;
+    } else {
+        keep(x, p, HOLDER6_UNREACHABLE);
+    }
+    return p;
+}
+
+static void wait_for(struct exchanges *x, struct exchange6 *e, struct probe6 *p)
+{
+    struct waiting *first = NULL;
+    struct waiting *w = exchange6_wait(x, x->six->probing, e, &first);
+
+    if (w != NULL) {
+        w->copy = p->waiting;
+        p->waiting = w;
+    }
+}
+
+enum probing6 exchange6_probe_holders(
+    struct exchanges *x, struct exchange6 *e, struct instant cluster_time)
+{
+    const struct decide6_facts f = { .asker = &e->asker,
+                                     .ground = store6_ground(x->store, cluster_time) };
+    struct probe6 *running = NULL;
+    struct lease6 holder;
+
+    for (const struct planned6 *l = e->plan.at; l < e->plan.at + e->plan.n; l++) {
+        if (l->holder_renewed_at.ms == 0 ||
+            !lease6_table_find(f.ground.leases, l->prefix, &holder)) {
+            continue;
+        }
+
+        const struct holder_probe6 how = handover6_probe(&f, &holder);
+        struct probe6 *p = find(x, &holder, how.target);
+
+        if (p == NULL && how.kind != PROBE_NONE) {
+            if (x->six->n_probes + x->probing->n >= RUNNING_MAX) {
+                exchange6_silence(e, REASON_PROBING);
+                return PROBING6_STOPPED;
+            }
+            p = begin(x, &f, &holder, &how);
+            if (p->state != HOLDER6_UNKNOWN) {
+                return PROBING6_HAS_NEWS;
+            }
+        }
+        running = p != NULL && p->state == HOLDER6_UNKNOWN ? p : running;
+    }
+    if (running == NULL) {
+        return PROBING6_DONE;
+    }
+    wait_for(x, e, running);
+    return PROBING6_STOPPED;
+}
+
+void exchanges6_withdraw(struct exchanges *x)
+{
+    for (struct probe6 *p = x->six->probes; p < x->six->probes + PROBES6_KEPT; p++) {
+        if (instant_is_never(p->kept_until)) {
+            x->port.cancel_probe(x->port.data, &p->probe);
+        }
+    }
+    for (struct waiting *w = NULL; (w = waiting_any(x->six->probing)) != NULL;) {
+        waiting_end(x->six->probing, w);
+    }
+}

@@ -1,0 +1,390 @@
+#include <stdio.h>
+
+#include "server/policy/handover6.h"
+#include "storage/store6.h"
+#include "support/machine.h"
+#include "support/site6.h"
+#include "support/test.h"
+
+/* When an IPv6 lease goes to another DUID or IAID (docs/IPV6.md, "A new DUID or IAID"). */
+
+#define HOST    "fd00:1::10"
+#define PREFIX  "fd00:9000::/48"
+#define LINK    "fd00:1::1"
+#define BY_MAC  "hw-address: '02:00:00:00:00:01'"
+#define BY_DUID "duid: '000200000009000001'"
+#define BY_LINE "interface-id: port7"
+#define RESERVED(key) \
+    SITE6_LAN(", reservations: [{" key ", address6: '::10', prefixes: ['" PREFIX "']}]")
+#define ON_LINE .link = LINK, .line = "port7"
+
+static const struct hardware unseen = { .n = 0 };
+static char refusal[EVENT_FIELDS_MAX];
+
+static void on_event(void *data, enum event_kind kind, const char *fields)
+{
+    (void)data;
+    if (kind == EVENT_HANDOVER_REFUSED) {
+        (void)snprintf(refusal, sizeof refusal, "%s", fields);
+    }
+}
+
+static int setup(void **state)
+{
+    int r = exchange_case_setup(state);
+
+    refusal[0] = '\0';
+    event_listen(on_event, NULL);
+    return r;
+}
+
+static void assert_told(const char *why)
+{
+    if (strstr(refusal, why) == NULL) {
+        fail_msg("the event says: %s", refusal);
+    }
+}
+
+/* Ends the probes that run: @holder answers them, or (NULL) nobody does. Then lets the log work. */
+static void end_probes(const struct hardware *holder)
+{
+    one_node_wait(&node, holder == NULL && node.n_probes > 0 ? node.probes[0]->wait_ms : 1);
+    one_node_probed(&node, holder);
+    while (node.n_queued > 0 || !TAILQ_EMPTY(&node.confirmations)) {
+        one_node_commit(&node);
+        one_node_confirm(&node, true);
+    }
+}
+
+/* Says it a minute later, and returns the reply. */
+static struct heard6 later(struct says6 says, const struct hardware *holder)
+{
+    const unsigned n_before = node.n_sent;
+
+    one_node_wait(&node, 60000);
+    (void)site6_ask(&node, says);
+    end_probes(holder);
+    assert_int_equal(node.n_sent, n_before + 1);
+    return site6_heard(&node);
+}
+
+/* Returns the number of the client that holds @lease, times 10, plus its IAID. */
+static unsigned holder_of(const char *lease)
+{
+    struct lease6 row;
+
+    assert_true(lease6_table_find(store6_leases(node.store), prefix6_from(lease), &row));
+    return row.client.duid.at[row.client.duid.n - 1] * 10U + row.iaid;
+}
+
+static void assert_probes(unsigned i, enum probe_kind kind, const char *target, const char *witness)
+{
+    char text[IP6_TEXT_MAX];
+
+    assert_true(i < node.n_probes);
+    assert_int_equal(node.probes[i]->kind, kind);
+    assert_string_equal(ip6_format(node.probes[i]->address6, text), target);
+    assert_string_equal(ip_format(node.probes[i]->witness, text), witness);
+}
+
+/* ---- On a link */
+
+TEST(rule_125_a_client_behind_a_repeater_gets_nothing_that_is_in_use)
+{
+    const struct says6 guest = SAYS6(REQUEST, 2, .card = 1, .host = 2, .na = "", .pd = "");
+
+    site6_apply(&node, RESERVED(BY_MAC));
+    (void)site6_obtain(&node, 1);
+    assert_int_equal(site6_ask(&node, guest), 0);
+    assert_probes(0, PROBE_ND, HOST, "fe80::2");
+    assert_probes(1, PROBE_ND, "fe80::1", "fe80::2");
+    end_probes(&unseen);
+
+    const struct heard6 got = site6_heard(&node);
+
+    assert_true(site6_is_bound(&node, got.address) && site6_is_bound(&node, got.prefix));
+    assert_int_equal(holder_of(got.address), 21);
+    assert_int_equal(holder_of(got.prefix), 21);
+    assert_int_equal(holder_of(HOST) + holder_of(PREFIX), 22);
+    assert_told("the holder answers");
+    assert_told("other-duid=00:02:00:00:00:09:00:00:01");
+}
+
+TEST(rule_125_a_refused_client_gets_its_reservation_at_the_renewal_after_the_holder_has_gone)
+{
+    site6_apply(&node, RESERVED(BY_MAC));
+    (void)site6_obtain(&node, 1);
+
+    const struct heard6 first = later(SAYS6(REQUEST, 2, .card = 1, .na = ""), &unseen);
+    const struct says6 renewal = SAYS6(RENEW, 2, .card = 1, .na = first.address);
+
+    (void)later(SAYS6(RENEW, 1, .na = HOST), NULL);
+    assert_string_equal(later(renewal, &unseen).address, first.address);
+
+    const struct heard6 moved = later(renewal, NULL);
+
+    assert_string_equal(moved.address, HOST);
+    assert_int_equal(site6_lease(&moved.na, first.address).valid.value, 0);
+}
+
+TEST(rule_125_the_next_stage_waits_once_and_until_a_new_holder_can_answer)
+{
+    site6_apply(&node, RESERVED(BY_MAC));
+    (void)site6_obtain(&node, 1);
+    one_node_wait(&node, 1000);
+    assert_int_equal(site6_say(&node, SAYS6(SOLICIT, 2, .card = 1, .na = "", .pd = "")), 0);
+    assert_probes(1, PROBE_ND, HOST, "fe80::1"); /* its link-local address is the client's, too */
+    assert_int_equal(node.probes[0]->wait_ms, HANDOVER6_SETTLE_MS - 1000 + HANDOVER6_PROBE_MS);
+    end_probes(NULL);
+    assert_string_equal(site6_heard(&node).address, HOST);
+    assert_int_equal(site6_ask(&node, SAYS6(REQUEST, 2, .card = 1, .na = HOST, .pd = PREFIX)), 1);
+    assert_int_equal(holder_of(HOST) + holder_of(PREFIX), 42);
+    assert_string_equal(refusal, "");
+}
+
+TEST(rule_125_a_holder_that_renews_during_the_probe_keeps_its_lease)
+{
+    site6_apply(&node, RESERVED(BY_MAC));
+    (void)site6_obtain(&node, 1);
+    one_node_wait(&node, 60000);
+    assert_int_equal(site6_ask(&node, SAYS6(REQUEST, 2, .card = 1, .na = "")), 0);
+    assert_int_equal(site6_ask(&node, SAYS6(RENEW, 1, .na = HOST)), 1);
+    end_probes(NULL);
+    assert_int_equal(holder_of(HOST), 11);
+    assert_int_equal(holder_of(site6_heard(&node).address), 21);
+    assert_told("still renews");
+}
+
+TEST(rule_125_a_repeated_reply_to_the_holder_makes_the_probe_void)
+{
+    const struct says6 request = SAYS6(REQUEST, 1, .xid = 7, .na = "");
+
+    site6_apply(&node, RESERVED(BY_MAC));
+    node.view.knows_holds = true;
+    assert_int_equal(site6_ask(&node, request), 1);
+    assert_int_equal(site6_ask(&node, SAYS6(SOLICIT, 2, .card = 1, .na = "")), 0);
+    end_probes(NULL);
+    assert_string_equal(site6_heard(&node).address, HOST);
+    assert_int_equal(site6_ask(&node, request), 1); /* the first REPLY was lost */
+    assert_int_equal(site6_ask(&node, SAYS6(REQUEST, 2, .card = 1, .na = HOST)), 0);
+    end_probes(&unseen);
+    assert_int_equal(holder_of(HOST), 11);
+}
+
+TEST(rule_125_silence_counts_only_on_a_link_that_carries_probes)
+{
+    const struct says6 next = SAYS6(REQUEST, 2, .card = 1, .na = "");
+
+    site6_apply(&node, RESERVED(BY_MAC));
+    (void)site6_obtain(&node, 1);
+    node.loses_link = true;
+    assert_int_equal(site6_ask(&node, next), 0);
+    end_probes(NULL);
+    assert_int_equal(site6_count(&node, REASON_PROBING), 1);
+    node.loses_link = false;
+    node.filters_pings = true;
+    assert_string_not_equal(later(next, NULL).address, HOST);
+    node.cannot_probe = true;
+    assert_string_not_equal(later(next, NULL).address, HOST);
+    assert_told("cannot probe");
+}
+
+TEST(rule_125_a_reservation_by_duid_follows_a_new_iaid)
+{
+    site6_apply(&node, RESERVED(BY_DUID));
+    (void)site6_obtain(&node, 1);
+    (void)later(SAYS6(REQUEST, 1, .card = 2, .iaid = 2, .na = "", .pd = ""), &unseen);
+    assert_int_equal(holder_of(HOST) + holder_of(PREFIX), 22); /* its other interface */
+    (void)later(SAYS6(REQUEST, 1, .iaid = 3, .na = "", .pd = ""), NULL);
+    assert_int_equal(holder_of(HOST) + holder_of(PREFIX), 26);
+}
+
+TEST(rule_125_two_ias_of_a_client_do_not_take_a_reservation_from_each_other)
+{
+    site6_apply(&node, RESERVED(BY_MAC));
+    (void)later(SAYS6(REQUEST, 1, .iaid = 2, .na = ""), NULL);
+    (void)later(SAYS6(REQUEST, 1, .na = "", .more = "0003000c000000020000000000000000"), NULL);
+    assert_int_equal(holder_of(HOST), 12);
+    assert_int_equal(exchanges_counters(node.exchanges)->probes, 0);
+    assert_string_equal(refusal, "");
+}
+
+TEST(rule_125_a_reservation_for_several_mac_addresses_follows_the_one_in_use)
+{
+    site6_apply(&node, RESERVED("hw-address: ['02:00:00:00:00:01', '02:00:00:00:00:02']"));
+    (void)site6_obtain(&node, 1);
+    assert_string_not_equal(later(SAYS6(SOLICIT, 2, .na = ""), &unseen).address, HOST);
+    assert_string_equal(later(SAYS6(REQUEST, 2, .na = ""), NULL).address, HOST);
+}
+
+TEST(rule_125_who_held_the_address_before_it_was_reserved_keeps_it)
+{
+    site6_apply(&node, SITE6_LAN(""));
+    (void)later(SAYS6(REQUEST, 3, .na = HOST), NULL);
+    site6_apply(&node, RESERVED(BY_MAC));
+    assert_string_not_equal(later(SAYS6(REQUEST, 1, .na = ""), NULL).address, HOST);
+    assert_told("the reservation is not for the holder");
+}
+
+TEST(rule_152_at_its_limit_a_mac_address_gets_its_last_lease_when_the_holder_is_gone)
+{
+    const struct says6 next = SAYS6(REQUEST, 2, .card = 1, .na = "", .pd = "");
+
+    site6_apply(&node, SITE6_LAN(", limits: {leases-per-hw-address: 1}"));
+
+    const struct heard6 first = site6_obtain(&node, 1);
+    const struct heard6 refused = later(next, &unseen);
+
+    assert_int_equal(refused.na.status, STATUS6_NO_ADDRS_AVAIL);
+    assert_int_equal(refused.pd.status, STATUS6_NO_PREFIX_AVAIL);
+    assert_told("the holder answers");
+    (void)later(next, NULL);
+    assert_int_equal(holder_of(first.address) + holder_of(first.prefix), 42);
+    assert_int_equal(lease6_table_count(store6_leases(node.store)), 2);
+}
+
+TEST(a_crowd_of_handovers_waits_for_room_and_gets_no_other_address)
+{
+    site6_apply(&node, SITE6_LAN(", limits: {leases-per-hw-address: 1}"));
+    for (unsigned i = 1; i <= PROBES_MAX; i++) {
+        assert_int_equal(site6_ask(&node, SAYS6(REQUEST, i, .na = "")), 1);
+        assert_int_equal(site6_ask(&node, SAYS6(REQUEST, 100 + i, .card = i, .na = "")), 0);
+    }
+    assert_in_range(node.n_probes, 1, PROBES_MAX - 1);
+    assert_int_equal(site6_count(&node, REASON_PROBING), PROBES_MAX - node.n_probes);
+    assert_int_equal(one_node_restart(&node), 0);
+    assert_int_equal(node.n_probes, 0);
+}
+
+/* ---- Behind a relay */
+
+TEST(rule_125_behind_a_relay_a_ping_decides)
+{
+    site6_apply(&node, RESERVED(BY_LINE));
+    (void)later(SAYS6(REQUEST, 1, ON_LINE, .pd = ""), NULL);
+    assert_int_equal(site6_ask(&node, SAYS6(SOLICIT, 2, ON_LINE, .pd = "")), 0);
+    assert_probes(0, PROBE_ICMP6, "fd00:9000::", LINK);
+    end_probes(&unseen);
+    assert_string_not_equal(site6_heard(&node).prefix, PREFIX);
+    (void)later(SAYS6(REQUEST, 1, ON_LINE, .na = "", .pd = ""), NULL);
+    assert_int_equal(site6_ask(&node, SAYS6(REQUEST, 2, ON_LINE, .pd = "")), 0);
+    assert_probes(0, PROBE_ICMP6, HOST, LINK); /* the router's own address */
+    end_probes(NULL);
+    assert_int_equal(holder_of(PREFIX), 21);
+}
+
+TEST(rule_125_two_routers_that_drop_pings_do_not_take_turns)
+{
+    site6_apply(&node, RESERVED(BY_LINE));
+    (void)later(SAYS6(REQUEST, 1, ON_LINE, .pd = ""), NULL);
+    (void)later(SAYS6(REQUEST, 2, ON_LINE, .pd = ""), NULL);
+
+    const struct heard6 lost = later(SAYS6(RENEW, 1, ON_LINE, .pd = PREFIX), NULL);
+
+    assert_int_equal(lost.pd.status, STATUS6_NO_BINDING);
+    assert_int_equal(site6_lease(&lost.pd, PREFIX).valid.value, 0);
+
+    const struct heard6 other = later(SAYS6(REQUEST, 1, ON_LINE, .pd = PREFIX), NULL);
+
+    (void)later(SAYS6(RENEW, 2, ON_LINE, .pd = PREFIX), NULL);
+    assert_int_equal(one_node_restart(&node), 0);
+    (void)later(SAYS6(RENEW, 1, ON_LINE, .pd = other.prefix), NULL);
+    assert_int_equal(holder_of(PREFIX), 21);
+}
+
+TEST(rule_125_without_pings_a_line_follows_the_router_that_renews)
+{
+    site6_apply(&node, RESERVED(BY_LINE));
+    node.filters_pings = true;
+    (void)later(SAYS6(REQUEST, 1, ON_LINE, .pd = ""), NULL);
+
+    const struct heard6 second = later(SAYS6(REQUEST, 2, ON_LINE, .pd = ""), NULL);
+
+    assert_told("the client gets it when it renews");
+    (void)later(SAYS6(RENEW, 1, ON_LINE, .pd = PREFIX), NULL);
+    (void)later(SAYS6(RENEW, 2, ON_LINE, .pd = second.prefix), NULL);
+    assert_int_equal(holder_of(PREFIX), 11);
+
+    const struct heard6 third = later(SAYS6(REQUEST, 3, ON_LINE, .pd = ""), NULL);
+
+    assert_int_equal(holder_of(PREFIX), 11);
+    (void)later(SAYS6(RENEW, 3, ON_LINE, .pd = third.prefix), NULL);
+    assert_int_equal(holder_of(PREFIX), 31);
+}
+
+TEST(rule_125_without_pings_only_the_same_interface_takes_over)
+{
+    site6_apply(&node, RESERVED(BY_DUID));
+    node.cannot_probe = true;
+    (void)later(SAYS6(REQUEST, 1, ON_LINE, .na = ""), NULL);
+    (void)later(SAYS6(REQUEST, 1, ON_LINE, .iaid = 2, .host = 2, .na = ""), NULL);
+    (void)later(SAYS6(REQUEST, 1, .link = LINK, .line = "port8", .iaid = 3, .na = ""), NULL);
+    assert_int_equal(holder_of(HOST), 11);
+    (void)later(SAYS6(REQUEST, 1, ON_LINE, .iaid = 4, .na = ""), NULL);
+    assert_int_equal(holder_of(HOST), 14);
+}
+
+TEST(rule_152_without_pings_only_a_limit_of_one_gives_a_circuit_to_the_next_router)
+{
+    site6_apply(&node, SITE6_LAN(", limits: {leases-per-circuit: 1}"));
+    node.cannot_probe = true;
+
+    const struct heard6 first = later(SAYS6(REQUEST, 1, ON_LINE, .pd = ""), NULL);
+
+    assert_int_equal(site6_ask(&node, SAYS6(REQUEST, 2, ON_LINE, .pd = "")), 1);
+    assert_int_equal(site6_heard(&node).pd.status, STATUS6_NO_PREFIX_AVAIL); /* just renewed */
+    assert_string_equal(later(SAYS6(REQUEST, 2, ON_LINE, .pd = ""), NULL).prefix, first.prefix);
+    site6_apply(&node, SITE6_LAN(", limits: {leases-per-circuit: 2}"));
+    assert_string_not_equal(later(SAYS6(REQUEST, 3, ON_LINE, .pd = ""), NULL).prefix, "");
+    assert_string_equal(later(SAYS6(REQUEST, 4, ON_LINE, .pd = ""), NULL).prefix, "");
+}
+
+/* ---- Before the upgrade is finished */
+
+TEST(below_level_5_a_node_probes_before_it_proposes_what_the_log_hands_over_blindly)
+{
+    machine_form(4);
+    site6_apply(&node, RESERVED(BY_MAC));
+    (void)site6_obtain(&node, 1);
+    assert_string_not_equal(later(SAYS6(REQUEST, 2, .card = 1, .na = ""), &unseen).address, HOST);
+    assert_string_equal(later(SAYS6(REQUEST, 3, .card = 1, .na = ""), NULL).address, HOST);
+}
+
+TEST(below_level_5_nothing_else_is_handed_over)
+{
+    machine_form(4);
+    site6_apply(&node, RESERVED(BY_LINE));
+    (void)later(SAYS6(REQUEST, 1, ON_LINE, .pd = ""), NULL);
+    assert_string_not_equal(later(SAYS6(REQUEST, 2, ON_LINE, .pd = ""), NULL).prefix, PREFIX);
+    assert_told("leasehold upgrade finish");
+}
+
+#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, exchange_case_teardown)
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        CASE(rule_125_a_client_behind_a_repeater_gets_nothing_that_is_in_use),
+        CASE(
+            rule_125_a_refused_client_gets_its_reservation_at_the_renewal_after_the_holder_has_gone),
+        CASE(rule_125_the_next_stage_waits_once_and_until_a_new_holder_can_answer),
+        CASE(rule_125_a_holder_that_renews_during_the_probe_keeps_its_lease),
+        CASE(rule_125_a_repeated_reply_to_the_holder_makes_the_probe_void),
+        CASE(rule_125_silence_counts_only_on_a_link_that_carries_probes),
+        CASE(rule_125_a_reservation_by_duid_follows_a_new_iaid),
+        CASE(rule_125_two_ias_of_a_client_do_not_take_a_reservation_from_each_other),
+        CASE(rule_125_a_reservation_for_several_mac_addresses_follows_the_one_in_use),
+        CASE(rule_125_who_held_the_address_before_it_was_reserved_keeps_it),
+        CASE(rule_152_at_its_limit_a_mac_address_gets_its_last_lease_when_the_holder_is_gone),
+        CASE(a_crowd_of_handovers_waits_for_room_and_gets_no_other_address),
+        CASE(rule_125_behind_a_relay_a_ping_decides),
+        CASE(rule_125_two_routers_that_drop_pings_do_not_take_turns),
+        CASE(rule_125_without_pings_a_line_follows_the_router_that_renews),
+        CASE(rule_125_without_pings_only_the_same_interface_takes_over),
+        CASE(rule_152_without_pings_only_a_limit_of_one_gives_a_circuit_to_the_next_router),
+        CASE(below_level_5_a_node_probes_before_it_proposes_what_the_log_hands_over_blindly),
+        CASE(below_level_5_nothing_else_is_handed_over),
+    };
+
+    return cmocka_run_group_tests_name("handover6", tests, NULL, NULL);
+}
