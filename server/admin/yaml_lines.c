@@ -52,8 +52,9 @@ static struct yaml_line read_line(struct nesting *open, struct bytes text, size_
     bool is_item = content.at[0] == '-';
     size_t depth = 2 * indent + is_item; /* an item may have the indentation of its list's key */
 
+    line.text_id = hash64(content, 0);
     if (content.at[0] == '#') {
-        line.id = hash64(content, 0);
+        line.id = line.text_id;
         return line;
     }
     while (open->n > 0 && open->at[open->n - 1].depth >= depth) {
@@ -110,16 +111,19 @@ int yaml_lines_init(struct yaml_lines *lines, struct bytes text)
     *lines = (struct yaml_lines){
         .at = calloc(n + 1, sizeof *lines->at),
         .ids = calloc(n + 1, sizeof *lines->ids),
+        .text_ids = calloc(n + 1, sizeof *lines->text_ids),
     };
-    if (lines->at == NULL || lines->ids == NULL) {
+    if (lines->at == NULL || lines->ids == NULL || lines->text_ids == NULL) {
         yaml_lines_deinit(lines);
         return ERR_NOMEM;
     }
     for (; next_line(&text, &line); lines->n++) {
         lines->at[lines->n] = read_line(&open, line, lines->n);
         lines->ids[lines->n] = lines->at[lines->n].id;
+        lines->text_ids[lines->n] = lines->at[lines->n].text_id;
     }
     qsort(lines->ids, lines->n, sizeof *lines->ids, compare_ids);
+    qsort(lines->text_ids, lines->n, sizeof *lines->text_ids, compare_ids);
     return 0;
 }
 
@@ -127,6 +131,7 @@ void yaml_lines_deinit(struct yaml_lines *lines)
 {
     free(lines->at);
     free(lines->ids);
+    free(lines->text_ids);
     *lines = (struct yaml_lines){ .n = 0 };
 }
 
@@ -147,13 +152,16 @@ size_t yaml_lines_distance(const struct yaml_lines *a, const struct yaml_lines *
     size_t n_common = 0;
 
     for (size_t i = 0, k = 0; i < a->n && k < b->n;) {
-        int order = compare_ids(&a->ids[i], &b->ids[k]);
+        int order = compare_ids(&a->text_ids[i], &b->text_ids[k]);
 
         n_common += order == 0;
         i += order <= 0;
         k += order >= 0;
     }
-    return a->n + b->n - 2 * n_common;
+    if (n_common < a->n || n_common < b->n) {
+        return a->n + b->n - 2 * n_common;
+    }
+    return n_common > 0 && memcmp(a->ids, b->ids, n_common * sizeof *a->ids) != 0;
 }
 
 /* Lists the lines of one text. */

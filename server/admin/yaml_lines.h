@@ -15,21 +15,25 @@
 struct yaml_line {
     struct bytes text; /* borrowed; with its indentation */
     uint64_t id;
-    uint64_t key;  /* the same for another value of this key; 0: a list item or a comment */
-    size_t parent; /* index of the line that it is nested in; SIZE_MAX: none */
+    uint64_t text_id; /* the same wherever the line is nested */
+    uint64_t key;     /* the same for another value of this key; 0: a list item or a comment */
+    size_t parent;    /* index of the line that it is nested in; SIZE_MAX: none */
 };
 
 struct yaml_lines {
     size_t n;
-    struct yaml_line *at; /* in the order of the text */
-    uint64_t *ids;        /* sorted */
+    struct yaml_line *at;     /* in the order of the text */
+    uint64_t *ids, *text_ids; /* sorted */
 };
 
 /* Returns 0 or ERR_NOMEM. All zero is an empty text. */
 int yaml_lines_init(struct yaml_lines *lines, struct bytes text);
 void yaml_lines_deinit(struct yaml_lines *lines);
 
-/* Counts the lines that only one of the two has. Does not read their texts. */
+/*
+ * Counts the lines that only one of the two has, wherever they are nested: a renamed network is one
+ * changed line. Returns 1 if only the nesting differs. Does not read the texts.
+ */
 size_t yaml_lines_distance(const struct yaml_lines *a, const struct yaml_lines *b);
 
 /* A file that was made from `base`, and is to replace `current`. */

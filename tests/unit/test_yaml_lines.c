@@ -111,9 +111,32 @@ TEST(a_long_and_deep_text_is_counted_whole_and_shown_in_part)
     yaml_lines_deinit(&deep);
 }
 
+static size_t distance_of(const char *one, const char *other)
+{
+    struct yaml_lines a, b;
+    size_t n = 0;
+
+    assert_int_equal(yaml_lines_init(&a, bytes_of_text(one)), 0);
+    assert_int_equal(yaml_lines_init(&b, bytes_of_text(other)), 0);
+    n = yaml_lines_distance(&a, &b);
+    yaml_lines_deinit(&a);
+    yaml_lines_deinit(&b);
+    return n;
+}
+
+TEST(a_renamed_network_is_one_changed_line)
+{
+    static const char text[] = "- name: a\n  x: 1\n  y: 2\n- name: b\n";
+
+    assert_int_equal(distance_of(text, "- name: c\n  x: 1\n  y: 2\n- name: b\n"), 2);
+    assert_int_equal(distance_of(text, "- name: a\n  x: 1\n- name: b\n  y: 2\n"), 1);
+    assert_int_equal(distance_of(text, "- name: b\n- name: a\n  y: 2\n  x: 1\n"), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_renamed_network_is_one_changed_line),
         cmocka_unit_test(what_was_added_is_shown_below_its_parents),
         cmocka_unit_test(what_was_removed_would_come_back),
         cmocka_unit_test(the_changes_of_the_file_itself_are_no_loss),
