@@ -127,8 +127,8 @@ void ctl_print_file_notes(const json_t *status)
     }
     if (json_is_object(loss)) {
         (void)printf(
-            "note: version %lld came from an outdated file, and undid changes; to get them back: "
-            "leasehold settings rollback %lld\n",
+            "note: version %lld came from an outdated file, and undid changes\n"
+            "      to get them back: leasehold settings rollback %lld\n",
             number_of(loss, "version"),
             number_of(loss, "version") - 1);
     }

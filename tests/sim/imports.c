@@ -91,11 +91,11 @@ void imports_propose(struct node *n, struct random *chance)
     node_propose(n, &c);
 }
 
-/* Returns the times of the row of lease @i; its state is 0 if there is none. */
+/* Returns the times of the row of lease @i; without a row, it has expired. */
 static struct tenure row_of(const struct store *s, unsigned i)
 {
-    struct lease l = { .state = 0 };
-    struct lease6 l6 = { .state = 0 };
+    struct lease l = { .state = LEASE_EXPIRED };
+    struct lease6 l6 = { .state = LEASE_EXPIRED };
 
     if (i < PER_FAMILY) {
         (void)lease_table_find(store_leases(s), address_of(i), &l);

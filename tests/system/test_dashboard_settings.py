@@ -136,7 +136,10 @@ def test_a_form_takes_a_subnet_with_its_netmask(lab, browser):
     browser.type("Subnet", "10.66.0.0 255.255.255.0")
     browser.press("Add to the draft")
     browser.until(lambda: "10.66.0.50-10.66.0.254" in draft(browser))
-    apply(lab, browser)
+    browser.press("Look and apply")
+    browser.sees("Why?")
+    browser.keys(Keys.ENTER)
+    browser.until(lambda: "name: pasted" in in_force(lab)["source"])
 
 
 def test_the_text_completes_keys_and_a_mistake_has_its_place(lab, browser):

@@ -71,6 +71,7 @@ COMMANDS = [
     ("settings show", {"source", "version"}),
     ("settings history", {"version", "author"}),
     ("settings diff", {"from", "to", "same", "diff"}),
+    ("settings edit", {"version", "unchanged"}),
     ("settings rollback 1", {"version"}),
     ("settings address-key", REFUSED),  # these networks have no IPv6
     ("settings export kea", {"configuration", "notes"}),
@@ -96,7 +97,7 @@ COMMANDS = [
 
 def run(*words, socket=""):
     return subprocess.run([LEASEHOLD, *words], stdin=subprocess.DEVNULL, capture_output=True, text=True,
-                          env={**os.environ, "LEASEHOLD_SOCKET": socket})
+                          env={**os.environ, "LEASEHOLD_SOCKET": socket, "VISUAL": "true"})
 
 
 def commands():

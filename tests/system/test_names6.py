@@ -94,6 +94,7 @@ def test_rule_201_a_name_leaves_an_ipv6_address_that_answers_no_solicitation(lab
     def client(host):
         made = Client6(lab.cable, extra=[fqdn(host)])
         return made, made.obtain().addresses
+    apply_settings(lab, settings("taken: follow"))
     present, at = client("cora")
     lab.cable.macs[at[0]] = present.mac
     client("cora")

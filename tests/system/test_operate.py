@@ -388,7 +388,7 @@ def test_every_node_holds_the_same_in_the_end(cluster):
 def test_what_is_so_already_is_told_and_nothing_goes_into_the_log(roles, tmp_path):
     path = tmp_path / "network.yaml"
     path.write_text(roles.network + "# once more\n")
-    do(roles.maker, "settings", "apply", str(path))
+    assert ctl(roles.maker, "settings", "apply", str(path))[0] == 0  # it warns that it undoes what other tests have applied
     do(roles.maker, "reservation", "add", "192.168.77.65", "--client-id", "0165", "--comment", "x")
 
     def applied():

@@ -42,9 +42,9 @@ def test_the_route_of_a_prefix_is_kept_and_is_written_again(lab, near, far):
     node.stop()
     lab.ip(node.namespace, "-6", "route", "flush", lab.prefix)
     node.start()
+    assert wait_for(node.is_ready)
     assert wait_for(lambda: node.routes6().get(lab.prefix) == lab.router.link_local)
 
 
 def test_the_router_renews_under_the_new_name(lab):
-    assert wait_for(lab.nodes[1].is_ready)
     assert lab.router.renew().prefixes == [lab.prefix]
