@@ -159,7 +159,8 @@ bool hex_parse_string(struct bytes text, struct writer *out)
     for (size_t at = 0; at < text.n;) {
         int octet = text.at[at++];
 
-        if (octet == '\\' && (octet = read_escape(text, &at)) < 0) {
+        octet = octet == '\\' ? read_escape(text, &at) : octet;
+        if (octet < 0) {
             return false;
         }
         writer_u8(out, (uint8_t)octet);

@@ -13,7 +13,7 @@
  */
 
 /* Returns NULL when out of memory. */
-json_t *reservation_words(const struct single_reservation *r);
+json_t *reservation_words(const struct single_reservation *single);
 
 /* Both return what reservation_text_parse() does. The second takes JSON or YAML. */
 int reservation_words_read(

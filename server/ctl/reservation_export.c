@@ -203,8 +203,9 @@ int ctl_reservation_export(const struct ctl_line *line)
 
     int exit = stored_reservations_read(line, &all);
 
-    if (exit == CTL_DONE && (to = export_open(line, EXPORT_FOR_OWNER)) == NULL) {
-        exit = CTL_REFUSED;
+    if (exit == CTL_DONE) {
+        to = export_open(line, EXPORT_FOR_OWNER);
+        exit = to == NULL ? CTL_REFUSED : exit;
     }
     if (to != NULL && !is_csv) {
         write_rsc(to, &all);

@@ -123,9 +123,9 @@ static void print_applied(const json_t *answer)
 }
 
 /* Opens the terminal of the person who answers, also if the settings come by a pipe; or NULL. */
-static FILE *open_answers(const struct ctl_line *line, const char *file)
+static FILE *open_answers(const struct ctl_line *line, bool is_piped)
 {
-    if (strcmp(file, "-") != 0) {
+    if (!is_piped) {
         return ctl_has_person(line) ? stdin : NULL;
     }
     return isatty(STDOUT_FILENO) == 1 && !ctl_wants_json(line) ? fopen("/dev/tty", "re") : NULL;
@@ -255,11 +255,12 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
     ctl_tell_of_settings(line, put->text, put->name); /* while the former settings are in force */
 
     bool may_ask = !is_dry && line->values[CTL_OPTION_YES] == NULL;
-    FILE *answers = may_ask ? open_answers(line, put->name) : NULL;
+    bool is_piped = strcmp(put->name, "-") == 0;
+    FILE *answers = may_ask ? open_answers(line, is_piped) : NULL;
     bool is_reviewed = answers != NULL;
     int exit = is_reviewed ? ask_person(line, &request, put, answers, etag) : CTL_DONE;
 
-    if (answers != NULL && answers != stdin) {
+    if (answers != NULL && is_piped) {
         (void)fclose(answers);
     }
     exit = exit == CTL_DONE ? client_ask(&request, put->name, &answer) : exit;

@@ -142,6 +142,18 @@ int apply_put_settings(const struct application *a, struct result *result)
     return r;
 }
 
+static int dispatch(const struct application *a, struct result *result)
+{
+    switch (a->c->kind) {
+#define X(id, name, ...) \
+    case COMMAND_##id:   \
+        return apply_##name(a, result);
+        COMMAND_MAP(X)
+#undef X
+    }
+    return ERR_BUG;
+}
+
 static int apply_command(const struct application *a, struct result *result)
 {
     bool is_first = false;
@@ -162,14 +174,7 @@ static int apply_command(const struct application *a, struct result *result)
         result->outcome = OUTCOME_UNSUPPORTED;
         return 0;
     }
-    switch (a->c->kind) {
-#define X(id, name, ...) \
-    case COMMAND_##id:   \
-        return apply_##name(a, result);
-        COMMAND_MAP(X)
-#undef X
-    }
-    return ERR_BUG;
+    return dispatch(a, result);
 }
 
 /* The log is ours: what the codec cannot read is corrupt, or newer than this program. */

@@ -291,6 +291,16 @@ static void run_seeds(void (*run_one)(void))
     }
 }
 
+static void pass_grants_on(const struct probe_made *made)
+{
+    for (struct grant *g = run.grants; g < run.grants + run.n_grants; g++) {
+        if (!made->is_overtaken && prefix6_equal(g->prefix, made->item.prefix)) {
+            run.n_handovers += instant_before(six.now, g->until) && !is_same_ia(g->who, made->who);
+            g->who = made->who;
+        }
+    }
+}
+
 /* Only the holder that a probe has found gone may lose its lease. Then makes the next probe. */
 static void hand_over(void)
 {
@@ -304,13 +314,7 @@ static void hand_over(void)
         c.bind6.items = &made.item;
         run.n_overtaken += made.is_overtaken;
         if (apply_to_both(c).outcome == OUTCOME_DONE) {
-            for (struct grant *g = run.grants; g < run.grants + run.n_grants; g++) {
-                if (!made.is_overtaken && prefix6_equal(g->prefix, p)) {
-                    run.n_handovers +=
-                        instant_before(six.now, g->until) && !is_same_ia(g->who, made.who);
-                    g->who = made.who;
-                }
-            }
+            pass_grants_on(&made);
             follow(&c, made.who, p);
         }
     }

@@ -148,6 +148,16 @@ static struct bytes some_octets(uint32_t *seed, unsigned min, unsigned max, uint
     return bytes_of(out, n);
 }
 
+static void expect_read_back(
+    parser *parse, enum identifier_kind kind, const char *text, struct bytes value)
+{
+    struct identifier back;
+
+    if (!parse(kind, text, &back) || !bytes_equal(identifier_bytes(&back), value)) {
+        fail_msg("\"%s\" %s", text, back.remark);
+    }
+}
+
 TEST(every_printed_identifier_is_read_back)
 {
     static const struct {
@@ -169,14 +179,10 @@ TEST(every_printed_identifier_is_read_back)
         uint8_t octets[IDENTIFIER_MAX];
         struct bytes value = some_octets(&seed, kinds[k].min, kinds[k].max, octets);
         char text[IDENTIFIER_TEXT_MAX];
-        struct identifier back;
 
         (void)identifier_format(kinds[k].kind, value, text);
         for (size_t i = 0; i < ARRAY_LENGTH(parsers); i++) {
-            if (!parsers[i](kinds[k].kind, text, &back) ||
-                !bytes_equal(identifier_bytes(&back), value)) {
-                fail_msg("round %u: \"%s\" %s", round, text, back.remark);
-            }
+            expect_read_back(parsers[i], kinds[k].kind, text, value);
         }
     }
 }

@@ -60,7 +60,7 @@ const char *to_dnsmasq_text(struct plan *p, struct bytes text)
         if (at != NULL) {
             out[n++] = '\\';
         }
-        out[n++] = at != NULL ? escapes[at - special] : (char)text.at[i];
+        out[n++] = (char)(at != NULL ? escapes[at - special] : text.at[i]);
     }
     out[n] = '\0';
     return plan_text(p, "\"%s\"", out);

@@ -175,34 +175,42 @@ static void take_rest(struct json_leases *in, const json_t *entry)
 
 /* --- our own --- */
 
-/* Reads the whole number @key, from @min to @max. */
+struct bounds {
+    json_int_t min, max;
+};
+
+/* Reads the whole number @key. */
 static bool read_number(
     struct json_leases *in,
     const json_t *entry,
     const char *key,
-    json_int_t min,
-    json_int_t max,
+    struct bounds bounds,
     json_int_t *ret_number)
 {
     const json_t *value = json_object_get(entry, key);
 
     *ret_number = json_integer_value(value);
-    return (json_is_integer(value) && *ret_number >= min && *ret_number <= max) ||
+    return (json_is_integer(value) && *ret_number >= bounds.min && *ret_number <= bounds.max) ||
            expect(
                in,
                false,
                entry,
                key,
-               plan_text(in->plan, "a number from %lld to %lld", (long long)min, (long long)max));
+               plan_text(
+                   in->plan,
+                   "a number from %lld to %lld",
+                   (long long)bounds.min,
+                   (long long)bounds.max));
 }
 
 static bool read_times(struct json_leases *in, const json_t *entry, struct plan_lease *l)
 {
+    const struct bounds times = { 0, IMPORT_INSTANT_MAX_MS };
     json_int_t start = 0;
     json_int_t end = INSTANT_NEVER.ms;
-    bool is_read = read_number(in, entry, "started_at_ms", 0, IMPORT_INSTANT_MAX_MS, &start) &&
+    bool is_read = read_number(in, entry, "started_at_ms", times, &start) &&
                    (json_is_null(json_object_get(entry, "expires_at_ms")) ||
-                    read_number(in, entry, "expires_at_ms", 0, IMPORT_INSTANT_MAX_MS, &end));
+                    read_number(in, entry, "expires_at_ms", times, &end));
 
     l->started_at.ms = start;
     l->expires_at.ms = end;
@@ -218,8 +226,8 @@ static bool read_own6(
     json_int_t length = 0;
 
     if (!read_prefix(in, entry, &six->prefix) ||
-        !read_number(in, entry, "prefix_length", 1, IP6_BITS, &length) ||
-        !read_number(in, entry, "iaid", 0, UINT32_MAX, &iaid)) {
+        !read_number(in, entry, "prefix_length", (struct bounds){ 1, IP6_BITS }, &length) ||
+        !read_number(in, entry, "iaid", (struct bounds){ 0, UINT32_MAX }, &iaid)) {
         return false;
     }
     six->prefix.length = (uint8_t)length;
