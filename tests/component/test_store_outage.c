@@ -174,6 +174,13 @@ TEST(so_does_one_that_extends_a_lease_from_before_the_outage)
     expect_end_in(DAY_S);
 }
 
+TEST(an_import_that_extends_the_promise_does_not_shorten_the_hold)
+{
+    bind_both();
+    import_both(wall_in(-10, 0), wall_in(LEASE_S + 100, 0), OUTCOME_DONE);
+    expect_end_in(HOLD_S);
+}
+
 /* In cluster time the first import seems to last longer than the second. */
 TEST(a_trial_import_does_not_make_the_real_one_stale)
 {
@@ -266,6 +273,7 @@ int main(void)
         CASE(so_does_one_that_is_imported_before_the_log_knows_of_the_outage),
         CASE(so_does_one_that_is_imported_before_the_time_servers_confirm_the_outage),
         CASE(so_does_one_that_extends_a_lease_from_before_the_outage),
+        CASE(an_import_that_extends_the_promise_does_not_shorten_the_hold),
         CASE(a_trial_import_does_not_make_the_real_one_stale),
         CASE(the_same_file_changes_nothing_after_an_outage),
         CASE(an_import_keeps_the_start_of_a_lease_where_no_outage_follows_it),
