@@ -5,15 +5,21 @@
 #include "server/ctl/dns/names.h"
 #include "server/import/import.h"
 
-#define BIT(id)       (UINT64_C(1) << CTL_OPTION_BIT(CTL_OPTION_##id))
+#define OPT(id) CTL_OPTION_##id
+#define OPTIONS(...)                 \
+    (const enum ctl_option[])        \
+    {                                \
+        __VA_ARGS__, CTL_OPTION_HELP \
+    }
 #define REQUEST(name) &ctl_requests[CTL_REQUEST_##name]
-#define API           (BIT(SOCKET) | BIT(NODE) | BIT(TOKEN_FILE) | BIT(CA))
-#define RESERVATION_OPTIONS                                                                        \
-    (API | BIT(JSON) | BIT(SUBNET) | BIT(HW_ADDRESS) | BIT(HW_TYPE) | BIT(CLIENT_ID) | BIT(DUID) | \
-     BIT(CIRCUIT_ID) | BIT(REMOTE_ID) | BIT(HOSTNAME) | BIT(OPTION) | BIT(NEXT_SERVER) |           \
-     BIT(BOOT_FILE) | BIT(SERVER_NAME) | BIT(CLASS) | BIT(COMMENT) | BIT(TAG) | BIT(ADDRESS6))
+#define API           OPT(SOCKET), OPT(NODE), OPT(TOKEN_FILE), OPT(CA)
+#define RESERVATION_OPTIONS                                                                  \
+    API, OPT(JSON), OPT(SUBNET), OPT(HW_ADDRESS), OPT(HW_TYPE), OPT(CLIENT_ID), OPT(DUID),   \
+        OPT(CIRCUIT_ID), OPT(REMOTE_ID), OPT(HOSTNAME), OPT(OPTION), OPT(NEXT_SERVER),       \
+        OPT(BOOT_FILE), OPT(SERVER_NAME), OPT(CLASS), OPT(COMMENT), OPT(TAG), OPT(ADDRESS6), \
+        OPT(PREFIX), OPT(INTERFACE_ID), OPT(SUBSCRIBER_ID), OPT(RELAY_ID), OPT(NETWORK)
 #define BLOCK_OPTIONS \
-    (API | BIT(JSON) | BIT(CLIENT_ID) | BIT(HW_ADDRESS) | BIT(HW_PREFIX) | BIT(ADDRESS) | BIT(DUID))
+    API, OPT(JSON), OPT(CLIENT_ID), OPT(HW_ADDRESS), OPT(HW_PREFIX), OPT(ADDRESS), OPT(DUID)
 
 /* clang-format off */
 static const char import_more[] =
@@ -50,8 +56,8 @@ const struct ctl_command ctl_commands[] = {
                 "With --join it creates the files of more nodes for the cluster of this "
                 "host's node, for example to go from one host to three. It also adds them "
                 "to the node.yaml of this host. If init gave this node HTTPS, they get it too. They also get its receivers of notifications.",
-        .options = BIT(INTERFACE) | BIT(SUBNET) | BIT(NODES) | BIT(POOL) | BIT(ROUTER) | BIT(DNS) |
-                   BIT(SUBNET6) | BIT(JOIN) | BIT(WEB) | BIT(NAMES) | BIT(NOTIFY) | BIT(CONFIG) | BIT(DIR) | BIT(FORCE) | BIT(JSON),
+        .options = OPTIONS(OPT(INTERFACE), OPT(SUBNET), OPT(NODES), OPT(POOL), OPT(ROUTER), OPT(DNS),
+                   OPT(SUBNET6), OPT(JOIN), OPT(WEB), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
         .run = ctl_init,
     },
     {
@@ -63,7 +69,7 @@ const struct ctl_command ctl_commands[] = {
                 "To stop, the node hands over the leadership and notifies the other nodes, which "
                 "takes less than two seconds. A second signal ends it at once. On SIGHUP it "
                 "reads its certificates again.",
-        .options = BIT(CONFIG) | BIT(LOG_LEVEL),
+        .options = OPTIONS(OPT(CONFIG), OPT(LOG_LEVEL)),
         .run = ctl_serve,
     },
     {
@@ -72,7 +78,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "On a terminal it begins with the problems that need attention, and the steps that fix them. --watch updates the screen every two seconds. "
                 "--check prints one line for monitoring; the exit code is 0 if all is well, 1 "
                 "for a warning, and 2 for a critical problem or when the node does not answer.",
-        .options = API | BIT(FORMAT) | BIT(JSON) | BIT(WATCH) | BIT(CHECK),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(WATCH), OPT(CHECK)),
         .run = ctl_status,
     },
     {
@@ -83,7 +89,7 @@ const struct ctl_command ctl_commands[] = {
                 "of --role. On a terminal the command waits and says who used the link; if "
                 "nobody does, the exit code is 1.\n\n"
                 "If the node has no HTTPS, the command shows the way through SSH.",
-        .options = API | BIT(ROLE) | BIT(SIGN_OUT) | BIT(JSON),
+        .options = OPTIONS(API, OPT(ROLE), OPT(SIGN_OUT), OPT(JSON)),
         .run = ctl_dashboard,
     },
     {
@@ -95,7 +101,7 @@ const struct ctl_command ctl_commands[] = {
                 "messages. The nodes keep the offered addresses for a minute, and no lease "
                 "results. If delay-source is observed, only the first node answers. Needs root, "
                 "on the host of the node.",
-        .options = BIT(SOCKET) | BIT(FORMAT) | BIT(JSON),
+        .options = OPTIONS(OPT(SOCKET), OPT(FORMAT), OPT(JSON)),
         .run = ctl_probe,
     },
 #include "server/ctl/lease/lease_commands.def"
@@ -104,7 +110,7 @@ const struct ctl_command ctl_commands[] = {
         .text = "write the reservations as a table, or as static leases of RouterOS",
         .more = "--format is csv, which has all of each reservation and which reservation import "
                 "reads, or rsc. Standard error reports what RouterOS cannot express.",
-        .options = API | BIT(FORMAT) | BIT(OUTPUT),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(OUTPUT)),
         .run = ctl_reservation_export,
     },
     {
@@ -116,7 +122,7 @@ const struct ctl_command ctl_commands[] = {
                 "refused, the command names its line and imports nothing, unless you add "
                 "--partial. Reservations that exist already stay as they are. MIGRATION.md in "
                 "/usr/share/doc/leasehold has the details.",
-        .options = API | BIT(JSON) | BIT(CHARSET) | BIT(DRY_RUN) | BIT(PARTIAL),
+        .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(DRY_RUN), OPT(PARTIAL)),
         .run = ctl_reservation_import_csv,
     },
     {
@@ -124,7 +130,7 @@ const struct ctl_command ctl_commands[] = {
         .text = "list the reservations, including those in the settings",
         .more = "The origin is file for those in the settings, and command for those that "
                 "somebody added.",
-        .options = API | BIT(FORMAT) | BIT(JSON),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON)),
         .run = ctl_reservation_list,
     },
     {
@@ -139,7 +145,7 @@ const struct ctl_command ctl_commands[] = {
                 "With --address6 or --prefix the reservation is for IPv6 too, or without an IPv4 "
                 "address and --subnet for IPv6 alone. There, one of --hw-address and --duid is "
                 "enough to match.",
-        .options = RESERVATION_OPTIONS,
+        .options = OPTIONS(RESERVATION_OPTIONS),
         .run = ctl_reservation_add,
     },
     {
@@ -151,7 +157,7 @@ const struct ctl_command ctl_commands[] = {
                 "replace all old ones. --address moves the reservation. If somebody else "
                 "changes it at the same time, one of the two changes is refused. Change the "
                 "reservations of the settings in their file.",
-        .options = RESERVATION_OPTIONS | BIT(ADDRESS),
+        .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS)),
         .run = ctl_reservation_set,
     },
     {
@@ -160,12 +166,12 @@ const struct ctl_command ctl_commands[] = {
         .request = REQUEST(delete_reservation),
         .done = "removed reservation",
         .more = "The client keeps the address until its lease ends.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
     },
     {
         .name = "block list",
         .text = "list the blocked clients and addresses",
-        .options = API | BIT(FORMAT) | BIT(JSON),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON)),
         .run = ctl_block_list,
     },
     {
@@ -174,14 +180,14 @@ const struct ctl_command ctl_commands[] = {
         .done = "blocked",
         .more = "Give one of --client-id, --hw-address, --hw-prefix, --duid, --address. A blocked "
                 "client keeps its address until its lease ends.",
-        .options = BLOCK_OPTIONS | BIT(COMMENT),
+        .options = OPTIONS(BLOCK_OPTIONS, OPT(COMMENT)),
         .run = ctl_block_change,
     },
     {
         .name = "block remove",
         .request = REQUEST(delete_block),
         .done = "unblocked",
-        .options = BLOCK_OPTIONS,
+        .options = OPTIONS(BLOCK_OPTIONS),
         .run = ctl_block_change,
     },
     {
@@ -190,7 +196,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Says whether each one serves, is drained or is silent (unreachable), who leads, how far each "
                 "has applied the log and how many entries it lags behind, and its delay "
                 "thresholds.",
-        .options = API | BIT(FORMAT) | BIT(JSON),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON)),
         .run = ctl_node_list,
     },
     {
@@ -204,7 +210,7 @@ const struct ctl_command ctl_commands[] = {
                 "it votes and answers clients; node list shows the progress.\n\n"
                 "With --standby it never does: it is a copy for SQL queries. Run the command "
                 "again without this option to turn it into a voter.",
-        .options = API | BIT(JSON) | BIT(STANDBY),
+        .options = OPTIONS(API, OPT(JSON), OPT(STANDBY)),
     },
     {
         .name = "node remove",
@@ -215,7 +221,7 @@ const struct ctl_command ctl_commands[] = {
                 "first. The node stops when it learns of its removal. Its number is never used "
                 "again: a replacement needs a new one. The command is refused if the remaining "
                 "voters that are up would have no quorum.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
     },
     {
         .name = "node rejoin",
@@ -225,7 +231,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "First start the node with an empty data directory and join: yes in its node.yaml. "
                 "The cluster then removes it and adds it again. It votes when it has received "
                 "everything. A node with a damaged log does this by itself.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
     },
     {
         .name = "node drain",
@@ -236,14 +242,14 @@ const struct ctl_command ctl_commands[] = {
                 "its data, and still answers clients that renew directly at its address. It "
                 "stays drained, even over restarts, until node resume. The command is refused "
                 "if no other node would answer, unless you add --force.",
-        .options = API | BIT(JSON) | BIT(FORCE),
+        .options = OPTIONS(API, OPT(JSON), OPT(FORCE)),
     },
     {
         .name = "node resume",
         .arguments = "NODE",
         .request = REQUEST(resume_node),
         .done = "resumed",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
     },
     {
         .name = "node transfer",
@@ -252,7 +258,7 @@ const struct ctl_command ctl_commands[] = {
         .done = "node {leader} leads",
         .more = "The node with the lowest delay thresholds takes over again after 10 seconds. "
                 "Among nodes with equal thresholds, your choice stays.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
     },
     {
         .name = "upgrade finish",
@@ -263,7 +269,7 @@ const struct ctl_command ctl_commands[] = {
                 "refuses that version. If a node does not support a higher level yet, the "
                 "command names it. leasehold status shows the level, and whether a higher one "
                 "is possible.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
     },
     {
         .name = "events",
@@ -272,8 +278,8 @@ const struct ctl_command ctl_commands[] = {
                 "is the same on every node, or from a time on, like 2026-01-02T03:04:05Z. On a terminal each event is a sentence. --type selects kinds, separated by commas: "
                 "bound,expired,peer-down. --follow also prints new events, one per line, until "
                 "you interrupt it or no node answers.",
-        .options = API | BIT(FORMAT) | BIT(JSON) | BIT(LIMIT) | BIT(FOLLOW) | BIT(SINCE) |
-                   BIT(TYPE),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(LIMIT), OPT(FOLLOW), OPT(SINCE),
+                   OPT(TYPE)),
         .run = ctl_events,
     },
     {
@@ -289,8 +295,8 @@ const struct ctl_command ctl_commands[] = {
                 "rows, or --limit, the newest first.\n\n"
                 "An IPv6 address, a prefix or a DUID will do, too. An address finds the prefix "
                 "around it. Of a client with IPv6, the table ends with all that it has now.",
-        .options = API | BIT(FORMAT) | BIT(JSON) | BIT(LIMIT) | BIT(AT) | BIT(HW_ADDRESS) |
-                   BIT(CLIENT_ID) | BIT(DUID),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(LIMIT), OPT(AT), OPT(HW_ADDRESS),
+                   OPT(CLIENT_ID), OPT(DUID)),
         .run = ctl_who,
     },
     {
@@ -301,7 +307,7 @@ const struct ctl_command ctl_commands[] = {
                 "from a running node, or with --config from the data directory of a stopped one. "
                 "It then contains the whole log, including entries that the other nodes may not "
                 "have. An existing FILE stays unless you add --force.",
-        .options = API | BIT(CONFIG) | BIT(FORCE) | BIT(JSON),
+        .options = OPTIONS(API, OPT(CONFIG), OPT(FORCE), OPT(JSON)),
         .run = ctl_snapshot_save,
     },
     {
@@ -309,7 +315,7 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "FILE",
         .text = "check a snapshot, and show which cluster it belongs to",
         .more = "Also shows up to which log entry it goes.",
-        .options = BIT(JSON),
+        .options = OPTIONS(OPT(JSON)),
         .run = ctl_snapshot_inspect,
     },
     {
@@ -323,7 +329,7 @@ const struct ctl_command ctl_commands[] = {
                 "you run the command as root, the new files get the same owner as the directory.\n\n"
                 "The new cluster keeps the server DUID, so IPv6 clients go on renewing. For a "
                 "copy that runs beside the original, add --new-identity on every member.",
-        .options = BIT(CONFIG) | BIT(NEW_IDENTITY) | BIT(JSON),
+        .options = OPTIONS(OPT(CONFIG), OPT(NEW_IDENTITY), OPT(JSON)),
         .run = ctl_snapshot_restore,
     },
     {
@@ -334,7 +340,7 @@ const struct ctl_command ctl_commands[] = {
                 "from its snapshot and its log. With --all-nodes the other nodes must be up, "
                 "and must have the same digest at the same log entry. Run the command on each "
                 "node to read their databases.",
-        .options = API | BIT(JSON) | BIT(ALL_NODES),
+        .options = OPTIONS(API, OPT(JSON), OPT(ALL_NODES)),
         .run = ctl_verify,
     },
     {
@@ -343,7 +349,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Prints the result for each receiver in node.yaml, and for the heartbeat. The exit "
                 "code is 1 if one fails. Each node sends by itself, with its own files and routes, "
                 "so run the command on each.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_notify_test,
     },
     {
@@ -353,7 +359,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Views: leases, active_leases, history, events, reservations, blocks, labels, pools, "
                 "networks, settings, nodes, cluster; see leasehold-sql(5). A query may take 5 "
                 "seconds and return 10000 rows.",
-        .options = API | BIT(FORMAT) | BIT(JSON) | BIT(LIMIT),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(LIMIT)),
         .run = ctl_sql,
     },
     {
@@ -363,13 +369,13 @@ const struct ctl_command ctl_commands[] = {
         .more = "--role is read (see everything), operate (also change leases, reservations, "
                 "blocks) or admin (also change settings and nodes). The node accepts the token "
                 "at once. You cannot see it again, because the file contains only its hash.",
-        .options = BIT(TOKENS) | BIT(ROLE) | BIT(JSON),
+        .options = OPTIONS(OPT(TOKENS), OPT(ROLE), OPT(JSON)),
         .run = ctl_token_add,
     },
     {
         .name = "token list",
         .text = "list the names and roles of the tokens in a file",
-        .options = BIT(TOKENS) | BIT(JSON),
+        .options = OPTIONS(OPT(TOKENS), OPT(JSON)),
         .run = ctl_token_list,
     },
     {
@@ -377,7 +383,7 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "NAME",
         .text = "remove a token",
         .more = "The node refuses it from the next request on.",
-        .options = BIT(TOKENS) | BIT(JSON),
+        .options = OPTIONS(OPT(TOKENS), OPT(JSON)),
         .run = ctl_token_remove,
     },
 #include "server/ctl/dns/names_commands.def"
@@ -388,7 +394,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "CLUSTER is the cluster's name in node.yaml. Only issue, renew and revoke need "
                 "the key of the CA, ca.key: keep the directory away from the nodes, and keep a "
                 "copy. The CA is valid for 3650 days, or --days.",
-        .options = BIT(DIR) | BIT(DAYS) | BIT(FORCE) | BIT(JSON),
+        .options = OPTIONS(OPT(DIR), OPT(DAYS), OPT(FORCE), OPT(JSON)),
         .run = ctl_pki_init,
     },
     {
@@ -398,7 +404,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "The certificate is valid for 730 days, or --days. The node warns 14 days "
                 "before it expires. With --address it also names this address of the node, and "
                 "fits api: https there.",
-        .options = BIT(ADDRESS) | BIT(DIR) | BIT(DAYS) | BIT(FORCE) | BIT(JSON),
+        .options = OPTIONS(OPT(ADDRESS), OPT(DIR), OPT(DAYS), OPT(FORCE), OPT(JSON)),
         .run = ctl_pki_issue,
     },
     {
@@ -408,7 +414,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Copy only the certificate, node-N.pem, to the node. It uses the new one within "
                 "a minute, or at once after SIGHUP. The old certificate stays valid until it "
                 "expires. The new one names the same address, or that of --address.",
-        .options = BIT(ADDRESS) | BIT(DIR) | BIT(DAYS) | BIT(JSON),
+        .options = OPTIONS(OPT(ADDRESS), OPT(DIR), OPT(DAYS), OPT(JSON)),
         .run = ctl_pki_renew,
     },
     {
@@ -418,7 +424,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Copy crl.pem to every other node. They end their connections with the node "
                 "within a minute, or at once after SIGHUP. The command deletes the node's files "
                 "from the directory.",
-        .options = BIT(DIR) | BIT(JSON),
+        .options = OPTIONS(OPT(DIR), OPT(JSON)),
         .run = ctl_pki_revoke,
     },
     {
@@ -431,7 +437,7 @@ const struct ctl_command ctl_commands[] = {
                 "address of a router or server. If a node answers, the command also reports which "
                 "links of the nodes lead to a network that the file does not have. With --ask it "
                 "checks whether your resolver already has one of the zones.",
-        .options = API | BIT(JSON) | BIT(ASK),
+        .options = OPTIONS(API, OPT(JSON), OPT(ASK)),
         .run = ctl_settings_check,
     },
     {
@@ -451,7 +457,7 @@ const struct ctl_command ctl_commands[] = {
                 "command asks before it changes more than three clients, unless you add --yes. "
                 "An edit that is not applied stays in a file in $TMPDIR or /var/tmp; give that as "
                 "FILE to continue.",
-        .options = API | BIT(JSON) | BIT(COMMENT) | BIT(DRY_RUN) | BIT(YES),
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES)),
         .run = ctl_settings_edit,
     },
     {
@@ -466,7 +472,7 @@ const struct ctl_command ctl_commands[] = {
                 "settings. If it would undo changes that were made elsewhere since it was last "
                 "applied, a terminal shows them and asks, and so does --dry-run without asking. "
                 "A script applies the file with a warning, unless you add --strict.",
-        .options = API | BIT(JSON) | BIT(COMMENT) | BIT(DRY_RUN) | BIT(YES) | BIT(STRICT),
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES), OPT(STRICT)),
         .run = ctl_settings_apply,
     },
     {
@@ -474,13 +480,13 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "[VERSION]",
         .text = "print the current settings file, or that of a version",
         .more = "--json adds when it was applied, by whom and why.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_settings_show,
     },
     {
         .name = "settings history",
         .text = "list the last 32 versions of the settings: when, by whom and why",
-        .options = API | BIT(FORMAT) | BIT(JSON),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON)),
         .run = ctl_settings_history,
     },
     {
@@ -489,7 +495,7 @@ const struct ctl_command ctl_commands[] = {
         .text = "compare the current settings with the version before, another version, or a "
                 "file",
         .more = "It uses diff(1). With --json its output is in the member diff.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_settings_diff,
     },
     {
@@ -501,7 +507,7 @@ const struct ctl_command ctl_commands[] = {
                 "reservations that were added by command; or FILE, a network.yaml, which needs no "
                 "server. Standard error reports what the other server cannot express. "
                 "The other server has a file for each family; --ipv6 writes that of IPv6.",
-        .options = API | BIT(OUTPUT) | BIT(JSON) | BIT(FAMILY6),
+        .options = OPTIONS(API, OPT(OUTPUT), OPT(JSON), OPT(FAMILY6)),
         .run = ctl_settings_export,
     },
     {
@@ -510,7 +516,7 @@ const struct ctl_command ctl_commands[] = {
         .text = "print router advertisements that match a network, for radvd",
         .more = "The flags and prefixes follow from the current settings; or from FILE, a "
                 "network.yaml, which needs no server.",
-        .options = API,
+        .options = OPTIONS(API),
         .run = ctl_settings_radvd,
     },
     {
@@ -519,7 +525,7 @@ const struct ctl_command ctl_commands[] = {
         .text = "apply an earlier version of the settings again, as a new version",
         .more = "Reservations that were added by command stay. If one of them conflicts with the "
                 "earlier settings, the command is refused.",
-        .options = API | BIT(JSON) | BIT(COMMENT) | BIT(DRY_RUN) | BIT(YES),
+        .options = OPTIONS(API, OPT(JSON), OPT(COMMENT), OPT(DRY_RUN), OPT(YES)),
         .run = ctl_settings_rollback,
     },
     {
@@ -528,7 +534,7 @@ const struct ctl_command ctl_commands[] = {
         .text = "show or replace the secret from which IPv6 addresses are derived",
         .more = "KEY is new for a random one, or 64 hex digits. Leases stay, and clients without "
                 "one get other addresses than before. --json adds the server DUID.",
-        .options = API | BIT(JSON),
+        .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_settings_address_key,
     },
 #define X(format, files, what, ...)                                      \
@@ -537,8 +543,8 @@ const struct ctl_command ctl_commands[] = {
         .arguments = files,                                              \
         .text = "convert " what " into a network.yaml",                  \
         .more = import_more,                                             \
-        .options = BIT(MAP) | BIT(CHARSET) | BIT(OUTPUT) | BIT(JSON) | BIT(STRICT) | \
-                   BIT(NAMES) | BIT(SOCKET), \
+        .options = OPTIONS(OPT(MAP), OPT(CHARSET), OPT(OUTPUT), OPT(JSON), OPT(STRICT), \
+                   OPT(NAMES), OPT(SOCKET)), \
         .run = ctl_import,                                               \
     },
     IMPORT_FORMATS(X)
@@ -553,7 +559,7 @@ const struct ctl_command ctl_commands[] = {
                 "with a reservation. Prints the differences in addresses, times, options and "
                 "boot fields, and reports what the import left out and the settings do not "
                 "contain either. Needs no server. The exit code is 1 if anything differs.",
-        .options = BIT(MAP) | BIT(CHARSET) | BIT(FORMAT) | BIT(JSON),
+        .options = OPTIONS(OPT(MAP), OPT(CHARSET), OPT(FORMAT), OPT(JSON)),
         .run = ctl_import_compare,
     },
     {

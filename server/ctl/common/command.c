@@ -19,7 +19,12 @@ const struct ctl_option_text ctl_options[] = {
 
 bool ctl_has_option(const struct ctl_command *c, unsigned i)
 {
-    return i == CTL_OPTION_HELP || (c->options & UINT64_C(1) << CTL_OPTION_BIT(i)) != 0;
+    for (const enum ctl_option *o = c->options; o != NULL && *o != CTL_OPTION_HELP; o++) {
+        if (*o == i) {
+            return true;
+        }
+    }
+    return i == CTL_OPTION_HELP;
 }
 
 int ctl_fail(int exit, const char *format, ...)

@@ -99,14 +99,6 @@ enum ctl_option {
         CTL_OPTION_COUNT,
 };
 
-/* The bit of an option in ctl_command.options. ADDRESS6 to NETWORK share one bit. */
-#define CTL_OPTION_BIT(option)                              \
-    ((option) <= CTL_OPTION_ADDRESS6  ? (option)            \
-     : (option) <= CTL_OPTION_NETWORK ? CTL_OPTION_ADDRESS6 \
-                                      : (option) - (CTL_OPTION_NETWORK - CTL_OPTION_ADDRESS6))
-
-_Static_assert(CTL_OPTION_BIT(CTL_OPTION_COUNT) <= 64, "a command has a bit for each");
-
 enum {
     CTL_WHERE_MAX = 16,
     CTL_GIVEN_MAX = 64,
@@ -159,7 +151,7 @@ struct ctl_command {
     const char *arguments;             /* as in the usage, "[WORD]" if optional; NULL: none */
     const char *text;                  /* one-line summary; NULL: that of the API route */
     const char *more;                  /* further paragraphs of --help, or NULL */
-    uint64_t options;                  /* a bit per option; --help is always accepted */
+    const enum ctl_option *options;    /* ends with --help; NULL: that alone */
     const struct ctl_request *request; /* its API route, or NULL */
     const char *done;                  /* success message; {name} is a member of the response */
     int (*run)(const struct ctl_line *line); /* NULL: ctl_request() */
