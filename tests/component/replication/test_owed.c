@@ -162,12 +162,14 @@ TEST(a_node_whose_machine_was_put_back_as_it_ran_is_outdated)
 {
     struct replica *r = cluster.nodes[0].replica;
     struct command c = cluster_bind(0);
+    uint64_t next;
 
     assert_int_equal(cluster_propose(&cluster, 0, &c).outcome, OUTCOME_DONE);
     assert_false(replica_is_outdated(r));
-    r->pending.next_sequence--;
+    next = r->pending.next_sequence; /* may count commands of the node that are not applied yet */
+    (void)store_last_command(r->store, r->config.node, &r->pending.next_sequence);
     assert_true(replica_is_outdated(r));
-    r->pending.next_sequence++;
+    r->pending.next_sequence = next;
 }
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, cluster_formed, cluster_done)
