@@ -89,6 +89,7 @@ sim_test(leasehold-sim clocks ARGS --clocks SEEDS 900316 900316)
 sim_test(leasehold-sim clocks ARGS --clocks SEEDS 901007 901007)
 # Clocks and power do what they like.
 sim_test(leasehold-sim clocks ARGS --clocks SEEDS 1 12)
+sim_test(leasehold-sim isolated_while_frozen ARGS --clocks --ipv6 4400276)
 # Outages, imports, restores and renamed networks.
 sim_test(leasehold-sim recovery ARGS --recovery --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim reply_before_restore ARGS --recovery --ipv6 4300174)
