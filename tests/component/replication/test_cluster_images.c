@@ -1,6 +1,7 @@
 #include <stdio.h>
 
 #include "replication/identity.h"
+#include "replication/replica_state.h"
 #include "support/cluster.h"
 #include "support/log_files.h"
 #include "support/test.h"
@@ -8,8 +9,6 @@
 /* A data directory is rolled back to an older image while another node is away that never had the
  * missing entries. These two are a majority, but must not elect a leader. */
 enum { N_LEASES = 10, TOLD_MS = 10000, KEPT_MS = 500, TRIED_MS = 3000, DAY_MS = 86400000 };
-
-enum { NEVER_MS = 600000 };
 
 static unsigned first, victim, away; /* their indexes */
 
@@ -115,6 +114,22 @@ static bool owes_until(struct cluster *c, void *data)
     return replica_reached(c->nodes[victim].replica)->owed.committed >= *(uint64_t *)data;
 }
 
+/* With its clock behind, a start adds a random step to the boot id of the image. One that ends up
+ * below an earlier start exits as outdated, and is started again, as systemd would. */
+static void start_from(const char *image)
+{
+    uint64_t before = cluster.nodes[victim].replica->config.boot_id;
+
+    cluster_stop(&cluster, victim);
+    dir_remove(cluster.nodes[victim].dir);
+    dir_copy(image, cluster.nodes[victim].dir);
+    cluster_start(&cluster, victim);
+    while (cluster.nodes[victim].replica->config.boot_id < before) {
+        cluster_stop(&cluster, victim);
+        cluster_start(&cluster, victim);
+    }
+}
+
 TEST(a_node_is_told_each_time_that_it_is_put_back_to_the_same_image)
 {
     char image[DIR_PATH_MAX * 2];
@@ -123,8 +138,6 @@ TEST(a_node_is_told_each_time_that_it_is_put_back_to_the_same_image)
     victim = (first + 1) % CLUSTER_N;
     start_ahead(victim);
     image_of(victim, image);
-    /* It must not be elected: after commands of its own, a start with a lower boot ID is fatal. */
-    cluster.config.election_ms = NEVER_MS;
     for (unsigned i = 0; i < 2; i++) {
         struct command c = cluster_bind(i);
         uint64_t index;
@@ -133,10 +146,7 @@ TEST(a_node_is_told_each_time_that_it_is_put_back_to_the_same_image)
         cluster_assert_equal(&cluster);
         cluster_run(&cluster, 500);
         index = store_applied_index(cluster.nodes[first].store);
-        cluster_stop(&cluster, victim);
-        dir_remove(cluster.nodes[victim].dir);
-        dir_copy(image, cluster.nodes[victim].dir);
-        cluster_start(&cluster, victim);
+        start_from(image);
         assert_true(cluster_run_until(&cluster, TOLD_MS, owes_until, &index));
         cluster_assert_serving(&cluster);
     }
