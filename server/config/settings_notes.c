@@ -13,6 +13,7 @@
 #include "server/config/names_notes.h"
 #include "server/config/settings_locate.h"
 #include "server/config/settings_options.h"
+#include "server/config/subnet_notes.h"
 #include "server/policy/classify.h"
 #include "server/policy/v4/choose.h"
 #include "storage/settings/problem_list.h"
@@ -461,6 +462,7 @@ static int check_all(struct checker *l, const struct settings_file *file)
         check_class_networks(l);
         boot_notes_collect(&l->found, network_map_settings(map));
         names_notes_collect(&l->found, network_map_settings(map));
+        subnet_notes_collect(&l->found, network_map_settings(map));
     }
     map = network_map_free(map);
     return r == 0 ? 0 : ERR_NOMEM;

@@ -14,7 +14,7 @@ enum { TEXT_SIZE = 8192 };
 static struct config_problems notes;
 
 /* Reads the settings, which must be valid, into `notes`. */
-static unsigned look_at(const char *text)
+static unsigned look_at_all(const char *text)
 {
     static struct config_problems problems;
     CLEANUP(settings_file_freep) struct settings_file *file = NULL;
@@ -22,6 +22,21 @@ static unsigned look_at(const char *text)
     assert_int_equal(settings_file_parse(bytes_of_text(text), &problems, &file), 0);
     assert_int_equal(settings_notes(file, bytes_of_text(text), &notes), 0);
     return notes.n;
+}
+
+/* The same without the notes on subnets that lack a router or a DNS server, as most here do. */
+static unsigned look_at(const char *text)
+{
+    unsigned n = 0;
+
+    (void)look_at_all(text);
+    for (unsigned i = 0; i < problems_kept(&notes); i++) {
+        if (strstr(notes.list[i].text, "{send: no}") == NULL) {
+            notes.list[n++] = notes.list[i];
+        }
+    }
+    notes.n = n;
+    return n;
 }
 
 /* The same, with @n octets of option 43 replacing "@" in @form. */
@@ -262,9 +277,9 @@ TEST(many_names_are_shortened_and_many_notes_are_counted)
         for (unsigned k = 0; k < 20; k++) {
             n += (size_t)sprintf(text + n, "%s10.0.%u.%u", k == 0 ? "" : ", ", i, k + 10);
         }
-        n += (size_t)sprintf(text + n, "]}}]\n");
+        n += (size_t)sprintf(text + n, "], domain-name-servers: 9.9.9.9}}]\n");
     }
-    assert_int_equal(look_at(text), 120);
+    assert_int_equal(look_at_all(text), 120);
     assert_int_equal(problems_kept(&notes), PROBLEMS_MAX);
     assert_non_null(strstr(notes.list[0].text, "10.0.0.10, 10.0.0.11, "));
     assert_string_equal(notes.list[0].text + strlen(notes.list[0].text) - 5, ", ...");
@@ -300,6 +315,32 @@ TEST(a_zone_that_others_have_and_a_server_on_loopback_are_told)
     }
 }
 
+TEST(a_subnet_whose_new_clients_get_no_router_or_dns_server_is_told)
+{
+#define POOL SUBNET "    pools: [{range: 10.0.0.9-10.0.0.20}]\n"
+    static const char *const silent[] = {
+        "networks:\n" SUBNET,
+        "options: {domain-name-servers: 10.9.9.9}\nnetworks:\n" POOL
+        "    options: {routers: 10.0.0.1}\n",
+        "networks:\n" POOL "  options: {routers: {send: no}, domain-name-servers: {send: no}}\n",
+        "classes: [{name: all, options: {domain-name-servers: 10.9.9.9}}]\nnetworks:\n" POOL
+        "    options: {classless-static-routes: [0.0.0.0/0 10.0.0.1]}\n",
+        "networks:\n" SUBNET "    pools:\n    - range: 10.0.0.9-10.0.0.20\n"
+        "      options: {routers: 10.0.0.1, domain-name-servers: 10.0.0.1}\n",
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(silent); i++) {
+        assert_int_equal(look_at_all(silent[i]), 0);
+    }
+    assert_int_equal(look_at_all("networks:\n" POOL "    options: {routers: 10.0.0.1}\n"), 1);
+    assert_note(
+        0,
+        "f:4:5: clients of 10.0.0.0/24 get no DNS server: set the option domain-name-servers; the "
+        "value {send: no} says that they need none");
+    assert_int_equal(look_at_all("networks:\n" POOL), 1);
+    assert_non_null(strstr(notes.list[0].text, "get no router and no DNS server"));
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -311,6 +352,7 @@ int main(void)
         cmocka_unit_test(reservations_by_an_identifier_that_does_not_count_are_told),
         cmocka_unit_test(a_class_that_names_a_network_which_is_not_there_is_told),
         cmocka_unit_test(routes_that_take_away_the_default_route_are_told),
+        cmocka_unit_test(a_subnet_whose_new_clients_get_no_router_or_dns_server_is_told),
         cmocka_unit_test(a_boot_file_without_a_server_is_told),
         cmocka_unit_test(many_names_are_shortened_and_many_notes_are_counted),
         cmocka_unit_test(a_zone_that_others_have_and_a_server_on_loopback_are_told),

@@ -1,0 +1,14 @@
+#ifndef CONFIG_SUBNET_NOTES_H
+#define CONFIG_SUBNET_NOTES_H
+
+#include "proto/settings.h"
+#include "storage/settings/problem_list.h"
+
+/*
+ * Warns of each IPv4 subnet with a pool whose clients get no router or no DNS server. An option
+ * that is withheld (`send: no`), or that a pool or a class sets, shows that the operator has
+ * thought of it. IPv6 clients may learn both from router advertisements.
+ */
+void subnet_notes_collect(struct problem_list *found, const struct settings *s);
+
+#endif
