@@ -180,6 +180,30 @@ def test_the_server_says_when_it_can_be_asked(office):
         assert "cluster office" in shown and "CRITICAL" not in shown  # its network.yaml is on the way
 
 
+def test_an_own_address_from_dhcp_is_told(office):
+    first = machine(office, 1, "192.168.1.2")
+    assert "from a DHCP server" not in first.sh("leasehold init 2>&1")
+    first.sh("ip address change 192.168.1.2/24 dev eth0 valid_lft 3600 preferred_lft 3600")
+    assert "eth0: this host has its address 192.168.1.2 from a DHCP server" in first.sh("leasehold init --force 2>&1")
+
+
+def test_the_link_is_printed_when_the_node_serves(office):
+    first = machine(office, 1, "192.168.1.2")
+    first.sh("mkdir -p /run/systemd/system")
+    terminal, inner = pty.openpty()
+    process = subprocess.Popen(first.words("exec leasehold init --router none --dns none"), stdin=inner, stdout=inner, stderr=inner)
+    os.close(inner)
+    os.write(terminal, b"\n" * 12)
+    shown = b""
+    while b"https://192.168.1.2:8443/" not in shown:
+        shown += os.read(terminal, 4096)
+    log = first.log()
+    process.terminate()
+    process.wait(PATIENCE_S)
+    os.close(terminal)
+    assert b"The node serves. Open its dashboard" in shown and "event=settings" in log, log
+
+
 def test_a_person_is_asked(office):
     """On a terminal: a suggestion is taken with Enter, and a wrong answer is asked again."""
     first = machine(office, 1, "192.168.1.2")

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "proto/option/text.h"
+#include "server/io/address.h"
 
 /* The longest prefix with space for a router, this server and a client. */
 enum { LENGTH_MAX = 29 };
@@ -52,6 +53,22 @@ unsigned host_links(struct host_link out[HOST_LINKS_MAX])
     }
     freeifaddrs(list);
     return n;
+}
+
+bool host_has_leased(struct ip4 address)
+{
+    struct assigned list[ASSIGNED_MAX];
+    struct addresses *a = NULL;
+    unsigned n = 0;
+    bool is_leased = false;
+
+    if (addresses_new(&a) == 0 && addresses_list(a, list, &n) == 0) {
+        for (unsigned i = 0; i < n; i++) {
+            is_leased = is_leased || (list[i].is_leased && ip4_equal(list[i].address, address));
+        }
+    }
+    (void)addresses_free(a);
+    return is_leased;
 }
 
 /* Parses a line of /proc/net/route, "eth0 00000000 0100000A ...": interface, destination and

@@ -21,6 +21,9 @@ struct host_link {
 /* Fills @out, and returns the number of entries. */
 unsigned host_links(struct host_link out[HOST_LINKS_MAX]);
 
+/* Returns true if this host has @address for a limited time, as from a DHCP server. */
+bool host_has_leased(struct ip4 address);
+
 /* Finds this host's default gateway in @subnet. Returns false if there is none. */
 bool host_router(struct ip4_prefix subnet, struct ip4 *ret_router);
 

@@ -397,6 +397,21 @@ static int answer(
     return ctl_fail(CTL_USAGE, "init needs --%s: %s", name, q->expected);
 }
 
+/* Warns before the remaining questions, because the cure may change the address. */
+static void warn_of_leased_address(const struct init_answers *a)
+{
+    char address[IP4_TEXT_MAX];
+
+    if (host_has_leased(a->network.own)) {
+        (void)ctl_fail(
+            0,
+            "%s: this host has its address %s from a DHCP server, and loses it when that server is "
+            "off; make it static before you start a node here",
+            a->interface,
+            ip4_format(a->network.own, address));
+    }
+}
+
 int init_answers_get(const struct ctl_line *line, struct init_answers *ret_answers)
 {
     bool is_interactive = ctl_is_interactive(line);
@@ -407,6 +422,9 @@ int init_answers_get(const struct ctl_line *line, struct init_answers *ret_answe
     for (unsigned i = 0; i < ARRAY_LENGTH(questions) && exit == CTL_DONE; i++) {
         exit =
             answer(ret_answers, &questions[i], line->values[questions[i].option], is_interactive);
+        if (exit == CTL_DONE && questions[i].option == CTL_OPTION_SUBNET) {
+            warn_of_leased_address(ret_answers);
+        }
     }
     return exit;
 }

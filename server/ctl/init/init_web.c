@@ -5,14 +5,16 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "server/config/values.h"
+#include "server/ctl/api/node_client.h"
 #include "server/ctl/cluster/dashboard.h"
 #include "server/ctl/common/spawn.h"
 #include "server/ctl/init/init_answers.h"
 
-enum { WEB_PORT = 8443, PORTS_TRIED = 16 };
+enum { WEB_PORT = 8443, PORTS_TRIED = 16, POLL_MS = 100, SERVING_WAIT_MS = 20000 };
 
 #define EXPECTED "yes, no, or a port for HTTPS"
 
@@ -130,6 +132,28 @@ void init_web_next(struct init *i, struct ip4 address)
     }
 }
 
+/* A node answers its API before it has elected itself and applied network.yaml. A dashboard that
+ * is opened so early shows an outage. Returns false if the node does not serve in time. */
+static bool wait_until_serving(void)
+{
+    const struct timespec pause = { .tv_nsec = POLL_MS * 1000000L };
+    const struct node_request request = { .socket = NODE_FILE_SOCKET,
+                                          .method = "GET",
+                                          .path = "/readyz",
+                                          .wants_bytes = true,
+                                          .is_quiet = true };
+    struct node_response answer;
+
+    for (unsigned ms = 0; ms < SERVING_WAIT_MS; ms += POLL_MS) {
+        if (node_call(&request, NULL, &answer) == CTL_DONE) {
+            node_response_deinit(&answer);
+            return true;
+        }
+        (void)nanosleep(&pause, NULL);
+    }
+    return false;
+}
+
 bool init_web_start(void)
 {
     char words[][sizeof "systemctl"] = { "systemctl", "enable", "--now", "leasehold" };
@@ -145,8 +169,9 @@ bool init_web_start(void)
         (void)ctl_fail(0, "the node did not start; journalctl -u leasehold says why");
         return false;
     }
-    (void)puts(
-        "The node runs. Open its dashboard; leasehold dashboard prints a new link any time:");
+    (void)printf(
+        "%s. Open its dashboard; leasehold dashboard prints a new link any time:\n",
+        wait_until_serving() ? "The node serves" : "The node runs, but does not serve yet");
     (void)dashboard_invite(NODE_FILE_SOCKET, ROLE_ADMIN, true); /* init has succeeded */
     return true;
 }

@@ -30,7 +30,8 @@ struct node_https init_web(
 /* Appends the command that signs in at @address, or for IP4_ANY on this host, to the next steps. */
 void init_web_next(struct init *i, struct ip4 address);
 
-/* Offers to start this host's node, and then prints a sign-in link. Returns true if it runs. */
+/* Offers to start this host's node, and prints a sign-in link once it serves. Returns true if it
+ * runs. */
 bool init_web_start(void);
 
 #endif
