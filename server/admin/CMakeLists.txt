@@ -83,6 +83,7 @@ add_library(admin STATIC
   leases/list.c
   leases/one_lease.c
   leases/oui.c
+  leases/vendor_name.c
   leases/pool_count.c
   leases/search.c
   leases/search_term.c

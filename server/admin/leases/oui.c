@@ -9,6 +9,7 @@
 #include "base/own.h"
 #include "proto/option/text.h"
 #include "server/admin/http/file_stamp.h"
+#include "server/admin/leases/vendor_name.h"
 #include "server/config/read_file.h"
 
 enum { FILE_MAX = 32 * 1024 * 1024, DIGITS_MAX = 9, OUI_VENDOR_MAX = 80 };
@@ -205,7 +206,10 @@ void oui_add(json_t *row)
 
     if (text != NULL && text_parse_hex(text, &out) && out.n == sizeof octets &&
         find(writer_done(&out), vendor)) {
+        struct bytes name = vendor_name_short(vendor);
+
         (void)json_object_set_new(row, "maker", json_string(vendor));
+        (void)json_object_set_new(row, "vendor", json_stringn((const char *)name.at, name.n));
     }
 }
 

@@ -9,14 +9,15 @@
 /*
  * Vendor lookup by the OUI, the first digits of a MAC address. Thread-safe.
  *
- * The IEEE's registries come from Debian's optional package ieee-data. They are loaded on first
+ * The IEEE's registries come from Debian's package ieee-data, which may be missing. They are loaded on first
  * use, and again when the files change.
  */
 
 /* Reloads the registries if the files have changed. Call it once per request. */
 void oui_refresh(void);
 
-/* Adds the vendor as `maker` to a JSON row with a `hw_address`, if the vendor is known. */
+/* Adds the vendor to a JSON row with a `hw_address`, if it is known: the registered name as
+ * `maker`, and the short one as `vendor`. */
 void oui_add(json_t *row);
 
 /* Prepares a vendor search over many MAC addresses. Returns a malloc()ed bitmap of the OUIs whose

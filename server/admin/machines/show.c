@@ -59,7 +59,7 @@ json_t *scan_show(struct scan *s, uint32_t group)
 
     struct machine_summary f = scan_summary(s, m);
     json_t *shown = json_pack(
-        "{s:{}, s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:n, s:n}",
+        "{s:{}, s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:[], s:n, s:n, s:n}",
         "cards",
         "names",
         "leases",
@@ -71,7 +71,8 @@ json_t *scan_show(struct scan *s, uint32_t group)
         "blocks",
         "labels",
         "refused",
-        "maker");
+        "maker",
+        "vendor");
 
     const struct {
         const char *name;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "server/admin/leases/oui.h"
+#include "server/admin/leases/vendor_name.h"
 #include "support/test.h"
 
 static const char text[] = "Registry,Assignment,Organization Name,Organization Address\r\n"
@@ -78,12 +79,38 @@ TEST(a_mac_is_found_by_a_part_of_its_vendor_name)
     free(with);
 }
 
+TEST(a_short_name_has_no_legal_form_trade_or_city)
+{
+    static const char *const names[][2] = {
+        { "Pear, Inc.",                                "Pear"                     },
+        { "PEAR TECHNOLOGIES CO.,LTD",                 "PEAR"                     },
+        { "Shenzhen Green Pear Electronics Co., Ltd.", "Green Pear"               },
+        { "Pear (Trading) Ltd",                        "Pear"                     },
+        { "Pear  GmbH & Co. KG ",                      "Pear"                     },
+        { "Pear Technology Partners",                  "Pear Technology Partners" },
+        { "Coast Inc",                                 "Coast"                    },
+        { "Systems Ltd",                               "Systems"                  },
+        { "Beijing Co.",                               "Beijing"                  },
+        { "(none)",                                    "(none)"                   },
+        { "",                                          ""                         },
+    };
+
+    for (unsigned i = 0; i < sizeof names / sizeof names[0]; i++) {
+        struct bytes name = vendor_name_short(names[i][0]);
+        char shown[80];
+
+        (void)snprintf(shown, sizeof shown, "%.*s", (int)name.n, (const char *)name.at);
+        assert_string_equal(shown, names[i][1]);
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_longest_assigned_prefix_gives_the_vendor),
         cmocka_unit_test(an_address_that_a_machine_made_up_is_nobodys),
         cmocka_unit_test(a_mac_is_found_by_a_part_of_its_vendor_name),
+        cmocka_unit_test(a_short_name_has_no_legal_form_trade_or_city),
         cmocka_unit_test(other_texts_are_no_hardware_addresses),
     };
 
