@@ -8,7 +8,7 @@ import { exact } from "./words.js";
 
 export const nameOf = (m) => m.name ?? m.id;
 export const machineLink = (m) => link(nameOf(m), to("machine", m.id));
-export const makerOf = (m) => m.maker ?? (/^.[26ae]:/.test(m.hw_address) ? "private MAC" : "");
+export const makerOf = (m) => m.vendor ?? (/^.[26ae]:/.test(m.hw_address) ? "private MAC" : "");
 export const addressOf = (m) => m.address ?? m.addresses6[0] ?? m.prefixes[0] ?? m.reservations.find((r) => r.reserved6)?.reserved6.split(" ")[0];
 export const leasedOf = (l) => (l.kind === "prefix" ? `${l.address}/${l.prefix_length}` : l.address);
 export const stateOf = (m) => (m.waiting ? "No address" : m.online ? "Online" : m.seen_at ? "Not seen recently" : "Never seen");

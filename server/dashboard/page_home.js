@@ -2,6 +2,7 @@
 
 import { button, h, icon, link, to } from "./dom.js";
 import { ask, may } from "./ask.js";
+import { fullPoolsText, waitingText } from "./full.js";
 import { state } from "./state.js";
 import { explain } from "./tell.js";
 import { undoneProblems } from "./undone.js";
@@ -26,10 +27,13 @@ function placeOf({ kind, network, subject }) {
 }
 
 // Lists the alerts, and then the machines without an address that no alert and no block explains.
-export function problems({ alerts, refused, cluster_time: now, undone_settings: loss }) {
-  const known = [...undoneProblems(loss), ...alerts];
+// `waiting` are the clients without an address, with the names that people gave them.
+export function problems({ alerts, refused, cluster_time: now, undone_settings: loss }, waiting) {
+  const nameOf = (r) => waiting?.find((m) => m.label && m.hw_address === r.hw_address && (m.hw_address || m.client_id === r.client_id))?.label;
+  const withPools = (a) => (a.kind === "pool-full" && waiting ? { ...a, words: `${fullPoolsText(a.network, a.subject)} ${waitingText(a.network, waiting)}` } : a);
+  const known = [...undoneProblems(loss), ...alerts.map(withPools)];
   const names = refused.filter((r) => new Date(now) - new Date(r.at) < 3600000 && !/^(BLOCKED|STRANGER_CHOSEN)$/.test(r.reason)
-    && !alerts.some((a) => a.kind === TOLD_BY[r.reason] && a.network === r.network)).map((r) => r.hostname || r.hw_address || r.client_id);
+    && !alerts.some((a) => a.kind === TOLD_BY[r.reason] && a.network === r.network)).map((r) => nameOf(r) || r.hostname || r.hw_address || r.client_id);
   return names.length === 0 ? known : [...known, { place: ["See why", "machines?show=none"],
     title: `${refused.length < REFUSED_LISTED ? "" : "At least "}${plural(names.length, "client")} got no address`,
     words: `${listed(names.length > 4 ? [...names.slice(0, 3), "others"] : names)} asked in the last hour.` }];
@@ -51,14 +55,16 @@ function problem(p) {
 
 export const every = 10000;
 export const watch = (status) => [state.isGone, problems(status).map((p) => [p.title, p.text, p.words]), outlook(status),
-  whoAnswersFacts(status), status.events?.[0], status.edited_settings, status.edited_settings_outdated];
+  whoAnswersFacts(status), status.events?.[0], status.n_waiting, status.edited_settings, status.edited_settings_outdated];
+
+const loadWaiting = async () => (state.status.n_waiting > 0 ? (await ask("/v1/waiting?limit=1000")).machines : []);
 
 // Lets each part fail alone: the problems must show when the database does not answer.
 export const load = () => (state.isGone ? []
-  : Promise.all([loadCards(6), loadSummary(), ask("/v1/activity?limit=7")].map((part) => part.catch(() => null))));
+  : Promise.all([loadCards(6), loadSummary(), ask("/v1/activity?limit=7"), loadWaiting()].map((part) => part.catch(() => null))));
 
-export function render([cards, summary, recent]) {
-  const { status, isGone } = state, list = problems(status), label = (words) => h("h2", { class: "label" }, words);
+export function render([cards, summary, recent, waiting]) {
+  const { status, isGone } = state, list = problems(status, waiting), label = (words) => h("h2", { class: "label" }, words);
   const title = isGone ? "This node is unreachable" : list.length ? `${plural(list.length, "thing needs", "things need")} you` : "All is well";
   const missing = h("p", { class: "quiet" }, "The node cannot tell this now.");
   return { title, content: [

@@ -87,7 +87,7 @@ export function render(data) {
       h("div", { class: "stack" },
         h("section", { class: "card" }, facts({ Address: m.address ? addressLink(m.address) : !m.addresses6.length && "none", IPv6: lines(m.addresses6), Prefix: lines(m.prefixes),
           Network: m.network && link(m.network, to("networks", m.network)),
-          "DNS name": mono(leases.find((l) => l.dns_name)?.dns_name), Port: m.port, MAC: mono(cards.join(" ") || m.hw_address), DUID: lines(m.duids.map(mono)), Vendor: makerOf(m),
+          "DNS name": mono(leases.find((l) => l.dns_name)?.dns_name), Port: m.port, MAC: mono(cards.join(" ") || m.hw_address), DUID: lines(m.duids.map(mono)), Vendor: m.maker ?? makerOf(m),
           "Host name": given !== m.name && given,
           "Sends host name": m.names.filter((name) => name !== m.name).join(", "), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
         reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, reservedOf(r) ? `Reserved: ${reservedOf(r)}` : "Reserved without an address"),

@@ -3,14 +3,14 @@
 import { button, h, link, to } from "./dom.js";
 import { ask, may, sql } from "./ask.js";
 import { changed, keep, state, where } from "./state.js";
-import { addressOf, askToBlock, blockAct, KINDS, lamp, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
+import { addressOf, askToBlock, blockAct, KINDS, lamp, leasedOf, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
 import { save } from "./csv.js";
 import { blockedBy, waitingList } from "./waiting.js";
 import { ago, count, plural } from "./words.js";
 
 const PAGE = 100, SAVED_MOST = 20000; // each page of a file walks all leases
 const TABS = { "": "All", online: "Online", new: "New today", static: "Static", blocked: "Blocked", none: "No address" };
-const COLUMNS = { name: "Client", maker: "Vendor", address: "Address", network: "Network", port: "Port", seen: "Seen" };
+const COLUMNS = { name: "Client", mac: "MAC address", maker: "Vendor", address: "Address", network: "Network", port: "Port", ends: "Lease ends", seen: "Seen" };
 
 const filterOf = ({ show, find, search = find ?? "", sort = "name" }) => ({ search, sort,
   ...(/^(online|new|static|blocked|unseen)$/.test(show) && { [show]: "yes" }) });
@@ -44,22 +44,33 @@ export async function load({ query }, isAsked) {
 const chip = (words, kind = "") => h("span", { class: `chip ${kind}` }, words);
 export const chips = (m) => [m.static && chip("static"), m.blocked && chip("blocked", "bad"), m.refused?.reason === "STRANGER_CHOSEN" && chip("rogue server", "bad")];
 
-const row = (m, show) => h("tr", {},
-  h("td", { class: "name" }, lamp(m), machineLink(m), chips(m), show === "blocked" && m.blocks[0] && h("small", {}, blockedBy(m.blocks[0]))),
-  h("td", { class: "maker" }, makerOf(m)),
-  h("td", { class: m.address || !addressOf(m) ? "address" : "address six" }, addressOf(m) ?? h("span", { class: m.waiting ? "alarm" : "quiet" }, "none"),
-    [m.addresses6[0], m.prefixes[0]].map((more) => more && more !== addressOf(m) && h("small", {}, more))),
-  h("td", { class: "network" }, m.network && link(m.network, to("networks", m.network))), h("td", { class: "port" }, m.port),
-  h("td", { class: "seen" }, m.seen_at ? ago(m.seen_at) : "never"), show === "blocked" && h("td", {}, blockAct(m)));
+// The end of the lease of the address that the list shows.
+function leaseEnd(m) {
+  const at = [...m.leases, ...m.leases6].find((l) => l.state === "bound" && leasedOf(l) === addressOf(m))?.expires_at;
+  return at && (at === "never" ? at : ago(at));
+}
+
+// The columns that are hidden while no row of the page has a value.
+const OPTIONAL = { mac: (m) => m.hw_address, maker: makerOf, network: (m) => m.network && link(m.network, to("networks", m.network)), port: (m) => m.port, ends: leaseEnd };
+
+function cell(key, m, show) {
+  if (key === "name") return h("td", { class: key }, lamp(m), machineLink(m), chips(m), show === "blocked" && m.blocks[0] && h("small", {}, blockedBy(m.blocks[0])));
+  if (key === "address") return h("td", { class: m.address || !addressOf(m) ? "address" : "address six" }, addressOf(m) ?? h("span", { class: m.waiting ? "alarm" : "quiet" }, "none"),
+    [m.addresses6[0], m.prefixes[0]].map((more) => more && more !== addressOf(m) && h("small", {}, more)));
+  return h("td", { class: key }, key === "seen" ? (m.seen_at ? ago(m.seen_at) : "never") : OPTIONAL[key](m));
+}
+
+const row = (m, columns, show) => h("tr", {}, columns.map(([key]) => cell(key, m, show)), show === "blocked" && h("td", {}, blockAct(m)));
 
 function table({ machines, total, query }) {
   const { sort, search } = filterOf(query), offset = Number(query.offset ?? 0), by = sort.replace("-", "");
+  const columns = Object.entries(COLUMNS).filter(([key]) => !OPTIONAL[key] || by === key || machines.some(OPTIONAL[key]));
   const heading = ([key, words]) => h("th", { class: key, "aria-sort": by === key && (sort === key ? "ascending" : "descending") },
-    key === "maker" ? words : button(words, () => choose({ search, sort: (by === key ? sort === key : key === "seen") ? `-${key}` : key }), "plain"));
+    /^(mac|maker|ends)$/.test(key) ? words : button(words, () => choose({ search, sort: (by === key ? sort === key : key === "seen") ? `-${key}` : key }), "plain"));
   const turn = (words, by) => button(words, () => choose({ search, offset: Math.max(0, offset + by) }));
   return [machines.length === 0 ? h("p", { class: "empty" }, "No client matches. One appears here as soon as it asks for an address.")
     : h("table", { class: "card machines-table", "aria-label": "Clients" },
-      h("thead", {}, h("tr", {}, Object.entries(COLUMNS).map(heading), query.show === "blocked" && h("td"))), h("tbody", {}, machines.map((m) => row(m, query.show)))),
+      h("thead", {}, h("tr", {}, columns.map(heading), query.show === "blocked" && h("td"))), h("tbody", {}, machines.map((m) => row(m, columns, query.show)))),
   h("p", { class: "row quiet" }, machines.length > 0 && h("span", { role: "status" }, `${count(offset + 1)} to ${count(offset + machines.length)} of ${plural(total, "client")}`),
     offset > 0 && turn("Previous", -PAGE), offset + PAGE < total && turn("Next", PAGE))];
 }

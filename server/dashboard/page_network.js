@@ -48,7 +48,7 @@ function about(cell, { first, last, size }) {
   return [h("p", { class: "address" }, cell.address),
     h("p", { class: "row" }, h("i", { class: `swatch is-${cell.state}` }),
       h("span", {}, cell.state === "quiet" ? "Leased" : STATES[cell.state], name && cell.renewed_at && [", seen ", ago(cell.renewed_at)])),
-    name && [h("h3", {}, link(name, machine)), h("p", { class: "quiet" }, [cell.maker, cell.hw_address].filter((text) => text && text !== name).join(", "))],
+    name && [h("h3", {}, link(name, machine)), h("p", { class: "quiet" }, [cell.vendor, cell.hw_address].filter((text) => text && text !== name).join(", "))],
     words && h("p", { class: cell.state === "stranger" ? "alarm" : "quiet" }, words), cell.comment && h("p", {}, h("q", {}, cell.comment)),
     h("p", { class: "row" }, !edge && addressActs(cell.address, cell.state === "held" ? "quarantined" : cell.state))];
 }

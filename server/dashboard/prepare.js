@@ -6,6 +6,7 @@ import { at, button, h } from "./dom.js";
 import { draft } from "./draft.js";
 import { add, asked, listOf } from "./form.js";
 import { overlap, subnetsOf } from "./review.js";
+import { usualOption } from "./suggest.js";
 import { propose } from "./tell.js";
 import { prose } from "./words.js";
 import { parse, same, set } from "./yaml.js";
@@ -27,6 +28,9 @@ export function grown(name, which) {
   throw new Error(`no pool of ${name} has space to grow: make its subnet larger, or add a subnet or a pool`);
 }
 
+// The options that a new network is likely to share with the others, by the names of their fields.
+const SHARED = { dns: "domain-name-servers", domain: "domain-name", search: "domain-search", ntp: "ntp-servers" };
+
 // Asks for a new network. It suggests the subnets in which this node has an address and no network.
 export async function addNetwork(schema, query = {}) {
   const { auto, interfaces } = await ask("/v1/interfaces").catch(() => ({ interfaces: [] })), known = subnetsOf(draft.text);
@@ -38,10 +42,14 @@ export async function addNetwork(schema, query = {}) {
   const suggest = (values) => Object.entries(values).forEach(([name, value]) => { // never over what was typed
     if (!input(name).value || input(name).value === suggested[name]) input(name).value = suggested[name] = value;
   });
+  const shared = Object.entries(SHARED).map(([name, option]) => ({ name, option, ...usualOption(draft.text, option) }))
+    .filter((o) => o.name === "dns" || o.suggest("router"));
+  const followRouter = () => suggest(Object.fromEntries(shared.map((o) => [o.name, o.suggest(input("router").value.trim())])));
   const follow = () => {
     const { first, last, size } = toSubnet(input("subnet").value.trim()), own = spare.map((a) => a.address);
     if (size > 2) suggest({ range: `${toText(first + Math.max(2, Math.min(50, size >> 2)))}-${toText(last - 1)}`,
       router: query.relay ?? (own.includes(toText(first + 1)) ? "" : toText(first + 1)) });
+    followRouter();
   };
   const choose = ({ on = "", subnet: prefix }) => {
     input("subnet").value = prefix ?? "";
@@ -52,12 +60,13 @@ export async function addNetwork(schema, query = {}) {
     title: "Add a network",
     says: [spare.length > 0 && h("p", { class: "row" }, "This node is also in", spare.slice(0, 8).map((a) => button(`${a.subnet} on ${a.on}`, () => choose(a))))],
     fields: [asked(network.name, "title", { required: true }), asked(subnet, "subnet", { required: true, oninput: follow }),
-      asked(pools.items.properties.range, "range"), asked(options.properties.routers, "router"), asked(options.properties["domain-name-servers"], "dns"),
+      asked(pools.items.properties.range, "range"), asked(options.properties.routers, "router", { oninput: followRouter }),
+      shared.map((o) => asked(options.properties[o.option], o.name, { placeholder: o.inherited && `${o.inherited}, as all networks` })),
       h("small", {}, prose(auto ? "Each node that has an address in the subnet serves it at once. Clients behind a relay need no such address."
         : "Clients behind a relay are served at once. For a VLAN, node.yaml of each node needs `links: auto` or a link to the network, and one restart."))],
     verb: "Add to the draft",
-    act({ title, subnet: prefix, range, router, dns }) {
-      const told = Object.entries({ routers: router, "domain-name-servers": dns }).filter(([, v]) => v).map(([key, v]) => [key, v.split(/[\s,]+/)]);
+    act({ title, subnet: prefix, range, router, ...more }) {
+      const told = [["routers", router], ...shared.map((o) => [o.option, more[o.name]])].filter(([, v]) => v).map(([key, v]) => [key, key === "domain-name" ? v : v.split(/[\s,]+/)]);
       return add(["networks", listOf(parse(draft.text).value?.networks).length], { name: title,
         subnets: [{ subnet: prefix, ...(range && { pools: [{ range }] }), ...(told.length && { options: Object.fromEntries(told) }) }] }, draft.base);
     },

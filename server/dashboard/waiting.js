@@ -3,6 +3,7 @@
 import { h, link, to } from "./dom.js";
 import { may } from "./ask.js";
 import { blockAct, machineLink, makerOf } from "./acts.js";
+import { fullPoolsText } from "./full.js";
 import { ago, plural, prose, sentence } from "./words.js";
 
 const settings = (words, ...where) => may("admin") && [words, to("settings", ...where)];
@@ -22,7 +23,7 @@ export function reasonOf(r) {
   const [title, cure] = REASONS[r.reason]?.(r)
     ?? [`No address${r.network && ` in ${r.network}`}`, /BOOTP|RESERVED|SUBNET|ROOM|LEASE/.test(r.reason) && settings("Open the settings", r.network)];
   return { title, cure: cure && link(...cure, "button main"),
-    words: [h("p", {}, prose(sentence(r.text)), " ", code(r.reason)), h("p", { class: "quiet" }, prose(sentence(r.next)))] };
+    words: [h("p", {}, REASONS[r.reason] === full && fullPoolsText(r.network) || prose(sentence(r.text)), " ", code(r.reason)), h("p", { class: "quiet" }, prose(sentence(r.next)))] };
 }
 
 export const code = (reason) => h("abbr", { class: "code", title: "Its name in the log and in REASONS.md" }, reason);

@@ -11,7 +11,7 @@ from browser import MARKUP, Browser
 from conftest import LEASEHOLD, ask_for_text, network, no_crash
 from https import offer
 from lab import Lab, wait_for
-from rawclient import ACK, DISCOVER, RawClient
+from rawclient import ACK, BOOTP, DISCOVER, RawClient
 from selenium.webdriver.common.keys import Keys
 
 FORMULA = "=1+1,\"x\""
@@ -168,6 +168,14 @@ def test_a_story_tells_leases_that_are_over_and_renewals_as_one(lab, given):
     assert (gone["id"], gone["address"], gone["online"]) == (card, None, False)
 
 
+def test_a_story_leaves_out_that_a_node_was_not_in_turn(lab, given):
+    heard = {n: [m["reason"] for m in ask(lab, f"clients/01{PHONE.replace(':', '')}", node=n)["messages"]] for n in lab.nodes}
+    idle = [n for n, reasons in heard.items() if "OFFERED" not in reasons]
+    assert len(idle) == 2 and all(heard[n] for n in idle), heard
+    for n in idle:
+        assert [entry["kind"] for entry in ask(lab, f"machines/{PHONE}/story", node=n)["story"]] == ["bound"], heard
+
+
 def test_bad_input_gets_a_clear_answer(lab, given):
     for path, words in (("search", "text: expected"), ("search?text=", "text: expected"),
                         (f"search?text={'x' * 401}", "1 to 400"),
@@ -209,10 +217,15 @@ def rows_of(browser):
     return browser.driver.execute_script("return [...document.querySelectorAll('tbody .name a')].map((a) => a.text)")
 
 
+def columns_of(browser):
+    return browser.driver.execute_script("return [...document.querySelectorAll('thead th')].map((th) => th.textContent)")
+
+
 def test_who_may_read_finds_sorts_and_saves_and_changes_nothing(lab, browser, given):
     label(lab, ODD, MARKUP)
     browser.enter(lab.nodes[1], "read", "leases?search=desk")
     browser.until(lambda: rows_of(browser) == ["desk-1", "desk-10"])
+    assert columns_of(browser) == ["Client", "MAC address", "Vendor", "Address", "Network", "Lease ends", "Seen"]  # no ports
     browser.press("Client")
     browser.until(lambda: rows_of(browser) == ["desk-10", "desk-1"])
     browser.type("Show only clients with", "0200.0000.0d")
@@ -221,7 +234,12 @@ def test_who_may_read_finds_sorts_and_saves_and_changes_nothing(lab, browser, gi
     [lease] = csv.DictReader(io.StringIO(browser.saved("leases.csv")))
     assert (lease["address"], lease["vendor_class"], lease["user_class"]) == (given[ODD], MARKUP, f"'{FORMULA}")
     browser.go("machines")
-    browser.sees("1 to 9 of 9 clients", "American Micro-Fuel Device Corp.", "never")
+    browser.sees("1 to 9 of 9 clients", "American Micro-Fuel", "never")
+    assert columns_of(browser) == ["Client", "MAC address", "Vendor", "Address", "Network", "Port", "Lease ends", "Seen"]
+    printer = browser.driver.execute_script(
+        "return [...document.querySelectorAll('tbody tr')].map((r) => [...r.cells].map((c) => c.textContent))"
+        ".find((cells) => cells[0] == 'BRN0A100B')")
+    assert printer[1:3] == [PRINTER, "American Micro-Fuel"] and re.fullmatch(r"in \d+ min", printer[6])
     assert rows_of(browser).count("laptop") == rows_of(browser).count("box") == 1
     assert not browser.named("Reserve an address")
     browser.looks_right("machines")
@@ -346,6 +364,24 @@ def test_a_new_machine_waits_behind_a_button_and_is_named_on_home(lab, browser, 
     browser.sees("newcomer is called till now.")
 
 
+def test_home_calls_a_client_without_an_address_by_its_given_name(lab, browser, given, operating):
+    card = DESK.format(60)
+    label(lab, card, "Till 2")
+    till = client(lab, card, "android-5f3c")
+
+    def is_refused():
+        till.new_transaction()
+        till.send(BOOTP)
+        return card in ids(ask(lab, "waiting"))
+    assert wait_for(is_refused)
+    browser.go("home")
+    browser.sees("Till 2 asked in the last hour.")
+    assert "android-5f3c" not in browser.text()
+    assert till.obtain().type == ACK
+    till.close()
+    assert wait_for(lambda: card not in ids(ask(lab, "waiting")))
+
+
 def test_what_cannot_be_undone_asks_first(lab, browser, given, operating):
     for n, words, state in ((1, "Free the address", "released"), (10, "Stop renewing", "revoked")):
         address = given[DESK.format(n)]
@@ -379,6 +415,10 @@ def test_a_crowd_at_a_full_pool_is_listed_on_every_node_and_gets_a_larger_pool(l
     text = browser.driver.execute_script("return document.body.innerText")  # WebDriver takes seconds to read so many
     assert f"{CROWD} clients asked in the last hour" in text and "lan is full" in text and text.count("ap-7") == CROWD
     assert "Add addresses" not in text  # that is for an administrator
+    full = f"Nothing is free in the pool 192.168.77.100-192.168.77.{100 + POOL - 1}."
+    assert full in text
+    browser.go("home")
+    browser.sees(f"{full} {CROWD} clients wait for an address.")
     label(lab, waiting["id"], "Visitor's phone")
     browser.enter(lab.nodes[1], "admin", "machines?show=none&search=visitor%27s")
     browser.sees("1 client asked")

@@ -6,7 +6,7 @@ import time
 
 import pytest
 from browser import MARKUP, Browser
-from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
+from conftest import LEASEHOLD, apply_settings, apply_settings, ask_for_text, no_crash
 from https import offer
 from lab import Lab, wait_for
 from rawclient import ACK, OFFER, REQUEST, RawClient
@@ -216,6 +216,32 @@ def test_a_vlan_is_added_by_the_form_and_its_first_client_is_served(lab, browser
     browser.go("networks")
     browser.press("vlan40")
     browser.tab_to(f"{ack.yiaddr}, In use, first-one")
+    assert not browser.complaints()
+
+
+def test_a_new_network_is_offered_what_the_others_have_and_a_gap_is_named(lab, browser):
+    node = lab.nodes[1]
+    [(before,)] = node.sql("select source from settings where in_force")
+    own = "options: {routers: [192.168.77.254], domain-name-servers: [192.168.77.254], domain-name: lab.example}"
+    apply_settings(lab, SETTINGS.split("\n", 1)[1].replace("options: {routers: [192.168.77.254]}", own))
+    browser.enter(node, "admin", "networks")
+    browser.press("Add a network")
+    browser.sees("10.40.0.0/24 on lan0.40")
+    values = browser.driver.execute_script("return Object.fromEntries(new FormData(document.querySelector('dialog[open] form')))")
+    assert (values["router"], values["dns"], values["domain"]) == ("10.40.0.1", "10.40.0.1", "lab.example") and "ntp" not in values
+    browser.looks_right("add-network")
+    browser.press("Add to the draft")
+    browser.sees("Clients of 10.10.0.0/22 get no router and no DNS server")
+    assert "Clients of 10.40.0.0/24" not in browser.text()
+    for words in ("Review and apply", "Apply"):
+        browser.press(words)
+    browser.sees("is active")
+    client = RawClient(lab, lab.add_client("second", "02:00:00:00:40:02", "vlan40"))
+    client.extra = [(55, bytes([3, 6, 15]))]
+    options = client.obtain().options
+    client.close()
+    assert (options[6], options[15]) == (bytes([10, 40, 0, 1]), b"lab.example")
+    apply_settings(lab, before)
     assert not browser.complaints()
 
 

@@ -4,6 +4,7 @@
 #include <time.h>
 
 #include "base/err.h"
+#include "base/own.h"
 #include "server/admin/leases/clients.h"
 #include "server/admin/machines/machines.h"
 #include "server/rows/member.h"
@@ -141,7 +142,23 @@ static void add_acts(struct story *s, const char *kind, const json_t *list, cons
     }
 }
 
-/* Adds the traced DHCP messages, except those that a lease or the last refusal already covers. */
+/* Returns true for the reason of a message that a lease already shows, or that this node merely
+ * left to another one. */
+static bool is_routine(const char *reason)
+{
+    static const char *const reasons[] = { "BOUND",       "RENEWED",         "RELEASED",
+                                           "NOT_MY_TURN", "BELOW_THRESHOLD", "PEER_CHOSEN",
+                                           "COPY",        "SERVED_MEANWHILE" };
+
+    for (size_t i = 0; i < ARRAY_LENGTH(reasons); i++) {
+        if (strcmp(reason, reasons[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds the traced DHCP messages, except routine ones and those that the last refusal covers. */
 static void add_messages(struct story *s, const json_t *trace, const json_t *refused)
 {
     const json_t *messages = json_object_get(trace, "messages");
@@ -150,9 +167,7 @@ static void add_messages(struct story *s, const json_t *trace, const json_t *ref
         const json_t *row = json_array_get(messages, i - 1);
         const char *reason = member_text(row, "reason");
 
-        if (strcmp(reason, "BOUND") != 0 && strcmp(reason, "RENEWED") != 0 &&
-            strcmp(reason, "RELEASED") != 0 &&
-            strcmp(reason, member_text(refused, "reason")) != 0) {
+        if (!is_routine(reason) && strcmp(reason, member_text(refused, "reason")) != 0) {
             json_t *entry = add(s, "message", member_text(row, "at"), row);
 
             (void)json_object_set(entry, "node", json_object_get(trace, "node"));
