@@ -13,7 +13,7 @@ endif()
 
 # What tests share. Each is linked with what it uses of it; the rooms that this needs come from the test itself.
 file(GLOB support CONFIGURE_DEPENDS support/*.c)
-list(FILTER support EXCLUDE REGEX "/(heap|idle_clock|older)\\.c$") # these replace functions: cmake/Testing.cmake
+list(FILTER support EXCLUDE REGEX "/(fixed_random|heap|idle_clock|older)\\.c$") # these replace functions: cmake/Testing.cmake
 add_library(test_support STATIC ${support})
 target_include_directories(test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE ${PROJECT_SOURCE_DIR})
 target_include_directories(test_support SYSTEM PRIVATE ${RAFT_INCLUDE}) # it may lie below build/
