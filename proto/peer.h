@@ -14,6 +14,7 @@ enum {
     CLUSTER_NAME_MAX = 64,   /* the sizes of names and addresses include a NUL */
     MEMBER_ADDRESS_MAX = 64, /* like "10.0.0.1:6767" */
     MEMBERS_MAX = 9,
+    RECOVERIES_MAX = 8,  /* that a cluster remembers */
     SERVER_IDS_MAX = 32, /* of a node on one link: one for each subnet */
     NETWORKS_MAX = 64,
     NETWORK_NAME_MAX = 64,

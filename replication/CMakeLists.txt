@@ -6,9 +6,12 @@ add_library(replication STATIC
   claim.c
   clock.c
   confirm.c
+  contact.c
   data_dir.c
   disk_watch.c
   dir_file.c
+  dir_switch.c
+  fence.c
   forward.c
   fsm.c
   identity.c

@@ -12,6 +12,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "replication/dir_file.h"
+#include "replication/dir_switch.h"
 #include "replication/identity.h"
 #include "replication/raft/dir.h"
 #include "storage/state/recluster.h"
@@ -298,5 +299,63 @@ int recovery_restore(const struct recovery_node *node, struct bytes image)
         r = make_identity(node);
     }
     free(made);
+    return r;
+}
+
+/* ---- Replacing the cluster */
+
+/* Makes the snapshot of the cluster that replaces that of the locked directory. */
+static int make_successor(
+    const struct recovery_node *node, const struct identity *id, uint8_t **ret_image, size_t *ret_n)
+{
+    const struct recluster_survivor survivor = {
+        node->node, id->incarnation, id->boot_id, node->wall
+    };
+    struct store *s = NULL;
+    int r = open_scratch(node, &s);
+
+    r = r == 0 ? save(node, s) : r;
+    if (r == 0 && store_cluster_id(s) == 0) {
+        r = refuse(node, "its cluster was never formed, so there is nothing to recover");
+    }
+    r = r == 0 ? recluster_survivor(s, &survivor) : r;
+    r = r == 0 ? build_image(s, ret_image, ret_n) : r;
+    (void)store_free(s);
+    remove_scratch(node);
+    return r;
+}
+
+/* Writes the files of a cluster that has only this node, and commits the switch to them. */
+static int switch_to(const struct recovery_node *node, struct bytes image)
+{
+    char path[PATH_MAX];
+    struct recovery_node next = *node;
+    int r = dir_switch_begin(node->dir, path);
+
+    next.dir = path;
+    next.n_members = 1;
+    while (next.members->id != node->node) {
+        next.members++;
+    }
+    r = r == 0 ? make_raft(&next, image) : r;
+    r = r == 0 ? make_identity(&next) : r;
+    r = r == 0 ? dir_switch_commit(node->dir) : r;
+    if (r != 0) {
+        dir_switch_abort(node->dir);
+    }
+    return r;
+}
+
+int recovery_replace(const struct recovery_node *node)
+{
+    struct identity id = { .lock = -1 };
+    uint8_t *image = NULL;
+    size_t n = 0;
+    int r = lock(node, &id);
+
+    r = r == 0 ? make_successor(node, &id, &image, &n) : r;
+    r = r == 0 ? switch_to(node, bytes_of(image, n)) : r;
+    free(image);
+    identity_close(&id);
     return r;
 }

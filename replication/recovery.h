@@ -8,7 +8,8 @@
  * Offline backup and restore: makes a snapshot from the data directory of a stopped node, and a
  * data directory from a snapshot.
  *
- * The command line uses this when a cluster has lost quorum for good. All errors are logged.
+ * The command line uses this when a cluster has lost quorum for good. `leasehold recover` does both
+ * in one step. All errors are logged.
  */
 struct recovery_node {
     const char *dir; /* `data` in node.yaml */
@@ -37,5 +38,12 @@ int recovery_save(const struct recovery_node *node, uint8_t **ret_image, size_t 
  * RECOVERY_REFUSED.
  */
 int recovery_restore(const struct recovery_node *node, struct bytes image);
+
+/*
+ * Makes a stopped node the only member of a new cluster that replaces its old one, with all that
+ * recovery_save() would save. @node->members must include the node. It commits a switch of the data
+ * directory (dir_switch.h), or changes nothing. Returns 0, ERR_* or RECOVERY_REFUSED.
+ */
+int recovery_replace(const struct recovery_node *node);
 
 #endif

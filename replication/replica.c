@@ -183,6 +183,7 @@ int replica_new(
     proposer_init(r);
     upkeep_init(r);
     confirm_init(r);
+    contact_init(r);
     disk_watch_init(r);
     claim_init(r);
     succession_init(r);
@@ -265,6 +266,16 @@ static int bootstrap(struct replica *r)
 static void wait_to_join(struct replica *r)
 {
     r->status.members[r->status.self].role = MEMBER_STANDBY;
+    if (r->config.is_fenced) {
+        log_warning(
+            "waiting-to-rejoin",
+            "node=%u next=\"leasehold recover has replaced its cluster; on a member of the new "
+            "one: "
+            "leasehold node rejoin %u\"",
+            r->config.node,
+            r->config.node);
+        return;
+    }
     if (r->config.rejoins) {
         log_info(
             "waiting-to-rejoin", "node=%u index=%lu", r->config.node, replica_applied_index(r));

@@ -41,7 +41,9 @@ struct replica_config {
     struct replica_member members[MEMBERS_MAX]; /* initial; the Raft configuration overrides it */
     bool joins;              /* an empty directory joins a cluster, and does not bootstrap */
     struct peer_https https; /* advertised to the other nodes */
-    bool rejoins; /* the log was lost, and may be behind the database until it is complete */
+    bool rejoins;      /* the log was lost, and may be behind the database until it is complete */
+    bool is_fenced;    /* it joins because a recovery has replaced its cluster (fence.h) */
+    bool asks_members; /* before it serves, it waits for a survivor to fence it (contact.c) */
     struct reached_all reached; /* saved from replica_reached(); all zero: nothing */
     /* Timeouts and limits. 0 selects the default given in the comment. */
     unsigned election_ms, heartbeat_ms;             /* 500, 100 */
@@ -271,6 +273,15 @@ uint64_t replica_commit_index(const struct replica *r);
  */
 bool replica_has_majority(const struct replica *r);
 
+/* By then a node has dialled every member twice, so it may conclude that it is alone. */
+enum { REPLICA_ALONE_MS = 5000 };
+
+/* Returns for how long this node has not reached a majority of the voters; -1: it reaches one. */
+int64_t replica_alone_ms(const struct replica *r);
+
+/* Returns whether a recovery has replaced this node's cluster, and it waits to be taken in. */
+bool replica_is_fenced(const struct replica *r);
+
 /* Returns whether the log has any entry. That of a joining node is empty until it is added. */
 bool replica_has_log(const struct replica *r);
 
@@ -330,7 +341,8 @@ void replica_end_removed(struct replica *r) __attribute__((__noreturn__));
 /*
  * Returns whether this node has applied all that the leader had committed when it (re)joined. False
  * again while a snapshot is being installed, while this node is stalled, or when there has been no
- * leader for longer than a leader change takes (rule 72 of docs/internals/RFC.md).
+ * leader for longer than a leader change takes (rule 72 of docs/internals/RFC.md). Also false while
+ * it asks the missing members whether a recovery has replaced the cluster (contact.c).
  */
 bool replica_is_caught_up(const struct replica *r);
 

@@ -160,6 +160,13 @@ struct claiming {
     struct member_claims of[MEMBERS_MAX]; /* by index in the status table */
 };
 
+/* This node's contact with a majority (contact.c). */
+struct contact {
+    bool is_asking;             /* a recovery may have replaced the cluster: do not serve yet */
+    struct instant alone_since; /* INSTANT_NEVER: it reaches a majority */
+    struct instant asks_until;  /* INSTANT_NEVER: not begun */
+};
+
 /* Progress towards what the leader had committed when this node first saw its status. */
 struct catching_up {
     bool is_target_known, is_done;
@@ -194,6 +201,7 @@ struct replica {
     struct succession succession;
     struct membership membership;
     struct catching_up catching_up;
+    struct contact contact;
     struct confirmations confirmations;
     struct claiming claiming;
     struct upkeep upkeep;
@@ -268,6 +276,10 @@ void upkeep_turn(struct replica *r); /* detects changes of leader, term and read
 void upkeep_tick(struct replica *r);
 void upkeep_status_received(struct replica *r, unsigned member, const struct peer_status *s);
 struct instant upkeep_stamp(const struct replica *r); /* cluster time of the next entry */
+
+/* contact.c: how long this node has been alone, and the wait for a survivor's fence */
+void contact_init(struct replica *r);
+void contact_update(struct replica *r, struct instant now);
 
 /* wall.c: the offset between cluster time and displayed time */
 void wall_init(struct replica *r);

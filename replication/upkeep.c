@@ -54,7 +54,7 @@ static bool is_between_leaders(const struct replica *r)
 
 bool replica_is_caught_up(const struct replica *r)
 {
-    return r->is_started && !guard_is_installing(r->guard) &&
+    return r->is_started && !r->contact.is_asking && !guard_is_installing(r->guard) &&
            (has_caught_up(r) || is_between_leaders(r));
 }
 
@@ -177,6 +177,7 @@ void upkeep_status_received(struct replica *r, unsigned member, const struct pee
     bool has_pending_read = s->question != r->status.members[member].question;
 
     status_record(&r->status, member, s, &now);
+    contact_update(r, now.monotonic);
     clock_record_peer(&r->clock, s->cluster_time, now.monotonic);
     if (is_leader && s->has_majority && s->term == replica_term(r) &&
         !r->catching_up.is_target_known) {
@@ -484,6 +485,7 @@ void upkeep_tick(struct replica *r)
         r->counters.proposals_retried +=
             pending_retry_sent_before(&r->pending, instant_add_ms(now, -FORWARD_RETRY_MS));
     }
+    contact_update(r, now);
     extend_current(r);
     disk_watch_tick(r, now);
     update_status(r);

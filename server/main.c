@@ -1,9 +1,11 @@
 #include "server/app/app.h"
+#include "server/app/process.h"
 #include "server/ctl/ctl.h"
 
 /* One binary is both server and command line: `leasehold serve` calls app_serve(). */
 
 int main(int argc, char **argv)
 {
+    process_set_arguments(argv);
     return ctl_run(argc, argv, app_serve);
 }

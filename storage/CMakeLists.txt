@@ -103,7 +103,9 @@ add_library(store STATIC
   state/image_write.c
   state/import_times.c
   state/levels.c
+  state/lineage.c
   state/load.c
+  state/longest_hold.c
   state/name_choice.c state/name_lease.c
   state/name_state.c
   state/naming.c

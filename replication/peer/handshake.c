@@ -17,6 +17,27 @@ __attribute__((format(printf, 2, 3))) static int refuse(
     return HANDSHAKE_REFUSED;
 }
 
+static int check_fence(
+    const struct handshake_self *self, const struct peer_hello *h, char refusal[PEER_REFUSAL_MAX])
+{
+    switch (fence_judge(&self->fence, h)) {
+    case FENCE_NEITHER:
+        break;
+    case FENCE_PEER:
+        (void)refuse(
+            refusal,
+            "leasehold recover has replaced the cluster of node %u, which must stop serving; then "
+            "run leasehold node rejoin %u",
+            h->node,
+            h->node);
+        return HANDSHAKE_FENCES_PEER;
+    case FENCE_SELF:
+        (void)refuse(refusal, "leasehold recover has replaced the cluster of node %u", self->node);
+        return HANDSHAKE_FENCES_SELF;
+    }
+    return 0;
+}
+
 static int check_cluster(
     const struct handshake_self *self, const struct peer_hello *h, char refusal[PEER_REFUSAL_MAX])
 {
@@ -29,14 +50,18 @@ static int check_cluster(
             log_text(self->cluster, ours, sizeof ours),
             log_text(h->cluster, theirs, sizeof theirs));
     }
-    if (self->cluster_id != 0 && h->cluster_id != 0 && self->cluster_id != h->cluster_id) {
+
+    int r = check_fence(self, h, refusal);
+
+    if (r == 0 && self->cluster_id != 0 && h->cluster_id != 0 &&
+        self->cluster_id != h->cluster_id) {
         return refuse(
             refusal,
             "this is another cluster of the same name: its id is %016lx, not %016lx",
             self->cluster_id,
             h->cluster_id);
     }
-    return 0;
+    return r;
 }
 
 static int check_node(
@@ -69,7 +94,14 @@ static int check_node(
         return HANDSHAKE_REMOVED;
     }
     if (!known->is_member && h->members_index <= self->members_index) {
-        return refuse(refusal, "node %u is no member: add it with leasehold node add", h->node);
+        const struct lineage *l = self->fence.lineage;
+        const bool is_former = l != NULL && lineage_node(l, h->node) != NULL;
+
+        return refuse(
+            refusal,
+            "node %u is no member: add it with leasehold node %s",
+            h->node,
+            is_former ? "rejoin" : "add");
     }
     if (known->expected != 0 && known->expected != h->node) {
         return refuse(refusal, "node %u answers where node %u should", h->node, known->expected);

@@ -2,6 +2,7 @@
 #define REPLICATION_PEER_HANDSHAKE_H
 
 #include "proto/peer.h"
+#include "replication/fence.h"
 
 /*
  * Validates the Hello of a new peer connection: may this node take part in the cluster? Pure.
@@ -26,6 +27,7 @@ struct handshake_self {
     uint64_t members_index; /* as in our Hello */
     uint64_t applied_index;
     unsigned level; /* the feature level in force */
+    struct fence fence;
 };
 
 /* What this node knows about the node id that a Hello claims. */
@@ -40,9 +42,11 @@ struct handshake_known {
 };
 
 enum handshake_outcome {
-    HANDSHAKE_REFUSED = 1,   /* with a reason for the peer and for the log */
-    HANDSHAKE_OTHER_DIR = 2, /* likewise; the log records another data directory for it */
-    HANDSHAKE_REMOVED = 3,   /* likewise; the peer was removed and must exit */
+    HANDSHAKE_REFUSED = 1,     /* with a reason for the peer and for the log */
+    HANDSHAKE_OTHER_DIR = 2,   /* likewise; the log records another data directory for it */
+    HANDSHAKE_REMOVED = 3,     /* likewise; the peer was removed and must exit */
+    HANDSHAKE_FENCES_PEER = 4, /* likewise; a recovery has replaced the peer's cluster */
+    HANDSHAKE_FENCES_SELF = 5, /* likewise; a recovery has replaced this node's cluster */
 };
 
 /*

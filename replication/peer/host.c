@@ -12,6 +12,7 @@
 #include "base/event.h"
 #include "base/log.h"
 #include "replication/data_dir.h"
+#include "replication/dir_switch.h"
 #include "replication/guard/guard.h"
 #include "replication/peer/keys_file.h"
 #include "replication/peer/places_file.h"
@@ -29,6 +30,7 @@ struct host {
     struct host_ops ops;
     struct store *store;
     struct identity identity;
+    uint64_t left; /* the id of the cluster that this node was fenced out of; 0: none */
     struct raft_disk *disk;
     struct tls *tls; /* NULL: plain TCP */
     struct mesh *mesh;
@@ -73,6 +75,11 @@ void host_reload(struct host *h)
 const struct mesh *host_mesh(const struct host *h)
 {
     return h->mesh;
+}
+
+uint64_t host_spare_bytes(const struct host *h)
+{
+    return h->has_space ? h->free_bytes - h->config.space_min : 0;
 }
 
 /* ---- struct replica_ops */
@@ -237,6 +244,49 @@ static void refused(void *data, uint32_t node, const struct peer_refusal *refusa
         node,
         log_reason(refusal->reason, text, sizeof text));
     h->ops.fatal(h->ops.data, "a member of the cluster refuses this node");
+}
+
+static struct fence fence(void *data)
+{
+    const struct host *h = data;
+
+    return fence_of(h->store, h->left);
+}
+
+/* Blocks the loop from here on, so no client is answered any more. */
+static void fenced(void *data, uint32_t node)
+{
+    struct host *h = data;
+
+    log_error(
+        "cluster-replaced",
+        "node=%u peer=%u next=\"this node stops serving; on the recovered cluster: leasehold node "
+        "rejoin %u\"",
+        h->config.replica.node,
+        node,
+        h->config.replica.node);
+    if (dir_switch_fence(h->config.dir, store_cluster_id(h->store)) == 0 &&
+        h->ops.restart != NULL) {
+        h->ops.restart(h->ops.data);
+    }
+    h->ops.fatal(h->ops.data, "a recovery has replaced the cluster of this node");
+}
+
+/* Has the mesh dial the members of a replaced cluster that have not rejoined. */
+static void follow_formers(struct host *h)
+{
+    const struct lineage *l = store_lineage(h->store);
+    struct replica_member formers[MEMBERS_MAX];
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < l->n_nodes; i++) {
+        if (lineage_is_absent(h->store, &l->nodes[i]) &&
+            l->nodes[i].node != h->config.replica.node) {
+            formers[n].id = l->nodes[i].node;
+            memcpy(formers[n++].address, l->nodes[i].address, MEMBER_ADDRESS_MAX);
+        }
+    }
+    mesh_set_formers(h->mesh, formers, n);
 }
 
 static void other_dir(void *data, const struct peer_hello *hello)
@@ -529,6 +579,7 @@ static void on_slow(uv_timer_t *timer)
     check_space(h);
     check_clock(h);
     check_boot_id(h);
+    follow_formers(h);
     if (record_log(h) != 0) {
         host_fatal(h, "the file `identity` cannot be written");
     }
@@ -543,6 +594,20 @@ static int refuse(const struct host *h, const char *reason)
     return HOST_REFUSED;
 }
 
+/* Drops the members of node.yaml that a recovery has left behind. */
+static void drop_absent_members(struct host *h)
+{
+    struct replica_config *c = &h->config.replica;
+
+    for (unsigned i = c->n_members; i > 0; i--) {
+        const struct former_node *f = lineage_node(store_lineage(h->store), c->members[i - 1].id);
+
+        if (f != NULL && f->node != c->node && lineage_is_absent(h->store, f)) {
+            c->members[i - 1] = c->members[--c->n_members];
+        }
+    }
+}
+
 /* Takes the member list from the database: the log is lost, and node.yaml may be outdated. */
 static void load_members(struct host *h)
 {
@@ -550,6 +615,7 @@ static void load_members(struct host *h)
     struct store_member m;
     unsigned cursor = 0;
 
+    drop_absent_members(h);
     while (store_next_member(h->store, &cursor, &m)) {
         unsigned i = 0;
 
@@ -591,6 +657,8 @@ static int open_identity(struct host *h)
     reached_file_read(h->config.dir, &h->config.replica.reached);
     h->reached = h->config.replica.reached;
     places_file_read(h->config.dir, &h->addresses);
+    h->config.replica.is_fenced = dir_switch_is_fenced(h->config.dir, &h->left);
+    h->config.replica.joins = h->config.replica.joins || h->config.replica.is_fenced;
     if (h->identity.former != 0) {
         h->config.replica.rejoins = true;
         h->config.replica.joins = h->config.replica.joins || !h->identity.is_formed;
@@ -734,6 +802,8 @@ static int open_mesh(struct host *h)
         .other_dir = other_dir,
         .is_snapshot_sound = is_snapshot_sound,
         .refused = refused,
+        .fence = fence,
+        .fenced = fenced,
     };
 
     memcpy(config.cluster, h->config.replica.cluster, sizeof config.cluster);
@@ -776,6 +846,7 @@ static int start(struct host *h)
     }
     r = r == 0 ? record_log(h) : r;
     check_clock(h);
+    follow_formers(h);
     return r == 0 ? mesh_open(h->mesh) : r;
 }
 

@@ -49,6 +49,9 @@ struct host_ops {
     void (*fatal)(void *data, const char *reason) __attribute__((__noreturn__));
     /* Sends the replies to clients of this loop iteration. May be NULL. */
     void (*flush)(void *data);
+    /* Restarts the process, which must not answer another client: a recovery has replaced the
+     * cluster, and the next start moves its files aside. NULL: calls `fatal`. */
+    void (*restart)(void *data) __attribute__((__noreturn__));
 };
 
 enum host_outcome {
@@ -68,6 +71,9 @@ int host_open(
 
 /* Reloads the certificates now. They are checked for changes every minute anyway. */
 void host_reload(struct host *h);
+
+/* Returns by how many bytes the free disk space exceeds the low-water mark. */
+uint64_t host_spare_bytes(const struct host *h);
 
 struct replica *host_replica(struct host *h);
 const struct mesh *host_mesh(const struct host *h);

@@ -308,7 +308,7 @@ static void on_tick(uv_timer_t *timer)
         bool is_mine =
             l->node > m->config.node || now >= l->reverse_dial_at; /* the lower id dials */
 
-        if (is_mine && l->is_member && l->current == NULL && l->dialling == NULL &&
+        if ((l->is_member ? is_mine : l->is_former) && l->current == NULL && l->dialling == NULL &&
             now >= l->dial_at) {
             dial(m, l);
         }

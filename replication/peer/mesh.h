@@ -4,6 +4,7 @@
 #include <raft.h>
 #include <uv.h>
 
+#include "replication/fence.h"
 #include "replication/replica.h"
 
 /*
@@ -80,6 +81,9 @@ struct mesh_ops {
     void (*other_dir)(void *data, const struct peer_hello *hello);
     /* Returns whether a snapshot, to be sent or just received, is intact. NULL: always. */
     bool (*is_snapshot_sound)(void *data, struct bytes snapshot, bool is_own);
+    struct fence (*fence)(void *data); /* NULL: this node knows of no recovery */
+    /* Node @node has reported that a recovery replaced this node's cluster. May be NULL. */
+    void (*fenced)(void *data, uint32_t node);
     /* Member @node has refused this node, with the reason in @refusal. */
     void (*refused)(void *data, uint32_t node, const struct peer_refusal *refusal);
 };
@@ -99,6 +103,10 @@ void mesh_close(struct mesh *m, void (*closed)(void *data), void *data);
 /* Replaces the member list, which may include this node. Former members are sent a Refusal and
  * disconnected. */
 void mesh_set_members(struct mesh *m, const struct replica_member *members, unsigned n);
+
+/* Replaces the list of non-members to dial, so that they learn at once that a recovery has replaced
+ * their cluster. */
+void mesh_set_formers(struct mesh *m, const struct replica_member *formers, unsigned n);
 
 /* Sends @message to @node, or drops it when there is no connection or its queue is full. */
 void mesh_send(struct mesh *m, uint32_t node, const struct peer_message *message);

@@ -9,8 +9,21 @@ static uint64_t members_index(const struct mesh *m)
     return m->ops.members_index == NULL ? 0 : m->ops.members_index(m->ops.data);
 }
 
+static struct fence own_fence(const struct mesh *m)
+{
+    return m->ops.fence == NULL ? (struct fence){ .cluster_id = 0 } : m->ops.fence(m->ops.data);
+}
+
+static void report_fenced(const struct mesh *m, uint32_t node)
+{
+    if (m->ops.fenced != NULL) {
+        m->ops.fenced(m->ops.data, node);
+    }
+}
+
 static void send_hello(struct mesh *m, struct connection *c, uint32_t to_node)
 {
+    const struct fence fence = own_fence(m);
     struct peer_address addresses[MEMBERS_MAX];
     struct peer_message hello = {
         .kind = PEER_HELLO,
@@ -30,6 +43,7 @@ static void send_hello(struct mesh *m, struct connection *c, uint32_t to_node)
         },
     };
 
+    fence_fill_hello(&fence, &hello.hello);
     if (connection_send(c, &hello, NULL, NULL) != 0) {
         connection_close(c);
     }
@@ -136,6 +150,7 @@ static int check_hello(
         .members_index = members_index(m),
         .applied_index = mesh_applied_index(m),
         .level = m->ops.level == NULL ? LEVEL_FIRST : m->ops.level(m->ops.data),
+        .fence = own_fence(m),
     };
     struct handshake_known known = {
         .is_member = l != NULL && l->is_member,
@@ -161,8 +176,13 @@ static void receive_hello(struct mesh *m, struct connection *c, const struct pee
     char reason[PEER_REFUSAL_MAX];
     int r = check_hello(m, c, l, h, reason);
 
+    if (r == HANDSHAKE_FENCES_SELF) {
+        report_fenced(m, h->node);
+    }
     if (r != 0) {
-        struct peer_refusal refusal = { bytes_of_text(reason), r == HANDSHAKE_REMOVED };
+        const struct peer_refusal refusal = { .reason = bytes_of_text(reason),
+                                              .is_removed = r == HANDSHAKE_REMOVED,
+                                              .is_replaced = r == HANDSHAKE_FENCES_PEER };
 
         refuse(m, c, h->node, &refusal);
         if (r == HANDSHAKE_OTHER_DIR && m->ops.other_dir != NULL) {
@@ -211,5 +231,8 @@ void mesh_refused(
     l->is_refused = true;
     l->dial_at = uv_now(m->config.loop) + MESH_REFUSED_RETRY_MS;
     l->reverse_dial_at = l->dial_at;
+    if (refusal->is_replaced) {
+        report_fenced(m, l->node);
+    }
     m->ops.refused(m->ops.data, l->node, refusal);
 }

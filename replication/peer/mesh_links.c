@@ -149,7 +149,7 @@ static struct link *free_link(struct mesh *m)
     for (unsigned i = 0; i < m->n_links; i++) {
         struct link *l = &m->links[i];
 
-        if (!l->is_member && l->current == NULL && l->dialling == NULL &&
+        if (!l->is_member && !l->is_former && l->current == NULL && l->dialling == NULL &&
             l->snapshot_request == NULL) {
             return l;
         }
@@ -219,7 +219,8 @@ static void drop_link(struct mesh *m, struct link *l)
     static const char reason[] = "this node is no member of the cluster any more";
     bool is_removed = m->ops.is_removed != NULL && m->ops.is_removed(m->ops.data, l->node);
     struct peer_message refusal = {
-        .kind = PEER_REFUSAL, .refusal = { bytes_of_text(reason), is_removed }
+        .kind = PEER_REFUSAL,
+        .refusal = { .reason = bytes_of_text(reason), .is_removed = is_removed }
     };
     struct connection *c = l->current;
 
@@ -266,6 +267,23 @@ void mesh_set_members(struct mesh *m, const struct replica_member *members, unsi
                 "peer-address",
                 "peer=%u next=\"leasehold node remove it, and add it with ADDRESS:PORT\"",
                 members[i].id);
+        }
+    }
+}
+
+void mesh_set_formers(struct mesh *m, const struct replica_member *formers, unsigned n)
+{
+    for (unsigned i = 0; i < m->n_links; i++) {
+        m->links[i].is_former = false;
+    }
+    for (unsigned i = 0; i < n; i++) {
+        struct link *l = mesh_link(m, formers[i].id);
+
+        l = l == NULL ? mesh_add_nonmember(m, formers[i].id) : l;
+        if (l != NULL && !l->is_member &&
+            mesh_parse_endpoint(formers[i].address, &l->socket_address)) {
+            memcpy(l->address, formers[i].address, sizeof l->address);
+            l->is_former = true;
         }
     }
 }

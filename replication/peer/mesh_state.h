@@ -51,6 +51,7 @@ struct held {
 struct link {
     uint32_t node;
     bool is_member;
+    bool is_former;                      /* dialled as a member of a replaced cluster */
     char address[MEMBER_ADDRESS_MAX];    /* from the Raft configuration */
     char advertised[MEMBER_ADDRESS_MAX]; /* from a Hello; empty: unknown */
     struct sockaddr_storage socket_address;

@@ -39,6 +39,7 @@ add_library(admin STATIC
   routes.c
   cluster/nodes.c
   cluster/notify.c
+  cluster/recovery.c
   cluster/sign_in.c
   cluster/sql.c
   cluster/upgrade.c

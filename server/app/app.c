@@ -61,6 +61,14 @@ static void fatal(void *data, const char *reason)
     _exit(strcmp(reason, replica_was_removed) == 0 ? APP_REMOVED : APP_INTERNAL);
 }
 
+static void restart(void *data) __attribute__((__noreturn__));
+
+static void restart(void *data)
+{
+    (void)data;
+    process_restart(NULL);
+}
+
 static void receive(void *data, const struct arrival *arrival, struct bytes datagram)
 {
     exchanges_receive(((struct app *)data)->exchanges, arrival, datagram);
@@ -280,6 +288,7 @@ static void on_tick(uv_timer_t *timer)
     admin_tick(a->admin);
     exchanges_tick(a->exchanges);
     name_transfer_tick(a->name_transfer);
+    app_recover_tick(a);
 }
 
 /* ---- Startup */
@@ -385,6 +394,18 @@ static int open_udp(struct app *a)
     return r == 0 ? 0 : r == ERR_IO ? APP_REFUSED : APP_INTERNAL;
 }
 
+void app_list_members(const struct app *a, struct replica_member members[MEMBERS_MAX])
+{
+    const struct node_config *c = &a->file->value;
+
+    for (unsigned i = 0; i < c->n_members; i++) {
+        struct replica_member *m = &members[i];
+
+        *m = (struct replica_member){ .id = c->members[i].id };
+        (void)snprintf(m->address, sizeof m->address, "%s", node_text(c->members[i].address));
+    }
+}
+
 static int open_host(struct app *a)
 {
     const struct node_config *c = &a->file->value;
@@ -409,6 +430,7 @@ static int open_host(struct app *a)
         .denies_claim = denies_claim,
         .fatal = fatal,
         .flush = flush,
+        .restart = restart,
     };
 
     config.tls = c->is_plain ? NULL : &tls;
@@ -419,12 +441,8 @@ static int open_host(struct app *a)
 
     (void)snprintf(
         config.replica.cluster, sizeof config.replica.cluster, "%s", node_text(c->cluster));
-    for (unsigned i = 0; i < c->n_members; i++) {
-        struct replica_member *m = &config.replica.members[i];
-
-        m->id = c->members[i].id;
-        (void)snprintf(m->address, sizeof m->address, "%s", node_text(c->members[i].address));
-    }
+    app_list_members(a, config.replica.members);
+    config.replica.asks_members = true;
 
     int r = host_open(&a->host, &config, &ops, a->store);
 
@@ -453,6 +471,7 @@ static int open_event_log(struct app *a)
     if (a->is_rebuilt) {
         event_raise(EVENT_DATABASE_REBUILT, "node=%u", a->file->value.node);
     }
+    app_recover_report(a);
     return 0;
 }
 
@@ -499,6 +518,7 @@ static int open_admin(struct app *a)
         .advertisements = a->advertisements,
         .leasequery = a->leasequery,
         .settings_are_coming = &a->first.is_coming,
+        .recovery = &a->recovery,
     };
     int r = admin_new(&a->admin, &a->loop, &sources);
 
@@ -529,10 +549,10 @@ static int start_loop(struct app *a)
 static int build(struct app *a)
 {
     int (*const steps[])(struct app *) = {
-        open_store, app_settings_open,   app_links_open,   open_udp,         app_conflicts_open,
-        open_host,  open_event_log,      open_hooks,       app_ddns_open,    app_exchanges_open,
-        open_watch, app_nameserver_open, app_routers_open, app_service_open, app_name_transfer_open,
-        open_admin, start_loop,
+        app_recover_open,       open_store, app_settings_open,   app_links_open,   open_udp,
+        app_conflicts_open,     open_host,  open_event_log,      open_hooks,       app_ddns_open,
+        app_exchanges_open,     open_watch, app_nameserver_open, app_routers_open, app_service_open,
+        app_name_transfer_open, open_admin, start_loop,
     };
     int exit = uv_loop_init(&a->loop) == 0 ? 0 : APP_INTERNAL;
 

@@ -1,10 +1,18 @@
 #include "server/app/process.h"
 
+#include <errno.h>
+#include <limits.h>
 #include <malloc.h>
 #include <signal.h>
+#include <stdlib.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/log.h"
+#include "server/app/app.h"
 
 enum {
     LARGE_BLOCK = 1024 * 1024, /* blocks of this size are returned to the system when freed */
@@ -47,4 +55,47 @@ void process_take_large_pages(bool may)
         is_off = !may;
         (void)prctl(PR_SET_THP_DISABLE, (unsigned long)is_off, 0UL, 0UL, 0UL);
     }
+}
+
+static char **arguments;
+
+void process_set_arguments(char **argv)
+{
+    arguments = argv;
+}
+
+/* Returns a copy of the environment with @variable, or NULL. setenv() is not thread-safe. */
+static char **environment_with(const char *variable)
+{
+    size_t n = 0;
+    char **copy = NULL;
+
+    while (environ[n] != NULL) {
+        n++;
+    }
+    copy = (char **)calloc(n + 2, sizeof *copy);
+    if (copy != NULL) {
+        memcpy((void *)copy, (const void *)environ, n * sizeof *copy);
+        copy[n] = (char *)(uintptr_t)variable;
+    }
+    return copy;
+}
+
+void process_restart(const char *variable)
+{
+    static const char self[] = "/proc/self/exe";
+    char **environment = environment_with(variable);
+    char path[PATH_MAX] = "";
+
+    process_take_large_pages(true); /* the setting would outlast the exec */
+    /* libraft opens its files without O_CLOEXEC. */
+    (void)close_range(STDERR_FILENO + 1, UINT_MAX, CLOSE_RANGE_CLOEXEC);
+    if (environment != NULL) {
+        if (readlink(self, path, sizeof path - 1) > 0) {
+            (void)execve(path, arguments, environment); /* so that the process keeps its name */
+        }
+        (void)execve(self, arguments, environment); /* an upgrade has deleted the file */
+    }
+    log_error("no-restart", "reason=\"%s\" next=\"start the node again\"", strerror(errno));
+    _exit(APP_INTERNAL);
 }

@@ -10,4 +10,14 @@ void process_prepare(void);
  * peak load cheaper, but zeroing one takes the kernel milliseconds, which delays replies. */
 void process_take_large_pages(bool may);
 
+/* Remembers the command line for process_restart(), which borrows it. */
+void process_set_arguments(char **argv);
+
+/*
+ * Replaces the process by a new start of the program, which to its files and peers is a kill. It
+ * keeps its process id, so this needs no service manager. @variable, as "NAME=value", is added to
+ * the environment unless it is NULL. Exits if that fails.
+ */
+void process_restart(const char *variable) __attribute__((__noreturn__));
+
 #endif

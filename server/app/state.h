@@ -101,6 +101,9 @@ struct app {
     bool has_new_addresses, is_writing_addresses;
 
     struct first_settings first;
+    struct admin_recovery recovery;
+    unsigned n_recovery_ticks; /* since it was requested */
+    bool has_switched;         /* this start has replaced the files of the data directory */
     uint64_t settings_version; /* the last version that was logged */
     unsigned level;            /* the last feature level seen; 0: no cluster yet */
     bool is_rebuilt;           /* a corrupt database was moved away and is being rebuilt */
@@ -113,6 +116,14 @@ struct instant app_wall(void *data);
 void app_read_clocks(void *data);
 struct instant app_cluster_time(void *data);
 int app_propose(void *data, struct proposal *p, const struct command *c, unsigned timeout_ms);
+
+/* Lists the members of node.yaml. */
+void app_list_members(const struct app *a, struct replica_member members[MEMBERS_MAX]);
+
+/* recover.c: `leasehold recover` */
+int app_recover_open(struct app *a);          /* the first step of a start; 0 or an app_exit */
+void app_recover_report(const struct app *a); /* raises the event, if this start has recovered */
+void app_recover_tick(struct app *a);
 
 /* settings.c: locates network.yaml, and warns of unapplied edits. Returns 0 or an app_exit. */
 int app_settings_open(struct app *a);

@@ -9,6 +9,7 @@ add_library(ctl STATIC
   common/server_file.c
   common/spawn.c
   output/csv.c
+  output/duration.c
   output/event_text.c
   output/export_file.c
   output/json_out.c
@@ -65,6 +66,7 @@ add_library(ctl STATIC
   cluster/notify.c
   cluster/pki.c
   cluster/probe.c
+  cluster/recover.c
   cluster/snapshot.c
   cluster/sql.c
   cluster/status.c

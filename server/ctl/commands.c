@@ -228,9 +228,11 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "NODE",
         .request = REQUEST(rejoin_node),
         .done = "coming back",
-        .more = "First start the node with an empty data directory and join: yes in its node.yaml. "
-                "The cluster then removes it and adds it again. It votes when it has received "
-                "everything. A node with a damaged log does this by itself.",
+        .more = "After leasehold recover, run it on the new cluster for each old node, before or "
+                "after that node returns.\n\n"
+                "If a node has lost its disk, first start it with an empty data directory and join: "
+                "yes in its node.yaml. The cluster then removes it and adds it again. It votes when "
+                "it has received everything. A node with a damaged log does this by itself.",
         .options = OPTIONS(API, OPT(JSON)),
     },
     {
@@ -331,6 +333,19 @@ const struct ctl_command ctl_commands[] = {
                 "copy that runs beside the original, add --new-identity on every member.",
         .options = OPTIONS(OPT(CONFIG), OPT(NEW_IDENTITY), OPT(JSON)),
         .run = ctl_snapshot_restore,
+    },
+    {
+        .name = "recover",
+        .text = "make the last node a working cluster, when the others are lost",
+        .more = "Run it on the surviving node, while its server runs. It refuses if that node "
+                "reaches a majority. You must confirm that the other nodes are off: two clusters "
+                "would give out the same addresses. The node then restarts as a cluster of one, "
+                "and keeps its old files in the data directory. Whatever the other nodes stored "
+                "without it is missing, so it holds leases longer and probes addresses first.\n\n"
+                "An old node that returns stops serving as soon as it reaches the new cluster. "
+                "leasehold node rejoin takes it in again.",
+        .options = OPTIONS(API, OPT(DRY_RUN), OPT(YES), OPT(JSON)),
+        .run = ctl_recover,
     },
     {
         .name = "verify",

@@ -28,6 +28,11 @@ static bool is_offered(const struct allocate_request *q, struct ip4 a)
     return q->is_offered != NULL && q->is_offered(q->data, a);
 }
 
+static bool is_usurped(const struct allocate_request *q, struct ip4 a)
+{
+    return q->is_usurped != NULL && q->is_usurped(q->data, a);
+}
+
 static struct lease_client client_of(const struct allocate_request *q)
 {
     return lease_client_of(
@@ -111,7 +116,7 @@ static bool is_reservation_free(const struct search *s, const struct reservation
         const bool is_machines = l.state == LEASE_BOUND && is_clients(s, &l, true);
 
         if (is_machines && bytes_equal(l.client_key, q->client_key)) {
-            return true;
+            return !is_usurped(q, r->address);
         }
         if (!q->may_take_over || !(is_machines || hand_over_is_possible(s->map, &l, q->now))) {
             return false;
@@ -160,7 +165,8 @@ static bool can_return_to(const struct search *s, const struct lease *l, bool an
         return false;
     }
     if (is_held || !any_mac) {
-        return is_clients(s, l, false) && (is_held || is_unclaimed(s, l->address));
+        return is_clients(s, l, false) &&
+               (is_held ? !is_usurped(s->request, l->address) : is_unclaimed(s, l->address));
     }
     return is_unclaimed(s, l->address);
 }

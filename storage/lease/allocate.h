@@ -47,6 +47,8 @@ struct allocate_request {
     /* Returns true if this node has recently offered @address to another client, or has found it in
      * use. May be NULL. */
     bool (*is_offered)(void *data, struct ip4 address);
+    /* Returns true if another host uses @address, although this client may hold it. May be NULL. */
+    bool (*is_usurped)(void *data, struct ip4 address);
     /* may choose a lease that the host has under another MAC address or client identifier */
     bool may_take_over;
     /* Returns true if a declined address of @subnet can be probed. NULL means never. */

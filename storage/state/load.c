@@ -30,6 +30,7 @@ int state_clear(struct store *s)
     names_clear(s);
     s->levels = (struct levels){ .since = { 0 } };
     s->wall.n = 0;
+    s->lineage.n_recoveries = s->lineage.n_nodes = 0;
     s->setting = (struct digest_setting){ .version = 0 };
     memset(s->versions, 0, sizeof s->versions);
     s->n_nodes = 0;
@@ -283,6 +284,8 @@ static int load_head(struct store *s, struct digest *ret_stored, bool is_whole)
         ROWS(MEMBER, state_load_node),
         ROWS(DRAINED, state_load_node),
         ROWS(REJOIN, state_load_node),
+        ROWS(RECOVERY, state_load_recovery),
+        ROWS(FORMER_NODE, state_load_former_node),
         ROWS(ORIGIN, load_origin),
         ROWS(DNS_HEAD, load_name_head),
         ROWS(DNS_RECORD, is_whole ? load_name : count_name),

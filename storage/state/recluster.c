@@ -2,9 +2,11 @@
 
 #include <stdio.h>
 
+#include "base/check.h"
 #include "base/err.h"
 #include "base/own.h"
 #include "storage/state/image.h"
+#include "storage/state/longest_hold.h"
 #include "storage/state/state.h"
 
 int store_image_read(struct bytes image, struct store_image *ret_image)
@@ -49,9 +51,17 @@ uint64_t recluster_id(struct bytes image, enum recluster_identity identity)
     return hash64(image, RULES << 8 | identity) | 1;
 }
 
-/* Forgets what belongs to the nodes of the old cluster. */
-static void forget_nodes(struct store *s)
+/* Forgets what belongs to the nodes of the old cluster, and gives the cluster the id @id. */
+static int forget_nodes(struct store *s, uint64_t id)
 {
+    static const enum row_table of_nodes[] = { ROWS_NODE,   ROWS_NODE_LEVEL, ROWS_DRAINED,
+                                               ROWS_MEMBER, ROWS_REJOIN,     ROWS_ORIGIN };
+
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < ARRAY_LENGTH(of_nodes); i++) {
+        r = db_run(s->db, rows_statements(of_nodes[i]).clear);
+    }
     state_forget_nodes(s);
     for (unsigned i = 0; i < s->origins.n; i++) {
         rows_digest(&s->meta.digest, DIGEST_SUBTRACT, ROWS_ORIGIN, &s->origins.at[i]);
@@ -61,28 +71,53 @@ static void forget_nodes(struct store *s)
         digest_cluster_id(&s->meta.digest, DIGEST_SUBTRACT, s->meta.cluster_id);
         s->meta.cluster_id = 0;
     }
+    state_put_cluster_id(s, id);
+    return r;
+}
+
+/* ---- Holds */
+
+/* Which renewals of the old cluster the holds must cover. */
+enum renewals {
+    RENEWALS_AS_LAST, /* of active leases, for their last lease time */
+    RENEWALS_LONGEST, /* of all leases that have not expired, as long as the settings allow */
+};
+
+/* Returns the hold that covers a renewal of @t at @now for its last lease time. */
+static struct seconds hold_as_last(const struct lease_period *t, struct instant now)
+{
+    const struct seconds none = { 0 };
+
+    return lease_period_is_held(t, now)
+               ? lease_hold_time(instant_seconds_until(t->expires_at, t->renewed_at), none)
+               : none;
+}
+
+/* Returns the longer of @allowed and the last hold of @t, which a class may have made longer. */
+static struct seconds hold_at_most(const struct lease_period *t, struct seconds allowed)
+{
+    const struct seconds last = instant_seconds_until(t->held_until, t->renewed_at);
+
+    return last.value > allowed.value ? last : allowed;
 }
 
 /*
  * The old cluster may have renewed the lease until its last moment, which in cluster time is @now.
- * Extends the time for which @t withholds its address (the hold) to cover such a renewal. Returns
+ * Extends the time for which @t withholds its address (the hold) to last @hold from then. Returns
  * whether the hold was too short.
  */
-static bool cover_renewal(struct lease_period *t, struct instant now)
+static bool cover_renewal(struct lease_period *t, struct seconds hold, struct instant now)
 {
-    const struct seconds lease = instant_seconds_until(t->expires_at, t->renewed_at);
-    const struct instant end =
-        instant_add_seconds(now, lease_hold_time(lease, (struct seconds){ 0 }));
+    const struct instant end = instant_add_seconds(now, hold);
 
-    if (t->state != LEASE_BOUND || !lease_period_is_held(t, now) ||
-        !instant_before(t->held_until, end)) {
+    if (t->state != LEASE_BOUND || hold.value == 0 || !instant_before(t->held_until, end)) {
         return false;
     }
     t->held_until = end;
     return true;
 }
 
-static int cover_renewals4(struct store *s, struct instant now)
+static int cover_renewals4(struct store *s, enum renewals renewals, struct instant now)
 {
     uint64_t cursor = 0;
     struct lease old;
@@ -90,15 +125,19 @@ static int cover_renewals4(struct store *s, struct instant now)
 
     while (r == 0 && lease_table_next(s->leases, &cursor, &old)) {
         struct lease row = old;
+        const struct seconds hold =
+            renewals == RENEWALS_AS_LAST
+                ? hold_as_last(&old.period, now)
+                : hold_at_most(&old.period, longest_hold_of(s->map, old.address));
 
-        if (cover_renewal(&row.period, now)) {
+        if (cover_renewal(&row.period, hold, now)) {
             r = state_put_lease(s, &old, &row, BINDING_CONTINUES, now);
         }
     }
     return r;
 }
 
-static int cover_renewals6(struct store *s, struct instant now)
+static int cover_renewals6(struct store *s, enum renewals renewals, struct instant now)
 {
     const uint64_t end = lease6_table_slots(s->v6.leases);
     uint64_t cursor = 0;
@@ -108,47 +147,130 @@ static int cover_renewals6(struct store *s, struct instant now)
     while (r == 0 && lease6_table_next_slot(s->v6.leases, &cursor, end, &old)) {
         struct lease6 row = old;
         const struct step6 step = { &old, &row, BINDING_CONTINUES };
+        const struct seconds hold =
+            renewals == RENEWALS_AS_LAST
+                ? hold_as_last(&old.period, now)
+                : hold_at_most(&old.period, longest_hold_of6(s->map, old.prefix));
 
-        if (cover_renewal(&row.period, now)) {
+        if (cover_renewal(&row.period, hold, now)) {
             r = state_put_lease6(s, &step, s->meta.applied_index, now);
         }
     }
     return r;
 }
 
-/* The time since the backup does not count as an outage, because the old cluster kept serving
+/* The time since the last entry does not count as an outage, because the old cluster kept serving
  * clients. */
-static int keep_leases(struct store *s)
+static int keep_leases(struct store *s, enum renewals renewals)
 {
     int r = state_forget_outages(s);
 
-    r = r == 0 ? cover_renewals4(s, s->meta.cluster_time) : r;
-    return r == 0 ? cover_renewals6(s, s->meta.cluster_time) : r;
+    r = r == 0 ? cover_renewals4(s, renewals, s->meta.cluster_time) : r;
+    return r == 0 ? cover_renewals6(s, renewals, s->meta.cluster_time) : r;
 }
+
+/* ---- Restoring a backup */
 
 int recluster(struct store *s, struct bytes image, enum recluster_identity identity)
 {
-    static const enum row_table of_nodes[] = { ROWS_NODE,   ROWS_NODE_LEVEL, ROWS_DRAINED,
-                                               ROWS_MEMBER, ROWS_REJOIN,     ROWS_ORIGIN };
-
     int r = store_restore(s, image);
 
-    if (r == 0) {
-        r = state_begin(s);
-    }
-    for (unsigned i = 0; r == 0 && i < ARRAY_LENGTH(of_nodes); i++) {
-        r = db_run(s->db, rows_statements(of_nodes[i]).clear);
-    }
+    r = r == 0 ? state_begin(s) : r;
     if (r == 0 && identity == RECLUSTER_NEW_IDENTITY) {
         r = state_put_identity(s, &(struct identity6){ .version = 0 });
     }
-    if (r == 0) {
-        r = keep_leases(s);
+    r = r == 0 ? keep_leases(s, RENEWALS_AS_LAST) : r;
+    /* A backup may be restored beside the original, whose former members it must leave alone. */
+    r = r == 0 ? state_put_lineage(s, &(struct lineage){ .n_recoveries = 0 }) : r;
+    r = r == 0 ? forget_nodes(s, recluster_id(image, identity)) : r;
+    return r == 0 ? store_commit(s) : r;
+}
+
+/* ---- Recovering from a survivor */
+
+/* Adds @f by its id, unless the list is full or has that node. */
+static void add_former(struct lineage *l, const struct former_node *f)
+{
+    unsigned i = l->n_nodes;
+
+    if (l->n_nodes == MEMBERS_MAX || lineage_node(l, f->node) != NULL) {
+        return;
     }
-    if (r == 0) {
-        forget_nodes(s);
-        state_put_cluster_id(s, recluster_id(image, identity));
-        r = store_commit(s);
+    for (; i > 0 && l->nodes[i - 1].node > f->node; i--) {
+        l->nodes[i] = l->nodes[i - 1];
     }
-    return r;
+    l->nodes[i] = *f;
+    l->n_nodes++;
+}
+
+/* Lists the members, and then those of an earlier cluster that have not returned yet. */
+static void list_formers(const struct store *s, struct lineage *l)
+{
+    for (unsigned i = 0; i < s->n_nodes; i++) {
+        const struct node_row *row = &s->nodes[i];
+        const struct node_address *a = row->address.n > 0 ? &row->address : &row->member_address;
+        struct former_node f = { .node = row->node,
+                                 .incarnation = row->incarnation,
+                                 .is_standby = row->role == STORE_STANDBY };
+        const struct former_node *earlier = lineage_node(&s->lineage, row->node);
+
+        if (f.incarnation == 0 && earlier != NULL) {
+            f.incarnation = earlier->incarnation;
+        }
+        (void)snprintf(f.address, sizeof f.address, "%.*s", (int)a->n, (const char *)a->at);
+        if (row->role != STORE_REMOVED) {
+            add_former(l, &f);
+        }
+    }
+    for (unsigned i = 0; i < s->lineage.n_nodes; i++) {
+        if (state_node(s, s->lineage.nodes[i].node) == NULL) {
+            add_former(l, &s->lineage.nodes[i]);
+        }
+    }
+}
+
+void recluster_plan(
+    const struct store *s, uint32_t survivor, struct instant wall, struct lineage *ret_lineage)
+{
+    const struct lineage_recovery *last = lineage_last(&s->lineage);
+    const struct instant now = s->meta.cluster_time;
+    const struct instant from = wall_of(&s->wall, now);
+    struct lineage_recovery next = {
+        .number = last == NULL ? 1 : last->number + 1,
+        .replaced_id = s->meta.cluster_id,
+        .survivor = survivor,
+        .since = now,
+        .probes_until = instant_add_seconds(now, longest_hold_of_all(s->map)),
+        .window_from = from,
+        .window_until = instant_max(wall, from), /* a host without a battery starts in the past */
+    };
+    struct lineage l = { .n_recoveries = 0 };
+
+    for (unsigned i = s->lineage.n_recoveries == RECOVERIES_MAX; i < s->lineage.n_recoveries; i++) {
+        l.recoveries[l.n_recoveries++] = s->lineage.recoveries[i];
+    }
+    if (last != NULL) {
+        next.probes_until = instant_max(next.probes_until, last->probes_until);
+    }
+    l.recoveries[l.n_recoveries++] = next;
+    list_formers(s, &l);
+    *ret_lineage = l;
+}
+
+int recluster_survivor(struct store *s, const struct recluster_survivor *survivor)
+{
+    /* Two survivors with the same log must not found clusters with the same id. */
+    const uint64_t parts[] = { s->meta.cluster_id, survivor->incarnation, survivor->boot_id };
+    struct lineage lineage;
+    int r = state_begin(s);
+
+    require(s->meta.cluster_id != 0);
+    recluster_plan(s, survivor->node, survivor->wall, &lineage);
+    if (r == 0) {
+        r = state_raise_level(s, LEVEL_OF_RECOVERY, s->meta.applied_index, s->meta.cluster_time);
+    }
+    r = r == 0 ? keep_leases(s, RENEWALS_LONGEST) : r;
+    r = r == 0 ? state_put_lineage(s, &lineage) : r;
+    r = r == 0 ? forget_nodes(s, hash64(bytes_of(parts, sizeof parts), survivor->node) | 1) : r;
+    return r == 0 ? store_commit(s) : r;
 }

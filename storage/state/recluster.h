@@ -2,11 +2,12 @@
 #define STORAGE_STATE_RECLUSTER_H
 
 #include "proto/peer.h"
+#include "storage/state/lineage.h"
 #include "storage/store.h"
 
 /*
- * Restore from backup: turns a snapshot into the initial state of a new cluster. Also inspects
- * snapshots.
+ * Turns a snapshot, or the state of a surviving node, into the initial state of a new cluster. Also
+ * inspects snapshots.
  *
  * Leases, settings and all other data of clients and operators are kept. Everything about the old
  * nodes is dropped: the ids of their data directories, drain and membership state, and duplicate
@@ -44,5 +45,23 @@ uint64_t recluster_id(struct bytes image, enum recluster_identity identity);
 
 /* Fills an empty store with @image, as a new cluster of the same name. Returns 0 or ERR_*. */
 int recluster(struct store *s, struct bytes image, enum recluster_identity identity);
+
+/* The node that replaces its cluster by `leasehold recover`. */
+struct recluster_survivor {
+    uint32_t node;
+    uint64_t incarnation, boot_id; /* of its data directory; they make the new id unique */
+    struct instant wall;
+};
+
+/* Returns the lineage that a recovery by the node @survivor at @wall would give @s. */
+void recluster_plan(
+    const struct store *s, uint32_t survivor, struct instant wall, struct lineage *ret_lineage);
+
+/*
+ * Turns @s, which must have a cluster id, into a new cluster that replaces the old one. Unlike a
+ * restore, it holds each lease for as long as the settings let the other nodes renew it, and
+ * records the lineage. That needs feature level 5, which it raises. Returns 0 or ERR_*.
+ */
+int recluster_survivor(struct store *s, const struct recluster_survivor *survivor);
 
 #endif

@@ -11,6 +11,7 @@
 #include "storage/lease/transition.h"
 #include "storage/state/digest.h"
 #include "storage/state/levels.h"
+#include "storage/state/lineage.h"
 #include "storage/state/name_state.h"
 #include "storage/state/oldest.h"
 #include "storage/state/origins.h"
@@ -86,6 +87,7 @@ struct store {
     struct store_names names;
     struct levels levels;
     struct wall wall;
+    struct lineage lineage;
     struct digest_setting setting;
     struct digest_version versions[SETTINGS_KEPT]; /* indexed by version % SETTINGS_KEPT */
     unsigned n_nodes;
@@ -163,6 +165,13 @@ int state_begin_wall(struct store *s, const struct wall_period *p);
 int state_confirm_wall(struct store *s, struct instant confirmed_at);
 int state_forget_outages(struct store *s); /* clears all outages and confirmations */
 bool state_remember_wall(struct store *s, const struct wall_period *p); /* false: invalid */
+
+/* In lineage.c: replaces the whole lineage. Returns 0 or ERR_*. */
+int state_put_lineage(struct store *s, const struct lineage *l);
+
+/* Load the current row of @table. Return 0, or a positive value if the row is invalid. */
+int state_load_recovery(struct store *s, enum row_table table);
+int state_load_former_node(struct store *s, enum row_table table);
 
 /* Sets the cluster id, which has to be unset. */
 void state_put_cluster_id(struct store *s, uint64_t cluster_id);

@@ -166,7 +166,9 @@ static void make_own(struct peer_messages *m)
                                           number(m), number(m),
                                           small(m),  number(m),
                                           number(m), small(m),
-                                          0,         NULL };
+                                          0,         NULL,
+                                          0,         NULL,
+                                          { 0 } };
         break;
     case PEER_REFUSAL:
         out->refusal.reason = words(m, PEER_REFUSAL_MAX);

@@ -22,6 +22,7 @@ from test_conflict import offer_of, squat
 
 ENDS = {"released", "expired", "revoked", "declined", "conflict"}
 MOMENTS = {"rejoin"}  # tables whose rows are gone in a moment
+RECOVERED = {"recovery", "former_node"}  # tables that only a recovery fills, which would replace these nodes
 AGENT = (82, b"\1\6port-7\2\4sw-1")
 PHONE = ((60, b"yealink T46"), (12, "Телефон".encode()), (77, b"\4desk"))
 # {0} to {3} are addresses that clients hold.
@@ -134,7 +135,7 @@ def missing(lab):
     """What the program can store, and this cluster has not."""
     node = lab.nodes[1]
     for (table,) in node.sql("select name from sqlite_master where type = 'table' and name not like 'sqlite_%'"):
-        if table not in MOMENTS and node.sql(f"select count(*) from {table}") == [(0,)]:
+        if table not in MOMENTS | RECOVERED and node.sql(f"select count(*) from {table}") == [(0,)]:
             yield f"no row of {table}"
     for view, (columns, rows) in stored.views(node).items():
         yield from (f"no value of {view}.{name}" for i, name in enumerate(columns) if all(row[i] in (None, "") for row in rows))

@@ -51,6 +51,7 @@ COMMANDS = [
     ("node add 4 127.0.0.1:9 --standby", {"index"}),
     ("node remove 4", {"index"}),
     ("node rejoin 2", REFUSED),
+    ("recover --yes", REFUSED),  # these nodes have quorum
     ("node drain 3", {"index"}),
     ("node resume 3", {"index"}),
     ("node transfer 1", {"leader"}),

@@ -13,6 +13,7 @@ with open(os.path.join(ROOT, "docs/openapi.json")) as file:
 ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
+             ("recover", "200"),  # a node without quorum: test_recover
              ("testNotify", "200"),  # a node with receivers: test_receivers
              ("syncNames", "409"),  # a cluster below the feature level of names
              ("rejoinNode", "200")}  # one that waits outside: test_safety
@@ -177,6 +178,9 @@ REQUESTS = [
     ("DELETE", "/v1/blocks/hw-prefix/02:00:77", None, {}, 404),
     ("DELETE", "/v1/blocks/nothing/02:00:77", None, {}, 400),
     ("POST", "/v1/upgrade:finish", None, {}, 200),
+    ("GET", "/v1/recovery", None, {}, 200),
+    ("POST", "/v1/recovery", {"others_are_off": False}, {}, 400),
+    ("POST", "/v1/recovery", {"others_are_off": True}, {}, 409),
     ("GET", "/v1/settings/address-key", None, {}, 404),
     ("PUT", "/v1/settings/address-key", {"key": "new"}, {}, 404),
     ("PUT", "/v1/settings/address-key", {"key": "old"}, {}, 400),

@@ -6,6 +6,7 @@
 #include "server/admin/status/routes.h"
 #include "server/admin/status/served.h"
 #include "server/config/values.h"
+#include "storage/state/lineage.h"
 
 /* /v1/nodes: lists the cluster members; adds, removes, drains and resumes them; transfers the Raft
  * leadership. */
@@ -179,7 +180,8 @@ static enum outcome check_membership(
         }
     }
     is_member |= store_incarnation(sources->store, c->node) != 0 ||
-                 store_role(sources->store, c->node) != STORE_FIRST;
+                 store_role(sources->store, c->node) != STORE_FIRST ||
+                 lineage_node(store_lineage(sources->store), c->node) != NULL;
     return c->change != NODE_CHANGE_REMOVE || is_member ? OUTCOME_DONE : OUTCOME_UNKNOWN;
 }
 
@@ -205,13 +207,30 @@ static bool may_drain(struct call *call, const struct admin_sources *sources)
     return false;
 }
 
+/* Turns the rejoin of a member of a replaced cluster into an addition, in its former role. Like any
+ * addition, it may be repeated until the node has arrived. */
+static void add_if_former(struct call *call, const struct admin_sources *sources)
+{
+    struct change_node_command *c = &call->command.change_node;
+    const struct former_node *f = lineage_node(store_lineage(sources->store), c->node);
+
+    if (c->change == NODE_CHANGE_REJOIN && f != NULL &&
+        store_incarnation(sources->store, c->node) == 0 && c->node != sources->config->node) {
+        c->change = f->is_standby ? NODE_CHANGE_ADD_STANDBY : NODE_CHANGE_ADD_VOTER;
+        c->address = arena_copy(&call->arena, bytes_of_text(f->address));
+    }
+}
+
 static void explain(struct call *call, const struct admin_sources *sources);
 
 static bool prepare(struct call *call, const struct admin_sources *sources)
 {
     const struct change_node_command *c = &call->command.change_node;
     const struct node_input *input = call->input;
-    enum outcome outcome = check_membership(c, sources);
+
+    add_if_former(call, sources);
+
+    const enum outcome outcome = check_membership(c, sources);
 
     if (outcome != OUTCOME_DONE) {
         call->result.outcome = outcome;

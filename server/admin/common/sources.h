@@ -14,6 +14,12 @@ struct udp6;
 struct ddns;
 struct notify_board;
 
+/* What the API and the server process share about `leasehold recover`. */
+struct admin_recovery {
+    uint64_t spare_bytes; /* free disk space above the low-water mark */
+    bool is_requested;    /* set by the API; the process then restarts */
+};
+
 /* The parts of the running node that the API reads and changes. All are borrowed, and may be used
  * only on the loop thread. */
 struct admin_sources {
@@ -34,6 +40,7 @@ struct admin_sources {
     const struct advertisements *advertisements;
     const struct leasequery *leasequery;
     const bool *settings_are_coming; /* this node is about to apply the initial settings */
+    struct admin_recovery *recovery; /* NULL: the process cannot recover */
 };
 
 #endif

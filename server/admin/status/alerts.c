@@ -500,6 +500,22 @@ static void check_hook(
     }
 }
 
+static void check_formers(struct alerts *a, const struct status *status)
+{
+    for (unsigned i = 0; i < status->former_members.n; i++) {
+        const struct status_former *f = &status->former_members.at[i];
+
+        alerts_about(a, f->node, NULL, f->address);
+        WARN(
+            a,
+            ALERT_IS_NODE_NOT_REJOINED,
+            "node %lld has not been a member since the recovery; take it in again: leasehold node "
+            "rejoin %lld",
+            f->node,
+            f->node);
+    }
+}
+
 static void check_all(struct alerts *a, const struct status *status, struct instant now)
 {
     long long self = status->node;
@@ -524,6 +540,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
         check_member(a, &status->members.at[i], status->applied_index);
     }
     check_disks(a, status);
+    check_formers(a, status);
     for (unsigned i = 0; i < status->hooks.n; i++) {
         alerts_about(a, self, NULL, status->hooks.at[i].hook);
         check_hook(a, &status->hooks.at[i], status->leader, now);
@@ -548,6 +565,15 @@ void alerts_find(struct status *status, struct arena *arena, struct instant now)
         return;
     }
     a->arena = arena;
-    check_all(a, status, now);
+    if (status->fenced) { /* it has neither quorum nor settings, and needs no other advice */
+        alerts_about(a, status->node, NULL, NULL);
+        WARN(
+            a,
+            ALERT_IS_NODE_FENCED,
+            "a recovery has replaced the cluster of this node, which answers no client until it "
+            "has rejoined");
+    } else {
+        check_all(a, status, now);
+    }
     alerts_finish(a, status);
 }

@@ -19,6 +19,7 @@
 #include "server/policy/decision.h"
 #include "server/policy/failover/order.h"
 #include "server/policy/failover/placement.h"
+#include "storage/state/lineage.h"
 
 enum { REFUSED_SHOWN = 20 };
 
@@ -487,6 +488,25 @@ static struct status cluster_of(const struct admin_sources *sources, struct aren
     };
 }
 
+static void collect_formers(const struct collector *l)
+{
+    const struct lineage *lineage = store_lineage(l->sources->store);
+    unsigned n = 0;
+
+    l->status->fenced = replica_is_fenced(l->sources->replica);
+    ALLOCATE_LIST(l, l->status->former_members, lineage->n_nodes);
+    for (unsigned i = 0; i < l->status->former_members.n; i++) {
+        const struct former_node *f = &lineage->nodes[i];
+
+        if (lineage_is_absent(l->sources->store, f)) {
+            l->status->former_members.at[n++] =
+                (struct status_former){ .node = f->node,
+                                        .address = status_print(l->arena, "%s", f->address) };
+        }
+    }
+    l->status->former_members.n = n;
+}
+
 /* Adds the first refused clients, the rogue servers and the network problems. */
 static void collect_findings(const struct collector *l)
 {
@@ -517,6 +537,7 @@ struct status *status_collect(const struct admin_sources *sources, struct arena 
     }
     *l.status = cluster_of(sources, arena);
     collect_members(&l);
+    collect_formers(&l);
     collect_networks(&l);
     collect_counters(sources, &l.status->counters);
     collect_hooks(&l);

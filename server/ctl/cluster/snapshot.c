@@ -15,6 +15,7 @@
 #include "server/config/read_file.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/cluster/as_owner.h"
+#include "server/ctl/output/duration.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 #include "storage/state/recluster.h"
@@ -275,18 +276,10 @@ int ctl_snapshot_inspect(const struct ctl_line *line)
 /* Prints the age of the backup, and which changes the restored cluster may therefore lack. */
 static void print_age(const char *saved_at, long long age_s)
 {
-    enum { MINUTE_S = 60, HOUR_S = 3600, DAY_S = 86400 };
+    char age[CTL_DURATION_MAX];
 
-    (void)printf("the backup is of %s, ", saved_at);
-    if (age_s >= DAY_S) {
-        (void)printf("%lld d %lld h", age_s / DAY_S, age_s % DAY_S / HOUR_S);
-    } else if (age_s >= HOUR_S) {
-        (void)printf("%lld h %lld min", age_s / HOUR_S, age_s % HOUR_S / MINUTE_S);
-    } else {
-        (void)printf("%lld min %lld s", age_s / MINUTE_S, age_s % MINUTE_S);
-    }
+    (void)printf("the backup is of %s, %s old\n", saved_at, ctl_format_duration(age_s, age));
     (void)printf(
-        " old\n"
         "its running leases are held for at least one lease time from the new cluster's start\n"
         "missing may be: leases, reservations, blocks and settings from after the backup\n"
         "an address or a prefix of such a lease can go to a second client; in IPv4, "

@@ -200,6 +200,7 @@ int ctl_who(const struct ctl_line *line);
 int ctl_snapshot_save(const struct ctl_line *line);
 int ctl_snapshot_inspect(const struct ctl_line *line);
 int ctl_snapshot_restore(const struct ctl_line *line);
+int ctl_recover(const struct ctl_line *line);
 int ctl_verify(const struct ctl_line *line);
 int ctl_notify_test(const struct ctl_line *line);
 int ctl_sql(const struct ctl_line *line);

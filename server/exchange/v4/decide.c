@@ -6,6 +6,7 @@
 #include "server/exchange/v4/parts.h"
 #include "server/policy/v4/client_classes.h"
 #include "server/policy/v4/no_address.h"
+#include "storage/state/lineage.h"
 
 /* Collects the input of the DHCPv4 policy, including this node's soft state, and calls it. */
 
@@ -64,7 +65,8 @@ static bool is_kept(void *data, struct ip4 address, unsigned keepers)
 
     return ((keepers & KEPT_BY_OFFER) != 0 && is_offered(x, address, now)) ||
            ((keepers & KEPT_BY_NEW_OFFER) != 0 && is_offered(x, address, later)) ||
-           ((keepers & KEPT_BY_OWNER) != 0 && is_owned(x, address));
+           ((keepers & KEPT_BY_OWNER) != 0 && is_owned(x, address)) ||
+           ((keepers & KEPT_BY_USE) != 0 && exchange4_is_usurped(x, x->current, address));
 }
 
 /* ---- Facts about the client */
@@ -206,6 +208,7 @@ static void find_home(const struct exchanges *x, struct exchange4 *e)
 
 void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant cluster_time)
 {
+    const struct lineage_recovery *recovery = lineage_last(store_lineage(x->store));
     struct ip4 server_id = e->server_id;
 
     find_home(x, e);
@@ -223,6 +226,9 @@ void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant c
         .share = order_share_of(&e->head.view),
         .is_alone = e->head.turn.is_alone,
         .headroom = headroom_of(x, e),
+        .is_in_doubt = recovery != NULL &&
+                       instant_before(store_cluster_time(x->store), recovery->probes_until),
+        .recovered_at = recovery == NULL ? (struct instant){ 0 } : recovery->since,
         .classes = e->classes,
         .probed_stamp = exchange4_probed_stamp(x, e, e->request.address),
         .offered = offers_of(x->offers, e->head.key, e->head.now),

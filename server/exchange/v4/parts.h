@@ -179,6 +179,9 @@ struct instant exchange4_vouched_until(const struct exchanges *x, const struct e
 /* Returns whether a probe found @address in use, and its lease has not changed since. */
 bool exchange4_is_in_use(const struct exchanges *x, const struct exchange4 *e, struct ip4 address);
 
+/* The same, unless the host that answered was taken for the holder of the lease. */
+bool exchange4_is_usurped(const struct exchanges *x, const struct exchange4 *e, struct ip4 address);
+
 /* ---- reply.c */
 
 /* Builds and sends the reply. A NAK carries the decision's reason.

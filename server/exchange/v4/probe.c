@@ -241,17 +241,34 @@ bool exchange4_is_in_use(const struct exchanges *x, const struct exchange4 *e, s
     return is_found && instant_equal(at, exchange4_row_stamp(x, address));
 }
 
+bool exchange4_is_usurped(const struct exchanges *x, const struct exchange4 *e, struct ip4 address)
+{
+    struct instant at = { 0 };
+
+    return probed_of(x->probed, address, e->head.now, &at) == PROBED_IN_USE &&
+           instant_equal(at, exchange4_row_stamp(x, address));
+}
+
+/* Returns whether the address is given only after a probe, also if that takes another attempt. */
+static bool is_probe_required(const struct exchange4 *e)
+{
+    return e->grant.takes_over || e->grant.is_in_doubt;
+}
+
 /* Returns whether a probe has found the address unused. A handover needs a probe by this very
- * exchange, because the link may have been down during an earlier one. */
+ * exchange, because the link may have been down during an earlier one. So does an address in doubt:
+ * an earlier probe may have been answered by the client that it was made for. */
 static bool is_known_clear(const struct exchanges *x, const struct exchange4 *e)
 {
     struct ip4 address = e->grant.address;
     struct instant at = { 0 };
+    const bool is_clear = probed_of(x->probed, address, e->head.now, &at) == PROBED_CLEAR;
+    const bool is_own = e->probed != NULL && ip4_equal(e->probed->probe.address, address);
 
     if (!e->grant.takes_over) {
-        return probed_of(x->probed, address, e->head.now, &at) == PROBED_CLEAR;
+        return is_clear && (is_own || !e->grant.is_in_doubt);
     }
-    return e->probed != NULL && ip4_equal(e->probed->probe.address, address) &&
+    return is_own &&
            instant_equal(exchange4_probed_stamp(x, e, address), exchange4_row_stamp(x, address));
 }
 
@@ -352,7 +369,7 @@ static bool start_probe(
         .data = w,
     };
     w->is_pending = x->ops.probe(x->ops.data, &e->head.arrival, &w->probe);
-    if (!w->is_pending && kind == PROBE_ARP && e->grant.takes_over) {
+    if (!w->is_pending && kind == PROBE_ARP && is_probe_required(e)) {
         w->probe.kind = PROBE_ICMP; /* the link has no ARP */
         w->is_pending = x->ops.probe(x->ops.data, &e->head.arrival, &w->probe);
     }
@@ -384,6 +401,23 @@ static bool is_worth_a_retry(const struct exchanges *x, const struct exchange4 *
                              : e->grant.takes_over && x->probing->n >= PROBES_MAX;
 }
 
+/*
+ * The same for an address in doubt after a recovery, which is given unprobed only if probes tell
+ * nothing: one host answers them all, as with proxy ARP; or for half a minute none can be sent, or
+ * every ping is answered.
+ */
+static bool must_retry(const struct exchanges *x, const struct exchange4 *e, enum probe_kind kind)
+{
+    const struct waiting *w = e->probed;
+
+    if (!e->grant.is_in_doubt ||
+        (w != NULL && !w->has_holders && w->n_probes >= PROBES_OF_ONE_MAX)) {
+        return false;
+    }
+    return e->head.turn.elapsed_ms < UNPROBED_AFTER_MS ||
+           (w == NULL ? x->probing->n >= PROBES_MAX : kind == PROBE_ARP);
+}
+
 bool exchange4_probes_first(struct exchanges *x, struct exchange4 *e)
 {
     enum probe_kind kind = probe_kind_for(x, e);
@@ -403,7 +437,8 @@ bool exchange4_probes_first(struct exchanges *x, struct exchange4 *e)
     if (w != NULL && w != e->probed) {
         waiting_end(x->probing, w);
     }
-    if (is_worth_a_retry(x, e) && e->head.turn.elapsed_ms < UNPROBED_AFTER_MS) {
+    if ((is_worth_a_retry(x, e) && e->head.turn.elapsed_ms < UNPROBED_AFTER_MS) ||
+        must_retry(x, e, kind)) {
         exchange4_silence(e, REASON_PROBING);
         return true;
     }

@@ -1,6 +1,7 @@
 #include "server/policy/v4/address_status.h"
 
 #include "proto/dhcp/client_id.h"
+#include "server/policy/v4/doubt.h"
 #include "server/policy/v4/pick.h"
 #include "storage/lease/hand_over.h"
 #include "storage/lease/limit.h"
@@ -106,7 +107,7 @@ bool address_status_is_refused(
         *ret_reason = REASON_BLOCKED;
     } else if (s->is_reserved_for_other) {
         *ret_reason = REASON_RESERVED_FOR_OTHER;
-    } else if (is_quarantined(s) && !is_out_of_use) {
+    } else if ((is_quarantined(s) && !is_out_of_use) || doubt_is_usurped(f, s->address)) {
         *ret_reason = REASON_IN_QUARANTINE;
     } else if (s->is_held && !s->is_clients && !is_out_of_use) {
         *ret_reason = REASON_LEASED_TO_OTHER;

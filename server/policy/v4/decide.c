@@ -4,6 +4,7 @@
 #include "server/policy/classify.h"
 #include "server/policy/times.h"
 #include "server/policy/v4/address_status.h"
+#include "server/policy/v4/doubt.h"
 #include "server/policy/v4/pick.h"
 #include "storage/lease/hand_over.h"
 #include "storage/lease/limit.h"
@@ -136,6 +137,7 @@ static struct grant grant_of(const struct decide_facts *f, const struct address_
         .has_new_mac = s->has_new_mac,
         .has_new_id = s->has_new_id,
         .takes_over = s->may_take_over,
+        .is_in_doubt = doubt_needs_probe(f, s),
         .is_last_resort = s->may_take_over && !pick_has_other(f),
         .holder_relay = s->may_take_over ? s->row.relay : IP4_ANY,
         .was_declined = s->is_held && s->row.state == LEASE_DECLINED,
@@ -301,10 +303,11 @@ static struct decision unknown(const struct decide_facts *f)
 }
 
 /* Also accepts a client that was just offered the address but names no server. Some embedded
- * clients take `siaddr`, which is usually empty, for the server identifier. */
+ * clients take `siaddr`, which is usually empty, for the server identifier. After a recovery, any
+ * client may have a lease that only the lost nodes had stored. */
 static bool has_claim(const struct decide_facts *f, const struct address_status *s)
 {
-    return is_known(s) || ip4_equal(f->offered, s->address);
+    return is_known(s) || ip4_equal(f->offered, s->address) || f->is_in_doubt;
 }
 
 /* Returns whether the client's lease has ended and the address was just

@@ -24,6 +24,7 @@ enum keeper {
     KEPT_BY_OFFER = 1,     /* offered to another client, or found in use */
     KEPT_BY_NEW_OFFER = 2, /* the same, ignoring offers older than OFFERS_TAKEN_MS */
     KEPT_BY_OWNER = 4,     /* belongs to a node or a relay, even if that is down */
+    KEPT_BY_USE = 8,       /* a probe found a host that does not hold it */
 };
 
 struct decide_facts {
@@ -38,7 +39,9 @@ struct decide_facts {
     struct order_share share;
     bool is_alone; /* this node has no quorum */
     struct headroom_facts headroom;
-    struct class_set classes; /* the client's classes */
+    bool is_in_doubt;            /* clients may have leases that a recovery has lost (doubt.h) */
+    struct instant recovered_at; /* cluster time of that recovery */
+    struct class_set classes;    /* the client's classes */
     /* The last-change stamp that the lease row of the requested address had when a probe found the
      * address unused, or 0. If the row still has it, a handover is allowed. */
     struct instant probed_stamp;
@@ -59,6 +62,7 @@ struct grant {
     bool has_new_id;         /* held with the client's MAC address but another identifier */
     bool takes_over;         /* a handover from the current holder, which must be probed first */
     bool needs_probe;        /* a handover on a REQUEST, with no probe since the last renewal */
+    bool is_in_doubt;        /* a client of the replaced cluster may have it: probe it first */
     bool was_declined;       /* the address is in quarantine, and must be probed first */
     bool is_last_resort;     /* a handover, and no other address is available */
     struct ip4 holder_relay; /* the relay of the lease that is taken over */

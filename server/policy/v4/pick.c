@@ -1,5 +1,6 @@
 #include "server/policy/v4/pick.h"
 
+#include "server/policy/v4/doubt.h"
 #include "server/policy/v4/probe.h"
 #include "storage/lease/limit.h"
 
@@ -21,6 +22,13 @@ static bool is_kept(void *data, struct ip4 address)
     const struct allocator_call *q = data;
 
     return pick_is_kept(q->facts, address, q->keepers);
+}
+
+static bool is_usurped(void *data, struct ip4 address)
+{
+    const struct allocator_call *q = data;
+
+    return doubt_is_usurped(q->facts, address);
 }
 
 static bool can_probe_declined(void *data, const struct subnet *subnet)
@@ -70,6 +78,7 @@ static void prepare_call(const struct decide_facts *f, struct allocator_call *re
         .rank = f->share.rank,
         .n_ranks = f->share.n,
         .is_offered = f->is_kept == NULL ? NULL : is_kept,
+        .is_usurped = is_usurped,
         .may_take_over = f->level >= LEVEL_OF_SAME_MAC,
         .can_probe_declined = can_probe_declined,
         .data = q,

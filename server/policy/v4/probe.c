@@ -62,10 +62,13 @@ enum probe_kind probe_kind_of(
     const struct subnet *subnet,
     const struct request *request)
 {
+    if (grant->is_in_doubt && !grant->takes_over) {
+        return is_on_link(request) ? PROBE_ARP : PROBE_ICMP;
+    }
     if (!(is_first_answer(verdict, request->kind) || grant->needs_probe) || grant->was_clients) {
         return PROBE_NONE;
     }
-    if (grant->was_declined) {
+    if (grant->was_declined && !grant->is_in_doubt) {
         return probe_kind_of_declined(subnet, request);
     }
     if (grant->takes_over) { /* a unicast renewal has no relay, so check the lease's too */

@@ -12,7 +12,8 @@
  * An address is probed before an OFFER, and before a lease without one (rapid commit, BOOTP). It is
  * not probed on an ordinary REQUEST (RFC.md rule 42), and never for its last holder, which may be
  * using it. Before a lease moves to another MAC address or client identifier (a handover), its
- * holder is probed regardless of `conflict-detection` (rule 61).
+ * holder is probed regardless of `conflict-detection` (rule 61). So is every address that is in
+ * doubt after a recovery (doubt.h).
  */
 
 struct grant;

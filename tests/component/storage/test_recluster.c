@@ -175,6 +175,72 @@ TEST(every_node_makes_the_same_cluster_of_one_image)
     two = store_free(two);
 }
 
+static struct store *survivor_of(const char *name, uint32_t node)
+{
+    struct store *s = new_store(dir, name);
+
+    assert_int_equal(store_restore(s, whole()), 0);
+    assert_int_equal(recluster_survivor(s, &(struct recluster_survivor){ .node = node }), 0);
+    return s;
+}
+
+TEST(a_recovered_cluster_names_the_old_one_and_its_members)
+{
+    struct store *s = survivor_of("one.db", 1);
+    struct store *rival = survivor_of("two.db", 2);
+    struct store *member = new_store(dir, "member.db");
+    const struct lineage *l = store_lineage(member);
+    struct store_image head;
+
+    assert_int_equal(store_image_read(whole(), &head), 0);
+    assert_true(store_cluster_id(s) != head.cluster_id);
+    assert_true(store_cluster_id(s) != store_cluster_id(rival));
+    assert_true(store_has(s, FEATURE_RECOVERY));
+    copy_store(member, s); /* which checks the digest */
+    assert_true(lineage_last(l)->replaced_id == head.cluster_id);
+    assert_int_equal(lineage_node(l, 9)->incarnation, 99);
+    assert_string_equal(lineage_node(l, 8)->address, "10.0.0.8:6767");
+    assert_true(lineage_is_absent(member, lineage_node(l, 9)));
+    s = store_free(s);
+    rival = store_free(rival);
+    member = store_free(member);
+}
+
+TEST(the_last_recoveries_are_remembered_and_so_are_nodes_that_never_returned)
+{
+    struct store *s = survivor_of("one.db", 1);
+    uint64_t last_id = 0;
+
+    for (unsigned i = 0; i < RECOVERIES_MAX; i++) {
+        last_id = store_cluster_id(s);
+        assert_int_equal(recluster_survivor(s, &(struct recluster_survivor){ .node = 1 }), 0);
+    }
+    s = store_free(s);
+    s = new_store(dir, "one.db");
+    assert_int_equal(store_lineage(s)->n_recoveries, RECOVERIES_MAX);
+    assert_int_equal(lineage_last(store_lineage(s))->number, RECOVERIES_MAX + 1);
+    assert_true(lineage_last(store_lineage(s))->replaced_id == last_id);
+    assert_int_equal(lineage_node(store_lineage(s), 9)->incarnation, 99);
+    s = store_free(s);
+}
+
+TEST(a_restored_backup_of_a_recovered_cluster_replaces_nothing)
+{
+    struct store *s = survivor_of("one.db", 1);
+    struct store *copy = new_store(dir, "copy.db");
+    struct store_pin *pin = NULL;
+
+    free(image);
+    assert_int_equal(store_pin_new(s, &pin), 0);
+    assert_int_equal(store_pin_build(pin, &image, &n_image), 0);
+    pin = store_pin_free(pin);
+    assert_int_equal(recluster(copy, whole(), RECLUSTER_SAME_IDENTITY), 0);
+    assert_null(lineage_last(store_lineage(copy)));
+    assert_int_equal(store_lineage(copy)->n_nodes, 0);
+    s = store_free(s);
+    copy = store_free(copy);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -183,6 +249,9 @@ int main(void)
         CASE(an_image_that_is_cut_short_or_damaged_is_refused),
         CASE(the_new_cluster_keeps_what_was_promised_and_no_node),
         CASE(every_node_makes_the_same_cluster_of_one_image),
+        CASE(a_recovered_cluster_names_the_old_one_and_its_members),
+        CASE(the_last_recoveries_are_remembered_and_so_are_nodes_that_never_returned),
+        CASE(a_restored_backup_of_a_recovered_cluster_replaces_nothing),
 #undef CASE
     };
 

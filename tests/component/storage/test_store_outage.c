@@ -1,3 +1,4 @@
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/own.h"
@@ -262,6 +263,45 @@ TEST(an_outage_of_the_new_cluster_counts)
     expect_end_in(HOLD_S - 500);
 }
 
+/* Makes node 1 the survivor of a cluster whose clients may request leases of up to @max. */
+static void recover(const char *max)
+{
+    const struct command node = {
+        .kind = COMMAND_PUT_NODE,
+        .put_node = { .node = 1, .incarnation = 5, .cluster_id = 7, .level = level_highest() },
+    };
+    char settings[512];
+
+    (void)snprintf(
+        settings,
+        sizeof settings,
+        "lease-time: {default: 10m, max: %s}\nheadroom: 1h\nnetworks:\n- name: lan\n"
+        "  subnets: [{subnet: 10.1.0.0/24, pools: [{range: 10.1.0.10-10.1.0.20}]}]\n"
+        "  ipv6: {delegation: [{prefix: \"2001:db8:8000::/48\", length: 56}]}\n",
+        max);
+    v6_settings(settings);
+    (void)v6_apply(node);
+    assert_int_equal(recluster_survivor(v6.store, &(struct recluster_survivor){ .node = 1 }), 0);
+}
+
+TEST(a_recovery_holds_a_lease_for_the_longest_renewal_and_counts_no_outage)
+{
+    bind_both();
+    step_wall(WALL_SYNCED, 0);
+    v6.now = instant_add_ms(v6.now, (HOLD_S + 100) * INT64_C(1000)); /* ended, but not expired */
+    recover("1d");
+    step_wall(WALL_SYNCED_AGAIN, DAY_S);
+    expect_end_in(DAY_S + 3600 + 10 + DAY_S / 1000);
+}
+
+TEST(a_recovery_holds_no_lease_for_ever)
+{
+    bind_both();
+    recover("infinite");
+    assert_false(instant_is_never(lineage_last(store_lineage(v6.store))->probes_until));
+    expect_end_in(LEASE_S + 3600 + 10);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -280,6 +320,8 @@ int main(void)
         CASE(a_restored_lease_is_held_for_a_renewal_that_the_backup_lacks),
         CASE(an_outage_before_the_backup_does_not_shorten_that),
         CASE(an_outage_of_the_new_cluster_counts),
+        CASE(a_recovery_holds_a_lease_for_the_longest_renewal_and_counts_no_outage),
+        CASE(a_recovery_holds_no_lease_for_ever),
 #undef CASE
     };
 

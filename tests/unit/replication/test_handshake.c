@@ -11,7 +11,7 @@ static struct peer_hello hello;
 static int fresh(void **state)
 {
     (void)state;
-    self = (struct handshake_self){ bytes_of_text("office"), 77, 1, 0, 0, 2 };
+    self = (struct handshake_self){ bytes_of_text("office"), 77, 1, 0, 0, 2, { 0 } };
     known = (struct handshake_known){ .is_member = true, .incarnation = 22 };
     hello = (struct peer_hello){
         .protocol = PEER_PROTOCOL,

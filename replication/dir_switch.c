@@ -1,0 +1,224 @@
+#include "replication/dir_switch.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <ftw.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/err.h"
+#include "base/log.h"
+#include "replication/dir_file.h"
+
+static const char partial_name[] = "next.partial";
+static const char next_name[] = "next";
+static const char old_name[] = "old";
+static const char fenced_name[] = "fenced";
+
+enum { OPEN_DIRS_MAX = 8 };
+
+static int failed(const char *doing, const char *path)
+{
+    log_error("data-folder", "doing=%s path=%s reason=\"%s\"", doing, path, strerror(errno));
+    return ERR_IO;
+}
+
+static int path_of(const char *dir, const char *name, char path[PATH_MAX])
+{
+    errno = ENAMETOOLONG;
+    return dir_path(dir, name, path) ? 0 : failed("open", dir);
+}
+
+static int sync_dir(const char *dir)
+{
+    return dir_sync(dir) == 0 ? 0 : failed("sync", dir);
+}
+
+static int move(const char *from, const char *to)
+{
+    return rename(from, to) == 0 ? 0 : failed("rename", from);
+}
+
+static int remove_one(const char *path, const struct stat *s, int kind, struct FTW *walk)
+{
+    (void)s;
+    (void)kind;
+    (void)walk;
+    return remove(path);
+}
+
+static int remove_tree(const char *path)
+{
+    return nftw(path, remove_one, OPEN_DIRS_MAX, FTW_DEPTH | FTW_PHYS) == 0 || errno == ENOENT
+               ? 0
+               : failed("remove", path);
+}
+
+/* ---- Preparing */
+
+int dir_switch_begin(const char *dir, char ret_path[PATH_MAX])
+{
+    int r = path_of(dir, partial_name, ret_path);
+
+    r = r == 0 ? remove_tree(ret_path) : r;
+    return r != 0 || mkdir(ret_path, 0750) == 0 ? r : failed("create", ret_path);
+}
+
+int dir_switch_commit(const char *dir)
+{
+    char partial[PATH_MAX], old[PATH_MAX], next[PATH_MAX];
+    int r = path_of(dir, partial_name, partial);
+
+    r = r == 0 ? path_of(partial, old_name, old) : r;
+    r = r == 0 ? path_of(dir, next_name, next) : r;
+    r = r != 0 || mkdir(old, 0750) == 0 ? r : failed("create", old);
+    r = r == 0 ? sync_dir(partial) : r;
+    r = r == 0 ? move(partial, next) : r;
+    return r == 0 ? sync_dir(dir) : r;
+}
+
+void dir_switch_abort(const char *dir)
+{
+    char partial[PATH_MAX];
+
+    if (dir_path(dir, partial_name, partial)) {
+        (void)remove_tree(partial); /* a failure is logged, and only costs disk space */
+    }
+}
+
+/* ---- Finishing */
+
+/* Returns whether the file @name is of the cluster, rather than of the host or the operator. */
+static bool is_of_cluster(const char *name)
+{
+    static const char database[] = "leases.db"; /* also its WAL and the mark of a damaged one */
+
+    return strncmp(name, database, sizeof database - 1) == 0 || strcmp(name, "raft") == 0 ||
+           strcmp(name, "identity") == 0 || strcmp(name, "reached") == 0 ||
+           strcmp(name, fenced_name) == 0;
+}
+
+static int move_files(const char *from, const char *to)
+{
+    DIR *stream = opendir(from);
+    int r = 0;
+
+    if (stream == NULL) {
+        return failed("open", from);
+    }
+    for (const struct dirent *e = readdir(stream); e != NULL && r == 0; e = readdir(stream)) {
+        char source[PATH_MAX], target[PATH_MAX];
+
+        if (is_of_cluster(e->d_name)) {
+            r = path_of(from, e->d_name, source);
+            r = r == 0 ? path_of(to, e->d_name, target) : r;
+            r = r == 0 ? move(source, target) : r;
+        }
+    }
+    (void)closedir(stream);
+    r = r == 0 ? sync_dir(to) : r;
+    return r == 0 ? sync_dir(from) : r;
+}
+
+/* Makes a path that does not exist yet, even if the clock has stopped or gone back. */
+static int kept_path(const char *dir, char path[PATH_MAX])
+{
+    char name[64];
+    int r = 0;
+
+    for (time_t now = time(NULL); r == 0; now++) {
+        struct tm utc = { 0 };
+
+        (void)gmtime_r(&now, &utc);
+        (void)strftime(name, sizeof name, "replaced-%Y%m%dT%H%M%SZ", &utc);
+        r = path_of(dir, name, path);
+        if (r == 0 && access(path, F_OK) != 0) {
+            break;
+        }
+    }
+    return r;
+}
+
+static int keep_old(const char *dir, const char *next, const char *old)
+{
+    char kept[PATH_MAX];
+    int r = move_files(dir, old);
+
+    r = r == 0 ? kept_path(dir, kept) : r;
+    r = r == 0 ? move(old, kept) : r;
+    r = r == 0 ? sync_dir(dir) : r;
+    r = r == 0 ? sync_dir(next) : r;
+    if (r == 0) {
+        log_warning("files-kept", "path=%s next=\"remove it when you no longer need it\"", kept);
+    }
+    return r;
+}
+
+static int finish(const char *dir, const char *next)
+{
+    char old[PATH_MAX];
+    int r = path_of(next, old_name, old);
+
+    if (r == 0 && access(old, F_OK) == 0) {
+        r = keep_old(dir, next, old);
+    } else if (r == 0 && errno != ENOENT) {
+        r = failed("open", old);
+    }
+    r = r == 0 ? move_files(next, dir) : r;
+    r = r == 0 ? remove_tree(next) : r;
+    return r == 0 ? sync_dir(dir) : r;
+}
+
+int dir_switch_finish(const char *dir, bool *ret_has_switched)
+{
+    char next[PATH_MAX], path[PATH_MAX];
+
+    *ret_has_switched = false;
+    if (!dir_path(dir, next_name, next) || !dir_path(dir, "lock", path) ||
+        access(next, F_OK) != 0) {
+        return 0;
+    }
+
+    const int lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0640);
+    const int r =
+        lock >= 0 && flock(lock, LOCK_EX | LOCK_NB) == 0 ? finish(dir, next) : failed("lock", path);
+
+    if (lock >= 0) {
+        (void)close(lock);
+    }
+    *ret_has_switched = r == 0;
+    return r;
+}
+
+/* ---- The mark of a fenced node */
+
+int dir_switch_fence(const char *dir, uint64_t cluster_id)
+{
+    char partial[PATH_MAX], text[32];
+    const int n = snprintf(text, sizeof text, "%016llx\n", (unsigned long long)cluster_id);
+    int r = dir_switch_begin(dir, partial);
+
+    r = r != 0 || dir_replace(partial, fenced_name, text, (size_t)n) ? r : failed("write", partial);
+    return r == 0 ? dir_switch_commit(dir) : r;
+}
+
+bool dir_switch_is_fenced(const char *dir, uint64_t *ret_cluster_id)
+{
+    char path[PATH_MAX], line[32] = "";
+    const char *text = line;
+    FILE *f = dir_path(dir, fenced_name, path) ? fopen(path, "re") : NULL;
+
+    if (f == NULL) {
+        return false;
+    }
+    if (fgets(line, sizeof line, f) == NULL || !dir_take_number(&text, 16, '\n', ret_cluster_id)) {
+        *ret_cluster_id = 0; /* the node is fenced all the same, but cannot tell the others */
+    }
+    (void)fclose(f);
+    return true;
+}

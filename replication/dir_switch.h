@@ -1,0 +1,37 @@
+#ifndef REPLICATION_DIR_SWITCH_H
+#define REPLICATION_DIR_SWITCH_H
+
+#include <limits.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+/*
+ * Replaces the cluster's files in a data directory atomically, and keeps the old ones in the
+ * subdirectory replaced-<time>. The data directory itself may be a mount point, so it stays.
+ *
+ * 1. The new files are written to next.partial/. A kill changes nothing.
+ * 2. Renaming that to next/ is the commit. From then on, every start finishes the switch.
+ * 3. The old files move to next/old/, which then becomes replaced-<time>/.
+ * 4. The new files move up, and next/ is removed.
+ *
+ * The files about the peers' hosts and about notifications stay. All errors are logged.
+ */
+
+/* Creates an empty directory for the new files, and gives its path. The caller must have the lock
+ * of @dir. Returns 0 or ERR_IO. */
+int dir_switch_begin(const char *dir, char ret_path[PATH_MAX]);
+int dir_switch_commit(const char *dir); /* returns 0 or ERR_IO */
+void dir_switch_abort(const char *dir);
+
+/* Finishes a committed switch, if there is one, and sets *@ret_has_switched. Call it before any
+ * file of @dir is opened. Returns 0 or ERR_IO. */
+int dir_switch_finish(const char *dir, bool *ret_has_switched);
+
+/* Commits a switch to a directory without a log, whose node waits to join the cluster that has
+ * replaced the cluster @cluster_id. Returns 0 or ERR_IO. */
+int dir_switch_fence(const char *dir, uint64_t cluster_id);
+
+/* Returns whether @dir was made by dir_switch_fence(), and then sets *@ret_cluster_id. */
+bool dir_switch_is_fenced(const char *dir, uint64_t *ret_cluster_id);
+
+#endif

@@ -1,0 +1,225 @@
+#include <stdarg.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "replication/peer/mesh.h"
+#include "server/admin/common/loop_read.h"
+#include "storage/settings/network6.h"
+#include "storage/state/recluster.h"
+
+/* /v1/recovery: checks whether this node may replace its cluster, and has the process do it. */
+
+enum {
+    /* The recovery builds a database with its WAL and a snapshot, and the old database stays. */
+    DATABASE_COPIES = 3,
+    MEGABYTE = 1000 * 1000,
+};
+
+/* ---- Obstacles; each function returns true if it has written one to call->detail */
+
+__attribute__((format(printf, 2, 3))) static bool object(struct call *call, const char *format, ...)
+{
+    va_list args;
+
+    va_start(args, format);
+    (void)vsnprintf(call->detail, sizeof call->detail, format, args);
+    va_end(args);
+    return true;
+}
+
+static bool lacks_cluster(struct call *call, const struct admin_sources *sources)
+{
+    if (replica_is_fenced(sources->replica)) {
+        return object(
+            call,
+            "another node has already replaced this cluster; run there: leasehold node rejoin %u",
+            sources->config->node);
+    }
+    return store_cluster_id(sources->store) == 0 && !replica_has_log(sources->replica) &&
+           object(call, "this node has no data of a cluster; recover another, or restore a backup");
+}
+
+static bool has_better_peer(struct call *call, const struct admin_sources *sources)
+{
+    struct replica_peer peers[MEMBERS_MAX];
+    const unsigned n = replica_peers(sources->replica, peers);
+
+    for (const struct replica_peer *p = peers; p < peers + n; p++) {
+        bool is_refusal = false;
+        const char *trouble = mesh_diagnosis(sources->mesh, p->node, &is_refusal);
+
+        if (p->is_self) {
+            continue;
+        }
+        if (p->is_fresh && p->has_majority) {
+            return object(call, "node %u has quorum; repair this node's network instead", p->node);
+        }
+        if (p->is_fresh && p->applied_index > store_applied_index(sources->store)) {
+            return object(call, "node %u runs, and has newer leases; recover that one", p->node);
+        }
+        if (!p->is_fresh && is_refusal) {
+            return object(
+                call, "node %u runs; stop it, or repair the connection: %s", p->node, trouble);
+        }
+    }
+    return false;
+}
+
+static bool lacks_space(struct call *call, const struct admin_sources *sources)
+{
+    struct stat s;
+    const uint64_t needed =
+        DATABASE_COPIES * (stat(sources->database, &s) == 0 ? (uint64_t)s.st_size : 0);
+
+    if (!replica_has_space(sources->replica)) {
+        return object(call, "the disk of the data directory is nearly full; free some space");
+    }
+    return sources->recovery->spare_bytes < needed &&
+           object(
+               call,
+               "the disk of the data directory is nearly full; free another %llu MB",
+               (unsigned long long)((needed - sources->recovery->spare_bytes) / MEGABYTE + 1));
+}
+
+static bool is_too_early(const struct admin_sources *sources)
+{
+    const int64_t alone_ms = replica_alone_ms(sources->replica);
+
+    return alone_ms >= 0 && alone_ms < REPLICA_ALONE_MS;
+}
+
+static bool has_obstacle(struct call *call, const struct admin_sources *sources)
+{
+    if (sources->recovery == NULL) {
+        return object(call, "this process cannot restart itself");
+    }
+    if (lacks_cluster(call, sources)) {
+        return true;
+    }
+    if (replica_alone_ms(sources->replica) < 0) {
+        return object(
+            call, "this node reaches a majority of its cluster, so there is nothing to recover");
+    }
+    if (is_too_early(sources)) {
+        return object(call, "this node is still looking for the others; try again in 5 seconds");
+    }
+    return has_better_peer(call, sources) || lacks_space(call, sources);
+}
+
+/* ---- The description */
+
+static json_t *json_instant(struct instant t)
+{
+    char text[INSTANT_TEXT_MAX];
+
+    return json_string(instant_format(t, text));
+}
+
+/* Describes the last recovery of @l. With @s, lists only the nodes that are still absent there. */
+static json_t *describe(const struct lineage *l, const struct store *s, struct instant now)
+{
+    const struct lineage_recovery *last = lineage_last(l);
+    json_t *absent = NULL;
+
+    if (last == NULL) {
+        return json_null();
+    }
+    absent = json_array();
+    for (const struct former_node *f = l->nodes; f < l->nodes + l->n_nodes; f++) {
+        if (s == NULL ? f->node != last->survivor : lineage_is_absent(s, f)) {
+            (void)json_array_append_new(
+                absent,
+                json_pack("{s:I, s:s}", "node", (json_int_t)f->node, "address", f->address));
+        }
+    }
+    return json_pack(
+        "{s:I, s:I, s:o, s:o, s:I, s:I, s:o}",
+        "number",
+        (json_int_t)last->number,
+        "node",
+        (json_int_t)last->survivor,
+        "window_from",
+        json_instant(last->window_from),
+        "window_until",
+        json_instant(last->window_until),
+        "window_s",
+        (json_int_t)instant_seconds_until(last->window_until, last->window_from).value,
+        "probes_s",
+        (json_int_t)instant_seconds_until(last->probes_until, now).value,
+        "absent",
+        absent);
+}
+
+/* Returns null if the database is lost: only the recovery itself reads the log. */
+static json_t *describe_next(const struct admin_sources *sources)
+{
+    const struct store *s = sources->store;
+    struct lineage next;
+
+    if (store_cluster_id(s) == 0) {
+        return json_null();
+    }
+    recluster_plan(s, sources->config->node, (struct instant){ (int64_t)time(NULL) * 1000 }, &next);
+    return describe(&next, NULL, store_cluster_time(s));
+}
+
+static bool read_state(struct call *call, const struct admin_sources *sources)
+{
+    const struct store *s = sources->store;
+    const bool is_wanted = *(const bool *)call->input;
+    const bool is_refused = has_obstacle(call, sources);
+
+    if (is_wanted && !is_refused) {
+        sources->recovery->is_requested = true;
+    }
+    call->json = json_pack(
+        "{s:s?, s:b, s:b, s:b, s:b, s:o, s:o}",
+        "obstacle",
+        is_refused ? call->detail : NULL,
+        "too_early",
+        is_too_early(sources),
+        "under_way",
+        sources->recovery != NULL && sources->recovery->is_requested,
+        "raises_level",
+        !store_has(s, FEATURE_RECOVERY),
+        "ipv6",
+        network_map_has_ipv6(store_map(s)),
+        "next",
+        describe_next(sources),
+        "last",
+        describe(store_lineage(s), s, replica_cluster_time(sources->replica)));
+    return true;
+}
+
+static void answer_state(
+    const struct http_request *request, struct http_answer *answer, bool is_wanted)
+{
+    static const struct call_task task = { read_state, NULL };
+    struct call *call = handler_read(request, &task, &is_wanted, sizeof is_wanted, answer);
+
+    if (call != NULL && is_wanted && call->detail[0] != '\0') {
+        http_problem(answer, MHD_HTTP_CONFLICT, call->detail, NULL);
+    } else if (call != NULL) {
+        http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
+    }
+    (void)call_free(call);
+}
+
+void api_get_recovery(const struct http_request *request, struct http_answer *answer)
+{
+    answer_state(request, answer, false);
+}
+
+void api_recover(const struct http_request *request, struct http_answer *answer)
+{
+    if (!json_is_true(json_object_get(request->object, "others_are_off"))) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "others_are_off: expected true, to confirm that no other node of the cluster runs",
+            NULL);
+        return;
+    }
+    answer_state(request, answer, true);
+}

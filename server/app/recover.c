@@ -1,0 +1,96 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/event.h"
+#include "base/log.h"
+#include "replication/dir_switch.h"
+#include "replication/recovery.h"
+#include "server/app/process.h"
+#include "server/app/state.h"
+
+/*
+ * `leasehold recover` in the server process, which restarts twice for it.
+ *
+ * The first restart closes the old files, and builds the new cluster beside them. The second one
+ * switches to it, in a process that libraft has not been used in. The request is passed in the
+ * environment and not in a file, so that a kill ends it: by the next start, the operator's word
+ * that the other nodes are off may no longer be true.
+ */
+static const char variable[] = "LEASEHOLD_RECOVERING"; /* its value is the process id */
+
+enum { ANSWER_TICKS = 2 }; /* time for the API to answer the request */
+
+static bool is_requested(void)
+{
+    const char *value = getenv(variable);
+    const bool is_own = value != NULL && strtol(value, NULL, 10) == getpid();
+
+    (void)unsetenv(variable);
+    return is_own;
+}
+
+static void recover(const struct app *a)
+{
+    const struct node_config *c = &a->file->value;
+    struct replica_member members[MEMBERS_MAX];
+    const struct recovery_node node = {
+        .dir = node_text(c->data),
+        .cluster = node_text(c->cluster),
+        .node = c->node,
+        .n_members = c->n_members,
+        .members = members,
+        .wall = { (int64_t)time(NULL) * 1000 },
+    };
+
+    app_list_members(a, members);
+    if (recovery_replace(&node) != 0) {
+        log_error("recovery-failed", "node=%u next=\"the node starts as it was\"", c->node);
+    }
+}
+
+int app_recover_open(struct app *a)
+{
+    if (is_requested()) {
+        recover(a);
+        process_restart(NULL);
+    }
+    return dir_switch_finish(node_text(a->file->value.data), &a->has_switched) == 0 ? 0
+                                                                                    : APP_INTERNAL;
+}
+
+void app_recover_report(const struct app *a)
+{
+    const struct lineage_recovery *last = lineage_last(store_lineage(a->store));
+    char from[INSTANT_TEXT_MAX], until[INSTANT_TEXT_MAX];
+
+    if (a->has_switched && last != NULL) {
+        event_raise(
+            EVENT_CLUSTER_RECOVERED,
+            "node=%u from=%s until=%s",
+            last->survivor,
+            instant_format(last->window_from, from),
+            instant_format(last->window_until, until));
+    }
+}
+
+void app_recover_tick(struct app *a)
+{
+    char request[sizeof variable + 16];
+
+    a->recovery.spare_bytes = host_spare_bytes(a->host);
+    if (!a->recovery.is_requested || ++a->n_recovery_ticks < ANSWER_TICKS) {
+        return;
+    }
+    if (replica_alone_ms(host_replica(a->host)) < REPLICA_ALONE_MS) {
+        log_error("recovery-failed", "node=%u reason=\"a majority is back\"", a->file->value.node);
+        a->recovery.is_requested = false;
+        a->n_recovery_ticks = 0;
+        return;
+    }
+    log_warning("recovering", "node=%u", a->file->value.node);
+    (void)snprintf(request, sizeof request, "%s=%d", variable, (int)getpid());
+    process_restart(request);
+}

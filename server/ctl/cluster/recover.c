@@ -1,0 +1,214 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "server/ctl/api/node_client.h"
+#include "server/ctl/output/duration.h"
+#include "server/ctl/output/json_out.h"
+#include "server/ctl/output/table.h"
+#include "server/ctl/settings/settings.h"
+#include "server/rows/member.h"
+
+/* `leasehold recover`: has the last node of a cluster replace that cluster, and waits for it. */
+
+enum {
+    POLL_MS = 100,
+    EARLY_POLLS = 100,    /* while the node is still looking for the others */
+    RESTART_POLLS = 3000, /* with millions of leases on a small host, it takes minutes */
+};
+
+static const char path[] = "/v1/recovery";
+
+static void pause_briefly(void)
+{
+    const struct timespec pause = { .tv_nsec = POLL_MS * 1000L * 1000L };
+
+    (void)nanosleep(&pause, NULL);
+}
+
+static int get_state(const struct ctl_line *line, bool is_quiet, struct node_response *ret_state)
+{
+    const struct node_request request = {
+        .socket = ctl_socket(line), .method = "GET", .path = path, .is_quiet = is_quiet
+    };
+
+    return node_call(&request, NULL, ret_state);
+}
+
+/* Gets the state of a node that may recover. Returns the exit code. */
+static int get_plan(const struct ctl_line *line, struct node_response *ret_state)
+{
+    int exit = get_state(line, false, ret_state);
+
+    for (unsigned i = 0;
+         exit == CTL_DONE && i < EARLY_POLLS && member_is_true(ret_state->body, "too_early");
+         i++) {
+        node_response_deinit(ret_state);
+        pause_briefly();
+        exit = get_state(line, false, ret_state);
+    }
+    if (exit == CTL_DONE && member_text(ret_state->body, "obstacle")[0] != '\0') {
+        table_print_error("leasehold: ", member_text(ret_state->body, "obstacle"));
+        node_response_deinit(ret_state);
+        return CTL_REFUSED;
+    }
+    return exit;
+}
+
+/* ---- Output */
+
+static void print_window(const json_t *state, const json_t *recovery)
+{
+    char window[CTL_DURATION_MAX], probes[CTL_DURATION_MAX];
+
+    (void)printf(
+        "Missing is whatever the other nodes stored from %s to %s (%s).\n"
+        "Known leases are held for as long as those nodes could have renewed them.\n"
+        "For %s, every IPv4 address is probed before a client gets it. A client that got its\n"
+        "address in that window and answers no ARP request or ping may lose it to another.\n",
+        member_text(recovery, "window_from"),
+        member_text(recovery, "window_until"),
+        ctl_format_duration(member_number(recovery, "window_s"), window),
+        ctl_format_duration(member_number(recovery, "probes_s"), probes));
+    if (member_is_true(state, "ipv6")) {
+        (void)puts("IPv6 addresses and prefixes from that window are not probed.");
+    }
+}
+
+static void print_plan(const json_t *state)
+{
+    const json_t *next = json_object_get(state, "next");
+    size_t i = 0;
+    json_t *node = NULL;
+
+    (void)puts("This node has no quorum. A recovery makes it a new cluster of one node.");
+    if (json_is_object(next)) {
+        print_window(state, next);
+    }
+    if (member_is_true(state, "raises_level")) {
+        (void)puts("It also finishes the upgrade: upgrade the other nodes before they return.");
+    }
+    (void)puts("Two clusters would give out the same addresses, so all other nodes must be off.");
+    json_array_foreach(json_object_get(next, "absent"), i, node)
+    {
+        char *address = table_text(member_text(node, "address"));
+
+        (void)printf(
+            "  node %lld at %s\n", member_number(node, "node"), address == NULL ? "?" : address);
+        free(address);
+    }
+}
+
+static void print_result(const json_t *state)
+{
+    const json_t *last = json_object_get(state, "last");
+    size_t i = 0;
+    json_t *node = NULL;
+
+    (void)printf(
+        "Node %lld is a cluster of its own, and has quorum. Its old files are in replaced-* in "
+        "its\n"
+        "data directory. An old node stops serving when it reaches this one. Take each in again:\n",
+        member_number(last, "node"));
+    json_array_foreach(json_object_get(last, "absent"), i, node)
+    {
+        (void)printf("  leasehold node rejoin %lld\n", member_number(node, "node"));
+    }
+}
+
+/* ---- The recovery */
+
+static int confirm(const struct ctl_line *line)
+{
+    if (line->values[CTL_OPTION_YES] != NULL) {
+        return CTL_DONE;
+    }
+    if (!ctl_is_interactive(line)) {
+        (void)fflush(stdout);
+        return ctl_fail(
+            CTL_REFUSED, "nothing was changed; --yes confirms that all other nodes are off");
+    }
+    return ctl_confirm(stdin, "Have you made sure that they are off?", false)
+               ? CTL_DONE
+               : ctl_fail(CTL_REFUSED, "nothing was changed");
+}
+
+static int request_recovery(const struct ctl_line *line)
+{
+    const struct node_request request = {
+        .socket = ctl_socket(line),
+        .method = "POST",
+        .path = path,
+        .body = bytes_of_text("{\"others_are_off\": true}"),
+        .type = "application/json",
+    };
+    struct node_response answer = { .status = 0 };
+    const int exit = node_call(&request, NULL, &answer);
+
+    node_response_deinit(&answer);
+    return exit;
+}
+
+static long long last_number(const json_t *state)
+{
+    return member_number(json_object_get(state, "last"), "number");
+}
+
+static bool has_quorum(const struct ctl_line *line)
+{
+    struct node_response status = { .status = 0 };
+    const bool is_up = node_get_status(ctl_socket(line), NODE_QUIET, &status) == CTL_DONE;
+    const bool is_ready = is_up && member_is_true(status.body, "majority") &&
+                          member_is_true(status.body, "caught_up");
+
+    node_response_deinit(&status);
+    return is_ready;
+}
+
+/* Waits until the node is back with a later recovery than number @before. Returns the exit code. */
+static int wait_for_node(const struct ctl_line *line, long long before, struct node_response *state)
+{
+    for (unsigned i = 0; i < RESTART_POLLS; i++) {
+        pause_briefly();
+        node_response_deinit(state);
+        if (get_state(line, true, state) != CTL_DONE || member_is_true(state->body, "under_way")) {
+            continue;
+        }
+        if (last_number(state->body) == before) {
+            return ctl_fail(
+                CTL_REFUSED,
+                "the node has not recovered, and nothing was changed; its log says why: journalctl "
+                "-u leasehold -n 20");
+        }
+        if (has_quorum(line)) {
+            return CTL_DONE;
+        }
+    }
+    return ctl_fail(
+        CTL_UNREACHABLE,
+        "the node is not back; start it, and repeat this command if it has no quorum then");
+}
+
+int ctl_recover(const struct ctl_line *line)
+{
+    const bool is_dry = line->values[CTL_OPTION_DRY_RUN] != NULL;
+    struct node_response state = { .status = 0 };
+    int exit = get_plan(line, &state);
+
+    if (exit == CTL_DONE && !ctl_wants_json(line)) {
+        print_plan(state.body);
+    }
+    if (exit == CTL_DONE && !is_dry) {
+        exit = confirm(line);
+        (void)fflush(stdout);
+        exit = exit == CTL_DONE ? request_recovery(line) : exit;
+        exit = exit == CTL_DONE ? wait_for_node(line, last_number(state.body), &state) : exit;
+    }
+    if (exit == CTL_DONE && ctl_wants_json(line)) {
+        exit = ctl_print_json(json_incref(json_object_get(state.body, is_dry ? "next" : "last")));
+    } else if (exit == CTL_DONE && !is_dry) {
+        print_result(state.body);
+    }
+    node_response_deinit(&state);
+    return exit;
+}

@@ -1,0 +1,87 @@
+#include "storage/state/lineage.h"
+
+#include "storage/state/state.h"
+
+/* Keeps the lineage in memory, in the database and in the digest. */
+
+const struct lineage *store_lineage(const struct store *s)
+{
+    return &s->lineage;
+}
+
+const struct lineage_recovery *lineage_last(const struct lineage *l)
+{
+    return l->n_recoveries == 0 ? NULL : &l->recoveries[l->n_recoveries - 1];
+}
+
+const struct former_node *lineage_node(const struct lineage *l, uint32_t node)
+{
+    for (unsigned i = 0; i < l->n_nodes; i++) {
+        if (l->nodes[i].node == node) {
+            return &l->nodes[i];
+        }
+    }
+    return NULL;
+}
+
+bool lineage_is_absent(const struct store *s, const struct former_node *f)
+{
+    const struct lineage_recovery *last = lineage_last(&s->lineage);
+
+    return last != NULL && f->node != last->survivor && state_node(s, f->node) == NULL;
+}
+
+int state_load_recovery(struct store *s, enum row_table table)
+{
+    struct lineage *l = &s->lineage;
+    struct lineage_recovery row = { .number = 0 };
+
+    if (!rows_read(s->db, table, &row) || row.replaced_id == 0 ||
+        l->n_recoveries == RECOVERIES_MAX) {
+        return STATE_DAMAGED;
+    }
+    l->recoveries[l->n_recoveries++] = row;
+    rows_digest(&s->meta.digest, DIGEST_ADD, table, &row);
+    return 0;
+}
+
+int state_load_former_node(struct store *s, enum row_table table)
+{
+    struct lineage *l = &s->lineage;
+    struct former_node row = { .node = 0 };
+
+    if (!rows_read(s->db, table, &row) || row.node == 0 ||
+        row.address[sizeof row.address - 1] != '\0' || l->n_nodes == MEMBERS_MAX) {
+        return STATE_DAMAGED;
+    }
+    l->nodes[l->n_nodes++] = row;
+    rows_digest(&s->meta.digest, DIGEST_ADD, table, &row);
+    return 0;
+}
+
+static void digest_lineage(struct store *s, enum digest_change change)
+{
+    for (unsigned i = 0; i < s->lineage.n_recoveries; i++) {
+        rows_digest(&s->meta.digest, change, ROWS_RECOVERY, &s->lineage.recoveries[i]);
+    }
+    for (unsigned i = 0; i < s->lineage.n_nodes; i++) {
+        rows_digest(&s->meta.digest, change, ROWS_FORMER_NODE, &s->lineage.nodes[i]);
+    }
+}
+
+int state_put_lineage(struct store *s, const struct lineage *l)
+{
+    int r = db_run(s->db, rows_statements(ROWS_RECOVERY).clear);
+
+    r = r == 0 ? db_run(s->db, rows_statements(ROWS_FORMER_NODE).clear) : r;
+    digest_lineage(s, DIGEST_SUBTRACT);
+    s->lineage = *l;
+    digest_lineage(s, DIGEST_ADD);
+    for (unsigned i = 0; r == 0 && i < l->n_recoveries; i++) {
+        r = rows_put(s->db, ROWS_RECOVERY, &l->recoveries[i]);
+    }
+    for (unsigned i = 0; r == 0 && i < l->n_nodes; i++) {
+        r = rows_put(s->db, ROWS_FORMER_NODE, &l->nodes[i]);
+    }
+    return r;
+}

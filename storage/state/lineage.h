@@ -1,0 +1,49 @@
+#ifndef STORAGE_STATE_LINEAGE_H
+#define STORAGE_STATE_LINEAGE_H
+
+#include "base/instant.h"
+#include "proto/peer.h"
+
+/*
+ * The lineage of a cluster: the clusters that it has replaced by `leasehold recover`, and their
+ * members. It is replicated state that only a recovery writes (recluster.h).
+ *
+ * The "window" of a recovery is the time from the survivor's last log entry to the recovery. The
+ * other nodes may have granted leases in it that the new cluster lacks.
+ */
+struct lineage_recovery {
+    uint32_t number; /* from 1 */
+    uint64_t replaced_id;
+    uint32_t survivor;
+    struct instant since;        /* cluster time at which the new cluster began */
+    struct instant probes_until; /* cluster time by which every lease of the window has ended */
+    struct instant window_from, window_until; /* wall time */
+};
+
+struct former_node {
+    uint32_t node;
+    uint64_t incarnation; /* of its data directory in the replaced cluster; 0: it had none yet */
+    bool is_standby;
+    char address[MEMBER_ADDRESS_MAX];
+};
+
+struct lineage {
+    unsigned n_recoveries, n_nodes;
+    struct lineage_recovery recoveries[RECOVERIES_MAX]; /* oldest first */
+    struct former_node nodes[MEMBERS_MAX];              /* by id; includes the survivor */
+};
+
+struct store;
+
+const struct lineage *store_lineage(const struct store *s);
+
+/* Returns the latest recovery, or NULL. */
+const struct lineage_recovery *lineage_last(const struct lineage *l);
+
+/* Returns the former member @node, or NULL. */
+const struct former_node *lineage_node(const struct lineage *l, uint32_t node);
+
+/* Returns whether the former member @f has neither been added to the new cluster nor removed. */
+bool lineage_is_absent(const struct store *s, const struct former_node *f);
+
+#endif

@@ -1,0 +1,71 @@
+#include "storage/state/longest_hold.h"
+
+#include "storage/lease/period.h"
+
+struct longest {
+    struct seconds lease, headroom;
+};
+
+static void raise_to(struct seconds *longest, struct seconds time)
+{
+    if (time.value > longest->value && time.value != TIMES_UNSET_S && !seconds_is_infinite(time)) {
+        *longest = time;
+    }
+}
+
+static void allow(struct longest *l, const struct lease_times *times)
+{
+    raise_to(&l->lease, times->default_);
+    raise_to(&l->lease, times->max);
+    raise_to(&l->headroom, times->headroom);
+}
+
+struct seconds longest_hold_of(const struct network_map *m, struct ip4 address)
+{
+    const struct subnet *subnet = network_map_subnet_of(m, address, NULL);
+    const struct pool *pool = subnet == NULL ? NULL : subnet_pool_of(subnet, address);
+    struct longest l = { .lease = { 0 } };
+
+    if (subnet != NULL) {
+        allow(&l, pool != NULL && pool->times.default_.value > 0 ? &pool->times : &subnet->times);
+    }
+    return lease_hold_time(l.lease, l.headroom);
+}
+
+struct seconds longest_hold_of6(const struct network_map *m, struct prefix6 prefix)
+{
+    const struct times6 *times = network6_locate(m, prefix).times;
+    struct longest l = { .lease = { 0 } };
+
+    if (times != NULL) {
+        allow(&l, &times->valid);
+    }
+    return lease_hold_time(l.lease, l.headroom);
+}
+
+static void allow_network(struct longest *l, const struct network *network)
+{
+    raise_to(&l->lease, network->bootp_lease);
+    for (unsigned i = 0; i < network->n_subnets; i++) {
+        const struct subnet *subnet = &network->subnets[i];
+
+        allow(l, &subnet->times);
+        for (unsigned k = 0; k < subnet->n_pools; k++) {
+            allow(l, &subnet->pools[k].times);
+        }
+    }
+}
+
+struct seconds longest_hold_of_all(const struct network_map *m)
+{
+    const struct settings *settings = network_map_settings(m);
+    struct longest l = { .lease = { 0 } };
+
+    for (unsigned i = 0; i < settings->n_networks; i++) {
+        allow_network(&l, &settings->networks[i]);
+    }
+    for (unsigned i = 0; i < settings->n_classes; i++) {
+        allow(&l, &settings->classes[i].times);
+    }
+    return lease_hold_time(l.lease, l.headroom);
+}

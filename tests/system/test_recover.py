@@ -1,0 +1,182 @@
+"""`leasehold recover` makes the last node a cluster; the old nodes return, stop serving, and rejoin."""
+import glob
+import json
+import os
+import socket
+import subprocess
+import time
+
+from conftest import LEASEHOLD, equal_rows, no_crash, rows
+
+import faults
+from asker import NOERROR, ask
+from dns_servers import add_host
+from lab import Lab, wait_for
+from names import ZONE, NamedClient, network_with_names
+from rawclient import ACK, DISCOVER, NAK, OFFER
+from trial import SMALL_DISK_MB
+
+PRINTER = bytes.fromhex("020000000099")
+
+
+def command(node, *words):
+    return [LEASEHOLD, "recover", *words, "--socket", node.socket]
+
+
+def recover(node, *words):
+    done = subprocess.run(command(node, *words), stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    return done.returncode, done.stdout + done.stderr
+
+
+def status(node):
+    return json.loads(node.ctl("status", "--json", check=False) or "{}")
+
+
+def alerts(node):
+    return sorted((alert["kind"], alert["node"]) for alert in status(node).get("alerts", []))
+
+
+def is_fenced(node):
+    return alerts(node) == [("node-fenced", node.number)]
+
+
+def kept(node):
+    return glob.glob(os.path.join(node.folder, "data", "replaced-*"))
+
+
+def bound(node):
+    return {row[0] for row in rows(node) if row[1] == "bound"}
+
+
+def host_with_lease(lab, name, number):
+    """A client whose kernel answers ARP for its address."""
+    mac = bytes([2, 0, 0, 0, 0xbb, number])
+    client = NamedClient(lab, lab.add_client(name, mac.hex(":")), name, mac=mac)
+    lab.ip(client.namespace, "address", "add", f"{client.get().yiaddr}/24", "dev", "eth0")
+    return client
+
+
+def offer_for(client, wanted):
+    def offered():
+        client.send(DISCOVER, [(50, socket.inet_aton(wanted))])
+        return client.receive(1, (OFFER,))
+    return wait_for(offered).yiaddr
+
+
+def test_one_node_returns_from_a_power_cut_and_the_others_later():
+    """Node 1 misses two leases before the power fails. The settings have `conflict-detection: no`."""
+    with Lab(LEASEHOLD) as lab:
+        lab.start(network_with_names())
+        survivor, *others = lab.nodes.values()
+        desk = add_host(lab, "desk", "192.168.77.60")
+        namespace = lab.add_client("raw", "02:00:00:00:aa:aa")
+        clients = [NamedClient(lab, namespace, f"pc{i}") for i in range(8)] + [NamedClient(lab, namespace, mac=PRINTER)]
+        addresses = [client.get().yiaddr for client in clients]
+        assert equal_rows(lab)
+        survivor.kill()
+        renewing, quiet = host_with_lease(lab, "renewing", 1), host_with_lease(lab, "quiet", 2)
+        for node in others:
+            node.kill()
+
+        survivor.start()
+        assert wait_for(lambda: ("no-majority", 1) in alerts(survivor))
+        code, out = recover(survivor)
+        assert code == 1 and "--yes confirms" in out and "node 3 at 10.77.0.3:6767" in out, out
+        assert recover(survivor, "--dry-run")[0] == 0 and not kept(survivor)
+        code, out = recover(survivor, "--yes")
+        assert code == 0 and "Missing is whatever the other nodes stored from" in out and "node rejoin 3" in out, out
+        assert survivor.is_ready() and len(kept(survivor)) == 1
+        assert wait_for(lambda: bound(survivor) == set(addresses))
+        assert wait_for(lambda: alerts(survivor) == [("node-not-rejoined", 2), ("node-not-rejoined", 3)]), alerts(survivor)
+        assert wait_for(lambda: "cluster-recovered" in survivor.ctl("events", "--json"))
+
+        assert [client.reboot().yiaddr for client in clients] == addresses
+        assert ask(desk, survivor.address, f"pc0.{ZONE}") == (NOERROR, addresses[:1])
+        assert renewing.renew().yiaddr == renewing.address  # a lease that only the others had
+        newcomer = NamedClient(lab, namespace)
+        assert offer_for(newcomer, quiet.address) != quiet.address
+        assert newcomer.reboot(quiet.address).type == NAK
+        assert newcomer.get().yiaddr not in [*addresses, renewing.address, quiet.address]
+
+        for node in others:  # a majority of the old cluster
+            node.start()
+        for node in others:
+            assert wait_for(lambda n=node: is_fenced(n)), node.log_text()[-2000:]
+            assert len(kept(node)) == 1
+        code, out = recover(others[0], "--yes")
+        assert code == 1 and "node rejoin 2" in out, out
+        with faults.cut_off(lab, survivor):
+            for node in others:
+                node.kill()
+                node.start()
+            assert wait_for(lambda: all(map(is_fenced, others)))
+            assert wait_for(lambda: any(m["fresh"] for m in status(others[0])["members"] if m["node"] == 3))
+            assert not any(node.is_ready() for node in others)
+
+        for node in others:
+            survivor.ctl("node", "rejoin", str(node.number))
+        for node in lab.nodes.values():
+            assert wait_for(lambda n=node: n.is_ready() and n.counts_all() and not alerts(n)), node.ctl("status", check=False)
+        assert equal_rows(lab)
+        survivor.kill()
+        for client in [*clients, renewing, newcomer]:
+            assert client.rebind().type == ACK
+        no_crash(lab, killed=[1])
+
+
+def test_wrong_use_is_refused_and_changes_nothing():
+    with Lab(LEASEHOLD) as lab:
+        node, second, third = lab.nodes.values()
+        lab.mount_small(os.path.join(node.folder, "data"), SMALL_DISK_MB)
+        lab.start(network_with_names())
+        cluster_id = status(node)["cluster_id"]
+        third.kill()
+        code, out = recover(node, "--yes")
+        assert code == 1 and "reaches a majority" in out, out
+        second.kill()
+        assert wait_for(lambda: not node.is_ready())
+        assert wait_for(lambda: recover(node, "--dry-run")[0] == 0)
+        with faults.full(lab, node):
+            assert wait_for(lambda: status(node)["disk_nearly_full"])
+            code, out = recover(node, "--yes")
+            assert code == 1 and "nearly full" in out, out
+        node.kill()
+        assert recover(node, "--yes")[0] == 3
+        node.start()
+        began = time.monotonic()
+        second.start()
+        assert wait_for(node.is_ready)
+        assert time.monotonic() - began > 2  # they first waited for node 3, which might have been recovered
+        assert status(node)["cluster_id"] == cluster_id and not kept(node)
+        no_crash(lab, killed=[3])
+
+
+def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
+    """The command and the server are killed when the server begins. component.dir_switch kills it at every other step.
+    Then the operator is wrong: the other nodes run, behind a partition."""
+    with Lab(LEASEHOLD) as lab:
+        lab.start(network_with_names())
+        *others, survivor = lab.nodes.values()
+        client = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))
+        address = client.get().yiaddr
+        assert equal_rows(lab)
+        with faults.cut_off(lab, survivor):
+            assert wait_for(lambda: recover(survivor, "--dry-run")[0] == 0)
+            running = lab.spawn(survivor.namespace, *command(survivor, "--yes"))
+            assert wait_for(lambda: "event=recovering" in survivor.log_text(), interval=0.001)
+            survivor.kill()
+            running.kill()
+            survivor.start()
+            assert wait_for(lambda: status(survivor))
+            if not kept(survivor):
+                code, out = recover(survivor, "--yes", "--json")
+                assert code == 0 and [n["node"] for n in json.loads(out)["absent"]] == [1, 2], out
+            assert wait_for(survivor.is_ready) and wait_for(lambda: bound(survivor) == {address})
+            assert all(node.is_ready() for node in others)
+            survivor.ctl("node", "rejoin", "1")  # before it returns
+            survivor.ctl("node", "remove", "2")
+        assert wait_for(lambda: kept(others[0]) and others[0].is_ready()), others[0].log_text()[-2000:]
+        assert status(others[0])["cluster_id"] == status(survivor)["cluster_id"]
+        assert wait_for(lambda: not others[1].is_running()) and others[1].process.returncode == 77
+        assert kept(others[1]) and client.renew().yiaddr == address
+        no_crash(lab, killed=[2])
