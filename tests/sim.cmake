@@ -3,6 +3,7 @@ add_executable(leasehold-sim
   sim/lan.c sim/late_clocks.c sim/losses.c sim/machine.c sim/main.c sim/log_matching.c sim/members.c sim/names.c
   sim/node.c sim/node_dir.c sim/node_log.c sim/node_ops.c sim/node_wire.c sim/office.c sim/majority_rule.c sim/outgoing.c sim/random.c sim/records.c sim/settings.c sim/settled.c sim/upgrade.c sim/world.c
   sim/backup.c sim/imports.c sim/recovery.c
+  sim/breaks_successor.c sim/node_fence.c sim/successor.c
   sim/breaks6.c sim/check6.c sim/client6.c sim/ipv6.c sim/lan6.c)
 target_include_directories(leasehold-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(leasehold-sim PRIVATE flags test_support exchange dhcp6 replication store raft PkgConfig::SQLITE)
@@ -12,6 +13,7 @@ as_older_program(leasehold-sim)
 foreach(function clock_latest event_store_put getrandom guard_new headroom_is_sure headroom_of_lease lease_is_held lease_is_of name_table_of_name names_add named_dirs_are_applied named_dirs_lack origin_admit rollback_get_owed pending_resolve
     levels_at levels_has levels_lowest status_confirms store_apply store_level subnet_pool_of transition_release upkeep_stamp wall_clocks_consensus
     state_forget_outages lease_hold_time wall_passed_at_most
+    doubt_is_usurped doubt_needs_probe fence_judge longest_hold_of
     exchange6_holder_state headroom_left rules6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
 endforeach()
@@ -93,6 +95,9 @@ sim_test(leasehold-sim isolated_while_frozen ARGS --clocks --ipv6 4400276)
 # Outages, imports, restores and renamed networks.
 sim_test(leasehold-sim recovery ARGS --recovery --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim reply_before_restore ARGS --recovery --ipv6 4300174)
+# One node replaces the cluster, and the old ones return.
+sim_test(leasehold-sim successor ARGS --successor SEEDS 1 8)
+sim_test(leasehold-sim ipv6_successor ARGS --successor --ipv6 SEEDS 1 2)
 # Clients of the office have names, and whoever leads keeps a zone up to date.
 sim_test(leasehold-sim names ARGS --names SEEDS 1 6)
 # DHCPv6 beside IPv4.
@@ -143,6 +148,12 @@ caught(removal-lost 5 "that no row knows|that the cluster had written" --names)
 caught(outage-twice 20 "imported lease [0-9]+ has ended" --recovery)
 caught(backup-aged "40;8" "has expired, and client" --recovery)
 caught(renewal-lost "40;11" "has expired, and client" --recovery)
+caught(hold-as-last 20 "has expired, and client" --successor)
+caught(doubt-unprobed 20 "address [0-9.]+ twice" --successor)
+caught(usurper-unseen 20 "address [0-9.]+ twice" --successor)
+caught(fence-ignored 20 "serves clients for a replaced cluster" --successor)
+caught(fence-forgotten 20 "serves clients for a replaced cluster" --successor)
+caught(members-unasked 20 "serves clients for a replaced cluster" --successor)
 set(unstored6 "a lease of IPv6 which no majority has stored")
 set(lost6 "loses [0-9a-f:/]+, which it uses|which is not held for it|overlaps")
 caught(reply-early 5 "${unstored6}" --ipv6)

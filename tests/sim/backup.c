@@ -10,6 +10,7 @@
 #include "sim/imports.h"
 #include "sim/lan6.h"
 #include "sim/log_matching.h"
+#include "sim/machine.h"
 #include "sim/records.h"
 #include "storage/state/recluster.h"
 #include "storage/store6.h"
@@ -81,8 +82,6 @@ static void begin_checks_anew(struct world *w, const struct store *s)
     (void)check_new(w);
     log_matching_begin();
     records_begin(w);
-    imports_restore();
-    forget_lost_leases(w, s);
     if (check6_is_on()) {
         for (unsigned i = 1; i <= LAN6_CLIENTS; i++) {
             forget_lost_leases6(w, s, lan6_client(i));
@@ -91,30 +90,83 @@ static void begin_checks_anew(struct world *w, const struct store *s)
     }
 }
 
+/* The store of a new cluster, while the operator's command builds it. */
+struct scratch {
+    char path[sizeof((struct world *)NULL)->dir + sizeof "/restored.db"];
+    struct store *store;
+    uint8_t *image;
+    size_t n_image;
+};
+
+static void scratch_open(const struct world *w, struct scratch *t)
+{
+    const struct store_options options = {
+        .path = t->path, .cluster = "simulated", .node = 1, .is_volatile = true
+    };
+    bool is_rebuilt = false;
+
+    (void)snprintf(t->path, sizeof t->path, "%s/restored.db", w->dir);
+    require(store_open(&t->store, &options, &is_rebuilt) == 0);
+}
+
+static void scratch_close(struct scratch *t)
+{
+    (void)store_free(t->store);
+    database_remove(t->path);
+    free(t->image);
+}
+
 void backup_restore(struct world *w)
 {
-    char path[sizeof w->dir + sizeof "/restored.db"];
-    const struct store_options options = {
-        .path = path, .cluster = "simulated", .node = 1, .is_volatile = true
-    };
-    struct store *s = NULL;
-    struct store_image head;
-    bool is_rebuilt = false;
-    uint8_t *made = NULL;
-    size_t n = 0;
+    struct scratch t = { .store = NULL };
 
-    (void)snprintf(path, sizeof path, "%s/restored.db", w->dir);
-    require(store_open(&s, &options, &is_rebuilt) == 0);
-    require(recluster(s, bytes_of(image, n_image), RECLUSTER_SAME_IDENTITY) == 0);
-    build_image(s, &made, &n);
-    require(store_image_read(bytes_of(made, n), &head) == 0);
+    scratch_open(w, &t);
+    require(recluster(t.store, bytes_of(image, n_image), RECLUSTER_SAME_IDENTITY) == 0);
+    build_image(t.store, &t.image, &t.n_image);
     for (unsigned i = 1; i <= w->n_nodes; i++) {
-        node_restore(w->nodes[i], bytes_of(made, n), head.applied_index, head.term);
+        node_restore(w->nodes[i], bytes_of(t.image, t.n_image), NODE_WITH_ALL);
     }
-    begin_checks_anew(w, s);
-    (void)store_free(s);
-    database_remove(path);
-    free(made);
+    imports_restore();
+    forget_lost_leases(w, t.store);
+    begin_checks_anew(w, t.store);
+    scratch_close(&t);
     free(image);
     image = NULL;
+}
+
+/* Applies all of @d, including entries that were never committed, and which no check must see. */
+static void replay(struct world *w, const struct disk *d, struct store *s)
+{
+    static struct result results[BATCH_COMMANDS_MAX];
+    bool is_skipped = false;
+
+    w->is_replaced[0] = true;
+    require(!d->has_snapshot || store_restore(s, bytes_of(d->snapshot.data, d->snapshot.n)) == 0);
+    for (uint64_t i = 0; i < d->n; i++) {
+        const struct disk_entry *e = &d->entries[i];
+        const struct store_entry entry = { d->first + i, e->term, bytes_of(e->data, e->n) };
+
+        require(e->type != RAFT_COMMAND || store_apply(s, &entry, results, &is_skipped) == 0);
+    }
+    w->is_replaced[0] = false;
+}
+
+void backup_recover(
+    struct world *w, unsigned number, void (*inspect)(struct world *w, const struct store *s))
+{
+    struct node *n = w->nodes[number];
+    const struct recluster_survivor survivor = {
+        number, node_incarnation(n), node_life(n), machine_wall(w, number)
+    };
+    struct scratch t = { .store = NULL };
+
+    older_level = LEVEL_HIGHEST;
+    scratch_open(w, &t);
+    replay(w, node_disk(n), t.store);
+    require(recluster_survivor(t.store, &survivor) == 0);
+    build_image(t.store, &t.image, &t.n_image);
+    node_restore(n, bytes_of(t.image, t.n_image), NODE_ALONE);
+    inspect(w, t.store);
+    begin_checks_anew(w, t.store);
+    scratch_close(&t);
 }

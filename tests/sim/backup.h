@@ -15,4 +15,9 @@ void backup_take(struct node *n);
  */
 void backup_restore(struct world *w);
 
+/* Does `leasehold recover` on node @number, which is down, and shows the new cluster to @inspect.
+ * IPv4 clients keep the leases that it lacks. */
+void backup_recover(
+    struct world *w, unsigned number, void (*inspect)(struct world *w, const struct store *s));
+
 #endif

@@ -52,6 +52,9 @@ struct ip4 lan_relay(void);
 /* Gives some bound clients a new MAC address. They must keep their IP address. */
 void lan_change_macs(struct lan *l);
 
+/* Makes the clients request other lease times, of up to @max_s. */
+void lan_change_wanted_leases(struct lan *l, struct random *chance, uint32_t max_s);
+
 /* From now on clients do not release, decline or power off. */
 void lan_calm(struct lan *l);
 

@@ -26,6 +26,9 @@ void log_matching_check(
     };
     struct known *k = &known[(now.index * 31 + now.term) % SIZE];
 
+    if (w->is_replaced[number]) {
+        return;
+    }
     if (now.index == 1) {
         return; /* each initial member encodes the first entry itself, with other padding */
     }

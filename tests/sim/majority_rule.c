@@ -10,6 +10,7 @@
 #include "sim/check6.h"
 #include "sim/heap.h"
 #include "sim/recovery.h"
+#include "sim/successor.h"
 
 enum {
     BINDS_KEPT = 16, /* per address: an ACK follows its Bind soon, or never */
@@ -168,12 +169,14 @@ int __wrap_store_apply(
 {
     int r = __real_store_apply(s, entry, results, ret_skipped);
 
-    if (r == 0 && !*ret_skipped && current != NULL && entry->index > current->applied) {
+    if (r == 0 && !*ret_skipped && current != NULL && entry->index > current->applied &&
+        !current->world->is_replaced[heap_owner()]) {
         current->applied = entry->index;
         note_time(current, heap_owner(), s); /* the reply is sent before the next check */
         note_entry(current, s, entry);
         check6_entry(s, entry->index);
         recovery_check_entry(s);
+        successor_check_entry(s);
     }
     return r;
 }
@@ -286,8 +289,9 @@ static bool has_majority(
     unsigned n = 0;
 
     for (unsigned i = 1; i <= w->n_nodes; i++) {
-        n += v->is_one[i] && (has_copy(node_disk(w->nodes[i]), index, term, w->queue.now) ||
-                              has_copy(node_lost_disk(w->nodes[i]), index, term, w->queue.now));
+        n += v->is_one[i] && !w->is_replaced[i] &&
+             (has_copy(node_disk(w->nodes[i]), index, term, w->queue.now) ||
+              has_copy(node_lost_disk(w->nodes[i]), index, term, w->queue.now));
     }
     return n > v->n / 2;
 }
@@ -311,7 +315,7 @@ bool majority_rule_is_stored(const struct majority_rule *r, uint64_t index)
     bool is_in = is_in_majority_of(w, &r->voters, index);
 
     for (unsigned i = 1; i <= w->n_nodes && !is_in; i++) {
-        if (node_is_alive(w->nodes[i])) {
+        if (node_is_alive(w->nodes[i]) && !w->is_replaced[i]) {
             struct voters v = voters_of(w->nodes[i]);
 
             is_in = v.index > r->voters.index && is_in_majority_of(w, &v, index);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "sim/breaks.h"
 #include "sim/check.h"
 #include "sim/database.h"
 #include "sim/faults.h"
@@ -70,6 +71,7 @@ static struct replica_config configuration_of(const struct node *n)
         .boot_id = n->life,
         .joins = joins,
         .rejoins = rejoins,
+        .asks_members = n->world->has_fences && !is_broken(BREAK_MEMBERS_UNASKED),
         .reached = n->dir.reached,
         .election_ms = 500,
         .heartbeat_ms = 100,

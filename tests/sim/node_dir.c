@@ -4,6 +4,7 @@
 #include "replication/peer/handshake.h"
 #include "sim/breaks.h"
 #include "sim/node_parts.h"
+#include "storage/state/recluster.h"
 
 /* The data directory of a simulated node: its identity (as in replication/identity.h), its loss and
  * rollback, and whether peers accept it. */
@@ -68,25 +69,34 @@ void node_lose_disk(struct node *n)
     renew(n, 0);
 }
 
-void node_restore(struct node *n, struct bytes image, uint64_t index, uint64_t term)
+void node_restore(struct node *n, struct bytes image, enum node_voters voters)
 {
     struct raft_buffer buffer = { (void *)(uintptr_t)image.at, image.n };
-    struct raft_snapshot snapshot = {
-        .index = index, .term = term, .configuration_index = index, .bufs = &buffer, .n_bufs = 1
-    };
+    struct store_image head;
+
+    require(store_image_read(image, &head) == 0);
+
+    struct raft_snapshot snapshot = { .index = head.applied_index,
+                                      .term = head.term,
+                                      .configuration_index = head.applied_index,
+                                      .bufs = &buffer,
+                                      .n_bufs = 1 };
 
     require(!n->is_alive);
     raft_configuration_init(&snapshot.configuration);
     for (unsigned i = 1; i <= n->world->n_nodes; i++) {
-        require(
-            raft_configuration_add(&snapshot.configuration, i, node_address(i), RAFT_VOTER) == 0);
+        if (voters == NODE_WITH_ALL || i == n->number) {
+            require(
+                raft_configuration_add(&snapshot.configuration, i, node_address(i), RAFT_VOTER) ==
+                0);
+        }
     }
     node_damage_database(n, NODE_DATABASE_LOST);
     disk_deinit(&n->disk);
     disk_init(&n->disk);
     disk_put_snapshot(&n->disk, &snapshot, 0);
     raft_configuration_close(&snapshot.configuration);
-    n->disk.term = term;
+    n->disk.term = head.term;
     n->dir.incarnation += RENEWED;
     n->dir.reached = (struct reached_all){ 0 };
 }

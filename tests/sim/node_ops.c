@@ -127,7 +127,8 @@ static void op_reply(
 {
     struct node *n = data;
 
-    if (route->kind != ROUTE_ROGUE_PROBE) { /* a probe for rogue servers, of which there are none */
+    /* There are no rogue servers to answer a probe for them. */
+    if (route->kind != ROUTE_ROGUE_PROBE && node_may_reply(n)) {
         lan_deliver(n->world, n->number, arrival, reply);
     }
 }
@@ -136,7 +137,9 @@ static void op_reply6(void *data, const struct arrival *arrival, uint16_t port, 
 {
     const struct node *n = data;
 
-    lan6_deliver(n->number, arrival, port, reply);
+    if (node_may_reply(n)) {
+        lan6_deliver(n->number, arrival, port, reply);
+    }
 }
 
 /* A conflict probe in progress, and its result so far. */

@@ -13,6 +13,7 @@
 struct node_dir {
     uint64_t incarnation, former; /* as in replication/identity.h */
     bool is_formed;
+    uint64_t left;    /* the cluster that it was fenced out of; 0: none */
     struct disk lost; /* the disk before the last loss of its log */
     bool is_unwanted; /* a member has refused this directory, and the node has exited */
     struct reached_all reached;
@@ -65,6 +66,19 @@ void node_dir_prepare(struct node *n); /* call before a start */
 
 /* Returns true if the running node @n accepts node @other with the data directory @incarnation. */
 bool node_knows_dir(const struct node *n, unsigned other, uint64_t incarnation);
+
+/* ---- node_fence.c: the nodes of a replaced cluster */
+
+/* Returns false if the running node @n has no connection to @sender, because their clusters differ.
+ * If one of these has replaced the other, it fences a node. */
+bool node_passes_fence(const struct node *n, const struct node_sender *sender);
+
+/* Greets the former members that have not rejoined, if @n is running. */
+void node_dial_formers(const struct node *n);
+
+/* Returns false for a node of a replaced cluster, and fails the run if it has quorum. Without, it
+ * may renew a lease within its hold, which the checks of the new cluster know nothing of. */
+bool node_may_reply(const struct node *n);
 
 /* ---- node_wire.c: peer messages */
 

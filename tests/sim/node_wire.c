@@ -29,7 +29,10 @@ void node_transmit(struct node *n, unsigned to, const struct peer_message *m)
     size_t size = peer_encoded_size(m);
     uint8_t *encoded;
 
-    if (!node_knows_dir(n, to, node_incarnation(n->world->nodes[to]))) {
+    /* The fence comes first in the handshake, and the receiver checks it. */
+    const bool is_old = n->world->is_replaced[n->number] || n->world->is_replaced[to];
+
+    if (!is_old && !node_knows_dir(n, to, node_incarnation(n->world->nodes[to]))) {
         refuse(n, to, end_unwanted);
         return;
     }
@@ -150,7 +153,7 @@ void node_message(
                            .incarnation = from->incarnation,
                            .message = message };
 
-    if (!in.node->is_alive) {
+    if (!in.node->is_alive || !node_passes_fence(in.node, from)) {
         return;
     }
     if (!in.node->is_known[in.from] && !has_read_on(w->nodes[in.from], in.node)) {

@@ -63,6 +63,9 @@ int __wrap_event_store_put(struct db *db, const struct event_row *row)
     struct known *k = &known[row->sequence % SIZE];
     struct known now = { .sequence = row->sequence, .content = content_of(row) };
 
+    if (world != NULL && world->is_replaced[heap_owner()]) {
+        return __real_event_store_put(db, row);
+    }
     describe(row, now.text);
     if (world != NULL && k->sequence == now.sequence && k->content != now.content) {
         world_fail(

@@ -85,6 +85,10 @@ struct world {
     int64_t run_ms; /* duration of the faults */
     /* A paused process later reads what has reached its host, even if the link was cut since. */
     bool has_buffers;
+    bool has_fences; /* a recovery may replace the cluster (successor.h) */
+    bool
+        is_replaced[SIM_NODES_MAX + 1]; /* its log is of such a cluster: unchecked; [0]: backup.c */
+    bool detects_no_conflicts;          /* `conflict-detection: no` */
     struct lan *lan;
     struct check *check;
     char dir[64]; /* of the databases */

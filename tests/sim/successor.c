@@ -1,0 +1,337 @@
+#include "sim/successor.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/backup.h"
+#include "sim/check.h"
+#include "sim/lan.h"
+#include "sim/machine.h"
+#include "sim/node_parts.h"
+#include "storage/state/lineage.h"
+
+enum {
+    SCALE = 3, /* factor for the lease times, so that an outage of a minute matters */
+    RUN_MS = 600000,
+    WINDOW_MAX_MS = 120000,
+    RETURN_MAX_MS = 30000,
+    UNREACHED_MAX_MS = 1600, /* from the return of a node until it reaches the survivor */
+    REBOOT_MS = RETURN_MAX_MS + 5000,
+    APART_MS = 8000,
+    ROUND_MS = 60000,    /* from a recovery to the earliest next failure */
+    LONGEST_MS = 330000, /* a round, and the time until its lost leases have ended */
+    DIAL_MS = 150,
+    REJOIN_MS = 1000,
+};
+
+static struct world *world; /* NULL: another scenario is running */
+static struct random chance;
+static int64_t last_round_at;
+static unsigned survivor; /* of the current round */
+static bool is_back[SIM_NODES_MAX + 1], is_wanted[SIM_NODES_MAX + 1];
+static unsigned known_holder[CHECK_ADDRESSES]; /* the client, if the survivor knew its lease */
+static bool is_disputed[CHECK_ADDRESSES];
+static unsigned n_recoveries, n_rivals, n_lost;
+
+static int64_t between(int64_t least, int64_t most)
+{
+    return random_between(&chance, least, most);
+}
+
+static void start(struct world *w, unsigned number)
+{
+    if (!node_is_alive(w->nodes[number])) {
+        node_start(w->nodes[number]);
+    }
+}
+
+static void stop(struct world *w, unsigned number)
+{
+    if (node_is_alive(w->nodes[number])) {
+        node_kill(w->nodes[number]);
+    }
+}
+
+static void cut(struct world *w, unsigned a, unsigned b)
+{
+    w->cut[a][b] = w->cut[b][a] = true;
+}
+
+static void reconnect(struct world *w, unsigned a, unsigned b)
+{
+    w->cut[a][b] = w->cut[b][a] = false;
+}
+
+static void isolate(struct world *w, unsigned number)
+{
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        cut(w, number, i);
+    }
+}
+
+static void plug_in(struct world *w, unsigned number, unsigned unused)
+{
+    (void)unused;
+    w->lan_cut[number] = false;
+}
+
+/* ---- what goes on all the time */
+
+/* The nodes dial the former members that have not rejoined. */
+static void dial(struct world *w, unsigned a, unsigned b)
+{
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        node_dial_formers(w->nodes[i]);
+    }
+    world_after(w, DIAL_MS, dial, a, b);
+}
+
+static void rejoin(struct world *w, unsigned a, unsigned b)
+{
+    struct node *n = w->nodes[survivor];
+    const bool is_up = survivor != 0 && node_is_alive(n) && !w->is_replaced[survivor];
+
+    for (unsigned i = 1; i <= w->n_nodes && is_up; i++) {
+        const struct former_node *f = lineage_node(store_lineage(node_store(n)), i);
+
+        if (is_wanted[i] && f != NULL && lineage_is_absent(node_store(n), f)) {
+            node_propose(
+                n,
+                &(struct command){
+                    .kind = COMMAND_CHANGE_NODE,
+                    .change_node = { .node = i,
+                                    .change = NODE_CHANGE_ADD_VOTER,
+                                    .address = bytes_of_text(f->address) }
+            });
+        }
+    }
+    world_after(w, REJOIN_MS, rejoin, a, b);
+}
+
+/* ---- the old nodes return */
+
+static void want(struct world *w, unsigned number, unsigned unused)
+{
+    (void)w;
+    (void)unused;
+    is_wanted[number] = true;
+}
+
+static void come_back(struct world *w, unsigned number, unsigned unused)
+{
+    (void)unused;
+    world_trace(w, "node %u returns", number);
+    is_back[number] = true;
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        if (is_back[i]) {
+            reconnect(w, number, i);
+        }
+    }
+    world_after(w, between(1, UNREACHED_MAX_MS), reconnect, number, survivor);
+    w->lan_cut[number] = false;
+    if (!node_is_alive(w->nodes[number]) && random_chance(&chance, 200)) {
+        node_damage_database(w->nodes[number], NODE_DATABASE_LOST);
+    }
+    start(w, number);
+}
+
+/* The nodes that were fenced restart where they reach each other, but not the survivor. */
+static void reboot_apart(struct world *w, unsigned a, unsigned b)
+{
+    (void)a;
+    (void)b;
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        if (is_back[i]) {
+            stop(w, i);
+            cut(w, i, survivor);
+            start(w, i);
+            world_after(w, APART_MS, reconnect, i, survivor);
+        }
+    }
+}
+
+static void plan_returns(struct world *w, bool is_last)
+{
+    const int64_t together_ms = random_chance(&chance, 600) ? between(1, RETURN_MAX_MS) : 0;
+
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        if (i != survivor && (is_last || random_chance(&chance, 750))) {
+            world_after(
+                w, together_ms > 0 ? together_ms : between(1, RETURN_MAX_MS), come_back, i, 0);
+            world_after(w, between(1, ROUND_MS - 5000), want, i, 0);
+        }
+    }
+    if (random_chance(&chance, 400)) {
+        world_after(w, REBOOT_MS, reboot_apart, 0, 0);
+    }
+}
+
+/* ---- the recovery */
+
+/* Compares the leases of the new cluster @s with those that the clients use. */
+static void note_leases(struct world *w, const struct store *s)
+{
+    uint64_t row = 0;
+    unsigned cursor = 0;
+    struct hardware host;
+    struct belief b;
+    struct lease l;
+
+    memset(known_holder, 0, sizeof known_holder);
+    while (lan_next_belief(w->lan, &cursor, &b)) {
+        if (lease_table_find(store_leases(s), b.address, &l) && l.state == LEASE_BOUND &&
+            bytes_equal(l.client_key, b.client_key)) {
+            known_holder[check_index_of(b.address)] = b.client;
+        } else {
+            n_lost++;
+        }
+    }
+    while (lease_table_next(store_leases(s), &row, &l)) {
+        is_disputed[check_index_of(l.address)] =
+            lan_answers(w, survivor, l.address, &host) &&
+            !bytes_equal(hardware_address(&host), l.hw_address);
+    }
+}
+
+static void begin_round(struct world *w, unsigned a, unsigned b);
+
+static void recover(struct world *w, unsigned a, unsigned b)
+{
+    const int64_t round_ms = ROUND_MS + between(0, ROUND_MS);
+    const bool is_last = w->queue.now + round_ms >= last_round_at;
+
+    world_trace(w, "the operator recovers node %u", survivor);
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        const struct disk *d = node_disk(w->nodes[i]);
+
+        w->is_replaced[i] = i != survivor && (d->has_snapshot || d->n > 0);
+        is_back[i] = is_wanted[i] = false;
+    }
+    w->lan_cut[survivor] = false;
+    backup_recover(w, survivor, note_leases);
+    start(w, survivor);
+    if (random_chance(&chance, 400)) { /* clients then rely on their last ACK */
+        w->lan_cut[survivor] = true;
+        world_after(w, between(1, round_ms - 1), plug_in, survivor, 0);
+    }
+    n_recoveries++;
+    plan_returns(w, is_last);
+    if (!is_last) {
+        world_after(w, round_ms, begin_round, a, b);
+    }
+}
+
+/* The other nodes lose their power, or the switch that connects them does. */
+static void fail_all(struct world *w, unsigned a, unsigned b)
+{
+    const bool is_switch = random_chance(&chance, 200);
+
+    world_trace(w, "all nodes are %s", is_switch ? "isolated" : "off");
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        const struct replica *r = node_replica(w->nodes[i]);
+        uint32_t voters[MEMBERS_MAX];
+        uint64_t index = 0;
+
+        isolate(w, i);
+        w->lan_cut[i] = true;
+        /* A sole voter needs no switch to keep its quorum, so the operator must stop it. */
+        if (!is_switch || i == survivor || (r != NULL && replica_voters(r, voters, &index) == 1)) {
+            stop(w, i);
+        }
+    }
+    world_after(w, 2 * REPLICA_ALONE_MS + between(0, 10000), recover, a, b);
+}
+
+static bool can_recover(const struct world *w, unsigned number)
+{
+    const struct node *n = w->nodes[number];
+
+    return w->is_replaced[number]
+               ? node_is_whole(n)
+               : node_is_alive(n) && node_is_whole(n) && store_cluster_id(node_store(n)) != 0;
+}
+
+/* Cuts the next survivor off, or picks one that has been off since an earlier recovery. */
+static void begin_round(struct world *w, unsigned a, unsigned b)
+{
+    const unsigned number = (unsigned)between(1, w->n_nodes);
+
+    if (!can_recover(w, number)) {
+        world_after(w, 1, begin_round, a, b);
+        return;
+    }
+    world_trace(w, "node %u misses what follows", number);
+    n_rivals += w->is_replaced[number];
+    survivor = number;
+    memset(is_wanted, 0, sizeof is_wanted);
+    isolate(w, survivor);
+    if (random_chance(&chance, 600)) {
+        stop(w, survivor);
+    }
+    lan_change_wanted_leases(w->lan, &chance, w->lease_max_s);
+    world_after(w, random_chance(&chance, 200) ? 1 : between(1, WINDOW_MAX_MS), fail_all, a, b);
+}
+
+/* ---- the checks */
+
+void successor_check_entry(const struct store *s)
+{
+    unsigned cursor = 0;
+    struct belief b;
+    struct lease l;
+    char text[IP4_TEXT_MAX];
+
+    while (world != NULL && lan_next_belief(world->lan, &cursor, &b)) {
+        if (known_holder[check_index_of(b.address)] == b.client &&
+            lease_table_find(store_leases(s), b.address, &l) && l.state == LEASE_EXPIRED) {
+            world_fail(
+                world,
+                "the lease of %s has expired, and client %u uses it until %lld",
+                ip4_format(b.address, text),
+                b.client,
+                (long long)b.until);
+        }
+    }
+}
+
+bool successor_disputes(struct ip4 address)
+{
+    return world != NULL && is_disputed[check_index_of(address)];
+}
+
+void successor_begin(struct world *w)
+{
+    world = w;
+    chance = random_of(w->seed ^ UINT64_C(0x7375636365737372));
+    survivor = n_recoveries = n_rivals = n_lost = 0;
+    memset(known_holder, 0, sizeof known_holder);
+    memset(is_disputed, 0, sizeof is_disputed);
+    w->has_fences = true;
+    w->detects_no_conflicts = random_chance(&chance, 500);
+    w->lease_s *= SCALE;
+    w->lease_max_s *= SCALE;
+    w->run_ms = RUN_MS;
+    last_round_at = w->queue.now + RUN_MS - LONGEST_MS;
+
+    const bool has_time_servers = random_chance(&chance, 750);
+
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        machine_find_time_server(w, i, has_time_servers);
+    }
+    world_after(w, between(15000, 40000), begin_round, 0, 0);
+    world_after(w, DIAL_MS, dial, 0, 0);
+    world_after(w, REJOIN_MS, rejoin, 0, 0);
+}
+
+void successor_report(void)
+{
+    if (world != NULL) {
+        (void)printf(
+            "seed %llu: %u recoveries, %u of a replaced node, %u lost leases in use\n",
+            (unsigned long long)world->seed,
+            n_recoveries,
+            n_rivals,
+            n_lost);
+    }
+    world = NULL;
+}

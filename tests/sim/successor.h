@@ -1,0 +1,25 @@
+#ifndef SIM_SUCCESSOR_H
+#define SIM_SUCCESSOR_H
+
+#include "sim/world.h"
+#include "storage/store.h"
+
+/*
+ * The scenario of `leasehold recover`: one node misses a part of the log, all nodes fail, and that
+ * node replaces the cluster. The old nodes return in any order, are fenced, and rejoin; or one of
+ * them is recovered in turn.
+ *
+ * The operator keeps their word: an old node is off or isolated, or reaches the survivor within
+ * two seconds of its return. Clients keep the leases that the new cluster lacks, so the usual check
+ * that no two of them use one address tests the probes.
+ */
+void successor_begin(struct world *w);
+void successor_report(void);
+
+/* Checks that no lease that the survivor knew expires while its client uses it. */
+void successor_check_entry(const struct store *s);
+
+/* Returns whether the survivor had the wrong client for @address, which may then get a NAK. */
+bool successor_disputes(struct ip4 address);
+
+#endif
