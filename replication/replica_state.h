@@ -18,7 +18,7 @@ enum {
     FORWARD_RETRY_MS = 250,
     FORWARD_AGAIN_MS = 50, /* after a peer replied that it is not the leader */
     SNAPSHOT_RETRY_MS = 10000,
-    OWN_ENTRY_MS = 60000, /* a node writes an entry this often, to bound cluster time */
+    OWN_ENTRY_MS = 15 * 60000, /* a node writes an entry this often, to bound cluster time */
     UPKEEP_TIMEOUT_MS = 10000,
 };
 

@@ -18,7 +18,7 @@
  * for nobody until all others have reported, or until it may campaign itself.
  */
 enum {
-    FRESH_MS = 120000,    /* a leader appends at least one entry a minute */
+    FRESH_MS = 120000,    /* a log this young is not taken for an old image */
     ALONE_MS = 3500,      /* MESH_REVERSE_DIAL_MS plus the time to connect */
     ALONE_ELECTIONS = 10, /* election timeouts in which a better voter would have won */
 };

@@ -6,8 +6,8 @@
  * (storage/state/wall.h) up to date, by SetWall commands.
  *
  * It proposes one when the nodes' clocks have differed from the displayed time for some seconds,
- * and once a minute while NTP confirms the time, so that the length of a later outage can be
- * measured from that point.
+ * and to record that NTP confirms the time, so that the length of a later outage can be measured
+ * from that point. That happens at most once a minute, and not at all in a cluster at rest.
  */
 enum {
     DIFFERS_MS = 1000, /* larger differences are corrected, */
@@ -100,12 +100,31 @@ static unsigned source_of_step(const struct replica *r, unsigned source, int64_t
     return knows == ALL_SINCE ? WALL_SYNCED_AGAIN : source;
 }
 
+/* Returns the latest cluster time that accounting for an outage compares with the last
+ * confirmation: that of a lease's renewal, or a member's `since`. */
+static struct instant latest_to_confirm(const struct replica *r)
+{
+    struct instant latest = store_active_at(r->store);
+
+    for (unsigned i = 0; i < r->status.n; i++) {
+        latest = instant_max(latest, r->status.members[i].since);
+    }
+    return latest;
+}
+
+/* Returns whether the last confirmation is recent, or a new one would change nothing. */
 static bool is_confirmed(const struct replica *r)
 {
     const struct wall *w = store_wall(r->store);
-    struct instant now = replica_cluster_time(r);
 
-    return w->n > 0 && now.ms - w->at[w->n - 1].confirmed_at.ms < CONFIRM_MS;
+    if (w->n == 0) {
+        return false;
+    }
+
+    struct instant confirmed_at = w->at[w->n - 1].confirmed_at;
+
+    return replica_cluster_time(r).ms - confirmed_at.ms < CONFIRM_MS ||
+           instant_before(latest_to_confirm(r), confirmed_at);
 }
 
 static void follow(struct replica *r, struct instant now)

@@ -214,6 +214,11 @@ bool store_digest_at(const struct store *s, uint64_t index, struct digest *ret_d
     return index > 0 && digest_ring_find(&s->ring, index, ret_digest);
 }
 
+struct instant store_active_at(const struct store *s)
+{
+    return s->active_at;
+}
+
 const struct wall *store_wall(const struct store *s)
 {
     return &s->wall;

@@ -41,6 +41,9 @@ component_test(cluster_faults LINK replication PkgConfig::UV)
 component_test(cluster_images LINK replication PkgConfig::UV)
 component_test(cluster_members LINK replication PkgConfig::UV)
 component_test(cluster_refusals LINK replication PkgConfig::UV)
+component_test(cluster_rest LINK replication PkgConfig::UV)
+target_link_options(component_cluster_rest PRIVATE
+  LINKER:--wrap=turn_clock_monotonic,--wrap=turn_clock_wall,--wrap=turn_clock_has_time_server)
 component_test(cluster_restarts LINK replication PkgConfig::UV)
 component_test(owed LINK replication PkgConfig::UV)
 

@@ -206,6 +206,9 @@ static int apply_commands(
         if (r != 0) {
             return decode_failed(index, r);
         }
+        if (command.kind != COMMAND_PUT_NODE && command.kind != COMMAND_SET_WALL) {
+            s->active_at = a.now;
+        }
         results[i] = (struct result){ .index = index, .at = a.now };
         r = apply_command(&a, &results[i]);
         if (r != 0) {

@@ -1,0 +1,160 @@
+#include "storage/state/wall.h"
+#include "support/cluster.h"
+#include "support/test.h"
+
+/* A cluster with NTP that no client asks: what it writes, and how it counts an outage. The test
+ * moves the clocks of all nodes forward. */
+enum { MINUTE_MS = 60000, HOUR_MS = 60 * MINUTE_MS, PATIENCE_MS = 20000 };
+
+static int64_t skipped_ms;
+
+struct instant __real_turn_clock_monotonic(void *data);
+struct instant __wrap_turn_clock_monotonic(void *data);
+struct instant __real_turn_clock_wall(void *data);
+struct instant __wrap_turn_clock_wall(void *data);
+bool __wrap_turn_clock_has_time_server(void *data);
+
+struct instant __wrap_turn_clock_monotonic(void *data)
+{
+    return instant_add_ms(__real_turn_clock_monotonic(data), skipped_ms);
+}
+
+struct instant __wrap_turn_clock_wall(void *data)
+{
+    return instant_add_ms(__real_turn_clock_wall(data), skipped_ms);
+}
+
+bool __wrap_turn_clock_has_time_server(void *data)
+{
+    (void)data;
+    return true;
+}
+
+static const struct store *store(void)
+{
+    return cluster.nodes[0].store;
+}
+
+/* Lets @n minutes pass, with a few ticks in each. */
+static void rest(unsigned n)
+{
+    for (unsigned i = 0; i < n; i++) {
+        skipped_ms += MINUTE_MS;
+        cluster_run(&cluster, 3 * HOST_TICK_MS);
+    }
+}
+
+static bool is_confirmed_after(struct cluster *c, void *data)
+{
+    const struct wall_period *last = wall_last_confirmed(store_wall(store()));
+
+    (void)c;
+    return last != NULL && instant_before(*(struct instant *)data, last->confirmed_at);
+}
+
+static void assert_confirmed_within_a_minute(struct instant t)
+{
+    cluster_assert_equal(&cluster);
+    rest(1);
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, is_confirmed_after, &t));
+}
+
+/* Forms a cluster of @n nodes with one lease, and returns when that was granted. */
+static struct instant begin(unsigned n)
+{
+    struct command c = cluster_bind(1);
+
+    c.bind.lease = c.bind.hold = (struct seconds){ 86400 };
+    if (n == 1) {
+        cluster_form_alone(&cluster, 0);
+    } else {
+        cluster_form(&cluster);
+    }
+
+    struct result bound = cluster_propose(&cluster, 0, &c);
+
+    assert_int_equal(bound.outcome, OUTCOME_DONE);
+    assert_confirmed_within_a_minute(bound.at);
+    return bound.at;
+}
+
+TEST(a_node_at_rest_writes_one_entry_in_a_quarter_of_an_hour)
+{
+    (void)begin(1);
+
+    uint64_t before = store_applied_index(store());
+
+    rest(12);
+    assert_int_equal(store_applied_index(store()), before);
+    rest(8);
+    assert_int_equal(store_applied_index(store()), before + 1);
+}
+
+TEST(a_lease_after_a_rest_is_confirmed_within_a_minute)
+{
+    struct command c = cluster_bind(2);
+
+    (void)begin(1);
+    rest(3);
+    assert_confirmed_within_a_minute(cluster_propose(&cluster, 0, &c).at);
+}
+
+static bool has_outage(struct cluster *c, void *data)
+{
+    (void)c;
+    return wall_passed(store_wall(store()), *(struct instant *)data) > 0;
+}
+
+TEST(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more)
+{
+    struct instant bound_at = begin(1);
+    int64_t began_ms = turn_clock_wall(&cluster.clock).ms - MINUTE_MS;
+
+    rest(10);
+    cluster_stop(&cluster, 0);
+    skipped_ms += HOUR_MS;
+    cluster_start(&cluster, 0);
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_outage, &bound_at));
+
+    int64_t real_age_ms = turn_clock_wall(&cluster.clock).ms - began_ms;
+    int64_t age_ms = replica_cluster_time(cluster.nodes[0].replica).ms - bound_at.ms +
+                     wall_passed(store_wall(store()), bound_at);
+
+    assert_in_range(age_ms, real_age_ms - 10000, real_age_ms);
+}
+
+static bool knows_holds(struct cluster *c, void *data)
+{
+    struct serving_view view;
+
+    replica_serving(c->nodes[*(unsigned *)data].replica, bytes_of_text("lan"), &view);
+    return view.knows_holds;
+}
+
+/* Otherwise a later step of the clocks could pass for an outage. */
+TEST(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute)
+{
+    struct serving_view view;
+    unsigned follower;
+
+    (void)begin(CLUSTER_N);
+    follower = cluster_follower(&cluster);
+    cluster_stop(&cluster, follower);
+    cluster_start(&cluster, follower);
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, knows_holds, &follower));
+    replica_serving(cluster.nodes[follower].replica, bytes_of_text("lan"), &view);
+    assert_confirmed_within_a_minute(view.since);
+}
+
+int main(void)
+{
+#define CASE(name) cmocka_unit_test_setup_teardown(name, cluster_fresh, cluster_done)
+    const struct CMUnitTest tests[] = {
+        CASE(a_node_at_rest_writes_one_entry_in_a_quarter_of_an_hour),
+        CASE(a_lease_after_a_rest_is_confirmed_within_a_minute),
+        CASE(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more),
+        CASE(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
