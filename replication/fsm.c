@@ -12,28 +12,36 @@
  * Any error ends the process; the next start replays the log. A snapshot is pinned on the loop
  * thread, built on a worker of the raft_io, and released on the loop thread.
  */
-static struct log_limits set_limits(struct replica *r)
+static unsigned set_threshold(struct replica *r)
 {
+    struct disk_budget budget = disk_budget_of_store(r->store);
     uint64_t n_rows = lease_table_count(store_leases(r->store));
-    struct log_limits limits = log_bound_limits(&r->log_bound, n_rows);
+    unsigned threshold = log_bound_threshold(&r->log_bound, &budget, n_rows);
 
-    raft_set_snapshot_threshold(&r->raft, r->wants_snapshot ? 1 : limits.threshold);
-    raft_set_snapshot_trailing(&r->raft, limits.trailing);
-    return limits;
+    raft_set_snapshot_threshold(&r->raft, r->wants_snapshot ? 1 : threshold);
+    return threshold;
+}
+
+static unsigned set_trailing(struct replica *r)
+{
+    struct disk_budget budget = disk_budget_of_store(r->store);
+    unsigned trailing = log_bound_trailing(&r->log_bound, &budget);
+
+    raft_set_snapshot_trailing(&r->raft, trailing);
+    return trailing;
 }
 
 void fsm_size_log(struct replica *r)
 {
-    struct log_limits limits = set_limits(r);
-    size_t n = (size_t)limits.threshold + limits.trailing;
+    size_t n = (size_t)set_threshold(r) + set_trailing(r);
 
     long_log_reserve(&r->raft.log, n + n / 4); /* the log grows while a snapshot is built */
 }
 
 static void after_apply(struct replica *r, const struct raft_buffer *buf)
 {
-    log_bound_add(&r->log_bound, buf->len);
-    (void)set_limits(r);
+    log_bound_add(&r->log_bound, buf->len, r->raft.log.snapshot.last_index);
+    (void)set_threshold(r);
     if (!r->applied.is_skipped) {
         r->counters.entries_applied++;
         clock_set(&r->clock, store_cluster_time(r->store), replica_now(r));
@@ -114,6 +122,8 @@ static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsign
     if (rv != 0) {
         replica_fatal(r, err_str(rv));
     }
+    (void)set_trailing(r);
+    log_bound_pin(&r->log_bound);
     *bufs = NULL;
     *n_bufs = 0;
     return 0;
@@ -178,6 +188,8 @@ static int fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
         replica_fatal(r, err_str(rv));
     }
     r->counters.snapshots_restored++;
+    r->counters.snapshot_bytes = buf->len;
+    log_bound_pin(&r->log_bound);
     clock_set(&r->clock, store_cluster_time(r->store), replica_now(r));
     raft_free(buf->base);
     return 0;

@@ -396,7 +396,7 @@ void replica_serving6(const struct replica *r, struct bytes network, struct serv
     X(commands_repeated)                          \
     X(snapshots_taken)                            \
     X(snapshots_restored)                         \
-    X(snapshot_bytes) /* of the last one built */ \
+    X(snapshot_bytes) /* of the newest one */     \
     X(snapshot_ms)    /* that building it took */ \
     X(leader_changes)                             \
     X(snapshots_damaged)                          \

@@ -123,6 +123,7 @@ add_library(store STATIC
   state/thin.c
   state/wall.c
   state/wall_state.c
+  disk_budget.c
   store.c
   store6.c
   ${CMAKE_CURRENT_BINARY_DIR}/schema.c)

@@ -12,6 +12,7 @@
 #include "base/own.h"
 #include "storage/db/migrate.h"
 #include "storage/db/set_aside.h"
+#include "storage/disk_budget.h"
 #include "storage/state/name_choice.h"
 
 enum {
@@ -359,6 +360,7 @@ int store_commit(struct store *s)
     if (!s->in_transaction) {
         return 0;
     }
+    db_set_wal_budget(s->db, disk_budget_of_store(s).wal);
     began_us = monotonic_us();
     r = state_settle(s, state_commit(s));
     s->work.commit_us += (uint64_t)(monotonic_us() - began_us);

@@ -19,11 +19,7 @@
 #include "replication/peer/reached_file.h"
 #include "replication/peer/settings_ahead.h"
 #include "replication/raft/disk.h"
-
-enum {
-    SPACE_SEGMENTS = 4,
-    SPACE_SNAPSHOTS = 64 * 1024 * 1024,
-};
+#include "storage/disk_budget.h"
 
 struct host {
     struct host_config config;
@@ -53,6 +49,8 @@ struct host {
     struct settings_ahead ahead;
     bool has_space;
     uint64_t free_bytes;  /* on the disk, at the last check */
+    uint64_t reserve;     /* the free bytes that were needed then */
+    uint64_t space_index; /* the applied index then */
     bool is_clock_behind; /* the wall clock is behind the log's timestamps */
     unsigned n_handles;
     bool is_closing, is_replica_closed, is_ahead_closed, has_called_closed, is_abandoned;
@@ -381,8 +379,7 @@ static const uint64_t wal_bytes_max = 1 << 30;
 static bool is_too_long(const struct host *h, uint64_t wal_bytes)
 {
     uint64_t usable = wal_bytes + h->free_bytes;
-    uint64_t limit =
-        usable > h->config.space_min ? (usable - h->config.space_min) / WAL_SHARE_DIVISOR : 0;
+    uint64_t limit = usable > h->reserve ? (usable - h->reserve) / WAL_SHARE_DIVISOR : 0;
 
     return wal_bytes > wal_bytes_min && wal_bytes > (limit < wal_bytes_max ? limit : wal_bytes_max);
 }
@@ -491,22 +488,27 @@ static void on_turn(uv_prepare_t *handle)
     replica_commit(h->replica);
 }
 
+/* Fits the log's segments and the reserve to the number of leases, and checks the reserve. */
 static void check_space(struct host *h)
 {
-    uint64_t min = h->config.space_min;
+    struct disk_budget budget = disk_budget_of_store(h->store);
+    uint64_t needed = budget.reserve + replica_counters(h->replica)->snapshot_bytes;
     bool had_space = h->has_space;
     struct statvfs fs;
 
+    raft_disk_set_segment_size(h->disk, budget.segment);
+    h->reserve = h->config.space_min != 0 ? h->config.space_min : needed;
+    h->space_index = store_applied_index(h->store);
     if (statvfs(h->config.dir, &fs) == 0) {
         h->free_bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
-        h->has_space = h->free_bytes >= min;
+        h->has_space = h->free_bytes >= h->reserve;
     }
     if (h->has_space != had_space) {
         log_warning(
             h->has_space ? "disk-space-back" : "disk-nearly-full",
             "path=%s min_bytes=%lu next=\"%s\"",
             h->config.dir,
-            min,
+            h->reserve,
             h->has_space ? "leases are given again" : "free some space: no new leases until then");
     }
 }
@@ -566,6 +568,9 @@ static void on_tick(uv_timer_t *timer)
 {
     struct host *h = timer->data;
 
+    if (store_applied_index(h->store) != h->space_index) {
+        check_space(h); /* a storm can use up a small reserve within a second */
+    }
     replica_tick(h->replica);
     if (replica_reached(h->replica)->owed.committed != h->reached.owed.committed) {
         start_checkpoint(h); /* save now: the peer that reported it may be down at our next start */
@@ -690,7 +695,6 @@ static int open_disk(struct host *h)
     struct raft_disk_options options = {
         .loop = h->config.loop,
         .dir = dir,
-        .segment = h->config.segment,
         .data = h,
         .send = send_raft,
     };
@@ -839,8 +843,10 @@ static int open_replica(struct host *h)
 static int start(struct host *h)
 {
     bool is_pristine = raft_disk_is_pristine(h->disk);
-    int r = replica_start(h->replica, is_pristine);
+    int r;
 
+    check_space(h); /* first, so that a full disk is named even if Raft cannot start on it */
+    r = replica_start(h->replica, is_pristine);
     if (r == ERR_CORRUPT) {
         return set_log_aside(h);
     }
@@ -894,14 +900,8 @@ int host_open(
     h->config = *config;
     h->ops = *ops;
     h->store = store;
-    if (h->config.space_min == 0) {
-        uint64_t segment = config->segment != 0 ? config->segment : RAFT_DISK_SEGMENT;
-
-        h->config.space_min = SPACE_SEGMENTS * segment + SPACE_SNAPSHOTS;
-    }
     h->identity.lock = -1;
     h->has_space = true;
-    check_space(h);
     start_workers(h);
     r = open_identity(h);
     r = r == 0 ? open_tls(h) : r;

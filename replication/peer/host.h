@@ -21,7 +21,6 @@ struct host;
 
 enum {
     HOST_TICK_MS = 50,
-    HOST_SPACE_MS = 1000,
     HOST_CHECKPOINT_MS = 1000,
     HOST_READER_MS = 10000, /* a reader that pins the WAL this long raises an event */
     HOST_WORKERS = 8,       /* libuv's thread pool: Raft's slow writes, snapshots, checkpoints */
@@ -34,8 +33,7 @@ struct host_config {
     const char *listen;       /* NULL: this node's member address */
     /* Certificates; cluster and node are filled in. NULL: plain TCP, for tests and `tls: none`. */
     const struct tls_config *tls;
-    size_t segment;     /* size of a segment of the Raft log; 0: RAFT_DISK_SEGMENT */
-    uint64_t space_min; /* bytes of free disk below which leases are refused; 0: a default */
+    uint64_t space_min; /* bytes of free disk below which leases are refused; 0: by the budget */
     /* incarnation and boot_id are filled in from the file `identity` */
     struct replica_config replica;
 };

@@ -10,11 +10,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/check.h"
 #include "base/err.h"
 #include "base/log.h"
 #include "replication/peer/rpc_codec.h"
 #include "replication/raft/segment.h"
 #include "replication/raft/vote_record.h"
+#include "storage/disk_budget.h"
+
+_Static_assert(
+    (int)DISK_UNIT_MIN >= (int)PEER_APPEND_BYTES_MAX &&
+        (int)DISK_UNIT_MIN >= (int)SETTINGS_ENCODED_MAX,
+    "the smallest segment holds the largest append");
 
 enum {
     SETTLE_MS = 2, /* after raft_uv's last close callback */
@@ -25,6 +32,7 @@ struct raft_disk {
     struct raft_uv_transport transport;
     struct raft_disk_options options;
     bool is_pristine;
+    size_t segment; /* bytes of the next segment file */
     int (*uv_start)(struct raft_io *io, unsigned ms, raft_io_tick_cb tick, raft_io_recv_cb receive);
     void (*uv_close)(struct raft_io *io, raft_io_close_cb closed);
     int (*uv_set_term)(struct raft_io *io, raft_term term);
@@ -177,6 +185,41 @@ bool raft_disk_is_pristine(const struct raft_disk *d)
     return d->is_pristine;
 }
 
+/* ---- Segments of different sizes */
+
+void raft_disk_set_segment_size(struct raft_disk *d, size_t size)
+{
+    require(size >= d->options.segment);
+    d->segment = size;
+}
+
+/* Replaces libraft's function through the linker's --wrap. @uv is raft_uv's private struct, whose
+ * first member points to its raft_io. */
+int __wrap_UvPrepare(
+    struct raft_io **uv, int *ret_fd, void *counter, void *request, void (*cb)(void));
+int __real_UvPrepare(
+    struct raft_io **uv, int *ret_fd, void *counter, void *request, void (*cb)(void));
+
+/*
+ * raft_uv calls this to begin a segment: it takes an allocated file, and starts to allocate
+ * another. It has one size for both, by which it also decides that the segment is full. A write
+ * beyond the end of a smaller file would be slow, and if torn would look like a truncated file.
+ */
+int __wrap_UvPrepare(
+    struct raft_io **uv, int *ret_fd, void *counter, void *request, void (*cb)(void))
+{
+    struct raft_disk *d = disk_of(*uv);
+    struct stat file;
+
+    raft_uv_set_segment_size(&d->io, d->segment);
+
+    int r = __real_UvPrepare(uv, ret_fd, counter, request, cb);
+    bool is_allocated = r == 0 && *ret_fd >= 0 && fstat(*ret_fd, &file) == 0;
+
+    raft_uv_set_segment_size(&d->io, is_allocated ? (size_t)file.st_size : d->options.segment);
+    return r;
+}
+
 /* ---- Checking the directory */
 
 struct contents {
@@ -324,8 +367,7 @@ static int init_uv(struct raft_disk *d)
         log_error("raft", "step=disk path=%s reason=\"%s\"", d->options.dir, d->io.errmsg);
         return r == RAFT_NOMEM ? ERR_NOMEM : ERR_IO;
     }
-    d->io.version = 2; /* or raft_init() ignores its async_work */
-    raft_uv_set_segment_size(&d->io, d->options.segment);
+    d->io.version = 2;                        /* or raft_init() ignores its async_work */
     raft_uv_set_auto_recovery(&d->io, false); /* auto-recovery would drop acknowledged entries */
     (void)raft_uv_set_snapshot_compression(&d->io, false); /* the image is compressed already */
     d->uv_start = d->io.start;
@@ -354,7 +396,8 @@ int raft_disk_new(struct raft_disk **ret_disk, const struct raft_disk_options *o
         return ERR_LIMIT;
     }
     d->options.dir = d->dir;
-    d->options.segment = options->segment != 0 ? options->segment : RAFT_DISK_SEGMENT;
+    d->options.segment = options->segment != 0 ? options->segment : disk_budget_of(0).segment;
+    d->segment = d->options.segment;
     d->transport = (struct raft_uv_transport){
         .init = dummy_init,
         .listen = dummy_listen,

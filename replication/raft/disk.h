@@ -19,13 +19,10 @@ enum raft_disk_outcome {
     RAFT_DISK_DAMAGED = 2,      /* the log is corrupt, or has no metadata; logged */
 };
 
-/* Size of a log segment file. Three are preallocated at a time. */
-enum { RAFT_DISK_SEGMENT = 64 * 1024 * 1024 };
-
 struct raft_disk_options {
     struct uv_loop_s *loop;
     const char *dir; /* created if missing; its parent must exist */
-    size_t segment;  /* bytes; 0: RAFT_DISK_SEGMENT */
+    size_t segment;  /* bytes of the smallest segment file; 0: the budget without leases */
     void *data;      /* for @send, which must behave as mesh_send_raft() does */
     int (*send)(
         void *data,
@@ -40,6 +37,10 @@ int raft_disk_new(struct raft_disk **ret_disk, const struct raft_disk_options *o
 struct raft_disk *raft_disk_free(struct raft_disk *d);
 
 struct raft_io *raft_disk_io(struct raft_disk *d);
+
+/* Sets the size of segment files that are allocated from now on, at least options.segment. Two are
+ * always allocated ahead, and keep their size. */
+void raft_disk_set_segment_size(struct raft_disk *d, size_t size);
 
 /* Returns true if the directory has never held a log, so the node must bootstrap or join. */
 bool raft_disk_is_pristine(const struct raft_disk *d);

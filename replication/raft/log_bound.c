@@ -1,7 +1,5 @@
 #include "replication/raft/log_bound.h"
 
-enum { SAMPLE = 4096 }; /* after this many entries, older ones count half */
-
 static uint64_t least(uint64_t a, uint64_t b)
 {
     return a < b ? a : b;
@@ -12,24 +10,36 @@ static uint64_t most(uint64_t a, uint64_t b)
     return a > b ? a : b;
 }
 
-void log_bound_add(struct log_bound *b, size_t size)
+void log_bound_add(struct log_bound *b, size_t size, uint64_t snapshot_index)
 {
-    if (b->n >= SAMPLE) {
-        b->n /= 2;
-        b->n_bytes /= 2;
+    if (snapshot_index != b->snapshot_index) {
+        b->snapshot_index = snapshot_index;
+        b->applied.n -= b->pinned.n;
+        b->applied.n_bytes -= b->pinned.n_bytes;
+        b->pinned = (struct log_amount){ .n = 0 };
     }
-    b->n++;
-    b->n_bytes += size + LOG_ENTRY_OVERHEAD;
+    b->applied.n++;
+    b->applied.n_bytes += size + LOG_ENTRY_OVERHEAD;
 }
 
-struct log_limits log_bound_limits(const struct log_bound *b, uint64_t n_rows)
+void log_bound_pin(struct log_bound *b)
 {
-    uint64_t mean = b->n == 0 ? LOG_ENTRY_OVERHEAD : b->n_bytes / b->n;
-    uint64_t n_entries = b->threshold_max * most(n_rows, LOG_ROWS_SMALL) / LOG_ROWS_SMALL;
-    uint64_t n_bytes = most(n_rows * LOG_BYTES_OF_ROW, (uint64_t)LOG_BYTES_MAX / 3 * 2);
+    b->pinned = b->applied;
+}
 
-    return (struct log_limits){
-        .threshold = (unsigned)least(n_entries, most(n_bytes / mean, LOG_THRESHOLD_MIN)),
-        .trailing = (unsigned)least(LOG_BYTES_MAX / mean / 3, b->trailing_max),
-    };
+unsigned log_bound_threshold(
+    const struct log_bound *b, const struct disk_budget *budget, uint64_t n_rows)
+{
+    uint64_t n_entries = b->threshold_max * most(n_rows, LOG_ROWS_SMALL) / LOG_ROWS_SMALL;
+    bool is_full = b->applied.n_bytes >= most(n_rows * LOG_BYTES_OF_ROW, budget->log);
+
+    return (unsigned)(is_full ? least(n_entries, LOG_THRESHOLD_MIN) : n_entries);
+}
+
+unsigned log_bound_trailing(const struct log_bound *b, const struct disk_budget *budget)
+{
+    uint64_t mean = b->applied.n == 0 ? LOG_ENTRY_OVERHEAD : b->applied.n_bytes / b->applied.n;
+
+    /* libraft takes a snapshot without trailing entries for one from the leader. */
+    return (unsigned)least(most(budget->trailing / mean, 1), b->trailing_max);
 }

@@ -25,7 +25,7 @@ enum raft_segment_state raft_segment_classify(struct bytes used, uint64_t size);
 
 /*
  * Returns the state of the file at @path, and truncates most of its trailing zeros: libraft reads
- * an open segment whole, 64 MB, at every start after a crash. A torn one is left as it is, because
+ * an open segment whole at every start after a crash. A torn one is left as it is, because
  * its last batch may extend into the zeros.
  */
 enum raft_segment_state raft_segment_inspect(const char *path);

@@ -10,14 +10,14 @@
 /*
  * Checkpointer: runs WAL checkpoints and their fsync outside the event loop.
  *
- * The only thing it reads from the store is the length of the WAL. It must be freed before the
- * store.
+ * The only thing it reads from the store is the length of the WAL and its budget. It must be freed
+ * before the store.
  */
 enum {
-    /* 4 MB; WAL_PAGES_LONG applies instead while client requests are queued */
+    /* 4 MB; long_pages() applies instead while client requests are queued */
     WAL_PAGES_MIN = 1000,
     WAL_PAGES_HELD = 4000, /* from here on, check for a long-running reader */
-    WAL_PAGES_LONG = 8000, /* from here on, the event loop helps to restart the WAL */
+    WAL_PAGES_LONG = 8000, /* long whatever the budget */
     /* WAL pages left for the event loop to checkpoint; this many more after each pass that fell
      * short */
     END_PAGES = 32,
@@ -30,7 +30,7 @@ _Static_assert(
 struct store_checkpointer {
     struct db *db;
     const char *path;
-    const _Atomic unsigned *wal_pages;
+    const struct db *writer;
     struct store_reader reader;
     unsigned done_pages; /* length of the WAL at the last complete checkpoint */
     bool is_near_end;    /* the last run left only a few pages of a long WAL */
@@ -50,7 +50,7 @@ int store_checkpointer_new(struct store *s, struct store_checkpointer **ret_chec
         return r < 0 ? r : ERR_IO;
     }
     c->path = s->path;
-    c->wal_pages = db_wal_pages(s->db);
+    c->writer = s->db;
     *ret_checkpointer = c;
     return 0;
 }
@@ -73,7 +73,15 @@ const struct store_reader *store_checkpointer_reader(const struct store_checkpoi
 
 static unsigned pages_of(const struct store_checkpointer *c)
 {
-    return atomic_load_explicit(c->wal_pages, memory_order_relaxed);
+    return atomic_load_explicit(db_wal_pages(c->writer), memory_order_relaxed);
+}
+
+/* Returns the length of the WAL from which the event loop helps to restart it. */
+static unsigned long_pages(const struct store_checkpointer *c)
+{
+    uint64_t pages = db_wal_budget(c->writer) / DB_PAGE_SIZE;
+
+    return pages < WAL_PAGES_LONG ? (unsigned)pages : WAL_PAGES_LONG;
 }
 
 /*
@@ -95,7 +103,8 @@ static int move(struct store_checkpointer *c, unsigned pages)
 int store_checkpointer_run(struct store_checkpointer *c)
 {
     unsigned pages = pages_of(c);
-    unsigned pages_min = write_out_is_in_a_hurry() ? WAL_PAGES_LONG : WAL_PAGES_MIN;
+    unsigned pages_long = long_pages(c);
+    unsigned pages_min = write_out_is_in_a_hurry() ? pages_long : WAL_PAGES_MIN;
     int r = 0;
 
     find_reader(c, pages);
@@ -104,7 +113,7 @@ int store_checkpointer_run(struct store_checkpointer *c)
         return 0;
     }
     r = move(c, pages);
-    for (unsigned i = 0; i < PASSES_MAX && r == 0 && pages >= WAL_PAGES_LONG; i++) {
+    for (unsigned i = 0; i < PASSES_MAX && r == 0 && pages >= pages_long; i++) {
         pages = pages_of(c);
         c->is_near_end = pages <= c->done_pages + END_PAGES * (i + 1);
         if (c->is_near_end) {

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "storage/db/db_private.h"
 #include "storage/db/query_heap.h"
+#include "storage/disk_budget.h"
 
 /* Opens and closes an SQLite connection, and sets the pragmas of each mode. */
 
@@ -101,6 +102,7 @@ static int begin_writing(struct db *db, const char *path, enum db_mode mode)
     if (mode == DB_VOLATILE_WRITER) {
         return 0;
     }
+    db_set_wal_budget(db, disk_budget_of(0).wal);
     (void)sqlite3_wal_hook(db->sqlite, after_commit, db);
     return db_keep_write_lock(db, path);
 }

@@ -13,6 +13,7 @@ struct db {
     bool is_damaged;
     int cache_pages; /* last value of PRAGMA cache_size; 0: not set yet */
     _Atomic unsigned wal_pages;
+    _Atomic uint64_t wal_budget;
     int64_t wal_limit; /* last value of PRAGMA journal_size_limit; 0: not set yet */
     bool has_write_lock;
     const sqlite3_io_methods *system_methods;

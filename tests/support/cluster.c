@@ -15,7 +15,6 @@
 #include "support/port.h"
 
 enum {
-    SEGMENT = 1024 * 1024,
     STEP_MS = 5,
     PATIENCE_MS = 20000,
 };
@@ -89,7 +88,6 @@ int cluster_try_start(struct cluster *c, unsigned i, const char *name)
         .loop = &c->loop,
         .clock = &c->clock,
         .dir = n->dir,
-        .segment = SEGMENT,
         .space_min = c->space_min,
         .replica = c->config,
     };

@@ -9,7 +9,7 @@ from conftest import LEASEHOLD, network, no_crash
 from lab import PATIENCE_S, Lab, wait_for
 from rawclient import RawClient
 
-DISK_MB = 900
+DISK_MB = 600
 WRITES_MAX = 200  # of a megabyte each
 HOLDER = """\
 import sqlite3, sys

@@ -63,12 +63,12 @@ def test_a_node_whose_disk_is_nearly_full_says_so_wherever_it_is_asked(lab):
     """It answers nobody, so it is not ready; and it is when there is space again."""
     node = lab.nodes[3]
     data = os.path.join(node.folder, "data")
-    lab.mount_small(data, SMALL_DISK_MB)
+    lab.mount_ext4(data, SMALL_DISK_MB)
     start(lab)
     filler = os.path.join(data, "filler")
     space = os.statvfs(data)
     with open(filler, "wb") as f:
-        os.posix_fallocate(f.fileno(), 0, space.f_bavail * space.f_frsize - (200 << 20))
+        os.posix_fallocate(f.fileno(), 0, space.f_bavail * space.f_frsize - (10 << 20))
     assert wait_for(lambda: node.get("/readyz") == 503)
     assert "the disk of this node is nearly full" in node.ctl("status")
     assert "leasehold_disk_nearly_full 1" in ask_for_text(node, "GET", "/metrics")[2]

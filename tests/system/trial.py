@@ -19,7 +19,7 @@ from stopwatch import Stopwatch
 
 LEASE_S = 20
 PATIENCE_S = 30.0
-SMALL_DISK_MB = 900
+SMALL_DISK_MB = 64
 
 NETWORK = """\
 classes:

@@ -1,6 +1,8 @@
 #include <fcntl.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include <uv.h>
 
@@ -110,20 +112,14 @@ static void read_file(void)
     assert_int_equal(close(fd), 0);
 }
 
-/* The file is read while it is written to: so it is found after a kill. */
-static int write_segment(void **state)
+static struct raft_disk *open_log(uv_loop_t *loop, const char *path)
 {
-    uv_loop_t loop;
     struct raft_disk *disk = NULL;
     const struct raft_disk_options options = {
-        .loop = &loop, .dir = dir, .segment = SEGMENT, .send = send_nowhere
+        .loop = loop, .dir = path, .segment = SEGMENT, .send = send_nowhere
     };
-    bool is_closed = false;
 
-    (void)state;
-    dir_make(dir);
-    ends[0] = 8;
-    assert_int_equal(uv_loop_init(&loop), 0);
+    assert_int_equal(uv_loop_init(loop), 0);
     assert_int_equal(raft_disk_new(&disk, &options), 0);
 
     struct raft_io *io = raft_disk_io(disk);
@@ -131,18 +127,40 @@ static int write_segment(void **state)
     assert_int_equal(io->init(io, 1, "1"), 0);
     load(io);
     assert_int_equal(io->set_term(io, TERM), 0);
-    for (unsigned i = 0; i < N_BATCHES; i++) {
-        append(&loop, io, i);
-    }
-    read_file();
+    return disk;
+}
+
+static int close_log(uv_loop_t *loop, struct raft_disk *disk)
+{
+    struct raft_io *io = raft_disk_io(disk);
+    bool is_closed = false;
+
     io->data = &is_closed;
     io->close(io, on_closed);
     while (!is_closed) {
-        (void)uv_run(&loop, UV_RUN_ONCE);
+        (void)uv_run(loop, UV_RUN_ONCE);
     }
     (void)raft_disk_free(disk);
-    (void)uv_run(&loop, UV_RUN_DEFAULT);
-    return uv_loop_close(&loop);
+    (void)uv_run(loop, UV_RUN_DEFAULT);
+    return uv_loop_close(loop);
+}
+
+/* The file is read while it is written to: so it is found after a kill. */
+static int write_segment(void **state)
+{
+    uv_loop_t loop;
+
+    (void)state;
+    dir_make(dir);
+
+    struct raft_disk *disk = open_log(&loop, dir);
+
+    ends[0] = 8;
+    for (unsigned i = 0; i < N_BATCHES; i++) {
+        append(&loop, raft_disk_io(disk), i);
+    }
+    read_file();
+    return close_log(&loop, disk);
 }
 
 static int remove_segment(void **state)
@@ -326,6 +344,57 @@ TEST(only_the_last_segment_can_lack_what_was_written_to_it)
     assert_int_equal(open_with(torn, file), RAFT_DISK_DAMAGED);
 }
 
+enum { LARGE_SEGMENT = 4 * SEGMENT };
+
+/* Returns the length of the open segment with the highest number that has been written to. */
+static off_t length_in_use(const char *path)
+{
+    off_t length = 0;
+
+    for (unsigned number = 1; number < 64; number++) {
+        char name[16];
+        struct stat st;
+        uint8_t format = 0;
+
+        (void)snprintf(name, sizeof name, "open-%u", number);
+
+        int fd = open(file_in(path, name), O_RDONLY | O_CLOEXEC);
+
+        if (fd >= 0) {
+            length = read(fd, &format, 1) == 1 && format != 0 && fstat(fd, &st) == 0 ? st.st_size
+                                                                                     : length;
+            assert_int_equal(close(fd), 0);
+        }
+    }
+    return length;
+}
+
+/* A torn write beyond the allocated length would look like a truncated file. */
+TEST(segments_follow_their_size_up_and_down_and_none_outgrows_its_file)
+{
+    static const off_t sizes[] = { SEGMENT, LARGE_SEGMENT, SEGMENT };
+    char path[DIR_PATH_MAX];
+    uv_loop_t loop;
+
+    dir_make(path);
+
+    struct raft_disk *disk = open_log(&loop, path);
+
+    for (unsigned i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
+        off_t length = 0;
+
+        raft_disk_set_segment_size(disk, (size_t)sizes[i]);
+        for (unsigned n = 0; n < 50 || length != sizes[i]; n++) {
+            append(&loop, raft_disk_io(disk), N_BATCHES - 1);
+            length = length_in_use(path);
+            assert_true(length == SEGMENT || length == LARGE_SEGMENT);
+            assert_true(n < 1000);
+        }
+    }
+    assert_int_equal(close_log(&loop, disk), 0);
+    dir_remove(path);
+}
+
 /* Any bytes may stand there: none is read beyond the end. */
 TEST(any_bytes_instead_of_a_segment_are_checked_safely)
 {
@@ -365,6 +434,7 @@ int main(void)
         cmocka_unit_test(a_segment_that_is_cut_short_is_a_damage),
         cmocka_unit_test(only_zeros_behind_what_was_written_are_cut_off),
         cmocka_unit_test(only_the_last_segment_can_lack_what_was_written_to_it),
+        cmocka_unit_test(segments_follow_their_size_up_and_down_and_none_outgrows_its_file),
         cmocka_unit_test(any_bytes_instead_of_a_segment_are_checked_safely),
         cmocka_unit_test(the_checksum_is_that_of_libraft),
     };

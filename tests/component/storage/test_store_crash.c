@@ -8,6 +8,7 @@
 
 #include "base/write_out.h"
 #include "storage/db/db.h"
+#include "storage/disk_budget.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/random.h"
@@ -23,6 +24,18 @@ static struct script script;
 static struct digest digests[ENTRIES]; /* of an undisturbed store, after each entry */
 
 static unsigned n_checkpoints;
+
+enum { MANY_LEASES = 1000000 };
+
+static uint64_t n_leases = MANY_LEASES; /* that the budget of every store assumes */
+
+struct disk_budget __wrap_disk_budget_of_store(const struct store *s);
+
+struct disk_budget __wrap_disk_budget_of_store(const struct store *s)
+{
+    (void)s;
+    return disk_budget_of(n_leases);
+}
 
 int __real_db_checkpoint_in_pieces(struct db *db, unsigned from_page, unsigned *ret_pages);
 int __wrap_db_checkpoint_in_pieces(struct db *db, unsigned from_page, unsigned *ret_pages);
@@ -256,9 +269,9 @@ TEST(a_write_ahead_log_that_was_moved_whole_gets_no_checkpoint_until_the_next_co
     s = store_free(s);
 }
 
-static void assert_busy_log_begins_anew(void)
+static void assert_busy_log_begins_anew(uint64_t pages)
 {
-    enum { MANY = 4000, PAGES_MAX = 9000 };
+    enum { MANY = 4000 };
     struct store *s = open_store("busy.db", false);
     struct store_checkpointer *c = NULL;
     struct script busy;
@@ -275,7 +288,7 @@ static void assert_busy_log_begins_anew(void)
         assert_int_equal(store_commit(s), 0);
         most = store_work(s).wal_pages > most ? store_work(s).wal_pages : most;
     }
-    assert_in_range(most, PAGES_MAX - 1000, PAGES_MAX);
+    assert_in_range(most, pages, pages + 1000);
     c = store_checkpointer_free(c);
 
     struct digest digest = store_digest(s);
@@ -292,9 +305,12 @@ static void assert_busy_log_begins_anew(void)
 
 TEST(the_write_ahead_log_begins_anew_although_a_transaction_is_always_open)
 {
-    assert_busy_log_begins_anew();
+    assert_busy_log_begins_anew(8000);
     write_out_hurry(true);
-    assert_busy_log_begins_anew();
+    assert_busy_log_begins_anew(8000);
+    n_leases = 250;
+    assert_busy_log_begins_anew(1024);
+    n_leases = MANY_LEASES;
     write_out_hurry(false);
 }
 
@@ -317,6 +333,7 @@ TEST(a_long_write_ahead_log_becomes_shorter_by_parts)
 
     assert_int_equal(db_open(&writer, file_in(dir, "b.db"), DB_WRITER), 0);
     assert_int_equal(db_open(&checkpointer, file_in(dir, "b.db"), DB_CHECKPOINTER), 0);
+    db_set_wal_budget(writer, (uint64_t)KEPT * MB);
     assert_int_equal(db_exec(writer, "CREATE TABLE t AS SELECT zeroblob(100 << 20)"), 0);
     for (off_t length = length_of_wal(); length != before; length = length_of_wal(), n++) {
         assert_true(n == 0 || before - length <= PART * MB);

@@ -1,0 +1,37 @@
+#include "storage/disk_budget.h"
+
+#include "storage/store.h"
+#include "storage/store6.h"
+
+enum {
+    SEGMENT_HEADS = 64 << 10, /* a unit of entries fits into a segment with their headers */
+    LOG_MAX = 32 << 20,       /* libraft also keeps the log in memory */
+    TRAILING_MAX = 16 << 20,
+    WAL_MAX = 64 << 20,
+    RESERVE_BASE = 8 << 20, /* for what does not depend on the leases, such as new settings */
+};
+
+static uint64_t at_most(uint64_t n, uint64_t max)
+{
+    return n < max ? n : max;
+}
+
+struct disk_budget disk_budget_of(uint64_t n_leases)
+{
+    uint64_t wanted = at_most(n_leases * DISK_UNIT_PER_LEASE, DISK_UNIT_MAX);
+    uint64_t unit = wanted > DISK_UNIT_MIN ? wanted : DISK_UNIT_MIN;
+
+    return (struct disk_budget){
+        .segment = unit + SEGMENT_HEADS,
+        .log = at_most(2 * unit, LOG_MAX),
+        .trailing = at_most(unit, TRAILING_MAX),
+        .wal = at_most(4 * unit, WAL_MAX),
+        .reserve = 4 * unit + RESERVE_BASE,
+    };
+}
+
+struct disk_budget disk_budget_of_store(const struct store *s)
+{
+    return disk_budget_of(
+        (uint64_t)lease_table_count(store_leases(s)) + lease6_table_count(store6_leases(s)));
+}

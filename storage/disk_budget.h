@@ -1,0 +1,36 @@
+#ifndef STORAGE_DISK_BUDGET_H
+#define STORAGE_DISK_BUDGET_H
+
+#include <stdint.h>
+
+/*
+ * How much disk space a node uses beside its database and snapshots.
+ *
+ * Every size is a multiple of one unit: DISK_UNIT_PER_LEASE bytes for each lease, within
+ * DISK_UNIT_MIN and DISK_UNIT_MAX. A new lease adds less than that to the log. So in a storm of
+ * new clients the budget grows faster than the log, and causes no snapshot.
+ */
+enum {
+    DISK_UNIT_PER_LEASE = 512,
+    DISK_UNIT_MIN = 1 << 20,
+    DISK_UNIT_MAX = 64 << 20,
+};
+
+/* All in bytes. */
+struct disk_budget {
+    uint64_t segment;  /* a new segment file of the Raft log; three are allocated at a time */
+    uint64_t log;      /* a snapshot is due after this much log */
+    uint64_t trailing; /* the log that is kept before a snapshot, for followers that lag */
+    uint64_t wal;      /* SQLite's write-ahead log is restarted and truncated at this length */
+    uint64_t reserve;  /* free space that a node needs to serve, beside that for a snapshot */
+};
+
+struct store;
+
+/* Returns the budget for @n_leases rows of both families. Pure. */
+struct disk_budget disk_budget_of(uint64_t n_leases);
+
+/* Returns the budget for the leases that @s has now. */
+struct disk_budget disk_budget_of_store(const struct store *s);
+
+#endif
