@@ -147,6 +147,7 @@ def main():
             ("--peak", peak, "the highest rate beside that of --against, in --rounds of a second each"),
             ("--million", growth.million, "one node as its leases grow to a million"),
             ("--growth", growth.compare, "the CPU for a lease with few leases and with --leases, snapshots included"),
+            ("--grow", growth.beside_other, "storms, peak and slowest answers beside --against, as both grow to --leases"),
             ("--restart", growth.largest, "the memory of one node with --leases, and its start after kill -9"),
             ("--ipv6", ipv6.compare, "DHCPv6 beside Kea's, for an address and for an address with a prefix"),
             ("--ipv6-million", ipv6.million, "DHCPv6 of one node with --leases beside one with few"),

@@ -1,12 +1,18 @@
-"""One node as its leases grow: the parts of tests/bench/run for --million, --growth and --restart."""
+"""One node as its leases grow: the parts of tests/bench/run for --million, --growth, --grow and --restart."""
 import concurrent.futures
 import os
+import statistics
+import sys
 import threading
 import time
 
-from servers import LARGE_NETWORK, Leasehold, make, median, memory_mb, percentile, take_precedence, wait_for
+import pairs
+import tail
+from servers import (LARGE_NETWORK, OTHER, SETTLE_S, Leasehold, make, median, memory_mb, percentile, take_precedence,
+                     wait_for)
 
 RATE = 1500           # of --growth
+STORMS = 10           # of --grow
 SNAPSHOT_SECONDS = 5  # longer than one of a million leases takes
 
 
@@ -160,6 +166,52 @@ def compare(options):
         costs.append(1e6 * seconds / done)
         print(f"from {leases} leases on: {costs[-1]:.0f} us CPU a lease at {RATE}/s, over {done} leases in {len(runs)} runs")
     print(f"ratio {costs[1] / costs[0]:.2f}")
+
+
+def report(name, what, form, theirs, its):
+    print(f"{name:<12} {what:<44} {its:{form}}, the other build {theirs:{form}}: {its / theirs - 1:+.1%}", flush=True)
+
+
+def report_tails(name, when, other, own, rounds):
+    def of(server):
+        return lambda: tail.undisturbed(lambda: tail.measure(server))
+
+    found = pairs.measure(of(other), of(own), rounds)
+    for i, share in enumerate(tail.SHARES):
+        report(name, f"{when}: ms for {share:.1%} at {tail.RATE}/s", "8.2f",
+               *(statistics.median(figures[i] for figures in results) for results in found))
+
+
+def report_storms(name, other, own, leases):
+    """Fills both in turn. Each storm has a tenth of the leases, at the rate of tests/bench/storm."""
+    clients = leases // STORMS
+
+    def of(server):
+        def storm():
+            served, last_ms, _, naks = server.storm(clients, clients // 50)
+            if served < clients or naks > 0:
+                sys.exit(f"{server.name}: {served} of {clients} clients were served, and {naks} refused")
+            os.sync()  # the other build shall not wait for these writes
+            return last_ms / 1000
+        return storm
+
+    theirs, its = pairs.measure(of(other), of(own), STORMS)
+    report(name, f"s for the first storm of {clients}", "8.2f", theirs[0], its[0])
+    report(name, f"s for all {STORMS} storms", "8.2f", sum(theirs), sum(its))
+
+
+def beside_other(options):
+    """Two builds begin without a lease and grow side by side, never restarted."""
+    if not options.against:
+        sys.exit("--grow needs --against PROGRAM")
+    for name, nodes in (("one node", 1), ("three nodes", 3)):
+        with Large(name + OTHER, options, nodes) as other, Large(name, options, nodes) as own:
+            time.sleep(SETTLE_S if nodes > 1 else 0)
+            report_tails(name, "few leases", other, own, options.rounds)
+            report_storms(name, other, own, options.leases)
+            report_tails(name, "many leases", other, own, options.rounds)
+            peaks = pairs.peaks(other, own, options.start, 3 * options.rounds)
+            report(name, "many leases: peak DORA/s", "8.0f", *map(statistics.geometric_mean, peaks))
 
 
 def largest(options):

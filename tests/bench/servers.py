@@ -316,6 +316,9 @@ class Kea(Server):
         return {"interfaces-config": {"interfaces": ["lan0"], **tuned},
                 "subnet4": [{"id": 1, "subnet": "10.0.0.0/9", "pools": [{"pool": POOL}]}]}
 
+    def lease_file(self, folder):
+        return f"{folder}/kea.csv"
+
     def start(self):
         program = f"kea-dhcp{self.family}"
         root = kea_roots().get(self.name)
@@ -327,7 +330,7 @@ class Kea(Server):
         configuration = {f"Dhcp{self.family}": {
             **self.configuration(),
             "lease-database": {"type": "memfile", "persist": True, "lfc-interval": 0,
-                               "name": f"{folder}/kea.csv"},
+                               "name": self.lease_file(folder)},
             "multi-threading": {"enable-multi-threading": False},
             "valid-lifetime": 3600,
             "loggers": [logger]}}
