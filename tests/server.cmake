@@ -40,6 +40,7 @@ fuzz_test(http LINK exchange store admin config codec PkgConfig::MICROHTTPD base
 unit_test(browser LINK admin base)
 unit_test(yaml_lines LINK admin rows PkgConfig::JANSSON base)
 unit_test(alerts LINK admin replication PkgConfig::JANSSON base)
+unit_test(outage_alerts LINK admin replication PkgConfig::JANSSON base)
 unit_test(member_alerts LINK admin replication PkgConfig::JANSSON base)
 unit_test(notify_schedule LINK notify base)
 unit_test(notify_message LINK admin notify replication PkgConfig::JANSSON base)

@@ -128,6 +128,7 @@ add_library(admin STATIC
   status/link_alerts.c
   status/metrics.c
   status/network_problems.c
+  status/outage.c
   status/pool_rows.c
   status/receivers.c
   status/refused.c

@@ -517,6 +517,7 @@ static int open_admin(struct app *a)
         .routes = a->routes,
         .advertisements = a->advertisements,
         .leasequery = a->leasequery,
+        .forecast = &a->forecast,
         .settings_are_coming = &a->first.is_coming,
         .recovery = &a->recovery,
     };

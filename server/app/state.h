@@ -5,6 +5,7 @@
 
 #include "replication/peer/host.h"
 #include "server/admin/admin.h"
+#include "server/admin/status/outage.h"
 #include "server/app/app.h"
 #include "server/app/service.h"
 #include "server/config/settings_file.h"
@@ -100,6 +101,7 @@ struct app {
     uv_work_t address_writer;
     bool has_new_addresses, is_writing_addresses;
 
+    struct outage_forecast forecast;
     struct first_settings first;
     struct admin_recovery recovery;
     unsigned n_recovery_ticks; /* since it was requested */

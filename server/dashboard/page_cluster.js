@@ -1,6 +1,7 @@
 // Shows the nodes: which one leads, which answer where, and what to do when one is in trouble.
 
 import { button, h, link, nodeLink, to } from "./dom.js";
+import { detailsOf, isEmergency } from "./alert.js";
 import { ask, may } from "./ask.js";
 import { receiverFacts, receiverList } from "./receivers.js";
 import { state } from "./state.js";
@@ -18,9 +19,9 @@ export const told = (alert) => sentence(alert.text.slice(alert.network ? alert.n
 export const stepsOf = (alert) => h("ol", { class: "steps" }, alert.steps.map((step) => h("li", {}, prose(step))));
 
 // Says what the next failure would cost.
-export function outlook({ members, majority }) {
+export function outlook({ members, majority, outage }) {
   const voters = members.filter((m) => m.role === "voter"), spare = voters.filter(counts).length - Math.floor(voters.length / 2) - 1;
-  if (!majority) return "Clients keep their addresses for now, but new ones get none.";
+  if (!majority) return outage.renews ? "Clients can renew their leases for a limited time, and new ones get none." : "This node neither gives out nor renews addresses.";
   if (voters.length === 1) return "This node works alone. If it fails, nobody gets an address.";
   return (voters.every(counts) ? "" : "The other nodes go on. ")
     + (spare > 0 ? `${plural(spare, "node")} may fail, and the others still give out addresses.` : "If one more fails, new clients get no address.");
@@ -87,7 +88,7 @@ function card(m) {
 const troubles = (status) => status.alerts.filter((a) => a.node || !a.network || a.kind === "nobody-answers");
 
 export const watch = (status) => [whoAnswersFacts(status), status.members.map((m) => [wordsOf(m), isBehind(m, status), m.https]), outlook(status),
-  troubles(status).map((a) => a.text), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers)];
+  troubles(status).map((a) => [a.text, a.details]), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers)];
 
 export function render() {
   const { status } = state, { members, feature_level: level, feature_level_possible: possible } = status;
@@ -96,7 +97,7 @@ export function render() {
   return { title: "Cluster", content: [
     h("header", { class: "lead" }, h("h1", {}, n === 0 ? "No node answers new clients" : n < all ? `${n} of ${all} nodes answer` : all > 1 ? "All nodes answer" : "The node answers"),
       h("p", {}, outlook(status))),
-    troubles(status).map((a) => h("section", { class: "verdict" }, h("strong", {}, a.title), `${a.title}.` !== told(a) && h("p", {}, told(a)), stepsOf(a))),
+    troubles(status).map((a) => h("section", { class: isEmergency(a) ? "verdict grave" : "verdict" }, h("strong", {}, a.title), `${a.title}.` !== told(a) && h("p", {}, told(a)), detailsOf(a), stepsOf(a))),
     h("ul", { class: "cards nodes" }, members.map(card)),
     part(`Who answers in the networks of node ${status.node}`, whoAnswers(status)),
     status.rogue_servers.length > 0 && part("Rogue DHCP servers", status.rogue_servers.map((r) => h("p", {},

@@ -1,6 +1,7 @@
 // Shows what needs a person, the networks as pictures, who answers, and what has changed.
 
 import { button, h, icon, link, to } from "./dom.js";
+import { detailsOf, isEmergency } from "./alert.js";
 import { ask, may } from "./ask.js";
 import { fullPoolsText, waitingText } from "./full.js";
 import { state } from "./state.js";
@@ -47,14 +48,14 @@ function wordsOf(p) {
 }
 
 function problem(p) {
-  const isGrave = p.kind === "other-server", place = !p.actions && (p.place ?? placeOf(p));
+  const isGrave = isEmergency(p), place = !p.actions && (p.place ?? placeOf(p));
   return h("li", { class: isGrave ? "grave" : p.severity }, icon(p.severity === "critical" ? "alarm" : "warning"),
-    h("div", {}, h("h2", {}, p.title), h("p", {}, wordsOf(p), p.since && [" It began ", ago(p.since), "."])),
+    h("div", {}, h("h2", {}, p.title), h("p", {}, wordsOf(p), p.since && [" It began ", ago(p.since), "."]), detailsOf(p)),
     p.actions ? p.actions() : place ? link(...place, `button ${isGrave ? "white" : ""}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p))));
 }
 
 export const every = 10000;
-export const watch = (status) => [state.isGone, problems(status).map((p) => [p.title, p.text, p.words]), outlook(status),
+export const watch = (status) => [state.isGone, problems(status).map((p) => [p.title, p.text, p.words, p.details]), outlook(status),
   whoAnswersFacts(status), status.events?.[0], status.n_waiting, status.edited_settings, status.edited_settings_outdated];
 
 const loadWaiting = async () => (state.status.n_waiting > 0 ? (await ask("/v1/waiting?limit=1000")).machines : []);

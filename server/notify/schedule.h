@@ -37,7 +37,7 @@ struct notify_alert {
     uint32_t node;     /* 0: none */
     char kind[32], network[NETWORK_NAME_MAX], subject[256];
     char title[NOTIFICATION_TITLE_MAX], text[700];
-    char steps[900]; /* numbered lines */
+    char steps[1600]; /* its details, a line each, and then the numbered steps */
 };
 
 enum schedule_news {

@@ -6,13 +6,23 @@ bool headroom_knows(const struct headroom_facts *facts, const struct lease_perio
            !instant_before(t->renewed_at, facts->since);
 }
 
-struct seconds headroom_left(const struct headroom_facts *facts, const struct lease_period *t)
+/* Returns the time beyond which no renewal without quorum may last. */
+static struct instant deadline_of(const struct lease_period *t)
 {
     int64_t whole_ms = t->held_until.ms - t->renewed_at.ms;
-    struct instant latest =
-        instant_add_ms(facts->latest, HEADROOM_MARGIN_MS + whole_ms / HEADROOM_DOUBT);
 
-    return instant_seconds_until(t->held_until, latest);
+    return instant_add_ms(t->held_until, -(HEADROOM_MARGIN_MS + whole_ms / HEADROOM_DOUBT));
+}
+
+struct seconds headroom_left(const struct headroom_facts *facts, const struct lease_period *t)
+{
+    return instant_seconds_until(deadline_of(t), facts->latest);
+}
+
+struct instant headroom_last_expiry(
+    const struct headroom_facts *facts, const struct lease_period *t)
+{
+    return headroom_knows(facts, t) ? instant_max(t->expires_at, deadline_of(t)) : t->expires_at;
 }
 
 bool headroom_is_sure(

@@ -38,4 +38,8 @@ struct seconds headroom_of_lease(const struct headroom_facts *facts, const struc
 bool headroom_knows(const struct headroom_facts *facts, const struct lease_period *t);
 struct seconds headroom_left(const struct headroom_facts *facts, const struct lease_period *t);
 
+/* Returns when the client of @t loses its address if it keeps renewing, and quorum stays lost. */
+struct instant headroom_last_expiry(
+    const struct headroom_facts *facts, const struct lease_period *t);
+
 #endif

@@ -13,6 +13,7 @@ struct mesh;
 struct udp6;
 struct ddns;
 struct notify_board;
+struct outage_forecast;
 
 /* What the API and the server process share about `leasehold recover`. */
 struct admin_recovery {
@@ -39,8 +40,9 @@ struct admin_sources {
     const struct routes *routes; /* this and the next two may all be NULL */
     const struct advertisements *advertisements;
     const struct leasequery *leasequery;
-    const bool *settings_are_coming; /* this node is about to apply the initial settings */
-    struct admin_recovery *recovery; /* NULL: the process cannot recover */
+    const bool *settings_are_coming;  /* this node is about to apply the initial settings */
+    struct admin_recovery *recovery;  /* NULL: the process cannot recover */
+    struct outage_forecast *forecast; /* kept between two status requests */
 };
 
 #endif

@@ -102,6 +102,9 @@ static void convert(
 
     struct strbuf steps = strbuf_of(ret->steps, sizeof ret->steps);
 
+    for (unsigned i = 0; i < a->details.n; i++) {
+        strbuf_printf(&steps, "%s\n", text_of(a->details.at[i]));
+    }
     for (unsigned i = 0; i < a->steps.n; i++) {
         strbuf_printf(&steps, "%u. %s\n", i + 1, text_of(a->steps.at[i]));
     }

@@ -58,6 +58,7 @@ static void append(
         .kind = alert_spec->kind,
         .subject = a->subject,
         .since = a->since,
+        .details = a->details,
     };
 
     json_t *values = status_json(&status_alert_shape, alert);
@@ -87,6 +88,7 @@ void alerts_add(
     } else {
         a->n_more[severity]++;
     }
+    a->details = (struct status_texts){ .n = 0 };
 }
 
 static void add_rest(struct alerts *a, enum alert_severity severity)

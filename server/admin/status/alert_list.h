@@ -27,6 +27,10 @@ struct alerts {
     const char *network; /* or NULL */
     const char *subject; /* an address, a subnet, an interface or a hook; or NULL */
     const char *since;   /* start time, or NULL if unknown */
+
+    /* Sentences for the next alert alone. Unlike its text, which is a label of a metric, they may
+     * have times and numbers that change. */
+    struct status_texts details;
 };
 
 const char *alert_kind_name(enum alert_kind kind);

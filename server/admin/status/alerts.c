@@ -10,6 +10,7 @@
 #include "server/admin/status/dns_port.h"
 #include "server/admin/status/dns_status.h"
 #include "server/admin/status/link_alerts.h"
+#include "server/admin/status/outage.h"
 #include "server/admin/status/receivers.h"
 #include "server/admin/status/routers.h"
 #include "server/admin/status/status6.h"
@@ -34,7 +35,7 @@ static bool is_self_stalled(const struct status *status)
     return false;
 }
 
-static void check_node(struct alerts *a, const struct status *status)
+static void check_node(struct alerts *a, const struct status *status, struct instant now)
 {
     if (status->starting) {
         WARN(
@@ -42,8 +43,7 @@ static void check_node(struct alerts *a, const struct status *status)
     } else if (status->disk_hangs) {
         /* reported by check_disks() */
     } else if (!status->majority) {
-        ALARM(
-            a, ALERT_IS_NO_MAJORITY, "this node has no quorum: no new client gets an address here");
+        outage_alert(a, status, now);
     } else if (status->leader == 0) {
         WARN(a, ALERT_IS_NO_LEADER, "there is no leader; one is elected within seconds");
     } else if (!status->caught_up && !is_self_stalled(status)) {
@@ -378,41 +378,70 @@ static void check_relays(struct alerts *a, const struct status *status)
     }
 }
 
-/* Checks the utilization of each subnet. The pools of a subnet are adjacent in the list. */
+/* Checks the utilization of a subnet. @sum has the totals of its pools. */
+static void check_subnet(
+    struct alerts *a, const struct status *status, const struct status_pool *sum)
+{
+    const char *subnet = sum->subnet;
+    bool is_by_headroom =
+        sum->free * ALERT_POOL_HEADROOM_PART < sum->size && sum->headroom_only > sum->free;
+
+    alerts_about(a, 0, sum->network, subnet);
+    if (is_by_headroom) {
+        const char *detail = status_print(
+            a->arena,
+            "%lld of %lld addresses are free. %lld are held only by headroom, for clients whose "
+            "leases have expired.",
+            sum->free,
+            sum->size,
+            sum->headroom_only);
+
+        status_add(a->arena, &a->details, bytes_of_text(text_of(detail)));
+    }
+    if (sum->free == 0) {
+        ALARM(a, ALERT_IS_POOL_FULL, "no address of %s is free; enlarge its pools", subnet);
+    } else if (capacity_is_exhausted(status, subnet)) {
+        ALARM(
+            a,
+            ALERT_IS_POOL_FULL,
+            "no address of %s is free for a new client: those that are left are for classes, "
+            "blocked, or belong to routers, servers or nodes; enlarge its pools",
+            subnet);
+    } else if (is_by_headroom) {
+        WARN(
+            a,
+            ALERT_IS_POOL_HELD,
+            "addresses that are held only by headroom are about to exhaust %s; enlarge its pools, "
+            "or lower the headroom",
+            subnet);
+    } else if (sum->free * ALERT_POOL_FREE_PART < sum->size) {
+        WARN(
+            a,
+            ALERT_IS_POOL_NEARLY_FULL,
+            "%lld of %lld addresses of %s are free; enlarge its pools, or shorten the lease time",
+            sum->free,
+            sum->size,
+            subnet);
+    }
+}
+
+/* The pools of a subnet are adjacent in the list. */
 static void check_pools(struct alerts *a, const struct status *status)
 {
-    long long size = 0, n_free = 0;
+    struct status_pool sum = { .size = 0 };
 
     for (unsigned i = 0; i < status->pools.n; i++) {
         const struct status_pool *pool = &status->pools.at[i];
-        const char *subnet = pool->subnet;
 
-        size += pool->size;
-        n_free += pool->free;
-        if (i + 1 < status->pools.n && strcmp(subnet, status->pools.at[i + 1].subnet) == 0) {
-            continue;
+        sum.network = pool->network;
+        sum.subnet = pool->subnet;
+        sum.size += pool->size;
+        sum.free += pool->free;
+        sum.headroom_only += pool->headroom_only;
+        if (i + 1 == status->pools.n || strcmp(sum.subnet, status->pools.at[i + 1].subnet) != 0) {
+            check_subnet(a, status, &sum);
+            sum = (struct status_pool){ .size = 0 };
         }
-        alerts_about(a, 0, pool->network, subnet);
-        if (n_free == 0) {
-            ALARM(a, ALERT_IS_POOL_FULL, "no address of %s is free; enlarge its pools", subnet);
-        } else if (capacity_is_exhausted(status, subnet)) {
-            ALARM(
-                a,
-                ALERT_IS_POOL_FULL,
-                "no address of %s is free for a new client: those that are left are for classes, "
-                "blocked, or belong to routers, servers or nodes; enlarge its pools",
-                subnet);
-        } else if (n_free * ALERT_POOL_FREE_PART < size) {
-            WARN(
-                a,
-                ALERT_IS_POOL_NEARLY_FULL,
-                "%lld of %lld addresses of %s are free; enlarge its pools, or shorten the lease "
-                "time",
-                n_free,
-                size,
-                subnet);
-        }
-        size = n_free = 0;
     }
 }
 
@@ -521,7 +550,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     long long self = status->node;
 
     alerts_about(a, self, NULL, NULL);
-    check_node(a, status);
+    check_node(a, status, now);
     check_database(a, status);
     alerts_about(a, 0, NULL, NULL);
     check_cluster(a, status);

@@ -20,6 +20,9 @@ enum {
     ALERT_WRITE_MS = 100,      /* disk write latency, if also four times that of the fastest node */
     ALERT_WAL_PAGES = 8000,    /* of 4 KiB */
     ALERT_POOL_FREE_PART = 10, /* nearly full: less than 1/n of a subnet's pools is free */
+    /* The earlier warning if more addresses are held only by headroom than are free: a lower
+     * headroom takes effect only as leases are renewed. */
+    ALERT_POOL_HEADROOM_PART = 4,
 };
 
 /* Fills in status->alerts, critical ones first. @status must already have its pools. @now is

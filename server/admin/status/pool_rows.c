@@ -66,21 +66,38 @@ static int64_t now_us(clockid_t clock)
     return (int64_t)now.tv_sec * 1000000 + now.tv_nsec / 1000;
 }
 
-static struct reading read_anew(struct lease_cache *cache, const char *database)
+static json_t *select_rows(const char *database, const char *sql)
 {
     static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
+    json_t *list = NULL;
+    struct rows rows;
+
+    if (rows_run(database, sql, &limits, ROWS_AS_OBJECTS, &rows) == 0) {
+        list = json_loads(rows.list, 0, NULL);
+        rows_deinit(&rows);
+    }
+    return list;
+}
+
+/* The view, and the leases of each pool that have expired and are still held. */
+static const char pools_sql[] =
+    "WITH expired AS MATERIALIZED (SELECT "
+    "printf('%d.%d.%d.%d', first >> 24, first >> 16 & 255, first >> 8 & 255, first & 255) "
+    "AS first_address, (SELECT count(*) FROM lease, meta WHERE address BETWEEN first AND last "
+    "AND state = 'bound' AND expires_at_ms <= cluster_time_ms AND held_until_ms > cluster_time_ms) "
+    "AS headroom_only FROM pool) SELECT * FROM pools LEFT JOIN expired USING (first_address)";
+
+static struct reading read_anew(struct lease_cache *cache, const char *database)
+{
     int64_t began = now_us(CLOCK_THREAD_CPUTIME_ID);
     struct reading read = { .list = NULL };
-    struct rows rows;
 
     if (cache != NULL && lease_cache_enter_large(cache, COUNTED_LEASES) == 0) {
         read.list = pool_count(cache, database);
         lease_cache_leave(cache);
     }
-    if (read.list == NULL &&
-        rows_run(database, "SELECT * FROM pools", &limits, ROWS_AS_OBJECTS, &rows) == 0) {
-        read.list = json_loads(rows.list, 0, NULL);
-        rows_deinit(&rows);
+    if (read.list == NULL) {
+        read.list = select_rows(database, pools_sql);
     }
     read.cost_us = now_us(CLOCK_THREAD_CPUTIME_ID) - began;
     return read;

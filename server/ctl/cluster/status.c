@@ -87,7 +87,14 @@ static void print_head(const json_t *s)
     }
 }
 
-/* Prints one line per alert, for output that is not a terminal. */
+static const char *text_at(const json_t *list, size_t i)
+{
+    const char *text = json_string_value(json_array_get(list, i));
+
+    return text == NULL ? "" : text;
+}
+
+/* Prints one line per alert, and its details indented, for output that is not a terminal. */
 static void print_alerts(const json_t *s)
 {
     size_t i = 0;
@@ -96,15 +103,22 @@ static void print_alerts(const json_t *s)
     json_array_foreach(json_object_get(s, "alerts"), i, alert)
     {
         bool is_critical = strcmp(member_text(alert, "severity"), "critical") == 0;
+        const json_t *details = json_object_get(alert, "details");
         char *text = table_text(member_text(alert, "text"));
 
         (void)printf("%s: %s\n", is_critical ? "CRITICAL" : "warning", text == NULL ? "" : text);
         free(text);
+        for (size_t k = 0; k < json_array_size(details); k++) {
+            text = table_text(text_at(details, k));
+            (void)printf("  %s\n", text == NULL ? "" : text);
+            free(text);
+        }
     }
 }
 
 static void print_alert_steps(const json_t *alert)
 {
+    const json_t *details = json_object_get(alert, "details");
     const json_t *steps = json_object_get(alert, "steps");
     bool is_critical = strcmp(member_text(alert, "severity"), "critical") == 0;
     int column = printf("\n%-10s", is_critical ? "CRITICAL" : "warning") - 1;
@@ -119,10 +133,11 @@ static void print_alert_steps(const json_t *alert)
         (void)printf(
             "%*ssince %s\n", column, "", table_time(member_text(alert, "since"), true, since));
     }
+    for (size_t i = 0; i < json_array_size(details); i++) {
+        table_print_paragraph(text_at(details, i), printf("%*s", column, ""));
+    }
     for (size_t i = 0; i < json_array_size(steps); i++) {
-        const char *step = json_string_value(json_array_get(steps, i));
-
-        table_print_paragraph(step == NULL ? "" : step, printf("%*s- ", column, ""));
+        table_print_paragraph(text_at(steps, i), printf("%*s- ", column, ""));
     }
 }
 

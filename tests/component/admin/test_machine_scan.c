@@ -6,6 +6,7 @@
 #include "base/own.h"
 #include "server/admin/leases/pool_count.h"
 #include "server/admin/machines/scan.h"
+#include "server/admin/status/pool_rows.h"
 #include "server/rows/member.h"
 #include "support/dir.h"
 #include "support/files.h"
@@ -169,18 +170,17 @@ static void check_machine(const json_t *machine)
 
 static void check_pools(const struct lease_cache *copy)
 {
-    static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
     json_t *counted = pool_count(copy, database);
-    struct rows rows;
+    struct pool_rows *by_sql = NULL;
 
-    assert_int_equal(rows_run(database, "SELECT * FROM pools", &limits, ROWS_AS_OBJECTS, &rows), 0);
+    assert_int_equal(pool_rows_new(&by_sql, NULL), 0);
 
-    json_t *of_view = json_loads(rows.list, 0, NULL);
+    json_t *of_view = pool_rows_get(by_sql, database, 1);
 
     assert_true(json_equal(counted, of_view));
     json_decref(of_view);
     json_decref(counted);
-    rows_deinit(&rows);
+    (void)pool_rows_free(by_sql);
 }
 
 static void check(struct lease_cache *kept, unsigned turn)

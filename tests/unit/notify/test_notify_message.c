@@ -121,13 +121,15 @@ TEST(a_node_that_was_stopped_or_drained_gets_ten_minutes)
 
 TEST(the_loss_of_quorum_covers_the_unreachable_nodes)
 {
-    load("{'majority': false}");
+    load("{'majority': false, 'outage': {'renews': true}}");
     status.members.at[2].fresh = false;
 
     struct notification n = next_message(10);
 
     assert_string_equal(n.title, "office: No quorum");
-    assert_has(n.text, "Node 2 has no quorum: no new client gets an address here. Known clients");
+    assert_has(n.text, "Node 2 has no quorum: no new client gets an address here.\nNode 2 still");
+    assert_has(n.text, "\nDo not restart node 2: ");
+    assert_has(n.text, "they serve all clients.\n1. Bring the unreachable nodes back.");
     assert_has(n.text, "Sent by node 2, which does not reach nodes 1 and 3.");
     assert_int_equal(n.severity, NOTIFICATION_CRITICAL);
     assert_true(alerts.n == 3 && alerts.at[1].is_inhibited && alerts.at[2].is_inhibited);

@@ -1,0 +1,193 @@
+#include "server/admin/status/outage.h"
+
+#include <time.h>
+
+#include "base/strbuf.h"
+#include "storage/store6.h"
+
+enum { MINUTE_MS = 60000, SENTENCE_MAX = 300 };
+
+/* ---- The forecast */
+
+static void count_lease(
+    struct outage_forecast *f, const struct store *s, const struct lease_period *t)
+{
+    const struct wall *wall = store_wall(s);
+    /* An earlier outage of all nodes has used up a part of the lease. */
+    int64_t passed_ms = wall_passed(wall, t->renewed_at);
+
+    if (t->state != LEASE_BOUND || instant_is_never(t->expires_at) ||
+        !instant_before(instant_add_ms(store_cluster_time(s), passed_ms), t->expires_at)) {
+        return;
+    }
+
+    struct instant end =
+        wall_of(wall, instant_add_ms(headroom_last_expiry(&f->facts, t), -passed_ms));
+
+    f->first = f->n_leases == 0 || instant_before(end, f->first) ? end : f->first;
+    f->last = instant_max(f->last, end);
+    f->n_leases++;
+}
+
+void outage_forecast_update(
+    struct outage_forecast *f, const struct store *s, const struct headroom_facts *facts)
+{
+    struct lease lease;
+    struct lease6 lease6;
+
+    if (f->index == store_applied_index(s) && f->facts.is_known == facts->is_known &&
+        instant_equal(f->facts.since, facts->since)) {
+        return;
+    }
+    *f = (struct outage_forecast){ .index = store_applied_index(s), .facts = *facts };
+    for (uint64_t at = 0; lease_table_next_slot(store_leases(s), &at, UINT64_MAX, &lease);) {
+        count_lease(f, s, &lease.period);
+    }
+    for (uint64_t at = 0; lease6_table_next_slot(store6_leases(s), &at, UINT64_MAX, &lease6);) {
+        count_lease(f, s, &lease6.period);
+    }
+}
+
+static bool hears_clients(const struct status *status)
+{
+    for (unsigned i = 0; i < status->networks.n; i++) {
+        const struct status_network *n = &status->networks.at[i];
+
+        if (n->configured && n->up && (n->open || n->open6)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void outage_collect(const struct admin_sources *sources, struct arena *arena, struct status *status)
+{
+    struct outage_forecast *f = sources->forecast;
+    struct serving_view view = { .n = 0 };
+
+    if (status->majority || status->starting) {
+        return;
+    }
+    replica_serving(sources->replica, bytes_of_text(""), &view);
+
+    const struct headroom_facts facts = { .is_known = view.knows_holds && hears_clients(status),
+                                          .since = view.since };
+
+    outage_forecast_update(f, sources->store, &facts);
+    status->outage.renews = facts.is_known;
+    status->outage.leases = (long long)f->n_leases;
+    if (f->n_leases > 0) {
+        status->outage.first_loss = status_instant(arena, f->first);
+        status->outage.first_loss_ms = f->first.ms;
+        status->outage.last_loss = status_instant(arena, f->last);
+        status->outage.last_loss_ms = f->last.ms;
+    }
+}
+
+/* ---- The alert */
+
+/* Writes "in 14 h 20 min (2026-01-02 03:04 CET)", or "5 min ago (...)". A notification is read
+ * later, so it needs the time of day too. */
+static void put_time(struct strbuf *t, long long at_ms, struct instant now)
+{
+    bool is_past = at_ms <= now.ms;
+    long long minutes = (is_past ? now.ms - at_ms : at_ms - now.ms) / MINUTE_MS;
+    const time_t seconds = (time_t)(at_ms / 1000);
+    char date[64] = "";
+    struct tm local;
+
+    strbuf_printf(t, "%s", is_past ? "" : "in ");
+    if (minutes == 0) {
+        strbuf_printf(t, "less than a minute");
+    } else if (minutes < 60) {
+        strbuf_printf(t, "%lld min", minutes);
+    } else {
+        strbuf_printf(t, "%lld h %lld min", minutes / 60, minutes % 60);
+    }
+    if (localtime_r(&seconds, &local) != NULL) {
+        (void)strftime(date, sizeof date, "%Y-%m-%d %H:%M %Z", &local);
+    }
+    strbuf_printf(t, "%s (%s)", is_past ? " ago" : "", date);
+}
+
+static void put_losses(struct strbuf *t, const struct status_outage *o, struct instant now)
+{
+    bool has_begun = o->first_loss_ms <= now.ms;
+
+    strbuf_printf(
+        t,
+        "The %s client %s its address ",
+        o->leases == 1 ? "only" : "first",
+        has_begun ? "lost" : "loses");
+    put_time(t, o->first_loss_ms, now);
+    if (o->leases > 1) {
+        bool goes_on = has_begun && o->last_loss_ms > now.ms;
+
+        strbuf_printf(t, ", and the last one %s", goes_on ? "loses it " : "");
+        put_time(t, o->last_loss_ms, now);
+    }
+    strbuf_printf(
+        t, "%s.", o->renews ? "" : ", or later if a node has renewed leases without quorum");
+}
+
+static void put_service(struct strbuf *t, const struct status *status)
+{
+    bool has_dns = status->dns_listening > 0;
+
+    if (status->outage.renews) {
+        strbuf_printf(
+            t,
+            "Node %lld still renews running leases%s. A client that is new or reboots gets no "
+            "address, even with a reservation.",
+            status->node,
+            has_dns ? ", and answers DNS queries" : "");
+    } else {
+        strbuf_printf(
+            t,
+            "Node %lld renews no leases%s.",
+            status->node,
+            has_dns ? ", but still answers DNS queries" : "");
+    }
+}
+
+static void put_restart(struct strbuf *t, const struct status *status)
+{
+    if (status->outage.renews) {
+        strbuf_printf(
+            t,
+            "Do not restart node %lld: after a restart it renews nothing until quorum is back.",
+            status->node);
+    } else {
+        strbuf_printf(t, "A restart of node %lld makes nothing worse.", status->node);
+    }
+}
+
+static void add_sentence(struct alerts *a, struct strbuf *t)
+{
+    status_add(a->arena, &a->details, bytes_of_text(t->at));
+    *t = strbuf_of(t->at, t->size);
+}
+
+void outage_alert(struct alerts *a, const struct status *status, struct instant now)
+{
+    char buffer[SENTENCE_MAX];
+    struct strbuf t = strbuf_of(buffer, sizeof buffer);
+
+    if (status->settings_version > 0) { /* else the cluster has never had a client */
+        put_service(&t, status);
+        add_sentence(a, &t);
+        if (status->outage.leases > 0) {
+            put_losses(&t, &status->outage, now);
+            add_sentence(a, &t);
+        }
+        put_restart(&t, status);
+        add_sentence(a, &t);
+        strbuf_printf(&t, "If the other nodes still reach each other, they serve all clients.");
+        add_sentence(a, &t);
+    }
+    alerts_add(
+        a,
+        ALERT_CRITICAL,
+        ALERT_IS_NO_MAJORITY,
+        "this node has no quorum: no new client gets an address here");
+}

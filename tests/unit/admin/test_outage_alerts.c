@@ -1,0 +1,124 @@
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/own.h"
+#include "base/strbuf.h"
+#include "server/admin/status/alerts.h"
+#include "support/test.h"
+
+/* The details of the alerts about a loss of quorum, and about the cost of headroom. */
+enum { MINUTE = 60000, HOUR = 60 * MINUTE };
+
+static const struct instant now = { 1800000000000 }; /* 2027-01-15 08:00 UTC */
+
+/* Returns kind and details of the only alert of @status, a line each; "" if it has no alert. */
+static const char *alert_of(struct status status)
+{
+    static char lines[2000];
+    struct strbuf t = strbuf_of(lines, sizeof lines);
+    struct arena arena;
+
+    status.node = status.leader = 2;
+    status.caught_up = true;
+    status.settings_version = 1;
+    arena_init(&arena);
+    alerts_find(&status, &arena, now);
+    assert_true(status.alerts.n <= 1);
+    for (const struct status_alert *a = status.alerts.at; a < status.alerts.at + status.alerts.n;
+         a++) {
+        strbuf_printf(&t, "%s\n", a->kind);
+        for (unsigned i = 0; i < a->details.n; i++) {
+            strbuf_printf(&t, "%s\n", a->details.at[i]);
+        }
+    }
+    arena_deinit(&arena);
+    return lines;
+}
+
+static const char *outage_of(bool renews, long long leases, int64_t first_ms, int64_t last_ms)
+{
+    return alert_of((struct status){
+        .dns_listening = 1,
+        .outage = { .renews = renews,
+                   .leases = leases,
+                   .first_loss_ms = now.ms + first_ms,
+                   .last_loss_ms = now.ms + last_ms },
+    });
+}
+
+TEST(a_node_that_renews_says_until_when_and_that_it_must_keep_running)
+{
+    assert_string_equal(
+        outage_of(true, 43, 20 * MINUTE, 14 * HOUR + 5 * MINUTE),
+        "no-majority\n"
+        "Node 2 still renews running leases, and answers DNS queries. A client that is new or "
+        "reboots gets no address, even with a reservation.\n"
+        "The first client loses its address in 20 min (2027-01-15 08:20 UTC), and the last one in "
+        "14 h 5 min (2027-01-15 22:05 UTC).\n"
+        "Do not restart node 2: after a restart it renews nothing until quorum is back.\n"
+        "If the other nodes still reach each other, they serve all clients.\n");
+}
+
+TEST(a_node_that_has_restarted_has_nothing_more_to_lose)
+{
+    assert_string_equal(
+        outage_of(false, 1, 1000, 1000),
+        "no-majority\n"
+        "Node 2 renews no leases, but still answers DNS queries.\n"
+        "The only client loses its address in less than a minute (2027-01-15 08:00 UTC), or later "
+        "if a node has renewed leases without quorum.\n"
+        "A restart of node 2 makes nothing worse.\n"
+        "If the other nodes still reach each other, they serve all clients.\n");
+}
+
+TEST(losses_that_have_happened_are_in_the_past_tense)
+{
+    assert_non_null(strstr(
+        outage_of(true, 2, -HOUR, MINUTE),
+        "\nThe first client lost its address 1 h 0 min ago (2027-01-15 07:00 UTC), and the last "
+        "one loses it in 1 min (2027-01-15 08:01 UTC).\n"));
+    assert_non_null(strstr(outage_of(true, 2, -HOUR, -MINUTE), "the last one 1 min ago ("));
+    assert_null(strstr(outage_of(true, 0, 0, 0), "its address"));
+}
+
+static const char *pools_of(long long n_free, long long headroom_only)
+{
+    struct status_pool pools[] = {
+        { .network = "lan", .subnet = "10.0.0.0/24", .size = 50, .headroom_only = headroom_only },
+        { .network = "lan", .subnet = "10.0.0.0/24", .size = 50, .free = n_free                 },
+        { .network = "lan", .subnet = "10.0.1.0/24", .size = 10, .free = 2                      },
+    };
+
+    return alert_of((struct status){
+        .majority = true, .pools = { ARRAY_LENGTH(pools), pools }
+    });
+}
+
+TEST(headroom_is_blamed_when_it_holds_more_than_is_free_of_a_pool_that_runs_low)
+{
+    assert_string_equal(pools_of(25, 50), "");
+    assert_string_equal(pools_of(24, 24), "");
+    assert_string_equal(
+        pools_of(24, 25),
+        "pool-held\n24 of 100 addresses are free. 25 are held only by headroom, for clients whose "
+        "leases have expired.\n");
+    assert_string_equal(pools_of(9, 9), "pool-nearly-full\n");
+    assert_string_equal(pools_of(0, 0), "pool-full\n");
+    assert_non_null(strstr(pools_of(0, 30), "pool-full\n0 of 100 addresses are free. 30 are"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_node_that_renews_says_until_when_and_that_it_must_keep_running),
+        cmocka_unit_test(a_node_that_has_restarted_has_nothing_more_to_lose),
+        cmocka_unit_test(losses_that_have_happened_are_in_the_past_tense),
+        cmocka_unit_test(
+            headroom_is_blamed_when_it_holds_more_than_is_free_of_a_pool_that_runs_low),
+    };
+
+    (void)setenv("TZ", "UTC", 1);
+    tzset();
+    return cmocka_run_group_tests_name("outage_alerts", tests, NULL, NULL);
+}
