@@ -15,6 +15,10 @@ uint64_t store_names_serial(const struct store *s);
  * @now. The log entry that ends the name comes later than the expiry, and never without quorum. */
 bool store_name_lasts(const struct store *s, const struct name_row *row, struct instant now);
 
+/* The same until the end of the lease's hold. A node without quorum renews leases within their
+ * holds, and cannot record that. */
+bool store_name_is_held(const struct store *s, const struct name_row *row, struct instant now);
+
 /* Returns true if names still have to be updated for new settings: the leader must propose
  * NameLeases. */
 bool store_names_are_due(const struct store *s);

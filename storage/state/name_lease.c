@@ -45,6 +45,18 @@ bool store_name_lasts(const struct store *s, const struct name_row *row, struct 
                                        name_lease_of(s, ip_of_bytes(row->address), now, &l));
 }
 
+bool store_name_is_held(const struct store *s, const struct name_row *row, struct instant now)
+{
+    struct name_lease l;
+
+    if (row->state != NAME_LIVE || row->source == NAME_OF_RESERVATION) {
+        return row->state == NAME_LIVE;
+    }
+    return name_lease_find(s, ip_of_bytes(row->address), &l) && l.period.state == LEASE_BOUND &&
+           lease_period_is_held(
+               &l.period, instant_add_ms(now, wall_passed(&s->wall, l.period.renewed_at)));
+}
+
 bool name_is_over(const struct store *s, struct ip address, struct instant now)
 {
     struct name_row row;

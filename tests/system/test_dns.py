@@ -230,7 +230,7 @@ def test_the_thread_stands_behind_dhcp(cluster, host):
     assert os.getpriority(os.PRIO_PROCESS, tasks["dns\n"]) == max(10, os.getpriority(os.PRIO_PROCESS, pid))
 
 
-def test_a_node_without_a_majority_answers_and_one_that_has_not_caught_up_is_silent(cluster, host):
+def test_a_node_without_a_majority_answers_also_after_its_restart(cluster, host):
     last, *others = cluster.nodes.values()
 
     for node in others:
@@ -241,7 +241,7 @@ def test_a_node_without_a_majority_answers_and_one_that_has_not_caught_up_is_sil
     last.kill()
     last.start()
     assert wait_for(lambda: listening(last))
-    assert wait_for(lambda: ask(host, last.address, PRINTER, seconds=0.05) or counts(last)["BEHIND"]) not in (None, PRINTER_FOUND)
+    assert wait_for(lambda: ask(host, last.address, PRINTER, seconds=0.05) == PRINTER_FOUND)
     for node in others:
         node.start()
     all_answer(cluster, host)

@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/event.h"
 #include "base/log.h"
+#include "base/monotonic.h"
 #include "storage/settings/names.h"
 #include "storage/store_names.h"
 
@@ -15,6 +16,7 @@ enum {
     DENIALS_MAX = LISTENER_QUERIES_MAX / 2,
     CONFIRM_TIMEOUT_MS = 250, /* after this, the node answers from its own state */
     CONFIRM_GAP_MS = 5,       /* between two confirmations, so that a flood cannot load the peers */
+    LEADERLESS_MS = 2000,     /* longer than an election */
 };
 
 _Static_assert((int)ANSWER_ADDRESSES_MAX >= (int)NAME_ADDRESSES_MAX, "each row has room");
@@ -45,7 +47,10 @@ struct nameserver {
     struct endpoints planned;
     bool has_logged_failure;
 
-    bool is_current;
+    bool was_current; /* it had caught up when it last knew a leader */
+    bool is_answering;
+    bool has_quorum;
+    int64_t led_ms;     /* monotonic time at which it last knew of a leader, or started */
     struct instant now; /* cluster time */
     struct answer_rows rows;
     struct denials denials;
@@ -60,8 +65,10 @@ static const struct names_settings *settings_of(
     const struct names_settings *n =
         network_map_names_of(store_map(a->config.store), ip_of_bytes(row->address));
     bool is_ours = n != NULL && n->n_servers == 0 && bytes_equal(n->zone, row->zone);
+    bool lasts = a->has_quorum ? store_name_lasts(a->config.store, row, a->now)
+                               : store_name_is_held(a->config.store, row, a->now);
 
-    return is_ours && store_name_lasts(a->config.store, row, a->now) ? n : NULL;
+    return is_ours && lasts ? n : NULL;
 }
 
 static void find_addresses(
@@ -127,14 +134,33 @@ static void follow_settings(struct nameserver *a)
     }
 }
 
-/* Without a leader the node keeps its last state: it stays silent, or answers from what it has. */
+static bool hears_quorum(const struct replica *r)
+{
+    struct replica_peer peers[MEMBERS_MAX];
+    unsigned n = replica_peers(r, peers);
+    bool hears = false;
+
+    for (unsigned i = 0; i < n; i++) {
+        hears = hears || (peers[i].is_fresh && peers[i].has_majority);
+    }
+    return hears;
+}
+
+/* A node that has not caught up leaves the queries to the others. If none of them has quorum for
+ * longer than an election, it may be the last node, and answers from what it has. */
 static void follow_replica(struct nameserver *a)
 {
     const struct replica *r = a->config.replica;
+    bool is_led = replica_is_caught_up(r) || replica_leader(r) != 0;
 
-    if (replica_is_caught_up(r) || replica_leader(r) != 0) {
-        a->is_current = replica_is_caught_up(r);
+    if (is_led) {
+        a->was_current = replica_is_caught_up(r);
     }
+    if (is_led || hears_quorum(r) || a->led_ms == 0) {
+        a->led_ms = monotonic_ms();
+    }
+    a->has_quorum = replica_has_majority(r);
+    a->is_answering = a->was_current || monotonic_ms() - a->led_ms >= LEADERLESS_MS;
 }
 
 /* ---- Queries */
@@ -150,7 +176,7 @@ static void begin_lookups(struct nameserver *a)
 static void look_up(struct nameserver *a, struct dns_query *query)
 {
     query->answer = (struct answer){ 0 };
-    if (a->is_current && a->zones != NULL) {
+    if (a->is_answering && a->zones != NULL) {
         query->answer =
             answer_make(a->zones, &a->rows, &query->question, query->reply, query->reply_max);
     }
