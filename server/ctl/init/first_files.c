@@ -17,6 +17,19 @@ struct ip4_range first_files_pool(struct ip4_prefix subnet)
                                ip4_of(half <= POOL_MAX ? last - 1 : first + POOL_MAX - 1) };
 }
 
+bool first_files_outlasts_night(const struct first_network *n)
+{
+    return ip4_range_size(n->pool) >= FIRST_FILES_HEADROOM_POOL;
+}
+
+static void write_headroom(struct yaml_out *y, const struct first_network *n)
+{
+    char text[16];
+
+    (void)snprintf(text, sizeof text, "%dh", FIRST_FILES_HEADROOM_H);
+    yaml_out_pair(y, "headroom", first_files_outlasts_night(n) ? text : NULL);
+}
+
 static void write_addresses(struct yaml_out *y, const struct ip4 *list, unsigned n)
 {
     char text[IP4_TEXT_MAX];
@@ -157,6 +170,7 @@ char *first_files_network(const struct first_network *n)
     yaml_out_list(y, YAML_OUT_BLOCK);
     yaml_out_map(y, YAML_OUT_BLOCK);
     yaml_out_pair(y, "name", FIRST_FILES_NETWORK);
+    write_headroom(y, n);
     yaml_out_text(y, "subnets");
     yaml_out_list(y, YAML_OUT_BLOCK);
     yaml_out_map(y, YAML_OUT_BLOCK);

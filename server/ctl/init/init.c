@@ -193,6 +193,8 @@ static int begin_cluster(struct init *i)
     }
     i->here = find_here(&a);
     i->has_names = a.network.zone[0] != '\0';
+    i->is_new = true;
+    i->has_headroom = first_files_outlasts_night(&a.network);
     exit = check(network_yaml);
     for (uint32_t node = 1; node <= a.network.n_nodes && exit == CTL_DONE; node++) {
         exit = init_check_free(i, node);

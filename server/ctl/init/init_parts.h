@@ -20,6 +20,8 @@ struct init {
     uint32_t here;      /* the node on this host; 0: none */
     bool has_others;    /* files for other hosts were written */
     bool has_names;     /* the settings give clients DNS names */
+    bool is_new;        /* a new cluster, rather than a node that joins */
+    bool has_headroom;  /* its settings have a headroom that outlasts a night */
     uint16_t web_port;  /* HTTPS port of the new nodes; 0: off */
     bool may_start;     /* init may offer to start this host's node at once */
     char cluster[NAME_MAX + 1];
