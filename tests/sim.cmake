@@ -4,6 +4,7 @@ add_executable(leasehold-sim
   sim/node.c sim/node_dir.c sim/node_log.c sim/node_ops.c sim/node_wire.c sim/office.c sim/majority_rule.c sim/outgoing.c sim/random.c sim/records.c sim/settings.c sim/settled.c sim/upgrade.c sim/world.c
   sim/backup.c sim/imports.c sim/recovery.c
   sim/breaks_successor.c sim/node_fence.c sim/successor.c
+  sim/lone.c sim/reserved_alone.c
   sim/breaks6.c sim/check6.c sim/client6.c sim/ipv6.c sim/lan6.c)
 target_include_directories(leasehold-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(leasehold-sim PRIVATE flags test_support exchange dhcp6 replication store raft PkgConfig::SQLITE)
@@ -64,6 +65,9 @@ sim_test(leasehold-sim images ARGS --images SEEDS 250 250)
 sim_test(leasehold-sim images ARGS --images SEEDS 336 336)
 # A node that had started anew did not know in which term it had led by the vote of the one that was put back.
 sim_test(leasehold-sim images ARGS --images SEEDS 905004 905004)
+# One node is left alone and restarts, while reservations move.
+sim_test(leasehold-sim lone ARGS --lone SEEDS 1 4)
+sim_test(leasehold-sim ipv6_lone ARGS --ipv6 --lone SEEDS 5 5)
 # All clocks are put right while clients hold leases.
 sim_test(leasehold-sim late_clocks ARGS --late-clocks SEEDS 1 12)
 # A node that was cut off had renewed without the log; two of three had started again, and one knew.
@@ -142,6 +146,8 @@ caught(level-unasked 20 "cannot apply")
 # Without this rule libraft crashes, or a node is behind for good.
 caught(log-again "60;14" "a node crashes|cannot go on|clients wait|is at index [0-9]+ of term")
 caught(owed-forgotten 20 "${other_log}" --images)
+caught(restart-trusted 5 "has restarted alone, and gives out an address" --lone)
+caught(reserved-alone 20 "address [0-9.]+ twice" --lone)
 caught(old-term 20 "another entry [0-9]+ of term" --nodes 1)
 caught(holder-unseen 5 "a name has two" --names)
 caught(removal-lost 5 "that no row knows|that the cluster had written" --names)

@@ -8,6 +8,7 @@
 #include "proto/dhcp/option.h"
 #include "sim/check.h"
 #include "sim/lan.h"
+#include "sim/lone.h"
 #include "sim/names.h"
 #include "sim/office.h"
 
@@ -412,7 +413,7 @@ void client_reply(struct client *c, const struct client_reply *r)
             world_fail(c->world, "client %u is refused what it was offered", c->number);
         }
         if (c->state == REQUESTING || c->state >= RENEWING) {
-            if (!office_explains(c)) {
+            if (!office_explains(c) && !lone_explains(c)) {
                 check_nak(
                     c->world->check,
                     r->node,

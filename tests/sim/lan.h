@@ -32,6 +32,9 @@ struct ip4 lan_node_address(unsigned node);
 /* Sends the @reply of @node to the request that came by @arrival. Its chaddr selects the client. */
 void lan_deliver(struct world *w, unsigned node, const struct arrival *arrival, struct bytes reply);
 
+/* The same for a reply that counts as stored by a majority. It must still give no address twice. */
+void lan_deliver_unchecked(struct world *w, unsigned node, struct bytes reply);
+
 /*
  * Returns true if a host answers a probe of @node for @address, and its MAC address. A client
  * answers for the address that it uses. So does the squatter, a host that uses a pool address

@@ -96,6 +96,10 @@ static void serving(void *data, struct bytes network, struct serving_view *ret_v
     struct node *n = data;
 
     n->log.serving(n->log.data, network, ret_view);
+    if (is_broken(BREAK_RESTART_TRUSTED) && !ret_view->knows_holds) {
+        ret_view->knows_holds = true;
+        ret_view->latest = replica_cluster_time(n->replica);
+    }
 }
 
 static void serving6(void *data, struct bytes network, struct serving_view *ret_view)
