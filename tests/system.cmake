@@ -91,6 +91,7 @@ system_test(disks TIMEOUT 300)
 system_test(small_disk TIMEOUT 300)
 system_test(certificates TIMEOUT 300)
 system_test(notice)
+system_test(last_node)
 system_test(mtu TIMEOUT 300)
 # These wait long: begun last, they would run alone at the end.
 set_property(TEST system.disks system.sole system.hearing system.hooks system.power system.rogue PROPERTY COST 700)

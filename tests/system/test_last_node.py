@@ -1,0 +1,106 @@
+"""Two of three nodes are dead: the last one says what that means for clients, and its names resolve, also after its restart."""
+import json
+
+from asker import NOERROR, NXDOMAIN, ask
+from audit import let_lead
+from browser import Browser
+from conftest import LEASEHOLD, ask_for_text, equal_rows, no_crash
+from dhcp6 import ia_na
+from dns_servers import add_host
+from https import offer
+from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
+from names import ZONE, NamedClient, network_with_names
+from rawclient6 import Cable, Client6
+from test_dns import counts
+from test_mtu import alerts, drop_above
+
+SETTINGS = f"""\
+names: {{zone: {ZONE}}}
+headroom: 16h
+classes: [{{name: brief, match: {{user-class: brief}}, lease-time: {{default: 8s, min: 8s}}}}]
+networks:
+  - name: lan
+    subnets:
+      - {{subnet: {LAN}.0/24, conflict-detection: no, pools: [{{range: {LAN}.100-{LAN}.200}}]}}
+    ipv6: {{lease-time: 4h, subnets: [{{subnet: "{LAN6}::/64"}}]}}
+"""
+USER_CLASS = 77
+
+
+def status(node):
+    return json.loads(ask_for_text(node, "GET", "/v1/status")[2])
+
+
+def outage_of(node):
+    assert wait_for(lambda: node.get("/healthz") and ("no-majority", node.number) in alerts(node))
+    return status(node)["outage"]
+
+
+def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_their_names():
+    with Lab(LEASEHOLD, families="46") as lab:
+        last, *others = lab.nodes.values()
+        offer(last)
+        lab.start(SETTINGS)
+        host, desk = add_host(lab, "host", f"{LAN}.60"), lab.add_client("desk", "02:00:00:00:01:00")
+        with Cable(lab, desk) as cable:
+            assert Client6(cable).obtain(ia_na(1))
+        laptop = NamedClient(lab, desk, "laptop")
+        laptop.extra.append((USER_CLASS, b"brief"))
+        found = (NOERROR, [laptop.get().yiaddr])
+        assert equal_rows(lab) and status(last)["outage"]["first_loss"] is None
+        for node in others:
+            node.kill()
+
+        outage = outage_of(last)
+        columns = "select renewed_at_ms, expires_at_ms, held_until_ms from"
+        leases = last.sql(f"{columns} leases") + last.sql(f"{columns} leases6")
+        assert (outage["renews"], outage["leases"]) == (True, 2)
+        assert [outage["first_loss_ms"], outage["last_loss_ms"]] == [held - 5000 - (held - at) // 8 for at, _, held in leases]
+        said = last.ctl("status", check=False)
+        assert "The first client loses its address in 1" in said and "Do not restart node 1" in said, said
+        with Browser(last.namespace, lab.folder) as page:
+            page.enter(last, "admin")
+            for name in ("home", "cluster"):
+                page.go(name)
+                page.sees("The first client loses its address in 1", "Do not restart node 1")
+                assert "No quorum" in page.driver.execute_script("return document.querySelector('main .grave').innerText")
+                page.looks_right(f"no-quorum-{name}")
+
+        expiry = last.sql("select expires_at from leases")[0][0]
+        assert wait_for(lambda: status(last)["cluster_time"] > expiry)
+        assert laptop.renew().yiaddr == found[1][0]
+        assert ask(host, last.address, f"laptop.{ZONE}") == found, "the name lasts as long as the address"
+
+        last.kill()
+        last.start()
+        outage = outage_of(last)
+        assert (outage["renews"], outage["first_loss_ms"], outage["last_loss_ms"]) == (False, leases[0][1], leases[1][1])
+        assert "A restart of node 1 makes nothing worse." in last.ctl("status", check=False)
+        assert wait_for(lambda: ask(host, last.address, f"laptop.{ZONE}", seconds=0.1) == found)
+        assert ask(host, last.address, f"nobody.{ZONE}").code == NXDOMAIN
+
+        others[0].start()
+        assert wait_for(last.is_ready) and status(last)["outage"]["leases"] == 0
+        assert wait_for(lambda: [pool["headroom_only"] for pool in status(last)["pools"]] == [1], 2 * PATIENCE_S)
+        no_crash(lab, killed=(3,))
+
+
+def test_a_node_that_cannot_catch_up_after_its_start_leaves_dns_to_the_others(tmp_path):
+    """Status messages and heartbeats fit the path to it, and the entry with new settings does not."""
+    with Lab(LEASEHOLD, tls=False) as lab:
+        first, behind = lab.nodes[1], lab.nodes[3]
+        drop_above(lab, behind, 1500)
+        lab.start(network_with_names())
+        host = add_host(lab, "host", f"{LAN}.60")
+        assert wait_for(lambda: ask(host, behind.address, f"printer.{ZONE}", seconds=0.1)) and equal_rows(lab)
+        let_lead(lab, first)
+        drop_above(lab, behind, 500)
+        (tmp_path / "large.yaml").write_text(network_with_names() + f"# {'large ' * 500}\n")
+        first.ctl("settings", "apply", str(tmp_path / "large.yaml"))
+        behind.kill()
+        behind.start()
+        assert wait_for(lambda: behind.get("/healthz") and ("node-stalled", 3) in alerts(behind), 4 * PATIENCE_S)
+        before = counts(behind)["BEHIND"]
+        assert wait_for(lambda: ask(host, behind.address, f"printer.{ZONE}", seconds=0.1) is None
+                        and counts(behind)["BEHIND"] > before)
+        no_crash(lab)
