@@ -371,23 +371,27 @@ static void print_summary(const struct import_run *run, bool is_done)
         run->n[DISPOSITION_REFUSED]);
 }
 
-/* Imports the new leases. Only the last request waits until all nodes have applied them. */
+/* Imports the new leases. Only the last request waits until all nodes have applied them. It is a
+ * whole chunk, so that a small import is one request, and one event in the audit log. */
 static int import_new(struct import_run *run)
 {
-    struct row *last = NULL;
+    struct row *last[CHUNK];
+    unsigned first = CHUNK;
     int exit = CTL_DONE;
 
-    for (unsigned i = 0; i < run->n_rows; i++) {
-        if (run->rows[i].disposition == DISPOSITION_NEW) {
-            last = &run->rows[i];
+    for (unsigned i = run->n_rows; i > 0 && first > 0; i--) {
+        if (run->rows[i - 1].disposition == DISPOSITION_NEW) {
+            run->rows[i - 1].disposition = DISPOSITION_UNKNOWN;
+            last[--first] = &run->rows[i - 1];
         }
     }
-    if (last == NULL) {
+    if (first == CHUNK) {
         return CTL_DONE;
     }
-    last->disposition = DISPOSITION_UNKNOWN;
     exit = each_chunk(run, DISPOSITION_NEW, "/v1/leases:import?partial=yes&prompt=yes", "imported");
-    return exit != CTL_DONE ? exit : post_leases(run, "/v1/leases:import?partial=yes", &last, 1);
+    return exit != CTL_DONE
+               ? exit
+               : post_leases(run, "/v1/leases:import?partial=yes", last + first, CHUNK - first);
 }
 
 static int run_import(struct import_run *run)
