@@ -58,6 +58,12 @@ enum {
     ADDRESS_KEY_SIZE = 32,
 };
 
+enum {
+    CLUSTER_TOKEN_NAME_MAX = 40,
+    CLUSTER_TOKEN_HASH_SIZE = 32,
+    CLUSTER_TOKEN_ROLES = 3,
+};
+
 #define IMPORT_INSTANT_MAX_MS INT64_C(253402300799999) /* the end of the year 9999 */
 
 /* An offset from a base number: the compact form of a row number or version in a list. */
@@ -67,10 +73,18 @@ struct distance {
 
 #include "proto/command.def"
 
-/* Numbered from 1. */
+/* Numbered from 1, without gaps: the field numbers of COMMAND_MAP have some. */
+enum {
+    COMMAND_POSITION_NONE,
+
+#define X(id, ...) COMMAND_POSITION_##id,
+    COMMAND_MAP(X)
+#undef X
+};
+
 enum command_kind {
 
-#define X(id, name, number, ...) COMMAND_##id = (number) - 9,
+#define X(id, ...) COMMAND_##id = COMMAND_POSITION_##id,
     COMMAND_MAP(X)
 #undef X
 };
@@ -79,6 +93,9 @@ bool block_subject_is_within_limits(const struct block_subject *s);
 
 /* Returns the name of @kind in SQL and in the API: "client-id", "hw-address" and so on. */
 const char *block_kind_name(enum block_kind kind);
+
+/* Returns true for 1 to CLUSTER_TOKEN_NAME_MAX characters a-z, 0-9, '-', '_' and '.'. */
+bool cluster_token_name_is_valid(struct bytes name);
 
 enum { HOOKS_MAX = 2 };
 
@@ -90,6 +107,12 @@ struct command {
     uint64_t boot_id;
     uint64_t sequence;
     enum command_kind kind;
+    /* From FEATURE_AUDIT on: the person or token that requested it. Only a command with an author
+     * is recorded in the audit log. */
+    struct bytes author;
+    /* An import of one command per row is recorded once: only its first command has an author, and
+     * here the number of rows. */
+    uint32_t n_imported;
 
     union {
 #define X(id, name, ...) struct name##_command name;

@@ -24,6 +24,11 @@ static bool is_long(enum command_kind kind)
     return kind == COMMAND_PUT_SETTINGS || kind == COMMAND_ADD_RESERVATIONS;
 }
 
+static bool has_valid_author(const struct command *c)
+{
+    return c->author.n <= AUTHOR_MAX && (c->n_imported == 0 || c->author.n > 0);
+}
+
 /* --- encoding --- */
 
 /* Stack memory for the protobuf-c message of one encode call, which borrows the caller's bytes. */
@@ -50,11 +55,14 @@ static bool make_command(const struct command *c, struct encoding *m)
     m->command.origin = c->origin;
     m->command.boot_id = c->boot_id;
     m->command.sequence = c->sequence;
+    m->command.author = (ProtobufCBinaryData){ c->author.n, (uint8_t *)(uintptr_t)c->author.at };
+    m->command.imported = c->n_imported;
     m->command.body_case = (Leasehold__V1__Command__BodyCase)body->number;
     if (body->number != 0) { /* all members of the union share one address */
         m->command.bind = (void *)wire_new(&w, &body->message, &c->bind);
     }
-    return c->origin != 0 && c->boot_id != 0 && c->sequence != 0 && body->number != 0 && !w.is_bad;
+    return c->origin != 0 && c->boot_id != 0 && c->sequence != 0 && body->number != 0 &&
+           !w.is_bad && has_valid_author(c);
 }
 
 bool command_is_within_limits(const struct command *c)
@@ -167,10 +175,12 @@ int command_decode(struct command_decoder *d, struct bytes encoded, struct comma
     c.origin = m->origin;
     c.boot_id = m->boot_id;
     c.sequence = m->sequence;
+    c.author = bytes_of(m->author.data, m->author.len);
+    c.n_imported = m->imported;
     c.kind = (enum command_kind)wire_which(command_bodies, COMMAND_BODIES, m->body_case);
     w.is_foreign = m->base.n_unknown_fields > 0;
     w.is_bad = c.kind == 0 || c.origin == 0 || c.boot_id == 0 || c.sequence == 0 ||
-               (encoded.n > COMMAND_ENCODED_MAX && !is_long(c.kind));
+               !has_valid_author(&c) || (encoded.n > COMMAND_ENCODED_MAX && !is_long(c.kind));
     if (c.kind != 0) { /* all members of the union share one address */
         wire_read(&w, &command_bodies[c.kind].message, &m->bind->base, &c.bind);
     }

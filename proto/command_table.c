@@ -51,6 +51,11 @@ static bool label_is_valid(const void *record)
            block_subject_is_within_limits(s);
 }
 
+static bool add_token_is_valid(const void *record)
+{
+    return cluster_token_name_is_valid(((const struct add_token_command *)record)->name);
+}
+
 static bool import_is_valid(const void *record)
 {
     const struct import_lease_command *c = record;

@@ -66,5 +66,8 @@ unsigned command_level(const struct command *c)
     unsigned level = wire_level(&command_bodies[c->kind].message, &c->bind);
     unsigned carried = hands_over(c) ? LEVEL_OF_HANDOVER : command_carried_level(c);
 
+    if (c->author.n > 0 && level < LEVEL_OF_AUDIT) {
+        level = LEVEL_OF_AUDIT;
+    }
     return carried > level ? carried : level;
 }

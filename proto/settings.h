@@ -72,6 +72,8 @@ enum {
 enum {
     RECORDS_EVENTS = 100000,
     RECORDS_EVENT_AGE_S = 30 * 86400,
+    RECORDS_CHANGE_AGE_S = 365 * 86400,
+    RECORDS_CHANGES = 1000000, /* so that a runaway script cannot fill the disks */
     RECORDS_HISTORY = 1000000, /* rows, of any age */
 };
 

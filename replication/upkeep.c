@@ -337,8 +337,8 @@ static void prune_done(struct proposal *p, const struct result *result)
  * however few it finds, so it is repeated at once only then. */
 static bool may_leave_more(const struct prune_command *p)
 {
-    return p->events_through > 0 || p->history_through > 0 || p->n_events == PRUNE_SINGLE_MAX ||
-           p->n_history == PRUNE_SINGLE_MAX;
+    return p->events_through > 0 || p->history_through > 0 || p->changes_through > 0 ||
+           p->n_events == PRUNE_SINGLE_MAX || p->n_history == PRUNE_SINGLE_MAX;
 }
 
 /* Removes the oldest events and lease history as the settings require, by commands in the log. */

@@ -96,6 +96,8 @@ add_library(store STATIC
   state/apply_names.c
   state/apply_operator.c
   state/apply_wall.c
+  state/audit.c
+  state/audit_fields.c
   state/digest.c
   state/forecast.c
   state/forecast6.c
@@ -121,6 +123,7 @@ add_library(store STATIC
   state/state.c
   state/state6.c
   state/thin.c
+  state/token_state.c
   state/wall.c
   state/wall_state.c
   disk_budget.c
@@ -129,4 +132,4 @@ add_library(store STATIC
   ${CMAKE_CURRENT_BINARY_DIR}/schema.c)
 target_link_libraries(store
   PUBLIC lease
-  PRIVATE flags PkgConfig::SQLITE PkgConfig::ZSTD)
+  PRIVATE flags PkgConfig::SQLITE PkgConfig::ZSTD PkgConfig::CRYPTO)

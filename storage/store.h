@@ -20,9 +20,9 @@
  *
  * At the same log index, these are equal on all nodes and covered by the digest: the leases, the
  * settings and their earlier versions, the feature level, the nodes, the duplicate detection
- * windows, the cluster id, the events, the progress of hooks, DNS names (store_names.h) and the
- * IPv6 state (store6.h). Equal but not in the digest are the lease history, the term and cluster
- * time. Only the node id differs.
+ * windows, the cluster id, the events, the progress of hooks, DNS names (store_names.h), tokens
+ * (store_tokens.h) and the IPv6 state (store6.h). Equal but not in the digest are the lease
+ * history, the term and cluster time. Only the node id differs.
  *
  * Every negative return value is fatal: the process logs it and exits, and the next start replays
  * the log.
@@ -222,7 +222,7 @@ int store_count_leases(struct store *s);
 int store_prunable(struct store *s, struct instant now, struct prune_command *ret_prune);
 
 /* Return the number of the first and of the last stored event, and of the last event delivered to a
- * hook; 0 if none. */
+ * hook; 0 if none. The first skips the events of the audit log, which are kept longer. */
 uint64_t store_first_event(const struct store *s);
 uint64_t store_last_event(const struct store *s);
 uint64_t store_hook_progress(const struct store *s, enum hook hook);

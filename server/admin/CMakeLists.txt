@@ -42,6 +42,7 @@ add_library(admin STATIC
   cluster/recovery.c
   cluster/sign_in.c
   cluster/sql.c
+  cluster/tokens.c
   cluster/upgrade.c
   cluster/verify.c
   common/bulk.c

@@ -191,6 +191,16 @@ static int listen_on_address(const char *text, int *ret_fd)
     return 0;
 }
 
+static void on_tokens(void *data, const struct cluster_token *tokens, unsigned n)
+{
+    tokens_set_cluster(data, tokens, n);
+}
+
+static void tell_time(struct tokens *tokens, const struct store *store)
+{
+    tokens_set_time(tokens, wall_of(store_wall(store), store_cluster_time(store)));
+}
+
 /* Starts the HTTPS server, which requires authentication. Logs the error and returns false on
  * failure. */
 static bool serve_https(struct admin *a, const struct admin_sources *sources)
@@ -214,6 +224,8 @@ static bool serve_https(struct admin *a, const struct admin_sources *sources)
         tokens_new(&a->tokens, node_text(config->tokens)) != 0) {
         return false;
     }
+    store_watch_tokens(sources->store, on_tokens, a->tokens);
+    tell_time(a->tokens, sources->store);
     options.tokens = a->tokens;
     error = listen_on_address(node_text(config->address), &options.listen_fd_take);
     if (error == 0 && http_new(&a->https, &options) != 0) {
@@ -249,6 +261,7 @@ int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sour
         free(a);
         return ERR_NOMEM;
     }
+    a->sources = *sources;
     if (calls_new(&a->calls, loop, sources) != 0) {
         deinit_gates(a);
         free(a);
@@ -281,7 +294,6 @@ int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sour
         (void)admin_free(a);
         return ERR_NOMEM;
     }
-    a->sources = *sources;
     *ret_admin = a;
     return 0;
 }
@@ -292,6 +304,9 @@ void admin_tick(struct admin *a)
 
     struct instant now = exchanges_now(a->sources.exchanges);
 
+    if (a->tokens != NULL) {
+        tell_time(a->tokens, a->sources.store);
+    }
     if (!instant_before(now, a->next_sweep)) {
         a->next_sweep = instant_add_ms(now, SWEEP_MS);
         refused_forget_served(&a->sources);
@@ -317,6 +332,7 @@ struct admin *admin_free(struct admin *a)
         (void)unlink(a->address.sun_path);
     }
     a->sessions = sessions_free(a->sessions);
+    store_watch_tokens(a->sources.store, NULL, NULL);
     a->tokens = tokens_free(a->tokens);
     certificate_close();
     a->pools = pool_rows_free(a->pools);

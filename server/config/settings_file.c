@@ -65,6 +65,8 @@ static struct settings settings_of(
             .history = record->history.keep,
             .history_age = record->history.age,
             .without_renewals = !record->events.has_renewals,
+            /* The default is left out, because the field needs a higher feature level. */
+            .change_age = record->events.change_age.value == RECORDS_CHANGE_AGE_S ? (struct seconds){ 0 } : record->events.change_age,
         },
         .names = record->names,
         .options6 = record->options6,

@@ -330,6 +330,9 @@ static void check_age(struct walk *w, yaml_node_t *node, void *record)
     if (kept->age.value == 0) {
         walk_problem(w, node, "keep-for is 0; expected a duration from 1s on, or infinite");
     }
+    if (kept->change_age.value == 0) {
+        walk_problem(w, node, "keep-changes-for is 0; expected a duration from 1s on, or infinite");
+    }
 }
 
 static const struct number_range kept_rows = { 1, 100000000 };
@@ -353,14 +356,29 @@ static const struct field events_fields[] = {
     { .name = "keep-for",
       .read = walk_read_seconds,
       .offset = offsetof(struct kept_record, age) },
+    { .name = "keep-changes-for",
+      .read = walk_read_seconds,
+      .offset = offsetof(struct kept_record, change_age) },
     { .name = "renewals",
       .read = walk_read_bool,
       .offset = offsetof(struct kept_record, has_renewals) },
 };
 /* clang-format on */
 
-#define EVENTS_KEPT  { RECORDS_EVENTS, { RECORDS_EVENT_AGE_S }, true }
-#define HISTORY_KEPT { RECORDS_HISTORY, { UINT32_MAX }, false }
+#define EVENTS_KEPT                                    \
+    {                                                  \
+        RECORDS_EVENTS, { RECORDS_EVENT_AGE_S }, true, \
+        {                                              \
+            RECORDS_CHANGE_AGE_S                       \
+        }                                              \
+    }
+#define HISTORY_KEPT                            \
+    {                                           \
+        RECORDS_HISTORY, { UINT32_MAX }, false, \
+        {                                       \
+            UINT32_MAX                          \
+        }                                       \
+    }
 
 static const struct kept_record events_defaults = EVENTS_KEPT;
 static const struct kept_record history_defaults = HISTORY_KEPT;

@@ -22,6 +22,7 @@ struct kept_record {
     uint32_t keep;
     struct seconds age;
     bool has_renewals;
+    struct seconds change_age; /* of the events of the audit log */
 };
 
 struct settings_record {

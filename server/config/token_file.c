@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/own.h"
-#include "server/config/values.h"
 
 static const char *const role_names[] = { "none", "read", "operate", "admin" };
 
@@ -25,7 +24,7 @@ enum role role_by_name(const char *name)
 
 bool token_name_is_good(const char *name)
 {
-    return strlen(name) <= TOKEN_NAME_MAX && values_is_name(name);
+    return cluster_token_name_is_valid(bytes_of_text(name));
 }
 
 static int digit(char c)

@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
+#include "proto/command.h"
 
 /*
  * The file of API tokens and their roles, as `leasehold token add` writes it. Pure.
@@ -14,15 +15,15 @@
  */
 enum {
     TOKENS_MAX = 256,
-    TOKEN_NAME_MAX = 40,
-    TOKEN_FILE_HASH = 32,
+    TOKEN_NAME_MAX = CLUSTER_TOKEN_NAME_MAX,
+    TOKEN_FILE_HASH = CLUSTER_TOKEN_HASH_SIZE,
     TOKEN_FILE_MAX = 64 * 1024, /* bytes of a file */
     TOKEN_LINE_MAX = 160,
 };
 
 #define TOKEN_FILE_DEFAULT "/etc/leasehold/tokens"
 
-/* What a token allows; each role includes those before it. */
+/* What a token allows; each role includes those before it. The numbers are stored in the log. */
 enum role {
     ROLE_NONE = 0,
     ROLE_READ,    /* read-only access */

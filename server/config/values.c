@@ -47,12 +47,13 @@ static const struct unit {
     uint64_t ms;
 } units[] = {
     /* "ms" before "m": the first match wins */
-    { "w",  604800000 },
-    { "d",  86400000  },
-    { "h",  3600000   },
-    { "ms", 1         },
-    { "m",  60000     },
-    { "s",  1000      },
+    { "y",  31536000000 },
+    { "w",  604800000   },
+    { "d",  86400000    },
+    { "h",  3600000     },
+    { "ms", 1           },
+    { "m",  60000       },
+    { "s",  1000        },
 };
 
 static const struct unit *unit_at(const char *text)

@@ -13,8 +13,8 @@
 
 #define VALUES_DURATION_MAX_S 0xfffffffdu /* the two larger values mean unset and infinite */
 
-/* Parses "10m", "1h30m", "1w2d", "500ms" or "0": each unit at most once, the larger first. A number
- * without a unit is rejected as ambiguous, except 0. */
+/* Parses "10m", "1h30m", "1w2d", "500ms", "1y" (365 days) or "0": each unit at most once, the
+ * larger first. A number without a unit is rejected as ambiguous, except 0. */
 bool values_parse_duration(const char *text, uint64_t *ret_ms);
 
 /* Reads "10.0.0.1-10.0.0.9", with or without spaces around the dash, or one address. */

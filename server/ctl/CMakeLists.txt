@@ -71,6 +71,7 @@ add_library(ctl STATIC
   cluster/sql.c
   cluster/status.c
   cluster/token.c
+  cluster/token_cluster.c
   cluster/verify.c
   init/first_files.c
   init/host.c

@@ -382,23 +382,26 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "NAME",
         .text = "create a token for the HTTPS API, and print it",
         .more = "--role is read (see everything), operate (also change leases, reservations, "
-                "blocks) or admin (also change settings and nodes). The node accepts the token "
-                "at once. You cannot see it again, because the file contains only its hash.",
-        .options = OPTIONS(OPT(TOKENS), OPT(ROLE), OPT(JSON)),
+                "blocks) or admin (also change settings and nodes). With --cluster, every node "
+                "accepts the token, so it survives a failover. Without, it goes into the token "
+                "file of this host, and no node has to run. It works at once. You cannot see it "
+                "again, because only its hash is stored.",
+        .options = OPTIONS(API, OPT(TOKENS), OPT(ROLE), OPT(CLUSTER), OPT(FOR), OPT(JSON)),
         .run = ctl_token_add,
     },
     {
         .name = "token list",
-        .text = "list the names and roles of the tokens in a file",
-        .options = OPTIONS(OPT(TOKENS), OPT(JSON)),
+        .text = "list the names and roles of the tokens in a file, or of the cluster",
+        .options = OPTIONS(API, OPT(TOKENS), OPT(CLUSTER), OPT(JSON)),
         .run = ctl_token_list,
     },
     {
         .name = "token remove",
         .arguments = "NAME",
         .text = "remove a token",
-        .more = "The node refuses it from the next request on.",
-        .options = OPTIONS(OPT(TOKENS), OPT(JSON)),
+        .more = "The node refuses it from the next request on, and ends its sessions. With "
+                "--cluster, every node does; one that is down or cut off, once it has caught up.",
+        .options = OPTIONS(API, OPT(TOKENS), OPT(CLUSTER), OPT(JSON)),
         .run = ctl_token_remove,
     },
 #include "server/ctl/dns/names_commands.def"

@@ -43,6 +43,8 @@ const char *const ctl_examples[] = {
     "notify test",
     "sql \"select network, count(*) from active_leases group by network\"",
     "token add grafana --role read",
+    "token add alice --role operate --cluster --for 90d",
+    "token remove alice --cluster",
     "settings check network.yaml",
     "settings edit --comment 'more addresses for guests'",
     "settings apply network.yaml --dry-run",

@@ -45,7 +45,8 @@ int event_store_put(struct db *db, const struct event_row *row)
     } else {
         bind_no_lease(db, row->fields);
     }
-    return lease_store_run_with(db, s, row->lease6);
+    db_bind_optional(db, s, 21, row->author);
+    return lease_store_run_with(db, s, 17, row->lease6);
 }
 
 int event_store_knows(struct db *db, const struct event_row *row, bool *ret_known)
@@ -65,11 +66,14 @@ int event_store_knows(struct db *db, const struct event_row *row, bool *ret_know
     return r == DB_ROW ? 0 : r;
 }
 
-int event_store_span(struct db *db, struct record_span *ret_events, struct record_span *ret_history)
+int event_store_span(
+    struct db *db, uint64_t from, struct record_span *ret_events, struct record_span *ret_history)
 {
     enum db_statement s = STATEMENT_RECORD_SPANS;
-    int r = db_step(db, s);
+    int r = 0;
 
+    db_bind_integer(db, s, 1, (int64_t)from);
+    r = db_step(db, s);
     if (r != DB_ROW) {
         return r == 0 ? ERR_CORRUPT : r;
     }
@@ -110,6 +114,27 @@ int event_store_forget(struct db *db, enum record_kind kind, uint64_t first, uin
     db_bind_integer(db, s, 1, (int64_t)first);
     db_bind_integer(db, s, 2, (int64_t)last);
     return db_run(db, s);
+}
+
+int event_store_count_changes(struct db *db, uint64_t through, uint64_t *ret_n)
+{
+    enum db_statement s = STATEMENT_CHANGE_COUNT;
+    int r = 0;
+
+    db_bind_integer(db, s, 1, (int64_t)through);
+    r = db_step(db, s);
+    if (r != DB_ROW) {
+        return r == 0 ? ERR_CORRUPT : r;
+    }
+    *ret_n = (uint64_t)db_column_integer(db, s, 0);
+    db_reset(db, s);
+    return 0;
+}
+
+int event_store_forget_changes(struct db *db, uint64_t through)
+{
+    db_bind_integer(db, STATEMENT_CHANGE_FORGET, 1, (int64_t)through);
+    return db_run(db, STATEMENT_CHANGE_FORGET);
 }
 
 int event_store_put_hook(struct db *db, enum hook hook, uint64_t sequence)

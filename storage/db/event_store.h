@@ -12,6 +12,9 @@
  *
  * Events and history rows are each numbered consecutively, so a missing number means a pruned row.
  * The newest row of each table is never pruned, so that numbering continues from it.
+ *
+ * An event with an author is a "change": an entry of the audit log. Changes have their own
+ * retention, so RECORD_EVENT denotes only the other events.
  */
 enum record_kind { RECORD_EVENT, RECORD_HISTORY };
 
@@ -26,6 +29,7 @@ struct event_row {
     const struct lease *lease;
     const struct lease6 *lease6;
     struct bytes fields; /* key=value text of a cluster event */
+    struct bytes author; /* of a change; else empty */
 };
 
 /* Inserts an event. Returns 0 or ERR_*. */
@@ -37,14 +41,15 @@ enum { EVENT_SAME_MS = 3000 };
 
 int event_store_knows(struct db *db, const struct event_row *row, bool *ret_known);
 
-/* The first and last row number of a table; `last` is 0 if it is empty. event_store_span() reads
- * both spans, and returns 0 or ERR_*. */
+/* The first and last row number of a table; `last` is 0 if it is empty. For events, `first` skips
+ * the changes, and is 0 if there are no others. event_store_span() reads both spans, and returns 0
+ * or ERR_*. It looks for the first event at or after @from, to step over fewer changes. */
 struct record_span {
     uint64_t first, last;
 };
 
 int event_store_span(
-    struct db *db, struct record_span *ret_events, struct record_span *ret_history);
+    struct db *db, uint64_t from, struct record_span *ret_events, struct record_span *ret_history);
 
 /* Reads the time of an event, or the end time of a history row. For a pruned row, uses the nearest
  * earlier one. Returns 0 or ERR_*. */
@@ -52,6 +57,10 @@ int event_store_time(struct db *db, enum record_kind kind, uint64_t number, stru
 
 /* Deletes the rows numbered @first to @last. Returns 0 or ERR_*. */
 int event_store_forget(struct db *db, enum record_kind kind, uint64_t first, uint64_t last);
+
+/* Count and delete the changes numbered up to @through. Return 0 or ERR_*. */
+int event_store_count_changes(struct db *db, uint64_t through, uint64_t *ret_n);
+int event_store_forget_changes(struct db *db, uint64_t through);
 
 /* Write and read the number of the last event delivered to each hook. Return 0 or ERR_*. */
 int event_store_put_hook(struct db *db, enum hook hook, uint64_t sequence);

@@ -155,9 +155,8 @@ void lease_store_bind_client(
     db_bind_optional(db, s, at + 5, t->remote_id);
 }
 
-int lease_store_run_with(struct db *db, enum db_statement s, const struct lease6 *l6)
+int lease_store_run_with(struct db *db, enum db_statement s, int at, const struct lease6 *l6)
 {
-    const int at = db_parameter_count(db, s) - LEASE6_COLUMNS + 1;
     char text[IP6_TEXT_MAX];
 
     for (int i = 0; l6 == NULL && i < LEASE6_COLUMNS; i++) {
@@ -186,5 +185,5 @@ int lease_store_put_history(struct db *db, const struct history_row *t)
     db_bind_integer(db, s, 11, client.period->renewed_at.ms);
     db_bind_integer(db, s, 12, t->at.ms);
     db_bind_text(db, s, 13, bytes_of_text(binding_end_name(t->end)));
-    return lease_store_run_with(db, s, t->lease6);
+    return lease_store_run_with(db, s, 14, t->lease6);
 }

@@ -40,11 +40,11 @@ struct client_columns lease_store_client(const struct lease *l, const struct lea
 void lease_store_bind_client(
     struct db *db, enum db_statement s, int at, const struct client_columns *t);
 
-/* Binds the last LEASE6_COLUMNS parameters of @s, which only IPv6 uses, and runs it. They are NULL
- * if @l6 is NULL. Returns 0 or ERR_*. */
+/* Binds the LEASE6_COLUMNS parameters of @s from @at on, which only IPv6 uses, and runs it. They
+ * are NULL if @l6 is NULL. Returns 0 or ERR_*. */
 enum { LEASE6_COLUMNS = 4 };
 
-int lease_store_run_with(struct db *db, enum db_statement s, const struct lease6 *l6);
+int lease_store_run_with(struct db *db, enum db_statement s, int at, const struct lease6 *l6);
 
 /*
  * A row of the lease history: one binding of an address to a client that has ended. The history is

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/err.h"
 #include "base/monotonic.h"
+#include "base/own.h"
 #include "storage/db/query_heap.h"
 
 enum {
@@ -19,6 +20,19 @@ enum {
     KEY_CURSORS_MAX = 64, /* the most tables in a join */
 };
 
+/* The columns that no role may read. Each is in a table with rowid, and in no index. */
+static const struct secret {
+    const char *table, *column;
+} secrets[] = {
+    { "identity", "address_key" },
+    { "token",    "hash"        },
+};
+
+/* Where a secret column is stored: the root page of its table, and its number there. */
+struct secret_place {
+    int page, column;
+};
+
 struct query {
     sqlite3 *sqlite;
     sqlite3_stmt *statement;
@@ -26,7 +40,7 @@ struct query {
     int64_t deadline_ms;
     char *hex; /* buffer for the blobs of a row */
     char *error;
-    int key_page, key_column; /* root page and column of identity.address_key */
+    struct secret_place places[ARRAY_LENGTH(secrets)];
 };
 
 static int is_late(void *data)
@@ -34,6 +48,17 @@ static int is_late(void *data)
     const struct query *q = data;
 
     return monotonic_ms() >= q->deadline_ms;
+}
+
+static bool is_secret(const char *table, const char *column)
+{
+    for (unsigned i = 0; i < ARRAY_LENGTH(secrets); i++) {
+        if (sqlite3_stricmp(table, secrets[i].table) == 0 &&
+            sqlite3_stricmp(column, secrets[i].column) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Allows only reads and functions: no PRAGMA, ATTACH, extension or transaction. */
@@ -45,10 +70,8 @@ static int authorize(
     (void)database;
     (void)by;
     switch (action) {
-    case SQLITE_READ: /* the role `read` may query too, so the secret key reads as NULL */
-        return sqlite3_stricmp(one, "identity") == 0 && sqlite3_stricmp(two, "address_key") == 0
-                   ? SQLITE_IGNORE
-                   : SQLITE_OK;
+    case SQLITE_READ: /* the role `read` may query too, so a secret reads as NULL */
+        return is_secret(one, two) ? SQLITE_IGNORE : SQLITE_OK;
     case SQLITE_SELECT:
     case SQLITE_RECURSIVE:
         return SQLITE_OK;
@@ -100,19 +123,25 @@ static int choose_modules(struct query *q)
                      q->sqlite, "SELECT 1 FROM json_each('[]'), json_tree('[]')", NULL, NULL, NULL);
 }
 
-static int find_key(struct query *q)
+static int find_secrets(struct query *q)
 {
     static const char sql[] =
-        "SELECT s.rootpage, c.cid FROM sqlite_schema AS s, pragma_table_info('identity') AS c "
-        "WHERE s.name = 'identity' AND c.name = 'address_key'";
+        "SELECT s.rootpage, c.cid FROM sqlite_schema AS s, pragma_table_info(?1) AS c "
+        "WHERE s.name = ?1 AND c.name = ?2";
     sqlite3_stmt *s = NULL;
     int code = sqlite3_prepare_v2(q->sqlite, sql, -1, &s, NULL);
 
-    if (code == SQLITE_OK && sqlite3_step(s) == SQLITE_ROW) {
-        q->key_page = sqlite3_column_int(s, 0);
-        q->key_column = sqlite3_column_int(s, 1);
+    for (unsigned i = 0; code == SQLITE_OK && i < ARRAY_LENGTH(secrets); i++) {
+        (void)sqlite3_bind_text(s, 1, secrets[i].table, -1, SQLITE_STATIC);
+        (void)sqlite3_bind_text(s, 2, secrets[i].column, -1, SQLITE_STATIC);
+        if (sqlite3_step(s) == SQLITE_ROW) {
+            q->places[i] =
+                (struct secret_place){ sqlite3_column_int(s, 0), sqlite3_column_int(s, 1) };
+        }
+        code = sqlite3_reset(s);
     }
-    return code == SQLITE_OK ? sqlite3_finalize(s) : code;
+    (void)sqlite3_finalize(s);
+    return code;
 }
 
 static int open_database(struct query *q, const char *path)
@@ -132,7 +161,7 @@ static int open_database(struct query *q, const char *path)
     (void)sqlite3_limit(q->sqlite, SQLITE_LIMIT_ATTACHED, 0);
     (void)sqlite3_limit(q->sqlite, SQLITE_LIMIT_WORKER_THREADS, 0);
     code = sqlite3_exec(q->sqlite, "PRAGMA temp_store = MEMORY", NULL, NULL, NULL);
-    code = code == SQLITE_OK ? find_key(q) : code;
+    code = code == SQLITE_OK ? find_secrets(q) : code;
     code = code == SQLITE_OK ? choose_modules(q) : code;
     if (code != SQLITE_OK) {
         return failed(q, code);
@@ -173,15 +202,37 @@ static bool next_instruction(sqlite3_stmt *program, const char *opcode, int p2, 
     return false;
 }
 
-/* SQLite does not call authorize() for the columns that a join matches by name (NATURAL, USING). So
- * inspect the bytecode, and refuse a statement that would load the secret address key. */
-static int guard_key(struct query *q)
+/* Sets *@ret_loads if the EXPLAIN output @program reads the column at @place. Returns an SQLite
+ * result code. */
+static int find_load(sqlite3_stmt *program, struct secret_place place, bool *ret_loads)
 {
-    const char *text = sqlite3_sql(q->statement);
-    sqlite3_stmt *program = NULL;
     int cursors[KEY_CURSORS_MAX];
     unsigned n = 0;
     int cursor = 0;
+
+    while (n < KEY_CURSORS_MAX && next_instruction(program, "OpenRead", place.page, &cursors[n])) {
+        n++;
+    }
+
+    int code = sqlite3_reset(program);
+
+    *ret_loads = n == KEY_CURSORS_MAX;
+    while (code == SQLITE_OK && n > 0 &&
+           next_instruction(program, "Column", place.column, &cursor)) {
+        for (unsigned i = 0; i < n; i++) {
+            *ret_loads |= cursors[i] == cursor;
+        }
+    }
+    return code == SQLITE_OK ? sqlite3_reset(program) : code;
+}
+
+/* SQLite does not call authorize() for the columns that a join matches by name (NATURAL, USING). So
+ * inspect the bytecode, and refuse a statement that would load a secret. */
+static int guard_secrets(struct query *q)
+{
+    const char *text = sqlite3_sql(q->statement);
+    const struct secret *loaded = NULL;
+    sqlite3_stmt *program = NULL;
 
     if (sqlite3_stmt_isexplain(q->statement) != 0) {
         return 0;
@@ -191,29 +242,26 @@ static int guard_key(struct query *q)
     int code = sql == NULL ? SQLITE_NOMEM : sqlite3_prepare_v2(q->sqlite, sql, -1, &program, NULL);
 
     sqlite3_free(sql);
-    if (code != SQLITE_OK) {
-        return failed(q, code);
-    }
-    while (n < KEY_CURSORS_MAX && next_instruction(program, "OpenRead", q->key_page, &cursors[n])) {
-        n++;
-    }
+    for (unsigned i = 0; code == SQLITE_OK && i < ARRAY_LENGTH(secrets); i++) {
+        bool loads = false;
 
-    bool loads = n == KEY_CURSORS_MAX;
-
-    code = sqlite3_reset(program);
-    while (code == SQLITE_OK && n > 0 &&
-           next_instruction(program, "Column", q->key_column, &cursor)) {
-        for (unsigned i = 0; i < n; i++) {
-            loads |= cursors[i] == cursor;
-        }
+        code = find_load(program, q->places[i], &loads);
+        loaded = loads ? &secrets[i] : loaded;
     }
-    code = code == SQLITE_OK ? sqlite3_reset(program) : code;
     (void)sqlite3_finalize(program);
     if (code != SQLITE_OK) {
         return failed(q, code);
     }
-    return loads ? refuse(q, "identity.address_key is secret: leave this column out of the join")
-                 : 0;
+    if (loaded == NULL) {
+        return 0;
+    }
+    (void)snprintf(
+        q->error,
+        QUERY_ERROR_MAX,
+        "%s.%s is secret: leave this column out of the join",
+        loaded->table,
+        loaded->column);
+    return QUERY_REFUSED;
 }
 
 static int prepare(struct query *q, const char *sql)
@@ -233,7 +281,7 @@ static int prepare(struct query *q, const char *sql)
     if (sqlite3_bind_parameter_count(q->statement) > 0) { /* it would be NULL and match nothing */
         return refuse(q, "a parameter (? : @ $) has no value here: write the value in its place");
     }
-    return sqlite3_stmt_readonly(q->statement) ? guard_key(q)
+    return sqlite3_stmt_readonly(q->statement) ? guard_secrets(q)
                                                : refuse(q, "not a read-only statement");
 }
 

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "storage/settings/packed.h"
 #include "storage/state/apply_event.h"
+#include "storage/state/audit.h"
 #include "storage/state/naming.h"
 #include "storage/state/ready.h"
 
@@ -32,7 +33,7 @@ static int record_settings(const struct apply_context *a, const struct put_setti
         (unsigned long long)p->version,
         log_sentence(p->author, author, sizeof author),
         log_sentence(p->comment, comment, sizeof comment));
-    return apply_record_event(a, "settings-changed", fields);
+    return apply_record_change(a, "settings-changed", fields);
 }
 
 /* Builds the map of the new settings. If they are refused, *@ret_map is NULL and @result has the
@@ -94,8 +95,9 @@ static int apply_whole(
  * retried after a leader change still gets its result. */
 static void answer_repeated(const struct apply_context *a, struct result *result)
 {
-    result->outcome =
-        apply_is_in_force(a) || apply6_is_in_force(a) ? OUTCOME_DONE : OUTCOME_REPEATED;
+    result->outcome = apply_is_in_force(a) || apply6_is_in_force(a) || apply_token_is_in_force(a)
+                          ? OUTCOME_DONE
+                          : OUTCOME_REPEATED;
     if (a->c->kind == COMMAND_BIND) {
         apply_bind_again(a, result);
     } else if (a->c->kind == COMMAND_BIND6) {
@@ -153,6 +155,18 @@ static int dispatch(const struct apply_context *a, struct result *result)
     return ERR_BUG;
 }
 
+/* Applies a command that has an author. Its event is prepared first, from the former state. */
+static int dispatch_audited(const struct apply_context *a, struct result *result)
+{
+    struct audit_event *event = NULL;
+    int r = audit_event_new(&event, a);
+
+    r = r == 0 ? dispatch(a, result) : r;
+    r = r == 0 ? audit_event_record(event, a, result->outcome) : r;
+    (void)audit_event_free(event);
+    return r;
+}
+
 static int apply_command(const struct apply_context *a, struct result *result)
 {
     bool is_first = false;
@@ -173,7 +187,7 @@ static int apply_command(const struct apply_context *a, struct result *result)
         result->outcome = OUTCOME_UNSUPPORTED;
         return 0;
     }
-    return dispatch(a, result);
+    return a->c->author.n == 0 ? dispatch(a, result) : dispatch_audited(a, result);
 }
 
 /* Only this program writes the log, so an undecodable entry is corrupt or from a newer version. */

@@ -31,5 +31,6 @@ bool apply_has_conflict(const struct apply_context *a, const struct network_map 
 /* For a duplicate of an operator's command: return true if the state still reflects the command. */
 bool apply_is_in_force(const struct apply_context *a);
 bool apply6_is_in_force(const struct apply_context *a);
+bool apply_token_is_in_force(const struct apply_context *a);
 
 #endif

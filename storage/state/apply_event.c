@@ -32,7 +32,8 @@ int apply_lease(const struct apply_context *a, const struct lease *old, const st
                : r;
 }
 
-int apply_record_event(const struct apply_context *a, const char *kind, const char *fields)
+static int record(
+    const struct apply_context *a, const char *kind, const char *fields, struct bytes author)
 {
     return state_put_event(
         a->s,
@@ -41,11 +42,22 @@ int apply_record_event(const struct apply_context *a, const char *kind, const ch
             .kind = bytes_of_text(kind),
             .node = a->c->origin,
             .fields = bytes_of_text(fields),
+            .author = author,
         });
 }
 
+int apply_record_event(const struct apply_context *a, const char *kind, const char *fields)
+{
+    return record(a, kind, fields, bytes_of(NULL, 0));
+}
+
+int apply_record_change(const struct apply_context *a, const char *kind, const char *fields)
+{
+    return record(a, kind, fields, a->c->author);
+}
+
 /* Drops duplicates: several nodes may report the same event, or one may retry after a leader
- * change. */
+ * change. A person can do the same thing twice, so an event with an author is always kept. */
 int apply_put_event(const struct apply_context *a, struct result *result)
 {
     const struct put_event_command *c = &a->c->put_event;
@@ -55,9 +67,10 @@ int apply_put_event(const struct apply_context *a, struct result *result)
         .kind = c->kind,
         .node = a->c->origin,
         .fields = c->fields,
+        .author = a->c->author,
     };
     bool is_known = false;
-    int r = event_store_knows(a->s->db, &row, &is_known);
+    int r = row.author.n > 0 ? 0 : event_store_knows(a->s->db, &row, &is_known);
 
     result->outcome = is_known ? OUTCOME_REPEATED : OUTCOME_DONE;
     return r != 0 || is_known ? r : state_put_event(a->s, &row);

@@ -16,4 +16,8 @@ bool apply_wants_event(const struct apply_context *a, enum lease_event_kind kind
 /* Records a cluster event, which is not about a lease. Returns 0 or ERR_*. */
 int apply_record_event(const struct apply_context *a, const char *kind, const char *fields);
 
+/* Like apply_record_event(), for the event that describes the command itself. It is in the audit
+ * log if the command has an author. */
+int apply_record_change(const struct apply_context *a, const char *kind, const char *fields);
+
 #endif

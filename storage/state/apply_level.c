@@ -40,7 +40,7 @@ static int record_event(const struct apply_context *a, const struct raise_level_
         "level=%u author=\"%s\"",
         c->level,
         log_sentence(c->author, author, sizeof author));
-    return apply_record_event(a, "level-raised", fields);
+    return apply_record_change(a, "level-raised", fields);
 }
 
 int apply_raise_level(const struct apply_context *a, struct result *result)

@@ -107,6 +107,12 @@ void digest_add_event(struct digest *contents, const struct event_row *row)
 
         rows_digest(&of_lease, DIGEST_ADD, ROWS_LEASE6, row->lease6);
         write_digest(&f, of_lease);
+    } else if (row->author.n > 0) { /* the fields of a change can be too long for the buffer */
+        struct digest of_fields = { 0, 0 };
+
+        digest_add(&of_fields, row->fields);
+        write_digest(&f, of_fields);
+        write_counted(&f, row->author);
     } else {
         writer_bytes(&f.w, row->fields);
     }
@@ -128,6 +134,9 @@ void digest_events(struct digest *d, enum digest_change change, const struct dig
     }
     if (!digest_equal(e->contents, none)) {
         write_digest(&f, e->contents);
+    }
+    if (e->n_changes > 0) {
+        writer_u64(&f.w, e->n_changes);
     }
     if (all != 0) {
         end(&f, d, change);

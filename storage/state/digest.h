@@ -46,12 +46,14 @@ void digest_version(struct digest *d, enum digest_change change, const struct di
 /*
  * The range of kept event numbers, and the delivery progress of the hooks; not hashed while all are
  * 0. `contents` is the digest of every event with its number, because hooks rely on the numbers. It
- * covers only the events since FEATURE_EVENT_CONTENTS.
+ * covers only the events since FEATURE_EVENT_CONTENTS. `first` skips the events of the audit log,
+ * which `n_changes` counts, so that one that is deleted by hand is noticed.
  */
 struct digest_events {
     uint64_t first, last;
     uint64_t hooks[HOOKS_MAX];
     struct digest contents;
+    uint64_t n_changes;
 };
 
 /* Adds an event to the digest @contents. */

@@ -34,6 +34,7 @@ int state_clear(struct store *s)
     s->setting = (struct digest_setting){ .version = 0 };
     memset(s->versions, 0, sizeof s->versions);
     s->n_nodes = 0;
+    s->tokens.n = 0;
     origins_deinit(&s->origins);
     s->ring = (struct digest_ring){ .next = 0 };
     s->has_diverged = false;
@@ -255,8 +256,11 @@ static int load_event_digest(struct store *s, enum row_table t)
 static int load_events(struct store *s)
 {
     struct record_span events = { 0, 0 };
-    int r = event_store_span(s->db, &events, &s->history);
+    int r = event_store_span(s->db, 0, &events, &s->history);
 
+    if (r == 0) {
+        r = event_store_count_changes(s->db, events.last, &s->events.n_changes);
+    }
     if (r == 0) {
         r = event_store_read_hooks(s->db, s->events.hooks);
     }
@@ -280,6 +284,7 @@ static int load_head(struct store *s, struct digest *ret_stored, bool is_whole)
         ROWS(KEPT, load_reservation),
         ROWS(BLOCK, load_block),
         ROWS(LABEL, load_label),
+        ROWS(TOKEN, state_load_token),
         ROWS(NODE, state_load_node),
         ROWS(NODE_LEVEL, state_load_node),
         ROWS(MEMBER, state_load_node),
@@ -348,5 +353,6 @@ int state_load(struct store *s)
     if (s->meta.applied_index > 0) {
         digest_ring_put(&s->ring, s->meta.applied_index, s->meta.digest);
     }
+    state_announce_tokens(s);
     return 0;
 }

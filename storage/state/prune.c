@@ -6,7 +6,7 @@
  *
  * Rows above the age limit are deleted. If there are too many rows, the most frequent kinds among
  * the oldest THIN_MAX rows go first. There are no gaps after those, so the total can be computed
- * from the row numbers.
+ * from the row numbers. Events of the audit log, the changes, have limits of their own.
  */
 enum {
     PRUNE_STEP = 512,  /* range of row numbers per table and command */
@@ -101,7 +101,7 @@ static int find_excess(
     if (r != 0 || o->n == 0) {
         return r == 0 ? ERR_CORRUPT : r;
     }
-    n = o->n + span.last - o->rows[o->n - 1].number;
+    n = o->n + (o->n < THIN_MAX ? 0 : span.last - o->rows[o->n - 1].number);
     *ret_excess = n > k->rows + k->rows / PRUNE_SLACK ? n - k->rows : 0;
     return 0;
 }
@@ -149,18 +149,54 @@ static int find(
     return r == 0 ? find_aged(s->db, k, span, now, &p->through) : r;
 }
 
+/* Sets *@ret_through to the last change that is too old or too many, within PRUNE_STEP changes; 0
+ * if there is none. */
+static int find_changes(
+    struct store *s,
+    const struct record_settings *settings,
+    struct instant now,
+    uint64_t *ret_through)
+{
+    const enum db_statement q = STATEMENT_CHANGE_OLDEST;
+    const struct seconds age = settings->change_age.value == 0
+                                   ? (struct seconds){ RECORDS_CHANGE_AGE_S }
+                                   : settings->change_age;
+    uint64_t n_left = s->events.n_changes;
+    int r = 0;
+
+    *ret_through = 0;
+    db_bind_integer(s->db, q, 1, PRUNE_STEP);
+    while ((r = db_step(s->db, q)) == DB_ROW) {
+        const uint64_t number = (uint64_t)db_column_integer(s->db, q, 0);
+        const struct instant at = { db_column_integer(s->db, q, 1) };
+        const bool is_old = instant_before(instant_add_seconds(at, age), now);
+
+        if (number == s->events.last || (!is_old && n_left <= RECORDS_CHANGES)) {
+            db_reset(s->db, q);
+            return 0;
+        }
+        *ret_through = number;
+        n_left--;
+    }
+    return r;
+}
+
 int store_prunable(struct store *s, struct instant now, struct prune_command *ret_prune)
 {
     const struct record_settings *settings = &network_map_settings(s->map)->records;
     const struct keeping of_events = keeping_of_events(settings);
     const struct keeping of_history = keeping_of_history(settings);
-    const struct record_span all = { s->events.first, s->events.last };
+    const struct record_span all = { s->events.first, s->events.first == 0 ? 0 : s->events.last };
     struct prunable events = { .at = s->pruned_events };
     struct prunable history = { .at = s->pruned_history };
+    uint64_t changes_through = 0;
     int r = find(s, &of_events, all, now, &events);
 
     if (r == 0) {
         r = find(s, &of_history, s->history, now, &history);
+    }
+    if (r == 0 && s->events.n_changes > 0) {
+        r = find_changes(s, settings, now, &changes_through);
     }
     *ret_prune = (struct prune_command){
         .events_through = events.through,
@@ -171,6 +207,7 @@ int store_prunable(struct store *s, struct instant now, struct prune_command *re
         .history_after = history.after,
         .history = history.at,
         .n_history = history.n,
+        .changes_through = changes_through,
     };
     return state_settle(s, r);
 }

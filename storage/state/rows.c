@@ -1,5 +1,6 @@
 #include "storage/state/rows.h"
 
+#include <openssl/sha.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -12,8 +13,9 @@ enum { ROW_DIGEST_MAX = 4096, IP6_COLUMNS_MAX = 4 };
 
 enum kind { NUMBER, BYTES, OPTIONAL, ARRAY, ADDRESS, BLOCK_KIND, IP6, COPY, TEXT6 };
 
-/* How a byte string enters the digest: as it is, with a length prefix, or as a hash. */
-enum form { FORM_BARE, FORM_COUNTED, FORM_HASH };
+/* How a byte string enters the digest: as it is, with a length prefix, or as a hash. Every role can
+ * read the digest, which is not a one-way function, so a secret enters it as its SHA-256. */
+enum form { FORM_BARE, FORM_COUNTED, FORM_HASH, FORM_SECRET };
 
 struct column {
     enum kind kind;
@@ -287,8 +289,13 @@ static void write_number(struct writer *w, int64_t value, unsigned width)
 static void write_bytes(struct writer *w, struct bytes b, enum form form)
 {
     struct digest hash = { 0, 0 };
+    uint8_t sha[SHA256_DIGEST_LENGTH];
 
     switch (form) {
+    case FORM_SECRET:
+        ensure(SHA256(b.at, b.n, sha) != NULL);
+        b = bytes_of(sha, sizeof sha);
+        break;
     case FORM_HASH:
         digest_add(&hash, b);
         writer_u64(w, hash.high);

@@ -38,7 +38,7 @@ static const struct image_table large[] = {
     TABLE(4, LEASE, INSERT, LEASE_LATER),
     TABLE(5, HISTORY, PUT, LEASE6_COLUMNS),
     TABLE(8, VERSION, PUT, 2),
-    TABLE(9, EVENT, PUT, 1 + LEASE6_COLUMNS),
+    TABLE(9, EVENT, PUT, 1 + LEASE6_COLUMNS + 1),
     TABLE(10, HOOK, PUT, 0),
     TABLE(17, EVENT_DIGEST, PUT, 0),
 #undef TABLE
@@ -84,19 +84,25 @@ static int write_table(struct store *state, const struct image_table *t, struct 
     return r;
 }
 
+/* A snapshot for Raft has all rows. A backup leaves the cluster, and has no tokens. */
+enum purpose { FOR_RAFT, FOR_BACKUP };
+
 /* Writes every table, and checks the rows against the digest. */
-static int write_tables(struct store_pin *p, struct image_writer *w)
+static int write_tables(struct store_pin *p, enum purpose purpose, struct image_writer *w)
 {
     struct image_table t;
     int r = 0;
 
     for (unsigned number = 1; r == 0 && find_table(number, &t); number++) {
-        r = write_table(p->state, &t, w);
+        if (purpose == FOR_RAFT || t.of.select != STATEMENT_TOKEN_SELECT) {
+            r = write_table(p->state, &t, w);
+        }
     }
     return r == 0 && !digest_equal(p->state->meta.digest, p->stored) ? STATE_DAMAGED : r;
 }
 
-static int build(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
+static int write_image(
+    struct store_pin *p, enum purpose purpose, uint8_t **ret_image, size_t *ret_n)
 {
     const struct meta *meta = &p->state->meta;
     struct image_writer *w = NULL;
@@ -111,13 +117,14 @@ static int build(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
             .term = meta->term,
             .cluster_time = meta->cluster_time,
             .wall_offset_ms = wall_offset(&p->state->wall),
-            .digest = p->stored,
+            .digest =
+                purpose == FOR_RAFT ? p->stored : state_digest_without_tokens(p->state, p->stored),
         };
 
         r = image_writer_new(&w, &header);
     }
     if (r == 0) {
-        r = write_tables(p, w);
+        r = write_tables(p, purpose, w);
     }
     if (r == 0) {
         r = image_writer_done(w, ret_image, ret_n);
@@ -126,9 +133,9 @@ static int build(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
     return r;
 }
 
-int store_pin_build(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
+static int build(struct store_pin *p, enum purpose purpose, uint8_t **ret_image, size_t *ret_n)
 {
-    int r = build(p, ret_image, ret_n);
+    int r = write_image(p, purpose, ret_image, ret_n);
 
     if (r > 0) { /* manual edits and corruption must not spread to other nodes */
         log_error("snapshot-refused", "why=rows-differ-from-digest");
@@ -136,6 +143,16 @@ int store_pin_build(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
         return ERR_CORRUPT; /* the next start rebuilds it */
     }
     return state_settle(p->state, r);
+}
+
+int store_pin_build(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
+{
+    return build(p, FOR_RAFT, ret_image, ret_n);
+}
+
+int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret_n)
+{
+    return build(p, FOR_BACKUP, ret_image, ret_n);
 }
 
 /* Returns 0, ERR_*, or a positive outcome of image.h for a bad image. */

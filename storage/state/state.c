@@ -94,7 +94,11 @@ int state_put_event(struct store *s, const struct event_row *row)
     if (levels_has(&s->levels, FEATURE_EVENT_CONTENTS, s->meta.applied_index + 1)) {
         digest_add_event(&s->events.contents, &numbered);
     }
-    s->events.first = s->events.first == 0 ? 1 : s->events.first;
+    if (row->author.n > 0) {
+        s->events.n_changes++;
+    } else if (s->events.first == 0) {
+        s->events.first = numbered.sequence;
+    }
     return event_store_put(s->db, &numbered);
 }
 
@@ -112,11 +116,11 @@ static int forget_run(struct store *s, enum record_kind kind, uint64_t first, ui
     return event_store_forget(s->db, kind, first, last);
 }
 
-/* Deletes the rows in @f, except for the newest row, @last. */
-static int forget(struct store *s, const struct forgotten *f, uint64_t last)
+/* Deletes the rows in @f, except for the newest row of @span. */
+static int forget(struct store *s, const struct forgotten *f, struct record_span span)
 {
-    uint64_t most = last == 0 ? 0 : last - 1;
-    int r = forget_run(s, f->kind, 0, f->through < most ? f->through : most);
+    uint64_t most = span.last == 0 ? 0 : span.last - 1;
+    int r = forget_run(s, f->kind, span.first, f->through < most ? f->through : most);
 
     for (unsigned i = 0, end = 0; r == 0 && i < f->n; i = end) {
         end = i + 1;
@@ -128,6 +132,18 @@ static int forget(struct store *s, const struct forgotten *f, uint64_t last)
         r = forget_run(s, f->kind, f->after + f->at[i].value, to < most ? to : most);
     }
     return r;
+}
+
+/* Deletes the events of the audit log up to @through, unless one is the newest event. */
+static int forget_changes(struct store *s, uint64_t through)
+{
+    uint64_t most = s->events.last == 0 ? 0 : s->events.last - 1;
+    uint64_t last = through < most ? through : most;
+    uint64_t n = 0;
+    int r = last == 0 ? 0 : event_store_count_changes(s->db, last, &n);
+
+    s->events.n_changes -= n;
+    return r == 0 && n > 0 ? event_store_forget_changes(s->db, last) : r;
 }
 
 int state_prune(struct store *s, const struct prune_command *c)
@@ -142,12 +158,15 @@ int state_prune(struct store *s, const struct prune_command *c)
     int r = 0;
 
     require(s->in_transaction);
-    r = forget(s, &events, s->events.last);
+    r = forget(s, &events, (struct record_span){ s->events.first, s->events.last });
     if (r == 0) {
-        r = forget(s, &history, s->history.last);
+        r = forget(s, &history, s->history);
     }
     if (r == 0) {
-        r = event_store_span(s->db, &left, &s->history);
+        r = forget_changes(s, c->changes_through);
+    }
+    if (r == 0) {
+        r = event_store_span(s->db, s->events.first, &left, &s->history);
         s->events.first = left.first;
     }
     return r;

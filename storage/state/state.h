@@ -17,6 +17,7 @@
 #include "storage/state/origins.h"
 #include "storage/state/rows.h"
 #include "storage/state/state6.h"
+#include "storage/state/token_state.h"
 #include "storage/state/wall.h"
 #include "storage/store.h"
 
@@ -85,6 +86,7 @@ struct store {
     struct network_map *map;
     struct block_table *labels; /* operators' labels of clients; `comment` is the text */
     struct store_names names;
+    struct store_tokens tokens;
     struct levels levels;
     struct wall wall;
     struct lineage lineage;

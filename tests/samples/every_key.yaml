@@ -18,7 +18,7 @@ option-definitions:
   - {name: acme-servers, code: 224, type: ip4, array: yes}
   - {name: acme-record, code: 225, type: record, record-types: [u8, text]}
   - {name: acme-inner, code: 1, type: u16, inside: vendor-encapsulated-options}
-events: {keep: 5000, keep-for: infinite, renewals: yes}
+events: {keep: 5000, keep-for: infinite, keep-changes-for: 10y, renewals: yes}
 history: {keep: 3, keep-for: infinite}
 names: {zone: lab.example, taken: number, never: [boss], ttl: 2m, records: {www: 192.168.77.80, intranet: www}}
 classes:

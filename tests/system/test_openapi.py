@@ -14,6 +14,8 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
              ("recover", "200"),  # a node without quorum: test_recover
+             ("addToken", "422"),  # too many: component.audit
+             ("removeToken", "409"),  # a cluster below the feature level of tokens
              ("testNotify", "200"),  # a node with receivers: test_receivers
              ("syncNames", "409"),  # a cluster below the feature level of names
              ("rejoinNode", "200")}  # one that waits outside: test_safety
@@ -98,6 +100,14 @@ REQUESTS = [
     ("GET", "/v1/activity", None, {}, 200),
     ("GET", "/v1/activity?by=people&limit=2", None, {}, 200),
     ("GET", "/v1/activity?by=nobody", None, {}, 400),
+    ("POST", "/v1/tokens", {"name": "desk", "role": "read", "for": "90d"}, {}, 200),
+    ("POST", "/v1/tokens", {"name": "desk", "role": "read"}, {}, 409),
+    ("POST", "/v1/tokens", {"name": "desk", "role": "king"}, {}, 400),
+    ("GET", "/v1/tokens", None, {}, 200),
+    ("GET", "/v1/tokens?offset=x", None, {}, 400),
+    ("DELETE", "/v1/tokens/desk", None, {}, 200),
+    ("DELETE", "/v1/tokens/desk", None, {}, 404),
+    ("DELETE", "/v1/tokens/Desk", None, {}, 400),
     ("GET", "/v1/snapshot", None, {}, 200),
     ("POST", "/v1/verify", None, {}, 200),
     ("POST", "/v1/notify:test", None, {}, 409),

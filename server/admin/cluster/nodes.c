@@ -2,6 +2,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/event.h"
+#include "base/log.h"
 #include "base/pasted.h"
 #include "server/admin/status/routes.h"
 #include "server/admin/status/served.h"
@@ -432,6 +434,40 @@ static bool wait_for_leader(const struct http_request *request, uint32_t node)
     return is_leader;
 }
 
+static bool prepare_record(struct call *call, const struct admin_sources *sources)
+{
+    return store_has(sources->store, FEATURE_AUDIT) && !call->arena.is_exhausted;
+}
+
+/* A transfer is no command of the log, so it is added to the audit log afterwards. If that fails,
+ * the transfer has succeeded all the same. */
+static void record_transfer(const struct http_request *request, uint32_t node, uint32_t former)
+{
+    static const struct call_task task = { prepare_record, NULL };
+    struct call *call = node == former ? NULL : call_new(CALL_PROPOSE);
+    char author[4 * AUTHOR_MAX + 8];
+    char fields[EVENT_TEXT_MAX];
+
+    if (call == NULL) {
+        return;
+    }
+    (void)snprintf(
+        fields,
+        sizeof fields,
+        "author=\"%s\" leader=%u former-leader=%u",
+        log_sentence(bytes_of_text(http_author(request, call->author)), author, sizeof author),
+        node,
+        former);
+    call->task = &task;
+    call->command = (struct command){
+        .kind = COMMAND_PUT_EVENT,
+        .put_event.kind = bytes_of_text(event_name(EVENT_LEADER_CHOSEN)),
+        .put_event.fields = arena_copy(&call->arena, bytes_of_text(fields)),
+    };
+    (void)call_make(request->calls, call, CALL_PING_WAIT_MS);
+    (void)call_free(call);
+}
+
 void api_transfer_leadership(const struct http_request *request, struct http_answer *answer)
 {
     uint32_t node = 0;
@@ -440,6 +476,7 @@ void api_transfer_leadership(const struct http_request *request, struct http_ans
         return;
     }
 
+    const uint32_t former = leader_now(request);
     struct call *call = call_new(CALL_LEAD);
 
     if (call != NULL) {
@@ -452,6 +489,7 @@ void api_transfer_leadership(const struct http_request *request, struct http_ans
     if (call->lead_outcome != 0) {
         http_problem(answer, MHD_HTTP_CONFLICT, why_not(call->lead_outcome), NULL);
     } else if (wait_for_leader(request, node)) {
+        record_transfer(request, node, former);
         http_answer_json(answer, MHD_HTTP_OK, json_pack("{s:I}", "leader", (json_int_t)node));
     } else {
         http_problem(

@@ -109,11 +109,15 @@ static int check_code(const struct http_request *request, const char *code, stru
     return 0;
 }
 
-/* Checks a token from the sign-in form. Returns 0 with *@ret_grant, or a tokens_outcome. */
+enum { OTHER_NAME = -1 }; /* extends enum tokens_outcome */
+
+/* Checks a token from the sign-in form, and its name if that is given. Returns 0 with *@ret_grant,
+ * a tokens_outcome or OTHER_NAME. */
 static int check_token(
     const struct http_request *request, const char *token, struct grant *ret_grant)
 {
     char authorization[sizeof "Bearer " + TOKEN_TEXT_MAX];
+    const char *name = text_of(request, "name");
     struct token_identity identity;
 
     (void)snprintf(authorization, sizeof authorization, "Bearer %s", token);
@@ -121,6 +125,9 @@ static int check_token(
     int r = tokens_check(
         request->tokens, authorization, request->from, moment_now().monotonic_ms, &identity);
 
+    if (r == 0 && name != NULL && name[0] != '\0' && strcasecmp(name, identity.name) != 0) {
+        return OTHER_NAME;
+    }
     if (r == 0) {
         ret_grant->role = identity.role;
         ret_grant->token = tokens_ref(request->tokens, authorization);
@@ -174,6 +181,10 @@ void api_sign_in(const struct http_request *request, struct http_answer *answer)
         begin(request, answer, &grant);
     } else if (r == TOKENS_TOO_MANY) {
         http_problem(answer, MHD_HTTP_TOO_MANY_REQUESTS, HTTP_TOO_MANY_GUESSES, NULL);
+    } else if (r == TOKENS_EXPIRED) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, HTTP_TOKEN_EXPIRED, NULL);
+    } else if (r == OTHER_NAME) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, "this token has another name", NULL);
     } else {
         http_problem(
             answer,

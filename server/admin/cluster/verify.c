@@ -157,7 +157,7 @@ void api_get_snapshot(const struct http_request *request, struct http_answer *an
     handler_wait_for_database(request);
     r = store_pin_open(request->database, &pin);
     if (r == 0) {
-        r = store_pin_build(pin, &image, &n);
+        r = store_pin_build_backup(pin, &image, &n);
         r = r == ERR_CORRUPT ? STORE_PIN_DAMAGED : r;
     }
     (void)store_pin_free(pin);

@@ -294,6 +294,27 @@ static void begin_fresh(struct calls *c, struct call *call)
     (void)uv_timer_start(c->poll_timer, on_poll, CALL_POLL_MS, CALL_POLL_MS);
 }
 
+/* Returns the author for the audit log; empty while the feature level has none. */
+static struct bytes author_of(const struct calls *c, const struct call *call)
+{
+    return bytes_of_text(store_has(c->sources.store, FEATURE_AUDIT) ? call->author : "");
+}
+
+/* An import is one event of the audit log: its first command has the author and the count. */
+static void sign_import(const struct calls *c, struct call *call)
+{
+    const struct bytes author = author_of(c, call);
+    struct command *first = NULL;
+
+    for (unsigned i = 0; i < call->n_items && author.n > 0; i++) {
+        if (call->items[i].is_wanted) {
+            first = first == NULL ? &call->items[i].command : first;
+            first->author = author;
+            first->n_imported++;
+        }
+    }
+}
+
 /* Proposes the wanted items. Those that do not fit into the queue get OUTCOME_OVERLOADED. */
 static void propose_items(struct calls *c, struct call *call, unsigned slot)
 {
@@ -358,8 +379,10 @@ static void propose(struct calls *c, struct call *call)
     } else if (!call->task->prepare(call, &c->sources)) {
         finish(c, call);
     } else if (call->kind == CALL_BULK) {
+        sign_import(c, call);
         propose_items(c, call, slot);
     } else {
+        call->command.author = author_of(c, call);
         propose_one(c, call, slot);
     }
 }

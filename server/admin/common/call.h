@@ -71,6 +71,7 @@ struct call {
     const struct call_task *task; /* CALL_PROPOSE, CALL_BULK, CALL_READ */
     void *input;                  /* argument of the task, in the arena */
     struct arena arena;           /* owns the memory of `input` and `command` */
+    char author[AUTHOR_MAX + 1];  /* for the audit log; handler_call() sets it */
     struct command command;
     struct call_item *items; /* CALL_BULK; in the arena */
     unsigned n_items, n_unanswered;

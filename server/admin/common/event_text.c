@@ -5,6 +5,7 @@
 
 #include "base/ip6.h"
 #include "base/own.h"
+#include "base/strbuf.h"
 #include "server/admin/common/phrase.h"
 #include "server/rows/member.h"
 #include "server/rows/rows.h"
@@ -34,6 +35,27 @@ static void unescape(char *text)
     *to = '\0';
 }
 
+static const char former[] = "former-"; /* begins the key of a value before a change */
+
+static bool is_operator_text(const char *key)
+{
+    static const char *const keys[] = { "author", "comment", "label" };
+
+    key += strncmp(key, former, sizeof former - 1) == 0 ? sizeof former - 1 : 0;
+    for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
+        if (strcmp(key, keys[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the name under which a field is stored: that of its column, if there is one. */
+static const char *column_of(const char *key)
+{
+    return strcmp(key, "hardware") == 0 ? "hw_address" : key;
+}
+
 /* Parses `key=value key="some words"`. Only the fields that an operator wrote are unescaped. */
 static void add_fields(json_t *values, const char *fields)
 {
@@ -47,11 +69,10 @@ static void add_fields(json_t *values, const char *fields)
         rest += is_quoted;
         value = strsep(&rest, is_quoted ? "\"" : " ");
         key += strspn(key, " ");
-        if (strcmp(key, "author") == 0 || strcmp(key, "comment") == 0) {
+        if (is_operator_text(key)) {
             unescape(value);
         }
-        (void)json_object_set_new(
-            values, strcmp(key, "hardware") == 0 ? "hw_address" : key, rows_text(value));
+        (void)json_object_set_new(values, column_of(key), rows_text(value));
     }
     free(copy);
 }
@@ -86,6 +107,53 @@ static json_t *author_of(const json_t *values)
     return first_of(values, (const char *const[]){ "author", NULL });
 }
 
+/* Returns a list like `hostname from "a" to "b", tags from nothing to "c"`. */
+static json_t *list_changes(json_t *values)
+{
+    char text[PHRASE_MAX];
+    struct strbuf list = strbuf_of(text, sizeof text);
+
+    for (void *i = json_object_iter(values); i != NULL; i = json_object_iter_next(values, i)) {
+        const char *key = json_object_iter_key(i);
+
+        if (strncmp(key, former, sizeof former - 1) != 0) {
+            continue;
+        }
+
+        const char *name = key + sizeof former - 1;
+        const char *texts[] = { member_text(values, key), member_text(values, column_of(name)) };
+
+        strbuf_separate(&list, ", ");
+        strbuf_printf(&list, "%s", name);
+        for (unsigned k = 0; k < ARRAY_LENGTH(texts); k++) {
+            strbuf_printf(&list, " %s ", k == 0 ? "from" : "to");
+            strbuf_printf(&list, texts[k][0] == '\0' ? "nothing%s" : "\"%s\"", texts[k]);
+        }
+    }
+    return rows_text(text);
+}
+
+/* Adds the keys that the templates of the audit log use. */
+static void add_audit_words(json_t *all)
+{
+    static const char *const reserved[] = { "address", "address6", "prefixes", NULL };
+    static const char *const subjects[] = { "value",     "hw_address", "client-id", "duid",
+                                            "hw-prefix", "circuit-id", "remote-id", NULL };
+    static const char *const addresses[] = { "value", "address", NULL };
+    const char *kind = member_text(all, "kind");
+    bool is_block = strcmp(kind, "blocked") == 0 || strcmp(kind, "unblocked") == 0;
+
+    (void)json_object_set(all, "reserved", first_of(all, reserved));
+    (void)json_object_set(all, "value", first_of(all, subjects));
+    if (is_block) { /* of an address */
+        (void)json_object_set(all, "value", first_of(all, addresses));
+    }
+    if (strcmp(member_text(all, "count"), "1") != 0) {
+        (void)json_object_set_new(all, "plural", json_string("s"));
+    }
+    (void)json_object_set_new(all, "changes", list_changes(all));
+}
+
 json_t *event_sentence(const json_t *values)
 {
     static const char *const names[] = { "name", "hostname", "hw_address", "client_id",
@@ -98,7 +166,8 @@ json_t *event_sentence(const json_t *values)
     for (unsigned i = 0; i < ARRAY_LENGTH(phrases) && kind != NULL; i++) {
         phrase = strcmp(phrases[i][0], kind) == 0 ? phrases[i][1] : phrase;
     }
-    (void)json_object_set(all, "machine", first_of(values, names));
+    add_audit_words(all);
+    (void)json_object_set(all, "machine", first_of(all, names));
     (void)json_object_set_new(
         all, "person", author == NULL ? json_string("Somebody") : json_incref(author));
     (void)phrase_write(phrase, all, text);

@@ -37,6 +37,11 @@ struct call *handler_call(
         return call_free(call_take);
     }
 
+    if (call_take->kind == CALL_PROPOSE || call_take->kind == CALL_BULK) {
+        _Static_assert(sizeof call_take->author == HTTP_AUTHOR_MAX, "an author fits");
+        (void)http_author(request, call_take->author);
+    }
+
     int r = call_make(request->calls, call_take, wait_ms);
 
     if (r != 0) {

@@ -11,8 +11,9 @@
 /*
  * GET /v1/activity: cluster events and operator actions, newest first.
  *
- * Blocks (deny list entries), reservations and labels (operators' names for clients) raise no
- * event. Their rows record author and time, so they are listed for as long as they exist.
+ * Below the feature level of the audit log, blocks (deny list entries), reservations and labels
+ * (operators' names for clients) raised no event. Rows of that time record author and time, so they
+ * are listed for as long as they exist.
  */
 
 enum {
@@ -23,30 +24,35 @@ enum {
 
 static const struct query_limits limits = { .rows = ACTIVITY_ROWS_MAX + 1, .ms = ROWS_SQL_MS };
 
-/* Selects the newest rows in the base table, so that the view is evaluated only for these. */
-#define NEWEST(table, condition)                                                                  \
-    " WHERE version >= (SELECT min(version) FROM (SELECT version FROM " table " WHERE " condition \
-    " ORDER BY version DESC LIMIT (SELECT n FROM wanted)))"
+/* Selects the newest rows without an event in the base table, so that the view is evaluated only
+ * for these. */
+#define NEWEST(table, condition)                                                   \
+    " WHERE version BETWEEN (SELECT min(version) FROM (SELECT version FROM " table \
+    " WHERE version <= (SELECT unaudited FROM wanted) AND " condition              \
+    " ORDER BY version DESC LIMIT (SELECT n FROM wanted))) AND (SELECT unaudited FROM wanted)"
 
+/* `wanted` has the number of rows, whether events without an author count, and the last log index
+ * without an audit log. */
+/* clang-format off */
 static const char statement[] =
-    "SELECT at, kind, node, fields, NULL AS author, NULL AS comment, NULL AS address,"
-    " NULL AS network, NULL AS hw_address, NULL AS hostname, NULL AS value FROM events"
+    "SELECT at, kind, node, fields, NULL AS author, NULL AS comment, NULL AS label, NULL AS address,"
+    " NULL AS network, NULL AS hw_address, NULL AS hostname, NULL AS value, sequence FROM events"
     " WHERE sequence IN (SELECT sequence FROM event INDEXED BY event_of_cluster"
-    "  WHERE fields IS NOT NULL AND (kind IN ('settings-changed', 'level-raised',"
-    "  'address-key-changed')"
-    "  OR (SELECT everything FROM wanted)) ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
-    " UNION ALL SELECT put_at, 'blocked', NULL, NULL, author, comment,"
-    " iif(kind = 'address', value, NULL), NULL, iif(kind = 'hw-address', value, NULL), NULL, value"
-    " FROM blocks" NEWEST(
-        "block", "1") " UNION ALL SELECT put_at, 'labelled', NULL, NULL, author, label, NULL, NULL,"
-                      " iif(kind = 'hw-address', value, NULL), NULL, value FROM labels" NEWEST(
-                          "label",
-                          "1") " UNION ALL SELECT put_at, 'reserved', NULL, NULL, author, comment, "
-                               "address, network,"
-                               " hw_address, hostname, client_id FROM reservations" NEWEST(
-                                   "reservation",
-                                   "origin = 'command'") " AND origin = 'command' ORDER BY at DESC "
-                                                         "LIMIT (SELECT n FROM wanted)";
+    "  WHERE fields IS NOT NULL AND ((SELECT everything FROM wanted)"
+    "  OR kind IN ('settings-changed', 'level-raised', 'address-key-changed')"
+    "  OR sequence IN (SELECT sequence FROM event INDEXED BY event_of_change"
+    "   WHERE author IS NOT NULL ORDER BY sequence DESC LIMIT (SELECT n FROM wanted)))"
+    "  ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
+    " UNION ALL SELECT put_at, 'blocked', NULL, NULL, author, comment, NULL,"
+    " iif(kind = 'address', value, NULL), NULL, iif(kind = 'hw-address', value, NULL), NULL, value,"
+    " NULL FROM blocks" NEWEST("block", "1")
+    " UNION ALL SELECT put_at, 'labelled', NULL, NULL, author, NULL, label, NULL, NULL,"
+    " iif(kind = 'hw-address', value, NULL), NULL, value, NULL FROM labels" NEWEST("label", "1")
+    " UNION ALL SELECT put_at, 'reserved', NULL, NULL, author, comment, NULL, address, network,"
+    " hw_address, hostname, client_id, NULL FROM reservations"
+    NEWEST("reservation", "origin = 'command'") " AND origin = 'command'"
+    " ORDER BY at DESC, sequence DESC LIMIT (SELECT n FROM wanted)";
+/* clang-format on */
 
 /* Runs @sql_take and returns its rows. Returns NULL if @sql_take is NULL, or with @answer filled in
  * if the query fails. */
@@ -205,9 +211,11 @@ void api_list_activity(const struct http_request *request, struct http_answer *a
     }
     if (asprintf(
             &sql,
-            "WITH wanted (n, everything) AS (VALUES (%u, %d)) %s",
+            "WITH wanted (n, everything, unaudited) AS (SELECT %u, %d, "
+            "coalesce(min(applied_index), 1 << 62) FROM feature_level WHERE level = %d) %s",
             (unsigned)limit + 1,
             by == NULL,
+            LEVEL_OF_AUDIT,
             statement) < 0) {
         return;
     }

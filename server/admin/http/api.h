@@ -13,7 +13,7 @@ enum {
     API_IMPORT_MAX = 512 * 1024,
     API_RESERVATIONS_MAX = 4 * 1024 * 1024, /* body of a reservation import */
     API_ARGUMENTS_MAX = 3,
-    API_MEMBERS_MAX = 2,
+    API_MEMBERS_MAX = 3,
 };
 
 /* The parameters that a route accepts. A modifying request with any other query argument or body

@@ -576,6 +576,8 @@ static void refuse_access(struct http_answer *answer, const struct incoming *in)
             NULL);
     } else if (in->access == TOKENS_TOO_MANY) {
         http_problem(answer, MHD_HTTP_TOO_MANY_REQUESTS, HTTP_TOO_MANY_GUESSES, NULL);
+    } else if (in->access == TOKENS_EXPIRED) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, HTTP_TOKEN_EXPIRED, NULL);
     } else if (in->access != 0 && is_session) {
         http_problem(answer, MHD_HTTP_UNAUTHORIZED, "the session has ended; sign in again", NULL);
     } else if (in->access != 0) {

@@ -26,6 +26,7 @@ enum {
 
 #define HTTP_TOO_MANY_GUESSES \
     "too many wrong tokens or links from this address; try again in a minute"
+#define HTTP_TOKEN_EXPIRED "the token has expired; an admin can remove it, and add a new one"
 #define HTTP_NOT_OWN_PAGE \
     "a session is for this node's own page, whose changes have Content-Type: application/json"
 

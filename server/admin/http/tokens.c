@@ -1,8 +1,10 @@
 #include "server/admin/http/tokens.h"
 
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "base/err.h"
 #include "base/log.h"
@@ -11,6 +13,7 @@
 #include "server/pki/token.h"
 
 _Static_assert((int)TOKEN_HASH_SIZE == (int)TOKEN_FILE_HASH, "a hash is a hash");
+_Static_assert((int)ROLE_ADMIN == (int)CLUSTER_TOKEN_ROLES, "a cluster token can have each role");
 
 struct failures {
     struct ip4 from;
@@ -18,8 +21,18 @@ struct failures {
     int64_t first_ms;
 };
 
+/* This node's copy of the cluster tokens. It has a lock of its own, because the event loop writes
+ * it, and must not wait for a thread that reads the token file. */
+struct replicated {
+    pthread_mutex_t lock; /* guards `at` and `n`; taken last */
+    struct cluster_token at[CLUSTER_TOKENS_MAX];
+    unsigned n;
+    _Atomic int64_t cluster_ms; /* wall time by the log */
+};
+
 struct tokens {
-    pthread_mutex_t lock; /* guards all members */
+    struct replicated cluster;
+    pthread_mutex_t lock; /* guards the members below */
     char *path;
     struct file_stamp stamp;
     struct token_file file;
@@ -34,7 +47,8 @@ int tokens_new(struct tokens **ret_tokens, const char *path)
         return ERR_NOMEM;
     }
     t->path = strdup(path);
-    if (t->path == NULL || pthread_mutex_init(&t->lock, NULL) != 0) {
+    if (t->path == NULL || pthread_mutex_init(&t->lock, NULL) != 0 ||
+        pthread_mutex_init(&t->cluster.lock, NULL) != 0) {
         free(t->path);
         free(t);
         return ERR_NOMEM;
@@ -47,10 +61,64 @@ struct tokens *tokens_free(struct tokens *t)
 {
     if (t != NULL) {
         (void)pthread_mutex_destroy(&t->lock);
+        (void)pthread_mutex_destroy(&t->cluster.lock);
         free(t->path);
         free(t);
     }
     return NULL;
+}
+
+/* --- cluster tokens --- */
+
+void tokens_set_cluster(struct tokens *t, const struct cluster_token *tokens, unsigned n)
+{
+    (void)pthread_mutex_lock(&t->cluster.lock);
+    for (unsigned i = 0; i < n; i++) {
+        t->cluster.at[i] = tokens[i];
+    }
+    t->cluster.n = n;
+    (void)pthread_mutex_unlock(&t->cluster.lock);
+}
+
+void tokens_set_time(struct tokens *t, struct instant wall)
+{
+    atomic_store(&t->cluster.cluster_ms, wall.ms);
+}
+
+/* Returns the later of the two clocks, so that a node whose clock is behind revives no token. */
+static struct instant later_clock(struct replicated *r)
+{
+    struct timespec own = { 0 };
+
+    (void)clock_gettime(CLOCK_REALTIME, &own);
+    return instant_max(
+        (struct instant){ (int64_t)own.tv_sec * 1000 + own.tv_nsec / 1000000 },
+        (struct instant){ atomic_load(&r->cluster_ms) });
+}
+
+/* Returns 0 with *@ret_identity, TOKENS_UNKNOWN or TOKENS_EXPIRED. Compares all tokens, so that the
+ * timing does not reveal which one matched. */
+static int find_in_cluster(
+    struct replicated *r, const uint8_t hash[TOKEN_HASH_SIZE], struct token_identity *ret_identity)
+{
+    struct cluster_token found = { .role = ROLE_NONE };
+
+    (void)pthread_mutex_lock(&r->lock);
+    for (unsigned i = 0; i < r->n; i++) {
+        if (token_hash_equal(r->at[i].hash, hash)) {
+            found = r->at[i];
+        }
+    }
+    (void)pthread_mutex_unlock(&r->lock);
+    if (found.role == ROLE_NONE) {
+        return TOKENS_UNKNOWN;
+    }
+    if (found.expires_at.ms != 0 && !instant_before(later_clock(r), found.expires_at)) {
+        return TOKENS_EXPIRED;
+    }
+    ret_identity->role = (enum role)found.role;
+    memcpy(ret_identity->name, found.name, sizeof ret_identity->name);
+    return 0;
 }
 
 /* --- the file --- */
@@ -130,17 +198,29 @@ static const char *token_of(const char *authorization)
                                                                                : NULL;
 }
 
-/* Compares all entries, so that the timing does not reveal which one matched. */
-static const struct token_entry *find(const struct tokens *t, const uint8_t hash[TOKEN_HASH_SIZE])
+/* Returns 0 with *@ret_identity, TOKENS_UNKNOWN or TOKENS_EXPIRED. Compares all entries of the
+ * file, so that the timing does not reveal which one matched. */
+static int find(
+    struct tokens *t, const uint8_t hash[TOKEN_HASH_SIZE], struct token_identity *ret_identity)
 {
     const struct token_entry *found = NULL;
+    int r = find_in_cluster(&t->cluster, hash, ret_identity);
 
+    if (r != TOKENS_UNKNOWN) { /* a node needs no file for these */
+        return r;
+    }
+    refresh(t);
     for (unsigned i = 0; i < t->file.n; i++) {
         if (token_hash_equal(t->file.entries[i].hash, hash)) {
             found = &t->file.entries[i];
         }
     }
-    return found;
+    if (found == NULL) {
+        return TOKENS_UNKNOWN;
+    }
+    ret_identity->role = found->role;
+    memcpy(ret_identity->name, found->name, sizeof ret_identity->name);
+    return 0;
 }
 
 static int check_token(
@@ -151,7 +231,6 @@ static int check_token(
     struct token_identity *ret_identity)
 {
     struct failures *f = failures_of(t, from, now_ms);
-    const struct token_entry *entry = NULL;
     uint8_t hash[TOKEN_HASH_SIZE];
 
     if (f->n >= TOKENS_FAILURES_MAX) {
@@ -160,15 +239,12 @@ static int check_token(
     if (text == NULL) { /* not a failed attempt, and the file is not needed */
         return TOKENS_UNKNOWN;
     }
-    refresh(t);
-    entry = token_hash(text, hash) ? find(t, hash) : NULL;
-    if (entry == NULL) {
-        f->n++;
-        return TOKENS_UNKNOWN;
-    }
-    ret_identity->role = entry->role;
-    memcpy(ret_identity->name, entry->name, sizeof ret_identity->name);
-    return 0;
+
+    int r = token_hash(text, hash) ? find(t, hash, ret_identity) : TOKENS_UNKNOWN;
+
+    /* An expired token is no guess: a program that keeps sending it must not lock its host out. */
+    f->n += r == TOKENS_UNKNOWN;
+    return r;
 }
 
 int tokens_check(
@@ -202,15 +278,14 @@ struct token_ref tokens_ref(struct tokens *t, const char *authorization)
 enum role tokens_role(const struct token_ref *ref)
 {
     struct tokens *t = ref->tokens;
+    struct token_identity identity;
 
     if (t == NULL) {
         return ROLE_ADMIN;
     }
     (void)pthread_mutex_lock(&t->lock);
-    refresh(t);
 
-    const struct token_entry *entry = find(t, ref->hash);
-    enum role role = entry == NULL ? ROLE_NONE : entry->role;
+    enum role role = find(t, ref->hash, &identity) == 0 ? identity.role : ROLE_NONE;
 
     (void)pthread_mutex_unlock(&t->lock);
     return role;

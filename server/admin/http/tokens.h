@@ -3,13 +3,14 @@
 
 #include "base/ip4.h"
 #include "server/config/token_file.h"
+#include "storage/store_tokens.h"
 
 /*
  * Bearer token authentication for the HTTPS API, with a rate limit on failures. Thread-safe.
  *
- * The token file is reloaded whenever it changes. If it is unreadable, or writable by others than
- * its owner, no token is accepted. A source address with too many failed attempts is locked out for
- * a while.
+ * A token is in the replicated state (a cluster token), or in this node's token file. The file is
+ * reloaded whenever it changes. If it is unreadable, or writable by others than its owner, none of
+ * its tokens is accepted. A source address with too many failed attempts is locked out for a while.
  */
 enum {
     TOKENS_FAILURES_MAX = 10,     /* per source address */
@@ -20,6 +21,7 @@ enum {
 enum tokens_outcome {
     TOKENS_UNKNOWN = 1, /* missing or unknown token */
     TOKENS_TOO_MANY,    /* the source address is locked out */
+    TOKENS_EXPIRED,     /* a cluster token after its end */
 };
 
 struct token_identity {
@@ -39,6 +41,11 @@ struct token_ref {
 int tokens_new(struct tokens **ret_tokens, const char *path); /* 0 or ERR_NOMEM; @path is copied */
 struct tokens *tokens_free(struct tokens *t);
 
+/* Replace the cluster tokens by a copy of @tokens, and set the wall time of the log. A token has
+ * expired when either that or this node's clock says so. Neither waits for the token file. */
+void tokens_set_cluster(struct tokens *t, const struct cluster_token *tokens, unsigned n);
+void tokens_set_time(struct tokens *t, struct instant wall);
+
 /* Checks the Authorization header, which may be NULL, of a request from @from. @now_ms is
  * monotonic. Returns 0 with *@ret_identity, or a tokens_outcome. */
 int tokens_check(
@@ -52,8 +59,8 @@ int tokens_check(
  * may be NULL. */
 struct token_ref tokens_ref(struct tokens *t, const char *authorization);
 
-/* Returns the token's current role: ROLE_NONE once it is removed from the file, ROLE_ADMIN if no
- * token is required. */
+/* Returns the token's current role: ROLE_NONE once it is removed or has expired, ROLE_ADMIN if
+ * no token is required. */
 enum role tokens_role(const struct token_ref *ref);
 
 /* Apply the same rate limit to sign-in codes: count a failed attempt, and return whether @from is

@@ -166,7 +166,7 @@ static json_t *of_duration(const struct field *f)
         "type",
         "string",
         "pattern",
-        "^(none|infinite|0|([0-9]+(w|d|h|ms|m|s))+)$");
+        "^(none|infinite|0|([0-9]+(y|w|d|h|ms|m|s))+)$");
 }
 
 /* An enumeration. Some editors parse "no" and "yes" as booleans, so allow these too. */

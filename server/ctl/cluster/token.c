@@ -5,12 +5,47 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/own.h"
 #include "server/config/read_file.h"
 #include "server/config/token_file.h"
+#include "server/ctl/cluster/token_cluster.h"
 #include "server/ctl/common/server_file.h"
 #include "server/ctl/output/json_out.h"
 
-/* `leasehold token`: edits the file of API tokens on this host. No node has to run. */
+/* `leasehold token`: edits the file of API tokens on this host. No node has to run. With
+ * --cluster, token_cluster.c does the work. */
+
+static bool is_of_cluster(const struct ctl_line *line)
+{
+    return line->values[CTL_OPTION_CLUSTER] != NULL;
+}
+
+/* Returns false after printing an error if an option is for the other kind of token, so that nobody
+ * changes the local file in the belief of changing a node or the cluster. */
+static bool check_options(const struct ctl_line *line)
+{
+    static const enum ctl_option of_cluster[] = {
+        CTL_OPTION_FOR, CTL_OPTION_SOCKET, CTL_OPTION_NODE, CTL_OPTION_TOKEN_FILE, CTL_OPTION_CA,
+    };
+
+    if (is_of_cluster(line) && line->values[CTL_OPTION_TOKENS] != NULL) {
+        (void)ctl_fail(0, "a cluster token is in no file: leave out --tokens or --cluster");
+        return false;
+    }
+    for (unsigned i = 0; i < ARRAY_LENGTH(of_cluster) && !is_of_cluster(line); i++) {
+        if (line->values[of_cluster[i]] != NULL) {
+            (void)ctl_fail(0, "--%s needs --cluster", ctl_options[of_cluster[i]].name);
+            return false;
+        }
+    }
+    return true;
+}
+
+static int refuse_name(void)
+{
+    return ctl_fail(
+        CTL_USAGE, "expected a name of 1 to %d of a-z, 0-9, -, _ and .", TOKEN_NAME_MAX);
+}
 
 static const char *path_of(const struct ctl_line *line)
 {
@@ -119,11 +154,16 @@ int ctl_token_add(const struct ctl_line *line)
     int exit = CTL_USAGE;
 
     if (!token_name_is_good(name)) {
-        return ctl_fail(
-            CTL_USAGE, "expected a name of 1 to %d of a-z, 0-9, -, _ and .", TOKEN_NAME_MAX);
+        return refuse_name();
     }
     if (role == ROLE_NONE) {
         return ctl_fail(CTL_USAGE, "token add needs --role read, operate or admin");
+    }
+    if (!check_options(line)) {
+        return CTL_USAGE;
+    }
+    if (is_of_cluster(line)) {
+        return ctl_cluster_token_add(line);
     }
     file = calloc(1, sizeof *file);
     if (file == NULL) {
@@ -155,7 +195,7 @@ static void print_tokens(const struct ctl_line *line, const struct token_file *f
     (void)fputs(is_json ? "]\n" : "", stdout);
 }
 
-int ctl_token_list(const struct ctl_line *line)
+static int list_file(const struct ctl_line *line)
 {
     struct token_file *file = calloc(1, sizeof *file);
     int exit = CTL_REFUSED;
@@ -171,6 +211,14 @@ int ctl_token_list(const struct ctl_line *line)
     return exit;
 }
 
+int ctl_token_list(const struct ctl_line *line)
+{
+    if (!check_options(line)) {
+        return CTL_USAGE;
+    }
+    return is_of_cluster(line) ? ctl_cluster_token_list(line) : list_file(line);
+}
+
 static int remove_from_file(const struct ctl_line *line, struct token_file *file)
 {
     struct token_entry *entry = NULL;
@@ -181,13 +229,16 @@ static int remove_from_file(const struct ctl_line *line, struct token_file *file
     }
     entry = find(file, line->arguments[0]);
     if (entry == NULL) {
-        return ctl_fail(CTL_REFUSED, "there is no token of this name in %s", path_of(line));
+        return ctl_fail(
+            CTL_REFUSED,
+            "there is no token of this name in %s; a cluster token needs --cluster",
+            path_of(line));
     }
     *entry = file->entries[--file->n];
     return write_tokens(path_of(line), file);
 }
 
-int ctl_token_remove(const struct ctl_line *line)
+static int remove_local(const struct ctl_line *line)
 {
     struct token_file *file = calloc(1, sizeof *file);
     int exit = file == NULL ? ctl_fail(CTL_REFUSED, "out of memory") : remove_from_file(line, file);
@@ -199,4 +250,15 @@ int ctl_token_remove(const struct ctl_line *line)
     }
     free(file);
     return exit;
+}
+
+int ctl_token_remove(const struct ctl_line *line)
+{
+    if (!check_options(line)) {
+        return CTL_USAGE;
+    }
+    if (!is_of_cluster(line)) {
+        return remove_local(line);
+    }
+    return token_name_is_good(line->arguments[0]) ? ctl_cluster_token_remove(line) : refuse_name();
 }

@@ -63,6 +63,8 @@ enum ctl_exit {
     X(CA, "ca", 0, "FILE", "certificate of --node, or of its CA")                                         \
     X(TOKENS, "tokens", 0, "FILE", "the token file (default /etc/leasehold/tokens)")                      \
     X(ROLE, "role", 0, "ROLE", "read, operate or admin")                                                  \
+    X(CLUSTER, "cluster", 0, NULL, "a token that every node accepts, instead of one in the file")         \
+    X(FOR, "for", 0, "DURATION", "how long a cluster token is valid, like 90d (default: for ever)")       \
     X(FOLLOW, "follow", 0, NULL, "also show new events as they happen")                                   \
     X(SINCE, "since", 0, "N", "only events after number N, or from a time")                               \
     X(TYPE, "type", 0, "KINDS", "only these kinds, like bound,expired")                                   \

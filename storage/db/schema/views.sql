@@ -14,6 +14,7 @@ DROP VIEW IF EXISTS history;
 DROP VIEW IF EXISTS reservations;
 DROP VIEW IF EXISTS blocks;
 DROP VIEW IF EXISTS labels;
+DROP VIEW IF EXISTS tokens;
 DROP VIEW IF EXISTS names;
 DROP VIEW IF EXISTS pools;
 DROP VIEW IF EXISTS held_address;
@@ -397,7 +398,8 @@ SELECT
     CASE WHEN e.address6 IS NOT NULL THEN 6 WHEN e.address IS NOT NULL THEN 4 END AS family,
     e.prefix_length,
     iif(e.address6 IS NULL, NULL, lower(hex(e.client_key))) AS duid,
-    e.iaid
+    e.iaid,
+    CAST(e.author AS TEXT) AS author -- of a change by a person or a token
 FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
     at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS at_wall,
     started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
@@ -405,6 +407,20 @@ FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
 LEFT JOIN subnet AS s ON s.id = (SELECT max(id) FROM subnet WHERE id <= e.address)
     AND e.address >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length)
 LEFT JOIN network AS n ON n.id = s.network_id;
+
+-- The API tokens that every node accepts, without their hashes.
+CREATE VIEW tokens AS
+SELECT
+    CAST(t.name AS TEXT) AS name,
+    CASE t.role WHEN 1 THEN 'read' WHEN 2 THEN 'operate' ELSE 'admin' END AS role,
+    strftime('%Y-%m-%dT%H:%M:%fZ', nullif(t.expires_at_ms, 0) / 1000.0, 'unixepoch') AS expires_at,
+    t.expires_at_ms BETWEEN 1 AND (julianday('now') - 2440587.5) * 86400000 AS expired,
+    CAST(t.author AS TEXT) AS author,
+    strftime('%Y-%m-%dT%H:%M:%fZ', t.put_at_wall / 1000.0, 'unixepoch') AS put_at,
+    nullif(t.expires_at_ms, 0) AS expires_at_ms,
+    t.put_at_wall AS put_at_ms
+FROM (SELECT name, role, expires_at_ms, author,
+    put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall FROM token) AS t;
 
 -- Every node that ever joined, or was added.
 CREATE VIEW nodes AS

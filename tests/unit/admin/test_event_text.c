@@ -55,6 +55,21 @@ TEST(a_part_without_its_value_is_left_out)
         "Somebody applied version 4 of the settings.");
 }
 
+TEST(a_change_names_its_subject_by_whatever_it_has)
+{
+    assert_string_equal(
+        said(
+            "reservation-changed",
+            "author=\"ops\" prefixes=fd00::/56 hardware=02:01 former-hardware=02:00 "
+            "former-tags=\"a\""),
+        "ops changed the reservation of fd00::/56 for 02:01: hardware from \"02:00\" to \"02:01\", "
+        "tags from \"a\" to nothing.");
+    assert_string_equal(
+        said("unblocked", "author=\"ops\" hw-prefix=02:66"), "ops unblocked 02:66.");
+    assert_string_equal(said("blocked", "author=\"ops\" client-id=0102"), "ops blocked 0102.");
+    assert_string_equal(said("leases-imported", "author=\"ops\" count=1"), "ops imported 1 lease.");
+}
+
 TEST(words_of_a_person_get_their_letters_back_and_stay_words)
 {
     assert_string_equal(
@@ -83,6 +98,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_kind_has_a_sentence),
         cmocka_unit_test(a_kind_of_a_newer_version_is_told_as_it_is),
+        cmocka_unit_test(a_change_names_its_subject_by_whatever_it_has),
         cmocka_unit_test(a_part_without_its_value_is_left_out),
         cmocka_unit_test(words_of_a_person_get_their_letters_back_and_stay_words),
         cmocka_unit_test(fields_that_were_cut_are_read_as_far_as_they_go),

@@ -119,10 +119,36 @@ TEST(a_flood_of_addresses_forgets_the_oldest_and_nothing_else)
     assert_int_equal(check(header, ip4_of(7), 1000), 0);
 }
 
+TEST(a_cluster_token_needs_no_file_and_expires_by_either_clock)
+{
+    const struct instant far = { INT64_C(200000000000000) }; /* in the year 8307 */
+    struct cluster_token desk = { .name = "desk", .role = ROLE_OPERATE, .expires_at = far };
+
+    assert_true(token_hash("lht_desk", desk.hash));
+    tokens_set_cluster(tokens, &desk, 1);
+    assert_int_equal(check("Bearer lht_desk", here, 0), 0);
+    assert_string_equal(who.name, "desk");
+
+    const struct token_ref ref = tokens_ref(tokens, "Bearer lht_desk");
+
+    assert_int_equal(tokens_role(&ref), ROLE_OPERATE);
+    tokens_set_time(tokens, far);
+    assert_int_equal(check("Bearer lht_desk", here, 0), TOKENS_EXPIRED);
+    assert_int_equal(tokens_role(&ref), ROLE_NONE);
+    tokens_set_time(tokens, (struct instant){ 0 });
+    desk.expires_at.ms = 1;
+    tokens_set_cluster(tokens, &desk, 1);
+    assert_int_equal(check("Bearer lht_desk", here, 0), TOKENS_EXPIRED);
+    tokens_set_cluster(tokens, NULL, 0);
+    assert_int_equal(check("Bearer lht_desk", here, 0), TOKENS_UNKNOWN);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(who_shows_a_token_is_who_the_file_says, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_cluster_token_needs_no_file_and_expires_by_either_clock, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_file_that_changes_is_read_again, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             a_file_that_others_may_write_to_lets_nobody_in, set_up, tear_down),

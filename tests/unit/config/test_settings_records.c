@@ -36,9 +36,24 @@ TEST(how_much_of_the_past_is_kept_is_read)
         "f:3:10: keep-for is 0; expected a duration from 1s on, or infinite");
 }
 
+TEST(changes_are_kept_for_a_year_unless_the_settings_say_otherwise)
+{
+    CLEANUP(settings_file_freep)
+    struct settings_file *longer = parse("networks: []\nevents: {keep-changes-for: 2y}\n");
+    CLEANUP(settings_file_freep)
+    struct settings_file *usual = parse("networks: []\nevents: {keep-changes-for: 365d}\n");
+
+    assert_non_null(longer);
+    assert_non_null(usual);
+    assert_int_equal(longer->value.records.change_age.value, 2 * RECORDS_CHANGE_AGE_S);
+    assert_int_equal(usual->value.records.change_age.value, 0); /* needs no feature level */
+    assert_null(parse("networks: []\nevents: {keep-changes-for: 0}\n"));
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(changes_are_kept_for_a_year_unless_the_settings_say_otherwise),
         cmocka_unit_test(how_much_of_the_past_is_kept_is_read),
     };
 

@@ -393,6 +393,23 @@ static void every_kind_survives_encoding_and_decoding(void **state)
     }
 }
 
+static void an_author_survives_and_is_limited(void **state)
+{
+    static const uint8_t filler[AUTHOR_MAX + 1];
+    uint8_t buf[COMMAND_ENCODED_MAX];
+    struct command c = commands[0];
+    struct command got;
+
+    c.n_imported = 7;
+    assert_false(command_is_within_limits(&c)); /* a count needs an author */
+    c.author = bytes_of(filler, AUTHOR_MAX);
+    assert_int_equal(command_decode(*state, bytes_of(buf, encode(&c, buf, sizeof buf)), &got), 0);
+    assert_same_bytes(got.author, c.author);
+    assert_int_equal(got.n_imported, 7);
+    c.author.n++;
+    assert_false(command_is_within_limits(&c));
+}
+
 static void every_cut_of_a_command_is_malformed_or_within_limits(void **state)
 {
     for (unsigned i = 0; i < ARRAY_LENGTH(commands); i++) {
@@ -441,6 +458,7 @@ static void largest_commands_fit_their_limit(void **state)
 
     put.put_settings.document = bytes_of(filler, PUT_SETTINGS_MAX - 1);
     put.put_settings.source = bytes_of(filler, 1);
+    put.author = bytes_of(filler, AUTHOR_MAX);
     n = encode(&put, buf, SETTINGS_ENCODED_MAX);
     assert_int_equal(command_decode(*state, bytes_of(buf, n), &got), 0);
     assert_same(&put, &got);
@@ -586,6 +604,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_kind_survives_encoding_and_decoding),
+        cmocka_unit_test(an_author_survives_and_is_limited),
         cmocka_unit_test(every_cut_of_a_command_is_malformed_or_within_limits),
         cmocka_unit_test(largest_commands_fit_their_limit),
         cmocka_unit_test(strange_commands_are_told_apart),

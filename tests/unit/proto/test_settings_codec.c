@@ -126,7 +126,7 @@ static const struct settings full = {
     .networks = networks,
     .n_classes = 2,
     .classes = classes,
-    .records = { 1000, { 3600 }, 2000, { UINT32_MAX }, true },
+    .records = { 1000, { 3600 }, 2000, { UINT32_MAX }, true, { 0 } },
 };
 
 static void assert_same_options(struct option_list a, struct option_list b)

@@ -1,0 +1,38 @@
+#ifndef STORAGE_STORE_TOKENS_H
+#define STORAGE_STORE_TOKENS_H
+
+#include "proto/command.h"
+
+/* The cluster tokens: API tokens that are part of the replicated state, so that every node accepts
+ * them. Only the SHA-256 of a token is stored. */
+
+enum { CLUSTER_TOKENS_MAX = 256 };
+
+struct cluster_token {
+    char name[CLUSTER_TOKEN_NAME_MAX + 1];
+    uint8_t role; /* as in AddToken */
+    uint8_t hash[CLUSTER_TOKEN_HASH_SIZE];
+    struct instant expires_at; /* wall time; 0: never */
+    uint64_t version;          /* log index at which it was added */
+    struct instant put_at;
+    uint8_t author[AUTHOR_MAX];
+    unsigned n_author;
+};
+
+struct store;
+struct store_pin;
+
+/* Gets all @n tokens, which are valid only during the call. */
+typedef void store_token_listener(void *data, const struct cluster_token *tokens, unsigned n);
+
+/* Calls @listener now, and whenever the tokens change, before the entry or snapshot counts as
+ * applied. A store has one listener; NULL removes it. */
+void store_watch_tokens(struct store *s, store_token_listener *listener, void *data);
+
+/*
+ * Like store_pin_build(), but leaves the tokens out of the image and its digest. So a backup
+ * reveals no hash, and restoring it cannot bring back a token that has been removed since.
+ */
+int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret_n);
+
+#endif
