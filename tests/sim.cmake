@@ -1,5 +1,5 @@
 add_executable(leasehold-sim
-  sim/audit.c sim/breaks.c sim/check.c sim/client.c sim/clocks.c sim/database.c sim/disk.c sim/entropy.c sim/event.c sim/faults.c sim/growth.c sim/heap.c sim/images.c sim/io.c sim/jobs.c
+  sim/audit.c sim/breaks.c sim/changes.c sim/check.c sim/client.c sim/clocks.c sim/database.c sim/disk.c sim/entropy.c sim/event.c sim/faults.c sim/growth.c sim/heap.c sim/images.c sim/io.c sim/jobs.c
   sim/lan.c sim/late_clocks.c sim/losses.c sim/machine.c sim/main.c sim/log_matching.c sim/members.c sim/names.c
   sim/node.c sim/node_dir.c sim/node_log.c sim/node_ops.c sim/node_wire.c sim/office.c sim/majority_rule.c sim/outgoing.c sim/random.c sim/records.c sim/settings.c sim/settled.c sim/upgrade.c sim/world.c
   sim/backup.c sim/imports.c sim/recovery.c
@@ -104,6 +104,9 @@ sim_test(leasehold-sim successor ARGS --successor SEEDS 1 8)
 sim_test(leasehold-sim ipv6_successor ARGS --successor --ipv6 SEEDS 1 2)
 # Clients of the office have names, and whoever leads keeps a zone up to date.
 sim_test(leasehold-sim names ARGS --names SEEDS 1 6)
+# The audit log and the tokens: with changes of members and versions, and with an operator at work.
+sim_test(leasehold-sim audit ARGS --audit SEEDS 1 4)
+sim_test(leasehold-sim audit_office ARGS --audit --names --ipv6 SEEDS 1 2)
 # DHCPv6 beside IPv4.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "sim/breaks.h"
+#include "sim/changes.h"
 #include "sim/check.h"
 #include "sim/database.h"
 #include "sim/faults.h"
@@ -316,9 +317,11 @@ static void propose(void *data)
 
 void node_propose(struct node *n, const struct command *c)
 {
-    struct wish w = { n, c };
+    struct command sent = *c;
+    struct wish w = { n, &sent };
 
     if (n->is_alive) {
+        changes_sign(node_store(n), &sent);
         node_run(n, propose, &w);
     }
 }

@@ -17,11 +17,18 @@ static struct known {
 } known[SIZE];
 
 static const struct world *world;
+static uint64_t n_changes;
 
 void records_begin(const struct world *w)
 {
     memset(known, 0, sizeof known);
+    n_changes = 0;
     world = w;
+}
+
+uint64_t records_changes(void)
+{
+    return n_changes;
 }
 
 static uint64_t content_of(const struct event_row *row)
@@ -34,7 +41,7 @@ static uint64_t content_of(const struct event_row *row)
         return hash64(bytes_of(&row->lease6->prefix, sizeof row->lease6->prefix), hash);
     }
     if (l == NULL) {
-        return hash64(row->fields, hash);
+        return hash64(row->author, hash64(row->fields, hash));
     }
     hash = hash64(l->client_key, hash64(l->hw_address, hash));
     return hash64(bytes_of(&l->address, sizeof l->address), hash);
@@ -76,6 +83,7 @@ int __wrap_event_store_put(struct db *db, const struct event_row *row)
             heap_owner(),
             k->text);
     }
+    n_changes += row->author.n > 0 && k->sequence == now.sequence;
     *k = now;
     return __real_event_store_put(db, row);
 }
