@@ -15,11 +15,12 @@ import * as network from "./dashboard/page_network.js";
 import * as networks from "./dashboard/page_networks.js";
 import * as settings from "./dashboard/page_settings.js";
 import * as stranger from "./dashboard/page_stranger.js";
+import * as tokens from "./dashboard/page_tokens.js";
 
 const PERIOD_MS = 2000;
 const NAV = { home: "Home", networks: "Networks", machines: "Clients", activity: "Activity", cluster: "Cluster", settings: "Settings" };
-const PAGES = { home, networks, address: network, machines, machine, activity, cluster, settings, stranger };
-const ABOVE = { address: "networks", machine: "machines", stranger: "home" };
+const PAGES = { home, networks, address: network, machines, machine, activity, cluster, settings, stranger, tokens };
+const ABOVE = { address: "networks", machine: "machines", stranger: "home", tokens: "cluster" };
 const MOVED = { // addresses that people may have kept from earlier versions
   nodes: () => "cluster",
   pools: () => "networks",

@@ -11,7 +11,8 @@ addEventListener("hashchange", () => { limit = STEP; newest = null; });
 
 function placeOf(e) {
   if (e.kind.startsWith("settings-")) return "settings";
-  if (/^(new-client|offers-ignored|client-id-shared|blocked|reserved|labelled)$/.test(e.kind)) {
+  if (e.kind.startsWith("token-")) return "tokens";
+  if (/^(new-client|offers-ignored|client-id-shared|(un)?blocked|reserv.*|label.*|lease.*|quarantine-ended|name-assigned)$/.test(e.kind)) {
     return e.hw_address ? to("machine", e.hw_address) : e.address ? to("address", e.address) : "machines";
   }
   return e.network ? to("networks", e.network) : "cluster";
@@ -30,7 +31,7 @@ export function render({ activity, truncated }, { query }) {
   const shown = activity.filter((e) => e.at <= newest), fresh = activity.length - shown.length;
   const tab = (words, by) => h("a", { href: `#${to("activity", { by })}`, "aria-current": (query.by === "people") === !!by && "true" }, words);
   return { title: "Activity", content: [
-    h("header", { class: "lead" }, h("h1", {}, "Activity"), h("p", {}, "All nodes keep the same list. Blocks, names and reservations are in it while they last. ",
+    h("header", { class: "lead" }, h("h1", {}, "Activity"), h("p", {}, "All nodes keep the same list, with every change and who made it. ",
       "What a client did is on ", link("its own page", "machines"), ".")),
     h("nav", { class: "tabs", "aria-label": "Show" }, tab("Everything"), tab("Done by people", "people"),
       fresh > 0 && button(`${fresh} new`, () => { newest = null; redraw(); }, "main")),

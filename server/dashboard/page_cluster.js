@@ -3,6 +3,7 @@
 import { button, h, link, nodeLink, to } from "./dom.js";
 import { detailsOf, isEmergency } from "./alert.js";
 import { ask, may } from "./ask.js";
+import { tokensEntry } from "./page_tokens.js";
 import { receiverFacts, receiverList } from "./receivers.js";
 import { state } from "./state.js";
 import { act, propose } from "./tell.js";
@@ -103,6 +104,7 @@ export function render() {
     status.rogue_servers.length > 0 && part("Rogue DHCP servers", status.rogue_servers.map((r) => h("p", {},
       link(r.server, to("stranger", r.network, r.server)), ` in ${r.network}${r.accepted_by ? ", accepted" : ""}`))),
     part(`Notifications from node ${status.node}`, receiverList(status.receivers)),
+    part("Tokens", tokensEntry()),
     part("Version", h("p", { class: "row" }, `Node ${status.node} runs Leasehold ${status.version}. Feature level ${level} is active`,
       possible > level ? [`. All nodes support level ${possible}.`, may("admin") && button("Finish the upgrade", () => finish(possible))]
         : ", the highest that all nodes support.")),

@@ -2,8 +2,9 @@
 
 import { button, draw, h, nodeLink } from "./dom.js";
 import { access, ask, Refused, Unable } from "./ask.js";
-import { changed, keep, where } from "./state.js";
+import { keep, where } from "./state.js";
 import { act, tell } from "./tell.js";
+import { tokenForm } from "./token_form.js";
 import { exact, sentence } from "./words.js";
 
 const MAY = { read: "look at everything", operate: "change clients, but no settings", admin: "change everything" };
@@ -41,18 +42,11 @@ export const signedIn = () => access.by === "session"
 export const continueAt = (member) => nodeLink(`Continue at node ${member.node}`, member.https, location.hash.slice(1));
 
 export function render() {
-  const token = h("input", { id: "token", type: "password", autocomplete: "current-password", required: true });
-  const use = async (event) => {
-    event.preventDefault();
-    if (await signIn({ token: token.value.trim() })) await changed();
-    else token.select();
-  };
   return { title: "Sign in", content: h("section", { class: "door" },
     h("span", { class: "mark large", "aria-hidden": "true" }, Array.from({ length: 6 }, () => h("i"))),
     h("h1", {}, "Sign in"), refusal,
     h("p", {}, `Run this on the node ${location.hostname}. It prints a link that signs you in.`),
     h("pre", {}, h("code", {}, "leasehold dashboard")),
     h("p", { class: "quiet" }, "The link works once, for two minutes. The command then says who used it."),
-    h("details", {}, h("summary", {}, "Use a token instead"), h("form", { class: "field", onsubmit: use },
-      h("label", { for: "token" }, "Token"), token, h("button", { class: "button main" }, "Sign in")))) };
+    tokenForm(signIn)) };
 }

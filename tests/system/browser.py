@@ -108,7 +108,6 @@ class Browser:
         self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
         self.open(node, page)
         token = self.until(lambda: self.driver.find_element(By.ID, "token"))
-        self.click("Use a token instead")
         token.send_keys(node.tokens[role], Keys.ENTER)
         self.sees("Seen by node")
 

@@ -288,7 +288,6 @@ def test_a_new_user_presses_enter_and_is_signed_in(office, browser):
 
     visit(browser, url)
     browser.sees("This link was used already")
-    browser.press("Use a token instead")
     browser.type("Token", "lht_wrong\n")
     browser.sees("does not know the token")
     browser.looks_right("enter")

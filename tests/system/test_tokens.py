@@ -1,0 +1,206 @@
+"""Cluster tokens: every node accepts one until it is removed or expires, and nobody can read its hash."""
+import ctypes
+import hashlib
+import json
+import os
+import subprocess
+
+import pytest
+from browser import Browser
+from conftest import LEASEHOLD, network, no_crash
+from https import ROLES, offer
+from lab import Lab, wait_for
+from selenium.webdriver.common.by import By
+from selenium.webdriver.common.keys import Keys
+from test_https import ask, routes
+from test_sign_in import JSON, session
+
+
+@pytest.fixture(scope="module")
+def lab():
+    with Lab(LEASEHOLD) as lab:
+        for node in lab.nodes.values():
+            offer(node)
+        lab.start(network())
+        yield lab
+        no_crash(lab)
+
+
+def add(node, name, role, *words):
+    return node.ctl("token", "add", name, "--role", role, "--cluster", *words).strip()
+
+
+def failure(node, *words):
+    done = subprocess.run([LEASEHOLD, "token", *words], capture_output=True, text=True,
+                          env={**os.environ, "LEASEHOLD_SOCKET": node.socket})
+    assert not done.stdout
+    return done.returncode, done.stderr
+
+
+def statuses(lab, token, source):
+    """A wrong token counts against its source address, so each test has its own."""
+    return [ask(node, "GET", "/v1/access", token, source=source)[0] for node in lab.nodes.values() if node.is_running()]
+
+
+def restart(*nodes):
+    for node in nodes:
+        node.start()
+    assert wait_for(lambda: all(node.is_ready() for node in nodes))
+
+
+def test_a_removed_token_and_its_sessions_are_refused_on_every_node_at_once(lab):
+    token = add(lab.nodes[1], "desk", "operate")
+    assert statuses(lab, token, "127.0.2.1") == [200] * 3
+    assert json.loads(ask(lab.nodes[3], "GET", "/v1/access", token)[2])["name"] == "token desk"
+    assert ask(lab.nodes[2], "GET", "/v1/tokens", token)[0] == 403
+    sessions = [(node, session(node, name="Desk", token=token)) for node in lab.nodes.values()]
+    status, _, text = ask(lab.nodes[1], "POST", "/v1/session", body=json.dumps({"name": "other", "token": token}), headers=JSON)
+    assert status == 401 and "another name" in text
+    listed = json.loads(lab.nodes[3].ctl("token", "list", "--cluster", "--json"))
+    assert [(t["name"], t["role"], t["author"]) for t in listed] == [("desk", "operate", "root")]
+
+    assert json.loads(lab.nodes[2].ctl("token", "remove", "desk", "--cluster", "--json"))["lagging"] == []
+    assert statuses(lab, token, "127.0.2.1") == [401] * 3
+    assert [ask(node, "GET", "/v1/access", headers=headers)[0] for node, headers in sessions] == [401] * 3
+    add(lab.nodes[1], "desk", "operate")  # the name alone revives nothing
+    assert statuses(lab, token, "127.0.2.1") == [401] * 3
+    lab.nodes[1].ctl("token", "remove", "desk", "--cluster")
+
+
+def test_an_expired_token_and_its_sessions_are_refused_on_every_node(lab):
+    node = lab.nodes[2]
+    token = add(node, "visitor", "read", "--for", "8s")
+    mine = session(node, token=token)
+    assert wait_for(lambda: statuses(lab, token, "127.0.2.2") == [401] * 3, 30, 0.3)
+    assert ask(node, "GET", "/v1/access", headers=mine)[0] == 401
+    for _ in range(12):  # a program that keeps trying does not lock its host out
+        status, _, text = ask(node, "GET", "/v1/access", token, source="127.0.2.2")
+        assert status == 401 and "has expired" in text
+    assert "expired" in node.ctl("token", "list", "--cluster").splitlines()[1].split()
+
+
+def test_bad_input_is_refused_with_the_reason(lab):
+    node = lab.nodes[1]
+    add(node, "taken", "read")
+    for words, code, reason in (
+            ("add taken --role read --cluster", 1, "a cluster token has this name"),
+            ("add Upper --role read --cluster", 2, "expected a name"),
+            ("add .. --role read --cluster", 1, "name: expected"),
+            ("add x --cluster", 2, "needs --role"),
+            ("add x --role read --cluster --for 90", 2, "expected a duration"),
+            ("add x --role read --cluster --for 0", 2, "expected a duration"),
+            (f"add x --role read --for 1d --tokens {node.tokens_file}", 2, "--for needs --cluster"),
+            (f"add x --role read --cluster --tokens {node.tokens_file}", 2, "is in no file"),
+            ("remove nobody --cluster", 1, "no cluster token has this name"),
+            (f"remove taken --tokens {node.tokens_file}", 1, "needs --cluster")):
+        got, said = failure(node, *words.split())
+        assert got == code and reason in said, (words, got, said)
+    node.ctl("token", "remove", "taken", "--cluster")
+
+
+def rows_of(image):
+    """The uncompressed rows of a snapshot: a zstd frame between its header and its checksum."""
+    frame, rows = image[image.index(b"\x28\xb5\x2f\xfd"):-8], ctypes.create_string_buffer(1 << 20)
+    n = ctypes.CDLL("libzstd.so.1").ZSTD_decompress(rows, ctypes.c_size_t(len(rows)), frame, ctypes.c_size_t(len(frame)))
+    assert n > 0
+    return rows.raw[:n]
+
+
+def test_no_role_reads_a_token_or_its_hash(lab, tmp_path):
+    node = lab.nodes[1]
+    token = add(node, "hidden", "admin")
+    digest = hashlib.sha256(token.encode()).digest()
+    assert node.sql("select hash from token where name = cast('hidden' as blob)") == [(digest,)]
+
+    def sql(text, role):
+        return ask(node, "POST", "/v1/sql", node.tokens[role], json.dumps({"sql": text}))
+
+    tables = [name for name, in node.sql("select name from sqlite_schema where type in ('table', 'view')")]
+    for role in ROLES:
+        texts = [ask(node, method, path, node.tokens[role])[2] for method, path, _ in routes() if method == "GET"]
+        texts += [sql(f"select * from {name}", role)[2] for name in tables]
+        assert sum("hidden" in text for text in texts) >= 3  # the tokens, the events and the activity
+        assert not [text for text in texts if token[4:] in text or digest.hex() in text.lower()]
+        guess = f"select count(*) from token where hash = x'{digest.hex()}' or length(hash)"
+        assert json.loads(sql(guess, role)[2])["rows"] == [[0]]
+        for join in ("natural join {}", "join {} using (hash)"):
+            status, _, text = sql("select count(*) from token " + join.format(f"(select x'{digest.hex()}' as hash)"), role)
+            assert status == 400 and "token.hash is secret" in text
+
+    node.ctl("snapshot", "save", str(tmp_path / "backup"))
+    rows = rows_of((tmp_path / "backup").read_bytes())
+    assert b"token=hidden" in rows and digest not in rows
+    assert not [n for n in lab.nodes.values() if token[4:] in n.log_text() or digest.hex() in n.log_text()]
+    node.ctl("token", "remove", "hidden", "--cluster")
+
+
+def test_a_token_works_without_quorum_and_a_node_that_was_down_learns_of_its_removal(lab):
+    first, second, third = lab.nodes.values()
+    kept, removed = add(first, "kept", "read"), add(first, "gone", "read")
+    third.stop()
+    assert wait_for(first.is_ready)
+    first.ctl("token", "remove", "gone", "--cluster")
+    first.kill()
+    second.kill()
+    second.start()
+    assert wait_for(lambda: second.ctl("status", check=False))
+    assert statuses(lab, kept, "127.0.2.3") == [200]
+    assert failure(second, "remove", "kept", "--cluster")[0] == 4
+    restart(first, third)
+    assert statuses(lab, kept, "127.0.2.3") == [200] * 3 and statuses(lab, removed, "127.0.2.3") == [401] * 3
+    first.ctl("token", "remove", "kept", "--cluster")
+
+
+def sign_in(browser, node, name, token, page="home"):
+    browser.open(node, page)
+    browser.type("Name", name)
+    browser.type("Token", token + Keys.ENTER)
+
+
+def test_an_admin_gives_a_colleague_a_login_that_survives_its_node_by_keyboard_alone(lab, tmp_path):
+    first, second, third = lab.nodes.values()
+    boss = add(first, "boss", "admin")
+    with Browser(third.namespace, str(tmp_path)) as browser:
+        browser.open(first)
+        for label, purpose in (("Name", "username"), ("Token", "current-password")):  # for password managers
+            assert browser.field(label).get_attribute("autocomplete") == purpose
+        sign_in(browser, first, "other", boss)
+        browser.sees("This token has another name.")
+        browser.looks_right("token-form")
+        sign_in(browser, first, "boss", boss, "cluster")
+        browser.press("Manage tokens")
+        browser.press("Add a token")
+        browser.type("Name", "no name" + Keys.ENTER)
+        browser.sees("expected 1 to 40 of a-z")
+        browser.looks_right("token-add")
+        browser.type("Name", "Alice")
+        browser.tab_to("Valid for")
+        browser.keys("9")
+        browser.press("Add the token")
+        browser.sees("This is the token alice", "Expires in 3 months", "by token boss")
+        assert browser.focus() == "Copy"
+        token = browser.driver.find_element(By.ID, "secret").text
+        browser.looks_right("tokens")
+        browser.press("Done")
+        browser.misses(token)
+
+        first.kill()
+        sign_in(browser, second, "alice", token, "tokens")
+        browser.sees("Seen by node 2", "Signed in as token alice", "Only an admin manages tokens.")
+        colleague = browser.driver.current_window_handle
+        browser.driver.switch_to.new_window("tab")
+        assert wait_for(third.is_ready)
+        sign_in(browser, third, "boss", boss, "tokens")
+        browser.press("Remove alice")
+        browser.looks_right("token-remove")
+        browser.press("Remove the token")
+        browser.sees("The token alice is removed.")
+        browser.driver.close()
+        browser.driver.switch_to.window(colleague)
+        browser.sees("Or use your token")
+        restart(first)
+        browser.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+        for node in lab.nodes.values():
+            sign_in(browser, node, "alice", token)
+            browser.sees("This node does not know the token.")
+        assert not browser.complaints()
