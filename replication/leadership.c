@@ -20,11 +20,23 @@ bool leadership_prefers(const struct leadership_candidate *a, const struct leade
     if (a->is_leaving != b->is_leaving) {
         return b->is_leaving;
     }
+    if (a->n_silent != b->n_silent) {
+        return a->n_silent < b->n_silent;
+    }
+    if (a->is_witness != b->is_witness) {
+        return b->is_witness;
+    }
     /* Hysteresis: a disk 4 times slower loses the lead; it must be under 2 times to regain it. */
     if (is_slower(b, a, 4)) {
         return true;
     }
     return !is_slower(a, b, 2) && a->cost_ms < b->cost_ms;
+}
+
+bool leadership_is_urgent(
+    const struct leadership_candidate *self, const struct leadership_candidate *successor)
+{
+    return self->is_leaving || (self->is_witness && !successor->is_witness);
 }
 
 const struct leadership_candidate *leadership_successor(

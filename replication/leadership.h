@@ -11,6 +11,10 @@
  * if it is the leader. So the node with the lowest delay thresholds is preferred, unless it is
  * leaving, serves fewer networks, or has a slow disk, which would delay every client. A wrong
  * choice costs milliseconds, never an entry, because Raft still holds an election.
+ *
+ * A witness ranks below every ready server that stays, unless it hears more voters. If the servers
+ * are cut off from each other, only the witness can give both of them quorum, and the clients may
+ * be on either side.
  */
 enum {
     LEADERSHIP_UNSERVED_MS = 3600 * 1000, /* the cost of a network that is not served */
@@ -21,7 +25,9 @@ struct leadership_candidate {
     uint32_t node;
     bool can_lead;          /* a voter whose status is fresh */
     bool is_ready;          /* reports that it has quorum and has caught up */
-    bool is_leaving;        /* drained by an operator, or its disk is full or hangs */
+    bool is_leaving;        /* drained or stopping, or its disk is full or hangs */
+    bool is_witness;        /* answers no clients, and may be far away */
+    unsigned n_silent;      /* voters that it does not hear; 0 in a cluster without a witness */
     unsigned write_ms;      /* duration of a write to its log; 0: not known */
     uint64_t cost_ms;       /* sum of its delay thresholds over all networks */
     uint64_t applied_index; /* as last reported */
@@ -30,6 +36,11 @@ struct leadership_candidate {
 /* Returns whether @a would be a better leader than @b, which may be the current one. Returns false
  * for equals. */
 bool leadership_prefers(const struct leadership_candidate *a, const struct leadership_candidate *b);
+
+/* Returns whether the leader @self should hand over to the preferable @successor at once, instead
+ * of waiting to see whether that stays preferable. */
+bool leadership_is_urgent(
+    const struct leadership_candidate *self, const struct leadership_candidate *successor);
 
 /* Returns the best candidate other than @self that can lead, or NULL. Among equals, the one that
  * has applied the most wins. */

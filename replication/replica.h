@@ -40,6 +40,7 @@ struct replica_config {
     unsigned n_members;
     struct replica_member members[MEMBERS_MAX]; /* initial; the Raft configuration overrides it */
     bool joins;              /* an empty directory joins a cluster, and does not bootstrap */
+    bool is_witness;         /* it has no links: it stores the log and votes, and avoids leading */
     struct peer_https https; /* advertised to the other nodes */
     bool rejoins;      /* the log was lost, and may be behind the database until it is complete */
     bool is_fenced;    /* it joins because a recovery has replaced its cluster (fence.h) */
@@ -125,6 +126,7 @@ enum replica_transfer_outcome {
     REPLICA_NO_MEMBER = 1, /* there is no such node */
     REPLICA_NO_LEADER = 2,
     REPLICA_NOT_READY = 3, /* the node is unreachable, or has not caught up */
+    REPLICA_WITNESS = 4,   /* the node is a witness, which would hand the leadership back at once */
 };
 
 /*
@@ -349,6 +351,9 @@ bool replica_is_caught_up(const struct replica *r);
 /* Returns whether this node has just started and does not serve yet, which is not an error. */
 bool replica_is_starting(const struct replica *r);
 
+/* Half the shortest election timeout: a candidate needs two round trips, for pre-vote and vote. */
+enum { REPLICA_DISTANT_MS = 250 };
+
 /* This node's view of a member, which may be itself. */
 struct replica_peer {
     uint32_t node;
@@ -361,6 +366,9 @@ struct replica_peer {
     uint32_t leader;  /* as it reports; 0: none */
     bool disk_hangs;
     unsigned write_ms; /* median duration of a write to its log; 0: not known */
+    bool is_witness;   /* by its last status; false if it has sent none since this node started */
+    unsigned round_trip_ms; /* between it and this node, smoothed; 0: not known */
+    bool is_distant;        /* that has been above REPLICA_DISTANT_MS for a minute */
     enum member_role role;
     bool is_joining;       /* to become a voter once it has caught up */
     unsigned level;        /* highest feature level that it supports; 0: not reported */

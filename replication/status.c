@@ -42,8 +42,12 @@ bool status_init(struct status_table *t, const struct replica_config *config)
         insert_sorted(t, &config->members[i]);
     }
     self = status_index_of(t, config->node);
+    if (self < 0) {
+        return false;
+    }
     t->self = (unsigned)self;
-    return self >= 0;
+    t->members[self].is_witness = config->is_witness;
+    return true;
 }
 
 /* Returns a slot for a new member: an unused one, or that of a former member; -1: none. */
@@ -197,6 +201,41 @@ static void measure_delay(struct member *m, const struct peer_status *s, struct 
     m->late_ms = offset - m->offset_ms;
 }
 
+struct instant status_echo(const struct status_table *t, unsigned i, struct instant monotonic)
+{
+    const struct member *m = &t->members[i];
+    int64_t age_ms = monotonic.ms - m->received_at.ms;
+    int64_t sent_ms = m->round_trip.sent_at.ms;
+    bool is_usable = sent_ms > 0 && sent_ms <= INT64_MAX - t->timeout_ms && age_ms >= 0 &&
+                     age_ms <= t->timeout_ms;
+
+    return (struct instant){ is_usable ? sent_ms + age_ms : 0 };
+}
+
+/* Smooths the round trip as TCP does (RFC 6298). A sample counts as at most the peer timeout,
+ * because a node that was paused reads old echoes. */
+static void measure_round_trip(
+    const struct status_table *t,
+    struct member_round_trip *trip,
+    const struct peer_status *s,
+    struct instant monotonic)
+{
+    int64_t ms = monotonic.ms - s->echo.ms;
+
+    trip->sent_at = s->monotonic;
+    if (s->echo.ms == 0 || ms < -1) { /* -1 comes from rounding; less, from before a reboot */
+        return;
+    }
+
+    unsigned us = ms < 1 ? 1 : (unsigned)(ms < t->timeout_ms ? ms : t->timeout_ms) * 1000;
+
+    trip->smoothed_us = trip->smoothed_us == 0 ? us : (7 * trip->smoothed_us + us) / 8;
+    trip->distant.on_ms = STATUS_DISTANT_FOR_MS;
+    trip->distant.off_ms = STATUS_NEAR_FOR_MS;
+    (void)event_latch_update(
+        &trip->distant, trip->smoothed_us > REPLICA_DISTANT_MS * 1000, monotonic);
+}
+
 void status_connected(struct status_table *t, unsigned i, bool is_up)
 {
     t->members[i].has_offset = t->members[i].has_offset && !is_up;
@@ -213,6 +252,7 @@ void status_record(
     m->received_at = now->monotonic;
     m->wall = s->wall;
     measure_delay(m, s, now->monotonic);
+    measure_round_trip(t, &m->round_trip, s, now->monotonic);
     m->skew_ms = s->wall.ms + m->late_ms - now->wall.ms;
     m->applied_index = s->applied_index;
     m->digest = (struct digest){ s->digest_high, s->digest_low };
@@ -220,6 +260,9 @@ void status_record(
     m->leader = s->leader;
     m->has_majority = s->has_majority;
     m->has_time_server = s->has_time_server;
+    m->is_witness = s->is_witness;
+    m->is_stopping = s->gossip.is_stopping;
+    m->n_silent = s->n_silent;
     m->since = s->since;
     m->disk_hangs = s->disk_hangs;
     m->write_ms = s->write_ms;
@@ -339,6 +382,9 @@ void status_describe(
         .leader = m->leader,
         .disk_hangs = m->disk_hangs,
         .write_ms = m->write_ms,
+        .is_witness = m->is_witness,
+        .round_trip_ms = (m->round_trip.smoothed_us + 999) / 1000,
+        .is_distant = m->round_trip.distant.is_on,
         .https = m->https,
         .is_leaving = m->is_leaving,
         .receivers = m->receivers,

@@ -46,6 +46,13 @@ struct member_progress {
     bool is_stalled;
 };
 
+/* The round trip to a member, measured by the echo in its status messages. */
+struct member_round_trip {
+    struct instant sent_at;     /* of its last status, by its own monotonic clock; 0: not sent */
+    unsigned smoothed_us;       /* 0: not known */
+    struct event_latch distant; /* on: above REPLICA_DISTANT_MS */
+};
+
 struct member {
     uint32_t node;
     enum member_role role;
@@ -59,10 +66,12 @@ struct member {
     bool has_offset;
     int64_t offset_ms; /* our monotonic clock minus its own, without delay */
     int64_t skew_ms;
+    struct member_round_trip round_trip;
     uint64_t applied_index, term;
     struct member_progress progress;
     uint32_t leader;
-    bool has_majority, has_time_server;
+    bool has_majority, has_time_server, is_witness, is_stopping;
+    unsigned n_silent;    /* voters that it does not hear */
     struct instant since; /* its cluster_clock.since (clock.h); 0: none */
     bool disk_hangs;
     unsigned write_ms; /* duration of a write to its log; 0: not reported */
@@ -118,6 +127,12 @@ void status_record(
     unsigned i,
     const struct peer_status *s,
     const struct status_times *now);
+
+/* How long a round trip must stay above or below REPLICA_DISTANT_MS, until that counts. */
+enum { STATUS_DISTANT_FOR_MS = 60000, STATUS_NEAR_FOR_MS = 10000 };
+
+/* Returns the `echo` for a status message that is sent to member @i at @monotonic. */
+struct instant status_echo(const struct status_table *t, unsigned i, struct instant monotonic);
 
 /* Records that the connection to member @i went up or down. The member may have rebooted, so its
  * clock offset is measured again. */

@@ -4,10 +4,11 @@
 /*
  * Leadership transfer (thesis 3.10): decides when the leader hands over to another node.
  *
- * It does so at once when it is stopping or drained, or its disk is nearly full or hangs; when
- * another node has been preferable for PREFER_MS (leadership.h); and at an operator's request. A
- * transfer takes a few milliseconds, during which nothing is proposed. A failed one is aborted
- * after an election timeout, and this node remains leader.
+ * It does so at once when it is stopping or drained, its disk is nearly full or hangs, or it is a
+ * witness and a server is ready; when another node has been preferable for PREFER_MS
+ * (leadership.h); and at an operator's request. A transfer takes a few milliseconds, during which
+ * nothing is proposed. A failed one is aborted after an election timeout, and this node remains
+ * leader.
  */
 enum {
     AGAIN_MS = 2000,   /* between two attempts */
@@ -34,9 +35,20 @@ static uint64_t cost_of(const struct replica *r, unsigned i)
     return cost;
 }
 
+static bool has_witness(const struct status_table *t)
+{
+    for (unsigned i = 0; i < t->n; i++) {
+        if (t->members[i].is_witness && t->members[i].role == MEMBER_VOTER) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void find_candidates(const struct replica *r, struct leadership_candidate c[MEMBERS_MAX])
 {
     struct instant now = replica_now(r);
+    bool counts_silent = has_witness(&r->status);
 
     for (unsigned i = 0; i < r->status.n; i++) {
         const struct member *m = &r->status.members[i];
@@ -47,7 +59,10 @@ static void find_candidates(const struct replica *r, struct leadership_candidate
             .is_ready = m->has_majority && !m->progress.is_stalled,
             .is_leaving = store_is_draining(r->store, m->node) ||
                           store_role(r->store, m->node) == STORE_REMOVED ||
-                          store_role(r->store, m->node) == STORE_STANDBY || m->disk_hangs,
+                          store_role(r->store, m->node) == STORE_STANDBY || m->disk_hangs ||
+                          m->is_stopping,
+            .is_witness = m->is_witness,
+            .n_silent = counts_silent ? m->n_silent : 0,
             .write_ms = m->write_ms,
             .cost_ms = cost_of(r, i),
             .applied_index = m->applied_index,
@@ -107,6 +122,9 @@ int replica_transfer(struct replica *r, uint32_t node)
     if (node == leader) {
         return 0;
     }
+    if (r->status.members[i].is_witness) {
+        return REPLICA_WITNESS;
+    }
     if (leader == 0) {
         return REPLICA_NO_LEADER;
     }
@@ -155,7 +173,8 @@ void succession_tick(struct replica *r, struct instant now)
     if (instant_is_never(r->succession.preferred_since)) {
         r->succession.preferred_since = now;
     }
-    if ((self->is_leaving || now.ms - r->succession.preferred_since.ms >= PREFER_MS) &&
+    if ((leadership_is_urgent(self, successor) ||
+         now.ms - r->succession.preferred_since.ms >= PREFER_MS) &&
         !instant_before(now, r->succession.not_before)) {
         r->succession.not_before = instant_add_ms(now, AGAIN_MS);
         log_info("step-down", "to=%u", successor->node);

@@ -120,6 +120,8 @@ static void own_status(
         .digest_high = digest.high,
         .digest_low = digest.low,
         .https = r->config.https,
+        .is_witness = r->config.is_witness,
+        .n_silent = status_count_voters(&r->status) - status_count_fresh(&r->status, now.monotonic),
         .log_end = replica_log_end(r),
         .question = r->confirmations.question,
         .disk_hangs = replica_disk_hangs(r),
@@ -155,6 +157,7 @@ static void update_status(struct replica *r)
     for (unsigned i = 0; i < r->status.n; i++) {
         if (i != r->status.self) {
             m.status.answered = r->status.members[i].question;
+            m.status.echo = status_echo(&r->status, i, now.monotonic);
             rollback_fill_reply(r, r->status.members[i].node, &m.status);
             claim_fill_reply(r, i, &m.status);
             r->ops.send(r->ops.data, r->status.members[i].node, &m);

@@ -150,8 +150,42 @@ static void return_to_pre_vote(struct guard *g)
     }
 }
 
+/*
+ * Moves the random election timeout of a node that campaigns last beyond the longest one of the
+ * others, with two ticks to spare. So any other voter whose log suffices is elected first. Two
+ * candidates that are a round trip of 200 ms apart would otherwise often split the vote.
+ */
+static void campaign_last(struct guard *g)
+{
+    struct raft *r = g->raft;
+    unsigned *timeout = r->state == RAFT_FOLLOWER ? &r->follower_state.randomized_election_timeout
+                                                  : &r->candidate_state.randomized_election_timeout;
+
+    if (g->options.campaigns_last && (r->state == RAFT_FOLLOWER || r->state == RAFT_CANDIDATE) &&
+        *timeout <= 2 * r->election_timeout) {
+        *timeout += r->election_timeout + 2 * r->heartbeat_timeout;
+    }
+}
+
+/*
+ * libraft refuses votes until its own election timeout has expired, which is too late on a node
+ * that campaigns last. That node forgets a silent leader after the shortest timeout (thesis 4.2.3),
+ * less the time by which its last heartbeat may have come after the candidate's.
+ */
+static void forget_silent_leader(struct guard *g)
+{
+    struct raft *r = g->raft;
+
+    if (g->options.campaigns_last && r->state == RAFT_FOLLOWER &&
+        g->io->time(g->io) - r->election_timer_start + r->heartbeat_timeout >=
+            r->election_timeout) {
+        r->follower_state.current_leader.id = 0;
+    }
+}
+
 void guard_election_tick(struct guard *g)
 {
+    campaign_last(g);
     return_to_pre_vote(g);
     if (g->is_single_voter && guard_election_may_campaign(g)) {
         g->is_single_voter = false;
@@ -172,6 +206,7 @@ static bool is_given(const struct guard *g, const struct raft_request_vote *vote
 
 bool guard_election_request(struct guard *g, const struct raft_request_vote *vote)
 {
+    forget_silent_leader(g);
     if (is_given(g, vote) && guard_acts(g, GUARD_VOTE_ONCE)) {
         return false;
     }

@@ -82,6 +82,7 @@ struct guard_options {
     /* Returns true, and fills @ret_owed, if the log may lack entries that this node acknowledged
      * before its data directory was rolled back. May be NULL. */
     bool (*owes)(void *data, struct guard_owed *ret_owed);
+    bool campaigns_last;         /* let the other voters win elections, as a witness does */
     uint64_t rules_off;          /* one bit per rule, for the tests that show why each is needed */
     unsigned append_entries_max; /* 0: the default */
     size_t append_bytes_max;

@@ -118,6 +118,16 @@ void mesh_peer_addresses(const struct mesh *m, struct mesh_addresses *ret_addres
     *ret_addresses = addresses;
 }
 
+/* Returns whether @address stands for all addresses of its host, so that nobody can dial it. A node
+ * in a container or behind NAT listens on such an address. */
+static bool is_wildcard(struct bytes address)
+{
+    const uint8_t *colon = address.n == 0 ? NULL : memrchr(address.at, ':', address.n);
+    struct bytes host = bytes_of(address.at, colon == NULL ? 0 : (size_t)(colon - address.at));
+
+    return bytes_equal(host, bytes_of_text("0.0.0.0")) || bytes_equal(host, bytes_of_text("[::]"));
+}
+
 void mesh_learn_addresses(struct mesh *m, const struct peer_hello *hello)
 {
     for (unsigned i = 0; i < hello->n_addresses; i++) {
@@ -125,7 +135,8 @@ void mesh_learn_addresses(struct mesh *m, const struct peer_hello *hello)
         struct link *l = mesh_link(m, entry->node);
         bool knows_better = l != NULL && entry->node != hello->node && l->current != NULL;
 
-        if (l != NULL && !knows_better && entry->address.n < sizeof l->advertised) {
+        if (l != NULL && !knows_better && !is_wildcard(entry->address) &&
+            entry->address.n < sizeof l->advertised) {
             memset(l->advertised, 0, sizeof l->advertised);
             memcpy(l->advertised, entry->address.at, entry->address.n);
         }

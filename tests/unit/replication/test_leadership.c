@@ -86,6 +86,38 @@ TEST(of_equals_the_one_that_is_furthest_inherits)
     assert_int_equal(leadership_successor(c, 3, 1)->node, 2);
 }
 
+TEST(a_witness_hands_over_at_once_but_only_to_a_server_that_is_ready_and_stays)
+{
+    struct leadership_candidate witness = candidate(3, 0), server = candidate(1, 20000);
+
+    witness.is_witness = true;
+    witness.write_ms = 1;
+    server.write_ms = 300; /* or the two would pass the leadership back and forth */
+    assert_true(leadership_prefers(&server, &witness));
+    assert_false(leadership_prefers(&witness, &server));
+    assert_true(leadership_is_urgent(&witness, &server));
+    assert_false(leadership_is_urgent(&server, &witness));
+    assert_false(leadership_is_urgent(&witness, &witness));
+    server.is_leaving = true;
+    assert_true(leadership_prefers(&witness, &server));
+    assert_true(leadership_is_urgent(&server, &witness));
+    server.is_leaving = server.is_ready = false;
+    assert_false(leadership_prefers(&server, &witness));
+}
+
+TEST(a_witness_leads_while_the_servers_do_not_hear_each_other)
+{
+    struct leadership_candidate witness = candidate(3, 0), server = candidate(1, 0);
+
+    witness.is_witness = true;
+    server.n_silent = 1;
+    assert_true(leadership_prefers(&witness, &server));
+    assert_false(leadership_prefers(&server, &witness));
+    assert_false(leadership_is_urgent(&server, &witness));
+    witness.n_silent = 1; /* the other server is down */
+    assert_true(leadership_prefers(&server, &witness));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -95,6 +127,8 @@ int main(void)
             a_node_that_has_caught_up_is_preferred_but_any_that_is_heard_relieves_a_full_one),
         cmocka_unit_test(
             a_slow_disk_loses_the_leadership_and_gets_it_back_when_it_is_nearly_as_fast_as_the_others),
+        cmocka_unit_test(a_witness_hands_over_at_once_but_only_to_a_server_that_is_ready_and_stays),
+        cmocka_unit_test(a_witness_leads_while_the_servers_do_not_hear_each_other),
         cmocka_unit_test(the_heir_is_the_best_of_the_others),
         cmocka_unit_test(of_equals_the_one_that_is_furthest_inherits),
     };
