@@ -1,7 +1,7 @@
 add_executable(leasehold-sim
   sim/audit.c sim/breaks.c sim/changes.c sim/check.c sim/client.c sim/clocks.c sim/database.c sim/disk.c sim/entropy.c sim/event.c sim/faults.c sim/growth.c sim/heap.c sim/images.c sim/io.c sim/jobs.c
   sim/lan.c sim/late_clocks.c sim/losses.c sim/machine.c sim/main.c sim/log_matching.c sim/members.c sim/names.c
-  sim/node.c sim/node_dir.c sim/node_log.c sim/node_ops.c sim/node_wire.c sim/office.c sim/majority_rule.c sim/outgoing.c sim/random.c sim/records.c sim/settings.c sim/settled.c sim/upgrade.c sim/world.c
+  sim/node.c sim/node_dir.c sim/node_log.c sim/node_ops.c sim/node_wire.c sim/office.c sim/majority_rule.c sim/outgoing.c sim/random.c sim/records.c sim/settings.c sim/settled.c sim/upgrade.c sim/witness.c sim/world.c
   sim/backup.c sim/imports.c sim/recovery.c
   sim/breaks_successor.c sim/node_fence.c sim/successor.c
   sim/lone.c sim/reserved_alone.c
@@ -12,7 +12,7 @@ target_link_libraries(leasehold-sim PRIVATE flags test_support exchange dhcp6 re
 # functions of the server in their places before the linker can: the simulator is of no use with it.
 as_older_program(leasehold-sim)
 foreach(function clock_latest event_store_put getrandom guard_new headroom_is_sure headroom_of_lease lease_is_held lease_is_of name_table_of_name names_add named_dirs_are_applied named_dirs_lack origin_admit rollback_get_owed pending_resolve
-    levels_at levels_has levels_lowest status_confirms store_apply store_level subnet_pool_of transition_release upkeep_stamp wall_clocks_consensus
+    leadership_is_urgent leadership_prefers levels_at levels_has levels_lowest status_confirms store_apply store_level subnet_pool_of transition_release upkeep_stamp wall_clocks_consensus
     state_forget_outages lease_hold_time wall_passed_at_most
     doubt_is_usurped doubt_needs_probe fence_judge longest_hold_of
     exchange6_holder_state headroom_left rules6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
@@ -107,6 +107,9 @@ sim_test(leasehold-sim names ARGS --names SEEDS 1 6)
 # The audit log and the tokens: with changes of members and versions, and with an operator at work.
 sim_test(leasehold-sim audit ARGS --audit SEEDS 1 4)
 sim_test(leasehold-sim audit_office ARGS --audit --names --ipv6 SEEDS 1 2)
+# One of the first members is a witness.
+sim_test(leasehold-sim witness ARGS --witness SEEDS 1 12)
+sim_test(leasehold-sim witness_office ARGS --witness --office --ipv6 SEEDS 1 2)
 # DHCPv6 beside IPv4.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)
@@ -152,6 +155,9 @@ caught(owed-forgotten 20 "${other_log}" --images)
 caught(restart-trusted 5 "has restarted alone, and gives out an address" --lone)
 caught(reserved-alone 20 "address [0-9.]+ twice" --lone)
 caught(old-term 20 "another entry [0-9]+ of term" --nodes 1)
+caught(witness-stays 10 "the witness does not hand the leadership over" --witness)
+caught(witness-eager 20 "the witness wins an election|no server leads two seconds after" --witness)
+caught(witness-unused 10 "a server that reaches the witness has no quorum" --witness)
 caught(holder-unseen 5 "a name has two" --names)
 caught(removal-lost 5 "that no row knows|that the cluster had written" --names)
 caught(outage-twice 20 "imported lease [0-9]+ has ended" --recovery)

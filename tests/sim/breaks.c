@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "replication/clock.h"
+#include "replication/leadership.h"
 #include "replication/pending.h"
 #include "replication/replica_state.h"
 #include "server/policy/headroom.h"
@@ -280,7 +281,34 @@ int __wrap_guard_new(
     }
     seen.rules_off |= is_broken(BREAK_OLD_TERM) ? UINT64_C(1) << GUARD_SINGLE_VOTER_TERM : 0;
     seen.rules_off |= is_broken(BREAK_VOTED_OUT) ? UINT64_C(1) << GUARD_VOTED_OUT : 0;
+    seen.campaigns_last = options->campaigns_last && !is_broken(BREAK_WITNESS_EAGER);
     return __real_guard_new(ret_guard, r, io, &seen);
+}
+
+bool __real_leadership_prefers(
+    const struct leadership_candidate *a, const struct leadership_candidate *b);
+bool __wrap_leadership_prefers(
+    const struct leadership_candidate *a, const struct leadership_candidate *b);
+
+bool __wrap_leadership_prefers(
+    const struct leadership_candidate *a, const struct leadership_candidate *b)
+{
+    struct leadership_candidate seen = *a;
+
+    seen.n_silent = is_broken(BREAK_WITNESS_UNUSED) ? b->n_silent : a->n_silent;
+    return __real_leadership_prefers(&seen, b);
+}
+
+bool __real_leadership_is_urgent(
+    const struct leadership_candidate *self, const struct leadership_candidate *successor);
+bool __wrap_leadership_is_urgent(
+    const struct leadership_candidate *self, const struct leadership_candidate *successor);
+
+bool __wrap_leadership_is_urgent(
+    const struct leadership_candidate *self, const struct leadership_candidate *successor)
+{
+    return is_broken(BREAK_WITNESS_STAYS) ? self->is_leaving
+                                          : __real_leadership_is_urgent(self, successor);
 }
 
 bool __real_named_dirs_lack(void *data);

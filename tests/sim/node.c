@@ -12,6 +12,7 @@
 #include "sim/heap.h"
 #include "sim/node_parts.h"
 #include "sim/upgrade.h"
+#include "sim/witness.h"
 #include "support/failing_vfs.h"
 #include "support/older.h"
 
@@ -73,6 +74,7 @@ static struct replica_config configuration_of(const struct node *n)
         .joins = joins,
         .rejoins = rejoins,
         .asks_members = n->world->has_fences && !is_broken(BREAK_MEMBERS_UNASKED),
+        .is_witness = witness_is(n->number),
         .reached = n->dir.reached,
         .election_ms = 500,
         .heartbeat_ms = 100,
@@ -271,7 +273,7 @@ void node_datagram(
 {
     struct incoming in = { .node = w->nodes[number], .datagram = datagram, .arrival = arrival };
 
-    if (in.node->is_alive) {
+    if (in.node->is_alive && !witness_is(number)) {
         node_run(in.node, handle_datagram, &in);
     }
 }

@@ -8,6 +8,7 @@
 #include "sim/members.h"
 #include "sim/node_parts.h"
 #include "sim/upgrade.h"
+#include "sim/witness.h"
 #include "storage/settings/network6.h"
 #include "support/failing_vfs.h"
 
@@ -41,6 +42,9 @@ static unsigned op_own_networks(void *data, struct network_status networks[NETWO
 {
     const struct node *n = data;
 
+    if (witness_is(n->number)) {
+        return 0;
+    }
     networks[0] = (struct network_status){
         .network = bytes_of_text("lan"),
         .link_up = !n->world->lan_cut[n->number],

@@ -11,6 +11,7 @@
 #include "sim/database.h"
 #include "sim/machine.h"
 #include "sim/node.h"
+#include "sim/witness.h"
 
 struct in_flight {
     struct world *world;
@@ -105,7 +106,8 @@ static void deliver(void *data)
 /* Like TCP, a connection delivers in order. */
 static int64_t delivery_time(struct world *w, unsigned from, unsigned to)
 {
-    int64_t at = world_leaves_at(w, from) + random_between(&w->random, 1, w->faults.latency_max);
+    int64_t at = world_leaves_at(w, from) + witness_delay(from, to) +
+                 random_between(&w->random, 1, w->faults.latency_max);
 
     if (at < w->last_delivery[from][to]) {
         at = w->last_delivery[from][to];
