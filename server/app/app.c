@@ -389,7 +389,7 @@ static int open_udp(struct app *a)
         links[i].network = c->links[i].network;
     }
 
-    int r = udp_new(&a->udp, &a->loop, links, c->n_links, &ops);
+    int r = udp_new(&a->udp, &a->loop, app_is_witness(a) ? NULL : links, c->n_links, &ops);
 
     return r == 0 ? 0 : r == ERR_IO ? APP_REFUSED : APP_INTERNAL;
 }
@@ -414,7 +414,10 @@ static int open_host(struct app *a)
         .clock = &a->clock,
         .dir = node_text(c->data),
         .listen = node_text(c->listen),
-        .replica = { .node = c->node, .n_members = c->n_members, .joins = c->joins },
+        .replica = { .node = c->node,
+                    .n_members = c->n_members,
+                    .joins = c->joins,
+                    .is_witness = node_is_witness(c) },
     };
     const struct tls_config tls = {
         .ca = node_text(c->tls.ca),
@@ -493,7 +496,7 @@ static int open_hooks(struct app *a)
 static int open_watch(struct app *a)
 {
     const struct watch_ops ops = { .data = a, .received = on_server_reply };
-    int r = watch_new(&a->watch, &a->loop, &ops);
+    int r = app_is_witness(a) ? 0 : watch_new(&a->watch, &a->loop, &ops);
 
     return r == 0 ? 0 : r == ERR_IO ? APP_REFUSED : APP_INTERNAL;
 }
@@ -550,10 +553,10 @@ static int start_loop(struct app *a)
 static int build(struct app *a)
 {
     int (*const steps[])(struct app *) = {
-        app_recover_open,       open_store, app_settings_open,   app_links_open,   open_udp,
-        app_conflicts_open,     open_host,  open_event_log,      open_hooks,       app_ddns_open,
-        app_exchanges_open,     open_watch, app_nameserver_open, app_routers_open, app_service_open,
-        app_name_transfer_open, open_admin, start_loop,
+        app_witness_open, app_recover_open,       open_store, app_settings_open,   app_links_open,
+        open_udp,         app_conflicts_open,     open_host,  open_event_log,      open_hooks,
+        app_ddns_open,    app_exchanges_open,     open_watch, app_nameserver_open, app_routers_open,
+        app_service_open, app_name_transfer_open, open_admin, start_loop,
     };
     int exit = uv_loop_init(&a->loop) == 0 ? 0 : APP_INTERNAL;
 

@@ -255,6 +255,9 @@ void app_conflicts_tick(struct app *a)
     struct app_conflicts *c = a->conflicts;
     struct instant now = app_monotonic(a);
 
+    if (app_is_witness(a)) {
+        return;
+    }
     if (now.ms - c->checked_at.ms >= CHECK_MS) {
         c->checked_at = now;
         watch(a);
@@ -292,7 +295,7 @@ bool app_probe6(void *data, struct bytes network, struct probe *p)
     const struct app *a = data;
     const struct neighbour_link target = { .link = link_of_network6(a, network) };
 
-    if (target.link == NULL && ip6_is_link_local(p->address6)) {
+    if (app_is_witness(a) || (target.link == NULL && ip6_is_link_local(p->address6))) {
         return false;
     }
     p->kind = target.link == NULL || !target.link->is_ethernet ? PROBE_ICMP6 : p->kind;
@@ -308,6 +311,6 @@ int app_conflicts_open(struct app *a)
     if (a->conflicts == NULL || conflicts_new(&a->conflicts->conflicts) != 0) {
         return APP_INTERNAL;
     }
-    r = neighbours_new(&a->neighbours, &a->loop, &ops);
+    r = app_is_witness(a) ? 0 : neighbours_new(&a->neighbours, &a->loop, &ops);
     return r == 0 ? 0 : r == ERR_IO ? APP_REFUSED : APP_INTERNAL;
 }

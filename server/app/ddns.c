@@ -10,6 +10,7 @@ int app_ddns_open(struct app *a)
         .store = a->store,
         .replica = host_replica(a->host),
         .keys = keys.n == 0 ? NULL : node_text(keys),
+        .is_witness = app_is_witness(a),
     };
 
     return ddns_new(&a->ddns, &config) == 0 ? 0 : APP_INTERNAL;

@@ -8,8 +8,8 @@
  * Opens and closes the DHCPv6 sockets as the settings and the links change.
  *
  * A link has sockets if its network has IPv6. If relays may forward clients of other networks, all
- * other interfaces accept Relay-forward messages too. Without IPv6 in the settings, no socket is
- * opened.
+ * other interfaces accept Relay-forward messages too. Without IPv6 in the settings, and on a
+ * witness, no socket is opened.
  */
 
 static const struct network *network_of(const struct app *a, const struct node_link *link)
@@ -125,7 +125,7 @@ void app_ipv6_tick(struct app *a)
         (!network_map_has_ipv6(store_map(a->store)) || udp6_new(&a->udp6, &a->loop, &ops) != 0)) {
         return;
     }
-    has_relays = expects_relays(a);
+    has_relays = !app_is_witness(a) && expects_relays(a);
     for (unsigned i = 0; i < a->file->value.n_links; i++) {
         const struct node_link *l = &a->file->value.links[i];
         struct udp_link link = { .network = l->network };

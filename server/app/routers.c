@@ -182,7 +182,7 @@ void app_routers_tick(struct app *a)
     struct links6 links;
 
     r->has_had_ipv6 = r->has_had_ipv6 || network_map_has_ipv6(map);
-    if (!r->has_had_ipv6) {
+    if (!r->has_had_ipv6 || app_is_witness(a)) {
         return;
     }
     follow_nd(a, collect_links(a, &links));

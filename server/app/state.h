@@ -66,10 +66,10 @@ struct app {
 
     struct store *store;
     struct udp *udp;
-    struct udp6 *udp6; /* NULL until the settings have IPv6 */
-    struct neighbours *neighbours;
+    struct udp6 *udp6;             /* NULL until the settings have IPv6 */
+    struct neighbours *neighbours; /* NULL on a witness */
     struct app_conflicts *conflicts;
-    struct watch *watch;
+    struct watch *watch; /* NULL on a witness */
     struct host *host;
     struct event_log *event_log;
     struct hooks *hooks;
@@ -132,6 +132,10 @@ int app_settings_open(struct app *a);
 
 /* Reports new settings and feature levels, and applies the first network.yaml. Call every tick. */
 void app_settings_tick(struct app *a);
+
+/* witness.c: a node without links */
+bool app_is_witness(const struct app *a);
+int app_witness_open(struct app *a); /* returns 0; call before a thread starts */
 
 /* links.c: checks whether the interfaces are in the networks of node.yaml */
 int app_links_open(struct app *a); /* 0 or an app_exit */

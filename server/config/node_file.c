@@ -50,17 +50,25 @@ static WALK_READER(read_endpoint)
     }
 }
 
-/* Reads the address at which this node accepts peer connections. */
-static WALK_READER(read_listen)
+static void read_peer_endpoint(
+    struct walk *w, yaml_node_t *value, bool may_be_wildcard, struct bytes *ret_endpoint)
 {
     static const char expected[] = "an address with a port, like 10.0.0.1:6767 or [fd00::1]:6767";
     const char *text = walk_trimmed_text(w, value, expected);
 
-    if (text != NULL && values_is_endpoint(text)) {
-        keep_endpoint(w, value, text, walk_member(record, f->offset));
+    if (text != NULL &&
+        (values_is_endpoint(text) || (may_be_wildcard && values_is_wildcard_endpoint(text)))) {
+        keep_endpoint(w, value, text, ret_endpoint);
     } else if (text != NULL) {
         walk_not(w, value, "an address with a port", expected);
     }
+}
+
+/* Reads the address at which this node accepts peer connections. Behind NAT or in a container, the
+ * host lacks the address that the peers dial, so this may be a wildcard. */
+static WALK_READER(read_listen)
+{
+    read_peer_endpoint(w, value, true, walk_member(record, f->offset));
 }
 
 /* Reads the address of a member, which may be a host name. */
@@ -76,7 +84,7 @@ static WALK_READER(read_member_address)
         walk_note_typo(w, value, name);
         keep_endpoint(w, value, text, walk_member(record, f->offset));
     } else if (text != NULL) {
-        read_listen(w, value, f, record);
+        read_peer_endpoint(w, value, false, walk_member(record, f->offset));
     }
 }
 
@@ -206,7 +214,8 @@ static bool is_loopback(struct bytes endpoint)
     const char *text = node_text(endpoint);
 
     return values_is_local_endpoint(text) ||
-           (!values_is_endpoint(text) && !values_is_named_endpoint(text));
+           (!values_is_endpoint(text) && !values_is_named_endpoint(text) &&
+            !values_is_wildcard_endpoint(text));
 }
 
 /* Requires TLS beyond loopback, unless the file has both `tls: none` and `insecure: yes`. */
@@ -286,13 +295,20 @@ WALK_READER(node_read_links)
 
     if (value->type != YAML_SCALAR_NODE || value->data.scalar.length == 0) {
         walk_read_list(w, value, f, record);
-    } else if (bytes_equal(
-                   bytes_of(value->data.scalar.value, value->data.scalar.length),
-                   bytes_of_text("auto"))) {
-        c->links_are_auto = true;
-    } else {
-        walk_not(w, value, "a list of links", "auto, or lines that begin with \"- \"");
+        return;
     }
+
+    struct bytes word = bytes_of(value->data.scalar.value, value->data.scalar.length);
+
+    c->links_are_auto = bytes_equal(word, bytes_of_text("auto"));
+    if (!c->links_are_auto && !bytes_equal(word, bytes_of_text("none"))) {
+        walk_not(w, value, "a list of links", "auto, none, or lines that begin with \"- \"");
+    }
+}
+
+bool node_is_witness(const struct node_config *c)
+{
+    return !c->links_are_auto && c->n_links == 0;
 }
 
 bool node_link_is_vacant(const struct node_link *link)

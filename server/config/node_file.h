@@ -83,6 +83,10 @@ struct node_file {
     struct arena arena;
 };
 
+/* Returns true for `links: none` or an empty list: the node stores the log and votes, but answers
+ * no clients. */
+bool node_is_witness(const struct node_config *c);
+
 enum node_file_outcome {
     NODE_FILE_INVALID = 1, /* see the problems */
 };
@@ -97,7 +101,7 @@ DEFINE_FREEP(node_file);
 extern const struct schema node_schema; /* the keys of node.yaml */
 
 WALK_READER(node_read_tls);   /* `none`, or a mapping; struct schema */
-WALK_READER(node_read_links); /* `auto`, or a list; struct schema */
+WALK_READER(node_read_links); /* `auto`, `none`, or a list; struct schema */
 
 /* Returns a text of the configuration as a C string; "" if it is unset. */
 const char *node_text(struct bytes text);

@@ -175,6 +175,18 @@ bool values_is_endpoint(const char *text)
            (parse_ip6_endpoint(text, &ip6) && !ip6_is_any(ip6));
 }
 
+bool values_is_wildcard_endpoint(const char *text)
+{
+    const char *colon = strrchr(text, ':');
+    struct bytes host = bytes_of(text, colon == NULL ? 0 : (size_t)(colon - text));
+    uint64_t port = 0;
+
+    return colon != NULL &&
+           (bytes_equal(host, bytes_of_text("0.0.0.0")) ||
+            bytes_equal(host, bytes_of_text("[::]"))) &&
+           values_parse_number(colon + 1, UINT16_MAX, &port) && port > 0;
+}
+
 bool values_is_local_endpoint(const char *text)
 {
     static const struct ip4_prefix loopback = { { 0x7f000000 }, 8 };

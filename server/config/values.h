@@ -27,7 +27,10 @@ bool values_is_named_endpoint(const char *text);
  * Neither may be zero. */
 bool values_is_endpoint(const char *text);
 
-/* Returns true for such an endpoint with a loopback address. */
+/* Returns true for "0.0.0.0:PORT" and "[::]:PORT", which stand for all addresses of this host. */
+bool values_is_wildcard_endpoint(const char *text);
+
+/* Returns true for an endpoint with a loopback address. */
 bool values_is_local_endpoint(const char *text);
 
 /* Reads "ADDRESS:PORT" of IPv4. */

@@ -7,6 +7,7 @@ import { tokensEntry } from "./page_tokens.js";
 import { receiverFacts, receiverList } from "./receivers.js";
 import { state } from "./state.js";
 import { act, propose } from "./tell.js";
+import { roundTrip, servers, witnesses, witnessSection } from "./witness.js";
 import { ago, plural, prose, sentence } from "./words.js";
 
 const LAG_SHOWN = 100; // entries; a few are always on their way
@@ -24,6 +25,7 @@ export function outlook({ members, majority, outage }) {
   const voters = members.filter((m) => m.role === "voter"), spare = voters.filter(counts).length - Math.floor(voters.length / 2) - 1;
   if (!majority) return outage.renews ? "Clients can renew their leases for a limited time, and new ones get none." : "This node neither gives out nor renews addresses.";
   if (voters.length === 1) return "This node works alone. If it fails, nobody gets an address.";
+  if (witnesses(voters).length && servers(voters).filter(counts).length === 1) return "One server is left to answer clients. If it fails, nobody gets an address.";
   return (voters.every(counts) ? "" : "The other nodes go on. ")
     + (spare > 0 ? `${plural(spare, "node")} may fail, and the others still give out addresses.` : "If one more fails, new clients get no address.");
 }
@@ -36,8 +38,8 @@ function turnOf(network, m) {
   return n?.deaf ? ["silent", "no client traffic"] : ["paused", n?.relays_only ? "relays only" : "does not answer"];
 }
 
-export const whoAnswersFacts = ({ members, networks, leader }) => [members.map((m) => [m.node, m.node === leader ? "leads" : stateOf(m), answers(m)]),
-  [...new Map(networks.map((n) => [n.network, members.map((m) => turnOf(n, m))]))]];
+export const whoAnswersFacts = ({ members, networks, leader }) => [servers(members).map((m) => [m.node, m.node === leader ? "leads" : stateOf(m), answers(m)]),
+  [...new Map(networks.map((n) => [n.network, servers(members).map((m) => turnOf(n, m))]))]];
 
 // Draws the nodes above, the networks beside, and in each cell whether this node answers there.
 export function whoAnswers(status, most) {
@@ -68,6 +70,7 @@ function wordsOf(m) {
   if (!isUp(m)) return m.age_ms < 0 ? "Never reached" : "Unreachable";
   if (m.stalled) return "Does not catch up";
   if (stateOf(m) !== "ready") return m.draining ? "Paused" : `Keeps a copy (${m.role})`;
+  if (m.witness) return "Stores and votes. Answers no clients.";
   return answers(m) ? `Answers in ${plural(m.links.length - m.unserved.length, "network")}` : "Answers no new client";
 }
 
@@ -79,7 +82,8 @@ function card(m) {
     h("div", { class: "pair" }, h("h2", {}, h("i", { class: `lamp ${lampOf(m)}` }), `Node ${node}`), node === leader && h("span", { class: "chip" }, "Leader")),
     h("p", {}, h("b", {}, wordsOf(m)), !isUp(m) && m.age_ms >= 0 && [", last seen ", ago(Date.now() - m.age_ms)], isBehind(m, status) && ", catching up"),
     h("p", { class: "quiet" }, m.address, m.self ? ", this node" : isUp(m) && m.https && [", ", nodeLink("its dashboard", m.https, "cluster")]),
-    may("admin") && h("p", { class: "row" },
+    roundTrip(m) && h("p", { class: "quiet" }, roundTrip(m)),
+    may("admin") && (!m.witness || m.draining) && h("p", { class: "row" },
       m.draining ? button("Resume", () => act(() => change(node, "resume", "answers again", () => post(node, "drain"))), "main")
         : isUp(m) && button("Pause", () => pause(node)),
       node !== leader && stateOf(m) === "ready"
@@ -88,19 +92,21 @@ function card(m) {
 
 const troubles = (status) => status.alerts.filter((a) => a.node || !a.network || a.kind === "nobody-answers");
 
-export const watch = (status) => [whoAnswersFacts(status), status.members.map((m) => [wordsOf(m), isBehind(m, status), m.https]), outlook(status),
+export const watch = (status) => [whoAnswersFacts(status), status.members.map((m) => [wordsOf(m), isBehind(m, status), m.https, roundTrip(m)]), status.leader, outlook(status),
   troubles(status).map((a) => [a.text, a.details]), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers)];
 
 export function render() {
   const { status } = state, { members, feature_level: level, feature_level_possible: possible } = status;
-  const n = members.filter(answers).length, all = members.filter((m) => m.role === "voter").length;
+  const n = members.filter(answers).length, all = servers(members).filter((m) => m.role === "voter").length;
+  const noun = witnesses(members).length ? "server" : "node";
   const part = (words, ...content) => h("section", {}, h("h2", { class: "label" }, words), content);
   return { title: "Cluster", content: [
-    h("header", { class: "lead" }, h("h1", {}, n === 0 ? "No node answers new clients" : n < all ? `${n} of ${all} nodes answer` : all > 1 ? "All nodes answer" : "The node answers"),
+    h("header", { class: "lead" }, h("h1", {}, n === 0 ? "No node answers new clients" : n < all ? `${n} of ${all} ${noun}s answer` : all > 1 ? `All ${noun}s answer` : `The ${noun} answers`),
       h("p", {}, outlook(status))),
     troubles(status).map((a) => h("section", { class: isEmergency(a) ? "verdict grave" : "verdict" }, h("strong", {}, a.title), `${a.title}.` !== told(a) && h("p", {}, told(a)), detailsOf(a), stepsOf(a))),
-    h("ul", { class: "cards nodes" }, members.map(card)),
-    part(`Who answers in the networks of node ${status.node}`, whoAnswers(status)),
+    h("ul", { class: "cards nodes" }, servers(members).map(card)),
+    witnessSection(members, card),
+    !status.is_witness && part(`Who answers in the networks of node ${status.node}`, whoAnswers(status)),
     status.rogue_servers.length > 0 && part("Rogue DHCP servers", status.rogue_servers.map((r) => h("p", {},
       link(r.server, to("stranger", r.network, r.server)), ` in ${r.network}${r.accepted_by ? ", accepted" : ""}`))),
     part(`Notifications from node ${status.node}`, receiverList(status.receivers)),

@@ -7,6 +7,7 @@ import { fullPoolsText, waitingText } from "./full.js";
 import { state } from "./state.js";
 import { explain } from "./tell.js";
 import { undoneProblems } from "./undone.js";
+import { servers } from "./witness.js";
 import { ago, listed, plural } from "./words.js";
 import { eventsList } from "./page_activity.js";
 import { answers, outlook, stepsOf, told, whoAnswers, whoAnswersFacts } from "./page_cluster.js";
@@ -71,13 +72,13 @@ export function render([cards, summary, recent, waiting]) {
   return { title, content: [
     h("header", { class: "lead" }, h("h1", {}, title),
       !isGone && h("p", {}, Number.isInteger(summary?.online) && `${plural(summary.online, "client is", "clients are")} online. `,
-        `${status.members.filter(answers).length} of ${plural(status.members.length, "node gives", "nodes give")} out addresses.`),
+        `${status.members.filter(answers).length} of ${plural(servers(status.members).length, "node gives", "nodes give")} out addresses.`),
       status.edited_settings && h("p", {}, `${status.edited_settings} was edited, and has not been applied.`,
         status.edited_settings_outdated && " It lacks later changes, so make yours under Settings.")),
     h("ul", { class: "problems", "aria-label": "What needs you" }, list.map(problem)),
     !isGone && h("div", { class: "halves" },
       h("section", {}, label("Networks"), cards ? networkCards(cards) : missing.cloneNode(true),
         label("Recent activity"), recent ? eventsList(recent.activity, ago) : missing, h("p", { class: "more" }, link("All activity", "activity"))),
-      h("section", {}, label("Who answers"), whoAnswers(status, 6), summary && newToday(summary.fresh))),
+      h("section", {}, !status.is_witness && [label("Who answers"), whoAnswers(status, 6)], summary && newToday(summary.fresh))),
   ] };
 }

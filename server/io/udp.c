@@ -481,7 +481,7 @@ int udp_new(
     struct udp *u = calloc(1, sizeof *u);
     int r = ERR_NOMEM;
 
-    require(n <= NETWORKS_MAX);
+    require(n <= NETWORKS_MAX && (links != NULL || n == 0));
     if (u == NULL) {
         return ERR_NOMEM;
     }
@@ -496,7 +496,7 @@ int udp_new(
     if (u->sockets.intake == NULL || u->sockets.outbox == NULL || u->links == NULL) {
         goto fail;
     }
-    r = raw_open(&u->raw);
+    r = links == NULL ? 0 : raw_open(&u->raw);
     if (r != 0) {
         log_error("no-packet-socket", "reason=\"needs root or CAP_NET_RAW\"");
         goto fail;

@@ -101,7 +101,7 @@ static bool has_another(const struct admin_sources *sources, uint32_t node)
 
     for (unsigned i = 0; i < n; i++) {
         if (peers[i].node != node && peers[i].is_fresh && peers[i].has_majority &&
-            !peers[i].is_stalled && !peers[i].is_draining) {
+            !peers[i].is_stalled && !peers[i].is_draining && !peers[i].is_witness) {
             return true;
         }
     }
@@ -187,17 +187,50 @@ static enum outcome check_membership(
     return c->change != NODE_CHANGE_REMOVE || is_member ? OUTCOME_DONE : OUTCOME_UNKNOWN;
 }
 
-/* Returns true if other nodes would serve all clients of the node to be drained. Otherwise sets the
- * call's error. */
+/* Returns a witness that is silent or stalled, if for that reason the cluster would lose quorum by
+ * a stop of @node; otherwise 0. */
+static uint32_t find_missing_witness(const struct admin_sources *sources, uint32_t node)
+{
+    struct replica_peer peers[MEMBERS_MAX];
+    unsigned n = replica_peers(sources->replica, peers);
+    uint32_t witness = 0;
+    bool is_needed = false;
+    int margin = 0; /* voters that count after the stop, minus those that do not */
+
+    for (const struct replica_peer *p = peers; p < peers + n; p++) {
+        bool counts = p->is_fresh && !p->is_stalled;
+
+        if (p->role == MEMBER_VOTER) {
+            margin += counts && p->node != node ? 1 : -1;
+            is_needed = is_needed || (counts && p->node == node);
+            witness = p->is_witness && !counts ? p->node : witness;
+        }
+    }
+    return is_needed && margin <= 0 ? witness : 0;
+}
+
+/* Returns true if other nodes would serve all clients of the node to be drained, also after the
+ * stop that usually follows. Otherwise sets the call's error. */
 static bool may_drain(struct call *call, const struct admin_sources *sources)
 {
     uint32_t node = call->command.change_node.node;
     struct bytes network = served_alone(sources, node);
+    uint32_t witness = find_missing_witness(sources, node);
 
-    if (has_another(sources, node) && network.n == 0) {
+    if (has_another(sources, node) && network.n == 0 && witness == 0) {
         return true;
     }
     call->result.outcome = OUTCOME_CONFLICT;
+    if (witness != 0) {
+        (void)snprintf(
+            call->detail,
+            sizeof call->detail,
+            "the witness, node %u, is unreachable or behind, so stopping node %u would end the "
+            "quorum; bring the witness back first, or force it (--force)",
+            witness,
+            node);
+        return false;
+    }
     (void)snprintf(
         call->detail,
         sizeof call->detail,
@@ -388,6 +421,8 @@ static const char *why_not(int outcome)
         return "there is no leader; a majority of the nodes is needed";
     case REPLICA_NOT_READY:
         return "the node is unreachable, or has not caught up; see leasehold node list";
+    case REPLICA_WITNESS:
+        return "the node is a witness, which leads only while the servers need that";
     }
     return "the node cannot lead";
 }

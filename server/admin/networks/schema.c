@@ -270,7 +270,7 @@ static json_t *of_links(const struct field *f)
 
     (void)json_object_del(links, "type");
     (void)json_object_set_new(
-        links, "anyOf", json_pack("[{s:[s]}, {s:s}]", "enum", "auto", "type", "array"));
+        links, "anyOf", json_pack("[{s:[s,s]}, {s:s}]", "enum", "auto", "none", "type", "array"));
     return links;
 }
 

@@ -78,6 +78,31 @@ static unsigned count_voters(const struct status *status)
     return n;
 }
 
+/* Witnesses make a cluster look redundant, although they cannot stand in for its only server. */
+static void check_servers(struct alerts *a, const struct status *status)
+{
+    unsigned n_servers = 0;
+    long long server = 0;
+
+    for (unsigned i = 0; i < status->members.n; i++) {
+        const struct status_member *member = &status->members.at[i];
+
+        if (is_voter(member) && !member->witness) {
+            n_servers++;
+            server = member->node;
+        }
+    }
+    if (n_servers == 1 && count_voters(status) > 1) {
+        alerts_about(a, server, NULL, NULL);
+        WARN(
+            a,
+            ALERT_IS_ONE_SERVER,
+            "node %lld is the only server: if it fails, no client is answered, because a witness "
+            "cannot stand in for it; add a second server",
+            server);
+    }
+}
+
 static void check_cluster(struct alerts *a, const struct status *status)
 {
     /* A single node is deliberate, but of two voters both are needed. Without quorum, a more severe
@@ -146,11 +171,57 @@ static void check_progress(struct alerts *a, const struct status_member *member)
     }
 }
 
-static void check_member(struct alerts *a, const struct status_member *member, long long index)
+/* Returns what follows from the silence of a witness, as the end of a sentence. */
+static const char *silence_effect(const struct status *status, const struct status_member *member)
+{
+    unsigned n_counted = 0;
+
+    if (!member->witness || !is_voter(member) || !status->majority) {
+        return "";
+    }
+    for (unsigned i = 0; i < status->members.n; i++) {
+        const struct status_member *m = &status->members.at[i];
+
+        n_counted += is_voter(m) && m->fresh && !m->stalled;
+    }
+    return n_counted > count_voters(status) / 2 + 1
+               ? "; it is a witness, so clients are still served"
+               : "; it is the witness: clients are still served, but now no server may fail";
+}
+
+/* Reports a long round trip to a witness. The witness reports it of itself, for its nearest server.
+ * The figure is rounded, because the text is a label of the metric. */
+static void check_distance(
+    struct alerts *a, const struct status *status, const struct status_member *member)
+{
+    const struct status_member *other = member->self ? NULL : member;
+
+    for (unsigned i = 0; i < status->members.n && member->self; i++) {
+        const struct status_member *m = &status->members.at[i];
+
+        if (m->fresh && !m->witness && (other == NULL || m->round_trip_ms < other->round_trip_ms)) {
+            other = m;
+        }
+    }
+    if (member->witness && other != NULL && other->fresh && other->distant) {
+        WARN(
+            a,
+            ALERT_IS_WITNESS_DISTANT,
+            "the round trip to the witness, node %lld, is about %lld ms, and should be below %d "
+            "ms: "
+            "if a server fails, the failover takes longer, and so does every lease",
+            member->node,
+            (other->round_trip_ms + 99) / 100 * 100,
+            REPLICA_DISTANT_MS);
+    }
+}
+
+static void check_member(
+    struct alerts *a, const struct status *status, const struct status_member *member)
 {
     long long node = member->node;
     long long skew = member->skew_ms;
-    long long lag = index - member->applied_index;
+    long long lag = status->applied_index - member->applied_index;
     const char *trouble = text_of(member->trouble);
 
     if (member->self) {
@@ -178,11 +249,12 @@ static void check_member(struct alerts *a, const struct status_member *member, l
         WARN(
             a,
             ALERT_IS_NODE_SILENT,
-            "node %lld %s%s%s",
+            "node %lld %s%s%s%s",
             node,
             member->age_ms < 0 ? "has been unreachable since this node started" : "is unreachable",
             trouble[0] == '\0' ? "" : ": ",
-            trouble);
+            trouble,
+            silence_effect(status, member));
     } else if (member->refused) {
         WARN(a, ALERT_IS_NODE_REFUSED, "node %lld runs, and %s", node, trouble);
     } else if (lag > ALERT_LAG) {
@@ -554,6 +626,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     check_database(a, status);
     alerts_about(a, 0, NULL, NULL);
     check_cluster(a, status);
+    check_servers(a, status);
     for (unsigned i = 0; i < status->networks.n; i++) {
         link_alerts(a, &status->networks.at[i], status);
     }
@@ -566,7 +639,8 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     for (unsigned i = 0; i < status->members.n; i++) {
         about_member(a, &status->members.at[i], now);
         check_progress(a, &status->members.at[i]);
-        check_member(a, &status->members.at[i], status->applied_index);
+        check_member(a, status, &status->members.at[i]);
+        check_distance(a, status, &status->members.at[i]);
     }
     check_disks(a, status);
     check_formers(a, status);

@@ -66,6 +66,9 @@ static const char *why_not_ready(const struct status *status)
     if (!status->is_voter) {
         return "a stand-by, or no member: it answers no client";
     }
+    if (status->is_witness) {
+        return NULL;
+    }
     for (unsigned i = 0; i < status->networks.n; i++) {
         const struct status_network *network = &status->networks.at[i];
 

@@ -124,6 +124,9 @@ static struct status_member member_of(
         .unserved = served->missing,
         .certificate_ended = mesh_peer_has_expired(l->sources->mesh, p->node),
         .leaving = p->is_leaving,
+        .witness = p->is_witness,
+        .distant = p->is_distant,
+        .round_trip_ms = p->round_trip_ms,
         .receivers_digest =
             p->receivers == 0 ? NULL
                               : status_print(l->arena, "%016llx", (unsigned long long)p->receivers),
@@ -466,6 +469,7 @@ static struct status cluster_of(const struct admin_sources *sources, struct aren
         .leader = leader_of(r),
         .is_leader = replica_is_leader(r),
         .is_voter = replica_is_voter(r),
+        .is_witness = node_is_witness(sources->config),
         .term = (int64_t)replica_term(r),
         .majority = replica_has_majority(r),
         .disk_nearly_full = !replica_has_space(r),

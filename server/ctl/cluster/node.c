@@ -12,7 +12,8 @@ static const char *const headings[] = { "NODE",  "ADDRESS", "ROLE",      "STATE"
                                         "INDEX", "LAG",     "THRESHOLD", "LEVEL", "HEARD" };
 
 /* Returns the STATE column. Operators and scripts wait for "serving" before they stop the next
- * node, so it means that the node answers clients on all of its links. */
+ * node, so it means that the node answers clients on all of its links. For a witness, they wait for
+ * "voting". */
 static json_t *state_of(const json_t *row)
 {
     json_t *unserved = json_object_get(row, "unserved");
@@ -29,6 +30,9 @@ static json_t *state_of(const json_t *row)
     if (member_is_true(row, "draining")) {
         return json_string("drained");
     }
+    if (member_is_true(row, "witness")) {
+        return json_string(member_is_true(row, "majority") ? "voting" : "not ready");
+    }
     if (!member_is_true(row, "majority") || first == NULL) {
         return json_string(
             member_is_true(row, "majority") && (member_is_true(row, "serving") || !has_serving)
@@ -37,6 +41,15 @@ static json_t *state_of(const json_t *row)
     }
     return n == 1 ? json_sprintf("not serving %s", first)
                   : json_sprintf("not serving %s and %zu more", first, n - 1);
+}
+
+/* Returns the ROLE column. In the API, the role of a witness is "voter". */
+static json_t *role_of(const json_t *row)
+{
+    const char *role = member_text(row, "role");
+
+    return json_string(
+        member_is_true(row, "witness") && strcmp(role, "voter") == 0 ? "witness" : role);
 }
 
 static json_t *last_contact(const json_t *row)
@@ -93,12 +106,12 @@ static void cells(const json_t *row, json_t **ret_cells)
 {
     ret_cells[0] = json_incref(json_object_get(row, "node"));
     ret_cells[1] = json_incref(json_object_get(row, "address"));
-    ret_cells[2] = json_incref(json_object_get(row, "role"));
+    ret_cells[2] = role_of(row);
     ret_cells[3] = state_of(row);
     ret_cells[4] = json_string(member_is_true(row, "leader") ? "leader" : "");
     ret_cells[5] = json_incref(json_object_get(row, "applied_index"));
     ret_cells[6] = json_incref(json_object_get(row, "lag"));
-    ret_cells[7] = thresholds(row);
+    ret_cells[7] = member_is_true(row, "witness") ? json_string("") : thresholds(row);
     ret_cells[8] = member_number(row, "feature_level") == 0
                        ? json_string("unknown")
                        : json_incref(json_object_get(row, "feature_level"));

@@ -50,6 +50,9 @@ static void print_head(const json_t *s)
     const char *digest = member_text(s, "digest");
 
     (void)printf("cluster %s, node %lld", member_text(s, "cluster"), member_number(s, "node"));
+    if (member_is_true(s, "is_witness")) {
+        (void)printf(" (witness)");
+    }
     if (leader == 0) {
         (void)printf(", no leader");
     } else {
@@ -175,6 +178,23 @@ static json_t *age_text(const json_t *member)
                                            : json_sprintf("silent for %lld s", ms / 1000);
 }
 
+/* Returns the STATE column, such as "up" or "up, witness, 60 ms away". */
+static json_t *state_text(const json_t *member)
+{
+    json_t *age = age_text(member);
+    long long ms = member_is_true(member, "fresh") ? member_number(member, "round_trip_ms") : 0;
+
+    if (age == NULL || !member_is_true(member, "witness")) {
+        return age;
+    }
+
+    json_t *text = ms == 0 ? json_sprintf("%s, witness", json_string_value(age))
+                           : json_sprintf("%s, witness, %lld ms away", json_string_value(age), ms);
+
+    json_decref(age);
+    return text;
+}
+
 static void print_members(const json_t *s)
 {
     static const char *const names[] = { "NODE", "ADDRESS", "STATE", "INDEX", "LAG", "CLOCK" };
@@ -189,7 +209,7 @@ static void print_members(const json_t *s)
         json_t *const values[] = {
             json_object_get(m, "node"),
             json_object_get(m, "address"),
-            age_text(m),
+            state_text(m),
             json_object_get(m, "applied_index"),
             json_integer(lag < 0 ? 0 : lag),
             json_sprintf("%+lld ms", member_number(m, "skew_ms")),
@@ -418,7 +438,12 @@ static int show(const struct ctl_line *line, enum table_format format)
         }
         ctl_print_file_notes(answer.body);
         print_members(answer.body);
-        print_networks(answer.body);
+        if (member_is_true(answer.body, "is_witness")) {
+            (void)puts("\nThis node is a witness: it stores the leases and votes, but answers no "
+                       "clients.");
+        } else {
+            print_networks(answer.body);
+        }
         print_pools(answer.body);
         pools6_print(json_object_get(answer.body, "pools6"));
         refused_print(json_object_get(answer.body, "refused"), true);

@@ -113,6 +113,10 @@ static void take_members(struct forward *f, const json_t *status)
         bool is_silent = port == 0 && json_is_true(json_object_get(member, "self"));
         struct ip4 address = IP4_ANY;
 
+        if (json_is_true(json_object_get(member, "witness")) &&
+            !find_as_listening(status, member, &address)) {
+            continue;
+        }
         if (f->n_nodes < MEMBERS_MAX && !is_silent &&
             (find_as_listening(status, member, &address) || find_on_links(status, node, &address) ||
              find_as_member(f, member, &address))) {

@@ -97,7 +97,9 @@ static int check_node_file(
             path,
             file->value.node,
             file->value.n_members,
-            file->value.links_are_auto ? "auto" : links);
+            file->value.links_are_auto      ? "auto"
+            : node_is_witness(&file->value) ? "none (a witness)"
+                                            : links);
         ctl_print_notes(&found->notes, path);
         ctl_warn_networks(line, &file->value);
     }

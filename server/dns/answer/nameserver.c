@@ -113,10 +113,13 @@ static void list_servers(struct nameserver *a)
     struct replica_peer peers[MEMBERS_MAX];
     unsigned n = replica_peers(a->config.replica, peers);
 
+    a->rows.n_servers = 0;
     for (unsigned i = 0; i < n; i++) {
-        a->rows.servers[i] = a->config.address_of(a->config.data, peers[i].node);
+        if (!peers[i].is_witness) {
+            a->rows.servers[a->rows.n_servers++] =
+                a->config.address_of(a->config.data, peers[i].node);
+        }
     }
-    a->rows.n_servers = n;
 }
 
 /* Rebuilds the zones if the settings have changed. Out of memory, it retries at the next call. */

@@ -326,7 +326,8 @@ static void follow(struct ddns *u)
     }
 
     bool has_work = u->n_targets > 0 || name_table_counts(store_names(s)).waiting > 0;
-    bool is_active = has_work && replica_is_leader(r) && replica_is_caught_up(r);
+    bool is_active =
+        has_work && !u->config.is_witness && replica_is_leader(r) && replica_is_caught_up(r);
 
     if (is_active && u->thread == NULL && ddns_thread_new(&u->thread) != 0) {
         return;
@@ -424,7 +425,7 @@ void ddns_tick(struct ddns *u)
 void ddns_reload(struct ddns *u)
 {
     read_keys(u);
-    notices_of_keys(&u->notices, &u->keys, u->targets, u->n_targets);
+    notices_of_keys(&u->notices, &u->keys, u->targets, u->config.is_witness ? 0 : u->n_targets);
     if (u->epoch != 0) {
         queue_keys(u);
     }

@@ -21,6 +21,7 @@ struct ddns_config {
     struct store *store;
     struct replica *replica;
     const char *keys; /* path of the TSIG key file, or NULL */
+    bool is_witness;  /* it leaves the updates to the next leader, and so needs no keys */
 };
 
 int ddns_new(struct ddns **ret_ddns, const struct ddns_config *config);

@@ -3,7 +3,7 @@
 #include "server/admin/status/alerts.h"
 #include "support/test.h"
 
-/* The alerts about a stalled member of a cluster that is sound otherwise. This is node 1. */
+/* The alerts about one member of a cluster that is sound otherwise. This is node 1. */
 static struct status_member members[3];
 static struct status status;
 static struct arena arena;
@@ -76,6 +76,40 @@ TEST(a_disk_that_hangs_is_named_as_the_cause)
     (void)only_alert("disk-hangs", 2);
 }
 
+TEST(a_silent_witness_leaves_no_server_to_spare)
+{
+    members[2].fresh = false;
+    assert_null(strstr(only_alert("node-silent", 3)->text, "witness"));
+    members[2].witness = true;
+    assert_non_null(strstr(only_alert("node-silent", 3)->text, "now no server may fail"));
+}
+
+TEST(only_a_witness_is_reported_as_distant)
+{
+    members[2].distant = true;
+    members[2].round_trip_ms = 380;
+    alerts_find(&status, &arena, (struct instant){ 1800000000000 });
+    assert_int_equal(status.alerts.n, 0);
+    members[2].witness = true;
+    assert_non_null(strstr(only_alert("witness-distant", 3)->text, "about 400 ms"));
+    members[2].fresh = false;
+    (void)only_alert("node-silent", 3);
+}
+
+TEST(a_witness_reports_its_own_distance_once)
+{
+    members[0].witness = members[1].distant = members[2].distant = true;
+    members[1].round_trip_ms = 700;
+    members[2].round_trip_ms = 300;
+    assert_non_null(strstr(only_alert("witness-distant", 1)->text, "about 300 ms"));
+}
+
+TEST(witnesses_cannot_stand_in_for_the_only_server)
+{
+    members[0].witness = members[2].witness = true;
+    (void)only_alert("one-server", 2);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -84,6 +118,10 @@ int main(void)
         CASE(it_lasts_through_short_silences),
         CASE(a_node_says_it_of_itself_once),
         CASE(a_disk_that_hangs_is_named_as_the_cause),
+        CASE(a_silent_witness_leaves_no_server_to_spare),
+        CASE(only_a_witness_is_reported_as_distant),
+        CASE(a_witness_reports_its_own_distance_once),
+        CASE(witnesses_cannot_stand_in_for_the_only_server),
 #undef CASE
     };
 

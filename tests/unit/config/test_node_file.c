@@ -112,7 +112,28 @@ TEST(links_are_a_list_or_the_word_auto)
     assert_true(f->value.links_are_auto);
     assert_non_null(none);
     assert_false(none->value.links_are_auto);
+    assert_true(node_is_witness(&none->value) && !node_is_witness(&f->value));
+    none = node_file_free(none);
+    none = parse("node: 1\ndata: /d\n" GOOD_CLUSTER "links: none\n");
+    assert_true(none != NULL && node_is_witness(&none->value));
     assert_null(parse("node: 1\ndata: /d\n" GOOD_CLUSTER "links: automatic\n"));
+}
+
+#define LISTENING(listen, member, more)                                                       \
+    "node: 1\ndata: /d\nlinks: none\ncluster: {name: c, listen: '" listen "', tls: none" more \
+    ", members: [{id: 1, address: '" member "'}]}\n"
+
+TEST(a_node_may_listen_on_all_addresses_but_not_unprotected)
+{
+    CLEANUP(node_file_freep)
+    struct node_file *f = parse(LISTENING("0.0.0.0:6767", "10.0.0.1:6767", ", insecure: yes"));
+
+    assert_non_null(f);
+    assert_string_equal(node_text(f->value.listen), "0.0.0.0:6767");
+    assert_null(parse(LISTENING("0.0.0.0:6767", "127.0.0.1:6767", "")));
+    assert_null(parse(LISTENING("[::]:6767", "127.0.0.1:6767", "")));
+    assert_null(parse(LISTENING("0.0.0.0:0", "10.0.0.1:6767", ", insecure: yes")));
+    assert_null(parse(LISTENING("0.0.0.0:6767", "0.0.0.0:6767", ", insecure: yes")));
 }
 
 TEST(a_hook_is_read)
@@ -373,6 +394,7 @@ int main(void)
         cmocka_unit_test(a_node_file_is_read),
         cmocka_unit_test(every_error_of_a_node_file_is_reported_with_its_position),
         cmocka_unit_test(links_are_a_list_or_the_word_auto),
+        cmocka_unit_test(a_node_may_listen_on_all_addresses_but_not_unprotected),
         cmocka_unit_test(a_hook_is_read),
         cmocka_unit_test(errors_of_a_hook_are_reported),
         cmocka_unit_test(a_node_must_be_a_member_of_its_cluster),
