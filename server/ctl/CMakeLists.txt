@@ -82,6 +82,7 @@ add_library(ctl STATIC
   init/init_notify.c
   init/init_parts.c
   init/init_web.c
+  init/init_witness.c
   commands.c
   completion.c
   ctl.c

@@ -55,9 +55,11 @@ const struct ctl_command ctl_commands[] = {
                 "node and to sign you in. Without a terminal it opens a port only for --web.\n\n"
                 "With --join it creates the files of more nodes for the cluster of this "
                 "host's node, for example to go from one host to three. It also adds them "
-                "to the node.yaml of this host. If init gave this node HTTPS, they get it too. They also get its receivers of notifications.",
+                "to the node.yaml of this host. If init gave this node HTTPS, they get it too. They also get its receivers of notifications.\n\n"
+                "Two servers need a witness: a third node that stores the leases and votes, but needs no link to the clients. "
+                "Name it with --witness, beside --nodes or --join. By itself, --witness adds one to the cluster of this host's node.",
         .options = OPTIONS(OPT(INTERFACE), OPT(SUBNET), OPT(NODES), OPT(POOL), OPT(ROUTER), OPT(DNS),
-                   OPT(SUBNET6), OPT(JOIN), OPT(WEB), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
+                   OPT(SUBNET6), OPT(JOIN), OPT(WITNESS), OPT(WEB), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
         .run = ctl_init,
     },
     {

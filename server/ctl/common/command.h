@@ -81,6 +81,7 @@ enum ctl_exit {
     X(DNS, "dns", 0, "ADDRESSES", "DNS servers of the clients, or none")                                  \
     X(SUBNET6, "subnet6", 0, "PREFIXES", "IPv6 subnets to serve too; yes: those of the interface")        \
     X(JOIN, "join", 0, "ADDRESSES", "addresses of hosts that join this host's cluster")             \
+    X(WITNESS, "witness", 0, "ADDRESS", "address of a node that only stores and votes")                   \
     X(WEB, "web", 0, "ANSWER", "the dashboard over HTTPS on the new nodes: yes, no, or its port")         \
     X(NAMES, "names", 0, "ANSWER", "import the DNS names: yes or no")                                    \
     X(NOTIFY, "notify", 0, "RECEIVER", "who is notified of alerts: a mail address, a URL, or no")         \

@@ -233,8 +233,8 @@ static void write_links(struct yaml_out *y, const struct node_config *c)
         [NODE_ANSWER_RELAYS] = "relays",
     };
 
-    if (c->links_are_auto) {
-        yaml_out_pair(y, "links", "auto");
+    if (c->links_are_auto || node_is_witness(c)) {
+        yaml_out_pair(y, "links", c->links_are_auto ? "auto" : "none");
         return;
     }
     yaml_out_text(y, "links");

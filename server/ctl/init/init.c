@@ -10,6 +10,7 @@
 #include "server/ctl/init/init_notify.h"
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/init_web.h"
+#include "server/ctl/init/init_witness.h"
 
 /* `leasehold init`: creates node.yaml, network.yaml and the certificates of a new cluster. */
 
@@ -107,13 +108,13 @@ static int make_ca(const struct init *i)
     return r == 0 ? CTL_DONE : pki_order_refuse(&o, r);
 }
 
-/* Returns true if node.yaml gets `links: auto`, which needs all nodes to have their address in the
- * subnet. Non-interactive runs, and those with --interface, get an explicit list. */
+/* Returns true if node.yaml gets `links: auto`, which needs all servers to have their address in
+ * the subnet. Non-interactive runs, and those with --interface, get an explicit list. */
 static bool suits_auto(const struct init *i, const struct init_answers *a)
 {
     bool suits = ctl_is_interactive(i->line) && i->line->values[CTL_OPTION_INTERFACE] == NULL;
 
-    for (unsigned k = 0; k < a->network.n_nodes; k++) {
+    for (unsigned k = 0; k < a->network.n_nodes - a->has_witness; k++) {
         suits = suits && ip4_prefix_contains(a->network.subnet, a->network.nodes[k]);
     }
     return suits;
@@ -153,6 +154,7 @@ static int write_nodes(struct init *i, const struct init_answers *a, const char 
         c.node = members[k].id;
         c.listen = members[k].address;
         c.https = init_web(i, &c, a->network.nodes[k], &texts);
+        c = a->has_witness && c.node == c.n_members ? init_witness_config(&c) : c;
         exit = init_write_node(i, &c, network_yaml);
         if (c.node != i->here) {
             init_next_copy(i, &c);
@@ -168,7 +170,8 @@ static int write_nodes(struct init *i, const struct init_answers *a, const char 
     if (i->here != 0 && i->notify.n_receivers > 0) {
         init_next(i, "leasehold notify test");
     }
-    init_web_next(i, i->here != 0 ? IP4_ANY : a->network.nodes[0]);
+    init_web_next(
+        i, i->here != 0 && i->here <= c.n_members - a->has_witness ? IP4_ANY : a->network.nodes[0]);
     return exit;
 }
 
@@ -232,6 +235,8 @@ int ctl_init(const struct ctl_line *line)
         return exit;
     }
     (void)snprintf(i.cluster, sizeof i.cluster, "%s", cluster);
-    exit = line->values[CTL_OPTION_JOIN] != NULL ? init_join(&i) : begin_cluster(&i);
+    exit = line->values[CTL_OPTION_JOIN] != NULL || init_witness_joins_alone(&i)
+               ? init_join(&i)
+               : begin_cluster(&i);
     return init_end(&i, exit);
 }

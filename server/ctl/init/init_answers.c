@@ -8,6 +8,7 @@
 #include "base/strbuf.h"
 #include "proto/option/text.h"
 #include "server/config/values.h"
+#include "server/ctl/init/init_witness.h"
 
 enum { ANSWER_MAX = INIT_ANSWER_MAX };
 
@@ -131,7 +132,7 @@ static enum suggestion suggest_subnet(const struct init_answers *a, char *out)
 static bool take_nodes(struct init_answers *a, const char *text)
 {
     a->network.n_nodes = init_read_addresses(text, a->network.nodes, MEMBERS_MAX);
-    return a->network.n_nodes % 2 == 1;
+    return a->network.n_nodes > 0;
 }
 
 static enum suggestion suggest_nodes(const struct init_answers *a, char *out)
@@ -284,28 +285,28 @@ static enum suggestion suggest_subnets6(const struct init_answers *a, char *out)
 /* In the order in which they are asked; a default may depend on earlier answers. */
 static const struct question questions[] = {
     { CTL_OPTION_INTERFACE,
-     "interface in the network to serve",                         "the name of an interface, like eth0",
+     "interface in the network to serve",                              "the name of an interface, like eth0",
      take_interface, suggest_interface },
     { CTL_OPTION_SUBNET,
-     "the subnet of that network",                                "a subnet of at least 8 addresses, like 192.168.1.0/24",
+     "the subnet of that network",                                     "a subnet of at least 8 addresses, like 192.168.1.0/24",
      take_subnet,    suggest_subnet    },
     { CTL_OPTION_NODES,
-     "addresses of the nodes: one, or three with commas between", "the addresses of one, three or five hosts, like 10.0.0.1,10.0.0.2,10.0.0.3",
+     "addresses of the nodes: one, two or three, with commas between", "the addresses of one to five hosts, like 10.0.0.1,10.0.0.2,10.0.0.3",
      take_nodes,     suggest_nodes     },
     { CTL_OPTION_POOL,
-     "addresses to give out",                                     "addresses of the subnet, like 192.168.1.100-192.168.1.200",
+     "addresses to give out",                                          "addresses of the subnet, like 192.168.1.100-192.168.1.200",
      take_pool,      suggest_pool      },
     { CTL_OPTION_ROUTER,
-     "the clients' router",                                       "an address of the subnet, or none",
+     "the clients' router",                                            "an address of the subnet, or none",
      take_router,    suggest_router    },
     { CTL_OPTION_DNS,
-     "the clients' DNS servers",                                  "up to three addresses with commas between, or none",
+     "the clients' DNS servers",                                       "up to three addresses with commas between, or none",
      take_resolvers, suggest_resolvers },
     { CTL_OPTION_SUBNET6,
-     "IPv6 subnets to serve by DHCPv6, if they stay the same",    "up to four subnets like 2001:db8:1::/64, yes for those of the interface, or no",
+     "IPv6 subnets to serve by DHCPv6, if they stay the same",         "up to four subnets like 2001:db8:1::/64, yes for those of the interface, or no",
      take_subnets6,  suggest_subnets6  },
     { CTL_OPTION_NAMES,
-     "a domain in which clients get names, like office.internal", "a domain with a dot, like office.internal or home.arpa, or no",
+     "a domain in which clients get names, like office.internal",      "a domain with a dot, like office.internal or home.arpa, or no",
      take_zone,      suggest_zone      },
 };
 
@@ -412,6 +413,19 @@ static void warn_of_leased_address(const struct init_answers *a)
     }
 }
 
+/* An even number of servers is less than MEMBERS_MAX, so there is room for the witness. */
+static int add_witness(const struct ctl_line *line, struct init_answers *a)
+{
+    struct ip4 witness = IP4_ANY;
+    int exit = init_witness_choose(line, a->network.nodes, a->network.n_nodes, &witness);
+
+    a->has_witness = exit == CTL_DONE && !ip4_is_any(witness);
+    if (a->has_witness) {
+        a->network.nodes[a->network.n_nodes++] = witness;
+    }
+    return exit;
+}
+
 int init_answers_get(const struct ctl_line *line, struct init_answers *ret_answers)
 {
     bool is_interactive = ctl_is_interactive(line);
@@ -424,6 +438,9 @@ int init_answers_get(const struct ctl_line *line, struct init_answers *ret_answe
             answer(ret_answers, &questions[i], line->values[questions[i].option], is_interactive);
         if (exit == CTL_DONE && questions[i].option == CTL_OPTION_SUBNET) {
             warn_of_leased_address(ret_answers);
+        }
+        if (exit == CTL_DONE && questions[i].option == CTL_OPTION_NODES) {
+            exit = add_witness(line, ret_answers);
         }
     }
     return exit;

@@ -12,6 +12,7 @@ struct init_answers {
     unsigned n_links;
     char interface[IF_NAMESIZE]; /* to serve; the same on every node */
     struct first_network network;
+    bool has_witness; /* it is the last of network.nodes */
 };
 
 /* Takes each parameter from its option, else from a prompt on the terminal, else from this host's

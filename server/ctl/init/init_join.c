@@ -10,6 +10,7 @@
 #include "server/ctl/init/init_members.h"
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/init_web.h"
+#include "server/ctl/init/init_witness.h"
 
 /*
  * `leasehold init --join`: creates the files of new nodes for the cluster of this host's node.
@@ -25,6 +26,12 @@ struct own_file {
     uint8_t *text;
     size_t n;
     struct node_file *node;
+};
+
+struct new_nodes {
+    struct ip4 addresses[MEMBERS_MAX + 1];
+    unsigned n;
+    bool has_witness; /* it is the last one */
 };
 
 static int read_own(const struct init *i, struct own_file *own)
@@ -105,9 +112,9 @@ static int write_joining(
     struct init *i,
     const struct own_file *own,
     struct init_members *m,
-    const struct ip4 *addresses,
-    unsigned n)
+    const struct new_nodes *added)
 {
+    const struct ip4 *addresses = added->addresses;
     const struct node_config *old = &own->node->value;
     const char *port = strrchr(node_text(old->listen), ':');
     char endpoints[MEMBERS_MAX][ENDPOINT_MAX];
@@ -119,7 +126,8 @@ static int write_joining(
     c.members = m->list;
     c.joins = true;
     c.tls = init_tls(i, &paths);
-    for (unsigned k = 0; k < n && exit == CTL_DONE; k++) {
+    c.links_are_auto = old->links_are_auto || node_is_witness(old); /* a witness has none to copy */
+    for (unsigned k = 0; k < added->n && exit == CTL_DONE; k++) {
         char address[IP4_TEXT_MAX];
 
         (void)snprintf(endpoints[k], ENDPOINT_MAX, "%s%s", ip4_format(addresses[k], address), port);
@@ -129,24 +137,55 @@ static int write_joining(
         c.https = init_web(i, &c, addresses[k], &texts);
         m->list[m->n++] = (struct node_member){ c.node, c.listen };
         c.n_members = m->n;
+        c = added->has_witness && k + 1 == added->n ? init_witness_config(&c) : c;
         exit = write_new(i, &c, init_members_former(m, old, addresses[k]));
     }
     c.node = old->node;
     c.listen = old->listen;
     c.tls = old->tls;
     c.https = old->https;
+    c.links_are_auto = old->links_are_auto;
+    c.n_links = old->n_links;
     return exit == CTL_DONE ? write_own(i, own, &c) : exit;
+}
+
+/* Fetches the members into @m, and appends the witness, if any, to @added. Returns the exit
+ * code. */
+static int find_members(
+    const struct init *i,
+    const struct node_config *own,
+    struct new_nodes *added,
+    struct init_members *m)
+{
+    struct ip4 witness = IP4_ANY;
+    int exit = init_members_find(own, added->addresses, added->n, m);
+    const struct init_witness_join j = {
+        .servers = added->addresses,
+        .n = added->n,
+        .n_members = init_members_count(m),
+        .n_servers = init_members_count_servers(m),
+    };
+
+    exit = exit == CTL_DONE ? init_witness_choose_joining(i->line, &j, &witness) : exit;
+    if (exit != CTL_DONE || ip4_is_any(witness)) {
+        return exit;
+    }
+    added->addresses[added->n++] = witness;
+    added->has_witness = true;
+    init_members_deinit(m); /* the list depends on the new addresses */
+    return init_members_find(own, added->addresses, added->n, m);
 }
 
 int init_join(struct init *i)
 {
     struct own_file own = { .n = 0 };
     struct init_members members = { .n = 0 };
-    struct ip4 addresses[MEMBERS_MAX];
-    unsigned n = init_read_addresses(i->line->values[CTL_OPTION_JOIN], addresses, MEMBERS_MAX);
+    const char *servers = i->line->values[CTL_OPTION_JOIN]; /* NULL: only a witness joins */
+    struct new_nodes added = { .n = 0 };
     int exit = CTL_DONE;
 
-    if (n == 0) {
+    added.n = servers == NULL ? 0 : init_read_addresses(servers, added.addresses, MEMBERS_MAX);
+    if (servers != NULL && added.n == 0) {
         return ctl_fail(
             CTL_USAGE, "--join: expected the addresses of new nodes, like 10.0.0.2,10.0.0.3");
     }
@@ -160,13 +199,15 @@ int init_join(struct init *i)
         exit = ctl_fail(
             CTL_REFUSED, "%s has tls: none; next step: give this node a certificate", own.path);
     }
-    exit = exit == CTL_DONE ? init_members_find(&own.node->value, addresses, n, &members) : exit;
-    exit = exit == CTL_DONE ? init_web_choose_port(i, init_web_port_of(&own.node->value)) : exit;
+    exit = exit == CTL_DONE ? find_members(i, &own.node->value, &added, &members) : exit;
+    if (exit == CTL_DONE && servers != NULL) {
+        exit = init_web_choose_port(i, init_web_port_of(&own.node->value));
+    }
     if (exit == CTL_DONE) {
         (void)snprintf(i->cluster, sizeof i->cluster, "%s", node_text(own.node->value.cluster));
-        exit = write_joining(i, &own, &members, addresses, n);
+        exit = write_joining(i, &own, &members, &added);
         init_next(i, "leasehold node list");
-        init_web_next(i, own.node->value.https.address.n > 0 ? IP4_ANY : addresses[0]);
+        init_web_next(i, own.node->value.https.address.n > 0 ? IP4_ANY : added.addresses[0]);
     }
     init_members_deinit(&members);
     own.node = node_file_free(own.node);

@@ -152,7 +152,7 @@ static int check_addresses(const struct init_members *m, const struct ip4 *addre
             is_coming(address_of(find(m->now, one->id)), addresses, n)) {
             return ctl_fail(
                 CTL_REFUSED,
-                "--join: node %u, a member, has the address %s; next step, if another node is to "
+                "node %u, a member, has the address %s; next step, if another node is to "
                 "have it: leasehold node remove %u",
                 one->id,
                 node_text(one->address),
@@ -189,6 +189,21 @@ void init_members_deinit(struct init_members *m)
 {
     json_decref(m->now);
     json_decref(m->removed);
+}
+
+unsigned init_members_count(const struct init_members *m)
+{
+    return (unsigned)json_array_size(m->now);
+}
+
+unsigned init_members_count_servers(const struct init_members *m)
+{
+    unsigned n = 0;
+
+    for (size_t i = 0; i < json_array_size(m->now); i++) {
+        n += !json_is_true(json_object_get(json_array_get(m->now, i), "witness"));
+    }
+    return n;
 }
 
 uint32_t init_members_former(

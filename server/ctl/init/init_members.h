@@ -25,6 +25,10 @@ int init_members_find(
     const struct node_config *own, const struct ip4 *addresses, unsigned n, struct init_members *m);
 void init_members_deinit(struct init_members *m);
 
+/* Count the current members, and those that are not known to be witnesses. */
+unsigned init_members_count(const struct init_members *m);
+unsigned init_members_count_servers(const struct init_members *m);
+
 /* Returns the last former member on the host with @address, or 0. */
 uint32_t init_members_former(
     const struct init_members *m, const struct node_config *own, struct ip4 address);

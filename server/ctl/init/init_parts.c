@@ -16,6 +16,7 @@
 #include "server/ctl/init/first_files.h"
 #include "server/ctl/init/init_notify.h"
 #include "server/ctl/init/init_web.h"
+#include "server/ctl/init/init_witness.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 
@@ -217,6 +218,9 @@ int init_write_node(struct init *i, const struct node_config *c, const char *net
     }
     exit = exit == CTL_DONE ? init_notify_write_files(i, c, dir) : exit;
     exit = exit == CTL_DONE ? write_text(dir, "node.yaml", node_yaml) : exit;
+    if (exit == CTL_DONE && node_is_witness(c)) {
+        init_witness_advise(c);
+    }
     free(node_yaml);
     return exit;
 }
