@@ -68,9 +68,10 @@ system_test(links6 SHORT)
 system_test(settings6 SHORT TIMEOUT 200)
 system_test(networks SHORT TIMEOUT 300)
 system_test(dashboard_settings TIMEOUT 400)
+system_test(witness TIMEOUT 300)
 # One browser at a time: it takes a core, and goes before the nodes of other tests. So these begin early.
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
-  system.screenshot system.receivers system.tokens system.audit
+  system.screenshot system.receivers system.witness system.tokens system.audit
   PROPERTIES RESOURCE_LOCK browser COST 800)
 system_test(find)
 system_test(sockets6)
@@ -89,6 +90,7 @@ system_test(recover TIMEOUT 300)
 system_test(database TIMEOUT 300)
 system_test(docs SHORT)
 system_test(init TIMEOUT 300)
+system_test(witness_faults TIMEOUT 400)
 system_test(disks TIMEOUT 300)
 system_test(small_disk TIMEOUT 300)
 system_test(certificates TIMEOUT 300)

@@ -3,7 +3,7 @@ leasehold:
   hosts:
     dhcp1: {ansible_host: 10.0.0.1, leasehold_node: 1}
     dhcp2: {ansible_host: 10.0.0.2, leasehold_node: 2}
-    dhcp3: {ansible_host: 10.0.0.3, leasehold_node: 3}
+    dhcp3: {ansible_host: 10.0.0.3, leasehold_node: 3} # for a witness, add leasehold_witness: true
   vars:
     leasehold_package: leasehold_0.4.0_amd64.deb
     leasehold_links: [{interface: eth0, network: lan}]

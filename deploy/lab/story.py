@@ -90,7 +90,7 @@ def run_story(words, text, kind):
     if "--help" in words or "-h" in words:
         print(text.strip())
         return 0
-    unknown = [w for w in words[:-1] if w not in ("--keep", "--relay", "--ipv6")]
+    unknown = [w for w in words[:-1] if w not in ("--keep", "--relay", "--ipv6", "--witness")]
     if unknown or not words:
         print(f"demo: unknown option {' '.join(unknown)}; see deploy/demo --help", file=sys.stderr)
         return 2

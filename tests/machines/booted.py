@@ -43,7 +43,7 @@ class Booted:
         self.folder, self.shared = os.path.join(lab.folder, name), os.path.join(lab.folder, "shared")
         os.makedirs(self.folder)
         os.makedirs(self.shared, exist_ok=True)
-        namespace = f"{lab.prefix}{name}"
+        namespace = self.namespace = f"{lab.prefix}{name}"
         lab.add_namespace(namespace)
         lab.plug(namespace, "eth0", "lan", f"{address}/24 brd +")
         boot = BOOT.format(base=base, folder=self.folder, shared=self.shared, name=name)

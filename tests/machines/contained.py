@@ -22,12 +22,16 @@ exec crun --root {bundle}/state --cgroup-manager=disabled run --bundle {bundle} 
 """
 
 
-def service():
-    """What compose.yaml says of the service. Every key must be known here, or to write_bundle()."""
-    subprocess.run(["docker-compose", "-f", COMPOSE, "config", "-q"], check=True)
-    with open(COMPOSE) as f:
+def service(is_witness):
+    """What the Compose file says of the service. Every key must be known here, or to write_bundle().
+
+    The namespace of a witness stands for the engine's own network with its forwarded port."""
+    path = COMPOSE.replace(".yaml", "-witness.yaml") if is_witness else COMPOSE
+    subprocess.run(["docker-compose", "-f", path, "config", "-q"], check=True)
+    with open(path) as f:
         keys = yaml.safe_load(f)["services"]["leasehold"]
-    assert (keys.pop("restart"), keys.pop("network_mode")) == ("unless-stopped", "host")
+    assert keys.pop("restart") == "unless-stopped"
+    assert keys.pop("ports") == ["6767:6767"] if is_witness else keys.pop("network_mode") == "host"
     assert keys.pop("image").startswith("leasehold:")
     return keys
 
@@ -77,7 +81,7 @@ class Host(Node):
 
     def start(self):
         """`docker compose up -d`"""
-        keys = service()
+        keys = service(self.is_witness)
         volumes = [(*volume.split(":"), "rw")[:3] for volume in keys.pop("volumes")]
         folders = {"./leasehold": self.files, "data": self.data}
         subprocess.run(["rm", "-rf", os.path.join(self.bundle, "state")], check=True)  # of a container that was killed

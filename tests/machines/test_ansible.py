@@ -120,6 +120,21 @@ def test_three_machines_are_made_by_the_role_and_a_fourth_joins(desk, machines):
     assert play(desk) == [0, 0, 0, 0]
 
 
+def test_one_of_three_is_a_witness(desk, machines):
+    """The role waits for it as for a server when it restarts the nodes."""
+    without(desk, NEWCOMER)
+    machines.pop(NEWCOMER)
+    subprocess.run(["sed", "-i", "s/leasehold_node: 3}/leasehold_node: 3, leasehold_witness: true}/", f"{desk}/hosts.yml"],
+                   check=True)
+    play(desk)
+    assert wait_for(lambda: re.search(r"^3 .* witness +voting", machines[1].sh("leasehold node list"), re.M), 30)
+    started = started_at(machines)
+    with open(os.path.join(desk, "roles/leasehold/templates/node.yaml.j2"), "a") as f:
+        f.write("# changed\n")
+    play(desk)
+    assert all(int(new) > int(old) for old, new in zip(started, started_at(machines)))
+
+
 def test_behind_a_node_that_does_not_come_back_none_is_stopped(desk, machines):
     without(desk, NEWCOMER)
     machines.pop(NEWCOMER)

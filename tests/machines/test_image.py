@@ -100,6 +100,24 @@ def test_three_containers_tell_the_story_of_the_demo(hosts):
     assert [line for line in log if " warning " in line and "peer=1" not in line] == []  # node 1 was killed
 
 
+def test_a_witness_runs_without_capabilities(tmp_path):
+    """docs/guides/CONTAINERS.md: its files, the changed `listen`, and compose-witness.yaml."""
+    _, _, files = unpack(OWN, tmp_path)
+    with Lab(LEASEHOLD, nodes=0) as lab:
+        lab.nodes = {n: Host(lab, n, files.parent) for n in (1, 2, 3)}
+        first, second, witness = lab.nodes.values()
+        witness.is_witness = True
+        first.set_up("init", "--nodes", f"{first.address},{second.address}", "--witness", witness.address, "--interface", "lan0")
+        for host in (second, witness):
+            shutil.copytree(f"{first.files}/pki/node-{host.number}", host.files, dirs_exist_ok=True)
+        typed = Page("guides/CONTAINERS.md").block("sed -i").splitlines()[0]
+        subprocess.run(["sh", "-ec", typed], cwd=witness.folder, check=True)
+        Demo(lab).start()
+        assert re.search(r"witness +voting", first.sh("leasehold node list"))
+        with open(f"/proc/{witness.first()['leasehold']}/status") as f:
+            assert "CapPrm:\t0000000000000000" in f.read()
+
+
 def test_the_files_for_routers_are_made_anywhere(tmp_path):
     """docs/guides/CONTAINERS.md, RouterOS 7: on a machine that has no interface in the network to serve."""
     page = Page("guides/CONTAINERS.md")

@@ -1,4 +1,4 @@
-"""docs/guides/QUICKSTART.md as it is printed: one machine, then three, with systemd, apt and ssh as they are."""
+"""QUICKSTART.md and WITNESS.md as they are printed: one machine, then three, with systemd, apt and ssh as they are."""
 import time
 
 import pytest
@@ -41,3 +41,27 @@ def test_one_machine_serves_after_three_commands_and_three_within_minutes(machin
     for machine in machines:
         assert wait_for(lambda m=machine: client.address in m.sh("leasehold lease list")), machine.log()
     print(f"three machines after {time.monotonic() - began:.0f} s")
+
+
+def test_two_servers_and_a_witness_have_no_alert(machines, lab):
+    """The unit grants three capabilities and filters system calls; the witness must get rid of the capabilities anyway."""
+    first, second, witness = machines
+    lab.ip(witness.namespace, "address", "add", "10.9.0.5/32", "dev", "eth0")
+    for machine in (first, second):
+        lab.ip(machine.namespace, "route", "add", "10.9.0.5", "dev", "eth0")
+    first.sh("ssh -o StrictHostKeyChecking=accept-new root@10.9.0.5 true")
+    for machine in machines:
+        machine.sh("apt-get install ./leasehold_*.deb")
+    for line in printed(first.sh(Page("guides/WITNESS.md").block("leasehold init --nodes"))):
+        first.sh(line)
+    for machine in machines:
+        assert wait_for(lambda m=machine: m.try_("leasehold status --check") == 0, 60), machine.sh("leasehold status")
+    client = RawClient(lab, lab.add_client("one", "02:00:00:00:ab:01"))
+    assert client.obtain().type == ACK
+    client.close()
+    assert wait_for(lambda: client.address in witness.sh("leasehold lease list")), witness.log()
+    sets = witness.sh("grep -hE '^Cap(Prm|Eff|Amb)' /proc/$(systemctl show -P MainPID leasehold)/task/*/status | cut -f2")
+    assert set(sets.split()) == {"0" * 16}, witness.log()
+    for machine in machines:
+        assert machine.sh("leasehold status --check").startswith("OK: ")
+    print(first.sh("cat /etc/debian_version; leasehold node list"))

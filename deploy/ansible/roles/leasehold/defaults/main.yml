@@ -9,6 +9,8 @@ leasehold_port: 6767
 leasehold_package: leasehold.deb
 # The interfaces of each node, and their networks.
 leasehold_links: [{interface: eth0, network: lan}]
+# True for a host that stores the leases and votes, but answers no clients. It ignores leasehold_links.
+leasehold_witness: false
 # The notify section of node.yaml, and its secret files: {NAME: content} becomes /etc/leasehold/NAME.
 leasehold_notify: {}
 leasehold_notify_secrets: {}

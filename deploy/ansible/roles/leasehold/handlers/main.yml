@@ -1,8 +1,9 @@
-# One node after the other, and only while all others serve: clients notice nothing, and behind a node that does not come back no
+# One node after the other, and only while all others are well: clients notice nothing, and behind a node that does not come back no
 # other one is stopped. A server that this run has started needs no second start.
 - name: Restart
   ansible.builtin.shell: |
-    others() { leasehold node list | grep ' voter ' | grep -v 'this node$' | grep -v ' voter  *serving '; }
+    well=' (voter +serving|witness +voting) '
+    others() { leasehold node list | grep -E ' (voter|witness) ' | grep -v 'this node$' | grep -vE "$well"; }
     for second in $(seq 60); do
         [ -n "$(others)" ] || break
         sleep 1
@@ -14,7 +15,7 @@
     fi
     systemctl restart leasehold
     for second in $(seq 60); do
-        ! leasehold node list | grep 'this node$' | grep -q ' voter  *serving ' || exit 0
+        ! leasehold node list | grep 'this node$' | grep -qE "$well" || exit 0
         sleep 1
     done
     echo "restarted, and it does not serve:"

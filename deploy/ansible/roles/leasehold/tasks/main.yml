@@ -76,7 +76,7 @@
     leasehold node list | grep -q '^{{ leasehold_node }} ' ||
         leasehold node add {{ leasehold_node }} {{ leasehold_address }}:{{ leasehold_port }} || exit 1
     for second in $(seq 300); do
-        ! leasehold node list | grep -q '^{{ leasehold_node }} .* voter  *serving ' || exit 0
+        ! leasehold node list | grep -qE '^{{ leasehold_node }} .* (voter +serving|witness +voting) ' || exit 0
         sleep 1
     done
     leasehold node list

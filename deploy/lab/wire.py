@@ -11,7 +11,7 @@ import socket
 import threading
 import time
 
-from lab import Inside
+from lab import Inside, Lab
 
 SOL_PACKET, PACKET_VNET_HDR, PACKET_IGNORE_OUTGOING = 263, 15, 23
 ETH_P_ALL = 0x0003
@@ -23,18 +23,19 @@ class Quality:
     """What happens to the frames of one direction: @loss is a part of 1, @delay a range in seconds.
     A range that is wider than the time between two frames puts them out of order."""
 
-    def __init__(self, loss=0.0, delay=(0.0, 0.0)):
+    def __init__(self, loss: float = 0.0, delay: tuple[float, float] = (0.0, 0.0)) -> None:
         self.loss, self.delay = loss, delay
 
 
 class Wire:
     """Use it in a with statement, or call close(). @up is from the node to the bridge, @down the other way."""
 
-    def __init__(self, lab, port, bridge, up, down, seed=None):
+    def __init__(self, lab: Lab, port: str, bridge: str, up: Quality, down: Quality, seed: int | None = None) -> None:
         self.lab, self.port, self.bridge = lab, port, bridge
         self.random = random.Random(seed)
         self.inner, self.outer = f"w{port}", f"x{port}"
-        self.held, self.n_held = [], 0
+        self.held: list[tuple[float, int, socket.socket, bytes]] = []
+        self.n_held = 0
         self.is_over = False
         lab.ip(lab.switch, "link", "add", self.inner, "type", "veth", "peer", "name", self.outer)
         lab.ip(lab.switch, "link", "set", self.inner, "up")
@@ -45,13 +46,13 @@ class Wire:
         self.thread = threading.Thread(target=self._carry, daemon=True)
         self.thread.start()
 
-    def __enter__(self):
+    def __enter__(self) -> "Wire":
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _open(self, interface):
+    def _open(self, interface: str) -> socket.socket:
         with Inside(self.lab.switch):
             s = socket.socket(socket.AF_PACKET, socket.SOCK_RAW, 0)
         s.setsockopt(SOL_PACKET, PACKET_VNET_HDR, 1)
@@ -60,7 +61,7 @@ class Wire:
         s.bind((interface, ETH_P_ALL))
         return s
 
-    def _carry(self):
+    def _carry(self) -> None:
         while not self.is_over:
             now = time.monotonic()
             wait = min(0.05, max(0.0, self.held[0][0] - now)) if self.held else 0.05
@@ -68,7 +69,7 @@ class Wire:
                 self._read(end)
             self._deliver(time.monotonic())
 
-    def _read(self, end):
+    def _read(self, end: socket.socket) -> None:
         to, quality = self.ways[end]
         for _ in range(64):
             try:
@@ -80,7 +81,7 @@ class Wire:
                 self.n_held += 1
                 heapq.heappush(self.held, (due, self.n_held, to, frame))
 
-    def _deliver(self, now):
+    def _deliver(self, now: float) -> None:
         while self.held and self.held[0][0] <= now:
             _, _, to, frame = heapq.heappop(self.held)
             try:
@@ -88,7 +89,7 @@ class Wire:
             except OSError:  # the queue is full or the cable is gone: lost
                 pass
 
-    def close(self):
+    def close(self) -> None:
         if self.is_over:
             return
         self.is_over = True

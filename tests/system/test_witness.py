@@ -1,0 +1,212 @@
+"""A witness for operators: WITNESS.md and ROUTEROS.md as printed, the refusals of init, status, alerts and the dashboard."""
+import json
+import os
+import pty
+import re
+import subprocess
+
+import pytest
+from browser import Browser
+from conftest import LEASEHOLD, ask_for_text, network
+from https import offer
+from lab import PATIENCE_S, Lab, wait_for
+from office import Office, Page, printed
+from rawclient import ACK, RawClient
+from test_init import lease, machine, refused, serving
+from witness import Line, make_witness
+
+ANSWERS = "--router none --dns none --names no --notify no --web no --subnet6 no"
+BOTH_FAMILIES_AND_NAMES = """\
+names: {zone: lab.internal}
+leasequery: {from: ["2001:db8:77::/64"]}
+""" + network() + """\
+    ipv6: {subnets: [{subnet: "2001:db8:77::/64"}]}
+"""
+EXPORT = """\
+# 2025-05-20 12:00:00 by RouterOS 7.18.2
+/ip pool
+add name=pool1 ranges={pool}
+/ip dhcp-server
+add address-pool=pool1 interface=bridge lease-time=10m name=dhcp1
+/ip dhcp-server lease
+add address=192.168.1.10 mac-address=02:00:00:00:00:01 server=dhcp1
+{more}/ip dhcp-server network
+add address=192.168.1.0/24 dns-server=192.168.1.1 gateway=192.168.1.1
+"""
+
+
+@pytest.fixture()
+def office():
+    with Office() as office:
+        yield office
+
+
+def site(office, *far):
+    """Two servers, and hosts with the addresses @far behind a router."""
+    lab, router = office.lab, f"{office.lab.prefix}router"
+    lab.add_bridge("far")
+    lab.add_namespace(router)
+    lab.plug(router, "lan0", "lan", "192.168.1.1/24")
+    lab.plug(router, "far0", "far", "10.9.0.1/24")
+    lab.run_in(router, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward")
+    hosts = []
+    for number, address in enumerate(("192.168.1.2", "192.168.1.3", *far), 1):
+        hosts.append(machine(office, number, address))
+        if address in far:
+            lab.ip(lab.switch, "link", "set", f"p{lab.n_ports}", "master", "far")
+        lab.ip(hosts[-1].namespace, "route", "add", "default", "via", address.rpartition(".")[0] + ".1")
+    return hosts
+
+
+def run_printed(host, command):
+    for line in printed(host.sh(command)):
+        host.sh(line)
+
+
+def states(host):
+    """The columns ROLE and STATE of `node list`."""
+    return [" ".join(re.split(r"  +", line)[2:4]) for line in host.sh("leasehold node list").splitlines()[1:]]
+
+
+def alerts(host):
+    return {a["kind"]: a["text"] for a in json.loads(host.sh("leasehold status --json"))["alerts"]}
+
+
+def assert_all_well(*hosts):
+    for host in hosts:
+        assert wait_for(lambda h=host: states(h) == ["voter serving"] * 2 + ["witness voting"]), \
+            f"{states(host)}\n{host.log()[-1500:]}\n{hosts[-1].log()[-1500:]}"
+        assert wait_for(lambda h=host: not alerts(h)), alerts(host)
+
+
+def test_the_printed_commands_give_a_cluster_without_an_alert(office):
+    """WITNESS.md, from one server; then the witness is replaced. It is started with capabilities, and gives them up."""
+    page = Page("guides/WITNESS.md")
+    first, second, witness, spare = site(office, "10.9.0.5", "10.9.0.6")
+    run_printed(first, "leasehold init")
+    assert wait_for(lambda: serving(first) == [1]), first.log()
+    assert "add a second with --join" in refused(first, "leasehold init --witness 10.9.0.5")
+    assert "address of this host" in refused(first, "leasehold init --join 192.168.1.3 --witness 192.168.1.2")
+    run_printed(first, page.block("leasehold init --join"))
+    assert_all_well(first, second, witness)
+    address = lease(office, "one")
+    assert wait_for(lambda: address in witness.sh("leasehold lease list"))
+    assert "\nlinks: none\n" in witness.sh("cat /etc/leasehold/node.yaml")
+    capabilities = "grep -hE '^Cap(Prm|Eff|Amb)' /proc/$(cat /run/server.pid)/task/*/status | cut -f2 | sort -u"
+    assert witness.sh(capabilities) == "0" * 16 + "\n" != first.sh(capabilities)
+
+    assert "node 2, a member, has the address" in refused(first, "leasehold init --witness 192.168.1.3")
+    first.sh("leasehold node remove 3")
+    assert wait_for(lambda: "two-voters" in alerts(first))
+    assert "init --witness" in first.sh("leasehold status --json")
+    typed = printed(first.sh(page.block("leasehold init --witness")))
+    first.sh("sed -i 's/^  listen: .*/  listen: 0.0.0.0:6767/' pki/node-4/node.yaml")  # as behind NAT
+    for line in typed:
+        first.sh(line)
+    assert_all_well(first, second, spare)
+    assert "0.0.0.0" not in first.sh("cat /var/lib/leasehold/places")
+    page.all_used("leasehold init --nodes")  # the next test, and tests/install, do this
+
+
+def rest_lease(address, mac):
+    return json.dumps([{"address": address, "active-address": address, "mac-address": mac, "active-mac-address": mac,
+                        "server": "dhcp1", "status": "bound", "dynamic": "true", "expires-after": "9m30s"}])
+
+
+def test_two_routers_become_a_cluster(office):
+    """ROUTEROS.md: the routers split their addresses, and the second has one more static lease."""
+    page = Page("guides/ROUTEROS.md")
+    first, second, witness = site(office, "10.9.0.5")
+    desk = machine(office, "desk", "192.168.1.99")
+    desk.write("a.rsc", EXPORT.format(pool="192.168.1.100-192.168.1.149", more=""))
+    desk.write("b.rsc", EXPORT.format(pool="192.168.1.150-192.168.1.199",
+                                      more="add address=192.168.1.11 mac-address=02:00:00:00:00:02 server=dhcp1\n"))
+    shown = desk.sh(page.block("leasehold import rsc"), status=1)
+    assert "192.168.1.150-192.168.1.199" in shown and "02:00:00:00:00:02" in shown
+    desk.sh("sed -i s/192.168.1.149/192.168.1.199/ routers.yaml")
+    run_printed(desk, page.block("leasehold init"))
+    assert wait_for(lambda: states(first) == ["voter not serving"] * 2 + ["witness voting"]), states(first)
+    assert wait_for(lambda: list(alerts(first)) == ["no-settings"]), alerts(first)
+    desk.write("a.json", rest_lease("192.168.1.120", "02:00:00:00:00:0A"))
+    desk.write("b.json", rest_lease("192.168.1.170", "02:00:00:00:00:0B"))
+    first.sh(page.block("leasehold settings apply"))
+    assert_all_well(first, second, witness)
+    first.sh("kill -9 $(cat /run/server.pid)")
+    namespace = office.lab.add_client("raw", "02:00:00:00:aa:aa")
+    for last, address in ((1, "192.168.1.10"), (2, "192.168.1.11"), (10, "192.168.1.120"), (11, "192.168.1.170")):
+        client = RawClient(office.lab, namespace, mac=bytes([2, 0, 0, 0, 0, last]))
+        assert client.obtain().type == ACK and client.address == address
+        client.close()
+    page.all_used("/export", "curl -k", "/ip/dhcp-server/disable", "/ip/dhcp-relay/add")  # these need a router
+
+
+def test_init_refuses_a_witness_that_is_of_no_use_and_asks_for_a_missing_one(office):
+    first = machine(office, 1, "192.168.1.2")
+    office.lab.ip(first.namespace, "address", "add", "192.168.1.7/24", "dev", "eth0")
+    two = "--nodes 192.168.1.2,192.168.1.3"
+    for options, told in ((two, "add --witness ADDRESS"),
+                          (f"{two} --witness 192.168.1.3", "the address of a server"),
+                          (f"{two} --witness 192.168.1.7", "an address of this host"),
+                          (f"{two} --witness 10.9.0.5 --witness 10.9.0.6", "given twice"),
+                          (f"{two} --witness 10.9.0.5,10.9.0.5", "one host"),
+                          (f"{two} --witness 127.0.0.1", "one host"),
+                          (f"{two} --witness nas", "one host"),
+                          (f"{two},192.168.1.4 --witness 10.9.0.5", "3 servers need none"),
+                          ("--witness 10.9.0.5", "name two with --nodes")):
+        assert told in refused(first, f"leasehold init {options}"), options
+    assert first.sh("ls -A /etc/leasehold; test ! -e pki") == ""
+
+    terminal, inner = pty.openpty()
+    os.write(terminal, b"192.168.1.3\n192.168.1.150\n")
+    subprocess.run(first.words(f"leasehold init {two} --pool 192.168.1.100-192.168.1.200 {ANSWERS}"),
+                   stdin=inner, stdout=inner, stderr=inner, check=True, timeout=PATIENCE_S)
+    shown = os.read(terminal, 4096).decode()
+    os.close(terminal)
+    os.close(inner)
+    for part in ("one of two is no quorum", "the address of a server", "must not share a host", "behind NAT"):
+        assert part in shown, shown
+    assert "links: none" in first.sh("cat pki/node-3/node.yaml") and "links: auto" in first.sh("cat pki/node-2/node.yaml")
+    assert "exclude: [192.168.1.150]" in first.sh("cat /etc/leasehold/network.yaml")
+
+
+def test_operators_see_the_witness_and_are_kept_from_ending_the_quorum():
+    with Lab(LEASEHOLD, families="46") as lab:
+        first, second, witness = lab.nodes.values()
+        make_witness(witness)
+        offer(first)
+
+        def post(path, body="{}"):
+            status, _, text = ask_for_text(first, "POST", path, body, {"Content-Type": "application/json"})
+            return status, text
+
+        def member():
+            return json.loads(first.ctl("node", "list", "--json"))[2]
+
+        with Line(witness) as line, Browser(first.namespace, lab.folder) as browser:
+            line.set_round_trip(60)
+            lab.start(BOTH_FAMILIES_AND_NAMES)  # waits for /readyz of the witness too
+            assert wait_for(lambda: 55 <= member()["round_trip_ms"] < 200), member()
+            assert (member()["role"], member()["witness"]) == ("voter", True)
+            assert wait_for(lambda: all(f":{port} " in lab.run_in(first.namespace, "ss", "-lntu") for port in (53, 67, 547)))
+            listening = lab.run_in(witness.namespace, "ss", "-Hlntuw0").splitlines()
+            assert len(listening) == 1 and ":6767 " in listening[0], listening
+            assert "This node is a witness" in witness.ctl("status") and "INTERFACE" not in witness.ctl("status")
+            assert re.search(r"up, witness, \d+ ms away", first.ctl("status"))
+            forward = subprocess.run([LEASEHOLD, "names", "forward", "dnsmasq", "--socket", first.socket],
+                                     capture_output=True, text=True, check=True)
+            assert second.address in forward.stdout and "left out" not in forward.stderr
+            assert "the node is a witness" in post("/v1/nodes/3:transfer")[1]
+            browser.enter(first, "admin", "cluster")
+            browser.sees("All servers answer", "Stores and votes. Answers no clients.", "Round trip about")
+            browser.looks_right("witness")
+
+            second.ctl("node", "drain", "2")
+            assert "no other node would answer" in post("/v1/nodes/1:drain")[1]
+            second.ctl("node", "resume", "2")
+            witness.kill()
+            assert wait_for(lambda: "now no server may fail" in first.ctl("status"))
+            browser.sees("Node 3 is unreachable", "All servers answer")
+            assert not browser.complaints()
+            status, text = post("/v1/nodes/2:drain")
+            assert status == 409 and "would end the quorum" in text
+            assert post("/v1/nodes/2:drain", '{"force": true}')[0] == 200
