@@ -191,7 +191,8 @@ def test_the_link_is_printed_when_the_node_serves(office):
     first = machine(office, 1, "192.168.1.2")
     first.sh("mkdir -p /run/systemd/system")
     terminal, inner = pty.openpty()
-    process = subprocess.Popen(first.words("exec leasehold init --router none --dns none"), stdin=inner, stdout=inner, stderr=inner)
+    process = subprocess.Popen(first.words("exec leasehold init --router none --dns none"),
+                               stdin=inner, stdout=inner, stderr=inner)
     os.close(inner)
     os.write(terminal, b"\n" * 12)
     shown = b""

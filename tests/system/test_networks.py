@@ -6,7 +6,7 @@ import time
 
 import pytest
 from browser import MARKUP, Browser
-from conftest import LEASEHOLD, apply_settings, apply_settings, ask_for_text, no_crash
+from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
 from https import offer
 from lab import Lab, wait_for
 from rawclient import ACK, OFFER, REQUEST, RawClient
@@ -227,8 +227,10 @@ def test_a_new_network_is_offered_what_the_others_have_and_a_gap_is_named(lab, b
     browser.enter(node, "admin", "networks")
     browser.press("Add a network")
     browser.sees("10.40.0.0/24 on lan0.40")
-    values = browser.driver.execute_script("return Object.fromEntries(new FormData(document.querySelector('dialog[open] form')))")
-    assert (values["router"], values["dns"], values["domain"]) == ("10.40.0.1", "10.40.0.1", "lab.example") and "ntp" not in values
+    values = browser.driver.execute_script(
+        "return Object.fromEntries(new FormData(document.querySelector('dialog[open] form')))")
+    assert (values["router"], values["dns"], values["domain"]) == ("10.40.0.1", "10.40.0.1", "lab.example")
+    assert "ntp" not in values
     browser.looks_right("add-network")
     browser.press("Add to the draft")
     browser.sees("Clients of 10.10.0.0/22 get no router and no DNS server")

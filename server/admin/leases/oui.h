@@ -9,8 +9,8 @@
 /*
  * Vendor lookup by the OUI, the first digits of a MAC address. Thread-safe.
  *
- * The IEEE's registries come from Debian's package ieee-data, which may be missing. They are loaded on first
- * use, and again when the files change.
+ * The IEEE's registries come from Debian's package ieee-data, which may be missing. They are
+ * loaded on first use, and again when the files change.
  */
 
 /* Reloads the registries if the files have changed. Call it once per request. */
