@@ -41,6 +41,24 @@ size_t utf8_length(const uint8_t *at, size_t n)
     return 0;
 }
 
+uint32_t utf8_code(const uint8_t *at, size_t length)
+{
+    uint32_t code = length == 1 ? at[0] : at[0] & (0x7fU >> length);
+
+    for (size_t i = 1; i < length; i++) {
+        code = code << 6 | (at[i] & 0x3fU);
+    }
+    return code;
+}
+
+bool utf8_is_hidden(uint32_t code)
+{
+    return code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0xad || code == 0x61c ||
+           (code >= 0x200b && code <= 0x200f) || (code >= 0x2028 && code <= 0x202e) ||
+           (code >= 0x2060 && code <= 0x206f) || code == 0xfeff ||
+           (code >= 0xfff0 && code <= 0xffff) || code >= 0xe0000;
+}
+
 bool utf8_is_valid(struct bytes b)
 {
     for (size_t i = 0; i < b.n;) {

@@ -23,10 +23,7 @@ static struct character next_character(struct bytes *text)
 
     if (n > 0) {
         c.utf8 = bytes_of(text->at, n);
-        c.code = n == 1 ? text->at[0] : text->at[0] & (0x7fU >> n);
-        for (size_t i = 1; i < n; i++) {
-            c.code = c.code << 6 | (text->at[i] & 0x3fU);
-        }
+        c.code = utf8_code(text->at, n);
     }
     n = n == 0 ? 1 : n;
     *text = bytes_slice(*text, n, text->n - n);

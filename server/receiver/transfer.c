@@ -1,7 +1,6 @@
 #include "server/receiver/transfer.h"
 
 #include <jansson.h>
-#include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
@@ -39,19 +38,6 @@ static bool is_set(const char *text)
     return text != NULL && text[0] != '\0';
 }
 
-/* libcurl calls this at least once a second. */
-static int on_progress(void *user, curl_off_t a, curl_off_t b, curl_off_t c, curl_off_t d)
-{
-    const struct session *s = user;
-    struct pollfd stop = { .fd = s->t->stop_fd, .events = POLLIN };
-
-    (void)a;
-    (void)b;
-    (void)c;
-    (void)d;
-    return poll(&stop, 1, 0) > 0;
-}
-
 static size_t on_response(char *data, size_t size, size_t n, void *user)
 {
     struct session *s = user;
@@ -83,13 +69,9 @@ static bool session_open(struct session *s, const struct transfer *t)
     if (s->curl == NULL) {
         return false;
     }
-    (void)curl_easy_setopt(s->curl, CURLOPT_NOPROGRESS, 0L);
-    (void)curl_easy_setopt(s->curl, CURLOPT_XFERINFOFUNCTION, on_progress);
-    (void)curl_easy_setopt(s->curl, CURLOPT_XFERINFODATA, s);
+    http_client_stop_on(s->curl, &t->stop_fd);
     (void)curl_easy_setopt(s->curl, CURLOPT_WRITEFUNCTION, on_response);
     (void)curl_easy_setopt(s->curl, CURLOPT_WRITEDATA, s);
-    /* After a timeout, do not wait for a name lookup that hangs. */
-    (void)curl_easy_setopt(s->curl, CURLOPT_QUICK_EXIT, 1L);
     if (is_set(t->user)) {
         (void)curl_easy_setopt(s->curl, CURLOPT_USERNAME, t->user);
         (void)curl_easy_setopt(s->curl, CURLOPT_PASSWORD, t->password);
@@ -97,35 +79,17 @@ static bool session_open(struct session *s, const struct transfer *t)
     return true;
 }
 
-/* Describes an error of libcurl by its fixed text: the detailed one may quote the URL. */
 static struct receiver_result curl_failure(const struct session *s, CURLcode code)
 {
-    long os_error = 0;
+    char error[HTTP_CLIENT_ERROR_MAX];
+    bool is_lasting = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE ||
+                      code == CURLE_USE_SSL_FAILED;
+    enum receiver_outcome outcome = is_lasting ? RECEIVER_REFUSED : RECEIVER_RETRY;
 
-    (void)curl_easy_getinfo(s->curl, CURLINFO_OS_ERRNO, &os_error);
-    if (code == CURLE_ABORTED_BY_CALLBACK) {
-        return transfer_failure(RECEIVER_STOPPED, "the node is stopping");
-    }
-    if (code == CURLE_OPERATION_TIMEDOUT) {
-        return transfer_failure(
-            RECEIVER_RETRY, "no answer within %d seconds", RECEIVER_TIMEOUT_MS / 1000);
-    }
-    if (code == CURLE_COULDNT_CONNECT && os_error != 0) {
-        return transfer_failure(
-            RECEIVER_RETRY, "cannot connect: %s", strerrordesc_np((int)os_error));
-    }
-    if (code == CURLE_PEER_FAILED_VERIFICATION) {
-        return transfer_failure(
-            RECEIVER_REFUSED,
-            "the server's certificate is expired, for another name, or from an unknown CA");
-    }
-    if (code == CURLE_SSL_CACERT_BADFILE) {
-        return transfer_failure(RECEIVER_REFUSED, "the CA certificates cannot be read");
-    }
-    if (code == CURLE_USE_SSL_FAILED) {
-        return transfer_failure(RECEIVER_REFUSED, "the server does not offer STARTTLS");
-    }
-    return transfer_failure(RECEIVER_RETRY, "%s", curl_easy_strerror(code));
+    return transfer_failure(
+        code == CURLE_ABORTED_BY_CALLBACK ? RECEIVER_STOPPED : outcome,
+        "%s",
+        http_client_error(s->curl, code, RECEIVER_TIMEOUT_MS, error));
 }
 
 /* --- HTTP --- */

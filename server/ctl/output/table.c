@@ -11,6 +11,7 @@
 #include "base/array.h"
 #include "base/own.h"
 #include "base/printable.h"
+#include "base/utf8.h"
 #include "server/ctl/common/command.h"
 #include "server/ctl/output/csv.h"
 
@@ -56,14 +57,6 @@ struct table *table_free(struct table *t)
     return NULL;
 }
 
-/* Returns true for controls, bidirectional marks, line separators and invisible characters. */
-static bool is_harmful(wchar_t c)
-{
-    return c < 0xa0 || c == 0xad || c == 0x61c || (c >= 0x200b && c <= 0x200f) ||
-           (c >= 0x2028 && c <= 0x202e) || (c >= 0x2060 && c <= 0x206f) || c == 0xfeff ||
-           (c >= 0xfff0 && c <= 0xffff) || c >= 0xe0000;
-}
-
 /* Writes the first character of @text to @out, escaped if necessary. Returns the bytes consumed. */
 static size_t print_letter(const char *text, char out[LETTER_MAX])
 {
@@ -71,7 +64,7 @@ static size_t print_letter(const char *text, char out[LETTER_MAX])
     wchar_t letter = 0;
     size_t n = mbrtowc(&letter, text, MB_CUR_MAX, &state);
 
-    if ((unsigned char)*text < 0x80 || n > MB_CUR_MAX || is_harmful(letter)) {
+    if ((unsigned char)*text < 0x80 || n > MB_CUR_MAX || utf8_is_hidden((uint32_t)letter)) {
         (void)printable(bytes_of(text, 1), out, LETTER_MAX);
         return 1;
     }
