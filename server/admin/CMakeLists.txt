@@ -41,6 +41,7 @@ add_library(admin STATIC
   cluster/notify.c
   cluster/recovery.c
   cluster/sign_in.c
+  cluster/sign_in_provider.c
   cluster/sql.c
   cluster/tokens.c
   cluster/upgrade.c
@@ -143,4 +144,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base io path_values
-  PRIVATE flags api_formats config events exchange codec dhcp6 leasequery names notify pki receiver routes rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags api_formats config events exchange codec dhcp6 leasequery names notify oidc pki receiver routes rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

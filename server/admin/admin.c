@@ -21,6 +21,7 @@
 #include "server/admin/status/pool_rows.h"
 #include "server/admin/status/refused.h"
 #include "server/config/values.h"
+#include "server/oidc/oidc.h"
 
 enum { BACKLOG = 64, SOCKET_MODE = 0660 };
 
@@ -35,6 +36,7 @@ struct admin {
     struct http *https; /* NULL if HTTPS is not configured */
     struct tokens *tokens;
     struct sessions *sessions;
+    struct oidc *oidc;         /* NULL without an identity provider */
     struct notifier *notifier; /* NULL without receivers and heartbeat */
     struct admin_sources sources;
     struct instant next_sweep; /* monotonic */
@@ -138,6 +140,7 @@ static int serve(struct admin *a, const struct admin_sources *sources)
         .leases = a->leases,
         .sql_process = { "/proc/self/exe", a->stop_fd },
         .sessions = a->sessions,
+        .oidc = a->oidc,
         .node = sources->config->node,
     };
 
@@ -215,6 +218,7 @@ static bool serve_https(struct admin *a, const struct admin_sources *sources)
         .leases = a->leases,
         .sql_process = { "/proc/self/exe", a->stop_fd },
         .sessions = a->sessions,
+        .oidc = a->oidc,
         .node = sources->config->node,
         .has_tls = true
     };
@@ -252,6 +256,14 @@ static void deinit_gates(struct admin *a)
     query_gate_deinit(&a->gate);
 }
 
+static int init_sign_in(struct admin *a, const struct node_config *config)
+{
+    int r = sessions_new(&a->sessions);
+
+    return r == 0 && config->sign_in.issuer.n > 0 ? oidc_new(&a->oidc, &config->sign_in, a->stop_fd)
+                                                  : r;
+}
+
 int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sources *sources)
 {
     struct admin *a = calloc(1, sizeof *a);
@@ -273,7 +285,7 @@ int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sour
         free(a);
         return ERR_NOMEM;
     }
-    error = pool_rows_new(&a->pools, a->leases) == 0 && sessions_new(&a->sessions) == 0
+    error = pool_rows_new(&a->pools, a->leases) == 0 && init_sign_in(a, sources->config) == 0
                 ? serve(a, sources)
                 : ENOMEM;
     if (error != 0) {
@@ -331,6 +343,7 @@ struct admin *admin_free(struct admin *a)
         a->http = http_free(a->http);
         (void)unlink(a->address.sun_path);
     }
+    a->oidc = oidc_free(a->oidc);
     a->sessions = sessions_free(a->sessions);
     store_watch_tokens(a->sources.store, NULL, NULL);
     a->tokens = tokens_free(a->tokens);

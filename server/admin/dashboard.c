@@ -33,6 +33,11 @@ void api_get_dashboard(const struct http_request *request, struct http_answer *a
     answer_file(answer, "dashboard.html");
 }
 
+void api_return_from_provider(const struct http_request *request, struct http_answer *answer)
+{
+    api_get_dashboard(request, answer);
+}
+
 void api_get_dashboard_style(const struct http_request *request, struct http_answer *answer)
 {
     (void)request;

@@ -10,6 +10,7 @@ add_library(config STATIC
   node_file.c
   node_hook.c
   node_notify.c
+  node_sign_in.c
   problems.c
   read_file.c
   reservation_text.c

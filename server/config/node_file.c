@@ -356,13 +356,27 @@ static const struct field api_fields[] = {
       .read = walk_read_mapping,
       .offset = offsetof(struct node_config, https),
       .detail = &https_schema },
+    { .name = "sign-in",
+      .read = walk_read_mapping,
+      .offset = offsetof(struct node_config, sign_in),
+      .detail = &node_sign_in_schema },
 };
 /* clang-format on */
+
+static void finish_api(struct walk *w, yaml_node_t *node, void *record)
+{
+    struct node_config *c = record;
+
+    if (c->sign_in.issuer.n > 0) {
+        node_sign_in_finish(w, walk_find(w, node, "sign-in"), c->https.address, &c->sign_in);
+    }
+}
 
 static const struct schema api_schema = {
     .what = "the api section",
     SCHEMA_FIELDS(api_fields),
     .size = sizeof(struct node_config),
+    .finish = finish_api,
 };
 
 /* clang-format off */

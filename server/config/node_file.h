@@ -6,6 +6,7 @@
 #include "proto/peer.h"
 #include "server/config/node_hook.h"
 #include "server/config/node_notify.h"
+#include "server/config/node_sign_in.h"
 #include "server/config/problems.h"
 #include "server/config/settings_names.h"
 #include "server/config/walk.h"
@@ -72,6 +73,7 @@ struct node_config {
     const struct node_link *links;
     struct bytes socket; /* path of the API socket */
     struct node_https https;
+    struct node_sign_in sign_in;
     struct node_hook hook;
     struct node_notify notify;
     struct node_names names;

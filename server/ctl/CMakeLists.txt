@@ -67,6 +67,7 @@ add_library(ctl STATIC
   cluster/pki.c
   cluster/probe.c
   cluster/recover.c
+  cluster/sign_in.c
   cluster/snapshot.c
   cluster/sql.c
   cluster/status.c
@@ -89,4 +90,4 @@ add_library(ctl STATIC
   examples.c
   serve.c)
 target_compile_definitions(ctl PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats config dhcp dns import io path_values pki policy replication rows schema store update PkgConfig::CURL PkgConfig::JANSSON)
+target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats config dhcp dns import io path_values pki policy receiver replication rows schema store update PkgConfig::CURL PkgConfig::JANSSON)

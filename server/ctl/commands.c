@@ -95,6 +95,17 @@ const struct ctl_command ctl_commands[] = {
         .run = ctl_dashboard,
     },
     {
+        .name = "sign-in check",
+        .request = REQUEST(check_sign_in),
+        .more = "The node reads its secret, and asks the provider of api: sign-in in node.yaml for "
+                "its configuration and its keys, and whether it knows the client. The command "
+                "prints each result, and the redirect URI that the provider must allow. The exit "
+                "code is 1 if a check fails. Each node has its own files and its own redirect URI, "
+                "so run the command on each.",
+        .options = OPTIONS(API, OPT(JSON)),
+        .run = ctl_sign_in_check,
+    },
+    {
         .name = "probe",
         .arguments = "[NETWORK]",
         .text = "send a DISCOVER to the other nodes as a client does, on the links of this node",

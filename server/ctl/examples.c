@@ -11,6 +11,7 @@ const char *const ctl_examples[] = {
     "status --check",
     "dashboard",
     "dashboard --role read",
+    "sign-in check",
     "probe lan",
     "lease list --where network=lan --where state=bound",
     "lease list --where 'hostname=*printer*'",

@@ -150,7 +150,7 @@ async function refresh(isChanged) {
 
 Object.assign(frame, { refresh, redraw });
 addEventListener("hashchange", async () => {
-  if (where().name === "enter") await enter.arrive().then(() => refresh(true));
+  if (["enter", "sign-in"].includes(where().name)) await enter.arrive().then(() => refresh(true));
   if (state.status && page?.module !== enter) open();
 });
 addEventListener("keydown", (event) => {

@@ -4,6 +4,7 @@ import { button, h, link, nodeLink, to } from "./dom.js";
 import { detailsOf, isEmergency } from "./alert.js";
 import { ask, may } from "./ask.js";
 import { tokensEntry } from "./page_tokens.js";
+import { viaProvider } from "./provider.js";
 import { receiverFacts, receiverList } from "./receivers.js";
 import { state } from "./state.js";
 import { act, propose } from "./tell.js";
@@ -81,7 +82,7 @@ function card(m) {
   return h("li", { class: "card node" },
     h("div", { class: "pair" }, h("h2", {}, h("i", { class: `lamp ${lampOf(m)}` }), `Node ${node}`), node === leader && h("span", { class: "chip" }, "Leader")),
     h("p", {}, h("b", {}, wordsOf(m)), !isUp(m) && m.age_ms >= 0 && [", last seen ", ago(Date.now() - m.age_ms)], isBehind(m, status) && ", catching up"),
-    h("p", { class: "quiet" }, m.address, m.self ? ", this node" : isUp(m) && m.https && [", ", nodeLink("its dashboard", m.https, "cluster")]),
+    h("p", { class: "quiet" }, m.address, m.self ? ", this node" : isUp(m) && m.https && [", ", nodeLink("its dashboard", m.https, viaProvider("cluster"))]),
     roundTrip(m) && h("p", { class: "quiet" }, roundTrip(m)),
     may("admin") && (!m.witness || m.draining) && h("p", { class: "row" },
       m.draining ? button("Resume", () => act(() => change(node, "resume", "answers again", () => post(node, "drain"))), "main")

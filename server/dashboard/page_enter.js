@@ -3,6 +3,7 @@
 import { button, draw, h, nodeLink } from "./dom.js";
 import { access, ask, Refused, Unable } from "./ask.js";
 import { keep, where } from "./state.js";
+import { meetProvider, providerDoor, viaProvider } from "./provider.js";
 import { act, tell } from "./tell.js";
 import { tokenForm } from "./token_form.js";
 import { exact, sentence } from "./words.js";
@@ -10,20 +11,23 @@ import { exact, sentence } from "./words.js";
 const MAY = { read: "look at everything", operate: "change clients, but no settings", admin: "change everything" };
 const refusal = h("p", { class: "refusal", role: "alert" });
 
-async function signIn(body) {
+const refuse = (error) => draw(refusal, error instanceof Refused || error instanceof Unable ? sentence(error.message) : "This node does not answer.");
+
+async function signIn(body, path = "/v1/session") {
   try {
-    const { name, role } = await ask("/v1/session", { method: "POST", body });
+    const { name, role } = await ask(path, { method: "POST", body });
     draw(refusal);
     tell(`You are signed in as ${name}. You may ${MAY[role]}.`);
     return true;
   } catch (error) {
-    draw(refusal, error instanceof Refused || error instanceof Unable ? sentence(error.message) : "This node does not answer.");
+    refuse(error);
     return false;
   }
 }
 
 // Takes the code out of the address first, so that no bookmark or history keeps it.
 export async function arrive() {
+  await meetProvider(signIn, refuse);
   const { name, query } = where();
   if (name !== "enter") return;
   keep("home");
@@ -37,14 +41,14 @@ const signOut = () => act(async () => {
 });
 
 export const signedIn = () => access.by === "session"
-  && [h("span", { title: `Until ${exact(access.ends_at)}` }, `Signed in as ${access.name}. `), button("Sign out", signOut, "plain")];
+  && [h("span", { title: `Until ${exact(access.ends_at)}` }, `Signed in as ${access.name} (${access.role}). `), button("Sign out", signOut, "plain")];
 
-export const continueAt = (member) => nodeLink(`Continue at node ${member.node}`, member.https, location.hash.slice(1));
+export const continueAt = (member) => nodeLink(`Continue at node ${member.node}`, member.https, viaProvider(location.hash.slice(1)));
 
 export function render() {
   return { title: "Sign in", content: h("section", { class: "door" },
     h("span", { class: "mark large", "aria-hidden": "true" }, Array.from({ length: 6 }, () => h("i"))),
-    h("h1", {}, "Sign in"), refusal,
+    h("h1", {}, "Sign in"), refusal, providerDoor(refuse),
     h("p", {}, `Run this on the node ${location.hostname}. It prints a link that signs you in.`),
     h("pre", {}, h("code", {}, "leasehold dashboard")),
     h("p", { class: "quiet" }, "The link works once, for two minutes. The command then says who used it."),

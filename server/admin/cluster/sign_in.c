@@ -1,3 +1,5 @@
+#include "server/admin/cluster/sign_in.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -26,18 +28,20 @@ static json_t *time_of(struct moment moment)
     return json_string(instant_format((struct instant){ moment.wall_ms }, text));
 }
 
-/* Answers with the caller's role and name. @ends is the expiry of the session, or NULL without
- * one. */
+/* Answers with the caller's role and name. @session is NULL without one. */
 static void answer_access(
     struct http_answer *answer,
     enum role role,
     const char *name,
     const char *by,
-    const struct moment *ends)
+    const struct grant *session)
 {
     json_t *access = json_pack("{s:s, s:s, s:s}", "role", role_name(role), "name", name, "by", by);
 
-    (void)json_object_set_new(access, "ends_at", ends == NULL ? json_null() : time_of(*ends));
+    (void)json_object_set_new(
+        access, "ends_at", session == NULL ? json_null() : time_of(session->ends));
+    (void)json_object_set_new(
+        access, "from_provider", json_boolean(session != NULL && session->is_from_provider));
     http_answer_json(answer, MHD_HTTP_OK, access);
 }
 
@@ -48,7 +52,7 @@ void api_get_access(const struct http_request *request, struct http_answer *answ
 
     lease_cache_expect(request->leases); /* the dashboard's first request: warm the cache */
     if (sessions_find(&request->credentials, moment_now(), &grant)) {
-        answer_access(answer, grant.role, grant.author, "session", &grant.ends);
+        answer_access(answer, grant.role, grant.author, "session", &grant);
     } else {
         const char *by = request->tokens == NULL ? "socket" : "token";
 
@@ -58,25 +62,29 @@ void api_get_access(const struct http_request *request, struct http_answer *answ
 
 /* --- sessions --- */
 
-static bool is_over_https(const struct http_request *request, struct http_answer *answer)
+bool sign_in_is_allowed(const struct http_request *request, struct http_answer *answer)
 {
     if (request->tokens == NULL) {
         http_problem(answer, MHD_HTTP_CONFLICT, "on the socket nobody signs in or out", NULL);
+        return false;
     }
-    return request->tokens != NULL;
+    if (!http_is_from_own_page(request->connection, true)) {
+        http_problem(answer, MHD_HTTP_FORBIDDEN, HTTP_NOT_OWN_PAGE, NULL);
+        return false;
+    }
+    return true;
 }
 
-/* Sets the session cookie for @seconds. Its __Host- prefix requires Secure and Path=/ (RFC 6265bis
- * 4.1.3.2). */
-static void set_cookie(
-    const struct http_request *request, struct http_answer *answer, const char *secret, int seconds)
+/* The __Host- prefix of our cookies requires Secure and Path=/ (RFC 6265bis 4.1.3.2). */
+void sign_in_set_cookie(
+    struct http_answer *answer, const char *name, const char *value, int seconds)
 {
     (void)snprintf(
         answer->cookie,
         sizeof answer->cookie,
         "%s=%s; Path=/; Max-Age=%d; Secure; HttpOnly; SameSite=Strict",
-        request->cookie,
-        secret,
+        name,
+        value,
         seconds);
 }
 
@@ -136,9 +144,14 @@ static int check_token(
     return r;
 }
 
-static void begin(
-    const struct http_request *request, struct http_answer *answer, struct grant *grant)
+void sign_in_begin(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct grant *grant,
+    const char *subject)
 {
+    char author[LOG_TEXT_MAX];
+    char id[LOG_TEXT_MAX];
     char secret[TOKEN_CODE_MAX];
     char from[IP4_TEXT_MAX];
 
@@ -149,12 +162,14 @@ static void begin(
     }
     log_info(
         "signed-in",
-        "author=\"%s\" role=%s from=%s",
-        grant->author,
+        "author=\"%s\" role=%s from=%s%s%s",
+        log_reason(bytes_of_text(grant->author), author, sizeof author),
         role_name(grant->role),
-        ip4_format(request->from, from));
-    set_cookie(request, answer, secret, SESSION_MS / 1000);
-    answer_access(answer, grant->role, grant->author, "session", &grant->ends);
+        ip4_format(request->from, from),
+        subject == NULL ? "" : " subject=",
+        subject == NULL ? "" : log_text(bytes_of_text(subject), id, sizeof id));
+    sign_in_set_cookie(answer, request->cookie, secret, SESSION_MS / 1000);
+    answer_access(answer, grant->role, grant->author, "session", grant);
 }
 
 void api_sign_in(const struct http_request *request, struct http_answer *answer)
@@ -167,18 +182,14 @@ void api_sign_in(const struct http_request *request, struct http_answer *answer)
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "expected either \"code\" or \"token\"", NULL);
         return;
     }
-    if (!is_over_https(request, answer)) {
-        return;
-    }
-    if (!http_is_from_own_page(request->connection, true)) {
-        http_problem(answer, MHD_HTTP_FORBIDDEN, HTTP_NOT_OWN_PAGE, NULL);
+    if (!sign_in_is_allowed(request, answer)) {
         return;
     }
 
     int r = code != NULL ? check_code(request, code, &grant) : check_token(request, token, &grant);
 
     if (r == 0) {
-        begin(request, answer, &grant);
+        sign_in_begin(request, answer, &grant, NULL);
     } else if (r == TOKENS_TOO_MANY) {
         http_problem(answer, MHD_HTTP_TOO_MANY_REQUESTS, HTTP_TOO_MANY_GUESSES, NULL);
     } else if (r == TOKENS_EXPIRED) {
@@ -203,7 +214,7 @@ static void answer_ended(struct http_answer *answer, unsigned n)
 void api_sign_out(const struct http_request *request, struct http_answer *answer)
 {
     if (request->credentials.sessions != NULL) {
-        set_cookie(request, answer, "", 0);
+        sign_in_set_cookie(answer, request->cookie, "", 0);
     }
     answer_ended(answer, sessions_end(&request->credentials, moment_now()));
 }
@@ -211,9 +222,14 @@ void api_sign_out(const struct http_request *request, struct http_answer *answer
 void api_sign_out_all(const struct http_request *request, struct http_answer *answer)
 {
     char author[HTTP_AUTHOR_MAX];
+    char shown[LOG_TEXT_MAX];
     unsigned n = sessions_end_all(request->sessions, moment_now());
 
-    log_info("signed-out", "author=\"%s\" sessions=%u", http_author(request, author), n);
+    log_info(
+        "signed-out",
+        "author=\"%s\" sessions=%u",
+        log_reason(bytes_of_text(http_author(request, author)), shown, sizeof shown),
+        n);
     answer_ended(answer, n);
 }
 

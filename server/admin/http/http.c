@@ -29,6 +29,7 @@ struct http {
     struct sql_process_config sql_process;
     struct tokens *tokens;
     struct sessions *sessions;
+    struct oidc *oidc;
     uint32_t node;
     char cookie[32];
     struct connections connections; /* enforces the connection limit */
@@ -639,6 +640,7 @@ static enum MHD_Result answer_request(
         .sql_process = &h->sql_process,
         .tokens = h->tokens,
         .sessions = h->sessions,
+        .oidc = h->oidc,
         .cookie = h->cookie,
         .node = h->node,
         .from = address_of(connection),
@@ -823,6 +825,7 @@ int http_new(struct http **ret_http, const struct http_options *options)
     h->sql_process = options->sql_process;
     h->tokens = options->tokens;
     h->sessions = options->sessions;
+    h->oidc = options->oidc;
     h->node = options->node;
     /* Include the node ID, because browsers share cookies between all ports of a host. */
     (void)snprintf(h->cookie, sizeof h->cookie, "__Host-leasehold-%u", options->node);

@@ -20,7 +20,7 @@ enum {
     HTTP_CAPTURES_MAX = 2,
     HTTP_CAPTURE_MAX = 600, /* fits a client ID in hex, with its NUL */
     HTTP_AUTHOR_MAX = SESSION_AUTHOR_MAX,
-    HTTP_COOKIE_MAX = 128, /* with its attributes */
+    HTTP_COOKIE_MAX = 192, /* with its attributes */
     HTTP_ALLOW_MAX = 64,   /* "GET, HEAD, PUT, DELETE", with a NUL */
 };
 
@@ -32,6 +32,7 @@ enum {
 
 struct calls;
 struct lease_cache;
+struct oidc;
 struct pool_rows;
 
 struct http_request {
@@ -44,6 +45,7 @@ struct http_request {
     const struct sql_process_config *sql_process;
     struct tokens *tokens; /* NULL on the unix socket, which needs no authentication */
     struct sessions *sessions;
+    struct oidc *oidc;              /* NULL without an identity provider */
     const char *cookie;             /* name of the session cookie */
     uint32_t node;                  /* this node's ID */
     struct ip4 from;                /* source address, over HTTPS */
@@ -136,6 +138,7 @@ struct http_options {
     struct sql_process_config sql_process;
     struct tokens *tokens; /* NULL: every caller has the admin role */
     struct sessions *sessions;
+    struct oidc *oidc; /* may be NULL */
     uint32_t node;
     bool has_tls; /* uses the certificate of certificate.h */
 };

@@ -152,8 +152,17 @@ static struct entry *older(struct entry *a, struct entry *b)
     return a == NULL || b->number < a->number ? b : a;
 }
 
-/* Returns the slot for a new session created with @token, evicting the oldest if necessary. */
-static struct entry *find_slot(struct sessions *s, const struct token_ref *token, struct moment now)
+/* Returns true if both come from the same token, or from the same person at the provider. */
+static bool have_same_owner(const struct grant *a, const struct grant *b)
+{
+    if (a->is_from_provider) {
+        return token_hash_equal(a->subject, b->subject);
+    }
+    return a->token.tokens != NULL && token_hash_equal(a->token.hash, b->token.hash);
+}
+
+/* Returns the slot for a new session with @grant, evicting the oldest if necessary. */
+static struct entry *find_slot(struct sessions *s, const struct grant *grant, struct moment now)
 {
     struct entry *vacant = NULL;
     struct entry *oldest = NULL;
@@ -168,7 +177,7 @@ static struct entry *find_slot(struct sessions *s, const struct token_ref *token
             continue;
         }
         oldest = older(oldest, e);
-        if (token->tokens != NULL && token_hash_equal(e->grant.token.hash, token->hash)) {
+        if (have_same_owner(grant, &e->grant)) {
             oldest_own = older(oldest_own, e);
             n_own++;
         }
@@ -189,7 +198,7 @@ bool sessions_begin(
     }
     (void)pthread_mutex_lock(&s->lock);
     session.number = ++s->n_sessions;
-    *find_slot(s, &grant->token, now) = session;
+    *find_slot(s, grant, now) = session;
     (void)pthread_mutex_unlock(&s->lock);
     *grant = session.grant;
     return true;

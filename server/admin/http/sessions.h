@@ -15,7 +15,7 @@ enum {
     SESSION_MS = 12 * 60 * 60 * 1000,
     SESSION_LINK_MS = 2 * 60 * 1000,
     SESSIONS_MAX = 256,      /* beyond this, the oldest is evicted */
-    SESSIONS_OF_TOKEN = 16,  /* per token, so that one token cannot evict all others */
+    SESSIONS_OF_TOKEN = 16,  /* per token or person, so that one cannot evict all others */
     SESSION_LINKS_MAX = 32,  /* beyond this, the oldest is evicted */
     SESSION_AUTHOR_MAX = 65, /* with its NUL */
 };
@@ -34,6 +34,8 @@ struct grant {
     char author[SESSION_AUTHOR_MAX];
     struct token_ref token; /* the token that created it; all zero if none */
     struct moment ends;     /* expiry, set by the functions below */
+    bool is_from_provider;
+    uint8_t subject[TOKEN_HASH_SIZE]; /* then the hash of the person's ID at the provider */
 };
 
 /* The browser that redeemed a link. */

@@ -184,6 +184,7 @@ int ctl_serve(const struct ctl_line *line);
 int ctl_init(const struct ctl_line *line);
 int ctl_status(const struct ctl_line *line);
 int ctl_dashboard(const struct ctl_line *line);
+int ctl_sign_in_check(const struct ctl_line *line);
 int ctl_probe(const struct ctl_line *line);
 int ctl_lease_list(const struct ctl_line *line);
 int ctl_lease_show(const struct ctl_line *line);

@@ -8,6 +8,7 @@
 #include "server/config/node_file.h"
 #include "server/config/settings_notes.h"
 #include "server/ctl/output/json_out.h"
+#include "server/receiver/secret.h"
 
 /* `leasehold settings check` and `settings schema`, which need no running node. */
 
@@ -79,6 +80,20 @@ struct findings {
     int exit; /* the exit code if the file has no errors */
 };
 
+/* A missing file gets no note: node.yaml may be meant for another host. */
+static void note_exposed_secret(const struct node_sign_in *sign_in, struct config_problems *notes)
+{
+    struct secret secret;
+
+    if (secret_read(sign_in->secret_file, &secret) == NULL && secret.is_exposed) {
+        problems_add(
+            notes,
+            (struct config_position){ 0, 0 },
+            "every user of this host may read the secret-file of sign-in; set the mode 0640");
+    }
+    explicit_bzero(&secret, sizeof secret);
+}
+
 static int check_node_file(
     const struct ctl_line *line, struct bytes text, struct findings *found, const char *path)
 {
@@ -87,6 +102,9 @@ static int check_node_file(
 
     if (r == 0 && file->notes != NULL) {
         problems_add_all(&found->notes, file->notes);
+    }
+    if (r == 0) {
+        note_exposed_secret(&file->value.sign_in, &found->notes);
     }
     if (r == 0 && path != NULL) {
         char links[16];

@@ -1,0 +1,159 @@
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/monotonic.h"
+#include "server/admin/cluster/sign_in.h"
+#include "server/admin/common/handler.h"
+#include "server/oidc/check.h"
+#include "server/oidc/oidc.h"
+#include "server/oidc/provider.h"
+
+/*
+ * The routes below /v1/sign-in: sign-in through a provider of OpenID Connect.
+ *
+ * The dashboard's script drives the flow. The provider sends the browser back to the dashboard's
+ * own page, which posts the response here. So both steps are same-origin requests with the usual
+ * CSRF check, their cookie can be SameSite=Strict, and errors are JSON like all others.
+ */
+enum { COOKIE_NAME_MAX = 48 };
+
+static bool has_provider(const struct http_request *request, struct http_answer *answer)
+{
+    if (request->oidc == NULL) {
+        http_problem(answer, MHD_HTTP_CONFLICT, "node.yaml of this node has no api: sign-in", NULL);
+    }
+    return request->oidc != NULL;
+}
+
+static const char *attempt_cookie(const struct http_request *request, char out[COOKIE_NAME_MAX])
+{
+    (void)snprintf(out, COOKIE_NAME_MAX, "%s-attempt", request->cookie);
+    return out;
+}
+
+static void refuse(
+    const struct http_request *request, struct http_answer *answer, const struct oidc_error *error)
+{
+    static const unsigned statuses[] = {
+        [OIDC_BAD_ATTEMPT] = MHD_HTTP_UNAUTHORIZED,
+        [OIDC_DENIED] = MHD_HTTP_FORBIDDEN,
+        [OIDC_PROVIDER] = MHD_HTTP_BAD_GATEWAY,
+        [OIDC_UNABLE] = MHD_HTTP_SERVICE_UNAVAILABLE,
+    };
+
+    /* A fault of the provider must not lock the address out of the sign-in by link or token. */
+    if (error->fault == OIDC_BAD_ATTEMPT) {
+        tokens_count_guess(request->tokens, request->from, monotonic_ms());
+    }
+    http_problem(answer, statuses[error->fault], error->text, NULL);
+}
+
+static bool may_try(const struct http_request *request, struct http_answer *answer)
+{
+    if (!has_provider(request, answer) || !sign_in_is_allowed(request, answer)) {
+        return false;
+    }
+    if (tokens_is_locked_out(request->tokens, request->from, monotonic_ms())) {
+        http_problem(answer, MHD_HTTP_TOO_MANY_REQUESTS, HTTP_TOO_MANY_GUESSES, NULL);
+        return false;
+    }
+    return true;
+}
+
+void api_get_provider(const struct http_request *request, struct http_answer *answer)
+{
+    const struct node_sign_in *config = request->oidc == NULL ? NULL : oidc_config(request->oidc);
+    char host[PROVIDER_HOST_MAX];
+
+    http_answer_json(
+        answer,
+        MHD_HTTP_OK,
+        json_pack(
+            "{s:s?, s:s?}",
+            "provider",
+            config == NULL ? NULL : provider_host(config, host),
+            "url",
+            config == NULL ? NULL : node_text(config->url)));
+}
+
+void api_start_sign_in(const struct http_request *request, struct http_answer *answer)
+{
+    char name[COOKIE_NAME_MAX];
+    char cookie[ATTEMPT_COOKIE_MAX];
+    struct oidc_error error;
+
+    if (!may_try(request, answer)) {
+        return;
+    }
+
+    char *url = oidc_start(request->oidc, request->from, cookie, &error);
+
+    if (url == NULL) {
+        refuse(request, answer, &error);
+        return;
+    }
+    sign_in_set_cookie(answer, attempt_cookie(request, name), cookie, ATTEMPT_MS / 1000);
+    http_answer_json(answer, MHD_HTTP_OK, json_pack("{s:s}", "url", url));
+    free(url);
+}
+
+static void finish(
+    const struct http_request *request, struct http_answer *answer, const json_t *response)
+{
+    char name[COOKIE_NAME_MAX];
+    const char *cookie = MHD_lookup_connection_value(
+        request->connection, MHD_COOKIE_KIND, attempt_cookie(request, name));
+    const struct oidc_return back = { request->from, cookie == NULL ? "" : cookie, response };
+    struct oidc_error error;
+    struct person person;
+
+    if (!oidc_finish(request->oidc, &back, &person, &error)) {
+        refuse(request, answer, &error);
+        return;
+    }
+
+    struct grant grant = { .role = person.role, .is_from_provider = true };
+
+    (void)snprintf(grant.author, sizeof grant.author, "%s", person.name);
+    if (token_hash(person.subject, grant.subject)) {
+        sign_in_begin(request, answer, &grant, person.subject);
+    }
+}
+
+void api_finish_sign_in(const struct http_request *request, struct http_answer *answer)
+{
+    json_t *response = http_json_body(request, answer);
+
+    if (response == NULL) {
+        return;
+    }
+    if (json_object_get(response, "state") == NULL) {
+        http_problem(answer, MHD_HTTP_BAD_REQUEST, "the provider sent no state; begin again", NULL);
+    } else if (may_try(request, answer)) {
+        finish(request, answer, response);
+    }
+    json_decref(response);
+}
+
+void api_check_sign_in(const struct http_request *request, struct http_answer *answer)
+{
+    char return_url[PROVIDER_RETURN_MAX];
+
+    if (!has_provider(request, answer)) {
+        return;
+    }
+
+    const struct node_sign_in *config = oidc_config(request->oidc);
+
+    http_answer_json(
+        answer,
+        MHD_HTTP_OK,
+        json_pack(
+            "{s:s, s:s, s:o}",
+            "issuer",
+            node_text(config->issuer),
+            "redirect_uri",
+            provider_return_url(config, return_url),
+            "checks",
+            oidc_check(config, request->sql_process->stop_fd)));
+}

@@ -1,0 +1,193 @@
+#include "server/config/node_sign_in.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "server/config/url.h"
+
+#define DISCOVERY_SUFFIX "/.well-known/openid-configuration"
+
+static const struct number_range text_length = { 1, SIGN_IN_TEXT_MAX };
+
+/* Returns a NUL-terminated copy in the arena; empty when out of memory. */
+static struct bytes copy_text(struct walk *w, const char *text)
+{
+    struct bytes copy = arena_copy(w->arena, bytes_of(text, strlen(text) + 1));
+
+    copy.n = copy.at == NULL ? 0 : strlen(text);
+    return copy;
+}
+
+WALK_READER(node_read_name_list)
+{
+    struct node_name_list *list = walk_member(record, f->offset);
+    bool is_list = value->type == YAML_SEQUENCE_NODE;
+    size_t n =
+        is_list ? (size_t)(value->data.sequence.items.top - value->data.sequence.items.start) : 1;
+
+    if (n > SIGN_IN_NAMES_MAX) {
+        walk_problem(w, value, "%s: at most %d names are possible", f->name, SIGN_IN_NAMES_MAX);
+        return;
+    }
+
+    const char **names = arena_array(w->arena, n + 1, sizeof *names);
+
+    *list = (struct node_name_list){ .at = names };
+    for (size_t i = 0; i < n && names != NULL; i++) {
+        const yaml_node_t *item = is_list ? walk_item(w, value, (int)i) : value;
+
+        names[list->n] = walk_trimmed_text(w, item, "a name, or a list of names");
+        list->n += names[list->n] != NULL;
+    }
+}
+
+static bool parse_https(const char *text, struct url *ret_url)
+{
+    return url_parse(text, ret_url) && bytes_equal(ret_url->scheme, bytes_of_text("https")) &&
+           ret_url->userinfo.n == 0 && ret_url->query.n == 0;
+}
+
+static WALK_READER(read_issuer)
+{
+    struct bytes *issuer = walk_member(record, f->offset);
+    struct url u;
+
+    walk_read_string(w, value, f, record);
+    if (issuer->n == 0) {
+        return;
+    }
+    if (!parse_https((const char *)issuer->at, &u)) {
+        walk_not(w, value, "an issuer", "https://HOST or https://HOST/PATH");
+    } else if (strstr((const char *)issuer->at, DISCOVERY_SUFFIX) != NULL) {
+        walk_not(w, value, "an issuer", "this URL without " DISCOVERY_SUFFIX);
+    }
+}
+
+static WALK_READER(read_url)
+{
+    struct bytes *url = walk_member(record, f->offset);
+    char site[SIGN_IN_TEXT_MAX + 1];
+    struct url u;
+
+    walk_read_string(w, value, f, record);
+    if (url->n == 0) {
+        return;
+    }
+    if (!parse_https((const char *)url->at, &u) || u.path.n > 1) {
+        walk_not(w, value, "the address of a dashboard", "https://HOST:PORT, without a path");
+        return;
+    }
+    (void)snprintf(site, sizeof site, "%.*s", (int)(url->n - u.path.n), (const char *)url->at);
+    *url = copy_text(w, site);
+}
+
+/* clang-format off */
+static const struct field role_fields[] = {
+    { .name = "admin",
+      .read = node_read_name_list,
+      .offset = offsetof(struct node_sign_in_roles, admin) },
+    { .name = "operate",
+      .read = node_read_name_list,
+      .offset = offsetof(struct node_sign_in_roles, operate) },
+    { .name = "read",
+      .read = node_read_name_list,
+      .offset = offsetof(struct node_sign_in_roles, read) },
+};
+/* clang-format on */
+
+static void finish_roles(struct walk *w, yaml_node_t *node, void *record)
+{
+    const struct node_sign_in_roles *roles = record;
+
+    if (roles->admin.n + roles->operate.n + roles->read.n == 0) {
+        walk_problem(
+            w, node, "no group has a role; expected groups as in {admin: [network-admins]}");
+    }
+}
+
+static const struct schema roles_schema = {
+    .what = "the roles section",
+    SCHEMA_FIELDS(role_fields),
+    .size = sizeof(struct node_sign_in_roles),
+    .finish = finish_roles,
+};
+
+/* clang-format off */
+static const struct field sign_in_fields[] = {
+    { .name = "issuer",
+      .read = read_issuer,
+      .offset = offsetof(struct node_sign_in, issuer),
+      .detail = &text_length,
+      .is_required = true },
+    { .name = "client-id",
+      .read = walk_read_string,
+      .offset = offsetof(struct node_sign_in, client_id),
+      .detail = &text_length,
+      .is_required = true },
+    { .name = "secret-file",
+      .read = walk_read_string,
+      .offset = offsetof(struct node_sign_in, secret_file),
+      .detail = &text_length,
+      .is_required = true },
+    { .name = "roles",
+      .read = walk_read_mapping,
+      .offset = offsetof(struct node_sign_in, roles),
+      .detail = &roles_schema,
+      .is_required = true },
+    { .name = "url",
+      .read = read_url,
+      .offset = offsetof(struct node_sign_in, url),
+      .detail = &text_length },
+    { .name = "groups-claim",
+      .read = walk_read_string,
+      .offset = offsetof(struct node_sign_in, groups_claim),
+      .detail = &text_length },
+    { .name = "name-claim",
+      .read = walk_read_string,
+      .offset = offsetof(struct node_sign_in, name_claim),
+      .detail = &text_length },
+    { .name = "scopes",
+      .read = node_read_name_list,
+      .offset = offsetof(struct node_sign_in, scopes) },
+    { .name = "ca",
+      .read = walk_read_string,
+      .offset = offsetof(struct node_sign_in, ca),
+      .detail = &text_length },
+};
+/* clang-format on */
+
+static const struct node_sign_in sign_in_defaults = {
+    .groups_claim = { (const uint8_t *)"groups", sizeof "groups" - 1 },
+};
+
+const struct schema node_sign_in_schema = {
+    .what = "the sign-in section",
+    SCHEMA_FIELDS(sign_in_fields),
+    .size = sizeof(struct node_sign_in),
+    .defaults = &sign_in_defaults,
+};
+
+void node_sign_in_finish(
+    struct walk *w, yaml_node_t *node, struct bytes https_address, struct node_sign_in *s)
+{
+    static const char any[] = "0.0.0.0:";
+    char url[SIGN_IN_TEXT_MAX];
+
+    if (https_address.n == 0) {
+        walk_problem(w, node, "sign-in needs the key \"https\" in the api section");
+        return;
+    }
+    if (s->url.n > 0) {
+        return;
+    }
+    if (strncmp((const char *)https_address.at, any, sizeof any - 1) == 0) {
+        walk_problem(
+            w,
+            node,
+            "sign-in needs the key \"url\", the address of this node for browsers, because https "
+            "listens on all addresses");
+    } else {
+        (void)snprintf(url, sizeof url, "https://%s", (const char *)https_address.at);
+        s->url = copy_text(w, url);
+    }
+}

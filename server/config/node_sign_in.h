@@ -1,0 +1,43 @@
+#ifndef CONFIG_NODE_SIGN_IN_H
+#define CONFIG_NODE_SIGN_IN_H
+
+#include "server/config/walk.h"
+
+/* The section `api: sign-in` of node.yaml: sign-in through a provider of OpenID Connect. */
+
+enum {
+    SIGN_IN_TEXT_MAX = 512,
+    SIGN_IN_NAMES_MAX = 64, /* groups of a role, or scopes */
+};
+
+struct node_name_list {
+    unsigned n;
+    const char *const *at;
+};
+
+/* The provider's groups whose members get each role. */
+struct node_sign_in_roles {
+    struct node_name_list read, operate, admin;
+};
+
+/* Off while `issuer` is empty. All texts are NUL-terminated. */
+struct node_sign_in {
+    struct bytes issuer, client_id, secret_file;
+    struct bytes url; /* "https://HOST:PORT" of this node for browsers, without a final slash */
+    struct bytes ca;  /* empty: the system's CAs */
+    struct bytes groups_claim;
+    struct bytes name_claim;      /* empty: the first of the standard claims that is present */
+    struct node_name_list scopes; /* beside `openid`; empty: chosen from what the provider offers */
+    struct node_sign_in_roles roles;
+};
+
+extern const struct schema node_sign_in_schema;
+
+WALK_READER(node_read_name_list); /* struct node_name_list, of one text or a list */
+
+/* Checks the section @node against the address of `api: https`, which is empty if there is none,
+ * and derives the default of `url` from it. */
+void node_sign_in_finish(
+    struct walk *w, yaml_node_t *node, struct bytes https_address, struct node_sign_in *s);
+
+#endif

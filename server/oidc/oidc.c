@@ -1,0 +1,293 @@
+#include "server/oidc/oidc.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/err.h"
+#include "base/log.h"
+#include "base/monotonic.h"
+#include "server/config/node_file.h"
+#include "server/oidc/id_token.h"
+#include "server/oidc/provider.h"
+#include "server/rows/member.h"
+
+enum { LOG_BURST = 100, LOG_INTERVAL_MS = 1000 };
+
+struct oidc {
+    const struct node_sign_in *config;
+    int stop_fd;
+    struct attempt_key key;
+
+    pthread_mutex_t lock; /* guards the members below */
+    unsigned n_waiting;
+    struct ip4 waiting[OIDC_WAITING_MAX]; /* the browsers that wait for the provider */
+    unsigned n_used;
+    char used[OIDC_USED_MAX][ATTEMPT_SECRET_MAX]; /* a ring of the latest states */
+    struct log_limit log_limit;
+};
+
+int oidc_new(struct oidc **ret_oidc, const struct node_sign_in *config, int stop_fd)
+{
+    struct oidc *o = calloc(1, sizeof *o);
+
+    if (o == NULL || pthread_mutex_init(&o->lock, NULL) != 0) {
+        free(o);
+        return ERR_NOMEM;
+    }
+    if (!attempt_key_draw(monotonic_ms(), &o->key)) {
+        (void)oidc_free(o);
+        return ERR_IO;
+    }
+    o->config = config;
+    o->stop_fd = stop_fd;
+    o->log_limit = (struct log_limit){ .burst = LOG_BURST, .interval_ms = LOG_INTERVAL_MS };
+    *ret_oidc = o;
+    return 0;
+}
+
+struct oidc *oidc_free(struct oidc *o)
+{
+    if (o != NULL) {
+        (void)pthread_mutex_destroy(&o->lock);
+        explicit_bzero(&o->key, sizeof o->key);
+        free(o);
+    }
+    return NULL;
+}
+
+const struct node_sign_in *oidc_config(const struct oidc *o)
+{
+    return o->config;
+}
+
+/* --- limits --- */
+
+static bool begin_waiting(struct oidc *o, struct ip4 from, struct oidc_error *error)
+{
+    unsigned n_own = 0;
+
+    (void)pthread_mutex_lock(&o->lock);
+    for (unsigned i = 0; i < o->n_waiting; i++) {
+        n_own += ip4_equal(o->waiting[i], from);
+    }
+
+    bool has_room = o->n_waiting < OIDC_WAITING_MAX && n_own < OIDC_WAITING_OF_ADDRESS;
+
+    if (has_room) {
+        o->waiting[o->n_waiting++] = from;
+    }
+    (void)pthread_mutex_unlock(&o->lock);
+    return has_room ||
+           oidc_fail(error, OIDC_UNABLE, "too many sign-ins wait for the provider; try again");
+}
+
+static void end_waiting(struct oidc *o, struct ip4 from)
+{
+    (void)pthread_mutex_lock(&o->lock);
+    for (unsigned i = 0; i < o->n_waiting; i++) {
+        if (ip4_equal(o->waiting[i], from)) {
+            o->waiting[i] = o->waiting[--o->n_waiting];
+            break;
+        }
+    }
+    (void)pthread_mutex_unlock(&o->lock);
+}
+
+/* Marks @state as used. Returns false if it was. One that the ring has forgotten is still of no use
+ * for a replay, because the provider accepts each code once. */
+static bool use_state(struct oidc *o, const char state[ATTEMPT_SECRET_MAX])
+{
+    bool is_new = true;
+
+    (void)pthread_mutex_lock(&o->lock);
+    for (unsigned i = 0; i < OIDC_USED_MAX; i++) {
+        is_new = is_new && strcmp(o->used[i], state) != 0;
+    }
+    if (is_new) {
+        memcpy(o->used[o->n_used++ % OIDC_USED_MAX], state, ATTEMPT_SECRET_MAX);
+    }
+    (void)pthread_mutex_unlock(&o->lock);
+    return is_new;
+}
+
+static void log_refusal(struct oidc *o, struct ip4 from, const struct oidc_error *error)
+{
+    char address[IP4_TEXT_MAX];
+    char reason[2 * LOG_TEXT_MAX];
+    unsigned n_suppressed = 0;
+
+    (void)pthread_mutex_lock(&o->lock);
+
+    bool passes = log_limit_pass(&o->log_limit, monotonic_ms(), &n_suppressed);
+
+    (void)pthread_mutex_unlock(&o->lock);
+    if (passes) {
+        log_warning(
+            "sign-in-refused",
+            "from=%s reason=\"%s\" suppressed=%u",
+            ip4_format(from, address),
+            log_reason(bytes_of_text(error->text), reason, sizeof reason),
+            n_suppressed);
+    }
+}
+
+/* --- the way to the provider --- */
+
+char *oidc_start(
+    struct oidc *o, struct ip4 from, char ret_cookie[ATTEMPT_COOKIE_MAX], struct oidc_error *error)
+{
+    struct provider p;
+    struct attempt a;
+    char *url = NULL;
+
+    if (!attempt_begin(&o->key, monotonic_ms(), &a)) {
+        (void)oidc_fail(error, OIDC_UNABLE, "this node has no random numbers");
+    } else if (begin_waiting(o, from, error)) {
+        if (provider_open(&p, o->config, o->stop_fd, error)) {
+            url = provider_authorization_url(&p, &a, error);
+        }
+        provider_close(&p);
+        end_waiting(o, from);
+        memcpy(ret_cookie, a.cookie, sizeof a.cookie);
+    }
+    if (url == NULL) {
+        log_refusal(o, from, error);
+    }
+    return url;
+}
+
+/* --- the way back --- */
+
+/* Checks what the browser has brought, before the provider is asked. */
+static bool check_return(
+    struct oidc *o,
+    const struct oidc_return *back,
+    struct attempt *ret_attempt,
+    struct oidc_error *error)
+{
+    const char *state = member_text(back->response, "state");
+    const char *issuer = json_string_value(json_object_get(back->response, "iss"));
+    const char *refusal = member_text(back->response, "error");
+    const char *description = member_text(back->response, "error_description");
+    char shown[2][OIDC_QUOTE_MAX];
+
+    if (!attempt_resume(&o->key, back->cookie, state, monotonic_ms(), ret_attempt) ||
+        !use_state(o, ret_attempt->state)) {
+        return oidc_fail(
+            error,
+            OIDC_BAD_ATTEMPT,
+            "this sign-in was used already, is older than five minutes, or did not begin in this "
+            "browser (wrong state); begin again");
+    }
+    if (issuer != NULL && strcmp(issuer, node_text(o->config->issuer)) != 0) { /* RFC 9207 */
+        return oidc_fail(
+            error,
+            OIDC_BAD_ATTEMPT,
+            "the browser came back from another issuer, \"%s\"",
+            oidc_quote(issuer, shown[0]));
+    }
+    if (refusal[0] != '\0') {
+        return oidc_fail(
+            error,
+            OIDC_DENIED,
+            "the provider refused the sign-in: %s%s%s",
+            oidc_quote(refusal, shown[0]),
+            description[0] == '\0' ? "" : ": ",
+            oidc_quote(description, shown[1]));
+    }
+    return member_text(back->response, "code")[0] != '\0' ||
+           oidc_fail(error, OIDC_BAD_ATTEMPT, "the provider sent no code; begin again");
+}
+
+/* Adds the claims of the UserInfo endpoint, if the ID token lacks the name or the groups. */
+static bool complete_claims(
+    struct provider *p, const json_t *tokens, json_t *claims, struct oidc_error *error)
+{
+    if (person_is_complete(p->config, claims) ||
+        json_object_get(p->metadata, "userinfo_endpoint") == NULL) {
+        return true;
+    }
+
+    json_t *info = provider_user_info(p, member_text(tokens, "access_token"), error);
+
+    if (info == NULL) {
+        return false;
+    }
+
+    /* OpenID Connect Core, 5.3.2 */
+    bool is_same = strcmp(member_text(info, "sub"), member_text(claims, "sub")) == 0;
+
+    if (is_same) {
+        (void)json_object_update_missing(claims, info);
+    }
+    json_decref(info);
+    return is_same ||
+           oidc_fail(error, OIDC_PROVIDER, "the user info is of another subject than the ID token");
+}
+
+/* Returns the claims of the ID token in @tokens, the token endpoint's response; or NULL. */
+static json_t *verified_claims(
+    struct provider *p, const json_t *tokens, const char *nonce, struct oidc_error *error)
+{
+    const char *token = member_text(tokens, "id_token");
+
+    if (token[0] == '\0') {
+        (void)oidc_fail(error, OIDC_PROVIDER, "the provider %s sent no ID token", p->host);
+        return NULL;
+    }
+
+    json_t *keys = provider_keys(p, error);
+    const struct id_token_expected expected = {
+        .keys = keys,
+        .issuer = node_text(p->config->issuer),
+        .client_id = node_text(p->config->client_id),
+        .nonce = nonce,
+        .now_s = (int64_t)time(NULL),
+    };
+    json_t *claims = keys == NULL ? NULL : id_token_verify(token, &expected, error);
+
+    json_decref(keys);
+    return claims;
+}
+
+static bool identify(
+    struct oidc *o,
+    const struct attempt *a,
+    const char *code,
+    struct person *ret_person,
+    struct oidc_error *error)
+{
+    struct provider p;
+    json_t *tokens = provider_open(&p, o->config, o->stop_fd, error)
+                         ? provider_redeem(&p, code, a->verifier, error)
+                         : NULL;
+    json_t *claims = tokens == NULL ? NULL : verified_claims(&p, tokens, a->nonce, error);
+    bool is_known = claims != NULL && complete_claims(&p, tokens, claims, error) &&
+                    person_from_claims(o->config, p.host, claims, ret_person, error);
+
+    json_decref(claims);
+    json_decref(tokens);
+    provider_close(&p);
+    return is_known;
+}
+
+bool oidc_finish(
+    struct oidc *o,
+    const struct oidc_return *back,
+    struct person *ret_person,
+    struct oidc_error *error)
+{
+    struct attempt a;
+    bool is_known = check_return(o, back, &a, error) && begin_waiting(o, back->from, error);
+
+    if (is_known) {
+        is_known = identify(o, &a, member_text(back->response, "code"), ret_person, error);
+        end_waiting(o, back->from);
+    }
+    if (!is_known) {
+        log_refusal(o, back->from, error);
+    }
+    return is_known;
+}
