@@ -15,23 +15,44 @@ bool dir_path(const char *dir, const char *name, char path[PATH_MAX])
     return n > 0 && n < PATH_MAX;
 }
 
-static bool write_synced(const char *path, const char *text, size_t n)
+/* Goes on after a short write, so that errno tells of a full disk. */
+static bool write_all(int fd, const char *at, size_t n)
 {
-    int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
+    while (n > 0) {
+        errno = EIO; /* a write of nothing does not set errno */
+
+        ssize_t written = write(fd, at, n);
+
+        if (written <= 0) {
+            return false;
+        }
+        at += written;
+        n -= (size_t)written;
+    }
+    return true;
+}
+
+static bool write_synced(const char *path, int flags, const char *text, size_t n)
+{
+    int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | flags, 0640);
     bool is_written;
     int reason;
 
     if (fd < 0) {
         return false;
     }
-    errno = EIO; /* a short write does not set errno */
-    is_written = write(fd, text, n) == (ssize_t)n && fsync(fd) == 0;
+    is_written = write_all(fd, text, n) && fsync(fd) == 0;
     reason = errno;
     if (close(fd) != 0 && is_written) {
         return false;
     }
     errno = reason;
     return is_written;
+}
+
+bool dir_write_new(const char *path, const void *data, size_t n)
+{
+    return write_synced(path, O_EXCL, data, n);
 }
 
 bool dir_replace(const char *dir, const char *name, const char *text, size_t n)
@@ -43,7 +64,7 @@ bool dir_replace(const char *dir, const char *name, const char *text, size_t n)
         return false;
     }
     (void)snprintf(temporary, sizeof temporary, "%s.new", path);
-    return write_synced(temporary, text, n) && rename(temporary, path) == 0;
+    return write_synced(temporary, O_TRUNC, text, n) && rename(temporary, path) == 0;
 }
 
 int dir_sync(const char *dir)

@@ -377,6 +377,8 @@ struct replica_peer {
     bool has_same_digest;  /* at that index */
     bool is_leaving;       /* by its last status it is drained, or is shutting down on request */
     uint64_t receivers;    /* digest of its receivers of notifications; 0: not reported */
+    uint64_t backup_saved_ms; /* wall time of its last scheduled backup; 0: none */
+    bool backup_failed;       /* its last scheduled backup failed */
     struct peer_https https;
     char address[MEMBER_ADDRESS_MAX];
 };

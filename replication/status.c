@@ -270,6 +270,8 @@ void status_record(
     /* Older versions announce a shutdown only by draining their networks. */
     m->is_leaving = s->gossip.is_stopping || (s->n_networks > 0 && s->networks[0].draining);
     m->receivers = s->gossip.receivers;
+    m->backup_saved_ms = s->gossip.backup_saved_ms;
+    m->backup_failed = s->gossip.backup_failed;
     m->question = s->question;
     m->log_end = m->answered == s->answered && m->log_end < s->log_end ? m->log_end : s->log_end;
     m->answered = s->answered;
@@ -388,6 +390,8 @@ void status_describe(
         .https = m->https,
         .is_leaving = m->is_leaving,
         .receivers = m->receivers,
+        .backup_saved_ms = m->backup_saved_ms,
+        .backup_failed = m->backup_failed,
     };
     memcpy(ret_peer->address, m->address, sizeof m->address);
 }

@@ -124,6 +124,7 @@ add_library(admin STATIC
   sql/sql_process.c
   status/alert_list.c
   status/alerts.c
+  status/backups.c
   status/capacity.c
   status/dns_port.c
   status/dns_status.c

@@ -173,6 +173,8 @@ static void gossip_fill(void *data, struct gossip *ret_gossip)
         ddns_gossip_fill(a->ddns, ret_gossip);
     }
     ret_gossip->receivers = a->receivers_digest;
+    ret_gossip->backup_saved_ms = a->backup.record.saved_ms;
+    ret_gossip->backup_failed = a->backup.error != NULL;
     ret_gossip->notify_marks = board_own_marks(&a->board, app_monotonic(a).ms);
     ret_gossip->is_stopping = a->is_stopping;
 }
@@ -281,6 +283,7 @@ static void on_tick(uv_timer_t *timer)
     app_conflicts_tick(a);
     app_networks_tick(a);
     app_settings_tick(a);
+    app_backup_tick(a);
     event_log_tick(a->event_log);
     hooks_tick(a->hooks);
     nameserver_tick(a->nameserver);
@@ -521,6 +524,7 @@ static int open_admin(struct app *a)
         .advertisements = a->advertisements,
         .leasequery = a->leasequery,
         .forecast = &a->forecast,
+        .backup_error = &a->backup.error,
         .settings_are_coming = &a->first.is_coming,
         .recovery = &a->recovery,
     };

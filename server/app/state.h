@@ -5,9 +5,11 @@
 
 #include "replication/peer/host.h"
 #include "server/admin/admin.h"
+#include "server/admin/http/file_stamp.h"
 #include "server/admin/status/outage.h"
 #include "server/app/app.h"
 #include "server/app/service.h"
+#include "server/backup/record.h"
 #include "server/config/settings_file.h"
 #include "server/dns/answer/nameserver.h"
 #include "server/dns/name_transfer.h"
@@ -52,6 +54,14 @@ struct peer_addresses {
     struct node_addresses at[MEMBERS_MAX];
 };
 
+/* The state of this node's scheduled backups. */
+struct app_backup {
+    struct instant next_look; /* monotonic */
+    struct file_stamp stamp;
+    struct backup_record record;
+    const char *error; /* why the last one failed; NULL if it did not */
+};
+
 struct app {
     const char *config_path;
     struct node_file *file;
@@ -74,6 +84,7 @@ struct app {
     struct event_log *event_log;
     struct hooks *hooks;
     struct notify_board board;
+    struct app_backup backup;
     uint64_t receivers_digest; /* never 0 */
     struct ddns *ddns;
     struct exchanges *exchanges;
@@ -219,5 +230,8 @@ void app_service_describe(struct app *a, unsigned link, struct network_status *n
 
 /* Returns whether @address is a network's service address, rather than an address of this node. */
 bool app_is_service_address(const struct app *a, struct ip4 address);
+
+/* backup.c */
+void app_backup_tick(struct app *a);
 
 #endif

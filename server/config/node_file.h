@@ -20,6 +20,7 @@ enum {
     TLS_FILE_MAX = 1024,
 };
 
+#define NODE_FILE_PATH   "/etc/leasehold/node.yaml" /* its default path */
 #define NODE_FILE_SOCKET "/run/leasehold/api.sock" /* the default API socket */
 
 /* All texts in this file's structs are NUL-terminated. */

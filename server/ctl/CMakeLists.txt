@@ -69,6 +69,7 @@ add_library(ctl STATIC
   cluster/recover.c
   cluster/sign_in.c
   cluster/snapshot.c
+  cluster/snapshot_rotate.c
   cluster/sql.c
   cluster/status.c
   cluster/token.c
@@ -78,6 +79,7 @@ add_library(ctl STATIC
   init/host.c
   init/init.c
   init/init_answers.c
+  init/init_backup.c
   init/init_join.c
   init/init_members.c
   init/init_notify.c
@@ -90,4 +92,4 @@ add_library(ctl STATIC
   examples.c
   serve.c)
 target_compile_definitions(ctl PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats config dhcp dns import io path_values pki policy receiver replication rows schema store update PkgConfig::CURL PkgConfig::JANSSON)
+target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats backup config dhcp dns import io path_values pki policy receiver replication rows schema store update PkgConfig::CURL PkgConfig::JANSSON)

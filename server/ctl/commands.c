@@ -52,14 +52,15 @@ const struct ctl_command ctl_commands[] = {
                 "(/etc/leasehold/node.yaml), and those of other nodes and the CA into --folder "
                 "(./pki). Existing files stay unless you add --force.\n\n"
                 "On a terminal it offers the dashboard over HTTPS, and offers to start a single "
-                "node and to sign you in. Without a terminal it opens a port only for --web.\n\n"
+                "node and to sign you in. Without a terminal it opens a port only for --web. "
+                "It also offers daily backups; without a terminal they need --backup yes.\n\n"
                 "With --join it creates the files of more nodes for the cluster of this "
                 "host's node, for example to go from one host to three. It also adds them "
                 "to the node.yaml of this host. If init gave this node HTTPS, they get it too. They also get its receivers of notifications.\n\n"
                 "Two servers need a witness: a third node that stores the leases and votes, but needs no link to the clients. "
                 "Name it with --witness, beside --nodes or --join. By itself, --witness adds one to the cluster of this host's node.",
         .options = OPTIONS(OPT(INTERFACE), OPT(SUBNET), OPT(NODES), OPT(POOL), OPT(ROUTER), OPT(DNS),
-                   OPT(SUBNET6), OPT(JOIN), OPT(WITNESS), OPT(WEB), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
+                   OPT(SUBNET6), OPT(JOIN), OPT(WITNESS), OPT(WEB), OPT(BACKUP), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
         .run = ctl_init,
     },
     {
@@ -324,6 +325,18 @@ const struct ctl_command ctl_commands[] = {
                 "have. An existing FILE stays unless you add --force.",
         .options = OPTIONS(API, OPT(CONFIG), OPT(FORCE), OPT(JSON)),
         .run = ctl_snapshot_save,
+    },
+    {
+        .name = "snapshot rotate",
+        .arguments = "DIRECTORY",
+        .text = "save a snapshot in a directory, and delete the oldest ones there",
+        .more = "leasehold-backup.timer runs this every night. The snapshot comes from the running "
+                "node of --config (/etc/leasehold/node.yaml), and is named after the cluster, the "
+                "node and the time in UTC. Only such files of this node are deleted, and only "
+                "after the new one is on disk. If the command fails, the cluster has the alert "
+                "backup-failed until it succeeds again.",
+        .options = OPTIONS(OPT(CONFIG), OPT(KEEP), OPT(JSON)),
+        .run = ctl_snapshot_rotate,
     },
     {
         .name = "snapshot inspect",

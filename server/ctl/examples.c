@@ -41,6 +41,7 @@ const char *const ctl_examples[] = {
     "who --hw-address 02:00:00:00:00:01",
     "who 2001:db8:8000::1",
     "snapshot save backup",
+    "snapshot rotate /var/backups/leasehold --keep 30",
     "verify --all-nodes",
     "notify test",
     "sql \"select network, count(*) from active_leases group by network\"",

@@ -4,6 +4,7 @@ import { button, h, link, nodeLink, to } from "./dom.js";
 import { detailsOf, isEmergency } from "./alert.js";
 import { ask, may } from "./ask.js";
 import { tokensEntry } from "./page_tokens.js";
+import { backupFacts, backupList } from "./backup.js";
 import { viaProvider } from "./provider.js";
 import { receiverFacts, receiverList } from "./receivers.js";
 import { state } from "./state.js";
@@ -94,7 +95,8 @@ function card(m) {
 const troubles = (status) => status.alerts.filter((a) => a.node || !a.network || a.kind === "nobody-answers");
 
 export const watch = (status) => [whoAnswersFacts(status), status.members.map((m) => [wordsOf(m), isBehind(m, status), m.https, roundTrip(m)]), status.leader, outlook(status),
-  troubles(status).map((a) => [a.text, a.details]), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers)];
+  troubles(status).map((a) => [a.text, a.details]), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers),
+  backupFacts(status)];
 
 export function render() {
   const { status } = state, { members, feature_level: level, feature_level_possible: possible } = status;
@@ -112,6 +114,7 @@ export function render() {
       link(r.server, to("stranger", r.network, r.server)), ` in ${r.network}${r.accepted_by ? ", accepted" : ""}`))),
     part(`Notifications from node ${status.node}`, receiverList(status.receivers)),
     part("Tokens", tokensEntry()),
+    part("Backups", backupList(status)),
     part("Version", h("p", { class: "row" }, `Node ${status.node} runs Leasehold ${status.version}. Feature level ${level} is active`,
       possible > level ? [`. All nodes support level ${possible}.`, may("admin") && button("Finish the upgrade", () => finish(possible))]
         : ", the highest that all nodes support.")),

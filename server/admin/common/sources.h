@@ -43,6 +43,7 @@ struct admin_sources {
     const bool *settings_are_coming;  /* this node is about to apply the initial settings */
     struct admin_recovery *recovery;  /* NULL: the process cannot recover */
     struct outage_forecast *forecast; /* kept between two status requests */
+    const char *const *backup_error;  /* of the last scheduled backup; NULL at either level: none */
 };
 
 #endif

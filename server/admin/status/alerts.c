@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "server/admin/status/alert_list.h"
+#include "server/admin/status/backups.h"
 #include "server/admin/status/capacity.h"
 #include "server/admin/status/dns_port.h"
 #include "server/admin/status/dns_status.h"
@@ -651,6 +652,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     alerts_about(a, self, NULL, NULL);
     check_certificates(a, status, now);
     receivers_alerts(a, status);
+    backups_alerts(a, status);
     dns_status_alert(a, status);
     dns_port_alerts(a, status);
     routers_alerts(a, status);

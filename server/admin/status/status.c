@@ -116,6 +116,8 @@ static struct status_member member_of(
         .digest_index = (int64_t)p->digest_index,
         .same_digest = p->has_same_digest,
         .digest_differs = p->digest_index > 0 && !p->has_same_digest,
+        .backup_saved_ms = (int64_t)p->backup_saved_ms,
+        .backup_failed = p->backup_failed,
         .https = https_url(l, p),
         .links = links_of(l, p->node),
         .trouble = trouble[0] == '\0' ? NULL : status_print(l->arena, "%s", trouble),
@@ -546,6 +548,9 @@ struct status *status_collect(const struct admin_sources *sources, struct arena 
     collect_networks(&l);
     collect_counters(sources, &l.status->counters);
     collect_hooks(&l);
+    if (sources->backup_error != NULL && *sources->backup_error != NULL) {
+        l.status->backup_error = status_print(arena, "%s", *sources->backup_error);
+    }
     receivers_collect(sources, arena, l.status);
     dns_port_collect(sources, arena, l.status);
     dns_status_collect(sources, arena, l.status);

@@ -1,3 +1,5 @@
+#include "server/ctl/cluster/snapshot.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -26,8 +28,7 @@ enum { SNAPSHOT_FILE_MAX = 1024 * 1024 * 1024 };
 
 /* --- node.yaml, for working on a stopped node --- */
 
-/* Returns NULL after printing an error. */
-static struct node_file *read_node_file(const char *path)
+struct node_file *ctl_read_node_file(const char *path)
 {
     struct config_problems *problems = calloc(1, sizeof *problems);
     struct node_file *file = NULL;
@@ -236,7 +237,7 @@ static int image_of(const struct recovery_node *node, uint8_t **ret_image, size_
 static int save_from_dir(const struct ctl_line *line)
 {
     CLEANUP(node_file_freep)
-    struct node_file *file = read_node_file(line->values[CTL_OPTION_CONFIG]);
+    struct node_file *file = ctl_read_node_file(line->values[CTL_OPTION_CONFIG]);
     struct replica_member members[MEMBERS_MAX];
     uint8_t *image = NULL;
     size_t n = 0;
@@ -380,7 +381,7 @@ int ctl_snapshot_restore(const struct ctl_line *line)
     }
     (void)umask(027);
 
-    CLEANUP(node_file_freep) struct node_file *file = read_node_file(config);
+    CLEANUP(node_file_freep) struct node_file *file = ctl_read_node_file(config);
 
     return file == NULL ? CTL_REFUSED : restore(line, file);
 }

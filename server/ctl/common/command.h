@@ -83,6 +83,8 @@ enum ctl_exit {
     X(JOIN, "join", 0, "ADDRESSES", "addresses of hosts that join this host's cluster")             \
     X(WITNESS, "witness", 0, "ADDRESS", "address of a node that only stores and votes")                   \
     X(WEB, "web", 0, "ANSWER", "the dashboard over HTTPS on the new nodes: yes, no, or its port")         \
+    X(BACKUP, "backup", 0, "ANSWER", "daily backups on the new nodes: yes or no")                         \
+    X(KEEP, "keep", 0, "N", "how many snapshots stay (default 14)")                                       \
     X(NAMES, "names", 0, "ANSWER", "import the DNS names: yes or no")                                    \
     X(NOTIFY, "notify", 0, "RECEIVER", "who is notified of alerts: a mail address, a URL, or no")         \
     X(SIGN_OUT, "sign-out", 0, NULL, "end all sessions and links of this node")                           \
@@ -202,6 +204,7 @@ int ctl_node_list(const struct ctl_line *line);
 int ctl_events(const struct ctl_line *line);
 int ctl_who(const struct ctl_line *line);
 int ctl_snapshot_save(const struct ctl_line *line);
+int ctl_snapshot_rotate(const struct ctl_line *line);
 int ctl_snapshot_inspect(const struct ctl_line *line);
 int ctl_snapshot_restore(const struct ctl_line *line);
 int ctl_recover(const struct ctl_line *line);

@@ -7,6 +7,7 @@
 #include "server/ctl/cluster/pki_order.h"
 #include "server/ctl/common/discover_probe.h"
 #include "server/ctl/init/init_answers.h"
+#include "server/ctl/init/init_backup.h"
 #include "server/ctl/init/init_notify.h"
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/init_web.h"
@@ -161,7 +162,10 @@ static int write_nodes(struct init *i, const struct init_answers *a, const char 
         }
     }
     if (i->here != 0) {
-        init_next(i, "systemctl enable --now leasehold");
+        init_next(
+            i,
+            "systemctl enable --now leasehold%s",
+            i->has_backups ? " && " INIT_BACKUP_ENABLE : "");
         init_next(i, "leasehold status");
     } else {
         init_next(
@@ -204,6 +208,7 @@ static int begin_cluster(struct init *i)
     }
     exit = exit == CTL_DONE ? init_notify_choose(i) : exit;
     exit = exit == CTL_DONE ? init_web_choose_port(i, 0) : exit;
+    exit = exit == CTL_DONE ? init_backup_choose(i) : exit;
     if (exit == CTL_DONE) {
         i->may_start = probe_for_servers(&a) && is_all_here(i, &a) && i->web_port != 0 &&
                        ctl_is_interactive(i->line);

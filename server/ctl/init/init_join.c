@@ -7,6 +7,7 @@
 #include "server/ctl/common/server_file.h"
 #include "server/ctl/init/first_files.h"
 #include "server/ctl/init/init_answers.h"
+#include "server/ctl/init/init_backup.h"
 #include "server/ctl/init/init_members.h"
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/init_web.h"
@@ -203,6 +204,7 @@ int init_join(struct init *i)
     if (exit == CTL_DONE && servers != NULL) {
         exit = init_web_choose_port(i, init_web_port_of(&own.node->value));
     }
+    exit = exit == CTL_DONE ? init_backup_choose(i) : exit;
     if (exit == CTL_DONE) {
         (void)snprintf(i->cluster, sizeof i->cluster, "%s", node_text(own.node->value.cluster));
         exit = write_joining(i, &own, &members, &added);

@@ -14,13 +14,12 @@
 #include "server/ctl/cluster/pki_order.h"
 #include "server/ctl/common/server_file.h"
 #include "server/ctl/init/first_files.h"
+#include "server/ctl/init/init_backup.h"
 #include "server/ctl/init/init_notify.h"
 #include "server/ctl/init/init_web.h"
 #include "server/ctl/init/init_witness.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
-
-#define DEFAULT_CONFIG "/etc/leasehold/node.yaml"
 
 /* Characters that need no quoting in a shell. */
 static const char harmless[] =
@@ -37,14 +36,14 @@ int init_begin(struct init *i, const struct ctl_line *line)
     const char *config = line->values[CTL_OPTION_CONFIG];
     const char *pki = line->values[CTL_OPTION_DIR];
 
-    config = config == NULL ? DEFAULT_CONFIG : config;
+    config = config == NULL ? NODE_FILE_PATH : config;
     *i = (struct init){ .line = line, .pki = pki == NULL ? PKI_DIR : pki };
 
     const char *slash = strrchr(config, '/');
 
     if (config[0] != '/' || strcmp(slash, "/node.yaml") != 0 || slash == config ||
         strlen(config) >= TLS_FILE_MAX || !is_harmless(config)) {
-        return ctl_fail(CTL_USAGE, "--config: expected a whole path, like " DEFAULT_CONFIG);
+        return ctl_fail(CTL_USAGE, "--config: expected a whole path, like " NODE_FILE_PATH);
     }
     if (strlen(i->pki) >= TLS_FILE_MAX || !is_harmless(i->pki)) {
         return ctl_fail(CTL_USAGE, "--folder: expected a path of letters, digits, /, ., _ and -");
@@ -244,12 +243,13 @@ void init_next_copy(struct init *i, const struct node_config *c)
     init_next(
         i,
         "tar -C %s/node-%u --owner=root --group=leasehold:0 -cf - . | ssh root@%.*s "
-        "'tar -C %s -xf - && systemctl enable --now leasehold'",
+        "'tar -C %s -xf - && systemctl enable --now leasehold%s'",
         i->pki,
         c->node,
         (int)strcspn(address, ":"),
         address,
-        i->dir);
+        i->dir,
+        i->has_backups ? " && " INIT_BACKUP_ENABLE : "");
 }
 
 int init_next_set_aside(struct init *i, const struct node_config *c, uint32_t former)
@@ -311,7 +311,7 @@ static void print(const struct init *i)
         (void)puts("names: once the nodes run, your resolver must forward to them; leasehold names "
                    "forward dnsmasq prints its lines, and --help lists other resolvers");
     }
-    if (i->may_start && init_web_start()) {
+    if (i->may_start && init_web_start(i)) {
         return;
     }
     (void)printf("next%s:\n", i->has_others ? ", with the package on every node" : "");

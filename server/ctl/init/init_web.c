@@ -13,6 +13,7 @@
 #include "server/ctl/cluster/dashboard.h"
 #include "server/ctl/common/spawn.h"
 #include "server/ctl/init/init_answers.h"
+#include "server/ctl/init/init_backup.h"
 
 enum { WEB_PORT = 8443, PORTS_TRIED = 16, POLL_MS = 100, SERVING_WAIT_MS = 20000 };
 
@@ -154,7 +155,7 @@ static bool wait_until_serving(void)
     return false;
 }
 
-bool init_web_start(void)
+bool init_web_start(const struct init *i)
 {
     char words[][sizeof "systemctl"] = { "systemctl", "enable", "--now", "leasehold" };
     char *const command[] = { words[0], words[1], words[2], words[3], NULL };
@@ -169,6 +170,7 @@ bool init_web_start(void)
         (void)ctl_fail(0, "the node did not start; journalctl -u leasehold says why");
         return false;
     }
+    init_backup_start(i);
     (void)printf(
         "%s. Open its dashboard; leasehold dashboard prints a new link any time:\n",
         wait_until_serving() ? "The node serves" : "The node runs, but does not serve yet");

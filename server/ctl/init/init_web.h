@@ -32,6 +32,6 @@ void init_web_next(struct init *i, struct ip4 address);
 
 /* Offers to start this host's node, and prints a sign-in link once it serves. Returns true if it
  * runs. */
-bool init_web_start(void);
+bool init_web_start(const struct init *i);
 
 #endif

@@ -1,0 +1,22 @@
+#include "server/admin/status/backups.h"
+
+/* The members tell each other only that a backup failed. The reason is known where it happened. */
+void backups_alerts(struct alerts *a, const struct status *status)
+{
+    for (unsigned i = 0; i < status->members.n; i++) {
+        const struct status_member *m = &status->members.at[i];
+        bool has_reason = m->self && status->backup_error != NULL;
+
+        if (m->backup_failed) {
+            alerts_about(a, m->node, NULL, NULL);
+            alerts_add(
+                a,
+                ALERT_WARNING,
+                ALERT_IS_BACKUP_FAILED,
+                "the last backup of node %lld failed%s%s",
+                m->node,
+                has_reason ? ": " : "; leasehold status on that node says why",
+                has_reason ? status->backup_error : "");
+        }
+    }
+}

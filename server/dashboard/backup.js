@@ -1,0 +1,104 @@
+// Lists the nodes' scheduled backups, and downloads a backup of the cluster.
+
+import { may, Refused, Unable } from "./ask.js";
+import { button, h } from "./dom.js";
+import { act, tell } from "./tell.js";
+import { ago, sentence } from "./words.js";
+
+const KEPT_MS = 60000; // the browser needs the file's URL until it has begun to save it
+
+/**
+ * A member of `members` in GET /v1/status.
+ * @typedef {object} Member
+ * @property {number} node
+ * @property {boolean} self
+ * @property {number} backup_saved_ms its last scheduled backup that succeeded; 0: none
+ * @property {boolean} backup_failed
+ */
+
+/**
+ * The parts of GET /v1/status that this module reads.
+ * @typedef {object} Status
+ * @property {string} cluster
+ * @property {Member[]} members
+ * @property {string | null} backup_error of this node
+ */
+
+let isSaving = false;
+
+/**
+ * Saves the snapshot only when it is complete. With a plain link, the browser would also save an
+ * error under the name of a backup.
+ * @param {string} cluster
+ */
+async function fetchSnapshot(cluster) {
+  const answer = await fetch("/v1/snapshot", { cache: "no-store" });
+  if (!answer.ok) {
+    const problem = await answer.json();
+    throw answer.status === 401 ? new Refused(problem.detail) : new Unable(problem, answer.status);
+  }
+  const name = `${cluster}-${new Date().toISOString().replace(/[-:]|\.\d+/g, "")}.snapshot`;
+  const href = URL.createObjectURL(await answer.blob());
+  h("a", { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), KEPT_MS);
+  return { told: `${name} is saved.` };
+}
+
+/** @param {string} cluster */
+async function download(cluster) {
+  if (isSaving) {
+    return;
+  }
+  isSaving = true;
+  tell("Making the backup.", null, true);
+  await act(() => fetchSnapshot(cluster), "No backup was saved. ");
+  isSaving = false;
+}
+
+/** @param {Member} m */
+const hasRun = (m) => m.backup_failed || m.backup_saved_ms > 0;
+
+/** @param {Member} m */
+function lampOf(m) {
+  if (m.backup_failed) {
+    return "silent";
+  }
+  return hasRun(m) ? "" : "paused";
+}
+
+/**
+ * @param {Member} m
+ * @param {string | null} error
+ */
+function row(m, error) {
+  const saved = m.backup_saved_ms > 0 ? ["Last backup ", ago(m.backup_saved_ms)] : "No backup yet";
+  const failure = m.self && error ? `the last attempt failed: ${error}` : "the last attempt failed";
+  return h("li", {},
+    h("div", { class: "pair" },
+      h("b", {}, h("i", { class: `lamp ${lampOf(m)}` }), `Node ${m.node}`),
+      h("span", { class: "quiet" }, saved)),
+    m.backup_failed && h("p", { class: "refusal" }, sentence(failure)));
+}
+
+/**
+ * What the part shows; the page is drawn anew when this changes.
+ * @param {Status} status
+ */
+export function backupFacts(status) {
+  return [status.backup_error, status.members.map((m) => [m.backup_saved_ms, m.backup_failed])];
+}
+
+/** @param {Status} status */
+export function backupList(status) {
+  const scheduled = status.members.some(hasRun)
+    ? h("ul", { class: "card receivers" }, status.members.map((m) => row(m, status.backup_error)))
+    : h("p", { class: "backups-off" },
+      "No node has made a daily backup yet. To turn them on, run ",
+      h("code", {}, "systemctl enable --now leasehold-backup.timer"), " on a node.");
+  return [
+    scheduled,
+    may("admin") && h("p", { class: "row" },
+      button("Download a backup", () => download(status.cluster)),
+      h("span", { class: "quiet" }, "It has all leases and settings. Keep it private.")),
+  ];
+}
