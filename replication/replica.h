@@ -370,13 +370,13 @@ struct replica_peer {
     unsigned round_trip_ms; /* between it and this node, smoothed; 0: not known */
     bool is_distant;        /* that has been above REPLICA_DISTANT_MS for a minute */
     enum member_role role;
-    bool is_joining;       /* to become a voter once it has caught up */
-    unsigned level;        /* highest feature level that it supports; 0: not reported */
-    int64_t skew_ms;       /* its wall clock minus ours when its status arrived */
-    uint64_t digest_index; /* last index at which its digest was compared with ours; 0: none */
-    bool has_same_digest;  /* at that index */
-    bool is_leaving;       /* by its last status it is drained, or is shutting down on request */
-    uint64_t receivers;    /* digest of its receivers of notifications; 0: not reported */
+    bool is_joining;          /* to become a voter once it has caught up */
+    unsigned level;           /* highest feature level that it supports; 0: not reported */
+    int64_t skew_ms;          /* its wall clock minus ours when its status arrived */
+    uint64_t digest_index;    /* last index at which its digest was compared with ours; 0: none */
+    bool has_same_digest;     /* at that index */
+    bool is_leaving;          /* by its last status it is drained, or is shutting down on request */
+    uint64_t receivers;       /* digest of its receivers of notifications; 0: not reported */
     uint64_t backup_saved_ms; /* wall time of its last scheduled backup; 0: none */
     bool backup_failed;       /* its last scheduled backup failed */
     struct peer_https https;

@@ -59,6 +59,9 @@ system_test(https)
 system_test(sign_in TIMEOUT 300)
 system_test(tokens TIMEOUT 300)
 system_test(audit TIMEOUT 300)
+system_test(provider TIMEOUT 300)
+system_test(provider_answers TIMEOUT 300)
+system_test(backup TIMEOUT 300)
 system_test(questions TIMEOUT 200)
 system_test(screenshot TIMEOUT 200)
 system_test(dashboard TIMEOUT 400)
@@ -71,7 +74,7 @@ system_test(dashboard_settings TIMEOUT 400)
 system_test(witness TIMEOUT 300)
 # One browser at a time: it takes a core, and goes before the nodes of other tests. So these begin early.
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
-  system.screenshot system.receivers system.witness system.tokens system.audit
+  system.screenshot system.receivers system.witness system.tokens system.audit system.provider system.backup
   PROPERTIES RESOURCE_LOCK browser COST 800)
 system_test(find)
 system_test(sockets6)

@@ -21,7 +21,7 @@ enum {
 };
 
 #define NODE_FILE_PATH   "/etc/leasehold/node.yaml" /* its default path */
-#define NODE_FILE_SOCKET "/run/leasehold/api.sock" /* the default API socket */
+#define NODE_FILE_SOCKET "/run/leasehold/api.sock"  /* the default API socket */
 
 /* All texts in this file's structs are NUL-terminated. */
 struct node_member {

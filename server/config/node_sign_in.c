@@ -47,7 +47,7 @@ static bool parse_https(const char *text, struct url *ret_url)
            ret_url->userinfo.n == 0 && ret_url->query.n == 0;
 }
 
-static WALK_READER(read_issuer)
+WALK_READER(node_read_issuer)
 {
     struct bytes *issuer = walk_member(record, f->offset);
     struct url u;
@@ -63,7 +63,7 @@ static WALK_READER(read_issuer)
     }
 }
 
-static WALK_READER(read_url)
+WALK_READER(node_read_site)
 {
     struct bytes *url = walk_member(record, f->offset);
     char site[SIGN_IN_TEXT_MAX + 1];
@@ -115,7 +115,7 @@ static const struct schema roles_schema = {
 /* clang-format off */
 static const struct field sign_in_fields[] = {
     { .name = "issuer",
-      .read = read_issuer,
+      .read = node_read_issuer,
       .offset = offsetof(struct node_sign_in, issuer),
       .detail = &text_length,
       .is_required = true },
@@ -135,7 +135,7 @@ static const struct field sign_in_fields[] = {
       .detail = &roles_schema,
       .is_required = true },
     { .name = "url",
-      .read = read_url,
+      .read = node_read_site,
       .offset = offsetof(struct node_sign_in, url),
       .detail = &text_length },
     { .name = "groups-claim",
@@ -170,23 +170,11 @@ const struct schema node_sign_in_schema = {
 void node_sign_in_finish(
     struct walk *w, yaml_node_t *node, struct bytes https_address, struct node_sign_in *s)
 {
-    static const char any[] = "0.0.0.0:";
     char url[SIGN_IN_TEXT_MAX];
 
     if (https_address.n == 0) {
         walk_problem(w, node, "sign-in needs the key \"https\" in the api section");
-        return;
-    }
-    if (s->url.n > 0) {
-        return;
-    }
-    if (strncmp((const char *)https_address.at, any, sizeof any - 1) == 0) {
-        walk_problem(
-            w,
-            node,
-            "sign-in needs the key \"url\", the address of this node for browsers, because https "
-            "listens on all addresses");
-    } else {
+    } else if (s->url.n == 0) {
         (void)snprintf(url, sizeof url, "https://%s", (const char *)https_address.at);
         s->url = copy_text(w, url);
     }

@@ -34,6 +34,8 @@ struct node_sign_in {
 extern const struct schema node_sign_in_schema;
 
 WALK_READER(node_read_name_list); /* struct node_name_list, of one text or a list */
+WALK_READER(node_read_issuer);    /* like walk_read_string, of an https URL */
+WALK_READER(node_read_site);      /* the same, without a path */
 
 /* Checks the section @node against the address of `api: https`, which is empty if there is none,
  * and derives the default of `url` from it. */

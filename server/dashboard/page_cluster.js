@@ -19,7 +19,7 @@ const stateOf = (m) => (!isUp(m) ? "silent" : m.stalled ? "stalled" : m.draining
 const lampOf = (m) => ({ silent: "silent", stalled: "silent", ready: "" }[stateOf(m)] ?? "paused");
 
 export const answers = (m) => stateOf(m) === "ready" && m.majority && m.links.length > m.unserved.length;
-export const told = (alert) => sentence(alert.text.slice(alert.network ? alert.network.length + 2 : 0).replace(/^node \d+ is (silent|unreachable): /, ""));
+export const told = (alert) => sentence(alert.text.slice(alert.network ? alert.network.length + 2 : 0).replace(/^node \d+ is (silent|unreachable): |^the last backup of node \d+ failed: /, ""));
 export const stepsOf = (alert) => h("ol", { class: "steps" }, alert.steps.map((step) => h("li", {}, prose(step))));
 
 // Says what the next failure would cost.

@@ -3,6 +3,7 @@
 import { access, ask } from "./ask.js";
 import { button, h, to } from "./dom.js";
 import { keep, where } from "./state.js";
+import { tell } from "./tell.js";
 
 const RETURN_PATH = "/v1/sign-in/return";
 const PAGE_KEY = "page-before-sign-in";
@@ -52,6 +53,7 @@ function takeResponse() {
  */
 export async function meetProvider(signIn, refuse) {
   if (location.pathname === RETURN_PATH) {
+    tell("Signing in.");
     await signIn(takeResponse(), "/v1/sign-in:finish");
   }
   offer = await ask("/v1/sign-in").catch(() => offer);
@@ -72,7 +74,7 @@ export async function meetProvider(signIn, refuse) {
  * @param {string} page
  */
 export function viaProvider(page) {
-  return "from_provider" in access && access.from_provider ? to("sign-in", { page }) : page;
+  return access.from_provider ? to("sign-in", { page }) : page;
 }
 
 /**

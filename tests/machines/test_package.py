@@ -64,6 +64,23 @@ def test_a_package_is_installed_removed_and_purged(machine, lab):
     assert machine.sh(TRACES) == before
 
 
+def test_the_service_of_the_timer_makes_backups_in_its_sandbox(machine):
+    """Also in another directory, as BACKUP.md says. A failure is an alert, and purge leaves the snapshots to root."""
+    machine.sh(f"apt-get install -y {PACKAGE}; leasehold init")
+    machine.sh("systemctl enable --now leasehold leasehold-backup.timer; systemctl is-active leasehold-backup.timer")
+    assert wait_for(lambda: "serving" in machine.sh("leasehold node list"))
+    machine.sh("systemctl start leasehold-backup; leasehold snapshot inspect /var/backups/leasehold/*")
+    more = "/run/systemd/system/leasehold-backup.service.d"
+    machine.sh(f"mkdir {more}; printf '[Service]\\nEnvironment=BACKUP_DIRECTORY=/srv/dhcp\\n' >{more}/override.conf")
+    assert machine.try_("systemctl daemon-reload; systemctl start leasehold-backup") != 0
+    assert wait_for(lambda: "cannot write to /srv/dhcp" in machine.sh("leasehold status --json"))
+    machine.sh("install -d -o leasehold /srv/dhcp; systemctl start leasehold-backup; leasehold snapshot inspect /srv/dhcp/*")
+    assert wait_for(lambda: "backup-failed" not in machine.sh("leasehold status --json"))
+    machine.sh("apt-get purge -y leasehold </dev/null")
+    assert machine.sh("stat -c %U /var/backups/leasehold/*") == "root\n"
+    assert machine.try_("systemctl is-active leasehold-backup.timer") != 0
+
+
 def test_the_first_release_is_upgraded(machine, lab):
     """The server goes on while the package is changed, and has its leases after its restart."""
     machine.sh(f"dpkg-deb -x {PACKAGE} newer; apt-get install -y /srv/shared/older.deb; newer/usr/bin/leasehold init")

@@ -49,11 +49,19 @@ begin() {
     echo $! >$pid
     while kill -0 "$(cat $pid)" && ! test -S /run/leasehold/api.sock; do sleep 0.05; done # Type=notify
 }
+back_up() {
+    unit=/etc/systemd/system/leasehold-backup.service
+    sh -c "$(sed -n 's/^ExecStartPre=-+//p' $unit)"
+    setpriv --reuid leasehold --regid leasehold --clear-groups --bounding-set -all --no-new-privs \
+        env $(sed -n 's/^Environment=//p' $unit) sh -c "$(sed -n 's,^ExecStart=/usr/bin/,,p' $unit)"
+}
 case "$*" in
 "enable --now leasehold"|"start leasehold") begin ;;
 "disable --now leasehold"|"stop leasehold") end ;;
 "restart leasehold") end; begin ;;
 "reload leasehold") kill -HUP "$(cat $pid)" ;;
+"enable --now leasehold-backup.timer") touch /run/backup-timer ;;
+"start leasehold-backup") back_up ;;
 *) echo "systemctl: $*: this is not in the script of the test" >&2; exit 1 ;;
 esac
 """

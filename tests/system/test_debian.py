@@ -44,7 +44,8 @@ def test_the_package_brings_what_the_server_needs(debians):
     for debian in debians:
         assert debian.run("leasehold", "--version").startswith("leasehold ")
         assert debian.run("stat", "-c", "%a %U %G", "/etc/leasehold") == "750 root leasehold\n"
-        assert debian.run("systemd-analyze", "--man=no", "verify", "leasehold.service") == ""
+        assert debian.run("systemd-analyze", "--man=no", "verify", "leasehold.service", "leasehold-backup.service",
+                          "leasehold-backup.timer") == ""
 
 
 def test_the_package_stays_when_a_machine_is_upgraded_in_place(debians):

@@ -262,7 +262,8 @@ def test_a_lost_cluster_is_made_anew(office, operations, backup):
     director = RawClient(office.lab, office.client, mac=DIRECTOR)
     assert director.obtain().type == ACK and director.address == "192.168.1.10"
     director.close()
-    backup.all_used("leasehold recover", "leasehold node rejoin 2")  # test_recover.py does these
+    backup.all_used("leasehold recover", "leasehold node rejoin 2",  # test_recover.py does these
+                    "leasehold-backup.timer")  # test_backup.py does this
 
 
 def test_the_two_commands_of_the_readme_are_there():

@@ -12,7 +12,7 @@ import subprocess
 import pytest
 from conftest import LEASEHOLD, ROOT, no_crash, network
 from https import PORT, ROLES, make_certificate, offer
-from lab import Inside, Lab
+from lab import PATIENCE_S, Inside, Lab
 
 SAMPLES = {"/v1/leases/": "192.168.77.180", "/v1/settings/versions/": "1",
            "/v1/reservations/": "0000000000000001", "/dashboard/": "dom.js", "/v1/clients/": "01020000000001",
@@ -58,7 +58,7 @@ def node():
 def ask(node, method, path, token=None, body=None, source="127.0.0.1", headers=None):
     context = ssl.create_default_context(cafile=node.pem)
     with Inside(node.namespace):
-        plain = socket.create_connection((node.address, PORT), timeout=10, source_address=(source, 0))
+        plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S, source_address=(source, 0))
     connection = http.client.HTTPSConnection(node.address, timeout=10)
     connection.sock = context.wrap_socket(plain, server_hostname=node.address)
     given = {"Authorization": f"Bearer {token}"} if token else {}
@@ -100,7 +100,9 @@ def test_every_route_answers_who_has_its_role_or_more(node):
 
 def test_the_dashboard_is_for_everybody_and_tells_nothing(node):
     files = [path for method, path, role in routes() if (method, role) == ("GET", "none")]
-    assert files == ["/", "/dashboard.css", "/dashboard.js", "/dashboard/dom.js"]
+    assert files == ["/", "/dashboard.css", "/dashboard.js", "/dashboard/dom.js", "/v1/sign-in", "/v1/sign-in/return"]
+    assert json.loads(ask(node, "GET", "/v1/sign-in")[2]) == {"provider": None, "url": None}
+    assert ask(node, "GET", "/v1/sign-in/return")[2] == ask(node, "GET", "/")[2]
     for path in [*files[:3], *(f"/dashboard/{name}" for name in scripts())]:
         status, headers, text = ask(node, "GET", path)
         assert status == 200 and "192.168" not in text

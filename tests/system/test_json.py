@@ -28,6 +28,7 @@ COMMANDS = [
     ("status", {"cluster", "members", "networks", "pools"}),
     ("dashboard", REFUSED),  # these nodes have no HTTPS
     ("dashboard --sign-out", {"ended"}),
+    ("sign-in check", REFUSED),  # nor an identity provider
     ("lease list", {"address", "hw_address"}),
     ("prefix list", set()),  # these nodes have no IPv6
     ("lease export", {"address", "expires_at_ms"}),
@@ -64,6 +65,7 @@ COMMANDS = [
     ("verify", {"sound"}),
     ("notify test", REFUSED),  # these nodes have no receivers
     ("snapshot save {folder}/backup", {"cluster", "index", "digest", "bytes"}),
+    ("snapshot rotate {folder} --config {config}", {"file", "bytes", "deleted"}),
     ("snapshot inspect {folder}/backup", {"cluster_id", "feature_level", "term"}),
     ("snapshot restore {folder}/backup --config {folder}/node.yaml", {"folder", "cluster_id", "members", "saved_at", "age_s"}),
     ("settings check {folder}/other.yaml", {"problems", "count", "notes"}),
@@ -107,7 +109,7 @@ def run(*words, socket=""):
 
 def commands():
     listed = run("--help").stdout.split("commands:\n")[1].split("\n\n")[0]
-    return [re.match(r"  ([a-z]+(?: [a-z-]+)?)", line).group(1) for line in listed.splitlines()]
+    return [re.match(r"  ([a-z-]+(?: [a-z-]+)?)", line).group(1) for line in listed.splitlines()]
 
 
 @pytest.fixture(scope="module")
@@ -122,7 +124,8 @@ def places(cluster, tmp_path_factory):
     (folder / "other.yaml").write_text(network(lease="20m") + "names: {zone: lab.example}\n")
     with open(os.path.join(cluster.nodes[1].folder, "node.yaml")) as f:
         (folder / "node.yaml").write_text(re.sub(r"(?m)^data: .*", f"data: {folder}/data", f.read()))
-    return {"held": held, "leases": folder / "leases", "folder": folder, "samples": os.path.join(ROOT, "tests/samples")}
+    return {"held": held, "leases": folder / "leases", "folder": folder, "samples": os.path.join(ROOT, "tests/samples"),
+            "config": os.path.join(cluster.nodes[1].folder, "node.yaml")}
 
 
 def test_every_command_answers_a_program(cluster, places):

@@ -17,6 +17,8 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addToken", "422"),  # too many: component.audit
              ("removeToken", "409"),  # a cluster below the feature level of tokens
              ("testNotify", "200"),  # a node with receivers: test_receivers
+             *(("startSignIn", status) for status in ("200", "403", "502")),  # a node with a provider: test_provider_answers
+             *(("finishSignIn", status) for status in ("200", "401", "403", "502")), ("checkSignIn", "200"),
              ("syncNames", "409"),  # a cluster below the feature level of names
              ("rejoinNode", "200")}  # one that waits outside: test_safety
 SELDOM = {"408", "429", "500", "503", "504"}  # a slow, stopped or damaged node; 429: test_https
@@ -161,6 +163,10 @@ REQUESTS = [
     ("GET", "/v1/invitations/1", None, {}, 200),
     ("GET", "/v1/invitations/x", None, {}, 404),
     ("POST", "/v1/session", {"code": "A"}, {}, 409),
+    ("POST", "/v1/sign-in:start", {"page": "home"}, {}, 400),
+    ("POST", "/v1/sign-in:finish", {"state": "A"}, {}, 409),
+    ("POST", "/v1/sign-in:check", None, {}, 409),
+    ("POST", "/v1/sign-in:check?all=yes", None, {}, 400),
     ("DELETE", "/v1/session", None, {}, 200),
     ("DELETE", "/v1/session?all=yes", None, {}, 400),
     ("DELETE", "/v1/sessions", None, {}, 200),

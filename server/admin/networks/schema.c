@@ -348,6 +348,8 @@ static const struct {
 } builders[] = {
     { settings_read_limits,             of_limits         },
     { node_read_links,                  of_links          },
+    { node_read_issuer,                 of_string         },
+    { node_read_site,                   of_string         },
     { node_read_name_list,              of_one_or_several },
     { node_read_tls,                    of_tls            },
     { settings_skip_definitions,        of_definitions    },

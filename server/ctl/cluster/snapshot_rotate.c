@@ -1,4 +1,5 @@
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -13,7 +14,7 @@
 #include "server/ctl/common/command.h"
 #include "server/ctl/output/json_out.h"
 #include "server/rows/rows.h"
-#include "storage/store.h"
+#include "storage/state/recluster.h"
 
 /* `leasehold snapshot rotate`, which the systemd timer runs: saves a snapshot of this host's node,
  * deletes the oldest ones, and records the result for the node's alert. */

@@ -1,0 +1,135 @@
+"""People sign in at a real provider of OpenID Connect, in a real browser, with the keyboard alone."""
+import textwrap
+
+import pytest
+from browser import Browser
+from conftest import LEASEHOLD, network, no_crash
+from dns_servers import add_host
+from https import offer
+from identity_providers import ADDRESS, Glewlwyd
+from lab import Lab, run, wait_for
+from office import Page
+from selenium.webdriver.common.by import By
+from selenium.webdriver.common.keys import Keys
+
+BUTTON = f"Sign in with {ADDRESS}"
+PEOPLE = {"staff1": ["staff"], "desk1": ["staff", "help-desk"], "admin1": ["network-admins", "staff"], "guest1": ["guests"]}
+SECOND = "https://192.168.77.22:8443"  # browsers know node 2 by another address than its peers do
+
+
+@pytest.fixture(scope="module")
+def lab():
+    with Lab(LEASEHOLD) as lab:
+        lab.provider = Glewlwyd(lab)
+        for node in lab.nodes.values():
+            offer(node)
+            lab.provider.serve(node, f", url: '{SECOND}/'" if node.number == 2 else "")
+        second = lab.nodes[2]
+        lab.ip(second.namespace, "address", "add", "192.168.77.22/32", "dev", "lo")
+        lab.run_in(second.namespace, "iptables", "-t", "nat", "-A", "PREROUTING", "-d", "192.168.77.22", "-j", "DNAT",
+                   "--to", second.address)
+        lab.start(network())
+        lab.provider.start()
+        lab.provider.set_up([f"{url}/v1/sign-in/return" for url in (lab.nodes[1].url[:-1], SECOND)], PEOPLE)
+        yield lab
+        no_crash(lab, killed=[1])
+
+
+@pytest.fixture(scope="module")
+def browser(lab):
+    with Browser(add_host(lab, "desk", "192.168.77.77"), lab.folder) as browser:
+        yield browser
+
+
+def go_on(browser):
+    """Glewlwyd asks at the first sign-in whether the client may know the person, and at each one whether to continue."""
+    def is_back():
+        for words in ("Grant access", "Continue"):
+            for button in browser.driver.find_elements(By.XPATH, f"//button[contains(., '{words}')]"):
+                button.click()
+        return ADDRESS not in browser.driver.current_url
+    browser.until(is_back)
+
+
+def sign_in(browser, node, name, page="home"):
+    browser.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+    browser.open(node, page)
+    browser.press(BUTTON)
+    browser.until(lambda: browser.driver.find_element(By.ID, "username")).send_keys(name)
+    browser.driver.find_element(By.ID, "password").send_keys(Glewlwyd.PASSWORD, Keys.ENTER)
+    go_on(browser)
+
+
+def test_the_guide_has_a_right_section_and_the_check_passes(lab, tmp_path):
+    page, node = Page("guides/OIDC.md"), lab.nodes[1]
+    with open(f"{node.folder}/node.yaml") as f:
+        rest = f.read().partition("api:")[0]
+    (tmp_path / "node.yaml").write_text(rest + textwrap.dedent(page.block("sign-in:")))
+    assert "no errors" in run(LEASEHOLD, "settings", "check", str(tmp_path / "node.yaml"))
+    assert node.ctl(*page.block("leasehold sign-in check").split()[1:]).count(": ok: ") == 5
+    assert f"{SECOND}/v1/sign-in/return\n" in lab.nodes[2].ctl("sign-in", "check")
+    page.all_used()
+
+
+def test_a_person_without_a_role_is_told_so(lab, browser):
+    browser.open(lab.nodes[1])
+    browser.sees(BUTTON)
+    browser.looks_right("provider")
+    sign_in(browser, lab.nodes[1], "guest1")
+    browser.sees("The account guest1 has no role here; its groups are: guests.", BUTTON)
+    browser.looks_right("provider-no-role")
+
+
+def test_a_reader_comes_back_to_the_page_and_can_change_nothing(lab, browser):
+    node = lab.nodes[1]
+    sign_in(browser, node, "staff1", "machines?show=blocked")
+    browser.sees("Signed in as staff1 (read)", "You may look at everything")
+    assert browser.driver.current_url == f"{node.url}#machines?show=blocked"
+    assert browser.driver.execute_script("return document.cookie + sessionStorage.length") == "0"
+    assert block(browser) == 403
+    browser.press("Sign out")
+    browser.sees(BUTTON)
+
+
+def block(browser):
+    return browser.driver.execute_script("return fetch('/v1/blocks/address/192.168.77.181', {method: 'PUT', "
+                                         "headers: {'Content-Type': 'application/json'}}).then((a) => a.status)")
+
+
+def test_an_operator_is_the_author_of_a_change(lab, browser):
+    sign_in(browser, lab.nodes[1], "desk1", "cluster")
+    browser.sees("Signed in as desk1 (operate)", "All nodes answer")
+    assert not browser.named("Pause") and block(browser) == 200
+    assert wait_for(lambda: lab.nodes[3].sql("select author from blocks") == [("desk1",)])
+    browser.go("activity")
+    browser.sees("desk1 blocked")
+    browser.looks_right("provider-signed-in")
+
+
+def test_an_admin_goes_on_at_the_next_node_without_a_password(lab, browser):
+    sign_in(browser, lab.nodes[1], "admin1", "cluster")
+    browser.sees("Signed in as admin1 (admin)")
+    browser.press("Pause", "Node 3")
+    browser.sees("Node 3 is paused")
+    browser.press("Undo")
+    browser.sees("Undone")
+    lab.nodes[1].kill()
+    browser.press("Continue at node 2")
+    browser.until(lambda: ADDRESS in browser.driver.current_url.partition("?")[0])
+    go_on(browser)
+    browser.sees("Seen by node 2", "Signed in as admin1 (admin)")
+    assert browser.driver.current_url == f"{SECOND}/#cluster"
+
+
+def test_a_link_signs_in_while_the_provider_is_down(lab, browser):
+    node = lab.nodes[3]
+    lab.provider.stop()
+    browser.complaints()  # those of Glewlwyd's pages
+    browser.open(node)
+    browser.press(BUTTON)
+    browser.sees(f"The provider {ADDRESS} did not send its configuration: cannot connect", "leasehold dashboard")
+    assert browser.focus() == BUTTON
+    browser.looks_right("provider-down")
+    browser.driver.get(node.ctl("dashboard").split()[0])
+    browser.sees("Seen by node 3", "Signed in as root at 192.168.77.77 (admin)")
+    assert not [c for c in browser.complaints() if "status of 502" not in c]

@@ -1,0 +1,108 @@
+#include <stdio.h>
+#include <string.h>
+
+#include "server/config/node_file.h"
+#include "server/oidc/person.h"
+#include "support/test.h"
+
+/* The section sign-in of node.yaml, and the person that it makes of a provider's claims. */
+
+#define HTTPS  "https: {address: 10.0.0.1:8443, certificate: c, key: k, tokens: t}, "
+#define CLIENT "client-id: c, secret-file: /s, "
+#define ISSUER "issuer: 'https://id.example/realm', " CLIENT
+#define ROLES  "roles: {admin: [a, b], read: r}"
+
+static struct config_problems problems;
+
+static struct node_file *parse(const char *api)
+{
+    char text[2048];
+    struct node_file *file = NULL;
+
+    (void)snprintf(
+        text,
+        sizeof text,
+        "api: {%s}\nnode: 1\ndata: /d\nlinks: auto\n"
+        "cluster: {name: c, listen: 127.0.0.1:1, tls: none,\n"
+        "  members: [{id: 1, address: 127.0.0.1:1}]}\n",
+        api);
+    return node_file_parse(bytes_of_text(text), &problems, &file) == 0 ? file : NULL;
+}
+
+TEST(a_wrong_section_is_refused)
+{
+    static const char *const cases[][2] = {
+        { HTTPS "sign-in: {issuer: 'http://id.example', " CLIENT ROLES "}",                          "is not an issuer"        },
+        { HTTPS "sign-in: {issuer: 'https://a/.well-known/openid-configuration', " CLIENT ROLES "}",
+         "this URL without"                                                                                                    },
+        { HTTPS "sign-in: {" ISSUER "roles: {}}",                                                    "no group has a role"     },
+        { HTTPS "sign-in: {" ISSUER "roles: {admin: []}}",                                           "no group has a role"     },
+        { HTTPS "sign-in: {" ISSUER "roles: {read: r, admin: [[a]]}}",                               "a list of names"         },
+        { HTTPS "sign-in: {" ISSUER "roles: {read: r, admins: a}}",                                  "did you mean \"admin\""  },
+        { HTTPS "sign-in: {" ISSUER "url: 'https://a/dhcp', " ROLES "}",                             "without a path"          },
+        { "sign-in: {" ISSUER ROLES "}",                                                             "needs the key \"https\"" },
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(cases); i++) {
+        assert_null(parse(cases[i][0]));
+        if (problems.n != 1 || strstr(problems.list[0].text, cases[i][1]) == NULL) {
+            fail_msg("%s: %u: %s", cases[i][0], problems.n, problems.list[0].text);
+        }
+    }
+}
+
+static struct person person_of(const char *api, const char *claims_text)
+{
+    CLEANUP(node_file_freep) struct node_file *f = parse(api);
+    json_t *claims = json_loads(claims_text, 0, NULL);
+    struct person person;
+    struct oidc_error error;
+
+    assert_non_null(f);
+    assert_true(person_from_claims(&f->value.sign_in, "id.example", claims, &person, &error));
+    json_decref(claims);
+    return person;
+}
+
+TEST(dots_lead_into_a_claim_unless_one_has_that_very_name)
+{
+    static const char api[] = HTTPS "sign-in: {" ISSUER ROLES ", groups-claim: realm.roles}";
+
+    assert_int_equal(person_of(api, "{\"realm\": {\"roles\": [\"r\", \"b\"]}}").role, ROLE_ADMIN);
+    assert_int_equal(
+        person_of(api, "{\"realm.roles\": [\"r\"], \"realm\": {\"roles\": [\"a\"]}}").role,
+        ROLE_READ);
+}
+
+TEST(a_configured_name_claim_falls_back_to_the_subject_alone)
+{
+    static const char api[] = HTTPS "sign-in: {" ISSUER ROLES ", name-claim: upn}";
+    struct person with = person_of(api, "{\"groups\": \"r\", \"upn\": \"u\", \"sub\": \"7\"}");
+    struct person without = person_of(api, "{\"groups\": \"r\", \"email\": \"e\", \"sub\": \"7\"}");
+
+    assert_string_equal(with.name, "u");
+    assert_string_equal(without.name, "7");
+}
+
+TEST(a_long_misleading_name_keeps_the_host_of_the_provider)
+{
+    struct person person = person_of(
+        HTTPS "sign-in: {" ISSUER ROLES "}",
+        "{\"groups\": \"r\", \"name\": \"token "
+        "0123456789012345678901234567890123456789012345678\"}");
+
+    assert_string_equal(
+        person.name, "token 012345678901234567890123456789012345678901234 (id.example)");
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_wrong_section_is_refused),
+        cmocka_unit_test(dots_lead_into_a_claim_unless_one_has_that_very_name),
+        cmocka_unit_test(a_configured_name_claim_falls_back_to_the_subject_alone),
+        cmocka_unit_test(a_long_misleading_name_keeps_the_host_of_the_provider),
+    };
+
+    return cmocka_run_group_tests_name("person", tests, NULL, NULL);
+}
