@@ -1,6 +1,6 @@
 #include "sim/witness.h"
 
-#include "sim/node.h"
+#include "sim/node_parts.h"
 
 enum {
     STEP_MS = 10,
@@ -120,6 +120,16 @@ static void check_server_wins(const struct trial *t)
     }
 }
 
+/* The other server has been down for seconds, so nobody else could be offering the address. */
+static void check_claim_is_free(const struct trial *t)
+{
+    struct claim claim = { .is_in_share = true };
+
+    if (replica_claim(t->world->nodes[t->follower]->replica, &claim)) {
+        world_fail(t->world, "an offer waits for the witness");
+    }
+}
+
 /* The old leader is down. The new one commits entries with the witness alone, and dies. */
 static void check_witness_hands_over(const struct trial *t)
 {
@@ -128,6 +138,7 @@ static void check_witness_hands_over(const struct trial *t)
     bool has_led = false;
 
     pass(t, QUIET_MS);
+    check_claim_is_free(t);
     world_trace(t->world, "node %u is killed, and node %u returns", t->follower, t->leader);
     node_kill(t->world->nodes[t->follower]);
     node_start(returning);
