@@ -9,6 +9,7 @@
 /* The file has one line: "SAVED_MS BEGAN_MS ERROR". */
 enum { LINE_SIZE = 2 * sizeof "18446744073709551615 " + BACKUP_ERROR_MAX };
 
+static const uint64_t year_10000_ms = 253402300800000;
 static const char unfinished[] = "it was interrupted, or did not end";
 
 struct backup_record backup_record_read(const char *dir)
@@ -26,7 +27,7 @@ struct backup_record backup_record_read(const char *dir)
     if (file != NULL) {
         (void)fclose(file);
     }
-    if (!is_valid || !is_printable(bytes_of(rest, n)) || record.saved_ms > INT64_MAX) {
+    if (!is_valid || !is_printable(bytes_of(rest, n)) || record.saved_ms >= year_10000_ms) {
         return (struct backup_record){ .saved_ms = 0 };
     }
     (void)snprintf(record.error, sizeof record.error, "%.*s", (int)n, rest);

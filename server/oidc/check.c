@@ -111,11 +111,11 @@ json_t *oidc_check(const struct node_sign_in *config, int stop_fd)
 
     if (provider_open(&p, config, stop_fd, &error)) {
         check_offers(&p, checks);
-        check_clock(&p, checks);
         check_keys(&p, checks);
         if (has_secret) {
             check_client(&p, checks);
         }
+        check_clock(&p, checks); /* last: a cache may have kept the Date of the other responses */
     } else {
         add(checks, "provider", false, error.text);
     }

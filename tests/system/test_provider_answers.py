@@ -138,6 +138,8 @@ def test_providers_differ(node, provider, case):
     if visitor.said["role"] != "read":
         assert status_of(node, visitor.headers, "DELETE", BLOCK) == 200 == status_of(node, visitor.headers, "PUT", BLOCK)
         assert wait_for(lambda: node.sql("select author from blocks") == [(visitor.said["name"],)])
+        latest = json.loads(ask(node, "GET", "/v1/activity?by=people&limit=1", headers=visitor.headers)[2])
+        assert json.dumps(visitor.said["name"]) in json.dumps(latest), latest
 
 
 WRONG = {
