@@ -16,6 +16,7 @@ struct serving_node {
     uint32_t node;
     bool is_self;
     bool is_voter;
+    bool is_absent;              /* no longer a member, although node.yaml may still list it */
     bool is_serving;             /* up, socket open, and with quorum for long enough (status.h) */
     bool relays_only;            /* serves only relayed clients */
     bool is_unreachable;         /* receives no traffic from clients that other nodes receive */

@@ -676,6 +676,7 @@ static void find_serving(
             .node = m->node,
             .is_self = i == t->self,
             .is_voter = m->role == MEMBER_VOTER,
+            .is_absent = m->role == MEMBER_ABSENT,
             .is_serving = is_serving && !misses_clients,
             .is_unreachable = misses_clients,
             .relays_only = s->relays_only && m->has_majority && !m->progress.is_stalled &&

@@ -62,8 +62,9 @@ struct connection {
     bool closes_when_sent;
     uint32_t node; /* the peer, as dialled or from its Hello; 0: not known yet */
     uint64_t incarnation, boot_id, members_index; /* from its Hello */
-    uint64_t opened_at, received_at;              /* uv_now() */
-    int error;                                    /* libuv's error if connecting failed; 0: none */
+    uint64_t cluster_id, own_cluster_id; /* of both sides at the Hello; 0: not known then */
+    uint64_t opened_at, received_at;     /* uv_now() */
+    int error;                           /* libuv's error if connecting failed; 0: none */
     size_t n_queued;
     struct bundle *bundle; /* frames not yet written; NULL: none */
     struct frame_reader reader;

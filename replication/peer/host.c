@@ -77,7 +77,7 @@ const struct mesh *host_mesh(const struct host *h)
 
 uint64_t host_spare_bytes(const struct host *h)
 {
-    return h->has_space ? h->free_bytes - h->config.space_min : 0;
+    return h->free_bytes > h->reserve ? h->free_bytes - h->reserve : 0;
 }
 
 /* ---- struct replica_ops */
@@ -662,8 +662,11 @@ static int open_identity(struct host *h)
     reached_file_read(h->config.dir, &h->config.replica.reached);
     h->reached = h->config.replica.reached;
     places_file_read(h->config.dir, &h->addresses);
-    h->config.replica.is_fenced = dir_switch_is_fenced(h->config.dir, &h->left);
-    h->config.replica.joins = h->config.replica.joins || h->config.replica.is_fenced;
+    if (dir_switch_is_fenced(h->config.dir, &h->left)) {
+        h->config.replica.joins = true;
+        /* If it has lost a log since, it had rejoined, and now does so by itself. */
+        h->config.replica.is_fenced = h->identity.former == 0;
+    }
     if (h->identity.former != 0) {
         h->config.replica.rejoins = true;
         h->config.replica.joins = h->config.replica.joins || !h->identity.is_formed;

@@ -64,7 +64,7 @@ static void handle(struct mesh *m, struct connection *c, const struct peer_messa
     if (l->current != c) {
         return; /* replaced by a newer one */
     }
-    if (!mesh_is_known_dir(m, c)) {
+    if (!mesh_is_known_dir(m, c) || mesh_must_greet_again(m, c)) {
         connection_close(c);
         return;
     }

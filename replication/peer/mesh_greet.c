@@ -200,12 +200,21 @@ static void receive_hello(struct mesh *m, struct connection *c, const struct pee
     c->incarnation = h->incarnation;
     c->boot_id = h->boot_id;
     c->members_index = h->members_index;
+    c->cluster_id = h->cluster_id;
+    c->own_cluster_id = m->ops.cluster_id(m->ops.data);
     if (!c->is_dialler) {
         send_hello(m, c, h->node);
     }
     if (c->state != CONNECTION_CLOSING) {
         link_up(m, l, c);
     }
+}
+
+bool mesh_must_greet_again(const struct mesh *m, const struct connection *c)
+{
+    const uint64_t own = c->own_cluster_id == 0 ? m->ops.cluster_id(m->ops.data) : 0;
+
+    return own != 0 && own != c->cluster_id && (c->cluster_id != 0 || own_fence(m).n_replaced > 0);
 }
 
 /* Handles the first message of a connection, which must be a Hello or a Refusal. */

@@ -171,6 +171,9 @@ void mesh_refused(
     struct mesh *m, struct link *l, const struct connection *c, const struct peer_refusal *refusal);
 
 void mesh_greeting(struct mesh *m, struct connection *c, const struct peer_message *message);
+/* Returns whether this node has joined a cluster since the Hello of @c, and the peer may be of
+ * another one. After a recovery, a joining node can meet nodes of several. */
+bool mesh_must_greet_again(const struct mesh *m, const struct connection *c);
 void mesh_link_down(struct mesh *m, struct link *l);
 void mesh_log_connected(struct link *l); /* and clears its error state */
 /* Logs a refusal in either direction, rate limited per link, or for all unknown peers (@l NULL). */

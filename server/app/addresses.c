@@ -8,6 +8,7 @@
 #include "replication/dir_file.h"
 #include "server/app/state.h"
 #include "server/policy/failover/placement.h"
+#include "storage/state/lineage.h"
 
 /*
  * Keeps the IP addresses of the cluster's own hosts from being leased to clients.
@@ -219,6 +220,15 @@ void app_addresses_open(struct app *a)
 {
     dir_read_node_lines(node_text(a->file->value.data), file_name, parse_address, a);
     for (unsigned i = 0; i < MEMBERS_MAX; i++) {
-        keep(a, &a->peer_addresses.at[i]);
+        const struct node_addresses *m = &a->peer_addresses.at[i];
+        const struct former_node *f = lineage_node(store_lineage(a->store), m->node);
+
+        if (f == NULL || !lineage_is_absent(a->store, f)) {
+            keep(a, m);
+            continue;
+        }
+        for (unsigned k = 0; k < m->n; k++) {
+            exchanges_keep_former(a->exchanges, m->at[k]);
+        }
     }
 }

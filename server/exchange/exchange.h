@@ -160,6 +160,9 @@ bool exchanges_denies_claim(struct exchanges *x, const struct peer_claim *claim)
  * only a reservation overrides this. */
 void exchanges_keep(const struct exchanges *x, struct ip4 address);
 
+/* The same for a host that is no longer a member. If it answers clients, it is a rogue server. */
+void exchanges_keep_former(const struct exchanges *x, struct ip4 address);
+
 /* Returns whether @address is excluded from allocation because a node or a relay has it. */
 bool exchanges_is_kept(const struct exchanges *x, struct ip4 address);
 

@@ -166,6 +166,7 @@ void backup_recover(
     require(recluster_survivor(t.store, &survivor) == 0);
     build_image(t.store, &t.image, &t.n_image);
     node_restore(n, bytes_of(t.image, t.n_image), NODE_ALONE);
+    w->successor_id = store_cluster_id(t.store);
     inspect(w, t.store);
     begin_checks_anew(w, t.store);
     scratch_close(&t);

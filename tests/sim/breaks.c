@@ -361,7 +361,9 @@ int __wrap_state_forget_outages(struct store *s);
 
 int __wrap_state_forget_outages(struct store *s)
 {
-    return is_broken(BREAK_BACKUP_AGED) ? 0 : __real_state_forget_outages(s);
+    return is_broken(BREAK_BACKUP_AGED) || is_broken(BREAK_WINDOW_OUTAGE)
+               ? 0
+               : __real_state_forget_outages(s);
 }
 
 struct seconds __real_lease_hold_time(struct seconds lease, struct seconds headroom);

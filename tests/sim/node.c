@@ -211,6 +211,7 @@ static void run(struct node *n, void (*fire)(void *data), void *data)
     fire(data);
     replica_turn(n->replica);
     replica_commit(n->replica);
+    node_note_cluster(n);
     check_node(n->world->check, n->number);
 }
 

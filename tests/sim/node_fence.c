@@ -98,6 +98,15 @@ void node_dial_formers(const struct node *n)
     }
 }
 
+void node_note_cluster(const struct node *n)
+{
+    const uint64_t id = store_cluster_id(n->store);
+
+    if (n->world->successor_id != 0 && id != 0) {
+        n->world->is_replaced[n->number] = id != n->world->successor_id;
+    }
+}
+
 bool node_may_reply(const struct node *n)
 {
     if (n->world->is_replaced[n->number] && !n->world->lan_cut[n->number] &&

@@ -76,6 +76,9 @@ bool node_passes_fence(const struct node *n, const struct node_sender *sender);
 /* Greets the former members that have not rejoined, if @n is running. */
 void node_dial_formers(const struct node *n);
 
+/* Updates world.is_replaced. A fenced node may join a cluster that was itself replaced. */
+void node_note_cluster(const struct node *n);
+
 /* Returns false for a node of a replaced cluster, and fails the run if it has quorum. Without, it
  * may renew a lease within its hold, which the checks of the new cluster know nothing of. */
 bool node_may_reply(const struct node *n);

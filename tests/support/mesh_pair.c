@@ -24,10 +24,9 @@ unsigned pair_admitted_per_s;
 
 enum { UNLIMITED = 1000000, STEP_MS = 10, BEAT_MS = 1000, PATIENCE_MS = 20000 };
 
-static uint64_t no_cluster_id(void *data)
+static uint64_t cluster_id(void *data)
 {
-    (void)data;
-    return 0;
+    return ((struct pair_node *)data)->cluster_id;
 }
 
 static uint64_t known_incarnation(void *data, uint32_t node)
@@ -140,7 +139,7 @@ void pair_start(unsigned i, uint64_t boot_id, const struct tls_config *tls)
     };
     struct mesh_ops ops = {
         .data = &pair_nodes[i],
-        .cluster_id = no_cluster_id,
+        .cluster_id = cluster_id,
         .incarnation = known_incarnation,
         .receive = receive,
         .receive_raft = receive_raft,

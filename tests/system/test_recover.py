@@ -80,6 +80,8 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
 
         survivor.start()
         assert wait_for(lambda: ("no-majority", 1) in alerts(survivor))
+        assert ask(desk, survivor.address, f"pc0.{ZONE}") == (NOERROR, addresses[:1])
+        assert ask(desk, survivor.address, f"printer.{ZONE}") == (NOERROR, addresses[-1:])
         code, out = recover(survivor)
         assert code == 1 and "--yes confirms" in out and "node 3 at 10.77.0.3:6767" in out, out
         assert recover(survivor, "--dry-run")[0] == 0 and not kept(survivor)
@@ -160,7 +162,7 @@ def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
         client = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))
         address = client.get().yiaddr
         assert equal_rows(lab)
-        with faults.cut_off(lab, survivor):
+        with faults.cut_off(lab, survivor, ["peers"]):
             assert wait_for(lambda: recover(survivor, "--dry-run")[0] == 0)
             running = lab.spawn(survivor.namespace, *command(survivor, "--yes"))
             assert wait_for(lambda: "event=recovering" in survivor.log_text(), interval=0.001)
@@ -173,6 +175,13 @@ def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
                 assert code == 0 and [n["node"] for n in json.loads(out)["absent"]] == [1, 2], out
             assert wait_for(survivor.is_ready) and wait_for(lambda: bound(survivor) == {address})
             assert all(node.is_ready() for node in others)
+            newcomer = NamedClient(lab, client.namespace)
+
+            def names_a_rogue():
+                newcomer.new_transaction()
+                newcomer.send(DISCOVER, broadcast=True)
+                return any(kind == "other-server" for kind, _ in alerts(survivor))
+            assert wait_for(names_a_rogue, interval=0.5), survivor.ctl("status", check=False)
             survivor.ctl("node", "rejoin", "1")  # before it returns
             survivor.ctl("node", "remove", "2")
         assert wait_for(lambda: kept(others[0]) and others[0].is_ready()), others[0].log_text()[-2000:]

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "base/log.h"
 #include "replication/peer/mesh.h"
 #include "server/admin/common/loop_read.h"
 #include "storage/settings/network6.h"
@@ -192,6 +193,15 @@ static bool read_state(struct call *call, const struct admin_sources *sources)
     return true;
 }
 
+/* Without quorum, the request cannot be entered in the audit log. */
+static void log_author(const struct http_request *request)
+{
+    char author[HTTP_AUTHOR_MAX], text[LOG_TEXT_MAX];
+
+    (void)log_sentence(bytes_of_text(http_author(request, author)), text, sizeof text);
+    log_warning("recovery-requested", "author=\"%s\"", text);
+}
+
 static void answer_state(
     const struct http_request *request, struct http_answer *answer, bool is_wanted)
 {
@@ -201,6 +211,9 @@ static void answer_state(
     if (call != NULL && is_wanted && call->detail[0] != '\0') {
         http_problem(answer, MHD_HTTP_CONFLICT, call->detail, NULL);
     } else if (call != NULL) {
+        if (is_wanted) {
+            log_author(request);
+        }
         http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
     }
     (void)call_free(call);

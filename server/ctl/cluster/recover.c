@@ -59,6 +59,7 @@ static int get_plan(const struct ctl_line *line, struct node_response *ret_state
 
 static void print_window(const json_t *state, const json_t *recovery)
 {
+    const long long window_s = member_number(recovery, "window_s");
     char window[CTL_DURATION_MAX], probes[CTL_DURATION_MAX];
 
     (void)printf(
@@ -67,8 +68,8 @@ static void print_window(const json_t *state, const json_t *recovery)
         "For %s, every IPv4 address is probed before a client gets it. A client that got its\n"
         "address in that window and answers no ARP request or ping may lose it to another.\n",
         member_text(recovery, "window_from"),
-        member_text(recovery, "window_until"),
-        ctl_format_duration(member_number(recovery, "window_s"), window),
+        window_s > 0 ? member_text(recovery, "window_until") : "now",
+        window_s > 0 ? ctl_format_duration(window_s, window) : "this host's clock is behind",
         ctl_format_duration(member_number(recovery, "probes_s"), probes));
     if (member_is_true(state, "ipv6")) {
         (void)puts("IPv6 addresses and prefixes from that window are not probed.");

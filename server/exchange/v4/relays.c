@@ -47,6 +47,11 @@ void exchanges_keep(const struct exchanges *x, struct ip4 address)
     exchange4_note_member(x, address, now);
 }
 
+void exchanges_keep_former(const struct exchanges *x, struct ip4 address)
+{
+    note_address(x, address, x->ops.monotonic(x->ops.data));
+}
+
 bool exchanges_is_kept(const struct exchanges *x, struct ip4 address)
 {
     return client_table_find_address(x->relays, address) != NULL;

@@ -26,7 +26,7 @@ static bool is_member(
 
     for (unsigned i = 0; i < view->n; i++) {
         is_member |= responder_is_id_of(&view->nodes[i], address) ||
-                     ip4_equal(address, view->nodes[i].address);
+                     (!view->nodes[i].is_absent && ip4_equal(address, view->nodes[i].address));
     }
     if (network != NULL && network->server_id_mode == SERVER_ID_FIXED) {
         is_member |= ip4_equal(address, network->server_id);
@@ -41,7 +41,7 @@ static bool are_all_known(const struct serving_view *view)
 {
     unsigned i = 0;
 
-    while (i < view->n && !ip4_is_any(view->nodes[i].server_id)) {
+    while (i < view->n && (view->nodes[i].is_absent || !ip4_is_any(view->nodes[i].server_id))) {
         i++;
     }
     return i == view->n;

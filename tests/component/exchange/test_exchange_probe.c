@@ -3,6 +3,7 @@
 #include "base/own.h"
 #include "server/exchange/exchange.h"
 #include "server/policy/admission.h"
+#include "storage/state/recluster.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 
@@ -358,6 +359,100 @@ TEST(what_is_asked_is_withdrawn_at_the_end)
     assert_int_equal(node.n_cancelled, 2); /* the quarantines */
 }
 
+/* ---- after a recovery */
+
+/* Gives client 1 a lease, and recovers the node. Returns the address. */
+static struct ip4 recover_without_detection(void)
+{
+    const struct command first = {
+        .kind = COMMAND_PUT_NODE,
+        .put_node = { .node = 1, .incarnation = 5, .cluster_id = 7, .level = LEVEL_HIGHEST },
+    };
+
+    node.lan.subnets[0].conflict_detection = CONFLICT_DETECTION_NO;
+    node.lan.subnets[1].conflict_detection = CONFLICT_DETECTION_NO;
+    assert_int_equal(one_node_apply_settings(&node), 0);
+    (void)one_node_apply(&node, first);
+
+    const struct ip4 address = client_get_lease(&node, 1);
+
+    assert_int_equal(recluster_survivor(node.store, &(struct recluster_survivor){ .node = 1 }), 0);
+    one_node_wait(&node, 5000);
+    assert_int_equal(one_node_restart(&node), 0);
+    return address;
+}
+
+static unsigned reboot(uint8_t client, struct ip4 address)
+{
+    return client_send(
+        &node,
+        (struct client_message){ .type = MESSAGE_REQUEST, .client = client, .wanted = address });
+}
+
+TEST(after_a_recovery_a_held_address_is_probed_until_its_client_has_renewed_it)
+{
+    const struct ip4 address = recover_without_detection();
+
+    assert_int_equal(reboot(1, address), 0);
+    assert_int_equal(node.n_probes, 1);
+    one_node_probed(&node, NULL);
+    one_node_commit(&node);
+    client_assert_reply(&node, MESSAGE_ACK, address);
+    assert_int_equal(discover(1), 1);
+}
+
+TEST(after_a_recovery_a_client_does_not_get_its_address_if_another_host_has_it)
+{
+    const struct ip4 address = recover_without_detection();
+
+    (void)reboot(1, address);
+    one_node_probed(&node, &squatter);
+    one_node_confirm(&node, true);
+    one_node_commit(&node);
+    client_assert_reply(&node, MESSAGE_NAK, IP4_ANY);
+    (void)discover(1);
+    assert_int_equal(node.n_probes, 1);
+    assert_int_not_equal(node.probes[0]->address.value, address.value);
+}
+
+TEST(after_a_recovery_a_relayed_client_is_looked_for_by_echo)
+{
+    (void)recover_without_detection();
+    (void)client_send(
+        &node,
+        (struct client_message){
+            .type = MESSAGE_DISCOVER, .client = 2, .giaddr = lan_address(2, 254) });
+    assert_int_equal(node.n_probes, 1);
+    assert_int_equal(node.probes[0]->kind, PROBE_ICMP);
+}
+
+TEST(after_a_recovery_no_address_is_offered_unprobed_in_a_storm)
+{
+    node.lan.pools[0].range = (struct ip4_range){ lan_address(1, 20), lan_address(1, 199) };
+    node.lan.pools[0].n_excludes = 0;
+    (void)recover_without_detection();
+    for (uint8_t client = 2; client <= PROBES_MAX + 2; client++) {
+        assert_int_equal(discover(client), 0);
+    }
+    assert_int_equal(node.n_probes, PROBES_MAX);
+    assert_int_equal(count_of(REASON_PROBING), 1);
+}
+
+TEST(after_a_recovery_an_unknown_lease_is_adopted_until_all_such_leases_have_ended)
+{
+    const struct ip4 known = recover_without_detection();
+    const struct ip4 lost = lan_address(1, known.value == lan_address(1, 102).value ? 101 : 102);
+    const struct lineage_recovery *recovery = lineage_last(store_lineage(node.store));
+
+    (void)client_send(&node, client_renewing(2, lost));
+    one_node_commit(&node);
+    client_assert_reply(&node, MESSAGE_ACK, lost);
+    one_node_wait(&node, recovery->probes_until.ms - node.cluster_time.ms);
+    assert_int_equal(one_node_apply_settings(&node), 0); /* any entry advances cluster time */
+    assert_int_equal(discover(3), 1);
+    assert_int_equal(counters()->probes, 0);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -382,6 +477,11 @@ int main(void)
         CASE(rule_57_a_reserved_address_in_use_is_kept_away_and_stays_reserved),
         CASE(rule_71_who_has_lost_the_majority_meanwhile_offers_nothing),
         CASE(what_is_asked_is_withdrawn_at_the_end),
+        CASE(after_a_recovery_a_held_address_is_probed_until_its_client_has_renewed_it),
+        CASE(after_a_recovery_a_client_does_not_get_its_address_if_another_host_has_it),
+        CASE(after_a_recovery_a_relayed_client_is_looked_for_by_echo),
+        CASE(after_a_recovery_no_address_is_offered_unprobed_in_a_storm),
+        CASE(after_a_recovery_an_unknown_lease_is_adopted_until_all_such_leases_have_ended),
     };
 
     return cmocka_run_group_tests_name("exchange_probe", tests, NULL, NULL);

@@ -462,6 +462,27 @@ TEST(a_peer_that_does_not_read_costs_a_bounded_queue)
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, fresh, done)
 
+static bool has_been_down(void)
+{
+    return pair_nodes[0].n_downs > 0;
+}
+
+TEST(a_node_that_has_joined_one_cluster_drops_a_peer_of_another)
+{
+    const struct peer_message status = pair_some_status();
+
+    pair_stop(1);
+    pair_start(1, 2, NULL);
+    pair_nodes[1].cluster_id = 77;
+    assert_true(pair_run_until(20000, has_been_down));
+    pair_run_until_up();
+    pair_nodes[0].n_downs = 0;
+    pair_nodes[0].cluster_id = 79;
+    mesh_send(pair_nodes[1].mesh, 1, &status);
+    assert_true(pair_run_until(20000, has_been_down));
+    assert_int_equal(pair_nodes[0].n_received, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -480,6 +501,7 @@ int main(void)
         CASE(a_length_of_two_gigabytes_ends_the_connection),
         CASE(one_byte_and_then_silence_ends_after_two_seconds),
         CASE(the_wrong_cluster_name_is_refused_with_a_sentence),
+        CASE(a_node_that_has_joined_one_cluster_drops_a_peer_of_another),
         CASE(an_unknown_node_is_refused_with_a_sentence),
         CASE(a_node_id_used_twice_is_refused_with_a_sentence),
         CASE(a_message_before_the_hello_ends_the_connection),

@@ -50,6 +50,17 @@ TEST(a_member_is_none_by_its_address_in_another_subnet)
     assert_int_equal(rogue_classify(&evidence, &wide, NULL, own), ROGUE_MEMBER);
 }
 
+TEST(a_node_of_the_replaced_cluster_is_a_rogue_although_node_yaml_has_its_address)
+{
+    const struct rogue_evidence evidence = { .source = peer, .server_id = peer };
+    struct serving_view recovered = view;
+
+    recovered.nodes[1] = (struct serving_node){ .node = 2, .address = peer };
+    assert_int_equal(rogue_classify(&evidence, &recovered, NULL, own), ROGUE_MEMBER);
+    recovered.nodes[1].is_absent = true;
+    assert_int_equal(rogue_classify(&evidence, &recovered, NULL, own), ROGUE_FOREIGN);
+}
+
 TEST(no_server_is_a_rogue_while_a_member_may_still_report)
 {
     struct serving_view early = view;
@@ -243,6 +254,8 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_server_is_a_rogue_if_its_identifier_and_source_are_of_no_member),
         cmocka_unit_test(a_member_is_none_by_its_address_in_another_subnet),
+        cmocka_unit_test(
+            a_node_of_the_replaced_cluster_is_a_rogue_although_node_yaml_has_its_address),
         cmocka_unit_test(no_server_is_a_rogue_while_a_member_may_still_report),
         cmocka_unit_test(who_has_no_majority_may_not_know_all_members),
         CASE(a_rogue_server_is_reported_when_no_member_can_be_meant),
