@@ -205,6 +205,13 @@ def test_the_link_is_printed_when_the_node_serves(office):
     assert b"The node serves. Open its dashboard" in shown and "event=settings" in log, log
 
 
+def test_a_host_whose_only_resolver_is_local_suggests_none(office):
+    first = machine(office, 1, "192.168.1.2")
+    first.sh("rm -f /etc/resolv.conf; echo nameserver 127.0.0.53 >/etc/resolv.conf")
+    assert "--dns ADDRESS gives them one" in first.sh("leasehold init 2>&1")
+    assert "domain-name-servers" not in first.sh("cat /etc/leasehold/network.yaml")
+
+
 def test_a_person_is_asked(office):
     """On a terminal: a suggestion is taken with Enter, and a wrong answer is asked again."""
     first = machine(office, 1, "192.168.1.2")

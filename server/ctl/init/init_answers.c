@@ -195,8 +195,11 @@ static enum suggestion suggest_resolvers(const struct init_answers *a, char *out
     unsigned n = host_resolvers(list);
 
     (void)a;
-    (void)snprintf(out, ANSWER_MAX, "none");
-    write_addresses(list, n, out);
+    if (n > 0) {
+        write_addresses(list, n, out);
+    } else {
+        (void)snprintf(out, ANSWER_MAX, "none");
+    }
     return USUAL;
 }
 
