@@ -22,6 +22,10 @@ add_library(schema STATIC networks/schema.c)
 target_include_directories(schema PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(schema PUBLIC base PRIVATE flags codec config dhcp PkgConfig::JANSSON)
 
+# The DNS zones of the settings, and a resolver's configuration for them; for the API and the command line.
+add_library(forwarding STATIC names/dns_nodes.c names/forward.c names/zone_list.c)
+target_link_libraries(forwarding PUBLIC rows PRIVATE flags config dns PkgConfig::JANSSON)
+
 # Embeds the files of the dashboard in the program.
 file(GLOB dashboard_files CONFIGURE_DEPENDS ../dashboard/*.html ../dashboard/*.css ../dashboard/*.js)
 add_custom_command(
@@ -98,10 +102,14 @@ add_library(admin STATIC
   machines/scan.c
   machines/show.c
   machines/story.c
+  names/name_list.c
+  names/zone_check.c
+  names/zone_routes.c
   networks/address_key.c
   networks/address_map.c
   networks/interfaces.c
   networks/link_forecast.c
+  networks/map6_route.c
   networks/map_route.c
   networks/network_list.c
   networks/prefix_list.c
@@ -116,6 +124,7 @@ add_library(admin STATIC
   reservations/blocks.c
   reservations/reservation_import.c
   reservations/reservation_import_task.c
+  reservations/reservation_moves.c
   reservations/reservation_seen.c
   reservations/reservation_stored.c
   reservations/reservation_task.c
@@ -145,4 +154,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base io path_values
-  PRIVATE flags api_formats config events exchange codec dhcp6 leasequery names notify oidc pki receiver routes rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags api_formats config events exchange codec dhcp6 forwarding leasequery names notify oidc pki receiver routes rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

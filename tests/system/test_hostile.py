@@ -137,6 +137,15 @@ def post_sql(statement):
     return lambda lab, node: ask_for_text(node, "POST", "/v1/sql", json.dumps({"sql": statement}))[2].encode()
 
 
+def import_preview(lab, node):
+    """A dry run that would move the first clients names them by their host names."""
+    rows = "".join(f"192.168.77.{n + 240},02:00:00:01:00:{3 * n:02x}\n" for n in range(8))
+    status, _, text = ask_for_text(node, "POST", "/v1/reservations:import?dry-run=yes", f"ip,mac\n{rows}",
+                                   {"Content-Type": "text/csv"})
+    assert status == 200 and any(hit["hostname"] for hit in json.loads(text)["hits"]), text
+    return text.encode()
+
+
 def sqlite3(*words):
     return lambda lab, node: output_of(lab, "sqlite3", "-readonly", *words[:-1], node.database, words[-1])
 
@@ -182,6 +191,7 @@ SINKS = {
     "status-json": (ctl("status", "--json"), "json"),
     "api-leases": (get("/v1/leases"), "json"),
     "api-names": (get("/v1/names"), "json"),
+    "api-import-preview": (import_preview, "json"),
     "api-machines": (get("/v1/machines"), "json"),
     "api-events": (get("/v1/events?limit=10000"), "json"),
     "api-activity": (get("/v1/activity?limit=1000"), "json"),

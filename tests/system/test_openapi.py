@@ -63,7 +63,10 @@ REQUESTS = [
     ("GET", "/v1/networks/192.168.77.160/map?details=yes", None, {}, 200),
     ("GET", "/v1/networks/192.168.77.160/map?from=x", None, {}, 400),
     ("GET", "/v1/networks/nowhere/map", None, {}, 404),
+    ("GET", "/v1/networks/lan/map6", None, {}, 404),
     ("GET", "/v1/machines", None, {}, 200),
+    ("GET", "/v1/machines?network=lan&families=ipv4&router=no", None, {}, 200),
+    ("GET", "/v1/machines?families=5", None, {}, 400),
     ("GET", "/v1/machines?search=press&new=yes&unseen=no&offset=0&limit=5", None, {}, 200),
     ("GET", "/v1/machines?limit=0", None, {}, 400),
     ("GET", "/v1/machines/192.168.77.160", None, {}, 200),
@@ -201,6 +204,7 @@ REQUESTS = [
     ("PUT", "/v1/settings/address-key", {"key": "new"}, {}, 404),
     ("PUT", "/v1/settings/address-key", {"key": "old"}, {}, 400),
     ("POST", "/v1/names/sync", None, {}, 200),
+    ("GET", "/v1/names/forward?resolver=bind", None, {}, 409),
     ("PUT", "/v1/settings", network() + "names: {zone: lab.example, records: {www: printer}}\n", {}, 200),
     ("POST", "/v1/leases:import", import_of(address="192.168.77.170", hw_address="02:00:00:00:80:70"), {}, 200),
     ("POST", "/v1/names/desk:take", {"address": "192.168.77.170"}, {}, 200),
@@ -211,6 +215,14 @@ REQUESTS = [
     ("GET", "/v1/routes?offset=x", None, {}, 400),
     ("GET", "/v1/names", None, {}, 200),
     ("GET", "/v1/names?offset=x", None, {}, 400),
+    ("GET", "/v1/names?search=w&records=yes&limit=1", None, {}, 200),
+    ("GET", "/v1/names?limit=0", None, {}, 400),
+    ("GET", "/v1/names/zones", None, {}, 200),
+    ("GET", "/v1/names/forward?resolver=bind", None, {}, 200),
+    ("GET", "/v1/names/forward?resolver=x", None, {}, 400),
+    ("GET", "/v1/names/check?zone=lab.example", None, {}, 200),
+    ("GET", "/v1/names/check?zone=other.example", None, {}, 404),
+    ("GET", "/v1/names/check", None, {}, 400),
     ("GET", "/v1/nodes", None, {}, 200),
     ("PUT", "/v1/nodes/8", {"address": "10.77.0.8:6767", "standby": True}, {}, 200),
     ("PUT", "/v1/nodes/8", {"address": "10.77.0.9:6767"}, {}, 409),
@@ -329,6 +341,7 @@ def seen(node):
         assert got == status, (method, path, got, text)
         found.add(check(method, path, got, given, text))
     found |= seen_of_the_address_key(node)
+    found.add(check("GET", "/v1/networks/lan/map6", *ask_for_text(node, "GET", "/v1/networks/lan/map6")))  # it has IPv6 now
     typed = {"Content-Type": "application/json"}
     for method, token, headers, status in (("POST", node.tokens["read"], typed, 200), ("POST", "lht_wrong", typed, 401),
                                            ("POST", node.tokens["read"], {}, 403),

@@ -107,16 +107,7 @@ bool dns_names_add(const struct http_request *request, struct http_answer *answe
     return is_added;
 }
 
-/* --- handlers --- */
-
-void api_list_names(const struct http_request *request, struct http_answer *answer)
-{
-    handler_answer_list(
-        request,
-        answer,
-        "SELECT * FROM names ORDER BY zone, name, address_n NULLS LAST, address",
-        "names");
-}
+/* --- POST /v1/names/{host}:take --- */
 
 struct take_input {
     struct ip address;

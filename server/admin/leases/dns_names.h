@@ -5,7 +5,7 @@
 #include "server/admin/common/handler.h"
 
 /*
- * The `dns_name` column of leases in API responses, and the handlers of /v1/names.
+ * The `dns_name` column of leases in API responses, and the handler that moves a name.
  *
  * A DNS name can change without its lease changing, so the lease cache has no names. They are
  * fetched from the loop thread for each page.

@@ -81,6 +81,7 @@ static void join(
 static void read_v6(const struct scan *s, struct annotation *annotation, const char *list)
 {
     annotation->has_v6 = list[0] != '\0';
+    annotation->has_prefix = strchr(list, '/') != NULL;
     while (list[0] != '\0' && (s->term.n > 0 || s->v6.length != 0)) {
         size_t n = strcspn(list, " ");
         char text[PREFIX6_TEXT_MAX];

@@ -163,7 +163,24 @@ static bool count(const struct scan *s, struct choice *c, const struct machine *
     is |= m->first_ms > s->now_ms - NEW_MS ? MACHINE_NEW : 0;
     is |= machine_seen_ms(m) == 0 && (is & MACHINE_RESERVED) != 0 ? MACHINE_UNSEEN : 0;
     c->n_alike[is % KINDS]++;
-    return (is & s->query->is) == s->query->is;
+    return (is & s->query->is) == s->query->is && (is & s->query->is_not) == 0;
+}
+
+/* Returns true if the query names no network, or that of @m. @single is its only lease if it has no
+ * record, else NULL. */
+static bool is_in_network(const struct scan *s, const struct machine *m, const struct lease *single)
+{
+    struct machine_summary f;
+
+    if (s->query->network == NULL) {
+        return true;
+    }
+    if (single != NULL) {
+        scan_lease_summary(s, m, single, &f);
+    } else {
+        f = scan_summary(s, m);
+    }
+    return bytes_equal(f.network, bytes_of_text(s->query->network));
 }
 
 /* Flattened, so that the compiler reads only the fields of a lease that are used. */
@@ -185,7 +202,7 @@ __attribute__((flatten)) static void consider(
     } else {
         m = *(const struct machine *)slots_at(&s->machines, ref, sizeof m);
     }
-    if (!count(s, c, &m)) {
+    if (!is_in_network(s, &m, is_single ? &l : NULL) || !count(s, c, &m)) {
         return;
     }
     c->total++;

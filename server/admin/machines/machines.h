@@ -26,6 +26,7 @@ enum machine_is {
     MACHINE_UNSEEN = 1 << 8, /* has a reservation, but was never seen */
     MACHINE_LEASED = 1 << 9, /* has an active IPv4 lease */
     MACHINE_LEASED6 = 1 << 10,
+    MACHINE_ROUTER = 1 << 11, /* has a delegated prefix, leased or reserved */
 };
 
 enum machine_order {
@@ -38,9 +39,11 @@ enum machine_order {
 };
 
 struct machine_query {
-    const char *search; /* term shorter than LEASE_FILTER_SEARCH_MAX; NULL: all */
-    const char *id;     /* instead: an address, MAC address, client ID or DUID */
-    unsigned is;        /* required flags of enum machine_is */
+    const char *search;  /* term shorter than LEASE_FILTER_SEARCH_MAX; NULL: all */
+    const char *id;      /* instead: an address, MAC address, client ID or DUID */
+    unsigned is;         /* required flags of enum machine_is */
+    unsigned is_not;     /* flags that exclude a machine */
+    const char *network; /* required network; NULL: any */
     enum machine_order order;
     bool is_backward;
     uint64_t offset, limit;

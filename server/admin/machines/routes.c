@@ -54,6 +54,7 @@ static bool read_page(
     const char *limit = http_argument(request, "limit");
 
     q->search = http_argument(request, "search");
+    q->network = http_argument(request, "network");
     if ((offset != NULL && !values_parse_number(offset, UINT32_MAX, &q->offset)) ||
         (limit != NULL && (!values_parse_number(limit, PAGE_MAX, &q->limit) || q->limit == 0)) ||
         (q->search != NULL && strlen(q->search) >= LEASE_FILTER_SEARCH_MAX)) {
@@ -79,6 +80,7 @@ static bool read_flags(
         { "blocked", MACHINE_BLOCKED },
         { "refused", MACHINE_REFUSED },
         { "unseen",  MACHINE_UNSEEN  },
+        { "router",  MACHINE_ROUTER  },
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(flags); i++) {
@@ -90,6 +92,35 @@ static bool read_flags(
         q->is |= is_set ? flags[i].is : 0;
     }
     return true;
+}
+
+static bool read_families(
+    const struct http_request *request, struct http_answer *answer, struct machine_query *q)
+{
+    static const unsigned both = MACHINE_LEASED | MACHINE_LEASED6;
+
+    static const struct {
+        const char *name;
+        unsigned is;
+    } choices[] = {
+        { "ipv4", MACHINE_LEASED                   },
+        { "ipv6", MACHINE_LEASED6                  },
+        { "both", MACHINE_LEASED | MACHINE_LEASED6 },
+    };
+
+    const char *families = http_argument(request, "families");
+
+    for (unsigned i = 0; families != NULL && i < ARRAY_LENGTH(choices); i++) {
+        if (strcmp(families, choices[i].name) == 0) {
+            q->is |= choices[i].is;
+            q->is_not = both & ~choices[i].is;
+            return true;
+        }
+    }
+    if (families != NULL) {
+        refuse(answer, "families: expected ipv4, ipv6 or both");
+    }
+    return families == NULL;
 }
 
 static bool read_order(
@@ -119,7 +150,7 @@ void api_list_machines(const struct http_request *request, struct http_answer *a
     struct machine_query q = { .limit = PAGE_DEFAULT };
 
     if (read_page(request, answer, &q) && read_flags(request, answer, &q) &&
-        read_order(request, answer, &q)) {
+        read_families(request, answer, &q) && read_order(request, answer, &q)) {
         answer_found(answer, machines_find(request, answer, &q));
     }
 }

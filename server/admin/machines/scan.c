@@ -76,8 +76,9 @@ void scan_lease_summary(
     ret->client = l->client_key;
     ret->address = (m->is & MACHINE_LEASED) != 0 ? l->address : IP4_ANY;
     ret->address6 = (m->is & MACHINE_LEASED6) != 0 && v6 != NULL ? &v6->prefix : NULL;
-    ret->network =
-        order == MACHINES_BY_NETWORK || m->extra != NULL ? network_of(s, l, v6) : bytes_of(NULL, 0);
+    ret->network = order == MACHINES_BY_NETWORK || s->query->network != NULL || m->extra != NULL
+                       ? network_of(s, l, v6)
+                       : bytes_of(NULL, 0);
     ret->port = bytes_of(NULL, 0);
     if (order == MACHINES_BY_PORT || m->extra != NULL) {
         (void)agent_info_find(l->agent_info, AGENT_INFO_CIRCUIT_ID, &ret->port);
@@ -216,6 +217,7 @@ __attribute__((noinline)) static void merge_lease6(
         m->lease6 = i + 1;
     }
     m->is |= runs ? MACHINE_LEASED6 : 0;
+    m->is |= runs && v6->prefix.length < IP6_BITS ? MACHINE_ROUTER : 0;
     m->seen6_ms = l->renewed_at.ms > m->seen6_ms ? l->renewed_at.ms : m->seen6_ms;
     if (s->term.n > 0 &&
         search_term_matches_lease6(
@@ -314,6 +316,7 @@ static void merge_reservation(struct machine *m, const struct annotation *annota
     k->given = either(k->given, annotation->name);
     m->is |= MACHINE_RESERVED |
              (ip4_is_any(annotation->address) && !annotation->has_v6 ? 0 : MACHINE_STATIC);
+    m->is |= annotation->has_prefix ? MACHINE_ROUTER : 0;
 }
 
 /* Adds the annotations to their machines. Returns the machine that has the query's address

@@ -27,6 +27,7 @@ struct annotation {
     bool is_found;
     bool is_named;                  /* it reserves the address in the query's `id` */
     bool has_v6;                    /* it reserves an IPv6 address or prefix */
+    bool has_prefix;                /* it reserves a prefix */
     struct bytes mac, client, duid; /* each may be empty */
     struct bytes name;              /* a host name, or the label */
     uint64_t id;                    /* this and the next three: reservations only */

@@ -271,6 +271,8 @@ static bool read_csv(struct reading *in, const char *type)
 static json_t *results_of(const struct reading *in)
 {
     json_t *all = bulk_results(in->call);
+    const struct bulk_input *input = in->call->input;
+    uint64_t id = in->call->command.add_reservations.first_id; /* the others follow in order */
 
     for (unsigned i = 0; in->import->is_csv && i < in->call->n_items; i++) {
         const struct reservation_import_row *w = &in->import->rows[i];
@@ -282,6 +284,14 @@ static json_t *results_of(const struct reading *in)
         (void)json_object_set_new(result, "line", json_integer(w->line));
         (void)json_object_set_new(
             result, "reservation", w->is_unreadable ? json_null() : reservation_to_json(&r));
+        if (in->call->items[i].is_wanted && in->call->items[i].result.index > 0) {
+            (void)json_object_set_new(
+                result, "id", json_sprintf("%016llx", (unsigned long long)id++));
+        }
+    }
+    if (in->import->is_csv && input->is_dry_run && in->call->has_majority) {
+        (void)json_object_set_new(
+            all, "hits", reservation_import_moves(in->request->leases, in->call, in->import));
     }
     if (in->import->is_csv) {
         (void)json_object_set(all, "notes", in->notes);

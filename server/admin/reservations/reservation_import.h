@@ -31,4 +31,9 @@ struct reservation_import {
  */
 extern const struct call_task reservation_import_task;
 
+/* Returns the clients that the valid rows of @call would move to another IPv4 address, as a JSON
+ * array; JSON null if the lease cache is busy. On an HTTP thread, after the validation. */
+json_t *reservation_import_moves(
+    struct lease_cache *cache, const struct call *call, const struct reservation_import *import);
+
 #endif

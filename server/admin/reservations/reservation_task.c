@@ -283,6 +283,10 @@ static bool make_static6(struct call *call, const struct admin_sources *sources)
     } else {
         r->duid = arena_copy(&call->arena, l.client.duid);
     }
+    if (row == NULL && own != NULL) { /* else the new reservation would hide these from DHCPv6 */
+        r->hostname = arena_copy(&call->arena, own->hostname);
+        r->classes = arena_copy(&call->arena, own->classes);
+    }
     r->network = row == NULL ? arena_copy(&call->arena, network->name) : r->network;
     if (lease6_kind_of(l.prefix) == LEASE6_ADDRESS) {
         add_v6(&call->arena, &r->addresses6, &r->n_addresses6, l.prefix);

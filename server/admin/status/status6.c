@@ -9,16 +9,6 @@ enum {
     MISSED_RELAYS_SHOWN = 32,
 };
 
-/* An address pool or a prefix delegation pool. A slot is one address or prefix. */
-struct slots6 {
-    struct ip6_range range;
-    uint8_t length; /* prefix length of a slot */
-    uint64_t size;
-    const struct ip6_range *excludes;
-    unsigned n_excludes;
-    bool is_for_classes;
-};
-
 struct fill {
     long long size, used, free;
 };
@@ -120,7 +110,7 @@ struct use6 status_v6_use(const struct store *s, const struct network *network)
 
 /* Fills in a pool. It is named by the prefix @within if it covers all of that, except perhaps the
  * Subnet-Router anycast address. */
-static void add_pool(
+static void describe_pool(
     const struct store *s,
     struct arena *arena,
     struct status_pool6 *ret,
@@ -143,6 +133,46 @@ static void add_pool(
     ret->for_classes = pool.is_for_classes;
 }
 
+void status_v6_visit_pools(
+    const struct store *s,
+    struct arena *arena,
+    const struct network6 *n,
+    pool6_visitor *visit,
+    void *data)
+{
+    struct status_pool6 use = { .network = NULL };
+
+    for (const struct subnet6 *subnet = n->subnets; subnet < n->subnets + n->n_subnets; subnet++) {
+        for (unsigned i = 0; i < subnet->n_pools; i++) {
+            const struct slots6 pool = slots_of_pool(&subnet->pools[i]);
+
+            describe_pool(s, arena, &use, pool, subnet->prefix);
+            visit(data, &pool, &use);
+        }
+    }
+    for (unsigned i = 0; i < n->n_delegations; i++) {
+        const struct slots6 pool = slots_of_delegation(&n->delegations[i]);
+
+        describe_pool(s, arena, &use, pool, n->delegations[i].prefix);
+        visit(data, &pool, &use);
+    }
+}
+
+struct collector {
+    struct status_pool6 *next;
+    const char *network;
+};
+
+static void collect_pool(void *data, const struct slots6 *pool, const struct status_pool6 *use)
+{
+    struct collector *c = data;
+
+    (void)pool;
+    *c->next = *use;
+    c->next->network = c->network;
+    c->next++;
+}
+
 static unsigned count_pools(const struct network6 *n)
 {
     unsigned count = n->n_delegations;
@@ -162,26 +192,13 @@ void status_v6_collect_pools(const struct store *s, struct arena *arena, struct 
         count += count_pools(&settings->networks[i].ipv6);
     }
 
-    struct status_pool6 *next = arena_array(arena, count + 1, sizeof *next);
+    struct collector c = { .next = arena_array(arena, count + 1, sizeof *c.next) };
 
-    status->pools6.at = next;
-    status->pools6.n = next == NULL ? 0 : count;
-    for (unsigned i = 0; i < settings->n_networks && next != NULL; i++) {
-        const struct network6 *n = &settings->networks[i].ipv6;
-        const char *name = status_text(arena, settings->networks[i].name);
-
-        for (const struct subnet6 *subnet = n->subnets; subnet < n->subnets + n->n_subnets;
-             subnet++) {
-            for (unsigned k = 0; k < subnet->n_pools; k++, next++) {
-                next->network = name;
-                add_pool(s, arena, next, slots_of_pool(&subnet->pools[k]), subnet->prefix);
-            }
-        }
-        for (unsigned k = 0; k < n->n_delegations; k++, next++) {
-            next->network = name;
-            add_pool(
-                s, arena, next, slots_of_delegation(&n->delegations[k]), n->delegations[k].prefix);
-        }
+    status->pools6.at = c.next;
+    status->pools6.n = c.next == NULL ? 0 : count;
+    for (unsigned i = 0; i < settings->n_networks && c.next != NULL; i++) {
+        c.network = status_text(arena, settings->networks[i].name);
+        status_v6_visit_pools(s, arena, &settings->networks[i].ipv6, collect_pool, &c);
     }
 }
 

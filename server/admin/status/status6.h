@@ -11,6 +11,27 @@ void status_v6_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status);
 void status_v6_collect_pools(const struct store *s, struct arena *arena, struct status *status);
 
+/* An address pool or a prefix delegation pool. A slot is one address or prefix. */
+struct slots6 {
+    struct ip6_range range;
+    uint8_t length; /* prefix length of a slot */
+    uint64_t size;
+    const struct ip6_range *excludes;
+    unsigned n_excludes;
+    bool is_for_classes;
+};
+
+/* Called for a pool, with its utilization. `use->network` is not set. */
+typedef void pool6_visitor(void *data, const struct slots6 *pool, const struct status_pool6 *use);
+
+/* Visits the address pools of @n, and then its prefix pools. The texts are put into @arena. */
+void status_v6_visit_pools(
+    const struct store *s,
+    struct arena *arena,
+    const struct network6 *n,
+    pool6_visitor *visit,
+    void *data);
+
 /* The IPv6 utilization of a network. */
 struct use6 {
     uint64_t used;

@@ -19,7 +19,7 @@ struct server_config {
 };
 
 /* Adds a remark if the settings send this reverse zone to a different server. */
-static void print_remark(const struct names_zone *z)
+static void print_remark(const struct listed_zone *z)
 {
     if (z->is_reverse && z->names->reverse_server.address.n > 0) {
         (void)puts("# This zone is for the server that the settings name under reverse.");
@@ -40,8 +40,8 @@ static void print_bind(const struct server_config *r)
                "# exists, add only its update-policy; BIND must be able to write beside its file.");
     print_new_zone();
     key_file_print(stdout, r->key, ALGORITHM, r->secret);
-    for (size_t i = 0; i < r->zones.n; i++) {
-        const struct names_zone *z = &r->zones.at[i];
+    for (size_t i = 0; i < r->zones.list.n; i++) {
+        const struct listed_zone *z = &r->zones.list.at[i];
 
         print_remark(z);
         (void)printf(
@@ -71,9 +71,9 @@ static void print_knot(const struct server_config *r)
         r->key,
         r->secret,
         r->key);
-    for (size_t i = 0; i < r->zones.n; i++) {
-        print_remark(&r->zones.at[i]);
-        (void)printf("  - domain: %s\n    acl: leasehold\n", r->zones.at[i].name);
+    for (size_t i = 0; i < r->zones.list.n; i++) {
+        print_remark(&r->zones.list.at[i]);
+        (void)printf("  - domain: %s\n    acl: leasehold\n", r->zones.list.at[i].name);
     }
 }
 
@@ -84,10 +84,10 @@ static void print_powerdns(const struct server_config *r)
         "# Write dnsupdate=yes into /etc/powerdns/pdns.conf. Run these commands on that host,\n"
         "# and restart PowerDNS. Only updates with the key are accepted.");
     (void)printf("pdnsutil import-tsig-key %s " ALGORITHM " '%s'\n", r->key, r->secret);
-    for (size_t i = 0; i < r->zones.n; i++) {
-        const char *zone = r->zones.at[i].name;
+    for (size_t i = 0; i < r->zones.list.n; i++) {
+        const char *zone = r->zones.list.at[i].name;
 
-        print_remark(&r->zones.at[i]);
+        print_remark(&r->zones.list.at[i]);
         (void)printf(
             "pdnsutil list-zone %s >/dev/null 2>&1 || pdnsutil create-zone %s\n", zone, zone);
         (void)printf("pdnsutil add-meta %s TSIG-ALLOW-DNSUPDATE %s\n", zone, r->key);
@@ -107,16 +107,16 @@ static const struct dns_server {
 /* Generates a key with the name that the settings use. Returns the exit code. */
 static int make_key(struct server_config *r)
 {
-    struct bytes name = r->zones.at[0].names->key;
+    struct bytes name = r->zones.list.at[0].names->key;
 
-    for (size_t i = 0; i < r->zones.n; i++) {
-        const struct names_settings *names = r->zones.at[i].names;
+    for (size_t i = 0; i < r->zones.list.n; i++) {
+        const struct names_settings *names = r->zones.list.at[i].names;
 
         if (names->is_unsigned || !bytes_equal(names->key, name)) {
             (void)ctl_fail(
                 0,
                 "warning: the settings do not sign %s with this key; change its key there",
-                r->zones.at[i].name);
+                r->zones.list.at[i].name);
         }
     }
     name = name.n > 0 ? name : bytes_of_text("leasehold");
@@ -166,7 +166,7 @@ int ctl_names_server(const struct ctl_line *line)
         return ctl_fail(
             CTL_USAGE, "names server %s: expected bind, knot or powerdns", line->arguments[0]);
     }
-    exit = names_zones_read(line, NAMES_UPDATED, &r.zones);
+    exit = names_zones_read(line, ZONE_UPDATED, &r.zones);
     exit = exit == CTL_DONE ? make_key(&r) : exit;
     exit = exit == CTL_DONE ? give_key(line, &r) : exit;
     if (exit == CTL_DONE) {

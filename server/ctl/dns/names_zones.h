@@ -1,33 +1,20 @@
 #ifndef SERVER_CTL_DNS_NAMES_ZONES_H
 #define SERVER_CTL_DNS_NAMES_ZONES_H
 
-#include "base/ip.h"
+#include "server/admin/names/zone_list.h"
 #include "server/ctl/api/settings_text.h"
 
-/* Lists the forward and reverse zones of the settings, for `names forward` and `names server`. */
-
-struct names_zone {
-    char name[NAMES_ZONE_MAX + 1];
-    bool is_reverse;
-    struct ip_prefix prefix;            /* of a reverse zone */
-    const struct names_settings *names; /* of a network in the zone */
-};
+/* Reads the forward and reverse zones of the settings, for `names forward` and `names server`. */
 
 struct names_zones {
     struct settings_file *file;
-    size_t n, capacity;
-    struct names_zone *at; /* without duplicates; forward zones first */
+    struct zone_list list; /* borrows from `file` */
 };
 
-enum names_way { NAMES_ANSWERED, NAMES_UPDATED };
-
-/*
- * Lists the zones that the nodes answer themselves, or those that they update by DDNS, according to
- * @way. Reads the file in the second argument of @line, or else the active settings. Returns the
- * exit code; it is an error if there is no such zone.
- */
+/* Lists the zones that have @mode. Reads the file in the second argument of @line, or else the
+ * active settings. Returns the exit code; it is an error if there is no such zone. */
 int names_zones_read(
-    const struct ctl_line *line, enum names_way way, struct names_zones *ret_zones);
+    const struct ctl_line *line, enum zone_mode mode, struct names_zones *ret_zones);
 void names_zones_deinit(struct names_zones *zones);
 
 #endif
