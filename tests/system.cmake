@@ -71,9 +71,12 @@ system_test(links6 SHORT)
 system_test(settings6 SHORT TIMEOUT 200)
 system_test(networks SHORT TIMEOUT 300)
 system_test(dashboard_settings TIMEOUT 400)
+system_test(dashboard_names TIMEOUT 400)
+system_test(dashboard_static TIMEOUT 400)
 system_test(witness TIMEOUT 300)
 # One browser at a time: it takes a core, and goes before the nodes of other tests. So these begin early.
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
+  system.dashboard_names system.dashboard_static
   system.screenshot system.receivers system.witness system.tokens system.audit system.provider system.backup
   PROPERTIES RESOURCE_LOCK browser COST 800)
 system_test(find)

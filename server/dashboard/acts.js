@@ -3,6 +3,7 @@
 import { button, h, link, to } from "./dom.js";
 import { ask, ifMatch, may } from "./ask.js";
 import { state } from "./state.js";
+import { dynamicLeases, leasedOf, makeStatic } from "./static.js";
 import { act, field, propose } from "./tell.js";
 import { exact } from "./words.js";
 
@@ -10,7 +11,6 @@ export const nameOf = (m) => m.name ?? m.id;
 export const machineLink = (m) => link(nameOf(m), to("machine", m.id));
 export const makerOf = (m) => m.vendor ?? (/^.[26ae]:/.test(m.hw_address) ? "private MAC" : "");
 export const addressOf = (m) => m.address ?? m.addresses6[0] ?? m.prefixes[0] ?? m.reservations.find((r) => r.reserved6)?.reserved6.split(" ")[0];
-export const leasedOf = (l) => (l.kind === "prefix" ? `${l.address}/${l.prefix_length}` : l.address);
 export const stateOf = (m) => (m.waiting ? "No address" : m.online ? "Online" : m.seen_at ? "Not seen recently" : "Never seen");
 export const lamp = (m) => h("i", { class: `lamp ${m.waiting ? "silent" : m.online ? "" : "away"}`, role: "img", title: stateOf(m) });
 
@@ -105,15 +105,15 @@ export const reservationsOf = (m) => unique(m.reservations, "id");
 export const reservedOf = (r) => [r.address, r.reserved6].filter(Boolean).join(" ");
 const byHand = (m) => reservationsOf(m).filter((r) => r.origin === "command");
 
-async function fix(m, address) {
-  const l = m.leases.find((one) => one.address === address);
-  const named = byHand(m).find((r) => !r.address && r.subnet === l.subnet && r.hw_address === l.hw_address);
-  const made = named ? null : await send("POST", `leases/${address}:make-static`, {});
-  return { told: `${nameOf(m)} keeps ${address} permanently.`, undo: named ? await change(named, { address }) : () => send("DELETE", `reservations/${made.id}`) };
+const fixedByHand = (m) => byHand(m).filter(reservedOf);
+
+// Keeps a reservation for its host name, unless it is for IPv6 alone and one for IPv4 gives the same name.
+function unfixOne(m, r) {
+  const isCopy = r.families === "ipv6" && m.reservations.some((other) => other.families !== "ipv6" && other.hostname === r.hostname);
+  return change(r, r.hostname && m.seen_at && !isCopy && { address: "", address6: "", prefixes: "" });
 }
 
-const unfix = async (m) => ({ told: `${nameOf(m)} may get another address from now on.`,
-  undo: await each(byHand(m).filter((r) => r.address), (r) => change(r, r.hostname && m.seen_at && { address: "" })) });
+const unfix = async (m) => ({ told: `${nameOf(m)} may get another address from now on.`, undo: await each(fixedByHand(m), (r) => unfixOne(m, r)) });
 
 // Gives the name by a reservation for each card, so that the leases have it too.
 function giveHostName(m, cards) {
@@ -129,12 +129,12 @@ function giveHostName(m, cards) {
 const release = (address, verb, words) => button(verb, () => propose({ title: `Free ${address}`, verb, isGrave: true, says: [words, "This cannot be undone."],
   act: async () => (await end(address, "release"), { told: `${address} is free.` }) }));
 
-export function leaseActs(lease) {
+export function leaseActs(lease, m) {
   const verb = "Stop renewing", address = leasedOf(lease), { state } = lease;
   return may("operate") && [
     state === "declined" && release(address, "End the quarantine", "Another host used this address. Do this when it no longer does."),
     /bound|revoked/.test(state) && release(address, "Free the address", "Do this when the client is gone. If it is not, two clients may use one address."),
-    state === "bound" && lease.duid && button("Make permanent", () => act(async () => (await end(address, "make-static"), { told: `${address} is reserved.` }))),
+    m && dynamicLeases(m).length > 1 && dynamicLeases(m).includes(lease) && button("Reserve only this", () => act(() => makeStatic(m.id, address))),
     state === "bound" && button(verb, () => propose({ title: `${verb} ${address}`, verb, isGrave: true,
       says: ["The client may use the address until its lease ends, and then needs another one.", "This cannot be undone."],
       fields: [field("Free it at once, although the client may still use it", { name: "force", type: "checkbox" })],
@@ -149,9 +149,9 @@ export function leaseActs(lease) {
 export const blockAct = (m) => may("operate") && marksOf(m).length > 0 && (m.blocked ? button("Unblock", () => unblock(nameOf(m), m.blocks))
   : button("Block", () => act(() => block(nameOf(m), marksOf(m), m.online ? " It can no longer renew its address." : ""))));
 
-export const machineActs = (m, address = m.address) => may("operate") && [marksOf(m).length > 0 && button("Rename", () => rename(m)),
-  byHand(m).some((r) => r.address) ? button("No longer static", () => act(() => unfix(m)))
-    : !m.reservations.some((r) => r.address) && address && m.leases[0].state === "bound" && button("Make static", () => act(() => fix(m, address))), blockAct(m)];
+export const machineActs = (m) => may("operate") && [marksOf(m).length > 0 && button("Rename", () => rename(m)),
+  dynamicLeases(m).length > 0 && button("Make static", () => act(() => makeStatic(m.id))),
+  fixedByHand(m).length > 0 && button("No longer static", () => act(() => unfix(m))), blockAct(m)];
 
 export function moreActs(m) {
   const cards = unique(m.leases.filter((l) => l.hw_address && l.subnet && !m.reservations.some((r) => r.hw_address === l.hw_address)), "hw_address");
@@ -173,6 +173,6 @@ export function addressActs(address, state) {
     return byHand(m).some((r) => r.address) ? unfix(m) : { told: ["The settings reserve it. ", link("Open them", to("settings", m.network ?? ""))] };
   };
   return may("operate") && (/free|out/.test(state) ? [button("Reserve", () => reserve(address)), of("Block the address", () => block(address, own))]
-    : /used|quiet/.test(state) ? of("Make static", async () => fix(await machine(), address))
+    : /used|quiet/.test(state) ? of("Make static", () => makeStatic(address))
       : { fixed: of("No longer static", unfixIt), blocked: button("Unblock", unblockIt), quarantined: leaseActs({ address, state: "declined" }) }[state]);
 }

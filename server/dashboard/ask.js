@@ -18,7 +18,7 @@ export async function ask(path, { method = "GET", body, headers = {}, signal } =
   const patience = AbortSignal.timeout(PATIENCE_MS);
   const answer = await fetch(path, {
     method,
-    body: body === undefined || typeof body === "string" ? body : JSON.stringify(body),
+    body: body === undefined || typeof body === "string" || body instanceof Blob ? body : JSON.stringify(body),
     headers: { "Content-Type": "application/json", ...headers }, // which no other site can send
     cache: "no-store",
     signal: signal && AbortSignal.any ? AbortSignal.any([signal, patience]) : patience,

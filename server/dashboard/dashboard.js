@@ -11,6 +11,7 @@ import * as enter from "./dashboard/page_enter.js";
 import * as home from "./dashboard/page_home.js";
 import * as machine from "./dashboard/page_machine.js";
 import * as machines from "./dashboard/page_machines.js";
+import * as names from "./dashboard/page_names.js";
 import * as network from "./dashboard/page_network.js";
 import * as networks from "./dashboard/page_networks.js";
 import * as settings from "./dashboard/page_settings.js";
@@ -18,8 +19,8 @@ import * as stranger from "./dashboard/page_stranger.js";
 import * as tokens from "./dashboard/page_tokens.js";
 
 const PERIOD_MS = 2000;
-const NAV = { home: "Home", networks: "Networks", machines: "Clients", activity: "Activity", cluster: "Cluster", settings: "Settings" };
-const PAGES = { home, networks, address: network, machines, machine, activity, cluster, settings, stranger, tokens };
+const NAV = { home: "Home", networks: "Networks", machines: "Clients", names: "DNS", activity: "Activity", cluster: "Cluster", settings: "Settings" };
+const PAGES = { home, networks, address: network, machines, machine, names, activity, cluster, settings, stranger, tokens };
 const ABOVE = { address: "networks", machine: "machines", stranger: "home", tokens: "cluster" };
 const MOVED = { // addresses that people may have kept from earlier versions
   nodes: () => "cluster",

@@ -169,6 +169,15 @@ function timesOf(part, path, value, usual) {
     (text, v, old = read(path, text)) => (isMap(old) && !isMap(v) ? [[...path, key], v] : [path, !i ? v : v ? { ...whole(old), [key]: v } : old])));
 }
 
+// Shows `names` as its zone, which is all that most need, or as "no". Its other keys are in a fold.
+function namesOf(part, path, value, usual) {
+  const inner = part.anyOf[1], zoneOf = (v) => (isMap(v) ? v.zone : v);
+  const description = path.length > 1 ? "The zone of this network, or `no` for no names." : "The zone of the clients' names, like `office.internal`.";
+  const write = (text, v, old = read(path, text)) => (typeof v !== "string" || /^(no|false)$/.test(v) ? [path, v] : isMap(old) ? [[...path, "zone"], v] : [path, { zone: v }]);
+  return [fieldOf({ ...part, description }, path, zoneOf(value), zoneOf(usual), write), isMap(value) && fold("More about DNS names", [...path, "more"],
+    () => keysOf(inner).filter(([key]) => key !== "zone").map(([key, one]) => fieldOf(one, [...path, key], read([...path, key]))))];
+}
+
 const nameOf = (item) => ["name", "hostname", "subnet", "prefix", "range", "address", "hw-address", "client-id", "duid", "circuit-id", "node"]
   .map((key) => shown(item?.[key])).filter(Boolean).slice(0, 2).join(", ");
 
@@ -203,6 +212,8 @@ function partsOf(schema, path, usual) {
       if (value) parts.six = h("div", { class: "form part" }, h("h2", {}, part.title),
         fieldsOf({ ...part, description: "IPv6" }, here, { ...within, options: usual.options6 }, null, "More IPv6 settings"));
       else adds.push(sixAdder(part, here));
+    } else if (key === "names") {
+      (!path.length || value ? often : more).push(namesOf(part, here, value, usual.names));
     } else if (key === "lease-time") {
       const [time, ...limits] = timesOf({ ...part, title: part.title + (isInline ? whose : "") }, here, value, usual[key]);
       (isOften || value ? often : more).push(time);

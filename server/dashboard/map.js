@@ -8,7 +8,7 @@ import { count } from "./words.js";
 
 export const STATES = { stranger: "Taken by a rogue server", blocked: "Blocked", held: "Quarantined", own: "Router, server or node", fixed: "Static",
   used: "In use", quiet: "Leased, not seen recently", free: "Free", out: "Not given out" };
-const LETTERS = Object.fromEntries(Object.keys(STATES).map((state, i) => ["tbqosumf."[i], state]));
+export const LETTERS = Object.fromEntries(Object.keys(STATES).map((state, i) => ["tbqosumf."[i], state]));
 
 export async function askMap(name, query = {}) {
   const map = await ask(`/v1/networks/${encodeURIComponent(name)}/map?${new URLSearchParams(query)}`);
@@ -18,9 +18,12 @@ export async function askMap(name, query = {}) {
 
 export const addressCells = ({ from, cells }) => [...cells].map((c, i) => ({ address: toText(toNumber(from) + i), state: LETTERS[c] }));
 
-// Makes a square of each block: the fuller, the stronger its colour.
+/** @type {(used: number, free: number) => string} the state of a block: the fuller, the stronger its colour */
+export const shadeOf = (used, free) => (used ? (used >= free ? "used" : used * 4 >= free ? "quiet" : "few") : free ? "free" : "out");
+
+// Makes a square of each block.
 export const blockCells = ({ from, size, used, free }) => used.map((n, i) => ({ address: toText(toNumber(from) + i * size), size, n,
-  free: free[i], state: n ? (n >= free[i] ? "used" : n * 4 >= free[i] ? "quiet" : "few") : free[i] ? "free" : "out" }));
+  free: free[i], state: shadeOf(n, free[i]) }));
 
 export const cellsOf = (map) => (map.blocks.length ? blockCells(map.blocks[0]) : addressCells(map));
 
@@ -36,6 +39,7 @@ export const withPools = (cells, pools) => cells.map((cell) => {
 });
 
 // Fills a frame of four by one, which is 32 by 8 for 256 squares.
+/** @type {(cells: any[], how?: {label?: string, marked?: Set<string>, columns?: number}) => SVGElement} */
 export function picture(cells, { label, marked, columns } = {}) {
   const frame = !columns, paths = {};
   columns ??= Math.min(cells.length, 2 ** Math.floor(Math.log2(cells.length) / 2 + 1));

@@ -3,9 +3,10 @@
 import { h, link, to } from "./dom.js";
 import { ask } from "./ask.js";
 import { state } from "./state.js";
-import { lamp, leaseActs, leasedOf, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf, reservedOf } from "./acts.js";
+import { lamp, leaseActs, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf, reservedOf } from "./acts.js";
 import { picture } from "./map.js";
 import { chips } from "./page_machines.js";
+import { leasedOf } from "./static.js";
 import { blockedBy, code, reasonOf } from "./waiting.js";
 import { ago, clock, day, exact, plural, prose, sentence } from "./words.js";
 
@@ -71,9 +72,9 @@ const mono = (text) => text && h("code", {}, text);
 const addressLink = (address) => (address.includes(":") ? address : link(address, to("address", address)));
 const lines = (texts) => texts.length > 0 && texts.map((text) => h("div", {}, text));
 
-const leaseRow = (l) => h("li", { class: "stack" }, facts({ Lease: [addressLink(leasedOf(l)), `, ${l.state}`], Ends: when(l.expires_at), "Held until": when(l.held_until),
+const leaseRow = (l, m) => h("li", { class: "stack" }, facts({ Lease: [addressLink(leasedOf(l)), `, ${l.state}`], Ends: when(l.expires_at), "Held until": when(l.held_until),
   Subnet: l.subnet ?? "none of the settings", "Client id": mono(l.client_id), IAID: l.iaid?.toString(), "Next hop": l.next_hop, Relay: l.relay, Switch: l.remote_id, "Vendor class": l.vendor_class, "User class": l.user_class }),
-h("p", { class: "row" }, leaseActs(l)));
+h("p", { class: "row" }, leaseActs(l, m)));
 
 export function render(data) {
   const { machine: m, story, asked_for: options } = data, cards = Object.keys(m.cards), leases = [...m.leases, ...m.leases6],
@@ -93,7 +94,7 @@ export function render(data) {
         reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, reservedOf(r) ? `Reserved: ${reservedOf(r)}` : "Reserved without an address"),
           h("small", {}, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.interface_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
         leases.length > 0 && week(data),
-        h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, leases.map(leaseRow),
+        h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, leases.map((l) => leaseRow(l, m)),
           options.length > 0 && h("li", {}, facts({ "Requested options": options.map((o) => `${o.name} (${o.code})`).join(", ") }))), h("p", { class: "row more" }, moreActs(m))))),
       h("section", {}, h("h2", { class: "label" }, "History"), story.length ? timeline(story) : h("p", { class: "quiet" }, "Nothing is on record.")))] };
 }

@@ -3,8 +3,10 @@
 import { button, h, link, to } from "./dom.js";
 import { ask, may, sql } from "./ask.js";
 import { changed, keep, state, where } from "./state.js";
-import { addressOf, askToBlock, blockAct, KINDS, lamp, leasedOf, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
+import { addressOf, askToBlock, blockAct, KINDS, lamp, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
 import { save } from "./csv.js";
+import { askToImport } from "./import.js";
+import { leasedOf, staticChip } from "./static.js";
 import { blockedBy, waitingList } from "./waiting.js";
 import { ago, count, plural } from "./words.js";
 
@@ -42,7 +44,7 @@ export async function load({ query }, isAsked) {
 }
 
 const chip = (words, kind = "") => h("span", { class: `chip ${kind}` }, words);
-export const chips = (m) => [m.static && chip("static"), m.blocked && chip("blocked", "bad"), m.refused?.reason === "STRANGER_CHOSEN" && chip("rogue server", "bad")];
+export const chips = (m) => [staticChip(m), m.blocked && chip("blocked", "bad"), m.refused?.reason === "STRANGER_CHOSEN" && chip("rogue server", "bad")];
 
 // The end of the lease of the address that the list shows.
 function leaseEnd(m) {
@@ -88,7 +90,7 @@ export function render(data) {
   return { title: isNone ? "No address" : "Clients", content: [
     h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, isNone && total ? "Why do they get no address?" : "Clients"),
       isNone && h("p", {}, total ? `${plural(total, "client")} asked in the last hour, and got none.` : `No client${search && " like that"} has been refused an address in the last hour.`)),
-    !isNone && h("p", { class: "row" }, may("operate") && [show !== "blocked" && button("Reserve an address", () => reserve()), show === "blocked" && button("Add a block", () => askToBlock())],
+    !isNone && h("p", { class: "row" }, may("operate") && [show !== "blocked" && [button("Reserve an address", () => reserve()), button("Import reservations", askToImport)], show === "blocked" && button("Add a block", () => askToBlock())],
       total <= SAVED_MOST && save("Save as CSV", "machines", filter), !show && save("Save the leases", "leases", { ...search && { search }, ...state.status.ipv6 && { family: "all" } }))),
     h("nav", { class: "tabs", "aria-label": "Show" }, Object.entries(TABS).map(tab)),
     (!isNone || search || total > 20) && h("p", { class: "row", role: "search" }, narrow, more > 0 && button(`${count(more)} new`, changed),

@@ -5,14 +5,14 @@ import { addressActs, reserve } from "./acts.js";
 import { toNumber, toSubnet, toText } from "./address.js";
 import { may } from "./ask.js";
 import { addressCells, askMap, blockCells, grid, legend, picture, STATES } from "./map.js";
+import { ipv6Of, loadIpv6 } from "./network6.js";
 import { askList, strip } from "./page_networks.js";
 import { go, keep, state } from "./state.js";
 import { useOf } from "./use.js";
-import { ago, capital, count, exact, listed, span } from "./words.js";
+import { ago, capital, count, exact, listed, plural, span } from "./words.js";
 
 const WHAT = { router: "The router.", server: "A server that the settings name.", relay: "A relay, or a node's host.",
   service: "The service address (virtual IP). The node that answers first has it.", blocked: "Nobody gets it.", reserved: "Reserved. Its client has no lease now." };
-const POOLS_SHOWN = 64;
 const OPTIONS = { 3: "Router", 6: "DNS", 15: "Domain", 42: "Time" };
 
 let opened = null;
@@ -24,11 +24,12 @@ export const every = 10000;
 export const watch = (status) => [status.settings_version, status.pools?.filter((p) => p.network === opened).map((p) => p.free), poolsOfSix().map((p) => p.used)];
 
 // Finds a network without IPv4, which has no map, in the list.
-export async function load({ rest: [name = "-"], query: { from } }) {
+export async function load({ rest: [name = "-"], query: { from, family, offset } }) {
   const map = await askMap(name, { details: "yes", ...from && { from } }).catch((error) => ({ error, network: name }));
   const row = state.status.ipv6 && (await askList({ search: map.network, limit: 10000 })).networks.find((n) => n.network === map.network);
   if (map.error && (!row || row.subnet)) throw map.error;
-  return { ...map, ipv6: row?.ipv6 };
+  const six = row?.ipv6 && (family === "6" || map.error) && await loadIpv6(map.network, Number(offset) || 0);
+  return { ...map, ipv6: row?.ipv6, six };
 }
 
 const blockName = (address, size) => address.split(".").map((part, i) => (256 ** (3 - i) < size ? "*" : part)).join(".");
@@ -120,18 +121,17 @@ function rangesOf(map) {
   }), map.n_pools > map.pools.length && h("li", {}, `and ${count(map.n_pools - map.pools.length)} more`)));
 }
 
-// Draws no strip for a whole /64, which never fills.
-function poolOfSix(p) {
-  const isPrefix = p.kind === "prefix", isVast = p.size > 1e12;
-  return h("li", {}, h("span", {}, p.pool.replace("-", " to ")), isVast ? h("span") : strip(p.size - p.free, p.size),
-    h("small", { class: p.free ? "" : "alarm" }, isVast ? `${count(p.used)} in use`
-      : `${count(p.used)} of ${count(p.size)} ${isPrefix ? `prefixes of /${p.length}` : "addresses"} used, ${count(p.free)} free`));
+// Offers both families, if the network has both.
+function familiesOf({ network, subnet, ipv6, six }) {
+  const tab = (words, prefix, query, isOn, isFull) => h("a", { href: `#${to("networks", network, query)}`, "aria-current": isOn && "true", class: isFull && "bad" },
+    words, h("span", {}, prefix), isFull && h("small", {}, "full"));
+  return ipv6 && h("nav", { class: "tabs families", "aria-label": "Families" },
+    tab("IPv4", subnet, {}, !six), tab("IPv6", ipv6.subnets[0], { family: 6 }, Boolean(six), ipv6.full));
 }
 
-function sixOf({ ipv6 }, pools = poolsOfSix()) {
-  return ipv6 && h("section", { class: "card" }, h("h2", {}, "IPv6"), h("p", { class: "quiet" }, listed(ipv6.subnets) || "No subnet"),
-    h("ul", { class: "plain-list ranges" }, pools.slice(0, POOLS_SHOWN).map(poolOfSix),
-      pools.length > POOLS_SHOWN && h("li", {}, `and ${count(pools.length - POOLS_SHOWN)} more`)));
+function sixWords({ subnets, groups }) {
+  const online = groups.filter((g) => /both|ipv6/.test(g.kind)).reduce((n, g) => n + g.total, 0);
+  return `${subnets.length ? `${listed(subnets)}. ` : ""}${plural(online, "client is", "clients are")} online with IPv6.`;
 }
 
 const headOf = (map, ...words) => h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, map.network), h("p", {}, words)),
@@ -140,16 +140,17 @@ const headOf = (map, ...words) => h("header", { class: "lead with-acts" }, h("di
 
 export function render(map, { name, query }) {
   opened = map.network;
-  if (map.error) return { title: opened, content: [headOf(map, "This network has no IPv4."), sixOf(map)] };
+  if (map.error) return { title: opened, content: [headOf(map, "This network has no IPv4. ", map.six && sixWords(map.six)), map.six && ipv6Of(map.six)] };
+  if (map.six) return { title: opened, content: [headOf({ network: opened }, sixWords(map.six)), familiesOf(map), ipv6Of(map.six)] };
   const level = name === "address" ? null : map.blocks.find((b) => b.size === Number(query.size)) ?? map.blocks[0];
   const { inside, outside } = map.next_free, next = outside ?? inside;
   return { title: map.network, content: [
     headOf(map, `${map.subnet}. `, map.size ? `${count(map.free)} of ${count(map.size)} addresses are free for new clients.` : "New clients get no address here."),
-    tabsOf(map, level), level ? blocksOf(map, level) : addressesOf(map, name === "address"),
+    familiesOf(map), tabsOf(map, level), level ? blocksOf(map, level) : addressesOf(map, name === "address"),
     h("div", { class: "below-map" }, map.size > 0 && h("section", { class: "card" }, useOf(map)),
       h("section", { class: "card" }, h("h2", {}, "For a static address"), next && h("p", { class: "address" }, link(next, to("address", next))),
         h("p", { class: "quiet" }, outside ? "The next free one that no other client gets by itself." : inside ? "The next free one in the range." : "No address is free."),
         next && may("operate") && h("p", { class: "row" }, button("Reserve it", () => reserve(next)))),
       h("section", { class: "card" }, h("h2", {}, "DHCP options"), toldOf(map))),
-    map.n_pools > 0 && rangesOf(map), sixOf(map)] };
+    map.n_pools > 0 && rangesOf(map)] };
 }

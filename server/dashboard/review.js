@@ -19,6 +19,9 @@ const FATES = [["dropped", "loses its network", "lose their network"], ["refused
 export const effectOf = (forecast) => listed(FATES.filter(([fate]) => forecast[fate] > 0)
   .map(([fate, one, many]) => plural(forecast[fate], `client ${one}`, `clients ${many}`))) || "No client loses its address";
 
+export const namesOf = (hits, total) => [hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
+  h("b", {}, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`];
+
 export const cutLinks = (forecast) => forecast.misplaced.map((l) => h("p", { class: "alarm" },
   `This node will answer only relays on ${l.interface}: it has no address in the new subnets of ${l.network}.`));
 
@@ -71,7 +74,7 @@ async function mapsOf(before, after, forecast) {
  * @param {{source: string, version: number}} live the version that is undone
  * @returns {Promise<symbol | object>}
  */
-async function undo(earlier, live) {
+export async function undo(earlier, live) {
   const forecast = await tryOut(earlier.source);
   const comment = `back to version ${earlier.version}`;
   const hitsClients = FATES.some(([fate]) => forecast[fate] > 0) || forecast.rebinds > 0;
@@ -83,17 +86,16 @@ async function undo(earlier, live) {
 }
 
 // Asks whether to apply the file `body` in place of `live`, and calls `done` when it is in force.
-export async function review(body, { title, done, live = draft.live, comment = "", forecast }) {
+export async function review(body, { title, done, live = draft.live, comment = "", forecast, warnings = [] }) {
   forecast ??= await tryOut(body);
   const { source, version } = live, { hits } = forecast;
   const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast);
   const total = FATES.reduce((n, [fate]) => n + forecast[fate], 0);
   propose({
     title: (title ? `${title}: ` : "") + effectOf(forecast),
-    says: [...cutLinks(forecast), forecast.rebinds > 0 && h("p", { class: "alarm" },
+    says: [...warnings.map((words) => h("p", { class: "alarm" }, words)), ...cutLinks(forecast), forecast.rebinds > 0 && h("p", { class: "alarm" },
       `The server DUID changes: ${plural(forecast.rebinds, "IPv6 lease")} cannot be renewed until the clients rebind.`),
-    total > 0 && h("p", {}, hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
-      h("b", {}, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`,
+    total > 0 && h("p", {}, namesOf(hits, total),
     !maps ? "." : forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
     fields: [h("div", { class: "review stack" }, maps, diffOf(before, after)),
       field("Why?", { name: "comment", value: comment, maxlength: 255, autofocus: true, placeholder: "so that others understand it later" })],

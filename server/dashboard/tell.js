@@ -6,7 +6,7 @@ import { changed } from "./state.js";
 import { prose, sentence } from "./words.js";
 
 const SHOWN_MS = 15000;
-export const ASKS = Symbol("asks"); // an undo returns it if it has opened a dialog instead
+export const ASKS = Symbol("asks"); // an undo or an act returns it if it has opened a dialog or told its own result
 let timer = 0;
 
 // Shows a message for a while. One with Undo or a failure stays until it is replaced or closed.
@@ -27,7 +27,7 @@ export function tell(words, undo = null, stays = undo) {
 }
 
 const finish = (result) => (result?.told && tell(result.told, result.undo), changed());
-const whyNot = (error) => prose(error instanceof TypeError ? "This node does not answer." : sentence(error.message));
+export const whyNot = (error) => prose(error instanceof TypeError ? "This node does not answer." : sentence(error.message));
 
 // Does it at once. `work` returns what is to be told, and how to undo it.
 export const act = (work, failure = "") => work().catch((error) => tell([failure, whyNot(error)], null, true)).then(finish);
@@ -51,6 +51,7 @@ export function propose({ title, says = [], fields = [], verb, isGrave = false, 
     try {
       const named = [...event.target.elements].filter((e) => e.name);
       const result = await work(Object.fromEntries(named.map((e) => [e.name, e.type === "checkbox" ? e.checked : e.value.trim()])));
+      if (result === ASKS) return;
       dialog.close();
       finish(result);
     } catch (error) {

@@ -213,7 +213,20 @@ def test_names_stay_when_a_form_changes_something_else_and_are_shown(lab, browse
     text = text.replace("lease-time: 1h", "lease-time: {default: 1h, max: 3h}")
     assert draft(browser) == text and apply(lab, browser) == text
     browser.go("settings?part=all&field=names")
-    browser.until(lambda: "zone: office.example" in browser.driver.execute_script("return document.activeElement.value ?? ''"))
+    browser.until(lambda: browser.driver.execute_script("return document.activeElement.value") == "office.example")
+    browser.type("DNS names", "office.internal")
+    assert apply(lab, browser) == text.replace("office.example", "office.internal")
+
+
+def test_the_field_of_dns_names_takes_a_zone_or_no(lab, browser):
+    begin(lab, browser, page="settings?part=all")
+    browser.type("DNS names", "north.internal")
+    text = apply(lab, browser)
+    assert text.replace("names: {zone: north.internal}\n", "") == OFFICE != text
+    browser.go("settings/guest?field=names")
+    browser.until(lambda: browser.focus() == "DNS names")
+    browser.keys("no")
+    assert apply(lab, browser).replace("    names: no\n", "") == text != in_force(lab)["source"]
 
 
 def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_whom_it_hits(lab, browser):

@@ -343,7 +343,7 @@ def test_a_host_name_is_given_to_each_card_and_stays_when_the_address_is_made_st
     browser.click("Give a host name")
     browser.fill("Host name", "anna" + Keys.ENTER)
     browser.sees("Its host name is anna now.", "Sends host name")
-    for words, told, n_static in (("Make static", "permanently.", 1), ("No longer static", "from now on.", 0)):
+    for words, told, n_static in (("Make static", "permanently.", 2), ("No longer static", "from now on.", 0)):
         browser.click(words)
         browser.sees(told)
         assert lab.nodes[1].sql(named) == [(2, n_static)]

@@ -255,11 +255,11 @@ def test_the_dashboard_shows_both_families_and_a_network_without_ipv4(lab, brows
     browser.keys("/", lab.nas.prefix.replace("/56", "1"), Keys.ENTER)
     browser.sees(lab.nas.address4, *all_of(lab.nas), lab.nas.duid.hex(), f"Got {lab.nas.prefix}")
     browser.looks_right("six-machine")
-    for page, words in (("machines", lab.router.addresses[0]), ("networks/lan", "1 of 256 prefixes of /56 used"),
+    for page, words in (("machines", lab.router.addresses[0]), ("networks/lan?family=6", "1 of 256 prefixes of /56 used"),
                         ("networks/far", "This network has no IPv4")):
         browser.go(page)
         browser.sees(words)
-        browser.looks_right(f"six-{page.replace('/', '-')}")
+        browser.looks_right(f"six-{page.split('?')[0].replace('/', '-')}")
     for page, words in ("cluster", "at once"), ("networks", "2001:db8:9::/64"), (f"machine/{lab.router.duid.hex()}", MARKUP):
         browser.go(page)
         browser.sees(words)
