@@ -267,7 +267,7 @@ def test_a_hook_knows_how_many_events_were_forgotten_before_it_works_again(tmp_p
             if i == 40:
                 node.ctl("lease", "release", client.address)
                 client.obtain()
-        forgotten = "select count(*) <= 20 and max(sequence) - count(*) > 250 from events"
+        forgotten = "select count(*) - count(author) <= 20 and max(sequence) - count(*) > 250 from events"
         assert wait_for(lambda: node.sql(forgotten)[0][0])
         assert "released" in node.ctl("events")
         (tmp_path / "broken").unlink()

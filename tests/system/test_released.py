@@ -6,12 +6,13 @@ more, or the release's own.
 import glob
 import json
 import os
+import re
 import shutil
 
 import pytest
 
 import stored
-from conftest import LEASEHOLD, equal_rows, no_crash
+from conftest import LEASEHOLD, ask_for_text, equal_rows, no_crash
 from lab import Lab, run, wait_for
 from rawclient import RawClient
 from test_nodes import check, load_on
@@ -46,6 +47,7 @@ def test_each_node_opens_its_folder_with_every_row(lab):
     for node, before in lab.before.items():
         assert wait_for(lambda n=node: n.is_ready() and n.counts_all()), node.log_text()[-3000:]
         assert all(rows for _, rows in before.values()) and not list(stored.lost(before, node))
+        assert not re.search("digest-differs|database-set-aside|diverged", node.log_text()), "the rows have their old digest"
     with open(os.path.join(lab.folder, "network.yaml"), "w") as f:
         f.write(node.sql("select source from settings where in_force")[0][0])
     run(LEASEHOLD, "settings", "check", f.name)
@@ -69,7 +71,14 @@ def test_one_node_after_the_other_gets_the_program_of_today_while_clients_are_se
     assert equal_rows(lab)
     last.ctl("node", "remove", "4")  # a wish, which the leader carries out
     assert wait_for(lambda: [m["node"] for m in json.loads(last.ctl("status", "--json"))["members"]] == [1, 2, 3])
+    assert not last.sql("select 1 from events where author is not null"), "the audit log needs the new feature level"
     last.ctl("upgrade", "finish")
+    last.ctl("block", "remove", "--address", "192.168.77.199")
+    last.ctl("block", "add", "--address", "192.168.77.197")
+    activity = json.loads(ask_for_text(last, "GET", "/v1/activity?by=people")[2])["activity"]
+    blocks = [(e["kind"], e["address"] or e["hw_address"]) for e in activity if "blocked" in e["kind"]]
+    assert blocks[:2] == [("blocked", "192.168.77.197"), ("unblocked", "192.168.77.199")]
+    assert ("blocked", "02:00:00:00:00:66") in blocks and blocks.count(blocks[0]) == 1, "older rows stay, and none is twice"
     last.ctl("verify", "--all-nodes")
 
 
