@@ -295,7 +295,7 @@ const struct ctl_command ctl_commands[] = {
                 "bound,expired,peer-down. --follow also prints new events, one per line, until "
                 "you interrupt it or no node answers.",
         .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(LIMIT), OPT(FOLLOW), OPT(SINCE),
-                   OPT(TYPE)),
+                   OPT(TYPE), OPT(AUDIT)),
         .run = ctl_events,
     },
     {

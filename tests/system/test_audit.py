@@ -91,8 +91,8 @@ def test_every_node_has_each_change_once_in_sql_the_api_and_the_command(lab):
     assert [(kind, author) for _, kind, author, _ in rows] == [(kind, "root") for kind, _ in lab.told]
     for node in lab.nodes.values():
         assert wait_for(lambda: node.sql(AUDIT) == rows)
-        for events in (get(node, "/v1/events?since=0")["events"], json.loads(node.ctl("events", "--limit", "1000", "--json"))):
-            assert [(e["kind"], e["text"]) for e in events if e["author"]] == lab.told
+        for events in (get(node, "/v1/events?by=people")["events"], json.loads(node.ctl("events", "--audit", "--json"))):
+            assert [(e["kind"], e["text"]) for e in events] == lab.told
         activity = get(node, "/v1/activity?by=people")["activity"]
         assert [e["kind"] for e in reversed(activity) if e["author"]] == [kind for kind, _ in lab.told]
     assert "former-hostname=\"press\"" in lab.nodes[3].ctl("events", "--type", "reservation-changed")

@@ -171,7 +171,7 @@ def test_an_admin_gives_a_colleague_a_login_that_survives_its_node_by_keyboard_a
         browser.press("Manage tokens")
         browser.press("Add a token")
         browser.type("Name", "no name" + Keys.ENTER)
-        browser.sees("expected 1 to 40 of a-z")
+        browser.sees("expected 1 to 40 lower-case letters")
         browser.looks_right("token-add")
         browser.type("Name", "Alice")
         browser.tab_to("Valid for")

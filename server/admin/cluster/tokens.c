@@ -34,14 +34,17 @@ static void explain(struct call *call, const struct admin_sources *sources)
 /* Returns false, with 400 in @answer, if @name cannot be that of a token. */
 static bool check_name(const char *name, struct http_answer *answer)
 {
-    char detail[80];
+    char detail[96];
 
     /* A name of dots alone could not be removed again: clients resolve it in the path. */
     if (token_name_is_good(name) && name[strspn(name, ".")] != '\0') {
         return true;
     }
     (void)snprintf(
-        detail, sizeof detail, "name: expected 1 to %d of a-z, 0-9, -, _ and .", TOKEN_NAME_MAX);
+        detail,
+        sizeof detail,
+        "name: expected 1 to %d lower-case letters, digits, hyphens, underscores and dots",
+        TOKEN_NAME_MAX);
     http_problem(answer, MHD_HTTP_BAD_REQUEST, detail, NULL);
     return false;
 }

@@ -46,6 +46,10 @@ bool event_query_set(
         expected = "a client id in hex, as leases have it";
         is_set = identifier_parse_any(value, &id);
         (void)bytes_format_hex(identifier_bytes(&id), '\0', q->client, sizeof q->client);
+    } else if (strcmp(key, "by") == 0) {
+        expected = "people";
+        is_set = strcmp(value, expected) == 0;
+        q->is_audit = is_set;
     } else if (strcmp(key, "last") == 0) {
         is_set = set_count(&q->last, value);
     } else {
@@ -76,8 +80,17 @@ const char *event_query_sql(const struct event_query *q, char *out)
 {
     char quoted[2 * EVENT_QUERY_KINDS_MAX] = "";
     char after[40] = "";
+    char audit[128] = "";
     char where[EVENT_QUERY_SQL_MAX / 2 + EVENT_QUERY_CLIENT_MAX];
 
+    if (q->is_audit) { /* asks the table, whose index skips the many other events */
+        (void)snprintf(
+            audit,
+            sizeof audit,
+            " AND sequence IN (SELECT sequence FROM event WHERE author IS NOT NULL AND sequence > "
+            "%llu)",
+            (unsigned long long)q->since);
+    }
     if (q->after.ms != 0) {
         (void)snprintf(after, sizeof after, " AND at_ms >= %lld", (long long)q->after.ms);
     }
@@ -87,8 +100,9 @@ const char *event_query_sql(const struct event_query *q, char *out)
     (void)snprintf(
         where,
         sizeof where,
-        "SELECT * FROM events WHERE sequence > %llu%s%s%s%s%s%s%s",
+        "SELECT * FROM events WHERE sequence > %llu%s%s%s%s%s%s%s%s",
         (unsigned long long)q->since,
+        audit,
         after,
         quoted[0] == '\0' ? "" : " AND kind IN (",
         quoted,

@@ -21,12 +21,13 @@ struct event_query {
     struct instant after; /* only events from this wall-clock time on; 0: any */
     uint32_t last;        /* only the newest n; 0: start with the oldest */
     uint32_t limit;
+    bool is_audit;                       /* only changes by people and tokens */
     char kinds[EVENT_QUERY_KINDS_MAX];   /* "bound,expired"; empty: all */
     char client[EVENT_QUERY_CLIENT_MAX]; /* only this client ID; empty: all */
 };
 
-/* Sets the filter @key: since, last, kind, client-id or limit. Returns false, with a message in
- * @error, if @value is invalid. */
+/* Sets the filter @key: since, last, kind, client-id, by or limit. Returns false, with a message
+ * in @error, if @value is invalid. */
 bool event_query_set(
     struct event_query *q, const char *key, const char *value, char error[EVENT_QUERY_ERROR_MAX]);
 

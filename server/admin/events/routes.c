@@ -14,7 +14,7 @@
 static bool read_events(
     const struct http_request *request, struct http_answer *answer, struct event_query *q)
 {
-    static const char *const keys[] = { "since", "last", "kind", "client-id", "limit" };
+    static const char *const keys[] = { "since", "last", "kind", "client-id", "by", "limit" };
     char error[EVENT_QUERY_ERROR_MAX];
     unsigned n = 0;
 
@@ -31,8 +31,8 @@ static bool read_events(
         http_problem(
             answer,
             MHD_HTTP_BAD_REQUEST,
-            "expected follow, since or last, kind, client-id and limit, each once at most, and no "
-            "other key",
+            "expected follow, since or last, kind, client-id, by and limit, each once at most, and "
+            "no other key",
             NULL);
         return false;
     }

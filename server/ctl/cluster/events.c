@@ -39,6 +39,9 @@ static bool make_path(const struct following *f, char path[EVENTS_PATH_MAX])
     }
     (void)snprintf(number, sizeof number, "%d", f->last > EVENTS_PAGE ? (int)f->last : EVENTS_PAGE);
     fits = fits && url_add_parameter(path, EVENTS_PATH_MAX, "limit", number);
+    if (f->line->values[CTL_OPTION_AUDIT] != NULL) {
+        fits = fits && url_add_parameter(path, EVENTS_PATH_MAX, "by", "people");
+    }
     return fits && (type == NULL || url_add_parameter(path, EVENTS_PATH_MAX, "kind", type));
 }
 
