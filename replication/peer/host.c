@@ -38,6 +38,7 @@ struct host {
     bool is_warming, is_checkpointing;
     int checkpoint_result;
     uint64_t checkpoint_hangs_at; /* uv_now() */
+    uint64_t checkpoint_pages;    /* length of the WAL when the last checkpoint began */
     bool has_reached;             /* the worker is to write the file `reached` */
     struct reached_all reached;
     uint64_t reached_at; /* uv_now(); when it was written last */
@@ -423,6 +424,15 @@ static void set_checkpoint_deadline(struct host *h)
     h->checkpoint_hangs_at = uv_now(h->config.loop) + timeout_ms;
 }
 
+/* Returns whether the WAL has grown by its whole budget since the last checkpoint began. */
+static bool is_wal_racing(const struct host *h)
+{
+    uint64_t pages = store_work(h->store).wal_pages;
+    uint64_t grown = pages < h->checkpoint_pages ? pages : pages - h->checkpoint_pages;
+
+    return grown * PAGE_SIZE >= disk_budget_of_store(h->store).wal;
+}
+
 static bool disk_hangs(void *data)
 {
     const struct host *h = data;
@@ -559,6 +569,7 @@ static void start_checkpoint(struct host *h)
     if (!h->is_checkpointing) {
         collect_peer_files(h);
         set_checkpoint_deadline(h);
+        h->checkpoint_pages = store_work(h->store).wal_pages;
         h->is_checkpointing =
             uv_queue_work(h->config.loop, &h->checkpoint, run_checkpoint, after_checkpoint) == 0;
     }
@@ -570,6 +581,9 @@ static void on_tick(uv_timer_t *timer)
 
     if (store_applied_index(h->store) != h->space_index) {
         check_space(h); /* a storm can use up a small reserve within a second */
+    }
+    if (is_wal_racing(h)) {
+        start_checkpoint(h);
     }
     replica_tick(h->replica);
     if (replica_reached(h->replica)->owed.committed != h->reached.owed.committed) {
