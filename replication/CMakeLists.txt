@@ -43,6 +43,7 @@ add_library(replication STATIC
   guard/transfer.c
   peer/connection.c
   peer/frame.c
+  peer/free_space.c
   peer/handshake.c
   peer/host.c
   peer/keys_file.c

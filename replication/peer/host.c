@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/statvfs.h>
 
 #include "base/check.h"
 #include "base/err.h"
@@ -14,6 +13,7 @@
 #include "replication/data_dir.h"
 #include "replication/dir_switch.h"
 #include "replication/guard/guard.h"
+#include "replication/peer/free_space.h"
 #include "replication/peer/keys_file.h"
 #include "replication/peer/places_file.h"
 #include "replication/peer/reached_file.h"
@@ -48,10 +48,8 @@ struct host {
     struct tls_keys keys;
     struct event_latch held; /* a reader pins the database's WAL */
     struct settings_ahead ahead;
-    bool has_space;
-    uint64_t free_bytes;  /* on the disk, at the last check */
-    uint64_t reserve;     /* the free bytes that were needed then */
-    uint64_t space_index; /* the applied index then */
+    struct free_space space;
+    uint64_t space_index; /* the applied index at its last check */
     bool is_clock_behind; /* the wall clock is behind the log's timestamps */
     unsigned n_handles;
     bool is_closing, is_replica_closed, is_ahead_closed, has_called_closed, is_abandoned;
@@ -78,7 +76,7 @@ const struct mesh *host_mesh(const struct host *h)
 
 uint64_t host_spare_bytes(const struct host *h)
 {
-    return h->free_bytes > h->reserve ? h->free_bytes - h->reserve : 0;
+    return h->space.n_bytes > h->space.reserve ? h->space.n_bytes - h->space.reserve : 0;
 }
 
 /* ---- struct replica_ops */
@@ -148,7 +146,7 @@ static void host_fatal(void *data, const char *reason)
 
 static bool has_space(void *data)
 {
-    return ((struct host *)data)->has_space;
+    return !((struct host *)data)->space.is_short;
 }
 
 static bool is_ready(void *data, const struct put_settings_command *c)
@@ -371,19 +369,7 @@ static void check_boot_id(struct host *h)
  * serve. The reader keeps its open files, whose space is freed when it exits.
  */
 
-enum { WAL_SHARE_DIVISOR = 4, PAGE_SIZE = 4096 };
-
-static const uint64_t wal_bytes_min = 16 << 20; /* a smaller WAL is never too long */
-static const uint64_t wal_bytes_max = 1 << 30;
-
-/* Returns whether the WAL takes a quarter of the disk space above the low-water mark. */
-static bool is_too_long(const struct host *h, uint64_t wal_bytes)
-{
-    uint64_t usable = wal_bytes + h->free_bytes;
-    uint64_t limit = usable > h->reserve ? (usable - h->reserve) / WAL_SHARE_DIVISOR : 0;
-
-    return wal_bytes > wal_bytes_min && wal_bytes > (limit < wal_bytes_max ? limit : wal_bytes_max);
-}
+enum { PAGE_SIZE = 4096 };
 
 /* Runs after each checkpoint. */
 static void check_wal(struct host *h)
@@ -404,7 +390,8 @@ static void check_wal(struct host *h)
             event_raise(EVENT_DATABASE_RELEASED, "node=%u", h->config.replica.node);
         }
     }
-    if (r->is_there && is_too_long(h, r->wal_bytes) && store_outgrow(h->store) == 0) {
+    if (r->is_there && free_space_is_wal_too_long(&h->space, r->wal_bytes) &&
+        store_outgrow(h->store) == 0) {
         log_error(
             "database-outgrown",
             "pid=%d program=%s wal_bytes=%llu next=\"end that program; this node rebuilds the "
@@ -503,24 +490,11 @@ static void check_space(struct host *h)
 {
     struct disk_budget budget = disk_budget_of_store(h->store);
     uint64_t needed = budget.reserve + replica_counters(h->replica)->snapshot_bytes;
-    bool had_space = h->has_space;
-    struct statvfs fs;
 
     raft_disk_set_segment_size(h->disk, budget.segment);
-    h->reserve = h->config.space_min != 0 ? h->config.space_min : needed;
     h->space_index = store_applied_index(h->store);
-    if (statvfs(h->config.dir, &fs) == 0) {
-        h->free_bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
-        h->has_space = h->free_bytes >= h->reserve;
-    }
-    if (h->has_space != had_space) {
-        log_warning(
-            h->has_space ? "disk-space-back" : "disk-nearly-full",
-            "path=%s min_bytes=%lu next=\"%s\"",
-            h->config.dir,
-            h->reserve,
-            h->has_space ? "leases are given again" : "free some space: no new leases until then");
-    }
+    free_space_check(
+        &h->space, h->config.dir, h->config.space_min != 0 ? h->config.space_min : needed);
 }
 
 /* Runs on a worker. */
@@ -918,7 +892,6 @@ int host_open(
     h->ops = *ops;
     h->store = store;
     h->identity.lock = -1;
-    h->has_space = true;
     start_workers(h);
     r = open_identity(h);
     r = r == 0 ? open_tls(h) : r;
