@@ -30,6 +30,7 @@ enum {
     MESH_RETRY_MS = 150,
     MESH_REFUSED_RETRY_MS = 1000, /* after the peer has refused us */
     MESH_REVERSE_DIAL_MS = 3000,  /* until a node dials a peer that should have dialled it */
+    MESH_DIAL_MISSING_MS = 500,   /* the same, after another peer has connected */
     MESH_HOLD_MS = 20,            /* longest delay of a non-urgent Raft message under load */
     MESH_TICK_MS = 50,
     MESH_SEGMENT = 1220, /* TCP payload at an MTU of 1280, IPv6's minimum (RFC 8200) */

@@ -117,6 +117,17 @@ void mesh_log_connected(struct link *l)
         l->advertised[0] == '\0' ? l->address : l->advertised);
 }
 
+/* A new peer may complete a majority, which then waits only briefly for the missing members
+ * (replication/contact.c). One that has replaced the cluster may never dial this node. */
+static void dial_missing_soon(struct mesh *m)
+{
+    const uint64_t soon = uv_now(m->config.loop) + MESH_DIAL_MISSING_MS;
+
+    for (struct link *l = m->links; l < m->links + m->n_links; l++) {
+        l->reverse_dial_at = l->reverse_dial_at < soon ? l->reverse_dial_at : soon;
+    }
+}
+
 static void link_up(struct mesh *m, struct link *l, struct connection *c)
 {
     if (l->current != NULL) { /* the peer reconnected before we noticed the loss */
@@ -130,6 +141,7 @@ static void link_up(struct mesh *m, struct link *l, struct connection *c)
     connection_set_up(c);
     l->current = c;
     m->counters.connected++;
+    dial_missing_soon(m);
     if (!l->is_refused) {
         mesh_log_connected(l);
     }
@@ -243,5 +255,7 @@ void mesh_refused(
     if (refusal->is_replaced) {
         report_fenced(m, l->node);
     }
-    m->ops.refused(m->ops.data, l->node, refusal);
+    if (!l->is_former) { /* a node of a replaced cluster has no say in this one */
+        m->ops.refused(m->ops.data, l->node, refusal);
+    }
 }

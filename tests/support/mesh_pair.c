@@ -73,9 +73,9 @@ static bool awaits(void *data, uint32_t node)
 
 static void refused(void *data, uint32_t node, const struct peer_refusal *refusal)
 {
-    (void)data;
     (void)node;
-    (void)refusal; /* the tests check the counters */
+    (void)refusal;
+    ((struct pair_node *)data)->n_refusals++;
 }
 
 static void peer_changed(void *data, uint32_t node, bool is_up)

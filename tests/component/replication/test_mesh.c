@@ -1,6 +1,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include "replication/peer/mesh.h"
 #include "replication/peer/rpc_codec.h"
 #include "support/mesh_pair.h"
+#include "support/port.h"
 #include "support/test.h"
 
 enum { BIG = 5 * 1024 * 1024 };
@@ -435,6 +437,72 @@ TEST(a_peer_gets_in_while_unauthenticated_ones_hold_every_slot)
     }
 }
 
+static int listener_of_node_1;
+
+static bool is_node_1_dialled(void)
+{
+    struct pollfd waiting = { .fd = listener_of_node_1, .events = POLLIN };
+
+    return poll(&waiting, 1, 0) == 1;
+}
+
+/* Node 1 may have recovered and removed the others, and then dials nobody. They ask for 2 s. */
+TEST(a_node_that_meets_one_peer_soon_dials_a_missing_one_with_a_lower_id)
+{
+    const struct sockaddr_in address = { .sin_family = AF_INET,
+                                         .sin_port = htons((uint16_t)pair_ports[0]),
+                                         .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+    struct replica_member members[] = { pair_members[0], pair_members[1], { .id = 3 } };
+    struct peer_message hello = hello_of_node_1();
+    int fd, yes = 1;
+
+    pair_stop(0);
+    pair_stop(1);
+    listener_of_node_1 = socket(AF_INET, SOCK_STREAM, 0);
+    assert_int_equal(setsockopt(listener_of_node_1, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes), 0);
+    assert_int_equal(
+        bind(listener_of_node_1, (const struct sockaddr *)&address, sizeof address), 0);
+    assert_int_equal(listen(listener_of_node_1, 8), 0);
+    (void)snprintf(members[2].address, MEMBER_ADDRESS_MAX, "127.0.0.1:%u", port_find());
+    pair_start(1, 2, NULL);
+    mesh_set_members(pair_nodes[1].mesh, members, 3);
+    hello.hello.node = 3;
+    fd = pair_call(pair_ports[1]);
+    say_message(fd, &hello);
+    assert_true(pair_run_until(1000, is_node_1_dialled));
+    assert_int_equal(close(fd), 0);
+    assert_int_equal(close(listener_of_node_1), 0);
+    pair_start(0, 2, NULL);
+}
+
+static bool is_refused(void)
+{
+    bool is_refusal = false;
+
+    (void)trouble(&is_refusal);
+    return is_refusal;
+}
+
+static bool has_reported_refusal(void)
+{
+    return pair_nodes[0].n_refusals > 0;
+}
+
+/* A node that has just recovered exits if a member refuses it. Old nodes of version 0.3 do. */
+TEST(only_the_refusal_of_a_member_is_reported_and_not_that_of_a_former_one)
+{
+    pair_stop(0);
+    pair_nodes[1].known = 99;
+    pair_start(0, 2, NULL);
+    mesh_set_members(pair_nodes[0].mesh, pair_members, 1);
+    mesh_set_formers(pair_nodes[0].mesh, &pair_members[1], 1);
+    assert_true(pair_run_until(20000, is_refused));
+    assert_false(has_reported_refusal());
+    mesh_set_members(pair_nodes[0].mesh, pair_members, 2);
+    mesh_set_formers(pair_nodes[0].mesh, NULL, 0);
+    assert_true(pair_run_until(20000, has_reported_refusal));
+}
+
 TEST(a_peer_that_does_not_read_costs_a_bounded_queue)
 {
     struct peer_message hello = hello_of_node_1(), m = pair_some_status();
@@ -507,6 +575,8 @@ int main(void)
         CASE(a_message_before_the_hello_ends_the_connection),
         CASE(two_thousand_idle_connections_leave_the_peers_alone_and_no_descriptor_behind),
         CASE(a_peer_gets_in_while_unauthenticated_ones_hold_every_slot),
+        CASE(a_node_that_meets_one_peer_soon_dials_a_missing_one_with_a_lower_id),
+        CASE(only_the_refusal_of_a_member_is_reported_and_not_that_of_a_former_one),
         CASE(a_peer_that_does_not_read_costs_a_bounded_queue),
     };
 
