@@ -15,6 +15,7 @@ from lab import Lab, wait_for
 from names import ZONE, NamedClient, network_with_names
 from rawclient import ACK, DISCOVER, NAK, OFFER
 from trial import SMALL_DISK_MB
+from witness import make_witness
 
 PRINTER = bytes.fromhex("020000000099")
 
@@ -151,6 +152,26 @@ def test_wrong_use_is_refused_and_changes_nothing():
         assert time.monotonic() - began > 2  # they first waited for node 3, which might have been recovered
         assert status(node)["cluster_id"] == cluster_id and not kept(node)
         no_crash(lab, killed=[3])
+
+
+def test_a_witness_that_has_the_only_data_left_warns_and_recovers():
+    with Lab(LEASEHOLD) as lab:
+        first, second, witness = lab.nodes.values()
+        make_witness(witness)
+        lab.start(network_with_names())
+        client = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))
+        address = client.get().yiaddr
+        assert equal_rows(lab)
+        first.kill()
+        second.kill()
+        assert wait_for(lambda: ("no-majority", 3) in alerts(witness))
+        code, out = recover(witness, "--yes")
+        assert code == 0 and "It is a witness: it will answer no client" in out, out
+        witness.ctl("node", "rejoin", "1")
+        first.start()
+        assert wait_for(lambda: kept(first) and first.is_ready()), first.log_text()[-2000:]
+        assert client.rebind().yiaddr == address
+        no_crash(lab, killed=[2])
 
 
 def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():

@@ -76,13 +76,27 @@ static void print_window(const json_t *state, const json_t *recovery)
     }
 }
 
-static void print_plan(const json_t *state)
+static bool is_witness(const struct ctl_line *line)
+{
+    struct node_response status = { .status = 0 };
+    const bool is_so = node_get_status(ctl_socket(line), NODE_QUIET, &status) == CTL_DONE &&
+                       member_is_true(status.body, "is_witness");
+
+    node_response_deinit(&status);
+    return is_so;
+}
+
+static void print_plan(const struct ctl_line *line, const json_t *state)
 {
     const json_t *next = json_object_get(state, "next");
     size_t i = 0;
     json_t *node = NULL;
 
     (void)puts("This node has no quorum. A recovery makes it a new cluster of one node.");
+    if (is_witness(line)) {
+        (void)puts("It is a witness: it will answer no client, and will stop the servers when they "
+                   "return.\nRecover a server instead, unless all of them have lost their data.");
+    }
     if (json_is_object(next)) {
         print_window(state, next);
     }
@@ -197,7 +211,7 @@ int ctl_recover(const struct ctl_line *line)
     int exit = get_plan(line, &state);
 
     if (exit == CTL_DONE && !ctl_wants_json(line)) {
-        print_plan(state.body);
+        print_plan(line, state.body);
     }
     if (exit == CTL_DONE && !is_dry) {
         exit = confirm(line);
