@@ -116,11 +116,11 @@ def test_no_role_reads_a_token_or_its_hash(lab, tmp_path):
         return ask(node, "POST", "/v1/sql", node.tokens[role], json.dumps({"sql": text}))
 
     tables = [name for name, in node.sql("select name from sqlite_schema where type in ('table', 'view')")]
+    texts = [ask(node, method, path, node.tokens["admin"])[2] for method, path, _ in routes() if method == "GET"]
+    texts += [sql(f"select * from {name}", "admin")[2] for name in tables]  # each role includes the lower ones
+    assert sum("hidden" in text for text in texts) >= 3  # the tokens, the events and the activity
+    assert not [text for text in texts if token[4:] in text or digest.hex() in text.lower()]
     for role in ROLES:
-        texts = [ask(node, method, path, node.tokens[role])[2] for method, path, _ in routes() if method == "GET"]
-        texts += [sql(f"select * from {name}", role)[2] for name in tables]
-        assert sum("hidden" in text for text in texts) >= 3  # the tokens, the events and the activity
-        assert not [text for text in texts if token[4:] in text or digest.hex() in text.lower()]
         guess = f"select count(*) from token where hash = x'{digest.hex()}' or length(hash)"
         assert json.loads(sql(guess, role)[2])["rows"] == [[0]]
         for join in ("natural join {}", "join {} using (hash)"):
@@ -175,9 +175,9 @@ def test_an_admin_gives_a_colleague_a_login_that_survives_its_node_by_keyboard_a
         browser.looks_right("token-add")
         browser.type("Name", "Alice")
         browser.tab_to("Valid for")
-        browser.keys("9")
+        browser.keys("3")
         browser.press("Add the token")
-        browser.sees("This is the token alice", "Expires in 3 months", "by token boss")
+        browser.sees("This is the token alice", "Expires in 4 weeks", "by token boss")
         assert browser.focus() == "Copy"
         token = browser.driver.find_element(By.ID, "secret").text
         browser.looks_right("tokens")
