@@ -29,6 +29,7 @@ add_library(lease STATIC
   names/table.c
   settings/block_table.c
   settings/class_check.c
+  settings/kea_id.c
   settings/client_identity.c
   settings/named_addresses.c
   settings/named_addresses6.c

@@ -7,6 +7,7 @@
 
 extern const struct number_range settings_boot_file_length;
 extern const struct number_range settings_server_name_length;
+extern const struct number_range settings_kea_id_range;
 extern const struct word settings_on_move_words[];
 
 /* clang-format off */

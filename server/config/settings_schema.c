@@ -7,6 +7,7 @@
 #include "server/config/settings_names.h"
 #include "server/config/settings_options.h"
 #include "server/config/settings_values6.h"
+#include "storage/settings/kea_id.h"
 
 enum {
     PROBATION_S = 3600,
@@ -76,6 +77,7 @@ static const struct word class_precedences[] = {
 static const char in_ipv6[] = "it belongs inside \"ipv6\" of the network";
 
 static const struct number_range node_range = { 1, UINT32_MAX };
+const struct number_range settings_kea_id_range = { 1, KEA_ID_MAX };
 const struct number_range settings_boot_file_length = { 1, MESSAGE_FILE_SIZE - 1 };
 const struct number_range settings_server_name_length = { 1, MESSAGE_SNAME_SIZE - 1 };
 
@@ -128,6 +130,10 @@ static const struct field subnet_fields[] = {
       .read = walk_read_word,
       .offset = offsetof(struct subnet, conflict_detection),
       .detail = conflict_detections },
+    { .name = "kea-id",
+      .read = walk_read_number,
+      .offset = offsetof(struct subnet, kea_id),
+      .detail = &settings_kea_id_range },
     TIMES_FIELDS(struct subnet),
     BOOT_FIELDS(struct subnet, boot),
 };

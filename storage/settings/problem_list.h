@@ -27,6 +27,7 @@ void settings_check_boot(struct problem_list *f, const struct boot_settings *b);
 
 void settings_check_classes(struct problem_list *f);
 void settings_check_names(struct problem_list *f);
+void settings_check_kea_ids(struct problem_list *f);
 void settings_check_reservation(
     struct problem_list *f, const struct subnet *s, const struct reservation *r);
 

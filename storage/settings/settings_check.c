@@ -233,6 +233,7 @@ int settings_check(
         settings_check_names(&f);
         check_overlaps(&f, s, n_subnets);
         settings_check_ipv6(&f);
+        settings_check_kea_ids(&f);
     }
     f.here = problem_nowhere();
     if (n_addresses > SETTINGS_ADDRESSES_MAX) {

@@ -60,6 +60,7 @@ networks:
     subnets:
       - subnet: 192.168.77.0/24
         conflict-detection: arp
+        kea-id: 1
         options: {routers: [192.168.77.254]}
         pools:
           - range: 192.168.77.60-192.168.77.69
@@ -116,6 +117,7 @@ networks:
       options: {domain-search: [floor.example]}
       subnets:
         - subnet: "2001:db8:10::/64"
+          kea-id: 1
           pools: [{range: "::100-::1ff", exclude: ["::150-::15f"]}, {range: "::200-::2ff", classes: [lines]}]
       delegation: [{prefix: "2001:db8:9000::/40", length: 48}]
       reservations:

@@ -7,12 +7,15 @@ networks:
   authoritative: yes
   subnets:
   - subnet: 198.51.100.0/25
+    kea-id: 8
     pools:
     - {range: 198.51.100.2-198.51.100.100}
   - subnet: 198.51.100.128/25
+    kea-id: 9
 - name: lab
   subnets:
   - subnet: 192.0.2.0/24
+    kea-id: 7
     options:
       routers: {value: 192.0.2.1, force: yes}
       option-224: 0x0a0b

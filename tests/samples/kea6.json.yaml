@@ -15,6 +15,7 @@ networks:
       vendor-options: {value: "32473 1 0x68747470733a2f2f6163732e6578616d706c652e6e65742f", force: yes}
     subnets:
     - subnet: "2001:db8:9::/64"
+      kea-id: 2
       pools:
       - {range: "2001:db8:9:0:1::-2001:db8:9:0:1:ffff:ffff:ffff"}
     delegation:
@@ -31,6 +32,7 @@ networks:
       site-code: {value: 77, force: yes}
     subnets:
     - subnet: "2001:db8:77::/64"
+      kea-id: 1
       pools:
       - {range: "2001:db8:77::1000-2001:db8:77::1fff"}
     delegation:

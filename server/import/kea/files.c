@@ -106,6 +106,27 @@ static void take_duids(
     }
 }
 
+static void number_list(struct plan *p, struct tree *subnets, unsigned *last)
+{
+    for (struct tree *s = subnets; s != NULL; s = s->next) {
+        if (tree_text(s, "id") == NULL || tree_text_is(s, "id", "0")) {
+            s->id = plan_text(p, "%u", ++*last);
+        }
+    }
+}
+
+/* Kea counts the subnets without an id from 1, those in shared networks first. */
+static void import_daemon(struct plan *p, struct tree *top, const struct import_options *options)
+{
+    unsigned last = 0;
+
+    for (struct tree *n = tree_list(top, "shared-networks"); n != NULL; n = n->next) {
+        number_list(p, kea_subnets(p, n), &last);
+    }
+    number_list(p, kea_subnets(p, top), &last);
+    (void)import_kea_object(p, top, options);
+}
+
 int import_kea(struct plan *p, struct bytes text, const struct import_options *options)
 {
     struct kea_file files[1 + IMPORT_EXTRA_FILES_MAX];
@@ -121,12 +142,12 @@ int import_kea(struct plan *p, struct bytes text, const struct import_options *o
     v6 = first_with(p, files, n, "Dhcp6");
     p->file = v4 == NULL ? NULL : v4->name;
     if (v4 != NULL) {
-        (void)import_kea_object(p, object_in(v4, "Dhcp4"), options);
+        import_daemon(p, object_in(v4, "Dhcp4"), options);
     }
     if (v6 != NULL && plan_add_ipv6(p) != NULL) {
         p->ipv6->file = v6->name;
         take_duids(p, files, n, v6);
-        (void)import_kea_object(p->ipv6, object_in(v6, "Dhcp6"), options);
+        import_daemon(p->ipv6, object_in(v6, "Dhcp6"), options);
         plan_note_no_duid(p->ipv6, "/var/lib/kea/kea-dhcp6-serverid");
     }
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;

@@ -5,6 +5,7 @@
 #include "server/import/inner.h"
 #include "server/import/kea/parts.h"
 #include "server/import/plan/ipv6.h"
+#include "storage/settings/kea_id.h"
 
 /* Imports the configuration of kea-dhcp4 or kea-dhcp6: shared networks, subnets and pools. */
 
@@ -215,6 +216,29 @@ static struct plan_subnet *add_subnet(
     return NULL;
 }
 
+/* Returns the id of the subnet @o, by which the programs that use Kea's API know it; or NULL. */
+static const char *take_id(struct kea_import *in, struct tree *o)
+{
+    const char *text = o->id != NULL ? o->id : tree_text(o, "id");
+    uint64_t id = 0;
+
+    if (text == NULL || !values_parse_number(text, KEA_ID_MAX, &id) || id == 0) {
+        return NULL;
+    }
+    text = plan_text(in->plan, "%u", (unsigned)id);
+    if (name_index_find(&in->subnet_ids, text) != NULL) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            o->line,
+            "the id %s is that of an earlier subnet: this one gets another in Kea's API",
+            text);
+        return NULL;
+    }
+    name_index_put(&in->subnet_ids, &in->plan->arena, text, o);
+    return text;
+}
+
 static void take_subnet(
     struct kea_import *in, struct tree *o, struct plan_network *network, struct around around)
 {
@@ -226,6 +250,7 @@ static void take_subnet(
     }
     o->subject = plan_text(in->plan, "clients of %s", tree_text(o, "subnet"));
     subnet->line = o->line;
+    subnet->kea_id = take_id(in, o);
     in->suffix = kea_suffix(in, o, suffix);
     around.access = kea_access(in, o, around.access);
     take_network_params(o, network);

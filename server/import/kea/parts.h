@@ -15,7 +15,7 @@
  * options.c  option-data and option-def
  * vendor.c   vendor options, in option 125
  * class.c    client classes, and the pools restricted to them
- * host.c     reservations
+ * host.c     reservations; host_json.c reads a single one, for the control API
  * dns.c      DDNS
  * ipv6.c     what only kea-dhcp6 has
  * order.c    the priority of classes
@@ -25,6 +25,7 @@ struct kea_import {
     struct plan *plan;
     const struct import_options *options;
     unsigned last_id;                /* for numbering subnets without an id, as Kea does */
+    struct name_index subnet_ids;    /* those that subnets have taken */
     struct plan_name *interfaces;    /* already used as network names */
     struct plan_name *inexpressible; /* classes whose test cannot be expressed */
     struct kea_required *required;

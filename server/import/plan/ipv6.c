@@ -338,6 +338,16 @@ static void divide_wide(struct plan *p, struct plan_network *n)
             "/64 of it that has addresses for clients is a subnet",
             plan_prefix6_text(p, wide->prefix6));
         *at = parts_of(p, n, wide);
+        if (*at != NULL) {
+            (*at)->kea_id = wide->kea_id;
+        } else if (wide->kea_id != NULL) {
+            plan_note(
+                p,
+                PLAN_CHANGED,
+                wide->line,
+                "no subnet is left for the id %s: its prefixes have another in Kea's API",
+                wide->kea_id);
+        }
         while (*at != NULL) {
             at = &(*at)->next;
         }

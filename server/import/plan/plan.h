@@ -122,6 +122,7 @@ struct plan_subnet {
     unsigned line;
     struct ip4_prefix prefix;
     struct prefix6 prefix6; /* IPv6 plan only */
+    const char *kea_id;     /* its subnet id in Kea; or NULL */
     struct plan_scope scope;
     struct plan_pool *pools, *last_pool;
     struct plan_reservation *reservations;

@@ -241,6 +241,7 @@ static void write_subnet(struct yaml_out *y, struct plan_subnet *s, const char *
         prefix, sizeof prefix, "%s/%u", ip4_format(s->prefix.network, address), s->prefix.length);
     yaml_out_map(y, YAML_OUT_BLOCK);
     yaml_out_pair(y, "subnet", prefix);
+    yaml_out_pair(y, "kea-id", s->kea_id);
     yaml_out_pair(y, "conflict-detection", conflict_detection);
     write_times(y, &s->scope);
     write_boot(y, &s->scope.boot);
@@ -292,6 +293,7 @@ static void write_subnets6(struct yaml_out *y, const struct plan_subnet *s)
     for (; s != NULL; s = s->next) {
         yaml_out_map(y, YAML_OUT_BLOCK);
         yaml_out_pair(y, "subnet", prefix6_format(s->prefix6, text));
+        yaml_out_pair(y, "kea-id", s->kea_id);
         write_times(y, &s->scope);
         write_options(y, s->scope.options, YAML_OUT_BLOCK);
         write_pools6(y, "pools", s->pools);

@@ -16,7 +16,7 @@ struct tree {
     unsigned line;
     const char *name;    /* "" in a JSON array */
     const char *text;    /* trimmed; "" for none */
-    const char *id;      /* XML attribute uuid, or UCI section name; or NULL */
+    const char *id;      /* XML uuid, UCI section name, or Kea's automatic subnet id; or NULL */
     const char *subject; /* the affected clients, for notes; NULL: as for the parent */
     bool is_list;        /* a UCI "list" value, not an "option" */
     bool is_read;
