@@ -33,7 +33,8 @@ struct admin {
     struct lease_cache *leases;
     struct http *http;
     struct sockaddr_un address;
-    struct http *https; /* NULL if HTTPS is not configured */
+    struct http *https;         /* NULL if HTTPS is not configured */
+    struct http *service_https; /* the same at the service address; or NULL */
     struct tokens *tokens;
     struct sessions *sessions;
     struct oidc *oidc;         /* NULL without an identity provider */
@@ -159,19 +160,11 @@ static int serve(struct admin *a, const struct admin_sources *sources)
 /* --- HTTPS --- */
 
 /* Returns 0 or an errno. */
-static int listen_on_address(const char *text, int *ret_fd)
+static int listen_on_address(struct ip4 address, uint16_t port, int *ret_fd)
 {
-    struct ip4 address = IP4_ANY;
-    uint16_t port = 0;
     const int yes = 1;
-    int fd = -1;
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     bool is_open = false;
-
-    if (!values_parse_endpoint(text, &address, &port)) {
-        return EINVAL;
-    }
-    fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-
     const struct sockaddr_in at = {
         .sin_family = AF_INET,
         .sin_port = htons(port),
@@ -204,6 +197,27 @@ static void tell_time(struct tokens *tokens, const struct store *store)
     tokens_set_time(tokens, wall_of(store_wall(store), store_cluster_time(store)));
 }
 
+/* Logs the error and returns false on failure. */
+static bool serve_at(
+    struct ip4 address, uint16_t port, struct http_options *options, struct http **ret_https)
+{
+    char text[IP4_TEXT_MAX];
+    int error = listen_on_address(address, port, &options->listen_fd_take);
+
+    if (error == 0 && http_new(ret_https, options) != 0) {
+        error = EIO;
+    }
+    if (error != 0) {
+        log_error(
+            "no-https",
+            "address=%s:%u reason=\"%s\"",
+            ip4_format(address, text),
+            port,
+            strerror(error));
+    }
+    return error == 0;
+}
+
 /* Starts the HTTPS server, which requires authentication. Logs the error and returns false on
  * failure. */
 static bool serve_https(struct admin *a, const struct admin_sources *sources)
@@ -222,24 +236,23 @@ static bool serve_https(struct admin *a, const struct admin_sources *sources)
         .node = sources->config->node,
         .has_tls = true
     };
-    int error = 0;
+    struct ip4 address = IP4_ANY;
+    uint16_t port = 0;
 
-    if (certificate_open(node_text(config->certificate), node_text(config->key)) != 0 ||
+    if (!values_parse_endpoint(node_text(config->address), &address, &port) ||
+        certificate_open(node_text(config->certificate), node_text(config->key)) != 0 ||
         tokens_new(&a->tokens, node_text(config->tokens)) != 0) {
         return false;
     }
     store_watch_tokens(sources->store, on_tokens, a->tokens);
     tell_time(a->tokens, sources->store);
     options.tokens = a->tokens;
-    error = listen_on_address(node_text(config->address), &options.listen_fd_take);
-    if (error == 0 && http_new(&a->https, &options) != 0) {
-        error = EIO;
-    }
-    if (error != 0) {
-        log_error(
-            "no-https", "address=%s reason=\"%s\"", node_text(config->address), strerror(error));
-    }
-    return error == 0;
+
+    bool needs_second = !ip4_is_any(config->service_address) && !ip4_is_any(address) &&
+                        !ip4_equal(config->service_address, address);
+
+    return serve_at(address, port, &options, &a->https) &&
+           (!needs_second || serve_at(config->service_address, port, &options, &a->service_https));
 }
 
 static int init_gates(struct admin *a)
@@ -339,6 +352,7 @@ struct admin *admin_free(struct admin *a)
     lease_cache_stop(a->leases);
     a->notifier = notifier_free(a->notifier);
     a->https = http_free(a->https);
+    a->service_https = http_free(a->service_https);
     if (a->http != NULL) {
         a->http = http_free(a->http);
         (void)unlink(a->address.sun_path);

@@ -337,6 +337,9 @@ static const struct field https_fields[] = {
       .offset = offsetof(struct node_https, tokens),
       .detail = &file_length,
       .is_required = true },
+    { .name = "service-address",
+      .read = walk_read_address,
+      .offset = offsetof(struct node_https, service_address) },
 };
 /* clang-format on */
 

@@ -56,6 +56,7 @@ struct node_tls {
 struct node_https {
     struct bytes address; /* "10.0.0.1:8443" */
     struct bytes certificate, key, tokens;
+    struct ip4 service_address; /* a second address, with the same port; IP4_ANY: none */
 };
 
 struct node_config {

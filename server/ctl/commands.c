@@ -53,14 +53,16 @@ const struct ctl_command ctl_commands[] = {
                 "(./pki). Existing files stay unless you add --force.\n\n"
                 "On a terminal it offers the dashboard over HTTPS, and offers to start a single "
                 "node and to sign you in. Without a terminal it opens a port only for --web. "
-                "It also offers daily backups; without a terminal they need --backup yes.\n\n"
+                "It also offers daily backups; without a terminal they need --backup yes. "
+                "With --service-address the network gets that virtual IP, the certificates name it, and "
+                "HTTPS answers there too.\n\n"
                 "With --join it creates the files of more nodes for the cluster of this "
                 "host's node, for example to go from one host to three. It also adds them "
                 "to the node.yaml of this host. If init gave this node HTTPS, they get it too. They also get its receivers of notifications.\n\n"
                 "Two servers need a witness: a third node that stores the leases and votes, but needs no link to the clients. "
                 "Name it with --witness, beside --nodes or --join. By itself, --witness adds one to the cluster of this host's node.",
         .options = OPTIONS(OPT(INTERFACE), OPT(SUBNET), OPT(NODES), OPT(POOL), OPT(ROUTER), OPT(DNS),
-                   OPT(SUBNET6), OPT(JOIN), OPT(WITNESS), OPT(WEB), OPT(BACKUP), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
+                   OPT(SUBNET6), OPT(JOIN), OPT(WITNESS), OPT(WEB), OPT(SERVICE_ADDRESS), OPT(BACKUP), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
         .run = ctl_init,
     },
     {
@@ -447,8 +449,8 @@ const struct ctl_command ctl_commands[] = {
         .text = "create a key and a certificate for a node",
         .more = "The certificate is valid for 730 days, or --days. The node warns 14 days "
                 "before it expires. With --address it also names this address of the node, and "
-                "fits api: https there.",
-        .options = OPTIONS(OPT(ADDRESS), OPT(DIR), OPT(DAYS), OPT(FORCE), OPT(JSON)),
+                "fits api: https there. --service-address adds the service address of a network.",
+        .options = OPTIONS(OPT(ADDRESS), OPT(SERVICE_ADDRESS), OPT(DIR), OPT(DAYS), OPT(FORCE), OPT(JSON)),
         .run = ctl_pki_issue,
     },
     {
@@ -457,8 +459,9 @@ const struct ctl_command ctl_commands[] = {
         .text = "create a new certificate for the existing key of a node",
         .more = "Copy only the certificate, node-N.pem, to the node. It uses the new one within "
                 "a minute, or at once after SIGHUP. The old certificate stays valid until it "
-                "expires. The new one names the same address, or that of --address.",
-        .options = OPTIONS(OPT(ADDRESS), OPT(DIR), OPT(DAYS), OPT(JSON)),
+                "expires. The new one names the same addresses, or those of --address and "
+                "--service-address.",
+        .options = OPTIONS(OPT(ADDRESS), OPT(SERVICE_ADDRESS), OPT(DIR), OPT(DAYS), OPT(JSON)),
         .run = ctl_pki_renew,
     },
     {

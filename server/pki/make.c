@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "base/strbuf.h"
 #include "replication/peer/node_uri.h"
 
 enum { SERIAL_BITS = 127 }; /* RFC 5280 4.1.2.2: at most 20 octets; random */
@@ -66,17 +67,17 @@ static bool extend(X509 *x, const X509 *issuer, int nid, const char *value)
 static bool extend_all(X509 *x, const X509 *issuer, const struct subject *s)
 {
     char uri[NODE_URI_MAX], address[IP4_TEXT_MAX];
-    char name[sizeof "URI:,IP:" + sizeof uri + sizeof address];
+    char name[sizeof "URI:,IP:,IP:" + sizeof uri + 2 * sizeof address];
+    struct strbuf names = strbuf_of(name, sizeof name);
     bool is_ca = s->node == 0;
-    bool has_address = !ip4_is_any(s->address);
 
-    (void)snprintf(
-        name,
-        sizeof name,
-        "URI:%s%s%s",
-        node_uri_format(s->cluster, s->node, uri),
-        has_address ? ",IP:" : "",
-        has_address ? ip4_format(s->address, address) : "");
+    strbuf_printf(&names, "URI:%s", node_uri_format(s->cluster, s->node, uri));
+    if (!ip4_is_any(s->address)) {
+        strbuf_printf(&names, ",IP:%s", ip4_format(s->address, address));
+    }
+    if (!ip4_is_any(s->service_address)) {
+        strbuf_printf(&names, ",IP:%s", ip4_format(s->service_address, address));
+    }
     return extend(
                x,
                issuer,
@@ -234,15 +235,17 @@ bool make_read_names(const X509 *certificate, char *cluster, uint32_t *ret_node)
     return is_found;
 }
 
-struct ip4 make_address_of(const X509 *certificate)
+struct ip4 make_address_of(const X509 *certificate, unsigned index)
 {
     GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
     uint32_t address = 0;
+    unsigned n = 0;
 
     for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
         const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
 
-        if (name->type == GEN_IPADD && ASN1_STRING_length(name->d.iPAddress) == sizeof address) {
+        if (name->type == GEN_IPADD && ASN1_STRING_length(name->d.iPAddress) == sizeof address &&
+            n++ == index) {
             memcpy(&address, ASN1_STRING_get0_data(name->d.iPAddress), sizeof address);
         }
     }

@@ -26,8 +26,9 @@ EVP_PKEY *make_key(void);
 /* The subject of a certificate. */
 struct subject {
     const char *cluster;
-    uint32_t node;      /* 0: the cluster's CA */
-    struct ip4 address; /* IP address SAN for the node's HTTPS; IP4_ANY: none */
+    uint32_t node;              /* 0: the cluster's CA */
+    struct ip4 address;         /* IP address SAN for the node's HTTPS; IP4_ANY: none */
+    struct ip4 service_address; /* a second one, only beside `address` */
 };
 
 X509 *make_certificate(
@@ -45,7 +46,8 @@ bool make_crl_signature(X509_CRL *crl, const struct signer *by);
  * Returns false if there is no such URI. */
 bool make_read_names(const X509 *certificate, char *cluster, uint32_t *ret_node);
 
-struct ip4 make_address_of(const X509 *certificate); /* its IP address SAN, or IP4_ANY */
+/* Returns the IP address SAN @index, from 0, or IP4_ANY. */
+struct ip4 make_address_of(const X509 *certificate, unsigned index);
 struct instant make_end_of(const X509 *certificate);
 
 #endif

@@ -208,20 +208,25 @@ static int write_certificate(struct pki_order *o, uint32_t node, const X509 *cer
     return r == 0 ? written(o, path, pem_write_certificate(path.at, certificate)) : r;
 }
 
-/* Defaults to the address in the last certificate, so that a renewal breaks no HTTPS client. */
-static struct ip4 find_address(const struct pki_order *o, uint32_t node)
+/* Defaults to the addresses in the last certificate, so that a renewal breaks no HTTPS client. */
+static struct subject find_subject(const struct pki_order *o, uint32_t node)
 {
-    X509 *last =
-        ip4_is_any(o->address) ? pem_read_certificate(path_of_node(o, node, "pem").at) : NULL;
-    struct ip4 address = last == NULL ? o->address : make_address_of(last);
+    X509 *last = pem_read_certificate(path_of_node(o, node, "pem").at);
+    struct subject s = { o->cluster, node, o->address, o->service_address };
 
+    if (last != NULL && ip4_is_any(s.address)) {
+        s.address = make_address_of(last, 0);
+    }
+    if (last != NULL && ip4_is_any(s.service_address)) {
+        s.service_address = make_address_of(last, 1);
+    }
     X509_free(last);
-    return address;
+    return s;
 }
 
 static int certify(struct pki_order *o, const struct signer *ca, EVP_PKEY *key, uint32_t node)
 {
-    const struct subject subject = { o->cluster, node, find_address(o, node) };
+    const struct subject subject = find_subject(o, node);
     struct instant ca_ends = make_end_of(ca->certificate);
     struct validity validity = validity_of(o);
     X509 *certificate;

@@ -31,6 +31,7 @@ struct pki_order {
     struct instant now, from, until; /* wall time; from and until: the validity period */
     bool force;                      /* may replace existing files */
     struct ip4 address; /* of the node's HTTPS; IP4_ANY: as in its last certificate, if any */
+    struct ip4 service_address; /* a second one, which needs the first; IP4_ANY: likewise */
     /* Out: */
     char reason[PKI_REASON_MAX];
     char cluster[64];

@@ -29,7 +29,9 @@ bool pki_order_read(const struct ctl_line *line, unsigned days, struct pki_order
     const char *dir = line->values[CTL_OPTION_DIR];
     const char *given = line->values[CTL_OPTION_DAYS];
     const char *https = line->values[CTL_OPTION_ADDRESS];
+    const char *service = line->values[CTL_OPTION_SERVICE_ADDRESS];
     struct ip4 address = IP4_ANY;
+    struct ip4 service_address = IP4_ANY;
     uint64_t n = days;
 
     if (given != NULL && (!values_parse_number(given, DAYS_MAX, &n) || n == 0)) {
@@ -40,10 +42,15 @@ bool pki_order_read(const struct ctl_line *line, unsigned days, struct pki_order
         (void)ctl_fail(0, "--address: expected the address of the node, like 10.0.0.1");
         return false;
     }
+    if (service != NULL && (!ip4_parse(service, &service_address) || ip4_is_any(service_address))) {
+        (void)ctl_fail(0, "--service-address: expected an address, like 10.0.0.5");
+        return false;
+    }
     (void)umask(027);
     *o = (struct pki_order){
         .dir = dir == NULL ? PKI_DIR : dir,
         .address = address,
+        .service_address = service_address,
         .now = wall_clock(),
         .force = line->values[CTL_OPTION_FORCE] != NULL,
     };
@@ -169,6 +176,9 @@ static int make_certificate(
 
     if (!read_node(line, &node) || !pki_order_read(line, NODE_DAYS, &o)) {
         return CTL_USAGE;
+    }
+    if (!ip4_is_any(o.service_address) && ip4_is_any(o.address)) {
+        return ctl_fail(CTL_USAGE, "--service-address: needs --address, that of the node itself");
     }
 
     int r = make(&o, node);

@@ -57,13 +57,14 @@ static unsigned add_taken(
     return n_list;
 }
 
-/* Excludes the addresses of the router, the nodes and the resolvers from the pool. */
+/* Excludes the addresses of the router, the nodes and the resolvers, and the service address. */
 static void write_excluded(struct yaml_out *y, const struct first_network *n)
 {
-    struct ip4 list[MEMBERS_MAX + 2 + HOST_RESOLVERS_MAX];
+    struct ip4 list[MEMBERS_MAX + 3 + HOST_RESOLVERS_MAX];
     unsigned n_list = add_taken(n, n->router, list, 0);
 
     n_list = add_taken(n, n->own, list, n_list);
+    n_list = add_taken(n, n->service_address, list, n_list);
     for (unsigned i = 0; i < n->n_nodes; i++) {
         n_list = add_taken(n, n->nodes[i], list, n_list);
     }
@@ -140,6 +141,13 @@ static void write_ipv6(struct yaml_out *y, const struct first_network *n)
     yaml_out_map_end(y);
 }
 
+static void write_service_address(struct yaml_out *y, struct ip4 address)
+{
+    char text[IP4_TEXT_MAX];
+
+    yaml_out_pair(y, "service-address", ip4_is_any(address) ? NULL : ip4_format(address, text));
+}
+
 static char *end(struct yaml_out *y)
 {
     char *text = yaml_out_end(y);
@@ -171,6 +179,7 @@ char *first_files_network(const struct first_network *n)
     yaml_out_map(y, YAML_OUT_BLOCK);
     yaml_out_pair(y, "name", FIRST_FILES_NETWORK);
     write_headroom(y, n);
+    write_service_address(y, n->service_address);
     yaml_out_text(y, "subnets");
     yaml_out_list(y, YAML_OUT_BLOCK);
     yaml_out_map(y, YAML_OUT_BLOCK);
@@ -259,6 +268,7 @@ static void write_api(struct yaml_out *y, const struct node_https *https)
     yaml_out_text(y, "https");
     yaml_out_map(y, YAML_OUT_BLOCK);
     yaml_out_pair(y, "address", node_text(https->address));
+    write_service_address(y, https->service_address);
     yaml_out_pair(y, "certificate", node_text(https->certificate));
     yaml_out_pair(y, "key", node_text(https->key));
     yaml_out_pair(y, "tokens", node_text(https->tokens));

@@ -20,7 +20,8 @@ struct first_network {
     struct ip4 own;                /* this host's address; IP4_ANY: none */
     struct ip4 nodes[MEMBERS_MAX]; /* excluded from the pool, like router and resolvers */
     unsigned n_nodes;
-    struct ip4 router; /* IP4_ANY: none */
+    struct ip4 service_address; /* IP4_ANY: none */
+    struct ip4 router;          /* IP4_ANY: none */
     struct ip4 resolvers[HOST_RESOLVERS_MAX];
     unsigned n_resolvers;
     char zone[NAMES_ZONE_MAX + 1]; /* DNS zone of the clients; empty: no names */

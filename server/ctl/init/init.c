@@ -199,6 +199,7 @@ static int begin_cluster(struct init *i)
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
     i->here = find_here(&a);
+    i->service_address = a.network.service_address;
     i->has_names = a.network.zone[0] != '\0';
     i->is_new = true;
     i->has_headroom = first_files_outlasts_night(&a.network);

@@ -183,6 +183,19 @@ static enum suggestion suggest_router(const struct init_answers *a, char *out)
     return USUAL;
 }
 
+static bool take_service_address(struct init_answers *a, const char *text)
+{
+    struct first_network *n = &a->network;
+    bool is_good = ip4_parse(text, &n->service_address) &&
+                   ip4_prefix_contains(n->subnet, n->service_address) &&
+                   !ip4_equal(n->service_address, n->router);
+
+    for (unsigned i = 0; i < n->n_nodes; i++) {
+        is_good = is_good && !ip4_equal(n->service_address, n->nodes[i]);
+    }
+    return is_good;
+}
+
 static bool take_resolvers(struct init_answers *a, const char *text)
 {
     a->network.n_resolvers = init_read_addresses(text, a->network.resolvers, HOST_RESOLVERS_MAX);
@@ -431,6 +444,7 @@ static int add_witness(const struct ctl_line *line, struct init_answers *a)
 
 int init_answers_get(const struct ctl_line *line, struct init_answers *ret_answers)
 {
+    const char *service = line->values[CTL_OPTION_SERVICE_ADDRESS]; /* never asked for */
     bool is_interactive = ctl_is_interactive(line);
     int exit = CTL_DONE;
 
@@ -445,6 +459,9 @@ int init_answers_get(const struct ctl_line *line, struct init_answers *ret_answe
         if (exit == CTL_DONE && questions[i].option == CTL_OPTION_NODES) {
             exit = add_witness(line, ret_answers);
         }
+    }
+    if (exit == CTL_DONE && service != NULL && !take_service_address(ret_answers, service)) {
+        exit = ctl_fail(CTL_USAGE, "--service-address: expected an unused address of the subnet");
     }
     return exit;
 }

@@ -195,6 +195,11 @@ int init_join(struct init *i)
             CTL_USAGE,
             "--notify: with --join, new nodes get the receivers of this host's node.yaml");
     }
+    if (i->line->values[CTL_OPTION_SERVICE_ADDRESS] != NULL) {
+        return ctl_fail(
+            CTL_USAGE,
+            "--service-address: with --join, new nodes get that of this host's node.yaml");
+    }
     exit = read_own(i, &own);
     if (exit == CTL_DONE && own.node->value.is_plain) {
         exit = ctl_fail(
@@ -207,6 +212,7 @@ int init_join(struct init *i)
     exit = exit == CTL_DONE ? init_backup_choose(i) : exit;
     if (exit == CTL_DONE) {
         (void)snprintf(i->cluster, sizeof i->cluster, "%s", node_text(own.node->value.cluster));
+        i->service_address = own.node->value.https.service_address;
         exit = write_joining(i, &own, &members, &added);
         init_next(i, "leasehold node list");
         init_web_next(i, own.node->value.https.address.n > 0 ? IP4_ANY : added.addresses[0]);

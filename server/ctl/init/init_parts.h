@@ -26,6 +26,7 @@ struct init {
     uint16_t web_port;  /* HTTPS port of the new nodes; 0: off */
     bool may_start;     /* init may offer to start this host's node at once */
     char cluster[NAME_MAX + 1];
+    struct ip4 service_address; /* for the certificates and HTTPS; IP4_ANY: none */
     struct arena arena;
     struct node_notify notify;             /* the user's answer; borrows from the arena */
     char secret_url[RECEIVER_URL_MAX + 1]; /* content of its receiver's URL file; may be empty */

@@ -119,6 +119,7 @@ struct node_https init_web(
         .certificate = c->tls.certificate,
         .key = c->tls.key,
         .tokens = bytes_of_text(texts->tokens),
+        .service_address = i->service_address,
     };
 }
 
