@@ -73,8 +73,19 @@ add_library(admin STATIC
   http/file_stamp.c
   http/http.c
   http/http_route.c
+  http/kea_http.c
   http/sessions.c
   http/tokens.c
+  kea/call.c
+  kea/commands.c
+  kea/host_changes.c
+  kea/host_scan.c
+  kea/hosts.c
+  kea/lease_rows.c
+  kea/leases.c
+  kea/server.c
+  kea/statistics.c
+  kea/subnets.c
   leases/cache.c
   leases/changes.c
   leases/client_index.c
@@ -154,4 +165,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base io path_values
-  PRIVATE flags api_formats config events exchange codec dhcp6 forwarding leasequery names notify oidc pki receiver routes rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags api_formats config events exchange codec dhcp6 forwarding import leasequery names notify oidc pki receiver routes rows schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

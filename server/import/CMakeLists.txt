@@ -48,6 +48,7 @@ add_library(import STATIC
   export/ipv6.c
   export/kea.c
   export/kea6.c
+  export/kea_api.c
   export/kea_class.c
   export/kea_scope.c
   firewalls/odhcpd_leases.c
@@ -70,6 +71,7 @@ add_library(import STATIC
   kea/dns.c
   kea/flags.c
   kea/host.c
+  kea/host_json.c
   kea/files.c
   kea/ipv6.c
   kea/kea.c

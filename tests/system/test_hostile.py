@@ -146,6 +146,11 @@ def import_preview(lab, node):
     return text.encode()
 
 
+def kea(command):
+    body, headers = json.dumps({"command": command}), {"Content-Type": "application/json"}
+    return lambda lab, node: ask_for_text(node, "POST", "/kea/4", body, headers)[2].encode()
+
+
 def sqlite3(*words):
     return lambda lab, node: output_of(lab, "sqlite3", "-readonly", *words[:-1], node.database, words[-1])
 
@@ -196,6 +201,7 @@ SINKS = {
     "api-events": (get("/v1/events?limit=10000"), "json"),
     "api-activity": (get("/v1/activity?limit=1000"), "json"),
     "api-search": (get("/v1/search?text=192.168."), "json"),
+    "api-kea-leases": (kea("lease4-get-all"), "json"),
     "api-sql": (post_sql(VIEW), "json"),
     "api-sql-raw": (post_sql(RAW), "json"),
     "metrics": (get("/metrics"), "text"),

@@ -16,6 +16,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("recover", "200"),  # a node without quorum: test_recover
              ("addToken", "422"),  # too many: component.audit
              ("removeToken", "409"),  # a cluster below the feature level of tokens
+             ("kea4", "403"), ("kea6", "403"),  # the role depends on the command: test_kea_api
              ("testNotify", "200"),  # a node with receivers: test_receivers
              *(("startSignIn", status) for status in ("200", "403", "502")),  # a node with a provider: test_provider_answers
              *(("finishSignIn", status) for status in ("200", "401", "403", "502")), ("checkSignIn", "200"),
@@ -113,6 +114,8 @@ REQUESTS = [
     ("DELETE", "/v1/tokens/desk", None, {}, 200),
     ("DELETE", "/v1/tokens/desk", None, {}, 404),
     ("DELETE", "/v1/tokens/Desk", None, {}, 400),
+    ("POST", "/kea/4", {"command": "lease4-get-all"}, {"Content-Type": "application/json"}, 200),
+    ("POST", "/kea/6", {"command": "config-set"}, {"Content-Type": "application/json"}, 200),
     ("GET", "/v1/snapshot", None, {}, 200),
     ("POST", "/v1/verify", None, {}, 200),
     ("POST", "/v1/notify:test", None, {}, 409),

@@ -12,6 +12,7 @@ enum {
     API_CHANGE_MAX = 16 * 1024, /* body of one reservation or block */
     API_IMPORT_MAX = 512 * 1024,
     API_RESERVATIONS_MAX = 4 * 1024 * 1024, /* body of a reservation import */
+    API_KEA_MAX = 256 * 1024,               /* a command of Kea's API, which may list all subnets */
     API_ARGUMENTS_MAX = 3,
     API_MEMBERS_MAX = 3,
 };
@@ -23,6 +24,7 @@ struct api_takes {
     const char *flags[API_MEMBERS_MAX];       /* boolean members of the optional JSON body */
     const char *texts[API_MEMBERS_MAX];
     size_t body_max; /* limit of a body that the handler parses itself, or 0 */
+    bool is_kea;     /* speaks Kea's control API (kea_http.h) */
 };
 
 #define TAKES_NOTHING { .body_max = 0 }

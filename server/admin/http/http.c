@@ -18,6 +18,7 @@
 #include "server/admin/http/browser.h"
 #include "server/admin/http/certificate.h"
 #include "server/admin/http/connections.h"
+#include "server/admin/http/kea_http.h"
 
 struct http {
     struct MHD_Daemon *daemon;
@@ -31,6 +32,7 @@ struct http {
     struct sessions *sessions;
     struct oidc *oidc;
     uint32_t node;
+    int64_t started_ms;
     char cookie[32];
     struct connections connections; /* enforces the connection limit */
 };
@@ -516,11 +518,18 @@ bool http_is_from_own_page(struct MHD_Connection *connection, bool is_change)
            (!is_change || browser_is_guarded_type(type));
 }
 
+static bool is_kea(const struct incoming *in)
+{
+    return in->route != NULL && in->route->takes.is_kea;
+}
+
 static void check_token(struct http *h, struct MHD_Connection *connection, struct incoming *in)
 {
     const char *shown = header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION);
+    char bearer[KEA_HTTP_BEARER_MAX];
     struct token_identity identity;
 
+    shown = is_kea(in) ? kea_http_as_bearer(shown, bearer) : shown;
     in->access = tokens_check(h->tokens, shown, address_of(connection), monotonic_ms(), &identity);
     if (in->access == 0) {
         in->credentials.token = tokens_ref(h->tokens, shown);
@@ -540,7 +549,9 @@ static void authenticate(
         in->grant.role = ROLE_ADMIN;
         in->is_foreign =
             !browser_is_ours(header_of(connection, "Host"), header_of(connection, "Origin"));
-    } else if (secret == NULL || header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION) != NULL) {
+    } else if (
+        secret == NULL || is_kea(in) ||
+        header_of(connection, MHD_HTTP_HEADER_AUTHORIZATION) != NULL) {
         check_token(h, connection, in);
         /* A bad cookie does not count as a failed attempt: open tabs send a stale one after each
      * restart. */
@@ -581,6 +592,8 @@ static void refuse_access(struct http_answer *answer, const struct incoming *in)
         http_problem(answer, MHD_HTTP_UNAUTHORIZED, HTTP_TOKEN_EXPIRED, NULL);
     } else if (in->access != 0 && is_session) {
         http_problem(answer, MHD_HTTP_UNAUTHORIZED, "the session has ended; sign in again", NULL);
+    } else if (in->access != 0 && is_kea(in)) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, KEA_HTTP_NO_TOKEN, NULL);
     } else if (in->access != 0) {
         http_problem(
             answer,
@@ -613,7 +626,7 @@ static void check_again(struct incoming *in)
  * can take seconds. The result of a change is always sent. */
 static void withhold_if_ended(struct incoming *in, struct http_answer *answer)
 {
-    if (answer->stream != NULL ||
+    if (answer->stream != NULL || answer->is_of_change ||
         (in->route->role != ROLE_READ && strcmp(in->route->method, "GET") != 0)) {
         return;
     }
@@ -643,6 +656,7 @@ static enum MHD_Result answer_request(
         .oidc = h->oidc,
         .cookie = h->cookie,
         .node = h->node,
+        .started_ms = h->started_ms,
         .from = address_of(connection),
         .credentials = in->credentials,
         .role = in->grant.role,
@@ -666,6 +680,9 @@ static enum MHD_Result answer_request(
         }
         json_decref(request.object);
         withhold_if_ended(in, &answer);
+    }
+    if (is_kea(in)) {
+        kea_http_translate_problem(&answer);
     }
     return answer.stream != NULL ? send_stream(connection, &answer)
                                  : send_answer(&request, &answer);
@@ -827,6 +844,7 @@ int http_new(struct http **ret_http, const struct http_options *options)
     h->sessions = options->sessions;
     h->oidc = options->oidc;
     h->node = options->node;
+    h->started_ms = monotonic_ms();
     /* Include the node ID, because browsers share cookies between all ports of a host. */
     (void)snprintf(h->cookie, sizeof h->cookie, "__Host-leasehold-%u", options->node);
     if (connections_init(&h->connections) != 0) {

@@ -48,6 +48,7 @@ struct http_request {
     struct oidc *oidc;              /* NULL without an identity provider */
     const char *cookie;             /* name of the session cookie */
     uint32_t node;                  /* this node's ID */
+    int64_t started_ms;             /* when the server started; monotonic */
     struct ip4 from;                /* source address, over HTTPS */
     struct credentials credentials; /* as presented; a session in it may be unknown */
     enum role role;                 /* of the caller */
@@ -68,6 +69,7 @@ struct http_answer {
     uint64_t etag;                /* 0: none */
     char allow[HTTP_ALLOW_MAX];   /* Allow header of a 405 response */
     char cookie[HTTP_COOKIE_MAX]; /* Set-Cookie header; empty: none */
+    bool is_of_change;            /* a route for reading has changed something */
     struct MHD_Response *stream;  /* replaces `body`; the server destroys it */
 };
 

@@ -60,6 +60,14 @@ bool http_match(
     return *path == '\0';
 }
 
+/* Some clients of Kea append a slash to the URL that they are given. */
+static bool has_extra_slash(const struct http_route *route, const char *path)
+{
+    size_t n = strlen(route->path);
+
+    return route->takes.is_kea && strncmp(path, route->path, n) == 0 && strcmp(path + n, "/") == 0;
+}
+
 const struct http_route *http_route_find(const char *method, const char *path)
 {
     const char *wanted = strcmp(method, "HEAD") == 0 ? "GET" : method;
@@ -67,7 +75,8 @@ const struct http_route *http_route_find(const char *method, const char *path)
 
     for (unsigned i = 0; i < http_n_routes; i++) {
         if (strcmp(http_routes[i].method, wanted) == 0 &&
-            http_match(http_routes[i].path, path, captures)) {
+            (http_match(http_routes[i].path, path, captures) ||
+             has_extra_slash(&http_routes[i], path))) {
             return &http_routes[i];
         }
     }

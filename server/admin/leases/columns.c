@@ -8,6 +8,7 @@
 #include "base/printable.h"
 #include "base/writer.h"
 #include "proto/dhcp/agent_info.h"
+#include "storage/settings/kea_id.h"
 
 enum { ENTERPRISE_SIZE = 4 }; /* enterprise number that starts a Remote-ID (RFC 4649) */
 
@@ -93,7 +94,9 @@ void lease_set_wall(struct lease_period *t, const struct wall *wall)
 
 struct subnet_label subnet_label_of6(const struct network *n, struct prefix6 p)
 {
-    struct subnet_label label = { .v6 = p, .n_network = (uint8_t)n->name.n };
+    struct subnet_label label = { .v6 = p,
+                                  .kea_id = kea_id_of_prefix6(n, p),
+                                  .n_network = (uint8_t)n->name.n };
 
     memcpy(label.network, n->name.at, n->name.n);
     return label;
@@ -110,6 +113,7 @@ struct bytes lease_network(const struct lease_v6 *v6, const struct subnet_label 
 struct subnet_label subnet_label_of(const struct network *n, const struct subnet *s)
 {
     struct subnet_label label = { .id = s->prefix.network.value,
+                                  .kea_id = kea_id_of_subnet(s),
                                   .length = (uint8_t)s->prefix.length,
                                   .n_network = (uint8_t)n->name.n };
 

@@ -60,6 +60,7 @@ void lease_set_wall(struct lease_period *t, const struct wall *wall);
 /* A subnet or prefix delegation pool of the current settings, with the name of its network. */
 struct subnet_label {
     uint32_t id; /* its network address */
+    uint32_t kea_id;
     uint8_t length;
     struct prefix6 v6; /* replaces `id` and `length`; length 0 for IPv4 */
     uint8_t n_network;

@@ -46,24 +46,28 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 
 static const struct call_task end_task = { prepare, NULL };
 
-static void end_lease(
-    const struct http_request *request, struct http_answer *answer, enum revocation how)
+struct call *one_lease_end_call(const struct lease_address *address, enum revocation how)
 {
     struct call *call = call_new(CALL_PROPOSE);
     struct end_input *input = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *input);
 
     if (input == NULL) {
-        (void)call_free(call);
-        return;
+        return call_free(call);
     }
-    input->how = how;
+    *input = (struct end_input){ *address, how };
     call->input = input;
     call->task = &end_task;
-    if (!one_lease_read(request, answer, &input->address)) {
-        (void)call_free(call);
-        return;
+    return call;
+}
+
+static void end_lease(
+    const struct http_request *request, struct http_answer *answer, enum revocation how)
+{
+    struct lease_address address;
+
+    if (one_lease_read(request, answer, &address)) {
+        handler_answer_change(request, answer, one_lease_end_call(&address, how));
     }
-    handler_answer_change(request, answer, call);
 }
 
 void api_release_lease(const struct http_request *request, struct http_answer *answer)

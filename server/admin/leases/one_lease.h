@@ -22,4 +22,7 @@ bool one_lease_read(
 bool one_lease_find(
     const struct store *s, const struct lease_address *address, struct one_lease *ret);
 
+/* Creates the call that ends the lease of @address. Returns NULL when out of memory. */
+struct call *one_lease_end_call(const struct lease_address *address, enum revocation how);
+
 #endif

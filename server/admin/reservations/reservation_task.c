@@ -103,7 +103,7 @@ static const struct operator_reservation *find(
     return row;
 }
 
-static const char of_settings[] =
+const char reservation_is_of_settings[] =
     "this reservation is defined in the settings; change it with leasehold settings edit";
 
 static bool encode_put(struct call *call, uint64_t id, uint64_t expected_version)
@@ -170,7 +170,7 @@ static bool prepare_put(struct call *call, const struct admin_sources *sources)
     uint64_t version = row == NULL ? 0 : row->version;
 
     if (is_of_settings) {
-        return refuse(call, OUTCOME_CONFLICT, of_settings);
+        return refuse(call, OUTCOME_CONFLICT, reservation_is_of_settings);
     }
     if (input->name.id == 0 && row == NULL) {
         return refuse(call, OUTCOME_UNKNOWN, "no reservation has this address");
@@ -203,7 +203,7 @@ static bool prepare_delete(struct call *call, const struct admin_sources *source
     const struct operator_reservation *row = find(input, sources, &is_of_settings);
 
     if (is_of_settings) {
-        return refuse(call, OUTCOME_CONFLICT, of_settings);
+        return refuse(call, OUTCOME_CONFLICT, reservation_is_of_settings);
     }
     if (row == NULL) {
         return refuse(

@@ -29,11 +29,18 @@ struct reservation_input {
     bool by_client_id; /* make-static: match by client ID or DUID instead of MAC address */
 };
 
+/* The error for a change of a reservation that the settings define. */
+extern const char reservation_is_of_settings[];
+
 extern const struct call_task reservation_put_task;
 extern const struct call_task reservation_delete_task;
 
 /* Turns the lease of the address in `name` into a reservation, with the comment in `value`. */
 extern const struct call_task reservation_make_static_task;
+
+/* Creates a call of one of these tasks, whose reservation_input has the caller as its author.
+ * Returns NULL when out of memory. */
+struct call *reservation_call_new(const struct http_request *request, const struct call_task *task);
 
 /* Sets the network of the IPv6-only reservation @r, unless it has one. The name is copied into
  * @arena. Returns NULL, or an error message. */

@@ -119,8 +119,7 @@ void api_get_reservation(const struct http_request *request, struct http_answer 
     http_answer_json(answer, MHD_HTTP_OK, row);
 }
 
-/* Creates a call with a reservation_input. Returns NULL when out of memory. */
-static struct call *new_call(const struct http_request *request, const struct call_task *task)
+struct call *reservation_call_new(const struct http_request *request, const struct call_task *task)
 {
     struct call *call = call_new(CALL_PROPOSE);
     struct reservation_input *input =
@@ -165,7 +164,7 @@ static bool read_body(
 
 void api_add_reservation(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = new_call(request, &reservation_put_task);
+    struct call *call = reservation_call_new(request, &reservation_put_task);
     struct reservation_input *input = call == NULL ? NULL : call->input;
 
     if (input == NULL) {
@@ -189,7 +188,7 @@ static bool wants_new(const struct http_request *request)
 
 void api_put_reservation(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = new_call(request, &reservation_put_task);
+    struct call *call = reservation_call_new(request, &reservation_put_task);
     struct reservation_input *input = call == NULL ? NULL : call->input;
 
     if (input == NULL) {
@@ -207,7 +206,7 @@ void api_put_reservation(const struct http_request *request, struct http_answer 
 
 void api_delete_reservation(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = new_call(request, &reservation_delete_task);
+    struct call *call = reservation_call_new(request, &reservation_delete_task);
     struct reservation_input *input = call == NULL ? NULL : call->input;
 
     if (input == NULL) {
@@ -240,7 +239,7 @@ static unsigned read_make_static(
 
 void api_make_static(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = new_call(request, &reservation_make_static_task);
+    struct call *call = reservation_call_new(request, &reservation_make_static_task);
     struct reservation_input *input = call == NULL ? NULL : call->input;
 
     if (input == NULL) {

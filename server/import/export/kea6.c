@@ -21,8 +21,10 @@ static void set_number(json_t *o, const char *key, json_int_t number)
     (void)json_object_set_new(o, key, json_integer(number));
 }
 
-static void set_times(json_t *o, struct export_times6 t)
+void to_kea_set_times6(json_t *o, const struct times6 *times)
 {
+    const struct export_times6 t = export_times6(times);
+
     set_number(o, "valid-lifetime", t.valid);
     set_number(o, "preferred-lifetime", t.preferred);
     set_number(o, "renew-timer", t.renew);
@@ -247,6 +249,21 @@ static json_t *write_pools(struct kea6_export *e, const struct network *n, const
     return list;
 }
 
+json_t *to_kea_delegation(struct plan *p, const struct delegation *d)
+{
+    json_t *o = json_object();
+    struct prefix6 excluded;
+
+    to_kea_set_text(o, "prefix", export_address6(p, d->prefix.address));
+    set_number(o, "prefix-len", d->prefix.length);
+    set_number(o, "delegated-len", d->length);
+    if (delegation_excluded(d, prefix6_of(d->prefix.address, d->length), &excluded)) {
+        to_kea_set_text(o, "excluded-prefix", export_address6(p, excluded.address));
+        set_number(o, "excluded-prefix-len", excluded.length);
+    }
+    return o;
+}
+
 static json_t *write_delegations(
     struct kea6_export *e, const struct network *n, const struct times6 *times)
 {
@@ -254,17 +271,9 @@ static json_t *write_delegations(
 
     for (unsigned i = 0; i < n->ipv6.n_delegations; i++) {
         const struct delegation *d = &n->ipv6.delegations[i];
-        json_t *o = json_object();
-        struct prefix6 excluded;
+        json_t *o = to_kea_delegation(e->plan, d);
 
         note_times(e, n, &d->times, times);
-        to_kea_set_text(o, "prefix", export_address6(e->plan, d->prefix.address));
-        set_number(o, "prefix-len", d->prefix.length);
-        set_number(o, "delegated-len", d->length);
-        if (delegation_excluded(d, prefix6_of(d->prefix.address, d->length), &excluded)) {
-            to_kea_set_text(o, "excluded-prefix", export_address6(e->plan, excluded.address));
-            set_number(o, "excluded-prefix-len", excluded.length);
-        }
         set_access(e, o, &d->classes);
         to_kea_set_list(o, "option-data", write_options(e->plan, d->options));
         (void)json_array_append_new(list, o);
@@ -315,7 +324,7 @@ static json_t *write_subnet(
     json_t *hosts = json_array();
     const struct reservation *r = NULL;
 
-    set_times(o, export_times6(&s->times));
+    to_kea_set_times6(o, &s->times);
     to_kea_set_list(o, "option-data", write_options(e->plan, s->options));
     to_kea_set_list(o, "pools", write_pools(e, n, s));
     if (is_first) {

@@ -30,6 +30,11 @@ void to_kea_set_boot(struct plan *p, json_t *object, const struct boot_settings 
 void to_kea_set_times(
     json_t *object, const struct lease_times *times, const struct lease_times *outer);
 
+void to_kea_set_times6(json_t *o, const struct times6 *times);
+
+/* Returns the prefixes and lengths of a prefix delegation pool. */
+json_t *to_kea_delegation(struct plan *p, const struct delegation *d);
+
 /* Adds an option to a list of option-data. */
 void to_kea_add_option(struct plan *p, json_t *list, const struct option_value *o);
 

@@ -1,0 +1,59 @@
+#ifndef SERVER_ADMIN_KEA_HOST_SCAN_H
+#define SERVER_ADMIN_KEA_HOST_SCAN_H
+
+#include "server/admin/kea/call.h"
+
+/*
+ * Reads reservations from the loop thread in small batches: those of the settings, and then those
+ * that were added by command. Kea calls them hosts.
+ *
+ * An IPv6 reservation belongs to a network. It is listed under the first subnet in which it has an
+ * address, or else under the network's first, and is found through any subnet of the network.
+ */
+enum kea_source { KEA_SOURCE_SETTINGS, KEA_SOURCE_COMMANDS, KEA_SOURCES };
+
+enum kea_host_key {
+    KEA_HOST_ANY,
+    KEA_HOST_ADDRESS,
+    KEA_HOST_HW_ADDRESS,
+    KEA_HOST_CLIENT_ID,
+    KEA_HOST_DUID,
+    KEA_HOST_CIRCUIT_ID,
+    KEA_HOST_FLEX_ID,
+};
+
+struct kea_host_query {
+    uint32_t subnet_id; /* 0: all */
+    enum kea_host_key key;
+    struct lease_address address;
+    struct identifier identifier;
+    uint32_t source, from; /* where the scan continues; it advances them */
+};
+
+struct kea_host {
+    uint32_t subnet_id;
+    uint64_t id, version; /* 0 for one of the settings */
+    uint32_t row_subnet;  /* as in struct operator_reservation */
+    struct bytes encoded;
+    struct reservation value;
+    unsigned n_reserved6;
+    const struct prefix6 *reserved6; /* its full IPv6 addresses, and its prefixes */
+};
+
+json_t *kea_host_json(const struct kea_host *h, bool is_ipv6);
+
+/* Is called on the HTTP thread for each host, which it may not keep. */
+typedef void kea_host_visitor(const struct kea_host *h, void *data);
+
+/* Visits up to @limit hosts. */
+bool kea_hosts_scan(
+    struct kea_call *c,
+    struct kea_host_query *q,
+    size_t limit,
+    kea_host_visitor *visit,
+    void *data);
+
+/* Reads the arguments that name one host: its subnet, and its address or an identifier. */
+bool kea_host_query_read(struct kea_call *c, struct kea_host_query *ret);
+
+#endif
