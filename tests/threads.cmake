@@ -17,7 +17,7 @@ threaded(unit test_ priority query_gate)
 threaded(component component_ cluster cluster_claims cluster_confirm cluster_damage cluster_faults cluster_images
   cluster_members cluster_refusals cluster_rest cluster_restarts guard link_close mesh outbox owed pool_rows raft_aio raft_segment
   machine_scan webhook)
-threaded(fuzz replay_ http)
+threaded(fuzz replay_ http kea)
 
 if(SANITIZE STREQUAL thread)
   target_compile_definitions(component_guard PRIVATE ALLOCATOR_MISSES_DOUBLE_FREE)

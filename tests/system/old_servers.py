@@ -36,14 +36,14 @@ def surroundings(folder):
 
 
 class OldServer:
-    """One of kea, dhcpd and dnsmasq, or kea6 and dhcpd6, with a configuration; use it in a with statement.
+    """One of kea, dhcpd and dnsmasq, or kea6, dhcpd6 and kea-agent, with a configuration; use it in a with statement.
 
     FOLDER in the configuration stands for that of its files.
     """
 
-    def __init__(self, lab, namespace, kind, config, leases=""):
+    def __init__(self, lab, namespace, kind, config, leases="", folder="old"):
         self.lab, self.namespace, self.kind, self.leases = lab, namespace, kind, leases
-        self.folder = os.path.join(lab.folder, "old")
+        self.folder = os.path.join(lab.folder, folder)
         shutil.rmtree(self.folder, ignore_errors=True)
         os.makedirs(self.folder)
         self.log = os.path.join(self.folder, "log")
@@ -62,6 +62,7 @@ class OldServer:
                                "-pf", f"{self.folder}/pid", "lan0"]}[self.kind]
         return {
             "kea": [program("kea-dhcp4"), "-c", self.config],
+            "kea-agent": [program("kea-ctrl-agent"), "-c", self.config],
             "dhcpd": [program("dhcpd"), "-4", "-f", "-d", "-cf", self.config, "-lf", leases,
                       "-pf", f"{self.folder}/pid", "lan0"],
             "dnsmasq": [program("dnsmasq"), "--keep-in-foreground", "--log-facility=-", "--log-dhcp", "--no-ping",
@@ -75,7 +76,7 @@ class OldServer:
 
     def __enter__(self):
         begun = {"kea": "DHCP4_STARTED", "dhcpd": "Server starting service", "dnsmasq": "DHCP(v6)?, ",
-                 "kea6": "DHCP6_STARTED", "dhcpd6": "Server starting service"}[self.kind]
+                 "kea6": "DHCP6_STARTED", "dhcpd6": "Server starting service", "kea-agent": "CTRL_AGENT_STARTED"}[self.kind]
         with open(self.log, "wb") as log:
             self.process = self.lab.spawn(self.namespace, *self.words(), output=log,
                                           environment=surroundings(self.folder))
