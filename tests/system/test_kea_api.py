@@ -281,26 +281,33 @@ def test_the_service_overrides_the_path(node):
 
 
 def start_as_init_says(lab):
-    """The nodes get the settings, the certificates and the HTTPS that `leasehold init` writes. Returns the CA and a token."""
+    """The nodes get the settings, the certificates and the HTTPS that `leasehold init` writes. Returns the CA and a cluster token."""
     pki, etc = os.path.join(lab.folder, "init"), os.path.join(lab.folder, "etc")
     lab.run_in(lab.switch, LEASEHOLD, "init", "--interface", "lan0", "--subnet", "192.168.77.0/24", "--router", "none", "--dns",
                "none",
                "--nodes", ",".join(n.address for n in lab.nodes.values()), "--pool", "192.168.77.4-192.168.77.99", "--web", "yes",
                "--service-address", SERVICE, "--folder", pki, "--config", f"{etc}/node.yaml")
-    token = lab.run_in(lab.switch, LEASEHOLD, "token", "add", "netbox", "--role", "operate", "--tokens",
-                       f"{lab.folder}/tokens").strip()
     for node in lab.nodes.values():
         with open(f"{pki}/node-{node.number}/node.yaml") as f:
-            section = f.read().split("  https:\n")[1].replace(f"{etc}/tokens", f"{lab.folder}/tokens")
+            section = f.read().split("  https:\n")[1]
         node.api = ", https: {%s}" % ", ".join(section.replace(etc, f"{pki}/node-{node.number}").strip().split("\n"))
     with open(f"{pki}/node-1/network.yaml") as f:
         lab.start(f.read())
-    return pki, token
+    return pki, lab.nodes[1].ctl("token", "add", "netbox", "--role", "operate", "--cluster").strip()
+
+
+def addresses_in(certificate):
+    names = subprocess.check_output(["openssl", "x509", "-in", certificate, "-noout", "-ext", "subjectAltName"], text=True)
+    return re.findall(r"IP Address:([\d.]+)", names)
 
 
 def test_one_url_outlives_the_node_that_took_a_reservation():
     with Lab(LEASEHOLD) as lab:
         pki, token = start_as_init_says(lab)
+        lab.run_in(lab.switch, LEASEHOLD, "pki", "renew", "1", "--folder", pki)
+        lab.run_in(lab.switch, LEASEHOLD, "init", "--join", "192.168.77.4", "--folder", pki,
+                   "--config", f"{lab.nodes[1].folder}/node.yaml")
+        assert [addresses_in(f"{pki}/node-{n}.pem") for n in (1, 4)] == [[f"192.168.77.{n}", SERVICE] for n in (1, 4)]
         desk = lab.add_client("desk", "02:00:00:00:aa:01")
         lab.ip(desk, "address", "add", "192.168.77.240/24", "dev", "eth0")
 
@@ -330,8 +337,3 @@ def test_one_url_outlives_the_node_that_took_a_reservation():
         refused = shell("lease4-del", {"ip-address": "192.168.77.201"}, last.address)
         assert refused["result"] == 1 and "no quorum" in refused["text"], refused
         no_crash(lab, killed=(holder.number, other.number))
-
-        lab.run_in(lab.switch, LEASEHOLD, "pki", "renew", "1", "--folder", pki)
-        names = subprocess.check_output(["openssl", "x509", "-in", f"{pki}/node-1.pem", "-noout", "-ext", "subjectAltName"],
-                                        text=True)
-        assert re.findall(r"IP Address:([\d.]+)", names) == ["192.168.77.1", SERVICE]
