@@ -202,7 +202,7 @@ int init_write_node(struct init *i, const struct node_config *c, const char *net
 
     /* Put the address into the certificate even without HTTPS, so that node.yaml can enable it. */
     (void)values_parse_endpoint(node_text(c->listen), &o.address, &port);
-    o.service_address = i->service_address;
+    o.service_address = node_is_witness(c) ? IP4_ANY : i->service_address;
 
     int r = pki_issue(&o, c->node);
 
