@@ -18,7 +18,7 @@ enum {
     FORWARD_RETRY_MS = 250,
     FORWARD_AGAIN_MS = 50, /* after a peer replied that it is not the leader */
     SNAPSHOT_RETRY_MS = 10000,
-    OWN_ENTRY_MS = 15 * 60000, /* a node writes an entry this often, to bound cluster time */
+    REST_ENTRY_MS = 10 * 60000, /* mean time between the entries of a cluster at rest */
     UPKEEP_TIMEOUT_MS = 10000,
 };
 

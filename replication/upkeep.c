@@ -409,14 +409,15 @@ static void propose_node(struct replica *r)
 /*
  * Registers this node in the log (PutNode): once, and again when its supported feature level
  * changes. The same command, without effect, renews the upper bound of cluster time (clock.h) after
- * a leader change or OWN_ENTRY_MS.
+ * a leader change, or after REST_ENTRY_MS for each member, since every node stores every entry.
  */
 static void register_node(struct replica *r)
 {
     bool is_current = replica_is_ready_leader(r) || replica_is_caught_up(r);
     uint64_t known = store_incarnation(r->store, r->config.node);
+    int64_t own_ms = (int64_t)REST_ENTRY_MS * r->status.n;
     bool is_quiet = replica_is_voter(r) && (!r->clock.has_own || r->upkeep.is_leader_new ||
-                                            replica_now(r).ms - r->clock.own_at.ms >= OWN_ENTRY_MS);
+                                            replica_now(r).ms - r->clock.own_at.ms >= own_ms);
     bool is_registered =
         known != 0 && store_node_level(r->store, r->config.node) == level_highest();
 

@@ -78,16 +78,36 @@ static struct instant begin(unsigned n)
     return bound.at;
 }
 
-TEST(a_node_at_rest_writes_one_entry_in_a_quarter_of_an_hour)
+TEST(a_single_node_at_rest_writes_one_entry_in_ten_minutes)
 {
     (void)begin(1);
 
     uint64_t before = store_applied_index(store());
 
-    rest(12);
+    rest(7);
     assert_int_equal(store_applied_index(store()), before);
     rest(8);
     assert_int_equal(store_applied_index(store()), before + 1);
+}
+
+static bool has_index_above(struct cluster *c, void *data)
+{
+    (void)c;
+    return store_applied_index(store()) > *(uint64_t *)data;
+}
+
+TEST(each_of_three_nodes_at_rest_waits_three_times_as_long)
+{
+    (void)begin(CLUSTER_N);
+    cluster_run(&cluster, 1000); /* the jump of the clocks has made all status messages stale */
+    cluster_assert_equal(&cluster);
+
+    uint64_t before = store_applied_index(store());
+
+    skipped_ms += (int64_t)25 * MINUTE_MS;
+    assert_false(cluster_run_until(&cluster, 1500, has_index_above, &before));
+    skipped_ms += (int64_t)5 * MINUTE_MS;
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_index_above, &before));
 }
 
 TEST(a_lease_after_a_rest_is_confirmed_within_a_minute)
@@ -110,7 +130,7 @@ TEST(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more)
     struct instant bound_at = begin(1);
     int64_t began_ms = turn_clock_wall(&cluster.clock).ms - MINUTE_MS;
 
-    rest(10);
+    rest(7);
     cluster_stop(&cluster, 0);
     skipped_ms += HOUR_MS;
     cluster_start(&cluster, 0);
@@ -150,7 +170,8 @@ int main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, cluster_fresh, cluster_done)
     const struct CMUnitTest tests[] = {
-        CASE(a_node_at_rest_writes_one_entry_in_a_quarter_of_an_hour),
+        CASE(a_single_node_at_rest_writes_one_entry_in_ten_minutes),
+        CASE(each_of_three_nodes_at_rest_waits_three_times_as_long),
         CASE(a_lease_after_a_rest_is_confirmed_within_a_minute),
         CASE(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more),
         CASE(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute),
