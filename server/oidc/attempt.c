@@ -64,7 +64,7 @@ bool attempt_begin(const struct attempt_key *key, int64_t now_ms, struct attempt
         ret_attempt->cookie,
         sizeof ret_attempt->cookie,
         "%lld.%s",
-        (long long)(now_ms - key->drawn_ms + ATTEMPT_MS),
+        (long long)now_ms - key->drawn_ms + ATTEMPT_MS,
         code);
     return derive_all(key, ret_attempt);
 }

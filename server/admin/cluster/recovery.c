@@ -80,7 +80,7 @@ static bool lacks_space(struct call *call, const struct admin_sources *sources)
            object(
                call,
                "the disk of the data directory is nearly full; free another %llu MB",
-               (unsigned long long)((needed - sources->recovery->spare_bytes) / MEGABYTE + 1));
+               (unsigned long long)((needed - sources->recovery->spare_bytes) / MEGABYTE) + 1);
 }
 
 static bool is_too_early(const struct admin_sources *sources)

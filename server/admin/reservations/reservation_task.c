@@ -249,6 +249,25 @@ static void add_v6(struct arena *arena, const struct prefix6 **list, unsigned *n
     }
 }
 
+/* Names the client of @l in a new reservation. @own is the one that matches it now, or NULL. */
+static void begin_reservation6(
+    struct call *call, const struct lease6 *l, const struct reservation *own)
+{
+    struct reservation_input *input = call->input;
+    struct reservation *r = &input->value;
+
+    if (l->client.hw_source > HW_SOURCE_DUID && !input->by_client_id) {
+        r->hw_type = l->client.hw_type;
+        r->hw_address = arena_copy(&call->arena, l->client.hw_address);
+    } else {
+        r->duid = arena_copy(&call->arena, l->client.duid);
+    }
+    if (own != NULL) { /* else the new reservation would hide these from DHCPv6 */
+        r->hostname = arena_copy(&call->arena, own->hostname);
+        r->classes = arena_copy(&call->arena, own->classes);
+    }
+}
+
 /* A client has one IPv6 reservation per network, so an existing one from the API is extended. */
 static bool make_static6(struct call *call, const struct admin_sources *sources)
 {
@@ -277,17 +296,10 @@ static bool make_static6(struct call *call, const struct admin_sources *sources)
         }
         r->comment = comment.n > 0 ? comment : r->comment;
         input->subnet_id = row->subnet_id;
-    } else if (l.client.hw_source > HW_SOURCE_DUID && !input->by_client_id) {
-        r->hw_type = l.client.hw_type;
-        r->hw_address = arena_copy(&call->arena, l.client.hw_address);
     } else {
-        r->duid = arena_copy(&call->arena, l.client.duid);
+        begin_reservation6(call, &l, own);
+        r->network = arena_copy(&call->arena, network->name);
     }
-    if (row == NULL && own != NULL) { /* else the new reservation would hide these from DHCPv6 */
-        r->hostname = arena_copy(&call->arena, own->hostname);
-        r->classes = arena_copy(&call->arena, own->classes);
-    }
-    r->network = row == NULL ? arena_copy(&call->arena, network->name) : r->network;
     if (lease6_kind_of(l.prefix) == LEASE6_ADDRESS) {
         add_v6(&call->arena, &r->addresses6, &r->n_addresses6, l.prefix);
     } else {

@@ -33,7 +33,10 @@ static bool is_disk_full;   /* the fault; else a kill */
 
 static bool fails(void)
 {
-    if (steps_left == 0 || --steps_left > 0) {
+    if (steps_left == 0) {
+        return false;
+    }
+    if (--steps_left > 0) {
         return false;
     }
     if (!is_disk_full) {
