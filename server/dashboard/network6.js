@@ -113,7 +113,9 @@ function groupOf({ kind, title, total, dots }) {
   }));
   /** @param {number} at */
   function focusOn(at) {
-    links.forEach((dot, i) => dot.setAttribute("tabindex", i === at ? "0" : "-1"));
+    links.forEach((dot, i) => {
+      dot.tabIndex = i === at ? 0 : -1;
+    });
     caption.replaceChildren(links[at].title);
   }
   return total > 0 && h("div", { class: "family" },
