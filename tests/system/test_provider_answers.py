@@ -136,7 +136,8 @@ def test_providers_differ(node, provider, case):
     visitor = Visitor(node).sign_in(provider)
     assert visitor.status == 200 and f"{visitor.said['name']} {visitor.said['role']}" == expected, visitor.said
     if visitor.said["role"] != "read":
-        assert status_of(node, visitor.headers, "DELETE", BLOCK) == 200 == status_of(node, visitor.headers, "PUT", BLOCK)
+        status_of(node, visitor.headers, "DELETE", BLOCK)  # that of another case
+        assert status_of(node, visitor.headers, "PUT", BLOCK) == 200
         assert wait_for(lambda: node.sql("select author from blocks") == [(visitor.said["name"],)])
         latest = json.loads(ask(node, "GET", "/v1/activity?by=people&limit=1", headers=visitor.headers)[2])
         assert json.dumps(visitor.said["name"]) in json.dumps(latest), latest
