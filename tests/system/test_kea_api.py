@@ -281,7 +281,8 @@ def test_the_service_overrides_the_path(node):
 
 
 def start_as_init_says(lab):
-    """The nodes get the settings, the certificates and the HTTPS that `leasehold init` writes. Returns the CA and a cluster token."""
+    """The nodes get the settings, the certificates and the HTTPS that `leasehold init` writes. Returns the CA and a
+    cluster token."""
     pki, etc = os.path.join(lab.folder, "init"), os.path.join(lab.folder, "etc")
     lab.run_in(lab.switch, LEASEHOLD, "init", "--interface", "lan0", "--subnet", "192.168.77.0/24", "--router", "none", "--dns",
                "none",

@@ -202,7 +202,7 @@ def compare(theirs, ours, member=""):
 
 def test_the_configuration_has_the_members_of_keas(both):
     """Kea has many more, with its defaults. What a node has, Kea has too, and with the same value. But Kea writes
-    a pool as a prefix where it can."""
+    a pool as a prefix where it can, and leaves out the timers that it calculates."""
     for family in (4, 6):
         theirs, ours = (one["arguments"][f"Dhcp{family}"] for one in both(family, "config-get"))
         key = f"subnet{family}"
@@ -212,7 +212,8 @@ def test_the_configuration_has_the_members_of_keas(both):
                  for subnets in (flat, ours[key])]
         assert len(hosts[0]) > 1 and set(compare(*hosts)) == set()
         found = set(compare({**theirs, key: flat, "shared-networks": []}, ours))
-        assert {each for each in found if each[1] != "only in Kea"} == {("pool", "value")}
+        timers = {("renew-timer", "only here"), ("rebind-timer", "only here")} if family == 6 else set()
+        assert {each for each in found if each[1] != "only in Kea"} == {("pool", "value"), *timers}
 
 
 def test_kea_has_every_command_that_needs_no_other_hook(both):
