@@ -513,7 +513,8 @@ TEST(lack_of_memory_is_no_verdict)
         heap_fail_after(++failures);
     }
     heap_fail_after(-1);
-    assert_int_equal(failures, 8); /* two for each subnet, for all of them, and for the networks */
+    /* Two for each subnet, for all of them, and for the networks; one for the subnet ids. */
+    assert_int_equal(failures, 9);
     assert_int_equal(n, 0);
     assert_int_equal(heap_in_use(), 0);
 }
