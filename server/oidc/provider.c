@@ -343,6 +343,13 @@ bool provider_refused_client(const struct provider *p)
            strcmp(p->refusal, "unauthorized_client") == 0;
 }
 
+/* Only an OAuth error judges the code. A proxy's error page or a rate limit must not count as a
+ * guess, which would lock the browser's address out of the sign-in by link or token too. */
+static bool has_refused_code(const struct provider *p)
+{
+    return p->status / 100 == 4 && p->status != 429 && p->refusal[0] != '\0';
+}
+
 json_t *provider_redeem(
     struct provider *p, const char *code, const char *verifier, struct oidc_error *error)
 {
@@ -372,7 +379,7 @@ json_t *provider_redeem(
             OIDC_PROVIDER,
             "the provider %s does not accept this node's client-id and secret",
             p->host);
-    } else if (body == NULL && p->status / 100 == 4) {
+    } else if (body == NULL && has_refused_code(p)) {
         error->fault = OIDC_BAD_ATTEMPT;
     }
     return body;

@@ -241,6 +241,15 @@ def test_wrong_states_lock_their_address_out(node, provider):
     assert visitor.start().status == 429 and Visitor(node).sign_in(provider).status == 200
 
 
+@pytest.mark.parametrize("answer", [(404, "<html>"), (403, "<html>"), (429, {"error": "too_many_requests"})])
+def test_a_fault_of_the_token_endpoint_locks_nobody_out(node, provider, answer):
+    """A proxy in front of the provider, or its rate limit, says nothing about the browser's code."""
+    visitor, provider.twist = Visitor(node), {"/token": answer}
+    assert [visitor.sign_in(provider).status for _ in range(11)] == [502] * 11
+    provider.twist = {}
+    assert visitor.sign_in(provider).status == 200
+
+
 def test_one_person_cannot_evict_the_sessions_of_others(node, provider):
     provider.twist = {"claims": {"sub": "1", "preferred_username": "first", "groups": "staff"}}
     other = Visitor(node).sign_in(provider)
