@@ -81,7 +81,10 @@ def test_every_route_wants_its_role_and_nothing_changes_without_it(node):
         body = CHANGES.get((method, path), b"" if method in ("GET", "DELETE") else b"{}")
         status, headers, text = ask(node, method, path, body=body)
         assert status == 401 and headers["WWW-Authenticate"].startswith("Bearer"), (method, path)
-        assert headers["Content-Type"] == "application/problem+json" and json.loads(text)["detail"]
+        if path.startswith("/kea/"):
+            assert [answer["result"] for answer in json.loads(text)] == [1]
+        else:
+            assert headers["Content-Type"] == "application/problem+json" and json.loads(text)["detail"]
         status = ask(node, method, path, "lht_wrong", body, f"127.0.1.{i + 1}")[0]
         assert status == 401, (method, path)
         for lower in ROLES[:ROLES.index(role)]:
