@@ -7,6 +7,7 @@
 #include "replication/raft/long_log.h"
 #include "replication/replica_state.h"
 #include "storage/store6.h"
+#include "storage/store_ended.h"
 #include "storage/store_names.h"
 
 /* The replica's periodic work: status messages, timeouts of proposals, timestamps of entries, lease
@@ -14,7 +15,8 @@
 enum {
     NODE_RETRY_MS = 1000,
     PRUNE_AGAIN_MS = 1000,
-    HANDOVER_ELECTIONS = 2, /* election timeouts that a leader change may take */
+    EXPIRY_SHOWN_MS = 60000, /* the SQL views show a lease's expiry at most this late */
+    HANDOVER_ELECTIONS = 2,  /* election timeouts that a leader change may take */
 };
 
 /* Returns the timestamp of the cluster's first entry: the consensus of the wall clocks, or else
@@ -406,6 +408,13 @@ static void propose_node(struct replica *r)
     r->upkeep.is_node_busy = proposer_add(r, &r->upkeep.node, &c, UPKEEP_TIMEOUT_MS) == 0;
 }
 
+/* Returns whether an entry is due only so that the SQL views show that a lease has expired. */
+static bool must_show_expiry(const struct replica *r)
+{
+    return replica_is_ready_leader(r) && store_hides_expiry(r->store) &&
+           upkeep_stamp(r).ms - store_cluster_time(r->store).ms >= EXPIRY_SHOWN_MS;
+}
+
 /*
  * Registers this node in the log (PutNode): once, and again when its supported feature level
  * changes. The same command, without effect, renews the upper bound of cluster time (clock.h) after
@@ -430,7 +439,7 @@ static void register_node(struct replica *r)
         }
         return; /* the leader removes this node, and readmits it with its new data directory */
     }
-    if ((!is_registered || is_quiet) && !r->upkeep.is_node_busy &&
+    if ((!is_registered || is_quiet || must_show_expiry(r)) && !r->upkeep.is_node_busy &&
         !instant_before(replica_now(r), r->upkeep.node_not_before)) {
         propose_node(r);
     }

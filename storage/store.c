@@ -14,6 +14,7 @@
 #include "storage/db/set_aside.h"
 #include "storage/disk_budget.h"
 #include "storage/state/name_choice.h"
+#include "storage/store_ended.h"
 
 enum {
     OPEN_DAMAGED = 100, /* internal addition to store_open_outcome */
@@ -399,6 +400,18 @@ bool store_is_dirty(const struct store *s)
 
 /* Must be fast: the event loop calls this twenty times a second, and answers no client
  * meanwhile. */
+void state_note_expiry(struct store *s, const struct lease_period *t, struct instant now)
+{
+    if (t->state == LEASE_BOUND && !instant_before(now, t->expires_at)) {
+        s->last_expiry = instant_max(s->last_expiry, t->expires_at);
+    }
+}
+
+bool store_hides_expiry(const struct store *s)
+{
+    return instant_before(s->meta.cluster_time, s->last_expiry);
+}
+
 unsigned store_expired(struct store *s, struct instant now, struct ip4 *out)
 {
     uint64_t n_slots = lease_table_slots(s->leases);
@@ -413,6 +426,7 @@ unsigned store_expired(struct store *s, struct instant now, struct ip4 *out)
 
         struct instant then = instant_add_ms(now, wall_passed(&s->wall, l.renewed_at));
 
+        state_note_expiry(s, &l.period, now);
         if (!lease_is_held(&l, then) ||
             (!instant_before(then, l.expires_at) && name_is_over(s, ip_of4(l.address), now))) {
             out[n++] = l.address;

@@ -101,6 +101,7 @@ struct store {
     bool has_diverged;
     struct command_decoder *decoder;
     uint64_t expire_cursor;
+    struct instant last_expiry;  /* the latest past expiry that the scans of both families saw */
     struct digest_events events; /* current value; enters the digest at the end of the entry */
     struct digest_events events_counted; /* the value that is in the digest */
     struct record_span history;
@@ -114,6 +115,9 @@ struct store {
 
 /* Creates an empty state for the database at @path, without opening it. Returns 0 or ERR_NOMEM. */
 int state_new(struct store **ret_state, const char *path, bool is_volatile);
+
+/* Records in `last_expiry` that a scan at @now has seen a lease with the period @t. */
+void state_note_expiry(struct store *s, const struct lease_period *t, struct instant now);
 
 /* Begins a transaction when none is open. Returns 0 or ERR_*. */
 int state_begin(struct store *s);

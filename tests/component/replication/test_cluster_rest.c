@@ -110,6 +110,30 @@ TEST(each_of_three_nodes_at_rest_waits_three_times_as_long)
     assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_index_above, &before));
 }
 
+/* The SQL views judge expiry by the time of the last entry. */
+TEST(one_entry_follows_the_expiry_of_a_lease_that_is_still_held)
+{
+    struct command c = cluster_bind(2);
+
+    (void)begin(1);
+    c.bind.lease = (struct seconds){ 210 };
+    c.bind.hold = (struct seconds){ 86400 };
+
+    struct instant bound_at = cluster_propose(&cluster, 0, &c).at;
+
+    assert_confirmed_within_a_minute(bound_at);
+
+    uint64_t before = store_applied_index(store());
+
+    rest(2);
+    assert_int_equal(store_applied_index(store()), before);
+    rest(1);
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_index_above, &before));
+    assert_true(store_cluster_time(store()).ms >= bound_at.ms + 210000);
+    rest(4);
+    assert_int_equal(store_applied_index(store()), before + 1);
+}
+
 TEST(a_lease_after_a_rest_is_confirmed_within_a_minute)
 {
     struct command c = cluster_bind(2);
@@ -172,6 +196,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(a_single_node_at_rest_writes_one_entry_in_ten_minutes),
         CASE(each_of_three_nodes_at_rest_waits_three_times_as_long),
+        CASE(one_entry_follows_the_expiry_of_a_lease_that_is_still_held),
         CASE(a_lease_after_a_rest_is_confirmed_within_a_minute),
         CASE(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more),
         CASE(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute),

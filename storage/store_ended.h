@@ -1,0 +1,13 @@
+#ifndef STORAGE_STORE_ENDED_H
+#define STORAGE_STORE_ENDED_H
+
+#include "storage/store.h"
+
+/*
+ * Returns whether store_expired() or store6_expired() has passed a lease that has expired since the
+ * last applied entry. The SQL views judge expiry by the time of that entry, so they show such a
+ * lease as active until there is another one.
+ */
+bool store_hides_expiry(const struct store *s);
+
+#endif
