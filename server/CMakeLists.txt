@@ -60,13 +60,18 @@ add_library(journal STATIC app/journal.c)
 target_include_directories(journal PUBLIC ${PROJECT_SOURCE_DIR})
 target_link_libraries(journal PUBLIC base PRIVATE flags)
 
+# The limits and the restart of the server process.
+add_library(process STATIC app/process.c)
+target_include_directories(process PUBLIC ${PROJECT_SOURCE_DIR})
+target_link_libraries(process PUBLIC base PRIVATE flags)
+
 # The one program.
 pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv)
 
 add_executable(leasehold app/app.c app/addresses.c app/dns_server.c app/auto_links.c app/backup.c app/conflicts.c app/exchanges.c app/name_probe.c
   app/ipv6.c app/links.c app/load.c app/networks.c app/recover.c app/routers.c app/service_address.c app/settings.c app/unique_addresses.c
-  app/witness.c app/ddns.c main.c app/notify.c app/process.c)
-target_link_libraries(leasehold PRIVATE flags admin backup config ctl events exchange io journal leasequery names notify replication routes service store updates PkgConfig::UV)
+  app/witness.c app/ddns.c main.c app/notify.c)
+target_link_libraries(leasehold PRIVATE flags admin backup config ctl events exchange io journal leasequery names notify process replication routes service store updates PkgConfig::UV)
 install(TARGETS leasehold RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR})
 
 # The manual pages of the database and of the commands.

@@ -1,6 +1,8 @@
 #include "server/app/process.h"
 
+#include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <linux/capability.h>
 #include <malloc.h>
@@ -102,6 +104,30 @@ static char **environment_with(const char *variable)
     return copy;
 }
 
+/* Has an exec close all files but the standard streams: libraft opens its own without O_CLOEXEC.
+ * Returns false with errno set if that is not possible. */
+static bool close_files_on_exec(void)
+{
+    DIR *files = NULL;
+
+    if (close_range(STDERR_FILENO + 1, UINT_MAX, CLOSE_RANGE_CLOEXEC) == 0) {
+        return true;
+    }
+    files = opendir("/proc/self/fd"); /* Linux before 5.11, or a seccomp filter */
+    if (files == NULL) {
+        return false;
+    }
+    for (const struct dirent *e = readdir(files); e != NULL; e = readdir(files)) {
+        const long fd = strtol(e->d_name, NULL, 10);
+
+        if (fd > STDERR_FILENO) {
+            (void)fcntl((int)fd, F_SETFD, FD_CLOEXEC); /* fails only if it is closed by now */
+        }
+    }
+    (void)closedir(files);
+    return true;
+}
+
 void process_restart(const char *variable)
 {
     static const char self[] = "/proc/self/exe";
@@ -109,9 +135,7 @@ void process_restart(const char *variable)
     char path[PATH_MAX] = "";
 
     process_take_large_pages(true); /* the setting would outlast the exec */
-    /* libraft opens its files without O_CLOEXEC. */
-    (void)close_range(STDERR_FILENO + 1, UINT_MAX, CLOSE_RANGE_CLOEXEC);
-    if (environment != NULL) {
+    if (environment != NULL && close_files_on_exec()) {
         if (readlink(self, path, sizeof path - 1) > 0) {
             (void)execve(path, arguments, environment); /* so that the process keeps its name */
         }
