@@ -19,6 +19,8 @@ enum {
     HANDOVER_ELECTIONS = 2,  /* election timeouts that a leader change may take */
 };
 
+static const struct digest no_digest = { 0, 0 }; /* of a member: there is none to compare */
+
 /* Returns the timestamp of the cluster's first entry: the consensus of the wall clocks, or else
  * this node's own. */
 static struct instant first_stamp(const struct replica *r)
@@ -182,6 +184,10 @@ void upkeep_status_received(struct replica *r, unsigned member, const struct pee
     bool has_pending_read = s->question != r->status.members[member].question;
 
     status_record(&r->status, member, s, &now);
+    if (store_cluster_id(r->store) == 0) {
+        /* The peer may be of a replaced cluster, and not of the one that this node will join. */
+        r->status.members[member].digest = no_digest;
+    }
     contact_update(r, now.monotonic);
     clock_record_peer(&r->clock, s->cluster_time, now.monotonic);
     if (is_leader && s->has_majority && s->term == replica_term(r) &&
@@ -463,7 +469,8 @@ static void compare_digest(struct replica *r, struct member *m)
     struct digest own = { 0, 0 };
     bool was_same = m->has_same_digest || m->compared_index == 0;
 
-    if (m->applied_index == m->compared_index || !digest_after(r, m->applied_index, &own)) {
+    if (m->applied_index == m->compared_index || digest_equal(m->digest, no_digest) ||
+        !digest_after(r, m->applied_index, &own)) {
         return;
     }
     m->compared_index = m->applied_index;

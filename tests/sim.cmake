@@ -101,6 +101,8 @@ sim_test(leasehold-sim recovery ARGS --recovery --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim reply_before_restore ARGS --recovery --ipv6 4300174)
 # One node replaces the cluster, and the old ones return.
 sim_test(leasehold-sim successor ARGS --successor SEEDS 1 8)
+# A fenced node hears an old node, rejoins, and compares that node's digest with the new cluster's.
+sim_test(leasehold-sim successor ARGS --successor SEEDS 19 19)
 sim_test(leasehold-sim ipv6_successor ARGS --successor --ipv6 SEEDS 1 2)
 # Clients of the office have names, and whoever leads keeps a zone up to date.
 sim_test(leasehold-sim names ARGS --names SEEDS 1 6)
@@ -110,6 +112,7 @@ sim_test(leasehold-sim audit_office ARGS --audit --names --ipv6 SEEDS 1 2)
 # One of the first members is a witness.
 sim_test(leasehold-sim witness ARGS --witness SEEDS 1 12)
 sim_test(leasehold-sim witness_office ARGS --witness --office --ipv6 SEEDS 1 2)
+sim_test(leasehold-sim witness_successor ARGS --witness --successor SEEDS 1 4)
 # DHCPv6 beside IPv4.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)

@@ -71,6 +71,9 @@ void settled_check_clients(const struct world *w)
     if (event_counts()[EVENT_ROGUE_SERVER] > 0) {
         world_fail(w, "a node takes a member for a server outside the cluster");
     }
+    if (w->has_fences && event_counts()[EVENT_DIVERGED] > 0) {
+        world_fail(w, "a node reports that databases differ");
+    }
     check_waiting(w, false, SIM_POOL_FIRST, SIM_POOL_SIZE);
     if (lan_is_office(w->lan)) {
         check_waiting(w, true, SIM_UPPER_POOL_FIRST, SIM_UPPER_POOL_SIZE);
