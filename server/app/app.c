@@ -296,8 +296,7 @@ static void on_tick(uv_timer_t *timer)
 
 /* ---- Startup */
 
-/* Reads node.yaml and prints its errors. Returns 0 or an app_exit. */
-static int read_config(struct app *a)
+int app_read_config(const struct app *a, struct node_file **ret_file)
 {
     struct config_problems *problems = calloc(1, sizeof *problems);
     uint8_t *text = NULL;
@@ -308,7 +307,7 @@ static int read_config(struct app *a)
     if (r > 0) {
         (void)fprintf(stderr, "leasehold: %s: %s\n", a->config_path, strerror(r));
     } else if (r == 0) {
-        r = node_file_parse(bytes_of(text, n), problems, &a->file);
+        r = node_file_parse(bytes_of(text, n), problems, ret_file);
     }
     for (unsigned i = 0; problems != NULL && i < problems_kept(problems); i++) {
         char line[PROBLEM_LINE_MAX];
@@ -582,7 +581,7 @@ int app_serve(const char *config_path)
         log_warning("no-journal", "path=%s next=\"the log is on standard error\"", JOURNAL_PATH);
     }
 
-    int exit = read_config(&a);
+    int exit = app_read_config(&a, &a.file);
 
     exit = exit == 0 ? build(&a) : exit;
     if (exit != 0) {

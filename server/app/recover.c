@@ -47,7 +47,11 @@ static void recover(const struct app *a)
 
     app_list_members(a, members);
     if (recovery_replace(&node) != 0) {
-        log_error("recovery-failed", "node=%u next=\"the node starts as it was\"", c->node);
+        log_error(
+            "recovery-failed",
+            "node=%u next=\"the node starts with its old data, and renews no leases until it has "
+            "quorum\"",
+            c->node);
     }
 }
 
@@ -76,6 +80,28 @@ void app_recover_report(const struct app *a)
     }
 }
 
+/* Returns why the process must not restart, or NULL. A restart ends its renewals without quorum. */
+static const char *find_obstacle(const struct app *a)
+{
+    const struct node_config *running = &a->file->value;
+    struct node_file *file = NULL;
+    const char *obstacle = NULL;
+
+    if (replica_alone_ms(host_replica(a->host)) < REPLICA_ALONE_MS) {
+        return "a majority is back";
+    }
+    if (app_read_config(a, &file) != 0) {
+        obstacle = "node.yaml cannot be read, or has errors";
+    } else if (
+        file->value.node != running->node ||
+        strcmp(node_text(file->value.cluster), node_text(running->cluster)) != 0 ||
+        strcmp(node_text(file->value.data), node_text(running->data)) != 0) {
+        obstacle = "node.yaml now names another node, cluster or data directory";
+    }
+    (void)node_file_free(file);
+    return obstacle;
+}
+
 void app_recover_tick(struct app *a)
 {
     char request[sizeof variable + 16];
@@ -84,8 +110,15 @@ void app_recover_tick(struct app *a)
     if (!a->recovery.is_requested || ++a->n_recovery_ticks < ANSWER_TICKS) {
         return;
     }
-    if (replica_alone_ms(host_replica(a->host)) < REPLICA_ALONE_MS) {
-        log_error("recovery-failed", "node=%u reason=\"a majority is back\"", a->file->value.node);
+
+    const char *obstacle = find_obstacle(a);
+
+    if (obstacle != NULL) {
+        log_error(
+            "recovery-failed",
+            "node=%u reason=\"%s\" next=\"the node has not restarted, and runs as before\"",
+            a->file->value.node,
+            obstacle);
         a->recovery.is_requested = false;
         a->n_recovery_ticks = 0;
         return;

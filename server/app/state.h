@@ -133,6 +133,9 @@ int app_propose(void *data, struct proposal *p, const struct command *c, unsigne
 /* Lists the members of node.yaml. */
 void app_list_members(const struct app *a, struct replica_member members[MEMBERS_MAX]);
 
+/* Reads node.yaml and prints its errors. Returns 0 or an app_exit. */
+int app_read_config(const struct app *a, struct node_file **ret_file);
+
 /* recover.c: `leasehold recover` */
 int app_recover_open(struct app *a);          /* the first step of a start; 0 or an app_exit */
 void app_recover_report(const struct app *a); /* raises the event, if this start has recovered */

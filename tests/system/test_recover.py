@@ -2,6 +2,7 @@
 import glob
 import json
 import os
+import pathlib
 import socket
 import subprocess
 import time
@@ -65,8 +66,11 @@ def offer_for(client, wanted):
 
 
 def test_one_node_returns_from_a_power_cut_and_the_others_later():
-    """Node 1 misses two leases before the power fails. The settings have `conflict-detection: no`."""
+    """Node 1 misses two leases before the power fails. The settings have `conflict-detection: no`.
+    The old files and the new ones fit a small disk together."""
     with Lab(LEASEHOLD) as lab:
+        for node in lab.nodes.values():
+            lab.mount_small(os.path.join(node.folder, "data"), SMALL_DISK_MB)
         lab.start(network_with_names())
         survivor, *others = lab.nodes.values()
         desk = add_host(lab, "desk", "192.168.77.60")
@@ -143,6 +147,15 @@ def test_wrong_use_is_refused_and_changes_nothing():
             assert wait_for(lambda: status(node)["disk_nearly_full"])
             code, out = recover(node, "--yes")
             assert code == 1 and "nearly full" in out, out
+        assert wait_for(lambda: recover(node, "--dry-run")[0] == 0)
+        config = pathlib.Path(node.folder, "node.yaml")
+        good = config.read_text()
+        for text, reason in ((good + "nonsense: [\n", "has errors"), (good.replace("/data", "/other"), "names another")):
+            config.write_text(text)
+            code, out = recover(node, "--yes")
+            assert code == 1 and "has not recovered" in out and reason in node.log_text(), out
+        config.write_text(good)
+        assert "event=recovering" not in node.log_text()  # a restart would have ended its renewals
         node.kill()
         assert recover(node, "--yes")[0] == 3
         node.start()

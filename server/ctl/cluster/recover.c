@@ -192,8 +192,9 @@ static int wait_for_node(const struct ctl_line *line, long long before, struct n
         if (last_number(state->body) == before) {
             return ctl_fail(
                 CTL_REFUSED,
-                "the node has not recovered, and nothing was changed; its log says why: journalctl "
-                "-u leasehold -n 20");
+                "the node has not recovered, and keeps its data. If it has restarted, it renews no "
+                "leases until it has quorum. Its log says whether, and why: journalctl -u "
+                "leasehold -n 50");
         }
         if (has_quorum(line)) {
             return CTL_DONE;
