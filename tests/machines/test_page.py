@@ -65,3 +65,27 @@ def test_two_servers_and_a_witness_have_no_alert(machines, lab):
     for machine in machines:
         assert machine.sh("leasehold status --check").startswith("OK: ")
     print(first.sh("cat /etc/debian_version; leasehold node list"))
+
+
+def test_the_last_machine_recovers_under_the_unit(machines):
+    """The server replaces its own process twice, which the unit's filter of system calls must allow."""
+    page = Page("guides/QUICKSTART.md")
+    first, second, _ = machines
+    first.sh(page.block("leasehold init\n"))
+    for machine in machines[1:]:
+        machine.sh("apt-get install ./leasehold_*.deb")
+    for line in printed(first.sh(page.block("leasehold init --join"))):
+        first.sh(line)
+    assert wait_for(lambda: roles(first) == ["voter"] * 3, 60), second.log()
+    for machine in machines[1:]:
+        machine.sh("systemctl stop leasehold")
+    process = first.sh("systemctl show -P MainPID leasehold")
+    assert wait_for(lambda: first.try_("leasehold recover --dry-run") == 0, 60), first.log()
+    assert "is a cluster of its own" in first.sh("leasehold recover --yes")
+    first.sh("leasehold node rejoin 2; leasehold node rejoin 3")
+    for machine in machines[1:]:
+        machine.sh("systemctl start leasehold")
+    assert wait_for(lambda: roles(first) == ["voter"] * 3, 60), second.log()
+    assert first.sh("systemctl show -P MainPID leasehold") == process
+    for machine in machines:
+        assert machine.sh("systemctl show -P NRestarts leasehold").strip() == "0", machine.log()
