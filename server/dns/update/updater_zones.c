@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/hash.h"
+#include "base/own.h"
 #include "server/dns/update/updater_state.h"
 
 /* The updater's zones: finds each by an SOA query, polls its serial to detect a restore, and backs
@@ -387,18 +388,42 @@ static bool is_distinct(
     return true;
 }
 
+/* Returns true if the missing zone @t is in @list already, or with @is_one_each any that its server
+ * lacks. */
+static bool is_listed(
+    const struct ddns_failure *list, const struct ddns_failure *t, bool is_one_each)
+{
+    for (; list < t && t->is_missing; list++) {
+        if (list->is_missing && memcmp(&list->server, &t->server, sizeof t->server) == 0 &&
+            (is_one_each || bytes_equal(dns_name_bytes(&list->zone), dns_name_bytes(&t->zone)))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 unsigned updater_failures(
     const struct updater *u, struct instant now, struct ddns_failure *list, unsigned max)
 {
+    /* A server may lack a reverse zone for each /24, which must not crowd out other servers. */
+    static const struct {
+        bool is_reverse, is_missing, is_one_each;
+    } rounds[] = {
+        { .is_reverse = false },
+        { .is_missing = true },
+        { .is_reverse = true },
+        { .is_reverse = true, .is_missing = true, .is_one_each = true },
+        { .is_reverse = true, .is_missing = true },
+    };
     const struct updater_zone *z = NULL;
     unsigned n = 0;
 
-    for (unsigned round = 0; round < 4; round++) {
-        bool is_missing = round % 2 != 0;
+    for (unsigned i = 0; i < ARRAY_LENGTH(rounds); i++) {
+        bool is_missing = rounds[i].is_missing;
 
         TAILQ_FOREACH(z, &u->zones, all_link)
         {
-            if (n < max && z->is_reverse == (round >= 2) && z->is_current &&
+            if (n < max && z->is_reverse == rounds[i].is_reverse && z->is_current &&
                 (is_missing ? z->state == ZONE_MISSING : is_reported_failing(z, now))) {
                 list[n] = (struct ddns_failure){
                     .is_missing = is_missing,
@@ -406,7 +431,8 @@ unsigned updater_failures(
                     .server = z->upstream->servers[z->failed_index],
                     .result = z->result,
                 };
-                n += is_distinct(z, list, &list[n]);
+                n += is_distinct(z, list, &list[n]) &&
+                     !is_listed(list, &list[n], rounds[i].is_one_each);
             }
         }
     }
