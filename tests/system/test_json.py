@@ -153,4 +153,4 @@ def test_a_new_command_has_its_place_here():
 def test_the_keys_of_a_link_stand_in_the_schema_where_releases_have_them():
     links = json.loads(run("settings", "schema", "node").stdout)["properties"]["links"]
     assert {"interface", "network", "answer"} <= set(links["items"]["properties"])
-    assert links["anyOf"] == [{"enum": ["auto"]}, {"type": "array"}] and "type" not in links
+    assert links["anyOf"] == [{"enum": ["auto", "none"]}, {"type": "array"}] and "type" not in links

@@ -19,7 +19,7 @@ NET6, SPARE, SPARE6 = "2001:db8:77::/64", "192.168.77.9", "2001:db8:77::9"
 def settings(subnet: str = SUBNET, zone: str = ZONE, reserved: Any = None, reserved6: Any = None, **more: Any) -> str:
     """JSON is YAML, and leaves every blank where it is."""
     return json.dumps({"names": {"zone": zone, **more.pop("names", {})}, **more, "networks": [{
-        "name": "lan",
+        "name": "lan", "options": {"routers": ["192.168.77.254"], "domain-name-servers": ["192.168.77.254"]},
         "subnets": [{"subnet": subnet, "pools": [{"range": "192.168.77.100-192.168.77.199"}], "reservations": reserved or []}],
         "ipv6": {"subnets": [{"subnet": "2001:db8:77::/64"}], "delegation": [{"prefix": "2001:db8:8000::/36", "length": 56}],
                  "reservations": reserved6 or []}}]}, ensure_ascii=False)
