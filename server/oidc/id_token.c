@@ -200,20 +200,21 @@ static bool check_times(const json_t *claims, int64_t now_s, struct oidc_error *
     double issued_s = json_number_value(json_object_get(claims, "iat"));
     double valid_s = json_number_value(json_object_get(claims, "nbf"));
     double early_s = (issued_s > valid_s ? issued_s : valid_s) - (double)now_s;
+    bool has_expired = late_s > (double)ID_TOKEN_SKEW_S;
 
     if (!json_is_number(expiry)) {
         return oidc_fail(error, OIDC_PROVIDER, "the ID token has no expiry time (exp)");
     }
-    if (late_s <= ID_TOKEN_SKEW_S && early_s <= ID_TOKEN_SKEW_S) {
+    if (!has_expired && early_s <= (double)ID_TOKEN_SKEW_S) {
         return true;
     }
     return oidc_fail(
         error,
         OIDC_PROVIDER,
         "the ID token %s %.9g seconds%s; compare the clocks of this node and the provider",
-        late_s > ID_TOKEN_SKEW_S ? "expired" : "becomes valid in",
-        late_s > ID_TOKEN_SKEW_S ? late_s : early_s,
-        late_s > ID_TOKEN_SKEW_S ? " ago" : "");
+        has_expired ? "expired" : "becomes valid in",
+        has_expired ? late_s : early_s,
+        has_expired ? " ago" : "");
 }
 
 static bool check_claims(

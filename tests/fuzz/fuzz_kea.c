@@ -94,6 +94,18 @@ static void end(void)
     cluster_deinit(&cluster);
 }
 
+/* Returns a listening socket, and sets `address`. */
+static int listen_anywhere(void)
+{
+    int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+    /* Without a path the kernel chooses an abstract name. */
+    require(bind(fd, (struct sockaddr *)&address, sizeof(sa_family_t)) == 0);
+    require(listen(fd, 8) == 0);
+    require(getsockname(fd, (struct sockaddr *)&address, &n_address) == 0);
+    return fd;
+}
+
 static void begin(void)
 {
     struct http_options options = { .database = database, .gate = &gate };
@@ -116,11 +128,7 @@ static void begin(void)
     require(lease_cache_new(&leases, calls, database) == 0);
     options.calls = calls;
     options.leases = leases;
-    options.listen_fd_take = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    /* Without a path the kernel chooses an abstract name. */
-    require(bind(options.listen_fd_take, (struct sockaddr *)&address, sizeof(sa_family_t)) == 0);
-    require(listen(options.listen_fd_take, 8) == 0);
-    require(getsockname(options.listen_fd_take, (struct sockaddr *)&address, &n_address) == 0);
+    options.listen_fd_take = listen_anywhere();
     require(http_new(&http, &options) == 0);
     require(atexit(end) == 0);
 }
