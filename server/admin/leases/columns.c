@@ -209,7 +209,9 @@ struct lease_cell lease_cell_of(
 static size_t write_text(struct bytes b, char *out)
 {
     if (is_printable(b)) {
-        memcpy(out, b.at, b.n);
+        if (b.n > 0) { /* empty bytes may have no pointer */
+            memcpy(out, b.at, b.n);
+        }
         out[b.n] = '\0';
         return b.n;
     }
