@@ -111,6 +111,7 @@ sim_test(leasehold-sim audit ARGS --audit SEEDS 1 4)
 sim_test(leasehold-sim audit_office ARGS --audit --names --ipv6 SEEDS 1 2)
 # One of the first members is a witness.
 sim_test(leasehold-sim witness ARGS --witness SEEDS 1 12)
+sim_test(leasehold-sim removed_while_paused ARGS --witness 5000137)
 sim_test(leasehold-sim witness_office ARGS --witness --office --ipv6 SEEDS 1 2)
 sim_test(leasehold-sim witness_successor ARGS --witness --successor SEEDS 1 4)
 # DHCPv6 beside IPv4.

@@ -33,6 +33,15 @@ bool members_is_removed(unsigned number)
     return wanted[number].role == STORE_REMOVED;
 }
 
+void members_note_reply(struct world *w, unsigned number)
+{
+    for (unsigned i = 1; i <= w->n_nodes && members_is_removed(number); i++) {
+        w->has_removed_replied |= node_is_alive(w->nodes[i]) &&
+                                  store_role(node_store(w->nodes[i]), number) == STORE_REMOVED &&
+                                  store_role(node_store(w->nodes[number]), number) != STORE_REMOVED;
+    }
+}
+
 static bool is_voter(unsigned number)
 {
     return wanted[number].role == STORE_FIRST || wanted[number].role == STORE_VOTER;

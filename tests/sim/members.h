@@ -26,6 +26,10 @@ void members_check(const struct world *w);
 /* Returns true if the leader has the requested membership, and every member has a complete log. */
 bool members_are_settled(const struct world *w);
 
+/* Notes a reply of node @number to a client. One that was removed while it was paused or cut off
+ * may send an OFFER before it learns that, and is then rightly reported as a rogue server. */
+void members_note_reply(struct world *w, unsigned number);
+
 unsigned members_count(void);             /* returns the number of changes begun */
 bool members_is_removed(unsigned number); /* its removal was requested */
 

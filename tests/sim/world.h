@@ -85,6 +85,7 @@ struct world {
     int64_t run_ms; /* duration of the faults */
     /* A paused process later reads what has reached its host, even if the link was cut since. */
     bool has_buffers;
+    bool has_removed_replied; /* a node answered a client after its removal (members.h) */
     bool has_fences;       /* a recovery may replace the cluster (successor.h) */
     uint64_t successor_id; /* of the cluster that the last recovery made; 0: none */
     bool
