@@ -86,8 +86,8 @@ struct world {
     /* A paused process later reads what has reached its host, even if the link was cut since. */
     bool has_buffers;
     bool has_removed_replied; /* a node answered a client after its removal (members.h) */
-    bool has_fences;       /* a recovery may replace the cluster (successor.h) */
-    uint64_t successor_id; /* of the cluster that the last recovery made; 0: none */
+    bool has_fences;          /* a recovery may replace the cluster (successor.h) */
+    uint64_t successor_id;    /* of the cluster that the last recovery made; 0: none */
     bool
         is_replaced[SIM_NODES_MAX + 1]; /* its log is of such a cluster: unchecked; [0]: backup.c */
     bool detects_no_conflicts;          /* `conflict-detection: no` */
