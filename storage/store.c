@@ -398,8 +398,6 @@ bool store_is_dirty(const struct store *s)
     return s->in_transaction;
 }
 
-/* Must be fast: the event loop calls this twenty times a second, and answers no client
- * meanwhile. */
 void state_note_expiry(struct store *s, const struct lease_period *t, struct instant now)
 {
     if (t->state == LEASE_BOUND && !instant_before(now, t->expires_at)) {
@@ -412,6 +410,8 @@ bool store_hides_expiry(const struct store *s)
     return instant_before(s->meta.cluster_time, s->last_expiry);
 }
 
+/* Must be fast: the event loop calls this twenty times a second, and answers no client
+ * meanwhile. */
 unsigned store_expired(struct store *s, struct instant now, struct ip4 *out)
 {
     uint64_t n_slots = lease_table_slots(s->leases);
