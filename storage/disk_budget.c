@@ -23,7 +23,7 @@ struct disk_budget disk_budget_of(uint64_t n_leases)
 
     return (struct disk_budget){
         .segment = unit + SEGMENT_HEADS,
-        .log = at_most(2 * unit, LOG_MAX),
+        .log = at_most(4 * unit, LOG_MAX),
         .trailing = at_most(unit, TRAILING_MAX),
         .wal = at_most(4 * unit, WAL_MAX),
         .reserve = 4 * unit + RESERVE_BASE,

@@ -77,9 +77,19 @@ TEST(a_small_table_has_a_small_log_even_when_the_size_of_entries_jumps)
     struct log l = log_of(250);
 
     for (size_t size = 64; size <= LARGEST; size *= 32) {
-        assert_in_range(run_to_snapshot(&l, size) * size, MB / 2, 2 * MB);
+        assert_in_range(run_to_snapshot(&l, size) * size, MB, 4 * MB);
         assert_in_range(l.trailing * size, MB / 4, MB);
     }
+}
+
+TEST(renewals_cause_snapshots_no_more_often_in_a_small_table_than_in_a_large_one)
+{
+    enum { RENEWAL_BYTES = 96 };
+    struct log small = log_of(250);
+    struct log large = log_of(LOG_ROWS_SMALL);
+
+    assert_int_equal(
+        run_to_snapshot(&small, RENEWAL_BYTES), run_to_snapshot(&large, RENEWAL_BYTES));
 }
 
 TEST(a_storm_of_new_clients_causes_no_snapshot_by_the_budget)
@@ -139,6 +149,8 @@ int main(void)
         cmocka_unit_test(the_log_of_a_large_table_takes_no_more_than_its_bytes_for_each_row),
         cmocka_unit_test(large_entries_lower_both_limits),
         cmocka_unit_test(a_small_table_has_a_small_log_even_when_the_size_of_entries_jumps),
+        cmocka_unit_test(
+            renewals_cause_snapshots_no_more_often_in_a_small_table_than_in_a_large_one),
         cmocka_unit_test(a_storm_of_new_clients_causes_no_snapshot_by_the_budget),
         cmocka_unit_test(a_snapshot_that_has_failed_stays_due),
         cmocka_unit_test(entries_that_are_applied_during_a_snapshot_count_for_the_next),
