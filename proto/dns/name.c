@@ -7,6 +7,11 @@ struct bytes dns_name_bytes(const struct dns_name *name)
     return bytes_of(name->at, name->n);
 }
 
+bool dns_name_equal(const struct dns_name *a, const struct dns_name *b)
+{
+    return bytes_equal(dns_name_bytes(a), dns_name_bytes(b));
+}
+
 bool dns_name_make(struct bytes text, struct bytes parent, struct dns_name *ret_name)
 {
     struct writer w = writer_of(ret_name->at, sizeof ret_name->at);

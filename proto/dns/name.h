@@ -19,6 +19,7 @@ struct dns_name {
 };
 
 struct bytes dns_name_bytes(const struct dns_name *name);
+bool dns_name_equal(const struct dns_name *a, const struct dns_name *b);
 
 /* Builds the name @text (dotted labels) below @parent; an empty @parent is the root. Returns false
  * if a label is empty or too long, or the name is too long. */

@@ -6,7 +6,7 @@
 
 static bool is_same(const struct abandoned_zone *a, const struct abandoned_zone *b)
 {
-    return bytes_equal(dns_name_bytes(&a->zone), dns_name_bytes(&b->zone)) &&
+    return dns_name_equal(&a->zone, &b->zone) &&
            memcmp(&a->server, &b->server, sizeof a->server) == 0;
 }
 

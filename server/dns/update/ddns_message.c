@@ -274,7 +274,7 @@ static struct dns_name owner_of(const ldns_rr *rr)
 
 static bool is_name(struct dns_name a, struct dns_name b)
 {
-    return bytes_equal(dns_name_bytes(&a), dns_name_bytes(&b));
+    return dns_name_equal(&a, &b);
 }
 
 static uint32_t number_of(const ldns_rr *rr, size_t i)

@@ -114,7 +114,7 @@ bool known_targets_find(
 
     (void)dns_name_make(zone, (struct bytes){ 0 }, &name);
     for (const struct known_target *t = k->first; t != NULL; t = t->next) {
-        if (bytes_equal(dns_name_bytes(&t->target.zone), dns_name_bytes(&name)) &&
+        if (dns_name_equal(&t->target.zone, &name) &&
             (last == NULL || t->version > last->version)) {
             last = t;
         }

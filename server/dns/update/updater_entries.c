@@ -114,14 +114,13 @@ void entry_move(struct updater_entry *e, struct entry_list *to, bool is_first)
 struct updater_entry *entry_next_of_name(
     const struct updater *u, const struct updater_entry *e, uint32_t *cursor)
 {
-    struct bytes zone = dns_name_bytes(&e->row.target->zone);
     uint32_t number = 0;
 
     while ((number = row_index_next(&u->by_name, name_tag(u, &e->row), cursor)) != 0) {
         struct updater_entry *other = u->entries[number];
 
         if (other != e && bytes_equal(label_of(&other->row), label_of(&e->row)) &&
-            bytes_equal(dns_name_bytes(&other->row.target->zone), zone)) {
+            dns_name_equal(&other->row.target->zone, &e->row.target->zone)) {
             return other;
         }
     }

@@ -21,11 +21,6 @@ static struct updater_zone **bucket_of(struct updater *u, const struct dns_name 
     return &u->buckets[hash64(dns_name_bytes(name), u->seed) % ZONE_BUCKETS];
 }
 
-static bool has_name(const struct updater_zone *z, const struct dns_name *name)
-{
-    return bytes_equal(dns_name_bytes(&z->name), dns_name_bytes(name));
-}
-
 static bool has_upstream(const struct updater_zone *z, const struct ddns_upstream *upstream)
 {
     return z->upstream == upstream || memcmp(z->upstream, upstream, sizeof *upstream) == 0;
@@ -54,7 +49,7 @@ bool zone_is_current(const struct updater *u, const struct updater_zone *z)
         const struct ddns_target *t = u->targets[i];
 
         if (z->is_reverse ? has_upstream(z, &t->reverse)
-                          : has_name(z, &t->zone) && has_upstream(z, &t->forward)) {
+                          : dns_name_equal(&z->name, &t->zone) && has_upstream(z, &t->forward)) {
             return true;
         }
     }
@@ -70,8 +65,8 @@ struct updater_zone *zone_get(
     struct updater_zone **bucket = bucket_of(u, name);
     struct updater_zone *z = *bucket;
 
-    while (z != NULL &&
-           !(has_name(z, name) && has_upstream(z, upstream) && z->is_reverse == is_reverse)) {
+    while (z != NULL && !(dns_name_equal(&z->name, name) && has_upstream(z, upstream) &&
+                          z->is_reverse == is_reverse)) {
         z = z->next;
     }
     if (z != NULL) {
@@ -296,8 +291,7 @@ static void found(
     int64_t share_ms = z->is_reverse ? (int64_t)u->n_zones * SOA_POLL_SHARE_MS : 0;
 
     if (z->state == ZONE_FOUND) {
-        z->wants_compare |= is_restored(z, a->serial, now) ||
-                            !bytes_equal(dns_name_bytes(&z->apex), dns_name_bytes(&a->zone));
+        z->wants_compare |= is_restored(z, a->serial, now) || !dns_name_equal(&z->apex, &a->zone);
         zone_worked(u, z, false, now);
     } else {
         if (z->state == ZONE_MISSING) {
@@ -395,7 +389,7 @@ static bool is_listed(
 {
     for (; list < t && t->is_missing; list++) {
         if (list->is_missing && memcmp(&list->server, &t->server, sizeof t->server) == 0 &&
-            (is_one_each || bytes_equal(dns_name_bytes(&list->zone), dns_name_bytes(&t->zone)))) {
+            (is_one_each || dns_name_equal(&list->zone, &t->zone))) {
             return true;
         }
     }
