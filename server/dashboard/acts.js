@@ -107,7 +107,8 @@ const byHand = (m) => reservationsOf(m).filter((r) => r.origin === "command");
 
 const fixedByHand = (m) => byHand(m).filter(reservedOf);
 
-// Keeps a reservation for its host name, unless it is for IPv6 alone and one for IPv4 gives the same name.
+// Keeps a reservation for its host name, unless it is for IPv6 alone and one for IPv4 gives the
+// same name.
 function unfixOne(m, r) {
   const isCopy = r.families === "ipv6" && m.reservations.some((other) => other.families !== "ipv6" && other.hostname === r.hostname);
   return change(r, r.hostname && m.seen_at && !isCopy && { address: "", address6: "", prefixes: "" });

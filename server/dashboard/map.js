@@ -18,7 +18,8 @@ export async function askMap(name, query = {}) {
 
 export const addressCells = ({ from, cells }) => [...cells].map((c, i) => ({ address: toText(toNumber(from) + i), state: LETTERS[c] }));
 
-/** @type {(used: number, free: number) => string} the state of a block: the fuller, the stronger its colour */
+// Returns the state of a block: the fuller, the stronger its colour.
+/** @type {(used: number, free: number) => string} */
 export const shadeOf = (used, free) => (used ? (used >= free ? "used" : used * 4 >= free ? "quiet" : "few") : free ? "free" : "out");
 
 // Makes a square of each block.
