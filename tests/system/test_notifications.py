@@ -147,7 +147,7 @@ def a_receiver_hangs():
         assert client.obtain()
         client.close()
         message = c.expect("New client in lan", 30)
-        vendor = " (Raspberry Pi Foundation)" if os.path.exists("/usr/share/ieee-data/oui.csv") else ""
+        vendor = " (Raspberry Pi)" if os.path.exists("/usr/share/ieee-data/oui.csv") else ""
         assert message.text == f"New client in lan: `my-phone`, {client.address}, MAC address b8:27:eb:01:02:03{vendor}."
         assert (message.items[0]["name"], message.items[0]["address"]) == ("my-phone", client.address)
 

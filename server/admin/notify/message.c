@@ -364,7 +364,7 @@ static void put_event(struct strbuf *t, const json_t *event)
             "%s\n",
             phrase_write(
                 "New client in {network}: [{name}, ]{address}[, MAC address {hw_address}][ "
-                "({maker})].",
+                "({vendor})].",
                 values,
                 line));
     } else {
@@ -388,7 +388,7 @@ static struct notification_item item_of_event(const struct message_context *c, c
         .mac = copy(c, member_text(event, "hw_address")),
         .address = copy(c, member_text(event, "address")),
         .name = copy(c, name[0] != '\0' ? name : member_text(event, "hostname")),
-        .vendor = copy(c, member_text(event, "maker")),
+        .vendor = copy(c, member_text(event, "vendor")),
     };
 }
 

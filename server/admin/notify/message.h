@@ -18,7 +18,7 @@ struct message_context {
 struct notification message_of_alerts(
     const struct message_context *c, const struct schedule_batch *batch);
 
-/* One line for each of @events, an array of event_values() with the client's `name` and `maker`.
+/* One line for each of @events, an array of event_values() with the client's `name` and `vendor`.
  * They are the first of @n_total. */
 struct notification message_of_events(
     const struct message_context *c, const json_t *events, uint64_t n_total);

@@ -193,7 +193,7 @@ TEST(names_of_clients_are_quoted)
 {
     json_t *events = parse(
         "[{'kind': 'new-client', 'network': 'lan', 'address': '10.0.0.9', 'name': 'a.b\\n@all',"
-        "  'hw_address': '02:00:00:00:00:01', 'maker': 'Acme'},"
+        "  'hw_address': '02:00:00:00:00:01', 'maker': 'Acme Inc.', 'vendor': 'Acme'},"
         " {'kind': 'bound', 'address': '10.0.0.9', 'hostname': 'c.d'}]");
 
     load("{'rogue_servers': [{'network': 'lan', 'server': '10.0.0.66', 'n_clients': 1,"
