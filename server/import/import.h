@@ -28,6 +28,7 @@ struct import_options {
     struct import_extra_file
         extra_files[IMPORT_EXTRA_FILES_MAX]; /* further files, if the format takes several */
     const char *why_no_names;                /* why DNS names are not imported; NULL: they are */
+    bool without_kea_ids;                    /* the cluster's feature level is too low for them */
     const char *keys_file;                   /* file that will receive the TSIG secrets; or NULL */
 };
 

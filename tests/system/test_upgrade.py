@@ -83,6 +83,16 @@ def test_an_import_leaves_out_the_names_that_the_cluster_cannot_take(lab):
     assert "zone: office.example" in lab.nodes[1].ctl("import", "dnsmasq", old, "--names", "yes")
 
 
+def test_an_import_leaves_out_the_ids_of_kea_that_the_cluster_cannot_take(lab):
+    old, new = os.path.join(lab.folder, "kea.json"), os.path.join(lab.folder, "of-kea.yaml")
+    with open(old, "w") as f:
+        json.dump({"Dhcp4": {"subnet4": [{"id": 7, "subnet": "192.168.77.0/24"}, {"id": 9, "subnet": "10.9.0.0/24"}]}}, f)
+    told = json.loads(lab.nodes[1].ctl("import", "kea", old, "--json", "--output", new))
+    [note] = [note["text"] for note in told["notes"] if "kea-id" in note["text"]]
+    assert "import again after leasehold upgrade finish" in note and "kea-id" not in told["settings"]
+    lab.nodes[1].ctl("settings", "apply", new, "--dry-run")
+
+
 def test_one_node_after_the_other_gets_the_new_program_under_load(lab):
     loads = load_on(lab, lab.add_client("upgrade", "02:00:00:00:dd:20"))
     first, second, third = lab.nodes.values()
@@ -100,6 +110,10 @@ def test_one_node_after_the_other_gets_the_new_program_under_load(lab):
     assert wait_for(lambda: levels(lab) == {1: HIGHEST, 2: HIGHEST, 3: HIGHEST})
     assert status(second)["feature_level"] == 1
     assert "leasehold upgrade finish" in refusal(first, "lease", "release", address)
+    with_id = os.path.join(lab.folder, "with-id.yaml")
+    with open(with_id, "w") as f:
+        f.write("networks: [{name: lan, subnets: [{subnet: 192.168.77.0/24, kea-id: 7}]}]\n")
+    assert "leasehold upgrade finish" in refusal(first, "settings", "apply", with_id)
     assert "leasehold upgrade finish" in second.ctl("status")
     assert f"at feature level {HIGHEST}" in third.ctl("upgrade", "finish")
     assert "already" in first.ctl("upgrade", "finish")

@@ -194,29 +194,33 @@ static int read_older_leases(const char *path, uint8_t **ret_text, struct bytes 
                        path);
 }
 
-/* Returns true if a node answers, and its cluster's feature level is too low for DNS names. */
-static bool is_below_names(const struct ctl_line *line)
+/* Returns the feature level that imported settings must not exceed: that of the cluster, if a node
+ * answers. */
+static unsigned level_for_settings(const struct ctl_line *line)
 {
     struct node_response answer;
     json_int_t level = 0;
 
-    if (node_get_status(ctl_socket(line), NODE_QUIET, &answer) == CTL_DONE) {
+    if (line->command->run == ctl_import &&
+        node_get_status(ctl_socket(line), NODE_QUIET, &answer) == CTL_DONE) {
         level = json_integer_value(json_object_get(answer.body, "feature_level"));
         node_response_deinit(&answer);
     }
-    return level > 0 && level < LEVEL_OF_NAMES;
+    return level > 0 ? (unsigned)level : level_highest();
 }
 
-/* Decides whether the import includes DNS names. Returns the exit code. */
-static int choose_names(const struct ctl_line *line, struct import_options *options)
+/* Decides whether the import includes DNS names and Kea's subnet ids. Returns the exit code. */
+static int choose_features(const struct ctl_line *line, struct import_options *options)
 {
     const char *given = line->values[CTL_OPTION_NAMES];
+    unsigned level = level_for_settings(line);
 
+    options->without_kea_ids = level < LEVEL_OF_KEA_ID;
     if (given != NULL && strcmp(given, "no") == 0) {
         options->why_no_names = "you said --names no";
     } else if (given != NULL && strcmp(given, "yes") != 0) {
         return ctl_fail(CTL_USAGE, "--names: expected yes or no");
-    } else if (given == NULL && line->command->run == ctl_import && is_below_names(line)) {
+    } else if (given == NULL && level < LEVEL_OF_NAMES) {
         options->why_no_names = "the cluster's feature level is too low for them; import again "
                                 "after leasehold upgrade finish, or with --names yes";
     }
@@ -262,7 +266,7 @@ int import_file_read(
     int exit = CTL_DONE;
 
     if (!are_maps(line) || !import_is_charset(options.charset) ||
-        choose_names(line, &options) != CTL_DONE) {
+        choose_features(line, &options) != CTL_DONE) {
         return CTL_USAGE;
     }
     exit = format == lease_format_by_name("kea")

@@ -235,8 +235,16 @@ static const char *take_id(struct kea_import *in, struct tree *o)
             text);
         return NULL;
     }
+    if (in->options->without_kea_ids && in->subnet_ids.n == 0) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            0,
+            "the subnets get other ids in Kea's API: the cluster's feature level is too low for "
+            "kea-id; to keep them, import again after leasehold upgrade finish");
+    }
     name_index_put(&in->subnet_ids, &in->plan->arena, text, o);
-    return text;
+    return in->options->without_kea_ids ? NULL : text;
 }
 
 static void take_subnet(
