@@ -1,5 +1,6 @@
 """Kea's control API: reservations and subnets, which Debian's Kea has no commands for; errors and roles; and failover."""
 import base64
+import csv
 import http.client
 import json
 import os
@@ -235,6 +236,45 @@ def test_what_cannot_be_kept_is_refused_by_name(node, change, named):
 def test_a_reservation_of_the_settings_stays(node):
     assert "settings edit" in ask(node, "reservation-del", {"subnet-id": 7, "ip-address": "192.168.77.8"}, 1)
     assert "settings edit" in ask(node, "reservation-update", {"reservation": GOOD | {"hw-address": "02:00:00:00:00:99"}}, 1)
+
+
+def test_an_identifier_of_several_reservations_changes_none(node):
+    """Two switches have a port of the same name, and Kea's form shows only that."""
+    ports = [{"circuit-id": "port1", "remote-id": f"switch{n}", "address": f"192.168.77.4{n}"} for n in (1, 2)]
+    for port in ports:
+        assert ask_for_text(node, "POST", "/v1/reservations", json.dumps(port))[0] == 200
+    before = index(node)
+    got = ask(node, "reservation-get", {"subnet-id": 7, "ip-address": "192.168.77.42"})
+    key = {"subnet-id": 7, "identifier-type": "circuit-id", "identifier": got["circuit-id"]}
+    assert "several" in ask(node, "reservation-update", {"reservation": got | {"ip-address": "192.168.77.43"}}, 1)
+    assert "several" in ask(node, "reservation-del", key, 1)
+    assert index(node) == before
+    ask(node, "reservation-del", {"subnet-id": 7, "ip-address": "192.168.77.42"})
+    ask(node, "reservation-del", key)
+
+
+def test_a_client_keeps_its_ipv4_address_when_the_ipv6_part_is_taken_away(node):
+    client = RawClient(node.lab, node.lab.add_client("dual", "02:00:00:00:aa:07"), mac=bytes([2, 0, 0, 0, 4, 1]))
+    both = {"hw-address": client.mac.hex(":"), "duid": "00:04:01:02", "address": "192.168.77.44", "address6": f"{LAN6}::44"}
+    assert ask_for_text(node, "POST", "/v1/reservations", json.dumps(both))[0] == 200
+    got = ask(node, "reservation-get", {"subnet-id": 7, "ip-address": both["address6"]}, family=6)
+    ask(node, "reservation-update", {"reservation": got | {"ip-addresses": []}}, family=6)
+    assert stored(node, both["address"]) == {"hw-address": both["hw-address"], "address": both["address"]}
+    assert client.obtain().yiaddr == both["address"]
+    client.close()
+
+
+def test_exports_for_kea_have_the_ids_of_its_api(node):
+    client = RawClient(node.lab, node.lab.add_client("export", "02:00:00:00:aa:08"), mac=bytes([2, 0, 0, 0, 0, 0x99]))
+    assert client.obtain()
+    client.close()
+    for family, flags in ((4, []), (6, ["--ipv6"])):
+        [config] = json.loads(node.ctl("settings", "export", "kea", *flags)).values()
+        exported = {s["subnet"]: s["id"] for n in config["shared-networks"] for s in n[f"subnet{family}"]}
+        assert exported == ids(node, family)
+        rows = csv.DictReader(node.ctl("lease", "export", "--format", "kea", *flags).splitlines())
+        listed = {(lease["ip-address"], lease["subnet-id"]) for lease in ask(node, f"lease{family}-get-all", family=family)["leases"]}
+        assert listed <= {(row["address"], int(row["subnet_id"])) for row in rows}
 
 
 def test_other_commands_name_our_way(node):

@@ -12,6 +12,7 @@
 #include "server/ctl/output/table.h"
 #include "server/import/export/export.h"
 #include "server/rows/member.h"
+#include "storage/settings/kea_id.h"
 
 struct bytes lease_export_octets(
     const json_t *lease, const char *key, uint8_t buffer[LEASE_EXPORT_OCTETS_MAX])
@@ -53,19 +54,35 @@ static const char kea_header[] =
     "address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,state,"
     "user_context\n";
 
-unsigned lease_export_subnet_id(struct lease_export *e, const char *subnet)
+static uint32_t next_free_id(const struct lease_export *e)
+{
+    uint32_t id = e->n_subnets + 1;
+
+    for (unsigned i = 0; i < e->n_subnets;) {
+        bool is_taken = e->ids[i] == id;
+
+        id += is_taken;
+        i = is_taken ? 0 : i + 1;
+    }
+    return id;
+}
+
+uint32_t lease_export_subnet_id(struct lease_export *e, const char *subnet, uint32_t id)
 {
     for (unsigned i = e->n_subnets; i > 0; i--) {
         if (strcmp(e->subnets[i - 1], subnet) == 0) {
-            return i;
+            return e->ids[i - 1];
         }
     }
-    if (e->n_subnets < EXPORT_SUBNETS_MAX) {
-        e->subnets[e->n_subnets] = strdup(subnet);
-        e->n_subnets += e->subnets[e->n_subnets] != NULL;
-        return e->n_subnets;
+
+    char *copy = e->n_subnets < EXPORT_SUBNETS_MAX ? strdup(subnet) : NULL;
+
+    if (copy == NULL) {
+        return 0;
     }
-    return 0;
+    e->subnets[e->n_subnets] = copy;
+    e->ids[e->n_subnets] = id != 0 ? id : next_free_id(e);
+    return e->ids[e->n_subnets++];
 }
 
 unsigned lease_export_kea_state(const json_t *lease)
@@ -88,7 +105,7 @@ long long lease_export_kea_times(FILE *to, const json_t *lease)
 
 static bool write_kea(struct lease_export *e, const json_t *lease)
 {
-    unsigned id = lease_export_subnet_id(e, member_text(lease, "subnet"));
+    unsigned id = lease_export_subnet_id(e, member_text(lease, "subnet"), 0);
 
     (void)fprintf(e->to, "%s,%s,", member_text(lease, "address"), member_text(lease, "hw_address"));
     lease_export_colons(e->to, member_text(lease, "client_id"));
@@ -98,11 +115,12 @@ static bool write_kea(struct lease_export *e, const json_t *lease)
     return id > 0;
 }
 
-/* Numbers the subnets as `settings export kea` does, in the order of their addresses. */
+/* Numbers the subnets as `settings export kea` does. */
 static void number_subnets(struct lease_export *e)
 {
     const struct subnet *subnets[SUBNETS_MAX];
     unsigned n = e->settings == NULL ? 0 : export_subnets(e->settings, subnets, SUBNETS_MAX);
+    bool keeps_ids = n > 0 && export_keeps_kea_ids(e->settings);
 
     for (unsigned i = 0; i < n; i++) {
         char text[IP4_TEXT_MAX];
@@ -114,7 +132,7 @@ static void number_subnets(struct lease_export *e)
             "%s/%u",
             ip4_format(subnets[i]->prefix.network, text),
             subnets[i]->prefix.length);
-        (void)lease_export_subnet_id(e, prefix);
+        (void)lease_export_subnet_id(e, prefix, keeps_ids ? kea_id_of_subnet(subnets[i]) : 0);
     }
 }
 
@@ -347,7 +365,7 @@ static bool take(void *data, const json_t *lease)
 static void print_subnets(const struct lease_export *e)
 {
     for (unsigned i = 0; i < e->n_subnets; i++) {
-        (void)fprintf(stderr, "subnet_id %u is %s\n", i + 1, e->subnets[i]);
+        (void)fprintf(stderr, "subnet_id %u is %s\n", e->ids[i], e->subnets[i]);
     }
 }
 

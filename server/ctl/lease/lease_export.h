@@ -14,8 +14,9 @@ struct lease_export {
     FILE *to;
     uint64_t n;
     unsigned n_subnets;
-    char *subnets[EXPORT_SUBNETS_MAX]; /* index + 1 is Kea's subnet_id */
-    const struct settings *settings;   /* the active ones, for the subnet ids; or NULL */
+    char *subnets[EXPORT_SUBNETS_MAX];
+    uint32_t ids[EXPORT_SUBNETS_MAX]; /* Kea's subnet_id of each */
+    const struct settings *settings;  /* the active ones, for the subnet ids; or NULL */
 };
 
 enum { LEASE_EXPORT_OCTETS_MAX = 256 };
@@ -36,9 +37,9 @@ void lease_export_colons(FILE *to, const char *hex);
 
 /* --- Kea --- */
 
-/* Returns Kea's subnet_id for @subnet, counted from 1; a new subnet gets the next one. Returns 0
- * when out of memory, or if there are too many. */
-unsigned lease_export_subnet_id(struct lease_export *e, const char *subnet);
+/* Returns Kea's subnet_id for @subnet. A new subnet gets @id, or if that is 0 the next free one.
+ * Returns 0 when out of memory, or if there are too many. */
+uint32_t lease_export_subnet_id(struct lease_export *e, const char *subnet, uint32_t id);
 
 unsigned lease_export_kea_state(const json_t *lease);
 

@@ -5,6 +5,7 @@
 #include "server/ctl/lease/lease_export.h"
 #include "server/import/export/export.h"
 #include "server/rows/member.h"
+#include "storage/settings/kea_id.h"
 
 /* Writes IPv6 leases in the formats of Kea and ISC dhcpd, for `leasehold lease export`. */
 
@@ -27,6 +28,7 @@ static long long preferred_of(long long valid)
 
 void lease_export_begin_kea6(struct lease_export *e)
 {
+    bool keeps_ids = e->settings != NULL && export_keeps_kea_ids(e->settings);
     char text[PREFIX6_TEXT_MAX];
 
     (void)fputs(
@@ -34,10 +36,12 @@ void lease_export_begin_kea6(struct lease_export *e)
         "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source\n",
         e->to);
     for (unsigned i = 0; e->settings != NULL && i < e->settings->n_networks; i++) {
+        const struct network *n = &e->settings->networks[i];
         struct prefix6 subnet;
 
-        for (unsigned k = 0; export_subnet6(&e->settings->networks[i], k, &subnet); k++) {
-            (void)lease_export_subnet_id(e, prefix6_format(subnet, text));
+        for (unsigned k = 0; export_subnet6(n, k, &subnet); k++) {
+            (void)lease_export_subnet_id(
+                e, prefix6_format(subnet, text), keeps_ids ? kea_id_of_subnet6(n, k) : 0);
         }
     }
 }
@@ -64,7 +68,7 @@ bool lease_export_kea6(struct lease_export *e, const json_t *lease)
     const char *source = member_text(lease, "hw_source");
     const char *duid = member_text(lease, "duid");
     char subnet[PREFIX6_TEXT_MAX];
-    unsigned id = lease_export_subnet_id(e, subnet_of(e, lease, subnet));
+    unsigned id = lease_export_subnet_id(e, subnet_of(e, lease, subnet), 0);
     long long lifetime = 0;
 
     (void)fprintf(e->to, "%s,", member_text(lease, "address"));

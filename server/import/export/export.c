@@ -262,6 +262,23 @@ static int by_prefix(const void *a, const void *b)
     return left < right ? -1 : left > right;
 }
 
+bool export_keeps_kea_ids(const struct settings *settings)
+{
+    bool has_id = false;
+
+    for (unsigned i = 0; i < settings->n_networks && !has_id; i++) {
+        const struct network *n = &settings->networks[i];
+
+        for (unsigned k = 0; k < n->n_subnets; k++) {
+            has_id = has_id || n->subnets[k].kea_id != 0;
+        }
+        for (unsigned k = 0; k < n->ipv6.n_subnets; k++) {
+            has_id = has_id || n->ipv6.subnets[k].kea_id != 0;
+        }
+    }
+    return has_id;
+}
+
 unsigned export_subnets(
     const struct settings *settings, const struct subnet **ret_subnets, unsigned max)
 {

@@ -35,8 +35,12 @@ void export_dhcpd_string(FILE *to, struct bytes value);
 /* Returns what dhcpd calls the hardware @type, or NULL. */
 const char *export_dhcpd_hardware(uint8_t type);
 
-/* Lists at most @max subnets, sorted by address. The position in this list, from 1, is the subnet's
- * id in Kea. Returns their number. */
+/* Returns true if some subnet has a `kea-id`. Then all are exported with the ids that they have in
+ * Kea's control API. Otherwise they are counted from 1. */
+bool export_keeps_kea_ids(const struct settings *settings);
+
+/* Lists at most @max subnets by address, the order in which they are counted. Returns their
+ * number. */
 unsigned export_subnets(
     const struct settings *settings, const struct subnet **ret_subnets, unsigned max);
 

@@ -5,6 +5,7 @@
 #include "server/config/settings_options.h"
 #include "server/import/export/ipv6.h"
 #include "server/import/export/kea_parts.h"
+#include "storage/settings/kea_id.h"
 #include "storage/settings/network6.h"
 
 /* Export of the settings as a kea-dhcp6 configuration. */
@@ -317,12 +318,14 @@ static json_t *write_host(
 }
 
 static json_t *write_subnet(
-    struct kea6_export *e, const struct network *n, const struct subnet6 *s, bool is_first)
+    struct kea6_export *e, const struct network *n, const struct subnet6 *s, unsigned index)
 {
-    json_t *o = json_pack(
-        "{s:i, s:s}", "id", (int)++e->n_subnets, "subnet", export_prefix6(e->plan, s->prefix));
+    json_int_t id =
+        export_keeps_kea_ids(e->settings) ? kea_id_of_subnet6(n, index) : ++e->n_subnets;
+    json_t *o = json_pack("{s:I, s:s}", "id", id, "subnet", export_prefix6(e->plan, s->prefix));
     json_t *hosts = json_array();
     const struct reservation *r = NULL;
+    bool is_first = index == 0;
 
     to_kea_set_times6(o, &s->times);
     to_kea_set_list(o, "option-data", write_options(e->plan, s->options));
@@ -393,8 +396,7 @@ static json_t *write_network(struct kea6_export *e, const struct network *n)
     to_kea_set_list(o, "option-data", options);
     for (unsigned i = 0; export_subnet6(n, i, &made.prefix); i++) {
         (void)json_array_append_new(
-            subnets,
-            write_subnet(e, n, i < n->ipv6.n_subnets ? &n->ipv6.subnets[i] : &made, i == 0));
+            subnets, write_subnet(e, n, i < n->ipv6.n_subnets ? &n->ipv6.subnets[i] : &made, i));
     }
     if (json_array_size(subnets) == 0) {
         export_note_unsupported(e->plan, n, "IPv6 without a subnet");

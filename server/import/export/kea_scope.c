@@ -1,6 +1,7 @@
 #include "proto/settings_codec.h"
 #include "server/config/settings_options.h"
 #include "server/import/export/kea_parts.h"
+#include "storage/settings/kea_id.h"
 
 /*
  * Export of networks, subnets, pools and reservations for kea-dhcp4.
@@ -237,6 +238,9 @@ static unsigned id_of(const struct kea_export *e, const struct subnet *s)
 {
     unsigned id = 1;
 
+    if (export_keeps_kea_ids(e->settings)) {
+        return kea_id_of_subnet(s);
+    }
     for (unsigned i = 0; i < e->settings->n_networks; i++) {
         const struct network *n = &e->settings->networks[i];
 
