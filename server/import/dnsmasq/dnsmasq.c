@@ -382,6 +382,23 @@ static void fill_in_all(struct dnsmasq_import *in)
     }
 }
 
+/* A host with several MAC addresses is in the list once for each. */
+static void note_ipv4_hosts(struct dnsmasq_import *in)
+{
+    char address[IP4_TEXT_MAX];
+
+    for (const struct plan_reservation *r = plan_reversed(in->hosts); r != NULL; r = r->next) {
+        if (!ip4_is_any(r->address) && (r->next == NULL || r->next->line != r->line)) {
+            plan_note(
+                in->plan,
+                PLAN_LEFT_OUT,
+                r->line,
+                "the IPv4 address %s of a host: no IPv4 range is imported",
+                ip4_format(r->address, address));
+        }
+    }
+}
+
 int import_dnsmasq_lines(
     struct plan *p, struct dnsmasq_line *lines, const struct import_options *options)
 {
@@ -418,8 +435,10 @@ int import_dnsmasq_lines(
     dnsmasq_resolve_tags(&in);
     dnsmasq_make_known(&in);
     dnsmasq_take_ipv6(&in);
-    if (in.pools != NULL || in.ranges6 == NULL) { /* else the hosts are for DHCPv6 only */
+    if (in.pools != NULL || in.ranges6 == NULL) {
         plan_distribute_hosts(p, in.hosts, in.is_known_used);
+    } else { /* the hosts are for DHCPv6 only */
+        note_ipv4_hosts(&in);
     }
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;
 }
