@@ -194,6 +194,16 @@ def test_a_record_is_changed_where_it_is_written_unless_somebody_was_faster(lab,
     page.sees("ns1.lab.internal", "The nodes answer. The settings give clients no DNS server")
 
 
+def test_the_page_does_not_claim_that_nodes_answer_if_none_was_asked(lab, page):
+    """So it is with `names: {listen: none}` on a single node."""
+    page.driver.execute_script("""
+        const real = fetch, none = { name: "laptop.lab.internal", results: [] };
+        window.fetch = (path, how) => (path.includes("/check") ? Promise.resolve(Response.json(none)) : real(path, how));""")
+    page.press("Test again")
+    page.sees("No node is tested.")
+    page.enter(lab.node, "admin", "names")
+
+
 def test_with_ddns_the_server_is_tested_and_its_alert_is_shown(lab, page):
     apply_settings(lab, f"names: {{zone: {ZONE}, server: {PRIMARY}, key: none, reverse: no}}\n{SETTINGS}")
     page.sees(f"The nodes send the names in {ZONE} to {PRIMARY}.", "not in DNS", f"DDNS updates of {ZONE} are failing")

@@ -210,6 +210,19 @@ def test_a_client_keeps_the_host_name_of_its_ipv4_reservation(lab, page):
     assert added(lab) == []
 
 
+@pytest.mark.parametrize("key, value, last", [("client-id", "ff000000010004aa01", "11"), ("duid", "0004aa02", "12")])
+def test_a_reservation_of_only_a_host_name_gets_the_address(lab, page, key, value, last):
+    mac, client_id = f"02:00:00:00:60:{last}", value if key == "client-id" else f"ff00000001{value}"
+    named = {"subnet": "192.168.77.0/24", key: value, "hostname": f"host{last}"}
+    path = "reservations/" + ask(lab, "reservations", "POST", named)["id"]
+    address = obtain4(lab, mac, "unnamed", [(61, bytes.fromhex(client_id))])
+    page.go(f"machine/{mac}")
+    page.press("Make static")
+    page.sees("permanently.")
+    assert [(r["address"], r["hostname"]) for r in added(lab)] == [(address, named["hostname"])]
+    ask(lab, path, "DELETE")
+
+
 def test_nothing_is_reserved_if_one_lease_cannot_be(lab, page):
     page.go(f"machine/{NAS}")
     page.tab_to("Make static")
