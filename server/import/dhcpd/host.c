@@ -71,10 +71,16 @@ struct addresses {
 static void take_addresses(
     struct dhcpd_import *in, struct dhcpd_statement *s, struct addresses *addresses)
 {
-    for (unsigned i = 1; i < s->n_words && addresses->n < PLAN_ITEMS_MAX; i++) {
+    for (unsigned i = 1; i < s->n_words; i++) {
+        if (strcmp(s->words[i], ",") == 0) {
+            continue;
+        }
+        if (!plan_has_room(in->plan, addresses->n, s->line, s->words[i])) {
+            return;
+        }
         if (ip4_parse(s->words[i], &addresses->at[addresses->n])) {
             addresses->n++;
-        } else if (strcmp(s->words[i], ",") != 0) {
+        } else {
             plan_note(
                 in->plan,
                 PLAN_LEFT_OUT,

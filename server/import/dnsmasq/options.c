@@ -274,7 +274,8 @@ static unsigned items_of(
     bool is_lacking = false;
     unsigned n = 0;
 
-    for (unsigned i = h->first; i < l->n && n < PLAN_ITEMS_MAX; i++) {
+    for (unsigned i = h->first; i < l->n && plan_has_room(in->plan, n, l->line, l->items[i].text);
+         i++) {
         const char *own =
             is_own(l->items[i].text) ? dnsmasq_own_address(in, NULL) : l->items[i].text;
 

@@ -98,7 +98,9 @@ static void give(
     struct ip6 address;
 
     given.items = items;
-    for (unsigned i = o->first; i < o->line->n && given.n_items < PLAN_ITEMS_MAX; i++) {
+    for (unsigned i = o->first;
+         i < o->line->n && plan_has_room(p, given.n_items, o->line->line, o->line->items[i].text);
+         i++) {
         const char *item = item_of(in, o, range, o->line->items[i].text);
 
         if (item != NULL) {

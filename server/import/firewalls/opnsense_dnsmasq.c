@@ -135,9 +135,9 @@ static const char *rest_of(
     return rest;
 }
 
-static void add_need(struct needs *needs, const char *tags, struct tree *range)
+static void add_need(struct plan *p, struct needs *needs, const char *tags, struct tree *range)
 {
-    if (needs->n < PLAN_ITEMS_MAX) {
+    if (plan_has_room(p, needs->n, range == NULL ? 0 : range->line, tags)) {
         needs->at[needs->n++] = (struct need){ .tags = tags, .range = range };
     }
 }
@@ -160,12 +160,15 @@ static void find_needs(struct lines *lines, struct tree *n, struct needs *needs)
         if (rest != NULL &&
             (interface == NULL ? n_set > 0 : key != NULL && strcmp(key, interface) == 0)) {
             add_need(
-                needs, plan_text(lines->in->plan, "tag:%s,%s", tag_of_range(lines, r), rest), r);
+                lines->in->plan,
+                needs,
+                plan_text(lines->in->plan, "tag:%s,%s", tag_of_range(lines, r), rest),
+                r);
         }
     }
     rest = interface == NULL ? rest_of(lines, NULL, tags, n_tags, &n_set) : NULL;
     if (rest != NULL) {
-        add_need(needs, rest, NULL);
+        add_need(lines->in->plan, needs, rest, NULL);
     }
     if (needs->n == 0) {
         plan_note(

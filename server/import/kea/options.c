@@ -186,7 +186,7 @@ static unsigned split_resolvers(
 {
     unsigned n = 0;
 
-    while (n < PLAN_ITEMS_MAX) {
+    while (plan_has_room(in->plan, n, 0, data)) {
         size_t end = strcspn(data, "|");
 
         while (end > 0 && data[end] == '|' && data[end - 1] == '\\') {

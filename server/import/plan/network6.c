@@ -115,7 +115,8 @@ void plan_give6(
         .line = line, .subject = "DHCPv6 clients", .spec = plan_option_spec(p, code), .items = texts
     };
 
-    for (; items != NULL && given.n_items < PLAN_ITEMS_MAX; items = items->next) {
+    for (; items != NULL && plan_has_room(p, given.n_items, line, items->name);
+         items = items->next) {
         texts[given.n_items++] = items->name;
     }
     if (given.n_items > 0 && given.spec != NULL) {

@@ -299,7 +299,7 @@ static bool build(struct plan *p, const struct plan_given *g, struct value *v, s
     struct option_text text = { .items = v->items };
     int outcome = 0;
 
-    for (; v->n < g->n_items && v->n < PLAN_ITEMS_MAX; v->n++) {
+    for (; v->n < g->n_items && plan_has_room(p, v->n, g->line, g->items[v->n]); v->n++) {
         v->items[v->n] = g->items[v->n];
     }
     if (v->n == 0 && g->spec->type == OPTION_TYPE_EMPTY) {

@@ -169,12 +169,27 @@ void plan_set_missing_option(struct plan *p, uint16_t code)
     }
 }
 
+bool plan_has_room(struct plan *p, unsigned n, unsigned line, const char *item)
+{
+    if (n >= PLAN_ITEMS_MAX) {
+        plan_note(
+            p,
+            PLAN_PROBLEM,
+            line,
+            "a list has more than %d items: \"%.*s\" and those after it are not imported",
+            PLAN_ITEMS_MAX,
+            QUOTED_MAX,
+            plan_printable(p, bytes_of_text(item)));
+    }
+    return n < PLAN_ITEMS_MAX;
+}
+
 unsigned plan_split(
     struct plan *p, const char *text, const char *separators, const char *items[PLAN_ITEMS_MAX])
 {
     unsigned n = 0;
 
-    while (*text != '\0' && n < PLAN_ITEMS_MAX) {
+    while (*text != '\0') {
         size_t length = strcspn(text, separators);
         const char *from = text + strspn(text, " \t");
         const char *to = text + length;
@@ -183,9 +198,16 @@ unsigned plan_split(
         while (to > from && (to[-1] == ' ' || to[-1] == '\t')) {
             to--;
         }
-        if (to > from) {
-            items[n++] = plan_text(p, "%.*s", (int)(to - from), from);
+        if (to <= from) {
+            continue;
         }
+
+        const char *item = plan_text(p, "%.*s", (int)(to - from), from);
+
+        if (!plan_has_room(p, n, 0, item)) {
+            break;
+        }
+        items[n++] = item;
     }
     return n;
 }

@@ -491,8 +491,12 @@ void plan_set_authoritative(struct plan *p, const char *authoritative);
 
 /* --- strings --- */
 
-/* Splits @text at any of @separators, trims the items and skips empty ones. Returns their number,
- * at most PLAN_ITEMS_MAX. */
+/* Returns true if a list of @n items has room for @item. Otherwise it reports that the list in
+ * @line, which may be 0, is cut off there. */
+bool plan_has_room(struct plan *p, unsigned n, unsigned line, const char *item);
+
+/* Splits @text at any of @separators, trims the items and skips empty ones. Returns their number.
+ * More than PLAN_ITEMS_MAX are reported. */
 unsigned plan_split(
     struct plan *p, const char *text, const char *separators, const char *items[PLAN_ITEMS_MAX]);
 

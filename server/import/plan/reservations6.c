@@ -82,10 +82,14 @@ static unsigned locate_items(
 {
     unsigned n = 0;
 
-    for (const struct plan_name *a = r->addresses6; a != NULL && n < PLAN_ITEMS_MAX; a = a->next) {
+    for (const struct plan_name *a = r->addresses6;
+         a != NULL && plan_has_room(p, n, r->line, a->name);
+         a = a->next) {
         items[n++] = (struct reserved_item){ a->name, network_of(p, a->name), false };
     }
-    for (const struct plan_name *a = r->prefixes; a != NULL && n < PLAN_ITEMS_MAX; a = a->next) {
+    for (const struct plan_name *a = r->prefixes;
+         a != NULL && plan_has_room(p, n, r->line, a->name);
+         a = a->next) {
         items[n++] =
             (struct reserved_item){ a->name, network_of_prefix(p, r, a->name, networks), true };
     }

@@ -111,7 +111,8 @@ unsigned windows_items(
 {
     unsigned n = 0;
 
-    for (struct tree *v = tree_child(value, "Value"); v != NULL && n < PLAN_ITEMS_MAX;
+    for (struct tree *v = tree_child(value, "Value");
+         v != NULL && plan_has_room(in->plan, n, v->line, v->text);
          v = tree_next_sibling(v)) {
         uint64_t number = 0;
         bool is_number = type != WINDOWS_STRING && strncasecmp(v->text, "0x", 2) == 0 &&

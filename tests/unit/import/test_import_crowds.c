@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/strbuf.h"
 #include "support/plan_case.h"
 #include "support/test.h"
 
@@ -236,6 +237,55 @@ TEST(many_errors_leave_the_rest_usable)
     free(text);
 }
 
+/* Imports a file with a list of @n numbered items. Returns true if item 255 is reported as lost. */
+static bool is_list_cut(const char *const parts[6], unsigned n)
+{
+    enum { FORMAT, BEFORE, HEAD, TAIL, BETWEEN, AFTER, SIZE = 32 * 1024 };
+
+    static char text[SIZE];
+    struct strbuf out = strbuf_of(text, sizeof text);
+    struct plan *plan = NULL;
+    char quoted[64];
+    bool is_cut = false;
+
+    strbuf_printf(&out, "%s", parts[BEFORE]);
+    for (unsigned i = 0; i < n; i++) {
+        strbuf_printf(&out, "%s%s%u%s", i == 0 ? "" : parts[BETWEEN], parts[HEAD], i, parts[TAIL]);
+    }
+    strbuf_printf(&out, "%s", parts[AFTER]);
+    (void)snprintf(quoted, sizeof quoted, "more than 255 items: \"%s255", parts[HEAD]);
+    plan = plan_case_import(parts[FORMAT], bytes_of_text(text));
+    for (const struct plan_note *note = plan->notes; note != NULL; note = note->next) {
+        is_cut = is_cut || (note->kind == PLAN_PROBLEM && strstr(note->text, quoted) != NULL);
+    }
+    plan = plan_free(plan);
+    return is_cut;
+}
+
+TEST(a_list_that_is_too_long_is_reported)
+{
+    /* clang-format off */
+    static const char *const lists[][6] = {
+        { "dnsmasq", "dhcp-range=10.0.0.10,10.0.0.99,255.255.255.0\ndhcp-option=42,", "10.1.0.", "", ",", "\n" },
+        { "dnsmasq", "dhcp-range=fd00::10,fd00::99\ndhcp-option=option6:domain-search,", "a", "", ",", "\n" },
+        { "dhcpd", "host h { hardware ethernet 2:0:0:0:0:1; fixed-address ", "10.1.", ".1", ",", "; }\n" },
+        { "kea", "{\"Dhcp4\": {\"option-data\": [{\"code\": 42, \"data\": \"", "10.1.0.", "", ", ", "\"}]}}" },
+        { "kea", "{\"Dhcp6\": {\"subnet6\": [{\"subnet\": \"fd00::/64\"}], \"reservations-global\": true, "
+                 "\"reservations\": [{\"duid\": \"00:04:01:02\", \"ip-addresses\": [\"", "fd00::1:", "", "\", \"", "\"]}]}}" },
+        { "rsc", "/ip pool\nadd name=p ranges=10.0.0.10-10.0.0.99\n/ip dhcp-server\nadd name=s interface=e address-pool=p\n"
+                 "/ip dhcp-server network\nadd address=10.0.0.0/24 ntp-server=", "10.1.0.", "", ",", "\n" },
+        { "windows", "<DHCPServer><IPv4><OptionValues><OptionValue><OptionId>42</OptionId><Value>", "10.1.0.", "",
+          "</Value><Value>", "</Value></OptionValue></OptionValues></IPv4></DHCPServer>" },
+    };
+    /* clang-format on */
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(lists); i++) {
+        (void)printf("%s\n", lists[i][1]);
+        assert_false(is_list_cut(lists[i], PLAN_ITEMS_MAX));
+        assert_true(is_list_cut(lists[i], PLAN_ITEMS_MAX + 1));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -245,6 +295,7 @@ int main(void)
         cmocka_unit_test(classes_stand_behind_many_networks),
         cmocka_unit_test(clients_with_a_host_elsewhere_are_known_until_they_are_too_many),
         cmocka_unit_test(many_errors_leave_the_rest_usable),
+        cmocka_unit_test(a_list_that_is_too_long_is_reported),
     };
 
     return cmocka_run_group_tests_name("import_crowds", tests, NULL, NULL);
