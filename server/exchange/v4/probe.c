@@ -123,6 +123,17 @@ static bool is_clients_own(
            !bytes_equal(row.hw_address, hardware_address(own));
 }
 
+/*
+ * Returns whether the answer may have come from a client that reboots after a recovery, and still
+ * has its address configured: a ping does not show who answers. The client gets a NAK, which makes
+ * it give the address up. A new probe for its DISCOVER then tells whether another host has it.
+ */
+static bool may_be_clients_own(const struct exchange4 *e, const struct probe_result *found)
+{
+    return e->probed->grant.is_in_doubt && e->request.kind == REQUEST_INIT_REBOOT &&
+           found->hardware.n == 0;
+}
+
 /* Tracks whether several hosts have answered.
  * An answer without a MAC address counts as a new host. */
 static void note_holder(struct waiting *w, const struct hardware *holder)
@@ -173,6 +184,8 @@ static void record_result(
     }
     if (e->probed->grant.takes_over) {
         probed_note(x->probed, probe->address, PROBED_HELD, e->probed->probed_stamp, e->head.now);
+    } else if (may_be_clients_own(e, found)) {
+        probed_note(x->probed, probe->address, PROBED_UNSURE, e->probed->probed_stamp, e->head.now);
     } else {
         probed_note(x->probed, probe->address, PROBED_IN_USE, e->probed->probed_stamp, e->head.now);
         quarantine(x, probe, found);
@@ -244,9 +257,11 @@ bool exchange4_is_in_use(const struct exchanges *x, const struct exchange4 *e, s
 bool exchange4_is_usurped(const struct exchanges *x, const struct exchange4 *e, struct ip4 address)
 {
     struct instant at = { 0 };
+    const enum probed_state state = probed_of(x->probed, address, e->head.now, &at);
+    const bool is_found = state == PROBED_IN_USE ||
+                          (state == PROBED_UNSURE && e->request.kind == REQUEST_INIT_REBOOT);
 
-    return probed_of(x->probed, address, e->head.now, &at) == PROBED_IN_USE &&
-           instant_equal(at, exchange4_row_stamp(x, address));
+    return is_found && instant_equal(at, exchange4_row_stamp(x, address));
 }
 
 /* Returns whether the address is given only after a probe, also if that takes another attempt. */

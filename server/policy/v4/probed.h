@@ -24,6 +24,7 @@ enum probed_state {
     PROBED_CLEAR,
     PROBED_IN_USE, /* by a host without a lease */
     PROBED_HELD,   /* by its holder, or unverifiable; applies while the hold lasts */
+    PROBED_UNSURE, /* a ping was answered, possibly by the rebooting client that it was made for */
 };
 
 /* @seed keeps attackers from choosing addresses that share a slot. Returns 0 or ERR_NOMEM. */

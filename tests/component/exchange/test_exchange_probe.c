@@ -361,6 +361,15 @@ TEST(what_is_asked_is_withdrawn_at_the_end)
 
 /* ---- after a recovery */
 
+static const struct hardware unseen = { .n = 0 }; /* of a host that answers a ping */
+
+static void recover(void)
+{
+    assert_int_equal(recluster_survivor(node.store, &(struct recluster_survivor){ .node = 1 }), 0);
+    one_node_wait(&node, 5000);
+    assert_int_equal(one_node_restart(&node), 0);
+}
+
 /* Gives client 1 a lease, and recovers the node. Returns the address. */
 static struct ip4 recover_without_detection(void)
 {
@@ -376,9 +385,7 @@ static struct ip4 recover_without_detection(void)
 
     const struct ip4 address = client_get_lease(&node, 1);
 
-    assert_int_equal(recluster_survivor(node.store, &(struct recluster_survivor){ .node = 1 }), 0);
-    one_node_wait(&node, 5000);
-    assert_int_equal(one_node_restart(&node), 0);
+    recover();
     return address;
 }
 
@@ -424,6 +431,54 @@ TEST(after_a_recovery_a_relayed_client_is_looked_for_by_echo)
             .type = MESSAGE_DISCOVER, .client = 2, .giaddr = lan_address(2, 254) });
     assert_int_equal(node.n_probes, 1);
     assert_int_equal(node.probes[0]->kind, PROBE_ICMP);
+}
+
+/* Client 2, behind a relay, reboots after a recovery. The ping to its address is answered, so it
+ * gets a NAK and starts over. Returns that address, which is being probed again. */
+static struct ip4 reboot_behind_relay(void)
+{
+    struct client_message m = { .type = MESSAGE_REQUEST,
+                                .client = 2,
+                                .giaddr = lan_address(2, 254),
+                                .wanted = lan_address(2, 101) };
+    const struct ip4 address = m.wanted;
+
+    (void)recover_without_detection();
+    (void)client_send(&node, m);
+    one_node_probed(&node, NULL);
+    one_node_commit(&node);
+    client_assert_reply(&node, MESSAGE_ACK, address);
+    recover();
+
+    (void)client_send(&node, m);
+    one_node_probed(&node, &unseen);
+    one_node_confirm(&node, true);
+    client_assert_reply(&node, MESSAGE_NAK, IP4_ANY);
+    assert_int_equal(node.n_queued, 0); /* no quarantine, and so no report of a conflict */
+
+    m.type = MESSAGE_DISCOVER;
+    m.wanted = IP4_ANY;
+    assert_int_equal(client_send(&node, m), 0);
+    assert_int_equal(node.n_probes, 1);
+    assert_int_equal(node.probes[0]->address.value, address.value);
+    return address;
+}
+
+TEST(after_a_recovery_a_relayed_client_that_has_answered_the_ping_itself_keeps_its_address)
+{
+    const struct ip4 address = reboot_behind_relay();
+
+    one_node_probed(&node, NULL);
+    client_assert_reply(&node, MESSAGE_OFFER, address);
+}
+
+TEST(after_a_recovery_a_relayed_client_moves_if_the_ping_is_still_answered_after_the_nak)
+{
+    const struct ip4 address = reboot_behind_relay();
+
+    one_node_probed(&node, &unseen);
+    assert_int_equal(node.n_probes, 1);
+    assert_int_not_equal(node.probes[0]->address.value, address.value);
 }
 
 TEST(after_a_recovery_no_address_is_offered_unprobed_in_a_storm)
@@ -480,6 +535,8 @@ int main(void)
         CASE(after_a_recovery_a_held_address_is_probed_until_its_client_has_renewed_it),
         CASE(after_a_recovery_a_client_does_not_get_its_address_if_another_host_has_it),
         CASE(after_a_recovery_a_relayed_client_is_looked_for_by_echo),
+        CASE(after_a_recovery_a_relayed_client_that_has_answered_the_ping_itself_keeps_its_address),
+        CASE(after_a_recovery_a_relayed_client_moves_if_the_ping_is_still_answered_after_the_nak),
         CASE(after_a_recovery_no_address_is_offered_unprobed_in_a_storm),
         CASE(after_a_recovery_an_unknown_lease_is_adopted_until_all_such_leases_have_ended),
     };
