@@ -15,7 +15,7 @@
 enum {
     NODE_RETRY_MS = 1000,
     PRUNE_AGAIN_MS = 1000,
-    EXPIRY_SHOWN_MS = 60000, /* the SQL views show a lease's expiry at most this late */
+    RECENT_ENTRY_MS = 60000, /* the age of the last entry, where that matters */
     HANDOVER_ELECTIONS = 2,  /* election timeouts that a leader change may take */
 };
 
@@ -414,11 +414,18 @@ static void propose_node(struct replica *r)
     r->upkeep.is_node_busy = proposer_add(r, &r->upkeep.node, &c, UPKEEP_TIMEOUT_MS) == 0;
 }
 
-/* Returns whether an entry is due only so that the SQL views show that a lease has expired. */
-static bool must_show_expiry(const struct replica *r)
+/*
+ * Returns whether an entry is due only for its timestamp: so that the SQL views show that a lease
+ * has expired, or because the only voter stops. With an old log, its next start would wait for
+ * members that a restored disk image may have forgotten (rollback.c).
+ */
+static bool needs_recent_entry(const struct replica *r)
 {
-    return replica_is_ready_leader(r) && store_hides_expiry(r->store) &&
-           upkeep_stamp(r).ms - store_cluster_time(r->store).ms >= EXPIRY_SHOWN_MS;
+    const struct status_table *t = &r->status;
+    const bool is_last_entry = t->members[t->self].is_stopping && status_count_voters(t) == 1;
+
+    return replica_is_ready_leader(r) && (is_last_entry || store_hides_expiry(r->store)) &&
+           upkeep_stamp(r).ms - store_cluster_time(r->store).ms >= RECENT_ENTRY_MS;
 }
 
 /*
@@ -445,7 +452,7 @@ static void register_node(struct replica *r)
         }
         return; /* the leader removes this node, and readmits it with its new data directory */
     }
-    if ((!is_registered || is_quiet || must_show_expiry(r)) && !r->upkeep.is_node_busy &&
+    if ((!is_registered || is_quiet || needs_recent_entry(r)) && !r->upkeep.is_node_busy &&
         !instant_before(replica_now(r), r->upkeep.node_not_before)) {
         propose_node(r);
     }

@@ -81,6 +81,11 @@ static void fatal(void *data, const char *reason)
     _exit(CLUSTER_FATAL);
 }
 
+static void gossip_fill(void *data, struct gossip *ret_gossip)
+{
+    ret_gossip->is_stopping = ((struct cluster_node *)data)->is_stopping;
+}
+
 int cluster_try_start(struct cluster *c, unsigned i, const char *name)
 {
     struct cluster_node *n = &c->nodes[i];
@@ -92,7 +97,11 @@ int cluster_try_start(struct cluster *c, unsigned i, const char *name)
         .replica = c->config,
     };
     struct host_ops ops = {
-        .data = n, .own_networks = own_networks, .denies_claim = denies_claim, .fatal = fatal
+        .data = n,
+        .own_networks = own_networks,
+        .gossip_fill = gossip_fill,
+        .denies_claim = denies_claim,
+        .fatal = fatal,
     };
     struct store_options options = { .cluster = name, .node = i + 1 };
     char path[DIR_PATH_MAX + 16];

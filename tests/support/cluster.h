@@ -23,6 +23,7 @@ struct cluster_node {
     struct host *host;
     struct replica *replica;
     bool is_closed;
+    bool is_stopping;   /* it announces a shutdown */
     struct ip4 offered; /* it denies the other nodes' claims to this address */
 };
 

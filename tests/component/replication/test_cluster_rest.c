@@ -96,6 +96,20 @@ static bool has_index_above(struct cluster *c, void *data)
     return store_applied_index(store()) > *(uint64_t *)data;
 }
 
+/* After a log that is older than two minutes, a start waits 3.5 s for forgotten members. */
+TEST(a_single_node_at_rest_writes_one_entry_when_it_stops)
+{
+    (void)begin(1);
+
+    uint64_t before = store_applied_index(store());
+
+    rest(3);
+    cluster.nodes[0].is_stopping = true;
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_index_above, &before));
+    cluster_run(&cluster, 1500); /* longer than the pause between two such entries */
+    assert_int_equal(store_applied_index(store()), before + 1);
+}
+
 TEST(each_of_three_nodes_at_rest_waits_three_times_as_long)
 {
     (void)begin(CLUSTER_N);
@@ -195,6 +209,7 @@ int main(void)
 #define CASE(name) cmocka_unit_test_setup_teardown(name, cluster_fresh, cluster_done)
     const struct CMUnitTest tests[] = {
         CASE(a_single_node_at_rest_writes_one_entry_in_ten_minutes),
+        CASE(a_single_node_at_rest_writes_one_entry_when_it_stops),
         CASE(each_of_three_nodes_at_rest_waits_three_times_as_long),
         CASE(one_entry_follows_the_expiry_of_a_lease_that_is_still_held),
         CASE(a_lease_after_a_rest_is_confirmed_within_a_minute),
