@@ -18,6 +18,7 @@
 #include "server/admin/http/http.h"
 #include "server/admin/leases/cache.h"
 #include "server/admin/notify/notifier.h"
+#include "server/admin/status/outage.h"
 #include "server/admin/status/pool_rows.h"
 #include "server/admin/status/refused.h"
 #include "server/config/values.h"
@@ -332,6 +333,7 @@ void admin_tick(struct admin *a)
     if (a->tokens != NULL) {
         tell_time(a->tokens, a->sources.store);
     }
+    outage_tick(&a->sources);
     if (!instant_before(now, a->next_sweep)) {
         a->next_sweep = instant_add_ms(now, SWEEP_MS);
         refused_forget_served(&a->sources);

@@ -5,13 +5,25 @@
 #include "base/strbuf.h"
 #include "storage/store6.h"
 
-enum { MINUTE_MS = 60000, SENTENCE_MAX = 300 };
+enum {
+    MINUTE_MS = 60000,
+    SENTENCE_MAX = 300,
+    /* A few milliseconds of the loop. A million leases are done before the notification is due. */
+    STEP_SLOTS = 50000,
+};
 
 /* ---- The forecast */
+
+static void add_loss(struct outage_losses *l, struct instant at, bool is_first)
+{
+    l->first = is_first || instant_before(at, l->first) ? at : l->first;
+    l->last = instant_max(l->last, at);
+}
 
 static void count_lease(
     struct outage_forecast *f, const struct store *s, const struct lease_period *t)
 {
+    const struct headroom_facts facts = { .is_known = true, .since = f->since };
     const struct wall *wall = store_wall(s);
     /* An earlier outage of all nodes has used up a part of the lease. */
     int64_t passed_ms = wall_passed(wall, t->renewed_at);
@@ -21,30 +33,49 @@ static void count_lease(
         return;
     }
 
-    struct instant end =
-        wall_of(wall, instant_add_ms(headroom_last_expiry(&f->facts, t), -passed_ms));
+    const struct instant renewed = instant_add_ms(headroom_last_expiry(&facts, t), -passed_ms);
+    const struct instant not_renewed = instant_add_ms(t->expires_at, -passed_ms);
 
-    f->first = f->n_leases == 0 || instant_before(end, f->first) ? end : f->first;
-    f->last = instant_max(f->last, end);
+    add_loss(&f->if_renewed, wall_of(wall, renewed), f->n_leases == 0);
+    add_loss(&f->if_not_renewed, wall_of(wall, not_renewed), f->n_leases == 0);
     f->n_leases++;
 }
 
-void outage_forecast_update(
-    struct outage_forecast *f, const struct store *s, const struct headroom_facts *facts)
+bool outage_forecast_step(
+    struct outage_forecast *f, const struct store *s, struct instant since, uint64_t n_slots)
 {
+    const uint64_t n4 = lease_table_slots(store_leases(s));
+    const uint64_t n = n4 + lease6_table_slots(store6_leases(s));
     struct lease lease;
     struct lease6 lease6;
 
-    if (f->index == store_applied_index(s) && f->facts.is_known == facts->is_known &&
-        instant_equal(f->facts.since, facts->since)) {
-        return;
+    if (f->index != store_applied_index(s) || !instant_equal(f->since, since)) {
+        *f = (struct outage_forecast){ .index = store_applied_index(s), .since = since };
     }
-    *f = (struct outage_forecast){ .index = store_applied_index(s), .facts = *facts };
-    for (uint64_t at = 0; lease_table_next_slot(store_leases(s), &at, UINT64_MAX, &lease);) {
+
+    const uint64_t end = f->cursor + n_slots < n ? f->cursor + n_slots : n;
+
+    while (lease_table_next_slot(store_leases(s), &f->cursor, end, &lease)) {
         count_lease(f, s, &lease.period);
     }
-    for (uint64_t at = 0; lease6_table_next_slot(store6_leases(s), &at, UINT64_MAX, &lease6);) {
-        count_lease(f, s, &lease6.period);
+    if (end > n4) {
+        uint64_t at = f->cursor - n4;
+
+        while (lease6_table_next_slot(store6_leases(s), &at, end - n4, &lease6)) {
+            count_lease(f, s, &lease6.period);
+        }
+    }
+    f->cursor = end;
+    return end == n;
+}
+
+void outage_tick(const struct admin_sources *sources)
+{
+    struct serving_view view;
+
+    if (!replica_has_majority(sources->replica)) {
+        replica_serving(sources->replica, bytes_of_text(""), &view);
+        (void)outage_forecast_step(sources->forecast, sources->store, view.since, STEP_SLOTS);
     }
 }
 
@@ -69,18 +100,15 @@ void outage_collect(const struct admin_sources *sources, struct arena *arena, st
         return;
     }
     replica_serving(sources->replica, bytes_of_text(""), &view);
+    status->outage.renews = view.knows_holds && hears_clients(status);
+    if (outage_forecast_step(f, sources->store, view.since, STEP_SLOTS) && f->n_leases > 0) {
+        const struct outage_losses *l = status->outage.renews ? &f->if_renewed : &f->if_not_renewed;
 
-    const struct headroom_facts facts = { .is_known = view.knows_holds && hears_clients(status),
-                                          .since = view.since };
-
-    outage_forecast_update(f, sources->store, &facts);
-    status->outage.renews = facts.is_known;
-    status->outage.leases = (long long)f->n_leases;
-    if (f->n_leases > 0) {
-        status->outage.first_loss = status_instant(arena, f->first);
-        status->outage.first_loss_ms = f->first.ms;
-        status->outage.last_loss = status_instant(arena, f->last);
-        status->outage.last_loss_ms = f->last.ms;
+        status->outage.leases = (long long)f->n_leases;
+        status->outage.first_loss = status_instant(arena, l->first);
+        status->outage.first_loss_ms = l->first.ms;
+        status->outage.last_loss = status_instant(arena, l->last);
+        status->outage.last_loss_ms = l->last.ms;
     }
 }
 

@@ -6,21 +6,31 @@
 
 /* What the loss of quorum means for clients: what this node still does, and when leases run out. */
 
-/* The result of a scan of all leases. Without quorum they do not change, so one scan serves for the
- * whole outage. Zero-initialise. */
-struct outage_forecast {
-    uint64_t index;              /* the applied index at the scan; 0: no scan yet */
-    struct headroom_facts facts; /* by which it judged the leases */
-    uint64_t n_leases;           /* that were running at the last log entry, and are finite */
-    struct instant first, last;  /* wall time at which the first and the last of them run out */
+struct outage_losses {
+    struct instant first, last; /* wall time at which the first and the last lease run out */
 };
 
-/* Scans the leases of both families, unless @f already has the result for @s and @facts. */
-void outage_forecast_update(
-    struct outage_forecast *f, const struct store *s, const struct headroom_facts *facts);
+/* A scan of all leases, in steps. Without quorum they do not change, so one scan serves for the
+ * whole outage. Zero-initialise. */
+struct outage_forecast {
+    uint64_t index;       /* the applied index that the scan is of */
+    struct instant since; /* as in struct headroom_facts */
+    uint64_t cursor;      /* counts the slots of IPv4, and then those of IPv6 */
+    uint64_t n_leases;    /* that were running at the last log entry, and are finite */
+    struct outage_losses if_renewed, if_not_renewed; /* by this node */
+};
 
-/* Fills in `outage` if the node has no quorum. @status must already have its networks. Loop thread
- * only. */
+/* Scans the next @n_slots slots of the lease tables, from the first if @s or @since has changed.
+ * Returns whether @f is complete. */
+bool outage_forecast_step(
+    struct outage_forecast *f, const struct store *s, struct instant since, uint64_t n_slots);
+
+/* Advances the forecast while the node has no quorum. Call it on the loop, several times a
+ * second. */
+void outage_tick(const struct admin_sources *sources);
+
+/* Fills in `outage` if the node has no quorum; its leases only once the forecast is complete.
+ * @status must already have its networks. Loop thread only. */
 void outage_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status);
 

@@ -1,0 +1,81 @@
+#include "server/admin/status/outage.h"
+#include "support/store6_case.h"
+#include "support/test.h"
+
+/* The scan for the times at which clients lose their addresses is spread over many turns. */
+enum { N4 = 5, N6 = 3, STEP = 2 };
+
+static const struct instant long_ago = { 1 }; /* a node that has run since then renews all leases */
+
+static void bind4(unsigned i)
+{
+    const struct command c = {
+        .kind = COMMAND_BIND,
+        .bind = { .address = ip4_of(0x0a01000a + i),
+                 .client_key = bytes_of(&i, sizeof i),
+                 .lease = { 300 },
+                 .hold = { 600 },
+                 .server_id = { 7 } },
+    };
+
+    assert_int_equal(v6_apply(c).outcome, OUTCOME_DONE);
+}
+
+static int set_up(void **state)
+{
+    const int r = v6_set_up(state);
+
+    v6_settings("networks:\n"
+                "- name: lan\n"
+                "  subnets: [{subnet: 10.1.0.0/24, pools: [{range: 10.1.0.10-10.1.0.20}]}]\n"
+                "  ipv6: {delegation: [{prefix: \"2001:db8:8000::/48\", length: 56}]}\n");
+    for (unsigned i = 0; i < N4; i++) {
+        bind4(i);
+    }
+    assert_int_equal(v6_bind(IA(1), "2001:db8:8000:100::/56"), OUTCOME_DONE);
+    assert_int_equal(v6_bind(IA(2), "2001:db8:8000:200::/56"), OUTCOME_DONE);
+    assert_int_equal(v6_bind(IA(3), "2001:db8:8000:300::/56"), OUTCOME_DONE);
+    return r;
+}
+
+TEST(each_step_is_bounded_and_each_lease_counts_once)
+{
+    struct outage_forecast f = { .index = 0 };
+    struct outage_forecast at_once = { .index = 0 };
+
+    for (unsigned n = STEP; n < N4 + N6; n += STEP) {
+        assert_false(outage_forecast_step(&f, v6.store, long_ago, STEP));
+        assert_int_equal(f.n_leases, n);
+    }
+    assert_true(outage_forecast_step(&f, v6.store, long_ago, STEP));
+    assert_true(outage_forecast_step(&f, v6.store, long_ago, STEP));
+    assert_int_equal(f.n_leases, N4 + N6);
+    assert_true(outage_forecast_step(&at_once, v6.store, long_ago, N4 + N6));
+    assert_memory_equal(&f, &at_once, sizeof f);
+    assert_true(instant_before(f.if_not_renewed.first, f.if_renewed.first));
+    assert_true(instant_before(f.if_not_renewed.last, f.if_renewed.last));
+}
+
+TEST(a_log_entry_or_a_restart_begins_the_scan_anew)
+{
+    struct outage_forecast f = { .index = 0 };
+
+    assert_true(outage_forecast_step(&f, v6.store, long_ago, N4 + N6));
+    bind4(N4);
+    assert_false(outage_forecast_step(&f, v6.store, long_ago, N4 + N6));
+    assert_true(outage_forecast_step(&f, v6.store, long_ago, 1));
+    assert_int_equal(f.n_leases, N4 + N6 + 1);
+    assert_true(outage_forecast_step(&f, v6.store, instant_add_ms(v6.now, 1), N4 + N6 + 1));
+    assert_memory_equal(&f.if_renewed, &f.if_not_renewed, sizeof f.if_renewed);
+}
+
+int main(void)
+{
+#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, v6_tear_down)
+    const struct CMUnitTest tests[] = {
+        CASE(each_step_is_bounded_and_each_lease_counts_once),
+        CASE(a_log_entry_or_a_restart_begins_the_scan_anew),
+    };
+
+    return cmocka_run_group_tests_name("outage_forecast", tests, NULL, NULL);
+}
