@@ -16,6 +16,7 @@
 #include "replication/identity.h"
 #include "replication/raft/dir.h"
 #include "storage/state/recluster.h"
+#include "storage/store_tokens.h"
 
 static const char scratch_name[] = "recovery.db";
 
@@ -57,13 +58,18 @@ static int open_scratch(const struct recovery_node *node, struct store **ret_sto
     return r > 0 ? refuse(node, "it cannot be written") : r;
 }
 
-static int build_image(struct store *s, uint8_t **ret_image, size_t *ret_n)
+/* @build is store_pin_build(), or store_pin_build_backup() for an image that leaves the cluster. */
+static int build_image(
+    struct store *s,
+    int (*build)(struct store_pin *pin, uint8_t **ret_image, size_t *ret_n),
+    uint8_t **ret_image,
+    size_t *ret_n)
 {
     struct store_pin *pin = NULL;
     int r = store_pin_new(s, &pin);
 
     if (r == 0) {
-        r = store_pin_build(pin, ret_image, ret_n);
+        r = build(pin, ret_image, ret_n);
     }
     (void)store_pin_free(pin);
     return r;
@@ -189,7 +195,7 @@ int recovery_save(const struct recovery_node *node, uint8_t **ret_image, size_t 
         r = save(node, s);
     }
     if (r == 0) {
-        r = build_image(s, ret_image, ret_n);
+        r = build_image(s, store_pin_build_backup, ret_image, ret_n);
     }
     (void)store_free(s);
     if (id.lock >= 0) {
@@ -236,7 +242,7 @@ static int make_image(
             "recovery", "server-duid=kept next=\"the settings name it: take it out of them\"");
     }
     if (r == 0) {
-        r = build_image(s, ret_image, ret_n);
+        r = build_image(s, store_pin_build, ret_image, ret_n);
     }
     (void)store_free(s);
     remove_scratch(node);
@@ -319,7 +325,7 @@ static int make_successor(
         r = refuse(node, "its cluster was never formed, so there is nothing to recover");
     }
     r = r == 0 ? recluster_survivor(s, &survivor) : r;
-    r = r == 0 ? build_image(s, ret_image, ret_n) : r;
+    r = r == 0 ? build_image(s, store_pin_build, ret_image, ret_n) : r;
     (void)store_free(s);
     remove_scratch(node);
     return r;
