@@ -6,6 +6,7 @@ add_library(ctl STATIC
   common/command.c
   common/discover_probe.c
   common/key_file.c
+  common/pause.c
   common/server_file.c
   common/spawn.c
   output/csv.c

@@ -133,6 +133,38 @@ def test_a_machine_comes_back_as_a_new_node(office):
     assert members(first, "pki/node-7/node.yaml") == {**now, 6: "192.168.1.9:6767", 7: "192.168.1.10:6767"}
 
 
+SIGN_IN = """\
+  sign-in:
+    issuer: "https://id.example.net/realms/office"
+    client-id: leasehold
+    secret-file: /etc/leasehold/sign-in.secret
+    url: https://dhcp1.example.net:8443
+    ca: /usr/local/share/provider.pem
+    groups-claim: realm_access.roles
+    name-claim: email
+    scopes: [profile, teams]
+    roles:
+      admin: [network-admins, "a: b"]
+      operate: [help-desk]
+      read: [staff]
+"""
+
+
+def test_a_server_that_joins_gets_the_sign_in_and_a_witness_does_not(office):
+    first = machine(office, 1, "192.168.1.2")
+    first.sh("leasehold init --web yes && systemctl enable --now leasehold")
+    assert wait_for(lambda: serving(first) == [1]), first.log()
+    first.write("/etc/leasehold/node.yaml", first.sh("cat /etc/leasehold/node.yaml") + SIGN_IN)
+    first.write("/etc/leasehold/sign-in.secret", "open sesame\n")
+    told = first.sh("leasehold init --join 192.168.1.3 --witness 10.9.0.5 2>&1")
+    assert first.sh("cat pki/node-2/node.yaml").endswith(re.sub("    url: .*\n", "", SIGN_IN))
+    assert first.sh("cat pki/node-2/sign-in.secret; stat -c %a pki/node-2/sign-in.secret") == "open sesame\n640\n"
+    assert re.findall(r"register (\S+)", told) == ["https://192.168.1.3:8443/v1/sign-in/return"]
+    assert "sign-in: put /usr/local/share/provider.pem on the host of node 2" in told
+    assert "sign-in" not in first.sh("ls pki/node-3; cat pki/node-3/node.yaml")
+    assert first.sh("cat /etc/leasehold/node.yaml").endswith(SIGN_IN)
+
+
 def test_no_node_joins_a_cluster_that_has_not_begun(office):
     """With join: yes in its file, the first node would wait for others for ever."""
     first = machine(office, 1, "192.168.1.2")

@@ -3,12 +3,12 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/printable.h"
 #include "server/ctl/api/change.h"
 #include "server/ctl/api/node_client.h"
+#include "server/ctl/common/pause.h"
 #include "server/ctl/output/json_out.h"
 #include "server/rows/member.h"
 
@@ -96,7 +96,6 @@ static void print_sign_in(const json_t *link)
 
 static int wait_for_sign_in(const char *socket, json_int_t id)
 {
-    const struct timespec pause = { .tv_nsec = POLL_MS * 1000000L };
     char path[CTL_PATH_MAX];
     const struct node_request request = { .socket = socket, .method = "GET", .path = path };
     bool is_waiting = true;
@@ -108,7 +107,7 @@ static int wait_for_sign_in(const char *socket, json_int_t id)
     while (is_waiting) {
         struct node_response answer;
 
-        (void)nanosleep(&pause, NULL);
+        ctl_pause(POLL_MS);
         exit = node_call(&request, NULL, &answer);
         if (exit != CTL_DONE) {
             return exit;

@@ -1,11 +1,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/own.h"
 #include "server/config/values.h"
 #include "server/ctl/api/node_client.h"
+#include "server/ctl/common/pause.h"
 #include "server/ctl/output/event_text.h"
 #include "server/ctl/output/table.h"
 
@@ -143,7 +143,6 @@ static void print_lines(const json_t *events, enum table_format format)
 
 static int follow(struct following *f)
 {
-    const struct timespec pause = { .tv_nsec = FOLLOW_MS * 1000000L };
     json_t *events = NULL;
     int exit = CTL_DONE;
 
@@ -153,7 +152,7 @@ static int follow(struct following *f)
         print_lines(events, f->format);
         json_decref(events);
         if (!is_page) {
-            (void)nanosleep(&pause, NULL);
+            ctl_pause(FOLLOW_MS);
         }
     }
     return exit;

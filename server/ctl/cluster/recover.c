@@ -1,8 +1,8 @@
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "server/ctl/api/node_client.h"
+#include "server/ctl/common/pause.h"
 #include "server/ctl/output/duration.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
@@ -18,13 +18,6 @@ enum {
 };
 
 static const char path[] = "/v1/recovery";
-
-static void pause_briefly(void)
-{
-    const struct timespec pause = { .tv_nsec = POLL_MS * 1000L * 1000L };
-
-    (void)nanosleep(&pause, NULL);
-}
 
 static int get_state(const struct ctl_line *line, bool is_quiet, struct node_response *ret_state)
 {
@@ -44,7 +37,7 @@ static int get_plan(const struct ctl_line *line, struct node_response *ret_state
          exit == CTL_DONE && i < EARLY_POLLS && member_is_true(ret_state->body, "too_early");
          i++) {
         node_response_deinit(ret_state);
-        pause_briefly();
+        ctl_pause(POLL_MS);
         exit = get_state(line, false, ret_state);
     }
     if (exit == CTL_DONE && member_text(ret_state->body, "obstacle")[0] != '\0') {
@@ -184,7 +177,7 @@ static bool has_quorum(const struct ctl_line *line)
 static int wait_for_node(const struct ctl_line *line, long long before, struct node_response *state)
 {
     for (unsigned i = 0; i < RESTART_POLLS; i++) {
-        pause_briefly();
+        ctl_pause(POLL_MS);
         node_response_deinit(state);
         if (get_state(line, true, state) != CTL_DONE || member_is_true(state->body, "under_way")) {
             continue;

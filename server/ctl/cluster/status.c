@@ -1,12 +1,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/own.h"
 #include "base/strbuf.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/common/command.h"
+#include "server/ctl/common/pause.h"
 #include "server/ctl/output/event_text.h"
 #include "server/ctl/output/pools6.h"
 #include "server/ctl/output/refused.h"
@@ -457,14 +457,12 @@ static int show(const struct ctl_line *line, enum table_format format)
 /* Repeats the status until interrupted, also while the node is down: it may come back. */
 static int watch(const struct ctl_line *line, enum table_format format)
 {
-    const struct timespec pause = { .tv_sec = WATCH_S };
-
     while (!ferror(stdout)) {
         if (table_terminal_width(stdout) > 0) {
             (void)fputs("\033[H\033[2J", stdout); /* cursor home, clear screen */
         }
         (void)show(line, format);
-        (void)nanosleep(&pause, NULL);
+        ctl_pause(WATCH_S * 1000);
     }
     return CTL_DONE;
 }

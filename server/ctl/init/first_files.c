@@ -258,8 +258,52 @@ static void write_links(struct yaml_out *y, const struct node_config *c)
     yaml_out_list_end(y);
 }
 
-static void write_api(struct yaml_out *y, const struct node_https *https)
+static void write_if_set(struct yaml_out *y, const char *key, struct bytes text)
 {
+    yaml_out_pair(y, key, text.n == 0 ? NULL : node_text(text));
+}
+
+static void write_names(struct yaml_out *y, const char *key, struct node_name_list names)
+{
+    if (names.n == 0) {
+        return;
+    }
+    yaml_out_text(y, key);
+    yaml_out_list(y, YAML_OUT_FLOW);
+    for (unsigned i = 0; i < names.n; i++) {
+        yaml_out_text(y, names.at[i]);
+    }
+    yaml_out_list_end(y);
+}
+
+/* Leaves `url` to its default, the address of `https`: it differs between the nodes. */
+static void write_sign_in(struct yaml_out *y, const struct node_sign_in *s)
+{
+    if (s->issuer.n == 0) {
+        return;
+    }
+    yaml_out_text(y, "sign-in");
+    yaml_out_map(y, YAML_OUT_BLOCK);
+    write_if_set(y, "issuer", s->issuer);
+    write_if_set(y, "client-id", s->client_id);
+    write_if_set(y, "secret-file", s->secret_file);
+    write_if_set(y, "ca", s->ca);
+    write_if_set(y, "groups-claim", s->groups_claim);
+    write_if_set(y, "name-claim", s->name_claim);
+    write_names(y, "scopes", s->scopes);
+    yaml_out_text(y, "roles");
+    yaml_out_map(y, YAML_OUT_BLOCK);
+    write_names(y, "admin", s->roles.admin);
+    write_names(y, "operate", s->roles.operate);
+    write_names(y, "read", s->roles.read);
+    yaml_out_map_end(y);
+    yaml_out_map_end(y);
+}
+
+static void write_api(struct yaml_out *y, const struct node_config *c)
+{
+    const struct node_https *https = &c->https;
+
     if (https->address.n == 0) {
         return;
     }
@@ -273,12 +317,8 @@ static void write_api(struct yaml_out *y, const struct node_https *https)
     yaml_out_pair(y, "key", node_text(https->key));
     yaml_out_pair(y, "tokens", node_text(https->tokens));
     yaml_out_map_end(y);
+    write_sign_in(y, &c->sign_in);
     yaml_out_map_end(y);
-}
-
-static void write_if_set(struct yaml_out *y, const char *key, struct bytes text)
-{
-    yaml_out_pair(y, key, text.n == 0 ? NULL : node_text(text));
 }
 
 /* Writes `also` from @kinds, like ",new-client,bound,". */
@@ -347,7 +387,7 @@ char *first_files_node(const struct node_config *c)
     yaml_out_pair(y, "data", node_text(c->data));
     write_cluster(y, c);
     write_links(y, c);
-    write_api(y, &c->https);
+    write_api(y, c);
     write_notify(y, &c->notify);
     yaml_out_map_end(y);
     return end(y);

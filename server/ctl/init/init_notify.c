@@ -3,14 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/err.h"
 #include "base/pasted.h"
-#include "server/config/read_file.h"
 #include "server/config/url.h"
 #include "server/config/yaml_out.h"
-#include "server/ctl/common/server_file.h"
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/output/table.h"
 
@@ -153,35 +150,7 @@ int init_notify_choose(struct init *i)
     return ctl_fail(CTL_REFUSED, "no answer; nothing was written");
 }
 
-/* Provides the file @path of node @node in @dir, if it belongs into the configuration directory. */
-static int write_file(const struct init *i, uint32_t node, const char *path, const char *dir)
-{
-    const char *name = strrchr(path, '/');
-    size_t length = strlen(i->dir);
-    bool is_inside = name == path + length && strncmp(path, i->dir, length) == 0;
-    char target[PATH_MAX + RECEIVER_URL_MAX];
-    uint8_t *text = NULL;
-    size_t n = 0;
-
-    (void)snprintf(target, sizeof target, "%s%s", dir, name);
-    if (is_inside && i->secret_url[0] != '\0') {
-        return server_file_write(target, bytes_of_text(i->secret_url));
-    }
-    if (node == i->here && access(path, F_OK) == 0) {
-        return CTL_DONE;
-    }
-    if (!is_inside || config_read_file(path, CONFIG_TEXT_MAX, &text, &n) != 0) {
-        return ctl_fail(CTL_DONE, "notifications: put %s on the host of node %u", path, node);
-    }
-
-    int exit = server_file_write(target, bytes_of(text, n));
-
-    explicit_bzero(text, n);
-    free(text);
-    return exit;
-}
-
-int init_notify_write_files(const struct init *i, const struct node_config *c, const char *dir)
+int init_notify_write_files(const struct init *i, const struct node_config *c)
 {
     const struct node_notify *notify = &c->notify;
     struct bytes paths[2 + 4 * RECEIVERS_MAX] = { notify->heartbeat_file, notify->heartbeat_ca };
@@ -201,10 +170,7 @@ int init_notify_write_files(const struct init *i, const struct node_config *c, c
         }
     }
     for (unsigned k = 0; k < n && exit == CTL_DONE; k++) {
-        /* init has written the cluster's CA, which a receiver may share. */
-        if (paths[k].n > 0 && !bytes_equal(paths[k], c->tls.ca)) {
-            exit = write_file(i, c->node, node_text(paths[k]), dir);
-        }
+        exit = init_provide_file(i, c, "notifications", paths[k], i->secret_url);
     }
     return exit;
 }

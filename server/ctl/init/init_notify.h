@@ -9,8 +9,8 @@
 /* Sets i->notify from --notify, else from a prompt on the terminal. */
 int init_notify_choose(struct init *i);
 
-/* Writes the secret files of @c into @dir, the directory for that node's files. Warns about those
- * that the user has to put on its host. */
-int init_notify_write_files(const struct init *i, const struct node_config *c, const char *dir);
+/* Adds the secret files of @c to that node's files. Warns about those that the user has to put on
+ * its host. */
+int init_notify_write_files(const struct init *i, const struct node_config *c);
 
 #endif

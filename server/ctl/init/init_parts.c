@@ -183,6 +183,44 @@ static int copy_certificate(const struct init *i, uint32_t node, const char *dir
     return exit == CTL_DONE ? copy(i, name, dir, "node.key") : exit;
 }
 
+int init_provide_file(
+    const struct init *i,
+    const struct node_config *c,
+    const char *purpose,
+    struct bytes file,
+    const char *content)
+{
+    const char *path = node_text(file);
+    const char *slash = strrchr(path, '/');
+    const size_t length = strlen(i->dir);
+    const bool is_inside = strncmp(path, i->dir, length) == 0 && slash == path + length;
+    char dir[PATH_MAX];
+    char target[PATH_MAX + NAME_MAX + 2];
+    uint8_t *text = NULL;
+    size_t n = 0;
+
+    if (file.n == 0 || bytes_equal(file, c->tls.ca)) { /* the cluster's CA is written anyway */
+        return CTL_DONE;
+    }
+    find_dir(i, c->node, dir);
+    (void)snprintf(target, sizeof target, "%s%s", dir, is_inside ? slash : "");
+    if (is_inside && content[0] != '\0') {
+        return server_file_write(target, bytes_of_text(content));
+    }
+    if (c->node == i->here && access(path, F_OK) == 0) {
+        return CTL_DONE;
+    }
+    if (!is_inside || config_read_file(path, CONFIG_TEXT_MAX, &text, &n) != 0) {
+        return ctl_fail(CTL_DONE, "%s: put %s on the host of node %u", purpose, path, c->node);
+    }
+
+    int exit = server_file_write(target, bytes_of(text, n));
+
+    explicit_bzero(text, n);
+    free(text);
+    return exit;
+}
+
 int init_write_node(struct init *i, const struct node_config *c, const char *network_yaml)
 {
     char *node_yaml = init_node_text(c);
@@ -216,7 +254,8 @@ int init_write_node(struct init *i, const struct node_config *c, const char *net
     if (exit == CTL_DONE && network_yaml != NULL) {
         exit = write_text(dir, "network.yaml", network_yaml);
     }
-    exit = exit == CTL_DONE ? init_notify_write_files(i, c, dir) : exit;
+    exit = exit == CTL_DONE ? init_notify_write_files(i, c) : exit;
+    exit = exit == CTL_DONE ? init_web_write_files(i, c) : exit;
     exit = exit == CTL_DONE ? write_text(dir, "node.yaml", node_yaml) : exit;
     if (exit == CTL_DONE && node_is_witness(c)) {
         init_witness_advise(c);

@@ -53,6 +53,18 @@ char *init_node_text(const struct node_config *c);
 int init_check_free(const struct init *i, uint32_t node);
 
 /*
+ * Adds @file, which the node.yaml of @c names for @purpose, to that node's files: with @content, or
+ * as a copy of this host's if that is "". If the file is not in the configuration directory, tells
+ * the user to put it on that host. @file may be empty. Returns the exit code.
+ */
+int init_provide_file(
+    const struct init *i,
+    const struct node_config *c,
+    const char *purpose,
+    struct bytes file,
+    const char *content);
+
+/*
  * Issues the certificate of the node of @c, and writes all its files: to the configuration
  * directory for this host's node, else to a subdirectory of the CA's. @network_yaml may be NULL.
  * Returns the exit code.

@@ -5,12 +5,12 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "server/config/values.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/cluster/dashboard.h"
+#include "server/ctl/common/pause.h"
 #include "server/ctl/common/spawn.h"
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/init/init_backup.h"
@@ -123,6 +123,25 @@ struct node_https init_web(
     };
 }
 
+int init_web_write_files(const struct init *i, const struct node_config *c)
+{
+    const struct node_sign_in *s = &c->sign_in;
+
+    if (s->issuer.n == 0 || c->https.address.n == 0) {
+        return CTL_DONE;
+    }
+    (void)ctl_fail(
+        0,
+        "sign-in: register https://%s/v1/sign-in/return at the provider, as the redirect URI of "
+        "node %u; if browsers reach it by a name, first set `url` in its node.yaml",
+        node_text(c->https.address),
+        c->node);
+
+    const int exit = init_provide_file(i, c, "sign-in", s->secret_file, "");
+
+    return exit == CTL_DONE ? init_provide_file(i, c, "sign-in", s->ca, "") : exit;
+}
+
 void init_web_next(struct init *i, struct ip4 address)
 {
     char host[IP4_TEXT_MAX];
@@ -138,7 +157,6 @@ void init_web_next(struct init *i, struct ip4 address)
  * is opened so early shows an outage. Returns false if the node does not serve in time. */
 static bool wait_until_serving(void)
 {
-    const struct timespec pause = { .tv_nsec = POLL_MS * 1000000L };
     const struct node_request request = { .socket = NODE_FILE_SOCKET,
                                           .method = "GET",
                                           .path = "/readyz",
@@ -151,7 +169,7 @@ static bool wait_until_serving(void)
             node_response_deinit(&answer);
             return true;
         }
-        (void)nanosleep(&pause, NULL);
+        ctl_pause(POLL_MS);
     }
     return false;
 }

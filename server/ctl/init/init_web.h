@@ -27,6 +27,10 @@ struct node_https init_web(
     struct ip4 address,
     struct init_web_texts *texts);
 
+/* If @c has sign-in through a provider, adds the client secret and the provider's CA to that node's
+ * files, and prints its redirect URI. Prints any error, and returns the exit code. */
+int init_web_write_files(const struct init *i, const struct node_config *c);
+
 /* Appends the command that signs in at @address, or for IP4_ANY on this host, to the next steps. */
 void init_web_next(struct init *i, struct ip4 address);
 

@@ -1,0 +1,10 @@
+#include "server/ctl/common/pause.h"
+
+#include <time.h>
+
+void ctl_pause(unsigned ms)
+{
+    const struct timespec pause = { .tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000L };
+
+    (void)nanosleep(&pause, NULL);
+}
