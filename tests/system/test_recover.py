@@ -1,4 +1,5 @@
 """`leasehold recover` makes the last node a cluster; the old nodes return, stop serving, and rejoin."""
+import contextlib
 import glob
 import json
 import os
@@ -11,12 +12,13 @@ from conftest import LEASEHOLD, equal_rows, no_crash, rows
 
 import faults
 from asker import NOERROR, ask
+from audit import let_lead
 from dns_servers import add_host
 from lab import Lab, wait_for
 from names import ZONE, NamedClient, network_with_names
 from rawclient import ACK, DISCOVER, NAK, OFFER
 from trial import SMALL_DISK_MB
-from witness import make_witness
+from witness import link_cut, make_witness
 
 PRINTER = bytes.fromhex("020000000099")
 
@@ -77,6 +79,7 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         namespace = lab.add_client("raw", "02:00:00:00:aa:aa")
         clients = [NamedClient(lab, namespace, f"pc{i}") for i in range(8)] + [NamedClient(lab, namespace, mac=PRINTER)]
         addresses = [client.get().yiaddr for client in clients]
+        survivor.ctl("token", "add", "grafana", "--role", "read", "--cluster")
         assert equal_rows(lab)
         survivor.kill()
         renewing, quiet = host_with_lease(lab, "renewing", 1), host_with_lease(lab, "quiet", 2)
@@ -95,6 +98,7 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         assert survivor.is_ready() and len(kept(survivor)) == 1
         assert wait_for(lambda: bound(survivor) == set(addresses))
         assert wait_for(lambda: alerts(survivor) == [("node-not-rejoined", 2), ("node-not-rejoined", 3)]), alerts(survivor)
+        assert "grafana" in survivor.ctl("token", "list", "--cluster")
         assert wait_for(lambda: "cluster-recovered" in survivor.ctl("events", "--json"))
 
         assert [client.reboot().yiaddr for client in clients] == addresses
@@ -165,6 +169,35 @@ def test_wrong_use_is_refused_and_changes_nothing():
         assert time.monotonic() - began > 2  # they first waited for node 3, which might have been recovered
         assert status(node)["cluster_id"] == cluster_id and not kept(node)
         no_crash(lab, killed=[3])
+
+
+def test_of_five_nodes_only_the_survivor_with_the_newest_leases_recovers():
+    with Lab(LEASEHOLD, nodes=5) as lab:
+        lab.start(network_with_names())
+        behind, ahead, *others = lab.nodes.values()
+        let_lead(lab, others[0])
+        client = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))
+
+        def refuses(reason):
+            code, out = recover(behind, "--dry-run")
+            return code == 1 and reason in out
+
+        with contextlib.ExitStack() as cuts:
+            for node in others:
+                cuts.enter_context(link_cut(lab, behind, node))
+            assert wait_for(lambda: refuses("node 2 has quorum"))
+            behind.kill()
+            address = client.get().yiaddr
+            assert wait_for(lambda: bound(ahead) == {address})
+            for node in others:
+                node.kill()
+        behind.start()
+        assert wait_for(lambda: refuses("node 2 runs, and has newer leases")), recover(behind, "--dry-run")
+        code, out = recover(ahead, "--yes")
+        assert code == 0, out
+        assert wait_for(lambda: is_fenced(behind)), behind.log_text()[-2000:]
+        assert client.rebind().yiaddr == address
+        no_crash(lab, killed=[3, 4, 5])
 
 
 def test_a_witness_that_has_the_only_data_left_warns_and_recovers():
