@@ -26,9 +26,10 @@ enum recovery_outcome {
 };
 
 /*
- * Makes a snapshot of all that the node has stored: its database and its whole log, including
- * entries not known to be committed. Locks the data directory meanwhile, and leaves it unchanged
- * except for a temporary database. The caller owns the image. Returns 0, ERR_* or RECOVERY_REFUSED.
+ * Makes a backup of all that the node has stored: its database and its whole log, including entries
+ * not known to be committed. Like every backup, it has no cluster tokens. Locks the data directory
+ * meanwhile, and leaves it unchanged except for a temporary database. The caller owns the image.
+ * Returns 0, ERR_* or RECOVERY_REFUSED.
  */
 int recovery_save(const struct recovery_node *node, uint8_t **ret_image, size_t *ret_n);
 
@@ -41,8 +42,8 @@ int recovery_restore(const struct recovery_node *node, struct bytes image);
 
 /*
  * Makes a stopped node the only member of a new cluster that replaces its old one, with all that
- * recovery_save() would save. @node->members must include the node. It commits a switch of the data
- * directory (dir_switch.h), or changes nothing. Returns 0, ERR_* or RECOVERY_REFUSED.
+ * it has stored. @node->members must include the node. It commits a switch of the data directory
+ * (dir_switch.h), or changes nothing. Returns 0, ERR_* or RECOVERY_REFUSED.
  */
 int recovery_replace(const struct recovery_node *node);
 

@@ -134,6 +134,17 @@ def test_no_role_reads_a_token_or_its_hash(lab, tmp_path):
     node.ctl("token", "remove", "hidden", "--cluster")
 
 
+def test_the_backup_of_a_stopped_node_has_no_tokens_either(lab, tmp_path):
+    node = lab.nodes[3]
+    digest = hashlib.sha256(add(node, "offline", "admin").encode()).digest()
+    node.stop()
+    node.ctl("snapshot", "save", str(tmp_path / "backup"), "--config", f"{node.folder}/node.yaml")
+    restart(node)
+    node.ctl("token", "remove", "offline", "--cluster")
+    rows = rows_of((tmp_path / "backup").read_bytes())
+    assert b"token=offline" in rows and digest not in rows
+
+
 def test_a_token_works_without_quorum_and_a_node_that_was_down_learns_of_its_removal(lab):
     first, second, third = lab.nodes.values()
     kept, removed = add(first, "kept", "read"), add(first, "gone", "read")
