@@ -11,7 +11,7 @@ import struct
 import subprocess
 import termios
 
-from conftest import LEASEHOLD, ask_for_text, network, rows
+from conftest import LEASEHOLD, apply_settings, ask_for_text, network, rows
 from lab import wait_for
 from rawclient import RawClient
 
@@ -154,6 +154,22 @@ def test_long_questions_are_asked_in_turn_and_too_many_are_sent_away(cluster):
     assert all(body["rows"] == [[300000]] for status, _, body in answers if status == 200)
     assert all("try again" in body["detail"] for status, _, body in answers if status == 503)
     assert sql(node, long)[0] == 200
+
+
+def test_the_check_of_a_zone_waits_its_turn_too(cluster):
+    node, path = cluster.nodes[3], "/v1/names/check?zone=lab.example"
+    apply_settings(cluster, network() + "names: {zone: lab.example}\n")
+    endless = "with recursive n(i) as (select 1 union all select i + 1 from n) select max(i) from n"
+    with concurrent.futures.ThreadPoolExecutor(41) as threads:
+        asked = [threads.submit(sql, node, endless)]
+
+        def is_sent_away():
+            asked.append(threads.submit(ask, node, "GET", path))
+            return any(a.done() and a.result()[0] == 503 for a in asked)
+
+        assert wait_for(lambda: is_sent_away() or asked[0].done())
+    assert {a.result()[0] for a in asked[1:]} == {200, 503}
+    apply_settings(cluster, network())
 
 
 def test_what_an_answer_holds_and_a_question_sorts_has_a_limit(cluster):

@@ -160,9 +160,10 @@ static bool keep_sample(void *data, unsigned n, const struct query_cell *cells)
 }
 
 /* Takes the zone's oldest name, which no cache has missed. A zone of the nodes that has no client
- * yet still has the name server ns1. Returns like query_run(). */
+ * yet still has the name server ns1. The query scans all names if the zone has none in DNS, so it
+ * waits for the query gate. Returns like query_run(), or ROWS_BUSY. */
 static int choose_sample(
-    const char *database,
+    const struct http_request *request,
     const struct plan *p,
     struct sample *ret_sample,
     char error[QUERY_ERROR_MAX])
@@ -182,9 +183,13 @@ static int choose_sample(
                    NAME_DNS_NONE,
                    NAME_DNS_DONE,
                    p->zone);
+    if (query_gate_enter(request->gate) != 0) {
+        return ROWS_BUSY;
+    }
 
-    int r = query_run(database, sql, &limits, &sink, error);
+    int r = query_run(request->database, sql, &limits, &sink, error);
 
+    query_gate_leave(request->gate);
     if (ret_sample->n == 0 && p->is_answered) {
         (void)snprintf(ret_sample->name, sizeof ret_sample->name, "ns1.%s", p->zone);
         for (unsigned i = 0; i < p->n - p->n_resolvers; i++) {
@@ -285,7 +290,7 @@ static void answer_check(
 
     handler_wait_for_database(request);
 
-    int r = choose_sample(request->database, p, &sample, error);
+    int r = choose_sample(request, p, &sample, error);
 
     if (r != 0) {
         handler_query_error(answer, r, error);
