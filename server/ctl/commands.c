@@ -407,6 +407,7 @@ const struct ctl_command ctl_commands[] = {
     },
     {
         .name = "token add",
+        .request = REQUEST(add_token),
         .arguments = "NAME",
         .text = "create a token for the HTTPS API, and print it",
         .more = "--role is read (see everything), operate (also change leases, reservations, "

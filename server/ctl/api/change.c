@@ -76,35 +76,55 @@ static void print_done(const struct ctl_line *line, json_t *answer, const char *
     print_lagging(answer);
 }
 
-int ctl_change(
+/* Like node_call(), to the node that @line selects, and with @body (may be NULL) as JSON. */
+static int send_json(
     const struct ctl_line *line,
     const struct node_request *request,
     const json_t *body,
-    const char *what)
+    struct node_response *ret_answer)
 {
     char *text = body == NULL ? NULL : json_dumps(body, JSON_COMPACT);
     struct node_request whole = *request;
-    struct node_response answer;
     int exit = 0;
 
     if (body != NULL && text == NULL) {
-        return ctl_fail(CTL_REFUSED, "out of memory");
+        (void)ctl_fail(0, "out of memory");
+        return CTL_REFUSED;
     }
     whole.socket = ctl_socket(line);
     if (text != NULL) {
         whole.body = bytes_of_text(text);
         whole.type = "application/json";
     }
-    exit = node_call(&whole, "", &answer);
+    exit = node_call(&whole, "", ret_answer);
     free(text);
-    if (exit == CTL_DONE) {
-        const char *note = json_string_value(json_object_get(answer.body, "note"));
+    return exit;
+}
 
-        print_done(line, answer.body, what);
-        if (note != NULL) {
-            (void)ctl_fail(0, "warning: %s", note);
-        }
-        node_response_deinit(&answer);
+/* Prints the response to a change that has succeeded, and frees it. */
+static void finish_change(
+    const struct ctl_line *line, struct node_response *answer, const char *what)
+{
+    const char *note = json_string_value(json_object_get(answer->body, "note"));
+
+    print_done(line, answer->body, what);
+    if (note != NULL) {
+        (void)ctl_fail(0, "warning: %s", note);
+    }
+    node_response_deinit(answer);
+}
+
+int ctl_change(
+    const struct ctl_line *line,
+    const struct node_request *request,
+    const json_t *body,
+    const char *what)
+{
+    struct node_response answer;
+    int exit = send_json(line, request, body, &answer);
+
+    if (exit == CTL_DONE) {
+        finish_change(line, &answer, what);
     }
     return exit;
 }
@@ -157,14 +177,26 @@ static json_t *make_body(const struct ctl_line *line)
     return body;
 }
 
-int ctl_change_at(const struct ctl_line *line, const char *path)
+int ctl_call_route(const struct ctl_line *line, const char *path, struct node_response *ret_answer)
 {
-    const struct node_request request = { .method = line->command->request->method, .path = path };
+    const struct ctl_request *route = line->command->request;
+    const struct node_request request = { .method = route->method,
+                                          .path = path == NULL ? route->path : path };
     json_t *body = make_body(line);
-    int exit =
-        ctl_change(line, &request, json_object_size(body) == 0 ? NULL : body, line->command->done);
+    int exit = send_json(line, &request, json_object_size(body) == 0 ? NULL : body, ret_answer);
 
     json_decref(body);
+    return exit;
+}
+
+int ctl_change_at(const struct ctl_line *line, const char *path)
+{
+    struct node_response answer;
+    int exit = ctl_call_route(line, path, &answer);
+
+    if (exit == CTL_DONE) {
+        finish_change(line, &answer, line->command->done);
+    }
     return exit;
 }
 

@@ -17,8 +17,11 @@ int ctl_change(
     const json_t *body,
     const char *what);
 
-/* Calls ctl_change() with the command's own API route at @path, and a body that is built from its
- * options and arguments. Returns the exit code. */
+/* Sends the request of the command's own API route, with a body that is built from its options and
+ * arguments. @path is NULL if the route has no placeholder. Returns as node_call() does. */
+int ctl_call_route(const struct ctl_line *line, const char *path, struct node_response *ret_answer);
+
+/* Calls ctl_call_route(), and prints the result as ctl_change() does. Returns the exit code. */
 int ctl_change_at(const struct ctl_line *line, const char *path);
 
 enum { CTL_PATH_MAX = 160 };

@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "server/ctl/api/node_client.h"
+#include "server/ctl/api/change.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 
@@ -29,13 +29,8 @@ static void print_result(const json_t *receiver)
 
 int ctl_notify_test(const struct ctl_line *line)
 {
-    const struct node_request request = {
-        .socket = ctl_socket(line),
-        .method = line->command->request->method,
-        .path = line->command->request->path,
-    };
     struct node_response answer;
-    int exit = node_call(&request, NULL, &answer);
+    int exit = ctl_call_route(line, NULL, &answer);
     size_t i = 0;
     json_t *receiver = NULL;
 

@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "server/ctl/api/node_client.h"
+#include "server/ctl/api/change.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 #include "server/rows/member.h"
@@ -18,13 +18,8 @@ static void print_line(const char *name, const char *mark, const char *text)
 
 int ctl_sign_in_check(const struct ctl_line *line)
 {
-    const struct node_request request = {
-        .socket = ctl_socket(line),
-        .method = line->command->request->method,
-        .path = line->command->request->path,
-    };
     struct node_response answer;
-    int exit = node_call(&request, NULL, &answer);
+    int exit = ctl_call_route(line, NULL, &answer);
     size_t i = 0;
     json_t *check = NULL;
 

@@ -1,7 +1,6 @@
 #include "server/ctl/cluster/token_cluster.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "base/own.h"
 #include "server/config/values.h"
@@ -33,31 +32,8 @@ int ctl_cluster_token_add(const struct ctl_line *line)
         return ctl_fail(CTL_USAGE, "--for: expected a duration from 1s on, like 12h, 90d or 1y");
     }
 
-    json_t *body = json_pack(
-        "{s:s, s:s, s:s*}",
-        "name",
-        line->arguments[0],
-        "role",
-        line->values[CTL_OPTION_ROLE],
-        "for",
-        lifetime);
-    char *text = json_dumps(body, JSON_COMPACT);
+    int exit = ctl_call_route(line, NULL, &answer);
 
-    json_decref(body);
-    if (text == NULL) {
-        return ctl_fail(CTL_REFUSED, "out of memory");
-    }
-
-    const struct node_request request = {
-        .socket = ctl_socket(line),
-        .method = "POST",
-        .path = "/v1/tokens",
-        .body = bytes_of_text(text),
-        .type = "application/json",
-    };
-    int exit = node_call(&request, "", &answer);
-
-    free(text);
     if (exit != CTL_DONE) {
         return exit;
     }
