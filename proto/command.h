@@ -41,6 +41,7 @@ enum {
     BLOCK_COMMENT_MAX = 255,
     SETTINGS_COMMENT_MAX = 255,
     SETTINGS_FILE_NAME_MAX = 255,
+    IMPORT_FILE_NAME_MAX = 255,
     EVENT_KIND_MAX = 32,
     EVENT_TEXT_MAX = 1024,
     NAME_LABEL_MAX = 63,
@@ -113,6 +114,7 @@ struct command {
     /* An import of one command per row is recorded once: only its first command has an author, and
      * here the number of rows. */
     uint32_t n_imported;
+    struct bytes import_file; /* with the author of an import: the name of its file, or empty */
 
     union {
 #define X(id, name, ...) struct name##_command name;

@@ -37,9 +37,11 @@ const SHOWN_KEYS = ["address", "address6", "prefixes", "hw-address", "client-id"
  * @param {string} query
  * @returns {Promise<Outcome>}
  */
-function send({ body, charset }, query) {
+function send({ name, body, charset }, query) {
   const type = charset ? `text/csv; charset=${charset}` : "text/csv";
-  const how = { method: "POST", body, headers: { "Content-Type": type } };
+  // For the audit log. A header takes one character for each byte, and no line break.
+  const file = String.fromCharCode(...new TextEncoder().encode(name.replace(/\p{Cc}/gu, " ")));
+  const how = { method: "POST", body, headers: { "Content-Type": type, "Leasehold-File": file } };
   return ask(`/v1/reservations:import?${query}`, how).catch((error) => {
     throw error.status === 413 ? new Error("the file is too large; split it") : error;
   });

@@ -83,6 +83,7 @@ static void describe_import(struct audit_event *e, const struct command *c)
     }
     e->kind = is_lease ? EVENT_LEASES_IMPORTED : EVENT_RESERVATIONS_IMPORTED;
     strbuf_printf(&e->fields, " count=%u", n == 0 ? 1 : n);
+    audit_add_text(&e->fields, "file", c->import_file);
 }
 
 /* --- blocks and labels --- */
@@ -210,6 +211,13 @@ static void describe_take_name(struct audit_event *e, const struct apply_context
     }
 }
 
+static void describe_names_done(struct audit_event *e, const struct apply_context *a)
+{
+    if (a->c->names_done.compare) {
+        e->kind = EVENT_NAMES_SYNCED;
+    }
+}
+
 /* --- nodes and tokens --- */
 
 static const char *role_of_node(const struct node_row *row)
@@ -294,6 +302,7 @@ static const struct {
     { COMMAND_REVOKE_LEASE,       describe_revoke             },
     { COMMAND_REVOKE_LEASE6,      describe_revoke6            },
     { COMMAND_TAKE_NAME,          describe_take_name          },
+    { COMMAND_NAMES_DONE,         describe_names_done         },
     { COMMAND_CHANGE_NODE,        describe_change_node        },
     { COMMAND_ADD_TOKEN,          describe_add_token          },
     { COMMAND_REMOVE_TOKEN,       describe_remove_token       },

@@ -22,15 +22,16 @@ CHANGES = [
      'changed the reservation of 192.168.77.20 for printer: hostname from "press" to "printer", tags from nothing to "new", '
      'comment from "Hall "2"" to "Büro".'),
     ("reservation remove 192.168.77.20", "reservation-removed", 'removed the reservation of 192.168.77.20 for printer ("Büro").'),
-    ("reservation import {folder}/hosts.csv", "reservations-imported", "imported 2 reservations."),
+    ("reservation import '{folder}/Büro \"2\".csv'", "reservations-imported", 'imported 2 reservations from Büro "2".csv.'),
     (f"block add --address 192.168.77.199 --comment '{MARKUP}'", "blocked", f'blocked 192.168.77.199: "{MARKUP}".'),
     ("block remove --address 192.168.77.199", "unblocked", f'unblocked 192.168.77.199 ("{MARKUP}").'),
     ("lease label {held} Copier", "labelled", f'named {MAC} "Copier".'),
     ("lease label {held} Fax", "labelled", f'named {MAC} "Fax" (before: "Copier").'),
     ("lease label {held} ''", "label-removed", f'removed the name "Fax" of {MAC}.'),
     ("names take hall {held}", "name-assigned", "gave the name hall to {held} (before: desk)."),
+    ("names sync", "names-synced", "had all names compared with the DNS servers."),
     ("lease revoke {held}", "lease-revoked", "revoked the lease of {held} for desk."),
-    ("lease import json {folder}/leases.json", "leases-imported", "imported 3 leases."),
+    ("lease import json {folder}/leases.json", "leases-imported", "imported 3 leases from leases.json."),
     ("lease release {imported}", "lease-released", "released the lease of {imported} for 02:00:00:00:01:01."),
     ("node drain 3", "node-drained", "drained node 3."),
     ("node resume 3", "node-resumed", "resumed node 3."),
@@ -64,7 +65,7 @@ def lab():
         client.extra = ((12, b"desk"),)
         places = {"held": client.obtain().yiaddr, "folder": lab.folder}
         client.close()
-        write(lab, "hosts.csv", "ip,mac\n192.168.77.21,02:00:00:00:00:21\n192.168.77.22,02:00:00:00:00:22\n")
+        write(lab, 'Büro "2".csv', "ip,mac\n192.168.77.21,02:00:00:00:00:21\n192.168.77.22,02:00:00:00:00:22\n")
         write(lab, "longer.yaml", SETTINGS.replace("10m", "20m"))
         free = [f"192.168.77.{n}" for n in range(170, 174) if f"192.168.77.{n}" != places["held"]]
         places["imported"] = free[1]

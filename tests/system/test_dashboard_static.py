@@ -238,7 +238,7 @@ def test_nothing_is_reserved_if_one_lease_cannot_be(lab, page):
 # --- the import
 
 def choose(lab, page, data, charset=""):
-    path = os.path.join(lab.folder, "list.csv")
+    path = os.path.join(lab.folder, "list\u2116.csv")
     with open(path, "wb") as f:
         f.write(data)
     page.press("Import reservations")
@@ -260,7 +260,7 @@ twin;192.168.77.20;02:00:00:00:60:06;;5
 bad;192.168.77.21;{MARKUP};;6
 """.replace("\n", "\r\n").encode("cp1252"))
     page.sees("Import 3 reservations: 1 client gets another address", f"server {own} \u2192 192.168.77.20",
-              "list.csv has 6 rows: 3 are new, 1 exists already and 2 are refused.", "Room", "windows-1252",
+              "list\u2116.csv has 6 rows: 3 are new, 1 exists already and 2 are refused.", "Room", "windows-1252",
               "Line 7: line 3 reserves the same address already", "Line 8: ", "B\u00fcro", MARKUP)
     assert (squares(page, "fixed", "dialog"), squares(page, "marked", "dialog")) == (4, 1)
     page.looks_right("import")
@@ -269,6 +269,7 @@ bad;192.168.77.21;{MARKUP};;6
     page.keys(Keys.SPACE)
     page.press("Import")
     page.sees("3 reservations are imported. 2 rows are left out.", "sensor")
+    assert ask(lab, "events?by=people")["events"][-1]["text"] == "token operate imported 3 reservations from list\u2116.csv."
     assert {(r["hostname"], r["comment"], r["author"]) for r in added(lab)} == {
         ("server", "B\u00fcro", "token operate"), ("desk", MARKUP, "token operate"), ("sensor", None, "token operate")}
     lab.node.ctl("reservation", "remove", "192.168.77.20")

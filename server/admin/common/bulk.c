@@ -38,6 +38,21 @@ bool bulk_decide(struct call *call)
     return !input->is_dry_run && n_wanted > 0 && (input->n_refused == 0 || input->is_partial);
 }
 
+/* Returns the name of the imported file without its directory; empty if the request has none. */
+static struct bytes file_of(const struct http_request *request)
+{
+    const char *path = http_header(request, API_FILE_HEADER);
+
+    if (path == NULL || strcmp(path, "-") == 0) {
+        return bytes_of(NULL, 0);
+    }
+
+    const char *slash = strrchr(path, '/');
+    const char *name = slash == NULL ? path : slash + 1;
+
+    return bytes_of(name, strnlen(name, IMPORT_FILE_NAME_MAX));
+}
+
 struct call *bulk_call(
     const struct http_request *request, struct http_answer *answer, const struct call_task *task)
 {
@@ -49,6 +64,7 @@ struct call *bulk_call(
     }
     call->task = task;
     call->input = input;
+    call->import_file = arena_copy(&call->arena, file_of(request));
     return handler_read_flag(request, answer, "dry-run", &input->is_dry_run) &&
                    handler_read_flag(request, answer, "partial", &input->is_partial) &&
                    handler_read_flag(request, answer, "prompt", &call->is_prompt)

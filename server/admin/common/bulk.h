@@ -17,8 +17,8 @@ struct bulk_input {
     void *more;                  /* private data of the task */
 };
 
-/* Creates a CALL_BULK whose input is a bulk_input with the request's query arguments. Returns NULL
- * when out of memory, or with 400 in @answer if an argument is invalid. */
+/* Creates a CALL_BULK whose input is a bulk_input with the request's query arguments, and notes the
+ * name of its file. Returns NULL when out of memory, or with 400 in @answer for a bad argument. */
 struct call *bulk_call(
     const struct http_request *request, struct http_answer *answer, const struct call_task *task);
 

@@ -294,24 +294,31 @@ static void begin_fresh(struct calls *c, struct call *call)
     (void)uv_timer_start(c->poll_timer, on_poll, CALL_POLL_MS, CALL_POLL_MS);
 }
 
-/* Returns the author for the audit log; empty while the feature level has none. */
-static struct bytes author_of(const struct calls *c, const struct call *call)
+/* Marks @command for the audit log. Returns false while the feature level has none. */
+static bool sign(const struct calls *c, const struct call *call, struct command *command)
 {
-    return bytes_of_text(store_has(c->sources.store, FEATURE_AUDIT) ? call->author : "");
+    if (call->author[0] == '\0' || !store_has(c->sources.store, FEATURE_AUDIT)) {
+        return false;
+    }
+    command->author = bytes_of_text(call->author);
+    command->import_file = call->import_file;
+    return true;
 }
 
 /* An import is one event of the audit log: its first command has the author and the count. */
 static void sign_import(const struct calls *c, struct call *call)
 {
-    const struct bytes author = author_of(c, call);
     struct command *first = NULL;
+    unsigned n = 0;
 
-    for (unsigned i = 0; i < call->n_items && author.n > 0; i++) {
+    for (unsigned i = 0; i < call->n_items; i++) {
         if (call->items[i].is_wanted) {
             first = first == NULL ? &call->items[i].command : first;
-            first->author = author;
-            first->n_imported++;
+            n++;
         }
+    }
+    if (first != NULL && sign(c, call, first)) {
+        first->n_imported = n;
     }
 }
 
@@ -382,7 +389,7 @@ static void propose(struct calls *c, struct call *call)
         sign_import(c, call);
         propose_items(c, call, slot);
     } else {
-        call->command.author = author_of(c, call);
+        (void)sign(c, call, &call->command);
         propose_one(c, call, slot);
     }
 }

@@ -72,6 +72,7 @@ struct call {
     void *input;                  /* argument of the task, in the arena */
     struct arena arena;           /* owns the memory of `input` and `command` */
     char author[AUTHOR_MAX + 1];  /* for the audit log; handler_call() sets it */
+    struct bytes import_file;     /* likewise; bulk_call() sets it, in the arena */
     struct command command;
     struct call_item *items; /* CALL_BULK; in the arena */
     unsigned n_items, n_unanswered;

@@ -39,7 +39,7 @@ static const char former[] = "former-"; /* begins the key of a value before a ch
 
 static bool is_operator_text(const char *key)
 {
-    static const char *const keys[] = { "author", "comment", "label" };
+    static const char *const keys[] = { "author", "comment", "label", "file" };
 
     key += strncmp(key, former, sizeof former - 1) == 0 ? sizeof former - 1 : 0;
     for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {

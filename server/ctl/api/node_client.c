@@ -62,6 +62,7 @@ static struct curl_slist *add_header(
         return headers;
     }
     (void)snprintf(line, sizeof line, "%s: %s", name, value);
+    line[strcspn(line, "\r\n")] = '\0'; /* a file's name can have these, and a header cannot */
     return curl_slist_append(headers, line);
 }
 

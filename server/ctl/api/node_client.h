@@ -13,7 +13,7 @@ struct node_request {
     struct bytes body;    /* empty: no body */
     const char *type;     /* Content-Type of the body */
     const char *if_match; /* an ETag, or NULL */
-    const char *file;     /* where a settings body was read from, or NULL */
+    const char *file;     /* the path of the file that the body comes from, or NULL */
     bool wants_bytes;     /* the response is not JSON */
     bool is_quiet;        /* print no error on failure */
 };

@@ -199,7 +199,11 @@ static int post_leases(
 {
     json_t *leases = json_array();
     struct node_request request = {
-        .socket = ctl_socket(run->line), .method = "POST", .path = path, .type = "application/json"
+        .socket = ctl_socket(run->line),
+        .method = "POST",
+        .path = path,
+        .type = "application/json",
+        .file = run->path,
     };
     struct node_response answer;
     char *text = NULL;

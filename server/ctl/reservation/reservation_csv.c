@@ -143,7 +143,8 @@ static int send_file(struct csv_import *in, const char *query)
                                           .method = "POST",
                                           .path = path,
                                           .body = in->file,
-                                          .type = type };
+                                          .type = type,
+                                          .file = in->path };
 
     (void)snprintf(path, sizeof path, "/v1/reservations:import%s", query);
     (void)snprintf(

@@ -101,7 +101,11 @@ static char *body_of(const struct import_run *run)
 static int post_chunk(struct import_run *run, const char *path)
 {
     struct node_request request = {
-        .socket = ctl_socket(run->line), .method = "POST", .path = path, .type = "application/json"
+        .socket = ctl_socket(run->line),
+        .method = "POST",
+        .path = path,
+        .type = "application/json",
+        .file = run->path,
     };
     struct node_response answer;
     char *text = body_of(run);

@@ -28,7 +28,6 @@ const char *ctl_name_file(
     }
 
     (void)snprintf(out, CTL_FILE_NAME_MAX, "%s%s%.290s", host, host[0] == '\0' ? "" : ":", real);
-    out[strcspn(out, "\r\n")] = '\0'; /* it goes into an HTTP header */
     return out;
 }
 

@@ -244,6 +244,22 @@ TEST(an_ended_lease_is_recorded_as_it_was)
         "hostname=\"desk\" expires=2023-11-14T22:14:20.000Z force=yes");
 }
 
+TEST(an_import_is_recorded_once_with_its_file)
+{
+    const struct reservation r = { .hw_type = 1, .hw_address = MAC, .address = LAN(7) };
+    struct command c = { .kind = COMMAND_PUT_RESERVATION,
+                         .n_imported = 3,
+                         .import_file = bytes_of_text("a=b.csv"),
+                         .put_reservation.id = 0xab };
+    struct arena arena;
+
+    begin(LEVEL_HIGHEST);
+    arena_init(&arena);
+    assert_int_equal(reservation_encode(&r, &arena, &c.put_reservation.reservation), 0);
+    assert_recorded(c, "reservations-imported", "count=3 file=\"a\\x3db.csv\"");
+    arena_deinit(&arena);
+}
+
 TEST(changes_of_nodes_are_recorded)
 {
     struct command c = {
@@ -460,6 +476,7 @@ int main(void)
         T(a_reservation_is_recorded_with_its_former_values),
         T(blocks_and_labels_are_recorded_with_their_former_texts),
         T(an_ended_lease_is_recorded_as_it_was),
+        T(an_import_is_recorded_once_with_its_file),
         T(changes_of_nodes_are_recorded),
         T(what_is_refused_repeated_or_without_an_author_is_not_recorded),
         T(an_author_and_a_token_need_the_feature_level),

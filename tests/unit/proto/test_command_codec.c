@@ -395,18 +395,26 @@ static void every_kind_survives_encoding_and_decoding(void **state)
 
 static void an_author_survives_and_is_limited(void **state)
 {
-    static const uint8_t filler[AUTHOR_MAX + 1];
+    static const uint8_t filler[IMPORT_FILE_NAME_MAX + 1];
     uint8_t buf[COMMAND_ENCODED_MAX];
     struct command c = commands[0];
     struct command got;
 
     c.n_imported = 7;
     assert_false(command_is_within_limits(&c)); /* a count needs an author */
+    c.n_imported = 0;
+    c.import_file = bytes_of(filler, IMPORT_FILE_NAME_MAX);
+    assert_false(command_is_within_limits(&c)); /* and so does a file */
+    c.n_imported = 7;
     c.author = bytes_of(filler, AUTHOR_MAX);
     assert_int_equal(command_decode(*state, bytes_of(buf, encode(&c, buf, sizeof buf)), &got), 0);
     assert_same_bytes(got.author, c.author);
     assert_int_equal(got.n_imported, 7);
+    assert_same_bytes(got.import_file, c.import_file);
     c.author.n++;
+    assert_false(command_is_within_limits(&c));
+    c.author.n--;
+    c.import_file.n++;
     assert_false(command_is_within_limits(&c));
 }
 
