@@ -315,7 +315,7 @@ static int make_successor(
     const struct recovery_node *node, const struct identity *id, uint8_t **ret_image, size_t *ret_n)
 {
     const struct recluster_survivor survivor = {
-        node->node, id->incarnation, id->boot_id, node->wall
+        node->node, id->incarnation, id->boot_id, node->wall, node->author
     };
     struct store *s = NULL;
     int r = open_scratch(node, &s);

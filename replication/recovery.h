@@ -19,6 +19,7 @@ struct recovery_node {
     const struct replica_member *members;
     struct instant wall;
     enum recluster_identity identity; /* for recovery_restore() */
+    struct bytes author;              /* for recovery_replace(): who requested it; may be empty */
 };
 
 enum recovery_outcome {

@@ -19,20 +19,22 @@
  * environment and not in a file, so that a kill ends it: by the next start, the operator's word
  * that the other nodes are off may no longer be true.
  */
-static const char variable[] = "LEASEHOLD_RECOVERING"; /* its value is the process id */
+static const char variable[] = "LEASEHOLD_RECOVERING"; /* its value is "PID AUTHOR" */
 
 enum { ANSWER_TICKS = 2 }; /* time for the API to answer the request */
 
-static bool is_requested(void)
+static bool is_requested(char ret_author[AUTHOR_MAX + 1])
 {
     const char *value = getenv(variable);
-    const bool is_own = value != NULL && strtol(value, NULL, 10) == getpid();
+    char *rest = NULL;
+    const bool is_own = value != NULL && strtol(value, &rest, 10) == getpid();
 
+    (void)snprintf(ret_author, AUTHOR_MAX + 1, "%s", is_own && rest[0] == ' ' ? rest + 1 : "");
     (void)unsetenv(variable);
     return is_own;
 }
 
-static void recover(const struct app *a)
+static void recover(const struct app *a, const char *author)
 {
     const struct node_config *c = &a->file->value;
     struct replica_member members[MEMBERS_MAX];
@@ -43,6 +45,7 @@ static void recover(const struct app *a)
         .n_members = c->n_members,
         .members = members,
         .wall = { (int64_t)time(NULL) * 1000 },
+        .author = bytes_of_text(author),
     };
 
     app_list_members(a, members);
@@ -57,8 +60,10 @@ static void recover(const struct app *a)
 
 int app_recover_open(struct app *a)
 {
-    if (is_requested()) {
-        recover(a);
+    char author[AUTHOR_MAX + 1];
+
+    if (is_requested(author)) {
+        recover(a, author);
         process_restart(NULL);
     }
     return dir_switch_finish(node_text(a->file->value.data), &a->has_switched) == 0 ? 0
@@ -104,7 +109,7 @@ static const char *find_obstacle(const struct app *a)
 
 void app_recover_tick(struct app *a)
 {
-    char request[sizeof variable + 16];
+    char request[sizeof variable + 16 + sizeof a->recovery.author];
 
     a->recovery.spare_bytes = host_spare_bytes(a->host);
     if (!a->recovery.is_requested || ++a->n_recovery_ticks < ANSWER_TICKS) {
@@ -124,6 +129,7 @@ void app_recover_tick(struct app *a)
         return;
     }
     log_warning("recovering", "node=%u", a->file->value.node);
-    (void)snprintf(request, sizeof request, "%s=%d", variable, (int)getpid());
+    (void)snprintf(
+        request, sizeof request, "%s=%d %s", variable, (int)getpid(), a->recovery.author);
     process_restart(request);
 }

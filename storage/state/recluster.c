@@ -4,7 +4,9 @@
 
 #include "base/check.h"
 #include "base/err.h"
+#include "base/event.h"
 #include "base/own.h"
+#include "storage/state/audit_fields.h"
 #include "storage/state/image.h"
 #include "storage/state/longest_hold.h"
 #include "storage/state/state.h"
@@ -257,6 +259,31 @@ void recluster_plan(
     *ret_lineage = l;
 }
 
+/* The old cluster had no quorum to record the request, so it is the first event of the new one.
+ * Cluster time has stood still since the last entry, so a field has the real time. */
+static int record_request(struct store *s, const struct recluster_survivor *survivor)
+{
+    char buffer[EVENT_TEXT_MAX];
+    char time[INSTANT_TEXT_MAX];
+    struct strbuf fields = strbuf_of(buffer, sizeof buffer);
+
+    audit_add_text(&fields, "author", survivor->author);
+    strbuf_printf(&fields, " requested=%s", instant_format(survivor->wall, time));
+
+    const int r = state_put_event(
+        s,
+        &(struct event_row){
+            .at = s->meta.cluster_time,
+            .kind = bytes_of_text(event_name(EVENT_RECOVERY_REQUESTED)),
+            .node = survivor->node,
+            .fields = bytes_of_text(buffer + 1), /* after the space */
+            .author = survivor->author,
+        });
+
+    state_close_entry(s); /* adds the event to the digest */
+    return r;
+}
+
 int recluster_survivor(struct store *s, const struct recluster_survivor *survivor)
 {
     /* Two survivors with the same log must not found clusters with the same id. */
@@ -271,6 +298,7 @@ int recluster_survivor(struct store *s, const struct recluster_survivor *survivo
     }
     r = r == 0 ? keep_leases(s, RENEWALS_LONGEST) : r;
     r = r == 0 ? state_put_lineage(s, &lineage) : r;
+    r = r == 0 && survivor->author.n > 0 ? record_request(s, survivor) : r;
     r = r == 0 ? forget_nodes(s, hash64(bytes_of(parts, sizeof parts), survivor->node) | 1) : r;
     return r == 0 ? store_commit(s) : r;
 }

@@ -51,6 +51,7 @@ struct recluster_survivor {
     uint32_t node;
     uint64_t incarnation, boot_id; /* of its data directory; they make the new id unique */
     struct instant wall;
+    struct bytes author; /* who requested it, for the audit log; empty: no event */
 };
 
 /* Returns the lineage that a recovery by the node @survivor at @wall would give @s. */

@@ -156,7 +156,7 @@ void backup_recover(
 {
     struct node *n = w->nodes[number];
     const struct recluster_survivor survivor = {
-        number, node_incarnation(n), node_life(n), machine_wall(w, number)
+        number, node_incarnation(n), node_life(n), machine_wall(w, number), bytes_of_text("ops")
     };
     struct scratch t = { .store = NULL };
 

@@ -100,6 +100,8 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         assert wait_for(lambda: alerts(survivor) == [("node-not-rejoined", 2), ("node-not-rejoined", 3)]), alerts(survivor)
         assert "grafana" in survivor.ctl("token", "list", "--cluster")
         assert wait_for(lambda: "cluster-recovered" in survivor.ctl("events", "--json"))
+        assert json.loads(survivor.ctl("events", "--audit", "--json"))[-1]["text"].startswith(
+            "root requested the recovery from node 1, at 2")
 
         assert [client.reboot().yiaddr for client in clients] == addresses
         assert ask(desk, survivor.address, f"pc0.{ZONE}") == (NOERROR, addresses[:1])

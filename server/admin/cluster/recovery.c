@@ -1,5 +1,6 @@
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 
@@ -165,14 +166,20 @@ static json_t *describe_next(const struct admin_sources *sources)
     return describe(&next, NULL, store_cluster_time(s));
 }
 
+struct recovery_input {
+    bool is_wanted;
+    char author[HTTP_AUTHOR_MAX];
+};
+
 static bool read_state(struct call *call, const struct admin_sources *sources)
 {
     const struct store *s = sources->store;
-    const bool is_wanted = *(const bool *)call->input;
+    const struct recovery_input *input = call->input;
     const bool is_refused = has_obstacle(call, sources);
 
-    if (is_wanted && !is_refused) {
+    if (input->is_wanted && !is_refused) {
         sources->recovery->is_requested = true;
+        memcpy(sources->recovery->author, input->author, sizeof input->author);
     }
     call->json = json_pack(
         "{s:s?, s:b, s:b, s:b, s:b, s:o, s:o}",
@@ -193,12 +200,12 @@ static bool read_state(struct call *call, const struct admin_sources *sources)
     return true;
 }
 
-/* Without quorum, the request cannot be entered in the audit log. */
-static void log_author(const struct http_request *request)
+/* The audit log gets the request only if the recovery succeeds. */
+static void log_author(const char *author)
 {
-    char author[HTTP_AUTHOR_MAX], text[LOG_TEXT_MAX];
+    char text[LOG_TEXT_MAX];
 
-    (void)log_sentence(bytes_of_text(http_author(request, author)), text, sizeof text);
+    (void)log_sentence(bytes_of_text(author), text, sizeof text);
     log_warning("recovery-requested", "author=\"%s\"", text);
 }
 
@@ -206,13 +213,17 @@ static void answer_state(
     const struct http_request *request, struct http_answer *answer, bool is_wanted)
 {
     static const struct call_task task = { read_state, NULL };
-    struct call *call = handler_read(request, &task, &is_wanted, sizeof is_wanted, answer);
+    struct recovery_input input = { .is_wanted = is_wanted };
+
+    (void)http_author(request, input.author);
+
+    struct call *call = handler_read(request, &task, &input, sizeof input, answer);
 
     if (call != NULL && is_wanted && call->detail[0] != '\0') {
         http_problem(answer, MHD_HTTP_CONFLICT, call->detail, NULL);
     } else if (call != NULL) {
         if (is_wanted) {
-            log_author(request);
+            log_author(input.author);
         }
         http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
     }

@@ -17,8 +17,9 @@ struct outage_forecast;
 
 /* What the API and the server process share about `leasehold recover`. */
 struct admin_recovery {
-    uint64_t spare_bytes; /* free disk space above the low-water mark */
-    bool is_requested;    /* set by the API; the process then restarts */
+    uint64_t spare_bytes;        /* free disk space above the low-water mark */
+    bool is_requested;           /* set by the API; the process then restarts */
+    char author[AUTHOR_MAX + 1]; /* of that request */
 };
 
 /* The parts of the running node that the API reads and changes. All are borrowed, and may be used

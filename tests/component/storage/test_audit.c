@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "proto/settings_codec.h"
+#include "storage/state/recluster.h"
 #include "storage/state/state.h"
 #include "support/dir.h"
 #include "support/files.h"
@@ -282,6 +283,20 @@ TEST(changes_of_nodes_are_recorded)
     assert_recorded(c, "node-removed", "peer=4 endpoint=\"10.0.0.4:6767\" role=voter");
 }
 
+TEST(a_recovery_is_recorded_even_if_it_raises_the_level)
+{
+    const struct recluster_survivor survivor = { .node = 1,
+                                                 .wall = { START + DAY_MS },
+                                                 .author = bytes_of_text("ops") };
+
+    begin(LEVEL_OF_AUDIT - 1);
+    assert_int_equal(recluster_survivor(store, &survivor), 0);
+    assert_string_equal(
+        query("SELECT kind, node, fields FROM events WHERE author = 'ops'"),
+        "recovery-requested|1|author=\"ops\" requested=2023-11-15T22:13:20.000Z");
+    assert_survives();
+}
+
 TEST(what_is_refused_repeated_or_without_an_author_is_not_recorded)
 {
     struct command again = label("one");
@@ -478,6 +493,7 @@ int main(void)
         T(an_ended_lease_is_recorded_as_it_was),
         T(an_import_is_recorded_once_with_its_file),
         T(changes_of_nodes_are_recorded),
+        T(a_recovery_is_recorded_even_if_it_raises_the_level),
         T(what_is_refused_repeated_or_without_an_author_is_not_recorded),
         T(an_author_and_a_token_need_the_feature_level),
         T(changes_outlast_other_events_until_their_own_age),
