@@ -6,7 +6,8 @@
  *
  * Rows above the age limit are deleted. If there are too many rows, the most frequent kinds among
  * the oldest THIN_MAX rows go first. There are no gaps after those, so the total can be computed
- * from the row numbers. Events of the audit log, the changes, have limits of their own.
+ * from the row numbers. Events of the audit log, the changes, have limits of their own. Those after
+ * the oldest THIN_MAX rows still add to the total, because counting them would stall the loop.
  */
 enum {
     PRUNE_STEP = 512,  /* range of row numbers per table and command */
