@@ -9,15 +9,6 @@
 
 static const struct number_range text_length = { 1, SIGN_IN_TEXT_MAX };
 
-/* Returns a NUL-terminated copy in the arena; empty when out of memory. */
-static struct bytes copy_text(struct walk *w, const char *text)
-{
-    struct bytes copy = arena_copy(w->arena, bytes_of(text, strlen(text) + 1));
-
-    copy.n = copy.at == NULL ? 0 : strlen(text);
-    return copy;
-}
-
 WALK_READER(node_read_name_list)
 {
     struct node_name_list *list = walk_member(record, f->offset);
@@ -78,7 +69,7 @@ WALK_READER(node_read_site)
         return;
     }
     (void)snprintf(site, sizeof site, "%.*s", (int)(url->n - u.path.n), (const char *)url->at);
-    *url = copy_text(w, site);
+    *url = walk_copy_text(w, site);
 }
 
 /* clang-format off */
@@ -176,6 +167,6 @@ void node_sign_in_finish(
         walk_problem(w, node, "sign-in needs the key \"https\" in the api section");
     } else if (s->url.n == 0) {
         (void)snprintf(url, sizeof url, "https://%s", (const char *)https_address.at);
-        s->url = copy_text(w, url);
+        s->url = walk_copy_text(w, url);
     }
 }

@@ -115,6 +115,9 @@ const char *walk_text(struct walk *w, const yaml_node_t *node, const char *expec
 /* Like walk_text(), but returns a trimmed copy in the arena. */
 const char *walk_trimmed_text(struct walk *w, const yaml_node_t *node, const char *expected);
 
+/* Returns a copy of @text in the arena, with a NUL after it; empty when out of memory. */
+struct bytes walk_copy_text(struct walk *w, const char *text);
+
 /* Returns the octets of an identifier, in the arena; empty after reporting an error. */
 struct bytes walk_identifier(struct walk *w, const yaml_node_t *node, enum identifier_kind kind);
 

@@ -39,13 +39,13 @@ WALK_READER(walk_read_mapping)
     walk_mapping(w, value, f->detail, walk_member(record, f->offset));
 }
 
-static void store_text(struct walk *w, const char *text, const struct field *f, void *record)
+struct bytes walk_copy_text(struct walk *w, const char *text)
 {
     size_t n = strlen(text);
-    struct bytes copy = arena_copy(w->arena, (struct bytes){ (const uint8_t *)text, n + 1 });
+    struct bytes copy = arena_copy(w->arena, bytes_of(text, n + 1));
 
     copy.n = copy.at == NULL ? 0 : n;
-    memcpy(walk_member(record, f->offset), &copy, sizeof copy);
+    return copy;
 }
 
 WALK_READER(walk_read_string)
@@ -63,7 +63,7 @@ WALK_READER(walk_read_string)
             length->min,
             length->max);
     } else if (text != NULL) {
-        store_text(w, text, f, record);
+        *(struct bytes *)walk_member(record, f->offset) = walk_copy_text(w, text);
     }
 }
 
@@ -74,7 +74,7 @@ WALK_READER(walk_read_name)
     if (text != NULL && !values_is_name(text)) {
         walk_not(w, value, "a name", "1 to 63 characters a-z, 0-9, '-', '_', '.'");
     } else if (text != NULL) {
-        store_text(w, text, f, record);
+        *(struct bytes *)walk_member(record, f->offset) = walk_copy_text(w, text);
     }
 }
 
