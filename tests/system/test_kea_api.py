@@ -259,7 +259,7 @@ def test_a_client_keeps_its_ipv4_address_when_the_ipv6_part_is_taken_away(node):
     assert ask_for_text(node, "POST", "/v1/reservations", json.dumps(both))[0] == 200
     got = ask(node, "reservation-get", {"subnet-id": 7, "ip-address": both["address6"]}, family=6)
     ask(node, "reservation-update", {"reservation": got | {"ip-addresses": []}}, family=6)
-    assert stored(node, both["address"]) == {"hw-address": both["hw-address"], "address": both["address"]}
+    assert stored(node, both["address"]) == {"hw-address": both["hw-address"], "hw-type": 1, "address": both["address"]}
     assert client.obtain().yiaddr == both["address"]
     client.close()
 
@@ -273,7 +273,8 @@ def test_exports_for_kea_have_the_ids_of_its_api(node):
         exported = {s["subnet"]: s["id"] for n in config["shared-networks"] for s in n[f"subnet{family}"]}
         assert exported == ids(node, family)
         rows = csv.DictReader(node.ctl("lease", "export", "--format", "kea", *flags).splitlines())
-        listed = {(lease["ip-address"], lease["subnet-id"]) for lease in ask(node, f"lease{family}-get-all", family=family)["leases"]}
+        leases = ask(node, f"lease{family}-get-all", family=family)["leases"]
+        listed = {(lease["ip-address"], lease["subnet-id"]) for lease in leases}
         assert listed <= {(row["address"], int(row["subnet_id"])) for row in rows}
 
 

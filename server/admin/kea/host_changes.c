@@ -212,7 +212,7 @@ void kea_reservation_add(struct kea_call *c)
 
 struct stored {
     struct call *call; /* its arena gets the reservation */
-    bool is_found;
+    unsigned n_found;
     struct kea_host host;
 };
 
@@ -222,24 +222,32 @@ static void keep(const struct kea_host *h, void *data)
     struct arena *arena = &s->call->arena;
 
     s->host = (struct kea_host){ .id = h->id, .version = h->version, .row_subnet = h->row_subnet };
-    s->is_found = reservation_decode(arena_copy(arena, h->encoded), arena, &s->host.value) == 0;
+    s->n_found += reservation_decode(arena_copy(arena, h->encoded), arena, &s->host.value) == 0;
 }
 
-/* Finds the host of @q, and makes @call change it only if it is still the same. */
+/* Finds the host of @q, and makes @call change it only if it is still the same. Kea's form shows
+ * one identifier, which reservations may share: the ports of two switches can have one name. */
 static bool find_stored(
     struct kea_call *c, struct kea_host_query *q, struct call *call, struct kea_host *ret)
 {
     struct reservation_input *input = call->input;
     struct stored s = { .call = call };
 
-    if (!kea_hosts_scan(c, q, 1, keep, &s) || call->arena.is_exhausted) {
+    if (!kea_hosts_scan(c, q, 2, keep, &s) || call->arena.is_exhausted) {
         return false;
     }
     *ret = s.host;
     input->name.id = s.host.id;
     input->expected_version = s.host.version;
-    if (!s.is_found) {
+    if (s.n_found == 0) {
         return kea_say(c, KEA_EMPTY, "Host not found.");
+    }
+    if (s.n_found > 1) {
+        return kea_say(
+            c,
+            KEA_ERROR,
+            "several reservations match; see them with `leasehold reservation list`, and change "
+            "one by its id");
     }
     return s.host.id != 0 || kea_say(c, KEA_ERROR, "%s", reservation_is_of_settings);
 }
@@ -284,6 +292,10 @@ static void merge(struct reservation_input *input, const struct kea_host *old, b
         r.n_prefixes = fresh->n_prefixes;
         r.options6 = fresh->options6;
         input->subnet_id = old->row_subnet;
+        /* Without an IPv6 part, the DHCPv4 client would have to send the DUID as well. */
+        if (r.hw_address.n > 0 && !reservation_has_ipv6(&r)) {
+            r.duid = bytes_of(NULL, 0);
+        }
     } else {
         r.address = fresh->address;
         r.boot = fresh->boot;
