@@ -49,7 +49,8 @@ const works = ({ results }) => results?.length > 0 && results.every((r) => r.ok)
  * @param {Outcome} outcome
  * @returns {string[]} a headline, and what to do about it
  */
-function verdictOf({ name, results, error }) {
+function verdictOf(outcome) {
+  const { name, results, error } = outcome;
   if (error || !name) {
     return error ? ["The test failed.", error] : ["DNS has no name to test yet."];
   }
@@ -59,6 +60,9 @@ function verdictOf({ name, results, error }) {
   if (own.some((r) => !r.ok)) {
     const right = own.filter((r) => r.ok).length;
     return [isDdns ? "A DNS server lacks the name." : `${right} of ${own.length} nodes answer.`];
+  }
+  if (own.length === 0 && !works(outcome)) {
+    return ["No node is tested.", "No node is known to listen for DNS queries."];
   }
   const good = isDdns ? "The DNS server has the name" : "The nodes answer";
   if (resolvers.length === 0) {
