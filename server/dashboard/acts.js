@@ -108,10 +108,11 @@ const byHand = (m) => reservationsOf(m).filter((r) => r.origin === "command");
 const fixedByHand = (m) => byHand(m).filter(reservedOf);
 
 // Keeps a reservation for its host name, unless it is for IPv6 alone and one for IPv4 gives the
-// same name.
+// same name. Without an IPv6 part, a DUID beside the MAC address would be required in IPv4 too.
 function unfixOne(m, r) {
   const isCopy = r.families === "ipv6" && m.reservations.some((other) => other.families !== "ipv6" && other.hostname === r.hostname);
-  return change(r, r.hostname && m.seen_at && !isCopy && { address: "", address6: "", prefixes: "" });
+  const noDuid = r.families !== "ipv6" && r.hw_address && r.reserved6 && { duid: "" };
+  return change(r, r.hostname && m.seen_at && !isCopy && { address: "", address6: "", prefixes: "", ...noDuid });
 }
 
 const unfix = async (m) => ({ told: `${nameOf(m)} may get another address from now on.`, undo: await each(fixedByHand(m), (r) => unfixOne(m, r)) });

@@ -24,6 +24,8 @@ import { listed } from "./words.js";
  * @property {?string} address
  * @property {?string} subnet
  * @property {?string} hw_address
+ * @property {?string} client_id
+ * @property {?string} duid
  * @property {?string} reserved6 IPv6 addresses and prefixes, separated by spaces
  */
 
@@ -97,12 +99,12 @@ export function staticChip(m) {
  * a reservation that gives only a host name or options gets the address here.
  * @param {Client} m
  * @param {Lease} l
- * @param {Map<string, {reservation: object, version: number}>} current the client's reservations
+ * @param {Map<string, {reservation: object, version: number}>} current those that may be changed
  * @returns {Promise<{id: string, version: number}>}
  */
 function reserveLease(m, l, current) {
   const named = !l.kind && m.reservations.find((r) => current.has(r.id) && !r.address
-    && r.subnet === l.subnet && r.hw_address === l.hw_address);
+    && (r.hw_address || r.client_id || r.duid) && isOfInterface(r, l));
   if (!named) {
     const path = `/v1/leases/${leasedOf(l).replace("/", "_")}:make-static`;
     return ask(path, { method: "POST", body: {} });
@@ -140,7 +142,8 @@ export async function makeStatic(client, only) {
   };
   try {
     for (const lease of leases) {
-      const { id, version } = await reserveLease(m, lease, before);
+      const unchanged = new Map([...before].filter(([id]) => !written.has(id)));
+      const { id, version } = await reserveLease(m, lease, unchanged);
       written.set(id, version);
     }
   } catch (error) {

@@ -218,8 +218,20 @@ def test_a_reservation_of_only_a_host_name_gets_the_address(lab, page, key, valu
     address = obtain4(lab, mac, "unnamed", [(61, bytes.fromhex(client_id))])
     page.go(f"machine/{mac}")
     page.press("Make static")
-    page.sees("permanently.")
+    page.sees(f"keeps {address} permanently.")
     assert [(r["address"], r["hostname"]) for r in added(lab)] == [(address, named["hostname"])]
+    ask(lab, path, "DELETE")
+
+
+def test_a_client_that_is_no_longer_static_keeps_its_host_name_without_sending_a_duid(lab, page):
+    mac = "02:00:00:00:60:13"
+    both = {"hw-address": mac, "duid": "0004aa03", "address": "192.168.77.13", "address6": "2001:db8:77::13", "hostname": "dual"}
+    path = "reservations/" + ask(lab, "reservations", "POST", both)["id"]
+    obtain4(lab, mac, "unnamed")
+    page.go(f"machine/{mac}")
+    page.press("No longer static")
+    page.sees("from now on.")
+    assert [(r["address"], r["duid"], r["hostname"]) for r in added(lab)] == [(None, None, "dual")]
     ask(lab, path, "DELETE")
 
 
