@@ -13,6 +13,7 @@ from servers import (LARGE_NETWORK, OTHER, SETTLE_S, Leasehold, make, median, me
 
 RATE = 1500           # of --growth
 STORMS = 10           # of --grow
+TAIL_SECONDS = 2      # of a round of --grow; its clients are few enough for the smallest disk budget
 SNAPSHOT_SECONDS = 5  # longer than one of a million leases takes
 
 
@@ -168,18 +169,22 @@ def compare(options):
     print(f"ratio {costs[1] / costs[0]:.2f}")
 
 
-def report(name, what, form, theirs, its):
-    print(f"{name:<12} {what:<44} {its:{form}}, the other build {theirs:{form}}: {its / theirs - 1:+.1%}", flush=True)
+def report(name, what, form, theirs, its, remark=""):
+    print(f"{name:<12} {what:<44} {its:{form}}, the other build {theirs:{form}}: {its / theirs - 1:+.1%}{remark}", flush=True)
 
 
-def report_tails(name, when, other, own, rounds):
+def report_tails(name, when, other, own, rounds, are_new=True):
+    """The percentiles are those of all rounds together: a median of rounds would hide a stall in every third one."""
     def of(server):
-        return lambda: tail.undisturbed(lambda: tail.measure(server))
+        def delays():
+            server.next_client = server.next_client if are_new else 0
+            return sorted(delay for _, delay in server.load(tail.RATE, TAIL_SECONDS, timers=True).answers())
+        return delays
 
     found = pairs.measure(of(other), of(own), rounds)
-    for i, share in enumerate(tail.SHARES):
-        report(name, f"{when}: ms for {share:.1%} at {tail.RATE}/s", "8.2f",
-               *(statistics.median(figures[i] for figures in results) for results in found))
+    figures = (pairs.pooled(results, tail.SHARES) for results in found)
+    for share, theirs, its, (low, high) in zip(tail.SHARES, *figures, pairs.pooled_excess_bounds(*found, tail.SHARES)):
+        report(name, f"{when}: ms for {share:.1%} at {tail.RATE}/s", "8.2f", theirs, its, f" ({low:+.0%} to {high:+.0%})")
 
 
 def report_storms(name, other, own, leases):
@@ -207,10 +212,11 @@ def beside_other(options):
     for name, nodes in (("one node", 1), ("three nodes", 3)):
         with Large(name + OTHER, options, nodes) as other, Large(name, options, nodes) as own:
             time.sleep(SETTLE_S if nodes > 1 else 0)
+            report_tails(name, "the same clients", other, own, options.rounds, are_new=False)
             report_tails(name, "few leases", other, own, options.rounds)
             report_storms(name, other, own, options.leases)
             report_tails(name, "many leases", other, own, options.rounds)
-            peaks = pairs.peaks(other, own, options.start, 3 * options.rounds)
+            peaks = pairs.peaks(other, own, options.start, options.rounds)
             report(name, "many leases: peak DORA/s", "8.0f", *map(statistics.geometric_mean, peaks))
 
 

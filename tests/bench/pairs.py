@@ -3,9 +3,12 @@ import math
 import random
 import statistics
 
+from servers import percentile
+
 ROUND_MS = 200
 STEP = 1.06        # of a rate, up or down
 FIRST_STEPS = 5    # lead to the peak, and do not count
+RESAMPLES = 200
 
 
 def measure(first, second, rounds):
@@ -49,3 +52,21 @@ class Excess:
 
     def __str__(self):
         return f"{self.median:+.1%} ({self.low:+.1%} to {self.high:+.1%})"
+
+
+def pooled(rounds, shares):
+    """The percentiles at @shares of the values of all @rounds together."""
+    values = sorted(value for values in rounds for value in values)
+    return [percentile(values, share) for share in shares]
+
+
+def pooled_excess_bounds(firsts, seconds, shares):
+    """For each share: between which the excess of pooled(@seconds) over pooled(@firsts) lies with a confidence of 95 %.
+    It resamples whole rounds (bootstrap), because one stall delays many answers."""
+    def resample():
+        chosen = random.choices(range(len(firsts)), k=len(firsts))
+        both = (pooled([rounds[i] for i in chosen], shares) for rounds in (firsts, seconds))
+        return [second / first - 1 for first, second in zip(*both)]
+
+    by_share = map(sorted, zip(*(resample() for _ in range(RESAMPLES))))
+    return [(percentile(excesses, 0.025), percentile(excesses, 0.975)) for excesses in by_share]
