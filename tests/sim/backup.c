@@ -134,13 +134,12 @@ void backup_restore(struct world *w)
     image = NULL;
 }
 
-/* Applies all of @d, including entries that were never committed, and which no check must see. */
-static void replay(struct world *w, const struct disk *d, struct store *s)
+/* Applies all of @d, including entries that were never committed. */
+static void replay(const struct disk *d, struct store *s)
 {
     static struct result results[BATCH_COMMANDS_MAX];
     bool is_skipped = false;
 
-    w->is_replaced[0] = true;
     require(!d->has_snapshot || store_restore(s, bytes_of(d->snapshot.data, d->snapshot.n)) == 0);
     for (uint64_t i = 0; i < d->n; i++) {
         const struct disk_entry *e = &d->entries[i];
@@ -148,7 +147,6 @@ static void replay(struct world *w, const struct disk *d, struct store *s)
 
         require(e->type != RAFT_COMMAND || store_apply(s, &entry, results, &is_skipped) == 0);
     }
-    w->is_replaced[0] = false;
 }
 
 void backup_recover(
@@ -162,8 +160,11 @@ void backup_recover(
 
     older_level = LEVEL_HIGHEST;
     scratch_open(w, &t);
-    replay(w, node_disk(n), t.store);
+    /* The old cluster may have other entries and events under these numbers. */
+    w->is_replaced[0] = true;
+    replay(node_disk(n), t.store);
     require(recluster_survivor(t.store, &survivor) == 0);
+    w->is_replaced[0] = false;
     build_image(t.store, &t.image, &t.n_image);
     node_restore(n, bytes_of(t.image, t.n_image), NODE_ALONE);
     w->successor_id = store_cluster_id(t.store);
