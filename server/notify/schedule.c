@@ -3,10 +3,7 @@
 /* The low bits of a counter: the last thing that the receiver accepted about the alert. */
 enum known { KNOWN_NOTHING, KNOWN_WARNING, KNOWN_CRITICAL, KNOWN_STATES = 4 };
 
-enum {
-    STEP_MAX_MS = 5000, /* a longer time between updates means that this node was paused */
-    EVENTS_KEY = 0,     /* in place of the key of an alert */
-};
+enum { STEP_MAX_MS = 5000 }; /* a longer time between updates means that this node was paused */
 
 static enum known known_of(uint64_t counter)
 {
@@ -171,7 +168,11 @@ static void update_entry(
 static void update_events(struct schedule *s, const struct schedule_input *in)
 {
     struct schedule_events *e = &s->events;
-    struct marks_summary peers = marks_find(&in->peers, s->receiver ^ EVENTS_KEY, MARK_READY);
+
+    /* A fenced node may hear a replaced cluster, whose event numbers the new one uses again. */
+    e->key = s->receiver ^ (uint32_t)in->cluster_id;
+
+    struct marks_summary peers = marks_find(&in->peers, e->key, MARK_READY);
 
     if (peers.is_known && (!e->has_cursor || peers.counter > e->cursor)) {
         e->cursor = peers.counter;
@@ -336,8 +337,7 @@ void schedule_marks(const struct schedule *s, struct marks *marks)
     if (s->events.has_cursor) {
         unsigned flags = failing | (s->events.is_ready ? MARK_READY : 0);
 
-        marks_add(
-            marks, (struct mark){ s->receiver ^ EVENTS_KEY, (uint8_t)flags, s->events.cursor });
+        marks_add(marks, (struct mark){ s->events.key, (uint8_t)flags, s->events.cursor });
     }
     for (const struct schedule_entry *e = s->entries; e < s->entries + s->n; e++) {
         unsigned flags = failing;

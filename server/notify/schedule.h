@@ -68,6 +68,7 @@ struct schedule_events {
     bool has_cursor, is_ready;
     bool is_pending;  /* a delivery has failed */
     uint64_t cursor;  /* the events up to this sequence number need no message */
+    uint32_t key;     /* of the mark */
     int64_t first_ms; /* the last time that a preceding node was able to deliver */
     int64_t next_ms, gap_ms;
     struct marks_summary peers;
@@ -93,6 +94,7 @@ struct schedule_input {
     /* This node has quorum and has caught up. Otherwise it cannot detect some alerts, so none ends,
      * and it sends no events. */
     bool is_current;
+    uint64_t cluster_id; /* 0: the node has not joined one yet */
     uint64_t last_event;
     struct marks_peers peers;
 };

@@ -32,6 +32,7 @@ struct board_call {
     int64_t wall_ms;
     struct report reports[BOARD_CHANNELS];
     struct marks own;
+    uint64_t cluster_id;
     unsigned n_peers;
     struct marks peers[MEMBERS_MAX];
 };
@@ -87,6 +88,7 @@ static bool visit_board(struct call *call, const struct admin_sources *sources)
         }
     }
     board->own = (struct board_marks){ now_ms, c->own };
+    c->cluster_id = store_cluster_id(sources->store);
     c->n_peers = board_peers(board, now_ms, c->peers);
     call->status = status_collect(sources, &call->arena);
     return false;
@@ -241,6 +243,7 @@ static void serve_receivers(struct notifier *n, const struct call *call)
         .wall_ms = wall_ms(),
         .alerts = alerts,
         .is_current = status->majority && status->caught_up && !status->starting,
+        .cluster_id = c->cluster_id,
         .last_event = (uint64_t)status->last_event,
         .peers = { n->config.node->node, c->n_peers, c->peers },
     };

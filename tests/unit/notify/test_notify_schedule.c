@@ -8,8 +8,11 @@
 /* Three nodes with one receiver, on a false clock. Each second they do what the notifier does. */
 enum { NODES = 3, SENT_MAX = 200, MINUTE = 60, HOUR = 3600, DAY = 86400, RECEIVER = 77 };
 
+enum { NO_CLUSTER, FIRST_CLUSTER = 0x1000, RECOVERED_CLUSTER = 0x2000 }; /* unlike alerts' keys */
+
 struct node {
     bool is_down, is_cut, is_without_quorum;
+    uint64_t cluster_id;
     struct receiver_result result; /* of its deliveries */
     unsigned n_attempts, n_alerts;
     const struct notify_alert *alerts[4];
@@ -40,6 +43,7 @@ static const struct notify_alert no_quorum = { .key = 3, .delay_ms = 10000, .is_
 static void start(uint32_t id)
 {
     memset(&w.nodes[id], 0, sizeof w.nodes[id]);
+    w.nodes[id].cluster_id = FIRST_CLUSTER;
     w.nodes[id].schedule.receiver = RECEIVER;
     w.nodes[id].schedule.takes_events = true;
     w.nodes[id].schedule.now_ms = w.now * 1000;
@@ -75,6 +79,7 @@ static void step(uint32_t id)
         .n_alerts = n->n_alerts,
         .alerts = n->alerts,
         .is_current = !n->is_without_quorum,
+        .cluster_id = n->cluster_id,
         .last_event = w.last_event,
         .peers = { id, board_peers(&n->board, w.now * 1000, peers), peers },
     };
@@ -472,6 +477,29 @@ TEST(events_survive_a_change_of_the_sender)
     assert_int_equal(count_events(), 2);
 }
 
+/* Node 1 has missed 90 events, and is recovered. Node 2 is fenced, and still hears node 3. */
+TEST(events_are_sent_although_a_replaced_cluster_used_their_numbers)
+{
+    reset();
+    w.last_event = 100;
+    w.nodes[1].is_down = true;
+    pass(5);
+    start(2);
+    w.nodes[2].cluster_id = NO_CLUSTER;
+    w.nodes[2].is_without_quorum = true;
+    pass(5);
+
+    w.nodes[3].is_down = true;
+    w.last_event = 10;
+    start(1);
+    w.nodes[1].cluster_id = w.nodes[2].cluster_id = RECOVERED_CLUSTER;
+    w.nodes[2].is_without_quorum = false;
+    pass(5);
+    w.last_event++;
+    pass(MINUTE);
+    assert_int_equal(count_events(), 1);
+}
+
 TEST(a_stuck_notifier_withdraws_its_marks)
 {
     reset();
@@ -517,6 +545,7 @@ int main(void)
         cmocka_unit_test(an_inhibited_alert_is_left_to_a_node_where_it_is_not),
         cmocka_unit_test(an_alert_has_its_whole_delay_after_it_was_inhibited),
         cmocka_unit_test(events_survive_a_change_of_the_sender),
+        cmocka_unit_test(events_are_sent_although_a_replaced_cluster_used_their_numbers),
         cmocka_unit_test(a_stuck_notifier_withdraws_its_marks),
         cmocka_unit_test(marks_beyond_the_limit_and_truncated_ones_are_ignored),
     };
