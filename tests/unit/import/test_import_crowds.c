@@ -270,10 +270,10 @@ TEST(a_list_that_is_too_long_is_reported)
         { "dnsmasq", "dhcp-range=fd00::10,fd00::99\ndhcp-option=option6:domain-search,", "a", "", ",", "\n" },
         { "dhcpd", "host h { hardware ethernet 2:0:0:0:0:1; fixed-address ", "10.1.", ".1", ",", "; }\n" },
         { "kea", "{\"Dhcp4\": {\"option-data\": [{\"code\": 42, \"data\": \"", "10.1.0.", "", ", ", "\"}]}}" },
-        { "kea", "{\"Dhcp6\": {\"subnet6\": [{\"subnet\": \"fd00::/64\"}], \"reservations-global\": true, "
-                 "\"reservations\": [{\"duid\": \"00:04:01:02\", \"ip-addresses\": [\"", "fd00::1:", "", "\", \"", "\"]}]}}" },
-        { "rsc", "/ip pool\nadd name=p ranges=10.0.0.10-10.0.0.99\n/ip dhcp-server\nadd name=s interface=e address-pool=p\n"
-                 "/ip dhcp-server network\nadd address=10.0.0.0/24 ntp-server=", "10.1.0.", "", ",", "\n" },
+        { "kea", ("{\"Dhcp6\": {\"subnet6\": [{\"subnet\": \"fd00::/64\"}], \"reservations-global\": true, "
+                  "\"reservations\": [{\"duid\": \"00:04:01:02\", \"ip-addresses\": [\""), "fd00::1:", "", "\", \"", "\"]}]}}" },
+        { "rsc", ("/ip pool\nadd name=p ranges=10.0.0.10-10.0.0.99\n/ip dhcp-server\nadd name=s interface=e address-pool=p\n"
+                  "/ip dhcp-server network\nadd address=10.0.0.0/24 ntp-server="), "10.1.0.", "", ",", "\n" },
         { "windows", "<DHCPServer><IPv4><OptionValues><OptionValue><OptionId>42</OptionId><Value>", "10.1.0.", "",
           "</Value><Value>", "</Value></OptionValue></OptionValues></IPv4></DHCPServer>" },
     };
