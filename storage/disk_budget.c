@@ -1,5 +1,6 @@
 #include "storage/disk_budget.h"
 
+#include "storage/db/db.h"
 #include "storage/store.h"
 #include "storage/store6.h"
 
@@ -7,7 +8,7 @@ enum {
     SEGMENT_HEADS = 64 << 10, /* a unit of entries fits into a segment with their headers */
     LOG_MAX = 32 << 20,       /* libraft also keeps the log in memory */
     TRAILING_MAX = 16 << 20,
-    WAL_MAX = 64 << 20,
+    WAL_MAX = 8000 * DB_PAGE_SIZE,
     RESERVE_BASE = 8 << 20, /* for what does not depend on the leases, such as new settings */
 };
 

@@ -21,7 +21,7 @@ struct disk_budget {
     uint64_t segment;  /* a new segment file of the Raft log; three are allocated at a time */
     uint64_t log;      /* a snapshot is due after this much log */
     uint64_t trailing; /* the log that is kept before a snapshot, for followers that lag */
-    uint64_t wal;      /* SQLite's write-ahead log is restarted and truncated at this length */
+    uint64_t wal;      /* SQLite's write-ahead log is restarted at this length */
     uint64_t reserve;  /* free space that a node needs to serve, beside that for a snapshot */
 };
 

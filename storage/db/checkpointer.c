@@ -17,7 +17,6 @@ enum {
     /* 4 MB; long_pages() applies instead while client requests are queued */
     WAL_PAGES_MIN = 1000,
     WAL_PAGES_HELD = 4000, /* from here on, check for a long-running reader */
-    WAL_PAGES_LONG = 8000, /* long whatever the budget */
     /* WAL pages left for the event loop to checkpoint; this many more after each pass that fell
      * short */
     END_PAGES = 32,
@@ -79,9 +78,7 @@ static unsigned pages_of(const struct store_checkpointer *c)
 /* Returns the length of the WAL from which the event loop helps to restart it. */
 static unsigned long_pages(const struct store_checkpointer *c)
 {
-    uint64_t pages = db_wal_budget(c->writer) / DB_PAGE_SIZE;
-
-    return pages < WAL_PAGES_LONG ? (unsigned)pages : WAL_PAGES_LONG;
+    return (unsigned)(db_wal_budget(c->writer) / DB_PAGE_SIZE);
 }
 
 /*

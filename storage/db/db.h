@@ -64,8 +64,8 @@ int db_query_integer(struct db *db, const char *sql, int64_t *ret_value);
 /* Returns the number of pages in the WAL after the last commit of a DB_WRITER. */
 const _Atomic unsigned *db_wal_pages(const struct db *db);
 
-/* Sets and returns the length in bytes to which the WAL file of a DB_WRITER shrinks when the WAL
- * restarts. Any thread may read it. */
+/* Sets and returns the length in bytes from which the WAL of a DB_WRITER is restarted. Its file
+ * then shrinks to twice that. Any thread may read it. */
 void db_set_wal_budget(struct db *db, uint64_t n_bytes);
 uint64_t db_wal_budget(const struct db *db);
 

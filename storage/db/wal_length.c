@@ -3,7 +3,10 @@
 #include "storage/db/db_private.h"
 
 /*
- * Shrinks a WAL file that exceeds its budget, gradually.
+ * Shrinks a WAL file that exceeds twice its budget, gradually.
+ *
+ * The WAL always passes its budget before it restarts. Truncating that excess each time would cost
+ * the event loop 2 ms.
  *
  * A long-running reader or a burst of changes lets the WAL grow. When SQLite restarts the WAL, it
  * truncates the file to journal_size_limit, inside a commit of the event loop. Truncating 400 MB
@@ -31,7 +34,7 @@ static int length_of_wal(const struct db *db, sqlite3_int64 *ret_length)
 
 int db_track_wal(struct db *db, int pages)
 {
-    sqlite3_int64 kept = (sqlite3_int64)db_wal_budget(db);
+    sqlite3_int64 kept = 2 * (sqlite3_int64)db_wal_budget(db);
     sqlite3_int64 length = 0;
     sqlite3_int64 limit = 0;
     char pragma[64];

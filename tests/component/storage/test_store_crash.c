@@ -333,7 +333,7 @@ TEST(a_long_write_ahead_log_becomes_shorter_by_parts)
 
     assert_int_equal(db_open(&writer, file_in(dir, "b.db"), DB_WRITER), 0);
     assert_int_equal(db_open(&checkpointer, file_in(dir, "b.db"), DB_CHECKPOINTER), 0);
-    db_set_wal_budget(writer, (uint64_t)KEPT * MB);
+    db_set_wal_budget(writer, (uint64_t)KEPT / 2 * MB);
     assert_int_equal(db_exec(writer, "CREATE TABLE t AS SELECT zeroblob(100 << 20)"), 0);
     for (off_t length = length_of_wal(); length != before; length = length_of_wal(), n++) {
         assert_true(n == 0 || before - length <= PART * MB);
