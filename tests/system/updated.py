@@ -180,7 +180,8 @@ class Relay:
                 return
 
     def get(self, *machines):
-        """Gets a lease for each; one that has an address asks for it again. Returns them."""
+        """Gets a lease for each, and returns them. One that has had an address accepts no other: if several nodes
+        answer after a release, only one of them offers it."""
         end, waiting = time.monotonic() + 3 * PATIENCE_S, machines
         while waiting:
             assert time.monotonic() < end, f"no lease for {waiting[0].name}"
@@ -193,7 +194,7 @@ class Relay:
             self.send(machine.message(DISCOVER, xid))
         for reply in self.replies(1.5):
             machine = asking.get(reply.xid)
-            if machine and reply.type == OFFER and reply.xid not in offered:
+            if machine and reply.type == OFFER and reply.xid not in offered and machine.address in (None, reply.yiaddr):
                 offered.add(reply.xid)
                 self.send(machine.message(REQUEST, reply.xid, [(50, reply.raw[16:20]), (54, reply.options[54])]))
             elif machine and reply.type in (ACK, NAK) and reply.lease:
