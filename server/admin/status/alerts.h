@@ -18,7 +18,7 @@ enum {
     ALERT_MISSED_DAYS = 1,     /* how long missed events of a hook raise an alert */
     ALERT_LAG = 10000,         /* log entries */
     ALERT_WRITE_MS = 100,      /* disk write latency, if also four times that of the fastest node */
-    ALERT_WAL_PAGES = 8000,    /* of 4 KiB */
+    ALERT_WAL_PAGES = 16000,   /* of 4 KiB; a busy node passes half of it without any reader */
     ALERT_POOL_FREE_PART = 10, /* nearly full: less than 1/n of a subnet's pools is free */
     /* The earlier warning if more addresses are held only by headroom than are free: a lower
      * headroom takes effect only as leases are renewed. */
