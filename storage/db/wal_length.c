@@ -5,8 +5,8 @@
 /*
  * Shrinks a WAL file that exceeds twice its budget, gradually.
  *
- * The WAL always passes its budget before it restarts. Truncating that excess each time would cost
- * the event loop 2 ms.
+ * Under load the WAL passes its budget before it restarts. Truncating that excess each time would
+ * cost the event loop 2 ms.
  *
  * A long-running reader or a burst of changes lets the WAL grow. When SQLite restarts the WAL, it
  * truncates the file to journal_size_limit, inside a commit of the event loop. Truncating 400 MB
