@@ -40,6 +40,7 @@ struct host {
     uint64_t checkpoint_hangs_at; /* uv_now() */
     uint64_t checkpoint_pages;    /* length of the WAL when the last checkpoint began */
     bool has_reached;             /* the worker is to write the file `reached` */
+    bool is_reached_stale;        /* that file lacked something at the last check */
     struct reached_all reached;
     uint64_t reached_at; /* uv_now(); when it was written last */
     bool has_addresses;  /* the worker is to write the file `places` */
@@ -444,7 +445,8 @@ static void collect_peer_files(struct host *h)
     const struct reached_all *now = replica_reached(h->replica);
     uint64_t at = uv_now(h->config.loop);
     bool owes_more = now->owed.committed != h->reached.owed.committed;
-    bool is_due = at - h->reached_at >= REACHED_KEEP_MS && !reached_all_equal(now, &h->reached);
+    /* The peers report an entry one after the other. Waiting for the next call saves a write. */
+    bool is_due = h->is_reached_stale && at - h->reached_at >= REACHED_KEEP_MS;
 
     collect_addresses(h);
     h->has_keys = h->tls != NULL && tls_take_new_keys(h->tls, &h->keys);
@@ -453,6 +455,7 @@ static void collect_peer_files(struct host *h)
         h->reached = *now;
         h->reached_at = at;
     }
+    h->is_reached_stale = !reached_all_equal(now, &h->reached);
 }
 
 /* Writes the files that the loop has marked as changed. A failed write is not retried before the
