@@ -9,6 +9,7 @@
 #include "sim/check.h"
 #include "sim/lan.h"
 #include "sim/lone.h"
+#include "sim/members.h"
 #include "sim/names.h"
 #include "sim/office.h"
 
@@ -194,6 +195,7 @@ static void request(struct client *c)
         begin(c);
         return;
     }
+    members_note_selection(c->world, c->server_id);
     send_message(c, &o);
     set_timer(c, retry_delay(c), request);
 }

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "sim/breaks.h"
+#include "sim/lan.h"
 #include "sim/machine.h"
 #include "sim/node.h"
 #include "sim/node_parts.h"
@@ -33,12 +34,11 @@ bool members_is_removed(unsigned number)
     return wanted[number].role == STORE_REMOVED;
 }
 
-void members_note_reply(struct world *w, unsigned number)
+void members_note_selection(struct world *w, struct ip4 server_id)
 {
-    for (unsigned i = 1; i <= w->n_nodes && members_is_removed(number); i++) {
-        w->has_removed_replied |= node_is_alive(w->nodes[i]) &&
-                                  store_role(node_store(w->nodes[i]), number) == STORE_REMOVED &&
-                                  store_role(node_store(w->nodes[number]), number) != STORE_REMOVED;
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        w->was_removed_selected |=
+            members_is_removed(i) && ip4_equal(server_id, lan_node_address(i));
     }
 }
 

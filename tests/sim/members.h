@@ -1,6 +1,7 @@
 #ifndef SIM_MEMBERS_H
 #define SIM_MEMBERS_H
 
+#include "base/ip4.h"
 #include "sim/world.h"
 
 /*
@@ -26,9 +27,9 @@ void members_check(const struct world *w);
 /* Returns true if the leader has the requested membership, and every member has a complete log. */
 bool members_are_settled(const struct world *w);
 
-/* Notes a reply of node @number to a client. One that was removed while it was paused or cut off
- * may send an OFFER before it learns that, and is then rightly reported as a rogue server. */
-void members_note_reply(struct world *w, unsigned number);
+/* Notes that a client requests the offer of @server_id. A node that was removed meanwhile is no
+ * member, so one that has restarted since may report it as a rogue server. */
+void members_note_selection(struct world *w, struct ip4 server_id);
 
 unsigned members_count(void);             /* returns the number of changes begun */
 bool members_is_removed(unsigned number); /* its removal was requested */

@@ -68,7 +68,7 @@ static void check_waiting(const struct world *w, bool is_upstairs, uint32_t firs
 void settled_check_clients(const struct world *w)
 {
     check_all_up(w);
-    if (event_counts()[EVENT_ROGUE_SERVER] > 0 && !w->has_removed_replied) {
+    if (event_counts()[EVENT_ROGUE_SERVER] > 0 && !w->was_removed_selected) {
         world_fail(w, "a node takes a member for a server outside the cluster");
     }
     if (w->has_fences && event_counts()[EVENT_DIVERGED] > 0) {

@@ -85,9 +85,9 @@ struct world {
     int64_t run_ms; /* duration of the faults */
     /* A paused process later reads what has reached its host, even if the link was cut since. */
     bool has_buffers;
-    bool has_removed_replied; /* a node answered a client after its removal (members.h) */
-    bool has_fences;          /* a recovery may replace the cluster (successor.h) */
-    uint64_t successor_id;    /* of the cluster that the last recovery made; 0: none */
+    bool was_removed_selected; /* a client requested the offer of a removed node (members.h) */
+    bool has_fences;           /* a recovery may replace the cluster (successor.h) */
+    uint64_t successor_id;     /* of the cluster that the last recovery made; 0: none */
     bool
         is_replaced[SIM_NODES_MAX + 1]; /* its log is of such a cluster: unchecked; [0]: backup.c */
     bool detects_no_conflicts;          /* `conflict-detection: no` */
