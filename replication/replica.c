@@ -349,6 +349,7 @@ void replica_receive(struct replica *r, uint32_t node, const struct peer_message
 {
     int member = status_index_of(&r->status, node);
 
+    r->upkeep.may_have_foreign_status |= store_cluster_id(r->store) == 0;
     if (!r->is_started || r->is_closing) {
         r->counters.garbage_refused++;
     } else if (member < 0 && message->kind == PEER_STATUS) {

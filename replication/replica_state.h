@@ -63,7 +63,8 @@ struct role {
 
 /* State of the periodic work, and the commands that the replica proposes itself (upkeep.c). */
 struct upkeep {
-    bool has_served; /* since the start */
+    bool has_served;              /* since the start */
+    bool may_have_foreign_status; /* a peer was heard before this node knew its cluster */
     struct instant starting_until;
     struct proposal expire, expire6, identity, node, prune, names;
     bool is_expire_busy, is_expire6_busy, is_identity_busy;
@@ -313,6 +314,8 @@ bool named_dirs_lack(void *data);
 /* rollback.c: detects that this node's disk has lost acknowledged entries */
 void rollback_begin(struct replica *r); /* call before raft_start() */
 void rollback_start(struct replica *r); /* call when the log is loaded */
+/* Forgets what the peers have reported as committed, and waits for them as after a start. */
+void rollback_ask_again(struct replica *r);
 void rollback_fill_status(struct replica *r, struct peer_status *s);
 void rollback_fill_reply(struct replica *r, uint32_t node, struct peer_status *s);
 void rollback_status_received(struct replica *r, uint32_t node, const struct peer_status *s);

@@ -88,6 +88,15 @@ void rollback_begin(struct replica *r)
     r->reports_due = instant_add_ms(replica_now(r), report_wait_ms(r));
 }
 
+void rollback_ask_again(struct replica *r)
+{
+    r->peer_committed = (struct reached){ .dir = 0 };
+    for (unsigned i = 0; i < r->status.n; i++) {
+        r->status.members[i].answered = r->confirmations.first - 1; /* see count_others() */
+    }
+    rollback_begin(r);
+}
+
 /* Fills in how far this node's log has reached. Truncations and snapshots never lower that. */
 void rollback_fill_status(struct replica *r, struct peer_status *s)
 {
@@ -214,7 +223,7 @@ void rollback_nonmember_status_received(
     unsigned n_reported;
 
     rollback_status_received(r, node, s);
-    if (count_others(r, &n_reported) == 0) {
+    if (count_others(r, &n_reported) == 0 && !replica_is_fenced(r)) {
         check_own_log(r, &own);
     }
 }

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "replication/raft/long_log.h"
 #include "replication/replica_state.h"
+#include "storage/state/lineage.h"
 #include "storage/store6.h"
 #include "storage/store_ended.h"
 #include "storage/store_names.h"
@@ -204,6 +205,22 @@ void upkeep_status_received(struct replica *r, unsigned member, const struct pee
     }
 }
 
+/* A node that joins a recovered cluster may have heard of entries that only a replaced one has. It
+ * would wait for them for ever: vote for nobody, and take all members for stalled. */
+static void forget_foreign_status(struct replica *r)
+{
+    if (!r->upkeep.may_have_foreign_status || store_lineage(r->store)->n_recoveries == 0) {
+        return;
+    }
+    r->upkeep.may_have_foreign_status = false;
+    for (struct member *m = r->status.members; m < r->status.members + r->status.n; m++) {
+        m->applied_index = 0;
+        m->digest = no_digest;
+        m->progress = (struct member_progress){ .target = 0 };
+    }
+    rollback_ask_again(r);
+}
+
 static void role_changed(struct replica *r, const struct role *role)
 {
     if (role->leader != 0 && role->leader != r->role.leader) {
@@ -255,6 +272,7 @@ void upkeep_turn(struct replica *r)
     bool was_done = r->catching_up.is_done;
     bool is_same = role.leader == r->role.leader && role.term == r->role.term;
 
+    forget_foreign_status(r);
     long_log_trim(&r->raft.log, r->raft.snapshot.trailing);
     if (!is_same) {
         role_changed(r, &role);
@@ -516,7 +534,9 @@ void upkeep_tick(struct replica *r)
     extend_current(r);
     disk_watch_tick(r, now);
     update_status(r);
-    status_update_progress(&r->status, now);
+    if (store_cluster_id(r->store) != 0) { /* or the peers may be of different clusters */
+        status_update_progress(&r->status, now);
+    }
     wall_tick(r, now);
     for (unsigned i = 0; i < r->status.n; i++) {
         compare_digest(r, &r->status.members[i]);
