@@ -3,8 +3,8 @@
 /*
  * Disk watchdog: a node whose disk hangs gives up the leadership and stops serving clients.
  *
- * It resumes once its disk has worked for a while. It keeps serving if no other node has a working
- * disk, since shared storage may hang for all nodes at once.
+ * It resumes once its disk has worked for a while. It keeps serving if no other node can take over,
+ * since shared storage may hang for all servers at once.
  */
 enum {
     DISK_HANGS_MS = 100, /* gives a process that was paused time to finish its write */
@@ -31,6 +31,12 @@ bool replica_disk_hangs(const struct replica *r)
     return r->disk.is_on;
 }
 
+static bool can_take_over(const struct member *m)
+{
+    return m->role == MEMBER_VOTER && m->has_majority && !m->disk_hangs && !m->is_witness &&
+           !m->is_leaving;
+}
+
 bool disk_watch_lets_serve(const struct replica *r)
 {
     struct instant now = replica_now(r);
@@ -38,8 +44,7 @@ bool disk_watch_lets_serve(const struct replica *r)
     for (unsigned i = 0; i < r->status.n && r->disk.is_on; i++) {
         const struct member *m = &r->status.members[i];
 
-        if (i != r->status.self && m->role == MEMBER_VOTER && m->has_majority && !m->disk_hangs &&
-            status_is_fresh(&r->status, i, now)) {
+        if (i != r->status.self && can_take_over(m) && status_is_fresh(&r->status, i, now)) {
             return false;
         }
     }

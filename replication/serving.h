@@ -16,6 +16,7 @@ struct serving_node {
     uint32_t node;
     bool is_self;
     bool is_voter;
+    bool is_witness;
     bool is_absent;              /* no longer a member, although node.yaml may still list it */
     bool is_serving;             /* up, socket open, and with quorum for long enough (status.h) */
     bool relays_only;            /* serves only relayed clients */
@@ -27,6 +28,12 @@ struct serving_node {
     bool holds_service;          /* reports that it has the network's service address */
     bool cannot_hold_service;    /* it has failed to add that address to its interface */
 };
+
+/* Returns whether @n is a member that answers clients when it is up. */
+static inline bool serving_is_server(const struct serving_node *n)
+{
+    return !n->is_absent && !n->is_witness;
+}
 
 struct serving_view {
     uint32_t self;

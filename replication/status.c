@@ -676,6 +676,7 @@ static void find_serving(
             .node = m->node,
             .is_self = i == t->self,
             .is_voter = m->role == MEMBER_VOTER,
+            .is_witness = m->is_witness,
             .is_absent = m->role == MEMBER_ABSENT,
             .is_serving = is_serving && !misses_clients,
             .is_unreachable = misses_clients,

@@ -137,6 +137,9 @@ static void own_status(
     if (r->ops.gossip_fill != NULL) {
         r->ops.gossip_fill(r->ops.data, &s->gossip);
     }
+    if (r->config.is_witness) {
+        s->gossip.sampling = 0; /* or it would seem to miss the messages of every relay */
+    }
 }
 
 /* Records this node's own status, and sends it to the peers if that is due. */

@@ -112,8 +112,14 @@ sim_test(leasehold-sim audit_office ARGS --audit --names --ipv6 SEEDS 1 2)
 # One of the first members is a witness.
 sim_test(leasehold-sim witness ARGS --witness SEEDS 1 12)
 sim_test(leasehold-sim removed_while_paused ARGS --witness 5000137)
+sim_test(leasehold-sim removed_after_offer ARGS --witness 8003162)
+sim_test(leasehold-sim both_servers_hang ARGS --witness --office --ipv6 8004053)
 sim_test(leasehold-sim witness_office ARGS --witness --office --ipv6 SEEDS 1 2)
 sim_test(leasehold-sim witness_successor ARGS --witness --successor SEEDS 1 4)
+# A node that waits to rejoin hears of entries in a later term of a replaced cluster, and must still vote.
+foreach(seed 8001019 8001037 8001114)
+  sim_test(leasehold-sim foreign_term_${seed} ARGS --witness --successor ${seed})
+endforeach()
 # DHCPv6 beside IPv4.
 sim_test(leasehold-sim ipv6 ARGS --ipv6 SEEDS 1 4)
 sim_test(leasehold-sim ipv6_clocks ARGS --ipv6 --clocks SEEDS 1 2)

@@ -77,7 +77,7 @@ static void follow_isolation(struct app *a)
     for (const struct replica_peer *p = peers; p < peers + n; p++) {
         if (p->is_self) {
             facts.has_quorum = p->role == MEMBER_VOTER ? p->has_majority : view(a).is_current;
-        } else if (p->role == MEMBER_VOTER) {
+        } else if (p->role == MEMBER_VOTER && !p->is_witness) {
             facts.n_others++;
             facts.n_well += p->is_fresh && p->has_majority;
         }

@@ -78,7 +78,8 @@ static bool is_of_a_member(const struct app *a, const struct hardware *mac)
     unsigned n = replica_peers(host_replica(a->host), peers);
 
     for (unsigned i = 0; i < n; i++) {
-        if (peers[i].is_self ? is_own_mac(a, mac) : may_be_of(a, peers[i].node, mac)) {
+        if (peers[i].is_self ? is_own_mac(a, mac)
+                             : !peers[i].is_witness && may_be_of(a, peers[i].node, mac)) {
             return true;
         }
     }

@@ -66,13 +66,14 @@ static void update_event(struct backup *s, struct instant now)
     }
 }
 
-/* Returns whether another node has a lower `delay-threshold` than this one. */
+/* Returns whether another server has a lower `delay-threshold` than this one. */
 static bool has_faster(const struct network *network, const struct serving_view *view)
 {
     uint32_t own = order_threshold(network, view->self);
 
     for (unsigned i = 0; i < view->n; i++) {
-        if (order_threshold(network, view->nodes[i].node) < own) {
+        if (serving_is_server(&view->nodes[i]) &&
+            order_threshold(network, view->nodes[i].node) < own) {
             return true;
         }
     }

@@ -18,7 +18,7 @@ struct isolation {
 
 struct isolation_facts {
     bool has_quorum;   /* this node */
-    unsigned n_others; /* other voters */
+    unsigned n_others; /* other voters, except witnesses */
     unsigned n_well;   /* those of them that are reachable and report quorum */
     struct instant now, monotonic;
 };

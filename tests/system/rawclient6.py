@@ -50,7 +50,7 @@ class Cable:
         self.socket.settimeout(0.2)
         self.macs = {}     # address of a station -> its hardware address
         self.inboxes = {}  # transaction id -> datagrams
-        self.nodes = {address: node for node in lab.nodes.values()
+        self.nodes = {address: node for node in lab.nodes.values() if not node.is_witness
                       for address in (node.address6, lab.link_local(node.namespace, "lan0"))}
         self.neighbours = {address: lab.mac(node.namespace, "lan0") for address, node in self.nodes.items()}  # for unicast
         self.is_over = False

@@ -112,7 +112,7 @@ enum reason order_alone(const struct order *o, int64_t waited_ms)
     for (unsigned i = 0; i < o->view->n; i++) {
         const struct serving_node *node = &o->view->nodes[i];
 
-        n_before += !node->is_self && score_of(o, node->node) > score;
+        n_before += !node->is_self && serving_is_server(node) && score_of(o, node->node) > score;
     }
     return waited_ms < ORDER_ALONE_MS + n_before * o->network->retry_step_ms ? REASON_NOT_MY_TURN
                                                                              : REASON_NONE;

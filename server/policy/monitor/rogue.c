@@ -41,7 +41,8 @@ static bool are_all_known(const struct serving_view *view)
 {
     unsigned i = 0;
 
-    while (i < view->n && (view->nodes[i].is_absent || !ip4_is_any(view->nodes[i].server_id))) {
+    while (i < view->n &&
+           (!serving_is_server(&view->nodes[i]) || !ip4_is_any(view->nodes[i].server_id))) {
         i++;
     }
     return i == view->n;

@@ -213,6 +213,20 @@ TEST(rule_44_a_client_that_sends_no_secs_is_served_when_it_has_waited)
     assert_int_equal(client_send(&node, discover), 1);
 }
 
+TEST(a_server_is_not_the_backup_of_a_witness_or_a_former_member)
+{
+    uint64_t answering = event_counts()[EVENT_BACKUP_ANSWERING];
+
+    node.view.nodes[1].is_witness = true;
+    node.view.nodes[2].is_absent = true;
+    node.lan.networks[0].thresholds = node.lan.thresholds;
+    node.lan.networks[0].n_thresholds = 1;
+    node.lan.thresholds[0] = (struct threshold){ .node = 1, .ms = 1000 };
+    assert_int_equal(one_node_apply_settings(&node), 0);
+    (void)client_get_offer(&node, 1);
+    assert_int_equal(event_counts()[EVENT_BACKUP_ANSWERING], answering);
+}
+
 TEST(a_backup_that_answers_says_so_once_and_says_when_it_is_quiet)
 {
     uint64_t answering = event_counts()[EVENT_BACKUP_ANSWERING];
@@ -358,6 +372,7 @@ int main(void)
         CASE(what_was_left_to_a_peer_is_forgotten_when_the_client_has_a_new_wish),
         CASE(rule_33_a_lease_that_a_peer_commits_ends_the_watch),
         CASE(rule_44_a_client_that_sends_no_secs_is_served_when_it_has_waited),
+        CASE(a_server_is_not_the_backup_of_a_witness_or_a_former_member),
         CASE(a_backup_that_answers_says_so_once_and_says_when_it_is_quiet),
         CASE(networks_that_come_and_go_leave_space_to_record_the_backup_node),
         CASE(rule_67_a_relay_that_is_one_of_us_is_a_loop),

@@ -241,6 +241,19 @@ TEST(rule_71_a_broadcast_is_left_to_a_majority_for_two_seconds_and_to_nodes_in_o
     assert_int_equal(sum, 2 * (2000 + 3000 + 4000));
 }
 
+TEST(rule_71_the_last_server_waits_for_no_witness_and_no_former_member)
+{
+    for (uint32_t self = 1; self <= 3; self++) {
+        scene(self, REQUEST_REBINDING);
+        view.has_majority = false;
+        view.knows_holds = true;
+        view.nodes[self % 3].is_witness = true;
+        view.nodes[(self + 1) % 3].is_absent = true;
+        facts.observed_ms = 2000;
+        assert_true(answers());
+    }
+}
+
 TEST(rule_71_nothing_else_is_answered_without_a_majority_whatever_is_known)
 {
     static const enum request_kind kinds[] = {
@@ -564,6 +577,7 @@ int main(void)
             rule_71_a_renewing_client_is_answered_without_a_majority_where_its_hold_is_known),
         cmocka_unit_test(
             rule_71_a_broadcast_is_left_to_a_majority_for_two_seconds_and_to_nodes_in_order_then),
+        cmocka_unit_test(rule_71_the_last_server_waits_for_no_witness_and_no_former_member),
         cmocka_unit_test(rule_71_nothing_else_is_answered_without_a_majority_whatever_is_known),
         cmocka_unit_test(rule_31_a_request_that_names_me_is_answered_always),
         cmocka_unit_test(rule_32_choosing_a_foreign_server_ends_our_offer_and_gets_no_reply),
