@@ -114,6 +114,7 @@ sim_test(leasehold-sim witness ARGS --witness SEEDS 1 12)
 sim_test(leasehold-sim removed_while_paused ARGS --witness 5000137)
 sim_test(leasehold-sim removed_after_offer ARGS --witness 8003162)
 sim_test(leasehold-sim both_servers_hang ARGS --witness --office --ipv6 8004053)
+sim_test(leasehold-sim loss_after_faults ARGS --witness --office --ipv6 8004183)
 sim_test(leasehold-sim witness_office ARGS --witness --office --ipv6 SEEDS 1 2)
 sim_test(leasehold-sim witness_successor ARGS --witness --successor SEEDS 1 4)
 # A node that waits to rejoin hears of entries in a later term of a replaced cluster, and must still vote.
