@@ -1,5 +1,6 @@
 """One node as its leases grow: the parts of tests/bench/run for --million, --growth, --grow and --restart."""
 import concurrent.futures
+import contextlib
 import os
 import statistics
 import sys
@@ -174,7 +175,8 @@ def report(name, what, form, theirs, its, remark=""):
 
 
 def report_tails(name, when, other, own, rounds, are_new=True):
-    """The percentiles are those of all rounds together: a median of rounds would hide a stall in every third one."""
+    """Prints the percentiles of all rounds together, and how the builds differ in the median round.
+    One stall of the host can decide the former, and the latter hides a stall of the server in every third round."""
     def of(server):
         def delays():
             server.next_client = server.next_client if are_new else 0
@@ -184,7 +186,9 @@ def report_tails(name, when, other, own, rounds, are_new=True):
     found = pairs.measure(of(other), of(own), rounds)
     figures = (pairs.pooled(results, tail.SHARES) for results in found)
     for share, theirs, its, (low, high) in zip(tail.SHARES, *figures, pairs.pooled_excess_bounds(*found, tail.SHARES)):
-        report(name, f"{when}: ms for {share:.1%} at {tail.RATE}/s", "8.2f", theirs, its, f" ({low:+.0%} to {high:+.0%})")
+        by_round = pairs.Excess(*([percentile(delays, share) for delays in results] for results in found))
+        report(name, f"{when}: ms for {share:.1%} at {tail.RATE}/s", "8.2f", theirs, its,
+               f" ({low:+.0%} to {high:+.0%}); median round {by_round}")
 
 
 def report_storms(name, other, own, leases):
@@ -205,15 +209,22 @@ def report_storms(name, other, own, leases):
     report(name, f"s for all {STORMS} storms", "8.2f", sum(theirs), sum(its))
 
 
+@contextlib.contextmanager
+def both_builds(name, options, nodes):
+    with Large(name + OTHER, options, nodes) as other, Large(name, options, nodes) as own:
+        time.sleep(SETTLE_S if nodes > 1 else 0)
+        yield other, own
+
+
 def beside_other(options):
     """Two builds begin without a lease and grow side by side, never restarted."""
     if not options.against:
         sys.exit("--grow needs --against PROGRAM")
     for name, nodes in (("one node", 1), ("three nodes", 3)):
-        with Large(name + OTHER, options, nodes) as other, Large(name, options, nodes) as own:
-            time.sleep(SETTLE_S if nodes > 1 else 0)
+        with both_builds(name, options, nodes) as (other, own):
             report_tails(name, "the same clients", other, own, options.rounds, are_new=False)
             report_tails(name, "few leases", other, own, options.rounds)
+        with both_builds(name, options, nodes) as (other, own):  # the first storm must meet the smallest disk budget
             report_storms(name, other, own, options.leases)
             report_tails(name, "many leases", other, own, options.rounds)
             peaks = pairs.peaks(other, own, options.start, options.rounds)
