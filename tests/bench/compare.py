@@ -24,13 +24,12 @@ Servers and generators go before whatever else the machine does (nice); the disk
 """
 import statistics
 import sys
-import time
 
 import growth
 import ipv6
 import pairs
 import tail
-from servers import (KEA_TUNED, KEAS, OTHER, SETTLE_S, Buffers, Leasehold, kea_roots, make, measuring, median, ours, parser_of,
+from servers import (KEA_TUNED, KEAS, OTHER, Buffers, Leasehold, both_builds, kea_roots, make, measuring, median, ours, parser_of,
                      percentile)
 
 
@@ -114,8 +113,7 @@ def costs(options):
     if not options.against:
         sys.exit("--costs needs --against PROGRAM")
     for name in ("one node", "three nodes"):
-        with make(name + OTHER, options) as other, make(name, options) as own:
-            time.sleep(SETTLE_S if len(own.pids()) > 1 else 0)
+        with both_builds(name, options) as (other, own):
             found = pairs.costs(other, own, options.start, options.rounds)
         print(f"{name:<12} {statistics.median(found[1]):.1f} us CPU a lease at {options.start}/s,"
               f" the other build {statistics.median(found[0]):.1f} us: {pairs.Excess(*found)}", flush=True)

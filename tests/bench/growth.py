@@ -1,6 +1,5 @@
 """One node as its leases grow: the parts of tests/bench/run for --million, --growth, --grow and --restart."""
 import concurrent.futures
-import contextlib
 import os
 import statistics
 import sys
@@ -9,8 +8,7 @@ import time
 
 import pairs
 import tail
-from servers import (LARGE_NETWORK, OTHER, SETTLE_S, Leasehold, make, median, memory_mb, percentile, take_precedence,
-                     wait_for)
+from servers import LARGE_NETWORK, Leasehold, both_builds, make, median, memory_mb, percentile, take_precedence, wait_for
 
 RATE = 1500           # of --growth
 STORMS = 10           # of --grow
@@ -209,22 +207,15 @@ def report_storms(name, other, own, leases):
     report(name, f"s for all {STORMS} storms", "8.2f", sum(theirs), sum(its))
 
 
-@contextlib.contextmanager
-def both_builds(name, options, nodes):
-    with Large(name + OTHER, options, nodes) as other, Large(name, options, nodes) as own:
-        time.sleep(SETTLE_S if nodes > 1 else 0)
-        yield other, own
-
-
 def beside_other(options):
     """Two builds begin without a lease and grow side by side, never restarted."""
     if not options.against:
         sys.exit("--grow needs --against PROGRAM")
-    for name, nodes in (("one node", 1), ("three nodes", 3)):
-        with both_builds(name, options, nodes) as (other, own):
+    for name in ("one node", "three nodes"):
+        with both_builds(name, options, Large) as (other, own):
             report_tails(name, "the same clients", other, own, options.rounds, are_new=False)
             report_tails(name, "few leases", other, own, options.rounds)
-        with both_builds(name, options, nodes) as (other, own):  # the first storm must meet the smallest disk budget
+        with both_builds(name, options, Large) as (other, own):  # the first storm must meet the smallest disk budget
             report_storms(name, other, own, options.leases)
             report_tails(name, "many leases", other, own, options.rounds)
             peaks = pairs.peaks(other, own, options.start, options.rounds)

@@ -375,10 +375,18 @@ class Buffers:
             f.write(value)
 
 
-def make(name, options):
+def make(name, options, kind=Leasehold):
     if name.startswith("Kea"):
         return Kea(name, options, 1)
-    return Leasehold(name, options, 3 if name.startswith("three nodes") else 1)
+    return kind(name, options, 3 if name.startswith("three nodes") else 1)
+
+
+@contextlib.contextmanager
+def both_builds(name, options, kind=Leasehold):
+    """The server with the program of --against and that with this build, once they have settled."""
+    with make(name + OTHER, options, kind) as other, make(name, options, kind) as own:
+        time.sleep(SETTLE_S if len(own.pids()) > 1 else 0)
+        yield other, own
 
 
 def ours(options):
