@@ -29,12 +29,16 @@ struct client_key client_key_of(struct bytes client, struct bytes network_name);
 struct client_key client_key_of_address(const struct ip4 *address);
 
 struct client_record {
-    struct instant since;         /* when the record began, monotonic */
-    struct instant since_cluster; /* a cluster time; its meaning is up to the table's user */
-    struct instant touched;       /* monotonic */
-    uint64_t mark;                /* free for the table's user */
-    unsigned count;               /* free for the table's user */
-    struct ip4 address;           /* set only by client_table_set_address() */
+    struct instant since; /* when the record began, monotonic */
+
+    union {                           /* the table's user chooses one, and its meaning */
+        struct instant since_cluster; /* a cluster time */
+        uint64_t stamp;
+    };
+    struct instant touched; /* monotonic */
+    uint64_t mark;          /* free for the table's user */
+    unsigned count;         /* free for the table's user */
+    struct ip4 address;     /* set only by client_table_set_address() */
 };
 
 /* Creates a table of at most @max records. @seed keeps attackers from choosing colliding keys.

@@ -39,18 +39,38 @@ static const struct client_record *find(
                : NULL;
 }
 
+/* A reserved address is never claimed, except by a node that has yet to apply the reservation. */
+static bool is_reserved(const struct exchanges *x, struct ip4 address)
+{
+    return network_map_reservation_of_address(store_map(x->store), address) != NULL;
+}
+
 bool exchange4_is_theirs(const struct exchanges *x, struct ip4 address, struct instant now)
 {
     const struct client_record *n = find(x, address, now);
 
-    return n != NULL && n->count == CLAIM_THEIRS;
+    return n != NULL && n->count == CLAIM_THEIRS && !is_reserved(x, address);
 }
 
 /* ---- Claims by peers */
 
+uint64_t exchange4_offer_stamp(const struct exchanges *x, struct ip4 address)
+{
+    const struct reservation *r = network_map_reservation_of_address(store_map(x->store), address);
+    const uint64_t of_row = (uint64_t)exchange4_row_stamp(x, address).ms;
+
+    if (r == NULL) {
+        return of_row;
+    }
+
+    const struct client_identity owner = client_identity_of_reservation(r);
+
+    return client_identity_hash(&owner, client_identity_set(&owner), of_row);
+}
+
 bool exchange4_is_offer_over(const struct exchanges *x, struct ip4 address)
 {
-    return !instant_equal(offers_row_of(x->offers, address), exchange4_row_stamp(x, address));
+    return offers_stamp_of(x->offers, address) != exchange4_offer_stamp(x, address);
 }
 
 bool exchanges_denies_claim(struct exchanges *x, const struct peer_claim *claim)
@@ -107,8 +127,7 @@ static bool is_settled(const struct exchanges *x, const struct exchange4 *e)
         n != NULL && n->count == CLAIM_OURS && e->head.now.ms - n->touched.ms < OFFERS_LIFE_MS / 2;
 
     return e->request.kind == REQUEST_SELECTING || is_granted || is_ours_alone(x, e) ||
-           network_map_reservation_of_address(store_map(x->store), address) != NULL ||
-           is_held(x, address);
+           is_reserved(x, address) || is_held(x, address);
 }
 
 static void on_claimed(struct claim *c, bool is_given)

@@ -164,7 +164,7 @@ static struct offers_message message_of(const struct exchanges *x, const struct 
         .xid = e->message.header.xid,
         .relay = e->request.relay,
         .hardware = client_id_of_hardware(&e->message.header.hardware),
-        .row = exchange4_row_stamp(x, e->grant.address),
+        .stamp = exchange4_offer_stamp(x, e->grant.address),
     };
 }
 

@@ -156,7 +156,10 @@ bool exchange4_claims_first(struct exchanges *x, struct exchange4 *e);
 /* Returns whether a peer's claim on @address still lasts at @now, which may be in the future. */
 bool exchange4_is_theirs(const struct exchanges *x, struct ip4 address, struct instant now);
 
-/* Returns whether the lease of @address has changed since this node last offered it. */
+/* Returns a value that changes when @address is leased, or reserved for another client. */
+uint64_t exchange4_offer_stamp(const struct exchanges *x, struct ip4 address);
+
+/* Returns whether that stamp has changed since this node last offered @address. */
 bool exchange4_is_offer_over(const struct exchanges *x, struct ip4 address);
 
 /* ---- probe.c */

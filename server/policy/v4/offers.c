@@ -87,7 +87,7 @@ unsigned offers_put(
         client_table_set_address(o->table, record, address);
         record->count = n;
         record->mark = mark_of(message);
-        record->since_cluster = message.row;
+        record->stamp = message.stamp;
         if (message.hardware.n > 0 && !bytes_equal(message.hardware, key.client)) {
             record_by_mac(o, mac_key(key, message.hardware), address, now);
         }
@@ -141,11 +141,11 @@ struct ip4 offers_of_hardware(
                                                                                  : IP4_ANY;
 }
 
-struct instant offers_row_of(const struct offers *o, struct ip4 address)
+uint64_t offers_stamp_of(const struct offers *o, struct ip4 address)
 {
     const struct client_record *record = client_table_find_address(o->table, address);
 
-    return record == NULL ? (struct instant){ 0 } : record->since_cluster;
+    return record == NULL ? 0 : record->stamp;
 }
 
 bool offers_is_to(const struct offers *o, struct client_key key, struct ip4 address)

@@ -24,7 +24,7 @@ struct offers_message {
     uint32_t xid;
     struct ip4 relay;      /* giaddr */
     struct bytes hardware; /* hardware type and address; empty when there is none */
-    struct instant row;    /* last-change stamp of the offered address's lease row */
+    uint64_t stamp;        /* of the offered address's lease and reservation */
 };
 
 int offers_new(struct offers **ret_offers, unsigned max, uint64_t seed);
@@ -61,9 +61,9 @@ struct ip4 offers_of(const struct offers *o, struct client_key key, struct insta
 struct ip4 offers_of_hardware(
     const struct offers *o, struct client_key key, struct bytes hardware, struct instant now);
 
-/* Returns the last-change stamp that the lease row of @address had when it was last offered, or 0.
- * A different stamp now means that the offer has ended. */
-struct instant offers_row_of(const struct offers *o, struct ip4 address);
+/* Returns the stamp that @address had when it was last offered, or 0. A different stamp now means
+ * that the offer has ended. */
+uint64_t offers_stamp_of(const struct offers *o, struct ip4 address);
 
 /* Returns whether @address was last offered to this client. */
 bool offers_is_to(const struct offers *o, struct client_key key, struct ip4 address);

@@ -192,6 +192,61 @@ TEST(a_client_back_after_expiry_does_not_take_what_another_was_offered)
     settle(2, lan_address(1, 100));
 }
 
+/* Reserves @address for @client_id, in place of the only reservation. */
+static void reserve(struct ip4 address, const char *client_id)
+{
+    node.lan.reservations[0] =
+        (struct reservation){ .client_id = bytes_of_text(client_id), .address = address };
+    assert_int_equal(one_node_apply_settings(&node), 0);
+}
+
+static struct ip4 offer_to(uint8_t client, const char *client_id)
+{
+    const struct client_message msg = { .type = MESSAGE_DISCOVER,
+                                        .client = client,
+                                        .client_id = bytes_of_text(client_id) };
+    const unsigned n_sent = node.n_sent;
+
+    (void)client_send(&node, msg);
+    one_node_claimed(&node, true);
+    assert_int_equal(node.n_sent, n_sent + 1);
+    return client_last_reply(&node)->header.yiaddr;
+}
+
+TEST(rule_39_a_reservation_ends_an_earlier_offer_to_another_client)
+{
+    use_pool(100, 109);
+
+    const struct ip4 address = offer_to(1, "guest");
+
+    reserve(address, "printer");
+    assert_int_equal(offer_to(2, "printer").value, address.value);
+    reserve(address, "new printer");
+    assert_int_equal(offer_to(3, "new printer").value, address.value);
+    assert_int_not_equal(offer_to(1, "guest").value, address.value);
+}
+
+TEST(a_reservation_ends_the_claims_of_other_nodes)
+{
+    const struct ip4 address = lan_address(1, 104);
+
+    use_pool(100, 109);
+    assert_false(ask_as(2, address, false, false));
+    reserve(address, "printer");
+    assert_int_equal(offer_to(1, "printer").value, address.value);
+    assert_false(ask_as(3, address, false, true)); /* it has not applied the reservation yet */
+    assert_int_equal(offer_to(1, "printer").value, address.value);
+}
+
+TEST(of_two_clients_that_match_a_reservation_one_is_offered_its_address)
+{
+    const struct ip4 address = lan_address(1, 10); /* reserved for the MAC address */
+
+    assert_int_equal(offer_to(0xaa, "first").value, address.value);
+    use_pool(100, 109); /* new settings with the same reservation */
+    assert_int_not_equal(offer_to(0xaa, "second").value, address.value);
+}
+
 TEST(what_is_asked_for_is_withdrawn_at_the_end)
 {
     use_pool(100, 109);
@@ -212,6 +267,9 @@ int main(void)
         CASE(of_two_nodes_that_ask_for_an_address_together_one_gives_way),
         CASE(what_another_node_offers_is_for_no_client_here_until_somebody_has_had_it),
         CASE(a_client_back_after_expiry_does_not_take_what_another_was_offered),
+        CASE(rule_39_a_reservation_ends_an_earlier_offer_to_another_client),
+        CASE(a_reservation_ends_the_claims_of_other_nodes),
+        CASE(of_two_clients_that_match_a_reservation_one_is_offered_its_address),
         CASE(what_is_asked_for_is_withdrawn_at_the_end),
 #undef CASE
     };

@@ -170,13 +170,13 @@ TEST(what_a_machine_was_offered_is_not_its_any_more_when_another_one_was_offered
 TEST(an_offer_that_was_taken_up_is_kept_from_others)
 {
     CLEANUP(offers_freep) struct offers *o = NULL;
-    const struct offers_message of_row = { .xid = 7, .row = at(5) };
+    const struct offers_message of_row = { .xid = 7, .stamp = 5 };
 
     assert_int_equal(offers_new(&o, 8, 1), 0);
     (void)offers_put(o, key("c1"), a100, of_row, at(0));
     offers_take_up(o, key("c1"), a100);
     assert_true(offers_is_to_other(o, key("c2"), nothing, a100, at(1)));
-    assert_true(instant_equal(offers_row_of(o, a100), at(5)));
+    assert_int_equal(offers_stamp_of(o, a100), 5);
     assert_true(ip4_is_any(offers_of(o, key("c1"), at(1))));
     assert_int_equal(offers_in_a_row(o, key("c1"), at(1)), 0);
     assert_false(offers_is_copy(o, key("c1"), of_row, at(1))); /* it has begun anew */
