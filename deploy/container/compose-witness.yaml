@@ -1,7 +1,7 @@
 # A witness (docs/guides/CONTAINERS.md). ./leasehold stays empty, unless you write node.yaml yourself.
 services:
   leasehold:
-    image: leasehold:0.5.0
+    image: leasehold:0.6.0
     ports: ["6767:6767", "8443:8443"] # for the servers, and for the dashboard
     environment: [LEASEHOLD_JOIN, LEASEHOLD_ADDRESS] # for the first start
     restart: unless-stopped
