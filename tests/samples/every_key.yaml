@@ -15,6 +15,7 @@ options6: {dns-servers: ["2001:db8:77::53"], acme-six: 6}
 server-duid: "00:02:00:00:7e:d9:01"
 former-duids: ["00:02:00:00:7e:d9:00"]
 leasequery: {from: ["2001:db8:77::/64"], active: no}
+prefixes: [{name: isp, length: 56, renew-time: 10m}, {name: heard, from: floor, router: "fe80::1"}]
 option-definitions:
   - {name: acme-six, code: 65001, type: u8, family: ipv6}
   - {name: acme-servers, code: 224, type: ip4, array: yes}
@@ -143,4 +144,6 @@ networks:
           - {duid: "0x00030001020000000001", circuit-id: port-9, remote-id: sw-1, address: 10.1.0.200, classes: [odd]}
           - {client-id: "0x01aabbccddeeff", next-server: 10.1.0.7, boot-file: one.efi, server-name: one}
           - {hw-address: "aa:bb:cc:dd:ee:ff:00:11", hw-type: 32, options: {host-name: fire}}
+  - name: home
+    ipv6: {subnets: [{subnet: "isp:1::/64"}, {subnet: heard}, {subnet: "2001:db8:11::/64", retire: 300d}]}
   - {name: kiosks, names: no, match-client-id: no, server-identifier: 10.2.0.1, subnets: [{subnet: 10.2.0.0/24}]}

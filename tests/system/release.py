@@ -8,17 +8,20 @@ import os
 import re
 import shlex
 import socket
+import struct
+import subprocess
 import sys
 import time
 
 from conftest import ROOT
 import faults
 import stored
-from dhcp6 import fqdn, ia_na, ia_pd
+from dhcp6 import IA_ADDRESS, fqdn, ia_na, ia_pd, packed
 from lab import Lab, run, wait_for
 from rawclient import RELEASE, RawClient
 from rawclient6 import Cable, Client6, Relay6
 from test_conflict import offer_of, squat
+from test_registration import ADDR_REG_INFORM
 
 ENDS = {"released", "expired", "revoked", "declined", "conflict"}
 MOMENTS = {"rejoin"}  # tables whose rows are gone in a moment
@@ -48,6 +51,9 @@ settings apply {folder}/changed.yaml --comment 'one more excluded'
 settings rollback 1
 settings apply {folder}/changed.yaml --comment 'an outdated file'
 token add desk --role operate --cluster --for 90d
+token add router --role prefix --cluster
+prefix set isp 2001:db8:a000::/56 --valid 300d --preferred 200d
+notify add desk webhook=http://127.0.0.1:9/desk
 node add 4 10.77.0.4:6767 --standby
 node drain 4
 node add 5 10.77.0.5:6767 --standby
@@ -104,6 +110,10 @@ def clients_of_ipv6_come(lab):
             assert client.obtain(ia_na(1), ia_pd(1)).prefixes
         assert released.release() and declined.decline()
         lab.nodes[1].ctl("lease", "label", behind.last.addresses[0], "House 7")
+        phone = Client6(cable, via=behind.via, extra=[fqdn("phone.")])
+        phone.link_local = "2001:db8:10::abcd"  # a host registers from the address itself
+        assert phone.ask(ADDR_REG_INFORM, (IA_ADDRESS, packed(phone.link_local) + struct.pack("!II", 86400, 86400)))
+        assert wait_for(lambda: all(node.sql("select 1 from registrations") for node in lab.nodes.values()))
 
 
 def clocks_are_set(lab):
@@ -124,6 +134,8 @@ def operators_come(lab, addresses):
         f.write(settings().replace("exclude: [192.168.77.150]", "exclude: [192.168.77.150, 192.168.77.151]"))
     for line in COMMANDS.splitlines():
         other.ctl(*shlex.split(line.format(*addresses, folder=lab.folder)))
+    subprocess.run([lab.leasehold, "account", "add", "owner", "--role", "admin", "--socket", other.socket],
+                   input="correct horse battery\n", text=True, check=True)
     index = json.loads(other.ctl("status", "--json"))["applied_index"]
     assert wait_for(lambda: {kind for (kind,) in node.sql("select kind from events")} >= ENDS)
     assert wait_for(lambda: all(n.sql("select applied_index from cluster")[0][0] >= index for n in lab.nodes.values()))
