@@ -114,6 +114,7 @@ add_library(admin STATIC
   leases/lease_names.c
   leases/lease_routes.c
   leases/list.c
+  leases/no_lease.c
   leases/one_lease.c
   leases/oui.c
   leases/vendor_name.c

@@ -40,7 +40,8 @@ const nameOf = (cell) => cell.label ?? cell.hostname ?? cell.hw_address ?? cell.
 function wordsOf(cell) {
   if (cell.state === "held") return ["Another host used it. Nobody gets it until ", exact(cell.held_until), "."];
   if (cell.state === "stranger") return "Its client went to a rogue DHCP server.";
-  if (cell.state === "spare") return `Node ${cell.node} gives it to a new client if quorum is lost.`;
+  if (cell.what === "lent") return "This node has given it out without quorum, and stores the lease when quorum is back.";
+  if (cell.state === "spare") return `Node ${cell.node} can give it to a new client even without quorum.`;
   if (cell.state === "closed") return "It is free when every server has confirmed that it does not give it out.";
   if (cell.what === "node") return `Node ${cell.node}.`;
   if (cell.state === "out") return "Outside the range that new clients get.";
@@ -120,7 +121,7 @@ function rangesOf(map) {
     const reserved = state.status.pools?.find((row) => row.first_address === p.first)?.reserved;
     const own = [p.classes.length && `only for ${listed(p.classes)}`, p.lease_s !== map.lease_s && `lease ${leaseOf(p.lease_s)}`,
       ...p.options.map((o) => `${optionName(o)} ${o.values.join(", ")}`)].filter(Boolean).join("; ");
-    return h("li", {}, h("span", {}, link(p.first, to("address", p.first)), ` to ${p.last}`), strip(p.used, p.size),
+    return h("li", {}, h("span", {}, link(p.first, to("address", p.first)), ` to ${p.last}`), strip(p.size - p.free, p.size),
       h("small", {}, `${count(p.used)} of ${count(p.size)} used, ${count(p.free)} free`, reserved > 0 && `; ${count(reserved)} more reserved`),
       own && h("small", {}, capital(own)));
   }), map.n_pools > map.pools.length && h("li", {}, `and ${count(map.n_pools - map.pools.length)} more`)));

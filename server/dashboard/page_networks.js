@@ -3,8 +3,7 @@
 import { h, link, to } from "./dom.js";
 import { ask, mayChange } from "./ask.js";
 import { askMap, cellsOf, picture } from "./map.js";
-import { sparesIn } from "./quorum.js";
-import { changed, keep, state } from "./state.js";
+import { changed, keep } from "./state.js";
 import { count, plural } from "./words.js";
 
 const CARDS = 12, STRIPS = 100;
@@ -29,11 +28,11 @@ export async function loadCards(most) {
 
 export const networkCards = (networks) => h("div", { class: "cards" }, networks.map((n) => h("a", { class: "card network", href: `#${to("networks", n.network)}` },
   h("span", { class: "pair" }, h("b", {}, n.network), h("small", {}, subnets(n))), n.map && picture(cellsOf(n.map)),
-  h("span", { class: "pair" }, h("small", {}, [n.size > 0 && `${count(Math.max(0, n.used - sparesIn(state.status, (p) => p.network === n.network)))} in use`,
+  h("span", { class: "pair" }, h("small", {}, [n.size > 0 && `${count(n.used)} in use`,
     n.ipv6 && `${plural(n.ipv6.used, "lease")} of IPv6`].filter(Boolean).join(", ")), room(n)))));
 
 export const every = 10000;
-export const watch = (status) => [status.settings_version, sparesIn(status, () => true)];
+export const watch = (status) => [status.settings_version];
 
 export async function load({ query: { search = "", offset = 0 } }) {
   const list = await askList({ search, offset, sort: "fullest", limit: STRIPS });
@@ -50,7 +49,7 @@ function strips({ total, next, networks }, { search = "", offset = 0 }) {
   const page = (words, at) => link(words, to("networks", { search, offset: at || null }), "button");
   if (document.activeElement !== filter) filter.value = search;
   return [filter, total === 0 ? h("p", { class: "empty" }, "No network has this.") : h("ul", { class: "card strips" }, networks.map((n) => h("li", {},
-    h("a", { href: `#${to("networks", n.network)}` }, h("b", {}, n.network), h("small", {}, subnets(n)), strip(n.used, n.size), room(n))))),
+    h("a", { href: `#${to("networks", n.network)}` }, h("b", {}, n.network), h("small", {}, subnets(n)), strip(n.size - n.free, n.size), room(n))))),
   total > STRIPS && h("p", { class: "row" }, offset > 0 && page("Fuller ones", Math.max(0, offset - STRIPS)), next && page("Emptier ones", next),
     h("small", {}, `${count(+offset + 1)} to ${count(+offset + networks.length)} of ${count(total)}`))];
 }

@@ -21,7 +21,7 @@ const LISTED = 6;
  */
 
 /**
- * Counts the spare addresses of all nodes in some IPv4 pools. The API counts them as used.
+ * Counts the spare addresses of all nodes in some IPv4 pools. They are among the free ones.
  * @param {{pools?: {spare: number}[]}} status
  * @param {(pool: any) => boolean} isWanted
  */

@@ -192,6 +192,9 @@ struct spare_count exchanges_spares(
 /* Counts the leases that this node has given without quorum, and that the log does not have. */
 unsigned exchanges_n_unrecorded(const struct exchanges *x);
 
+/* Finds the Bind or Bind6 of the one of them at @at. It is valid until the next call. */
+bool exchanges_find_loan(const struct exchanges *x, struct ip_prefix at, struct command *ret_bind);
+
 /* Proposes them if there is quorum. Part of exchanges_tick(), and needed during a stop too. */
 void exchanges_record(struct exchanges *x);
 

@@ -119,17 +119,23 @@ unsigned exchanges_n_unrecorded(const struct exchanges *x)
     return loans_count(x->lending->loans);
 }
 
+bool exchanges_find_loan(const struct exchanges *x, struct ip_prefix at, struct command *ret_bind)
+{
+    const struct loan *loan = loans_find(x->lending->loans, at);
+
+    return loan != NULL &&
+           command_decode(x->lending->decoder, bytes_of(loan->bind, loan->n_bind), ret_bind) == 0;
+}
+
 bool exchange_find_loan4(
     const struct exchanges *x,
     struct ip4 address,
     struct bytes client,
     struct bind_command *ret_bind)
 {
-    const struct loan *loan = loans_find(x->lending->loans, ip_prefix_of_host4(address));
     struct command c;
 
-    if (loan == NULL ||
-        command_decode(x->lending->decoder, bytes_of(loan->bind, loan->n_bind), &c) != 0) {
+    if (!exchanges_find_loan(x, ip_prefix_of_host4(address), &c)) {
         return false;
     }
     *ret_bind = c.bind;

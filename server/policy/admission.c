@@ -184,18 +184,10 @@ bool admission_take(
 
 /* ---- Pool utilisation */
 
-void pool_use_add(
-    struct pool_use *use, const struct pool_map *pool, const struct lease_table *leases)
+/* Most words are full or empty; popcount is a function call on generic CPU targets. */
+static unsigned count_bits(uint64_t word)
 {
-    for (uint32_t word = 0; word < pool->n_words; word++) {
-        struct lease_block rows = lease_table_block(leases, ip4_of(pool->block.value + word * 64));
-        uint64_t usable = pool->usable[word];
-        uint64_t used = usable & rows.used & ~rows.remembered;
-
-        /* Most words are full or empty; popcount is a function call on generic CPU targets. */
-        use->size += usable == UINT64_MAX ? 64 : (unsigned)__builtin_popcountll(usable);
-        use->used += used == 0 ? 0 : (unsigned)__builtin_popcountll(used);
-    }
+    return word == 0 ? 0 : word == UINT64_MAX ? 64 : (unsigned)__builtin_popcountll(word);
 }
 
 struct pool_use pool_use_of(
@@ -206,9 +198,57 @@ struct pool_use pool_use_of(
     const struct pool_map *pools = network_map_pools(map, subnet, &n);
 
     for (unsigned i = 0; i < n; i++) {
-        pool_use_add(&use, &pools[i], leases);
+        for (uint32_t word = 0; word < pools[i].n_words; word++) {
+            const struct ip4 block = ip4_of(pools[i].block.value + word * 64);
+            const uint64_t usable = pools[i].usable[word];
+
+            use.size += count_bits(usable);
+            use.used += count_bits(usable & ~lease_block_free(lease_table_block(leases, block)));
+        }
     }
     return use;
+}
+
+/* Returns those of the addresses @bits from @block that belong to @pool, even if they are reserved
+ * or blocked. */
+static uint64_t within(
+    const struct network_map *map, const struct pool *pool, struct ip4 block, uint64_t bits)
+{
+    uint64_t found = 0;
+
+    for (; bits != 0; bits &= bits - 1) {
+        const unsigned bit = (unsigned)__builtin_ctzll(bits);
+        const struct ip4 a = ip4_of(block.value + bit);
+        bool is_in = ip4_range_contains(pool->range, a) && !network_map_is_named(map, a);
+
+        for (unsigned i = 0; is_in && i < pool->n_excludes; i++) {
+            is_in = !ip4_range_contains(pool->excludes[i], a);
+        }
+        found |= (uint64_t)is_in << bit;
+    }
+    return found;
+}
+
+void pool_figures_add(
+    struct pool_figures *sum,
+    const struct network_map *map,
+    const struct lease_table *leases,
+    const struct pool_map *pools,
+    unsigned n)
+{
+    for (unsigned i = 0; i < n; i++) {
+        for (uint32_t word = 0; word < pools[i].n_words; word++) {
+            const struct ip4 block = ip4_of(pools[i].block.value + word * 64);
+            const struct lease_block rows = lease_table_block(leases, block);
+            const uint64_t usable = pools[i].usable[word];
+            const uint64_t counted =
+                usable | within(map, pools[i].pool, block, rows.in_use & ~usable);
+
+            sum->size += count_bits(counted);
+            sum->used += count_bits(counted & rows.in_use);
+            sum->free += count_bits(usable & lease_block_free(rows));
+        }
+    }
 }
 
 bool pool_use_is_low(struct pool_use use, uint32_t low_percent, bool were)

@@ -63,16 +63,28 @@ bool admission_take(
 
 DEFINE_FREEP(admission);
 
-/* Pool utilisation: the unreserved addresses in pools, and how many are held or in quarantine. */
+/* Pool utilisation: the unreserved addresses in pools, and how many of them are not free. */
 struct pool_use {
     uint64_t size, used;
 };
 
-/* Count all pools of @subnet, or add one @pool to *@use. */
+/* Counts all pools of @subnet. */
 struct pool_use pool_use_of(
     const struct network_map *map, const struct lease_table *leases, const struct subnet *subnet);
-void pool_use_add(
-    struct pool_use *use, const struct pool_map *pool, const struct lease_table *leases);
+
+/* The same for people, with `used` as in the view `pools`. A reserved address counts, also in
+ * `size`, while it is in use. A closed hold is neither used nor free. */
+struct pool_figures {
+    uint64_t size, used, free;
+};
+
+/* Adds the @n @pools to *@sum. */
+void pool_figures_add(
+    struct pool_figures *sum,
+    const struct network_map *map,
+    const struct lease_table *leases,
+    const struct pool_map *pools,
+    unsigned n);
 
 enum { POOL_LOW_SLACK_PERCENT = 5 }; /* hysteresis: extra free space that ends the low state */
 

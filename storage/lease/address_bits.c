@@ -37,7 +37,7 @@ static void set(uint64_t *word, uint64_t bit, bool on)
     *word = (*word & ~bit) | (on ? bit : 0);
 }
 
-void address_bits_set(struct address_bits *b, struct ip4 a, bool used, bool remembered)
+void address_bits_set(struct address_bits *b, struct ip4 a, bool used, enum lease_use use)
 {
     struct address_chunk *c = chunk_of(b, a);
     uint64_t bit = UINT64_C(1) << (a.value & 63);
@@ -45,11 +45,16 @@ void address_bits_set(struct address_bits *b, struct ip4 a, bool used, bool reme
     uint64_t word_bit = UINT64_C(1) << (word % 64);
 
     require(c != NULL);
-    require(implies(remembered, used));
-    set(&c->used[word], bit, used);
-    set(&c->remembered[word], bit, remembered);
-    set(&c->has_unused[word / 64], word_bit, c->used[word] != UINT64_MAX);
-    set(&c->has_remembered[word / 64], word_bit, c->remembered[word] != 0);
+    require(used || use == LEASE_USE_NONE);
+
+    struct lease_block *block = &c->blocks[word];
+
+    set(&block->used, bit, used);
+    set(&block->remembered, bit, used && use == LEASE_USE_NONE);
+    set(&block->in_use, bit, use == LEASE_USE_CLIENT);
+    set(&block->spare, bit, use == LEASE_USE_SPARE);
+    set(&c->has_unused[word / 64], word_bit, block->used != UINT64_MAX);
+    set(&c->has_remembered[word / 64], word_bit, block->remembered != 0);
 }
 
 struct lease_block address_bits_block(const struct address_bits *b, struct ip4 block)
@@ -60,7 +65,7 @@ struct lease_block address_bits_block(const struct address_bits *b, struct ip4 b
     if (c == NULL) {
         return (struct lease_block){ .used = 0 };
     }
-    return (struct lease_block){ c->used[word_of(block)], c->remembered[word_of(block)] };
+    return c->blocks[word_of(block)];
 }
 
 uint64_t address_bits_next_block(
@@ -117,7 +122,7 @@ bool address_bits_next_used(const struct address_bits *b, uint64_t *from, struct
     while (*from <= UINT32_MAX) {
         struct ip4 a = ip4_of((uint32_t)*from);
         const struct address_chunk *c = chunk_of(b, a);
-        uint64_t used = c == NULL ? 0 : c->used[word_of(a)] >> (a.value & 63);
+        uint64_t used = c == NULL ? 0 : c->blocks[word_of(a)].used >> (a.value & 63);
 
         if (used != 0) {
             *ret_address = ip4_of(a.value + (uint32_t)__builtin_ctzll(used));

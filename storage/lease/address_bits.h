@@ -2,12 +2,13 @@
 #define STORAGE_LEASE_ADDRESS_BITS_H
 
 #include "storage/lease/table.h"
+#include "storage/lease/use.h"
 
 /*
- * Bitmap of the IPv4 address space with two bits per address, for finding free addresses quickly.
- * `used` means that the address has a lease row; `remembered` that this row is released or expired.
+ * Bitmap of the IPv4 address space for finding and counting free addresses quickly. Each address
+ * has the four bits of struct lease_block.
  *
- * The bitmap is sparse: a chunk of 65536 addresses (16 KiB) is allocated when its first address is
+ * The bitmap is sparse: a chunk of 65536 addresses (32 KiB) is allocated when its first address is
  * used. A zeroed struct is empty.
  */
 enum {
@@ -16,9 +17,8 @@ enum {
 };
 
 struct address_chunk {
-    uint64_t used[ADDRESS_CHUNK_WORDS];
-    uint64_t remembered[ADDRESS_CHUNK_WORDS];
-    /* Summaries with one bit per word above, so that a search can skip whole words. */
+    struct lease_block blocks[ADDRESS_CHUNK_WORDS];
+    /* Summaries with one bit per block above, so that a search can skip whole blocks. */
     uint64_t has_unused[ADDRESS_CHUNK_WORDS / 64];
     uint64_t has_remembered[ADDRESS_CHUNK_WORDS / 64];
 };
@@ -32,7 +32,7 @@ void address_bits_deinit(struct address_bits *b);
 
 /* Allocates the chunk of @a, so that its bits can be set. Returns 0 or ERR_NOMEM. */
 int address_bits_reserve(struct address_bits *b, struct ip4 a);
-void address_bits_set(struct address_bits *b, struct ip4 a, bool used, bool remembered);
+void address_bits_set(struct address_bits *b, struct ip4 a, bool used, enum lease_use use);
 
 struct lease_block address_bits_block(const struct address_bits *b, struct ip4 block);
 uint64_t address_bits_next_block(

@@ -401,7 +401,7 @@ int lease_table_put(struct lease_table *t, const struct lease *l)
     fill(row_at(t, number), l, texts);
     link_client(t, number, client_tag);
     slots_mark(&t->rows, number);
-    address_bits_set(&t->bits, l->address, true, lease_period_is_remembered(&l->period));
+    address_bits_set(&t->bits, l->address, true, lease_use_of(&l->period));
     free(old_texts); /* last: @l may borrow from the row that it replaces */
     return 0;
 }
@@ -419,7 +419,7 @@ void lease_table_remove(struct lease_table *t, struct ip4 address)
     unlink_client(t, number);
     untally_row(t, number);
     row_index_remove(&t->by_address, address.value, number);
-    address_bits_set(&t->bits, address, false, false);
+    address_bits_set(&t->bits, address, false, LEASE_USE_NONE);
     free(r->texts);
     slots_give_back(&t->rows, number);
     t->n--;

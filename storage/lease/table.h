@@ -98,7 +98,15 @@ void lease_table_clear(struct lease_table *t);
 struct lease_block {
     uint64_t used;       /* the address has a row */
     uint64_t remembered; /* the row is released or expired */
+    uint64_t in_use;     /* LEASE_USE_CLIENT (storage/lease/use.h) */
+    uint64_t spare;      /* LEASE_USE_SPARE */
 };
+
+/* Returns the addresses that count as free, if a pool offers them. */
+static inline uint64_t lease_block_free(struct lease_block b)
+{
+    return ~b.used | b.remembered | b.spare;
+}
 
 struct lease_block lease_table_block(const struct lease_table *t, struct ip4 block);
 

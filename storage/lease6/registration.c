@@ -87,7 +87,7 @@ static bool place_has_room(const struct lease6_context *g, const struct place *p
     if (place->is_ending) { /* no subnet of the network counts it */
         return lease6_table_count(g->registered) < most;
     }
-    return rules6_count_held(g->registered, n) < most &&
+    return rules6_count_held(g->registered, n, g->level) < most &&
            (place->delegated.length == 0 ||
             lease6_table_count_holding(g->registered, prefix6_range(place->delegated)) <
                 REGISTRATIONS_OF_MAC_MAX);

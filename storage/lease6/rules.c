@@ -215,24 +215,36 @@ static enum limit6 limit_of_duid(const struct claim *c)
                                                                           : LIMIT6_NONE;
 }
 
-uint64_t rules6_count_held(const struct lease6_table *t, const struct network6 *n)
+static uint32_t count_in(const struct lease6_table *t, struct prefix6 p, unsigned level)
+{
+    const struct ip6_range range = prefix6_range(p);
+
+    return level < LEVEL_OF_ONLY_LEASES_COUNT
+               ? lease6_table_count_holding(t, range)
+               : lease6_table_count_use(t, range, LEASE_USE_CLIENT) +
+                     lease6_table_count_use(t, range, LEASE_USE_CLOSED);
+}
+
+uint64_t rules6_count_held(const struct lease6_table *t, const struct network6 *n, unsigned level)
 {
     uint64_t held = 0;
 
     for (unsigned i = 0; i < n->n_subnets; i++) {
-        held += lease6_table_count_holding(t, prefix6_range(n->subnets[i].prefix));
+        held += count_in(t, n->subnets[i].prefix, level);
     }
     for (unsigned i = 0; i < n->n_delegations; i++) {
-        held += lease6_table_count_holding(t, prefix6_range(n->delegations[i].prefix));
+        held += count_in(t, n->delegations[i].prefix, level);
     }
     return held;
 }
 
-static bool is_network_full(const struct lease6_table *t, const struct network6 *n)
+static bool is_network_full(const struct lease6_context *g, const struct network6 *n)
 {
+    const struct lease6_table *t = g->leases;
+
     return n->max_leases > 0 &&
            lease6_table_count(t) - lease6_table_count_remembered(t) >= n->max_leases &&
-           rules6_count_held(t, n) >= n->max_leases;
+           rules6_count_held(t, n, g->level) >= n->max_leases;
 }
 
 /* Returns true if the client's MAC address is at its lease limit, not counting @n_ending leases. */
@@ -265,8 +277,7 @@ static enum limit6 limit_of(const struct claim *c, const struct verdict6 *v)
         is_circuit_full(c, v->is_handed_over && client6_shares_circuit(&v->old.client, client))) {
         return LIMIT6_CIRCUIT;
     }
-    return !v->is_handed_over && !v->is_regained &&
-                   is_network_full(c->g->leases, &c->ia.network->ipv6)
+    return !v->is_handed_over && !v->is_regained && is_network_full(c->g, &c->ia.network->ipv6)
                ? LIMIT6_NETWORK
                : limit_of_duid(c);
 }

@@ -107,8 +107,9 @@ bool rules6_next_of_ia(
     uint64_t *cursor,
     struct lease6 *ret_lease);
 
-/* Counts the leases of @n that `max-leases` limits. */
-uint64_t rules6_count_held(const struct lease6_table *t, const struct network6 *n);
+/* Counts the rows of @t that count against `max-leases` or `max-registrations` of @n at the feature
+ * @level. Closed holds do, because clients can make any number of them. */
+uint64_t rules6_count_held(const struct lease6_table *t, const struct network6 *n, unsigned level);
 
 /* Returns the identifiers of @c that reservations can match. */
 struct client_identity client6_identity(const struct client6 *c);

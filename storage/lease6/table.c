@@ -28,8 +28,9 @@ _Static_assert(sizeof(struct row) <= 160, "a million rows stay below 350 MB with
 struct lease6_table {
     struct slots rows; /* marked: changed since lease6_table_next_change() */
     struct tree by_prefix;
-    struct row_index by_duid; /* tag: hash of the DUID; points to the head of the list */
-    struct tally bound;       /* by MAC address and by circuit */
+    struct tree idle[LEASE_USES_IDLE]; /* the holds without a lease again, to count them */
+    struct row_index by_duid;          /* tag: hash of the DUID; points to the head of the list */
+    struct tally bound;                /* by MAC address and by circuit */
     uint32_t n_of[LEASE6_KINDS][LEASE_REVOKED + 1]; /* without idle holds */
     uint64_t n;
     uint64_t seed;
@@ -46,6 +47,9 @@ int lease6_table_new(struct lease6_table **ret_table, uint64_t seed)
     }
     t->rows.size = sizeof(struct row);
     tree_init(&t->by_prefix);
+    for (unsigned i = 0; i < LEASE_USES_IDLE; i++) {
+        tree_init(&t->idle[i]);
+    }
     t->bound.seed = seed;
     t->seed = seed;
     t->generation = 1;
@@ -80,6 +84,9 @@ void lease6_table_clear(struct lease6_table *t)
     }
     slots_deinit(&t->rows);
     tree_deinit(&t->by_prefix);
+    for (unsigned i = 0; i < LEASE_USES_IDLE; i++) {
+        tree_deinit(&t->idle[i]);
+    }
     row_index_deinit(&t->by_duid);
     tally_deinit(&t->bound);
     memset(t->n_of, 0, sizeof t->n_of);
@@ -307,6 +314,10 @@ static void count(struct lease6_table *t, uint32_t number, bool is_there)
     lend(row_at(t, number), &l);
     if (!lease_period_is_idle(&l.period)) {
         t->n_of[lease6_kind_of(l.prefix)][l.state] += is_there ? 1 : UINT32_MAX;
+    } else if (is_there) {
+        tree_put(&t->idle[lease_use_of(&l.period)], l.prefix, number, true);
+    } else {
+        tree_remove(&t->idle[lease_use_of(&l.period)], l.prefix);
     }
     if (l.state == LEASE_BOUND && is_there) {
         tally_add_row(&t->bound, tag_of_mac(&l.client, l.prefix), number);
@@ -336,6 +347,22 @@ uint32_t lease6_table_count_remembered(const struct lease6_table *t)
 uint32_t lease6_table_count_holding(const struct lease6_table *t, struct ip6_range range)
 {
     return tree_count(&t->by_prefix, range);
+}
+
+uint32_t lease6_table_count_use(
+    const struct lease6_table *t, struct ip6_range range, enum lease_use use)
+{
+    require(use != LEASE_USE_NONE);
+    if (use != LEASE_USE_CLIENT) {
+        return tree_count(&t->idle[use], range);
+    }
+
+    uint32_t n = tree_count(&t->by_prefix, range);
+
+    for (unsigned i = 0; i < LEASE_USES_IDLE; i++) {
+        n -= tree_count(&t->idle[i], range);
+    }
+    return n;
 }
 
 uint32_t lease6_table_count_of_mac(
@@ -383,16 +410,18 @@ bool lease6_table_last_of_circuit(
 
 /* ---- changing */
 
-static bool reserve_by_client(struct lease6_table *t, const struct lease6 *l)
+static bool reserve_indexes(struct lease6_table *t, const struct lease6 *l)
 {
     const struct bytes key = t->is_by_interface ? client6_interface(&l->client) : l->client.duid;
 
     return row_index_reserve(&t->by_duid, tag_of_duid(t, key)) == 0 &&
+           (!lease_period_is_idle(&l->period) ||
+            tree_reserve(&t->idle[lease_use_of(&l->period)]) == 0) &&
            tally_reserve_tag(&t->bound, tag_of_mac(&l->client, l->prefix)) == 0 &&
            tally_reserve_tag(&t->bound, tag_of_circuit(&l->client, l->prefix)) == 0;
 }
 
-/* Removes row @number from everything except the tree, and frees its byte strings. */
+/* Removes row @number from everything except `by_prefix`, and frees its byte strings. */
 static void empty(struct lease6_table *t, uint32_t number)
 {
     struct row *r = row_at(t, number);
@@ -410,7 +439,7 @@ int lease6_table_put(struct lease6_table *t, const struct lease6 *l)
 
     require(lease6_is_sound(l));
     if (slots_reserve(&t->rows) != 0 || tree_reserve(&t->by_prefix) != 0 ||
-        !reserve_by_client(t, l) || !pack(l, &fresh)) {
+        !reserve_indexes(t, l) || !pack(l, &fresh)) {
         return ERR_NOMEM;
     }
     if (number == 0) {
@@ -460,7 +489,7 @@ static int index_by_client(struct lease6_table *t)
 
     for (uint32_t number = 1; number <= t->rows.n_made; number++) {
         lend(row_at(t, number), &l);
-        if (!reserve_by_client(t, &l)) {
+        if (!reserve_indexes(t, &l)) {
             return ERR_NOMEM;
         }
         relink(t, number, true);

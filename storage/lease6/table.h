@@ -1,6 +1,7 @@
 #ifndef STORAGE_LEASE6_TABLE_H
 #define STORAGE_LEASE6_TABLE_H
 
+#include "storage/lease/use.h"
 #include "storage/lease6/lease.h"
 #include "storage/lease6/tree.h"
 
@@ -75,8 +76,12 @@ uint32_t lease6_table_count_of(
     const struct lease6_table *t, enum lease6_kind kind, enum lease_state state);
 uint32_t lease6_table_count_remembered(const struct lease6_table *t);
 
-/* Counts the bound, revoked and declined rows that overlap @range. */
+/* Counts the rows that overlap @range, except the remembered ones. */
 uint32_t lease6_table_count_holding(const struct lease6_table *t, struct ip6_range range);
+
+/* Counts those of them with @use, which is not LEASE_USE_NONE. */
+uint32_t lease6_table_count_use(
+    const struct lease6_table *t, struct ip6_range range, enum lease_use use);
 
 /*
  * Count the bound leases of the MAC address of @c, or of its relay's Interface-Id, that are of the

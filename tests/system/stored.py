@@ -18,6 +18,8 @@ PLACE = "@LAB@"  # in node.yaml, for the folder of the lab
 # What is of a moment, or of a program, and not of what was stored.
 PASSING = {"cluster": {"applied_index", "term", "cluster_time", "cluster_time_ms", "digest"}, "nodes": {"feature_level"},
            "pools": {"size", "free", "used_percent"}}  # 0.1.0 counted a router's address in a pool as one to give away
+# 0.5.0 counted holds without a lease as used. Its views of the pools have no column `closed`.
+POOL_VIEWS, CORRECTED = ("pools", "pool_use", "pools6", "pool6_use"), ("used", "used_reserved", "reserved", "free", "used_percent")
 
 
 def releases():
@@ -73,7 +75,9 @@ def lost(before, node, but=(), changing=()):
         file.backup(copy)
         copy.execute("delete from wall where since_ms > ?", (node.lab.stored_at_ms,))
         for view, (columns, rows) in before.items():
-            kept = [i for i, name in enumerate(columns) if name not in (*PASSING.get(view, ()), *changing)]
+            is_miscounted = view in POOL_VIEWS and "spare_addresses" in before and "closed" not in columns
+            ignored = (*PASSING.get(view, ()), *changing, *(CORRECTED if is_miscounted else ()))
+            kept = [i for i, name in enumerate(columns) if name not in ignored]
             now = set(copy.execute(f"select {', '.join(columns[i] for i in kept)} from {view}"))
             if view not in but:
                 yield from ((view, row) for row in rows if tuple(row[i] for i in kept) not in now)

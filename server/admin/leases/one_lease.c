@@ -4,6 +4,7 @@
 
 #include "server/admin/common/loop_read.h"
 #include "server/admin/leases/dns_names.h"
+#include "server/admin/leases/no_lease.h"
 #include "server/admin/leases/oui.h"
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
@@ -77,6 +78,13 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
     struct one_lease one;
 
     if (!one_lease_find(sources->store, address, &one)) {
+        no_lease_explain(
+            sources,
+            address,
+            is_v6 ? "there is no such lease; `leasehold who` tells who had it"
+                  : "nobody ever had this address",
+            call->detail,
+            sizeof call->detail);
         return false;
     }
     lease_set_wall(&one.lease.period, wall);
@@ -105,13 +113,7 @@ void api_get_lease(const struct http_request *request, struct http_answer *answe
         oui_add(call->json);
         http_answer_json(answer, MHD_HTTP_OK, json_incref(call->json));
     } else if (call != NULL) {
-        http_problem(
-            answer,
-            MHD_HTTP_NOT_FOUND,
-            lease_address_is_v6(&address)
-                ? "there is no such lease; `leasehold who` tells who had it"
-                : "nobody ever had this address",
-            NULL);
+        http_problem(answer, MHD_HTTP_NOT_FOUND, call->detail, NULL);
     }
     (void)call_free(call);
 }

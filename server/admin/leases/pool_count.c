@@ -4,13 +4,14 @@
 
 #include "server/json/member.h"
 #include "server/json/rows.h"
+#include "storage/lease/use.h"
 
 enum { HINTS = 1 << 16 };
 
 struct pool_held {
     struct ip4 first, last;
-    uint64_t *held; /* a bit for each address */
-    json_int_t used, reserved, headroom_only, spare;
+    uint64_t *excluded_bits, *reserved_bits; /* a bit for each address */
+    json_int_t used, reserved, headroom_only, spare, closed;
     json_t *row;
 };
 
@@ -25,11 +26,10 @@ struct counting {
 static const char pools_sql[] =
     "SELECT DISTINCT network, subnet, first_address, last_address, size FROM pools";
 
-/* Selects the excluded ranges, and then the reserved addresses outside them. */
+/* Selects the excluded ranges, and then the reserved addresses. */
 static const char others_sql[] =
     "SELECT first, last FROM pool_exclude UNION ALL SELECT DISTINCT address, NULL "
-    "FROM reservation AS r WHERE address IS NOT NULL AND NOT EXISTS "
-    "(SELECT 1 FROM pool_exclude AS e WHERE r.address BETWEEN e.first AND e.last)";
+    "FROM reservation WHERE address IS NOT NULL";
 
 static const struct query_limits limits = { .rows = UINT32_MAX, .ms = ROWS_SQL_MS };
 
@@ -61,11 +61,11 @@ static struct pool_held *pool_of(const struct counting *c, uint32_t address)
     return p;
 }
 
-static bool is_held(const struct pool_held *p, uint32_t address)
+static bool has_bit(const struct pool_held *p, const uint64_t *bits, uint32_t address)
 {
     uint32_t i = address - p->first.value;
 
-    return (p->held[i / 64] >> i % 64 & 1) != 0;
+    return (bits[i / 64] >> i % 64 & 1) != 0;
 }
 
 static bool take_pools(struct counting *c, const json_t *list)
@@ -81,13 +81,32 @@ static bool take_pools(struct counting *c, const json_t *list)
             !ip4_parse(member_text(p->row, "last_address"), &p->last)) {
             return false;
         }
-        p->held =
-            arena_array(&c->arena, (p->last.value - p->first.value) / 64 + 1, sizeof *p->held);
+
+        const size_t n_words = (p->last.value - p->first.value) / 64 + 1;
+
+        p->excluded_bits = arena_array(&c->arena, n_words, sizeof(uint64_t));
+        p->reserved_bits = arena_array(&c->arena, n_words, sizeof(uint64_t));
     }
     if (!c->arena.is_exhausted) {
         qsort(c->pools, c->n, sizeof *c->pools, compare);
     }
     return !c->arena.is_exhausted;
+}
+
+static void count_held(struct pool_held *p, const struct lease_numbers *l, struct instant now)
+{
+    const enum lease_use use = lease_use_of(&l->period);
+    const bool is_reserved = has_bit(p, p->reserved_bits, l->address.value);
+
+    if (use == LEASE_USE_CLIENT) {
+        p->used++;
+        p->reserved -= is_reserved;
+        p->headroom_only +=
+            l->period.state == LEASE_BOUND && !instant_before(now, l->period.expires_at);
+    } else if (!is_reserved) {
+        p->spare += use == LEASE_USE_SPARE;
+        p->closed += use != LEASE_USE_SPARE;
+    }
 }
 
 static void count_leases(const struct counting *c, const struct lease_cache *cache)
@@ -100,32 +119,28 @@ static void count_leases(const struct counting *c, const struct lease_cache *cac
                                   ? pool_of(c, l->address.value)
                                   : NULL;
 
-        if (p != NULL) {
-            uint32_t i = l->address.value - p->first.value;
-
-            p->held[i / 64] |= UINT64_C(1) << i % 64;
-            p->used++;
-            p->spare += l->period.hold == (HOLD_SPARE | HOLD_OPEN);
-            p->headroom_only +=
-                l->period.state == LEASE_BOUND && !instant_before(now, l->period.expires_at);
+        if (p != NULL && !has_bit(p, p->excluded_bits, l->address.value)) {
+            count_held(p, l, now);
         }
     }
 }
 
-static bool count_other(void *data, unsigned n, const struct query_cell *cells)
+static bool mark_other(void *data, unsigned n, const struct query_cell *cells)
 {
-    uint32_t first = (uint32_t)strtoul(cells[0].text, NULL, 10);
+    const bool is_reserved = cells[1].text == NULL;
+    const uint32_t first = (uint32_t)strtoul(cells[0].text, NULL, 10);
+    const uint64_t last = is_reserved ? first : strtoul(cells[1].text, NULL, 10);
     struct pool_held *p = pool_of(data, first);
 
     (void)n;
-    if (p != NULL && cells[1].text == NULL) {
-        p->reserved += !is_held(p, first);
-    } else if (p != NULL) {
-        uint64_t last = strtoul(cells[1].text, NULL, 10);
+    if (p == NULL) {
+        return true;
+    }
+    p->reserved += is_reserved && !has_bit(p, p->excluded_bits, first);
+    for (uint64_t at = first; at <= last && at <= p->last.value; at++) {
+        const uint64_t i = at - p->first.value;
 
-        for (uint64_t at = first; at <= last && at <= p->last.value; at++) {
-            p->used -= is_held(p, (uint32_t)at);
-        }
+        (is_reserved ? p->reserved_bits : p->excluded_bits)[i / 64] |= UINT64_C(1) << i % 64;
     }
     return true;
 }
@@ -133,13 +148,14 @@ static bool count_other(void *data, unsigned n, const struct query_cell *cells)
 static bool write_counts(const struct pool_held *p)
 {
     json_int_t size = json_integer_value(json_object_get(p->row, "size"));
-    json_int_t taken = p->used + p->reserved;
+    json_int_t taken = p->used + p->reserved + p->closed;
     json_int_t permille = size == 0 ? 0 : (2000 * taken + size) / (2 * size);
 
     return json_object_set_new(p->row, "used", json_integer(p->used)) == 0 &&
            json_object_set_new(p->row, "reserved", json_integer(p->reserved)) == 0 &&
            json_object_set_new(p->row, "headroom_only", json_integer(p->headroom_only)) == 0 &&
            json_object_set_new(p->row, "spare", json_integer(p->spare)) == 0 &&
+           json_object_set_new(p->row, "closed", json_integer(p->closed)) == 0 &&
            json_object_set_new(p->row, "free", json_integer(size - taken)) == 0 &&
            json_object_set_new(p->row, "used_percent", json_real((double)permille / 10)) == 0;
 }
@@ -147,7 +163,7 @@ static bool write_counts(const struct pool_held *p)
 static bool count(const struct lease_cache *cache, const char *database, const json_t *list)
 {
     struct counting c = { .n = 0 };
-    const struct query_sink sink = { &c, rows_pass_columns, count_other };
+    const struct query_sink sink = { &c, rows_pass_columns, mark_other };
     char error[QUERY_ERROR_MAX];
 
     arena_init(&c.arena);
@@ -155,8 +171,8 @@ static bool count(const struct lease_cache *cache, const char *database, const j
     bool is_good = take_pools(&c, list);
 
     if (is_good) {
-        count_leases(&c, cache);
         is_good = query_run(database, others_sql, &limits, &sink, error) == 0;
+        count_leases(&c, cache);
     }
     for (uint32_t i = 0; i < c.n && is_good; i++) {
         is_good = write_counts(&c.pools[i]);

@@ -177,12 +177,9 @@ static const struct pool_map *pools_of(const struct address_map *m, unsigned *re
     return network_map_pools(store_map(m->sources->store), m->subnet, ret_n);
 }
 
-static uint64_t held_in(const struct address_map *m, uint64_t word)
+static struct lease_block rows_in(const struct address_map *m, uint64_t word)
 {
-    struct lease_block rows =
-        lease_table_block(store_leases(m->sources->store), ip4_of((uint32_t)word));
-
-    return rows.used & ~rows.remembered;
+    return lease_table_block(store_leases(m->sources->store), ip4_of((uint32_t)word));
 }
 
 /* Returns the bits of the 64 addresses from @word that the pools offer to new clients, held or
@@ -226,7 +223,8 @@ void address_map_count(
     const struct pool_map *pools = pools_of(m, &n);
 
     for (uint64_t word = first; word <= last; word += WORD) {
-        counts[(word - first) / size].used += (uint32_t)__builtin_popcountll(held_in(m, word));
+        counts[(word - first) / size].used +=
+            (uint32_t)__builtin_popcountll(rows_in(m, word).in_use);
     }
     for (unsigned k = 0; k < n; k++) {
         const struct pool_map *p = &pools[k];
@@ -234,7 +232,8 @@ void address_map_count(
         for (uint64_t word = first > p->block.value ? first : p->block.value;
              word <= last && word <= p->range.last.value;
              word += WORD) {
-            uint64_t vacant = p->usable[(word - p->block.value) / WORD] & ~held_in(m, word);
+            uint64_t vacant =
+                p->usable[(word - p->block.value) / WORD] & lease_block_free(rows_in(m, word));
 
             counts[(word - first) / size].free += (uint32_t)__builtin_popcountll(vacant);
         }
@@ -248,7 +247,8 @@ static struct ip4 find_inside(const struct address_map *m, const struct pool_map
     for (uint32_t i = 0; i < p->n_words; i++) {
         uint32_t word = p->block.value + i * WORD;
 
-        for (uint64_t bits = p->usable[i] & ~held_in(m, word); bits != 0; bits &= bits - 1) {
+        for (uint64_t bits = p->usable[i] & lease_block_free(rows_in(m, word)); bits != 0;
+             bits &= bits - 1) {
             struct ip4 address = ip4_of(word + (uint32_t)__builtin_ctzll(bits));
 
             if (state_of(m, address, true) == ADDRESS_FREE) {

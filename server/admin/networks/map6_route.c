@@ -69,9 +69,9 @@ static enum address_state state_of_block(
     const struct slots6 *pool,
     struct ip6_range block,
     unsigned length,
-    uint32_t n_held)
+    uint32_t n_used)
 {
-    if (n_held > 0) {
+    if (n_used > 0) {
         return ADDRESS_USED;
     }
     if (pool->length < IP6_BITS &&
@@ -106,11 +106,11 @@ static void add_cells(
     }
     for (unsigned i = 0; i <= (n_slots - 1) >> bits; i++) {
         const struct ip6_range cell = cell_at(pool, first, bits);
-        uint32_t n_held = lease6_table_count_holding(store6_leases(d->store), cell);
+        uint32_t n_used = lease6_table_count_use(store6_leases(d->store), cell, LEASE_USE_CLIENT);
 
         cells[i] = (char)(bits == 0 ? state_of_slot(d, pool, prefix6_of(first, pool->length))
-                                    : state_of_block(d, pool, cell, pool->length - bits, n_held));
-        (void)json_array_append_new(counts, json_integer(n_held));
+                                    : state_of_block(d, pool, cell, pool->length - bits, n_used));
+        (void)json_array_append_new(counts, json_integer(n_used));
         first = ip6_add(cell.last, 1);
     }
     (void)json_object_set_new(json, "cells", json_string(cells));

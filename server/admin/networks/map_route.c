@@ -154,6 +154,7 @@ static struct detail detail_of(
     const struct reservation *r = network_map_reservation_of_address(map, address);
     const struct block *block = block_table_of_address(network_map_blocks(map), address);
     struct detail d = { .address = address };
+    struct command loan;
 
     d.has_lease =
         address_map_holder(m, address, &d.lease) && !lease_period_is_idle(&d.lease.period);
@@ -173,6 +174,11 @@ static struct detail detail_of(
         d.lease = (struct lease){
             .hw_address = r == NULL ? (struct bytes){ 0 } : arena_copy(arena, r->hw_address),
         };
+    }
+    if (!d.has_lease &&
+        exchanges_find_loan(m->sources->exchanges, ip_prefix_of_host4(address), &loan)) {
+        d.what = "lent";
+        d.lease.hw_address = arena_copy(arena, loan.bind.hw_address);
     }
     d.label =
         arena_copy(arena, store_label(m->sources->store, d.lease.client_key, d.lease.hw_address));
@@ -196,11 +202,11 @@ static void collect_details(struct call *call, const struct address_map *m, cons
     }
 }
 
-static void put_use(json_t *object, struct pool_use use)
+static void put_use(json_t *object, struct pool_figures use)
 {
     (void)json_object_set_new(object, "size", json_integer((json_int_t)use.size));
     (void)json_object_set_new(object, "used", json_integer((json_int_t)use.used));
-    (void)json_object_set_new(object, "free", json_integer((json_int_t)(use.size - use.used)));
+    (void)json_object_set_new(object, "free", json_integer((json_int_t)use.free));
 }
 
 /* Adds the utilization of the subnet, and of each pool listed in @json. */
@@ -208,16 +214,17 @@ static void add_use(json_t *json, const struct store *store, const struct subnet
 {
     unsigned n = 0;
     const struct pool_map *pools = network_map_pools(store_map(store), subnet, &n);
-    struct pool_use all = { 0, 0 };
+    struct pool_figures all = { .size = 0 };
 
     for (unsigned i = 0; i < n; i++) {
         json_t *listed =
             json_array_get(json_object_get(json, "pools"), (size_t)(pools[i].pool - subnet->pools));
-        struct pool_use use = { 0, 0 };
+        struct pool_figures use = { .size = 0 };
 
-        pool_use_add(&use, &pools[i], store_leases(store));
+        pool_figures_add(&use, store_map(store), store_leases(store), &pools[i], 1);
         all.size += use.size;
         all.used += use.used;
+        all.free += use.free;
         if (listed != NULL) {
             put_use(listed, use);
         }

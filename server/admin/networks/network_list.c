@@ -15,7 +15,7 @@ struct listed {
     char name[NETWORK_NAME_MAX];
     unsigned n_subnets;
     struct ip4_prefix subnet; /* the first one */
-    struct pool_use use;
+    struct pool_figures use;
     bool has_v6;
     unsigned n_subnets6;
     struct prefix6 *subnets6; /* includes the prefix delegation pools */
@@ -58,12 +58,11 @@ static bool collect_networks(struct call *call, const struct admin_sources *sour
         l->n_subnets = network->n_subnets;
         memcpy(l->name, network->name.at, network->name.n);
         for (unsigned i = 0; i < network->n_subnets; i++) {
-            struct pool_use use =
-                pool_use_of(map, store_leases(sources->store), &network->subnets[i]);
+            unsigned n = 0;
+            const struct pool_map *pools = network_map_pools(map, &network->subnets[i], &n);
 
             l->subnet = network->subnets[0].prefix;
-            l->use.size += use.size;
-            l->use.used += use.used;
+            pool_figures_add(&l->use, map, store_leases(sources->store), pools, n);
         }
         if (network->ipv6.is_on) {
             collect_v6(&call->arena, sources->store, network, l);
@@ -75,8 +74,8 @@ static bool collect_networks(struct call *call, const struct admin_sources *sour
 static int fullest_first(const void *a, const void *b)
 {
     const struct listed *one = a, *other = b;
-    uint64_t ours = one->use.used * (other->use.size + (other->use.size == 0));
-    uint64_t theirs = other->use.used * (one->use.size + (one->use.size == 0));
+    uint64_t ours = (one->use.size - one->use.free) * (other->use.size + (other->use.size == 0));
+    uint64_t theirs = (other->use.size - other->use.free) * (one->use.size + (one->use.size == 0));
 
     if (one->use6.is_full != other->use6.is_full) {
         return one->use6.is_full ? -1 : 1;
@@ -147,7 +146,7 @@ static json_t *listed_json(const struct listed *l)
         "used",
         (json_int_t)l->use.used,
         "free",
-        (json_int_t)(l->use.size - l->use.used),
+        (json_int_t)l->use.free,
         "ipv6",
         l->has_v6 ? v6_json(l) : NULL);
 }

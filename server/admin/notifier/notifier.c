@@ -61,6 +61,7 @@ struct notifier {
     pthread_t thread;
     char link[NOTIFY_LINK_MAX + 1];
     int done_fd;
+    bool are_pools_uncounted; /* the last attempt has failed */
     json_t *pools;
     long long pools_version; /* of the settings */
     int64_t pools_due_ms, check_due_ms;
@@ -224,6 +225,7 @@ static bool find_alerts(struct notifier *n, struct call *call)
         json_t *pools =
             pool_rows_get(n->config.pools, n->config.database, status->settings_version);
 
+        n->are_pools_uncounted = pools == NULL;
         if (pools != NULL) {
             json_decref(n->pools);
             n->pools = pools;
@@ -232,6 +234,7 @@ static bool find_alerts(struct notifier *n, struct call *call)
         n->pools_due_ms = monotonic_ms() + NOTIFIER_POOLS_MS;
     }
     status_read_list(&status_pool_shape, n->pools, &call->arena, &status->pools);
+    status->pools_uncounted = n->are_pools_uncounted;
     rogues_recognise(n->config.database, &call->arena, status);
     notify_find_alerts(status, &call->arena, (struct instant){ wall_ms() }, &n->alerts);
     return !call->arena.is_exhausted;

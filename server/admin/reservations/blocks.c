@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/writer.h"
+#include "server/admin/leases/no_lease.h"
 #include "server/admin/leases/one_lease.h"
 #include "server/admin/reservations/block_value.h"
 #include "server/config/values.h"
@@ -70,10 +71,12 @@ static bool prepare_holder(struct call *call, const struct admin_sources *source
         (!is_label &&
          (l->state != LEASE_BOUND || !lease_is_held(l, replica_cluster_time(sources->replica))))) {
         call->result.outcome = OUTCOME_UNKNOWN;
-        (void)snprintf(
+        no_lease_explain(
+            sources,
+            address,
+            is_label ? "no client ever had this address" : "no client holds this address",
             call->detail,
-            sizeof call->detail,
-            is_label ? "no client ever had this address" : "no client holds this address");
+            sizeof call->detail);
         return false;
     }
 

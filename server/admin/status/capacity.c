@@ -47,7 +47,8 @@ void capacity_collect(
                 .network = status_text(arena, n->name),
                 .max_leases = n->ipv6.max_leases,
                 .low_percent = n->ipv6.limits.low_percent,
-                .leases = (long long)rules6_count_held(store6_leases(sources->store), &n->ipv6),
+                .leases = (long long)rules6_count_held(
+                    store6_leases(sources->store), &n->ipv6, store_level(sources->store)),
             };
         }
     }
@@ -120,6 +121,10 @@ void capacity_alerts(struct alerts *a, const struct status *status)
 {
     for (unsigned i = 0; i < status->lease_limits6.n; i++) {
         check_lease_limit(a, &status->lease_limits6.at[i]);
+    }
+    if (status->pools_uncounted) {
+        alerts_about(a, status->node, NULL, NULL);
+        alerts_raise(a, ALERT_IS_POOLS_UNCOUNTED);
     }
     check_pools(a, status);
 }

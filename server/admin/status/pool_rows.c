@@ -68,7 +68,7 @@ static int64_t now_us(clockid_t clock)
 
 static json_t *select_rows(const char *database, const char *sql)
 {
-    static const struct query_limits limits = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
+    static const struct query_limits limits = { .rows = UINT32_MAX, .ms = ROWS_SQL_MS };
     json_t *list = NULL;
     struct rows rows;
 
@@ -78,17 +78,6 @@ static json_t *select_rows(const char *database, const char *sql)
     }
     return list;
 }
-
-/* The view, each pool's leases that have expired and are still held, and its spare addresses. */
-static const char pools_sql[] =
-    "WITH expired AS MATERIALIZED (SELECT "
-    "printf('%d.%d.%d.%d', first >> 24, first >> 16 & 255, first >> 8 & 255, first & 255) "
-    "AS first_address, (SELECT count(*) FROM lease, meta WHERE address BETWEEN first AND last "
-    "AND state = 'bound' AND expires_at_ms <= cluster_time_ms "
-    "AND (held_until_ms IS NULL OR held_until_ms > cluster_time_ms)) "
-    "AS headroom_only, (SELECT count(*) FROM spare_addresses "
-    "WHERE address_n BETWEEN first AND last AND hold = 'open') "
-    "AS spare FROM pool) SELECT * FROM pools LEFT JOIN expired USING (first_address)";
 
 static struct reading read_anew(struct lease_cache *cache, const char *database)
 {
@@ -100,7 +89,7 @@ static struct reading read_anew(struct lease_cache *cache, const char *database)
         lease_cache_leave(cache);
     }
     if (read.list == NULL) {
-        read.list = select_rows(database, pools_sql);
+        read.list = select_rows(database, "SELECT * FROM pools");
     }
     read.cost_us = now_us(CLOCK_THREAD_CPUTIME_ID) - began;
     return read;

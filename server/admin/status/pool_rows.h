@@ -28,7 +28,6 @@ struct pool_rows *pool_rows_free(struct pool_rows *p);
 void pool_rows_stop(struct pool_rows *p);
 
 /* Returns the view as an array of objects, no older than the settings @version, or NULL on failure.
- * Each also has `headroom_only`: its leases that have expired, and are still held; and `spare`.
  * The array is shared: the caller may only read and json_decref() it. @database must outlive @p. */
 json_t *pool_rows_get(struct pool_rows *p, const char *database, json_int_t version);
 

@@ -109,6 +109,7 @@ static struct call *fetch_full_status(
     if (call != NULL) {
         pools = pool_rows_get(request->pools, request->database, call->status->settings_version);
         status_read_list(&status_pool_shape, pools, &call->arena, &call->status->pools);
+        call->status->pools_uncounted = pools == NULL;
         json_decref(pools);
         rogues_recognise(request->database, &call->arena, call->status);
         verdict_judge(call->status, &call->arena, (struct instant){ (int64_t)time(NULL) * 1000 });

@@ -70,18 +70,29 @@ static bool has_free_slot(const struct store *s, const struct slots6 *pool)
     return true;
 }
 
+static long long count_use(const struct store *s, const struct slots6 *pool, enum lease_use use)
+{
+    long long n = lease6_table_count_use(store6_leases(s), pool->range, use);
+
+    for (unsigned i = 0; i < pool->n_excludes; i++) {
+        n -= lease6_table_count_use(store6_leases(s), pool->excludes[i], use);
+    }
+    return n;
+}
+
 static struct fill fill_of(const struct store *s, struct slots6 pool)
 {
     struct fill f = {
         .size = pool.size > INT64_MAX ? INT64_MAX : (long long)pool.size,
-        .used = lease6_table_count_holding(store6_leases(s), pool.range),
+        .used = count_use(s, &pool, LEASE_USE_CLIENT),
     };
+    const long long taken =
+        f.used + count_use(s, &pool, LEASE_USE_STANDING) + count_use(s, &pool, LEASE_USE_CLOSED);
 
-    for (unsigned i = 0; i < pool.n_excludes; i++) {
-        f.used -= lease6_table_count_holding(store6_leases(s), pool.excludes[i]);
-    }
     /* After a change of the delegated length, there may be more leases than slots. */
-    f.free = !has_free_slot(s, &pool) ? 0 : f.used < f.size ? f.size - f.used : 1;
+    f.free = !has_free_slot(s, &pool) ? count_use(s, &pool, LEASE_USE_SPARE)
+             : taken < f.size         ? f.size - taken
+                                      : 1;
     return f;
 }
 
@@ -98,9 +109,11 @@ struct use6 status_v6_use(const struct store *s, const struct network *network)
         is_full = is_full && f.free == 0;
     }
     use.is_full =
-        is_full || (n->max_leases > 0 && rules6_count_held(store6_leases(s), n) >= n->max_leases);
+        is_full || (n->max_leases > 0 &&
+                    rules6_count_held(store6_leases(s), n, store_level(s)) >= n->max_leases);
     for (const struct subnet6 *subnet = n->subnets; subnet < n->subnets + n->n_subnets; subnet++) {
-        use.used += lease6_table_count_holding(store6_leases(s), prefix6_range(subnet->prefix));
+        use.used += lease6_table_count_use(
+            store6_leases(s), prefix6_range(subnet->prefix), LEASE_USE_CLIENT);
         is_full = subnet->n_pools > 0;
         for (unsigned i = 0; i < subnet->n_pools && is_full; i++) {
             is_full = fill_of(s, slots_of_pool(&subnet->pools[i])).free == 0;

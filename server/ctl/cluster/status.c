@@ -18,7 +18,7 @@
 
 /* `leasehold status`: the state of a node and of its cluster on one screen. */
 
-enum { WATCH_S = 2, POOLS_ON_SCREEN = 20, POOL_COLUMNS = 7 };
+enum { WATCH_S = 2, POOLS_ON_SCREEN = 20, POOL_COLUMNS = 8 };
 
 /* Prints an empty line and @t, and frees @t. */
 static void print_section(struct table *t)
@@ -434,8 +434,9 @@ static int by_free_share(const void *a, const void *b)
 
 static void add_pool(struct table *t, const json_t *pool)
 {
-    static const char *const keys[POOL_COLUMNS] = { "first_address", "last_address", "size", "used",
-                                                    "reserved",      "free",         "spare" };
+    static const char *const keys[POOL_COLUMNS] = { "first_address", "last_address", "size",
+                                                    "used",          "reserved",     "free",
+                                                    "spare",         "closed" };
     json_t *values[POOL_COLUMNS];
 
     for (unsigned k = 0; k < POOL_COLUMNS; k++) {
@@ -447,17 +448,22 @@ static void add_pool(struct table *t, const json_t *pool)
 /* A terminal gets only the fullest pools if there are many. A pipe gets all. */
 static void print_pools(const json_t *s)
 {
-    static const char *const names[POOL_COLUMNS] = { "POOL",     "",     "SIZE",         "USED",
-                                                     "RESERVED", "FREE", "USED AS SPARE" };
+    static const char *const names[POOL_COLUMNS] = { "POOL",          "",           "SIZE",
+                                                     "USED",          "RESERVED",   "FREE",
+                                                     "FREE AS SPARE", "BEING FREED" };
     const json_t *pools = json_object_get(s, "pools");
     size_t n = json_array_size(pools);
     bool is_long = n > POOLS_ON_SCREEN && table_terminal_width(stdout) > 0;
     size_t n_shown = is_long ? POOLS_ON_SCREEN : n;
     bool has_spares = json_array_size(json_object_get(s, "spares")) > 0;
+    bool has_closed = member_number(json_object_get(s, "holds"), "closed") > 0;
     json_t **sorted = calloc(n + 1, sizeof(json_t *));
-    struct table *t = n == 0 || sorted == NULL
-                          ? NULL
-                          : table_new(names, has_spares ? POOL_COLUMNS : POOL_COLUMNS - 1);
+    struct table *t = n == 0 || sorted == NULL ? NULL
+                                               : table_new(
+                                                     names,
+                                                     POOL_COLUMNS - (has_closed   ? 0
+                                                                     : has_spares ? 1
+                                                                                  : 2));
 
     for (size_t i = 0; i < n && t != NULL; i++) {
         sorted[i] = json_array_get(pools, i);

@@ -97,13 +97,17 @@ static void begin(struct pool_watches *w, const struct network_map *map)
 }
 
 static void raise_event(
+    const struct exchanges *x,
     enum event_kind kind,
     const struct network *network,
-    const struct subnet *subnet,
-    struct pool_use use)
+    const struct subnet *subnet)
 {
+    unsigned n = 0;
+    const struct pool_map *pools = network_map_pools(store_map(x->store), subnet, &n);
+    struct pool_figures use = { .size = 0 };
     char text[IP4_TEXT_MAX];
 
+    pool_figures_add(&use, store_map(x->store), store_leases(x->store), pools, n);
     event_raise(
         kind,
         "network=%.*s subnet=%s/%u used=%llu size=%llu",
@@ -127,7 +131,7 @@ static bool has_free_address(const struct exchanges *x, const struct pool_map *p
         uint32_t first = pool->block.value + word * 64;
         struct lease_block rows = lease_table_block(store_leases(x->store), ip4_of(first));
 
-        for (uint64_t bits = pool->usable[word] & (~rows.used | rows.remembered); bits != 0;
+        for (uint64_t bits = pool->usable[word] & lease_block_free(rows); bits != 0;
              bits &= bits - 1) {
             struct ip4 address = ip4_of(first + (uint32_t)__builtin_ctzll(bits));
 
@@ -174,13 +178,13 @@ static void count_subnet(
     w->use = use;
     w->is_low = pool_use_is_low(use, network->limits.low_percent, w->is_low);
     if (event_latch_update(&w->low, w->is_low, now) && w->low.is_on) {
-        raise_event(EVENT_POOL_NEARLY_FULL, network, subnet, use);
+        raise_event(x, EVENT_POOL_NEARLY_FULL, network, subnet);
     }
     if (event_latch_update(&w->exhausted, is_exhausted, now) && w->exhausted.is_on) {
-        raise_event(EVENT_POOL_EXHAUSTED, network, subnet, use);
+        raise_event(x, EVENT_POOL_EXHAUSTED, network, subnet);
     }
     if (was_short && !w->low.is_on && !w->exhausted.is_on) {
-        raise_event(EVENT_POOL_RELIEVED, network, subnet, use);
+        raise_event(x, EVENT_POOL_RELIEVED, network, subnet);
     }
 }
 

@@ -17,6 +17,7 @@ DROP VIEW IF EXISTS labels;
 DROP VIEW IF EXISTS tokens;
 DROP VIEW IF EXISTS names;
 DROP VIEW IF EXISTS pools;
+DROP VIEW IF EXISTS spare_addresses;
 DROP VIEW IF EXISTS held_address;
 DROP VIEW IF EXISTS pool_use;
 DROP VIEW IF EXISTS networks;
@@ -292,8 +293,9 @@ FROM (SELECT DISTINCT * FROM name_record);
 
 CREATE VIEW pools AS
 SELECT network, subnet, first_address, last_address, size, used, reserved,
-    size - used - reserved AS free,
-    round(100.0 * (used + reserved) / max(size, 1), 1) AS used_percent
+    size - used - reserved - closed AS free,
+    round(100.0 * (used + reserved + closed) / max(size, 1), 1) AS used_percent,
+    spare, closed, headroom_only
 FROM (
     SELECT
         n.name AS network,
@@ -304,6 +306,9 @@ FROM (
             SELECT coalesce(sum(e.last - e.first + 1), 0) FROM pool_exclude AS e
             WHERE e.pool_id = p.id) AS size,
         coalesce(u.used, 0) AS used,
+        coalesce(u.spare, 0) AS spare,
+        coalesce(u.closed, 0) AS closed,
+        coalesce(u.headroom_only, 0) AS headroom_only,
         (SELECT count(DISTINCT r.address) FROM reservation AS r
             WHERE r.address BETWEEN p.first AND p.last
             AND NOT EXISTS (
@@ -328,21 +333,28 @@ WHERE lease.hold IN (5, 6);
 
 -- For the view of the pools.
 CREATE VIEW held_address AS
-SELECT address
+SELECT address,
+    state <> 'released' AND state <> 'expired' AS is_used,
+    hold IS 5 AS is_spare,
+    state = 'bound' AND expires_at_ms <= (SELECT cluster_time_ms FROM meta) AS is_expired
 FROM lease
 WHERE (state = 'bound' OR state = 'declined' OR state = 'revoked' OR hold & 3)
     AND (held_until_ms IS NULL OR held_until_ms > (SELECT cluster_time_ms FROM meta));
 
--- For the view of the pools: how many addresses are held, and how many of those are reserved.
+-- For the view of the pools: the held addresses by their use (storage/lease/use.h). Neither pools nor excluded ranges overlap.
 CREATE VIEW pool_use AS
-SELECT pool_id, count(*) AS used, sum(is_reserved) AS used_reserved
+SELECT pool_id, sum(is_used) AS used, sum(is_used AND is_reserved) AS used_reserved,
+    sum(is_spare AND NOT is_reserved) AS spare,
+    sum(NOT (is_used OR is_spare OR is_reserved)) AS closed,
+    sum(is_expired) AS headroom_only
 FROM (
     SELECT
         (SELECT iif(h.address <= p.last, p.id, NULL) FROM pool AS p
             WHERE p.first <= h.address ORDER BY p.first DESC LIMIT 1) AS pool_id,
-        h.address IN (SELECT address FROM reservation) AS is_reserved
+        h.address IN (SELECT address FROM reservation) AS is_reserved,
+        h.is_used, h.is_spare, h.is_expired
     FROM held_address AS h
-    WHERE NOT EXISTS (SELECT 1 FROM pool_exclude AS e WHERE h.address BETWEEN e.first AND e.last)
+    WHERE h.address > coalesce((SELECT e.last FROM pool_exclude AS e WHERE e.first <= h.address ORDER BY e.first DESC LIMIT 1), -1)
 )
 GROUP BY pool_id;
 

@@ -151,8 +151,9 @@ WHERE h.iaid IS NULL AND h.reason IS NULL;
 
 CREATE VIEW pools6 AS
 SELECT network, subnet, kind, first_address, last_address, prefix_length, size, used, reserved,
-    max(size - used - reserved, 0) AS free,
-    round(100.0 * (used + reserved) / max(size, 1), 1) AS used_percent
+    max(size - used - reserved - closed, 0) AS free,
+    round(100.0 * (used + reserved + closed) / max(size, 1), 1) AS used_percent,
+    spare, closed
 FROM (
     SELECT
         n.name AS network,
@@ -163,11 +164,13 @@ FROM (
         p.length AS prefix_length,
         CAST(p.size AS NUMERIC) AS size,
         coalesce(u.used, 0) AS used,
+        coalesce(u.spare, 0) AS spare,
+        coalesce(u.closed, 0) AS closed,
         (SELECT coalesce(sum(1 << max(p.length - r.length, 0)), 0)
             FROM (SELECT DISTINCT first_n, length FROM reserved6 WHERE first_n BETWEEN p.first_n AND p.last_n) AS r
-            WHERE NOT EXISTS (SELECT 1 FROM pool6_exclude AS e WHERE r.first_n BETWEEN e.first_n AND e.last_n)
+            WHERE r.first_n > coalesce((SELECT e.last_n FROM pool6_exclude AS e WHERE e.first_n <= r.first_n ORDER BY e.first_n DESC LIMIT 1), x'')
                 AND r.first_n NOT IN (SELECT address_n FROM lease6
-                    WHERE (state = 1 OR state >= 4 OR hold & 3) AND held_until_ms > (SELECT cluster_time_ms FROM meta))
+                    WHERE (state = 1 OR state >= 4) AND held_until_ms > (SELECT cluster_time_ms FROM meta))
         ) AS reserved
     FROM pool6 AS p
     JOIN network AS n ON n.id = p.network_id
@@ -176,14 +179,19 @@ FROM (
 
 -- For the view of the pools.
 CREATE VIEW pool6_use AS
-SELECT is_delegation, first_n, count(*) AS used
+SELECT is_delegation, first_n, sum(is_used) AS used,
+    sum(is_spare AND NOT is_reserved) AS spare,
+    sum(NOT (is_used OR is_spare OR is_reserved)) AS closed
 FROM (
     SELECT l.length < 128 AS is_delegation,
+        l.state = 1 OR l.state >= 4 AS is_used,
+        l.hold IS 5 AS is_spare,
+        l.address_n IN (SELECT first_n FROM reserved6) AS is_reserved,
         (SELECT iif(l.address_n <= p.last_n, p.first_n, NULL) FROM pool6 AS p
             WHERE p.is_delegation = (l.length < 128) AND p.first_n <= l.address_n ORDER BY p.first_n DESC LIMIT 1) AS first_n
     FROM lease6 AS l
     WHERE (l.state = 1 OR l.state >= 4 OR l.hold & 3) AND l.held_until_ms > (SELECT cluster_time_ms FROM meta)
-        AND NOT EXISTS (SELECT 1 FROM pool6_exclude AS e WHERE l.address_n BETWEEN e.first_n AND e.last_n)
+        AND l.address_n > coalesce((SELECT e.last_n FROM pool6_exclude AS e WHERE e.first_n <= l.address_n ORDER BY e.first_n DESC LIMIT 1), x'')
 )
 GROUP BY is_delegation, first_n;
 

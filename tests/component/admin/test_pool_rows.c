@@ -49,12 +49,7 @@ static void make_view(void)
     (void)snprintf(database, sizeof database, "%s", file_in(dir, "leases.db"));
     assert_int_equal(fclose(fopen(database, "w")), 0); /* an empty file is an empty database */
     sql_write(database, "CREATE TABLE t (n); INSERT INTO t VALUES (1)");
-    sql_write(
-        database,
-        "CREATE VIEW pools AS SELECT n, '10.0.1.2' AS first_address FROM t; "
-        "CREATE TABLE pool (first, last); CREATE TABLE meta (cluster_time_ms); "
-        "CREATE TABLE spare_addresses (address_n, hold); "
-        "CREATE TABLE lease (address, state, expires_at_ms, held_until_ms)");
+    sql_write(database, "CREATE VIEW pools AS SELECT n FROM t");
 }
 
 static json_int_t read_n(struct pool_rows *p, json_int_t version)
@@ -97,24 +92,18 @@ TEST(a_result_is_cached_for_a_multiple_of_its_cost)
     clean_up(p);
 }
 
-TEST(leases_that_have_expired_and_are_still_held_are_counted)
+TEST(there_may_be_more_pools_than_an_operators_query_has_rows)
 {
     struct pool_rows *p = outdated_cache(SLOW_US);
 
     sql_write(
         database,
-        "INSERT INTO meta VALUES (100); INSERT INTO pool VALUES (0x0a000102, 0x0a000109); "
-        "INSERT INTO spare_addresses VALUES (0x0a000106, 'open'), (0x0a000107, 'closed'), "
-        "(0x0a00010b, 'open'); "
-        "INSERT INTO lease VALUES (0x0a000102, 'bound', 100, 101), (0x0a000109, 'bound', 1, 500), "
-        "(0x0a000103, 'bound', 101, 500), (0x0a000104, 'bound', 1, 100), "
-        "(0x0a000105, 'declined', 1, 500), (0x0a00010a, 'bound', 1, 500)");
+        "WITH RECURSIVE i (n) AS (SELECT 2 UNION ALL SELECT n + 1 FROM i WHERE n < 12000) "
+        "INSERT INTO t SELECT n FROM i");
 
     json_t *list = pool_rows_get(p, database, 2);
 
-    assert_int_equal(
-        json_integer_value(json_object_get(json_array_get(list, 0), "headroom_only")), 2);
-    assert_int_equal(json_integer_value(json_object_get(json_array_get(list, 0), "spare")), 1);
+    assert_int_equal(json_array_size(list), 12000);
     json_decref(list);
     clean_up(p);
 }
@@ -168,7 +157,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_result_is_cached_for_a_multiple_of_its_cost),
-        cmocka_unit_test(leases_that_have_expired_and_are_still_held_are_counted),
+        cmocka_unit_test(there_may_be_more_pools_than_an_operators_query_has_rows),
         cmocka_unit_test(new_settings_invalidate_the_cache),
         cmocka_unit_test(a_slow_result_that_has_just_expired_is_refreshed_by_another_thread),
         cmocka_unit_test(a_slow_result_that_expired_long_ago_is_not_served),

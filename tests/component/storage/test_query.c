@@ -260,9 +260,9 @@ TEST(pools_count_what_is_held_reserved_and_free)
     three_leases();
     assert_string_equal(
         rows_of("SELECT * FROM pools ORDER BY network DESC, first_address"),
-        "lan,10.1.0.0/24,10.1.0.10,10.1.0.24,13#,1#,1#,11#,15.4#;"
-        "lan,10.1.1.0/24,10.1.1.10,10.1.1.19,10#,1#,0#,9#,10.0#;"
-        "guest,10.2.0.0/24,10.2.0.10,10.2.0.19,10#,1#,0#,9#,10.0#");
+        "lan,10.1.0.0/24,10.1.0.10,10.1.0.24,13#,1#,1#,11#,15.4#,0#,0#,0#;"
+        "lan,10.1.1.0/24,10.1.1.10,10.1.1.19,10#,1#,0#,9#,10.0#,0#,0#,0#;"
+        "guest,10.2.0.0/24,10.2.0.10,10.2.0.19,10#,1#,0#,9#,10.0#,0#,0#,0#");
 }
 
 TEST(settings_networks_reservations_nodes_and_the_cluster_are_shown)

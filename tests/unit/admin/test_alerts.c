@@ -147,6 +147,9 @@ TEST(each_thing_that_is_wrong_has_its_sentence)
         { "'hooks'",
          "'low_subnets': ['10.0.0.0/24'], 'hooks'",                                                   "warning: lan: 11 of 110 addresses of 10.0.0.0/24 are free; enlarge its pools, or "
           "shorten the lease time\n"                                                                                                     },
+        { "'hooks'",
+         "'pools_uncounted': true, 'hooks'",                                                          "warning: this node could not read the use of the IPv4 pools from its database: its "
+          "status and metrics lack them, and it does not warn of full ones; ask another node\n"                                                 },
         { "'free': 11",
          "'free': 0",                                                                                 "critical: lan: no address of 10.0.0.0/24 is free; enlarge its pools\n"               },
         { "'failing': false, 'waiting': 0",

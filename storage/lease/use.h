@@ -1,0 +1,29 @@
+#ifndef STORAGE_LEASE_USE_H
+#define STORAGE_LEASE_USE_H
+
+#include "storage/lease/period.h"
+
+/* How a lease row of either family counts in the utilization of its pool. The SQL views `pool_use`
+ * and `pool6_use` make the same distinction. */
+enum lease_use {
+    LEASE_USE_SPARE,    /* an open spare address, which counts as free */
+    LEASE_USE_STANDING, /* kept for a reserved host that has no lease */
+    LEASE_USE_CLOSED,   /* without a lease, but not free before every node has vouched */
+    LEASE_USE_CLIENT,   /* in use: leased, revoked or in quarantine */
+    LEASE_USE_NONE,     /* it only remembers its last client */
+};
+
+enum { LEASE_USES_IDLE = LEASE_USE_CLIENT }; /* the first ones are holds without a lease */
+
+static inline enum lease_use lease_use_of(const struct lease_period *t)
+{
+    if (!lease_period_has_ended(t)) {
+        return LEASE_USE_CLIENT;
+    }
+    if (lease_period_is_open(t)) {
+        return (t->hold & HOLD_KIND) == HOLD_SPARE ? LEASE_USE_SPARE : LEASE_USE_STANDING;
+    }
+    return lease_period_is_closed(t) ? LEASE_USE_CLOSED : LEASE_USE_NONE;
+}
+
+#endif
