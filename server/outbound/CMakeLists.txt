@@ -6,6 +6,7 @@ find_package(Threads REQUIRED)
 add_library(outbound STATIC
   explanation.c
   http.c
+  own_network.c
   program.c
   result.c
   secret.c

@@ -4,10 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/monotonic.h"
 #include "server/config/url.h"
 #include "server/outbound/explanation.h"
+#include "server/outbound/own_network.h"
 #include "server/outbound/secret.h"
 #include "server/outbound/transfer.h"
+
+enum { DIRECT_PART = 3 }; /* of a call's time, to connect without the proxy */
 
 /* A call in progress. */
 struct session {
@@ -15,6 +19,10 @@ struct session {
     struct http_reply *reply;
     struct url url;
     CURL *curl;
+    int64_t deadline_ms; /* monotonic */
+    bool skips_proxy;    /* this attempt connects only within the node's own networks */
+    bool is_nearby;      /* the server has an address there */
+    bool has_requested;  /* an attempt has begun to send the request */
 };
 
 void http_client_deinit(struct http_client *client)
@@ -150,7 +158,7 @@ static struct outbound_result connection_failure(const struct session *s, CURLco
     bool is_sent = transfer_is_set(call->body) && (size_t)n_sent >= strlen(call->body);
     struct outbound_result result = transfer_failure(s->curl, code, call->timeout_ms, is_sent);
 
-    if (result.outcome == OUTBOUND_RETRY) {
+    if (result.outcome == OUTBOUND_RETRY && !s->skips_proxy) {
         outbound_explain(&result, "; a proxy is set in ", proxy_variable(&s->url));
     }
     return result;
@@ -207,18 +215,41 @@ static bool add_header(struct curl_slist **headers, const char *line)
     return longer != NULL || !transfer_is_set(line);
 }
 
-static void set_options(const struct session *s, const struct curl_slist *headers)
+/* libcurl calls this for each address of the server, so a name needs no lookup of ours. */
+static curl_socket_t open_if_nearby(void *data, curlsocktype purpose, struct curl_sockaddr *to)
+{
+    struct session *s = data;
+    struct ifaddrs *interfaces = NULL;
+    const bool is_listed = getifaddrs(&interfaces) == 0;
+    const bool is_nearby = own_network_has(is_listed ? interfaces : NULL, &to->addr);
+
+    (void)purpose;
+    if (is_listed) {
+        freeifaddrs(interfaces);
+    }
+    s->is_nearby = s->is_nearby || is_nearby;
+    return is_nearby ? socket(to->family, to->socktype | SOCK_CLOEXEC, to->protocol)
+                     : CURL_SOCKET_BAD;
+}
+
+static void set_options(struct session *s, const struct curl_slist *headers)
 {
     const struct http_call *call = s->call;
+    const long left_ms = (long)(s->deadline_ms - monotonic_ms());
 
     (void)curl_easy_setopt(s->curl, CURLOPT_USERAGENT, "leasehold/" LEASEHOLD_VERSION);
     (void)curl_easy_setopt(s->curl, CURLOPT_HTTPHEADER, headers);
-    (void)curl_easy_setopt(s->curl, CURLOPT_TIMEOUT_MS, (long)call->timeout_ms);
+    (void)curl_easy_setopt(s->curl, CURLOPT_TIMEOUT_MS, left_ms > 0 ? left_ms : 1L);
     (void)curl_easy_setopt(s->curl, CURLOPT_WRITEFUNCTION, on_body);
     (void)curl_easy_setopt(s->curl, CURLOPT_WRITEDATA, s->reply);
     /* Secrets go to this host without TLS, so they must not take a way through another one. */
-    if (url_is_loopback(&s->url)) {
+    if (url_is_loopback(&s->url) || s->skips_proxy) {
         (void)curl_easy_setopt(s->curl, CURLOPT_PROXY, "");
+    }
+    if (s->skips_proxy) {
+        (void)curl_easy_setopt(s->curl, CURLOPT_CONNECTTIMEOUT_MS, left_ms / DIRECT_PART);
+        (void)curl_easy_setopt(s->curl, CURLOPT_OPENSOCKETFUNCTION, open_if_nearby);
+        (void)curl_easy_setopt(s->curl, CURLOPT_OPENSOCKETDATA, s);
     }
     if (transfer_is_set(call->token)) {
         (void)curl_easy_setopt(s->curl, CURLOPT_HTTPAUTH, CURLAUTH_BEARER);
@@ -246,7 +277,10 @@ static struct outbound_result perform(struct session *s, const struct curl_slist
 
     CURLcode code = transfer_run(s->curl, &t);
     time_t date = curl_getdate(header_of(s, "Date"), NULL);
+    long n_requested = 0;
 
+    (void)curl_easy_getinfo(s->curl, CURLINFO_REQUEST_SIZE, &n_requested);
+    s->has_requested = n_requested > 0;
     (void)curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &reply->status);
     reply->date = date < 0 ? 0 : date;
     reply->json = json_loadb(reply->body, reply->n, JSON_REJECT_DUPLICATES, NULL);
@@ -257,11 +291,42 @@ static struct outbound_result perform(struct session *s, const struct curl_slist
     return result;
 }
 
+/* Some proxies serve only the Internet, and some firewalls leave no other way than the proxy. So it
+ * gets the request if that could not be sent directly. */
+static struct outbound_result perform_either_way(
+    struct session *s, struct http_client *client, const struct curl_slist *headers)
+{
+    struct outbound_result direct = { .outcome = OUTBOUND_OK };
+
+    if (transfer_is_set(proxy_variable(&s->url)) && !client->needs_proxy) {
+        s->skips_proxy = true;
+        direct = perform(s, headers);
+        if (s->has_requested || direct.outcome == OUTBOUND_STOPPED) {
+            return direct;
+        }
+        s->skips_proxy = false;
+        http_reply_deinit(s->reply);
+    }
+
+    struct outbound_result result = perform(s, headers);
+
+    client->needs_proxy = result.outcome == OUTBOUND_OK;
+    if (s->is_nearby && (result.outcome == OUTBOUND_RETRY || result.outcome == OUTBOUND_REFUSED)) {
+        result.outcome = direct.outcome == OUTBOUND_RETRY ? OUTBOUND_RETRY : result.outcome;
+        outbound_explain(&result, "; without the proxy: ", direct.error);
+    }
+    return result;
+}
+
 struct outbound_result http_call(const struct http_call *call, struct http_reply *ret_reply)
 {
     struct http_client own = { NULL };
     struct http_client *client = call->client == NULL ? &own : call->client;
-    struct session s = { .call = call, .reply = ret_reply };
+    struct session s = {
+        .call = call,
+        .reply = ret_reply,
+        .deadline_ms = monotonic_ms() + call->timeout_ms,
+    };
     struct curl_slist *headers = NULL;
     struct outbound_result result = outbound_failure(OUTBOUND_RETRY, "out of memory");
     bool is_json = transfer_is_set(call->body) && !call->is_form;
@@ -273,7 +338,7 @@ struct outbound_result http_call(const struct http_call *call, struct http_reply
     s.curl = client->curl = client->curl == NULL ? transfer_new() : client->curl;
     if (s.curl != NULL && add_header(&headers, call->header) &&
         add_header(&headers, is_json ? "Content-Type: application/json" : NULL)) {
-        result = perform(&s, headers);
+        result = perform_either_way(&s, client, headers);
     }
     curl_slist_free_all(headers);
     http_client_deinit(&own);

@@ -11,13 +11,15 @@
  * The HTTP client of hooks, notifications and sign-in. It blocks, so it is not for the loop thread.
  *
  * It verifies certificates, and follows no redirect. It uses the proxy that the environment names
- * (https_proxy, http_proxy, all_proxy, no_proxy), except for this host.
+ * (https_proxy, http_proxy, all_proxy, no_proxy), except for this host. A server in the node's own
+ * networks is tried directly first.
  */
 enum { HTTP_REPLY_MAX = 256 * 1024, HTTP_CALL_SECRETS = 4 };
 
 /* Keeps a connection open between the calls of one thread. Start with all members zero. */
 struct http_client {
     void *curl;
+    bool needs_proxy; /* its last call has succeeded only that way */
 };
 
 void http_client_deinit(struct http_client *client);

@@ -35,7 +35,7 @@ class WebServer:
     """Records requests. It answers 200, or what `answers` has for the path: (status, headers, body), None to hang, or a
     function of the request's body that returns one of these."""
 
-    def __init__(self, namespace, port, tls=None):
+    def __init__(self, namespace, port, tls=None, address="127.0.0.1"):
         self.requests, self.answers, self.closing = [], {}, threading.Event()
         outer = self
 
@@ -60,7 +60,7 @@ class WebServer:
                 pass
 
         with Inside(namespace):
-            self.server = http.server.ThreadingHTTPServer(("127.0.0.1", port), Handler)
+            self.server = http.server.ThreadingHTTPServer((address, port), Handler)
         if tls:
             self.server.socket = tls.wrap_socket(self.server.socket, server_side=True)
         threading.Thread(target=self.server.serve_forever, daemon=True).start()

@@ -68,6 +68,38 @@ def test_hooks_notifications_and_programs_use_the_proxy(tmp_path):
         assert PASSWORD not in node.log_text()
 
 
+def test_a_receiver_in_the_own_networks_needs_no_proxy_and_may_use_one(tmp_path):
+    """All addresses are in the node's namespace. Those with only a route are in the subnet of no interface."""
+    hosts = {"private": "172.31.0.9", "on-link": "192.0.2.9", "public": "198.51.100.9", "walled": "172.31.0.10"}
+    pem, conf = tmp_path / "web.pem", tmp_path / "tinyproxy.conf"
+    tls = make_tls(hosts, pem, tmp_path / "web.key")
+    conf.write_text("Port 3128\nListen 127.0.0.1\nTimeout 600\n")
+    with Lab(LEASEHOLD, nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 443, tls, "")) as web:
+        node = lab.nodes[1]
+
+        def errors():
+            tried = json.loads(node.ctl("notify", "test", "--json", check=False))["receivers"]
+            return {name: receiver["error"] for name, receiver in zip(hosts, tried) if receiver["error"]}
+
+        lab.ip(node.namespace, "address", "add", "192.0.2.1/24", "dev", "lo")
+        lab.ip(node.namespace, "route", "add", "unreachable", hosts["walled"])
+        for name in ("private", "public"):
+            lab.ip(node.namespace, "route", "add", "local", hosts[name], "dev", "lo")
+        node.program = with_own_file(tmp_path, LEASEHOLD, "hosts", "".join(f"{hosts[name]} {name}\n" for name in hosts))
+        node.environment.update(https_proxy="http://127.0.0.1:3128", no_proxy="example.org")
+        lab.start(network(), "notify:\n  to:\n" + "".join(f"  - {{webhook: 'https://{n}/{n}', ca: {pem}}}\n" for n in hosts))
+        failed = errors()
+        assert set(failed) == {"public", "walled"} and "without the proxy: " in failed["walled"], failed
+
+        (tmp_path / "proxy").mkdir()
+        proxy = with_own_file(tmp_path / "proxy", f"{UNPACKED}/bin/tinyproxy", "hosts", f"127.0.0.1 {' '.join(hosts)}\n")
+        lab.spawn(node.namespace, proxy, "-d", "-c", conf)
+        assert wait_for(lambda: not errors()), errors()
+        web.answers["/private"] = (500, {}, "")
+        web.requests.clear()
+        assert set(errors()) == {"private"} and sorted(r.host for r in web.requests) == sorted(hosts), "none is sent twice"
+
+
 def test_a_hook_whose_lookup_hangs_does_not_hold_up_the_stop(tmp_path):
     """The lookup would last for 150 seconds."""
     with Lab(LEASEHOLD, nodes=1) as lab:
