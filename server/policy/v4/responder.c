@@ -80,12 +80,9 @@ static enum id_owner owner_of(const struct responder_facts *f, struct ip4 id)
 
 bool responder_is_own_address(const struct responder_facts *f, struct ip4 address)
 {
-    bool is_fixed =
-        f->network->server_id_mode == SERVER_ID_FIXED && ip4_equal(address, f->network->server_id);
-
     return !ip4_is_any(address) &&
-           (is_fixed || ip4_equal(address, f->network->service_address) ||
-            ip4_equal(address, f->own_id) || node_of_id(f->view, address) != NULL);
+           (ip4_equal(address, f->network->service_address) || ip4_equal(address, f->own_id) ||
+            node_of_id(f->view, address) != NULL);
 }
 
 /* The REQUEST selects a peer. A node that takes over must use that identifier (RFC.md rule 33). */

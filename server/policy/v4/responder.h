@@ -39,8 +39,8 @@ struct order responder_order(const struct responder_facts *facts);
 /* Returns whether @id is a server identifier of @node, which has one in each subnet of the link. */
 bool responder_is_id_of(const struct serving_node *node, struct ip4 id);
 
-/* Returns whether @address is this node's, a peer's or the cluster's. A Server Identifier Override
- * (option 82.11) does not count: it is usually the relay's own address. */
+/* Returns whether @address is this node's, a peer's or the cluster's. Neither a fixed
+ * `server-identifier` nor an override (option 82.11) counts: each may be the relay's address. */
 bool responder_is_own_address(const struct responder_facts *facts, struct ip4 address);
 
 #endif

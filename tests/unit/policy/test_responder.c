@@ -531,8 +531,8 @@ TEST(rule_67_a_relay_with_an_address_of_ours_is_a_loop)
     assert_false(responder_is_own_address(&facts, rogue_id));
     network.server_id = shared;
     assert_false(responder_is_own_address(&facts, shared));
-    network.server_id_mode = SERVER_ID_FIXED;
-    assert_true(responder_is_own_address(&facts, shared));
+    network.server_id_mode = SERVER_ID_FIXED; /* a relay that clients renew at */
+    assert_false(responder_is_own_address(&facts, shared));
     network.server_id_mode = SERVER_ID_OWN;
     assert_false(responder_is_own_address(&facts, shared));
     network.service_address = shared;
