@@ -12,7 +12,7 @@ import subprocess
 import pytest
 from conftest import LEASEHOLD, ROOT, no_crash, network
 from https import PORT, ROLES, make_certificate, offer
-from lab import PATIENCE_S, Inside, Lab
+from lab import PATIENCE_S, Inside, Lab, wait_for
 
 SAMPLES = {"/v1/leases/": "192.168.77.180", "/v1/settings/versions/": "1",
            "/v1/reservations/": "0000000000000001", "/dashboard/": "dom.js", "/v1/clients/": "01020000000001",
@@ -153,10 +153,11 @@ def test_a_change_is_made_in_the_name_of_the_token(node):
 
 
 def test_wrong_tokens_are_not_listened_to_for_long_and_others_are(node):
-    for _ in range(10):
-        assert ask(node, "GET", "/v1/status", "lht_guess", source="127.0.9.1")[0] == 401
+    for number in (*[0] * 12, *range(1, 10)):  # a token that is repeated is one guess
+        assert ask(node, "GET", "/v1/status", f"lht_guess{number}", source="127.0.9.1")[0] == 401
     status, headers, text = ask(node, "GET", "/v1/status", node.tokens["admin"], source="127.0.9.1")
     assert status == 429 and headers["Retry-After"] == "60" and "wrong tokens" in text
+    assert wait_for(lambda: node.log_text().count("event=locked-out address=127.0.9.1 ") == 1)
     assert ask(node, "GET", "/v1/status", node.tokens["read"])[0] == 200
 
 

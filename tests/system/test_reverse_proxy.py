@@ -117,8 +117,8 @@ def test_the_recipe_takes_large_settings(office):
 
 
 def test_wrong_tokens_lock_out_their_sender_alone(office):
-    wrong = {"Authorization": "Bearer wrong", "X-Forwarded-For": DESK}
-    statuses = [ask(office, PORTS["apache"], "GET", "/v1/access", headers=wrong, source=STRANGER).status for _ in range(11)]
+    guesses = [{"Authorization": f"Bearer wrong{number}", "X-Forwarded-For": DESK} for number in range(11)]
+    statuses = [ask(office, PORTS["apache"], "GET", "/v1/access", headers=wrong, source=STRANGER).status for wrong in guesses]
     assert statuses == [401] * 10 + [429]
     assert [ask(office, PORTS["recipe"], "GET", "/v1/access", source=source).status for source in (DESK, STRANGER)] == [200, 429]
     assert "too many wrong" in office.desk.sh(f"curl -sk --interface {STRANGER} -H 'X-Forwarded-For: {DESK}' {NODE}/v1/access")

@@ -19,6 +19,8 @@ struct failures {
     struct ip4 from;
     unsigned n;
     int64_t first_ms;
+    unsigned n_tokens;
+    uint64_t tokens[TOKENS_FAILURES_MAX]; /* the first octets of each wrong token's hash */
 };
 
 struct token_list {
@@ -42,6 +44,7 @@ struct tokens {
     struct file_stamp stamp;
     struct token_file file;
     struct failures failures[TOKENS_ADDRESSES];
+    struct log_limit lockouts;
 };
 
 int tokens_new(struct tokens **ret_tokens, const char *path)
@@ -58,6 +61,7 @@ int tokens_new(struct tokens **ret_tokens, const char *path)
         free(t);
         return ERR_NOMEM;
     }
+    t->lockouts = (struct log_limit){ .burst = 10, .interval_ms = 6000 };
     *ret_tokens = t;
     return 0;
 }
@@ -220,6 +224,37 @@ static struct failures *failures_of(struct tokens *t, struct ip4 from, int64_t n
     return oldest;
 }
 
+static void count_failure(struct tokens *t, struct failures *f, int64_t now_ms)
+{
+    char address[IP4_TEXT_MAX];
+    unsigned n_suppressed = 0;
+
+    if (++f->n == TOKENS_FAILURES_MAX && log_limit_pass(&t->lockouts, now_ms, &n_suppressed)) {
+        log_warning(
+            "locked-out",
+            "address=%s reason=\"too many wrong passwords, tokens or sign-in links\" suppressed=%u",
+            ip4_format(f->from, address),
+            n_suppressed);
+    }
+}
+
+/* A token that is sent again is no new guess: a program that keeps sending a removed one must not
+ * lock its host out. @f is not locked out yet. */
+static void count_token(
+    struct tokens *t, struct failures *f, const uint8_t hash[TOKEN_HASH_SIZE], int64_t now_ms)
+{
+    uint64_t token = 0;
+
+    memcpy(&token, hash, sizeof token);
+    for (unsigned i = 0; i < f->n_tokens; i++) {
+        if (f->tokens[i] == token) {
+            return;
+        }
+    }
+    f->tokens[f->n_tokens++] = token;
+    count_failure(t, f, now_ms);
+}
+
 /* --- checking --- */
 
 const char *tokens_bearer(const char *authorization)
@@ -269,14 +304,15 @@ static int check_token(
     if (f->n >= TOKENS_FAILURES_MAX) {
         return TOKENS_TOO_MANY;
     }
-    if (text == NULL) { /* not a failed attempt, and the file is not needed */
+    if (text == NULL || !token_hash(text, hash)) { /* no attempt, and the file is not needed */
         return TOKENS_UNKNOWN;
     }
 
-    int r = token_hash(text, hash) ? find(t, hash, ret_identity) : TOKENS_UNKNOWN;
+    int r = find(t, hash, ret_identity);
 
-    /* An expired token is no guess: a program that keeps sending it must not lock its host out. */
-    f->n += r == TOKENS_UNKNOWN;
+    if (r == TOKENS_UNKNOWN) { /* an expired token is no guess */
+        count_token(t, f, hash, now_ms);
+    }
     return r;
 }
 
@@ -335,7 +371,7 @@ bool tokens_is_of_cluster(const struct token_ref *ref)
 void tokens_count_guess(struct tokens *t, struct ip4 from, int64_t now_ms)
 {
     (void)pthread_mutex_lock(&t->lock);
-    failures_of(t, from, now_ms)->n++;
+    count_failure(t, failures_of(t, from, now_ms), now_ms);
     (void)pthread_mutex_unlock(&t->lock);
 }
 

@@ -101,7 +101,12 @@ TEST(who_guesses_too_often_is_not_listened_to_for_a_minute)
 {
     write_file("one", "admin");
     for (unsigned i = 0; i < TOKENS_FAILURES_MAX; i++) {
-        assert_int_equal(check("Bearer lht_guess", here, 1000), TOKENS_UNKNOWN);
+        char guess[32];
+
+        (void)snprintf(guess, sizeof guess, "Bearer lht_guess%u", i);
+        assert_int_equal(check(guess, here, 1000), TOKENS_UNKNOWN);
+        assert_int_equal(check("Bearer lht_removed", there, 1000), TOKENS_UNKNOWN); /* one guess */
+        assert_int_equal(check("Bearer lht_dropped", there, 1000), TOKENS_UNKNOWN);
         assert_int_equal(check(NULL, there, 1000), TOKENS_UNKNOWN); /* no guess */
     }
     assert_int_equal(check("Bearer lht_guess", here, 2000), TOKENS_TOO_MANY);
