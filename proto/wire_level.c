@@ -1,3 +1,5 @@
+#include <string.h>
+
 #include "proto/level.h"
 #include "proto/wire.h"
 
@@ -78,6 +80,16 @@ static unsigned level_of_choice(const struct wire_field *f, uint64_t number)
     return number == 0 || f->choices == NULL ? LEVEL_FIRST : LEVEL_UNKNOWN;
 }
 
+/* Returns the level of @f with @value, without what it contains, and counts it as an item. */
+static unsigned level_of_field(const struct wire_field *f, uint64_t value, unsigned *n_items)
+{
+    unsigned level = level_of_choice(f, value);
+
+    level = f->level > level ? f->level : level;
+    *n_items += f->longer_level > 0;
+    return f->longer_level > level && *n_items > f->former_max ? f->longer_level : level;
+}
+
 static uint64_t take_varint(struct reader *r)
 {
     uint64_t value = 0;
@@ -90,9 +102,25 @@ static uint64_t take_varint(struct reader *r)
     return value;
 }
 
+static void add_name(struct wire_newer *newer, const char *name)
+{
+    for (unsigned i = 0; i < newer->n; i++) {
+        if (strcmp(newer->names[i], name) == 0) {
+            return;
+        }
+    }
+    if (newer->n < WIRE_NEWER_MAX) {
+        newer->names[newer->n++] = name;
+    }
+}
+
+/* Returns the level of a message, and adds to @newer unless that is NULL. */
+static unsigned scan(const struct wire_message *m, struct bytes encoded, struct wire_newer *newer);
+
 /* Consumes one field of @r, and counts the items of a list with a `former_max`. Returns the field's
  * level, or 0 if it is malformed. */
-static unsigned read_level(struct reader *r, const struct wire_message *m, unsigned *n_items)
+static unsigned read_level(
+    struct reader *r, const struct wire_message *m, unsigned *n_items, struct wire_newer *newer)
 {
     uint64_t tag = take_varint(r);
     unsigned type = tag & 7;
@@ -100,30 +128,33 @@ static unsigned read_level(struct reader *r, const struct wire_message *m, unsig
     uint64_t value = type == VARINT || type == DELIMITED ? take_varint(r) : 0;
     uint64_t n = type == DELIMITED ? value : type == FIXED64 ? 8 : type == FIXED32 ? 4 : 0;
     struct bytes inside = reader_take(r, n < SIZE_MAX ? (size_t)n : SIZE_MAX);
-    unsigned level = LEVEL_UNKNOWN;
 
     if (r->overrun || tag >> 3 == 0 || (type != VARINT && n == 0 && type != DELIMITED)) {
         return 0;
     }
-    if (f != NULL) {
-        level = f->of != NULL ? wire_encoded_level(f->of, inside) : level_of_choice(f, value);
-        level = level > 0 && f->level > level ? f->level : level;
-        *n_items += f->longer_level > 0;
+    if (f == NULL) {
+        return LEVEL_UNKNOWN;
     }
-    if (f != NULL && f->longer_level > level && level > 0 && *n_items > f->former_max) {
-        level = f->longer_level;
+
+    const unsigned level = level_of_field(f, value, n_items);
+
+    if (newer != NULL && level > newer->level) {
+        add_name(newer, protobuf_c_message_descriptor_get_field(m->descriptor, f->number)->name);
     }
-    return level;
+
+    const unsigned nested = f->of == NULL ? level : scan(f->of, inside, newer);
+
+    return nested == 0 || nested > level ? nested : level;
 }
 
-unsigned wire_encoded_level(const struct wire_message *m, struct bytes encoded)
+static unsigned scan(const struct wire_message *m, struct bytes encoded, struct wire_newer *newer)
 {
     struct reader r = reader_of(encoded);
     unsigned level = LEVEL_FIRST;
     unsigned n_items = 0;
 
     while (r.rest.n > 0) {
-        unsigned of_field = read_level(&r, m, &n_items);
+        unsigned of_field = read_level(&r, m, &n_items, newer);
 
         if (of_field == 0) {
             return 0;
@@ -131,4 +162,14 @@ unsigned wire_encoded_level(const struct wire_message *m, struct bytes encoded)
         level = of_field > level ? of_field : level;
     }
     return level;
+}
+
+unsigned wire_encoded_level(const struct wire_message *m, struct bytes encoded)
+{
+    return scan(m, encoded, NULL);
+}
+
+void wire_find_newer(const struct wire_message *m, struct bytes encoded, struct wire_newer *newer)
+{
+    (void)scan(m, encoded, newer);
 }

@@ -143,6 +143,7 @@ add_library(admin STATIC
   networks/prefix_value.c
   networks/router_list.c
   networks/settings.c
+  networks/settings_level.c
   networks/settings_warnings.c
   networks/subnet_options.c
   notifier/delivery.c

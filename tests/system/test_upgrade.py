@@ -68,8 +68,10 @@ def newer_settings(lab):
 
 
 def test_settings_with_something_new_are_refused_with_what_to_do(lab):
-    told = refusal(lab.nodes[1], "settings", "apply", newer_settings(lab))
-    assert "needs feature level 2, and the cluster is at 1; all nodes must run a version that can apply it" in told
+    for how in ("--dry-run", "--yes"):
+        told = refusal(lab.nodes[1], "settings", "apply", newer_settings(lab), how)
+        assert "needs feature level 2, and the cluster is at 1; all nodes must run a version that can apply it" in told
+        assert "or leave out: on-move" in told
     assert "on-move" not in lab.nodes[2].ctl("settings", "show")
 
 

@@ -327,6 +327,20 @@ static json_t *done(const struct call *call, uint64_t version)
     return body;
 }
 
+void handler_answer_refusal(struct http_answer *answer, const struct call *call)
+{
+    http_problem(
+        answer,
+        status_of(call->result.outcome),
+        detail_of(call),
+        json_pack(
+            "{s:s, s:b}",
+            "outcome",
+            outcome_name(call->result.outcome),
+            "majority",
+            call->has_majority));
+}
+
 void handler_answer_change(
     const struct http_request *request, struct http_answer *answer, struct call *call_take)
 {
@@ -336,16 +350,7 @@ void handler_answer_change(
         answer->etag = call->version != 0 ? call->version : call->result.index;
         http_answer_json(answer, MHD_HTTP_OK, done(call, answer->etag));
     } else if (call != NULL) {
-        http_problem(
-            answer,
-            status_of(call->result.outcome),
-            detail_of(call),
-            json_pack(
-                "{s:s, s:b}",
-                "outcome",
-                outcome_name(call->result.outcome),
-                "majority",
-                call->has_majority));
+        handler_answer_refusal(answer, call);
     }
     (void)call_free(call);
 }

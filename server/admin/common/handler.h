@@ -65,6 +65,9 @@ void handler_query_error(struct http_answer *answer, int outcome, const char *er
 void handler_answer_change(
     const struct http_request *request, struct http_answer *answer, struct call *call_take);
 
+/* Answers with the outcome of @call, which is not OUTCOME_DONE. */
+void handler_answer_refusal(struct http_answer *answer, const struct call *call);
+
 /* Returns the parse errors of a file or request body as JSON, with line and column. */
 json_t *handler_problems_json(const struct config_problems *problems);
 

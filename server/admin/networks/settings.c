@@ -11,6 +11,7 @@
 #include "server/admin/drift/outdated.h"
 #include "server/admin/networks/link_forecast.h"
 #include "server/admin/networks/schema.h"
+#include "server/admin/networks/settings_level.h"
 #include "server/admin/networks/settings_warnings.h"
 #include "server/config/settings_notes.h"
 #include "server/config/values.h"
@@ -587,7 +588,8 @@ void api_put_settings(const struct http_request *request, struct http_answer *an
 
     json_t *judgement = settings == NULL ? NULL : judge(request, answer, settings);
 
-    if (judgement == NULL || !find_origin(request, answer, &origin)) {
+    if (judgement == NULL || !settings_level_allows(request, answer, settings) ||
+        !find_origin(request, answer, &origin)) {
         /* the error is in @answer */
     } else if (is_strict && origin.outdated.since > 0) {
         refuse_outdated(answer, &origin.outdated);
