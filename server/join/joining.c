@@ -1,6 +1,9 @@
 #include "server/join/joining.h"
 
-enum { PROPOSE_MS = 3000 };
+enum {
+    PROPOSE_MS = 3000,
+    IDS_SKIPPED = 100, /* far more nodes than join a cluster while a member is away */
+};
 
 bool joining_is_ready(const struct joining *j)
 {
@@ -77,6 +80,28 @@ uint32_t joining_last_id(const struct joining *j)
 
     (void)join_roster_read(j->store, &stored);
     return higher(j, NULL, find_highest(j, NULL), stored.last);
+}
+
+/* Returns whether the cluster that a recovery has replaced may have given out ids without the
+ * survivor, and no member's id is beyond those yet. Of two voters, neither adds a node alone. */
+static bool may_lack_ids(const struct joining *j)
+{
+    static const struct roster empty = { .n = 0 }; /* with it, removed nodes do not count */
+    const struct lineage *l = store_lineage(j->store);
+    const struct lineage_recovery *recovery = lineage_last(l);
+    const struct former_node *survivor =
+        recovery == NULL ? NULL : lineage_node(l, recovery->survivor);
+
+    return survivor != NULL && (l->n_nodes > 2 || survivor->is_standby) &&
+           find_highest(j, &empty) <= (uint64_t)l->nodes[l->n_nodes - 1].node + IDS_SKIPPED;
+}
+
+uint32_t joining_next_id(const struct joining *j)
+{
+    const uint32_t last = joining_last_id(j);
+    const uint32_t step = may_lack_ids(j) ? IDS_SKIPPED + 1 : 1;
+
+    return last <= UINT32_MAX - step ? last + step : 0;
 }
 
 const char *joining_address(const struct joining *j, const struct replica_peer *peer)

@@ -41,6 +41,7 @@ bool joining_belongs(const struct joining *j, uint32_t node);
 uint32_t joining_find_unlisted(const struct joining *j, const struct roster *roster);
 
 uint32_t joining_last_id(const struct joining *j); /* the highest that was ever given out */
+uint32_t joining_next_id(const struct joining *j); /* for a new node; 0: none is left */
 
 /* Returns where a new node finds @peer. After a renumbering, only node.yaml has that. */
 const char *joining_address(const struct joining *j, const struct replica_peer *peer);

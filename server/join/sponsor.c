@@ -139,7 +139,7 @@ static json_t *claim(
     const char *address)
 {
     if (r->key.node == 0) {
-        r->key = (struct roster_key){ joining_last_id(j) + 1, key };
+        r->key = (struct roster_key){ joining_next_id(j), key };
         r->expires_at = instant_add_ms(joining_now(j), START_MS);
     }
     if (r->key.node == 0 || !roster_put(roster, r->key)) {

@@ -292,6 +292,25 @@ def test_a_node_that_missed_a_join_has_quorum_with_the_new_node(office):
     assert_cluster({3: third, 4: fourth}, down=[2])
 
 
+def test_a_survivor_that_missed_a_join_does_not_give_that_id_again(office):
+    first = found(office)
+    second, survivor = (join(host(office, n), first) for n in (2, 3))
+    assert_cluster({1: first, 2: second, 3: survivor})
+    survivor.sh(STOP)
+    missed = join(host(office, 4), first)
+    assert_cluster({1: first, 2: second, 4: missed}, down=[3])
+    for machine in (first, second, missed):
+        machine.sh(STOP)
+    survivor.sh(START)
+    assert wait_for(lambda: survivor.try_("leasehold recover --yes") == 0, 2 * PATIENCE_S, 1)
+    nodes = {3: survivor, 104: join(host(office, 5), survivor, "--replace 2"), 105: join(host(office, 6), survivor)}
+    survivor.sh("leasehold node rejoin 1")
+    for machine in (first, missed):  # both know the other node 4
+        machine.sh(START)
+    assert_cluster({1: first, **nodes})
+    assert not status(missed).get("majority")
+
+
 def test_nodes_join_after_a_recovery_and_after_a_restore(office):
     first = found(office)
     second, third = join(host(office, 2), first), join(host(office, 3), first, "--witness")
@@ -305,7 +324,7 @@ def test_nodes_join_after_a_recovery_and_after_a_restore(office):
         assert wait_for(lambda m=machine: members(m) == {1: "voter", 2: "voter"}, 2 * PATIENCE_S, 0.2), first.log()[-3000:]
     fourth = join(host(office, 4), second, "--replace 3")
     assert "links: none" in fourth.sh(f"cat {HOME}/node.yaml")
-    assert_cluster({1: first, 2: second, 4: fourth})
+    assert_cluster({1: first, 2: second, 104: fourth})
 
     line = first.sh("leasehold node invite")
     first.sh("leasehold snapshot save /var/backups/last")
@@ -319,4 +338,4 @@ def test_nodes_join_after_a_recovery_and_after_a_restore(office):
     assert_cluster({1: first})
     third.sh("rm -r /var/lib/leasehold")
     assert "does not know this token" in refusal(third, line)
-    assert_cluster({1: first, 5: join(third, first)})
+    assert_cluster({1: first, 105: join(third, first)})
