@@ -12,6 +12,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "replication/dir_file.h"
+#include "replication/dir_switch.h"
 #include "storage/db/set_aside.h"
 
 static const char log_name[] = "raft";
@@ -92,6 +93,20 @@ static int clear(struct identity *id, const char *dir)
         r = id->is_partial ? remove_dir(path) : move_aside(dir, path);
     }
     return r == 0 ? identity_set_cleared(id, dir) : r; /* also syncs the directory */
+}
+
+static bool lacks(const char *dir, const char *name)
+{
+    char path[PATH_MAX];
+
+    return dir_path(dir, name, path) && access(path, F_OK) != 0 && errno == ENOENT;
+}
+
+bool data_dir_is_new(const char *dir)
+{
+    uint64_t replaced = 0;
+
+    return lacks(dir, "identity") && lacks(dir, log_name) && !dir_switch_is_fenced(dir, &replaced);
 }
 
 int data_dir_open(struct identity *ret_identity, const struct identity_options *options)

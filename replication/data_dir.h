@@ -13,6 +13,9 @@
  * crash at any step is safe: the file `identity` records what is left to do.
  */
 
+/* Returns whether @dir is missing, or has nothing of a node that has run or been restored. */
+bool data_dir_is_new(const char *dir);
+
 /* Calls identity_open(), then finishes an interrupted data_dir_set_log_aside(). Returns 0, ERR_* or
  * an identity_outcome. */
 int data_dir_open(struct identity *ret_identity, const struct identity_options *options);

@@ -578,13 +578,14 @@ static int start_loop(struct app *a)
 static int build(struct app *a)
 {
     int (*const steps[])(struct app *) = {
-        app_witness_open,       app_recover_open,   open_store,
-        app_settings_open,      app_links_open,     open_udp,
-        app_conflicts_open,     app_auto_tls_open,  open_host,
-        app_auto_tls_start,     open_event_log,     open_hooks,
-        app_ddns_open,          app_exchanges_open, open_watch,
-        app_nameserver_open,    app_routers_open,   app_service_open,
-        app_name_transfer_open, open_admin,         start_loop,
+        app_witness_open,   app_recover_open,   app_started_check,
+        open_store,         app_settings_open,  app_links_open,
+        open_udp,           app_conflicts_open, app_auto_tls_open,
+        open_host,          app_started_record, app_auto_tls_start,
+        open_event_log,     open_hooks,         app_ddns_open,
+        app_exchanges_open, open_watch,         app_nameserver_open,
+        app_routers_open,   app_service_open,   app_name_transfer_open,
+        open_admin,         start_loop,
     };
     int exit = uv_loop_init(&a->loop) == 0 ? 0 : APP_INTERNAL;
 

@@ -145,6 +145,10 @@ int app_recover_open(struct app *a);          /* the first step of a start; 0 or
 void app_recover_report(const struct app *a); /* raises the event, if this start has recovered */
 void app_recover_tick(struct app *a);
 
+/* started.c: refuses a node that has run before and lacks its data. Return 0 or an app_exit. */
+int app_started_check(struct app *a);  /* before the data directory is created */
+int app_started_record(struct app *a); /* once that has an identity */
+
 /* settings.c: locates network.yaml, and warns of unapplied edits. Returns 0 or an app_exit. */
 int app_settings_open(struct app *a);
 

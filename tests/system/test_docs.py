@@ -231,7 +231,7 @@ def test_a_node_is_added_and_another_one_replaced(office, install, operations):
     install.all_used("leasehold init --nodes", "leasehold init\n", "leasehold init --join",  # test_init.py does these
                      "leasehold setup",  # test_setup.py does this
                      "apt-get install ./leasehold_*.deb",  # this server is the one that was built
-                     "leasehold.openwrt",  # there is no OpenWrt here
+                     "leasehold.openwrt",  # test_missing_disk.py
                      "leasehold.sysusers", "cmake --install", "systemd-sysusers", "ansible-playbook")  # tests/install does these
 
 

@@ -118,6 +118,7 @@ def test_a_node_id_used_twice_is_refused_and_the_cluster_serves_on(lab):
     twin.stop()
     shutil.rmtree(os.path.join(twin.folder, "data"))
     os.makedirs(os.path.join(twin.folder, "data"))
+    os.remove(os.path.join(twin.folder, "node.yaml.started"))  # as on another host
     twin.start()
     ends_with(twin, "node 3")
     raw = RawClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))

@@ -121,7 +121,11 @@ DAMAGES = [
     ("no log", lambda n: shutil.rmtree(raft(n, "")), ("it is gone", *ASIDE)),
     ("a damaged identity", lambda n: os.truncate(os.path.join(n.folder, "data", "identity"), 20),
      ("identity", "join: yes")),
+    ("a disk that is not mounted", lambda n: [shutil.rmtree(os.path.join(n.folder, "data")),
+                                              os.mkdir(os.path.join(n.folder, "data"))],
+     ("has run before", "mount its disk", "join: yes")),
     ("an empty data directory", lambda n: [shutil.rmtree(os.path.join(n.folder, "data")),
+                                           os.remove(os.path.join(n.folder, "node.yaml.started")),
                                            os.mkdir(os.path.join(n.folder, "data"))],
      ("node 3", "data directory", "join: yes")),
 ]
