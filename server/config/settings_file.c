@@ -315,6 +315,7 @@ void settings_write_quorum_keys(struct yaml_out *y)
     (void)snprintf(spare, sizeof spare, "%d", SPARE_DEFAULT);
     yaml_out_pair(y, "without-quorum", "serve");
     yaml_out_pair(y, "spare", spare);
+    yaml_out_pair(y, "headroom", SETTINGS_NIGHT_HEADROOM);
 }
 
 struct settings_file *settings_file_free(struct settings_file *f)

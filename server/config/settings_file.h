@@ -33,8 +33,11 @@ int settings_file_parse(
     struct bytes text, struct config_problems *problems, struct settings_file **ret_file);
 struct yaml_out;
 
-/* Writes `without-quorum: serve` and `spare` into the open mapping, as all generated settings have
- * them. They are not the default, because older settings must keep their meaning. */
+/* Clients keep their addresses through a night without quorum. */
+#define SETTINGS_NIGHT_HEADROOM "16h"
+
+/* Writes `without-quorum: serve`, `spare` and `headroom` into the open mapping, as all generated
+ * settings have them. They are not the default, because older settings must keep their meaning. */
 void settings_write_quorum_keys(struct yaml_out *y);
 
 struct settings_file *settings_file_free(struct settings_file *f);

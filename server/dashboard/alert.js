@@ -34,6 +34,7 @@ const PLACES = {
   "names": () => null,
   "rogue-server": (a) => ["Show it", to("stranger", a.network, a.subject)],
   "max-leases": (a) => settings("Open the settings", a.network, { field: "max-leases" }),
+  "headroom": (a) => settings("Open the settings", a.network, { field: "headroom" }),
   "pools": (a) => (a.subject.includes(":")
     ? settings("Open the settings", a.network)
     : settings("Add addresses", a.network, { grow: a.subject })),

@@ -196,7 +196,7 @@ def test_uploads_are_recognised_by_their_contents(office):
                          ("openwrt", "openwrt.dhcp", "openwrt.network")):
         files = {f"-file {i}": (SAMPLES / name).read_bytes() for i, name in enumerate(names)}
         printed = host.sh(f"cd {SAMPLES}; leasehold import {kind} {' '.join(names)}")
-        assert visitor.step("review", files=uploads(files))["settings"] == "headroom: 16h\n" + printed, kind
+        assert visitor.step("review", files=uploads(files))["settings"] == printed, kind
     leases = {"from Windows": ROUTERS["a.json"].encode("utf-16"), "2": "4000000000 02:00:00:00:00:05 192.168.1.130 tv *\n"}
     leases["standby"] = json.dumps([{"address": "192.168.1.10", "mac-address": "02:00:00:00:00:01", "server": "dhcp1",
                                      "status": "waiting", "dynamic": "false"}])

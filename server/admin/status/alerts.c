@@ -122,11 +122,16 @@ static void check_servers(struct alerts *a, const struct status *status)
 
 static void check_cluster(struct alerts *a, const struct status *status)
 {
-    /* Of two voters both are needed, which matters where a node alone only renews. Without quorum,
-     * a more severe alert applies. */
-    if (count_voters(status) == 2 && status->majority && status->holds.renew.n > 0 &&
-        !expects_voter(status)) {
+    /* Of two voters both are needed, which matters where a node alone only renews, or not for long.
+     * Without quorum, a more severe alert applies. */
+    const bool is_pair = count_voters(status) == 2 && status->majority && !expects_voter(status);
+
+    if (is_pair && status->holds.renew.n > 0) {
         alerts_raise(a, ALERT_IS_TWO_VOTERS);
+    } else if (is_pair && status->holds.short_headroom.n > 0) {
+        alerts_about(a, 0, status->holds.short_headroom.at[0], NULL);
+        alerts_raise(a, ALERT_IS_HEADROOM_SHORT);
+        alerts_about(a, 0, NULL, NULL);
     }
     if (status->time_behind_ms > 0) {
         alerts_set_number(a, "minutes", (status->time_behind_ms + 59999) / 60000);

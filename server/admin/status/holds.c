@@ -3,6 +3,8 @@
 #include "base/strbuf.h"
 #include "storage/store_holds.h"
 
+enum { NIGHT_S = 8 * 3600 };
+
 static bool has_pools(const struct network *n, bool is_ipv6)
 {
     for (unsigned i = 0; i < (is_ipv6 ? n->ipv6.n_subnets : n->n_subnets); i++) {
@@ -13,13 +15,31 @@ static bool has_pools(const struct network *n, bool is_ipv6)
     return false;
 }
 
+/* Returns the times of subnet @i of @n, counting those of IPv4 first. */
+static const struct lease_times *times_of(const struct network *n, unsigned i)
+{
+    return i < n->n_subnets ? &n->subnets[i].times : &n->ipv6.subnets[i - n->n_subnets].times.valid;
+}
+
+/* With the default headroom, half the lease time, clients outlast about one lease time without
+ * quorum. Any other headroom is the operator's choice. */
+static bool has_short_headroom(const struct network *n)
+{
+    for (unsigned i = 0; i < n->n_subnets + n->ipv6.n_subnets; i++) {
+        const struct lease_times *t = times_of(n, i);
+
+        if (t->headroom.value == t->default_.value / 2 && t->default_.value < NIGHT_S) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the least of @least and the headrooms of the subnets of @n. */
 static uint32_t least_headroom(const struct network *n, uint32_t least)
 {
     for (unsigned i = 0; i < n->n_subnets + n->ipv6.n_subnets; i++) {
-        const struct lease_times *t = i < n->n_subnets
-                                          ? &n->subnets[i].times
-                                          : &n->ipv6.subnets[i - n->n_subnets].times.valid;
+        const struct lease_times *t = times_of(n, i);
 
         least = t->headroom.value < least ? t->headroom.value : least;
     }
@@ -37,6 +57,9 @@ static void collect_modes(
 
         status_add(arena, serves ? &ret->serve : &ret->renew, n->name);
         headroom = serves ? least_headroom(n, headroom) : headroom;
+        if (serves && has_short_headroom(n)) {
+            status_add(arena, &ret->short_headroom, n->name);
+        }
     }
     ret->headroom_s = headroom == UINT32_MAX ? 0 : headroom;
 }

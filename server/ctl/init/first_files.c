@@ -190,7 +190,6 @@ char *first_files_network(const struct first_network *n)
     yaml_out_list(y, YAML_OUT_BLOCK);
     yaml_out_map(y, YAML_OUT_BLOCK);
     yaml_out_pair(y, "name", FIRST_FILES_NETWORK);
-    yaml_out_pair(y, "headroom", FIRST_FILES_HEADROOM);
     write_service_address(y, n->service_address);
     yaml_out_text(y, "subnets");
     yaml_out_list(y, YAML_OUT_BLOCK);

@@ -10,9 +10,6 @@
 #define FIRST_FILES_NETWORK "lan"
 #define FIRST_FILES_PREFIX  "isp"
 
-/* Clients keep their addresses through a night without quorum. */
-#define FIRST_FILES_HEADROOM "16h"
-
 struct first_network {
     struct ip4_prefix subnet;
     struct ip4_range pool;

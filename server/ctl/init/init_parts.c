@@ -10,6 +10,7 @@
 
 #include "base/own.h"
 #include "server/config/read_file.h"
+#include "server/config/settings_file.h"
 #include "server/config/values.h"
 #include "server/ctl/cluster/pki_order.h"
 #include "server/ctl/common/server_file.h"
@@ -326,7 +327,7 @@ static void print(const struct init *i)
         i->pki,
         i->cluster);
     if (i->is_new) {
-        (void)puts("without-quorum: serve and headroom: " FIRST_FILES_HEADROOM
+        (void)puts("without-quorum: serve and headroom: " SETTINGS_NIGHT_HEADROOM
                    " in network.yaml let a node that has lost the others serve through a night; "
                    "in return, released addresses stay held while a node is unreachable");
     }

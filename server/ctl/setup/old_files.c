@@ -11,7 +11,6 @@
 #include "server/config/read_file.h"
 #include "server/ctl/api/settings_text.h"
 #include "server/ctl/import/import_notes.h"
-#include "server/ctl/init/first_files.h"
 #include "server/ctl/output/table.h"
 #include "server/ctl/setup/self.h"
 #include "server/import/compare/compare.h"
@@ -174,7 +173,6 @@ static int open_scratch(char ret_path[FD_PATH_MAX])
 
 int old_files_convert(const struct old_files *f, char **ret_settings)
 {
-    static const char headroom[] = "headroom: " FIRST_FILES_HEADROOM;
     const char *words[SELF_WORDS_MAX] = { "import", f->main->settings->name, "--", f->main->path };
     char path[FD_PATH_MAX];
     const int fd = open_scratch(path);
@@ -189,19 +187,15 @@ int old_files_convert(const struct old_files *f, char **ret_settings)
             words[n_words++] = f->at[i].path;
         }
     }
-    (void)dprintf(fd, "%s\n", headroom);
 
     /* The import also prints settings that it refuses, so that they can be corrected. */
     const bool has_text =
-        self_run(words, fd) <= CTL_REFUSED && ctl_read_text(path, &text, &n) && n > sizeof headroom;
+        self_run(words, fd) <= CTL_REFUSED && ctl_read_text(path, &text, &n) && n > 0;
 
     *ret_settings = has_text ? strndup((const char *)text, n) : NULL;
     free(text);
     (void)close(fd);
-    return *ret_settings == NULL
-               ? CTL_REFUSED
-               : ctl_fail(
-                     CTL_DONE, "added %s, so that one node alone serves for a night", headroom);
+    return *ret_settings == NULL ? CTL_REFUSED : CTL_DONE;
 }
 
 static void compare(const struct old_file *file, const struct settings_file *settings)

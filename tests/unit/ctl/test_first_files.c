@@ -40,8 +40,7 @@ TEST(a_node_without_quorum_serves_through_a_night)
     const struct first_network n = office();
     char *text = first_files_network(&n);
 
-    assert_ptr_equal(strstr(text, "without-quorum: serve\nspare: 10\n"), text);
-    assert_non_null(strstr(text, "  headroom: 16h\n"));
+    assert_ptr_equal(strstr(text, "without-quorum: serve\nspare: 10\nheadroom: 16h\n"), text);
     free(text);
 }
 
