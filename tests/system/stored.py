@@ -69,7 +69,10 @@ def lost(before, node, but=(), changing=()):
     """The rows of @before, of views(), that the node does not show any more. @but names views, and @changing columns.
 
     Each start loses some cluster time, and then the views show all future times later. That is undone in a copy.
+    Spare addresses do not count, because each start of a node takes new ones.
     """
+    names, rows = before.get("spare_addresses", ((), ()))
+    spares = {"spare_addresses": rows, "held_address": [(row[names.index("address_n")],) for row in rows]}
     uri = f"file:{node.database}?mode=ro"
     with closing(sqlite3.connect(uri, uri=True)) as file, closing(sqlite3.connect(":memory:")) as copy:
         file.backup(copy)
@@ -79,5 +82,6 @@ def lost(before, node, but=(), changing=()):
             ignored = (*PASSING.get(view, ()), *changing, *(CORRECTED if is_miscounted else ()))
             kept = [i for i, name in enumerate(columns) if name not in ignored]
             now = set(copy.execute(f"select {', '.join(columns[i] for i in kept)} from {view}"))
+            now.update(spares.get(view, ()))
             if view not in but:
                 yield from ((view, row) for row in rows if tuple(row[i] for i in kept) not in now)

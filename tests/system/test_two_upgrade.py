@@ -1,6 +1,6 @@
 """Rolling upgrades and `without-quorum`: two nodes answer every client, and three of 0.4 behave as before until it is set.
 
-The older nodes run the program of LEASEHOLD_OLDER at feature level 5. With -s the tests print the longest wait.
+The older nodes run the program of LEASEHOLD_OLDER at feature level 6 or 5. With -s the tests print the longest wait.
 """
 import json
 import re
@@ -11,7 +11,7 @@ from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, networ
 from lab import PATIENCE_S, Lab, wait_for
 from rawclient import ACK, RawClient
 from test_nodes import refusal
-from test_upgrade import OLDER, restart
+from test_upgrade import HIGHEST, OLDER, restart
 
 RENEW = network(headroom="16h")
 SERVE = "without-quorum: serve\n" + RENEW
@@ -55,6 +55,8 @@ def metric(node, name):
 
 def test_two_nodes_restart_in_turn_and_every_client_is_answered():
     with Lab(LEASEHOLD, nodes=2) as lab:
+        for node in lab.nodes.values():
+            node.program, node.environment["OLDER_LEVEL"] = OLDER, "6"
         lab.start(SERVE)
         namespace = lab.add_client("load", "02:00:00:00:dd:40")
         assert all(wait_for(node.has_spares) for node in lab.nodes.values())
@@ -70,10 +72,14 @@ def test_two_nodes_restart_in_turn_and_every_client_is_answered():
                 assert all_go_on(loads)
                 assert wait_for(lambda: metric(other, "spare_addresses_lent") == ['{network="lan"} 3'])
                 assert node.number == 1 or sleeper.reboot().yiaddr == asleep
+                node.program = LEASEHOLD
                 node.start()
                 assert wait_for(lambda: node.is_ready() and node.counts_all() and node.has_spares())
                 assert wait_for(lambda: metric(other, "spare_addresses_lent") == ['{network="lan"} 0'])
                 assert all_go_on(loads)
+            assert wait_for(lambda: status(other).get("feature_level_possible") == HIGHEST)
+            other.ctl("upgrade", "finish")
+            assert all_go_on(loads)
         finally:
             for load in loads:
                 load.ends.set()
@@ -112,11 +118,14 @@ def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp
             restart(lab, node, LEASEHOLD)
         assert wait_for(lambda: status(last).get("feature_level_possible", 0) >= 6)
         (tmp_path / "serve.yaml").write_text(SERVE)
-        assert "leasehold upgrade finish" in refusal(last, "settings", "apply", str(tmp_path / "serve.yaml"))
+        for how in ("--dry-run", "--yes"):
+            told = refusal(last, "settings", "apply", str(tmp_path / "serve.yaml"), how)
+            assert "leasehold upgrade finish; or leave out: without-quorum, spare" in told
         (tmp_path / "dnsmasq.conf").write_text("dhcp-range=192.168.77.100,192.168.77.200,255.255.255.0\n")
         assert "without-quorum" not in last.ctl("import", "dnsmasq", str(tmp_path / "dnsmasq.conf"))
         last.ctl("upgrade", "finish")
-        assert "without-quorum: serve\nspare: 10\n" in last.ctl("import", "dnsmasq", str(tmp_path / "dnsmasq.conf"))
+        imported = last.ctl("import", "dnsmasq", str(tmp_path / "dnsmasq.conf"))
+        assert "without-quorum: serve\nspare: 10\nheadroom: 16h\n" in imported
         assert wait_for(lambda: "set without-quorum: serve" in last.ctl("status", check=False))
         assert known.obtain().yiaddr == address
 
@@ -138,6 +147,16 @@ def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp
         leave_alone(lab)
         assert known.reboot().yiaddr == address != RawClient(lab, namespace).obtain().yiaddr
         no_crash(lab, killed=(2, 3))
+
+
+def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():
+    with Lab(LEASEHOLD, nodes=2) as lab:
+        pool = "networks: [{name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.100-192.168.77.200}]}]}]\n"
+        lab.start(SERVE)
+        for times, kinds in (("lease-time: 30m", ["headroom-short"]), ("lease-time: 1d", []),
+                             ("lease-time: 7h", ["headroom-short"]), ("headroom: 5m", [])):
+            apply_settings(lab, f"without-quorum: serve\n{times}\n{pool}")
+            assert wait_for(lambda: [alert["kind"] for alert in status(lab.nodes[1])["alerts"]] == kinds), times
 
 
 def test_a_network_without_the_key_is_not_shown_as_served():
