@@ -7,7 +7,7 @@ import { count, exact, listed, plural, span } from "./words.js";
 import { parse, set } from "./yaml.js";
 
 const LEVEL = 6; // the feature level of the keys
-const KEYS = { "without-quorum": "serve", spare: "10" };
+const KEYS = { "without-quorum": "serve", spare: "10", headroom: "16h" };
 const LISTED = 6;
 
 /**
@@ -42,12 +42,13 @@ export function keysOfNewNetwork(settings, status) {
 }
 
 /**
- * Returns the settings with `without-quorum: serve` for all networks.
+ * Returns the settings with `without-quorum: serve` for all networks, and the keys that it needs.
  * @param {string} settings
  */
 export function servingWithoutQuorum(settings) {
-  const { spare = KEYS.spare, networks = [] } = parse(settings).value;
+  const { spare = KEYS.spare, headroom = KEYS.headroom, networks = [] } = parse(settings).value;
   let text = set(set(settings, ["without-quorum"], "serve"), ["spare"], spare);
+  text = set(text, ["headroom"], headroom);
   for (const [i, network] of networks.entries()) {
     if (network["without-quorum"] === "renew") {
       text = set(text, ["networks", i, "without-quorum"], "serve");

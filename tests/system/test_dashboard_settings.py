@@ -124,6 +124,7 @@ networks:
   - name: lan
     without-quorum: serve
     spare: 10
+    headroom: 16h
     subnets:
       - subnet: 192.168.77.0/24
         pools:

@@ -81,6 +81,7 @@ def test_the_survivor_says_whom_it_serves_and_when_that_ends():
             page.click("Review and apply")
             page.click("Apply")
             assert wait_for(lambda: kinds(survivor) == [] and [p["spare"] for p in status(survivor).get("pools", [])] == [4])
+            assert "headroom: 16h" in survivor.ctl("settings", "show").splitlines()
             assert get(survivor, "/v1/leases")["leases"] == []
             assert [m["address"] for m in get(survivor, "/v1/machines")["machines"]] == ["192.168.77.9"]
             printer = RawClient(lab, desk, mac=bytes.fromhex("020000000099"))
