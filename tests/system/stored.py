@@ -19,7 +19,8 @@ PLACE = "@LAB@"  # in node.yaml, for the folder of the lab
 PASSING = {"cluster": {"applied_index", "term", "cluster_time", "cluster_time_ms", "digest"}, "nodes": {"feature_level"},
            "pools": {"size", "free", "used_percent"}}  # 0.1.0 counted a router's address in a pool as one to give away
 # 0.5.0 counted holds without a lease as used. Its views of the pools have no column `closed`.
-POOL_VIEWS, CORRECTED = ("pools", "pool_use", "pools6", "pool6_use"), ("used", "used_reserved", "reserved", "free", "used_percent")
+POOL_VIEWS = ("pools", "pool_use", "pools6", "pool6_use")
+CORRECTED = ("used", "used_reserved", "reserved", "free", "used_percent")
 
 
 def releases():
