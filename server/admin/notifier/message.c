@@ -96,7 +96,9 @@ static void put_origin(
         strbuf_printf(t, "%s %s", is_observer ? "Seen by" : "Host", host);
     }
     if (a->since_ms != 0 || !e->is_inherited) {
-        strbuf_printf(t, ", %ssince ", !schedule_is_open(e) && e->n_episodes > 0 ? "again " : "");
+        const bool is_again = schedule_is_open(e) ? e->has_returned : e->n_episodes > 0;
+
+        strbuf_printf(t, ", %ssince ", is_again ? "again " : "");
         advice_put_time(
             t,
             a->since_ms != 0 ? a->since_ms : a->found_ms - (e->seen_ms - e->began_ms),

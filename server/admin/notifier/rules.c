@@ -66,6 +66,7 @@ void notify_convert(
         .node = a->node < 0 ? 0 : (uint32_t)a->node,
         .found_ms = now.ms,
     };
+    ret->variant = (spec->identity & ALERT_ANY_NODE) != 0 ? ret->node : 0;
     ret->delay_ms = delay_of(status, ret, spec->delay);
     (void)snprintf(ret->kind, sizeof ret->kind, "%s", a->kind);
     (void)snprintf(ret->network, sizeof ret->network, "%s", text_of(a->network));

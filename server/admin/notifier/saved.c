@@ -19,6 +19,9 @@ static void restore(struct schedule *s, const json_t *row)
         .node = (uint32_t)member_number(row, "node"),
     };
 
+    /* A file of version 0.5 has no variant. */
+    a.variant =
+        json_object_get(row, "variant") == NULL ? a.node : (uint32_t)member_number(row, "variant");
     (void)snprintf(a.kind, sizeof a.kind, "%s", member_text(row, "kind"));
     (void)snprintf(a.network, sizeof a.network, "%s", member_text(row, "network"));
     (void)snprintf(a.subject, sizeof a.subject, "%s", member_text(row, "subject"));
@@ -47,9 +50,10 @@ static json_t *row_of(const struct schedule *s, const struct schedule_entry *e)
 {
     /* clang-format off */
     return json_pack(
-        "{s:I, s:I, s:I, s:I, s:o, s:o, s:o, s:o}",
+        "{s:I, s:I, s:I, s:I, s:I, s:o, s:o, s:o, s:o}",
         "receiver", (json_int_t)s->receiver,
         "key", (json_int_t)e->alert.key,
+        "variant", (json_int_t)e->told_variant,
         "counter", (json_int_t)e->counter,
         "node", (json_int_t)e->alert.node,
         "kind", rows_text(e->alert.kind),

@@ -39,6 +39,7 @@ struct marks_summary marks_find(const struct marks_peers *peers, uint32_t key, e
         }
         s.is_known = true;
         s.is_firing = s.is_firing || (mark.flags & MARK_FIRING) != 0;
+        s.is_told = s.is_told || (mark.flags & (MARK_FIRING | MARK_UNTOLD)) == MARK_FIRING;
         s.counter = mark.counter > s.counter ? mark.counter : s.counter;
         if ((mark.flags & flag) != 0 && (mark.flags & MARK_FAILING) != 0) {
             s.n_failing++;

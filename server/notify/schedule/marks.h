@@ -25,6 +25,7 @@ enum mark_flag {
     MARK_READY = 2,   /* it will send the alert when that is due, or the events */
     MARK_ENDING = 4,  /* it will send the end of the alert */
     MARK_FAILING = 8, /* its last delivery to this receiver failed */
+    MARK_UNTOLD = 16, /* with MARK_FIRING: the last message does not describe what it has now */
 };
 
 struct mark {
@@ -51,10 +52,11 @@ struct marks_peers {
 
 /* What the peers report about one key. */
 struct marks_summary {
-    bool is_known;                        /* a peer has the mark */
-    bool is_firing;                       /* with MARK_FIRING */
-    uint64_t counter;                     /* the highest */
-    bool is_preceded;                     /* a node with a lower id competes, and can deliver */
+    bool is_known;    /* a peer has the mark */
+    bool is_firing;   /* with MARK_FIRING */
+    bool is_told;     /* and without MARK_UNTOLD: the last message is still true */
+    uint64_t counter; /* the highest */
+    bool is_preceded; /* a node with a lower id competes, and can deliver */
     unsigned n_failing, n_failing_before; /* competitors whose deliveries fail; with a lower id */
 };
 

@@ -3,7 +3,10 @@
 /* The low bits of a counter: the last thing that the receiver accepted about the alert. */
 enum known { KNOWN_NOTHING, KNOWN_WARNING, KNOWN_CRITICAL, KNOWN_STATES = 4 };
 
-enum { STEP_MAX_MS = 5000 }; /* a longer time between updates means that this node was paused */
+enum {
+    STEP_MAX_MS = 5000, /* a longer time between updates means that this node was paused */
+    DOUBLINGS_MAX = 5,  /* of the delay of a correction */
+};
 
 static enum known known_of(uint64_t counter)
 {
@@ -28,6 +31,28 @@ int64_t schedule_clear_ms(const struct schedule_entry *e, unsigned n_more)
     return n <= 1   ? SCHEDULE_CLEAR_MS
            : n == 2 ? SCHEDULE_CLEAR_AGAIN_MS
                     : SCHEDULE_CLEAR_FLAPPING_MS;
+}
+
+static bool is_other_variant(const struct schedule_entry *e)
+{
+    return e->alert.variant != 0 && e->alert.variant != e->told_variant;
+}
+
+/* Returns true if the last message, if any, describes an alert that this node has now. */
+static bool is_told(const struct schedule_entry *e)
+{
+    return e->is_present && !e->has_returned && !is_other_variant(e);
+}
+
+/* Returns true if an open alert needs another message. One that names the wrong node is corrected
+ * soon, but ever later, because each side of a flapping link would correct the other. A mere return
+ * has to last as long as an end. */
+static bool is_news_again(const struct schedule_entry *e)
+{
+    const unsigned doublings = e->n_corrections < DOUBLINGS_MAX ? e->n_corrections : DOUBLINGS_MAX;
+
+    return e->untold_ms >
+           (is_other_variant(e) ? e->alert.delay_ms << doublings : schedule_clear_ms(e, 0));
 }
 
 /* ---- The table */
@@ -78,6 +103,10 @@ static void adopt(struct schedule *s, struct schedule_entry *e, uint64_t counter
         e->n_episodes++;
         e->is_inherited = e->present_ms < e->alert.delay_ms / 2;
     }
+    e->n_episodes += e->has_returned && schedule_is_open(e) && known_of(counter) != KNOWN_NOTHING;
+    e->told_variant = 0;
+    e->has_returned = false;
+    e->absent_ms = e->untold_ms = 0;
     e->counter = counter;
     e->counted_ms = s->now_ms;
     e->is_missed = false;
@@ -99,6 +128,7 @@ void schedule_restore(struct schedule *s, const struct notify_alert *alert, uint
             .is_inherited = true,
             .seen_ms = s->now_ms,
             .n_episodes = 1,
+            .told_variant = alert->variant,
         };
     }
 }
@@ -137,15 +167,45 @@ static enum schedule_news news_of_firing(
     if (!e->is_present || e->alert.is_inhibited || e->present_ms + ahead_ms < e->alert.delay_ms) {
         return NEWS_NONE;
     }
-    if (known == KNOWN_NOTHING || (known == KNOWN_WARNING && e->alert.is_critical)) {
+    if (known == KNOWN_NOTHING || (known == KNOWN_WARNING && e->alert.is_critical) ||
+        is_news_again(e)) {
         return NEWS_FIRING;
     }
     return e->alert.is_critical && s->now_ms - e->counted_ms >= SCHEDULE_REMINDER_MS ? NEWS_REMINDER
                                                                                      : NEWS_NONE;
 }
 
+/* A gap counts if it is as long as the delay of the alert, or would have been a first end. */
+static void watch_gap(struct schedule_entry *e, bool is_current, int64_t step_ms)
+{
+    if (!e->is_present) {
+        e->absent_ms += is_current ? step_ms : 0;
+        return;
+    }
+
+    const bool was_away = e->absent_ms > e->alert.delay_ms || e->absent_ms >= SCHEDULE_CLEAR_MS;
+
+    e->has_returned = (e->has_returned || was_away) && schedule_is_open(e) && !e->peers.is_told;
+    e->absent_ms = 0;
+}
+
+static void watch_message(const struct schedule *s, struct schedule_entry *e, int64_t step_ms)
+{
+    const bool is_untold = schedule_is_open(e) && e->is_present && !e->alert.is_inhibited &&
+                           !is_told(e) && !e->peers.is_told;
+
+    e->untold_ms = is_untold ? e->untold_ms + step_ms : 0;
+    if (s->now_ms - e->counted_ms > SCHEDULE_MEMORY_MS) {
+        e->n_corrections = 0;
+    }
+    if (is_news_again(e)) {
+        e->began_ms = s->now_ms - e->untold_ms;
+        e->is_inherited = false;
+    }
+}
+
 static void update_entry(
-    struct schedule *s, struct schedule_entry *e, const struct schedule_input *in)
+    struct schedule *s, struct schedule_entry *e, const struct schedule_input *in, int64_t step_ms)
 {
     e->is_firing =
         e->is_firing && (!in->is_current || s->now_ms - e->seen_ms < schedule_clear_ms(e, 0));
@@ -154,7 +214,10 @@ static void update_entry(
         marks_find(&in->peers, s->receiver ^ e->alert.key, e->is_firing ? MARK_READY : MARK_ENDING);
     enum schedule_news news = NEWS_NONE;
 
+    e->peers = peers;
     adopt(s, e, peers.counter);
+    watch_gap(e, in->is_current, step_ms);
+    watch_message(s, e, step_ms);
     if (e->is_firing) {
         news = news_of_firing(s, e, 0);
         e->is_missed = e->is_missed || (news == NEWS_FIRING && !schedule_is_open(e));
@@ -166,7 +229,6 @@ static void update_entry(
         e->due_ms = s->now_ms;
     }
     e->news = news;
-    e->peers = peers;
 }
 
 static void update_events(struct schedule *s, const struct schedule_input *in)
@@ -206,7 +268,7 @@ void schedule_update(struct schedule *s, const struct schedule_input *in)
         observe(s, in->alerts[i], step_ms);
     }
     for (unsigned i = 0; i < s->n; i++) {
-        update_entry(s, &s->entries[i], in);
+        update_entry(s, &s->entries[i], in, step_ms);
     }
     forget_old(s);
     if (s->takes_events) {
@@ -270,6 +332,7 @@ static void add_items(const struct schedule *s, enum known known, struct schedul
                 .entry = e,
                 .news = news,
                 .key = e->alert.key,
+                .variant = e->alert.variant,
                 .counter = next_counter(e, known, s->wall_ms),
             };
         }
@@ -317,7 +380,9 @@ bool schedule_sent(
 
         if (e != NULL && e->counter < batch->items[i].counter &&
             pace_is_settled(&e->repeats, r, s->now_ms)) {
+            e->n_corrections += is_news_again(e) && is_other_variant(e);
             adopt(s, e, batch->items[i].counter);
+            e->told_variant = batch->items[i].variant;
             gives_up = r->outcome != OUTBOUND_OK;
         }
     }
@@ -370,7 +435,8 @@ void schedule_marks(const struct schedule *s, struct marks *marks)
         unsigned flags = failing;
 
         if (e->is_firing) {
-            flags |= MARK_FIRING | (e->alert.is_inhibited ? 0 : MARK_READY);
+            flags |= MARK_FIRING | (is_told(e) ? 0 : MARK_UNTOLD);
+            flags |= e->is_present && !e->alert.is_inhibited ? MARK_READY : 0;
         } else if (needs_end(e)) {
             flags |= MARK_ENDING;
         }

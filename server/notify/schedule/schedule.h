@@ -11,6 +11,9 @@
  * has accepted from any node (marks.h), and the difference is the next message. So a receiver that
  * was down gets the present state, and one line for each alert that came and went.
  *
+ * An alert whose end was not sent is news again if the last message no longer describes it: it is
+ * about another node now, or it has been away and is back to stay.
+ *
  * Each second, call schedule_update(), and then schedule_next() unless a delivery is in progress.
  */
 enum {
@@ -31,6 +34,7 @@ enum {
 /* An alert, with all that a message needs. The texts are NUL-terminated. */
 struct notify_alert {
     uint32_t key;     /* the same on all nodes that have this alert */
+    uint32_t variant; /* its node, if the key leaves that out; else 0 */
     int64_t delay_ms; /* how long it must last to be sent */
     bool is_critical;
     bool is_inhibited; /* another alert covers it */
@@ -44,7 +48,7 @@ struct notify_alert {
 
 enum schedule_news {
     NEWS_NONE,
-    NEWS_FIRING,   /* new, or it has become critical */
+    NEWS_FIRING,   /* new, critical now, or not what the last message says */
     NEWS_REMINDER, /* still critical */
     NEWS_RESOLVED,
     NEWS_MISSED, /* it came and went before it could be delivered */
@@ -59,8 +63,13 @@ struct schedule_entry {
     bool is_missed;            /* it has been due, and no node has delivered it */
     bool is_inherited;         /* it was sent before this node saw it: began_ms is too late */
     int64_t began_ms, seen_ms;
-    int64_t present_ms;  /* the sum, without the gaps and the time that it was inhibited */
-    unsigned n_episodes; /* how often it was sent as new */
+    int64_t present_ms;     /* the sum, without the gaps and the time that it was inhibited */
+    unsigned n_episodes;    /* how often it was sent as new */
+    uint32_t told_variant;  /* of the last message; 0 if another node has sent that */
+    unsigned n_corrections; /* how often this node has sent another variant */
+    bool has_returned;      /* after the last message, and before its end was due */
+    int64_t absent_ms;      /* the length of the present gap, as far as this node can tell */
+    int64_t untold_ms;      /* for how long the last message has described no node's alert */
     enum schedule_news news;
     int64_t due_ms; /* since when `news` is due */
     struct pace_repeats repeats;
@@ -113,7 +122,7 @@ struct schedule_batch {
     struct schedule_item {
         const struct schedule_entry *entry; /* valid until the next schedule_update() */
         enum schedule_news news;
-        uint32_t key;
+        uint32_t key, variant;
         uint64_t counter; /* of the entry, once delivered */
     } items[SCHEDULE_ALERTS_MAX];
 };
@@ -146,7 +155,8 @@ bool schedule_is_open(const struct schedule_entry *e);
  * that report it as new. */
 int64_t schedule_clear_ms(const struct schedule_entry *e, unsigned n_more);
 
-/* Adds an open alert from before a restart, with the @counter of its entry. */
+/* Adds an open alert from before a restart, with the @counter of its entry, and its
+ * `told_variant` as the variant of @alert. */
 void schedule_restore(struct schedule *s, const struct notify_alert *alert, uint64_t counter);
 
 #endif

@@ -336,6 +336,17 @@ TEST(names_of_clients_are_quoted)
     assert_string_equal(n.items[0].vendor, "Acme");
 }
 
+TEST(a_clock_that_differs_after_another_one_has_its_own_message)
+{
+    load("{}");
+    status.members.at[0].fresh = true;
+    status.members.at[0].skew_ms = 3000;
+    assert_string_equal(next_message(120).title, "office: The clock of node 1 differs");
+    status.members.at[0].skew_ms = 0;
+    status.members.at[2].skew_ms = 3000;
+    assert_string_equal(next_message(120).title, "office: The clock of node 3 differs");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -351,6 +362,7 @@ int main(void)
         cmocka_unit_test(other_receivers_raise_an_alert_but_an_older_version_does_not),
         cmocka_unit_test(what_people_write_makes_no_mention_or_link),
         cmocka_unit_test(names_of_clients_are_quoted),
+        cmocka_unit_test(a_clock_that_differs_after_another_one_has_its_own_message),
     };
 
     (void)setenv("TZ", "UTC", 1);

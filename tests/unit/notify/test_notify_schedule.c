@@ -569,6 +569,101 @@ TEST(worse_news_does_not_wait_for_a_repeat)
     expect(2, 1, NEWS_MISSED); /* the success has ended the wait of the warning */
 }
 
+/* One alert that each node reports of itself, by id. */
+static const struct notify_alert alone[] = {
+    [1] = { .key = 3, .variant = 1, .delay_ms = 10000, .is_critical = true },
+    [2] = { .key = 3, .variant = 2, .delay_ms = 10000, .is_critical = true },
+};
+
+/* Sends @alert and its end twice, so that the next end takes half an hour. */
+static void repeat(const char *nodes, const struct notify_alert *alert)
+{
+    reset();
+    for (int i = 0; i < 2; i++) {
+        show(nodes, alert);
+        pass(3 * MINUTE);
+        show(nodes, NULL);
+        pass(11 * MINUTE);
+    }
+    assert_int_equal(w.n_sent, 4);
+}
+
+TEST(each_survivor_reports_although_the_last_outage_was_not_ended)
+{
+    repeat("2", &alone[2]);
+    for (uint32_t i = 0; i < 5; i++) {
+        const uint32_t survivor = 2 - i % 2, failed = 3 - survivor;
+
+        w.nodes[failed].is_down = true;
+        show("12", &alone[survivor]);
+        pass(25);
+        expect(5 + i, survivor, NEWS_FIRING);
+        w.nodes[failed].is_down = false;
+        show("12", NULL);
+        pass(5);
+    }
+    pass(HOUR);
+    expect(10, 1, NEWS_RESOLVED);
+}
+
+TEST(an_alert_that_moves_to_another_node_is_sent_again)
+{
+    repeat("1", &alone[1]);
+    show("1", &alone[1]);
+    show("2", &alone[2]);
+    pass(HOUR);
+    expect(5, 1, NEWS_FIRING);
+    show("1", NULL);
+    pass(15);
+    expect(6, 2, NEWS_FIRING);
+    show("2", &alone[1]); /* as in a comparison with a peer */
+    pass(HOUR);
+    expect(7, 2, NEWS_FIRING);
+}
+
+TEST(a_node_that_no_longer_has_an_alert_keeps_no_other_from_sending_it)
+{
+    repeat("12", &no_quorum);
+    show("1", &no_quorum);
+    pass(2);
+    show("1", NULL);
+    show("2", &no_quorum);
+    pass(11);
+    expect(5, 2, NEWS_FIRING);
+}
+
+TEST(an_alert_that_returns_before_its_end_was_sent_is_sent_again_if_it_stays)
+{
+    repeat("123", &warning);
+    show("123", &warning);
+    pass(3 * MINUTE);
+    show("123", NULL);
+    pass(20 * MINUTE);
+    show("123", &warning);
+    pass(29 * MINUTE);
+    assert_int_equal(w.n_sent, 5);
+    pass(2 * MINUTE);
+    expect(6, 1, NEWS_FIRING);
+    pass(DAY);
+    assert_int_equal(w.n_sent, 6);
+}
+
+TEST(the_sides_of_a_flapping_link_soon_stop_correcting_each_other)
+{
+    reset();
+    while (w.now < 1000 + HOUR) {
+        w.nodes[2].is_cut = true;
+        show("1", &alone[1]);
+        pass(1);
+        show("2", &alone[2]);
+        pass(30);
+        w.nodes[2].is_cut = false;
+        show("12", NULL);
+        pass(30);
+    }
+    assert_in_range(w.n_sent, 2, 6);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -598,6 +693,11 @@ int main(void)
         cmocka_unit_test(an_alert_that_may_have_arrived_is_repeated_three_times),
         cmocka_unit_test(the_first_node_to_give_up_events_does_so_for_all),
         cmocka_unit_test(worse_news_does_not_wait_for_a_repeat),
+        cmocka_unit_test(each_survivor_reports_although_the_last_outage_was_not_ended),
+        cmocka_unit_test(an_alert_that_moves_to_another_node_is_sent_again),
+        cmocka_unit_test(a_node_that_no_longer_has_an_alert_keeps_no_other_from_sending_it),
+        cmocka_unit_test(an_alert_that_returns_before_its_end_was_sent_is_sent_again_if_it_stays),
+        cmocka_unit_test(the_sides_of_a_flapping_link_soon_stop_correcting_each_other),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
