@@ -16,6 +16,7 @@ enum {
     OPTION_HEADER = 2,
     FLAG_MANAGED = 0x80,
     FLAG_OTHER = 0x40,
+    FLAG_SNAC = 0x02,
     FLAG_ON_LINK = 0x80,
     FLAG_AUTONOMOUS = 0x40,
     FLAG_DELEGATION = 0x10,
@@ -60,6 +61,7 @@ bool nd_advertisement_parse(
 
     a.is_managed = (flags & FLAG_MANAGED) != 0;
     a.has_other = (flags & FLAG_OTHER) != 0;
+    a.is_snac = (flags & FLAG_SNAC) != 0;
     a.lifetime_s = reader_u16(&r);
     (void)reader_u64(&r); /* Reachable Time and Retrans Timer */
     while (!r.overrun && r.rest.n > 0) {

@@ -23,8 +23,12 @@ static void received(void *data, unsigned index, const struct advertisement *a)
 {
     const struct listener *l = data;
     struct router_offers *offers = l->offers;
-    bool is_wanted = index == l->link.index && offers->n < ADVERTISERS_MAX;
+    bool is_wanted = offers->n < ADVERTISERS_MAX;
 
+    if (index != l->link.index || advertisement_is_of_stub(a)) {
+        return;
+    }
+    advertisers_update(&offers->heard, a, (struct instant){ 0 });
     for (unsigned i = 0; i < offers->n; i++) {
         is_wanted = is_wanted && !ip6_equal(offers->at[i].router, a->router);
     }
@@ -63,12 +67,24 @@ static int ask(int fd, const char *interface, struct router_offers *offers)
     return 0;
 }
 
+bool router_offers_manage(const struct router_offers *offers, struct prefix6 prefix)
+{
+    for (unsigned i = 0; i < offers->heard.n; i++) {
+        const struct advertisement *a = &offers->heard.at[i];
+
+        if (a->is_managed && advertisement_announces(a, prefix)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int router_probe(const char *interface, struct router_offers *ret_offers)
 {
     const uint8_t type = ND_ROUTER_ADVERTISEMENT;
     int fd = -1;
 
-    ret_offers->n = 0;
+    *ret_offers = (struct router_offers){ .n = 0 };
 
     int error = nd_open_socket(&type, 1, &fd) ? ask(fd, interface, ret_offers) : errno;
 

@@ -15,10 +15,14 @@ struct router_offer {
 struct router_offers {
     unsigned n;
     struct router_offer at[ADVERTISERS_MAX]; /* one for each router */
+    struct advertisers heard;
 };
 
 /* Sends a Router Solicitation on @interface. Returns 0, or the errno: EPERM without
  * CAP_NET_RAW. */
 int router_probe(const char *interface, struct router_offers *ret_offers);
+
+/* Returns true if a router of @offers announces @prefix, and tells hosts to ask for an address. */
+bool router_offers_manage(const struct router_offers *offers, struct prefix6 prefix);
 
 #endif

@@ -86,8 +86,9 @@ static void raise_event(const struct advertisements *a, const struct fit *fit, s
 static void solicit(struct advertisements *a, unsigned link, bool is_open, struct instant now)
 {
     struct monitored_link *l = &a->links[link];
-    bool is_due = l->n_solicited == 0 || (l->n_solicited < SOLICITATIONS && l->advertisers.n == 0 &&
-                                          !instant_before(now, l->solicit_at));
+    bool is_due = l->n_solicited == 0 ||
+                  (l->n_solicited < SOLICITATIONS && !advertisers_have_router(&l->advertisers) &&
+                   !instant_before(now, l->solicit_at));
 
     if (!is_open) {
         l->n_solicited = 0;

@@ -186,7 +186,8 @@ static bool read_subnet6(const char *line, const char *interface, struct host_su
         return false;
     }
     ret->prefix = prefix6_of(a, 64);
-    ret->is_lasting = (strtoul(flags, NULL, 16) & IFA_F_PERMANENT) != 0 || ip6_is_unique_local(a);
+    ret->is_static = (strtoul(flags, NULL, 16) & IFA_F_PERMANENT) != 0;
+    ret->is_lasting = ret->is_static || ip6_is_unique_local(a);
     return (strtoul(flags, NULL, 16) & IFA_F_DEPRECATED) == 0;
 }
 
@@ -207,6 +208,7 @@ unsigned host_subnets6(const char *interface, struct host_subnet6 out[HOST_SUBNE
             i++;
         }
         if (i < n) {
+            out[i].is_static = out[i].is_static || s.is_static;
             out[i].is_lasting = out[i].is_lasting || s.is_lasting;
         } else if (n < HOST_SUBNETS6_MAX) {
             out[n++] = s;

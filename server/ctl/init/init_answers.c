@@ -10,6 +10,7 @@
 #include "server/config/values.h"
 #include "server/ctl/init/init_follow.h"
 #include "server/ctl/init/init_witness.h"
+#include "server/io/router_probe.h"
 
 enum { ANSWER_MAX = INIT_ANSWER_MAX };
 
@@ -279,16 +280,25 @@ static bool take_subnets6(struct init_answers *a, const char *text)
            (read_subnets6(n, text) && n->n_subnets6 > 0);
 }
 
-/* Suggests only stable prefixes: after a renumbering, clients would keep getting dead addresses. */
+/* Suggests only stable prefixes: after a renumbering, clients would keep getting dead addresses.
+ * An advertised one may be a Thread border router's, or one in which no client asks. */
 static enum suggestion suggest_subnets6(const struct init_answers *a, char *out)
 {
     struct host_subnet6 own[HOST_SUBNETS6_MAX];
     unsigned n = host_subnets6(a->interface, own);
     char text[PREFIX6_TEXT_MAX];
     struct strbuf list = strbuf_of(out, ANSWER_MAX);
+    struct router_offers offers = { .n = 0 };
 
     for (unsigned i = 0; i < n; i++) {
-        if (own[i].is_lasting) {
+        if (own[i].is_lasting && !own[i].is_static) {
+            (void)router_probe(a->interface, &offers);
+            break;
+        }
+    }
+    for (unsigned i = 0; i < n; i++) {
+        if (own[i].is_static ||
+            (own[i].is_lasting && router_offers_manage(&offers, own[i].prefix))) {
             strbuf_separate(&list, ",");
             strbuf_printf(&list, "%s", prefix6_format(own[i].prefix, text));
         }

@@ -9,6 +9,16 @@ bool advertised_prefix_is_global(const struct advertised_prefix *p)
     return prefix6_covers(global, p->prefix) && p->preferred.value <= p->valid.value;
 }
 
+bool advertisement_is_of_stub(const struct advertisement *a)
+{
+    bool has_uplink = a->lifetime_s > 0;
+
+    for (unsigned i = 0; i < a->n_prefixes; i++) {
+        has_uplink = has_uplink || advertised_prefix_is_global(&a->prefixes[i]);
+    }
+    return a->is_snac || !has_uplink;
+}
+
 bool advertisement_is_named(const struct named_prefix *named, struct ip6 router)
 {
     for (unsigned i = 0; i < named->n_routers; i++) {
@@ -28,6 +38,15 @@ static void forget(struct advertisers *a, unsigned i)
     a->until[i] = a->until[a->n];
 }
 
+static bool goes_before(const struct advertisers *a, unsigned i, unsigned k)
+{
+    const bool is_stub = advertisement_is_of_stub(&a->at[i]);
+
+    return is_stub != advertisement_is_of_stub(&a->at[k])
+               ? is_stub
+               : instant_before(a->until[i], a->until[k]);
+}
+
 static unsigned slot_for(const struct advertisers *a, struct ip6 router)
 {
     unsigned first_to_end = 0;
@@ -36,7 +55,7 @@ static unsigned slot_for(const struct advertisers *a, struct ip6 router)
         if (ip6_equal(a->at[i].router, router)) {
             return i;
         }
-        first_to_end = instant_before(a->until[i], a->until[first_to_end]) ? i : first_to_end;
+        first_to_end = goes_before(a, i, first_to_end) ? i : first_to_end;
     }
     return a->n < ADVERTISERS_MAX ? a->n : first_to_end;
 }
@@ -61,6 +80,16 @@ void advertisers_update(
     a->n += i == a->n;
     a->at[i] = *received;
     a->until[i] = instant_add_seconds(now, life);
+}
+
+bool advertisers_have_router(const struct advertisers *a)
+{
+    for (unsigned i = 0; i < a->n; i++) {
+        if (!advertisement_is_of_stub(&a->at[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void advertisers_forget(struct advertisers *a, struct instant now)
@@ -154,7 +183,7 @@ static bool is_followed(const struct settings *s, const struct network *network,
     return false;
 }
 
-static bool is_announced(const struct advertisement *a, struct prefix6 subnet)
+bool advertisement_announces(const struct advertisement *a, struct prefix6 subnet)
 {
     for (unsigned i = 0; i < a->n_prefixes; i++) {
         if (!is_withdrawn(&a->prefixes[i]) && prefix6_overlaps(a->prefixes[i].prefix, subnet)) {
@@ -173,7 +202,18 @@ static bool is_left_to_hosts(
 
     for (unsigned i = 0; i < n->n_subnets && is_so; i++) {
         is_so = ip6_is_unique_local(n->subnets[i].prefix.address) &&
-                is_announced(a, n->subnets[i].prefix);
+                advertisement_announces(a, n->subnets[i].prefix);
+    }
+    return is_so;
+}
+
+/* The router of a link without an uplink looks like a stub router, but announces its subnet. */
+static bool is_bystander(const struct advertisement *a, const struct network6 *n)
+{
+    bool is_so = advertisement_is_of_stub(a);
+
+    for (unsigned i = 0; i < n->n_subnets; i++) {
+        is_so = is_so && !advertisement_announces(a, n->subnets[i].prefix);
     }
     return is_so;
 }
@@ -190,8 +230,6 @@ static void join(
     struct combined *c, const struct advertisement *a, const struct network6 *n, bool accepts_any)
 {
     c->managing = a->is_managed ? a->router : c->managing;
-    c->flags.is_managed |= a->is_managed;
-    c->flags.has_other |= a->has_other;
     for (unsigned i = 0; i < a->n_prefixes; i++) {
         const struct advertised_prefix *p = &a->prefixes[i];
 
@@ -226,7 +264,7 @@ static unsigned misfits_of(
     bool has_no_source = !needed.is_managed && n->n_delegations == 0;
 
     return bit(MISFIT_NO_M, needed.is_managed && !c->flags.is_managed) |
-           bit(MISFIT_M_IN_VAIN, !needed.is_managed && c->flags.is_managed) |
+           bit(MISFIT_M_IN_VAIN, !needed.is_managed && !ip6_is_any(c->managing)) |
            bit(MISFIT_NO_ADDRESS,
                has_no_source && !c->flags.is_managed && c->has_prefix && !c->has_autonomous) |
            bit(MISFIT_NO_O, skips_dhcp && gives_options(settings, n)) |
@@ -240,17 +278,25 @@ struct fit advertisement_check(
 {
     struct combined c = { .has_prefix = false };
     struct fit fit = { .misfits = 0 };
+    const struct advertisement *first = NULL;
 
-    if (a->n == 0 || network->ipv6.awaits_prefix) {
+    for (const struct advertisement *one = a->at; one < a->at + a->n; one++) {
+        const bool follows = is_followed(settings, network, one->router);
+
+        c.flags.is_managed |= one->is_managed; /* hosts obey the flags of any sender */
+        c.flags.has_other |= one->has_other;
+        if (follows || !is_bystander(one, &network->ipv6)) {
+            first = first == NULL ? one : first;
+            join(&c, one, &network->ipv6, follows);
+        }
+    }
+    if (first == NULL || network->ipv6.awaits_prefix) {
         return fit;
     }
-    for (unsigned i = 0; i < a->n; i++) {
-        join(&c, &a->at[i], &network->ipv6, is_followed(settings, network, a->at[i].router));
-    }
     fit.misfits = misfits_of(&c, settings, network);
-    fit.router = c.has_unknown        ? c.unknown_router
-                 : c.flags.is_managed ? c.managing
-                                      : a->at[0].router;
+    fit.router = c.has_unknown            ? c.unknown_router
+                 : ip6_is_any(c.managing) ? first->router
+                                          : c.managing;
     fit.has_autonomous = c.has_autonomous;
     fit.unknown = c.unknown;
     return fit;

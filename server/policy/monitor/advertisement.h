@@ -30,6 +30,7 @@ struct advertisement {
     struct ip6 router;
     bool is_managed;     /* M flag */
     bool has_other;      /* O flag */
+    bool is_snac;        /* SNAC Router flag (draft-ietf-snac-simple) */
     uint16_t lifetime_s; /* Router Lifetime */
     unsigned n_prefixes; /* withdrawn ones too */
     struct advertised_prefix prefixes[ADVERTISED_PREFIXES_MAX];
@@ -37,6 +38,14 @@ struct advertisement {
 
 /* Returns true if @p is in 2000::/3, and has lifetimes that hosts accept (RFC 4862 5.5.3). */
 bool advertised_prefix_is_global(const struct advertised_prefix *p);
+
+/* Returns true if @a looks like that of a stub router, such as a Thread border router: it has the
+ * SNAC Router flag, or offers neither a default route nor a global prefix. Such a device adds a ULA
+ * prefix of its own where hosts have none for SLAAC, and may copy M and O from the real router. */
+bool advertisement_is_of_stub(const struct advertisement *a);
+
+/* Returns true if @a has a prefix that overlaps @subnet, and does not withdraw it. */
+bool advertisement_announces(const struct advertisement *a, struct prefix6 subnet);
 
 /* Returns true if @router is one of those that give @named its value. */
 bool advertisement_is_named(const struct named_prefix *named, struct ip6 router);
@@ -50,9 +59,13 @@ struct advertisers {
     struct instant leaving_until;
 };
 
-/* Records @received. If the table is full, it replaces the entry that would expire first. */
+/* Records @received. If the table is full, it replaces the entry that would expire first, that of
+ * a stub router if there is one. */
 void advertisers_update(
     struct advertisers *a, const struct advertisement *received, struct instant now);
+
+/* Returns true if @a has a router that is no stub router. */
+bool advertisers_have_router(const struct advertisers *a);
 
 /* Forgets the routers whose advertisements have expired. */
 void advertisers_forget(struct advertisers *a, struct instant now);

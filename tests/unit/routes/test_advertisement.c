@@ -192,6 +192,30 @@ TEST(a_prefix_that_is_taken_back_does_not_count)
     assert_int_equal(judge_one(a, 0).misfits, 0); /* else it would lack the A flag */
 }
 
+TEST(rule_162_thread_border_routers_are_no_fault_and_hide_none)
+{
+    enum { SNAC = 0x02 };
+
+    struct advertisement stubs[] = { heard(SNAC, L | A, 9), heard(0, L | A, 9) };
+    struct advertisement real = heard(M, L, 1);
+
+    stubs[1].lifetime_s = 0; /* from before that flag */
+    stubs[1].prefixes[0].prefix.address.octets[0] = 0xfd;
+    for (unsigned k = 0; k < ARRAY_LENGTH(stubs); k++) {
+        struct advertisers a = { .n = 0 };
+
+        assert_int_equal(judge_one(stubs[k], ADDRESSES).misfits, 0);
+        for (unsigned i = 0; i < 20; i++) {
+            stubs[k].router = router(2 + i);
+            advertisers_update(&a, i == 1 ? &real : &stubs[k], (struct instant){ i });
+        }
+        assert_int_equal(judge(&a, ADDRESSES).misfits, 0);
+        assert_int_equal(judge(&a, ADDRESSES | DEVICES).misfits, 1 << MISFIT_NO_P);
+        assert_true(ip6_equal(judge(&a, ADDRESSES | DEVICES).router, real.router));
+    }
+    assert_int_equal(judge_one(heard(SNAC, L, 1), ADDRESSES).misfits, 1 << MISFIT_NO_M);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -202,6 +226,7 @@ int main(void)
         cmocka_unit_test(a_flood_of_routers_stays_in_the_table),
         cmocka_unit_test(what_a_host_would_drop_is_dropped),
         cmocka_unit_test(a_prefix_that_is_taken_back_does_not_count),
+        cmocka_unit_test(rule_162_thread_border_routers_are_no_fault_and_hide_none),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
