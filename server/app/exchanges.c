@@ -1,4 +1,5 @@
 #include "server/app/state.h"
+#include "server/routes/named_prefixes.h"
 
 /* Connects the packet path (server/exchange) to the sockets and the Raft log. */
 
@@ -33,6 +34,11 @@ static bool is_own6(void *data, struct ip6 address)
     return app_addresses_have6(data, address);
 }
 
+static const struct prefix_table *reported_prefixes(void *data)
+{
+    return named_prefixes_reported(((struct app *)data)->named_prefixes);
+}
+
 int app_exchanges_open(struct app *a)
 {
     const struct proposer_ops proposer = proposer_ops_of(host_replica(a->host));
@@ -47,6 +53,7 @@ int app_exchanges_open(struct app *a)
         .send6 = reply6,
         .is_own6 = is_own6,
         .query6 = app_routers_query,
+        .reported_prefixes = reported_prefixes,
     };
 
     if (exchanges_new(&a->exchanges, a->store, &proposer, &ops) != 0) {

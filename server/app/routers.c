@@ -209,7 +209,7 @@ int app_routers_open(struct app *a)
     static struct app_routers r; /* lives as long as the app */
     const struct routes_ops routes = { a, app_cluster_time, is_caught_up };
     const struct advertisements_ops advertisements = { a, solicit };
-    const struct named_prefixes_ops prefixes = { a, replica_of, solicit };
+    const struct named_prefixes_ops prefixes = { a, replica_of, app_monotonic, solicit };
     const struct leasequery_ops leasequery = { a, view, confirm, send_answer };
     uint32_t node = a->file->value.node;
 

@@ -45,6 +45,8 @@ struct exchange_ops {
     bool (*is_own6)(void *data, struct ip6 address);
     /* Handles a LEASEQUERY, possibly inside Relay-forward messages. If NULL, it is dropped. */
     void (*query6)(void *data, const struct arrival *arrival, struct bytes datagram);
+    /* Returns the lifetimes of named prefixes for renumber6_value(). May be NULL. */
+    const struct prefix_table *(*reported_prefixes)(void *data);
 };
 
 /* The interface to the Raft log. The server uses proposer_ops_of(); tests have their own. */

@@ -6,13 +6,15 @@
 
 #include "base/err.h"
 #include "base/event.h"
+#include "server/policy/monitor/prefix_request.h"
+#include "server/policy/v6/renumber6.h"
 #include "storage/settings/prefix_rules.h"
 
 enum {
     TURN_MS = 1000, /* between the nodes, so that an advertisement makes one entry */
     PROPOSE_MS = 5000,
     SETTLED_MS = 2000,
-    REQUEST_KEPT_MS = 24 * 3600000,
+    REFUSAL_KEPT_MS = 24 * 3600000,
     /* The pause between two solicitations doubles (RFC 7559): up to 16 s, or 17 minutes. */
     DOUBLINGS_IN_DOUBT = 2,
     DOUBLINGS_MAX = 8,
@@ -33,8 +35,10 @@ struct followed {
     struct instant solicited_at;
     bool is_due; /* an entry is needed, and this node proposes it at `turn_at` */
     struct instant turn_at;
-    struct prefix_finding finding, failed_request;
-    struct instant requested_at;
+    struct prefix_request request; /* waits for quorum */
+    struct reported_prefix last;   /* what a router or a script last said of the current value */
+    struct prefix_finding finding, refusal;
+    struct instant refused_at;
     struct event_settled reported; /* the value is the problem plus 1 */
 };
 
@@ -44,6 +48,9 @@ struct named_prefixes {
     struct named_prefixes_ops ops;
     struct proposal proposal;
     bool is_proposing;
+    struct prefix_request *proposed; /* what `proposal` is made of; NULL: an advertisement */
+    int64_t offset_ms;               /* of cluster time from monotonic time */
+    struct prefix_table reported;
     struct followed at[NAMED_PREFIXES_MAX]; /* in the order of the settings */
 };
 
@@ -77,6 +84,33 @@ int named_prefixes_new(
 static struct replica *replica_of(const struct named_prefixes *p)
 {
     return p->ops.replica(p->ops.data);
+}
+
+static const struct prefix_table *values_of(const struct named_prefixes *p)
+{
+    return network_map_prefixes(store_map(p->store));
+}
+
+/* Returns cluster time. Its estimate can step by hours when quorum returns: back if the cluster has
+ * lost time, and ahead if this node has restarted. What the node was told keeps its true age. */
+static struct instant read_clock(struct named_prefixes *p)
+{
+    const struct instant now = replica_cluster_time(replica_of(p));
+    const int64_t step_ms = now.ms - p->ops.monotonic(p->ops.data).ms - p->offset_ms;
+
+    if (step_ms == 0) {
+        return now;
+    }
+    p->offset_ms += step_ms;
+    for (struct followed *f = p->at; f < p->at + NAMED_PREFIXES_MAX; f++) {
+        prefix_follower_shift(&f->follower, step_ms);
+        reported_prefix_shift(&f->request.report, step_ms);
+        reported_prefix_shift(&f->last, step_ms);
+        f->refused_at = instant_add_ms(f->refused_at, step_ms);
+        f->solicited_at = instant_add_ms(f->solicited_at, step_ms);
+        f->turn_at = instant_add_ms(f->turn_at, step_ms);
+    }
+    return now;
 }
 
 /* Returns the slot of @name, or NAMED_PREFIXES_MAX. */
@@ -194,30 +228,6 @@ static void raise_event(const struct named_prefixes *p, const struct followed *f
         f->finding.reason);
 }
 
-void named_prefixes_requested(
-    struct named_prefixes *p, const struct put_prefix_command *put, bool is_stored)
-{
-    unsigned slot = slot_of(p, put->name);
-    char text[PREFIX6_TEXT_MAX];
-
-    if (slot == NAMED_PREFIXES_MAX) {
-        return;
-    }
-
-    struct followed *f = &p->at[slot];
-    bool is_change = prefix6_equal(put->prefix, f->follower.stored) == (put->preferred.value == 0);
-
-    f->failed_request = (struct prefix_finding){ .problem = PREFIX_PROBLEM_NONE };
-    f->requested_at = replica_cluster_time(replica_of(p));
-    if (!is_stored && !note_refusal(p, put, &f->failed_request) && is_change) {
-        note(
-            &f->failed_request,
-            PREFIX_PROBLEM_UNSTORED,
-            "%s was reported without quorum",
-            prefix6_format(put->prefix, text));
-    }
-}
-
 const struct prefix_finding *named_prefixes_finding(
     const struct named_prefixes *p, struct bytes name)
 {
@@ -227,12 +237,68 @@ const struct prefix_finding *named_prefixes_finding(
     return slot == NAMED_PREFIXES_MAX ? &none : &p->at[slot].finding;
 }
 
+/* ---- Lifetimes that the log does not have */
+
+static void note_lifetimes(
+    struct followed *f, const struct prefix_value *current, const struct reported_prefix *r)
+{
+    if (prefix6_equal(r->prefix, current->prefix) && !instant_before(r->at, f->last.at)) {
+        f->last = *r;
+    }
+}
+
+/* Without memory, the stored lifetimes apply. */
+static void publish_lifetimes(
+    struct named_prefixes *p, const struct followed *f, struct prefix_value current)
+{
+    if (prefix6_equal(f->last.prefix, current.prefix) &&
+        instant_before(current.put_at, f->last.at)) {
+        current.preferred_until = f->last.preferred_until;
+        current.valid_until = f->last.valid_until;
+        (void)prefix_table_put(&p->reported, current);
+    }
+}
+
+const struct prefix_table *named_prefixes_reported(const struct named_prefixes *p)
+{
+    return p == NULL ? NULL : &p->reported;
+}
+
+const struct prefix_value *named_prefixes_current(const struct named_prefixes *p, struct bytes name)
+{
+    const struct prefix_value *v = renumber6_value(
+        prefix_table_current(values_of(p), name),
+        replica_has_majority(replica_of(p)) ? NULL : &p->reported);
+
+    return v != NULL && instant_before(replica_cluster_time(replica_of(p)), v->preferred_until)
+               ? v
+               : NULL;
+}
+
 /* ---- Proposing */
 
+/* The next tick sees what is still missing. */
 static void on_result(struct proposal *proposal, const struct result *result)
 {
-    (void)result; /* the next tick sees what is still missing */
-    ((struct named_prefixes *)proposal->data)->is_proposing = false;
+    struct named_prefixes *p = proposal->data;
+
+    p->is_proposing = false;
+    if (p->proposed == NULL || result->index == 0) {
+        return;
+    }
+    /* STALE: this node has missed a change, which may be only the end of a lifetime. */
+    if (result->outcome != OUTCOME_STALE ||
+        instant_seconds_until(p->proposed->report.preferred_until, result->at).value == 0) {
+        p->proposed->report.prefix.length = 0;
+    }
+}
+
+static void propose(
+    struct named_prefixes *p, const struct command *c, struct prefix_request *request)
+{
+    p->proposal = (struct proposal){ .done = on_result, .data = p };
+    p->proposed = request;
+    p->is_proposing = replica_propose(replica_of(p), &p->proposal, c, PROPOSE_MS) == 0;
 }
 
 /* Counts the reachable servers with a lower id. */
@@ -303,9 +369,79 @@ static void store(
     struct command c = command_of(f, r, text);
 
     c.put_prefix.former_valid = instant_seconds_until(step->former_until, r->at);
-    p->proposal = (struct proposal){ .done = on_result, .data = p };
-    p->is_proposing = replica_propose(replica_of(p), &p->proposal, &c, PROPOSE_MS) == 0;
+    propose(p, &c, NULL);
     f->turn_at = instant_add_ms(now, TURN_MS);
+}
+
+/* ---- Commands that were not stored */
+
+bool named_prefixes_requested(
+    struct named_prefixes *p, const struct command *c, enum prefix_request_result result)
+{
+    const unsigned slot = slot_of(p, c->put_prefix.name);
+    const struct instant now = read_clock(p);
+
+    if (slot == NAMED_PREFIXES_MAX) {
+        return false;
+    }
+
+    struct followed *f = &p->at[slot];
+    const struct prefix_value *current = prefix_table_current(values_of(p), c->put_prefix.name);
+
+    f->refusal = (struct prefix_finding){ .problem = PREFIX_PROBLEM_NONE };
+    f->refused_at = now;
+    if ((result != PREFIX_REQUEST_STORED && note_refusal(p, &c->put_prefix, &f->refusal)) ||
+        result == PREFIX_REQUEST_REFUSED) {
+        return false;
+    }
+
+    const struct prefix_request request = prefix_request_of(c, values_of(p), now);
+    const struct prefix6 waiting = f->request.report.prefix;
+
+    if (current != NULL) {
+        note_lifetimes(f, current, &request.report);
+    }
+    /* A script may report the new prefix first, and then the end of the old one. */
+    if (c->put_prefix.preferred.value == 0 && waiting.length > 0 &&
+        !prefix6_equal(waiting, c->put_prefix.prefix)) {
+        return false;
+    }
+    p->proposed = p->proposed == &f->request ? NULL : p->proposed;
+    f->request =
+        result == PREFIX_REQUEST_UNSTORED ? request : (struct prefix_request){ .has_token = false };
+    return result == PREFIX_REQUEST_UNSTORED;
+}
+
+static void store_request(struct named_prefixes *p, struct followed *f, struct bytes name)
+{
+    struct prefix6 *waiting = &f->request.report.prefix;
+    const bool can_store =
+        replica_has_majority(replica_of(p)) && replica_is_caught_up(replica_of(p));
+    char text[PREFIX6_TEXT_MAX];
+
+    /* Until this node has caught up, its estimate of cluster time makes the command seem older. */
+    if (waiting->length == 0 ||
+        (can_store && prefix_request_is_superseded(&f->request, name, values_of(p)))) {
+        waiting->length = 0;
+        return;
+    }
+
+    const struct prefix_value *current = prefix_table_current(values_of(p), name);
+    const struct command c =
+        prefix_request_command(&f->request, name, store_cluster_time(p->store));
+    const bool is_current = current != NULL && prefix6_equal(current->prefix, *waiting);
+    const bool is_end = !instant_before(f->request.report.at, f->request.report.preferred_until);
+
+    if (is_current == is_end) {
+        note(
+            &f->finding,
+            PREFIX_PROBLEM_UNSTORED,
+            "%s was reported without quorum",
+            prefix6_format(*waiting, text));
+    }
+    if (can_store && !p->is_proposing) {
+        propose(p, &c, &f->request);
+    }
 }
 
 /* ---- Listening */
@@ -317,11 +453,7 @@ void named_prefixes_receive(
 
     for (unsigned i = 0; i < s->n_prefixes && index != 0; i++) {
         if (p->at[i].index == index) {
-            prefix_follower_hear(
-                &p->at[i].follower,
-                &s->prefixes[i],
-                advertisement,
-                replica_cluster_time(replica_of(p)));
+            prefix_follower_hear(&p->at[i].follower, &s->prefixes[i], advertisement, read_clock(p));
         }
     }
 }
@@ -360,7 +492,8 @@ static void solicit(
     const struct prefix_follower *follower = &f->follower;
     unsigned most = follower->is_in_doubt ? DOUBLINGS_IN_DOUBT : DOUBLINGS_MAX;
 
-    if (f->index == 0 || (!follower->is_in_doubt && follower->chosen.length > 0)) {
+    if (f->index == 0 ||
+        (!follower->is_in_doubt && !follower->may_be_dead && follower->chosen.length > 0)) {
         f->n_solicited = 0;
         return;
     }
@@ -382,8 +515,8 @@ static void follow(
     const struct named_prefix *named,
     struct instant now)
 {
-    const struct prefix_table *values = network_map_prefixes(store_map(p->store));
-    const struct prefix_value *current = prefix_follower_current(values, named->name, now);
+    const struct prefix_table *values = values_of(p);
+    const struct prefix_value *current = prefix_table_current(values, named->name);
     struct prefix_finding unused = { .problem = PREFIX_PROBLEM_NONE };
 
     for (unsigned i = 0; i < f->follower.n; i++) {
@@ -393,12 +526,17 @@ static void follow(
 
     const struct follow_step step = prefix_follower_step(&f->follower, named, values, now);
 
-    if (instant_before(instant_add_ms(f->requested_at, REQUEST_KEPT_MS), now) ||
-        (current != NULL && instant_before(f->requested_at, current->put_at))) {
-        f->failed_request.problem = PREFIX_PROBLEM_NONE;
+    if (instant_before(instant_add_ms(f->refused_at, REFUSAL_KEPT_MS), now) ||
+        (current != NULL && instant_before(f->refused_at, current->put_at))) {
+        f->refusal.problem = PREFIX_PROBLEM_NONE;
     }
-    f->finding = f->failed_request;
-    if (current == NULL) {
+    f->finding = f->refusal;
+    store_request(p, f, named->name);
+    if (current != NULL) {
+        note_lifetimes(f, current, &step.current);
+        publish_lifetimes(p, f, *current);
+    }
+    if (f->follower.stored.length == 0 && named_prefixes_current(p, named->name) == NULL) {
         note_unset(f, named, now);
     }
     note_step(f, &step);
@@ -411,8 +549,9 @@ static void follow(
 void named_prefixes_tick(struct named_prefixes *p, const struct links6 *links)
 {
     const struct settings *s = network_map_settings(store_map(p->store));
-    struct instant now = replica_cluster_time(replica_of(p));
+    struct instant now = read_clock(p);
 
+    p->reported.n = 0;
     for (unsigned i = 0; i < s->n_prefixes; i++) {
         unsigned link = attach(&p->at[i], &s->prefixes[i], links);
 

@@ -7,13 +7,15 @@
 
 /*
  * Keeps the values of named prefixes up to date: proposes what their routers advertise on this
- * node's links, and reports what keeps a value out of the log. For the loop thread only.
+ * node's links and what commands could not store, and reports what keeps a value out of the log.
+ * For the loop thread only.
  */
 struct named_prefixes;
 
 struct named_prefixes_ops {
     void *data;
     struct replica *(*replica)(void *data);
+    struct instant (*monotonic)(void *data);
     bool (*solicit)(void *data, unsigned link); /* sends an RS; false: retry later */
 };
 
@@ -52,10 +54,24 @@ void named_prefixes_receive(
 /* Call it a few times a second. */
 void named_prefixes_tick(struct named_prefixes *p, const struct links6 *links);
 
-/* Records whether a request to the API has stored @put. Nobody reads the errors of a router's
- * script, so a failure is reported until the prefix is set, or for a day. */
-void named_prefixes_requested(
-    struct named_prefixes *p, const struct put_prefix_command *put, bool is_stored);
+enum prefix_request_result {
+    PREFIX_REQUEST_STORED,
+    PREFIX_REQUEST_REFUSED,
+    PREFIX_REQUEST_UNSTORED, /* there was no quorum, or no result in time */
+};
+
+/* Records the @result of the PutPrefix @c from the API. Nobody reads the errors of a router's
+ * script, so a refusal is reported until the prefix is set, or for a day. Returns true if @c is
+ * kept, to be stored when there is quorum. */
+bool named_prefixes_requested(
+    struct named_prefixes *p, const struct command *c, enum prefix_request_result result);
+
+/* Returns the table for renumber6_value(), or NULL if @p is NULL. */
+const struct prefix_table *named_prefixes_reported(const struct named_prefixes *p);
+
+/* Returns the preferred value of @name with the lifetimes that this node goes by, or NULL. */
+const struct prefix_value *named_prefixes_current(
+    const struct named_prefixes *p, struct bytes name);
 
 /* Returns what is wrong with the prefix @name; never NULL. */
 const struct prefix_finding *named_prefixes_finding(

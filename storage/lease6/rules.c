@@ -410,12 +410,14 @@ static enum outcome check_ending(const struct claim *c, struct verdict6 *v)
                : OUTCOME_DONE;
 }
 
-/* The origin may have missed that the lifetime of the prefix was shortened (RFC 9096 3.3). */
+/* The origin may have missed that the lifetime of the prefix was shortened (RFC 9096 3.3). An item
+ * without a lease time is a question of the policy, which has yet to choose one. */
 static bool outlasts_prefix(const struct lease6_context *g, const struct bind6_item *item)
 {
     const struct prefix_value *v = prefix_table_around(network_map_prefixes(g->map), item->prefix);
 
-    return v != NULL && instant_before(v->valid_until, instant_add_seconds(g->now, item->lease));
+    return v != NULL && item->lease.value > 0 &&
+           instant_before(v->valid_until, instant_add_seconds(g->now, item->lease));
 }
 
 enum outcome rules6_check_bind(

@@ -8,7 +8,11 @@
 /* Applies the changes of named prefixes: by PutPrefix, by new settings, and by time. None of them
  * changes a lease, so their cost does not depend on the number of leases. */
 
-enum { FORMER_VALUES_MAX = 64 }; /* of one name */
+enum {
+    FORMER_VALUES_MAX = 64, /* of one name */
+    LATE_MS = 2000,         /* with quorum, an entry follows the end of a lifetime sooner */
+    GRACE_MS = 15000,       /* enough to catch up, and to solicit a router twice */
+};
 
 /* ---- Events */
 
@@ -150,8 +154,25 @@ int apply_prefix_settings(const struct apply_context *a, const struct prefix_tab
     return r;
 }
 
+/* A value that ran out while the log stood still may have been repeated to a node without quorum.
+ * So it stays current for GRACE_MS from `put_at`: its loans are recorded, and its routes and DNS
+ * names stay. It gets no new lease meanwhile, because its lifetimes are unchanged. */
+static bool is_in_grace(const struct prefix_value *v)
+{
+    return v->state == PREFIX_CURRENT && instant_before(v->preferred_until, v->put_at);
+}
+
+static bool begins_grace(const struct apply_context *a, const struct prefix_value *v)
+{
+    return a->level >= LEVEL_OF_PREFIX_GRACE && v->state == PREFIX_CURRENT &&
+           instant_before(instant_add_ms(v->preferred_until, LATE_MS), a->now);
+}
+
 static bool is_due(const struct store *s, const struct prefix_value *v, struct instant now)
 {
+    if (is_in_grace(v)) {
+        return !instant_before(now, instant_add_ms(v->put_at, GRACE_MS));
+    }
     return v->state != PREFIX_ENDED &&
            (prefix_value_state_at(v, now) > v->state || wall_passed(&s->wall, v->put_at) > 0);
 }
@@ -185,10 +206,14 @@ int apply_prefix_times(const struct apply_context *a)
         const int64_t outage_ms = wall_passed(&a->s->wall, v->put_at); /* the lifetimes ran on */
 
         if (is_due(a->s, v, a->now)) {
+            const bool had_grace = is_in_grace(v);
+
             v->preferred_until = instant_add_ms(v->preferred_until, -outage_ms);
             v->valid_until = instant_add_ms(v->valid_until, -outage_ms);
             v->put_at = a->now;
-            prefix_rules_advance(v, a->now);
+            if (had_grace || !begins_grace(a, v)) {
+                prefix_rules_advance(v, a->now);
+            }
         }
     }
     r = r == 0 ? renumber(&of_expiry, &next) : r;

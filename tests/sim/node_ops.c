@@ -7,6 +7,7 @@
 #include "sim/machine.h"
 #include "sim/members.h"
 #include "sim/node_parts.h"
+#include "sim/renumber.h"
 #include "sim/upgrade.h"
 #include "sim/witness.h"
 #include "storage/settings/network6.h"
@@ -265,6 +266,11 @@ static struct ip4 op_local_in(void *data, const struct arrival *arrival, struct 
     return IP4_ANY;
 }
 
+static const struct prefix_table *op_reported_prefixes(void *data)
+{
+    return renumber_reported(((struct node *)data)->number);
+}
+
 struct exchange_ops node_exchange_ops(struct node *n)
 {
     return (struct exchange_ops){
@@ -276,5 +282,6 @@ struct exchange_ops node_exchange_ops(struct node *n)
         .probe6 = op_probe6,
         .cancel_probe = op_cancel_probe,
         .local_in = op_local_in,
+        .reported_prefixes = op_reported_prefixes,
     };
 }

@@ -20,7 +20,9 @@ static struct {
     uint32_t written;
     unsigned current, n_changes;
     struct instant preferred_until[VALUES];
-    struct instant valid_until[VALUES]; /* the latest so far */
+    struct instant valid_until[VALUES];              /* the latest so far */
+    struct prefix_value repeated[SIM_NODES_MAX + 1]; /* by node */
+    struct prefix_table reported[SIM_NODES_MAX + 1];
 } run;
 
 void renumber_switch_on(void)
@@ -134,12 +136,42 @@ static void provide(struct world *w, struct node *n)
     node_propose(n, &c);
 }
 
+static void repeat(const struct world *w, unsigned number)
+{
+    struct node *n = w->nodes[number];
+    const struct prefix_value *current =
+        prefix_table_current(network_map_prefixes(store_map(node_store(n))), bytes_of_text("isp"));
+    const struct instant end = instant_add_seconds(
+        replica_cluster_time(node_replica(n)), (struct seconds){ 2 * w->lease_s });
+    struct prefix_value *v = &run.repeated[number];
+
+    if (current != NULL) {
+        struct instant *latest = &run.valid_until[index_of(current->prefix)];
+
+        *v = *current;
+        v->preferred_until = instant_max(v->preferred_until, end);
+        v->valid_until = instant_max(v->valid_until, end);
+        *latest = instant_max(*latest, end);
+        run.reported[number] = (struct prefix_table){ .n = 1, .at = v };
+    }
+}
+
+const struct prefix_table *renumber_reported(unsigned number)
+{
+    return &run.reported[number];
+}
+
 static void act(struct world *w, unsigned a, unsigned b)
 {
     struct node *n = w->nodes[1 + random_below(&chance, w->n_nodes)];
 
     if (node_is_alive(n) && network_map_settings(store_map(node_store(n)))->n_prefixes > 0) {
         provide(w, n);
+    }
+    for (unsigned i = 1; i <= w->n_nodes && w->seed % 2 == 1; i++) {
+        if (node_is_alive(w->nodes[i]) && node_alone_at(w->nodes[i]) != 0) {
+            repeat(w, i);
+        }
     }
     world_after(w, world_ms(w, ACT_MS), act, a, b);
 }

@@ -9,7 +9,8 @@
  * The option --renumber: what --ipv6 has in 2001:db8::/32 lies in a named prefix instead.
  *
  * A simulated provider gives that one of three values, so that they often return. It also
- * refreshes, shortens and withdraws them, lets them run out, and sends wrong ones. Without the
+ * refreshes, shortens and withdraws them, lets them run out, and sends wrong ones. With an odd
+ * seed, a node without quorum hears its value repeated, whatever the others store. Without the
  * option this module does nothing, and draws no random numbers.
  */
 void renumber_switch_on(void); /* for all seeds */
@@ -37,7 +38,10 @@ bool renumber_note(const struct store *s);
 /* Returns true if a node may refuse @p at @now, because its value is not preferred for long. */
 bool renumber_excuses(struct prefix6 p, struct instant now);
 
-/* Fails if a lease of @p until @end outlasts every lifetime that the log has had for its value. */
+/* Returns the lifetimes that the router has repeated to the node @number while that was alone. */
+const struct prefix_table *renumber_reported(unsigned number);
+
+/* Fails if a lease of @p until @end outlasts every lifetime that its value was given. */
 void renumber_check_lease(struct prefix6 p, struct instant end);
 
 #endif

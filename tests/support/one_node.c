@@ -35,6 +35,11 @@ static void send_reply6(
     send_reply(data, arrival, &(struct route){ .kind = ROUTE_BROADCAST }, reply);
 }
 
+static const struct prefix_table *reported_prefixes(void *data)
+{
+    return ((struct one_node *)data)->reported;
+}
+
 static bool is_own6(void *data, struct ip6 address)
 {
     return ip6_equal(((const struct one_node *)data)->own6, address);
@@ -247,6 +252,7 @@ int one_node_restart(struct one_node *o)
         .local_in = local_in,
         .send6 = send_reply6,
         .is_own6 = is_own6,
+        .reported_prefixes = reported_prefixes,
     };
     struct proposer_ops proposer = {
         .data = o,

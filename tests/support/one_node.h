@@ -41,6 +41,8 @@ struct one_node {
     unsigned n_probes;       /* waiting for one_node_probed() */
     struct probe *probes[PROBES_MAX];
 
+    const struct prefix_table *reported; /* see renumber6_value() */
+
     bool has_peers;    /* addresses must be claimed from the other nodes */
     unsigned n_claims; /* waiting for one_node_claimed() */
     struct claim *claims[PROBES_MAX];

@@ -17,15 +17,15 @@ class Radvd:
         self.address = lab.link_local(self.namespace, "eth0")
         lab.set_ipv6(self.namespace, "all/forwarding", 1)
 
-    def advertise(self, *prefixes, deprecated=None):
+    def advertise(self, *prefixes, deprecated=None, options="", lifetime=600):
         """Like a router after a power cut, it does not withdraw its earlier prefixes by itself."""
         self.stop()
         files = os.path.join(self.lab.folder, self.namespace)
-        inside = "".join(f"prefix {p} {{ AdvAutonomous off; }}; " for p in prefixes)
+        inside = "".join(f"prefix {p} {{ AdvAutonomous off; {options} }}; " for p in prefixes)
         if deprecated:
             inside += f"prefix {deprecated} {{ AdvAutonomous off; AdvPreferredLifetime 0; AdvValidLifetime 7200; }};"
         with open(os.open(f"{files}.conf", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as f:
-            f.write("interface eth0 { AdvSendAdvert on; AdvManagedFlag on; AdvDefaultLifetime 600; "
+            f.write(f"interface eth0 {{ AdvSendAdvert on; AdvManagedFlag on; AdvDefaultLifetime {lifetime}; "
                     f"MinRtrAdvInterval 3; MaxRtrAdvInterval 4; {inside} }};\n")
         self.process = self.lab.spawn(self.namespace, *unpacked("radvd"), "-n", "-m", "stderr", "-C", f"{files}.conf",
                                       "-p", f"{files}.{len(self.lab.processes)}.pid")

@@ -111,5 +111,15 @@ def test_a_change_without_quorum_waits(lab):
         reports(lab.node, "told", "unstored", "2001:db8:72::/56")
         becomes(lab, "late", "2001:db8:60::/64")
     becomes(lab, "late", "2001:db8:61::/64")
-    assert answers(lab.nodes[2], "2001:db8:72::/56", 200)
+    becomes(lab, "told", "2001:db8:72::/56")
     assert is_well(lab.node, "late") and is_well(lab.node, "told")
+
+
+def test_a_command_that_waits_undoes_no_later_one(lab):
+    with cut_off(lab, lab.node, ("peers",)):
+        assert wait_for(lambda: status(lab.node).get("majority") is False, interval=0.1)
+        assert answers(lab.node, "2001:db8:73::/56", 503)
+        reports(lab.node, "told", "unstored", "2001:db8:73::/56")
+        assert answers(lab.nodes[2], "2001:db8:74::/56", 200)
+    assert is_well(lab.node, "told")
+    becomes(lab, "told", "2001:db8:74::/56")

@@ -56,6 +56,7 @@ def test_the_command_sets_deprecates_and_withdraws_a_value(lab):
     assert wait_for(lambda: named(lab.node, "isp").get("deprecated") == ["2001:db8:100::/56"])
     lab.node.ctl(*words, "--valid", "0")
     assert wait_for(lambda: named(lab.node, "isp").get("deprecated") == [])
+    assert lab.node.ctl(*words, "--valid", "0").startswith("unchanged (")
 
 
 def test_the_token_sets_a_prefix_and_may_do_nothing_else(lab):
@@ -82,7 +83,7 @@ def recipe(client, heading, name):
     with open(os.path.join(ROOT, "docs/PREFIXES.md")) as f:
         text = re.search(rf"# {heading}\n.*?```sh\n(.*?)```", f.read(), re.S)[1]
     text = text.replace("/etc/leasehold", client.folder).replace("192.168.1.2 192.168.1.3 192.168.1.4", f"127.0.0.1 {LAN}.1")
-    path = client.write(name, text.replace("lan0", "down0"))
+    path = client.write(name, text.replace("lan0", "down0").replace("/var/run", client.folder))
     os.chmod(path, 0o755)
     return path
 
@@ -101,7 +102,7 @@ def test_the_recipe_reports_what_the_provider_delegates(lab, kind, number):
         lab.plug(router.namespace, "lan0", "lan", f"{LAN}.25{number}/24")
         shutil.copy(lab.node.pem, os.path.join(router.folder, "ca.pem"))
         router.write("prefix-token", lab.token + "\n")
-        recipe(router, "From a script", "set-prefix")
+        script = recipe(router, "From a script", "set-prefix")
         cron = recipe(router, "systemd-networkd", "cron")
 
         def value():
@@ -114,13 +115,21 @@ def test_the_recipe_reports_what_the_provider_delegates(lab, kind, number):
                 router.start()
             assert wait_for(lambda p=prefix: value() == p, 3 * PATIENCE_S, 1), router.log_text()[-4000:]
             assert wait_for(lambda: named(lab.node, "isp").get("valid_until"))
+        provider.nodes[1].kill()  # no renewal reports it again
+        lab.node.ctl("prefix", "set", "isp", "2001:db8:999::/56")
+        run("ip", "netns", "exec", router.namespace, "env", "no_proxy=*", script)
+        becomes(lab, "isp", prefix)
+        assert named(lab.node, "isp")["valid_until"]
+
+
+def init_on(host, folder):
+    return ["ip", "netns", "exec", host, LEASEHOLD, "init", "--force", "--folder", folder, *(
+        "--interface eth0 --nodes 10.9.0.1 --subnet 10.9.0.0/24 --pool 10.9.0.9 --router none --dns none --names no "
+        "--notify no --web no --backup no").split()]
 
 
 def test_init_offers_the_prefix_that_it_hears(lab, tmp_path):
-    host = lab.add_client("new", "02:00:00:00:61:02")
-    init = ["ip", "netns", "exec", host, LEASEHOLD, "init", "--force", "--folder", tmp_path, *(
-        "--interface eth0 --nodes 10.9.0.1 --subnet 10.9.0.0/24 --pool 10.9.0.9 --router none --dns none --names no "
-        "--notify no --web no --backup no").split()]
+    init = init_on(lab.add_client("new", "02:00:00:00:61:02"), tmp_path)
 
     def follows(*words, to=subprocess.DEVNULL):
         """None if init fails."""
@@ -134,6 +143,25 @@ def test_init_offers_the_prefix_that_it_hears(lab, tmp_path):
     terminal, inner = pty.openpty()
     os.write(terminal, b"perhaps\n\n")
     assert wait_for(lambda: follows(to=inner)) and f"advertises {HEARD}" in os.read(terminal, 65536).decode()
+    os.close(terminal)
+    os.close(inner)
+
+
+def test_init_does_not_suggest_the_prefix_of_a_thread_border_router(lab, tmp_path):
+    host, speaker = lab.add_client("beside", "02:00:00:00:61:03"), Radvd(lab, 2)
+    speaker.advertise("fd5a:2::/64", lifetime=0)
+    lab.link_local(host, "eth0")
+    for address in "fd5a:1::9/64", "fd5a:2::9/64":
+        lab.ip(host, "address", "add", address, "dev", "eth0", "nodad", "valid_lft", "900", "preferred_lft", "900")
+    terminal, inner = pty.openpty()
+
+    def suggested():
+        os.write(terminal, b"\n")
+        subprocess.run([*init_on(host, tmp_path), "--router6", "no"], stdin=inner, stdout=inner, check=True, timeout=PATIENCE_S)
+        os.read(terminal, 65536)
+        return re.findall(r"fd5a:\d::/64", (tmp_path / "node-1/network.yaml").read_text())
+    assert wait_for(suggested) == ["fd5a:1::/64"]  # radvd may answer too late for one try
+    speaker.stop()
     os.close(terminal)
     os.close(inner)
 

@@ -18,7 +18,9 @@ struct wish {
     char name[PREFIX_NAME_MAX + 2]; /* a longer one, cut to this, matches none */
     struct prefix6 prefix;
     struct seconds valid, preferred;
-    bool is_stored;
+    char author[HTTP_AUTHOR_MAX];
+    enum prefix_request_result result;
+    bool is_kept; /* until there is quorum */
 };
 
 static struct put_prefix_command put_of(const struct wish *w)
@@ -51,15 +53,23 @@ static void explain(struct call *call, const struct admin_sources *sources)
 static bool is_news(const struct wish *w, const struct admin_sources *sources)
 {
     const struct instant now = replica_cluster_time(sources->replica);
-    const struct prefix_value *current = prefix_follower_current(
-        network_map_prefixes(store_map(sources->store)), bytes_of_text(w->name), now);
+    const struct prefix_value *known =
+        prefix_table_around(network_map_prefixes(store_map(sources->store)), w->prefix);
     const struct reported_prefix report = {
         .prefix = w->prefix,
         .preferred_until = instant_add_seconds(now, w->preferred),
         .valid_until = instant_add_seconds(now, w->valid),
     };
 
-    return prefix_follower_is_news(current, &report, GAIN_PART, now);
+    if (known == NULL || (known->state == PREFIX_CURRENT) != (w->preferred.value > 0)) {
+        return true;
+    }
+
+    struct prefix_value rest = *known; /* a script also repeats lifetimes that have reached 0 */
+
+    rest.preferred_until = instant_max(rest.preferred_until, now);
+    rest.valid_until = instant_max(rest.valid_until, now);
+    return prefix_follower_is_news(&rest, &report, GAIN_PART, now);
 }
 
 static bool prepare(struct call *call, const struct admin_sources *sources)
@@ -90,12 +100,16 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 
 static bool record_result(struct call *call, const struct admin_sources *sources)
 {
-    const struct wish *w = call->input;
-    const struct put_prefix_command put = put_of(w);
+    struct wish *w = call->input;
+    const struct command c = {
+        .kind = COMMAND_PUT_PREFIX,
+        .author = bytes_of_text(w->author),
+        .token = bytes_of(call->token, call->has_token ? sizeof call->token : 0),
+        .put_prefix = put_of(w),
+    };
 
-    if (sources->named_prefixes != NULL) {
-        named_prefixes_requested(sources->named_prefixes, &put, w->is_stored);
-    }
+    w->is_kept = sources->named_prefixes != NULL &&
+                 named_prefixes_requested(sources->named_prefixes, &c, w->result);
     return false;
 }
 
@@ -137,12 +151,39 @@ static const char *read_wish(const json_t *body, struct wish *w)
     return w->preferred.value > w->valid.value ? "preferred: expected at most valid" : NULL;
 }
 
+/* A value that is only kept remains an error, so that a script also tries the other nodes. */
+static void record(const struct http_request *request, struct wish *w, struct http_answer *answer)
+{
+    static const struct call_task task = { record_result, NULL };
+    const bool is_unstored = answer->status == MHD_HTTP_SERVICE_UNAVAILABLE ||
+                             answer->status == MHD_HTTP_GATEWAY_TIMEOUT;
+    struct http_answer unused = { .body = NULL };
+
+    (void)http_author(request, w->author);
+    w->result = answer->status == MHD_HTTP_OK ? PREFIX_REQUEST_STORED
+                : is_unstored                 ? PREFIX_REQUEST_UNSTORED
+                                              : PREFIX_REQUEST_REFUSED;
+
+    struct call *call = handler_read(request, &task, w, sizeof *w, &unused);
+
+    if (call != NULL && ((const struct wish *)call->input)->is_kept) {
+        free(answer->body);
+        http_problem(
+            answer,
+            answer->status,
+            "no quorum, or no result in time: this node keeps the value, and stores it as soon as "
+            "it can",
+            NULL);
+    }
+    (void)call_free(call);
+    free(unused.body);
+}
+
 void api_set_prefix(const struct http_request *request, struct http_answer *answer)
 {
-    static const struct call_task change = { prepare, explain }, record = { record_result, NULL };
-    struct wish w = { .is_stored = false };
+    static const struct call_task change = { prepare, explain };
+    struct wish w = { .is_kept = false };
     const char *mistake = read_wish(request->object, &w);
-    struct http_answer unused = { .body = NULL };
 
     if (mistake != NULL) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, mistake, NULL);
@@ -161,7 +202,5 @@ void api_set_prefix(const struct http_request *request, struct http_answer *answ
     call->input = input;
     call->task = &change;
     handler_answer_change(request, answer, call);
-    w.is_stored = answer->status == MHD_HTTP_OK;
-    (void)call_free(handler_read(request, &record, &w, sizeof w, &unused));
-    free(unused.body);
+    record(request, &w, answer);
 }

@@ -5,7 +5,10 @@
 #include "base/strbuf.h"
 #include "server/admin/status/advice.h"
 #include "server/admin/status/verdict_nodes.h"
+#include "server/policy/v6/renumber6.h"
+#include "server/routes/named_prefixes.h"
 #include "storage/lease/hold.h"
+#include "storage/settings/named_prefix.h"
 #include "storage/store6.h"
 
 enum {
@@ -18,15 +21,38 @@ enum {
 
 /* ---- The forecast */
 
-static void add_loss(struct outage_losses *l, struct instant at, bool is_first)
+static struct instant earlier(struct instant a, struct instant b)
 {
-    l->first = is_first || instant_before(at, l->first) ? at : l->first;
-    l->last = instant_max(l->last, at);
+    return instant_before(a, b) ? a : b;
 }
 
-static void count_lease(
-    struct outage_forecast *f, const struct store *s, const struct lease_period *t)
+static void add_loss(struct instant *first, struct instant *last, struct instant at)
 {
+    *first = first->ms == 0 ? at : earlier(*first, at);
+    *last = instant_max(*last, at);
+}
+
+/* Returns NULL unless @v is the current value of a named prefix. */
+static struct outage_prefix *prefix_of(
+    struct outage_forecast *f, const struct store *s, const struct prefix_value *v)
+{
+    const struct settings *settings = network_map_settings(store_map(s));
+    const struct named_prefix *named = v != NULL && v->state == PREFIX_CURRENT
+                                           ? named_prefix_by_name(settings, bytes_of_text(v->name))
+                                           : NULL;
+
+    return named == NULL ? NULL : &f->prefixes[named - settings->prefixes];
+}
+
+/* @v is the prefix with a lifetime around the lease, or NULL. */
+static void count_lease(
+    struct outage_forecast *f,
+    const struct store *s,
+    const struct lease_period *t,
+    const struct prefix_value *v)
+{
+    struct outage_prefix *named = prefix_of(f, s, v);
+    const struct instant end = v != NULL && named == NULL ? v->valid_until : INSTANT_NEVER;
     const struct headroom_facts facts = { .is_known = true,
                                           .since = f->since,
                                           .is_signed_on = f->is_signed_on,
@@ -42,6 +68,9 @@ static void count_lease(
         if (f->reserved_until.ms == 0 || instant_before(until, f->reserved_until)) {
             f->reserved_until = until;
         }
+        if (named != NULL) {
+            named->has_reserved = true;
+        }
     }
     if (t->state != LEASE_BOUND || instant_is_never(t->expires_at) ||
         !instant_before(instant_add_ms(store_cluster_time(s), passed_ms), t->expires_at)) {
@@ -52,8 +81,11 @@ static void count_lease(
         instant_add_ms(headroom_last_expiry(&facts, t), lease_period_is_marked(t) ? 0 : -passed_ms);
     const struct instant not_renewed = instant_add_ms(t->expires_at, -passed_ms);
 
-    add_loss(&f->if_renewed, wall_of(wall, renewed), f->n_leases == 0);
-    add_loss(&f->if_not_renewed, wall_of(wall, not_renewed), f->n_leases == 0);
+    add_loss(
+        &f->if_renewed.first,
+        named == NULL ? &f->if_renewed.last : &named->last,
+        wall_of(wall, earlier(renewed, end)));
+    add_loss(&f->if_not_renewed.first, &f->if_not_renewed.last, wall_of(wall, not_renewed));
     f->n_leases++;
 }
 
@@ -78,17 +110,45 @@ bool outage_forecast_step(
     const uint64_t end = f->cursor + n_slots < n ? f->cursor + n_slots : n;
 
     while (lease_table_next_slot(store_leases(s), &f->cursor, end, &lease)) {
-        count_lease(f, s, &lease.period);
+        count_lease(f, s, &lease.period, NULL);
     }
     if (end > n4) {
         uint64_t at = f->cursor - n4;
 
         while (lease6_table_next_slot(store6_leases(s), &at, end - n4, &lease6)) {
-            count_lease(f, s, &lease6.period);
+            const struct prefix_value *v =
+                prefix_table_around(network_map_prefixes(store_map(s)), lease6.prefix);
+
+            if (v == NULL || v->state != PREFIX_ENDED) {
+                count_lease(f, s, &lease6.period, v);
+            }
         }
     }
     f->cursor = end;
     return end == n;
+}
+
+const char *outage_forecast_limit(
+    struct outage_forecast *f, const struct store *s, const struct prefix_table *reported)
+{
+    const struct prefix_table *values = network_map_prefixes(store_map(s));
+    const char *name = NULL;
+
+    for (unsigned i = 0; i < values->n; i++) {
+        const struct prefix_value *v = renumber6_value(&values->at[i], reported);
+        const struct outage_prefix *p = prefix_of(f, s, v);
+        const struct instant end = wall_of(store_wall(s), v->valid_until);
+
+        if (p != NULL && p->last.ms != 0) {
+            name = instant_before(end, f->if_renewed.first) ? v->name : name;
+            add_loss(&f->if_renewed.first, &f->if_renewed.last, earlier(p->last, end));
+        }
+        if (p != NULL && p->has_reserved) {
+            f->reserved_until =
+                earlier(f->reserved_until, wall_of(store_wall(s), v->preferred_until));
+        }
+    }
+    return name;
 }
 
 void outage_tick(const struct admin_sources *sources)
@@ -115,7 +175,6 @@ static bool hears_clients(const struct status *status)
 
 void outage_collect(const struct admin_sources *sources, struct arena *arena, struct status *status)
 {
-    struct outage_forecast *f = sources->forecast;
     struct serving_view view = { .n = 0 };
 
     if (status->majority || status->starting) {
@@ -125,14 +184,22 @@ void outage_collect(const struct admin_sources *sources, struct arena *arena, st
     status->outage.renews = view.knows_holds && hears_clients(status);
     status->outage.serves = status->outage.renews && view.is_signed_on && status->holds.serve.n > 0;
     status->outage.restarted = !view.knows_holds && status->is_voter;
-    if (!outage_forecast_step(f, sources->store, &view, STEP_SLOTS)) {
+    if (!outage_forecast_step(sources->forecast, sources->store, &view, STEP_SLOTS)) {
         return;
     }
-    status->outage.reserved_until_ms = status->outage.serves ? f->reserved_until.ms : 0;
-    if (f->n_leases > 0) {
-        const struct outage_losses *l = status->outage.renews ? &f->if_renewed : &f->if_not_renewed;
 
-        status->outage.leases = (long long)f->n_leases;
+    struct outage_forecast f = *sources->forecast;
+    const char *prefix =
+        outage_forecast_limit(&f, sources->store, named_prefixes_reported(sources->named_prefixes));
+
+    if (prefix != NULL && status->outage.renews) {
+        status->outage.limiting_prefix = status_text(arena, bytes_of_text(prefix));
+    }
+    status->outage.reserved_until_ms = status->outage.serves ? f.reserved_until.ms : 0;
+    if (f.n_leases > 0) {
+        const struct outage_losses *l = status->outage.renews ? &f.if_renewed : &f.if_not_renewed;
+
+        status->outage.leases = (long long)f.n_leases;
         status->outage.first_loss = status_instant(arena, l->first);
         status->outage.first_loss_ms = l->first.ms;
         status->outage.last_loss = status_instant(arena, l->last);
@@ -165,7 +232,7 @@ const char *outage_sentence(const struct status *status, struct arena *arena, st
     if (o->leases > 0 && o->first_loss_ms <= now.ms) {
         strbuf_printf(&t, "; leases have begun to run out");
     } else if (o->leases > 0) {
-        strbuf_printf(&t, "; leases last until ");
+        strbuf_printf(&t, "; leases last %suntil ", o->limiting_prefix == NULL ? "" : "at least ");
         advice_put_time(&t, o->first_loss_ms, now.ms);
     }
     return status_print(arena, "%s.", buffer);
@@ -215,6 +282,13 @@ static void put_losses(struct strbuf *t, const struct status_outage *o, struct i
     }
     strbuf_printf(
         t, "%s.", o->renews ? "" : ", or later if a node has renewed leases without quorum");
+    if (o->limiting_prefix != NULL) {
+        strbuf_printf(
+            t,
+            " The lifetime of the IPv6 prefix %s sets that limit, which moves each time its router "
+            "or script extends it.",
+            o->limiting_prefix);
+    }
 }
 
 static void put_service(struct strbuf *t, const struct status *status)

@@ -10,6 +10,12 @@ struct outage_losses {
     struct instant first, last; /* wall time at which the first and the last lease run out */
 };
 
+/* The rows in the current value of a named prefix, whose lifetimes can move during the outage. */
+struct outage_prefix {
+    struct instant last; /* as `if_renewed.last`, by the holds alone; 0: there is no lease */
+    bool has_reserved;
+};
+
 /* A scan of all leases, in steps. Without quorum they do not change, so one scan serves for the
  * whole outage. Zero-initialise. */
 struct outage_forecast {
@@ -20,6 +26,7 @@ struct outage_forecast {
     uint64_t n_leases;    /* that were running at the last log entry, and are finite */
     struct outage_losses if_renewed, if_not_renewed; /* by this node */
     struct instant reserved_until; /* wall time of the first end of a standing hold; 0: none */
+    struct outage_prefix prefixes[NAMED_PREFIXES_MAX]; /* in the order of the settings */
 };
 
 /* Scans the next @n_slots slots of the lease tables, from the first if @s or @view has changed.
@@ -29,6 +36,11 @@ bool outage_forecast_step(
     const struct store *s,
     const struct serving_view *view,
     uint64_t n_slots);
+
+/* Finishes @f, a copy of a complete scan, with the present lifetimes of the named prefixes
+ * (@reported is for renumber6_value()). Returns the name that causes the first loss, or NULL. */
+const char *outage_forecast_limit(
+    struct outage_forecast *f, const struct store *s, const struct prefix_table *reported);
 
 /* Advances the forecast while the node has no quorum. Call it on the loop, several times a
  * second. */

@@ -18,13 +18,14 @@ static void collect_values(
 {
     const struct prefix_table *values = network_map_prefixes(store_map(sources->store));
     const struct instant now = replica_cluster_time(sources->replica);
-    const struct prefix_value *current = prefix_follower_current(values, name, now);
+    const struct prefix_value *current = named_prefixes_current(sources->named_prefixes, name);
     char text[PREFIX6_TEXT_MAX];
 
     for (unsigned i = 0; i < values->n; i++) {
         const struct prefix_value *v = &values->at[i];
+        const bool is_current = current != NULL && v->state == PREFIX_CURRENT;
 
-        if (v != current && prefix_value_is_of(v, name) && instant_before(now, v->valid_until)) {
+        if (!is_current && prefix_value_is_of(v, name) && instant_before(now, v->valid_until)) {
             status_add(arena, &p->deprecated, bytes_of_text(prefix6_format(v->prefix, text)));
         }
     }

@@ -4,6 +4,7 @@
 
 enum {
     SLACK_MS = 3000, /* lifetimes that count down are rounded, and arrive a little late */
+    COUNTDOWN_MS = 2 * SLACK_MS, /* by then, a fixed lifetime has moved its end */
     HALF = 2,
 };
 
@@ -23,7 +24,77 @@ static bool has_passed(struct instant since, int64_t ms, struct instant now)
     return !instant_before(now, instant_add_ms(since, ms));
 }
 
+static bool is_shorter(struct instant reported, struct instant stored)
+{
+    return instant_before(instant_add_ms(reported, SLACK_MS), stored);
+}
+
 /* ---- What the routers have said */
+
+void reported_prefix_shift(struct reported_prefix *r, int64_t ms)
+{
+    struct instant *const times[] = {
+        &r->at,
+        &r->preferred_until,
+        &r->valid_until,
+        &r->trend.first_at,
+        &r->trend.renewed_at,
+        &r->trend.end,
+        &r->trend.end_since,
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(times) && is_some(r); i++) {
+        *times[i] = instant_add_ms(*times[i], ms);
+    }
+}
+
+void prefix_follower_shift(struct prefix_follower *f, int64_t ms)
+{
+    for (unsigned i = 0; i < f->n; i++) {
+        reported_prefix_shift(&f->heard[i], ms);
+    }
+    for (unsigned i = 0; i < FOLLOW_FLAPS; i++) {
+        f->changes[i] = instant_add_ms(f->changes[i], ms);
+    }
+    reported_prefix_shift(&f->ignored, ms);
+    f->doubt_since = instant_add_ms(f->doubt_since, ms);
+}
+
+/* Returns the report by which @router prefers @prefix, or NULL. */
+static const struct reported_prefix *preference(
+    const struct prefix_follower *f, struct ip6 router, struct prefix6 prefix, struct instant now)
+{
+    for (const struct reported_prefix *r = f->heard; r < f->heard + f->n; r++) {
+        if (ip6_equal(r->router, router) && prefix6_equal(r->prefix, prefix) &&
+            is_preferred(r, now)) {
+            return r;
+        }
+    }
+    return NULL;
+}
+
+/* Compares the new report @r with what its router has said before. */
+static struct prefix_trend trend_of(
+    const struct prefix_follower *f, const struct reported_prefix *r)
+{
+    const struct reported_prefix *before = preference(f, r->router, r->prefix, r->at);
+    struct prefix_trend t =
+        before != NULL ? before->trend : (struct prefix_trend){ .first_at = r->at };
+    const bool is_renewed = before == NULL || instant_is_never(r->preferred_until) ||
+                            is_shorter(t.end, r->preferred_until);
+
+    for (unsigned i = 0; i < f->n && before == NULL; i++) {
+        t.is_newcomer = t.is_newcomer || ip6_equal(f->heard[i].router, r->router);
+    }
+    if (is_renewed) {
+        t.renewed_at = r->at;
+    }
+    if (is_renewed || is_shorter(r->preferred_until, t.end)) {
+        t.end = r->preferred_until;
+        t.end_since = r->at;
+    }
+    return t;
+}
 
 static void forget_router(struct prefix_follower *f, struct ip6 router)
 {
@@ -49,7 +120,8 @@ void prefix_follower_hear(
     const struct advertisement *advertisement,
     struct instant now)
 {
-    bool is_first = true;
+    struct reported_prefix reports[ADVERTISED_PREFIXES_MAX];
+    unsigned n = 0;
 
     for (unsigned i = 0; i < advertisement->n_prefixes; i++) {
         const struct advertised_prefix *p = &advertisement->prefixes[i];
@@ -65,16 +137,18 @@ void prefix_follower_hear(
             continue;
         }
         if (!advertisement_is_named(named, report.router)) {
-            f->ignored = is_preferred(&report, now) ? report : f->ignored;
+            f->ignored =
+                is_preferred(&report, now) && !advertisement->is_snac ? report : f->ignored;
             continue;
         }
-        if (is_first) {
-            forget_router(f, report.router);
-            is_first = false;
-        }
-        if (f->n < ARRAY_LENGTH(f->heard)) {
-            f->heard[f->n++] = report;
-        }
+        reports[n] = report;
+        reports[n++].trend = trend_of(f, &report);
+    }
+    if (n > 0) {
+        forget_router(f, advertisement->router);
+    }
+    for (unsigned i = 0; i < n && f->n < ARRAY_LENGTH(f->heard); i++) {
+        f->heard[f->n++] = reports[i];
     }
 }
 
@@ -106,24 +180,12 @@ static struct reported_prefix combined(const struct prefix_follower *f, struct p
 
 /* ---- Choosing the value */
 
-static bool prefers(
-    const struct prefix_follower *f, struct ip6 router, struct prefix6 prefix, struct instant now)
-{
-    for (const struct reported_prefix *r = f->heard; r < f->heard + f->n; r++) {
-        if (ip6_equal(r->router, router) && prefix6_equal(r->prefix, prefix) &&
-            is_preferred(r, now)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Returns the report of a router that prefers only other prefixes than @prefix, or NULL. */
 static const struct reported_prefix *objection(
     const struct prefix_follower *f, struct prefix6 prefix, struct instant now)
 {
     for (const struct reported_prefix *r = f->heard; r < f->heard + f->n; r++) {
-        if (is_preferred(r, now) && !prefers(f, r->router, prefix, now)) {
+        if (is_preferred(r, now) && preference(f, r->router, prefix, now) == NULL) {
             return r;
         }
     }
@@ -182,11 +244,59 @@ static bool is_unanimous(
     const struct prefix_follower *f, const struct named_prefix *named, struct instant now)
 {
     for (unsigned i = 0; i < named->n_routers; i++) {
-        if (!prefers(f, named->routers[i].address, f->chosen, now)) {
+        if (preference(f, named->routers[i].address, f->chosen, now) == NULL) {
             return false;
         }
     }
     return true;
+}
+
+/* ---- A dead prefix that the router does not deprecate */
+
+/* Returns true if @r may have replaced @old, the stored value as the same router reports it. Once
+ * @old is renewed beside it, both are alive. A node that has always heard both goes by their
+ * lifetimes, but never back to a former value, so two living prefixes do not alternate. */
+static bool may_succeed(
+    const struct reported_prefix *r,
+    const struct reported_prefix *old,
+    const struct prefix_table *values)
+{
+    if (prefix6_equal(r->prefix, old->prefix) || r->is_refused || r->trend.is_passed_over ||
+        has_passed(r->trend.first_at, SLACK_MS, old->trend.renewed_at)) {
+        return false;
+    }
+    return r->trend.is_newcomer || (is_shorter(old->preferred_until, r->preferred_until) &&
+                                    prefix_table_around(values, r->prefix) == NULL);
+}
+
+/* Replaces *@chosen by a newer prefix, if the stored value only counts down. Returns true if it
+ * takes another advertisement to tell that. */
+static bool choose_successor(
+    const struct prefix_follower *f,
+    const struct prefix_table *values,
+    struct instant now,
+    struct reported_prefix *chosen)
+{
+    const struct reported_prefix *best = NULL;
+    bool is_open = false;
+
+    for (const struct reported_prefix *r = f->heard; r < f->heard + f->n; r++) {
+        const struct reported_prefix *old = preference(f, r->router, f->stored, now);
+
+        if (old == NULL || !is_preferred(r, now) || !may_succeed(r, old, values) ||
+            objection(f, r->prefix, now) != NULL) {
+            continue;
+        }
+        if (!has_passed(old->trend.end_since, COUNTDOWN_MS, old->at)) {
+            is_open = true;
+        } else if (best == NULL || is_better(f, r, best)) {
+            best = r;
+        }
+    }
+    if (best != NULL) {
+        *chosen = combined(f, best->prefix);
+    }
+    return is_open && best == NULL;
 }
 
 /* ---- Flapping */
@@ -218,11 +328,6 @@ static bool is_flapping(const struct prefix_follower *f, struct instant now)
 
 /* ---- Comparing with the log */
 
-static bool is_shorter(struct instant reported, struct instant stored)
-{
-    return instant_before(instant_add_ms(reported, SLACK_MS), stored);
-}
-
 static bool differs(
     struct instant reported, struct instant stored, unsigned part, struct instant now)
 {
@@ -241,14 +346,6 @@ bool prefix_follower_is_news(
     return current == NULL || !prefix6_equal(current->prefix, report->prefix) ||
            differs(report->preferred_until, current->preferred_until, part, now) ||
            differs(report->valid_until, current->valid_until, part, now);
-}
-
-const struct prefix_value *prefix_follower_current(
-    const struct prefix_table *values, struct bytes name, struct instant now)
-{
-    const struct prefix_value *v = prefix_table_current(values, name);
-
-    return v != NULL && instant_before(now, v->preferred_until) ? v : NULL;
 }
 
 /* Returns a report that ends a value of @name sooner than the log does, or an empty one. Sets
@@ -291,20 +388,45 @@ static bool hold_back(struct reported_prefix *r, struct instant put_at, bool is_
     return is_held;
 }
 
+/* Takes note of the log's value, and returns it, or NULL. Without quorum its stored lifetime runs
+ * out, which is no change as long as the routers prefer it. */
+static const struct prefix_value *observe_log(
+    struct prefix_follower *f,
+    const struct prefix_value *v,
+    struct instant now,
+    struct reported_prefix *ret_report)
+{
+    if (v != NULL) {
+        *ret_report = combined(f, v->prefix);
+        v = instant_before(now, v->preferred_until) || is_preferred(ret_report, now) ? v : NULL;
+    }
+
+    const struct prefix6 value = v == NULL ? prefix6_of(IP6_ANY, 0) : v->prefix;
+
+    for (unsigned i = 0; i < f->n && !prefix6_equal(value, f->stored); i++) {
+        f->heard[i].trend.is_passed_over = true;
+    }
+    observe(f, &f->stored, value, now);
+    return v;
+}
+
 struct follow_step prefix_follower_step(
     struct prefix_follower *f,
     const struct named_prefix *named,
     const struct prefix_table *values,
     struct instant now)
 {
-    const struct prefix_value *current = prefix_follower_current(values, named->name, now);
     struct follow_step step = { .is_flapping = false };
+    const struct prefix_value *current =
+        observe_log(f, prefix_table_current(values, named->name), now, &step.current);
     struct instant put_at = { 0 };
 
-    observe(f, &f->stored, current == NULL ? prefix6_of(IP6_ANY, 0) : current->prefix, now);
     forget_silent(f, now);
 
-    const struct reported_prefix chosen = choose(f, now, step.disputed);
+    struct reported_prefix chosen = choose(f, now, step.disputed);
+
+    f->may_be_dead = choose_successor(f, values, now, &chosen);
+
     bool is_change = !prefix6_equal(chosen.prefix, f->stored);
     bool has_asked = f->is_in_doubt && has_passed(f->doubt_since, FOLLOW_ANSWER_MS, now);
 

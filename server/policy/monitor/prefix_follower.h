@@ -20,13 +20,26 @@ enum {
     FOLLOW_STEADY_MS = 120000, /* it ends when a value has lasted this long */
 };
 
+/* How one router has advertised a prefix over time. */
+struct prefix_trend {
+    struct instant first_at;       /* since when it is preferred */
+    struct instant renewed_at;     /* when the end of that last moved later; at first, `first_at` */
+    struct instant end, end_since; /* that end, and when it last moved either way */
+    bool is_newcomer;              /* the router was heard without it */
+    bool is_passed_over;           /* it was known when the value last changed */
+};
+
 /* What a router or a script has said of a prefix. */
 struct reported_prefix {
     struct prefix6 prefix; /* a length of 0: nothing */
     struct ip6 router;
     struct instant at, preferred_until, valid_until;
-    bool is_refused; /* by the log; the caller sets it in `heard`, before a step */
+    bool is_refused;           /* by the log; the caller sets it in `heard`, before a step */
+    struct prefix_trend trend; /* in `heard` */
 };
+
+/* Moves the times of @r by @ms. */
+void reported_prefix_shift(struct reported_prefix *r, int64_t ms);
 
 /* Zero-initialise it. */
 struct prefix_follower {
@@ -40,12 +53,14 @@ struct prefix_follower {
     struct instant changes[FOLLOW_FLAPS]; /* of `latest`, newest first */
     bool is_in_doubt;                     /* the caller should solicit the routers */
     struct instant doubt_since;
+    bool may_be_dead; /* the value has a possible successor: another reason to solicit */
 };
 
 struct follow_step {
     struct reported_prefix value;       /* to store: a new value, or new lifetimes */
     struct instant former_until;        /* the value that it replaces stays valid until then */
     struct reported_prefix deprecation; /* to store if there is no acceptable `value` */
+    struct reported_prefix current;     /* what the routers last said of the log's current value */
     struct reported_prefix disputed[2]; /* two routers disagree */
     bool is_disputed;                   /* and still do, after they were solicited */
     bool is_flapping;
@@ -66,9 +81,8 @@ struct follow_step prefix_follower_step(
     const struct prefix_table *values,
     struct instant now);
 
-/* Returns the value of @name if it is still preferred at @now, or NULL. */
-const struct prefix_value *prefix_follower_current(
-    const struct prefix_table *values, struct bytes name, struct instant now);
+/* Moves all times by @ms, after a step of this node's estimate of cluster time. */
+void prefix_follower_shift(struct prefix_follower *f, int64_t ms);
 
 /* Returns true if @report is worth a log entry: it has another prefix than @current (may be NULL),
  * shortens a lifetime, or extends one by more than 1/@part of its new length. */

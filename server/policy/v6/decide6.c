@@ -356,6 +356,20 @@ static struct decision by_kind(struct assignment6 *g)
     return silence(REASON_UNKNOWN_TYPE);
 }
 
+/* With quorum, only the stored lifetimes of a named prefix count, because apply checks those. */
+static struct decision by_log(struct assignment6 g)
+{
+    const enum request6_kind kind = current_request(&g)->kind;
+    struct decide6_facts stored = *g.f;
+
+    stored.reported = NULL;
+    g.f = &stored;
+    if (kind != REQUEST6_RELEASE && kind != REQUEST6_DECLINE && renumber6_is_undecided(g.f)) {
+        return silence(REASON_UNCONFIRMED);
+    }
+    return by_kind(&g);
+}
+
 void decide6_request(
     const struct decide6_facts *f, struct decision *ret_decision, struct plan6 *ret_plan)
 {
@@ -374,6 +388,6 @@ void decide6_request(
     } else if (f->registration != NULL) {
         *ret_decision = register6_decide(f);
     } else if (!in_hold6_decide(g, ret_decision)) {
-        *ret_decision = by_kind(&g);
+        *ret_decision = f->is_alone ? by_kind(&g) : by_log(g);
     }
 }

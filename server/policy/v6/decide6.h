@@ -49,8 +49,9 @@ struct decide6_facts {
     const struct register6_command *registration; /* of an ADDR-REG-INFORM; else NULL */
     bool is_alone;                                /* this node has no quorum */
     struct headroom_facts headroom;
-    bool is_losing_quorum;       /* a Bind6 would probably get no result */
-    struct lender lender;        /* `client` is without an IAID */
+    bool is_losing_quorum;               /* a Bind6 would probably get no result */
+    const struct prefix_table *reported; /* for renumber6_value(); NULL with a working quorum */
+    struct lender lender;                /* `client` is without an IAID */
     struct instant given_up_at;  /* cluster time; leases not renewed after it may be released */
     struct instant bound_at;     /* of this node's Bind6 for an earlier copy, or INSTANT_NEVER */
     bool has_lost_lease;         /* the client has tried to RENEW a lease that was handed over */

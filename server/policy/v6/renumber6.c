@@ -5,9 +5,38 @@ static void limit(struct seconds *time, uint32_t most)
     time->value = time->value < most ? time->value : most;
 }
 
+const struct prefix_value *renumber6_value(
+    const struct prefix_value *stored, const struct prefix_table *reported)
+{
+    if (stored == NULL || reported == NULL || stored->state != PREFIX_CURRENT) {
+        return stored;
+    }
+
+    const struct prefix_value *copy = prefix_table_around(reported, stored->prefix);
+
+    return copy != NULL && instant_equal(copy->put_at, stored->put_at) ? copy : stored;
+}
+
+bool renumber6_is_undecided(const struct decide6_facts *f)
+{
+    const struct request6 *q = f->requester->request;
+
+    for (unsigned i = 0; i < q->n_items; i++) {
+        const struct prefix_value *v =
+            prefix_table_around(network_map_prefixes(f->context.map), q->items[i]);
+
+        if (v != NULL && v->state == PREFIX_CURRENT &&
+            !instant_before(f->context.now, v->preferred_until)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct lifetimes6 renumber6_longest(const struct decide6_facts *f, struct prefix6 p)
 {
-    const struct prefix_value *v = prefix_table_around(network_map_prefixes(f->context.map), p);
+    const struct prefix_value *v =
+        renumber6_value(prefix_table_around(network_map_prefixes(f->context.map), p), f->reported);
     struct lifetimes6 most = { .preferred = SECONDS_INFINITE, .valid = SECONDS_INFINITE };
 
     if (v == NULL) {

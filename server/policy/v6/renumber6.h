@@ -10,6 +10,15 @@ enum {
     RENUMBER6_MARGIN_MS = 4000,       /* a REPLY leaves within this time of its decision */
 };
 
+/* Returns @stored (may be NULL), or its copy in @reported (likewise). That table has current values
+ * with the lifetimes that a router or script has told this node since they were stored. */
+const struct prefix_value *renumber6_value(
+    const struct prefix_value *stored, const struct prefix_table *reported);
+
+/* Returns true if the message names a lease in a value that is still current, although its
+ * preferred lifetime has ended. The log is about to end that value, or to get new lifetimes. */
+bool renumber6_is_undecided(const struct decide6_facts *f);
+
 /* Returns the longest lifetimes that a lease of @p may get; T1 and T2 are not set. */
 struct lifetimes6 renumber6_longest(const struct decide6_facts *f, struct prefix6 p);
 

@@ -1,4 +1,5 @@
 #include "server/admin/status/outage.h"
+#include "support/put_prefix.h"
 #include "support/store6_case.h"
 #include "support/test.h"
 
@@ -70,12 +71,44 @@ TEST(a_log_entry_or_a_restart_begins_the_scan_anew)
     assert_memory_equal(&f.if_renewed, &f.if_not_renewed, sizeof f.if_renewed);
 }
 
+TEST(a_lease_ends_with_its_named_prefix_or_its_hold_whichever_is_first)
+{
+    struct outage_forecast scan = { .index = 0 };
+
+    v6.now.ms += 86400000; /* the other leases have ended */
+    v6_settings(
+        "prefixes: [{name: isp}]\nnetworks: [{name: lan, ipv6: {subnets: [{subnet: isp}]}}]");
+    assert_int_equal(v6_apply(put_prefix_of("2001:db8:a::/64", 0)).outcome, OUTCOME_DONE);
+    assert_int_equal(v6_bind(IA(4), "2001:db8:a::100"), OUTCOME_DONE);
+    assert_true(outage_forecast_step(&scan, v6.store, &long_ago, 100));
+
+    struct prefix_value told = network_map_prefixes(store_map(v6.store))->at[0];
+    struct outage_forecast f = scan;
+
+    assert_null(outage_forecast_limit(&f, v6.store, NULL));
+    assert_int_equal(f.if_renewed.last.ms, scan.if_renewed.first.ms);
+    told.valid_until = instant_add_ms(v6.now, 40000);
+    f = scan;
+    assert_string_equal(
+        outage_forecast_limit(&f, v6.store, &(struct prefix_table){ .n = 1, .at = &told }), "isp");
+    assert_int_equal(f.if_renewed.first.ms, told.valid_until.ms);
+    assert_int_equal(f.if_renewed.last.ms, told.valid_until.ms);
+
+    assert_int_equal(v6_apply(put_prefix_of("2001:db8:b::/64", 60)).outcome, OUTCOME_DONE);
+    assert_true(outage_forecast_step(&scan, v6.store, &long_ago, 100));
+    assert_int_equal(scan.if_renewed.last.ms, store_cluster_time(v6.store).ms + 60000);
+    v6_wait(60);
+    assert_true(outage_forecast_step(&scan, v6.store, &long_ago, 100));
+    assert_int_equal(scan.n_leases, 0);
+}
+
 int main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, v6_tear_down)
     const struct CMUnitTest tests[] = {
         CASE(each_step_is_bounded_and_each_lease_counts_once),
         CASE(a_log_entry_or_a_restart_begins_the_scan_anew),
+        CASE(a_lease_ends_with_its_named_prefix_or_its_hold_whichever_is_first),
     };
 
     return cmocka_run_group_tests_name("outage_forecast", tests, NULL, NULL);

@@ -256,6 +256,48 @@ TEST(rule_161_a_router_moves_out_of_a_retired_delegation_pool)
     TIMES(h.pd, B "80::/60", 64800, 86400);
 }
 
+TEST(without_quorum_a_repeated_prefix_is_served_to_the_end_of_the_hold)
+{
+    (void)begin(HOME(""));
+    set_lifetimes(A ":/56", (struct lifetimes6){ .preferred = { 100 }, .valid = { 200 } });
+
+    struct prefix_value repeated = network_map_prefixes(store_map(node.store))->at[0];
+    const struct prefix_table reported = { .n = 1, .at = &repeated };
+
+    node.reported = &reported;
+    node.view.has_majority = false;
+    one_node_wait(&node, 500000);
+    repeated.preferred_until = repeated.valid_until = INSTANT_NEVER;
+
+    struct last_reply6 h = ask(RENEW_A);
+
+    TIMES(h.na, A ":100", 2700, 5400);
+    TIMES(h.pd, A "80::/60", 2700, 5400);
+    repeated.preferred_until = node.cluster_time; /* the router deprecates it */
+    h = ask(RENEW_A);
+    TIMES(h.na, A ":100", 0, 5400);
+    repeated.put_at.ms--; /* the log has a later word */
+    assert_int_equal(ask(RENEW_A).pd.n, 0);
+    repeated.put_at.ms++;
+    one_node_wait(&node, 86400000);
+    h = ask(RENEW_A);
+    assert_true(h.na.n == 1 && h.pd.n == 0);
+}
+
+TEST(no_lease_is_withdrawn_before_the_log_has_ended_its_prefix)
+{
+    (void)begin(HOME(""));
+    set_lifetimes(A ":/56", (struct lifetimes6){ .preferred = { 100 }, .valid = { 200 } });
+    one_node_wait(&node, 500000);
+    assert_int_equal(site6_exchange(&node, RENEW_A), 0);
+    assert_int_equal(ask(MSG6(SOLICIT, 1, .na = "")).na.n, 1); /* only the static subnet */
+    set(A ":/56", 0);
+
+    const struct last_reply6 h = ask(RENEW_A);
+
+    TIMES(h.na, A ":100", 2700, 5400);
+}
+
 #define CASE(name) \
     cmocka_unit_test_setup_teardown(name, exchange_case_setup, exchange_case_teardown)
 
@@ -273,6 +315,8 @@ int main(void)
         CASE(the_holds_of_many_changes_lock_no_client_out),
         CASE(rule_161_a_retired_subnet_is_deprecated_until_its_day),
         CASE(rule_161_a_router_moves_out_of_a_retired_delegation_pool),
+        CASE(without_quorum_a_repeated_prefix_is_served_to_the_end_of_the_hold),
+        CASE(no_lease_is_withdrawn_before_the_log_has_ended_its_prefix),
     };
 
     return cmocka_run_group_tests_name("renumber6", tests, NULL, NULL);

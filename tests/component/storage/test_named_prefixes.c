@@ -88,9 +88,31 @@ TEST(a_value_is_stored_and_is_no_version_of_the_settings)
     assert_int_equal(v6_bind(IA(1), B ":100"), OUTCOME_UNAVAILABLE); /* it would outlast it */
     assert_false(store6_has_due_prefix(v6.store, v6.now));
     assert_true(store6_has_due_prefix(v6.store, instant_add_ms(v6.now, 400000)));
-    v6_wait(400);
+    v6_wait(395); /* its entry comes on time */
     SHOWS(VALUES, A ":/56 ended," B ":/56 ended");
     SHOWS("SELECT count(*) FROM names", "0");
+}
+
+static void is_refused_after(int64_t seconds)
+{
+    v6.now.ms += seconds * 1000;
+    assert_int_equal(v6_bind(IA(1), A ":100"), OUTCOME_UNAVAILABLE);
+}
+
+TEST(a_value_that_ran_out_while_the_log_stood_still_waits_for_new_lifetimes)
+{
+    begin(HOME(""));
+    is_refused_after(90000);
+    v6_open_again();
+    is_refused_after(10);
+    SHOWS(VALUES, A ":/56 current");
+    assert_int_equal(set(A ":/56", 0), OUTCOME_DONE);
+    SHOWS("SELECT count(*) FROM events WHERE kind = 'prefix-changed'", "1");
+    is_refused_after(90000);
+    assert_false(store6_has_due_prefix(v6.store, v6.now));
+    assert_true(store6_has_due_prefix(v6.store, instant_add_ms(v6.now, 15000)));
+    is_refused_after(15);
+    SHOWS(VALUES, A ":/56 ended");
 }
 
 TEST(wrong_values_change_nothing)
@@ -257,6 +279,7 @@ int main(void)
         CASE(a_reservation_by_command_fits_every_value),
         CASE(marked_holds_wait_for_a_node_that_has_missed_the_change),
         CASE(a_recovery_allows_for_subnets_that_are_out_of_use),
+        CASE(a_value_that_ran_out_while_the_log_stood_still_waits_for_new_lifetimes),
     };
 
     return cmocka_run_group_tests_name("named_prefixes", tests, NULL, NULL);

@@ -1,4 +1,5 @@
 #include "server/policy/monitor/prefix_follower.h"
+#include "server/policy/monitor/prefix_request.h"
 #include "storage/settings/prefix_rules.h"
 #include "support/test.h"
 
@@ -79,9 +80,11 @@ static void hear(unsigned from, struct advertisement a)
 static const char *value(void)
 {
     static char text[PREFIX6_TEXT_MAX];
-    const struct prefix_value *v = prefix_follower_current(&t.values, t.named.name, t.now);
+    const struct prefix_value *v = prefix_table_current(&t.values, t.named.name);
 
-    return v == NULL ? "none" : prefix6_format(v->prefix, text);
+    return v == NULL || !instant_before(t.now, v->preferred_until)
+               ? "none"
+               : prefix6_format(v->prefix, text);
 }
 
 static uint32_t valid_s(const char *text)
@@ -257,6 +260,105 @@ TEST(a_step_back_in_time_revives_no_deprecated_prefix)
     assert_string_equal(value(), NEW "/56");
 }
 
+static void restart(void)
+{
+    memset(&t.follower, 0, sizeof t.follower);
+    pass(1);
+}
+
+TEST(a_new_prefix_replaces_one_that_only_counts_down)
+{
+    /* The new one counts down too, or has a short fixed lifetime; or the node missed its start. */
+    for (unsigned i = 0; i < 3; i++) {
+        begin(1);
+        pass(600);
+        if (i == 2) {
+            restart();
+        }
+        for (unsigned s = 0; s < 600; s++) {
+            ADVERTISE(
+                1,
+                option(OLD "/64", 4 * HOUR_S - s, DAY_S - s),
+                option(NEW "/64", i == 1 ? 2700 : DAY_S - s, DAY_S));
+            assert_string_equal(value(), s < 6 ? OLD "/56" : NEW "/56");
+            assert_int_equal(t.follower.may_be_dead, s < 6);
+        }
+        assert_true(valid_s(OLD "/56") > HOUR_S);
+    }
+}
+
+TEST(a_prefix_with_fixed_lifetimes_stays_beside_a_new_one)
+{
+    static const uint32_t lifetimes[] = { HOUR_S, 4 * HOUR_S, UINT32_MAX };
+
+    for (unsigned i = 0; i < 3; i++) {
+        begin(1);
+        for (unsigned s = 0; s < 600; s++) {
+            ADVERTISE(
+                1, option(OLD "/64", lifetimes[i], UINT32_MAX), option(NEW "/64", DAY_S, DAY_S));
+            assert_string_equal(value(), OLD "/56");
+        }
+        assert_false(t.follower.may_be_dead);
+    }
+}
+
+TEST(two_prefixes_that_are_renewed_in_turn_do_not_alternate)
+{
+    begin(1);
+    for (unsigned s = 0; s < 3 * DAY_S; s += 100) {
+        if (s % 13100 == 13000) {
+            restart();
+        }
+        HEAR(
+            1,
+            option(OLD "/64", 4 * HOUR_S - (s + HOUR_S) % (2 * HOUR_S), DAY_S),
+            option(NEW "/64", 4 * HOUR_S - s % (2 * HOUR_S), DAY_S));
+        pass(100);
+        assert_string_equal(value(), s == 0 ? OLD "/56" : NEW "/56");
+    }
+}
+
+TEST(a_value_that_runs_out_in_the_log_but_is_still_advertised_has_not_changed)
+{
+    begin(1);
+    t.now.ms += 2 * DAY_S * 1000LL;
+    HEAR(1, usual(OLD "/64"));
+    t.now.ms -= DAY_S * 1000LL; /* the cluster has lost time */
+    prefix_follower_shift(&t.follower, -DAY_S * 1000LL);
+    pass(1);
+    assert_true(prefix6_equal(t.follower.stored, t.step.current.prefix));
+    assert_int_equal(valid_s(OLD "/56"), DAY_S - 1);
+}
+
+TEST(a_kept_command_ages_and_yields_only_to_a_later_one)
+{
+    struct command c = {
+        .author = bytes_of_text("token router"),
+        .put_prefix = { .name = bytes_of_text("isp"), .valid = { 900 }, .preferred = { 600 } },
+    };
+
+    begin(1);
+
+    struct prefix_request r = prefix_request_of(&c, &t.values, t.now);
+
+    c = prefix_request_command(&r, t.named.name, t.values.at[0].put_at);
+    assert_int_equal(c.put_prefix.seen_at.ms, t.now.ms);
+    pass(100);
+    c = prefix_request_command(&r, t.named.name, t.now);
+    assert_true(c.put_prefix.valid.value == 800 && c.put_prefix.preferred.value == 500);
+    assert_true(bytes_equal(c.author, bytes_of_text("token router")));
+    t.values.at[0].put_at = t.now; /* as at the end of a lifetime */
+    assert_false(prefix_request_is_superseded(&r, t.named.name, &t.values));
+    pass(1);
+    ADVERTISE(1, usual(NEW "/64"));
+    assert_true(prefix_request_is_superseded(&r, t.named.name, &t.values));
+    r.report.at = t.now; /* the node was behind */
+    assert_false(prefix_request_is_superseded(&r, t.named.name, &t.values));
+    r.came_at = t.now;
+    reported_prefix_shift(&r.report, -HOUR_S * 1000LL); /* the cluster has lost time */
+    assert_false(prefix_request_is_superseded(&r, t.named.name, &t.values));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -274,6 +376,11 @@ int main(void)
         cmocka_unit_test(a_prefix_that_comes_and_goes_flaps_too),
         cmocka_unit_test(a_change_every_hour_is_no_flapping),
         cmocka_unit_test(a_step_back_in_time_revives_no_deprecated_prefix),
+        cmocka_unit_test(a_new_prefix_replaces_one_that_only_counts_down),
+        cmocka_unit_test(a_prefix_with_fixed_lifetimes_stays_beside_a_new_one),
+        cmocka_unit_test(two_prefixes_that_are_renewed_in_turn_do_not_alternate),
+        cmocka_unit_test(a_value_that_runs_out_in_the_log_but_is_still_advertised_has_not_changed),
+        cmocka_unit_test(a_kept_command_ages_and_yields_only_to_a_later_one),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

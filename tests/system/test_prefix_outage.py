@@ -1,0 +1,52 @@
+"""One node of two is alone for longer than the lifetimes of its prefixes, which a router and a script keep repeating."""
+import json
+import time
+
+from conftest import LEASEHOLD, ask_for_text, no_crash
+from lab import PATIENCE_S, Lab, wait_for
+from named_prefixes import Radvd, becomes, named, status
+from rawclient6 import Cable, Client6
+
+HEARD, TOLD, VALID_S = "2001:db8:1::/64", "2001:db8:2::/64", 20
+SETTINGS = """\
+without-quorum: serve
+prefixes: [{name: heard, from: lan, router: "fe80::ff:fe00:1"}, {name: told}]
+networks: [{name: lan, ipv6: {subnets: [{subnet: heard}, {subnet: told}]}}]
+"""
+
+
+def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_returns():
+    with Lab(LEASEHOLD, nodes=2, families="6") as lab, Cable(lab, lab.add_client("raw", "02:00:00:00:aa:01")) as cable:
+        lab.start(SETTINGS)
+        survivor, other = lab.nodes.values()
+
+        def repeat_until(condition):
+            body = json.dumps({"prefix": TOLD, "valid": str(VALID_S)})
+            return wait_for(lambda: ask_for_text(survivor, "PUT", "/v1/prefixes/told", body) and condition(),
+                            VALID_S + PATIENCE_S, 1)
+
+        def preferred(reply):
+            return sorted(reply.addresses) if reply and all(lease.preferred for lease in reply.na.leases) else None
+        Radvd(lab, 1).advertise(HEARD, options=f"AdvPreferredLifetime {VALID_S}; AdvValidLifetime {VALID_S};")
+        becomes(lab, "heard", HEARD)
+        assert repeat_until(lambda: sum(s["left"] for s in status(survivor)["spares"]) >= 20)
+        known, new = Client6(cable), Client6(cable)
+        had = {known: preferred(known.obtain())}
+        other.kill()
+        stored_end = time.time() + VALID_S
+        assert repeat_until(lambda: time.time() > stored_end + 3)
+
+        assert preferred(known.renew()) == had[known]
+        had[new] = preferred(new.obtain())
+        assert [len(addresses) for addresses in had.values()] == [2, 2]
+        alone = status(survivor)
+        assert [(p["prefix"], p["problem"]) for p in alone["named_prefixes"]] == [(HEARD, None), (TOLD, None)]
+        assert stored_end < alone["outage"]["first_loss_ms"] / 1000 < time.time() + VALID_S + 5
+        assert f"IPv6 prefix {alone['outage']['limiting_prefix']} sets that limit" in survivor.ctl("status", check=False)
+
+        other.start()
+        assert wait_for(lambda: status(survivor)["majority"] and all(named(survivor, n)["prefix"] for n in ("heard", "told")))
+        for client, addresses in had.items():
+            assert repeat_until(lambda c=client, a=addresses: preferred(c.renew(seconds=2)) == a)
+        assert survivor.sql("select count(*) from events where kind = 'prefix-changed'") == [(2,)]
+        no_crash(lab)
