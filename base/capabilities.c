@@ -1,10 +1,18 @@
 #include "base/capabilities.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+bool capabilities_have(unsigned number)
+{
+    struct __user_cap_header_struct header = { .version = _LINUX_CAPABILITY_VERSION_3 };
+    struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = { 0 };
+
+    return syscall(SYS_capget, &header, sets) == 0 &&
+           (sets[number / 32].effective >> (number % 32) & 1) != 0;
+}
 
 int capabilities_drop(uint64_t dropped)
 {

@@ -20,6 +20,7 @@
 #include "server/app/installation.h"
 #include "server/app/journal.h"
 #include "server/app/notify.h"
+#include "server/app/privileges.h"
 #include "server/app/process.h"
 #include "server/app/state.h"
 #include "server/config/node_https.h"
@@ -332,6 +333,11 @@ int app_read_config(const struct app *a, struct node_file **ret_file)
     return r == 0 ? 0 : r < 0 ? APP_INTERNAL : APP_REFUSED;
 }
 
+bool app_is_witness(const struct app *a)
+{
+    return node_is_witness(&a->file->value);
+}
+
 static int check_kernel(void)
 {
     const char *problem = platform_kernel_problem();
@@ -578,15 +584,16 @@ static int start_loop(struct app *a)
 static int build(struct app *a)
 {
     int (*const steps[])(struct app *) = {
-        app_witness_open,   app_recover_open,   app_started_check,
-        open_store,         app_settings_open,  app_links_open,
-        open_udp,           app_conflicts_open, app_auto_tls_open,
-        open_host,          app_started_record, app_auto_tls_start,
-        open_event_log,     open_hooks,         app_ddns_open,
-        app_exchanges_open, open_watch,         app_nameserver_open,
-        app_routers_open,   app_service_open,   app_name_transfer_open,
-        open_admin,         start_loop,
+        app_recover_open,    app_started_check,  open_store,         app_settings_open,
+        app_links_open,      open_udp,           app_conflicts_open, app_auto_tls_open,
+        open_host,           app_started_record, app_auto_tls_start, open_event_log,
+        open_hooks,          app_ddns_open,      app_exchanges_open, open_watch,
+        app_nameserver_open, app_routers_open,   app_service_open,   app_name_transfer_open,
+        open_admin,          start_loop,
     };
+
+    privileges_limit(&a->file->value);
+
     int exit = uv_loop_init(&a->loop) == 0 ? 0 : APP_INTERNAL;
 
     turn_clock_init(&a->clock, &a->loop);

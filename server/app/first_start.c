@@ -13,6 +13,7 @@
 #include "server/admin/setup/waiting.h"
 #include "server/app/app.h"
 #include "server/app/notify.h"
+#include "server/app/privileges.h"
 #include "server/config/node_home.h"
 #include "server/ctl/init/host.h"
 #include "server/ctl/init/init_web.h"
@@ -105,6 +106,7 @@ const char *first_start_find_config(void)
     if (path != NULL || !prepare_home()) {
         return path;
     }
+    privileges_limit(NULL);
     (void)sigemptyset(&signals);
     (void)sigaddset(&signals, SIGTERM);
     (void)sigaddset(&signals, SIGINT);

@@ -134,6 +134,9 @@ void app_read_clocks(void *data);
 struct instant app_cluster_time(void *data);
 int app_propose(void *data, struct proposal *p, const struct command *c, unsigned timeout_ms);
 
+/* A witness (`links: none`) stores the log and votes, but answers no clients. */
+bool app_is_witness(const struct app *a);
+
 /* Lists the members of node.yaml. */
 void app_list_members(const struct app *a, struct replica_member members[MEMBERS_MAX]);
 
@@ -154,10 +157,6 @@ int app_settings_open(struct app *a);
 
 /* Reports new settings and feature levels, and applies the first network.yaml. Call every tick. */
 void app_settings_tick(struct app *a);
-
-/* witness.c: a node without links */
-bool app_is_witness(const struct app *a);
-int app_witness_open(struct app *a); /* returns 0; call before a thread starts */
 
 /* links.c: checks whether the interfaces are in the networks of node.yaml */
 int app_links_open(struct app *a); /* 0 or an app_exit */

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/log.h"
 #include "base/monotonic.h"
 
@@ -84,6 +85,18 @@ static void find_socket(struct search *s, int family, int protocol)
 
 /* ---- Finding its program */
 
+struct open_socket {
+    uint32_t inode;
+    int pid;
+};
+
+struct open_sockets {
+    struct open_socket *at;
+    size_t n, capacity;
+};
+
+static struct open_sockets remembered;
+
 static DIR *open_dir(const char *path, int *ret_fd)
 {
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -96,27 +109,56 @@ static DIR *open_dir(const char *path, int *ret_fd)
     return dir;
 }
 
-static bool has_socket(long pid, const char *link, int64_t until_ms)
+static void list_sockets_of(int pid, int64_t until_ms, struct open_sockets *list)
 {
-    char path[64], target[64];
+    static const char prefix[] = "socket:[";
+    char path[64];
     const struct dirent *e = NULL;
-    bool has = false;
 
-    (void)snprintf(path, sizeof path, "/proc/%ld/fd", pid);
+    (void)snprintf(path, sizeof path, "/proc/%d/fd", pid);
 
     int fd = -1;
     DIR *dir = open_dir(path, &fd);
 
     if (dir == NULL) {
-        return false;
+        return;
     }
-    while (!has && monotonic_ms() < until_ms && (e = readdir(dir)) != NULL) {
-        ssize_t n = readlinkat(fd, e->d_name, target, sizeof target);
+    while (monotonic_ms() < until_ms && (e = readdir(dir)) != NULL) {
+        char target[64] = "";
 
-        has = n > 0 && bytes_equal(bytes_of(target, (size_t)n), bytes_of_text(link));
+        if (readlinkat(fd, e->d_name, target, sizeof target - 1) > 0 &&
+            strncmp(target, prefix, strlen(prefix)) == 0 &&
+            ARRAY_RESERVE(list->at, list->capacity, list->n + 1)) {
+            list->at[list->n++] =
+                (struct open_socket){ (uint32_t)strtoul(target + strlen(prefix), NULL, 10), pid };
+        }
     }
     (void)closedir(dir);
-    return has;
+}
+
+/* Adds the sockets of all processes that this one may inspect. */
+static void list_sockets(struct open_sockets *list)
+{
+    int64_t until_ms = monotonic_ms() + SEARCH_MS;
+    DIR *dir = opendir("/proc");
+    const struct dirent *e = NULL;
+
+    if (dir == NULL) {
+        return;
+    }
+    while (monotonic_ms() < until_ms && (e = readdir(dir)) != NULL) {
+        long pid = strtol(e->d_name, NULL, 10);
+
+        if (pid > 0) {
+            list_sockets_of((int)pid, until_ms, list);
+        }
+    }
+    (void)closedir(dir);
+}
+
+void port_holder_remember(void)
+{
+    list_sockets(&remembered);
 }
 
 static bool name_program(long pid, struct port_holder *holder)
@@ -138,24 +180,26 @@ static bool name_program(long pid, struct port_holder *holder)
     return n > 1;
 }
 
+static bool find_in(const struct open_sockets *list, uint32_t inode, struct port_holder *holder)
+{
+    for (size_t i = 0; i < list->n; i++) {
+        if (list->at[i].inode == inode && name_program(list->at[i].pid, holder)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool find_process(const struct search *s, struct port_holder *holder)
 {
-    int64_t until_ms = monotonic_ms() + SEARCH_MS;
-    DIR *dir = opendir("/proc");
-    const struct dirent *e = NULL;
-    bool is_found = false;
-    char link[32];
+    struct open_sockets visible = { 0 };
 
-    if (dir == NULL) {
-        return false;
-    }
-    (void)snprintf(link, sizeof link, "socket:[%u]", s->inode);
-    while (!is_found && monotonic_ms() < until_ms && (e = readdir(dir)) != NULL) {
-        long pid = strtol(e->d_name, NULL, 10);
+    list_sockets(&visible);
 
-        is_found = pid > 0 && has_socket(pid, link, until_ms) && name_program(pid, holder);
-    }
-    (void)closedir(dir);
+    const bool is_found =
+        find_in(&visible, s->inode, holder) || find_in(&remembered, s->inode, holder);
+
+    free(visible.at);
     return is_found;
 }
 

@@ -16,6 +16,10 @@ struct port_holder {
     char name[PORT_HOLDER_NAME_MAX]; /* of the program or its unit, printable; or "unknown" */
 };
 
+/* Notes which process has which socket, for port_holder_find() after CAP_SYS_PTRACE is given up.
+ * Call it before a thread starts. */
+void port_holder_remember(void);
+
 /* Finds the owner of the socket of @protocol that conflicts with @address. Slow: do not call it on
  * the loop thread. */
 void port_holder_find(const struct sockaddr *address, int protocol, struct port_holder *ret_holder);
