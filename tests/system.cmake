@@ -57,6 +57,8 @@ system_test(static TIMEOUT 400)
 system_test(arm TIMEOUT 900)
 set_tests_properties(system.arm PROPERTIES PROCESSORS 2 COST 900) # the emulator takes a whole core
 system_test(edits)
+system_test(capabilities)
+system_test(small_memory)
 system_test(answer)
 system_test(relays SHORT)
 system_test(ways)

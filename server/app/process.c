@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <malloc.h>
+#include <pthread.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,11 +15,14 @@
 #include <unistd.h>
 
 #include "base/log.h"
+#include "base/memory.h"
 #include "server/app/app.h"
 
 enum {
     LARGE_BLOCK = 1024 * 1024, /* blocks of this size are returned to the system when freed */
     FILES = 8192,              /* as in the systemd unit: link sockets and connections */
+    THREAD_STACK = 1024 * 1024,
+    LARGE_PAGES_HOST_MIN = 1024 * 1024 * 1024, /* a smaller host cannot spare half-used ones */
 };
 
 /* Without this, every thread that has built a large response would keep its megabytes. */
@@ -39,8 +43,23 @@ static void take_files(void)
     }
 }
 
+/* Each API connection has a thread. With the usual 8 MB of `ulimit -s`, their stacks would take
+ * half of a 32-bit address space. */
+static void limit_stacks(void)
+{
+    pthread_attr_t attributes;
+
+    if (pthread_attr_init(&attributes) == 0) {
+        (void)pthread_attr_setstacksize(&attributes, THREAD_STACK);
+        (void)pthread_setattr_default_np(&attributes);
+        (void)pthread_attr_destroy(&attributes);
+    }
+}
+
 void process_prepare(void)
 {
+    process_take_large_pages(true);
+    limit_stacks();
     give_memory_back();
     /* No fastbins: merging them after a peak stalls malloc() for 1 ms. */
     (void)mallopt(M_MXFAST, 0);
@@ -53,6 +72,7 @@ void process_take_large_pages(bool may)
 {
     static bool is_off;
 
+    may = may && memory_size() >= LARGE_PAGES_HOST_MIN;
     if (may == is_off) {
         is_off = !may;
         (void)prctl(PR_SET_THP_DISABLE, (unsigned long)is_off, 0UL, 0UL, 0UL);

@@ -7,7 +7,8 @@
 void process_prepare(void);
 
 /* Allows or forbids transparent huge pages for new memory; they are allowed at the start. They make
- * peak load cheaper, but zeroing one takes the kernel milliseconds, which delays replies. */
+ * peak load cheaper, but zeroing one takes the kernel milliseconds, which delays replies. A
+ * small host never gets them. */
 void process_take_large_pages(bool may);
 
 /* Remembers the command line for process_restart(), which borrows it. */

@@ -6,45 +6,60 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/array.h"
 #include "base/err.h"
 #include "base/own.h"
 
-/* Reads until the end of @fd or until @size bytes are there. */
-static int read_all(int fd, uint8_t *to, size_t size, size_t *ret_n)
-{
-    size_t n = 0;
-    ssize_t got = 1;
+enum { PIPE_SIZE_GUESS = 4096 };
 
-    while (got > 0 && n < size) {
-        got = read(fd, to + n, size - n);
+/* Reads @fd to its end. The buffer follows the file and not @max, which may exceed the host's
+ * memory. The caller frees *@text, also after an error. */
+static int read_all(int fd, size_t max, uint8_t **text, size_t *n)
+{
+    struct stat about;
+    const bool has_size = fstat(fd, &about) == 0 && S_ISREG(about.st_mode);
+    size_t capacity = 0;
+
+    if (has_size && (uint64_t)about.st_size > max) {
+        return EFBIG;
+    }
+
+    const size_t expected = has_size ? (size_t)about.st_size : PIPE_SIZE_GUESS;
+
+    while (*n <= max) {
+        if (!ARRAY_RESERVE(*text, capacity, (*n > expected ? *n : expected) + 1)) {
+            return ERR_NOMEM;
+        }
+
+        const ssize_t got = read(fd, *text + *n, (capacity > max ? max + 1 : capacity) - *n);
+
+        if (got == 0) {
+            return 0;
+        }
         if (got < 0 && errno != EINTR) {
             return errno;
         }
-        n += got > 0 ? (size_t)got : 0;
-        got = got < 0 ? 1 : got;
+        *n += got > 0 ? (size_t)got : 0;
     }
-    *ret_n = n;
-    return 0;
+    return EFBIG;
 }
 
 /* Reads all of @fd, and closes it. */
 static int read_whole(int fd, size_t max, uint8_t **ret_text, size_t *ret_n)
 {
+    uint8_t *text = NULL;
     size_t n = 0;
 
     if (fd < 0) {
         return errno != 0 ? errno : EIO;
     }
 
-    uint8_t *text = malloc(max + 1);
-    int r = text == NULL ? ERR_NOMEM : read_all(fd, text, max + 1, &n);
+    const int r = read_all(fd, max, &text, &n);
 
     (void)close(fd);
-    if (r == 0 && n > max) {
-        r = EFBIG;
-    }
     if (r != 0) {
         free(text);
         return r;

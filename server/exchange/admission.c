@@ -1,3 +1,4 @@
+#include "base/memory.h"
 #include "server/exchange/head.h"
 
 /*
@@ -38,7 +39,7 @@ static bool is_retrying(const struct exchanges *x, const struct exchange_head *h
 /* Records only the first refusal, so that retries do not keep a record alive for ever. */
 static void note_refused(struct exchanges *x, const struct exchange_head *h)
 {
-    if (client_table_count(x->refused) < REFUSED_MAX &&
+    if (client_table_count(x->refused) < memory_records(REFUSED_MAX) &&
         client_table_find(x->refused, h->key) == NULL) {
         (void)client_table_touch(x->refused, h->key, h->now);
     }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "base/memory.h"
 #include "server/exchange/head.h"
 
 /*
@@ -26,7 +27,7 @@ enum {
 struct backlog {
     TAILQ_HEAD(, backlogged) queues[BACKLOG_QUEUES];
     struct client_table *clients; /* each record's `mark` points to the queued message */
-    size_t n_bytes;
+    size_t n_bytes, bytes_max;
     unsigned n_late;
     struct instant behind_at; /* when the node was last behind */
     bool has_read;            /* a datagram was read since backlog_step() */
@@ -43,6 +44,7 @@ int backlog_new(struct backlog **ret_backlog, uint64_t seed)
     for (unsigned i = 0; i < BACKLOG_QUEUES; i++) {
         TAILQ_INIT(&b->queues[i]);
     }
+    b->bytes_max = memory_limit(BACKLOG_BYTES_MAX, MEMORY_FOR_BACKLOG);
     b->behind_at = (struct instant){ INT64_MIN };
     *ret_backlog = b;
     return 0;
@@ -142,7 +144,7 @@ static void fill(struct backlogged *m, enum backlog_queue queue, const struct ex
 struct backlogged *backlog_put(
     struct backlog *b, enum backlog_queue queue, const struct exchange_head *h)
 {
-    size_t max = is_of_known(queue) ? BACKLOG_BYTES_MAX : BACKLOG_BYTES_MAX / 4 * 3;
+    size_t max = is_of_known(queue) ? b->bytes_max : b->bytes_max / 4 * 3;
     size_t size = size_of(h->key, h->datagram);
     struct backlogged *m = b->n_bytes + size > max ? NULL : malloc(size);
     struct client_record *record =

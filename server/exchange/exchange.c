@@ -4,6 +4,7 @@
 #include <sys/random.h>
 
 #include "base/err.h"
+#include "base/memory.h"
 #include "server/exchange/v4/parts.h"
 #include "server/exchange/v6/entry.h"
 

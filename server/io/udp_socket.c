@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/err.h"
+#include "base/memory.h"
 #include "proto/dhcp6/message.h"
 
 enum { SEND_BUFFER6 = 4 << 20 }; /* replies queue here during neighbor resolution */
@@ -54,8 +55,10 @@ static bool set_flag(int fd, int level, int option)
 }
 
 /* Ignores a failure: a smaller buffer is no reason not to serve. */
-static void set_buffer(int fd, int forced_option, int option, int size)
+static void set_buffer(int fd, int forced_option, int option, unsigned max)
 {
+    const int size = (int)memory_limit(max, MEMORY_FOR_SOCKET);
+
     if (setsockopt(fd, SOL_SOCKET, forced_option, &size, sizeof size) != 0) {
         (void)setsockopt(fd, SOL_SOCKET, option, &size, sizeof size);
     }

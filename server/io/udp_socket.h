@@ -52,7 +52,7 @@ int udp_socket_open(const char *interface, uint16_t port, int *ret_fd);
  */
 int udp_socket_open6(unsigned index, uint16_t port, int *ret_fd);
 
-/* Enlarges the receive buffer of any socket @fd to UDP_RECEIVE_BUFFER. */
+/* Enlarges the receive buffer of any socket @fd to UDP_RECEIVE_BUFFER, or less on a small host. */
 void udp_socket_widen(int fd);
 
 /* Returns the kernel's wall-clock timestamp in @header; 0: there is none. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "base/memory.h"
 #include "base/printable.h"
 
 struct builder {
@@ -13,13 +14,14 @@ struct builder {
     json_t *names; /* an array of strings */
     FILE *out;
     size_t n_bytes; /* written to `out` */
+    size_t bytes_max;
     char last[ROWS_LAST_MAX];
     bool has_failed, is_full;
 };
 
 static void put(struct builder *b, const char *text, size_t n)
 {
-    b->is_full = b->is_full || n > ROWS_BYTES_MAX - b->n_bytes;
+    b->is_full = b->is_full || n > b->bytes_max - b->n_bytes;
     if (!b->is_full) {
         b->has_failed = fwrite(text, 1, n, b->out) != n || b->has_failed;
         b->n_bytes += n;
@@ -115,23 +117,23 @@ static json_t *row_value(struct builder *b, unsigned n, const struct query_cell 
     return row;
 }
 
-static bool is_too_long(unsigned n, const struct query_cell *cells)
+static bool is_too_long(const struct builder *b, unsigned n, const struct query_cell *cells)
 {
     size_t all = 0;
 
     for (unsigned i = 0; i < n; i++) {
         all += cells[i].text == NULL ? 0 : strlen(cells[i].text);
     }
-    return all > ROWS_BYTES_MAX;
+    return all > b->bytes_max;
 }
 
-/* A row that exceeds ROWS_BYTES_MAX is not started, or is rolled back. */
+/* A row that exceeds the limit is not started, or is rolled back. */
 static bool take_row(void *data, unsigned n, const struct query_cell *cells)
 {
     struct builder *b = data;
     size_t before = b->n_bytes;
 
-    if (is_too_long(n, cells)) {
+    if (is_too_long(b, n, cells)) {
         return false;
     }
     put(b, b->n_rows == 0 ? "[" : ",\n", b->n_rows == 0 ? 1 : 2);
@@ -171,7 +173,11 @@ int rows_run(
     enum rows_shape shape,
     struct rows *ret_rows)
 {
-    struct builder b = { .shape = shape, .names = json_array() };
+    struct builder b = {
+        .shape = shape,
+        .names = json_array(),
+        .bytes_max = memory_limit(ROWS_BYTES_MAX, MEMORY_FOR_QUERY_RESULT),
+    };
     struct rows rows = { .n = 0 };
     size_t size = 0;
     int r = ERR_NOMEM;

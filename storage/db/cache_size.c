@@ -1,3 +1,4 @@
+#include "base/memory.h"
 #include "storage/db/db_private.h"
 
 /*
@@ -9,17 +10,18 @@
  */
 enum {
     PAGES_FIRST = (1 << 20) / DB_PAGE_SIZE,
-    PAGES_MAX = (32 << 20) / DB_PAGE_SIZE,
+    CACHE_BYTES_MAX = 32 << 20,
 };
 
 int db_fit_cache(struct db *db)
 {
+    const int pages_max = (int)memory_limit(CACHE_BYTES_MAX, MEMORY_FOR_PAGE_CACHE) / DB_PAGE_SIZE;
     int n_missed = 0, highest = 0, pages = 0;
     char pragma[64];
 
     (void)sqlite3_db_status(db->sqlite, SQLITE_DBSTATUS_CACHE_MISS, &n_missed, &highest, 1);
     pages = db->cache_pages == 0 ? PAGES_FIRST : db->cache_pages;
-    pages = n_missed >= 0 && n_missed < PAGES_MAX - pages ? pages + n_missed : PAGES_MAX;
+    pages = n_missed >= 0 && n_missed < pages_max - pages ? pages + n_missed : pages_max;
     if (pages == db->cache_pages) {
         return SQLITE_OK;
     }

@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/err.h"
+#include "base/memory.h"
 #include "base/monotonic.h"
 #include "base/own.h"
 #include "storage/db/query_heap.h"
@@ -398,10 +399,11 @@ int query_run(
     char error[QUERY_ERROR_MAX])
 {
     struct query q = { .sink = sink, .deadline_ms = monotonic_ms() + limits->ms, .error = error };
+    const unsigned memory_max = memory_limit(QUERY_MEMORY_MAX, MEMORY_FOR_QUERY);
     int r = 0;
 
     error[0] = '\0';
-    query_heap_begin(QUERY_MEMORY_MAX);
+    query_heap_begin(memory_max);
     r = open_database(&q, path);
     if (r == 0) {
         r = prepare(&q, sql);
@@ -419,8 +421,8 @@ int query_run(
         (void)snprintf(
             error,
             QUERY_ERROR_MAX,
-            "the statement needs more than %d MB of memory: sort or group less",
-            QUERY_MEMORY_MAX / (1024 * 1024));
+            "the statement needs more than %u MB of memory: sort or group less",
+            memory_max / (1024 * 1024));
         r = QUERY_TOO_LARGE;
     }
     return r;

@@ -86,10 +86,10 @@ void handler_query_error(struct http_answer *answer, int outcome, const char *er
             answer,
             MHD_HTTP_SERVICE_UNAVAILABLE,
             "other database queries are ahead of this one (%d may wait, for %d seconds), or over "
-            "%d bytes of responses are unread; try again, or use another node",
+            "%u bytes of responses are unread; try again, or use another node",
             QUERY_GATE_WAITING_MAX,
             QUERY_GATE_WAIT_MS / 1000,
-            QUERY_GATE_HELD_MAX);
+            query_gate_held_max());
     } else {
         http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
     }

@@ -12,6 +12,7 @@
 
 #include "base/err.h"
 #include "base/log.h"
+#include "base/memory.h"
 #include "base/monotonic.h"
 #include "base/printable.h"
 #include "base/priority.h"
@@ -657,8 +658,9 @@ static void withhold_if_ended(struct incoming *in, struct http_answer *answer)
 static size_t body_max(const struct http_route *route)
 {
     bool is_change = strcmp(route->method, "GET") != 0;
+    size_t max = route->takes.body_max > 0 || !is_change ? route->takes.body_max : API_CHANGE_MAX;
 
-    return route->takes.body_max > 0 || !is_change ? route->takes.body_max : API_CHANGE_MAX;
+    return memory_limit((unsigned)max, MEMORY_FOR_REQUEST_BODY);
 }
 
 static enum MHD_Result answer_request(

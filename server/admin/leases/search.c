@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/err.h"
 
 /* The state of one search. */
@@ -13,8 +14,10 @@ struct search {
     struct instant now;
 
     unsigned limit;
-    struct found_lease *found; /* 2 * (limit + 1) elements; sorted and halved when full */
+    struct found_lease *found; /* sorted and halved when it has 2 * (limit + 1) elements */
+    size_t capacity;
     unsigned n_found;
+    bool has_failed;
     bool is_cut; /* then only leases before `worst` can be on the page */
     struct lease_rank worst;
 };
@@ -160,6 +163,11 @@ static void sort_and_cut(struct search *s, unsigned n)
 /* Keeps the lease if it can still be on the page. */
 static void keep(struct search *s, const struct candidate *c)
 {
+    if (!ARRAY_RESERVE(s->found, s->capacity, s->n_found + 1)) {
+        s->has_failed = true;
+        return;
+    }
+
     struct found_lease *f = &s->found[s->n_found];
 
     rank_of(s, c, &f->rank);
@@ -208,8 +216,7 @@ int lease_search(
                         .limit = f->limit == 0 ? LEASE_FILTER_LIMIT_DEFAULT : f->limit };
 
     *ret_page = (struct lease_page){ .n = 0 };
-    s.found = malloc(2 * (size_t)(s.limit + 1) * sizeof *s.found);
-    if (s.found == NULL) {
+    if (!ARRAY_RESERVE(s.found, s.capacity, 1)) { /* qsort() takes no NULL */
         return ERR_NOMEM;
     }
     search_term_init(f->search, &s.term);
@@ -220,6 +227,10 @@ int lease_search(
             (lease_filter_families(f) & family) == 0 ? 0 : scan_family(&s, cache, family);
     }
     search_term_deinit(&s.term);
+    if (s.has_failed) {
+        free(s.found);
+        return ERR_NOMEM;
+    }
     sort_and_cut(&s, s.limit + 1);
     ret_page->is_truncated = s.n_found > s.limit;
     ret_page->n = ret_page->is_truncated ? s.limit : s.n_found;

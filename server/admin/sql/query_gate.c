@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/err.h"
+#include "base/memory.h"
 
 int query_gate_init(struct query_gate *g, unsigned wait_ms)
 {
@@ -48,9 +49,14 @@ static struct timespec in_ms(unsigned ms)
     return t;
 }
 
+unsigned query_gate_held_max(void)
+{
+    return memory_limit(QUERY_GATE_HELD_MAX, MEMORY_FOR_UNSENT_RESPONSES);
+}
+
 static bool has_memory(const struct query_gate *g)
 {
-    return g->n_held <= QUERY_GATE_HELD_MAX;
+    return g->n_held <= query_gate_held_max();
 }
 
 static bool is_open(const struct query_gate *g)

@@ -11,7 +11,7 @@
  *
  * So the API takes at most one core from DHCP, and the memory of one query. Requests wait on their
  * own threads, never on the loop thread. No query starts while unsent responses exceed
- * QUERY_GATE_HELD_MAX.
+ * query_gate_held_max().
  */
 enum {
     QUERY_GATE_WAITING_MAX = 16,
@@ -42,6 +42,9 @@ void query_gate_leave(struct query_gate *g);
 /* For responses that need no SQL query: waits only until unsent responses are within their memory
  * limit. Returns 0 or QUERY_GATE_BUSY. */
 int query_gate_wait_for_memory(struct query_gate *g);
+
+/* Returns QUERY_GATE_HELD_MAX, or less on a small host. */
+unsigned query_gate_held_max(void);
 
 /* Account for a response of @n bytes from when it is built until it has been sent. */
 void query_gate_hold(struct query_gate *g, size_t n);

@@ -3,6 +3,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "base/memory.h"
 #include "server/admin/sql/sql_process_ipc.h"
 #include "storage/db/query_heap.h"
 
@@ -47,6 +48,7 @@ int sql_process_main(void)
     size_t n = read_all(text, REQUEST_MAX);
 
     (void)prctl(PR_SET_NAME, "question");
+    memory_mark_expendable();
     if (n <= sizeof request) {
         return EXIT_FAILURE;
     }

@@ -11,6 +11,7 @@
 #include "base/err.h"
 #include "base/file.h"
 #include "base/log.h"
+#include "base/memory.h"
 #include "base/own.h"
 #include "base/platform.h"
 #include "proto/dhcp/message.h"
@@ -79,7 +80,7 @@ static void check_kernel(struct report *r)
         "Linux %s on %s, %lld MB of memory%s%s",
         host.release,
         host.machine,
-        (long long)sysconf(_SC_PHYS_PAGES) * sysconf(_SC_PAGESIZE) / MB,
+        (long long)(memory_size() / MB),
         problem == NULL ? "" : "; ",
         problem == NULL ? "" : problem);
 }

@@ -91,8 +91,7 @@ static void print_table(const json_t *columns, const json_t *rows, enum table_fo
 static void warn_truncated(size_t n_rows, uint64_t limit)
 {
     if (n_rows < limit) {
-        (void)ctl_fail(
-            0, "only %zu rows fit into an answer of 16 MB: ask for fewer columns", n_rows);
+        (void)ctl_fail(0, "only %zu rows fit into an answer: ask for fewer columns", n_rows);
     } else {
         (void)ctl_fail(0, "there are more than %llu rows", (unsigned long long)limit);
     }

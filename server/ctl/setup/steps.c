@@ -9,6 +9,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/memory.h"
 #include "server/admin/setup/step.h"
 #include "server/ctl/init/home.h"
 #include "server/ctl/init/init_answers.h"
@@ -266,6 +267,7 @@ int setup_steps_main(void)
         return CTL_REFUSED;
     }
     setlinebuf(stdout);
+    memory_mark_expendable();
 
     json_t *order = json_loadf(stdin, 0, NULL);
     struct step s = { .order = order, .result = json_object() };

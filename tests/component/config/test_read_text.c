@@ -1,6 +1,9 @@
 #include <errno.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "server/config/read_file.h"
 #include "server/config/settings_file.h"
@@ -85,12 +88,60 @@ TEST(settings_that_come_with_a_mark_are_read)
     settings = settings_file_free(settings);
 }
 
+/* Reads @size bytes from a pipe or a file, and checks them. Returns what config_read_file() does. */
+static int read_sized(bool is_pipe, size_t size, size_t max)
+{
+    uint8_t content[20000];
+    uint8_t *text = NULL;
+    char path[32];
+    int fds[2];
+    size_t n = 0;
+
+    for (size_t i = 0; i < size; i++) {
+        content[i] = (uint8_t)(i % 251);
+    }
+    if (is_pipe) {
+        assert_int_equal(pipe(fds), 0);
+    } else {
+        fds[0] = memfd_create("file", 0);
+        fds[1] = dup(fds[0]);
+    }
+    assert_int_equal(write(fds[1], content, size), size);
+    (void)close(fds[1]);
+    (void)snprintf(path, sizeof path, "/proc/self/fd/%d", fds[0]);
+
+    const int r = config_read_file(path, max, &text, &n);
+
+    if (r == 0) {
+        assert_true(bytes_equal(bytes_of(text, n), bytes_of(content, size)));
+        assert_in_range(malloc_usable_size(text), size, is_pipe ? 2 * size + 8192 : size + 64);
+    }
+    free(text);
+    (void)close(fds[0]);
+    return r;
+}
+
+TEST(memory_follows_the_file_and_the_limit_is_exact)
+{
+    static const size_t sizes[] = { 1, 4096, 4097, 4098, 20000 };
+
+    for (unsigned i = 0; i < 2 * ARRAY_LENGTH(sizes); i++) {
+        const bool is_pipe = i % 2 == 1;
+        const size_t size = sizes[i / 2];
+
+        assert_int_equal(read_sized(is_pipe, size, 1 << 30), 0);
+        assert_int_equal(read_sized(is_pipe, size, size), 0);
+        assert_int_equal(read_sized(is_pipe, size, size - 1), EFBIG);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_text_is_the_same_with_a_mark_and_in_utf_16),
         cmocka_unit_test(half_a_character_is_an_error_and_an_empty_file_is_none),
         cmocka_unit_test(settings_that_come_with_a_mark_are_read),
+        cmocka_unit_test(memory_follows_the_file_and_the_limit_is_exact),
     };
     int failed = 0;
 

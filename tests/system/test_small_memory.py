@@ -1,0 +1,69 @@
+"""The limits of a node follow the memory of its container. test_arm.py has a host that really is small."""
+import contextlib
+import re
+
+import pytest
+from first_start import Visitor, uploads
+from joining import host
+from lab import wait_for
+from office import Office
+from rawclient import DISCOVER, RawClient
+
+MB = 1 << 20
+# The files of both versions of control groups, in the machine's own mount namespace.
+CONTAINER = ("mount -t tmpfs none /sys/fs/cgroup; cd /sys/fs/cgroup; mkdir memory;"
+             f"echo {128 * MB} | tee memory.max memory/memory.limit_in_bytes")
+LONG_ROWS = "with n(i) as (values (1) union all select i + 1 from n limit 300) select hex(randomblob(50000)) as x from n"
+
+
+@contextlib.contextmanager
+def founded():
+    with Office() as office:
+        machine = host(office, 1)
+        machine.sh(f"{CONTAINER}; systemctl start leasehold")
+        machine.owner = Visitor(machine.namespace, "192.168.1.2").found(machine.log)
+        yield machine
+
+
+@pytest.fixture(scope="module")
+def node():
+    with founded() as machine:
+        machine.owner.serve()
+        yield machine
+
+
+def test_an_upload_that_cannot_fit_is_refused():
+    with founded() as machine:
+        said = machine.owner.post("/v1/setup/review", {"files": uploads({"wrong.npk": bytes(7 * MB)})}, 413)
+    assert f"at most {8 * MB} bytes" in said["detail"]
+
+
+def test_a_query_gets_a_share(node):
+    assert "more than 16 MB" in node.owner.post("/v1/sql", {"sql": f"{LONG_ROWS} order by x"}, 413)["detail"]
+    result = node.owner.post("/v1/sql", {"sql": LONG_ROWS})
+    assert result["truncated"] and len(result["rows"]) == 4 * MB // 100_000
+
+
+def test_a_socket_gets_a_share(node):
+    assert wait_for(lambda: set(re.findall(r"\brb(\d+)", node.sh("ss -Hlunm sport = :67")))) == {str(4 * MB)}
+
+
+def test_a_flood_of_new_clients_gets_a_share(node):
+    def memory():
+        return int(node.sh("grep RssAnon /proc/$(cat /run/server.pid)/status").split()[1]) * 1024
+
+    lab = node.office.lab
+    cable = lab.add_client("a", None)
+    with contextlib.closing(RawClient(lab, cable)) as known, contextlib.closing(RawClient(lab, cable)) as stranger:
+        assert known.obtain()
+        before = memory()
+        for number in range(65536):
+            stranger.hardware, stranger.client_id = b"\2" + number.to_bytes(5), number.to_bytes(200)
+            stranger.send(DISCOVER)
+        assert known.rebind()
+    print(f"{(memory() - before) / MB:.0f} MB more")
+    assert memory() - before < 32 * MB
+
+
+def test_the_platform_check_names_the_memory(node):
+    assert " 128 MB of memory" in node.sh("leasehold platform check || true")
