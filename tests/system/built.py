@@ -1,7 +1,9 @@
 """What deploy/container/image.py has built. `tests/run --long` runs it before the system tests."""
+import json
 import os
 import subprocess
 import sys
+import tarfile
 
 from conftest import ROOT
 
@@ -24,3 +26,12 @@ def unpack_program(architecture, folder):
     name = f"leasehold-{VERSION}-linux-{architecture}"
     subprocess.run(["tar", "-C", folder, "-xf", result(f"{name}.tar.gz")], check=True)
     return folder / name / "leasehold"
+
+
+def unpack_image(architecture, root):
+    """Returns its configuration."""
+    with tarfile.open(result(f"leasehold-{VERSION}-{architecture}.tar")) as image:
+        manifest, = json.load(image.extractfile("manifest.json"))
+        layer, = manifest["Layers"]
+        subprocess.run(["tar", "-C", root, "-x"], input=image.extractfile(layer).read(), check=True)  # fails if compressed
+        return json.load(image.extractfile(manifest["Config"]))

@@ -51,14 +51,15 @@ def uploads(files):
 class Visitor:
     """A browser without the page, in a network namespace."""
 
-    def __init__(self, namespace, address, port=8443):
+    def __init__(self, namespace, address, port=8443, patience=PATIENCE_S):
         self.namespace, self.address, self.port, self.cookie, self.certificates = namespace, address, port, "", set()
+        self.patience = patience
 
     def ask(self, method, path, body=None, **headers):
-        """The status and the JSON or text of the response; 0 if there is none."""
+        """The status and the JSON, text or file of the response; 0 if there is none."""
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
-        connection = http.client.HTTPSConnection(self.address, self.port, context=context, timeout=4 * PATIENCE_S)
+        connection = http.client.HTTPSConnection(self.address, self.port, context=context, timeout=4 * self.patience)
         try:
             with Inside(self.namespace):
                 connection.connect()
@@ -66,13 +67,14 @@ class Visitor:
             connection.request(method, path, None if body is None else json.dumps(body),
                                {"Content-Type": "application/json", "Cookie": self.cookie or "a=b", **headers})
             answer = connection.getresponse()
-            text = answer.read().decode()
+            content = answer.read()
         except (OSError, http.client.HTTPException):
             return 0, {}
         finally:
             connection.close()
         self.cookie = answer.headers.get("Set-Cookie", self.cookie).partition(";")[0]
-        return answer.status, json.loads(text) if "json" in answer.headers["Content-Type"] else text
+        kind = answer.headers["Content-Type"]
+        return answer.status, json.loads(content) if "json" in kind else content if "octet-stream" in kind else content.decode()
 
     def post(self, path, body, status=200):
         got, said = self.ask("POST", path, body)
@@ -92,7 +94,7 @@ class Visitor:
         return {"name": "admin", "password": PASSWORD, "address": self.address, **other}
 
     def sign_in(self):
-        assert wait_for(lambda: self.ask("GET", "/v1/sign-in")[1].get("accounts"))
+        assert wait_for(lambda: self.ask("GET", "/v1/sign-in")[1].get("accounts"), self.patience, 0.1)
         self.post("/v1/session", {"name": "admin", "password": PASSWORD})
 
     def found(self, read_log):

@@ -1,16 +1,14 @@
 """The static program and the images need nothing of their host."""
 import contextlib
 import gzip
-import json
 import os
 import shlex
 import shutil
 import subprocess
-import tarfile
 
 import https
 import pytest
-from built import BUILD, TARGETS, VERSION, result, unpack_program
+from built import BUILD, TARGETS, VERSION, result, unpack_image, unpack_program
 from conftest import LEASEHOLD, ROOT, network, no_crash
 from first_start import ROUTERS, Visitor, uploads
 from lab import PEERS, Lab, run, wait_for
@@ -19,15 +17,6 @@ from receiver_servers import WebServer, make_tls
 
 IMAGE_MAX = 25_000_000
 HOST_USER = 32768  # of a container's root on RouterOS
-
-
-def unpack_image(architecture, root):
-    """Returns its configuration."""
-    with tarfile.open(result(f"leasehold-{VERSION}-{architecture}.tar")) as image:
-        manifest, = json.load(image.extractfile("manifest.json"))
-        layer, = manifest["Layers"]
-        subprocess.run(["tar", "-C", root, "-x"], input=image.extractfile(layer).read(), check=True)  # fails if compressed
-        return json.load(image.extractfile(manifest["Config"]))
 
 
 def write(path, text):
