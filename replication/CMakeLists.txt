@@ -20,6 +20,7 @@ add_library(replication STATIC
   inbox.c
   last_resort.c
   leadership.c
+  least_room.c
   membership.c
   named_dirs.c
   notices.c

@@ -33,6 +33,17 @@ struct replica_database replica_database(const struct replica *r)
                                    : r->ops.database(r->ops.data);
 }
 
+uint64_t replica_room(const struct replica *r, uint32_t *ret_node)
+{
+    *ret_node = r->upkeep.room.node;
+    return r->upkeep.room.size;
+}
+
+bool pruning_lets_end(const struct replica *r)
+{
+    return replica_has_space(r) || replica_database(r).limit != 0;
+}
+
 /* A member's database can be larger than the leader's, which may have fuller pages after a restore,
  * or less lease history after a full disk. Its report counts once it has applied all pruning. */
 static uint64_t used_by(const struct replica *r, const struct member *m)

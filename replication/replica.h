@@ -70,6 +70,7 @@ struct peer_claim {
 struct replica_database {
     uint64_t used_bytes;
     uint64_t limit; /* what this node's disk has room for; 0: unknown, or pruning cannot help */
+    uint64_t room;  /* for the rows that clients make (storage/room.h); 0: no limit can help */
 };
 
 struct replica_ops {
@@ -284,6 +285,9 @@ int64_t replica_time_behind(const struct replica *r);
 /* Returns whether there is enough free disk space; if not, the node serves no clients. */
 bool replica_has_space(const struct replica *r);
 struct replica_database replica_database(const struct replica *r);
+
+/* Returns the room to which the cluster keeps, or 0, and sets *@ret_node to whose it is. */
+uint64_t replica_room(const struct replica *r, uint32_t *ret_node);
 
 /* Returns whether a disk write hangs, or recently did. The node does not lead then. */
 bool replica_disk_hangs(const struct replica *r);

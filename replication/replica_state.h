@@ -7,10 +7,12 @@
 #include "proto/level.h"
 #include "replication/guard/guard.h"
 #include "replication/inbox.h"
+#include "replication/least_room.h"
 #include "replication/pending.h"
 #include "replication/raft/log_bound.h"
 #include "replication/status.h"
 #include "storage/store_holds.h"
+#include "storage/store_surplus.h"
 
 /* State shared by the files of the replica (this node's Raft server), and private to them. */
 enum {
@@ -71,6 +73,8 @@ struct upkeep {
     struct proposal expire, expire6, identity, node, prune, names;
     bool is_expire_busy, is_expire6_busy, is_identity_busy;
     bool is_node_busy, is_prune_busy, is_names_busy;
+    struct least_room room;
+    struct surplus_search surplus;
     bool may_prune_more;   /* the last prune command may have left rows */
     uint64_t pruned_index; /* its entry is no later than this */
     struct instant node_not_before, prune_not_before;
@@ -255,6 +259,10 @@ struct replica {
 /* pruning.c */
 void pruning_init(struct replica *r);
 void pruning_tick(struct replica *r);
+
+/* Returns whether the leader may end leases and holds. It does so on a short disk too, if the
+ * database is the cause: pruning then gives their space back. */
+bool pruning_lets_end(const struct replica *r);
 
 /* Logs @reason, and ends the process through replica_ops.fatal. */
 void replica_fatal(struct replica *r, const char *reason) __attribute__((__noreturn__));

@@ -46,6 +46,7 @@ struct serving_view {
     bool is_signed_on;     /* without quorum, may use marked holds (storage/lease/run.h) */
     bool is_losing_quorum; /* it may count a majority that cannot store anything now */
     struct instant since, latest; /* cluster time; `latest` is its upper bound now */
+    uint64_t room;                /* see replica_room() */
     unsigned n;
     struct serving_node nodes[MEMBERS_MAX];
 };

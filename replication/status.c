@@ -301,6 +301,7 @@ void status_record(
     m->write_ms = s->write_ms;
     m->database_limit = s->database_limit;
     m->database_used = s->database_used;
+    m->room = s->room;
     m->https = s->https;
     /* Older versions announce a shutdown only by draining their networks. */
     m->is_leaving = s->gossip.is_stopping || (s->n_networks > 0 && s->networks[0].draining);

@@ -89,6 +89,7 @@ struct member {
     bool is_last_resort;     /* it lags, and serves only what no other member can */
     unsigned write_ms;       /* duration of a write to its log; 0: not reported */
     uint64_t database_limit; /* bytes that its disk has room for; 0: none */
+    uint64_t room;           /* see struct replica_database */
     uint64_t database_used;  /* bytes; 0: not reported */
     struct peer_https https;
     struct peer_profile profile;

@@ -136,6 +136,7 @@ static void own_status(
         .write_ms = guard_disk_write_ms(r->guard),
         .database_limit = replica_database(r).limit,
         .database_used = replica_database(r).used_bytes,
+        .room = replica_database(r).room,
     };
     status_list_unheard(&r->status, now.monotonic, s);
     rollback_fill_status(r, s);
@@ -363,10 +364,18 @@ static void expire6(struct replica *r)
     struct command c = { .kind = COMMAND_EXPIRE6 };
 
     if (!replica_is_ready_leader(r) || r->upkeep.is_expire6_busy ||
-        store6_count_rows(r->store) == 0 || !r->ops.has_space(r->ops.data)) {
+        store6_count_rows(r->store) == 0 || !pruning_lets_end(r)) {
         return;
     }
-    c.expire6.prefixes = bytes_of(at, store6_expired(r->store, upkeep_stamp(r), at) * sizeof *at);
+
+    const struct room room = room_of(r->store, r->upkeep.room.size);
+    unsigned n = store6_expired(r->store, upkeep_stamp(r), at);
+
+    if (n == 0) {
+        n = surplus_find6(r->store, &room, upkeep_stamp(r), &r->upkeep.surplus, at);
+        c.expire6.is_surplus = true;
+    }
+    c.expire6.prefixes = bytes_of(at, n * sizeof *at);
     r->upkeep.is_expire6_busy =
         c.expire6.prefixes.n > 0 && proposer_add(r, &r->upkeep.expire6, &c, UPKEEP_TIMEOUT_MS) == 0;
 }
@@ -555,6 +564,7 @@ void upkeep_tick(struct replica *r)
     expire6(r);
     vouching_tick(r, now);
     name_leases(r);
+    r->upkeep.room = least_room_of(&r->status, room_of(r->store, 0).total);
     pruning_tick(r);
     if (store_count_leases(r->store) != 0) {
         replica_fatal(r, err_str(ERR_NOMEM));

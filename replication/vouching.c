@@ -156,6 +156,7 @@ static bool search(struct replica *r, struct instant now)
     const unsigned n_before = plan->n;
     struct instant last_sign_on;
 
+    plan->room = room_of(r->store, r->upkeep.room.size);
     plan->now = upkeep_stamp(r);
     plan->vouched = vouched_by_all(r, &last_sign_on);
     plan->wants_spares = status_count_voters(&r->status) > 1;
@@ -184,7 +185,7 @@ static void tend(struct replica *r, struct instant now)
     struct command c = { .kind = COMMAND_TEND_HOLDS };
 
     if (!replica_is_ready_leader(r) || v->is_tend_busy || !store_marks_holds(r->store) ||
-        !r->ops.has_space(r->ops.data) || !search(r, now)) {
+        !pruning_lets_end(r) || !search(r, now)) {
         return;
     }
     c.tend_holds = (struct tend_holds_command){

@@ -30,6 +30,7 @@ add_library(exchange STATIC
   exchange/names.c
   exchange/new_clients.c
   exchange/report.c
+  exchange/room.c
   exchange/failover.c
   exchange/v4/claims.c
   exchange/v4/classes.c

@@ -146,6 +146,7 @@ add_library(store STATIC
   state/secret_state.c
   state/snapshot.c
   state/space.c
+  state/surplus.c
   state/state.c
   state/state6.c
   state/thin.c
@@ -153,6 +154,7 @@ add_library(store STATIC
   state/wall.c
   state/wall_state.c
   disk_budget.c
+  room.c
   disk_free.c
   store.c
   store_reason.c

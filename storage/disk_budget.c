@@ -3,6 +3,7 @@
 #include "storage/db/db.h"
 #include "storage/store.h"
 #include "storage/store6.h"
+#include "storage/store_space.h"
 
 enum {
     SEGMENT_HEADS = 64 << 10, /* a unit of entries fits into a segment with their headers */
@@ -35,9 +36,17 @@ struct disk_budget disk_budget_of(uint64_t n_leases)
     return b;
 }
 
+struct disk_budget disk_budget_within(uint64_t n_leases, uint64_t space)
+{
+    return disk_budget_of(
+        space == 0 ? n_leases
+                   : at_most(n_leases, space / DISK_UNITS_OF_SPACE / DISK_UNIT_PER_LEASE));
+}
+
 struct disk_budget disk_budget_of_store(const struct store *s)
 {
-    return disk_budget_of((uint64_t)lease_table_count(store_leases(s)) + store6_count_rows(s));
+    return disk_budget_within(
+        lease_table_count(store_leases(s)) + store6_count_rows(s), store_disk_space(s));
 }
 
 uint64_t disk_budget_database(

@@ -10,11 +10,15 @@
  * Every size is a multiple of one unit: DISK_UNIT_PER_LEASE bytes for each lease, within
  * DISK_UNIT_MIN and DISK_UNIT_MAX. A new lease adds less than that to the log. So in a storm of
  * new clients the budget grows faster than the log, and causes no snapshot.
+ *
+ * The sizes add up to about 20 units, and only buy speed. So the unit stops growing at a small part
+ * of the node's space, or it would fill the disk long before the leases do.
  */
 enum {
     DISK_UNIT_PER_LEASE = 512,
     DISK_UNIT_MIN = 1 << 20,
     DISK_UNIT_MAX = 64 << 20,
+    DISK_UNITS_OF_SPACE = 64,
 };
 
 /* All in bytes. */
@@ -32,7 +36,10 @@ struct store;
 /* Returns the budget for @n_leases rows of both families. Pure. */
 struct disk_budget disk_budget_of(uint64_t n_leases);
 
-/* Returns the budget for the leases that @s has now. */
+/* The same on a node that has @space bytes for all its files; 0 if that is unknown. Pure. */
+struct disk_budget disk_budget_within(uint64_t n_leases, uint64_t space);
+
+/* Returns the budget for the leases that @s has now, within store_disk_space(). */
 struct disk_budget disk_budget_of_store(const struct store *s);
 
 /* The size of a snapshot, and of the database from which it was taken. */

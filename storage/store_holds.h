@@ -3,6 +3,7 @@
 
 #include "base/ip.h"
 #include "storage/lease/run.h"
+#include "storage/room.h"
 #include "storage/store.h"
 
 /* The store's part in serving without quorum: the runs that are signed on, spare addresses, and the
@@ -45,6 +46,7 @@ struct hold_plan {
     struct instant now, vouched; /* the caller sets these three */
     bool wants_spares;           /* the cluster has several voters */
     bool needs_entry;            /* a hold was closed by the last entry */
+    struct room room;
     unsigned n;
     struct tended_hold items[TEND_HOLDS_MAX];
     struct ip addresses[TEND_HOLDS_MAX]; /* of the items */

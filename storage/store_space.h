@@ -57,4 +57,8 @@ int store_compact(struct store *s, uint64_t n_bytes);
  * ERR_NOMEM, or another ERR_* if store_restore() would refuse it. */
 int store_image_size(struct bytes image, uint64_t *ret_bytes);
 
+/* The bytes that the node has for all its files, which limit its budget (disk_budget.h). */
+void store_set_disk_space(struct store *s, uint64_t n_bytes);
+uint64_t store_disk_space(const struct store *s); /* 0 until it is set */
+
 #endif

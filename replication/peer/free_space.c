@@ -4,11 +4,14 @@
 #include <raft.h>
 
 #include "base/log.h"
+#include "base/memory.h"
 #include "storage/disk_free.h"
+#include "storage/room.h"
 
 enum {
     PAGE_BYTES = 4096,
     WAL_SHARE_DIVISOR = 4,
+    SNAPSHOT_MEMORY_DIVISOR = 8,
     READER_SEEN_MIN = 3,   /* a short query may meet a WAL that only a slow disk has made long */
     SLACK_BYTES = 1 << 20, /* of free pages, pruned rows or WAL; less is not worth any work */
     DEFER_MS = 500,        /* the pause between commits */
@@ -75,14 +78,24 @@ void free_space_survey(struct free_space *s)
     v->n_free = disk_free_bytes(s->dir);
 }
 
+/* Returns the free space, and that of the files which can give way. */
+static uint64_t yielding_of(const struct space_survey *v)
+{
+    const uint64_t *bytes = v->use.bytes;
+
+    return v->n_free + bytes[DIR_DATABASE] + bytes[DIR_LEFT_DATABASE] + bytes[DIR_LEFT_LOG];
+}
+
 static void set_limit(struct free_space *s)
 {
+    const uint64_t yielding = yielding_of(&s->survey);
+    const uint64_t space = yielding + s->survey.use.bytes[DIR_WORKING];
+
+    store_set_disk_space(s->store, space);
+    s->reserve = reserve_of(s);
+
     const struct disk_budget budget = disk_budget_of_store(s->store);
-    const uint64_t *bytes = s->survey.use.bytes;
-    const uint64_t yielding =
-        s->survey.n_free + bytes[DIR_DATABASE] + bytes[DIR_LEFT_DATABASE] + bytes[DIR_LEFT_LOG];
-    const uint64_t room =
-        disk_budget_database(&budget, yielding + bytes[DIR_WORKING], &s->snapshot);
+    const uint64_t room = disk_budget_database(&budget, space, &s->snapshot);
     const uint64_t limit = yielding < s->reserve ? 0 : most(room, 1);
 
     /* Files come and go during a survey, and pruned rows do not return. */
@@ -99,6 +112,24 @@ int free_space_end_survey(struct free_space *s, uint64_t now_ms)
     set_limit(s);
     s->is_limit_settled = true;
     return is_urgent ? empty_wal(s, now_ms) : 0;
+}
+
+/* A snapshot is built, sent and received in memory, so that limits the database too. */
+static uint64_t limit_with_memory(const struct free_space *s)
+{
+    const uint64_t snapshot_max = memory_size() / SNAPSHOT_MEMORY_DIVISOR;
+    const uint64_t compression = most(s->snapshot.database_bytes / (s->snapshot.n_bytes + 1), 1);
+
+    return s->limit / compression < snapshot_max ? s->limit : snapshot_max * compression;
+}
+
+struct replica_database free_space_report(const struct free_space *s)
+{
+    return (struct replica_database){
+        .used_bytes = s->database.used_bytes,
+        .limit = s->is_limit_settled ? limit_with_memory(s) : 0,
+        .room = s->limit == 0 ? 0 : room_size(store_disk_space(s->store), memory_size()),
+    };
 }
 
 /* ---- The start */
@@ -134,7 +165,6 @@ int free_space_open(
     free_space_survey(s);
     s->snapshot = (struct snapshot_size){ s->survey.use.snapshot_bytes, s->database.used_bytes };
     s->used_before = s->database.used_bytes;
-    s->reserve = reserve_of(s);
     set_limit(s);
     remove_databases(s);
     s->was_short_at_start = s->survey.n_free < s->reserve;

@@ -82,6 +82,9 @@ void free_space_begin_survey(struct free_space *s, bool has_leader);
 void free_space_survey(struct free_space *s);
 int free_space_end_survey(struct free_space *s, uint64_t now_ms);
 
+/* Returns what the node tells the others of its database. */
+struct replica_database free_space_report(const struct free_space *s);
+
 /* Returns false, and logs it, if @m has a snapshot that there is no room to store and restore. */
 bool free_space_admits(struct free_space *s, const struct raft_message *m);
 

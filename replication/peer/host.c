@@ -142,9 +142,7 @@ static bool has_space(void *data)
 
 static struct replica_database database(void *data)
 {
-    const struct free_space *s = &((struct host *)data)->space;
-
-    return (struct replica_database){ s->database.used_bytes, s->is_limit_settled ? s->limit : 0 };
+    return free_space_report(&((struct host *)data)->space);
 }
 
 static bool is_ready(void *data, const struct put_settings_command *c)

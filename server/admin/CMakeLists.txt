@@ -195,6 +195,7 @@ add_library(admin STATIC
   status/status.c
   status/status6.c
   status/status_json.c
+  status/storage.c
   status/verdict.c
   status/verdict_nodes.c)
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")

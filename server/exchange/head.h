@@ -14,6 +14,7 @@
 #include "server/policy/v4/decide.h"
 #include "server/policy/v4/offers.h"
 #include "server/policy/v4/probed.h"
+#include "storage/room.h"
 
 /*
  * The part of an exchange that DHCPv4 and DHCPv6 share, and the files that need only this part.
@@ -91,6 +92,7 @@ struct waiting {
     uint64_t path;
     struct waiting *copy; /* next copy, received by another path, waiting for the same result */
     bool is_copy;
+    struct room_growth growth; /* by its command */
 
     /* IPv6 */
     uint64_t client_hash;
@@ -121,6 +123,7 @@ struct waiting {
 
 struct waiting_table {
     unsigned n, n_unknown, n_copies;
+    uint64_t growth[ROOM_KINDS]; /* of all */
     uint64_t seed;
     struct waiting *free;
     struct waiting *buckets[EXCHANGE_BUCKETS];
@@ -338,6 +341,18 @@ bool exchange_admit(
 
 /* Expires the records of admitted and refused clients. */
 void exchange_admission_tick(struct exchanges *x, struct instant now);
+
+/* ---- room.c */
+
+/* Returns whether a network that has @n_own of @n_all rows may be what has filled the room. */
+bool exchange_is_flooded(uint64_t n_own, uint64_t n_all);
+
+enum room_access exchange_room(
+    const struct exchanges *x, const struct serving_view *view, enum room_kind kind);
+
+/* Proposes @c for @w, and counts what it adds until @w ends. Returns REASON_NONE, or why not. */
+enum reason exchange_propose_within_room(
+    struct exchanges *x, const struct exchange_head *h, struct waiting *w, const struct command *c);
 
 /* ---- openings.c */
 

@@ -82,6 +82,7 @@ struct waiting *waiting_begin(struct waiting_table *t, const struct exchange_hea
     w->path = h->ingress.path;
     w->copy = NULL;
     w->is_copy = false;
+    w->growth = (struct room_growth){ .bytes = 0 };
     w->is_unknown = is_unknown;
     t->n_unknown += is_unknown;
     require(h->key.client.n <= sizeof w->client);
@@ -149,6 +150,7 @@ void waiting_end(struct waiting_table *t, struct waiting *w)
     t->n--;
     t->n_unknown -= w->is_unknown;
     t->n_copies -= w->is_copy;
+    t->growth[w->growth.kind] -= w->growth.bytes;
 }
 
 struct waiting *waiting_any(const struct waiting_table *t)

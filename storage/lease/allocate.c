@@ -286,7 +286,8 @@ static bool take_wanted(struct search *s)
 
     s->source = ALLOCATE_WANTED;
     if (ip4_is_any(a) || subnet == NULL || !is_allowed(s, subnet, a) || !is_free(s, a, r != NULL) ||
-        is_offered(s->request, a) || is_named(s, a)) {
+        is_offered(s->request, a) || is_named(s, a) ||
+        (s->request->saves_room && lease_table_number(s->leases, a) == 0)) {
         return false;
     }
     return take(s, a, subnet);
@@ -490,16 +491,22 @@ static bool search_for(struct search *s, enum allocate_source source)
     return s->found;
 }
 
+static bool search_both(struct search *s)
+{
+    return s->request->saves_room ? search_for(s, ALLOCATE_RECYCLED) || search_for(s, ALLOCATE_NEW)
+                                  : search_for(s, ALLOCATE_NEW) || search_for(s, ALLOCATE_RECYCLED);
+}
+
 static bool search_group(struct search *s, bool for_classes)
 {
     s->for_classes = for_classes;
     s->for_edges = false;
     s->met_edges = false;
-    if (search_for(s, ALLOCATE_NEW) || search_for(s, ALLOCATE_RECYCLED)) {
+    if (search_both(s)) {
         return true;
     }
     s->for_edges = s->met_edges;
-    return s->for_edges && (search_for(s, ALLOCATE_NEW) || search_for(s, ALLOCATE_RECYCLED));
+    return s->for_edges && search_both(s);
 }
 
 static bool search_pools(struct search *s)

@@ -51,6 +51,7 @@ struct allocate_request {
     bool (*is_usurped)(void *data, struct ip4 address);
     /* may choose a lease that the host has under another MAC address or client identifier */
     bool may_take_over;
+    bool saves_room; /* prefer remembered leases to never-used addresses, even to a wanted one */
     /* Returns true if a declined address of @subnet can be probed. NULL means never. */
     bool (*can_probe_declined)(void *data, const struct subnet *subnet);
     void *data;

@@ -105,3 +105,13 @@ size_t lease_digest_form(const struct lease *l, uint8_t *out)
     ensure(!w.overrun);
     return n;
 }
+
+size_t lease_text_bytes(const struct lease *l)
+{
+    size_t n = 0;
+
+    for (unsigned i = 0; i < LEASE_TEXTS; i++) {
+        n += l->texts[i].n;
+    }
+    return n;
+}

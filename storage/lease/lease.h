@@ -127,4 +127,7 @@ enum { LEASE_DIGEST_MAX = sizeof(struct lease_numbers) + LEASE_TEXTS * (2 + UINT
 
 size_t lease_digest_form(const struct lease *l, uint8_t *out);
 
+/* Returns the length of all byte strings of @l. */
+size_t lease_text_bytes(const struct lease *l);
+
 #endif

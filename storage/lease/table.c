@@ -27,8 +27,9 @@ LEASE_TEXT_MAP(FITS)
 struct lease_table {
     struct slots rows; /* marked: changed since lease_table_next_change() */
     uint64_t n;
-    struct row_index by_address; /* tag: the address */
-    struct row_index by_client;  /* tag: hash of the client key; points to the head of the list */
+    struct lease_amount amounts[2]; /* by whether the rows are remembered */
+    struct row_index by_address;    /* tag: the address */
+    struct row_index by_client; /* tag: hash of the client key; points to the head of the list */
     struct address_bits bits;
     bool has_tally;
     uint32_t n_tallied; /* number of rows already counted in `tally` */
@@ -97,6 +98,11 @@ void lease_table_set_seed(struct lease_table *t, uint64_t seed)
 uint64_t lease_table_count(const struct lease_table *t)
 {
     return t->n;
+}
+
+struct lease_amount lease_table_amount(const struct lease_table *t, bool is_remembered)
+{
+    return t->amounts[is_remembered];
 }
 
 static uint32_t find(const struct lease_table *t, struct ip4 address)
@@ -302,13 +308,7 @@ static void unlink_client(struct lease_table *t, uint32_t number)
 
 static uint8_t *copy_texts(const struct lease *l)
 {
-    size_t n = 0;
-
-    for (unsigned i = 0; i < LEASE_TEXTS; i++) {
-        n += l->texts[i].n;
-    }
-
-    uint8_t *copy = malloc(n);
+    uint8_t *copy = malloc(lease_text_bytes(l));
     uint8_t *at = copy;
 
     for (unsigned i = 0; copy != NULL && i < LEASE_TEXTS; i++) {
@@ -336,6 +336,11 @@ static uint64_t tag_of_subnet(uint32_t subnet_id)
 /* Adds @l, the content of row @number, to the tallies, or removes it if @is_there is false. */
 static void tally_row(struct lease_table *t, uint32_t number, const struct lease *l, bool is_there)
 {
+    struct lease_amount *amount = &t->amounts[lease_period_is_remembered(&l->period)];
+    const uint64_t sign = is_there ? 1 : UINT64_MAX;
+
+    amount->rows += sign;
+    amount->text_bytes += sign * lease_text_bytes(l);
     if (number <= t->n_tallied) {
         (is_there ? tally_add : tally_remove)(&t->tally, l);
     }

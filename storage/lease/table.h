@@ -85,6 +85,13 @@ const struct tally *lease_table_tally(const struct lease_table *t);
 
 uint64_t lease_table_count(const struct lease_table *t);
 
+struct lease_amount {
+    uint64_t rows, text_bytes;
+};
+
+/* Sums up the remembered rows, or the others. */
+struct lease_amount lease_table_amount(const struct lease_table *t, bool is_remembered);
+
 /* Returns the row number of @address, or 0 if it has no row. As long as no row is removed, rows are
  * numbered from 1 in insertion order. A row keeps its number. */
 uint32_t lease_table_number(const struct lease_table *t, struct ip4 address);

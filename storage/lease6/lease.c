@@ -62,3 +62,10 @@ bool lease6_is_sound(const struct lease6 *l)
     return fits && lease_period_is_sound(&l->period) && prefix6_is_valid(l->prefix) &&
            !ip6_is_any(l->prefix.address);
 }
+
+size_t lease6_text_bytes(const struct lease6 *l)
+{
+#define LENGTH(member, max) +l->member.n
+    return 0 LEASE6_TEXT_MAP(LENGTH);
+#undef LENGTH
+}

@@ -87,4 +87,7 @@ bool client6_shares_circuit(const struct client6 *a, const struct client6 *b);
 /* Returns true if @l is self-consistent and all lengths are within limits. */
 bool lease6_is_sound(const struct lease6 *l);
 
+/* Returns the length of all byte strings of @l. */
+size_t lease6_text_bytes(const struct lease6 *l);
+
 #endif

@@ -37,6 +37,23 @@ bool registration_lasts(const struct lease6_context *g, const struct lease6 *row
            place_of(g, &row->client, row->prefix.address).network != NULL;
 }
 
+bool registration_is_stale(const struct lease6 *row, struct instant now)
+{
+    return now.ms - row->renewed_at.ms >= REGISTRATION_STALE_HOURS * INT64_C(3600000);
+}
+
+struct seconds registration_lifetime(struct seconds valid)
+{
+    const struct seconds longest = { REGISTRATION_LONGEST_DAYS * 24 * 3600 };
+
+    return valid.value < longest.value || seconds_is_infinite(valid) ? valid : longest;
+}
+
+uint32_t registration_limit(const struct network6 *n)
+{
+    return n->max_registrations > 0 ? n->max_registrations : REGISTRATIONS_DEFAULT;
+}
+
 static bool is_of(const struct lease6 *row, const struct client6 *client)
 {
     return bytes_equal(row->client.duid, client->duid) &&
@@ -82,7 +99,7 @@ static bool client_has_room(
 static bool place_has_room(const struct lease6_context *g, const struct place *place)
 {
     const struct network6 *n = &place->network->ipv6;
-    const uint32_t most = n->max_registrations > 0 ? n->max_registrations : REGISTRATIONS_DEFAULT;
+    const uint32_t most = registration_limit(n);
 
     if (place->is_ending) { /* no subnet of the network counts it */
         return lease6_table_count(g->registered) < most;

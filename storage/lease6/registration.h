@@ -16,6 +16,8 @@ enum {
     REGISTRATIONS_OF_NAME_MAX = 8,    /* leaves room in a DNS name for the host's leases */
     REGISTRATION_KEPT_MS = 60000,     /* a younger one is not replaced, so a flood writes little */
     REGISTRATION_STATIC_DAYS = 30,    /* for an infinite lifetime, which hosts keep refreshing */
+    REGISTRATION_LONGEST_DAYS = 365,  /* for a finite one */
+    REGISTRATION_STALE_HOURS = 24,    /* without a refresh; then it gives way to new ones */
 };
 
 struct registration_verdict {
@@ -45,5 +47,13 @@ struct lease6 registration_row(
 
 /* Returns false if the lifetime of @row is over, or its address could no longer be registered. */
 bool registration_lasts(const struct lease6_context *g, const struct lease6 *row);
+
+bool registration_is_stale(const struct lease6 *row, struct instant now);
+
+/* Returns the lifetime to propose for a host's @valid one. */
+struct seconds registration_lifetime(struct seconds valid);
+
+/* Returns `max-registrations` of @n, or its default. */
+uint32_t registration_limit(const struct network6 *n);
 
 #endif

@@ -32,7 +32,7 @@ struct lease6_table {
     struct row_index by_duid;          /* tag: hash of the DUID; points to the head of the list */
     struct tally bound;                /* by MAC address and by circuit */
     uint32_t n_of[LEASE6_KINDS][LEASE_REVOKED + 1]; /* without idle holds */
-    uint64_t n;
+    uint64_t n, text_bytes;
     uint64_t seed;
     uint64_t generation;
     bool is_by_interface; /* `by_duid` has the MAC address of a row that has one */
@@ -90,7 +90,7 @@ void lease6_table_clear(struct lease6_table *t)
     row_index_deinit(&t->by_duid);
     tally_deinit(&t->bound);
     memset(t->n_of, 0, sizeof t->n_of);
-    t->n = 0;
+    t->n = t->text_bytes = 0;
     t->generation++;
 }
 
@@ -130,9 +130,7 @@ static void append(uint8_t **at, uint16_t *n, struct bytes text)
 /* Packs @l into @r, copying its byte strings. Returns false if out of memory. */
 static bool pack(const struct lease6 *l, struct row *r)
 {
-#define LENGTH(member, max) +l->member.n
-    uint8_t *at = malloc(0 LEASE6_TEXT_MAP(LENGTH));
-#undef LENGTH
+    uint8_t *at = malloc(lease6_text_bytes(l));
     uint16_t *n = r->n;
 
     *r = (struct row){
@@ -312,6 +310,7 @@ static void count(struct lease6_table *t, uint32_t number, bool is_there)
     struct lease6 l;
 
     lend(row_at(t, number), &l);
+    t->text_bytes += (is_there ? 1 : UINT64_MAX) * lease6_text_bytes(&l);
     if (!lease_period_is_idle(&l.period)) {
         t->n_of[lease6_kind_of(l.prefix)][l.state] += is_there ? 1 : UINT32_MAX;
     } else if (is_there) {
@@ -331,6 +330,11 @@ static void count(struct lease6_table *t, uint32_t number, bool is_there)
 uint64_t lease6_table_count(const struct lease6_table *t)
 {
     return t->n;
+}
+
+uint64_t lease6_table_text_bytes(const struct lease6_table *t)
+{
+    return t->text_bytes;
 }
 
 uint32_t lease6_table_count_of(

@@ -72,6 +72,7 @@ bool lease6_table_next_free(
 /* ---- counters; a row counts as holding until its expiry is applied, seconds after the hold */
 
 uint64_t lease6_table_count(const struct lease6_table *t);
+uint64_t lease6_table_text_bytes(const struct lease6_table *t);
 uint32_t lease6_table_count_of(
     const struct lease6_table *t, enum lease6_kind kind, enum lease_state state);
 uint32_t lease6_table_count_remembered(const struct lease6_table *t);

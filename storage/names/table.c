@@ -285,11 +285,19 @@ static void end_wait(struct name_table *t, const struct entry *e)
     t->counts.waiting--;
 }
 
-/* Allocates in advance, so that a failure leaves the table unchanged. */
-static int reserve(struct name_table *t, const struct name_row *row, struct entry *ret_entry)
+static size_t text_bytes(const struct name_row *row)
 {
     size_t n = 0;
 
+    for (unsigned i = 0; i < NAME_TEXTS; i++) {
+        n += row->texts[i].n;
+    }
+    return n;
+}
+
+/* Allocates in advance, so that a failure leaves the table unchanged. */
+static int reserve(struct name_table *t, const struct name_row *row, struct entry *ret_entry)
+{
     for (enum key key = BY_VERSION; key <= BY_RECORD; key++) {
         if (is_under(key, row) && row_index_reserve(&t->by[key], tag_of(t, key, row)) != 0) {
             return ERR_NOMEM;
@@ -297,9 +305,8 @@ static int reserve(struct name_table *t, const struct name_row *row, struct entr
     }
     for (unsigned i = 0; i < NAME_TEXTS; i++) {
         ret_entry->n[i] = (uint16_t)row->texts[i].n;
-        n += row->texts[i].n;
     }
-    ret_entry->texts = slots_reserve(&t->entries) == 0 ? malloc(n) : NULL;
+    ret_entry->texts = slots_reserve(&t->entries) == 0 ? malloc(text_bytes(row)) : NULL;
     return ret_entry->texts == NULL ? ERR_NOMEM : 0;
 }
 
@@ -330,6 +337,7 @@ int name_table_add(struct name_table *t, const struct name_row *row)
         begin_wait(t, slot);
     }
     t->counts.rows++;
+    t->counts.text_bytes += text_bytes(row);
     t->counts.live += row->state == NAME_LIVE;
     t->counts.leaving += row->state == NAME_LEAVING;
     return 0;
@@ -364,6 +372,7 @@ void name_table_remove(struct name_table *t, uint64_t version)
         end_wait(t, entry_at(t, slot));
     }
     t->counts.rows--;
+    t->counts.text_bytes -= text_bytes(&row);
     t->counts.live -= row.state == NAME_LIVE;
     t->counts.leaving -= row.state == NAME_LEAVING;
     free(entry_at(t, slot)->texts);

@@ -55,6 +55,7 @@ bool name_table_next(const struct name_table *t, uint64_t *cursor, struct name_r
 
 struct name_counts {
     uint64_t rows, live, leaving;
+    uint64_t text_bytes;
     uint64_t waiting; /* NAME_DNS_WAITS */
 };
 

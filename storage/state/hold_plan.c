@@ -1,6 +1,7 @@
 #include <stdlib.h>
 
 #include "storage/state/hold_pool.h"
+#include "storage/store_surplus.h"
 
 /* The leader's search for holds to tend. Apply checks each item again, so no mistake here can free
  * an address early. Each call does bounded work, because no client is answered meanwhile. */
@@ -142,6 +143,26 @@ static void plan_row(const struct store *s, struct hold_plan *plan, const struct
     }
 }
 
+/* Closes the hold of an expired lease if its row is in the way of new clients. */
+static void plan_surplus(const struct store *s, struct hold_plan *plan, const struct hold_row *row)
+{
+    const struct lease_period *t = hold_row_period(row);
+
+    if (t->state != LEASE_BOUND || !lease_period_is_open(t) ||
+        !hold_promise_is_over(t, plan->now) ||
+        !surplus_wants_hold(s, &plan->room, hold_row_at(row))) {
+        return;
+    }
+
+    struct hold_facts f = hold_row_facts(s, row, plan->now, plan->vouched);
+    struct lease_period next = *t;
+
+    f.is_needed = true;
+    if (!f.is_standing && hold_tend(&next, &f)) {
+        (void)add(plan, hold_row_at(row), (struct tended_hold){ .is_needed = true });
+    }
+}
+
 static bool plan_table(const struct store *s, struct hold_plan *plan, bool is_ipv6)
 {
     const uint64_t n_slots =
@@ -152,6 +173,7 @@ static bool plan_table(const struct store *s, struct hold_plan *plan, bool is_ip
 
     while (plan->n < TEND_HOLDS_MAX && hold_row_next(s, cursor, end, &row)) {
         plan_row(s, plan, &row);
+        plan_surplus(s, plan, &row);
     }
     return *cursor >= n_slots;
 }

@@ -8,9 +8,9 @@
 #include "storage/state/name_move.h"
 #include "storage/store6.h"
 
-/* Bounds memory while a DNS server is down: clients get no new names if pending deletions exceed
- * the leases by this many. */
-enum { LEAVING_MAX = 1 << 18 };
+/* Bounds the table while a DNS server is down: clients get no new names if pending deletions exceed
+ * the leases and names by this many. The second is from before FEATURE_SURPLUS. */
+enum { LEAVING_MAX = 1 << 11, LEAVING_MAX_FORMERLY = 1 << 18 };
 
 static bool has_nothing(const struct store *s)
 {
@@ -394,9 +394,13 @@ static int leave_nameless(
 
 static bool is_below_limit(const struct name_candidate *c)
 {
-    return c->row.dns == NAME_DNS_NONE || name_table_counts(c->s->names.table).leaving <
-                                              LEAVING_MAX + lease_table_count(c->s->leases) +
-                                                  lease6_table_count(store6_leases(c->s));
+    const struct name_counts names = name_table_counts(c->s->names.table);
+    const uint64_t n_leases =
+        lease_table_count(c->s->leases) + lease6_table_count(store6_leases(c->s));
+    const uint64_t n_more =
+        store_has(c->s, FEATURE_SURPLUS) ? names.live + LEAVING_MAX : LEAVING_MAX_FORMERLY;
+
+    return c->row.dns == NAME_DNS_NONE || names.leaving < n_leases + n_more;
 }
 
 static int name_client(

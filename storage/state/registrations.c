@@ -85,7 +85,9 @@ int registrations_expire(const struct apply_context *a, struct prefix6 p, struct
 {
     struct lease6 row;
 
-    if (!lease6_table_find(a->s->v6.registered, p, &row) || !is_over(a->s, &row, a->now)) {
+    if (!lease6_table_find(a->s->v6.registered, p, &row) ||
+        !(is_over(a->s, &row, a->now) ||
+          (a->c->expire6.is_surplus && registration_is_stale(&row, a->now)))) {
         return 0;
     }
     result->outcome = OUTCOME_DONE;

@@ -11,7 +11,7 @@
 /* Ends the registration of @p, if there is one, because a client gets a lease of it. */
 int registrations_yield(const struct apply_context *a, struct prefix6 p);
 
-/* Ends the registration of @p if it is over, and then sets the outcome DONE. */
+/* Ends the registration of @p if it is over or surplus, and then sets the outcome DONE. */
 int registrations_expire(const struct apply_context *a, struct prefix6 p, struct result *result);
 
 /* Scans the next part of the table, and writes to @out at most @max addresses whose registration is

@@ -35,6 +35,16 @@ int store_measure(struct store *s, struct store_size *ret_size)
     return state_settle(s, r);
 }
 
+void store_set_disk_space(struct store *s, uint64_t n_bytes)
+{
+    s->disk_space = n_bytes;
+}
+
+uint64_t store_disk_space(const struct store *s)
+{
+    return s->disk_space;
+}
+
 int store_shrink(struct store *s)
 {
     int r = state_begin(s);

@@ -82,6 +82,7 @@ enum {
 struct store {
     struct db *db;
     char *path;
+    uint64_t disk_space;
     bool is_volatile;
     bool in_transaction;
     struct deferral deferral;

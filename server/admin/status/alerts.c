@@ -19,6 +19,7 @@
 #include "server/admin/status/receivers.h"
 #include "server/admin/status/routers.h"
 #include "server/admin/status/status6.h"
+#include "server/admin/status/storage.h"
 #include "server/admin/status/verdict_nodes.h"
 
 enum { RELAY_MS = 3600000 }; /* a relay's alert lasts this long after its last message */
@@ -514,6 +515,7 @@ static void check_members(struct alerts *a, const struct status *status, struct 
     check_disks(a, status);
     check_timeouts(a, status);
     disk_limits_alerts(a, status);
+    storage_alerts(a, status);
     check_rivals(a, status);
     check_formers(a, status);
 }

@@ -4,7 +4,7 @@
 
 #include "server/admin/status/holds.h"
 #include "server/policy/admission.h"
-#include "storage/lease6/rules.h"
+#include "storage/lease6/registration.h"
 #include "storage/store6.h"
 
 static void collect_subnet(
@@ -28,6 +28,26 @@ static void collect_subnet(
     }
 }
 
+static void collect_registrations(const struct store *s, struct arena *arena, struct status *status)
+{
+    const struct settings *settings = network_map_settings(store_map(s));
+    struct status_registrations *list = arena_array(arena, settings->n_networks + 1, sizeof *list);
+
+    status->registration_limits.at = list;
+    for (unsigned i = 0; i < settings->n_networks && list != NULL; i++) {
+        const struct network *n = &settings->networks[i];
+
+        if (n->ipv6.registration != REGISTRATION_NO) {
+            list[status->registration_limits.n++] = (struct status_registrations){
+                .network = status_text(arena, n->name),
+                .registrations =
+                    (long long)rules6_count_held(store6_registered(s), &n->ipv6, store_level(s)),
+                .max_registrations = registration_limit(&n->ipv6),
+            };
+        }
+    }
+}
+
 void capacity_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status)
 {
@@ -35,6 +55,7 @@ void capacity_collect(
     struct status_lease_limit *limits =
         arena_array(arena, settings->n_networks + 1, sizeof *limits);
 
+    collect_registrations(sources->store, arena, status);
     status->lease_limits6.at = limits;
     for (unsigned i = 0; i < settings->n_networks && limits != NULL; i++) {
         const struct network *n = &settings->networks[i];
@@ -121,6 +142,15 @@ void capacity_alerts(struct alerts *a, const struct status *status)
 {
     for (unsigned i = 0; i < status->lease_limits6.n; i++) {
         check_lease_limit(a, &status->lease_limits6.at[i]);
+    }
+    for (unsigned i = 0; i < status->registration_limits.n; i++) {
+        const struct status_registrations *one = &status->registration_limits.at[i];
+
+        if (one->registrations >= one->max_registrations) {
+            alerts_about(a, 0, one->network, NULL);
+            alerts_set_number(a, "limit", one->max_registrations);
+            alerts_raise(a, ALERT_IS_REGISTRATIONS_FULL);
+        }
     }
     if (status->pools_uncounted) {
         alerts_about(a, status->node, NULL, NULL);

@@ -23,6 +23,7 @@
 #include "server/admin/status/served.h"
 #include "server/admin/status/service.h"
 #include "server/admin/status/status6.h"
+#include "server/admin/status/storage.h"
 #include "server/io/udp6.h"
 #include "server/policy/decision.h"
 #include "server/policy/failover/order.h"
@@ -584,6 +585,7 @@ struct status *status_collect(const struct admin_sources *sources, struct arena 
     routers_collect(sources, arena, l.status);
     status_v6_collect(sources, arena, l.status);
     capacity_collect(sources, arena, l.status);
+    storage_collect(sources, arena, l.status);
     holds_collect(sources, arena, l.status);
     outage_collect(sources, arena, l.status);
     collect_messages(&l);

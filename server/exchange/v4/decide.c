@@ -193,6 +193,7 @@ void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant c
 {
     struct instant recovered_at;
     const bool is_in_doubt = lineage_is_in_doubt(x->store, &recovered_at);
+    const enum room_access access = exchange_room(x, &e->head.view, ROOM_LEASES4);
     struct ip4 server_id = e->server_id;
 
     find_home(x, e);
@@ -213,6 +214,9 @@ void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant c
         .headroom = headroom_of(x, e),
         .is_losing_quorum = e->head.view.is_losing_quorum,
         .lender = exchange4_lender(x, e),
+        .saves_room = access != ROOM_FOR_ALL,
+        .lacks_room = access == ROOM_FOR_NOBODY ||
+                      (access == ROOM_FOR_PREFERRED && exchange4_is_flooded(x, e)),
         .is_in_doubt = is_in_doubt,
         .recovered_at = recovered_at,
         .classes = e->classes,

@@ -287,6 +287,9 @@ struct pool_watches *pool_watches_free(struct pool_watches *w);
 /* Recounts pool utilisation when due, and raises the events about full pools. */
 void exchange4_pools_tick(struct exchanges *x);
 
+/* See exchange_is_flooded(), for the network of @e. */
+bool exchange4_is_flooded(const struct exchanges *x, const struct exchange4 *e);
+
 /* Returns whether the pools of @subnet, in the network of @e, are low on free addresses. */
 bool exchange4_pools_are_low(
     const struct exchanges *x, const struct exchange4 *e, const struct subnet *subnet);

@@ -252,6 +252,19 @@ bool exchange4_pools_are_low(
     return w != NULL && pool_use_is_low(w->use, e->head.network->limits.low_percent, w->is_low);
 }
 
+bool exchange4_is_flooded(const struct exchanges *x, const struct exchange4 *e)
+{
+    const struct network *network = e->head.network;
+    uint64_t used = 0;
+
+    for (unsigned i = 0; i < network->n_subnets; i++) {
+        const struct pool_watch *w = watch_of(x, network, &network->subnets[i]);
+
+        used += w == NULL ? 0 : w->use.used;
+    }
+    return exchange_is_flooded(used, lease_table_count(store_leases(x->store)));
+}
+
 static void take(const struct exchanges *x, const struct exchange4 *e, const struct subnet *subnet)
 {
     struct pool_watch *w = watch_of(x, e->head.network, subnet);

@@ -413,8 +413,12 @@ static void propose(struct exchanges *x, struct exchange4 *e, const struct comma
     w->bound_by = e->server_id;
     w->n_offers = offers_in_a_row(x->offers, e->head.key, e->head.now);
     w->is_pending = true;
-    e->waits = x->proposer.propose(x->proposer.data, &w->proposal, c, EXCHANGE_TIMEOUT_MS) == 0;
+
+    const enum reason failure = exchange_propose_within_room(x, &e->head, w, c);
+
+    e->waits = failure == REASON_NONE;
     if (!e->waits) {
+        exchange4_silence(e, failure);
         waiting_end(x->waiting, w);
     }
 }

@@ -148,6 +148,7 @@ static bool try_propose(struct exchanges *x, struct postponed *p, struct instant
     struct postponed_table *t = x->v6->postponed;
     const struct lease6_context g = store6_context(x->store, store_cluster_time(x->store));
     struct registration_verdict verdict;
+    struct serving_view view;
     struct command c;
 
     if (command_decode(t->decoder, bytes_of(p->command, p->n_command), &c) != 0) {
@@ -157,6 +158,10 @@ static bool try_propose(struct exchanges *x, struct postponed *p, struct instant
         instant_seconds_until(instant_add_seconds(p->received, c.register6.valid), now);
     if (registration_check(&g, &c.register6, &verdict) == OUTCOME_UNAVAILABLE) {
         return now.ms - instant_max(p->received, t->alone_at).ms < PREFIX_WAIT_MS;
+    }
+    exchange_network_serving(x, true, c.register6.network, &view);
+    if (!verdict.has_old && exchange_room(x, &view, ROOM_REGISTRATIONS) == ROOM_FOR_NOBODY) {
+        return false;
     }
     t->proposal = (struct proposal){ .done = on_result, .data = x };
     if (x->proposer.propose(x->proposer.data, &t->proposal, &c, EXCHANGE_TIMEOUT_MS) == 0) {

@@ -542,6 +542,14 @@ static struct decision by_kind(const struct decide_facts *f, struct grant *ret_g
     return silence(REASON_UNKNOWN_TYPE);
 }
 
+/* Returns whether @d leads to a row for @address that there is no room for. */
+static bool exceeds_room(const struct decide_facts *f, const struct decision *d, struct ip4 address)
+{
+    return f->lacks_room && !d->is_known && lease_table_number(f->leases, address) == 0 &&
+           (d->verdict == VERDICT_OFFER || d->verdict == VERDICT_PROPOSE_BIND ||
+            d->verdict == VERDICT_PROPOSE_DECLINE);
+}
+
 void decide_request(
     const struct decide_facts *f, struct decision *ret_decision, struct grant *ret_grant)
 {
@@ -550,5 +558,8 @@ void decide_request(
         *ret_decision = silence(REASON_BLOCKED);
     } else if (!in_hold_decide(f, ret_decision, ret_grant)) {
         *ret_decision = by_kind(f, ret_grant);
+    }
+    if (exceeds_room(f, ret_decision, ret_grant->address)) {
+        *ret_decision = silence(REASON_STORAGE_FULL);
     }
 }

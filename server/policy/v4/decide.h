@@ -42,6 +42,8 @@ struct decide_facts {
     struct headroom_facts headroom;
     bool is_losing_quorum; /* a Bind would probably get no result */
     struct lender lender;
+    bool saves_room;             /* addresses that have a row are preferred (storage/room.h) */
+    bool lacks_room;             /* and the client gets no other, unless it is reserved */
     bool is_in_doubt;            /* clients may have leases that a recovery has lost (doubt.h) */
     struct instant recovered_at; /* cluster time of that recovery */
     struct class_set classes;    /* the client's classes */

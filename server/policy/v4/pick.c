@@ -75,6 +75,7 @@ static void prepare_call(const struct decide_facts *f, struct allocator_call *re
         .classes = f->classes,
         .wanted = wanted_of(f),
         .now = f->now,
+        .saves_room = f->saves_room,
         .rank = f->share.rank,
         .n_ranks = f->share.n,
         .is_offered = f->is_kept == NULL ? NULL : is_kept,

@@ -376,6 +376,11 @@ bool assign6_can_adopt(const struct assignment6 *g)
     return false;
 }
 
+static bool has_room_for(const struct assignment6 *g, const struct choice6 *c)
+{
+    return !g->f->lacks_room || c->verdict.has_old || c->verdict.is_reserved;
+}
+
 /* Replaces the choice as long as a prefix closer to @length is available. 0 means no preference. */
 static void approach(struct assignment6 *g, struct prefix6 named, uint8_t length, struct choice6 *c)
 {
@@ -385,7 +390,8 @@ static void approach(struct assignment6 *g, struct prefix6 named, uint8_t length
     request.hint = length;
     while (length != 0 && c->prefix.length != length) {
         request.length_to_beat = c->prefix.length;
-        if (lease6_choose(&g->f->context, &request, &nearer) != OUTCOME_DONE) {
+        if (lease6_choose(&g->f->context, &request, &nearer) != OUTCOME_DONE ||
+            !has_room_for(g, &nearer)) {
             return;
         }
         *c = nearer;
@@ -486,6 +492,9 @@ static enum reason give_in(struct assignment6 *g, const struct subnet6 *subnet)
     }
     if (outcome != OUTCOME_DONE) {
         return why_nothing(g, subnet, outcome);
+    }
+    if (!has_room_for(g, &c)) {
+        return REASON_STORAGE_FULL;
     }
     g->is_known |= c.source == CHOICE6_CURRENT || c.source == CHOICE6_REMEMBERED;
     if (subnet == NULL && c.source != CHOICE6_RESERVATION && assign6_is_renewal(g)) {

@@ -54,6 +54,7 @@ struct decide6_facts {
     struct lender lender;                /* `client` is without an IAID */
     struct instant given_up_at;  /* cluster time; leases not renewed after it may be released */
     struct instant bound_at;     /* of this node's Bind6 for an earlier copy, or INSTANT_NEVER */
+    bool lacks_room;             /* for a new row of this client (storage/room.h) */
     bool has_lost_lease;         /* the client has tried to RENEW a lease that was handed over */
     bool is_in_doubt;            /* after a recovery, hosts may have leases that the log lacks */
     struct instant recovered_at; /* cluster time */

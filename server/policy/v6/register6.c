@@ -36,6 +36,9 @@ struct decision register6_decide(const struct decide6_facts *f)
     if (outcome != OUTCOME_DONE) {
         return register6_refused(outcome);
     }
+    if (f->lacks_room && !v.has_old && !v.has_oldest && c->valid.value > 0) {
+        return register6_refused(OUTCOME_LIMITED);
+    }
     if (f->is_alone) {
         return decided(VERDICT_INFORM_ACK, REASON_REGISTERED_ALONE);
     }

@@ -147,9 +147,6 @@ TEST(each_thing_that_is_wrong_has_its_sentence)
         { "'hooks'",
          "'low_subnets': ['10.0.0.0/24'], 'hooks'",                                                   "warning: lan: 11 of 110 addresses of 10.0.0.0/24 are free; enlarge its pools, or "
           "shorten the lease time\n"                                                                                                     },
-        { "'hooks'",
-         "'pools_uncounted': true, 'hooks'",                                                          "warning: this node could not read the use of the IPv4 pools from its database: its "
-          "status and metrics lack them, and it does not warn of full ones; ask another node\n"                                                 },
         { "'free': 11",
          "'free': 0",                                                                                 "critical: lan: no address of 10.0.0.0/24 is free; enlarge its pools\n"               },
         { "'failing': false, 'waiting': 0",
@@ -164,6 +161,36 @@ TEST(each_thing_that_is_wrong_has_its_sentence)
     for (unsigned i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         assert_string_equal(alerts_with(cases[i].was, cases[i].is), cases[i].alert);
     }
+}
+
+TEST(limits_of_storage_and_uncounted_pools_have_their_sentences)
+{
+    assert_string_equal(
+        alerts_with("'hooks'", "'pools_uncounted': true, 'hooks'"),
+        "warning: this node could not read the use of the IPv4 pools from its database: its "
+        "status and metrics lack them, and it does not warn of full ones; ask another node\n");
+    assert_string_equal(
+        alerts_with(
+            "'hooks'",
+            "'registration_limits': [{'network': 'lan', 'registrations': 9, 'max_registrations': "
+            "9}], 'hooks'"),
+        "warning: lan: there are 9 registered addresses, as many as max-registrations allows: "
+        "new ones are not stored; look for a device that floods the network, or raise "
+        "max-registrations\n");
+    assert_string_equal(
+        alerts_with(
+            "'hooks'",
+            "'storage': [{'kind': 'IPv6 leases', 'node': 2, 'used_bytes': 9, 'limit_bytes': 9}], "
+            "'hooks'"),
+        "critical: the IPv6 leases fill their part of the disk or memory of node 2; look for a "
+        "device that floods a network, or enlarge that node\n");
+    assert_string_equal(
+        alerts_with(
+            "'hooks'",
+            "'storage': [{'kind': 'IPv4 leases', 'node': 2, 'used_bytes': 8, 'limit_bytes': 9}], "
+            "'hooks'"),
+        "warning: the IPv4 leases nearly fill their part of the disk or memory of node 2; look "
+        "for a device that floods a network, or enlarge that node\n");
 }
 
 TEST(a_certificate_that_ends_is_told_before_and_after_with_the_next_step)
@@ -632,6 +659,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(there_is_nothing_to_say_of_a_sound_cluster),
         cmocka_unit_test(each_thing_that_is_wrong_has_its_sentence),
+        cmocka_unit_test(limits_of_storage_and_uncounted_pools_have_their_sentences),
         cmocka_unit_test(a_certificate_that_ends_is_told_before_and_after_with_the_next_step),
         cmocka_unit_test(another_server_is_named_with_its_clients_and_what_to_do),
         cmocka_unit_test(

@@ -1,0 +1,64 @@
+#ifndef STORAGE_ROOM_H
+#define STORAGE_ROOM_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/*
+ * The room for the rows that clients make, and its division (docs/LIMITS.md, Floods). Pure, except
+ * that two functions read a store.
+ *
+ * Clients choose how long their rows are, so all is counted in bytes: a row's texts and
+ * ROOM_ROW_BYTES. That is about its size in the database.
+ *
+ * The room differs between nodes and over time, so the log knows nothing of it. A node keeps to it
+ * when it proposes.
+ */
+enum { ROOM_ROW_BYTES = 128 };
+
+enum room_kind { ROOM_LEASES4, ROOM_LEASES6, ROOM_REGISTRATIONS, ROOM_KINDS };
+
+struct room {
+    uint64_t size; /* 0: no limit */
+    uint64_t bytes[ROOM_KINDS];
+    uint64_t total;       /* these, and the DNS names */
+    uint64_t remembered4; /* the part of the IPv4 rows that new clients can reuse */
+};
+
+/* Returns the room of a node that has @space bytes for all its files, and @memory bytes. */
+uint64_t room_size(uint64_t space, uint64_t memory);
+
+struct store;
+
+struct room room_of(const struct store *s, uint64_t size);
+
+/* Returns up to how many bytes of @kind any client gets a new row. */
+uint64_t room_limit(const struct room *r, enum room_kind kind);
+
+enum room_access {
+    ROOM_FOR_ALL,
+    ROOM_FOR_PREFERRED, /* a rest is kept for clients that are probably no part of the flood */
+    ROOM_FOR_NOBODY,
+};
+
+/* Returns who gets a new row of @kind, while @pending bytes of it are on their way into the log. */
+enum room_access room_access(const struct room *r, enum room_kind kind, uint64_t pending);
+
+/* Returns the bytes of @kind, without those that can be reused. */
+uint64_t room_used(const struct room *r, enum room_kind kind);
+
+/* Returns whether rows of @kind that no client needs are to go before their time. */
+bool room_is_short(const struct room *r, enum room_kind kind);
+
+/* What a command will add, roughly, to the rows of one kind. */
+struct room_growth {
+    enum room_kind kind;
+    uint64_t bytes;
+    bool inflates; /* it lengthens an existing row beyond what ordinary clients need */
+};
+
+struct command;
+
+struct room_growth room_growth(const struct store *s, const struct command *c);
+
+#endif

@@ -1,0 +1,46 @@
+#include "replication/least_room.h"
+#include "support/test.h"
+
+/* To whose room a cluster keeps. */
+
+static struct status_table table;
+
+static void set_voters(uint64_t first, uint64_t second, uint64_t third)
+{
+    const uint64_t rooms[] = { first, second, third };
+
+    for (table.n = 0; table.n < 3; table.n++) {
+        table.members[table.n].node = table.n + 1;
+        table.members[table.n].role = MEMBER_VOTER;
+        table.members[table.n].room = rooms[table.n];
+    }
+}
+
+TEST(the_smallest_member_that_reports_decides)
+{
+    set_voters(900, 0, 100);
+    assert_int_equal(least_room_of(&table, 50).node, 3);
+    table.members[2].role = MEMBER_ABSENT;
+    assert_int_equal(least_room_of(&table, 50).size, 900);
+    set_voters(0, 0, 0);
+    assert_int_equal(least_room_of(&table, 50).size, 0);
+}
+
+TEST(a_member_that_is_far_too_small_counts_only_if_the_majority_needs_it)
+{
+    set_voters(900, 800, 100);
+    assert_int_equal(least_room_of(&table, 200).node, 3);
+    assert_int_equal(least_room_of(&table, 300).node, 2);
+    table.members[1].role = MEMBER_STANDBY;
+    assert_int_equal(least_room_of(&table, 300).node, 3);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_smallest_member_that_reports_decides),
+        cmocka_unit_test(a_member_that_is_far_too_small_counts_only_if_the_majority_needs_it),
+    };
+
+    return cmocka_run_group_tests_name("least_room", tests, NULL, NULL);
+}
