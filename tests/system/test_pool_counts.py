@@ -110,6 +110,7 @@ def test_the_status_has_the_pools_of_thousands_of_networks():
             node.start()
         assert wait_for(lambda: node.is_ready() and node.has_settings(), 3 * PATIENCE_S)
         assert wait_for(lambda: node.sql("select count(*) from spare_addresses") == [(2 * len(subnets),)], 3 * PATIENCE_S, 1)
+        assert "SCAN u" not in str([node.sql(f"explain query plan select * from {view}") for view in ("pools", "pools6")])
         cpu_clock = ~node.process.pid << 3 | 2  # as clock_getcpuclockid() makes it
         before = time.clock_gettime(cpu_clock)
         assert len(get(node, "/v1/status")["pools"]) == len(subnets)

@@ -318,7 +318,7 @@ FROM (
     FROM pool AS p
     JOIN subnet AS s ON s.id = p.subnet_id
     JOIN network AS n ON n.id = s.network_id
-    LEFT JOIN pool_use AS u ON u.pool_id = p.id
+    LEFT JOIN pool_use AS u ON u.pool_id = +p.id -- without the +, SQLite scans u for each pool
 );
 
 -- The IPv4 addresses that are held for a node to lend without quorum.
