@@ -65,11 +65,11 @@ static bool join_socket_group(void)
         return true;
     }
 
-    const int n = getgroups(0, NULL);
-    gid_t *groups = n < 0 || n >= NGROUPS_MAX ? NULL : calloc((size_t)n + 1, sizeof *groups);
+    gid_t *groups = calloc(NGROUPS_MAX, sizeof *groups);
+    const int n = groups == NULL ? -1 : getgroups(NGROUPS_MAX, groups);
     bool has_joined = false;
 
-    if (groups != NULL && getgroups(n, groups) == n) {
+    if (n >= 0 && n < NGROUPS_MAX) {
         groups[n] = group->gr_gid;
         has_joined = setgroups((size_t)n + 1, groups) == 0;
     }
