@@ -26,9 +26,10 @@ enum {
     HOSTNAME_MAX = 253,
     AGENT_INFO_MAX = 255,
     CLASS_TEXT_MAX = 255,
-    EXPIRE_MAX = 256,           /* addresses in one Expire */
-    TEND_HOLDS_MAX = 128,       /* items in one TendHolds */
-    PRUNE_SINGLE_MAX = 384,     /* individually listed rows of each table in one Prune */
+    EXPIRE_MAX = 256,       /* addresses in one Expire */
+    TEND_HOLDS_MAX = 128,   /* items in one TendHolds */
+    PRUNE_SINGLE_MAX = 384, /* individually listed rows of each table in one Prune */
+    HOLD_PLAN_MAX = 120,    /* those that the leader proposes, so that they fit with `vouched` */
     COMMAND_ENCODED_MAX = 4096, /* except for settings, secrets and several reservations */
     BATCH_COMMANDS_MAX = 256,
     BATCH_ENCODED_MAX = 64 * 1024, /* a single long command may exceed it, up to: */

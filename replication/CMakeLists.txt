@@ -25,6 +25,7 @@ add_library(replication STATIC
   named_dirs.c
   notices.c
   offline.c
+  stopped_file.c
   rivals.c
   rollback.c
   pending.c

@@ -15,6 +15,7 @@
 #include "replication/dir_switch.h"
 #include "replication/identity.h"
 #include "replication/raft/dir.h"
+#include "replication/stopped_file.h"
 #include "storage/state/recluster.h"
 #include "storage/store_tokens.h"
 
@@ -363,6 +364,7 @@ static int make_successor(
         .wall = node->wall,
         .author = node->author,
         .alone_ms = node->alone_ms,
+        .stopped = stopped_file_read(node->dir, id->incarnation),
         .has_rival = stands_back || is_fenced(node, id, &left),
     };
     struct store *s = NULL;

@@ -7,6 +7,7 @@
 #include "replication/fence.h"
 #include "replication/reached.h"
 #include "replication/serving.h"
+#include "storage/lease/run.h"
 #include "storage/store.h"
 
 /*
@@ -50,6 +51,7 @@ struct replica_config {
     bool is_just_recovered;     /* this is the first start after `leasehold recover` */
     struct fence_memory fence;  /* saved from replica_fence_memory() */
     struct reached_all reached; /* saved from replica_reached(); all zero: nothing */
+    struct stopped_run stopped; /* saved from replica_end_run() */
     /* Timeouts and limits. 0 selects the default given in the comment. */
     unsigned election_ms, heartbeat_ms;             /* 500, 100 */
     unsigned peer_timeout_ms;                       /* 1500 */
@@ -262,8 +264,16 @@ void replica_cancel_claim(struct replica *r, struct claim *c);
 void replica_set_lent_until(struct replica *r, struct instant until);
 
 /* Returns whether this node is stopping, and has yet to sign off. If it exits before that, closed
- * holds wait for it as after a crash. */
+ * holds wait until it is back. */
 bool replica_is_signing_off(const struct replica *r);
+
+/* Makes this node lend nothing any more. Returns what its next start needs to spare the cluster the
+ * wait for a crash; the id is 0 if the run is not signed on. */
+struct stopped_run replica_end_run(struct replica *r);
+
+/* Returns whether a closed hold would be vouched for within a moment. @lender is the node whose
+ * spare address it is, or 0. */
+bool replica_vouches_promptly(const struct replica *r, uint32_t lender);
 
 /* A node that has not vouched for the latest entries, so that closed holds wait for it. */
 struct replica_unvouched {

@@ -95,8 +95,10 @@ struct wall_watch {
 struct vouching {
     struct proposal run, tend;
     bool is_run_busy, is_tend_busy;
-    bool is_retired;           /* this run uses no marked hold ever again */
-    struct instant lent_until; /* monotonic; see replica_set_lent_until() */
+    bool is_retired;                   /* this run uses no marked hold ever again */
+    struct instant lent_until;         /* monotonic; see replica_set_lent_until() */
+    struct instant stopped_lent_until; /* the same for the run of replica_config.stopped */
+    struct instant unled_at;           /* when this node was last not a leader with quorum */
     struct instant retired_at;
     struct instant vouched;
     struct instant run_not_before, rows_not_before, pools_not_before, planned_at;
@@ -340,6 +342,10 @@ void vouching_init(struct replica *r);
 void vouching_tick(struct replica *r, struct instant now);
 void vouching_fill_status(struct replica *r, struct peer_status *s);
 bool vouching_is_signed_on(const struct replica *r);
+
+/* Returns whether this node is to end leases and names now. When quorum has just returned, the
+ * leader first lets the nodes record what they have renewed meanwhile. */
+bool vouching_lets_expire(const struct replica *r);
 
 /* disk_watch.c: the disk watchdog */
 void disk_watch_init(struct replica *r);

@@ -297,6 +297,7 @@ void status_record(
     m->n_silent = s->n_silent;
     m->since = s->since;
     m->vouched = s->vouched;
+    m->has_loans = s->gossip.has_loans;
     m->disk_hangs = s->disk_hangs;
     m->write_ms = s->write_ms;
     m->database_limit = s->database_limit;

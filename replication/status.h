@@ -85,6 +85,7 @@ struct member {
     unsigned n_silent;      /* voters that it does not hear */
     struct instant since;   /* its cluster_clock.since (clock.h); 0: none */
     struct instant vouched; /* see storage/lease/run.h; 0: nothing */
+    bool has_loans;
     bool disk_hangs;
     bool is_last_resort;     /* it lags, and serves only what no other member can */
     unsigned write_ms;       /* duration of a write to its log; 0: not reported */

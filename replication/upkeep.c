@@ -342,7 +342,7 @@ static void expire(struct replica *r)
     struct ip4 at[EXPIRE_MAX];
     struct command c = { .kind = COMMAND_EXPIRE, .expire.at = at };
 
-    if (!replica_is_ready_leader(r) || r->upkeep.is_expire_busy || !r->ops.has_space(r->ops.data)) {
+    if (!vouching_lets_expire(r) || r->upkeep.is_expire_busy || !r->ops.has_space(r->ops.data)) {
         return;
     }
     c.expire.n = store_expired(r->store, upkeep_stamp(r), at);
@@ -363,8 +363,8 @@ static void expire6(struct replica *r)
     struct prefix6 at[EXPIRE6_MAX];
     struct command c = { .kind = COMMAND_EXPIRE6 };
 
-    if (!replica_is_ready_leader(r) || r->upkeep.is_expire6_busy ||
-        store6_count_rows(r->store) == 0 || !pruning_lets_end(r)) {
+    if (!vouching_lets_expire(r) || r->upkeep.is_expire6_busy || store6_count_rows(r->store) == 0 ||
+        !pruning_lets_end(r)) {
         return;
     }
 

@@ -13,6 +13,7 @@ enum {
     POOLS_REST_MS = 1000, /* and through the pools */
     COLLECT_MS = 2000,    /* the longest that an item waits for others to share its entry */
     BEHIND_MS = 5000,     /* the status of a healthy node lags the log by less */
+    REUNION_MS = 10000,   /* for all nodes to record their loans when quorum is back */
 };
 
 /* ---- This node's run */
@@ -44,6 +45,20 @@ bool replica_is_signing_off(const struct replica *r)
 {
     return r->status.members[r->status.self].is_stopping && replica_has_majority(r) &&
            (store_run(r->store, r->config.node).id != 0 || r->vouching.is_run_busy);
+}
+
+static struct seconds rest_of(struct instant until, struct instant now)
+{
+    return instant_seconds_until(instant_max(until, now), instant_add_ms(now, -999));
+}
+
+struct stopped_run replica_end_run(struct replica *r)
+{
+    r->vouching.is_retired = true;
+    return (struct stopped_run){
+        .id = store_run(r->store, r->config.node).id == r->config.boot_id ? r->config.boot_id : 0,
+        .lent = rest_of(r->vouching.lent_until, replica_now(r)),
+    };
 }
 
 static void run_done(struct proposal *p, const struct result *result)
@@ -80,54 +95,80 @@ static void sign(struct replica *r, struct instant now)
         .node = r->config.node,
         .run = v->is_retired ? signed_on : r->config.boot_id,
         .is_off = v->is_retired,
-        .lent = instant_seconds_until(instant_max(v->lent_until, now), instant_add_ms(now, -999)),
+        .lent = rest_of(v->lent_until, now),
     };
+    if (!v->is_retired && store_has(r->store, FEATURE_OWN_WAITS)) {
+        c.set_run.stopped = r->config.stopped.id;
+        c.set_run.lent = rest_of(v->stopped_lent_until, now);
+    }
     v->run_not_before = instant_add_ms(now, RUN_RETRY_MS);
     v->is_run_busy = proposer_add(r, &v->run, &c, UPKEEP_TIMEOUT_MS) == 0;
 }
 
 /* ---- What all nodes have vouched for */
 
-static struct instant vouched_by(const struct replica *r, uint32_t node, const struct node_run *run)
+static bool is_heard(const struct replica *r, uint32_t node)
 {
     const int i = status_index_of(&r->status, node);
 
-    return run_vouched(
-        run, i < 0 ? (struct instant){ 0 } : r->status.members[i].vouched, replica_cluster_time(r));
+    return i >= 0 && status_is_fresh(&r->status, (unsigned)i, replica_now(r));
 }
 
-/* A run that signs on later has applied all that this node has applied now. */
-static struct instant vouched_by_all(const struct replica *r, struct instant *ret_last_sign_on)
+static struct voucher voucher_of(const void *data, uint32_t node)
 {
-    struct instant all = store_cluster_time(r->store);
+    const struct replica *r = data;
+    const struct instant last = store_cluster_time(r->store), now = replica_cluster_time(r);
+    const struct instant due =
+        now.ms - last.ms > BEHIND_MS ? last : instant_add_ms(now, -BEHIND_MS);
+    const struct node_run run = store_run(r->store, node);
+    const int i = status_index_of(&r->status, node);
+    const struct instant vouched =
+        run_vouched(&run, i < 0 ? (struct instant){ 0 } : r->status.members[i].vouched, now);
+
+    /* Below this level, apply does not wait for the loans of ended runs by itself. */
+    if (!store_has(r->store, FEATURE_OWN_WAITS) && instant_before(now, run.quiet_at)) {
+        return (struct voucher){ .is_prompt = false };
+    }
+    /* A run that signs on later has applied all that this node has applied now. */
+    return (struct voucher){
+        .vouched = instant_before(vouched, last) ? vouched : last,
+        .is_prompt = !instant_before(vouched, is_heard(r, node) ? due : INSTANT_NEVER),
+    };
+}
+
+static struct voucher voucher_of_all(const struct replica *r)
+{
+    struct voucher all = { store_cluster_time(r->store), true };
     struct node_run run;
     unsigned cursor = 0;
 
-    *ret_last_sign_on = (struct instant){ 0 };
     for (uint32_t node; (node = store_next_run(r->store, &cursor, &run)) != 0;) {
-        const struct instant vouched = vouched_by(r, node, &run);
+        const struct voucher one = voucher_of(r, node);
 
-        all = instant_before(vouched, all) ? vouched : all;
-        *ret_last_sign_on = instant_max(*ret_last_sign_on, run.since);
+        all.vouched = instant_before(one.vouched, all.vouched) ? one.vouched : all.vouched;
+        all.is_prompt &= one.is_prompt;
     }
-    return instant_max(all, (struct instant){ 1 });
+    all.vouched = instant_max(all.vouched, (struct instant){ 1 });
+    return all;
+}
+
+bool replica_vouches_promptly(const struct replica *r, uint32_t lender)
+{
+    return lender != 0 && store_has(r->store, FEATURE_OWN_WAITS) ? voucher_of(r, lender).is_prompt
+                                                                 : voucher_of_all(r).is_prompt;
 }
 
 unsigned replica_unvouched(const struct replica *r, struct replica_unvouched nodes[MEMBERS_MAX])
 {
-    const struct instant last = store_cluster_time(r->store), now = replica_cluster_time(r);
-    const struct instant due =
-        now.ms - last.ms > BEHIND_MS ? last : instant_add_ms(now, -BEHIND_MS);
+    const struct instant now = replica_cluster_time(r);
     struct node_run run;
     unsigned cursor = 0, n = 0;
 
     for (uint32_t node; n < MEMBERS_MAX && (node = store_next_run(r->store, &cursor, &run)) != 0;) {
-        const int i = status_index_of(&r->status, node);
-        const bool is_back =
-            run.id == 0 || (i >= 0 && status_is_fresh(&r->status, (unsigned)i, replica_now(r)));
+        const bool is_back = run.id == 0 || is_heard(r, node);
         const struct instant gone_at = run.gone_at.ms == 0 ? INSTANT_NEVER : run.gone_at;
 
-        if (instant_before(vouched_by(r, node, &run), is_back ? due : INSTANT_NEVER)) {
+        if (!voucher_of(r, node).is_prompt || instant_before(now, run.quiet_at)) {
             nodes[n++] = (struct replica_unvouched){
                 .node = node,
                 .is_removed = store_role(r->store, node) == STORE_REMOVED,
@@ -139,6 +180,29 @@ unsigned replica_unvouched(const struct replica *r, struct replica_unvouched nod
 }
 
 /* ---- The leader's work */
+
+bool vouching_lets_expire(const struct replica *r)
+{
+    const struct instant now = replica_now(r);
+
+    for (unsigned i = 0; i < r->status.n && now.ms - r->vouching.unled_at.ms < REUNION_MS; i++) {
+        if (r->status.members[i].has_loans && status_is_fresh(&r->status, i, now)) {
+            return false;
+        }
+    }
+    return replica_is_ready_leader(r) && status_has_majority(&r->status, now);
+}
+
+static struct instant last_sign_on_of(const struct store *s)
+{
+    struct instant last = { 0 };
+    struct node_run run;
+
+    for (unsigned cursor = 0; store_next_run(s, &cursor, &run) != 0;) {
+        last = instant_max(last, run.since);
+    }
+    return last;
+}
 
 static void tend_done(struct proposal *p, const struct result *result)
 {
@@ -154,11 +218,11 @@ static bool search(struct replica *r, struct instant now)
     struct vouching *v = &r->vouching;
     struct hold_plan *plan = &v->plan;
     const unsigned n_before = plan->n;
-    struct instant last_sign_on;
+    const struct instant last_sign_on = last_sign_on_of(r->store);
 
     plan->room = room_of(r->store, r->upkeep.room.size);
     plan->now = upkeep_stamp(r);
-    plan->vouched = vouched_by_all(r, &last_sign_on);
+    plan->all = voucher_of_all(r);
     plan->wants_spares = status_count_voters(&r->status) > 1;
     v->planned_at = plan->n == 0 ? now : v->planned_at;
     /* A node that has just started needs its spare addresses before its partner stops in turn. */
@@ -175,7 +239,7 @@ static bool search(struct replica *r, struct instant now)
         v->rows_not_before = instant_add_ms(now, ROWS_REST_MS);
         return plan->n > 0 || plan->needs_entry;
     }
-    return is_urgent || plan->needs_entry || plan->n == TEND_HOLDS_MAX ||
+    return is_urgent || plan->needs_entry || plan->n == HOLD_PLAN_MAX ||
            now.ms - v->planned_at.ms >= COLLECT_MS;
 }
 
@@ -184,12 +248,12 @@ static void tend(struct replica *r, struct instant now)
     struct vouching *v = &r->vouching;
     struct command c = { .kind = COMMAND_TEND_HOLDS };
 
-    if (!replica_is_ready_leader(r) || v->is_tend_busy || !store_marks_holds(r->store) ||
+    if (!vouching_lets_expire(r) || v->is_tend_busy || !store_marks_holds(r->store) ||
         !pruning_lets_end(r) || !search(r, now)) {
         return;
     }
     c.tend_holds = (struct tend_holds_command){
-        .vouched = v->plan.vouched,
+        .vouched = v->plan.all.vouched,
         .items = v->plan.items,
         .n_items = v->plan.n,
     };
@@ -204,12 +268,19 @@ void vouching_init(struct replica *r)
 
     v->run = (struct proposal){ .done = run_done, .data = r };
     v->tend = (struct proposal){ .done = tend_done, .data = r };
+    v->plan.voucher_of = voucher_of;
+    v->plan.data = r;
+    v->unled_at = replica_now(r);
+    v->stopped_lent_until = instant_add_seconds(replica_now(r), r->config.stopped.lent);
     v->lent_until = v->run_not_before = v->rows_not_before = v->pools_not_before =
         (struct instant){ INT64_MIN };
 }
 
 void vouching_tick(struct replica *r, struct instant now)
 {
+    if (!replica_is_ready_leader(r) || !replica_has_majority(r)) {
+        r->vouching.unled_at = now;
+    }
     sign(r, now);
     tend(r, now);
 }

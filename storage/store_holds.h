@@ -41,15 +41,39 @@ struct hold_pool_use {
     uint64_t size, n_free;
 };
 
+/* Returns until when leases may run at @at for which no node can vouch. */
+struct instant store_hold_quiet_at(const struct store *s, struct ip_prefix at);
+
+/* The addresses without a lease that former holds withhold, in the pools that run short. */
+struct former_wait {
+    uint64_t n;
+    struct instant first_end;
+};
+
+/* Looks at no more than *@n_rows rows of @network, and lowers that number. */
+struct former_wait store_former_wait(
+    const struct store *s, const struct network *network, struct instant now, unsigned *n_rows);
+
+/* What the leader has heard from one node, or from all. */
+struct voucher {
+    struct instant vouched;
+    bool is_prompt; /* it will probably vouch for the next entry within a moment */
+};
+
 /* The items of the next TendHolds, and how far the search has come. All zero at first. */
 struct hold_plan {
-    struct instant now, vouched; /* the caller sets these three */
-    bool wants_spares;           /* the cluster has several voters */
-    bool needs_entry;            /* a hold was closed by the last entry */
+    /* The caller sets these. */
+    struct instant now;
+    struct voucher all;
+    struct voucher (*voucher_of)(const void *data, uint32_t node); /* NULL: `all` */
+    const void *data;
     struct room room;
+    bool wants_spares; /* the cluster has several voters */
+
+    bool needs_entry; /* a hold was closed by the last entry */
     unsigned n;
-    struct tended_hold items[TEND_HOLDS_MAX];
-    struct ip addresses[TEND_HOLDS_MAX]; /* of the items */
+    struct tended_hold items[HOLD_PLAN_MAX];
+    struct ip addresses[HOLD_PLAN_MAX]; /* of the items */
     uint64_t slot, slot6;
 
     struct reservation_cursor {
@@ -62,6 +86,7 @@ struct hold_plan {
     struct ip from;           /* where the search in that pool goes on; IP_NONE: at its start */
     struct hold_pool_use use; /* of that pool */
     uint64_t n_closed;        /* in that pool, before `from` */
+    uint64_t n_soon;          /* those of them that will be free in a moment */
 };
 
 /* Add what the next part of the lease tables and reservations, or of the pools, needs to @plan.

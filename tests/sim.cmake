@@ -7,6 +7,7 @@ add_executable(leasehold-sim
   sim/lone.c sim/reserved_alone.c
   sim/breaks_holds.c sim/split.c
   sim/paths.c
+  sim/available.c sim/crowd.c
   sim/breaks_serve.c sim/cuts.c sim/kept.c sim/partner.c sim/serve.c sim/served.c sim/sides.c
   sim/breaks6.c sim/check6.c sim/client6.c sim/ipv6.c sim/lan6.c sim/register6.c sim/renumber.c)
 target_include_directories(leasehold-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
@@ -23,6 +24,7 @@ foreach(function clock_latest event_store_put getrandom guard_new headroom_is_su
     headroom_serves headroom_lease vouching_fill_status run_may_vouch run_vouched apply_set_run run_wait
     hold_is_lent_by in_hold_decide in_hold6_decide hold_is_orphan hold_spare_admits loans_keep_from loans_rotate apply_bind
     apply_bind6 apply_release6 renumber6_lifetimes
+    exchange_lend decide_request decide6_request run_quiet_at in_hold_offer_spare store_plan_pools
     exchange4_join exchange4_resume
     exchange6_holder_state rules6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
@@ -204,6 +206,7 @@ sim_test(leasehold-sim served ARGS --served --ipv6 SEEDS 1 5)
 sim_test(leasehold-sim prefix_without_address ARGS --served --ipv6 11)
 # Every client is served while the disk of one node of two hangs.
 sim_test(leasehold-sim disk_of_partner ARGS --served --ipv6 --nodes 2 13)
+sim_test(leasehold-sim crowd ARGS --crowd --ipv6 SEEDS 1 8)
 sim_test(leasehold-sim partner ARGS --partner --seeds 2)
 sim_test(leasehold-sim serve ARGS --serve --ipv6 --seeds 3)
 foreach(scenario clocks lone names recovery successor)
@@ -304,6 +307,8 @@ caught_in_cuts(spare-adopted 3 visit,roam)
 caught_in_cuts(lent-twice 2 visit)
 caught_in_cuts(record-forgotten 3 visit,revoke,flap)
 caught_in_cuts(record-late 3 visit,stray)
+caught_in_cuts(loan-unawaited 3 visit,revoke,stray)
+caught(lender-unasked 10 "${unheld}" --crowd --nodes 3)
 caught(release6-frees 60 "${unheld}|${lost6}" --cuts --ipv6 --nodes 3 --acts commute)
 caught(hold6-uncarried 60 "${unheld}|${lost6}" --cuts --ipv6 --nodes 3 --acts commute,settings)
 caught(closed6-used 60 "${unheld}|${lost6}" --cuts --ipv6 --nodes 3 --acts commute)
@@ -315,3 +320,10 @@ caught(standing-unused 3 "lacks its address" --served)
 caught(vacant-unused 3 "lacks its address" --served)
 caught(spare-unbound 3 "the log lacks a lease|lacks its address" --served --nodes 2)
 caught(vouch-never 3 "a released address stays held" --served)
+set(unused "refuses a client with quorum, although nobody can be using")
+caught(spare-withheld 10 "${unused}" --crowd=power-cut --nodes 2)
+sim_test(leasehold-sim caught.spare_withheld_beside_witness ARGS --crowd=death --witness --nodes 3 --break spare-withheld --seeds 10)
+set_tests_properties(sim.caught.spare_withheld_beside_witness PROPERTIES PASS_REGULAR_EXPRESSION "${unused}")
+caught(crash-stops-all 10 "${unused}" --crowd=power-cut)
+caught(stop-forgotten 10 "${unused}" --crowd=shutdown --nodes 2)
+caught(loan-stops-all 10 "${unused}" --crowd=visit)

@@ -103,6 +103,7 @@ system_test(setup_page TIMEOUT 600)
 system_test(witness)
 system_test(verdict)
 system_test(two_nodes TIMEOUT 400)
+system_test(unused_addresses)
 # One browser at a time: it takes a core, and goes before the nodes of other tests. So these begin early.
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
   system.dashboard_names system.dashboard_static system.dashboard_reserved system.accounts_browser system.prefix_sources

@@ -22,6 +22,7 @@
 #include "replication/peer/settings_ahead.h"
 #include "replication/raft/disk.h"
 #include "replication/rivals.h"
+#include "replication/stopped_file.h"
 #include "storage/disk_budget.h"
 
 struct host {
@@ -58,6 +59,15 @@ static void maybe_closed(struct host *h);
 struct replica *host_replica(struct host *h)
 {
     return h->replica;
+}
+
+void host_end_run(struct host *h)
+{
+    const struct stopped_run run = replica_end_run(h->replica);
+
+    if (run.id != 0 && !replica_disk_hangs(h->replica)) {
+        stopped_file_write(h->config.dir, h->config.replica.node, h->identity.incarnation, run);
+    }
 }
 
 void host_reload(struct host *h)
@@ -525,6 +535,7 @@ static void on_slow(uv_timer_t *timer)
 
     check_space(h);
     if (free_space_tick(&h->space, h->replica) && h->ops.restart != NULL) {
+        host_end_run(h);
         h->ops.restart(h->ops.data);
     }
     check_clock(h);
@@ -604,6 +615,7 @@ static int open_identity(struct host *h)
     }
     h->config.replica.incarnation = h->identity.incarnation;
     h->config.replica.boot_id = h->identity.boot_id;
+    h->config.replica.stopped = stopped_file_read(h->config.dir, h->identity.incarnation);
     reached_file_read(h->config.dir, &h->config.replica.reached);
     h->files.reached = h->config.replica.reached;
     places_file_read(h->config.dir, &h->files.addresses);

@@ -68,6 +68,9 @@ int host_open(
     const struct host_ops *ops,
     struct store *store);
 
+/* Saves what this run has lent, if it has not signed off. Call it just before the process ends. */
+void host_end_run(struct host *h);
+
 /* Reloads the certificates now. They are checked for changes every minute anyway. */
 void host_reload(struct host *h);
 

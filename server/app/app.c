@@ -221,6 +221,7 @@ static void finish(struct app *a)
     if (a->udp6 != NULL) {
         udp6_drain(a->udp6);
     }
+    host_end_run(a->host);
     a->admin = admin_free(a->admin);
     a->hooks = hooks_free(a->hooks);
     r = store_is_dirty(a->store) ? store_commit(a->store) : 0;
@@ -304,6 +305,7 @@ static void on_tick(uv_timer_t *timer)
     admin_tick(a->admin);
     exchanges_tick(a->exchanges);
     name_transfer_tick(a->name_transfer);
+    app_spare_probe_tick(a);
     app_recover_tick(a);
 }
 

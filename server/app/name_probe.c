@@ -48,27 +48,31 @@ static bool probe6(struct app *a, struct ip6 address, struct probe *p)
 
 /* Probes by ARP if possible, because firewalls do not block it; otherwise by ping,
  * given a route. */
-static bool probe(void *data, struct ip address, struct probe *p)
+bool app_probe_anywhere(struct app *a, struct probe *p, bool may_route)
 {
-    struct app *a = data;
     unsigned n_links = a->file->value.n_links;
 
-    if (ip_is6(address)) {
-        return probe6(a, ip_as6(address), p);
-    }
-    p->address = ip_as4(address);
     for (unsigned i = 0; i < n_links; i++) {
         if (is_on_link(a, i, p->address)) {
             return start_probe(
                 a, i, p, udp_link_state(a->udp, i)->is_ethernet ? PROBE_ARP : PROBE_ICMP);
         }
     }
-    for (unsigned i = 0; i < n_links; i++) {
+    for (unsigned i = 0; may_route && i < n_links; i++) {
         if (udp_link_state(a->udp, i)->is_up) {
             return app_link_has_route(a, 0, p->address) && start_probe(a, i, p, PROBE_ICMP);
         }
     }
     return false;
+}
+
+static bool probe(void *data, struct ip address, struct probe *p)
+{
+    if (ip_is6(address)) {
+        return probe6(data, ip_as6(address), p);
+    }
+    p->address = ip_as4(address);
+    return app_probe_anywhere(data, p, true);
 }
 
 int app_name_transfer_open(struct app *a)

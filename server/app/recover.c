@@ -163,5 +163,6 @@ void app_recover_tick(struct app *a)
         (int)getpid(),
         (long long)replica_alone_ms(host_replica(a->host)),
         a->recovery.author);
+    host_end_run(a->host);
     process_restart(request);
 }

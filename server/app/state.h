@@ -62,6 +62,19 @@ struct app_backup {
     const char *error; /* why the last one failed; NULL if it did not */
 };
 
+/* The rounds through this node's spare addresses (spare_probe.c). All zero at first. */
+struct spare_probe {
+    struct probe probe; /* its address is the last one of the round so far */
+    struct proposal proposal;
+    bool is_busy;
+    unsigned network;
+    struct instant from;       /* the round covers the addresses that were taken since then */
+    struct instant began;      /* the time of the last entry before the round */
+    struct instant full_at;    /* monotonic: when the last round through all of them began */
+    struct hardware last_host; /* that has answered */
+    unsigned n_answers;        /* from it, in a row */
+};
+
 struct app {
     const char *config_path;
     struct node_file *file;
@@ -93,6 +106,7 @@ struct app {
     struct exchanges *exchanges;
     struct nameserver *nameserver;
     struct name_transfer *name_transfer;
+    struct spare_probe spare_probe;
     struct admin *admin;
     struct app_routers *routers;
     struct routes *routes;
@@ -221,6 +235,12 @@ int app_nameserver_open(struct app *a); /* 0 or an app_exit */
 
 /* name_probe.c: probes the host that has a DNS name when another host wants it */
 int app_name_transfer_open(struct app *a); /* 0 or an app_exit */
+
+/* Starts @p for its IPv4 address, on whichever link leads there. Returns false if none does. */
+bool app_probe_anywhere(struct app *a, struct probe *p, bool may_route);
+
+/* spare_probe.c: gives back the spare addresses at which a host answers */
+void app_spare_probe_tick(struct app *a);
 
 /* networks.c: findings about how the interfaces match the networks */
 void app_networks_tick(struct app *a);

@@ -395,6 +395,7 @@ void exchange_failovers_tick(struct exchanges *x, struct instant now);
 
 int lending_new(struct lending **ret_lending);
 struct lending *lending_free(struct lending *l);
+bool lending_is_recording(const struct lending *l); /* a loan has yet to get into the log */
 
 /* Returns what this node knows of the holds in the network of @h. */
 struct headroom_facts exchange_headroom(const struct exchange_head *h);

@@ -3,6 +3,7 @@
 #include "base/err.h"
 #include "proto/command_codec.h"
 #include "server/exchange/head.h"
+#include "server/policy/v6/renumber6.h"
 #include "storage/lease/hold.h"
 #include "storage/store6.h"
 #include "storage/store_holds.h"
@@ -26,6 +27,7 @@ struct record {
 struct lending {
     struct loans *loans;
     struct command_decoder *decoder;
+    bool is_recording; /* a loan has needed a record since the last tick began */
     unsigned n_marked;
     struct instant marked_until; /* monotonic; valid while there are any */
     struct record records[RECORDS_MAX];
@@ -51,6 +53,11 @@ struct lending *lending_free(struct lending *l)
         free(l);
     }
     return NULL;
+}
+
+bool lending_is_recording(const struct lending *l)
+{
+    return l->is_recording;
 }
 
 void exchange_lending_withdraw(struct exchanges *x)
@@ -93,6 +100,21 @@ struct lender exchange_lender(
     };
 }
 
+/* Returns until when the prefix around @at lets new clients have it. */
+static struct instant preferred_until(const struct exchanges *x, struct ip_prefix at)
+{
+    if (!ip_is6(at.network)) {
+        return INSTANT_NEVER;
+    }
+
+    const struct prefix_value *v = renumber6_value(
+        prefix_table_around(
+            network_map_prefixes(store_map(x->store)), prefix6_of(ip_as6(at.network), at.length)),
+        x->ops.reported_prefixes == NULL ? NULL : x->ops.reported_prefixes(x->ops.data));
+
+    return v == NULL ? INSTANT_NEVER : v->preferred_until;
+}
+
 struct spare_count exchanges_spares(
     const struct exchanges *x, const struct network *network, bool is_ipv6)
 {
@@ -108,7 +130,8 @@ struct spare_count exchanges_spares(
         const bool is_lent = loans_find(x->lending->loans, w.at) != NULL;
 
         count.lent += is_lent;
-        count.left += !is_lent && headroom_left(&facts, &w.period).value > 0;
+        count.left += !is_lent && headroom_left(&facts, &w.period).value > 0 &&
+                      instant_before(view.latest, preferred_until(x, w.at));
         count.until = instant_max(count.until, headroom_last_expiry(&facts, &w.period));
     }
     return count;
@@ -219,6 +242,8 @@ bool exchange_lend(struct exchanges *x, const struct lender *lender, struct comm
     loan->tags = lender->tags;
     loan->state = LOAN_UNRECORDED;
     loan->is_outdated = true;
+    loan->is_awaited = false;
+    x->lending->is_recording = true;
     loan->is_spare = lease_period_is_spare(&given.held);
     if (lease_period_is_marked(&given.held)) {
         note_marked(x, loan);
@@ -259,6 +284,54 @@ static void on_result(struct proposal *p, const struct result *result)
     }
 }
 
+static void on_awaited(struct proposal *p, const struct result *result)
+{
+    struct record *record = p->data;
+    struct loan *loan = record->loan;
+
+    record->loan = NULL;
+    loan->is_proposed = false;
+    loan->is_awaited = result->outcome == OUTCOME_DONE && !loan->is_outdated;
+}
+
+static void submit(
+    struct exchanges *x, struct record *record, struct loan *loan, const struct command *c)
+{
+    record->all = x;
+    record->proposal =
+        (struct proposal){ .done = c->kind == COMMAND_TEND_HOLDS ? on_awaited : on_result,
+                           .data = record };
+    if (x->proposer.propose(x->proposer.data, &record->proposal, c, EXCHANGE_TIMEOUT_MS) == 0) {
+        record->loan = loan;
+        loan->is_proposed = true;
+        loan->is_outdated = false;
+    }
+}
+
+/* Returns the seconds @until then, rounded up, and at least one. */
+static struct seconds rest_of(struct instant until, struct instant now)
+{
+    return instant_seconds_until(
+        instant_max(until, instant_add_ms(now, 1)), instant_add_ms(now, -999));
+}
+
+/* An abandoned loan would keep this node from vouching, and so hold up every closed hold. */
+static void propose_wait(
+    struct exchanges *x, struct record *record, struct loan *loan, struct instant now)
+{
+    const struct tended_hold item = {
+        .address = ip_bytes(&loan->at.network),
+        .length = loan->at.length,
+        .lent = rest_of(end_of(loan), now),
+    };
+    const struct command c = {
+        .kind = COMMAND_TEND_HOLDS,
+        .tend_holds = { .vouched = { 1 }, .items = &item, .n_items = 1 },
+    };
+
+    submit(x, record, loan, &c);
+}
+
 /* Makes a lease last for @left, with the same headroom. */
 static void set_rest(struct seconds *lease, struct seconds *hold, struct seconds left)
 {
@@ -273,8 +346,7 @@ static void set_rest(struct seconds *lease, struct seconds *hold, struct seconds
 static void propose(
     struct exchanges *x, struct record *record, struct loan *loan, struct instant now)
 {
-    const struct seconds left = instant_seconds_until(
-        instant_max(loan->until, instant_add_ms(now, 1)), instant_add_ms(now, -999));
+    const struct seconds left = rest_of(loan->until, now);
     const uint64_t version = network_map_version(store_map(x->store));
     struct bind6_item item;
     struct command c;
@@ -292,13 +364,7 @@ static void propose(
         c.bind6.settings_version = version;
         set_rest(&item.lease, &item.hold, left);
     }
-    record->all = x;
-    record->proposal = (struct proposal){ .done = on_result, .data = record };
-    if (x->proposer.propose(x->proposer.data, &record->proposal, &c, EXCHANGE_TIMEOUT_MS) == 0) {
-        record->loan = loan;
-        loan->is_proposed = true;
-        loan->is_outdated = false;
-    }
+    submit(x, record, loan, &c);
 }
 
 /* A spare address stays its client's while a Bind for it can still be applied. Once one has a
@@ -315,12 +381,32 @@ static bool is_over(const struct exchanges *x, const struct loan *loan, struct i
            (loan->state == LOAN_RECORDED || !instant_before(now, end_of(loan)));
 }
 
-static void forget(struct exchanges *x, struct loan *loan, struct instant now)
+static void unmark(struct exchanges *x, struct loan *loan, struct instant now)
 {
     if (loan->is_marked && --x->lending->n_marked == 0) {
         x->proposer.set_lent_until(x->proposer.data, now);
     }
-    loans_remove(x->lending->loans, loan);
+    loan->is_marked = false;
+}
+
+/* Takes the next step for @loan. @record is a free slot, or NULL without quorum. */
+static void advance(
+    struct exchanges *x, struct record *record, struct loan *loan, struct instant now)
+{
+    if (needs_record(loan, now)) {
+        if (record != NULL) {
+            propose(x, record, loan, now);
+        }
+    } else if (is_over(x, loan, now)) {
+        unmark(x, loan, now);
+        loans_remove(x->lending->loans, loan);
+    } else if (loan->is_awaited) {
+        unmark(x, loan, now);
+    } else if (
+        record != NULL && loan->is_marked && loan->state != LOAN_RECORDED &&
+        store_has(x->store, FEATURE_OWN_WAITS)) {
+        propose_wait(x, record, loan, now);
+    }
 }
 
 /* Records or forgets the next @max loans, as far as that is due. */
@@ -340,25 +426,21 @@ static void visit(struct exchanges *x, unsigned max)
             slot++;
         }
         if (slot == RECORDS_MAX) {
+            l->is_recording = true;
             return;
         }
 
         struct loan *loan = loans_rotate(l->loans);
 
-        if (loan->is_proposed) {
-            continue;
-        }
-        if (!needs_record(loan, now)) {
-            if (is_over(x, loan, now)) {
-                forget(x, loan, now);
-            }
-        } else if (view.has_majority) {
-            propose(x, &l->records[slot], loan, now);
+        l->is_recording |= needs_record(loan, now);
+        if (!loan->is_proposed) {
+            advance(x, view.has_majority ? &l->records[slot] : NULL, loan, now);
         }
     }
 }
 
 void exchanges_record(struct exchanges *x)
 {
+    x->lending->is_recording = false;
     visit(x, VISITS_MAX);
 }

@@ -79,6 +79,7 @@ void exchanges_gossip_fill(const struct exchanges *x, struct gossip *ret_gossip)
         *ret_gossip = (struct gossip){ .sampling = 0 };
     }
     findings_gossip_fill(x->findings, x->ops.monotonic(x->ops.data), ret_gossip);
+    ret_gossip->has_loans = lending_is_recording(x->lending);
 }
 
 void exchanges_gossip_received(struct exchanges *x, uint32_t node, const struct gossip *gossip)

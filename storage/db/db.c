@@ -208,7 +208,7 @@ void db_bind_optional(struct db *db, enum db_statement s, int at, struct bytes b
     }
 }
 
-void db_bind_count(struct db *db, enum db_statement s, int at, uint32_t count)
+void db_bind_count(struct db *db, enum db_statement s, int at, int64_t count)
 {
     if (count == 0) {
         db_bind_null(db, s, at);

@@ -125,7 +125,7 @@ void db_bind_blob(struct db *db, enum db_statement s, int at, struct bytes blob)
 void db_bind_optional(
     struct db *db, enum db_statement s, int at, struct bytes blob); /* binds SQL NULL if empty */
 /* 0 binds SQL NULL */
-void db_bind_count(struct db *db, enum db_statement s, int at, uint32_t count);
+void db_bind_count(struct db *db, enum db_statement s, int at, int64_t count);
 void db_bind_instant(
     /* INSTANT_NEVER binds SQL NULL */
     struct db *db,

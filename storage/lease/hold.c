@@ -3,10 +3,16 @@
 #include "base/hash.h"
 #include "base/reader.h"
 #include "base/writer.h"
+#include "proto/level.h"
 
 struct seconds hold_lease_max(void)
 {
     return (struct seconds){ 3600 };
+}
+
+bool hold_is_revocable(const struct lease_period *t, unsigned level)
+{
+    return !lease_period_is_spare(t) || level >= LEVEL_OF_SPARES_RETURNED;
 }
 
 void hold_close(const struct lease_period *old, struct lease_period *next, struct instant now)

@@ -26,6 +26,21 @@ static inline bool hold_is_vacant(const struct lease_period *t)
     return (t->hold & HOLD_VACANT) != 0;
 }
 
+/* Returns the only node that may have given @t out, which is a spare address then; else 0. */
+static inline uint32_t hold_lender(const struct lease_period *t)
+{
+    return lease_period_is_spare(t) ? t->node : 0;
+}
+
+/* Returns whether @t was a spare address until a probe or an operator found it unfit. */
+static inline bool hold_was_returned(const struct lease_period *t)
+{
+    return lease_period_is_spare(t) && t->state == LEASE_RELEASED;
+}
+
+/* Returns whether an operator can end the hold @t at the feature level @level. */
+bool hold_is_revocable(const struct lease_period *t, unsigned level);
+
 /* Returns the longest lease that a node without quorum gives within a marked hold. */
 struct seconds hold_lease_max(void);
 
@@ -83,6 +98,7 @@ bool hold_awaits(const struct lease_period *t, struct bytes key, struct hold_hos
 struct hold_facts {
     struct instant now, vouched;
     struct instant former_end; /* until then, leases may run that nobody vouches for */
+    struct instant quiet_at;   /* the same with the loans of ended runs; 0 below feature level 7 */
     struct instant settings_since;
     int64_t passed_ms; /* outages since the last renewal */
     struct seconds headroom, probation;

@@ -36,11 +36,15 @@ static bool tend_standing(struct lease_period *t, const struct hold_facts *f)
            stand(t, f);
 }
 
+static bool is_promise_over(const struct lease_period *t, const struct hold_facts *f)
+{
+    return hold_promise_is_over(t, instant_add_ms(f->now, f->passed_ms));
+}
+
 /* Returns whether only leases that the nodes vouch for can still be running. */
 static bool is_unpromised(const struct lease_period *t, const struct hold_facts *f)
 {
-    return hold_promise_is_over(t, instant_add_ms(f->now, f->passed_ms)) &&
-           !instant_before(f->now, f->former_end);
+    return is_promise_over(t, f) && !instant_before(f->now, f->former_end);
 }
 
 static bool tend_open(struct lease_period *t, const struct hold_facts *f)
@@ -53,22 +57,41 @@ static bool tend_open(struct lease_period *t, const struct hold_facts *f)
         hold_close(&old, t, f->now);
         return true;
     }
-    if (!f->serves && instant_before(f->settings_since, f->vouched)) {
+    if (!f->serves && instant_before(f->settings_since, f->vouched) &&
+        !instant_before(f->now, f->quiet_at)) {
         t->hold = 0;
         return true;
     }
     return f->is_standing && tend_standing(t, f);
 }
 
+/* The hold now ends by time, so a run that crashes later does not delay it again. */
+static bool shorten(struct lease_period *t, struct instant end)
+{
+    const bool is_longer = instant_before(end, t->held_until);
+
+    t->held_until = is_longer ? end : t->held_until;
+    return is_longer;
+}
+
 static bool tend_closed(struct lease_period *t, const struct hold_facts *f)
 {
-    if (!hold_is_vouched(t, f->vouched) || !is_unpromised(t, f)) {
+    const struct instant end = t->state == LEASE_DECLINED
+                                   ? instant_add_seconds(t->expires_at, f->probation)
+                                   : t->expires_at;
+
+    if (!hold_is_vouched(t, f->vouched) || !is_promise_over(t, f)) {
+        return false;
+    }
+    if (instant_before(f->now, f->quiet_at)) {
+        return shorten(t, instant_max(end, f->quiet_at));
+    }
+    if (!is_unpromised(t, f)) {
         return false;
     }
     t->hold &= HOLD_KIND;
     t->state = t->state == LEASE_REVOKED ? LEASE_EXPIRED : t->state;
-    t->held_until = t->state == LEASE_DECLINED ? instant_add_seconds(t->expires_at, f->probation)
-                                               : t->expires_at;
+    t->held_until = end;
     return true;
 }
 

@@ -16,6 +16,14 @@ struct node_run {
     struct instant since;    /* when a run last signed on; 0: never */
     struct instant quiet_at; /* the leases of its earlier runs have ended by then */
     struct instant gone_at;  /* of a removed node: the holds that it may know end by then; else 0 */
+    struct instant ended_at; /* the runs of `quiet_at` know no later entry; 0: not recorded */
+};
+
+/* What a run leaves for the next one when it stops without signing off. It lends nothing
+ * afterwards, so this stays true if the disk is rolled back to it. */
+struct stopped_run {
+    uint64_t id;         /* 0: none */
+    struct seconds lent; /* the rest of its loans */
 };
 
 bool run_is_on(const struct node_run *run, uint64_t boot_id);
@@ -26,7 +34,10 @@ struct seconds run_wait(bool is_own_word, struct seconds lent);
 /* Returns whether a node may vouch at @now, if its unrecorded leases run until @lent_until. */
 bool run_may_vouch(struct instant lent_until, struct instant now);
 
-/* Returns the time for which a node counts as having vouched, if it has @reported that one.
+/* Returns until when a loan of an ended run may rest on a hold that began at @started_at. */
+struct instant run_quiet_at(const struct node_run *run, struct instant started_at);
+
+/* Returns the time for which a run counts as having vouched, if it has @reported that one.
  * INSTANT_NEVER: it need not vouch. */
 struct instant run_vouched(const struct node_run *run, struct instant reported, struct instant now);
 

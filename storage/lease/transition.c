@@ -385,7 +385,7 @@ enum outcome transition_revoke(
     bool is_theirs = c->how == REVOCATION_END_QUARANTINE
                          ? is_quarantined_for(old, c->client_key)
                          : is_of(old, c->client_key) && old->state != LEASE_DECLINED &&
-                               !lease_period_is_spare(&old->period);
+                               hold_is_revocable(&old->period, facts->level);
 
     if (!is_theirs || !lease_is_held(old, facts->now)) {
         return OUTCOME_UNKNOWN;

@@ -176,11 +176,12 @@ enum outcome transition6_decline(
 enum outcome transition6_revoke(
     const struct lease6 *old,
     const struct revoke_lease6_command *c,
+    unsigned level,
     struct instant now,
     struct lease6 *ret_new)
 {
     if (old == NULL || !lease6_is_held(old, now) || !bytes_equal(old->client.duid, c->duid) ||
-        lease_period_is_spare(&old->period) ||
+        !hold_is_revocable(&old->period, level) ||
         (old->state == LEASE_DECLINED) != (c->how == REVOCATION_END_QUARANTINE)) {
         return OUTCOME_UNKNOWN;
     }

@@ -60,6 +60,7 @@ enum outcome transition6_decline(
 enum outcome transition6_revoke(
     const struct lease6 *old,
     const struct revoke_lease6_command *c,
+    unsigned level,
     struct instant now,
     struct lease6 *ret_new);
 

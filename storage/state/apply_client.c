@@ -271,10 +271,11 @@ int apply_bind(const struct apply_context *a, struct result *result)
     }
     if (old != NULL) {
         hold_carry(&old->period, &row.period, a->now);
+        r = former_holds_carry4(a, old, &row);
     }
     /* invariant 3 of docs/internals/PROTOCOL.md */
     ensure(network != NULL && !facts.reserved_for_other);
-    if (is_moved) {
+    if (r == 0 && is_moved) {
         r = apply_lease(a, old, &moved);
         old = find(a, b->address, &buf);
     }

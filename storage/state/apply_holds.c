@@ -21,9 +21,11 @@ int apply_set_run(const struct apply_context *a, struct result *result)
         return 0;
     }
     if (run.id != 0) {
-        const struct seconds wait = run_wait(c->is_off && is_own_word, c->lent);
+        const struct seconds wait =
+            run_wait(c->is_off ? is_own_word : c->stopped == run.id, c->lent);
 
         run.quiet_at = instant_max(run.quiet_at, instant_add_seconds(a->now, wait));
+        run.ended_at = wait.value > 0 && a->level >= LEVEL_OF_OWN_WAITS ? a->now : run.ended_at;
     }
     run.id = c->is_off ? 0 : c->run;
     run.since = c->is_off ? run.since : a->now;
@@ -126,6 +128,45 @@ static int take(const struct apply_context *a, struct ip_prefix at, uint32_t nod
     return put(a, hold_row_find(a->s, at, &old) ? &old : NULL, row, &t);
 }
 
+/* Finds the row of @at if that is an open spare address of the origin. */
+static bool find_own_spare(
+    const struct apply_context *a, struct ip_prefix at, struct hold_row *ret_row)
+{
+    const uint32_t node = a->c->origin;
+
+    return hold_row_find(a->s, at, ret_row) &&
+           hold_is_lent_by(hold_row_period(ret_row), node, store_run(a->s, node).since);
+}
+
+/* Closes a spare address so that the leader does not take it again. A quarantine would also keep
+ * it from the host that has it, whose lease may be about to be imported. */
+static int give_back(const struct apply_context *a, struct ip_prefix at)
+{
+    struct hold_row row;
+
+    if (!find_own_spare(a, at, &row)) {
+        return 0;
+    }
+
+    struct lease_period t = lease_period_ended(hold_row_period(&row), LEASE_RELEASED, a->now);
+
+    hold_close(hold_row_period(&row), &t, a->now);
+    return put(a, &row, row, &t);
+}
+
+/* Makes @at wait for a loan that lasts for @lent, so that its node can vouch for all the others. */
+static int await_loan(const struct apply_context *a, struct ip_prefix at, struct seconds lent)
+{
+    const struct instant until = instant_add_seconds(a->now, lent);
+    struct hold_row row;
+
+    if (!hold_row_find(a->s, at, &row)) {
+        return 0;
+    }
+    return row.is_ipv6 ? former_holds_add6(a->s, &row.v6, until)
+                       : former_holds_add4(a->s, &row.v4, until);
+}
+
 int apply_tend_holds(const struct apply_context *a, struct result *result)
 {
     const struct tend_holds_command *c = &a->c->tend_holds;
@@ -137,12 +178,16 @@ int apply_tend_holds(const struct apply_context *a, struct result *result)
         const struct ip_prefix at = { ip_of_bytes(item->address), item->length };
         struct hold_row row;
 
-        if (item->spare_of != 0) {
+        if (item->lent.value > 0) {
+            r = await_loan(a, at, item->lent);
+        } else if (item->is_in_use) {
+            r = give_back(a, at);
+        } else if (item->spare_of != 0) {
             r = hold_can_be_spare(a->s, at) ? take(a, at, item->spare_of) : 0;
         } else if (hold_can_be_vacant(a->s, at)) {
             r = take(a, at, 0);
         } else if (hold_row_find(a->s, at, &row)) {
-            r = tend(a, &row, c->vouched, item->is_needed);
+            r = tend(a, &row, instant_max(c->vouched, item->vouched), item->is_needed);
         }
     }
     return r;
@@ -150,13 +195,9 @@ int apply_tend_holds(const struct apply_context *a, struct result *result)
 
 int apply_refused_loan(const struct apply_context *a, struct ip_prefix at)
 {
-    const uint32_t node = a->c->origin;
     struct hold_row row;
 
-    return hold_row_find(a->s, at, &row) &&
-                   hold_is_lent_by(hold_row_period(&row), node, store_run(a->s, node).since)
-               ? tend(a, &row, never_vouched, true)
-               : 0;
+    return find_own_spare(a, at, &row) ? tend(a, &row, never_vouched, true) : 0;
 }
 
 int apply_import_over(const struct apply_context *a, struct ip_prefix at, struct result *result)

@@ -318,7 +318,9 @@ int apply_label(const struct apply_context *a, struct result *result)
 static int revoke_step(
     const struct apply_context *a, const struct revoke_lease_command *c, struct result *result)
 {
-    const struct transition_facts facts = { .now = a->now, .node = a->c->origin };
+    const struct transition_facts facts = { .now = a->now,
+                                            .node = a->c->origin,
+                                            .level = a->level };
     struct lease buf;
     struct lease row;
     const struct lease *old = lease_table_find(a->s->leases, c->address, &buf) ? &buf : NULL;
@@ -381,11 +383,12 @@ int apply_import_lease(const struct apply_context *a, struct result *result)
     }
     if (v.has_old) {
         hold_carry(&v.old.period, &v.row.period, a->now);
+        r = former_holds_carry4(a, &v.old, &v.row);
     }
     former_holds_inherit4(a->s, &v.row);
     result->expires_at = v.row.expires_at;
     result->held_until = v.row.held_until;
-    r = apply_lease(a, v.has_old ? &v.old : NULL, &v.row);
+    r = r == 0 ? apply_lease(a, v.has_old ? &v.old : NULL, &v.row) : r;
     r = r == 0 && v.ends_other ? end_other(a, v.other.address) : r;
     return r == 0 ? naming_follow(a, ip_of4(c->address), NULL) : r;
 }

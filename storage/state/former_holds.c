@@ -180,19 +180,19 @@ static int add(struct store *s, uint64_t id, uint64_t block, struct instant unti
                : put(s, (struct former_hold){ id, until });
 }
 
-int former_holds_add4(struct store *s, const struct lease *l)
+int former_holds_add4(struct store *s, const struct lease *l, struct instant until)
 {
     const struct ids ids = ids_of4(l);
-    const int r = add(s, ids.client, ids.block, l->held_until);
+    const int r = add(s, ids.client, ids.block, until);
 
-    return r == 0 ? add(s, ids.mac, ids.block, l->held_until) : r;
+    return r == 0 ? add(s, ids.mac, ids.block, until) : r;
 }
 
-int former_holds_add6(struct store *s, const struct lease6 *l)
+int former_holds_add6(struct store *s, const struct lease6 *l, struct instant until)
 {
     const struct ids ids = ids_of6(l);
 
-    return add(s, ids.client, ids.block, l->held_until);
+    return add(s, ids.client, ids.block, until);
 }
 
 static int keep(const struct apply_context *a, uint64_t id, uint64_t block, struct instant until)
@@ -218,6 +218,47 @@ static int follow(
 static int pass_on(const struct apply_context *a, struct ids next, struct instant until)
 {
     return instant_before(a->now, until) ? follow(a, next, (struct ids){ 0 }, until) : 0;
+}
+
+static bool is_carried(const struct apply_context *a, const struct lease_period *old)
+{
+    return a->level >= LEVEL_OF_OWN_WAITS && lease_period_is_marked(old) &&
+           lease_period_is_held(old, a->now);
+}
+
+/* Returns the wait of @old for ended runs, unless @next has that anyway; else 0. */
+static struct instant lost_wait(
+    const struct store *s, const struct lease_period *old, const struct lease_period *next)
+{
+    const struct instant end = state_quiet_at(s, old);
+
+    return instant_before(state_quiet_at(s, next), end) ? end : (struct instant){ 0 };
+}
+
+int former_holds_carry4(
+    const struct apply_context *a, const struct lease *old, const struct lease *next)
+{
+    if (!is_carried(a, &old->period)) {
+        return 0;
+    }
+
+    const struct instant until =
+        instant_max(former_holds_end4(a->s, old), lost_wait(a->s, &old->period, &next->period));
+
+    return instant_before(a->now, until) ? former_holds_add4(a->s, next, until) : 0;
+}
+
+int former_holds_carry6(
+    const struct apply_context *a, const struct lease6 *old, const struct lease6 *next)
+{
+    if (!is_carried(a, &old->period)) {
+        return 0;
+    }
+
+    const struct instant until =
+        instant_max(former_holds_end6(a->s, old), lost_wait(a->s, &old->period, &next->period));
+
+    return instant_before(a->now, until) ? former_holds_add6(a->s, next, until) : 0;
 }
 
 int former_holds_follow4(

@@ -13,8 +13,8 @@
  * new hold must last as long as the former one. So that is remembered until its time, whoever has
  * the address meanwhile, and whether or not the lease keeps a row.
  *
- * A hold also counts as former from when it is marked (storage/lease/hold.h), or passes to a new
- * cluster: leases may run within it for which no node vouches.
+ * A hold also counts as former from when it is marked (storage/lease/hold.h), and as long as a
+ * lease of a replaced cluster or an abandoned loan may run within it: no node vouches for those.
  *
  * An entry is found by a hash of the address and the client, and a collision only makes a hold
  * longer. In a full table, further entries stand for a block of addresses and for every client.
@@ -49,9 +49,16 @@ void former_holds_inherit6(const struct store *s, struct lease6 *row);
 struct instant former_holds_end4(const struct store *s, const struct lease *l);
 struct instant former_holds_end6(const struct store *s, const struct lease6 *l);
 
-/* Remember the hold of @l, outside the log. Return 0 or ERR_*. */
-int former_holds_add4(struct store *s, const struct lease *l);
-int former_holds_add6(struct store *s, const struct lease6 *l);
+/* Remember that a lease of @l may run @until then. Return 0 or ERR_*. */
+int former_holds_add4(struct store *s, const struct lease *l, struct instant until);
+int former_holds_add6(struct store *s, const struct lease6 *l, struct instant until);
+
+/* The lease @next takes over the marked hold of @old. Make it wait for the loans that may rest on
+ * that, although it begins later or has another client. Return 0 or ERR_*. */
+int former_holds_carry4(
+    const struct apply_context *a, const struct lease *old, const struct lease *next);
+int former_holds_carry6(
+    const struct apply_context *a, const struct lease6 *old, const struct lease6 *next);
 
 /* Deletes those that have ended, in the first entry of each minute. Returns 0 or ERR_*. */
 int former_holds_expire(const struct apply_context *a);

@@ -36,7 +36,7 @@ uint64_t store_count_closed(const struct store *s)
 /* Adds @item for @at. Returns false if the plan is full, or has that address. */
 static bool add(struct hold_plan *plan, struct ip_prefix at, struct tended_hold item)
 {
-    bool fits = plan->n < TEND_HOLDS_MAX;
+    bool fits = plan->n < HOLD_PLAN_MAX;
 
     for (unsigned i = 0; fits && i < plan->n; i++) {
         fits = !ip_equal(plan->addresses[i], at.network);
@@ -121,20 +121,39 @@ static void plan_reservations(const struct store *s, struct hold_plan *plan)
 {
     bool goes_on = plan->wants_spares && may_take_spares(s, plan);
 
-    for (unsigned i = 0; goes_on && i < RESERVATIONS_STEP && plan->n < TEND_HOLDS_MAX; i++) {
+    for (unsigned i = 0; goes_on && i < RESERVATIONS_STEP && plan->n < HOLD_PLAN_MAX; i++) {
         goes_on = plan_next_reservation(s, plan);
     }
 }
 
 /* ---- Rows */
 
+static bool waits_for_lender_alone(const struct store *s, const struct hold_row *row)
+{
+    return hold_lender(hold_row_period(row)) != 0 && store_has(s, FEATURE_OWN_WAITS);
+}
+
+/* Returns the word of the nodes that may have given @row out. */
+static struct voucher voucher_for(
+    const struct store *s, const struct hold_plan *plan, const struct hold_row *row)
+{
+    return waits_for_lender_alone(s, row) && plan->voucher_of != NULL
+               ? plan->voucher_of(plan->data, hold_lender(hold_row_period(row)))
+               : plan->all;
+}
+
 static void plan_row(const struct store *s, struct hold_plan *plan, const struct hold_row *row)
 {
-    const struct hold_facts f = hold_row_facts(s, row, plan->now, plan->vouched);
+    const struct hold_facts f =
+        hold_row_facts(s, row, plan->now, voucher_for(s, plan, row).vouched);
     struct lease_period t = *hold_row_period(row);
+    struct tended_hold item = { .is_needed = false };
 
+    if (lease_period_is_closed(&t) && waits_for_lender_alone(s, row)) {
+        item.vouched = f.vouched;
+    }
     if (hold_tend(&t, &f)) {
-        (void)add(plan, hold_row_at(row), (struct tended_hold){ .is_needed = false });
+        (void)add(plan, hold_row_at(row), item);
     } else if (lease_period_is_closed(&t) || (lease_period_is_open(&t) && !f.serves)) {
         const struct instant since = lease_period_is_closed(&t) ? t.expires_at : f.settings_since;
 
@@ -143,22 +162,21 @@ static void plan_row(const struct store *s, struct hold_plan *plan, const struct
     }
 }
 
+static bool can_close(struct lease_period t, struct hold_facts f)
+{
+    f.is_needed = !f.is_standing || hold_lender(&t) != 0;
+    return lease_period_is_open(&t) && f.is_needed && hold_tend(&t, &f) &&
+           !lease_period_is_open(&t);
+}
+
 /* Closes the hold of an expired lease if its row is in the way of new clients. */
 static void plan_surplus(const struct store *s, struct hold_plan *plan, const struct hold_row *row)
 {
     const struct lease_period *t = hold_row_period(row);
 
-    if (t->state != LEASE_BOUND || !lease_period_is_open(t) ||
-        !hold_promise_is_over(t, plan->now) ||
-        !surplus_wants_hold(s, &plan->room, hold_row_at(row))) {
-        return;
-    }
-
-    struct hold_facts f = hold_row_facts(s, row, plan->now, plan->vouched);
-    struct lease_period next = *t;
-
-    f.is_needed = true;
-    if (!f.is_standing && hold_tend(&next, &f)) {
+    if (plan->all.is_prompt && t->state == LEASE_BOUND && hold_promise_is_over(t, plan->now) &&
+        surplus_wants_hold(s, &plan->room, hold_row_at(row)) &&
+        can_close(*t, hold_row_facts(s, row, plan->now, plan->all.vouched))) {
         (void)add(plan, hold_row_at(row), (struct tended_hold){ .is_needed = true });
     }
 }
@@ -171,7 +189,7 @@ static bool plan_table(const struct store *s, struct hold_plan *plan, bool is_ip
     const uint64_t end = *cursor + EXPIRE_STEP_MIN + n_slots / EXPIRE_ROUND;
     struct hold_row row = { .is_ipv6 = is_ipv6 };
 
-    while (plan->n < TEND_HOLDS_MAX && hold_row_next(s, cursor, end, &row)) {
+    while (plan->n < HOLD_PLAN_MAX && hold_row_next(s, cursor, end, &row)) {
         plan_row(s, plan, &row);
         plan_surplus(s, plan, &row);
     }
@@ -201,6 +219,7 @@ static uint64_t share_of(struct hold_pool_use use, unsigned n)
 struct candidate {
     struct instant ended_at; /* INSTANT_NEVER: a spare address, the last resort */
     struct ip_prefix at;
+    bool is_soon; /* it would be free in a moment, rather than when the loans of a run have ended */
 };
 
 static int by_age(const void *left, const void *right)
@@ -212,53 +231,94 @@ static int by_age(const void *left, const void *right)
                                                       : 1;
 }
 
-static bool can_close(
-    const struct store *s, const struct hold_plan *plan, const struct hold_row *row)
+/* Counts @row if it is on its way to being free. Returns whether closing it would help. It would
+ * not while a node does not vouch, and that node may have renewed the lease. */
+static bool consider(
+    const struct store *s,
+    struct hold_plan *plan,
+    const struct hold_row *row,
+    struct candidate *ret_candidate)
 {
-    struct lease_period t = *hold_row_period(row);
+    const struct lease_period *t = hold_row_period(row);
 
-    if (!lease_period_is_open(&t)) {
+    if (!lease_period_is_marked(t) || !voucher_for(s, plan, row).is_prompt) {
         return false;
     }
 
-    struct hold_facts f = hold_row_facts(s, row, plan->now, plan->vouched);
+    const struct hold_facts f = hold_row_facts(s, row, plan->now, plan->all.vouched);
 
-    f.is_needed = !f.is_standing || (lease_period_is_spare(&t) && !hold_is_vacant(&t));
-    return f.is_needed && hold_tend(&t, &f) && !lease_period_is_open(&t);
+    if (instant_before(plan->now, f.former_end)) {
+        return false;
+    }
+    *ret_candidate = (struct candidate){
+        .ended_at = lease_period_is_spare(t) ? INSTANT_NEVER : t->expires_at,
+        .at = hold_row_at(row),
+        .is_soon = !instant_before(plan->now, f.quiet_at),
+    };
+    if (lease_period_is_closed(t) && lease_period_is_idle(t)) {
+        plan->n_closed++;
+        plan->n_soon += ret_candidate->is_soon;
+    }
+    return can_close(*t, f);
+}
+
+static bool is_needed(const struct hold_plan *plan, const struct candidate *c)
+{
+    return plan->use.n_free + (c->is_soon ? plan->n_soon : plan->n_closed) <
+           share_of(plan->use, instant_is_never(c->ended_at) ? SPARES_KEPT : WANTED_FREE);
 }
 
 /* Closes the oldest holds without a lease in the next part of @p. Returns true at its end. */
-static bool reclaim(
-    const struct store *s,
-    struct hold_plan *plan,
-    const struct hold_pool *p,
-    struct hold_pool_use use)
+static bool reclaim(const struct store *s, struct hold_plan *plan, const struct hold_pool *p)
 {
     struct candidate found[POOL_STEP];
     struct hold_row row;
     unsigned n = 0, n_seen = 0;
 
     for (; n_seen < POOL_STEP && hold_pool_next_row(s, p, &plan->from, &row); n_seen++) {
-        const struct lease_period *t = hold_row_period(&row);
-
-        if (can_close(s, plan, &row)) {
-            found[n++] =
-                (struct candidate){ lease_period_is_spare(t) ? INSTANT_NEVER : t->expires_at,
-                                    hold_row_at(&row) };
-        } else if (lease_period_is_closed(t) && lease_period_is_idle(t)) {
-            /* It counts as free if it waits for nothing but the nodes. */
-            plan->n_closed += !instant_before(
-                plan->now, hold_row_facts(s, &row, plan->now, plan->vouched).former_end);
-        }
+        n += consider(s, plan, &row, &found[n]);
     }
     qsort(found, n, sizeof *found, by_age);
-    for (unsigned i = 0; i < n; i++) {
-        if (use.n_free + plan->n_closed <
-            share_of(use, instant_is_never(found[i].ended_at) ? SPARES_KEPT : WANTED_FREE)) {
-            plan->n_closed += add(plan, found[i].at, (struct tended_hold){ .is_needed = true });
+    for (const struct candidate *c = found; c < found + n; c++) {
+        if (is_needed(plan, c) && add(plan, c->at, (struct tended_hold){ .is_needed = true })) {
+            plan->n_closed++;
+            plan->n_soon += c->is_soon;
         }
     }
     return n_seen < POOL_STEP;
+}
+
+static bool runs_short(struct hold_pool_use use)
+{
+    return use.n_free < share_of(use, WANTED_FREE);
+}
+
+struct former_wait store_former_wait(
+    const struct store *s, const struct network *network, struct instant now, unsigned *n_rows)
+{
+    struct former_wait wait = { .first_end = INSTANT_NEVER };
+    struct hold_pool p;
+    struct hold_row row;
+
+    for (unsigned i = 0; s->former_holds.n > 0 && hold_pool_at(s, network, i, &p); i++) {
+        struct ip from = p.first;
+
+        if (!runs_short(hold_pool_count(s, &p))) {
+            continue;
+        }
+        for (; *n_rows > 0 && hold_pool_next_row(s, &p, &from, &row); --*n_rows) {
+            const struct lease_period *t = hold_row_period(&row);
+            const struct hold_facts f = hold_row_facts(s, &row, now, now);
+
+            if (lease_period_is_marked(t) && !f.is_standing && hold_promise_is_over(t, now) &&
+                instant_before(now, f.former_end)) {
+                wait.n++;
+                wait.first_end =
+                    instant_before(f.former_end, wait.first_end) ? f.former_end : wait.first_end;
+            }
+        }
+    }
+    return wait;
 }
 
 /* ---- Spare addresses */
@@ -295,6 +355,11 @@ static bool is_short(const struct stock *k)
 static void take(
     const struct store *s, struct hold_plan *plan, struct stock *k, struct ip_prefix at)
 {
+    struct hold_row row;
+
+    if (hold_row_find(s, at, &row) && hold_was_returned(hold_row_period(&row))) {
+        return;
+    }
     if (ip_equal(hold_place_of(s, at).pool, k->pool->first) && hold_can_be_spare(s, at) &&
         add(plan, at, (struct tended_hold){ .spare_of = k->node })) {
         k->n_open++;
@@ -314,7 +379,7 @@ static void fill_stock(const struct store *s, struct hold_plan *plan, struct sto
     }
     for (unsigned pass = 0; pass < 2; pass++) {
         cursor = 0;
-        for (unsigned i = 0; i < POOL_STEP && is_short(k) && plan->n < TEND_HOLDS_MAX &&
+        for (unsigned i = 0; i < POOL_STEP && is_short(k) && plan->n < HOLD_PLAN_MAX &&
                              hold_pool_next_free(s, k->pool, pass > 0, &cursor, &at);
              i++) {
             take(s, plan, k, at);
@@ -382,14 +447,14 @@ static bool plan_pool(
             plan_spares(
                 s, plan, p, use, plan->wants_spares ? spares_wanted(s, network, use.size) : 0);
         }
-        if (plan->n == TEND_HOLDS_MAX || use.n_free >= share_of(use, WANTED_FREE)) {
-            return plan->n < TEND_HOLDS_MAX;
+        if (plan->n == HOLD_PLAN_MAX || !runs_short(use)) {
+            return plan->n < HOLD_PLAN_MAX;
         }
         plan->from = p->first;
         plan->use = use;
-        plan->n_closed = 0;
+        plan->n_closed = plan->n_soon = 0;
     }
-    return reclaim(s, plan, p, plan->use);
+    return reclaim(s, plan, p);
 }
 
 bool store_plan_pools(const struct store *s, struct hold_plan *plan)

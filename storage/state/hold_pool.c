@@ -124,8 +124,9 @@ bool hold_pool_next_spare(
     return false;
 }
 
-/* Goes down from the end of the pool, where a former server is least likely to have clients. It
- * leaves out .0 and .255, which some hosts refuse. */
+/* Goes down from the middle of the pool, and then from its end. Other servers fill a pool from one
+ * of its ends, and that is also where routers and switches are. It leaves out
+ * .0 and .255, which some hosts refuse. */
 static bool next_free4(
     const struct store *s,
     const struct pool_map *m,
@@ -134,9 +135,11 @@ static bool next_free4(
     struct ip_prefix *ret_at)
 {
     const uint64_t n = (uint64_t)m->n_words * 64;
+    const uint64_t middle =
+        ((uint64_t)m->range.first.value + m->range.last.value) / 2 - m->block.value;
 
     while (*cursor < n) {
-        const uint32_t bit = (uint32_t)(n - 1 - *cursor);
+        const uint32_t bit = (uint32_t)((middle + n - *cursor) % n);
         const uint64_t bits = free_bits(s, m, bit / 64, is_reused);
         const struct ip4 a = ip4_of(m->block.value + bit);
 

@@ -207,6 +207,9 @@ struct hold_facts hold_row_facts(
         .serves = serves(&place),
     };
 
+    if (store_has(s, FEATURE_OWN_WAITS)) {
+        f.quiet_at = instant_max(f.former_end, state_quiet_at(s, hold_row_period(row)));
+    }
     if (lease_period_is_spare(hold_row_period(row))) {
         f.is_standing = is_spare_in_force(s, row, &place);
     } else if (f.serves && place.reservation != NULL) {
@@ -214,4 +217,18 @@ struct hold_facts hold_row_facts(
         f.is_needed = !f.is_standing;
     }
     return f;
+}
+
+struct instant store_hold_quiet_at(const struct store *s, struct ip_prefix at)
+{
+    const struct instant none = { 0 };
+    struct hold_row row;
+
+    if (!hold_row_find(s, at, &row)) {
+        return none;
+    }
+
+    const struct hold_facts f = hold_row_facts(s, &row, none, none);
+
+    return instant_max(f.former_end, f.quiet_at);
 }

@@ -20,7 +20,7 @@ static void allow(struct longest *l, const struct lease_times *times)
     raise_to(&l->headroom, times->headroom);
 }
 
-struct seconds longest_hold_of(const struct network_map *m, struct ip4 address)
+static struct longest longest_of(const struct network_map *m, struct ip4 address)
 {
     const struct subnet *subnet = network_map_subnet_of(m, address, NULL);
     const struct pool *pool = subnet == NULL ? NULL : subnet_pool_of(subnet, address);
@@ -29,10 +29,10 @@ struct seconds longest_hold_of(const struct network_map *m, struct ip4 address)
     if (subnet != NULL) {
         allow(&l, pool != NULL && pool->times.default_.value > 0 ? &pool->times : &subnet->times);
     }
-    return lease_hold_time(l.lease, l.headroom);
+    return l;
 }
 
-struct seconds longest_hold_of6(const struct network_map *m, struct prefix6 prefix)
+static struct longest longest_of6(const struct network_map *m, struct prefix6 prefix)
 {
     const struct times6 *times = network6_locate(m, prefix).times;
     struct longest l = { .lease = { 0 } };
@@ -40,7 +40,31 @@ struct seconds longest_hold_of6(const struct network_map *m, struct prefix6 pref
     if (times != NULL) {
         allow(&l, &times->valid);
     }
+    return l;
+}
+
+struct seconds longest_hold_of(const struct network_map *m, struct ip4 address)
+{
+    const struct longest l = longest_of(m, address);
+
     return lease_hold_time(l.lease, l.headroom);
+}
+
+struct seconds longest_lease_of(const struct network_map *m, struct ip4 address)
+{
+    return lease_hold_time(longest_of(m, address).lease, (struct seconds){ 0 });
+}
+
+struct seconds longest_hold_of6(const struct network_map *m, struct prefix6 prefix)
+{
+    const struct longest l = longest_of6(m, prefix);
+
+    return lease_hold_time(l.lease, l.headroom);
+}
+
+struct seconds longest_lease_of6(const struct network_map *m, struct prefix6 prefix)
+{
+    return lease_hold_time(longest_of6(m, prefix).lease, (struct seconds){ 0 });
 }
 
 static void allow_network(struct longest *l, const struct network *network)

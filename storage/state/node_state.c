@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "base/err.h"
 #include "base/own.h"
+#include "storage/lease/hold.h"
 #include "storage/state/state.h"
 
 /*
@@ -178,6 +179,18 @@ struct node_run store_run(const struct store *s, uint32_t node)
     const struct node_row *row = state_node(s, node);
 
     return row == NULL ? (struct node_run){ .id = 0 } : row->run;
+}
+
+struct instant state_quiet_at(const struct store *s, const struct lease_period *t)
+{
+    struct instant last = { 0 };
+
+    for (const struct node_row *row = s->nodes; row < s->nodes + s->n_nodes; row++) {
+        if (hold_lender(t) == 0 || hold_lender(t) == row->node) {
+            last = instant_max(last, run_quiet_at(&row->run, t->started_at));
+        }
+    }
+    return last;
 }
 
 uint32_t store_next_run(const struct store *s, unsigned *cursor, struct node_run *ret_run)

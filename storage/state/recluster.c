@@ -49,7 +49,7 @@ uint64_t recluster_id(struct bytes image, enum recluster_identity identity)
 {
     /* Increment this when recluster() produces different rows, so that nodes which restored
      * differently refuse each other. */
-    enum { RULES = 2 };
+    enum { RULES = 3 };
 
     return hash64(image, RULES << 8 | identity) | 1;
 }
@@ -108,10 +108,11 @@ static int begin_series(struct store *s, uint64_t id, unsigned n_blocks)
 
 /* ---- Holds */
 
-/* Which renewals of the old cluster the holds must cover. */
-enum renewals {
-    RENEWALS_AS_LAST, /* of active leases, for their last lease time */
-    RENEWALS_LONGEST, /* of all leases that have not expired, as long as the settings allow */
+/* What is known about the leases that the old cluster has given since the last entry. */
+struct window {
+    bool is_of_backup;   /* only active leases count as renewed, for their last lease time */
+    bool has_only_loans; /* nothing was committed */
+    uint32_t idle_node;  /* has lent nothing; 0: there is no such node */
 };
 
 /* Returns the hold that covers a renewal of @t at @now for its last lease time. */
@@ -163,7 +164,26 @@ static bool orphan(struct lease_period *t)
     return true;
 }
 
-static int cover_renewals4(struct store *s, enum renewals renewals, struct instant now)
+/* Returns by when all leases of the old cluster within the marked hold @t have ended, if the
+ * settings allow @longest. From then on, a pool that needs the address can have it. */
+static struct instant last_lease_end(
+    const struct store *s, struct window w, const struct lease_period *t, struct seconds longest)
+{
+    const struct instant now = s->meta.cluster_time;
+    struct instant end = instant_add_seconds(now, run_wait(false, (struct seconds){ 0 }));
+
+    if (w.idle_node != 0 && hold_is_lent_by(t, w.idle_node, store_run(s, w.idle_node).since)) {
+        return now;
+    }
+    /* A running lease is covered in any case, since the survivor may be an older image. */
+    if (!w.has_only_loans || !hold_promise_is_over(t, now)) {
+        end = instant_max(end, instant_add_seconds(now, longest));
+        end = instant_max(end, instant_add_seconds(now, hold_as_last(t, now)));
+    }
+    return instant_before(end, t->held_until) ? end : t->held_until;
+}
+
+static int cover_renewals4(struct store *s, struct window w, struct instant now)
 {
     uint64_t cursor = 0;
     struct lease old;
@@ -172,12 +192,14 @@ static int cover_renewals4(struct store *s, enum renewals renewals, struct insta
     while (r == 0 && lease_table_next(s->leases, &cursor, &old)) {
         struct lease row = old;
         const struct seconds hold =
-            renewals == RENEWALS_AS_LAST
-                ? hold_as_last(&old.period, now)
-                : hold_at_most(&old.period, longest_hold_of(s->map, old.address));
+            w.is_of_backup ? hold_as_last(&old.period, now)
+                           : hold_at_most(&old.period, longest_hold_of(s->map, old.address));
         const bool is_longer = cover_renewal(&row.period, hold, now);
 
-        r = lease_period_is_marked(&row.period) ? former_holds_add4(s, &row) : 0;
+        if (lease_period_is_marked(&row.period)) {
+            r = former_holds_add4(
+                s, &row, last_lease_end(s, w, &row.period, longest_lease_of(s->map, row.address)));
+        }
         if (r == 0 && (orphan(&row.period) || is_longer)) {
             r = state_put_lease(s, &old, &row, BINDING_CONTINUES, now);
         }
@@ -185,7 +207,7 @@ static int cover_renewals4(struct store *s, enum renewals renewals, struct insta
     return r;
 }
 
-static int cover_renewals6(struct store *s, enum renewals renewals, struct instant now)
+static int cover_renewals6(struct store *s, struct window w, struct instant now)
 {
     const uint64_t end = lease6_table_slots(s->v6.leases);
     uint64_t cursor = 0;
@@ -196,12 +218,14 @@ static int cover_renewals6(struct store *s, enum renewals renewals, struct insta
         struct lease6 row = old;
         const struct step6 step = { &old, &row, BINDING_CONTINUES };
         const struct seconds hold =
-            renewals == RENEWALS_AS_LAST
-                ? hold_as_last(&old.period, now)
-                : hold_at_most(&old.period, longest_hold_of6(s->map, old.prefix));
+            w.is_of_backup ? hold_as_last(&old.period, now)
+                           : hold_at_most(&old.period, longest_hold_of6(s->map, old.prefix));
         const bool is_longer = cover_renewal(&row.period, hold, now);
 
-        r = lease_period_is_marked(&row.period) ? former_holds_add6(s, &row) : 0;
+        if (lease_period_is_marked(&row.period)) {
+            r = former_holds_add6(
+                s, &row, last_lease_end(s, w, &row.period, longest_lease_of6(s->map, row.prefix)));
+        }
         if (r == 0 && (orphan(&row.period) || is_longer)) {
             r = state_put_lease6(s, &step, s->meta.applied_index, now);
         }
@@ -211,12 +235,12 @@ static int cover_renewals6(struct store *s, enum renewals renewals, struct insta
 
 /* The time since the last entry does not count as an outage, because the old cluster kept serving
  * clients. */
-static int keep_leases(struct store *s, enum renewals renewals)
+static int keep_leases(struct store *s, struct window w)
 {
     int r = state_forget_outages(s);
 
-    r = r == 0 ? cover_renewals4(s, renewals, s->meta.cluster_time) : r;
-    return r == 0 ? cover_renewals6(s, renewals, s->meta.cluster_time) : r;
+    r = r == 0 ? cover_renewals4(s, w, s->meta.cluster_time) : r;
+    return r == 0 ? cover_renewals6(s, w, s->meta.cluster_time) : r;
 }
 
 /* ---- Restoring a backup */
@@ -230,7 +254,7 @@ int recluster(struct store *s, struct bytes image, enum recluster_identity ident
     if (r == 0 && identity == RECLUSTER_NEW_IDENTITY) {
         r = state_put_identity(s, &(struct identity6){ .version = 0 });
     }
-    r = r == 0 ? keep_leases(s, RENEWALS_AS_LAST) : r;
+    r = r == 0 ? keep_leases(s, (struct window){ .is_of_backup = true }) : r;
     /* A backup may be restored beside the original, whose former members it must leave alone. */
     r = r == 0 ? state_put_lineage(s, &(struct lineage){ .n_recoveries = 0 }) : r;
     r = r == 0 ? begin_series(s, id, 1) : r;
@@ -374,6 +398,26 @@ static int record_request(struct store *s, const struct recluster_survivor *surv
     return r;
 }
 
+/* Returns whether every majority has included the survivor. A change of members begins with a
+ * committed command, and only a voter signs on. */
+static bool is_of_pair(const struct store *s, const struct recluster_survivor *survivor)
+{
+    const struct node_row *own = state_node(s, survivor->node);
+
+    return s->n_nodes == 2 && !survivor->has_rival && own != NULL &&
+           (own->role == STORE_FIRST || own->role == STORE_VOTER) &&
+           own->incarnation == survivor->incarnation && own->run.id != 0;
+}
+
+static struct window window_of(const struct store *s, const struct recluster_survivor *survivor)
+{
+    const bool is_pair = is_of_pair(s, survivor);
+    const bool is_idle = is_pair && survivor->stopped.lent.value == 0 &&
+                         survivor->stopped.id == store_run(s, survivor->node).id;
+
+    return (struct window){ .has_only_loans = is_pair, .idle_node = is_idle ? survivor->node : 0 };
+}
+
 int recluster_survivor(struct store *s, const struct recluster_survivor *survivor)
 {
     /* Two survivors with the same log must not found clusters with the same id. */
@@ -388,7 +432,7 @@ int recluster_survivor(struct store *s, const struct recluster_survivor *survivo
     if (r == 0) {
         r = state_raise_level(s, LEVEL_OF_RECOVERY, s->meta.applied_index, s->meta.cluster_time);
     }
-    r = r == 0 ? keep_leases(s, RENEWALS_LONGEST) : r;
+    r = r == 0 ? keep_leases(s, window_of(s, survivor)) : r;
     r = r == 0 ? state_put_lineage(s, &lineage) : r;
     r = r == 0 ? begin_series(s, id, survivor->has_rival ? 2 : 1) : r;
     r = r == 0 && survivor->alone_ms > 0 ? record_outage(s, survivor) : r;

@@ -2,6 +2,7 @@
 #define STORAGE_STATE_RECLUSTER_H
 
 #include "proto/peer.h"
+#include "storage/lease/run.h"
 #include "storage/state/lineage.h"
 #include "storage/store.h"
 
@@ -55,6 +56,7 @@ struct recluster_survivor {
     struct bytes author; /* who requested it, for the audit log; empty: no event */
     int64_t alone_ms;    /* for how long it has had no quorum; 0: the outage is not recorded */
     bool has_rival;      /* another recovery has preceded it, whose event numbers it must exceed */
+    struct stopped_run stopped;
 };
 
 /* Returns the lineage that a recovery by the node @survivor at @wall would give @s. */

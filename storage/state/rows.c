@@ -131,7 +131,7 @@ static void bind(struct db *db, enum db_statement s, int i, const struct column 
         db_bind_integer(db, s, i, load(at, c->size));
         break;
     case LATER:
-        db_bind_count(db, s, i, (uint32_t)load(at, c->size));
+        db_bind_count(db, s, i, load(at, c->size));
         break;
     case BLOCK_KIND:
         db_bind_text(db, s, i, bytes_of_text(block_kind_name(*(const enum block_kind *)at)));

@@ -182,6 +182,9 @@ int state_put_rejoin(struct store *s, uint32_t node, uint64_t incarnation);
 /* Records the run of an existing node. Returns 0 or ERR_*. */
 int state_put_run(struct store *s, uint32_t node, const struct node_run *run);
 
+/* Returns until when the loans of runs that have ended may rest on the marked hold @t. */
+struct instant state_quiet_at(const struct store *s, const struct lease_period *t);
+
 /* Drains or resumes an existing node. Returns 0 or ERR_*. */
 int state_put_draining(struct store *s, uint32_t node, bool is_draining);
 

@@ -31,4 +31,7 @@ bool break_rule(const char *name);
 const char *break_name(enum sim_break rule);
 const char *break_text(enum sim_break rule);
 
+/* Declares both sides of `ld --wrap`. */
+#define WRAP(function) __typeof__(function) __real_##function, __wrap_##function
+
 #endif

@@ -11,7 +11,6 @@
 
 /* The planted bugs in the rules of `without-quorum: serve`: wrappers around functions of the server
  * (ld --wrap). */
-#define WRAP(function) __typeof__(function) __real_##function, __wrap_##function
 
 static const struct command *applying; /* a command that is wrapped here; else NULL */
 
@@ -91,7 +90,13 @@ struct hold_facts __wrap_hold_row_facts(
     struct hold_facts f = __real_hold_row_facts(s, row, now, vouched);
 
     f.settings_since.ms = is_broken(BREAK_RENEW_EARLY) ? 0 : f.settings_since.ms;
-    f.former_end.ms = is_broken(BREAK_SERVE_EARLY) ? 0 : f.former_end.ms;
+    if (is_broken(BREAK_SERVE_EARLY)) {
+        f.former_end.ms = 0;
+        f.quiet_at = state_quiet_at(s, hold_row_period(row));
+    }
+    if (is_broken(BREAK_SPARE_WITHHELD) && lease_period_is_spare(hold_row_period(row))) {
+        f.quiet_at = state_quiet_at(s, &(struct lease_period){ .hold = HOLD_OPEN });
+    }
     is_standing = f.is_standing;
     return f;
 }
@@ -114,6 +119,13 @@ static bool is_tending; /* a TendHolds is being applied, not planned */
 
 int __wrap_apply_tend_holds(const struct apply_context *a, struct result *result)
 {
+    const struct tend_holds_command *c = &a->c->tend_holds;
+
+    if (c->n_items == 1 && c->items->lent.value > 0 &&
+        (is_broken(BREAK_LOAN_UNAWAITED) || is_broken(BREAK_LOAN_STOPS_ALL))) {
+        result->outcome = is_broken(BREAK_LOAN_UNAWAITED) ? OUTCOME_DONE : OUTCOME_STALE;
+        return 0;
+    }
     is_tending = true;
 
     const int r = __real_apply_tend_holds(a, result);
@@ -148,9 +160,9 @@ int64_t __wrap_state_hold_passed(const struct store *s, const struct lease_perio
 
 WRAP(former_holds_add4);
 
-int __wrap_former_holds_add4(struct store *s, const struct lease *l)
+int __wrap_former_holds_add4(struct store *s, const struct lease *l, struct instant until)
 {
-    return is_broken(BREAK_WINDOW_VOUCHED) ? 0 : __real_former_holds_add4(s, l);
+    return is_broken(BREAK_WINDOW_VOUCHED) ? 0 : __real_former_holds_add4(s, l, until);
 }
 
 /* ---- what a node without quorum gives */
@@ -253,7 +265,41 @@ struct seconds __wrap_run_wait(bool is_own_word, struct seconds lent)
     return is_broken(rule) ? (struct seconds){ 0 } : __real_run_wait(is_own_word, lent);
 }
 
+WRAP(run_quiet_at);
+
+struct instant __wrap_run_quiet_at(const struct node_run *run, struct instant started_at)
+{
+    return is_broken(BREAK_CRASH_STOPS_ALL) ? run->quiet_at : __real_run_quiet_at(run, started_at);
+}
+
 /* ---- spare addresses */
+
+WRAP(in_hold_offer_spare);
+
+void __wrap_in_hold_offer_spare(
+    const struct decide_facts *f, struct decision *decision, struct grant *grant)
+{
+    if (!is_broken(BREAK_SPARE_WITHHELD)) {
+        __real_in_hold_offer_spare(f, decision, grant);
+    }
+}
+
+static struct voucher voucher_of_nobody(const void *plan, uint32_t node)
+{
+    (void)node;
+    return (struct voucher){ ((const struct hold_plan *)plan)->now, true };
+}
+
+WRAP(store_plan_pools);
+
+bool __wrap_store_plan_pools(const struct store *s, struct hold_plan *plan)
+{
+    if (is_broken(BREAK_SPARE_WITHHELD) || is_broken(BREAK_LENDER_UNASKED)) {
+        plan->voucher_of = is_broken(BREAK_SPARE_WITHHELD) ? NULL : voucher_of_nobody;
+        plan->data = plan;
+    }
+    return __real_store_plan_pools(s, plan);
+}
 
 WRAP(hold_is_lent_by);
 

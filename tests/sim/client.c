@@ -497,6 +497,7 @@ void client_leave(struct client *c)
         release(c);
     }
     c->state = CLIENT_OFF;
+    c->waiting_since = 0;
     c->timer++;
 }
 

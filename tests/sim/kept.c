@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "sim/available.h"
 #include "sim/check.h"
 #include "sim/check6.h"
 #include "sim/client.h"
@@ -337,6 +338,7 @@ void kept_check_entry(const struct store *s)
     if (!serve_is_on()) {
         return;
     }
+    available_note_entry(s);
     read_holds(s);
     trace_changes(s);
     for (unsigned i = 0; i < before->n; i++) {

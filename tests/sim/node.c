@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "server/exchange/head.h"
 #include "server/policy/v4/offers.h"
+#include "sim/available.h"
 #include "sim/breaks.h"
 #include "sim/changes.h"
 #include "sim/check.h"
@@ -87,6 +88,7 @@ static struct replica_config configuration_of(const struct node *n)
         .fence = n->dir.fence,
         .is_witness = witness_is(n->number),
         .reached = n->dir.reached,
+        .stopped = n->dir.stopped,
         .election_ms = 500 * n->world->pace,
         .heartbeat_ms = 100 * n->world->pace,
         .peer_timeout_ms = 1500 * n->world->pace,
@@ -220,6 +222,13 @@ static void go_on_stopping(struct world *w, unsigned number, unsigned life)
     }
     world_trace(w, "node %u has stopped", number);
     machine_wake(w, number);
+
+    const struct stopped_run run = replica_end_run(n->replica);
+
+    if (run.id != 0) {
+        n->dir.stopped = is_broken(BREAK_STOP_FORGOTTEN) ? n->dir.stopped : run;
+        available_note_stop(number);
+    }
     node_kill(n);
 }
 
@@ -231,6 +240,11 @@ void node_stop(struct node *n)
         world_after(n->world, TICK_MS, go_on_stopping, n->number, (unsigned)n->life);
         node_run(n, step_down, n);
     }
+}
+
+bool node_is_stopping(const struct node *n)
+{
+    return n->stopping_since != 0;
 }
 
 struct node *node_free(struct node *n)

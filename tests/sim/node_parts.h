@@ -14,6 +14,7 @@ struct node_dir {
     uint64_t incarnation, former; /* as in replication/identity.h */
     bool is_formed;
     struct fence_memory fence;
+    struct stopped_run stopped;
     struct disk lost; /* the disk before the last loss of its log */
     bool is_unwanted; /* a member has refused this directory, and the node has exited */
     struct reached_all reached;

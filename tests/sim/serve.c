@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "base/own.h"
+#include "sim/available.h"
 #include "sim/check.h"
 #include "sim/kept.h"
 #include "sim/node.h"
@@ -91,6 +92,7 @@ void serve_begin(struct world *w)
         w->snapshots[i].threshold *= 5; /* they are dear, and other seeds have plenty */
     }
     world_after(w, LOOK_MS, insist, 0, 0);
+    available_begin(w);
 }
 
 void serve_count_lease(unsigned node, uint64_t alone_at)

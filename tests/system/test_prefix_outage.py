@@ -49,4 +49,7 @@ def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_re
         for client, addresses in had.items():
             assert repeat_until(lambda c=client, a=addresses: preferred(c.renew(seconds=2)) == a)
         assert survivor.sql("select count(*) from events where kind = 'prefix-changed'") == [(2,)]
-        no_crash(lab)
+
+        other.kill()  # and the script falls silent, so only one subnet has addresses left
+        assert wait_for(lambda: sum(s["left"] for s in status(survivor)["spares"]) in (9, 10), VALID_S + PATIENCE_S, 1)
+        no_crash(lab, killed=(2,))

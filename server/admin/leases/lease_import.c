@@ -7,6 +7,7 @@
 #include "storage/lease/import_rules.h"
 #include "storage/state/import_times.h"
 #include "storage/store6.h"
+#include "storage/store_holds.h"
 
 /*
  * POST /v1/leases:import: migrates leases from another DHCP server (docs/internals/DECISIONS.md).
@@ -106,10 +107,14 @@ static const char *explain6(struct arena *arena, const struct wall *wall, const 
         instant_format(wall_of(wall, l->held_until), until));
 }
 
-/* If @old is a spare address, the import gets it once every node has vouched that it has not lent
- * it. Refuses @item if that will take more than a moment. */
+/* If @at is a spare address, the import gets it once its node has vouched that it has not lent it.
+ * Refuses @item if that will take more than a moment. */
 static void check_spare(
-    struct call_item *item, const struct admin_sources *sources, const struct lease_period *old)
+    struct call *call,
+    struct call_item *item,
+    const struct admin_sources *sources,
+    struct ip_prefix at,
+    const struct lease_period *old)
 {
     if (item->result.outcome != OUTCOME_DONE || !lease_period_is_spare(old) ||
         !lease_period_is_marked(old)) {
@@ -120,18 +125,18 @@ static void check_spare(
         return;
     }
 
-    struct replica_unvouched nodes[MEMBERS_MAX];
-    const unsigned n = replica_unvouched(sources->replica, nodes);
-    bool is_soon = !hold_is_orphan(old);
+    const struct instant end = store_hold_quiet_at(sources->store, at);
+    const bool is_quiet = !instant_before(replica_cluster_time(sources->replica), end);
+    char until[INSTANT_TEXT_MAX];
 
-    for (unsigned i = 0; i < n; i++) {
-        is_soon = is_soon && instant_is_never(nodes[i].until) &&
-                  call_is_reachable(sources, nodes[i].node);
-    }
-    item->awaits_hold = is_soon;
-    item->result.outcome = is_soon ? OUTCOME_DONE : OUTCOME_TAKEN;
-    item->detail = "it is a spare address, which a node may have given out without quorum; see "
-                   "leasehold status, and import it again later";
+    item->awaits_hold = is_quiet && replica_vouches_promptly(sources->replica, hold_lender(old));
+    item->result.outcome = item->awaits_hold ? OUTCOME_DONE : OUTCOME_TAKEN;
+    item->detail = bulk_sentence(
+        &call->arena,
+        "it is a spare address, which a node may have given out without quorum; import it again "
+        "after %s, or free it with leasehold lease release",
+        is_quiet ? "the wait that leasehold status names"
+                 : instant_format(wall_of(store_wall(sources->store), end), until));
 }
 
 static void check_lease6(
@@ -148,7 +153,7 @@ static void check_lease6(
     item->result.outcome = rules6_check_import(&context, c, &v);
     item->detail = explain6(&call->arena, store_wall(store), &v);
     if (v.has_old) {
-        check_spare(item, sources, &v.old.period);
+        check_spare(call, item, sources, ip_prefix_of6(v.old.prefix), &v.old.period);
     }
     check_network(&call->arena, item, v.location.network);
 }
@@ -179,7 +184,7 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         item->result.outcome = v.outcome;
         item->detail = explain(&call->arena, &v);
         if (v.has_old) {
-            check_spare(item, sources, &v.old.period);
+            check_spare(call, item, sources, ip_prefix_of_host4(c->address), &v.old.period);
         }
         check_network(&call->arena, item, v.network);
     }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "server/admin/leases/one_lease.h"
+#include "storage/lease/hold.h"
 
 /* POST /v1/leases/{address}:release and :revoke: an operator ends a lease. */
 
@@ -10,19 +11,29 @@ struct end_input {
     enum revocation how;
 };
 
-/* The command names the client that this node sees as the holder now. A quarantined address has no
- * holder; releasing it ends the quarantine. */
+/* The command names the client that this node sees as the holder now. A quarantine, a spare
+ * address and a vacant hold have none, and can only be released. */
 static bool prepare(struct call *call, const struct admin_sources *sources)
 {
     const struct end_input *input = call->input;
     bool is_release = input->how == REVOCATION_RELEASE;
     struct one_lease one;
 
-    if (!one_lease_find(sources->store, &input->address, &one) ||
-        (one.lease.state == LEASE_DECLINED && !is_release) ||
+    if (!one_lease_find_row(sources->store, &input->address, &one) ||
+        ((one.lease.state == LEASE_DECLINED || lease_period_is_spare(&one.lease.period)) &&
+         !is_release) ||
         !lease_is_held(&one.lease, replica_cluster_time(sources->replica))) {
         call->result.outcome = OUTCOME_UNKNOWN;
         (void)snprintf(call->detail, sizeof call->detail, "no client holds this address");
+        return false;
+    }
+    if (!hold_is_revocable(&one.lease.period, store_level(sources->store))) {
+        call->result.outcome = OUTCOME_UNKNOWN;
+        (void)snprintf(
+            call->detail,
+            sizeof call->detail,
+            "no client holds this address; its hold can be released after leasehold upgrade "
+            "finish");
         return false;
     }
 

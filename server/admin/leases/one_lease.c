@@ -28,22 +28,26 @@ bool one_lease_read(
     return true;
 }
 
-bool one_lease_find(
+bool one_lease_find_row(
     const struct store *s, const struct lease_address *address, struct one_lease *ret)
 {
     struct lease6 row;
 
     ret->v6 = (struct lease_v6){ .iaid = 0 };
     if (!lease_address_is_v6(address)) {
-        return lease_table_find(store_leases(s), address->v4, &ret->lease) &&
-               !lease_period_is_spare(&ret->lease.period);
+        return lease_table_find(store_leases(s), address->v4, &ret->lease);
     }
-    if (!lease6_table_find(store6_leases(s), address->v6, &row) ||
-        lease_period_is_spare(&row.period)) {
+    if (!lease6_table_find(store6_leases(s), address->v6, &row)) {
         return false;
     }
     lease_of_v6(&row, ret->line, &ret->lease, &ret->v6);
     return true;
+}
+
+bool one_lease_find(
+    const struct store *s, const struct lease_address *address, struct one_lease *ret)
+{
+    return one_lease_find_row(s, address, ret) && !lease_period_is_spare(&ret->lease.period);
 }
 
 static bool find_label(

@@ -22,6 +22,10 @@ bool one_lease_read(
 bool one_lease_find(
     const struct store *s, const struct lease_address *address, struct one_lease *ret);
 
+/* Also finds a row without a client: a spare address or a vacant hold. */
+bool one_lease_find_row(
+    const struct store *s, const struct lease_address *address, struct one_lease *ret);
+
 /* Creates the call that ends the lease of @address. Returns NULL when out of memory. */
 struct call *one_lease_end_call(const struct lease_address *address, enum revocation how);
 

@@ -1,6 +1,9 @@
 #include "server/admin/status/holds.h"
 
+#include <string.h>
+
 #include "base/strbuf.h"
+#include "storage/state/lineage.h"
 #include "storage/store_holds.h"
 
 enum { NIGHT_S = 8 * 3600 };
@@ -97,6 +100,36 @@ static void collect_spares(
     }
 }
 
+static long long seconds_until(const struct admin_sources *sources, struct instant then)
+{
+    return instant_seconds_until(then, replica_cluster_time(sources->replica)).value;
+}
+
+static void collect_former_holds(
+    const struct admin_sources *sources, struct arena *arena, struct status *status)
+{
+    const struct settings *settings = network_map_settings(store_map(sources->store));
+    unsigned n_rows = 8192; /* no client is answered meanwhile */
+    struct instant recovered_at;
+
+    status->former_holds.at =
+        arena_array(arena, settings->n_networks, sizeof *status->former_holds.at);
+    for (unsigned i = 0; i < settings->n_networks && status->former_holds.at != NULL; i++) {
+        const struct network *n = &settings->networks[i];
+        const struct former_wait wait =
+            store_former_wait(sources->store, n, replica_cluster_time(sources->replica), &n_rows);
+
+        if (wait.n > 0) {
+            status->former_holds.at[status->former_holds.n++] = (struct status_former_hold){
+                .network = status_text(arena, n->name),
+                .addresses = (long long)wait.n,
+                .wait_s = seconds_until(sources, wait.first_end),
+                .recovered = lineage_is_in_doubt(sources->store, &recovered_at),
+            };
+        }
+    }
+}
+
 static void collect_unvouched(
     const struct admin_sources *sources, struct arena *arena, struct status *status)
 {
@@ -115,6 +148,7 @@ static void collect_unvouched(
             .until = instant_is_never(nodes[i].until)
                          ? NULL
                          : status_instant(arena, wall_of(store_wall(s), nodes[i].until)),
+            .wait_s = instant_is_never(nodes[i].until) ? 0 : seconds_until(sources, nodes[i].until),
         };
     }
 }
@@ -131,6 +165,9 @@ void holds_collect(const struct admin_sources *sources, struct arena *arena, str
     if (status->majority) {
         collect_unvouched(sources, arena, status);
     }
+    if (status->majority && status->holds.serve.n > 0) {
+        collect_former_holds(sources, arena, status);
+    }
 }
 
 bool holds_serve_everywhere(const struct status *status)
@@ -143,28 +180,58 @@ bool holds_need_operator(const struct status_unvouched *n)
     return !n->reachable && !n->off;
 }
 
+static void add_wait(struct strbuf *t, long long wait_s)
+{
+    const long long minutes = wait_s / 60 + 1;
+
+    strbuf_printf(
+        t, minutes < 120 ? "%lld min." : "%lld h.", minutes < 120 ? minutes : (minutes + 59) / 60);
+}
+
+static void explain_node(struct alerts *a, const struct status_unvouched *n)
+{
+    char buffer[ALERT_TEXT_MAX];
+    struct strbuf t = strbuf_of(buffer, sizeof buffer);
+
+    strbuf_printf(
+        &t,
+        "Unused addresses stay held, because node %lld may have given them out without quorum.",
+        n->node);
+    if (holds_need_operator(n)) {
+        strbuf_printf(&t, " If it is switched off, run `leasehold node off %lld`.", n->node);
+    } else if (n->wait_s > 0) {
+        strbuf_printf(&t, " They are free within ");
+        add_wait(&t, n->wait_s);
+    }
+    status_add(a->arena, &a->details, bytes_of_text(buffer));
+}
+
+static void explain_former(struct alerts *a, const struct status_former_hold *f)
+{
+    char buffer[ALERT_TEXT_MAX];
+    struct strbuf t = strbuf_of(buffer, sizeof buffer);
+
+    strbuf_printf(
+        &t,
+        "Unused addresses stay held, because they may have been given out %s: %lld. The first is "
+        "free within ",
+        f->recovered ? "before the recovery" : "without quorum, or before a restore",
+        f->addresses);
+    add_wait(&t, f->wait_s);
+    status_add(a->arena, &a->details, bytes_of_text(buffer));
+}
+
 void holds_explain_shortage(struct alerts *a, const struct status *status)
 {
-    if (!status->majority || status->holds.closed == 0 ||
-        !status_lists(&status->holds.serve, a->network)) {
+    if (!status->majority || !status_lists(&status->holds.serve, a->network)) {
         return;
     }
     for (unsigned i = 0; i < status->unvouched.n; i++) {
-        const struct status_unvouched *n = &status->unvouched.at[i];
-        char buffer[ALERT_TEXT_MAX];
-        struct strbuf t = strbuf_of(buffer, sizeof buffer);
-
-        strbuf_printf(
-            &t,
-            "Unused addresses stay held, because node %lld may have given them out without quorum: "
-            "%lld in all networks. ",
-            n->node,
-            status->holds.closed);
-        if (holds_need_operator(n)) {
-            strbuf_printf(&t, "If it is switched off, run `leasehold node off %lld`.", n->node);
-        } else {
-            strbuf_printf(&t, "That ends within about an hour.");
+        explain_node(a, &status->unvouched.at[i]);
+    }
+    for (unsigned i = 0; i < status->former_holds.n; i++) {
+        if (strcmp(status->former_holds.at[i].network, a->network) == 0) {
+            explain_former(a, &status->former_holds.at[i]);
         }
-        status_add(a->arena, &a->details, bytes_of_text(buffer));
     }
 }

@@ -6,8 +6,8 @@
 /* The status of `without-quorum: serve`: where it applies, this node's spare addresses, and the
  * nodes for which closed holds wait. */
 
-/* Fills in `holds`, `spares`, `unvouched` and `outage.spares_until_ms`. @status must already have
- * its members. Loop thread only. */
+/* Fills in `holds`, `spares`, `unvouched`, `former_holds` and `outage.spares_until_ms`.
+ * @status must already have its members. Loop thread only. */
 void holds_collect(const struct admin_sources *sources, struct arena *arena, struct status *status);
 
 /* Returns whether there are networks, and all have `without-quorum: serve`. */

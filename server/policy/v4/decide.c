@@ -256,8 +256,11 @@ static struct decision discover(const struct decide_facts *f, struct grant *ret_
     struct allocation a;
 
     if (pick_address(f, &a) != 0) {
+        struct decision d = silence(REASON_POOL_EXHAUSTED);
+
         ret_grant->address = pick_reserved_address(f);
-        return silence(REASON_POOL_EXHAUSTED);
+        in_hold_offer_spare(f, &d, ret_grant);
+        return d;
     }
 
     struct address_status s = address_status_of(f, a.address);

@@ -205,6 +205,18 @@ static struct decision serve(const struct decide_facts *f, struct grant *ret_gra
                        : (struct decision){ VERDICT_ACK_IN_HOLD, reason, is_known };
 }
 
+void in_hold_offer_spare(
+    const struct decide_facts *f, struct decision *decision, struct grant *grant)
+{
+    struct grant spare = *grant;
+    const struct decision d = serve(f, &spare);
+
+    if (d.verdict == VERDICT_OFFER && !address_status_of(f, spare.address).is_clients) {
+        *decision = d;
+        *grant = spare;
+    }
+}
+
 /* ---- Dispatch */
 
 /* Only the lender knows the client of a spare address until that is in the log. A client that

@@ -17,7 +17,7 @@ static bool renews(const struct assignment6 *g)
     return assign6_is_renewal(g) && ia_of(g)->n_items > 0;
 }
 
-/* With quorum, a node answers here only to renew a spare address. It must give nothing new with it,
+/* With quorum, a node answers here only with a spare address. It must give nothing else anew,
  * because a peer may be binding that to another identity of the host. */
 static bool may_give_anew(const struct decide6_facts *f)
 {
@@ -274,6 +274,19 @@ static void assign(struct assignment6 *g)
 
 /* ---- Dispatch */
 
+/* Completes the plan for a SOLICIT or REQUEST. */
+static struct decision answer_anew(struct assignment6 *g)
+{
+    const struct request6 *q = g->f->requester->request;
+
+    plan6_mark_empty(g->plan, q);
+    return q->kind == REQUEST6_SOLICIT
+               ? (struct decision){ VERDICT_OFFER, REASON_OFFERED, g->is_known }
+               : (struct decision){ VERDICT_ACK_IN_HOLD,
+                                    g->has_new ? REASON_LENT : REASON_GIVEN_IN_HOLD,
+                                    g->is_known };
+}
+
 static struct decision answer(struct assignment6 *g)
 {
     const struct request6 *q = g->f->requester->request;
@@ -292,12 +305,30 @@ static struct decision answer(struct assignment6 *g)
                                   REASON_RENEWED_IN_HOLD,
                                   g->is_known || !g->has_new };
     }
-    plan6_mark_empty(g->plan, q);
-    return q->kind == REQUEST6_SOLICIT
-               ? (struct decision){ VERDICT_OFFER, REASON_OFFERED, g->is_known }
-               : (struct decision){ VERDICT_ACK_IN_HOLD,
-                                    g->has_new ? REASON_LENT : REASON_GIVEN_IN_HOLD,
-                                    g->is_known };
+    return answer_anew(g);
+}
+
+void in_hold6_give_spare(struct assignment6 g, struct decision *decision)
+{
+    const struct request6 *q = g.f->requester->request;
+    const struct network6 *n = &g.f->requester->network->ipv6;
+    struct plan6 *refusal = g.plan;
+    struct plan6 plan;
+
+    if (!g.f->headroom.serves || assign6_is_renewal(&g) || refusal->n > 0) {
+        return;
+    }
+    g.plan = &plan;
+    plan6_clear(&plan);
+    for (g.ia = 0; g.ia < q->n_ias; g.ia++) {
+        for (unsigned i = 0; ia_of(&g)->kind == IA_ADDRESSES && i < n->n_subnets; i++) {
+            lend(&g, &n->subnets[i]);
+        }
+    }
+    if (plan.n > 0) {
+        *decision = answer_anew(&g);
+        *refusal = plan;
+    }
 }
 
 /* Returns the node whose open spare address the message names, or 0. */

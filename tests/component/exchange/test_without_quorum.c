@@ -1,152 +1,9 @@
 #include "proto/settings_codec.h"
 #include "storage/state/recluster.h"
-#include "storage/store6.h"
-#include "storage/store_holds.h"
 #include "storage/store_names.h"
-#include "support/machine.h"
-#include "support/site6.h"
-#include "support/test.h"
+#include "support/pair_case.h"
 
-/* `without-quorum: serve` on node 1 of two, in both families. The test plays the leader. */
-
-#define SETTINGS(mode, more) SETTINGS_FOR("hw-address: '02:00:00:00:00:aa'", mode, more)
-#define SETTINGS_FOR(host, mode, more)                                                      \
-    "lease-time: 2h\nheadroom: 16h\n" mode "\nnetworks:\n- name: lan\n" more "  subnets:\n" \
-    "  - subnet: 192.168.1.0/24\n    conflict-detection: no\n"                              \
-    "    pools: [{range: 192.168.1.100-192.168.1.119}]\n"                                   \
-    "    reservations:\n"                                                                   \
-    "    - {" host ", address: 192.168.1.10, prefixes: ['" RESERVED6 "']}\n"                \
-    "  ipv6: {subnets: [{subnet: 'fd00:1::/64'}],\n"                                        \
-    "    delegation: [{prefix: 'fd00:8000::/54', length: 56}]}\n"
-#define SERVE     "without-quorum: serve\nspare: 2"
-#define ZONE      "  names: {zone: lan.example}\n"
-#define RESERVED6 "fd00:9000::/56"
-
-enum { HOUR_MS = 3600000 };
-
-static const struct ip4 id1 = { 0xc0a80101 }, reserved = { 0xc0a8010a };
-
-enum vouching { SOME_SILENT, ALL_VOUCH };
-
-/* One round of the leader. Returns the number of its items. */
-static unsigned tend(enum vouching vouching)
-{
-    struct hold_plan plan = { .wants_spares = true };
-    struct command c = { .kind = COMMAND_TEND_HOLDS };
-
-    one_node_wait(&node, 10);
-    plan.now = node.cluster_time;
-    plan.vouched = vouching == ALL_VOUCH ? plan.now : (struct instant){ 1 };
-    assert_true(store_plan_pools(node.store, &plan));
-    assert_true(store_plan_rows(node.store, &plan));
-    c.tend_holds = (struct tend_holds_command){ .vouched = plan.vouched,
-                                                .items = plan.items,
-                                                .n_items = plan.n };
-    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
-    one_node_wait(&node, 10);
-    return plan.n;
-}
-
-static enum outcome set_run(uint32_t origin, struct set_run_command run)
-{
-    return one_node_apply(
-        &node,
-        (struct command){ .origin = origin,
-                          .boot_id = origin == run.node ? run.run : 1,
-                          .kind = COMMAND_SET_RUN,
-                          .set_run = run });
-}
-
-static int setup(void **state)
-{
-    const struct command second = {
-        .kind = COMMAND_PUT_NODE,
-        .put_node = { .node = 2, .incarnation = 2, .cluster_id = 7, .level = LEVEL_HIGHEST },
-    };
-
-    assert_int_equal(exchange_case_setup(state), 0);
-    site6_apply(&node, SETTINGS(SERVE, ""));
-    assert_int_equal(one_node_apply(&node, second), OUTCOME_DONE);
-    for (uint32_t n = 1; n <= 2; n++) {
-        assert_int_equal(set_run(n, (struct set_run_command){ .node = n, .run = 1 }), OUTCOME_DONE);
-        node.view.nodes[n - 1].is_voter = true;
-    }
-    node.view.knows_holds = node.view.is_signed_on = true;
-    assert_int_equal(tend(ALL_VOUCH), 10); /* eight spare addresses, and two vacant holds */
-    return 0;
-}
-
-static const struct network *lan(void)
-{
-    return network_map_by_name(store_map(node.store), bytes_of_text("lan"));
-}
-
-static void lose_quorum(void)
-{
-    one_node_wait(&node, 2000);
-    node.view.has_majority = false;
-}
-
-static void regain_quorum(void)
-{
-    node.view.has_majority = true;
-    (void)site6_wait(&node, 250);
-    one_node_commit(&node);
-    (void)site6_wait(&node, 250);
-}
-
-static bool vouches(void)
-{
-    return run_may_vouch(node.lent_until, node.monotonic);
-}
-
-static unsigned discover(uint8_t client)
-{
-    return machine_discover(client, "", IP4_ANY);
-}
-
-static unsigned reboot(uint8_t client, struct ip4 address)
-{
-    return client_send(
-        &node,
-        (struct client_message){ .type = MESSAGE_REQUEST, .client = client, .wanted = address });
-}
-
-static struct ip4 obtain(uint8_t client)
-{
-    one_node_wait(&node, 10);
-    return machine_obtain(client, "", IP4_ANY);
-}
-
-static void give_back(enum message_type type, uint8_t client, struct ip4 address)
-{
-    one_node_wait(&node, 10);
-    machine_give_back(type, client, "", address);
-}
-
-static struct last_reply6 obtain6(unsigned client)
-{
-    assert_int_equal(site6_exchange(&node, MSG6(SOLICIT, client, .na = "", .pd = "")), 1);
-
-    const struct last_reply6 offer = site6_last_reply(&node);
-
-    assert_int_equal(
-        site6_exchange(&node, MSG6(REQUEST, client, .na = offer.address, .pd = offer.prefix)), 1);
-    return site6_last_reply(&node);
-}
-
-static bool is_held(struct ip4 address)
-{
-    return lease_is_held(machine_row(address), node.cluster_time);
-}
-
-static bool is_held6(const char *text)
-{
-    struct lease6 row;
-
-    return lease6_table_find(store6_leases(node.store), prefix6_from(text), &row) &&
-           lease6_is_held(&row, node.cluster_time);
-}
+/* What a node serves without quorum, and the holds that this takes. */
 
 /* ---- Known clients */
 
@@ -418,11 +275,14 @@ TEST(a_short_pool_gives_up_a_spare_address_and_then_its_oldest_ended_leases)
         addresses[i] = obtain((uint8_t)(i + 1));
         (void)obtain6(2u + i % 3);
     }
-    assert_int_equal(tend(SOME_SILENT), 1);
+    assert_int_equal(tend(SOME_SILENT), 0);
+    assert_int_equal(tend(ALL_VOUCH), 1);
     assert_int_equal(tend(SOME_SILENT), 0);
     one_node_wait(&node, 2 * HOUR_MS + 20000);
-    (void)tend(SOME_SILENT);
-    assert_int_equal(discover(20), 0);
+    (void)tend(SOME_SILENT); /* a silent node may have renewed them */
+    assert_int_equal(machine_row(addresses[0])->state, LEASE_BOUND);
+    (void)tend(ALL_VOUCH);
+    assert_true(is_held(addresses[0]));
     (void)tend(ALL_VOUCH);
     for (unsigned i = 0; i < 16; i++) {
         assert_int_equal(is_held(addresses[i]), i >= 4);
@@ -678,7 +538,7 @@ TEST(a_client_that_declines_a_loan_gets_another)
     assert_int_not_equal(obtain(1).value, first.value);
 }
 
-TEST(a_late_record_ends_no_lease_and_its_node_does_not_vouch)
+TEST(a_late_record_ends_no_lease_and_only_its_address_waits)
 {
     lose_quorum();
 
@@ -691,9 +551,13 @@ TEST(a_late_record_ends_no_lease_and_its_node_does_not_vouch)
     regain_quorum();
     assert_int_equal(machine_row(bound)->state, LEASE_BOUND);
     assert_int_equal(machine_row(lent)->hold, HOLD_SPARE | HOLD_CLOSED);
-    assert_false(vouches());
-    one_node_wait(&node, HOUR_MS + 20000);
+    regain_quorum();
     assert_true(vouches());
+    one_node_wait(&node, HOUR_MS - 10000);
+    (void)tend(ALL_VOUCH);
+    assert_true(is_held(lent));
+    one_node_wait(&node, 30000);
+    assert_false(is_held(lent));
 }
 
 TEST(the_spare_address_of_a_peer_is_neither_given_nor_refused)
@@ -776,44 +640,11 @@ TEST(after_a_recovery_the_client_that_renews_a_spare_address_keeps_it)
     assert_int_equal(recluster_survivor(node.store, &(struct recluster_survivor){ .node = 1 }), 0);
     assert_int_equal(one_node_restart(&node), 0);
     regain_quorum();
-    assert_int_equal(tend(ALL_VOUCH), 0);
+    assert_int_equal(tend(ALL_VOUCH), 8); /* each now ends with the loans that it may have */
     assert_true(is_held(lent) && is_held6(lent6.address));
     assert_int_equal(machine_renew(1, "", lent), MESSAGE_ACK);
     (void)site6_exchange(&node, MSG6(RENEW, 1, .na = lent6.address));
     assert_true(site6_is_bound(&node, lent6.address));
-}
-
-/* ---- Runs */
-
-static uint32_t wait_for_second(void)
-{
-    return instant_seconds_until(store_run(node.store, 2).quiet_at, node.cluster_time).value;
-}
-
-TEST(a_run_that_does_not_sign_off_is_waited_for_an_hour)
-{
-    assert_int_equal(set_run(2, (struct set_run_command){ 2, 1, true, { 70 } }), OUTCOME_DONE);
-    assert_int_equal(set_run(2, (struct set_run_command){ .node = 2, .run = 2 }), OUTCOME_DONE);
-    assert_int_equal(wait_for_second(), 70);
-    assert_int_equal(store_count_spares(node.store, lan(), 2, false), 0);
-    assert_int_equal(set_run(2, (struct set_run_command){ .node = 2, .run = 3 }), OUTCOME_DONE);
-    assert_int_equal(wait_for_second(), 3613);
-    one_node_wait(&node, 2 * HOUR_MS);
-    assert_int_equal(set_run(1, (struct set_run_command){ 2, 2, true, { 0 } }), OUTCOME_STALE);
-    assert_int_equal(set_run(1, (struct set_run_command){ 9, 3, true, { 0 } }), OUTCOME_UNKNOWN);
-    assert_int_equal(set_run(1, (struct set_run_command){ 2, 3, true, { 0 } }), OUTCOME_DONE);
-    assert_int_equal(wait_for_second(), 3613);
-}
-
-TEST(a_removed_node_counts_until_the_holds_that_it_knows_have_ended)
-{
-    const struct instant end = machine_row(obtain(1))->held_until;
-    const struct command c = {
-        .kind = COMMAND_CHANGE_NODE, .change_node = { .node = 2, .change = NODE_CHANGE_REMOVE }
-    };
-
-    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
-    assert_int_equal(store_run(node.store, 2).gone_at.ms, end.ms);
 }
 
 int main(void)
@@ -850,14 +681,12 @@ int main(void)
         CASE(new_clients_get_the_spare_addresses_and_keep_them),
         CASE(a_spare_address_is_lent_again_after_its_lease_unless_a_bind_may_be_under_way),
         CASE(a_client_that_declines_a_loan_gets_another),
-        CASE(a_late_record_ends_no_lease_and_its_node_does_not_vouch),
+        CASE(a_late_record_ends_no_lease_and_only_its_address_waits),
         CASE(the_spare_address_of_a_peer_is_neither_given_nor_refused),
         CASE(a_router_with_only_a_prefix_gets_an_address_from_the_node_that_it_asks),
         CASE(a_relayed_loan_keeps_its_line_and_counts_against_the_limit),
         CASE(an_import_gets_a_spare_address_only_when_all_have_vouched),
         CASE(after_a_recovery_the_client_that_renews_a_spare_address_keeps_it),
-        CASE(a_run_that_does_not_sign_off_is_waited_for_an_hour),
-        CASE(a_removed_node_counts_until_the_holds_that_it_knows_have_ended),
     };
 
     return cmocka_run_group_tests_name("without_quorum", tests, NULL, NULL);

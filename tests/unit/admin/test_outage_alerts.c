@@ -169,9 +169,14 @@ TEST(with_serve_a_full_pool_blames_the_missing_node_and_not_the_headroom)
     status.pools.n = status.unvouched.n = 1;
     assert_string_equal(alert_of(status), "");
     pool.free = 0;
-    assert_non_null(strstr(alert_of(status), "30 in all networks. If it is switched off, run"));
+    assert_non_null(strstr(alert_of(status), "without quorum. If it is switched off, run"));
     dead.off = true;
-    assert_non_null(strstr(alert_of(status), "30 in all networks. That ends within"));
+    dead.wait_s = 1790;
+    assert_non_null(strstr(alert_of(status), "without quorum. They are free within 30 min."));
+    status.former_holds.at = &(struct status_former_hold){ lan, 55, 43000, true };
+    status.former_holds.n = 1;
+    assert_non_null(
+        strstr(alert_of(status), "before the recovery: 55. The first is free within 12 h."));
 }
 
 int main(void)

@@ -110,12 +110,21 @@ TEST(the_largest_tend_holds_fits_and_needs_its_level)
     };
 
     for (unsigned i = 0; i < TEND_HOLDS_MAX; i++) {
-        holds[i] = (struct tended_hold){ SOME(IP6_SIZE), IP6_BITS, true, UINT32_MAX };
+        holds[i] = (struct tended_hold){
+            .address = SOME(IP6_SIZE), .length = IP6_BITS, .is_needed = true, .spare_of = UINT32_MAX
+        };
     }
     c.tend_holds =
         (struct tend_holds_command){ .vouched = { 1 }, .items = holds, .n_items = TEND_HOLDS_MAX };
     assert_in_range(command_encoded_size(&c), 1, COMMAND_ENCODED_MAX);
     assert_int_equal(command_level(&c), LEVEL_OF_WITHOUT_QUORUM);
+    for (unsigned i = 0; i < HOLD_PLAN_MAX; i++) {
+        holds[i] =
+            (struct tended_hold){ .address = SOME(IP6_SIZE), .length = IP6_BITS, .vouched = { 1 } };
+    }
+    c.tend_holds.n_items = HOLD_PLAN_MAX;
+    assert_in_range(command_encoded_size(&c), 1, COMMAND_ENCODED_MAX);
+    assert_int_equal(command_level(&c), LEVEL_OF_OWN_WAITS);
     holds[0].address.n = 5;
     assert_false(command_is_within_limits(&c));
 }

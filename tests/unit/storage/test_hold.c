@@ -103,11 +103,13 @@ TEST(a_node_counts_while_a_lease_of_any_of_its_runs_may_last)
 {
     struct node_run run = { .id = 7, .quiet_at = AT(100), .gone_at = AT(200) };
 
-    assert_int_equal(run_vouched(&run, AT(50), AT(99)).ms, 0);
+    assert_int_equal(run_quiet_at(&run, AT(99)).ms, AT(100).ms);
     assert_int_equal(run_vouched(&run, AT(50), AT(199)).ms, AT(50).ms);
     assert_true(instant_is_never(run_vouched(&run, AT(50), AT(200))));
     run.id = 0;
-    assert_int_equal(run_vouched(&run, AT(50), AT(99)).ms, 0);
+    run.ended_at = AT(40);
+    assert_int_equal(run_quiet_at(&run, AT(40)).ms, AT(100).ms);
+    assert_int_equal(run_quiet_at(&run, AT(41)).ms, 0);
     assert_true(instant_is_never(run_vouched(&run, AT(50), AT(100))));
 }
 

@@ -1,0 +1,20 @@
+#ifndef REPLICATION_STOPPED_FILE_H
+#define REPLICATION_STOPPED_FILE_H
+
+#include "storage/lease/run.h"
+
+/*
+ * The file `stopped` in the data directory: what the last run that could not sign off had lent.
+ *
+ * Its one line has the node id, the incarnation and the run in hexadecimal, and the seconds. If it
+ * is missing, damaged or outdated, the cluster waits as after a crash.
+ */
+
+/* Returns a run with the id 0 unless the file is of @incarnation. */
+struct stopped_run stopped_file_read(const char *dir, uint64_t incarnation);
+
+/* Logs a failure. */
+void stopped_file_write(
+    const char *dir, uint32_t node, uint64_t incarnation, struct stopped_run run);
+
+#endif

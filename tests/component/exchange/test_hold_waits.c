@@ -1,0 +1,302 @@
+#include "storage/state/recluster.h"
+#include "support/pair_case.h"
+
+/* For whom and for how long unused addresses wait under `without-quorum: serve`. */
+
+/* ---- Runs */
+
+static uint32_t wait_for_second(void)
+{
+    return instant_seconds_until(store_run(node.store, 2).quiet_at, node.cluster_time).value;
+}
+
+TEST(a_run_that_does_not_sign_off_is_waited_for_an_hour)
+{
+    assert_int_equal(set_run(2, (struct set_run_command){ 2, 1, true, { 70 }, 0 }), OUTCOME_DONE);
+    assert_int_equal(set_run(2, (struct set_run_command){ .node = 2, .run = 2 }), OUTCOME_DONE);
+    assert_int_equal(wait_for_second(), 70);
+    assert_int_equal(store_count_spares(node.store, lan(), 2, false), 0);
+    assert_int_equal(set_run(2, (struct set_run_command){ .node = 2, .run = 3 }), OUTCOME_DONE);
+    assert_int_equal(wait_for_second(), 3613);
+    one_node_wait(&node, 2 * HOUR_MS);
+    assert_int_equal(set_run(1, (struct set_run_command){ 2, 2, true, { 0 }, 0 }), OUTCOME_STALE);
+    assert_int_equal(set_run(1, (struct set_run_command){ 9, 3, true, { 0 }, 0 }), OUTCOME_UNKNOWN);
+    assert_int_equal(set_run(1, (struct set_run_command){ 2, 3, true, { 0 }, 0 }), OUTCOME_DONE);
+    assert_int_equal(wait_for_second(), 3613);
+}
+
+TEST(a_removed_node_counts_until_the_holds_that_it_knows_have_ended)
+{
+    const struct instant end = machine_row(obtain(1))->held_until;
+    const struct command c = {
+        .kind = COMMAND_CHANGE_NODE, .change_node = { .node = 2, .change = NODE_CHANGE_REMOVE }
+    };
+
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    assert_int_equal(store_run(node.store, 2).gone_at.ms, end.ms);
+}
+
+/* ---- Addresses that nobody can be using */
+
+enum { POOL = 20, WAIT_MS = HOUR_MS + 15000 };
+
+/* New clients from number @first on ask until one is refused. Returns how many were served. */
+static unsigned n_served(uint8_t first, enum vouching vouching)
+{
+    for (uint8_t client = first;; client++) {
+        struct ip4 ended[EXPIRE_MAX];
+        struct command c = { .origin = 1, .kind = COMMAND_EXPIRE, .expire.at = ended };
+
+        c.expire.n = store_expired(node.store, node.cluster_time, ended);
+        assert_true(c.expire.n == 0 || one_node_apply(&node, c) == OUTCOME_DONE);
+        (void)tend(vouching);
+        (void)tend(vouching);
+        if (discover(client) == 0) {
+            return (unsigned)(client - first);
+        }
+        (void)obtain(client);
+        regain_quorum();
+    }
+}
+
+/* Leaves 11 addresses held for past guests, 4 spare, and 5 free. */
+static void host_guests(void)
+{
+    for (uint8_t i = 1; i <= 11; i++) {
+        (void)obtain(i);
+    }
+    one_node_wait(&node, 3 * HOUR_MS);
+    (void)tend(ALL_VOUCH);
+}
+
+static void crash_second(uint64_t next_run)
+{
+    one_node_wait(&node, 10);
+    assert_int_equal(
+        set_run(2, (struct set_run_command){ .node = 2, .run = next_run }), OUTCOME_DONE);
+}
+
+TEST(a_whole_cluster_gives_out_every_address)
+{
+    host_guests();
+    assert_int_equal(n_served(20, ALL_VOUCH), POOL);
+}
+
+TEST(beside_a_dead_node_only_its_spares_and_the_past_guests_wait)
+{
+    host_guests();
+    assert_int_equal(n_served(20, FIRST_VOUCHES), POOL - 11 - 2);
+}
+
+TEST(with_quorum_a_node_lends_its_spares_without_the_leader)
+{
+    site6_apply(
+        &node,
+        SERVE
+        "\nnetworks:\n- name: lan\n  subnets: [{subnet: 192.168.1.0/24, conflict-detection: no,\n"
+        "    pools: [{range: 192.168.1.100-192.168.1.119}]}]\n"
+        "  ipv6: {subnets: [{subnet: 'fd00:1::/64', pools: [{range: "
+        "'fd00:1::10-fd00:1::17'}]}]}\n");
+    assert_int_equal(n_served(20, SOME_SILENT), POOL - 2);
+    for (unsigned i = 1; i <= 8; i++) {
+        const struct last_reply6 got = obtain6(i);
+
+        regain_quorum();
+        assert_int_equal(got.address[0] != '\0' && site6_is_bound(&node, got.address), i < 8);
+    }
+}
+
+TEST(after_a_crash_only_the_holds_that_the_run_knew_wait_an_hour)
+{
+    host_guests();
+    crash_second(2);
+
+    const struct ip4 later = obtain(19);
+
+    give_back(MESSAGE_RELEASE, 19, later);
+    assert_int_equal(n_served(20, ALL_VOUCH), POOL - 11 - 2);
+    one_node_wait(&node, WAIT_MS);
+    assert_int_equal(n_served(50, ALL_VOUCH), 11 + 2);
+}
+
+TEST(a_second_crash_does_not_delay_a_hold_that_was_closed_before)
+{
+    const struct ip4 address = obtain(1);
+
+    give_back(MESSAGE_RELEASE, 1, address);
+    crash_second(2);
+    (void)tend(ALL_VOUCH);
+    one_node_wait(&node, HOUR_MS);
+    crash_second(3);
+    assert_true(is_held(address));
+    one_node_wait(&node, WAIT_MS - HOUR_MS);
+    assert_false(is_held(address));
+}
+
+TEST(a_new_lease_in_an_old_hold_still_waits_for_the_crashed_run)
+{
+    const struct ip4 address = obtain(1);
+    const struct last_reply6 had = obtain6(1);
+
+    crash_second(2);
+    for (unsigned i = 0; i < 2; i++) {
+        assert_int_equal(obtain(1).value, address.value);
+        (void)obtain6(1);
+        give_back(MESSAGE_RELEASE, 1, address);
+        (void)site6_exchange(&node, MSG6(RELEASE, 1, .na = had.address, .pd = had.prefix));
+    }
+    one_node_wait(&node, HOUR_MS);
+    (void)tend(ALL_VOUCH);
+    assert_true(is_held(address) && is_held6(had.address) && is_held6(had.prefix));
+    one_node_wait(&node, WAIT_MS - HOUR_MS);
+    assert_false(is_held(address) || is_held6(had.address) || is_held6(had.prefix));
+}
+
+TEST(the_marks_stay_while_a_loan_of_a_crashed_run_may_last)
+{
+    const struct ip4 address = obtain(1);
+
+    site6_apply(&node, SETTINGS("", ""));
+    crash_second(2);
+    (void)tend(ALL_VOUCH);
+    assert_int_equal(machine_row(address)->hold, HOLD_OPEN);
+    one_node_wait(&node, WAIT_MS);
+    (void)tend(ALL_VOUCH);
+    assert_int_equal(machine_row(address)->hold, 0);
+}
+
+TEST(only_the_note_of_the_replaced_run_shortens_the_wait)
+{
+    assert_int_equal(set_run(2, (struct set_run_command){ 2, 2, false, { 70 }, 1 }), OUTCOME_DONE);
+    assert_int_equal(wait_for_second(), 70);
+    assert_int_equal(set_run(2, (struct set_run_command){ 2, 3, false, { 70 }, 1 }), OUTCOME_DONE);
+    assert_int_equal(wait_for_second(), 3613);
+}
+
+/* Returns for how long after the recovery nobody can vouch for @at. */
+static uint32_t wait_for(struct ip_prefix at)
+{
+    return instant_seconds_until(
+               store_hold_quiet_at(node.store, at), store_cluster_time(node.store))
+        .value;
+}
+
+static struct ip_prefix spare_of(uint32_t number, bool is_ipv6)
+{
+    struct spare_walk w = { .network = lan(), .node = number, .is_ipv6 = is_ipv6 };
+
+    assert_true(store_next_spare(node.store, &w));
+    return w.at;
+}
+
+static void assert_waits_after(struct recluster_survivor survivor, uint32_t own_s, uint32_t ended_s)
+{
+    const struct ip_prefix own = spare_of(1, false), own6 = spare_of(1, true),
+                           other = spare_of(2, false);
+    const struct ip_prefix guest = ip_prefix_of_host4(obtain(1));
+
+    one_node_wait(&node, 3 * HOUR_MS);
+
+    const struct ip_prefix running = ip_prefix_of_host4(obtain(2));
+
+    survivor.node = 1;
+    survivor.incarnation = store_incarnation(node.store, 1);
+    assert_int_equal(recluster_survivor(node.store, &survivor), 0);
+    assert_int_equal(wait_for(own), own_s);
+    assert_int_equal(wait_for(own6), own_s);
+    assert_int_equal(wait_for(other), ended_s);
+    assert_int_equal(wait_for(guest), ended_s);
+    assert_int_equal(wait_for(running), 7217);
+}
+
+TEST(after_the_recovery_of_a_pair_unused_addresses_wait_an_hour)
+{
+    assert_waits_after(
+        (struct recluster_survivor){
+            .stopped = { 1, { 5 } }
+    },
+        3613,
+        3613);
+}
+
+TEST(a_survivor_that_has_lent_nothing_frees_its_spares_at_once)
+{
+    assert_waits_after((struct recluster_survivor){ .stopped.id = 1 }, 0, 3613);
+}
+
+TEST(after_the_recovery_of_three_nodes_they_wait_a_lease_time)
+{
+    const struct command third = {
+        .kind = COMMAND_PUT_NODE,
+        .put_node = { .node = 3, .incarnation = 3, .cluster_id = 7, .level = LEVEL_HIGHEST },
+    };
+
+    assert_int_equal(one_node_apply(&node, third), OUTCOME_DONE);
+    assert_waits_after((struct recluster_survivor){ .stopped.id = 1 }, 7217, 7217);
+}
+
+TEST(an_operator_frees_the_vacant_hold_of_a_mistyped_reservation)
+{
+    struct command c = { .kind = COMMAND_REVOKE_LEASE };
+    struct lease6 row;
+
+    site6_apply(&node, SETTINGS_FOR("hw-address: '02:00:00:00:00:01'", SERVE, ""));
+    c.revoke_lease = (struct revoke_lease_command){ reserved,
+                                                    machine_row(reserved)->client_key,
+                                                    REVOCATION_RELEASE };
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    assert_true(lease6_table_find(store6_leases(node.store), prefix6_from(RESERVED6), &row));
+    c.kind = COMMAND_REVOKE_LEASE6;
+    c.revoke_lease6 =
+        (struct revoke_lease6_command){ row.prefix, row.client.duid, REVOCATION_RELEASE };
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    (void)tend(SOME_SILENT);
+    assert_int_equal(obtain(1).value, reserved.value);
+    (void)obtain6(1);
+    assert_true(site6_is_bound(&node, RESERVED6));
+}
+
+TEST(a_spare_address_that_a_host_uses_is_replaced_and_not_taken_again)
+{
+    const struct ip_prefix at = spare_of(1, false);
+    const struct tended_hold item = { .address = ip_bytes(&at.network),
+                                      .length = 32,
+                                      .is_in_use = true };
+    struct command c = { .origin = 1, .kind = COMMAND_TEND_HOLDS };
+
+    c.tend_holds = (struct tend_holds_command){ .vouched = { 1 }, .items = &item, .n_items = 1 };
+    assert_in_range(ip_as4(at.network).value % 256, 105, 114); /* far from both ends */
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    assert_true(is_held(ip_as4(at.network)));
+    (void)tend(FIRST_VOUCHES);
+    lose_quorum();
+    (void)obtain(1);
+    regain_quorum();
+    (void)tend(FIRST_VOUCHES);
+    assert_int_equal(store_count_spares(node.store, lan(), 1, false), 2);
+    assert_false(is_held(ip_as4(at.network)));
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, exchange_case_teardown)
+        CASE(a_run_that_does_not_sign_off_is_waited_for_an_hour),
+        CASE(a_removed_node_counts_until_the_holds_that_it_knows_have_ended),
+        CASE(a_whole_cluster_gives_out_every_address),
+        CASE(beside_a_dead_node_only_its_spares_and_the_past_guests_wait),
+        CASE(with_quorum_a_node_lends_its_spares_without_the_leader),
+        CASE(after_a_crash_only_the_holds_that_the_run_knew_wait_an_hour),
+        CASE(a_second_crash_does_not_delay_a_hold_that_was_closed_before),
+        CASE(a_new_lease_in_an_old_hold_still_waits_for_the_crashed_run),
+        CASE(the_marks_stay_while_a_loan_of_a_crashed_run_may_last),
+        CASE(only_the_note_of_the_replaced_run_shortens_the_wait),
+        CASE(after_the_recovery_of_a_pair_unused_addresses_wait_an_hour),
+        CASE(a_survivor_that_has_lent_nothing_frees_its_spares_at_once),
+        CASE(after_the_recovery_of_three_nodes_they_wait_a_lease_time),
+        CASE(an_operator_frees_the_vacant_hold_of_a_mistyped_reservation),
+        CASE(a_spare_address_that_a_host_uses_is_replaced_and_not_taken_again),
+    };
+
+    return cmocka_run_group_tests_name("hold_waits", tests, NULL, NULL);
+}

@@ -1,0 +1,283 @@
+#include "sim/available.h"
+
+#include <string.h>
+
+#include "base/check.h"
+#include "server/exchange/head.h"
+#include "server/policy/v4/decide.h"
+#include "server/policy/v6/decide6.h"
+#include "sim/breaks.h"
+#include "sim/heap.h"
+#include "sim/machine.h"
+#include "sim/node.h"
+#include "sim/serve.h"
+#include "storage/state/hold_pool.h"
+
+enum {
+    LOOK_MS = 250,
+    PATIENCE_MS = 5000,
+    LOSS_MAX = 10, /* per mille of the messages between nodes, in an undisturbed cluster */
+    LOANS = 1024,
+    NETWORKS = 3,
+    POOLS = 32, /* of one network */
+};
+
+static struct world *world;
+
+static struct {
+    uint64_t term;
+    struct instant last_entry; /* of the leader, at the last look */
+    int64_t lent_until[LOANS]; /* by a hash of the address; in true time */
+
+    struct runs {
+        uint64_t signed_on, stopped; /* lives */
+        int64_t lent_until;          /* true time */
+        int64_t lent_at_stop_ms;
+        struct instant ended_at, quiet_at;
+        bool is_in_touch;
+    } of[SIM_NODES_MAX + 1];
+
+    /* A pool without a free address, in which nobody can be using `unused`. */
+    struct shortage {
+        int64_t since;         /* 0: there is none */
+        struct instant newest; /* its last new lease */
+        struct ip_prefix unused;
+    } shortages[NETWORKS][POOLS];
+} seen;
+
+/* ---- what the nodes have done */
+
+static int64_t *loan_of(struct ip_prefix at)
+{
+    return &seen.lent_until[hash64(ip_bytes(&at.network), 0) % LOANS];
+}
+
+static int64_t with_margin_ms(struct seconds lease)
+{
+    return (lease_hold_time(lease, (struct seconds){ 1 }).value) * INT64_C(1000);
+}
+
+static void raise_to(int64_t *time, int64_t later)
+{
+    *time = later > *time ? later : *time;
+}
+
+WRAP(exchange_lend);
+
+bool __wrap_exchange_lend(struct exchanges *x, const struct lender *lender, struct command *bind)
+{
+    if (serve_is_on()) {
+        const bool is_ipv4 = bind->kind == COMMAND_BIND;
+        const int64_t until = world->queue.now +
+                              with_margin_ms(is_ipv4 ? bind->bind.lease : bind->bind6.items->lease);
+
+        raise_to(
+            loan_of(
+                is_ipv4 ? ip_prefix_of_host4(bind->bind.address)
+                        : ip_prefix_of6(bind->bind6.items->prefix)),
+            until);
+        raise_to(&seen.of[lender->node].lent_until, until);
+    }
+    return __real_exchange_lend(x, lender, bind);
+}
+
+void available_note_stop(unsigned node)
+{
+    struct runs *r = &seen.of[node];
+
+    if (serve_is_on() && r->signed_on == node_life(world->nodes[node])) {
+        r->stopped = r->signed_on;
+        r->lent_at_stop_ms = r->lent_until - world->queue.now;
+    }
+}
+
+/* Returns for how long loans may outlast the run of @node, which the log replaces with @next. */
+static int64_t wait_ms(const struct store *s, unsigned node, uint64_t next)
+{
+    const struct runs *r = &seen.of[node];
+
+    if (next == 0 && node_life(world->nodes[node]) == r->signed_on &&
+        node_is_stopping(world->nodes[node])) {
+        return r->lent_until + NODE_STOP_MAX_MS - world->queue.now;
+    }
+    return next != 0 && r->stopped == r->signed_on && store_has(s, FEATURE_OWN_WAITS)
+               ? r->lent_at_stop_ms
+               : with_margin_ms(hold_lease_max());
+}
+
+void available_note_entry(const struct store *s)
+{
+    for (unsigned i = 1; i <= world->n_nodes; i++) {
+        const uint64_t id = store_run(s, i).id;
+        struct runs *r = &seen.of[i];
+
+        if (r->signed_on != 0 && r->signed_on != id && wait_ms(s, i, id) > 0) {
+            r->ended_at = store_has(s, FEATURE_OWN_WAITS) ? store_cluster_time(s) : INSTANT_NEVER;
+            raise_to(&r->quiet_at.ms, store_cluster_time(s).ms + wait_ms(s, i, id));
+        }
+        r->signed_on = id;
+    }
+}
+
+/* ---- the rule */
+
+static bool may_have_lent(unsigned node, const struct lease_period *t, struct instant now)
+{
+    const struct runs *r = &seen.of[node];
+
+    if (lease_period_is_spare(t) && !hold_is_vacant(t) && t->node != 0 && t->node != node) {
+        return false;
+    }
+    return (r->signed_on != 0 && !r->is_in_touch) ||
+           (instant_before(now, r->quiet_at) && !instant_before(r->ended_at, t->started_at));
+}
+
+static bool may_be_in_use(const struct store *s, const struct hold_row *row, struct instant now)
+{
+    const struct lease_period *t = hold_row_period(row);
+    const struct ip_prefix at = hold_row_at(row);
+    const struct hold_place place = hold_place_of(s, at);
+    bool is_so = !lease_period_is_marked(t) || t->state == LEASE_DECLINED ||
+                 place.reservation != NULL ||
+                 (place.pool.n > 0 && !hold_place_suits_spare(s, &place, at)) ||
+                 !hold_promise_is_over(t, now) || world->queue.now < *loan_of(at) ||
+                 instant_before(now, hold_row_facts(s, row, now, now).former_end);
+
+    for (unsigned i = 1; i <= world->n_nodes; i++) {
+        is_so = is_so || may_have_lent(i, t, now);
+    }
+    return is_so;
+}
+
+static void look_at_pool(
+    const struct node *leader, const struct hold_pool *p, struct shortage *last)
+{
+    const struct store *s = node_store(leader);
+    const bool is_exhausted = hold_pool_count(s, p).n_free == 0;
+    struct shortage next = { .since = 0 };
+    struct ip from = p->first;
+    struct hold_row row;
+
+    while (is_exhausted && hold_pool_next_row(s, p, &from, &row)) {
+        next.newest = instant_max(next.newest, hold_row_period(&row)->started_at);
+        if (!may_be_in_use(s, &row, replica_cluster_time(node_replica(leader)))) {
+            next.since = world->queue.now;
+            next.unused = hold_row_at(&row);
+        }
+    }
+    if (next.since != 0 && last->since != 0 && instant_equal(next.newest, last->newest)) {
+        next.since = last->since;
+    }
+    *last = next;
+}
+
+static bool is_well(unsigned node)
+{
+    const struct world_disk *d = &world->disks[node];
+
+    return node_has_quorum(world->nodes[node]) && !machine_is_paused(world, node) &&
+           !world->is_replaced[node] && !d->is_full &&
+           d->slow_until + SIM_STALL_MAX_MS < world->queue.now && d->hangs_until < world->queue.now;
+}
+
+/* Notes who keeps up with @leader. Returns whether the cluster is undisturbed. */
+static bool look_at_nodes(unsigned leader)
+{
+    const struct node *l = world->nodes[leader];
+    bool is_same = replica_term(node_replica(l)) == seen.term;
+
+    for (unsigned i = 1; i <= world->n_nodes; i++) {
+        const struct node *n = world->nodes[i];
+        const bool is_in_touch =
+            is_well(i) && !world->cut[i][leader] && !world->cut[leader][i] &&
+            (seen.of[i].signed_on == 0 || seen.of[i].signed_on == node_life(n)) &&
+            !instant_before(store_cluster_time(node_store(n)), seen.last_entry);
+
+        is_same = is_same && (is_in_touch || !node_has_quorum(n));
+        seen.of[i].is_in_touch = is_in_touch;
+    }
+    seen.term = replica_term(node_replica(l));
+    seen.last_entry = store_cluster_time(node_store(l));
+    return is_same && world->faults.loss_per_mille <= LOSS_MAX &&
+           store_has(node_store(l), FEATURE_OWN_WAITS);
+}
+
+static void look(struct world *w, unsigned a, unsigned b)
+{
+    unsigned leader = w->n_nodes;
+
+    world_after(w, (int64_t)LOOK_MS * w->pace, look, a, b);
+    while (leader > 0 && !(is_well(leader) && replica_is_leader(node_replica(w->nodes[leader])))) {
+        leader--;
+    }
+    if (leader == 0 || !look_at_nodes(leader)) {
+        memset(seen.shortages, 0, sizeof seen.shortages);
+        return;
+    }
+
+    const struct store *s = node_store(w->nodes[leader]);
+    const struct settings *settings = network_map_settings(store_map(s));
+    struct hold_pool p;
+
+    for (unsigned i = 0; i < NETWORKS; i++) {
+        unsigned k = 0;
+
+        for (; i < settings->n_networks &&
+               settings->networks[i].without_quorum == WITHOUT_QUORUM_SERVE && k < POOLS &&
+               hold_pool_at(s, &settings->networks[i], k, &p);
+             k++) {
+            look_at_pool(w->nodes[leader], &p, &seen.shortages[i][k]);
+        }
+        memset(seen.shortages[i] + k, 0, (POOLS - k) * sizeof(struct shortage));
+    }
+}
+
+void available_begin(struct world *w)
+{
+    world = w;
+    memset(&seen, 0, sizeof seen);
+    world_after(w, LOOK_MS, look, 0, 0);
+}
+
+/* ---- the refusals */
+
+static void check_refusal(
+    const struct network_map *map, const struct network *network, bool is_ipv6)
+{
+    const ptrdiff_t i = network - network_map_settings(map)->networks;
+    char text[IP_TEXT_MAX];
+
+    require(i >= 0 && i < NETWORKS);
+    for (const struct shortage *s = seen.shortages[i]; s < seen.shortages[i] + POOLS; s++) {
+        if (s->since != 0 && ip_is6(s->unused.network) == is_ipv6 &&
+            world->queue.now - s->since > (int64_t)PATIENCE_MS * world->pace) {
+            world_fail(
+                world,
+                "node %u refuses a client with quorum, although nobody can be using %s",
+                heap_owner(),
+                ip_format(s->unused.network, text));
+        }
+    }
+}
+
+WRAP(decide_request);
+
+void __wrap_decide_request(
+    const struct decide_facts *facts, struct decision *ret_decision, struct grant *ret_grant)
+{
+    __real_decide_request(facts, ret_decision, ret_grant);
+    if (serve_is_on() && ret_decision->reason == REASON_POOL_EXHAUSTED) {
+        check_refusal(facts->map, facts->scope->network, false);
+    }
+}
+
+WRAP(decide6_request);
+
+void __wrap_decide6_request(
+    const struct decide6_facts *f, struct decision *ret_decision, struct plan6 *ret_plan)
+{
+    __real_decide6_request(f, ret_decision, ret_plan);
+    if (serve_is_on() && ret_decision->reason == REASON_POOL_EXHAUSTED) {
+        check_refusal(f->context.map, f->requester->network, true);
+    }
+}

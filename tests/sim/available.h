@@ -1,0 +1,23 @@
+#ifndef SIM_AVAILABLE_H
+#define SIM_AVAILABLE_H
+
+#include "sim/world.h"
+#include "storage/store.h"
+
+/*
+ * The check of availability in every run with --serve, for both families: with quorum, a client is
+ * refused only if each address of its pool may be in use.
+ *
+ * An address may be in use if it is reserved, blocked or in quarantine; if a promise, a loan or a
+ * former hold runs; or if a run that knew its hold is out of reach, or has crashed within the last
+ * hour. Only one node counts for a spare address. What has happened to the runs and what they have
+ * lent comes from the world, and not from what the nodes have recorded.
+ *
+ * The cluster has five undisturbed seconds to free any other address of an exhausted pool.
+ */
+void available_begin(struct world *w);
+
+void available_note_entry(const struct store *s); /* after each new entry */
+void available_note_stop(unsigned node);          /* at the end of a clean stop */
+
+#endif
