@@ -65,21 +65,10 @@ unsigned command_carried_level(const struct command *c)
                : 0;
 }
 
-/* Returns true if an item of a Bind6 is a handover. wire_level() does not inspect list items. */
-static bool hands_over(const struct command *c)
-{
-    for (unsigned i = 0; c->kind == COMMAND_BIND6 && i < c->bind6.n_items; i++) {
-        if (c->bind6.items[i].holder_renewed_at.ms != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 unsigned command_level(const struct command *c)
 {
     unsigned level = wire_level(&command_bodies[c->kind].message, &c->bind);
-    unsigned carried = hands_over(c) ? LEVEL_OF_HANDOVER : command_carried_level(c);
+    unsigned carried = command_carried_level(c);
 
     if (c->author.n > 0 && level < LEVEL_OF_AUDIT) {
         level = LEVEL_OF_AUDIT;

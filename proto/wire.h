@@ -127,7 +127,7 @@ void wire_read(
  * Return the feature level that a node needs to understand a message: that of its newest field or
  * value.
  *
- * wire_level() inspects a record, without nested records. wire_encoded_level() scans the encoding
+ * wire_level() inspects a record and its lists' items. wire_encoded_level() scans the encoding
  * without decoding it, and returns LEVEL_UNKNOWN for an unknown field or value, and 0 if it is
  * malformed.
  */

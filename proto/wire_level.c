@@ -32,7 +32,7 @@ static bool is_set(const struct wire_field *f, const uint8_t *record)
     }
 }
 
-unsigned wire_level(const struct wire_message *m, const void *record)
+static unsigned level_of_fields(const struct wire_message *m, const void *record)
 {
     unsigned level = LEVEL_FIRST;
 
@@ -46,6 +46,32 @@ unsigned wire_level(const struct wire_message *m, const void *record)
 
             level = of_value > level ? of_value : level;
         }
+    }
+    return level;
+}
+
+static unsigned level_of_items(const struct wire_field *f, const uint8_t *record)
+{
+    const uint8_t *items = *(const uint8_t *const *)(const void *)(record + f->member);
+    const unsigned n = *(const unsigned *)(const void *)(record + f->count);
+    unsigned level = LEVEL_FIRST;
+
+    for (unsigned i = 0; i < n; i++) {
+        const unsigned of_item = level_of_fields(f->of, items + i * f->of->size);
+
+        level = of_item > level ? of_item : level;
+    }
+    return level;
+}
+
+unsigned wire_level(const struct wire_message *m, const void *record)
+{
+    unsigned level = level_of_fields(m, record);
+
+    for (const struct wire_field *f = m->fields, *end = f + m->n; f < end; f++) {
+        const unsigned of_items = f->kind == WIRE_LIST ? level_of_items(f, record) : LEVEL_FIRST;
+
+        level = of_items > level ? of_items : level;
     }
     return level;
 }

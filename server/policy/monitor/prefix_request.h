@@ -23,7 +23,7 @@ bool prefix_request_is_superseded(
     const struct prefix_request *r, struct bytes name, const struct prefix_table *values);
 
 /* Returns the command, which borrows @r and @name. It counts as seen no later than @r or than this
- * node's last entry, at @applied_at. So apply refuses it after a later change that the node lacks. */
+ * node's last entry, at @applied_at. So apply refuses it after a change that the node lacks. */
 struct command prefix_request_command(
     const struct prefix_request *r, struct bytes name, struct instant applied_at);
 
