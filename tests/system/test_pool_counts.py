@@ -24,6 +24,7 @@ networks:
         reservations:
           - {{hw-address: "{PRESENT.hex(':')}", address: {LAN}.100, address6: "::100"}}
           - {{hw-address: "02:00:00:00:00:02", address: {LAN}.101, address6: "::101"}}
+          - {{hw-address: "02:00:00:00:00:03", hostname: without-address}}
     ipv6: {{max-leases: 5, subnets: [{{subnet: "{LAN6}::/64", range: "::100-::113"}}]}}
 """
 

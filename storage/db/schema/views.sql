@@ -342,10 +342,11 @@ WHERE (state = 'bound' OR state = 'declined' OR state = 'revoked' OR hold & 3)
     AND (held_until_ms IS NULL OR held_until_ms > (SELECT cluster_time_ms FROM meta));
 
 -- For the view of the pools: the held addresses by their use (storage/lease/use.h). Neither pools nor excluded ranges overlap.
+-- If a reservation has no address, is_reserved is NULL instead of 0.
 CREATE VIEW pool_use AS
 SELECT pool_id, sum(is_used) AS used, sum(is_used AND is_reserved) AS used_reserved,
-    sum(is_spare AND NOT is_reserved) AS spare,
-    sum(NOT (is_used OR is_spare OR is_reserved)) AS closed,
+    sum(is_spare AND is_reserved IS NOT 1) AS spare,
+    sum(NOT (is_used OR is_spare OR is_reserved IS 1)) AS closed,
     sum(is_expired) AS headroom_only
 FROM (
     SELECT
