@@ -44,7 +44,8 @@ static uint64_t needed_for_network(const struct node_config *c)
 }
 
 /* Volumes and keys may belong to another user, also after a reload. Root gives the files that it
- * creates in another user's data directory to that user (data_dir_restore_owner()). */
+ * creates in another user's data directory to that user (data_dir_restore_owner()), and then
+ * needs CAP_LEASE to notice readers of the database (storage/db/oplock.h). */
 static uint64_t needed_for_files(const char *data)
 {
     struct stat about;
@@ -52,7 +53,7 @@ static uint64_t needed_for_files(const char *data)
 
     return CAPABILITY(
                capabilities_have(CAP_DAC_OVERRIDE) ? CAP_DAC_OVERRIDE : CAP_DAC_READ_SEARCH) |
-           (is_foreign ? CAPABILITY(CAP_CHOWN) : 0);
+           (is_foreign ? CAPABILITY(CAP_CHOWN) | CAPABILITY(CAP_LEASE) : 0);
 }
 
 /* The API socket is given to the group `leasehold`, for which a member needs no CAP_CHOWN. Returns

@@ -6,6 +6,7 @@ from lab import PATIENCE_S, wait_for
 from office import Office
 
 CHOWN, DAC_OVERRIDE, DAC_READ_SEARCH, NETWORK = 1 << 0, 1 << 1, 1 << 2, 1 << 10 | 1 << 12 | 1 << 13
+LEASE = 1 << 28
 START = "leasehold serve >>/run/server.log 2>&1 & echo $! >/run/server.pid"
 
 
@@ -34,7 +35,7 @@ def test_from_the_set_up_to_the_restarts_of_a_recovery():
 
 
 @pytest.mark.parametrize("before, for_files", [
-    ("install -d -o leasehold /var/lib/leasehold;", DAC_OVERRIDE | CHOWN),
+    ("install -d -o leasehold /var/lib/leasehold;", DAC_OVERRIDE | CHOWN | LEASE),
     ("setpriv --bounding-set -setgid", DAC_OVERRIDE | CHOWN),
     ("setpriv --bounding-set -dac_override", DAC_READ_SEARCH)])
 def test_it_keeps_what_files_of_other_users_need(before, for_files):
