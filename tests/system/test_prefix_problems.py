@@ -107,6 +107,8 @@ def test_a_change_without_quorum_waits(lab):
         assert wait_for(lambda: status(lab.node).get("majority") is False, interval=0.1)
         router.advertise("2001:db8:61::/64")
         assert answers(lab.node, "2001:db8:72::/56", 503)
+        kept = json.loads(ask_for_text(lab.node, "PUT", "/v1/prefixes/told", json.dumps({"prefix": "2001:db8:72::/56"}))[2])
+        assert "keeps the value" in kept["detail"] and kept["outcome"] and kept["majority"] is False
         reports(lab.node, "late", "unstored", "2001:db8:61::/64")
         reports(lab.node, "told", "unstored", "2001:db8:72::/56")
         becomes(lab, "late", "2001:db8:60::/64")

@@ -167,13 +167,16 @@ static void record(const struct http_request *request, struct wish *w, struct ht
     struct call *call = handler_read(request, &task, w, sizeof *w, &unused);
 
     if (call != NULL && ((const struct wish *)call->input)->is_kept) {
+        json_t *members = json_loads(answer->body, 0, NULL); /* such as `outcome` and `majority` */
+
+        (void)json_object_del(members, "detail");
         free(answer->body);
         http_problem(
             answer,
             answer->status,
             "no quorum, or no result in time: this node keeps the value, and stores it as soon as "
             "it can",
-            NULL);
+            members);
     }
     (void)call_free(call);
     free(unused.body);
