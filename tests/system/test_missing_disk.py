@@ -71,3 +71,9 @@ def test_the_unit_records_the_start_for_a_server_that_may_not(office):
     assert wait_for(lambda: "remove /etc/leasehold/node.yaml.started" in node.log())
     node.sh("rm /etc/leasehold/node.yaml.started; systemctl start leasehold")
     assert wait_for(lambda: serving(node) == [1])
+
+
+def test_init_forgets_the_start_of_a_former_node(office):
+    node = host(office, 1)
+    node.sh("touch /etc/leasehold/node.yaml.started; leasehold init; systemctl start leasehold")
+    assert wait_for(lambda: serving(node) == [1]), node.log()

@@ -22,6 +22,8 @@
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 
+#define STARTED_FILE "node.yaml.started"
+
 /* Characters that need no quoting in a shell. */
 static const char harmless[] =
     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-+@:,";
@@ -222,6 +224,17 @@ int init_provide_file(
     return exit;
 }
 
+/* The node of a new node.yaml has not run before (server/app/started.c). */
+static int forget_start(const char *dir)
+{
+    char path[PATH_MAX + sizeof STARTED_FILE];
+
+    (void)snprintf(path, sizeof path, "%s/" STARTED_FILE, dir);
+    return unlink(path) == 0 || errno == ENOENT
+               ? CTL_DONE
+               : ctl_fail(CTL_REFUSED, "%s: %s", path, strerror(errno));
+}
+
 int init_write_node(struct init *i, const struct node_config *c, const char *network_yaml)
 {
     char *node_yaml = init_node_text(c);
@@ -258,6 +271,7 @@ int init_write_node(struct init *i, const struct node_config *c, const char *net
     exit = exit == CTL_DONE ? init_notify_write_files(i, c) : exit;
     exit = exit == CTL_DONE ? init_web_write_files(i, c) : exit;
     exit = exit == CTL_DONE ? write_text(dir, "node.yaml", node_yaml) : exit;
+    exit = exit == CTL_DONE ? forget_start(dir) : exit;
     if (exit == CTL_DONE && node_is_witness(c)) {
         init_witness_advise(c);
     }
@@ -284,11 +298,12 @@ void init_next_copy(struct init *i, const struct node_config *c)
     init_next(
         i,
         "tar -C %s/node-%u --owner=root --group=leasehold:0 -cf - . | ssh root@%.*s "
-        "'tar -C %s -xf - && systemctl enable --now leasehold%s'",
+        "'tar -C %s -xf - && rm -f %s/" STARTED_FILE " && systemctl enable --now leasehold%s'",
         i->pki,
         c->node,
         (int)strcspn(address, ":"),
         address,
+        i->dir,
         i->dir,
         i->has_backups ? " && " INIT_BACKUP_ENABLE : "");
 }
