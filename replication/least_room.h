@@ -2,19 +2,21 @@
 #define REPLICATION_LEAST_ROOM_H
 
 #include "replication/status.h"
+#include "storage/room.h"
 
 /*
  * Chooses the member to whose room (storage/room.h) the cluster keeps. Pure.
  *
- * That is the smallest one. A silent member counts by its last report, so that it can return after
- * a flood. One that has room for less than half of the @used bytes gains nothing if new clients are
- * refused, so it counts only if there is no majority without such members.
+ * That is the smallest voter. A silent one counts by its last report, so that it can return after
+ * a flood. Two kinds count only if there is no majority without them: one that has room for less
+ * than half of the @rows, and a silent one whose limit would refuse every new client of a family.
  */
 struct least_room {
     uint64_t size; /* 0: no limit */
     uint32_t node;
 };
 
-struct least_room least_room_of(const struct status_table *t, uint64_t used);
+struct least_room least_room_of(
+    const struct status_table *t, const struct room *rows, struct instant monotonic);
 
 #endif

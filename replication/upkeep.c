@@ -564,7 +564,10 @@ void upkeep_tick(struct replica *r)
     expire6(r);
     vouching_tick(r, now);
     name_leases(r);
-    r->upkeep.room = least_room_of(&r->status, room_of(r->store, 0).total);
+
+    const struct room rows = room_of(r->store, 0);
+
+    r->upkeep.room = least_room_of(&r->status, &rows, now);
     pruning_tick(r);
     if (store_count_leases(r->store) != 0) {
         replica_fatal(r, err_str(ERR_NOMEM));

@@ -67,17 +67,21 @@ struct room room_of(const struct store *s, uint64_t size)
 uint64_t room_limit(const struct room *r, enum room_kind kind)
 {
     const uint64_t own = r->size / PARTS * shares[kind].own;
-    const uint64_t left = minus(r->size / PARTS * shares[kind].total, r->total - r->bytes[kind]);
+    const uint64_t others = r->total - room_used(r, kind);
+    const uint64_t left = minus(r->size / PARTS * shares[kind].total, others);
 
     return left > own ? left : own;
 }
 
 enum room_access room_access(const struct room *r, enum room_kind kind, uint64_t pending)
 {
-    const uint64_t bytes = r->bytes[kind] + pending, limit = room_limit(r, kind);
+    const uint64_t bytes = room_used(r, kind) + pending, limit = room_limit(r, kind);
 
-    if (r->size == 0 || bytes < limit) {
+    if (r->size == 0 || r->total + pending < r->size / PARTS * shares[kind].total) {
         return ROOM_FOR_ALL;
+    }
+    if (bytes < limit) {
+        return room_used(r, kind) < r->bytes[kind] ? ROOM_AFTER_REUSE : ROOM_FOR_ALL;
     }
     return bytes < limit + r->size / PARTS ? ROOM_FOR_PREFERRED : ROOM_FOR_NOBODY;
 }

@@ -32,11 +32,13 @@ struct store;
 
 struct room room_of(const struct store *s, uint64_t size);
 
-/* Returns up to how many bytes of @kind any client gets a new row. */
+/* Returns up to which room_used() any client gets a row of @kind. Ended IPv4 rows serve only their
+ * own pool, so they lower the limit as the rows of another kind do. */
 uint64_t room_limit(const struct room *r, enum room_kind kind);
 
 enum room_access {
     ROOM_FOR_ALL,
+    ROOM_AFTER_REUSE,   /* for all whose pools have no ended row left */
     ROOM_FOR_PREFERRED, /* a rest is kept for clients that are probably no part of the flood */
     ROOM_FOR_NOBODY,
 };

@@ -548,9 +548,18 @@ static struct decision by_kind(const struct decide_facts *f, struct grant *ret_g
 /* Returns whether @d leads to a row for @address that there is no room for. */
 static bool exceeds_room(const struct decide_facts *f, const struct decision *d, struct ip4 address)
 {
-    return f->lacks_room && !d->is_known && lease_table_number(f->leases, address) == 0 &&
-           (d->verdict == VERDICT_OFFER || d->verdict == VERDICT_PROPOSE_BIND ||
-            d->verdict == VERDICT_PROPOSE_DECLINE);
+    const bool stores = d->verdict == VERDICT_PROPOSE_BIND || d->verdict == VERDICT_PROPOSE_DECLINE;
+    struct allocation other;
+
+    if (!f->saves_room || d->is_known || lease_table_number(f->leases, address) != 0) {
+        return false;
+    }
+    if (f->lacks_room) {
+        return stores || d->verdict == VERDICT_OFFER;
+    }
+    /* Otherwise each flood that chooses its own addresses would leave more ended rows behind. */
+    return stores && address.value != f->offered.value && pick_address(f, &other) == 0 &&
+           lease_table_number(f->leases, other.address) != 0;
 }
 
 void decide_request(

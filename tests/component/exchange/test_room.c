@@ -185,6 +185,38 @@ TEST(an_ipv4_flood_in_a_large_pool_stops_and_its_rows_are_reused)
     assert_int_equal(room().total, after.total);
 }
 
+TEST(ended_ipv4_rows_beyond_the_limit_neither_grow_nor_lock_other_pools_out)
+{
+    begin(SETTINGS(""));
+    flood4();
+    end_rows_after(DAY_MS);
+    node.view.room = ROOM - ROOM / 8;
+
+    const uint64_t before = room().total;
+
+    (void)client_send(&node, client_selecting(2, lan_address(10, 2), lan_address(1, 1)));
+    one_node_commit(&node);
+    (void)client_get_lease(&node, 2);
+    assert_int_equal(room().total, before);
+
+    site6_apply(
+        &node,
+        "networks: [{name: lan, subnets: [{subnet: 192.168.0.0/16,"
+        " conflict-detection: no, pools: [{range: 192.168.2.1-192.168.2.200}]}]}]");
+    for (uint8_t i = 3; i < 6; i++) {
+        (void)client_get_lease(&node, i);
+    }
+    for (uint8_t i = 200; i < 250; i++) {
+        (void)client_send(
+            &node, client_selecting(i, lan_address(2, (uint8_t)(i - 100)), lan_address(1, 1)));
+        one_node_commit(&node);
+    }
+
+    const struct room r = room(); /* the alert compares these two */
+
+    assert_in_range(room_used(&r, ROOM_LEASES4), room_limit(&r, ROOM_LEASES4), r.size / 4);
+}
+
 static void assert_registrations_give_way(void)
 {
     for (unsigned i = 20; i < 20 + FLOOD; i++) {
@@ -224,6 +256,7 @@ int main(void)
         CASE(renewals_cannot_lengthen_rows_without_end),
         CASE(remembered_prefixes_give_way),
         CASE(an_ipv4_flood_in_a_large_pool_stops_and_its_rows_are_reused),
+        CASE(ended_ipv4_rows_beyond_the_limit_neither_grow_nor_lock_other_pools_out),
         CASE(registrations_that_fill_the_room_give_way_after_a_day),
         CASE(so_do_those_that_reach_max_registrations),
 #undef CASE
