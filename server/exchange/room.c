@@ -21,7 +21,7 @@ enum reason exchange_propose_within_room(
 {
     const struct room_growth growth = room_growth(x->store, c);
 
-    /* The policy has decided about new rows. But a flood could also renew with ever longer texts. */
+    /* The policy has decided about new rows. But a flood could renew with ever longer texts. */
     if (growth.inflates && exchange_room(x, &h->view, growth.kind) == ROOM_FOR_NOBODY) {
         return REASON_STORAGE_FULL;
     }

@@ -88,7 +88,7 @@ TEST(settings_that_come_with_a_mark_are_read)
     settings = settings_file_free(settings);
 }
 
-/* Reads @size bytes from a pipe or a file, and checks them. Returns what config_read_file() does. */
+/* Reads @size bytes from a pipe or file, and checks them. Returns what config_read_file() does. */
 static int read_sized(bool is_pipe, size_t size, size_t max)
 {
     uint8_t content[20000];
