@@ -58,7 +58,7 @@ class Person(Browser):
         self.fill("Password", PASSWORD)
         self.looks_right("setup-account")
         self.click("Create the cluster")
-        self.sees("Get ready to serve", "192.168.1.128 to 192.168.1.254")
+        self.sees("Get ready to serve", "192.168.1.128 to 192.168.1.239")
 
     def add(self, kind, host, number, address):
         first_tab = self.driver.current_window_handle
@@ -182,7 +182,7 @@ def test_the_page_offers_the_prefix_that_it_hears(office):
     with Person(office) as person:
         def is_offered():
             person.driver.get("https://192.168.1.2:8443/")  # listens again, if radvd has answered too late
-            person.sees("192.168.1.128 to 192.168.1.254")
+            person.sees("192.168.1.128 to 192.168.1.239")
             return f"The router {router.address} advertises 2001:db8:5::/64." in person.text()
 
         def follows():

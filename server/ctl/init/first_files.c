@@ -6,7 +6,7 @@
 #include "server/config/settings_file.h"
 #include "server/config/yaml_out.h"
 
-enum { POOL_MAX = 4096 };
+enum { POOL_MAX = 4096, TOP = 16 };
 
 struct ip4_range first_files_pool(struct ip4_prefix subnet)
 {
@@ -14,8 +14,10 @@ struct ip4_range first_files_pool(struct ip4_prefix subnet)
     uint32_t half = (last - subnet.network.value) / 2 + 1;
     uint32_t first = subnet.network.value + half;
 
-    return (struct ip4_range){ ip4_of(first),
-                               ip4_of(half <= POOL_MAX ? last - 1 : first + POOL_MAX - 1) };
+    return (struct ip4_range){
+        ip4_of(first),
+        ip4_of(half <= POOL_MAX ? last - (half >= 4 * TOP ? TOP : 1) : first + POOL_MAX - 1)
+    };
 }
 
 static void write_addresses(struct yaml_out *y, const struct ip4 *list, unsigned n)

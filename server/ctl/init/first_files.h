@@ -28,7 +28,8 @@ struct first_network {
     struct ip6 router6; /* one more subnet follows its prefix; IP6_ANY: none */
 };
 
-/* Returns the default pool: the upper half of @subnet, but at most 4096 addresses. */
+/* Returns the default pool: the upper half of @subnet, but at most 4096 addresses. From a /25 on,
+ * it leaves out the top, where routers and switches often are. No probe finds one that is off. */
 struct ip4_range first_files_pool(struct ip4_prefix subnet);
 
 /* Both return a malloc()ed text, or NULL when out of memory. The API socket keeps its default. */

@@ -17,7 +17,7 @@ static struct first_network office(void)
     assert_true(ip4_prefix_parse("192.168.1.0/24", &n.subnet));
     n.pool = first_files_pool(n.subnet);
     n.nodes[0] = n.own;
-    n.router = ip4_of(0xc0a801fe);
+    n.router = ip4_of(0xc0a801ef);
     n.resolvers[0] = n.router;
     return n;
 }
@@ -29,7 +29,7 @@ TEST(what_somebody_has_is_left_out_once)
     struct settings_file *settings = NULL;
 
     assert_non_null(strstr(
-        text, "{range: 192.168.1.128-192.168.1.254, exclude: [192.168.1.254, 192.168.1.128]}"));
+        text, "{range: 192.168.1.128-192.168.1.239, exclude: [192.168.1.239, 192.168.1.128]}"));
     assert_int_equal(settings_file_parse(bytes_of_text(text), &problems, &settings), 0);
     (void)settings_file_free(settings);
     free(text);
