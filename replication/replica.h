@@ -260,8 +260,9 @@ bool replica_claim(struct replica *r, struct claim *c);
 void replica_cancel_claim(struct replica *r, struct claim *c);
 
 /* Sets the monotonic time by which the leases end that this node has given within marked holds, and
- * that the log lacks. Call it before the client gets one. The node does not vouch until then. */
-void replica_set_lent_until(struct replica *r, struct instant until);
+ * that the log lacks. Call it before the client gets one. The node does not vouch until then.
+ * @has_spare: one of them may be of a spare address. */
+void replica_set_lent_until(struct replica *r, struct instant until, bool has_spare);
 
 /* Returns whether this node is stopping, and has yet to sign off. If it exits before that, closed
  * holds wait until it is back. */
@@ -271,9 +272,9 @@ bool replica_is_signing_off(const struct replica *r);
  * wait for a crash; the id is 0 if the run is not signed on. */
 struct stopped_run replica_end_run(struct replica *r);
 
-/* Returns whether a closed hold would be vouched for within a moment. @lender is the node whose
- * spare address it is, or 0. */
-bool replica_vouches_promptly(const struct replica *r, uint32_t lender);
+/* Returns whether a closed hold would wait for a node that is out of reach. @lender is the node
+ * whose spare address it is, or 0. */
+bool replica_misses_voucher(const struct replica *r, uint32_t lender);
 
 /* A node that has not vouched for the latest entries, so that closed holds wait for it. */
 struct replica_unvouched {

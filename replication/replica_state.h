@@ -95,6 +95,7 @@ struct wall_watch {
 struct vouching {
     struct proposal run, tend;
     bool is_run_busy, is_tend_busy;
+    bool has_lent_spare;
     bool is_retired;                   /* this run uses no marked hold ever again */
     struct instant lent_until;         /* monotonic; see replica_set_lent_until() */
     struct instant stopped_lent_until; /* the same for the run of replica_config.stopped */

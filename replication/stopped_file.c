@@ -18,13 +18,13 @@ struct reading {
 static void parse(void *data, uint32_t node, const char *value)
 {
     struct reading *r = data;
-    uint64_t incarnation = 0, id = 0, lent = 0;
+    uint64_t incarnation = 0, id = 0, lent = 0, spare = 0;
 
     (void)node;
     if (dir_take_number(&value, 16, ' ', &incarnation) && incarnation == r->incarnation &&
-        dir_take_number(&value, 16, ' ', &id) && dir_take_number(&value, 10, '\n', &lent) &&
-        lent < UINT32_MAX) {
-        r->run = (struct stopped_run){ id, { (uint32_t)lent } };
+        dir_take_number(&value, 16, ' ', &id) && dir_take_number(&value, 10, ' ', &lent) &&
+        dir_take_number(&value, 10, '\n', &spare) && lent < UINT32_MAX) {
+        r->run = (struct stopped_run){ id, { (uint32_t)lent }, spare != 0 };
     }
 }
 
@@ -44,11 +44,12 @@ void stopped_file_write(
     (void)snprintf(
         text,
         sizeof text,
-        "%u %016" PRIx64 " %016" PRIx64 " %u\n",
+        "%u %016" PRIx64 " %016" PRIx64 " %u %d\n",
         node,
         incarnation,
         run.id,
-        run.lent.value);
+        run.lent.value,
+        run.has_lent_spare);
     if (!dir_replace(dir, name, text, strlen(text))) {
         log_warning("data-folder", "path=%s/%s reason=\"%s\"", dir, name, strerror(errno));
     }

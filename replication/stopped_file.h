@@ -6,8 +6,8 @@
 /*
  * The file `stopped` in the data directory: what the last run that could not sign off had lent.
  *
- * Its one line has the node id, the incarnation and the run in hexadecimal, and the seconds. If it
- * is missing, damaged or outdated, the cluster waits as after a crash.
+ * Its one line has the node id, the incarnation and the run in hexadecimal, the seconds, and 1 if
+ * a spare address is lent. If it is missing, damaged or outdated, the run counts as crashed.
  */
 
 /* Returns a run with the id 0 unless the file is of @incarnation. */

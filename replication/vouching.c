@@ -25,9 +25,10 @@ bool vouching_is_signed_on(const struct replica *r)
     return !r->vouching.is_retired && run_is_on(&run, r->config.boot_id);
 }
 
-void replica_set_lent_until(struct replica *r, struct instant until)
+void replica_set_lent_until(struct replica *r, struct instant until, bool has_spare)
 {
     r->vouching.lent_until = until;
+    r->vouching.has_lent_spare = has_spare;
 }
 
 /* A run that has not signed on says nothing: the log may not know yet that the one before it has
@@ -58,6 +59,7 @@ struct stopped_run replica_end_run(struct replica *r)
     return (struct stopped_run){
         .id = store_run(r->store, r->config.node).id == r->config.boot_id ? r->config.boot_id : 0,
         .lent = rest_of(r->vouching.lent_until, replica_now(r)),
+        .has_lent_spare = r->vouching.has_lent_spare,
     };
 }
 
@@ -97,7 +99,10 @@ static void sign(struct replica *r, struct instant now)
         .is_off = v->is_retired,
         .lent = rest_of(v->lent_until, now),
     };
-    if (!v->is_retired && store_has(r->store, FEATURE_OWN_WAITS)) {
+    if (v->is_retired) {
+        c.set_run.has_kept_spares = !v->has_lent_spare && store_has(r->store, FEATURE_OWN_WAITS);
+    } else if (store_has(r->store, FEATURE_OWN_WAITS)) {
+        c.set_run.has_kept_spares = !r->config.stopped.has_lent_spare;
         c.set_run.stopped = r->config.stopped.id;
         c.set_run.lent = rest_of(v->stopped_lent_until, now);
     }
@@ -122,23 +127,28 @@ static struct voucher voucher_of(const void *data, uint32_t node)
         now.ms - last.ms > BEHIND_MS ? last : instant_add_ms(now, -BEHIND_MS);
     const struct node_run run = store_run(r->store, node);
     const int i = status_index_of(&r->status, node);
+    /* Below this level, apply does not wait for ended or removed runs by itself. */
+    const bool has_own_waits = store_has(r->store, FEATURE_OWN_WAITS);
     const struct instant vouched =
-        run_vouched(&run, i < 0 ? (struct instant){ 0 } : r->status.members[i].vouched, now);
+        has_own_waits && run.gone_at.ms != 0
+            ? INSTANT_NEVER
+            : run_vouched(&run, i < 0 ? (struct instant){ 0 } : r->status.members[i].vouched, now);
+    const bool is_silent = !instant_is_never(vouched) && !is_heard(r, node);
 
-    /* Below this level, apply does not wait for the loans of ended runs by itself. */
-    if (!store_has(r->store, FEATURE_OWN_WAITS) && instant_before(now, run.quiet_at)) {
-        return (struct voucher){ .is_prompt = false };
+    if (!has_own_waits && instant_before(now, run.quiet_at)) {
+        return (struct voucher){ .is_silent = is_silent };
     }
     /* A run that signs on later has applied all that this node has applied now. */
     return (struct voucher){
         .vouched = instant_before(vouched, last) ? vouched : last,
-        .is_prompt = !instant_before(vouched, is_heard(r, node) ? due : INSTANT_NEVER),
+        .is_prompt = !is_silent && !instant_before(vouched, due),
+        .is_silent = is_silent,
     };
 }
 
 static struct voucher voucher_of_all(const struct replica *r)
 {
-    struct voucher all = { store_cluster_time(r->store), true };
+    struct voucher all = { .vouched = store_cluster_time(r->store), .is_prompt = true };
     struct node_run run;
     unsigned cursor = 0;
 
@@ -147,15 +157,16 @@ static struct voucher voucher_of_all(const struct replica *r)
 
         all.vouched = instant_before(one.vouched, all.vouched) ? one.vouched : all.vouched;
         all.is_prompt &= one.is_prompt;
+        all.is_silent |= one.is_silent;
     }
     all.vouched = instant_max(all.vouched, (struct instant){ 1 });
     return all;
 }
 
-bool replica_vouches_promptly(const struct replica *r, uint32_t lender)
+bool replica_misses_voucher(const struct replica *r, uint32_t lender)
 {
-    return lender != 0 && store_has(r->store, FEATURE_OWN_WAITS) ? voucher_of(r, lender).is_prompt
-                                                                 : voucher_of_all(r).is_prompt;
+    return lender != 0 && store_has(r->store, FEATURE_OWN_WAITS) ? voucher_of(r, lender).is_silent
+                                                                 : voucher_of_all(r).is_silent;
 }
 
 unsigned replica_unvouched(const struct replica *r, struct replica_unvouched nodes[MEMBERS_MAX])
@@ -168,7 +179,7 @@ unsigned replica_unvouched(const struct replica *r, struct replica_unvouched nod
         const bool is_back = run.id == 0 || is_heard(r, node);
         const struct instant gone_at = run.gone_at.ms == 0 ? INSTANT_NEVER : run.gone_at;
 
-        if (!voucher_of(r, node).is_prompt || instant_before(now, run.quiet_at)) {
+        if (!voucher_of(r, node).is_prompt || instant_before(now, run_last_loan_end(&run))) {
             nodes[n++] = (struct replica_unvouched){
                 .node = node,
                 .is_removed = store_role(r->store, node) == STORE_REMOVED,

@@ -58,6 +58,7 @@ struct former_wait store_former_wait(
 struct voucher {
     struct instant vouched;
     bool is_prompt; /* it will probably vouch for the next entry within a moment */
+    bool is_silent; /* it has to vouch, and is out of reach */
 };
 
 /* The items of the next TendHolds, and how far the search has come. All zero at first. */

@@ -1,3 +1,4 @@
+#include "base/hash.h"
 #include "server/app/state.h"
 #include "storage/store_holds.h"
 
@@ -12,7 +13,7 @@ enum {
     AGAIN_MS = 10 * 60 * 1000,
     WAIT_MS = 200,
     NETWORKS_STEP = 16, /* per tick */
-    ANSWERS_MAX = 3,    /* in a row from one host; more suggest proxy ARP or a firewall */
+    ANSWERS_MAX = 4,    /* from one host; more suggest proxy ARP or a firewall */
     PROPOSAL_MS = 3000,
 };
 
@@ -44,12 +45,13 @@ static void on_probed(struct probe *p, const struct probe_result *found)
 {
     struct app *a = p->data;
     struct spare_probe *s = &a->spare_probe;
-    const bool is_same =
-        bytes_equal(hardware_address(&found->hardware), hardware_address(&s->last_host));
+    /* A ping does not show who answers, so its whole network counts as one host. */
+    uint8_t *n =
+        &s->n_given_back
+             [hash64(hardware_address(&found->hardware), s->network) % sizeof s->n_given_back];
 
-    s->n_answers = !found->is_in_use ? 0 : is_same ? s->n_answers + 1 : 1;
-    s->last_host = found->hardware;
-    s->is_busy = found->is_in_use && s->n_answers <= ANSWERS_MAX && give_back(a);
+    s->is_busy = found->is_in_use && *n < ANSWERS_MAX && give_back(a);
+    *n = (uint8_t)(*n + s->is_busy);
 }
 
 /* Returns the next address of the round in @network, or IP4_ANY. */

@@ -71,8 +71,7 @@ struct spare_probe {
     struct instant from;       /* the round covers the addresses that were taken since then */
     struct instant began;      /* the time of the last entry before the round */
     struct instant full_at;    /* monotonic: when the last round through all of them began */
-    struct hardware last_host; /* that has answered */
-    unsigned n_answers;        /* from it, in a row */
+    uint8_t n_given_back[512]; /* by a hash of the host that has answered */
 };
 
 struct app {

@@ -55,9 +55,9 @@ static void cancel_claim(void *data, struct claim *c)
     replica_cancel_claim(data, c);
 }
 
-static void set_lent_until(void *data, struct instant until)
+static void set_lent_until(void *data, struct instant until, bool has_spare)
 {
-    replica_set_lent_until(data, until);
+    replica_set_lent_until(data, until, has_spare);
 }
 
 struct proposer_ops proposer_ops_of(struct replica *r)

@@ -66,7 +66,7 @@ struct proposer_ops {
     bool (*claim)(void *data, struct claim *c);
     void (*cancel_claim)(void *data, struct claim *c);
     /* See replica_set_lent_until(). Called only if the view has `is_signed_on`, or has had it. */
-    void (*set_lent_until)(void *data, struct instant until);
+    void (*set_lent_until)(void *data, struct instant until, bool has_spare);
 };
 
 /* Returns callbacks that forward to the replica @r, which must outlive them. */

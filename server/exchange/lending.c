@@ -30,6 +30,7 @@ struct lending {
     bool is_recording; /* a loan has needed a record since the last tick began */
     unsigned n_marked;
     struct instant marked_until; /* monotonic; valid while there are any */
+    bool has_spare;              /* likewise: a spare address has been among them */
     struct record records[RECORDS_MAX];
 };
 
@@ -207,14 +208,15 @@ static struct given prepare(const struct store *store, struct command *c)
         struct given){ ip_prefix_of6(c->bind6.items->prefix), c->bind6.items->lease, row6.period };
 }
 
-static void note_marked(struct exchanges *x, struct loan *loan)
+static void note_marked(struct exchanges *x, struct loan *loan, bool is_spare)
 {
     struct lending *l = x->lending;
 
     l->marked_until = l->n_marked == 0 ? end_of(loan) : instant_max(l->marked_until, end_of(loan));
+    l->has_spare = is_spare || (l->n_marked > 0 && l->has_spare);
     l->n_marked += !loan->is_marked;
     loan->is_marked = true;
-    x->proposer.set_lent_until(x->proposer.data, l->marked_until);
+    x->proposer.set_lent_until(x->proposer.data, l->marked_until, l->has_spare);
 }
 
 bool exchange_lend(struct exchanges *x, const struct lender *lender, struct command *bind)
@@ -246,7 +248,7 @@ bool exchange_lend(struct exchanges *x, const struct lender *lender, struct comm
     x->lending->is_recording = true;
     loan->is_spare = lease_period_is_spare(&given.held);
     if (lease_period_is_marked(&given.held)) {
-        note_marked(x, loan);
+        note_marked(x, loan, hold_lender(&given.held) != 0);
     }
     return true;
 }
@@ -384,7 +386,7 @@ static bool is_over(const struct exchanges *x, const struct loan *loan, struct i
 static void unmark(struct exchanges *x, struct loan *loan, struct instant now)
 {
     if (loan->is_marked && --x->lending->n_marked == 0) {
-        x->proposer.set_lent_until(x->proposer.data, now);
+        x->proposer.set_lent_until(x->proposer.data, now, false);
     }
     loan->is_marked = false;
 }

@@ -26,7 +26,8 @@ static bool tend_standing(struct lease_period *t, const struct hold_facts *f)
     const struct instant before_headroom =
         instant_add_ms(f->now, f->passed_ms - f->headroom.value * INT64_C(1000));
 
-    if (t->state == LEASE_BOUND && hold_promise_is_over(t, before_headroom)) {
+    if (t->state == LEASE_BOUND && hold_promise_is_over(t, before_headroom) &&
+        !instant_before(f->now, f->quiet_at)) {
         t->state = LEASE_EXPIRED; /* when a plain hold would have ended */
         t->expires_at = instant_before(f->now, t->expires_at) ? f->now : t->expires_at;
         return stand(t, f);

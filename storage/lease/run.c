@@ -17,11 +17,20 @@ bool run_may_vouch(struct instant lent_until, struct instant now)
     return !instant_before(now, lent_until);
 }
 
-struct instant run_quiet_at(const struct node_run *run, struct instant started_at)
+struct instant run_last_loan_end(const struct node_run *run)
 {
-    const bool is_later = run->ended_at.ms != 0 && instant_before(run->ended_at, started_at);
+    return run->id == 0 ? run->quiet_at : instant_max(run->quiet_at, run->gone_at);
+}
 
-    return is_later ? (struct instant){ 0 } : run->quiet_at;
+struct instant run_quiet_at(const struct node_run *run, const struct lease_period *t)
+{
+    const struct instant ended_at = hold_lender(t) != 0 ? run->spares_ended_at : run->ended_at;
+    const struct instant end = run_last_loan_end(run);
+
+    if (ended_at.ms != 0 && instant_before(ended_at, t->started_at)) {
+        return (struct instant){ 0 };
+    }
+    return instant_before(t->held_until, end) ? t->held_until : end;
 }
 
 struct instant run_vouched(const struct node_run *run, struct instant reported, struct instant now)

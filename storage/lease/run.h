@@ -1,7 +1,7 @@
 #ifndef STORAGE_LEASE_RUN_H
 #define STORAGE_LEASE_RUN_H
 
-#include "base/instant.h"
+#include "storage/lease/period.h"
 
 /*
  * Which nodes may use marked holds without quorum, and so must vouch before one ends early. Pure.
@@ -16,7 +16,8 @@ struct node_run {
     struct instant since;    /* when a run last signed on; 0: never */
     struct instant quiet_at; /* the leases of its earlier runs have ended by then */
     struct instant gone_at;  /* of a removed node: the holds that it may know end by then; else 0 */
-    struct instant ended_at; /* the runs of `quiet_at` know no later entry; 0: not recorded */
+    struct instant ended_at; /* ended and removed runs have used no later hold; 0: not recorded */
+    struct instant spares_ended_at; /* the same for its spare addresses */
 };
 
 /* What a run leaves for the next one when it stops without signing off. It lends nothing
@@ -24,6 +25,7 @@ struct node_run {
 struct stopped_run {
     uint64_t id;         /* 0: none */
     struct seconds lent; /* the rest of its loans */
+    bool has_lent_spare;
 };
 
 bool run_is_on(const struct node_run *run, uint64_t boot_id);
@@ -34,8 +36,9 @@ struct seconds run_wait(bool is_own_word, struct seconds lent);
 /* Returns whether a node may vouch at @now, if its unrecorded leases run until @lent_until. */
 bool run_may_vouch(struct instant lent_until, struct instant now);
 
-/* Returns until when a loan of an ended run may rest on a hold that began at @started_at. */
-struct instant run_quiet_at(const struct node_run *run, struct instant started_at);
+/* Return until when a loan of an ended or removed run may last: any, or one within the hold @t. */
+struct instant run_last_loan_end(const struct node_run *run);
+struct instant run_quiet_at(const struct node_run *run, const struct lease_period *t);
 
 /* Returns the time for which a run counts as having vouched, if it has @reported that one.
  * INSTANT_NEVER: it need not vouch. */

@@ -4,6 +4,19 @@
 
 /* Applies the commands for serving without quorum: SetRun and TendHolds. */
 
+/* Makes the holds wait for the loans of @run. Only its own word says which it has. */
+static void end_run(const struct apply_context *a, struct node_run *run, bool is_own_word)
+{
+    const struct set_run_command *c = &a->c->set_run;
+    const struct seconds wait = run_wait(is_own_word, c->lent);
+
+    run->quiet_at = instant_max(run->quiet_at, instant_add_seconds(a->now, wait));
+    if (wait.value > 0 && a->level >= LEVEL_OF_OWN_WAITS) {
+        run->ended_at = a->now;
+        run->spares_ended_at = is_own_word && c->has_kept_spares ? run->since : a->now;
+    }
+}
+
 int apply_set_run(const struct apply_context *a, struct result *result)
 {
     const struct set_run_command *c = &a->c->set_run;
@@ -21,11 +34,7 @@ int apply_set_run(const struct apply_context *a, struct result *result)
         return 0;
     }
     if (run.id != 0) {
-        const struct seconds wait =
-            run_wait(c->is_off ? is_own_word : c->stopped == run.id, c->lent);
-
-        run.quiet_at = instant_max(run.quiet_at, instant_add_seconds(a->now, wait));
-        run.ended_at = wait.value > 0 && a->level >= LEVEL_OF_OWN_WAITS ? a->now : run.ended_at;
+        end_run(a, &run, c->is_off ? is_own_word : c->stopped == run.id);
     }
     run.id = c->is_off ? 0 : c->run;
     run.since = c->is_off ? run.since : a->now;
@@ -53,6 +62,9 @@ int apply_removed_run(const struct apply_context *a, uint32_t node)
         return 0;
     }
     run.gone_at = last_marked_hold(a->s, true, last_marked_hold(a->s, false, a->now));
+    if (a->level >= LEVEL_OF_OWN_WAITS) {
+        run.ended_at = run.spares_ended_at = a->now;
+    }
     return state_put_run(a->s, node, &run);
 }
 

@@ -162,7 +162,7 @@ static bool can_cut(const struct apply_context *a, const struct lease_period *t)
 {
     return a->level >= LEVEL_OF_FORMER_HOLDS && is_renewable(t, a->now) &&
            a->c->kind != COMMAND_EXPIRE && a->c->kind != COMMAND_EXPIRE6 &&
-           (!lease_period_is_marked(t) || is_forced(a));
+           (!lease_period_is_marked(t) || (is_forced(a) && !lease_period_is_spare(t)));
 }
 
 static int add(struct store *s, uint64_t id, uint64_t block, struct instant until)

@@ -133,13 +133,17 @@ static bool waits_for_lender_alone(const struct store *s, const struct hold_row 
     return hold_lender(hold_row_period(row)) != 0 && store_has(s, FEATURE_OWN_WAITS);
 }
 
+static struct voucher voucher_of(const struct hold_plan *plan, uint32_t node)
+{
+    return plan->voucher_of == NULL ? plan->all : plan->voucher_of(plan->data, node);
+}
+
 /* Returns the word of the nodes that may have given @row out. */
 static struct voucher voucher_for(
     const struct store *s, const struct hold_plan *plan, const struct hold_row *row)
 {
-    return waits_for_lender_alone(s, row) && plan->voucher_of != NULL
-               ? plan->voucher_of(plan->data, hold_lender(hold_row_period(row)))
-               : plan->all;
+    return waits_for_lender_alone(s, row) ? voucher_of(plan, hold_lender(hold_row_period(row)))
+                                          : plan->all;
 }
 
 static void plan_row(const struct store *s, struct hold_plan *plan, const struct hold_row *row)
@@ -420,7 +424,7 @@ static void plan_spares(
             stocks[n] =
                 (struct stock){ p, row->node, row->role == STORE_STANDBY ? 0 : n_wanted, 0, 0 };
             take_stock(s, plan, &stocks[n]);
-            n += is_short(&stocks[n]);
+            n += is_short(&stocks[n]) && !voucher_of(plan, row->node).is_silent;
         }
     }
     for (unsigned i = 0; i < n && may_take_spares(s, plan); i++) {

@@ -230,5 +230,5 @@ struct instant store_hold_quiet_at(const struct store *s, struct ip_prefix at)
 
     const struct hold_facts f = hold_row_facts(s, &row, none, none);
 
-    return instant_max(f.former_end, f.quiet_at);
+    return instant_max(f.former_end, state_quiet_at(s, hold_row_period(&row)));
 }

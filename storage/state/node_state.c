@@ -186,8 +186,9 @@ struct instant state_quiet_at(const struct store *s, const struct lease_period *
     struct instant last = { 0 };
 
     for (const struct node_row *row = s->nodes; row < s->nodes + s->n_nodes; row++) {
-        if (hold_lender(t) == 0 || hold_lender(t) == row->node) {
-            last = instant_max(last, run_quiet_at(&row->run, t->started_at));
+        if (hold_lender(t) == 0 || hold_lender(t) == row->node ||
+            !store_has(s, FEATURE_OWN_WAITS)) {
+            last = instant_max(last, run_quiet_at(&row->run, t));
         }
     }
     return last;

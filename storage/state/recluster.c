@@ -112,7 +112,7 @@ static int begin_series(struct store *s, uint64_t id, unsigned n_blocks)
 struct window {
     bool is_of_backup;   /* only active leases count as renewed, for their last lease time */
     bool has_only_loans; /* nothing was committed */
-    uint32_t idle_node;  /* has lent nothing; 0: there is no such node */
+    uint32_t idle_node;  /* has lent no spare address; 0: there is no such node */
 };
 
 /* Returns the hold that covers a renewal of @t at @now for its last lease time. */
@@ -412,7 +412,7 @@ static bool is_of_pair(const struct store *s, const struct recluster_survivor *s
 static struct window window_of(const struct store *s, const struct recluster_survivor *survivor)
 {
     const bool is_pair = is_of_pair(s, survivor);
-    const bool is_idle = is_pair && survivor->stopped.lent.value == 0 &&
+    const bool is_idle = is_pair && !survivor->stopped.has_lent_spare &&
                          survivor->stopped.id == store_run(s, survivor->node).id;
 
     return (struct window){ .has_only_loans = is_pair, .idle_node = is_idle ? survivor->node : 0 };

@@ -95,7 +95,7 @@ struct hold_facts __wrap_hold_row_facts(
         f.quiet_at = state_quiet_at(s, hold_row_period(row));
     }
     if (is_broken(BREAK_SPARE_WITHHELD) && lease_period_is_spare(hold_row_period(row))) {
-        f.quiet_at = state_quiet_at(s, &(struct lease_period){ .hold = HOLD_OPEN });
+        f.quiet_at = state_quiet_at(s, &(struct lease_period){ .held_until = INSTANT_NEVER });
     }
     is_standing = f.is_standing;
     return f;
@@ -267,9 +267,13 @@ struct seconds __wrap_run_wait(bool is_own_word, struct seconds lent)
 
 WRAP(run_quiet_at);
 
-struct instant __wrap_run_quiet_at(const struct node_run *run, struct instant started_at)
+struct instant __wrap_run_quiet_at(const struct node_run *run, const struct lease_period *t)
 {
-    return is_broken(BREAK_CRASH_STOPS_ALL) ? run->quiet_at : __real_run_quiet_at(run, started_at);
+    struct node_run seen = *run;
+
+    seen.ended_at.ms = is_broken(BREAK_CRASH_STOPS_ALL) ? 0 : run->ended_at.ms;
+    seen.gone_at.ms = is_broken(BREAK_REMOVED_UNASKED) ? 0 : run->gone_at.ms;
+    return __real_run_quiet_at(&seen, t);
 }
 
 /* ---- spare addresses */
@@ -287,7 +291,7 @@ void __wrap_in_hold_offer_spare(
 static struct voucher voucher_of_nobody(const void *plan, uint32_t node)
 {
     (void)node;
-    return (struct voucher){ ((const struct hold_plan *)plan)->now, true };
+    return (struct voucher){ ((const struct hold_plan *)plan)->now, true, false };
 }
 
 WRAP(store_plan_pools);

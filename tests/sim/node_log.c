@@ -144,11 +144,11 @@ static void cancel_claim(void *data, struct claim *c)
     n->log.cancel_claim(n->log.data, c);
 }
 
-static void set_lent_until(void *data, struct instant until)
+static void set_lent_until(void *data, struct instant until, bool has_spare)
 {
     struct node *n = data;
 
-    n->log.set_lent_until(n->log.data, until);
+    n->log.set_lent_until(n->log.data, until, has_spare);
 }
 
 struct proposer_ops node_log_ops(struct node *n)

@@ -219,7 +219,8 @@ void recovery_check_entry(const struct store *s)
     }
     imports_check(s);
     while (lan_next_belief(world->lan, &cursor, &b)) {
-        if (lease_table_find(store_leases(s), b.address, &l) && l.state == LEASE_EXPIRED) {
+        if (lease_table_find(store_leases(s), b.address, &l) && l.state == LEASE_EXPIRED &&
+            !(lease_period_is_spare(&l.period) && lease_period_is_marked(&l.period))) {
             world_fail(
                 world,
                 "the lease of %s has expired, and client %u uses it until %lld",

@@ -296,7 +296,8 @@ void successor_check_entry(const struct store *s)
 
     while (world != NULL && lan_next_belief(world->lan, &cursor, &b)) {
         if (known_holder[check_index_of(b.address)] == b.client &&
-            lease_table_find(store_leases(s), b.address, &l) && l.state == LEASE_EXPIRED) {
+            lease_table_find(store_leases(s), b.address, &l) && l.state == LEASE_EXPIRED &&
+            !(lease_period_is_spare(&l.period) && lease_period_is_marked(&l.period))) {
             world_fail(
                 world,
                 "the lease of %s has expired, and client %u uses it until %lld",

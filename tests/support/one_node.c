@@ -173,9 +173,10 @@ static void cancel_claim(void *data, struct claim *c)
     o->n_cancelled++;
 }
 
-static void set_lent_until(void *data, struct instant until)
+static void set_lent_until(void *data, struct instant until, bool has_spare)
 {
     ((struct one_node *)data)->lent_until = until;
+    ((struct one_node *)data)->has_lent_spare = has_spare;
 }
 
 static enum outcome apply_encoded(struct one_node *o, struct bytes encoded, struct result *result)

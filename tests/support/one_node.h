@@ -51,6 +51,7 @@ struct one_node {
     struct confirmation_list confirmations;
 
     struct instant lent_until; /* see replica_set_lent_until() */
+    bool has_lent_spare;
 
     bool is_overloaded; /* proposals are refused */
     unsigned n_proposed, n_cancelled;

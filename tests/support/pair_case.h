@@ -33,7 +33,9 @@ static inline struct voucher voucher_of(const void *data, uint32_t number)
     const enum vouching *vouching = data;
     const bool is_heard = *vouching >= (number == 1 ? FIRST_VOUCHES : ALL_VOUCH);
 
-    return (struct voucher){ is_heard ? node.cluster_time : (struct instant){ 1 }, is_heard };
+    return (struct voucher){ is_heard ? node.cluster_time : (struct instant){ 1 },
+                             is_heard,
+                             !is_heard && *vouching == FIRST_VOUCHES };
 }
 
 /* One round of the leader. Returns the number of its items. */

@@ -98,7 +98,7 @@ static void check_subnet(
     }
     holds_explain_shortage(a, status);
     if (is_full) {
-        alerts_set_flag(a, "rest_withheld", sum->free > 0);
+        alerts_set_flag(a, "rest_withheld", sum->free > sum->spare);
         alerts_raise(a, ALERT_IS_POOL_FULL);
     } else {
         alerts_raise(a, is_by_headroom ? ALERT_IS_POOL_HELD : ALERT_IS_POOL_NEARLY_FULL);
@@ -117,6 +117,7 @@ static void check_pools(struct alerts *a, const struct status *status)
         sum.subnet = pool->subnet;
         sum.size += pool->size;
         sum.free += pool->free;
+        sum.spare += pool->spare;
         sum.headroom_only += pool->headroom_only;
         if (i + 1 == status->pools.n || strcmp(sum.subnet, status->pools.at[i + 1].subnet) != 0) {
             check_subnet(a, status, &sum);

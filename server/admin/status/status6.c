@@ -145,6 +145,7 @@ static void describe_pool(
     ret->size = f.size;
     ret->used = f.used;
     ret->free = f.free;
+    ret->spare = count_use(s, &pool, LEASE_USE_SPARE);
     ret->for_classes = pool.is_for_classes;
 }
 
@@ -321,10 +322,13 @@ static void check_pool_usage(
     struct sum sums[IP6_BITS + 1] = { 0 };
 
     for (const struct status_pool6 *p = pools; p < pools + n; p++) {
+        /* The leader would have freed them, unless they are those of a missing node. */
+        const double n_free = p->free == p->spare && status->unvouched.n > 0 ? 0 : (double)p->free;
+
         sums[p->length].size += (double)p->size;
-        sums[p->length].n_free += (double)p->free;
+        sums[p->length].n_free += n_free;
         sums[p->length].open_size += p->for_classes ? 0 : (double)p->size;
-        sums[p->length].n_open_free += p->for_classes ? 0 : (double)p->free;
+        sums[p->length].n_open_free += p->for_classes ? 0 : n_free;
         sums[p->length].last = p;
     }
     for (const struct status_pool6 *p = pools; p < pools + n; p++) {

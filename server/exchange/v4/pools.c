@@ -124,6 +124,27 @@ static uint64_t free_of(const struct pool_watch *w)
     return w->use.size - w->use.used;
 }
 
+/* Returns whether @address is a spare address of a node that cannot give it out or back. */
+static bool is_out_of_reach(const struct exchanges *x, struct ip4 address)
+{
+    const struct network *network = NULL;
+    struct serving_view view;
+    struct lease row;
+
+    if (!lease_table_find(store_leases(x->store), address, &row) ||
+        !lease_period_is_open(&row.period) ||
+        network_map_subnet_of(store_map(x->store), address, &network) == NULL) {
+        return false;
+    }
+    exchange_network_serving(x, false, network->name, &view);
+    for (unsigned i = 0; i < view.n; i++) {
+        if (view.nodes[i].node == row.node && (view.nodes[i].is_self || view.nodes[i].is_serving)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Stops at the first free address, so only a full pool is read to its end. */
 static bool has_free_address(const struct exchanges *x, const struct pool_map *pool)
 {
@@ -135,7 +156,8 @@ static bool has_free_address(const struct exchanges *x, const struct pool_map *p
              bits &= bits - 1) {
             struct ip4 address = ip4_of(first + (uint32_t)__builtin_ctzll(bits));
 
-            if (!exchanges_is_kept(x, address)) { /* in use by a node or a relay */
+            /* A node or a relay may use it. */
+            if (!exchanges_is_kept(x, address) && !is_out_of_reach(x, address)) {
                 return true;
             }
         }

@@ -12,16 +12,20 @@ static uint32_t wait_for_second(void)
 
 TEST(a_run_that_does_not_sign_off_is_waited_for_an_hour)
 {
-    assert_int_equal(set_run(2, (struct set_run_command){ 2, 1, true, { 70 }, 0 }), OUTCOME_DONE);
+    assert_int_equal(
+        set_run(2, (struct set_run_command){ 2, 1, true, { 70 }, 0, false }), OUTCOME_DONE);
     assert_int_equal(set_run(2, (struct set_run_command){ .node = 2, .run = 2 }), OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 70);
     assert_int_equal(store_count_spares(node.store, lan(), 2, false), 0);
     assert_int_equal(set_run(2, (struct set_run_command){ .node = 2, .run = 3 }), OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 3613);
     one_node_wait(&node, 2 * HOUR_MS);
-    assert_int_equal(set_run(1, (struct set_run_command){ 2, 2, true, { 0 }, 0 }), OUTCOME_STALE);
-    assert_int_equal(set_run(1, (struct set_run_command){ 9, 3, true, { 0 }, 0 }), OUTCOME_UNKNOWN);
-    assert_int_equal(set_run(1, (struct set_run_command){ 2, 3, true, { 0 }, 0 }), OUTCOME_DONE);
+    assert_int_equal(
+        set_run(1, (struct set_run_command){ 2, 2, true, { 0 }, 0, false }), OUTCOME_STALE);
+    assert_int_equal(
+        set_run(1, (struct set_run_command){ 9, 3, true, { 0 }, 0, false }), OUTCOME_UNKNOWN);
+    assert_int_equal(
+        set_run(1, (struct set_run_command){ 2, 3, true, { 0 }, 0, false }), OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 3613);
 }
 
@@ -167,13 +171,15 @@ TEST(the_marks_stay_while_a_loan_of_a_crashed_run_may_last)
 
 TEST(only_the_note_of_the_replaced_run_shortens_the_wait)
 {
-    assert_int_equal(set_run(2, (struct set_run_command){ 2, 2, false, { 70 }, 1 }), OUTCOME_DONE);
+    assert_int_equal(
+        set_run(2, (struct set_run_command){ 2, 2, false, { 70 }, 1, false }), OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 70);
-    assert_int_equal(set_run(2, (struct set_run_command){ 2, 3, false, { 70 }, 1 }), OUTCOME_DONE);
+    assert_int_equal(
+        set_run(2, (struct set_run_command){ 2, 3, false, { 70 }, 1, false }), OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 3613);
 }
 
-/* Returns for how long after the recovery nobody can vouch for @at. */
+/* Returns for how long after the last entry nobody can vouch for @at. */
 static uint32_t wait_for(struct ip_prefix at)
 {
     return instant_seconds_until(
@@ -213,15 +219,20 @@ TEST(after_the_recovery_of_a_pair_unused_addresses_wait_an_hour)
 {
     assert_waits_after(
         (struct recluster_survivor){
-            .stopped = { 1, { 5 } }
+            .stopped = { 1, { 5 }, true }
     },
         3613,
         3613);
 }
 
-TEST(a_survivor_that_has_lent_nothing_frees_its_spares_at_once)
+TEST(a_survivor_that_has_only_renewed_frees_its_spares_at_once)
 {
-    assert_waits_after((struct recluster_survivor){ .stopped.id = 1 }, 0, 3613);
+    assert_waits_after(
+        (struct recluster_survivor){
+            .stopped = { 1, { 5 }, false }
+    },
+        0,
+        3613);
 }
 
 TEST(after_the_recovery_of_three_nodes_they_wait_a_lease_time)
@@ -277,6 +288,70 @@ TEST(a_spare_address_that_a_host_uses_is_replaced_and_not_taken_again)
     assert_false(is_held(ip_as4(at.network)));
 }
 
+TEST(the_spares_of_a_run_that_has_only_renewed_do_not_wait_for_it)
+{
+    const struct ip_prefix spare = spare_of(2, false);
+    const struct ip4 address = obtain(1);
+
+    assert_int_equal(
+        set_run(2, (struct set_run_command){ 2, 2, false, { 70 }, 1, true }), OUTCOME_DONE);
+    assert_int_equal(wait_for(spare), 0);
+    assert_int_equal(wait_for(ip_prefix_of_host4(address)), 70);
+    lose_quorum();
+    assert_int_equal(reboot(1, address), 1);
+    assert_false(node.has_lent_spare);
+    (void)obtain(2);
+    assert_int_equal(reboot(1, address), 1);
+    assert_true(node.has_lent_spare);
+}
+
+TEST(a_removed_node_delays_only_the_holds_that_it_knew)
+{
+    const struct ip4 earlier = obtain(1);
+    const struct command c = {
+        .kind = COMMAND_CHANGE_NODE, .change_node = { .node = 2, .change = NODE_CHANGE_REMOVE }
+    };
+
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+
+    const struct ip4 later = obtain(2);
+
+    give_back(MESSAGE_RELEASE, 1, earlier);
+    give_back(MESSAGE_RELEASE, 2, later);
+    one_node_wait(&node, 2 * HOUR_MS);
+    (void)tend(ALL_VOUCH);
+    assert_true(is_held(earlier));
+    assert_false(is_held(later));
+}
+
+TEST(a_dead_node_gets_no_spare_address_for_one_that_an_operator_releases)
+{
+    const struct ip_prefix spare = spare_of(2, false);
+    const struct ip4 address = ip_as4(spare.network);
+    struct command c = { .kind = COMMAND_REVOKE_LEASE };
+
+    c.revoke_lease = (struct revoke_lease_command){ address,
+                                                    machine_row(address)->client_key,
+                                                    REVOCATION_RELEASE };
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    assert_int_equal(wait_for(spare), 0);
+    assert_int_equal(tend(FIRST_VOUCHES), 0);
+    assert_int_equal(tend(ALL_VOUCH), 1);
+}
+
+TEST(a_reserved_lease_does_not_expire_while_a_renewal_before_the_recovery_may_run)
+{
+    (void)obtain(DIRECTOR);
+    one_node_wait(&node, 17 * HOUR_MS);
+    (void)tend(ALL_VOUCH);
+    assert_int_equal(recluster_survivor(node.store, &(struct recluster_survivor){ .node = 1 }), 0);
+    for (unsigned i = 0; i < 2; i++) {
+        one_node_wait(&node, 3 * HOUR_MS / 2);
+        (void)tend(ALL_VOUCH);
+        assert_int_equal(machine_row(reserved)->state, i == 0 ? LEASE_BOUND : LEASE_EXPIRED);
+    }
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -292,10 +367,14 @@ int main(void)
         CASE(the_marks_stay_while_a_loan_of_a_crashed_run_may_last),
         CASE(only_the_note_of_the_replaced_run_shortens_the_wait),
         CASE(after_the_recovery_of_a_pair_unused_addresses_wait_an_hour),
-        CASE(a_survivor_that_has_lent_nothing_frees_its_spares_at_once),
+        CASE(a_survivor_that_has_only_renewed_frees_its_spares_at_once),
         CASE(after_the_recovery_of_three_nodes_they_wait_a_lease_time),
         CASE(an_operator_frees_the_vacant_hold_of_a_mistyped_reservation),
         CASE(a_spare_address_that_a_host_uses_is_replaced_and_not_taken_again),
+        CASE(the_spares_of_a_run_that_has_only_renewed_do_not_wait_for_it),
+        CASE(a_removed_node_delays_only_the_holds_that_it_knew),
+        CASE(a_dead_node_gets_no_spare_address_for_one_that_an_operator_releases),
+        CASE(a_reserved_lease_does_not_expire_while_a_renewal_before_the_recovery_may_run),
     };
 
     return cmocka_run_group_tests_name("hold_waits", tests, NULL, NULL);

@@ -618,6 +618,12 @@ TEST(pools_of_ipv6_are_full_when_those_that_stand_in_for_them_are)
         "critical: a: no prefix of fd00::/46 is free; add a pool of prefixes\n"
         "warning: b: 2 of 256 addresses of fd01::/64 are free; enlarge its pools, or shorten the "
         "lease time\n");
+    assert_string_equal(
+        alerts_with(
+            "'hooks'",
+            "'pools6': [{'network': 'b', 'subnet': 'fd01::/64', 'length': 128, 'size': 16,"
+            " 'free': 2, 'spare': 2}], 'unvouched': [{'node': 3}], 'hooks'"),
+        "critical: b: no address of fd01::/64 is free; enlarge its pools\n");
 }
 
 static const char *alerts_with_low_percent(unsigned percent)

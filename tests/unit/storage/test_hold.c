@@ -99,17 +99,19 @@ TEST(only_its_lender_binds_a_spare_address_and_only_as_it_was_lent)
     assert_true(hold_spare_admits(&t, BIND_ADOPTED, 1, AT(6)));
 }
 
+#define BEGUN(at) (&(struct lease_period){ .started_at = (at), .held_until = INSTANT_NEVER })
+
 TEST(a_node_counts_while_a_lease_of_any_of_its_runs_may_last)
 {
     struct node_run run = { .id = 7, .quiet_at = AT(100), .gone_at = AT(200) };
 
-    assert_int_equal(run_quiet_at(&run, AT(99)).ms, AT(100).ms);
+    assert_int_equal(run_quiet_at(&run, BEGUN(AT(99))).ms, AT(200).ms);
     assert_int_equal(run_vouched(&run, AT(50), AT(199)).ms, AT(50).ms);
     assert_true(instant_is_never(run_vouched(&run, AT(50), AT(200))));
     run.id = 0;
     run.ended_at = AT(40);
-    assert_int_equal(run_quiet_at(&run, AT(40)).ms, AT(100).ms);
-    assert_int_equal(run_quiet_at(&run, AT(41)).ms, 0);
+    assert_int_equal(run_quiet_at(&run, BEGUN(AT(40))).ms, AT(100).ms);
+    assert_int_equal(run_quiet_at(&run, BEGUN(AT(41))).ms, 0);
     assert_true(instant_is_never(run_vouched(&run, AT(50), AT(100))));
 }
 
