@@ -55,8 +55,9 @@ system_test(debian TIMEOUT 900)
 set_property(TEST system.debian PROPERTY COST 1000) # begins first: it waits for the network most of the time
 # These need the results of deploy/container/image.py.
 system_test(static TIMEOUT 400)
-system_test(arm TIMEOUT 1300)
-set_tests_properties(system.arm PROPERTIES PROCESSORS 2 COST 900) # the emulator takes a whole core
+system_test(arm TIMEOUT 900)
+system_test(small_routers TIMEOUT 900)
+set_tests_properties(system.arm system.small_routers PROPERTIES PROCESSORS 2 COST 900) # the emulator takes a whole core
 system_test(edits)
 system_test(capabilities)
 system_test(small_memory)

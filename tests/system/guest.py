@@ -199,3 +199,7 @@ class SmallRouter(Guest):
         self.boot()
         assert wait_for(lambda: re.search("#code=.*\n", self.log_text()), SLOW_S, 0.2), self.log_text()
         return last_link(self.log_text)[1]
+
+
+def eventually(what):
+    return wait_for(what, SLOW_S, 0.5)

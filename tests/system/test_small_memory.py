@@ -1,4 +1,4 @@
-"""The limits of a node follow the memory of its container. test_arm.py has a host that really is small."""
+"""The limits of a node follow the memory of its container. test_small_routers.py has a host that really is small."""
 import contextlib
 import re
 
