@@ -9,10 +9,10 @@ from rawclient import RawClient
 from witness import make_witness
 
 POOL, SPARE = 20, 2
-LEASE_S, MARGIN_S = 15, 11
+LEASE_S, MARGIN_S = 30, 11
 
 
-def start(lab, detection="no", last=100 + POOL - 1):
+def start(lab, detection="no", pool=f"{LAN}.100-{LAN}.{100 + POOL - 1}"):
     """Returns a namespace for clients."""
     lab.start(f"""\
 without-quorum: serve
@@ -22,10 +22,18 @@ networks:
   - name: lan
     headroom: 16h
     lease-time: {{default: 12h, min: 5s}}
-    subnets: [{{subnet: {LAN}.0/24, conflict-detection: {detection}, pools: [{{range: {LAN}.100-{LAN}.{last}}}]}}]
+    subnets: [{{subnet: 192.168.76.0/22, conflict-detection: {detection}, pools: [{{range: {pool}}}]}}]
 """)
     assert all(wait_for(node.has_spares) for node in lab.nodes.values() if not node.is_witness)
     return lab.add_client("desk", "02:00:00:00:aa:01")
+
+
+def status(node):
+    return json.loads(node.ctl("status", "--json", check=False))
+
+
+def has_quorum(node):
+    return status(node)["majority"]
 
 
 def spares(node, owner):
@@ -41,8 +49,7 @@ def why_full(lab, desk, node):
     """Lets one more client ask in vain. Returns the alert."""
     def alert():
         assert not RawClient(lab, desk).obtain(1)
-        alerts = json.loads(node.ctl("status", "--json", check=False))["alerts"]
-        return " ".join(json.dumps(a) for a in alerts if a["kind"] == "pool-full")
+        return " ".join(json.dumps(a) for a in status(node)["alerts"] if a["kind"] == "pool-full")
     return wait_for(alert)
 
 
@@ -68,8 +75,10 @@ def test_after_a_clean_stop_of_both_nodes_every_address_can_be_imported():
     with Lab(LEASEHOLD, nodes=2) as lab:
         first, second = lab.nodes.values()
         start(lab)
-        with faults.restarted(lab, first), faults.restarted(lab, second):
-            pass
+        with faults.restarted(lab, first):
+            assert wait_for(lambda: not has_quorum(second))
+            with faults.restarted(lab, second):
+                pass
         assert wait_for(first.has_spares) and wait_for(second.has_spares)
         said = import_leases(first, [f"{LAN}.{100 + i}" for i in range(POOL)])
         assert json.loads(said).get("imported") == POOL, said
@@ -122,17 +131,18 @@ def test_no_client_gets_the_address_of_a_router_that_fails_with_its_node():
 
 
 def test_leases_that_were_renewed_without_quorum_keep_running_and_keep_their_names():
-    n = 130  # more than a node records at once, and than three quarters of the pool
+    n = 480  # more than a node records at once, and than three quarters of the pool
     with Lab(LEASEHOLD, nodes=2) as lab:
-        first, second = lab.nodes.values()
-        client, hosts = RawClient(lab, start(lab, last=250)), {}
+        client, hosts = RawClient(lab, start(lab, pool="192.168.78.1-192.168.79.254")), {}
         for i in range(n):
-            client.mac = client.hardware = bytes([2, 1, 0, 0, 0, i])
+            client.mac = client.hardware = bytes([2, 1, 0, 0, i // 256, i % 256])
             client.extra = [(12, b"host%d" % i), (51, LEASE_S.to_bytes(4, "big"))]
             hosts[client.mac] = client.obtain().yiaddr
+        leader = status(lab.nodes[1])["leader"]
+        first, second = lab.nodes[leader], lab.nodes[3 - leader]
         over_at = time.monotonic() + LEASE_S + MARGIN_S
         assert wait_for(lambda: second.sql("select count(dns_name) from active_leases") == [(n,)])
-        with faults.killed(lab, first):
+        with faults.stopped(lab, first):  # after a restart, cluster time could lose the outage
             assert wait_for(lambda: not second.is_ready())
             client.extra = []
             for client.mac, client.address in hosts.items():
