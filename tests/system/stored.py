@@ -84,5 +84,7 @@ def lost(before, node, but=(), changing=()):
             kept = [i for i, name in enumerate(columns) if name not in ignored]
             now = set(copy.execute(f"select {', '.join(columns[i] for i in kept)} from {view}"))
             now.update(spares.get(view, ()))
+            if is_miscounted and view == "pool6_use":  # a pool that had only spare addresses has no row until it gets new ones
+                now.update(copy.execute("select is_delegation, first_n from pool6"))
             if view not in but:
                 yield from ((view, row) for row in rows if tuple(row[i] for i in kept) not in now)

@@ -49,7 +49,18 @@ def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_re
         for client, addresses in had.items():
             assert repeat_until(lambda c=client, a=addresses: preferred(c.renew(seconds=2)) == a)
         assert survivor.sql("select count(*) from events where kind = 'prefix-changed'") == [(2,)]
+        no_crash(lab)
 
-        other.kill()  # and the script falls silent, so only one subnet has addresses left
-        assert wait_for(lambda: sum(s["left"] for s in status(survivor)["spares"]) in (9, 10), VALID_S + PATIENCE_S, 1)
-        no_crash(lab, killed=(2,))
+
+def test_the_spare_addresses_of_a_prefix_that_has_run_out_do_not_count():
+    with Lab(LEASEHOLD, nodes=2, families="6") as lab:
+        lab.start(SETTINGS)
+        survivor, other = lab.nodes.values()
+        body = json.dumps({"prefix": TOLD, "valid": str(VALID_S)})
+
+        def left():
+            return sum(s["left"] for s in status(survivor)["spares"])
+        assert wait_for(lambda: ask_for_text(survivor, "PUT", "/v1/prefixes/told", body) and left() == 10, interval=1)
+        other.kill()
+        assert wait_for(lambda: not status(survivor)["majority"]) and left() == 10
+        assert wait_for(lambda: left() == 0, VALID_S + PATIENCE_S, 1)
