@@ -259,7 +259,10 @@ static struct decision discover(const struct decide_facts *f, struct grant *ret_
         struct decision d = silence(REASON_POOL_EXHAUSTED);
 
         ret_grant->address = pick_reserved_address(f);
-        in_hold_offer_spare(f, &d, ret_grant);
+        /* A peer may bind another address at once, and the log would then refuse the loan. */
+        if (!(f->request->wants_rapid_commit && f->scope->network->rapid_commit)) {
+            in_hold_offer_spare(f, &d, ret_grant);
+        }
         return d;
     }
 

@@ -315,7 +315,9 @@ void in_hold6_give_spare(struct assignment6 g, struct decision *decision)
     struct plan6 *refusal = g.plan;
     struct plan6 plan;
 
-    if (!g.f->headroom.serves || assign6_is_renewal(&g) || refusal->n > 0) {
+    /* By rapid commit a peer may bind another address, and the log would then refuse the loan. */
+    if (!g.f->headroom.serves || assign6_is_renewal(&g) || refusal->n > 0 ||
+        (q->wants_rapid_commit && n->rapid_commit)) {
         return;
     }
     g.plan = &plan;

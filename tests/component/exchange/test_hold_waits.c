@@ -110,6 +110,21 @@ TEST(with_quorum_a_node_lends_its_spares_without_the_leader)
     }
 }
 
+TEST(no_spare_address_is_lent_while_a_peer_may_bind_by_rapid_commit)
+{
+    const struct client_message rapid = { .type = MESSAGE_DISCOVER,
+                                          .client = 30,
+                                          .wants_rapid_commit = true };
+
+    site6_apply(&node, SETTINGS(SERVE, "  rapid-commit: yes\n"));
+    for (uint8_t i = 1; i <= 16; i++) {
+        (void)obtain(i);
+    }
+    assert_int_equal(client_send(&node, rapid), 0);
+    assert_int_equal(count_of(REASON_POOL_EXHAUSTED), 1);
+    assert_int_equal(discover(31), 1);
+}
+
 TEST(after_a_crash_only_the_holds_that_the_run_knew_wait_an_hour)
 {
     host_guests();
@@ -361,6 +376,7 @@ int main(void)
         CASE(a_whole_cluster_gives_out_every_address),
         CASE(beside_a_dead_node_only_its_spares_and_the_past_guests_wait),
         CASE(with_quorum_a_node_lends_its_spares_without_the_leader),
+        CASE(no_spare_address_is_lent_while_a_peer_may_bind_by_rapid_commit),
         CASE(after_a_crash_only_the_holds_that_the_run_knew_wait_an_hour),
         CASE(a_second_crash_does_not_delay_a_hold_that_was_closed_before),
         CASE(a_new_lease_in_an_old_hold_still_waits_for_the_crashed_run),
