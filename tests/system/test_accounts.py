@@ -129,8 +129,8 @@ def test_wrong_passwords_reveal_no_name_and_lock_out_their_address_but_not_the_o
     node = lab.nodes[1]
     add(node, "owner", "admin")
     wrong = (("owner", ""), ("owner", "x" * 9000), ("owner", PASSWORD.upper()), ("nobody", PASSWORD))
-    for _ in range(10 - len(wrong)):  # all ten must fall into one minute, and these take no time
-        assert offer_of(node, "127.0.3.2", token="lht_wrong")[0] == 401
+    for i in range(10 - len(wrong)):  # all ten must fall into one minute, and these take no time
+        assert offer_of(node, "127.0.3.2", token=f"lht_wrong{i}")[0] == 401
     answers = {offer_of(node, "127.0.3.2", name=name, password=password)[::2] for name, password in wrong}
     assert len(answers) == 1 and answers.pop()[0] == 401
     assert offer_of(node, "127.0.3.2", name="owner", password=PASSWORD)[0] == 429
