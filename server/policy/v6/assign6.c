@@ -204,11 +204,25 @@ static void bind(struct assignment6 *g, struct prefix6 p, const struct verdict6 
     plan6_add(g->plan, &lease);
 }
 
-/* Returns whether another IA of the message renews @p, which a recovery may have lost. */
+/* Returns whether the message renews @p within its vacant hold: a loan that the log lacks. */
+static bool renews_vacant(const struct assignment6 *g, struct prefix6 p)
+{
+    const struct request6 *q = g->f->requester->request;
+    struct lease6 row;
+
+    for (unsigned i = 0; q->n_ias > 1 && assign6_is_renewal(g) && i < q->n_items; i++) {
+        if (prefix6_equal(q->items[i], p)) {
+            return lease6_table_find(g->f->context.leases, p, &row) && hold_is_vacant(&row.period);
+        }
+    }
+    return false;
+}
+
+/* Returns whether another IA of the message renews @p, which a recovery or crash may have lost. */
 static bool is_of_other_ia(const struct assignment6 *g, struct prefix6 p)
 {
     const struct prefix6 *items = request6_items(g->f->requester->request, ia_of(g));
-    bool is_so = doubt6_is_renewed(g->f, p);
+    bool is_so = doubt6_is_renewed(g->f, p) || renews_vacant(g, p);
 
     for (unsigned i = 0; is_so && i < ia_of(g)->n_items; i++) {
         is_so = !prefix6_equal(items[i], p);

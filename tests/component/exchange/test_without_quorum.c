@@ -385,6 +385,17 @@ TEST(a_reserved_client_renews_the_lease_of_a_former_server)
     assert_int_equal(site6_send(&node, MSG6(REBIND, DIRECTOR, .pd = RESERVED6)), 1);
 }
 
+TEST(a_lost_loan_of_a_reserved_prefix_stays_with_the_ia_that_renews_it)
+{
+    const char *second_ia = "0019 0029 00000002 00000000 00000000"
+                            " 001a 0019 00000000 00000000 38 fd009000 00000000 00000000 00000000";
+    struct lease6 row;
+
+    (void)site6_exchange(&node, MSG6(RENEW, DIRECTOR, .pd = "", .more = second_ia));
+    assert_true(lease6_table_find(store6_leases(node.store), prefix6_from(RESERVED6), &row));
+    assert_int_equal(row.iaid, 2);
+}
+
 TEST(with_quorum_a_vacant_hold_delays_no_import_and_no_rebind)
 {
     static const uint8_t key[] = { 1, 2, 0, 0, 0, 0, DIRECTOR };
@@ -672,6 +683,7 @@ int main(void)
         CASE(a_reserved_client_that_never_had_its_address_gets_it),
         CASE(a_reservation_that_an_operator_has_just_added_is_served),
         CASE(a_reserved_client_renews_the_lease_of_a_former_server),
+        CASE(a_lost_loan_of_a_reserved_prefix_stays_with_the_ia_that_renews_it),
         CASE(with_quorum_a_vacant_hold_delays_no_import_and_no_rebind),
         CASE(a_vacant_hold_goes_to_another_host_only_when_all_have_vouched),
         CASE(a_reservation_that_several_hosts_match_gets_no_vacant_hold),
