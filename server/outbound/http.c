@@ -320,7 +320,7 @@ static struct outbound_result perform_either_way(
 
 struct outbound_result http_call(const struct http_call *call, struct http_reply *ret_reply)
 {
-    struct http_client own = { NULL };
+    struct http_client own = { 0 };
     struct http_client *client = call->client == NULL ? &own : call->client;
     struct session s = {
         .call = call,
