@@ -121,7 +121,7 @@ static struct command some_command(struct test_ia who, struct prefix6 p)
     static struct prefix6 expired;
     char text[PREFIX6_TEXT_MAX];
     struct command c = { .kind = COMMAND_EXPIRE6,
-                         .expire6 = { bytes_of(&expired, sizeof expired) } };
+                         .expire6.prefixes = bytes_of(&expired, sizeof expired) };
     uint32_t chance = below(100);
 
     expired = p;

@@ -346,7 +346,8 @@ TEST(a_lease_that_was_renewed_meanwhile_does_not_expire)
     v6_network(LAN);
     ASSERT_OUTCOME(v6_bind(IA(1), A), "done");
     ASSERT_OUTCOME(
-        v6_apply((struct command){ .kind = COMMAND_EXPIRE6, .expire6 = { bytes_of(&p, sizeof p) } })
+        v6_apply(
+            (struct command){ .kind = COMMAND_EXPIRE6, .expire6.prefixes = bytes_of(&p, sizeof p) })
             .outcome,
         "stale");
     assert_string_equal(rows(), A "|bound");

@@ -220,7 +220,7 @@ TEST(rule_191_a_name_of_ipv6_ends_with_a_release_and_with_the_promise)
     named.s = 61;
     assert_int_equal(store6_expired(named.store, named_now(), due), 1);
     c = (struct command){ .kind = COMMAND_EXPIRE6,
-                          .expire6 = { bytes_of(&second, sizeof second) } };
+                          .expire6.prefixes = bytes_of(&second, sizeof second) };
     assert_int_equal(named_apply(c).outcome, OUTCOME_DONE);
     expect("");
     assert_string_equal(named_query("SELECT state FROM leases6"), "bound");
@@ -367,8 +367,8 @@ TEST(a_name_goes_to_the_reserved_address_when_the_old_lease_ends)
     named_release(1, LAN + 10);
     expect_published("files 10.1.0.5;files 2001:db8:1::a");
     named.s = 61;
-    (void)named_apply(
-        (struct command){ .kind = COMMAND_EXPIRE6, .expire6 = { bytes_of(&old, sizeof old) } });
+    (void)named_apply((struct command){ .kind = COMMAND_EXPIRE6,
+                                        .expire6.prefixes = bytes_of(&old, sizeof old) });
     expect_published(AT_RESERVED);
 }
 

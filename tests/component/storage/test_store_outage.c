@@ -108,8 +108,8 @@ static unsigned expire_both(void)
     const struct ip4 address = ADDRESS;
     const struct prefix6 prefix = v6_prefix(PREFIX);
     const struct command commands[] = {
-        { .kind = COMMAND_EXPIRE,  .expire = { 1, &address }                       },
-        { .kind = COMMAND_EXPIRE6, .expire6 = { bytes_of(&prefix, sizeof prefix) } },
+        { .kind = COMMAND_EXPIRE, .expire = { 1, &address } },
+        { .kind = COMMAND_EXPIRE6, .expire6.prefixes = bytes_of(&prefix, sizeof prefix) },
     };
     unsigned n = 0;
 
