@@ -266,22 +266,6 @@ static bool is_safe_without(const struct replica *r, uint32_t node)
 
 /* ---- Rejoining with a new data directory */
 
-static void rejoin_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result; /* after a failure it is proposed again */
-    r->membership.is_rejoin_busy = false;
-}
-
-static void readmit_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->membership.is_readmit_busy = false;
-}
-
 static void propose_rejoin(struct replica *r, uint32_t node, uint64_t incarnation, uint64_t former)
 {
     struct command c = {
@@ -292,9 +276,7 @@ static void propose_rejoin(struct replica *r, uint32_t node, uint64_t incarnatio
                         .former = former },
     };
 
-    r->membership.is_rejoin_busy =
-        proposer_add(r, &r->membership.rejoin, &c, UPKEEP_TIMEOUT_MS) == 0;
-    if (r->membership.is_rejoin_busy) {
+    if (proposer_add(r, &r->membership.rejoin, &c, UPKEEP_TIMEOUT_MS) == 0) {
         event_raise(EVENT_NODE_REJOINS, "peer=%u", node);
     }
 }
@@ -313,7 +295,7 @@ void replica_other_dir(struct replica *r, const struct peer_hello *hello)
     if ((peer_hello_replaces(hello, known) ||
          (hello->cluster_id == 0 && rivals_is_dismissed(r, hello->node))) &&
         store_rejoins(r->store, hello->node) != hello->incarnation &&
-        !r->membership.is_rejoin_busy && replica_has_majority(r)) {
+        !proposal_is_pending(&r->membership.rejoin) && replica_has_majority(r)) {
         propose_rejoin(r, hello->node, hello->incarnation, known);
     }
 }
@@ -343,9 +325,9 @@ static void readmit(struct replica *r, const struct store_member *m)
                         .incarnation = m->rejoins },
     };
 
-    r->membership.is_readmit_busy =
-        r->membership.is_readmit_busy ||
-        proposer_add(r, &r->membership.readmit, &c, UPKEEP_TIMEOUT_MS) == 0;
+    if (!proposal_is_pending(&r->membership.readmit)) {
+        (void)proposer_add(r, &r->membership.readmit, &c, UPKEEP_TIMEOUT_MS);
+    }
 }
 
 /* ---- Single-server changes */
@@ -452,6 +434,4 @@ bool membership_is_leaving(const struct replica *r)
 void membership_init(struct replica *r)
 {
     r->membership.not_before = (struct instant){ INT64_MIN };
-    r->membership.rejoin = (struct proposal){ .done = rejoin_done, .data = r };
-    r->membership.readmit = (struct proposal){ .done = readmit_done, .data = r };
 }

@@ -14,7 +14,6 @@ static void prune_done(struct proposal *p, const struct result *result)
 {
     struct replica *r = p->data;
 
-    r->upkeep.is_prune_busy = false;
     r->upkeep.pruned_index = replica_log_end(r);
     if (result->outcome == OUTCOME_DONE && r->upkeep.may_prune_more) {
         r->upkeep.prune_not_before = replica_now(r);
@@ -96,7 +95,7 @@ void pruning_tick(struct replica *r)
 {
     struct command c = { .kind = COMMAND_PRUNE };
 
-    if (!replica_is_ready_leader(r) || r->upkeep.is_prune_busy) {
+    if (!replica_is_ready_leader(r) || proposal_is_pending(&r->upkeep.prune)) {
         return;
     }
 
@@ -113,6 +112,7 @@ void pruning_tick(struct replica *r)
         replica_fatal(r, "the database cannot be read");
     }
     r->upkeep.may_prune_more = may_leave_more(&c.prune);
-    r->upkeep.is_prune_busy =
-        !is_empty(&c.prune) && proposer_add(r, &r->upkeep.prune, &c, UPKEEP_TIMEOUT_MS) == 0;
+    if (!is_empty(&c.prune)) {
+        (void)proposer_add(r, &r->upkeep.prune, &c, UPKEEP_TIMEOUT_MS);
+    }
 }

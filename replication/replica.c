@@ -416,7 +416,9 @@ static void hand_out_results(struct replica *r)
     struct result result;
 
     while (pending_pop(&r->pending, &p, &result)) {
-        p->done(p, &result);
+        if (p->done != NULL) {
+            p->done(p, &result);
+        }
     }
 }
 
@@ -485,7 +487,7 @@ int replica_propose(
 
 void replica_cancel(struct replica *r, struct proposal *p)
 {
-    if (p->pending != NULL) {
+    if (proposal_is_pending(p)) {
         pending_drop(&r->pending, p->pending);
         p->pending = NULL;
     }

@@ -185,10 +185,16 @@ void replica_tick(struct replica *r);
  * command at that index; this node may apply it a moment later.
  */
 struct proposal {
-    void (*done)(struct proposal *p, const struct result *result);
+    void (*done)(struct proposal *p, const struct result *result); /* may be NULL */
     void *data;
     struct replica_pending *pending; /* private to the replica */
 };
+
+/* Returns whether a replica has accepted @p, and has yet to deliver its result. */
+static inline bool proposal_is_pending(const struct proposal *p)
+{
+    return p->pending != NULL;
+}
 
 enum replica_propose_outcome {
     REPLICA_OVERLOADED = 1,  /* too many pending, leader stuck, disk full, or no cluster yet */

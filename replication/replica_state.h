@@ -71,8 +71,6 @@ struct upkeep {
     bool may_have_foreign_status; /* a peer was heard before this node knew its cluster */
     struct instant starting_until;
     struct proposal expire, expire6, identity, node, prune, names;
-    bool is_expire_busy, is_expire6_busy, is_identity_busy;
-    bool is_node_busy, is_prune_busy, is_names_busy;
     struct least_room room;
     struct surplus_search surplus;
     bool may_prune_more;   /* the last prune command may have left rows */
@@ -86,7 +84,6 @@ struct upkeep {
 /* The leader's state for keeping displayed times in step with the wall clocks (wall.c). */
 struct wall_watch {
     struct proposal proposal;
-    bool is_busy;
     struct instant differs_since; /* INSTANT_NEVER: they agree */
     int64_t offset_ms;            /* at the last tick */
 };
@@ -94,7 +91,6 @@ struct wall_watch {
 /* This node's run, and the leader's work on marked holds (vouching.c). */
 struct vouching {
     struct proposal run, tend;
-    bool is_run_busy, is_tend_busy;
     bool has_lent_spare;
     bool is_retired;                   /* this run uses no marked hold ever again */
     struct instant lent_until;         /* monotonic; see replica_set_lent_until() */
@@ -142,7 +138,6 @@ struct membership {
     bool was_member; /* this node has been a member since its start */
     struct instant not_before;
     struct proposal rejoin, readmit;
-    bool is_rejoin_busy, is_readmit_busy;
     struct refused_dir refused[MEMBERS_MAX]; /* by index in the status table */
     struct named_dirs named;
     bool is_formed; /* bootstrap is over: applied entries record every voter's data directory */

@@ -279,14 +279,6 @@ static void role_changed(struct replica *r, const struct role *role)
     }
 }
 
-static void identity_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->upkeep.is_identity_busy = false;
-}
-
 /* Generates the server DUID and the address key as soon as the settings first have IPv6. */
 static void draw_identity(struct replica *r)
 {
@@ -295,7 +287,7 @@ static void draw_identity(struct replica *r)
     struct duid duid;
 
     if (!store6_lacks_identity(r->store) || !replica_is_ready_leader(r) ||
-        r->upkeep.is_identity_busy ||
+        proposal_is_pending(&r->upkeep.identity) ||
         !(r->ops.draw != NULL
               ? r->ops.draw(r->ops.data, drawn, sizeof drawn)
               : getrandom(drawn, sizeof drawn, GRND_NONBLOCK) == (ssize_t)sizeof drawn)) {
@@ -304,7 +296,7 @@ static void draw_identity(struct replica *r)
     duid = duid_of_random(drawn);
     c.put_identity.server_duid = duid_bytes(&duid);
     c.put_identity.address_key = bytes_of(drawn + DUID_UUID_SIZE, ADDRESS_KEY_SIZE);
-    r->upkeep.is_identity_busy = proposer_add(r, &r->upkeep.identity, &c, UPKEEP_TIMEOUT_MS) == 0;
+    (void)proposer_add(r, &r->upkeep.identity, &c, UPKEEP_TIMEOUT_MS);
 }
 
 void upkeep_turn(struct replica *r)
@@ -329,33 +321,19 @@ void upkeep_turn(struct replica *r)
     draw_identity(r);
 }
 
-static void expire_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->upkeep.is_expire_busy = false;
-}
-
 static void expire(struct replica *r)
 {
     struct ip4 at[EXPIRE_MAX];
     struct command c = { .kind = COMMAND_EXPIRE, .expire.at = at };
 
-    if (!vouching_lets_expire(r) || r->upkeep.is_expire_busy || !r->ops.has_space(r->ops.data)) {
+    if (!vouching_lets_expire(r) || proposal_is_pending(&r->upkeep.expire) ||
+        !r->ops.has_space(r->ops.data)) {
         return;
     }
     c.expire.n = store_expired(r->store, upkeep_stamp(r), at);
-    r->upkeep.is_expire_busy =
-        c.expire.n > 0 && proposer_add(r, &r->upkeep.expire, &c, UPKEEP_TIMEOUT_MS) == 0;
-}
-
-static void expire6_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->upkeep.is_expire6_busy = false;
+    if (c.expire.n > 0) {
+        (void)proposer_add(r, &r->upkeep.expire, &c, UPKEEP_TIMEOUT_MS);
+    }
 }
 
 static void expire6(struct replica *r)
@@ -363,8 +341,8 @@ static void expire6(struct replica *r)
     struct prefix6 at[EXPIRE6_MAX];
     struct command c = { .kind = COMMAND_EXPIRE6 };
 
-    if (!vouching_lets_expire(r) || r->upkeep.is_expire6_busy || store6_count_rows(r->store) == 0 ||
-        !pruning_lets_end(r)) {
+    if (!vouching_lets_expire(r) || proposal_is_pending(&r->upkeep.expire6) ||
+        store6_count_rows(r->store) == 0 || !pruning_lets_end(r)) {
         return;
     }
 
@@ -376,16 +354,9 @@ static void expire6(struct replica *r)
         c.expire6.is_surplus = true;
     }
     c.expire6.prefixes = bytes_of(at, n * sizeof *at);
-    r->upkeep.is_expire6_busy =
-        c.expire6.prefixes.n > 0 && proposer_add(r, &r->upkeep.expire6, &c, UPKEEP_TIMEOUT_MS) == 0;
-}
-
-static void names_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->upkeep.is_names_busy = false;
+    if (c.expire6.prefixes.n > 0) {
+        (void)proposer_add(r, &r->upkeep.expire6, &c, UPKEEP_TIMEOUT_MS);
+    }
 }
 
 /* Updates the DNS names of leases after new settings, one step per tick so that clients are served
@@ -394,10 +365,10 @@ static void name_leases(struct replica *r)
 {
     struct command c = { .kind = COMMAND_NAME_LEASES };
 
-    if (replica_is_ready_leader(r) && !r->upkeep.is_names_busy && store_names_are_due(r->store) &&
-        r->ops.has_space(r->ops.data)) {
+    if (replica_is_ready_leader(r) && !proposal_is_pending(&r->upkeep.names) &&
+        store_names_are_due(r->store) && r->ops.has_space(r->ops.data)) {
         c.name_leases.settings_version = network_map_version(store_map(r->store));
-        r->upkeep.is_names_busy = proposer_add(r, &r->upkeep.names, &c, UPKEEP_TIMEOUT_MS) == 0;
+        (void)proposer_add(r, &r->upkeep.names, &c, UPKEEP_TIMEOUT_MS);
     }
 }
 
@@ -415,7 +386,6 @@ static void node_done(struct proposal *p, const struct result *result)
 {
     struct replica *r = p->data;
 
-    r->upkeep.is_node_busy = false;
     if (result->outcome == OUTCOME_CONFLICT) {
         identity_used_twice(r);
     }
@@ -441,7 +411,7 @@ static void propose_node(struct replica *r)
     };
 
     r->upkeep.node_not_before = instant_add_ms(replica_now(r), NODE_RETRY_MS);
-    r->upkeep.is_node_busy = proposer_add(r, &r->upkeep.node, &c, UPKEEP_TIMEOUT_MS) == 0;
+    (void)proposer_add(r, &r->upkeep.node, &c, UPKEEP_TIMEOUT_MS);
 }
 
 /*
@@ -487,7 +457,8 @@ static void register_node(struct replica *r)
         return; /* the leader removes this node, and readmits it with its new data directory */
     }
     if ((!is_registered || is_quiet || r->wants_snapshot || needs_recent_entry(r)) &&
-        !r->upkeep.is_node_busy && !instant_before(replica_now(r), r->upkeep.node_not_before)) {
+        !proposal_is_pending(&r->upkeep.node) &&
+        !instant_before(replica_now(r), r->upkeep.node_not_before)) {
         propose_node(r);
     }
 }
@@ -523,11 +494,7 @@ static void compare_digest(struct replica *r, struct member *m)
 
 void upkeep_init(struct replica *r)
 {
-    r->upkeep.expire = (struct proposal){ .done = expire_done, .data = r };
-    r->upkeep.expire6 = (struct proposal){ .done = expire6_done, .data = r };
-    r->upkeep.identity = (struct proposal){ .done = identity_done, .data = r };
     r->upkeep.node = (struct proposal){ .done = node_done, .data = r };
-    r->upkeep.names = (struct proposal){ .done = names_done, .data = r };
     r->upkeep.node_not_before = (struct instant){ INT64_MIN };
     pruning_init(r);
     notices_init(r);

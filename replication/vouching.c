@@ -45,7 +45,7 @@ void vouching_fill_status(struct replica *r, struct peer_status *s)
 bool replica_is_signing_off(const struct replica *r)
 {
     return r->status.members[r->status.self].is_stopping && replica_has_majority(r) &&
-           (store_run(r->store, r->config.node).id != 0 || r->vouching.is_run_busy);
+           (store_run(r->store, r->config.node).id != 0 || proposal_is_pending(&r->vouching.run));
 }
 
 static struct seconds rest_of(struct instant until, struct instant now)
@@ -63,14 +63,6 @@ struct stopped_run replica_end_run(struct replica *r)
     };
 }
 
-static void run_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->vouching.is_run_busy = false;
-}
-
 static void sign(struct replica *r, struct instant now)
 {
     struct vouching *v = &r->vouching;
@@ -80,7 +72,7 @@ static void sign(struct replica *r, struct instant now)
     v->retired_at = v->is_retired ? v->retired_at : now;
     v->is_retired |= r->config.is_witness || r->status.members[r->status.self].is_stopping ||
                      store_role(r->store, r->config.node) == STORE_REMOVED;
-    if (signed_on == (v->is_retired ? 0 : r->config.boot_id) || v->is_run_busy ||
+    if (signed_on == (v->is_retired ? 0 : r->config.boot_id) || proposal_is_pending(&v->run) ||
         instant_before(now, v->run_not_before) || !replica_has_majority(r) ||
         !replica_is_caught_up(r) || !replica_is_named(r)) {
         return;
@@ -107,7 +99,7 @@ static void sign(struct replica *r, struct instant now)
         c.set_run.lent = rest_of(v->stopped_lent_until, now);
     }
     v->run_not_before = instant_add_ms(now, RUN_RETRY_MS);
-    v->is_run_busy = proposer_add(r, &v->run, &c, UPKEEP_TIMEOUT_MS) == 0;
+    (void)proposer_add(r, &v->run, &c, UPKEEP_TIMEOUT_MS);
 }
 
 /* ---- What all nodes have vouched for */
@@ -215,14 +207,6 @@ static struct instant last_sign_on_of(const struct store *s)
     return last;
 }
 
-static void tend_done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->vouching.is_tend_busy = false;
-}
-
 /* Continues the search. Returns whether the plan is to be proposed now. */
 static bool search(struct replica *r, struct instant now)
 {
@@ -259,7 +243,7 @@ static void tend(struct replica *r, struct instant now)
     struct vouching *v = &r->vouching;
     struct command c = { .kind = COMMAND_TEND_HOLDS };
 
-    if (!vouching_lets_expire(r) || v->is_tend_busy || !store_marks_holds(r->store) ||
+    if (!vouching_lets_expire(r) || proposal_is_pending(&v->tend) || !store_marks_holds(r->store) ||
         !pruning_lets_end(r) || !search(r, now)) {
         return;
     }
@@ -268,7 +252,7 @@ static void tend(struct replica *r, struct instant now)
         .items = v->plan.items,
         .n_items = v->plan.n,
     };
-    v->is_tend_busy = proposer_add(r, &v->tend, &c, UPKEEP_TIMEOUT_MS) == 0;
+    (void)proposer_add(r, &v->tend, &c, UPKEEP_TIMEOUT_MS);
     v->plan.n = 0;
     v->plan.needs_entry = false;
 }
@@ -277,8 +261,6 @@ void vouching_init(struct replica *r)
 {
     struct vouching *v = &r->vouching;
 
-    v->run = (struct proposal){ .done = run_done, .data = r };
-    v->tend = (struct proposal){ .done = tend_done, .data = r };
     v->plan.voucher_of = voucher_of;
     v->plan.data = r;
     v->unled_at = replica_now(r);

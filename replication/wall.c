@@ -37,14 +37,6 @@ static unsigned measure_offset(const struct replica *r, int64_t *ret_ahead_ms)
     return source;
 }
 
-static void done(struct proposal *p, const struct result *result)
-{
-    struct replica *r = p->data;
-
-    (void)result;
-    r->wall.is_busy = false;
-}
-
 static void propose(struct replica *r, unsigned source, int64_t ahead_ms)
 {
     int64_t offset_ms = wall_offset(store_wall(r->store));
@@ -55,7 +47,7 @@ static void propose(struct replica *r, unsigned source, int64_t ahead_ms)
                      .offset_ms = offset_ms + ahead_ms },
     };
 
-    r->wall.is_busy = proposer_add(r, &r->wall.proposal, &c, PROPOSAL_MS) == 0;
+    (void)proposer_add(r, &r->wall.proposal, &c, PROPOSAL_MS);
 }
 
 /*
@@ -167,7 +159,6 @@ static void notice_step(struct replica *r)
 void wall_init(struct replica *r)
 {
     r->wall.offset_ms = wall_offset(store_wall(r->store));
-    r->wall.proposal = (struct proposal){ .done = done, .data = r };
     r->wall.differs_since = INSTANT_NEVER;
 }
 
@@ -176,7 +167,7 @@ void wall_tick(struct replica *r, struct instant now)
     notice_step(r);
     if (!replica_is_ready_leader(r) || !store_has(r->store, FEATURE_STEADY_TIME)) {
         r->wall.differs_since = INSTANT_NEVER;
-    } else if (!r->wall.is_busy && r->ops.has_space(r->ops.data)) {
+    } else if (!proposal_is_pending(&r->wall.proposal) && r->ops.has_space(r->ops.data)) {
         follow(r, now);
     }
 }

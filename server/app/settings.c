@@ -113,7 +113,6 @@ static void on_first_done(struct proposal *p, const struct result *result)
 {
     struct first_settings *f = p->data;
 
-    f->is_waiting = false;
     if (result->outcome == OUTCOME_TIMEOUT) {
         return; /* the next tick proposes again; a second version 1 would be refused */
     }
@@ -138,8 +137,7 @@ static void propose_first(struct app *a)
     }
     settings_file_put(f->file, bytes_of(f->text, f->n_text), &command.put_settings);
     f->proposal = (struct proposal){ .done = on_first_done, .data = f };
-    f->is_waiting =
-        replica_propose(host_replica(a->host), &f->proposal, &command, FIRST_SETTINGS_MS) == 0;
+    (void)replica_propose(host_replica(a->host), &f->proposal, &command, FIRST_SETTINGS_MS);
 }
 
 /* The first leader proposes its network.yaml as settings version 1;
@@ -149,7 +147,7 @@ static void begin_with_file(struct app *a)
     const struct replica *r = host_replica(a->host);
     struct first_settings *f = &a->first;
 
-    if (f->is_waiting || !replica_is_leader(r) || !replica_is_caught_up(r)) {
+    if (proposal_is_pending(&f->proposal) || !replica_is_leader(r) || !replica_is_caught_up(r)) {
         return;
     }
     if (f->file == NULL && !read_first(f, a->settings_path)) {
@@ -211,7 +209,7 @@ void app_settings_tick(struct app *a)
     if (a->first.is_over || a->is_stopping) {
         return;
     }
-    if (version > 0 && !a->first.is_waiting) {
+    if (version > 0 && !proposal_is_pending(&a->first.proposal)) {
         forget_first(&a->first);
     } else if (version == 0) {
         begin_with_file(a);

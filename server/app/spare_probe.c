@@ -17,14 +17,6 @@ enum {
     PROPOSAL_MS = 3000,
 };
 
-static void on_given_back(struct proposal *p, const struct result *result)
-{
-    struct spare_probe *s = p->data;
-
-    (void)result; /* a later round repeats it */
-    s->is_busy = false;
-}
-
 static bool give_back(struct app *a)
 {
     struct spare_probe *s = &a->spare_probe;
@@ -37,7 +29,6 @@ static bool give_back(struct app *a)
         .tend_holds = { .vouched = { 1 }, .items = &item, .n_items = 1 },
     };
 
-    s->proposal = (struct proposal){ .done = on_given_back, .data = s };
     return app_propose(a, &s->proposal, &c, PROPOSAL_MS) == 0;
 }
 
@@ -50,8 +41,10 @@ static void on_probed(struct probe *p, const struct probe_result *found)
         &s->n_given_back
              [hash64(hardware_address(&found->hardware), s->network) % sizeof s->n_given_back];
 
-    s->is_busy = found->is_in_use && *n < ANSWERS_MAX && give_back(a);
-    *n = (uint8_t)(*n + s->is_busy);
+    s->is_probing = false;
+    if (found->is_in_use && *n < ANSWERS_MAX && give_back(a)) {
+        (*n)++;
+    }
 }
 
 /* Returns the next address of the round in @network, or IP4_ANY. */
@@ -100,14 +93,15 @@ void app_spare_probe_tick(struct app *a)
     const struct settings *settings = network_map_settings(store_map(a->store));
     struct spare_probe *s = &a->spare_probe;
 
-    if (s->is_busy || !store_has(a->store, FEATURE_SPARES_RETURNED) ||
+    if (s->is_probing || proposal_is_pending(&s->proposal) ||
+        !store_has(a->store, FEATURE_SPARES_RETURNED) ||
         !replica_has_majority(host_replica(a->host))) {
         return;
     }
     if (s->network >= settings->n_networks) {
         begin_round(a);
     }
-    for (unsigned i = 0; i < NETWORKS_STEP && !s->is_busy && s->network < settings->n_networks;
+    for (unsigned i = 0; i < NETWORKS_STEP && !s->is_probing && s->network < settings->n_networks;
          i++) {
         s->probe = (struct probe){
             .address = next_address(a, &settings->networks[s->network]),
@@ -119,7 +113,7 @@ void app_spare_probe_tick(struct app *a)
         if (ip4_is_any(s->probe.address)) {
             s->network++;
         } else {
-            s->is_busy = start_probe(a);
+            s->is_probing = start_probe(a);
         }
     }
 }

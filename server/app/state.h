@@ -29,9 +29,8 @@
 
 /* The network.yaml beside node.yaml, while it is being applied to a cluster without settings. */
 struct first_settings {
-    bool is_over;    /* the cluster has settings, or the file is unusable */
-    bool is_waiting; /* the proposal is pending */
-    bool is_coming;  /* the file exists, and no other node is leader */
+    bool is_over;   /* the cluster has settings, or the file is unusable */
+    bool is_coming; /* the file exists, and no other node is leader */
     struct settings_file *file;
     uint8_t *text;
     size_t n_text;
@@ -66,7 +65,7 @@ struct app_backup {
 struct spare_probe {
     struct probe probe; /* its address is the last one of the round so far */
     struct proposal proposal;
-    bool is_busy;
+    bool is_probing;
     unsigned network;
     struct instant from;       /* the round covers the addresses that were taken since then */
     struct instant began;      /* the time of the last entry before the round */

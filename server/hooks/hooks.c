@@ -14,7 +14,6 @@ struct target {
     enum hook hook;
     struct deliverer *deliverer; /* NULL: this hook is not configured */
     bool is_leading;
-    bool is_busy;  /* a HookProgress proposal is pending */
     bool is_first; /* the hook existed before the first event */
     struct proposal proposal;
     struct instant progress_at;
@@ -33,14 +32,6 @@ static struct instant now_of(const struct hooks *h)
     return h->config.monotonic(h->config.data);
 }
 
-static void on_progress(struct proposal *p, const struct result *result)
-{
-    struct target *t = p->data;
-
-    (void)result; /* the progress is read back from the store */
-    t->is_busy = false;
-}
-
 static void put_progress(struct target *t, uint64_t sequence)
 {
     struct hooks *h = t->all;
@@ -49,9 +40,8 @@ static void put_progress(struct target *t, uint64_t sequence)
         .hook_progress = { .hook = t->hook, .sequence = sequence },
     };
 
-    t->proposal = (struct proposal){ .done = on_progress, .data = t };
     t->progress_at = now_of(h);
-    t->is_busy = replica_propose(h->config.replica, &t->proposal, &c, PROGRESS_TIMEOUT_MS) == 0;
+    (void)replica_propose(h->config.replica, &t->proposal, &c, PROGRESS_TIMEOUT_MS);
 }
 
 /* Starts delivering at the recorded progress, which a leader knows once it has caught up. */
@@ -111,7 +101,7 @@ static void track_progress(struct target *t)
     }
     deliverer_notify(t->deliverer, store_last_event(h->config.store));
     report_failing(t, &state);
-    if (!t->is_busy && state.sequence > progress && is_time) {
+    if (!proposal_is_pending(&t->proposal) && state.sequence > progress && is_time) {
         put_progress(t, state.sequence);
     }
 }
@@ -144,7 +134,7 @@ void hooks_tick(struct hooks *h)
         } else if (t->is_leading) {
             t->is_leading = false;
             deliverer_follow(t->deliverer);
-        } else if (leads && !t->is_busy) {
+        } else if (leads && !proposal_is_pending(&t->proposal)) {
             begin(t);
         }
         if (!leads) {

@@ -116,17 +116,10 @@ const char *joining_address(const struct joining *j, const struct replica_peer *
 
 /* ---- Proposals */
 
-static void on_result(struct proposal *p, const struct result *result)
-{
-    (void)result;
-    ((struct joining *)p->data)->is_proposing = false;
-}
-
 static void propose(struct joining *j, const struct command *c)
 {
-    if (!j->is_proposing) {
-        j->proposal = (struct proposal){ .done = on_result, .data = j };
-        j->is_proposing = replica_propose(j->replica, &j->proposal, c, PROPOSE_MS) == 0;
+    if (!proposal_is_pending(&j->proposal)) {
+        (void)replica_propose(j->replica, &j->proposal, c, PROPOSE_MS);
     }
 }
 

@@ -22,7 +22,6 @@ struct joining {
     struct roster_key own;
     struct roster roster; /* in force on this node; ahead of its log while that catches up */
     struct proposal proposal;
-    bool is_proposing;
     unsigned n_waits;
     struct log_limit refusals;
 };

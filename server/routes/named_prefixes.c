@@ -47,7 +47,6 @@ struct named_prefixes {
     uint32_t node;
     struct named_prefixes_ops ops;
     struct proposal proposal;
-    bool is_proposing;
     struct prefix_request *proposed; /* what `proposal` is made of; NULL: an advertisement */
     int64_t offset_ms;               /* of cluster time from monotonic time */
     struct prefix_table reported;
@@ -282,7 +281,6 @@ static void on_result(struct proposal *proposal, const struct result *result)
 {
     struct named_prefixes *p = proposal->data;
 
-    p->is_proposing = false;
     if (p->proposed == NULL || result->index == 0) {
         return;
     }
@@ -298,7 +296,7 @@ static void propose(
 {
     p->proposal = (struct proposal){ .done = on_result, .data = p };
     p->proposed = request;
-    p->is_proposing = replica_propose(replica_of(p), &p->proposal, c, PROPOSE_MS) == 0;
+    (void)replica_propose(replica_of(p), &p->proposal, c, PROPOSE_MS);
 }
 
 /* Counts the reachable servers with a lower id. */
@@ -362,7 +360,7 @@ static void store(
     if (f->is_due && !was_due) {
         f->turn_at = instant_max(f->turn_at, instant_add_ms(now, (int64_t)rank(p) * TURN_MS));
     }
-    if (!f->is_due || p->is_proposing || instant_before(now, f->turn_at)) {
+    if (!f->is_due || proposal_is_pending(&p->proposal) || instant_before(now, f->turn_at)) {
         return;
     }
 
@@ -439,7 +437,7 @@ static void store_request(struct named_prefixes *p, struct followed *f, struct b
             "%s was reported without quorum",
             prefix6_format(*waiting, text));
     }
-    if (can_store && !p->is_proposing) {
+    if (can_store && !proposal_is_pending(&p->proposal)) {
         propose(p, &c, &f->request);
     }
 }

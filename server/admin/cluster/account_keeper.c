@@ -17,7 +17,7 @@ struct account_keeper {
     /* More than ACCOUNTS_MAX, which simultaneous requests can exceed. */
     struct cluster_token accounts[CLUSTER_TOKENS_MAX];
 
-    bool has_first, is_proposing;
+    bool has_first;
     struct first_account first;
     struct proposal proposal;
 };
@@ -61,28 +61,16 @@ struct account_keeper *account_keeper_free(struct account_keeper *k)
     if (k == NULL) {
         return NULL;
     }
-    if (k->is_proposing) {
-        replica_cancel(k->sources->replica, &k->proposal);
-    }
+    replica_cancel(k->sources->replica, &k->proposal);
     store_unwatch_secrets(k->sources->store, &k->watch);
     free(k);
     return NULL;
 }
 
 /* The next tick sees in the store whether it has worked. */
-static void on_proposed(struct proposal *p, const struct result *result)
-{
-    struct account_keeper *k = p->data;
-
-    (void)result;
-    k->is_proposing = false;
-}
-
 static void propose(struct account_keeper *k, const struct command *command)
 {
-    k->proposal = (struct proposal){ .done = on_proposed, .data = k };
-    k->is_proposing =
-        replica_propose(k->sources->replica, &k->proposal, command, CALL_PROPOSE_MS) == 0;
+    (void)replica_propose(k->sources->replica, &k->proposal, command, CALL_PROPOSE_MS);
 }
 
 /* After the set-up has restored the backup of an older version, nobody could sign in to finish the
@@ -122,7 +110,8 @@ static void propose_first(struct account_keeper *k)
 
 void account_keeper_tick(struct account_keeper *k)
 {
-    if (!k->has_first || k->is_proposing || !replica_has_majority(k->sources->replica)) {
+    if (!k->has_first || proposal_is_pending(&k->proposal) ||
+        !replica_has_majority(k->sources->replica)) {
         return;
     }
     if (tokens_has_accounts(k->tokens)) {
