@@ -43,9 +43,10 @@ void setup_see_settings(uint64_t version)
 
 bool setup_is_open(void)
 {
-    const int now = stage;
-
-    return now == RUNNING ? node_home_is_unfinished(settings_version) : now == WAITING;
+    if (stage == RUNNING && !node_home_is_unfinished(settings_version)) {
+        stage = DONE;
+    }
+    return stage != DONE;
 }
 
 bool setup_is_busy(void)

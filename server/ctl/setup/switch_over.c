@@ -367,15 +367,13 @@ int switch_over_run(struct switch_over *s)
      * would give out addresses that clients still have from the old server. */
     exit = old_files_have_leases(s->files) ? drain_cluster() : CTL_DONE;
     exit = exit == CTL_DONE ? put_settings(s, version) : exit;
-
-    const bool is_untouched = exit == CTL_REFUSED && version == 0;
-
-    if (exit != CTL_DONE && !is_untouched) {
+    if (exit == CTL_DONE) {
+        exit = old_files_import_leases(s->files, &s->is_whole);
+        if (exit != CTL_DONE) {
+            return exit; /* the nodes stay drained until an attempt succeeds */
+        }
+    } else if (exit != CTL_REFUSED || version != 0) { /* settings may be in force */
         return fail_drained(exit);
-    }
-    exit = exit == CTL_DONE ? old_files_import_leases(s->files, &s->is_whole) : exit;
-    if (exit != CTL_DONE && !is_untouched) {
-        return exit; /* the nodes stay drained until an attempt succeeds */
     }
     if (drain_end() != CTL_DONE) {
         return fail_drained(CTL_UNREACHABLE);
