@@ -173,7 +173,7 @@ static int init_sign_in(struct admin *a, const struct node_config *config)
 {
     int r = sessions_new(&a->sessions);
 
-    r = r == 0 ? oidc_new(&a->oidc, config, a->stop_fd) : r;
+    r = r == 0 ? oidc_new(&a->oidc, config, a->sources.https, a->stop_fd) : r;
     if (r == 0) {
         a->provider_watch = (struct secret_watch){ .changed = on_provider, .data = a };
         store_watch_secrets(a->sources.store, &a->provider_watch);
@@ -185,7 +185,7 @@ static int init_sign_in(struct admin *a, const struct node_config *config)
 static int start_notifier(struct admin *a)
 {
     const struct notifier_config config = {
-        a->sources.config, a->sources.database, a->calls, a->pools, a->stop_fd,
+        a->sources.config, a->sources.https, a->sources.database, a->calls, a->pools, a->stop_fd,
     };
 
     return a->notifier == NULL && a->destinations.list.n > 0 ? notifier_new(&a->notifier, &config)

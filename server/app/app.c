@@ -451,8 +451,8 @@ static int open_host(struct app *a)
     };
 
     config.tls = c->is_plain ? NULL : &tls;
-    a->file->value.https.host_address = host_main_address();
-    config.replica.https = node_https_advertised(c);
+    a->https = node_https_advertised(c, host_main_address());
+    config.replica.https = a->https;
 
     (void)snprintf(
         config.replica.cluster, sizeof config.replica.cluster, "%s", node_text(c->cluster));
@@ -534,6 +534,7 @@ static int open_admin(struct app *a)
 {
     const struct admin_sources sources = {
         .config = &a->file->value,
+        .https = a->https,
         .database = a->database,
         .store = a->store,
         .replica = host_replica(a->host),

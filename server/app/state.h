@@ -76,6 +76,7 @@ struct spare_probe {
 struct app {
     const char *config_path;
     struct node_file *file;
+    struct peer_https https; /* as advertised */
     char database[DATA_PATH_MAX + 16];
     char settings_path[4096]; /* network.yaml beside node.yaml */
     uv_loop_t loop;

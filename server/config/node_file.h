@@ -61,7 +61,6 @@ struct node_https {
     struct bytes certificate, key, tokens;
     struct ip4 service_address;            /* a second address, with the same port; IP4_ANY: none */
     struct ip4 proxies[HTTPS_PROXIES_MAX]; /* whose X-Forwarded-For counts; IP4_ANY: unused */
-    struct ip4 host_address;               /* not from the file: the main one of this host */
 };
 
 struct node_config {

@@ -29,21 +29,21 @@ static const char *peer_address(const struct node_config *c)
     return node_text(c->listen);
 }
 
-struct peer_https node_https_advertised(const struct node_config *c)
+struct peer_https node_https_advertised(const struct node_config *c, struct ip4 host_address)
 {
     static const struct ip4 loopback = { 0x7f000001 };
     struct peer_https https = { .port = 0 };
 
     if (node_https_parse(node_text(c->https.address), &https.address, &https.port) &&
         ip4_is_any(https.address) && peer_address(c)[0] == '[') { /* HTTPS is over IPv4 only */
-        https.address = ip4_is_any(c->https.host_address) ? loopback : c->https.host_address;
+        https.address = ip4_is_any(host_address) ? loopback : host_address;
     }
     return https;
 }
 
-char *node_https_site(const struct node_config *c, char out[NOTIFY_LINK_MAX])
+char *node_https_site(
+    const struct node_config *c, struct peer_https https, char out[NOTIFY_LINK_MAX])
 {
-    const struct peer_https https = node_https_advertised(c);
     char text[IP4_TEXT_MAX];
     const char *host =
         ip4_is_any(https.address) ? peer_address(c) : ip4_format(https.address, text);

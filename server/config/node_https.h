@@ -9,10 +9,12 @@
 /* Like values_parse_endpoint(), but also accepts "0.0.0.0:PORT". */
 bool node_https_parse(const char *text, struct ip4 *ret_address, uint16_t *ret_port);
 
-/* Returns where links lead to. IP4_ANY: the host of the node's peer address. Port 0: no HTTPS. */
-struct peer_https node_https_advertised(const struct node_config *c);
+/* Returns where links lead to. IP4_ANY: the host of the node's peer address. Port 0: no HTTPS.
+ * @host_address is the main one of this host, or IP4_ANY. */
+struct peer_https node_https_advertised(const struct node_config *c, struct ip4 host_address);
 
-/* Writes "https://HOST:PORT" of the node @c, or "" without HTTPS. Returns @out. */
-char *node_https_site(const struct node_config *c, char out[NOTIFY_LINK_MAX]);
+/* Writes "https://HOST:PORT" for the advertised @https, or "" without HTTPS. Returns @out. */
+char *node_https_site(
+    const struct node_config *c, struct peer_https https, char out[NOTIFY_LINK_MAX]);
 
 #endif

@@ -74,14 +74,15 @@ uint64_t node_notify_digest(const struct node_notify *n)
     return sum;
 }
 
-char *node_dashboard_link(const struct node_config *c, char out[NOTIFY_LINK_MAX + 1])
+char *node_dashboard_link(
+    const struct node_config *c, struct peer_https https, char out[NOTIFY_LINK_MAX + 1])
 {
     char site[NOTIFY_LINK_MAX];
 
     if (c->notify.dashboard.n > 0 || c->https.address.n == 0) {
         (void)snprintf(out, NOTIFY_LINK_MAX + 1, "%s", node_text(c->notify.dashboard));
     } else {
-        (void)snprintf(out, NOTIFY_LINK_MAX + 1, "%s/", node_https_site(c, site));
+        (void)snprintf(out, NOTIFY_LINK_MAX + 1, "%s/", node_https_site(c, https, site));
     }
     return out;
 }

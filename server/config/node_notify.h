@@ -1,6 +1,7 @@
 #ifndef CONFIG_NODE_NOTIFY_H
 #define CONFIG_NODE_NOTIFY_H
 
+#include "proto/peer.h"
 #include "server/config/walk.h"
 
 /* The `notify` section of node.yaml: the receivers of notifications, and the heartbeat URL. */
@@ -82,7 +83,8 @@ bool node_heartbeat_read_shared(struct shared_text *text, struct node_receiver *
 
 /* Writes the URL that notifications of the node @c link to: `dashboard`, else the node's own HTTPS
  * address, else "". Returns @out. */
-char *node_dashboard_link(const struct node_config *c, char out[NOTIFY_LINK_MAX + 1]);
+char *node_dashboard_link(
+    const struct node_config *c, struct peer_https https, char out[NOTIFY_LINK_MAX + 1]);
 
 extern const struct schema node_notify_schema;
 

@@ -210,7 +210,10 @@ static WALK_READER(read_sites)
 }
 
 bool node_sign_in_read_shared(
-    struct shared_text *text, const struct node_config *c, struct node_sign_in *ret)
+    struct shared_text *text,
+    const struct node_config *c,
+    struct peer_https https,
+    struct node_sign_in *ret)
 {
     /* clang-format off */
     static const struct field fields[] = {
@@ -232,7 +235,7 @@ bool node_sign_in_read_shared(
         return false;
     }
     if (ret->url.n == 0) {
-        ret->url = bytes_of_text(node_https_site(c, site));
+        ret->url = bytes_of_text(node_https_site(c, https, site));
     }
     return true;
 }

@@ -1,6 +1,7 @@
 #ifndef CONFIG_NODE_SIGN_IN_H
 #define CONFIG_NODE_SIGN_IN_H
 
+#include "proto/peer.h"
 #include "server/config/walk.h"
 
 /* The section `api: sign-in` of node.yaml: sign-in through a provider of OpenID Connect. */
@@ -49,6 +50,9 @@ struct shared_text;
 /* Reads the provider that the cluster keeps (shared_keys.h), as the node @c uses it. Returns false
  * with text->error. */
 bool node_sign_in_read_shared(
-    struct shared_text *text, const struct node_config *c, struct node_sign_in *ret);
+    struct shared_text *text,
+    const struct node_config *c,
+    struct peer_https https,
+    struct node_sign_in *ret);
 
 #endif

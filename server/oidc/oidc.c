@@ -20,6 +20,7 @@ enum { LOG_BURST = 100, LOG_INTERVAL_MS = 1000 };
 
 struct oidc {
     const struct node_config *node;
+    struct peer_https https;
     int stop_fd;
     struct attempt_key key;
 
@@ -34,7 +35,8 @@ struct oidc {
     uint8_t shared[SECRET_PART_MAX]; /* the document of the cluster's provider */
 };
 
-int oidc_new(struct oidc **ret_oidc, const struct node_config *node, int stop_fd)
+int oidc_new(
+    struct oidc **ret_oidc, const struct node_config *node, struct peer_https https, int stop_fd)
 {
     struct oidc *o = calloc(1, sizeof *o);
 
@@ -47,6 +49,7 @@ int oidc_new(struct oidc **ret_oidc, const struct node_config *node, int stop_fd
         return ERR_IO;
     }
     o->node = node;
+    o->https = https;
     o->stop_fd = stop_fd;
     o->log_limit = (struct log_limit){ .burst = LOG_BURST, .interval_ms = LOG_INTERVAL_MS };
     *ret_oidc = o;
@@ -69,6 +72,11 @@ const struct node_config *oidc_node(const struct oidc *o)
 }
 
 /* --- which provider --- */
+
+bool oidc_read_shared(const struct oidc *o, struct shared_text *text, struct node_sign_in *ret)
+{
+    return node_sign_in_read_shared(text, o->node, o->https, ret);
+}
 
 bool oidc_share(struct oidc *o, struct bytes document)
 {
@@ -97,7 +105,7 @@ bool oidc_use_init(struct oidc_use *ret_use, struct oidc *o)
     text.document = arena_copy(text.arena, bytes_of(o->shared, o->n_shared));
     ret_use->n_changes = o->n_changes;
     (void)pthread_mutex_unlock(&o->lock);
-    return text.document.n > 0 ? node_sign_in_read_shared(&text, o->node, &ret_use->config)
+    return text.document.n > 0 ? oidc_read_shared(o, &text, &ret_use->config)
                                : ret_use->config.issuer.n > 0;
 }
 

@@ -21,10 +21,14 @@ enum {
 struct oidc;
 
 /* @node is borrowed. Requests end once @stop_fd is readable. Returns 0, ERR_NOMEM or ERR_IO. */
-int oidc_new(struct oidc **ret_oidc, const struct node_config *node, int stop_fd);
+int oidc_new(
+    struct oidc **ret_oidc, const struct node_config *node, struct peer_https https, int stop_fd);
 struct oidc *oidc_free(struct oidc *o);
 
 const struct node_config *oidc_node(const struct oidc *o);
+
+/* node_sign_in_read_shared() for this node. */
+bool oidc_read_shared(const struct oidc *o, struct shared_text *text, struct node_sign_in *ret);
 
 /* Sets the provider that the cluster keeps; @document is empty if there is none. One in node.yaml
  * overrides it. Returns true if this changes the node's provider. */

@@ -49,7 +49,7 @@ static void serve(unsigned i, struct calls *calls, struct tokens *tokens)
     socklen_t n = sizeof addresses[i];
 
     options.database = database;
-    require(oidc_new(&options.oidc, &no_provider, -1) == 0);
+    require(oidc_new(&options.oidc, &no_provider, (struct peer_https){ .port = 0 }, -1) == 0);
     options.listen_fd_take = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     addresses[i].sun_family = AF_UNIX;
     /* Without a path the kernel chooses an abstract name. */

@@ -28,6 +28,7 @@ struct trials {
 
 struct tested {
     struct node_config config; /* its texts are immutable, and outlive the HTTP threads */
+    struct peer_https https;
     struct destination_list list;
 };
 
@@ -87,7 +88,7 @@ static void test_receivers(const struct tested *tested, int stop_fd, struct tria
         .node = c->node,
         .title = title,
         .text = "Notifications from this node reach you. There is nothing to do.",
-        .link = node_dashboard_link(c, link),
+        .link = node_dashboard_link(c, tested->https, link),
         .n_items = 1,
         .items = &item,
     };
@@ -108,7 +109,7 @@ static bool copy_config(struct call *call, const struct admin_sources *sources)
 {
     struct tested *tested = call->input;
 
-    *tested = (struct tested){ *sources->config, *sources->destinations };
+    *tested = (struct tested){ *sources->config, sources->https, *sources->destinations };
     destination_list_own(&tested->list, &call->arena);
     return false;
 }

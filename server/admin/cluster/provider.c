@@ -72,7 +72,7 @@ static bool read_provider(
     if (!shared_section_read(s, request, answer)) {
         return false;
     }
-    if (!node_sign_in_read_shared(&s->text, oidc_node(request->oidc), ret)) {
+    if (!oidc_read_shared(request->oidc, &s->text, ret)) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, s->text.error, NULL);
         return false;
     }

@@ -28,7 +28,8 @@ struct admin_recovery {
  * only on the loop thread. */
 struct admin_sources {
     const struct node_config *config;
-    const char *database; /* path of the SQLite file */
+    struct peer_https https; /* as advertised */
+    const char *database;    /* path of the SQLite file */
     struct store *store;
     struct replica *replica;
     const struct host *host;

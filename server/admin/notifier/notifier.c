@@ -468,7 +468,7 @@ int notifier_new(struct notifier **ret_notifier, const struct notifier_config *c
         return ERR_NOMEM;
     }
     n->config = *config;
-    (void)node_dashboard_link(config->node, n->link);
+    (void)node_dashboard_link(config->node, config->https, n->link);
     n->done_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (n->done_fd < 0 || pthread_create(&n->thread, NULL, run, n) != 0) {
         if (n->done_fd >= 0) {

@@ -23,6 +23,7 @@ enum {
 /* All are borrowed. */
 struct notifier_config {
     const struct node_config *node;
+    struct peer_https https;
     const char *database;
     struct calls *calls;
     struct pool_rows *pools;

@@ -1,7 +1,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "server/config/node_file.h"
+#include "server/config/node_https.h"
 #include "server/config/url.h"
 #include "support/test.h"
 
@@ -163,7 +163,9 @@ TEST(the_link_leads_to_this_node_unless_one_is_configured)
         char link[NOTIFY_LINK_MAX + 1];
 
         assert_non_null(f);
-        assert_string_equal(node_dashboard_link(&f->value, link), cases[i][1]);
+        assert_string_equal(
+            node_dashboard_link(&f->value, node_https_advertised(&f->value, IP4_ANY), link),
+            cases[i][1]);
     }
 }
 
