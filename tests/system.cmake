@@ -105,13 +105,13 @@ system_test(witness)
 system_test(verdict)
 system_test(two_nodes TIMEOUT 400)
 system_test(unused_addresses)
-# One browser at a time: it takes a core, and goes before the nodes of other tests. So these begin early.
+# Two browsers at a time, in two queues of equal length: each can take a core. So these begin early.
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
   system.dashboard_names system.dashboard_static system.dashboard_reserved system.accounts_browser system.prefix_sources
-  system.screenshot system.receivers system.secrets system.witness system.tokens system.audit system.provider system.backup
-  system.reverse_proxy system.two_nodes system.verdict
-  system.setup_page system.join_page
-  PROPERTIES RESOURCE_LOCK browser COST 800)
+  PROPERTIES RESOURCE_LOCK browser1 COST 800)
+set_tests_properties(system.screenshot system.receivers system.secrets system.witness system.tokens system.audit
+  system.provider system.backup system.reverse_proxy system.two_nodes system.verdict system.setup_page system.join_page
+  PROPERTIES RESOURCE_LOCK browser2 COST 800)
 system_test(find)
 system_test(sockets6)
 system_test(rules6_messages SHORT)
@@ -148,4 +148,4 @@ system_test(mtu)
 # These wait long: begun last, they would run alone at the end.
 set_property(TEST system.disks system.sole system.hearing system.hooks system.power system.rogue PROPERTY COST 700)
 set_property(TEST system.small_disk system.notifications system.rivals system.provider_answers system.peer_cut
-  system.full_disk system.witness_faults PROPERTY COST 750)
+  system.full_disk system.witness_faults system.join system.https system.https.static PROPERTY COST 750)
