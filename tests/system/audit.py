@@ -1,5 +1,4 @@
 """What must be true whenever everything works again, whatever has happened before."""
-import json
 import time
 
 from conftest import rows
@@ -20,7 +19,7 @@ def leader_of(lab):
     """The node that says so of itself, or None."""
     for node in lab.nodes.values():
         if node.is_running() and node.get("/readyz") is not None:
-            if json.loads(node.ctl("status", "--json", check=False) or "{}").get("is_leader"):
+            if node.status().get("is_leader"):
                 return node
     return None
 

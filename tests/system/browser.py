@@ -309,3 +309,8 @@ class Browser:
             text = f.read()
         os.remove(path)
         return text
+
+
+def visit(browser, url):
+    browser.driver.get("about:blank")
+    browser.driver.get(url)

@@ -7,7 +7,7 @@ alert must come before the first row is deleted, and in the end all nodes must h
 often a node has paused at its reserve.
 """
 import argparse
-import json
+import glob
 import os
 import random
 import socket
@@ -44,7 +44,7 @@ def free_bytes(node):
 
 
 def alerts_of(node):
-    return {alert["kind"]: alert for alert in json.loads(node.ctl("status", "--json", check=False) or "{}").get("alerts", [])}
+    return {alert["kind"]: alert for alert in node.status().get("alerts", [])}
 
 
 def history_of(node):
@@ -151,6 +151,32 @@ def pass_through(lab, visitors, n_bytes):
             f"visitors were served, the slowest after {visitors.longest_s:.2f} s. The alert came at row {warned_at[0][1]}. "
             f"{kept} rows are kept in a database of {os.path.getsize(nodes[0].database) / MB:.1f} MB, and at least "
             f"{least[0] / MB:.1f} MB were always free. Pauses at the reserve: {pauses(lab)}.")
+
+
+def assert_ready(*nodes, seconds=3 * PATIENCE_S):
+    for node in nodes:
+        assert wait_for(lambda n=node: n.is_ready() or not n.is_running(), seconds) and node.is_running(), node.log_text()[-3000:]
+
+
+def same_history(lab):
+    return wait_for(lambda: len({history_of(node) for node in lab.nodes.values()}) == 1)
+
+
+def settle(lab, visitors):
+    """Lets the checkpoints catch up, so that the files have their usual sizes."""
+    def is_short():
+        running = [node for node in lab.nodes.values() if node.is_running()]
+        return visitors.visit() and all(os.path.getsize(node.database + "-wal") < 15 * MB for node in running)
+    assert wait_for(is_short, 3 * PATIENCE_S, 0.5)
+
+
+def pass_the_log(lab, visitors):
+    """Visitors come until the running nodes have dropped every entry that they have now."""
+    def first_entry(node):
+        return min(int(os.path.basename(path).split("-")[0]) for path in glob.glob(f"{data_of(node)}/raft/0*") or ["0"])
+    index = lab.nodes[1].sql("select applied_index from cluster")[0][0]
+    visitors.until(lambda: all(first_entry(node) > index for node in lab.nodes.values() if node.is_running()))
+    settle(lab, visitors)
 
 
 def main():

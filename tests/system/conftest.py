@@ -1,11 +1,9 @@
 """What every scenario shares: where the server is, the lab, and the network's settings."""
 import contextlib
-import http.client
-import json
+import logging
 import os
 import shutil
 import signal
-import socket
 import sys
 import tempfile
 
@@ -14,7 +12,8 @@ import pytest
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 sys.path.insert(0, os.path.join(ROOT, "deploy", "lab"))
 
-from lab import PATIENCE_S, Lab, wait_for  # noqa: E402
+import waiting  # noqa: E402
+from lab import PATIENCE_S, Lab, Node, wait_for  # noqa: E402
 
 LEASEHOLD = os.environ.get("LEASEHOLD", os.path.join(ROOT, "build/dev/server/leasehold"))
 
@@ -72,6 +71,10 @@ class NodeLogs:
 
 
 def pytest_configure(config):
+    library = [name[:-3] for name in os.listdir(os.path.dirname(__file__)) if name.endswith(".py")]
+    pytest.register_assert_rewrite(*(name for name in library if name not in sys.modules))
+    waiting.log.setLevel(logging.INFO)
+    waiting.longest_pause_s = 0.25
     logs = NodeLogs()
     Lab.before_close = staticmethod(logs.before_close)
     config.pluginmanager.register(logs)
@@ -102,7 +105,7 @@ def apply_settings(lab, text, by=1):
 
 def applied_index(node):
     """The last entry of the log that the node has applied in memory; 0 when it does not say."""
-    return json.loads(node.ctl("status", "--json", check=False) or "{}").get("applied_index", 0)
+    return node.status().get("applied_index", 0)
 
 
 def equal_rows(lab, seconds=PATIENCE_S):
@@ -129,17 +132,7 @@ def no_crash(lab, killed=()):
             assert word not in node.log_text(), node.log_text()[-3000:]
 
 
-def ask_for_text(node, method, path, body=None, headers=None):
-    """Status, headers and body of one request."""
-    connection = http.client.HTTPConnection("localhost", timeout=PATIENCE_S)
-    connection.sock = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM)
-    connection.sock.settimeout(PATIENCE_S)
-    connection.sock.connect(node.socket)
-    connection.request(method, path, body=body, headers=headers or {})
-    answer = connection.getresponse()
-    text = answer.read()
-    connection.close()
-    return answer.status, answer.headers, text.decode(errors="replace")
+ask_for_text = Node.request
 
 
 def serving(settings, **how):

@@ -345,3 +345,12 @@ def flip(path, rng=random, n=1, first=0, last=None):
             byte = f.read(1)[0]
             f.seek(at)
             f.write(bytes([byte ^ 1 << rng.randrange(8)]))
+
+
+def drop_above(lab, node, size):
+    """Packets to the node. The lab's cables would carry many segments as one packet (GSO), which no real one does."""
+    for sender in lab.nodes.values():
+        lab.ip(sender.namespace, "link", "set", "peer0", "gso_max_segs", "1")
+    lab.run_in(node.namespace, "nft", "add table inet path; flush table inet path; "
+               "add chain inet path in { type filter hook input priority 0; }; "
+               f"add rule inet path in iifname peer0 meta length > {size} drop")

@@ -19,6 +19,7 @@ add address=192.168.1.10 mac-address=02:00:00:00:00:01 server=dhcp1
 {more}/ip dhcp-server network
 add address=192.168.1.0/24 dns-server=192.168.1.1 gateway=192.168.1.1
 """
+DNSMASQ = "port=0\ndhcp-range=192.168.1.210,192.168.1.220,1h\n"
 
 
 def rest_lease(address, mac):

@@ -1,9 +1,17 @@
 """HTTPS for the API of a node, with a token for each role."""
+import contextlib
+import http.client
 import os
+import socket
+import ssl
 import subprocess
+
+from conftest import LEASEHOLD, network, no_crash
+from lab import PATIENCE_S, Inside, Lab
 
 ROLES = ("read", "operate", "admin")
 PORT = 8443
+JSON = {"Content-Type": "application/json"}
 
 
 def make_certificate(address, pem, key):
@@ -25,3 +33,35 @@ def offer(node, address=None):
         check=True, capture_output=True, text=True).stdout.strip() for role in ROLES}
     node.api = (f", https: {{address: {address}:{PORT}, certificate: {node.pem}, key: {node.key},"
                 f" tokens: {node.tokens_file}}}")
+
+
+@contextlib.contextmanager
+def lone_node():
+    """A cluster of one node, with HTTPS and its tokens."""
+    with Lab(LEASEHOLD, nodes=1) as lab:
+        offer(lab.nodes[1])
+        lab.start(network())
+        yield lab.nodes[1]
+        no_crash(lab)
+
+
+def connect(node):
+    with Inside(node.namespace):
+        plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S)
+    connection = http.client.HTTPSConnection(node.address)
+    connection.sock = ssl.create_default_context(cafile=node.pem).wrap_socket(plain, server_hostname=node.address)
+    return connection
+
+
+def ask(node, method, path, token=None, body=None, source="127.0.0.1", headers=None):
+    context = ssl.create_default_context(cafile=node.pem)
+    with Inside(node.namespace):
+        plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S, source_address=(source, 0))
+    connection = http.client.HTTPSConnection(node.address, timeout=10)
+    connection.sock = context.wrap_socket(plain, server_hostname=node.address)
+    given = {"Authorization": f"Bearer {token}"} if token else {}
+    connection.request(method, path, body=body, headers={**given, **(headers or {})})
+    answer = connection.getresponse()
+    text = answer.read().decode(errors="replace")
+    connection.close()
+    return answer.status, answer.headers, text

@@ -274,3 +274,8 @@ class Glewlwyd(Provider):
         for name, groups in people.items():
             self.api("POST", "user/", {"username": name, "password": self.PASSWORD, "scope": ["openid"], "groups": groups,
                                        "enabled": True})
+
+
+def set_provider(node, provider):
+    node.ctl("sign-in", "set", f"issuer={provider.issuer}", f"client-id={CLIENT}", f"secret-file={provider.secret_file}",
+             f"ca={provider.pem}", "roles.operate=night shift,help-desk")

@@ -1,6 +1,4 @@
 """For the tests of named prefixes: a router whose advertisements change, and what a node says of a prefix."""
-import http.client
-import json
 import os
 
 from clients6 import unpacked
@@ -36,15 +34,8 @@ class Radvd:
             self.process.wait()
 
 
-def status(node):
-    try:
-        return json.loads(ask_for_text(node, "GET", "/v1/status")[2])
-    except (OSError, http.client.HTTPException):
-        return {}
-
-
 def named(node, name):
-    return next((p for p in status(node).get("named_prefixes", []) if p["name"] == name), {})
+    return next((p for p in node.status().get("named_prefixes", []) if p["name"] == name), {})
 
 
 def becomes(lab, name, prefix):

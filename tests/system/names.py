@@ -1,6 +1,9 @@
 """What the tests of names share: settings with names, and a client that says what it is called."""
+import collections
+import re
 import socket
 
+from conftest import ask_for_text
 from lab import PATIENCE_S
 from rawclient import ACK, RELEASE, RawClient
 
@@ -85,3 +88,9 @@ class NamedClient(RawClient):
         self.new_transaction()
         self.send(RELEASE, [(54, socket.inet_aton(self.server))], ciaddr=self.address, source=self.address)
         self.address = None
+
+
+def questions_counted(node):
+    text = ask_for_text(node, "GET", "/metrics")[2]
+    found = re.findall(r'^leasehold_dns_questions_total\{answer="(\w+)"\} (\d+)$', text, re.M)
+    return collections.Counter({answer: int(n) for answer, n in found})

@@ -4,6 +4,7 @@ A machine has its own /etc, /run, /var/lib and /var/backups, the addresses of th
 package makes, and in the place of systemd a script that starts the server as the unit does: as its own user with
 three capabilities. What a page's commands leave behind ends with the machine.
 """
+import contextlib
 import json
 import os
 import re
@@ -11,6 +12,7 @@ import subprocess
 
 from conftest import LEASEHOLD, ROOT
 from lab import Lab, wait_for
+from rawclient import ACK, RawClient
 
 PATH = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 DOCS = os.path.join(ROOT, "docs")
@@ -65,6 +67,25 @@ case "$*" in
 "start leasehold-backup") back_up ;;
 *) echo "systemctl: $*: this is not in the script of the test" >&2; exit 1 ;;
 esac
+"""
+DIRECTOR = bytes.fromhex("020000000001")
+ROUTER = """\
+# 2024-05-20 12:00:00 by RouterOS 7.14.3
+/ip pool
+add name=pool1 ranges=192.168.1.100-192.168.1.200
+/ip dhcp-server
+add address-pool=pool1 interface=bridge lease-time=10m name=lan
+/ip dhcp-server lease
+add address=192.168.1.10 mac-address=02:00:00:00:00:01 server=lan comment=director
+/ip dhcp-server network
+add address=192.168.1.0/24 dns-server=192.168.1.1 gateway=192.168.1.1
+"""
+SSH = """#!/bin/sh
+set -e
+[ "$1" != -t ] || shift
+pid=$(sed -n "s/^${{1#root@}} //p" {folder}/addresses)
+shift
+exec nsenter -t "$pid" -m -n -r env PATH="$PATH" sh -c "$*"
 """
 
 
@@ -158,3 +179,39 @@ class Office:
 
     def __exit__(self, *_):
         self.lab.close()
+
+
+def machine(office, number, lan):
+    """A machine with one interface, in the network to serve."""
+    made = Machine(office, f"i{number}", lan=lan)
+    made.write("/usr/local/bin/ssh", SSH.format(folder=office.folder))
+    made.sh("chmod 755 /usr/local/bin/ssh")
+    with open(os.path.join(office.folder, "addresses"), "a") as f:
+        f.write(f"{lan} {made.process.pid}\n")
+    return made
+
+
+def serving(one):
+    """Which nodes serve the network, as this machine knows."""
+    networks = json.loads(one.sh("leasehold status --json 2>/dev/null || echo {}")).get("networks")
+    return sorted(m["node"] for m in networks[0]["nodes"] if m["serving"]) if networks else []
+
+
+def lease(office, name):
+    client = RawClient(office.lab, office.lab.add_client(name, "02:00:00:00:ab:01"))
+    assert client.obtain().type == ACK
+    client.close()
+    return client.address
+
+
+def refused(machine, command):
+    done = subprocess.run(machine.words(command), stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    assert done.returncode != 0, done.stdout
+    return done.stderr
+
+
+def address_of(office, last):
+    """What the client 02:00:00:00:00:LAST gets."""
+    namespace = office.lab.add_client(f"n{office.lab.n_ports}", None)
+    with contextlib.closing(RawClient(office.lab, namespace, mac=bytes([2, 0, 0, 0, 0, last]))) as client:
+        return client.obtain().yiaddr

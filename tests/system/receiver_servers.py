@@ -13,6 +13,9 @@ from aiosmtpd.smtp import SMTP, AuthResult
 from lab import Inside
 
 Request = collections.namedtuple("Request", "method host path headers body")
+TOPIC, TOKEN = "t0pic-Qx81vLm3", "t0ken-Hj52wPz9"
+WEB = "http://127.0.0.1:8080"
+PHONE = {"ntfy": f"{WEB}/{TOPIC}", "token": TOKEN}
 
 
 def make_tls(names, pem, key):

@@ -57,3 +57,11 @@ def dora(lab, client, agent, **how):
     ack = client.receive(PATIENCE_S, (ACK, NAK))
     assert ack and ack.type == ACK
     return offer, ack
+
+
+def discover(lab, client, number):
+    """From a relay that knows the address of one node."""
+    client.new_transaction()
+    client.send(DISCOVER, giaddr=RELAYS[0], source=RELAYS[0], ports=(67, 67),
+                to=lab.nodes[number].address, to_mac=node_mac(lab, number))
+    return client.receive(2.5, (OFFER,))

@@ -16,12 +16,11 @@ import time
 from conftest import ROOT
 import faults
 import stored
-from dhcp6 import IA_ADDRESS, fqdn, ia_na, ia_pd, packed
+from dhcp6 import ADDR_REG_INFORM, IA_ADDRESS, fqdn, ia_na, ia_pd, packed
 from lab import Lab, run, wait_for
 from rawclient import RELEASE, RawClient
 from rawclient6 import Cable, Client6, Relay6
-from test_conflict import offer_of, squat
-from test_registration import ADDR_REG_INFORM
+from squatters import offer_of, squat
 
 ENDS = {"released", "expired", "revoked", "declined", "conflict"}
 MOMENTS = {"rejoin"}  # tables whose rows are gone in a moment
@@ -136,7 +135,7 @@ def operators_come(lab, addresses):
         other.ctl(*shlex.split(line.format(*addresses, folder=lab.folder)))
     subprocess.run([lab.leasehold, "account", "add", "owner", "--role", "admin", "--socket", other.socket],
                    input="correct horse battery\n", text=True, check=True)
-    index = json.loads(other.ctl("status", "--json"))["applied_index"]
+    index = other.status()["applied_index"]
     assert wait_for(lambda: {kind for (kind,) in node.sql("select kind from events")} >= ENDS)
     assert wait_for(lambda: all(n.sql("select applied_index from cluster")[0][0] >= index for n in lab.nodes.values()))
 

@@ -1,8 +1,5 @@
 """What the scenarios of DHCPv6's rules share. They know the server only by its settings, its wire and its views."""
-import json
-
 import pytest
-from conftest import ask_for_text
 from dhcp6 import IA_NA, NO_ADDRS_AVAIL, NO_PREFIX_AVAIL, REPLY, SERVER_ID, SUCCESS
 from lab import wait_for
 from rawclient6 import Cable, Client6, Relay6
@@ -11,7 +8,7 @@ IN_ORDER = "delay-threshold: [{node: 1, value: none}, {node: 2, value: 100s}, {n
 
 
 def applied_index(node):
-    return json.loads(ask_for_text(node, "GET", "/v1/status")[2])["applied_index"]
+    return node.status()["applied_index"]
 
 
 class Site(Cable):

@@ -5,6 +5,8 @@ lets everybody wait, which says nothing of what is measured; the kernel knows fo
 """
 import time
 
+from waiting import wait_by
+
 
 def _waited(task):
     """Seconds that a thread was ready to run and did not: the second number of its schedstat."""
@@ -40,8 +42,4 @@ class Stopwatch:
 
     def sees(self, what, limit):
         """Calls what() until it is true; False when more than @limit seconds have counted before."""
-        while not what():
-            if self.seconds() > limit:
-                return False
-            time.sleep(0.02)
-        return True
+        return bool(wait_by(self.seconds, what, limit))

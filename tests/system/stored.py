@@ -3,6 +3,7 @@
 The wall clocks of the nodes go on from there: leases have not ended meanwhile, nor have certificates expired. Nothing
 of that is said by today's date, in ten years either. The lab has the networks and names that the folders tell of.
 """
+import ctypes
 import glob
 import os
 import sqlite3
@@ -88,3 +89,11 @@ def lost(before, node, but=(), changing=()):
                 now.update(copy.execute("select is_delegation, first_n from pool6"))
             if view not in but:
                 yield from ((view, row) for row in rows if tuple(row[i] for i in kept) not in now)
+
+
+def rows_of(image):
+    """The uncompressed rows of a snapshot: a zstd frame between its header and its checksum."""
+    frame, rows = image[image.index(b"\x28\xb5\x2f\xfd"):-8], ctypes.create_string_buffer(1 << 20)
+    n = ctypes.CDLL("libzstd.so.1").ZSTD_decompress(rows, ctypes.c_size_t(len(rows)), frame, ctypes.c_size_t(len(frame)))
+    assert n > 0
+    return rows.raw[:n]

@@ -4,21 +4,21 @@ import ctypes
 import json
 import pathlib
 import socket
-import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from accounts import OTHER, PASSWORD, account, add, change
 from audit import let_lead
 from conftest import LEASEHOLD, ROOT, equal_rows, network, no_crash
-from https import PORT, ROLES, offer
+from https import JSON, PORT, ROLES, ask, connect, offer
 from lab import PATIENCE_S, Inside, Lab, run, wait_for
-from test_https import CHANGES, ask, routes
-from test_sign_in import JSON, Terminal, connect, follow, offer_of, session, status_of
-from test_tokens import restart, rows_of
+from members import start_again
+from openapi import CHANGES, routes
+from sign_in import follow, offer_of, session, status_of
+from stored import rows_of
+from terminal import Terminal
 from witness import link_cut
-
-PASSWORD, OTHER = " ten grüne bottles ", "nine on the wall"
 
 
 @pytest.fixture(scope="module")
@@ -29,22 +29,6 @@ def lab():
         lab.start(network())
         yield lab
         no_crash(lab)
-
-
-def account(node, *words, typed=""):
-    return subprocess.run([LEASEHOLD, "account", *words, "--socket", node.socket], input=typed, capture_output=True,
-                          encoding="utf-8")
-
-
-def change(node, *words, typed=""):
-    """Returns when all nodes have applied it."""
-    done = account(node, *words, typed=typed)
-    assert done.returncode == 0, done.stderr
-    assert equal_rows(node.lab)
-
-
-def add(node, name, role):
-    change(node, "add", name, "--role", role, typed=f"{PASSWORD}\r\n")
 
 
 def send(node, headers, method, path, **body):
@@ -177,7 +161,7 @@ def test_a_password_works_after_a_restart_without_quorum_but_cannot_be_reset(lab
         done = account(second, "password", "on-call", typed=OTHER)
         assert done.returncode == 4 and "leasehold dashboard" in done.stderr
     finally:
-        restart(first, third)
+        start_again(first, third)
     assert wait_for(second.is_ready)
 
 

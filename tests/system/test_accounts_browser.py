@@ -1,13 +1,12 @@
 """Passwords in Chromium: managing accounts, and the way from a notification to the state of a cluster without quorum."""
 import pytest
-from browser import Browser
+from accounts import OTHER, PASSWORD, add
+from browser import Browser, visit
 from conftest import equal_rows
 from lab import wait_for
+from notified import ONE_RECEIVER, cluster_with
 from rawclient import RawClient
 from selenium.webdriver.common.keys import Keys
-from test_accounts import OTHER, PASSWORD, add
-from test_notifications import ONE_RECEIVER, cluster_with
-from test_sign_in import visit
 
 
 @pytest.fixture(scope="module")

@@ -2,8 +2,6 @@
 
 The forms are what `ip address` shows after each tool, by its documentation.
 """
-import json
-
 import pytest
 from conftest import serving
 from lab import PATIENCE_S, wait_for
@@ -81,7 +79,7 @@ def configure(lab, node, addresses):
     held = {address.split("/")[0].split()[0] for address in addresses}
 
     def is_seen():
-        network = json.loads(node.ctl("status", "--json"))["networks"][0]
+        network = node.status()["networks"][0]
         return network["open"] and network["address"] in held and network["address"].startswith("192.168.77.")
     assert wait_for(is_seen)
     return held
@@ -89,7 +87,7 @@ def configure(lab, node, addresses):
 
 def heard(node, kind):
     """How many messages of this kind the node has judged."""
-    return sum(m["count"] for m in json.loads(node.ctl("status", "--json"))["messages"] if m["kind"] == kind)
+    return sum(m["count"] for m in node.status()["messages"] if m["kind"] == kind)
 
 
 def renew(lab, client, node, to):

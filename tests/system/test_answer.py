@@ -30,7 +30,7 @@ def mac_of(lab, node):
 
 def reasons(node):
     """How often each kind of message came to each reason."""
-    said = json.loads(node.ctl("status", "--json"))["messages"]
+    said = node.status()["messages"]
     return {(m["kind"], m["reason"]): m["count"] for m in said}
 
 

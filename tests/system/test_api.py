@@ -1,36 +1,19 @@
 """The HTTP API and the command line: what they answer, and what they refuse."""
 import concurrent.futures
-import fcntl
 import json
 import os
-import pty
 import re
 import socket
 import stat
-import struct
 import subprocess
-import termios
 
 import pytest
+from api_socket import ask, sql
+from commands import leasehold
 from conftest import LEASEHOLD, apply_settings, ask_for_text, network, rows
 from lab import wait_for
 from rawclient import RawClient
-
-
-def ask(node, *words, **more):
-    """Status, headers and JSON of one request."""
-    status, headers, text = ask_for_text(node, *words, **more)
-    return status, headers, json.loads(text)
-
-
-def sql(node, statement, **more):
-    return ask(node, "POST", "/v1/sql", json.dumps({"sql": statement, **more}))
-
-
-def ctl(*words, socket_path=None):
-    where = ["--socket", socket_path] if socket_path else []
-    return subprocess.run([LEASEHOLD, *words, *where], stdin=subprocess.DEVNULL,
-                          capture_output=True, text=True)
+from terminal import on_a_terminal
 
 
 def version(node):
@@ -53,7 +36,7 @@ def test_who_connects_and_says_nothing_keeps_nobody_out(cluster):
             s.sendall(b"GET /healthz HTTP/1.1\r\nHost: node\r\n\r\n")
             assert s.recv(4096).startswith(b"HTTP/1.1 200"), i
         idle.append(s)
-    assert ctl("status", "--check", socket_path=node.socket).stdout.startswith("OK")
+    assert leasehold("status", "--check", socket_path=node.socket).stdout.startswith("OK")
     for s in idle:
         s.close()
 
@@ -180,7 +163,7 @@ def test_what_an_answer_holds_and_a_question_sorts_has_a_limit(cluster):
             " select i, printf('%.*c', {}, 'x') as text from n")
     status, _, body = sql(node, many.format(1000000))
     assert status == 200 and body["truncated"] and len(body["rows"]) == 16
-    told = ctl("sql", many.format(1000000), "--limit", "100", socket_path=node.socket)
+    told = leasehold("sql", many.format(1000000), "--limit", "100", socket_path=node.socket)
     assert told.returncode == 0 and "only 16 rows fit into an answer" in told.stderr
     status, _, body = sql(node, many.format(20000) + " order by text, i")
     assert status == 413 and "more than 64 MB of memory" in body["detail"]
@@ -188,7 +171,7 @@ def test_what_an_answer_holds_and_a_question_sorts_has_a_limit(cluster):
 
 
 def test_a_column_cannot_be_named_so_that_it_moves_the_cursor(cluster):
-    shown = ctl("sql", "select 1 as \"\x1b[1m\"", socket_path=cluster.nodes[2].socket)
+    shown = leasehold("sql", "select 1 as \"\x1b[1m\"", socket_path=cluster.nodes[2].socket)
     assert shown.returncode == 0 and "\x1b" not in shown.stdout
 
 
@@ -215,8 +198,7 @@ def test_leases_are_filtered_and_come_in_pages(cluster):
     for bad in ("limit=0", "limit=10001", "state=lost", "address=1.2.3", "after=7",
                 "foo=1", "state=bound&state=released"):
         assert ask(node, "GET", f"/v1/leases?{bad}")[0] == 400, bad
-    listed = ctl("lease", "list", "--json", "--where", "hw-address=02:00:00:00:03:11",
-                 socket_path=node.socket)
+    listed = leasehold("lease", "list", "--json", "--where", "hw-address=02:00:00:00:03:11", socket_path=node.socket)
     assert [lease["hw_address"] for lease in json.loads(listed.stdout)] == ["02:00:00:00:03:11"]
     for client in clients:
         client.close()
@@ -251,40 +233,23 @@ def test_the_command_line_says_every_mistake_and_its_exit_code(cluster, tmp_path
     good = tmp_path / "good.yaml"
     good.write_text(network(lease="20m"))
     for words in (("check", str(bad)), ("apply", str(bad))):
-        told = ctl("settings", *words, socket_path=node.socket if words[0] == "apply" else None)
+        told = leasehold("settings", *words, socket_path=node.socket if words[0] == "apply" else None)
         assert told.returncode == 1 and f"{bad}:6:" in told.stderr and "five" in told.stderr
-    assert ctl("settings", "check", str(good)).returncode == 0
-    assert ctl("settings", "apply", str(good), socket_path=node.socket).returncode == 0
-    assert ctl("settings", "show", socket_path=node.socket).stdout == good.read_text()
-    assert ctl("settings", "chekc", "x").returncode == 2
-    assert "settings check" in ctl("settings", "chekc", "x").stderr
-    assert "there is: lease list" in ctl("lease").stderr
-    assert ctl("status", "--nonsense").returncode == 2
-    assert ctl("status", socket_path=str(tmp_path / "none.sock")).returncode == 3
-    assert ctl("settings", "check", str(tmp_path / "none.yaml")).returncode == 1
-
-
-def on_a_terminal(columns, *words):
-    """What a command prints on a terminal of so many columns."""
-    ours, its = pty.openpty()
-    fcntl.ioctl(its, termios.TIOCSWINSZ, struct.pack("HHHH", 24, columns, 0, 0))
-    done = subprocess.Popen([LEASEHOLD, *words], stdin=its, stdout=its, stderr=its)
-    os.close(its)
-    text = b""
-    try:
-        while piece := os.read(ours, 4096):
-            text += piece
-    except OSError:  # the other end is closed
-        pass
-    os.close(ours)
-    assert done.wait(10) == 0
-    return text.decode()
+    assert leasehold("settings", "check", str(good)).returncode == 0
+    assert leasehold("settings", "apply", str(good), socket_path=node.socket).returncode == 0
+    assert leasehold("settings", "show", socket_path=node.socket).stdout == good.read_text()
+    assert leasehold("settings", "chekc", "x").returncode == 2
+    assert "settings check" in leasehold("settings", "chekc", "x").stderr
+    assert "there is: lease list" in leasehold("lease").stderr
+    assert leasehold("status", "--nonsense").returncode == 2
+    assert leasehold("status", socket_path=str(tmp_path / "none.sock")).returncode == 3
+    assert leasehold("settings", "check", str(tmp_path / "none.yaml")).returncode == 1
 
 
 def test_the_screen_fits_the_terminal_and_a_pipe_has_no_colour(cluster):
     node = cluster.nodes[1]
     for words in (["status"], ["lease", "list"], ["sql", "select * from leases"]):
-        plain = ctl(*words, socket_path=node.socket).stdout
+        plain = leasehold(*words, socket_path=node.socket).stdout
         assert "\x1b" not in plain and plain
     for words in (["status"], ["lease", "list"]):
         shown = on_a_terminal(80, *words, "--socket", node.socket)
@@ -310,7 +275,7 @@ def test_idle_connections_do_not_keep_others_out_for_long(cluster):
     assert len(os.listdir(f"/proc/{pid}/fd")) < before + 300
     for s in idle:
         s.close()
-    assert wait_for(lambda: ctl("status", socket_path=node.socket).returncode == 0, 20)
+    assert wait_for(lambda: leasehold("status", socket_path=node.socket).returncode == 0, 20)
     assert wait_for(lambda: len(os.listdir(f"/proc/{pid}/fd")) <= before + 2, 20)
 
 
@@ -322,7 +287,7 @@ def test_without_a_majority_settings_are_refused_with_exit_code_four(cluster, tm
         assert cluster.nodes[number].stop() == 0
     assert wait_for(lambda: ask(node, "GET", "/readyz")[0] == 503)
     assert ask(node, "GET", "/healthz")[0] == 200
-    assert ctl("settings", "apply", str(file), socket_path=node.socket).returncode == 4
+    assert leasehold("settings", "apply", str(file), socket_path=node.socket).returncode == 4
     assert not os.path.exists(cluster.nodes[2].socket)
     for number in (2, 3):
         cluster.nodes[number].start()

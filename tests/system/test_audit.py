@@ -6,10 +6,9 @@ import shlex
 import pytest
 from browser import MARKUP, Browser
 from conftest import LEASEHOLD, equal_rows, network, no_crash
-from https import offer
+from https import ask, offer
 from lab import Lab, wait_for
 from rawclient import RawClient
-from test_https import ask
 
 MAC, PRESS = "02:00:00:00:00:01", "02:00:00:00:00:20"
 SETTINGS = network() + "names: {zone: lab.example}\n"
@@ -74,7 +73,7 @@ def lab():
             for i in range(3)]))
         node, lab.told = lab.nodes[2], []
         for line, kind, sentence in CHANGES:
-            places["follower"] = 2 if json.loads(node.ctl("status", "--json"))["leader"] != 2 else 1
+            places["follower"] = 2 if node.status()["leader"] != 2 else 1
             node.ctl(*shlex.split(line.format(**places)))
             lab.told.append((kind, "root " + sentence.format(**places)))
         yield lab

@@ -7,6 +7,7 @@ import os
 import subprocess
 
 import pytest
+from api_socket import get
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
 from lab import Lab, wait_for
 from rawclient import ACK, RawClient
@@ -36,10 +37,6 @@ def lab():
         made.guest = made.add_client("guest", "02:00:00:00:bb:01", "guests")
         yield made
         no_crash(made)
-
-
-def get(node, path):
-    return json.loads(ask_for_text(node, "GET", path)[2])
 
 
 def has_links(node, **wanted):

@@ -10,10 +10,9 @@ from browser import Browser
 from conftest import LEASEHOLD, ROOT, network, no_crash
 from https import offer
 from lab import Lab, wait_for
-from office import Office, Page, printed
+from office import Office, Page, machine, printed
 from rawclient import ACK, RawClient
-from test_init import machine
-from test_sign_in import Terminal
+from terminal import Terminal
 
 TIMER = "systemctl enable --now leasehold-backup.timer"
 
@@ -41,7 +40,7 @@ def rotate(node, folder, *words, status=0):
 
 
 def failures(node):
-    return [a["text"] for a in json.loads(node.ctl("status", "--json"))["alerts"] if a["id"] == "backup-failed"]
+    return [a["text"] for a in node.status()["alerts"] if a["id"] == "backup-failed"]
 
 
 def test_an_admin_downloads_a_backup_that_can_be_restored(lab, browser, tmp_path):

@@ -1,6 +1,4 @@
 """A network that refuses every new client has an alert, also while its pools have free addresses."""
-import json
-
 import pytest
 from conftest import apply_settings, serving
 from dhcp6 import SOLICIT, ia_na, ia_pd
@@ -27,7 +25,7 @@ def cable(lab):
 def expect(lab, *wanted):
     """Waits for exactly these alerts, each as severity and kind. Returns their texts."""
     def alerts():
-        return json.loads(lab.nodes[1].ctl("status", "--json", check=False))["alerts"]
+        return lab.nodes[1].status()["alerts"]
     assert wait_for(lambda: tuple(f"{a['severity']} {a['kind']}" for a in alerts()) == wanted), alerts()
     return " ".join(a["text"] for a in alerts())
 
@@ -84,7 +82,7 @@ def test_ipv4_addresses_for_classes_blocked_ones_and_those_of_nodes_are_no_room(
     assert wait_for(lambda: "event=pool-exhausted" in lab.nodes[1].log_text())
     lab.nodes[1].ctl("block", "remove", "--address", left)
     expect(lab)
-    own, = [n["address"] for n in json.loads(lab.nodes[1].ctl("status", "--json"))["networks"]]
+    own, = [n["address"] for n in lab.nodes[1].status()["networks"]]
     apply_settings(lab, settings(f"[{{range: {own}-{own}}}]"))
     expect(lab, "critical pool-full")
 

@@ -1,5 +1,4 @@
 """The day the certificates end: nodes that know each other's keys go on, and say so wherever one looks."""
-import json
 import os
 import signal
 import ssl
@@ -41,7 +40,7 @@ def serve_newcomer(lab, name):
 
 
 def alerts(node):
-    return {a["text"]: a["severity"] for a in json.loads(node.ctl("status", "--json"))["alerts"]}
+    return {a["text"]: a["severity"] for a in node.status()["alerts"]}
 
 
 def is_alarmed(node):

@@ -1,15 +1,12 @@
 """An address that somebody uses without a lease is offered to nobody, on no node."""
-import json
-import socket
 import time
 
 from conftest import equal_rows, network, no_crash
-from lab import PATIENCE_S, wait_for
-from rawclient import ACK, DISCOVER, OFFER, RawClient
-from stopwatch import Stopwatch
+from lab import wait_for
+from rawclient import ACK, OFFER, RawClient
+from squatters import offer_of, offered, squat
 
 SQUATTED = "192.168.77.150"
-offered = set()
 
 
 def state_of(node, address):
@@ -17,25 +14,8 @@ def state_of(node, address):
     return found[0] if found else None
 
 
-def squat(cluster, name, mac, address):
-    """A host of the LAN that has given itself an address; its kernel answers ARP and echo."""
-    namespace = cluster.add_client(name, mac)
-    cluster.ip(namespace, "address", "add", f"{address}/24", "dev", "eth0")
-    return namespace
-
-
 def counters(node):
-    return json.loads(node.ctl("status", "--json"))["counters"]
-
-
-def offer_of(lab, client, wanted):
-    """What a DISCOVER with option 50 is offered, and after how long."""
-    client.new_transaction()
-    watch = Stopwatch(lab)
-    client.send(DISCOVER, [(50, socket.inet_aton(wanted))])
-    offer = client.receive(PATIENCE_S, (OFFER,))
-    offered.add(offer and offer.yiaddr)
-    return offer, watch.seconds()
+    return node.status()["counters"]
 
 
 def untouched(first):

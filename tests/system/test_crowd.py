@@ -2,7 +2,6 @@
 import argparse
 import collections
 import concurrent.futures
-import json
 import os
 import pathlib
 import signal
@@ -53,7 +52,7 @@ def test_a_sender_thread_sends_the_replies_to_all_who_waited_and_they_are_counte
         node = server.lab.nodes[1]
 
         def count(what):
-            return json.loads(node.ctl("status", "--json"))["counters"][what]
+            return node.status()["counters"][what]
 
         crowd = beside.submit(server.load, RATE, 2 * SECONDS, timers=True)
         assert wait_for(lambda: count("datagrams_sent") > 0, 20)

@@ -7,12 +7,13 @@ import os
 import re
 
 import pytest
+from api_socket import get
 from browser import MARKUP, Browser, Keys
 from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, network, no_crash
 from https import offer
 from lab import Lab, wait_for
 from rawclient import DISCOVER, OFFER, REQUEST, RawClient
-from test_api import on_a_terminal
+from terminal import on_a_terminal
 
 FILES = sorted(glob.glob(os.path.join(ROOT, "server/dashboard/*")))
 SERVER, CARD = "192.168.77.66", "00:22:72:00:66:66"
@@ -55,10 +56,6 @@ def machine(lab, mac, name):
     made = RawClient(lab, lab.desk, mac=bytes.fromhex(mac.replace(":", "")))
     made.extra = [(12, name.encode()), (60, MARKUP.encode())]
     return made
-
-
-def get(node, path):
-    return json.loads(ask_for_text(node, "GET", path)[2])
 
 
 def kinds(node):

@@ -10,7 +10,7 @@ from dns_servers import Bind, Dnsmasq, add_host, dig, empty_zone
 from https import offer
 from lab import Lab, wait_for
 from names import NamedClient
-from test_openapi import check
+from openapi import check
 
 ZONE, RESOLVER, PRIMARY = "office.internal", "192.168.77.53", "192.168.77.54"
 LAPTOP = "02:00:00:00:53:01"

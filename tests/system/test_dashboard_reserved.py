@@ -3,14 +3,14 @@ import os
 
 import pytest
 from browser import MARKUP, Browser, Keys
+from commands import refusal
 from conftest import LEASEHOLD, no_crash
 from dhcp6 import fqdn, ia_na
 from dns_servers import dig
 from https import offer
 from lab import Lab, wait_for
 from rawclient6 import Cable, Client6
-from test_dashboard_static import PRINTER, added, ask, choose, obtain4, obtain6, octets
-from test_nodes import refusal
+from reservation_page import PRINTER, added, ask, choose, obtain4, obtain6, octets
 
 SETTINGS = """\
 names: {zone: lan.internal, records: {switch: 192.168.77.10, core: switch}}

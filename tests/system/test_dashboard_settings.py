@@ -264,7 +264,7 @@ def test_a_full_pool_grows_from_the_machine_that_waits_and_a_smaller_one_shows_w
         client.extra = [(12, f"desk-{n}".encode())]
     addresses = [client.obtain().yiaddr for client in served]
     late.new_transaction()
-    assert wait_for(lambda: late.send(DISCOVER) or json.loads(node.ctl("status", "--json"))["refused"], interval=0.2)
+    assert wait_for(lambda: late.send(DISCOVER) or node.status()["refused"], interval=0.2)
     browser.go("machine/02:00:00:00:01:03")
     browser.press("Add addresses")
     browser.until(lambda: browser.focus() == "Review and apply")

@@ -1,19 +1,14 @@
 """In a real browser, by the keyboard: the IPv6 tab of a network, "Make static" for both families, and the import of
 reservations from a CSV file."""
-import json
-import os
-
 import pytest
 from browser import MARKUP, Browser, Keys
-from conftest import LEASEHOLD, ask_for_text, no_crash
+from conftest import LEASEHOLD, no_crash
 from dhcp6 import fqdn, ia_na, ia_pd
 from https import offer
 from lab import Lab
-from rawclient import ACK, RawClient
 from rawclient6 import Cable, Client6
-from test_openapi import check
+from reservation_page import DESK, NAS, PRINTER, added, ask, choose, obtain4, obtain6, octets
 
-NAS, DESK, PRINTER = "02:00:00:00:60:01", "02:00:00:00:60:02", "02:00:00:00:60:03"
 SETTINGS = f"""\
 networks:
   - name: lan
@@ -31,23 +26,6 @@ networks:
       subnets: [{{subnet: "2001:db8:9::/64", range: "::7-::3ee"}}]
       delegation: [{{prefix: "2001:db9::/32", length: 56}}]
 """
-
-
-def octets(mac):
-    return bytes.fromhex(mac.replace(":", ""))
-
-
-def obtain4(lab, mac, name, more=()):
-    client = RawClient(lab, lab.desk, mac=octets(mac))
-    client.extra = [(12, name.encode()), *more]
-    assert client.obtain().type == ACK
-    client.close()
-    return client.address
-
-
-def obtain6(client, *wanted):
-    reply = client.obtain(*wanted)
-    return [*sorted(reply.addresses), *reply.prefixes]
 
 
 @pytest.fixture(scope="module")
@@ -81,18 +59,6 @@ def browser(lab):
 def page(browser):
     yield browser
     assert not browser.complaints()
-
-
-def ask(lab, path, method="GET", body=None):
-    code, headers, text = ask_for_text(lab.node, method, f"/v1/{path}", body and json.dumps(body))
-    assert code == 200, text
-    check(method, f"/v1/{path}", code, headers, text)
-    return json.loads(text)
-
-
-def added(lab):
-    """The reservations that are not in the settings."""
-    return [r for r in ask(lab, "reservations")["reservations"] if r["origin"] == "command"]
 
 
 def reserved(lab):
@@ -276,14 +242,6 @@ def test_during_an_upgrade_the_leases_are_reserved_one_by_one(lab, page):
 
 
 # --- the import
-
-def choose(lab, page, data, charset=""):
-    path = os.path.join(lab.folder, "list\u2116.csv")
-    with open(path, "wb") as f:
-        f.write(data)
-    page.press("Import reservations")
-    page.field("CSV file").send_keys(path)  # the system's file chooser is no part of the page
-    page.type("Character set, if it is not Unicode", charset + Keys.ENTER)
 
 
 def test_a_spreadsheet_is_reviewed_imported_and_undone(lab, page):

@@ -9,7 +9,7 @@ import pytest
 from conftest import equal_rows, network, no_crash
 from debian import RELEASES, install_on
 from lab import Lab, wait_for
-from test_nodes import check, load_on
+from load import check, load_on
 
 OWN = platform.freedesktop_os_release().get("VERSION_CODENAME")
 FIRST = OWN if OWN in RELEASES else RELEASES[-1]  # a package needs the libraries of its release, or newer ones

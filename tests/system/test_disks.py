@@ -1,5 +1,4 @@
 """A disk that neither finishes a write nor reports an error, or takes long for each: others lead and answer, and say so."""
-import json
 import time
 
 import faults
@@ -51,10 +50,6 @@ def serve_newcomer(lab):
     return took
 
 
-def status(node):
-    return json.loads(node.ctl("status", "--json"))
-
-
 def told(node, kind):
     return node.sql(f"select fields from events where kind = '{kind}'")
 
@@ -71,7 +66,7 @@ def test_the_others_lead_and_answer_while_a_disk_hangs(lab, leads):
     assert known.rebind().type == ACK
     assert wait_for(lambda: len(told(well, "disk-hangs")) == 1)
     assert "peer=1" in told(well, "disk-hangs")[0][0]
-    assert status(well)["leader"] != 1
+    assert well.status()["leader"] != 1
     assert "the disk of node 1 neither finishes a write nor reports an error" in well.ctl("status")
     assert "the disk of node 1 neither finishes a write nor reports an error" in ill.ctl("status")
     assert ill.get("/readyz") == 503 and not ill.counts_all()
@@ -95,7 +90,7 @@ def test_a_node_whose_disk_hangs_keeps_the_clients_that_no_other_can_serve(lab, 
     let_lead(lab, lab.nodes[leads])
     faults.set_disk(ill, faults.HANGS_FLUSH)
     assert serve_newcomer(lab) < 2 * LIMIT_S
-    assert wait_for(lambda: status(second)["members"][0]["stalled"])
+    second.wait_until(lambda status: status["members"][0]["stalled"])
     assert serve_newcomer(lab) < LIMIT_S
     before = second.sql(f"select renewed_at_ms from leases where address = '{known.address}'")
     for _ in range(2):
@@ -103,7 +98,7 @@ def test_a_node_whose_disk_hangs_keeps_the_clients_that_no_other_can_serve(lab, 
     assert wait_for(lambda: second.sql(f"select renewed_at_ms from leases where address = '{known.address}'") > before)
 
     lab.ip(lab.switch, "link", "set", second.ports["lan"], "up")
-    assert wait_for(lambda: [n["node"] for n in status(second)["networks"][0]["nodes"] if n["serving"]] == [2])
+    second.wait_until(lambda status: [n["node"] for n in status["networks"][0]["nodes"] if n["serving"]] == [2])
     assert wait_for(lambda: (ack := known.rebind()) and ack.server_id == second.address)  # node 1 learns it a moment later
     faults.set_disk(ill, 0)
     assert wait_for(ill.is_ready)
@@ -137,14 +132,14 @@ def test_a_disk_that_is_slow_for_ever_hands_over_and_does_not_get_the_leadership
         return serve_newcomer(lab) and leader_of(lab) not in (slow, None)
     assert wait_for(another_leads)
     assert "a write to the disk of node 1 takes" in lab.nodes[2].ctl("status")
-    term, end = status(slow)["term"], time.monotonic() + PREFERRED_S + 2
+    term, end = slow.status()["term"], time.monotonic() + PREFERRED_S + 2
     client = newcomer(lab)
     assert client.obtain().type == ACK
     while time.monotonic() < end:
         assert client.rebind().type == ACK
         assert leader_of(lab) != slow
     client.close()
-    assert status(slow)["term"] == term and not told(slow, "disk-hangs")
+    assert slow.status()["term"] == term and not told(slow, "disk-hangs")
 
 
 def test_the_others_take_over_when_the_loop_waits_for_the_file_of_the_database():

@@ -4,7 +4,6 @@ import concurrent.futures
 import glob
 import ipaddress
 import itertools
-import json
 import os
 import re
 import signal
@@ -13,12 +12,12 @@ import time
 
 import pytest
 
-from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, serving
+from conftest import LEASEHOLD, apply_settings, no_crash, serving
 
 from asker import AAAA, NOERROR, NXDOMAIN, PTR, Asker, ask, connect, framed, question, read, receive_framed
 from dns_servers import Bind, Dnsmasq, Unbound, add_host, dig
 from lab import Inside, Lab, wait_for
-from names import ZONE, NamedClient, labels, network_with_names
+from names import ZONE, NamedClient, labels, network_with_names, questions_counted
 from wire import Quality, Wire
 
 HOST, OTHER, RESOLVER, STRANGER = "192.168.77.60", "192.168.77.61", "192.168.77.62", "203.0.113.7"
@@ -33,18 +32,8 @@ cluster = serving(SETTINGS)
 unused_records = itertools.count()
 
 
-def counts(node):
-    text = ask_for_text(node, "GET", "/metrics")[2]
-    found = re.findall(r'^leasehold_dns_questions_total\{answer="(\w+)"\} (\d+)$', text, re.M)
-    return collections.Counter({answer: int(n) for answer, n in found})
-
-
-def status(node):
-    return json.loads(node.ctl("status", "--json", check=False))
-
-
 def alerts(node):
-    return {alert["id"]: alert["text"] for alert in status(node)["alerts"]}
+    return {alert["id"]: alert["text"] for alert in node.status()["alerts"]}
 
 
 def listening(node):
@@ -116,7 +105,7 @@ def test_a_name_is_there_with_the_ack_and_ends_with_the_lease(cluster, host, cli
 
 
 def test_a_node_that_hears_of_a_lease_after_its_client_does_not_deny_the_name(cluster, host, clients):
-    slow = next(node for node in cluster.nodes.values() if node.number != status(node)["leader"])
+    slow = next(node for node in cluster.nodes.values() if node.number != node.status()["leader"])
 
     with Wire(cluster, slow.ports["peers"], "peers", Quality(), Quality(delay=(0.04, 0.04))), \
             Asker(host, slow.address) as asker:
@@ -148,9 +137,9 @@ def ask_new_names(host, server, n):
 @pytest.mark.parametrize("fault", ["killed", "silent"])
 def test_no_question_is_lost_with_a_node(cluster, host, forwarders, fault):
     """It is the node that dnsmasq prefers; the other two forwarders go round."""
-    before = {node: counts(node) for node in cluster.nodes.values()}
+    before = {node: questions_counted(node) for node in cluster.nodes.values()}
     ask_new_names(host, forwarders["dnsmasq"], 10)
-    victim = max(before, key=lambda node: (counts(node) - before[node])["NOERROR"])
+    victim = max(before, key=lambda node: (questions_counted(node) - before[node])["NOERROR"])
 
     victim.kill() if fault == "killed" else victim.signal(signal.SIGSTOP)
     try:
@@ -163,12 +152,12 @@ def test_no_question_is_lost_with_a_node(cluster, host, forwarders, fault):
 
 def test_a_stranger_gets_nothing(cluster, host):
     node = cluster.nodes[1]
-    before = counts(node)
+    before = questions_counted(node)
 
     with Asker(host, node.address, source=STRANGER) as stranger, connect(host, node.address, STRANGER) as connection:
         stranger.socket.send(question(PRINTER))
         assert receive_framed(connection) == b""
-        assert wait_for(lambda: (counts(node) - before)["STRANGER"] == 2)
+        assert wait_for(lambda: (questions_counted(node) - before)["STRANGER"] == 2)
         assert ask(host, node.address, PRINTER) == PRINTER_FOUND
         with pytest.raises(BlockingIOError):
             stranger.socket.recv(512, socket.MSG_DONTWAIT)
@@ -176,26 +165,26 @@ def test_a_stranger_gets_nothing(cluster, host):
 
 def test_an_answer_and_a_service_that_answers_anything_get_no_answer(cluster, host):
     node = cluster.nodes[1]
-    before = counts(node)
+    before = questions_counted(node)
 
     with Inside(host), socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as chargen, Asker(host, node.address) as asker:
         chargen.bind((HOST, 19))
         chargen.sendto(question(PRINTER), (node.address, 53))
         asker.socket.send(question(PRINTER))
         asker.socket.send(asker.socket.recv(512))
-        assert wait_for(lambda: (counts(node) - before)["IGNORED"] == 2)
+        assert wait_for(lambda: (questions_counted(node) - before)["IGNORED"] == 2)
 
 
 def test_a_flood_is_limited_and_a_resolver_of_the_settings_is_not(cluster, host):
     node = cluster.nodes[1]
 
     def flood(source):
-        before, began = counts(node), time.monotonic()
+        before, began = questions_counted(node), time.monotonic()
         with Asker(host, node.address, source=source) as asker:
             for _ in range(1500):
                 asker.socket.send(question(PRINTER))
-            assert wait_for(lambda: (counts(node) - before).total() >= 1500)
-        return counts(node) - before, time.monotonic() - began
+            assert wait_for(lambda: (questions_counted(node) - before).total() >= 1500)
+        return questions_counted(node) - before, time.monotonic() - began
 
     assert flood(RESOLVER)[0] == {"NOERROR": 1500}
     counted, seconds = flood(OTHER)
@@ -235,7 +224,7 @@ def test_a_node_without_a_majority_answers_also_after_its_restart(cluster, host)
 
     for node in others:
         node.kill()
-    assert wait_for(lambda: not status(last)["majority"] and not status(last)["caught_up"])
+    last.wait_until(lambda status: not status["majority"] and not status["caught_up"])
     assert ask(host, last.address, PRINTER) == PRINTER_FOUND
     assert ask(host, last.address, f"nobody.{ZONE}").code == NXDOMAIN
     last.kill()
@@ -284,5 +273,5 @@ def test_the_sockets_follow_other_programs_the_links_the_settings_and_listen():
         assert wait_for(lambda: listening(node) == ["0.0.0.0:5353", "192.168.77.8:53", "[::1]:53"])
         assert ask(host, "192.168.77.8", PRINTER, port=5353) == ask(node.namespace, "::1", PRINTER) == PRINTER_FOUND
         restart("none")
-        assert wait_for(node.counts_all) and not listening(node) and not counts(node)
+        assert wait_for(node.counts_all) and not listening(node) and not questions_counted(node)
         no_crash(lab)

@@ -5,12 +5,12 @@ import re
 
 import pytest
 from conftest import ROOT
+from joining import status
 from lab import wait_for
-from office import Machine, Office, Page
+from office import DIRECTOR, ROUTER, Machine, Office, Page
 from rawclient import ACK, RawClient
 
 NODES = (1, 2, 3)
-DIRECTOR = bytes.fromhex("020000000001")
 ALONE = """\
 node: 1
 data: /run/alone
@@ -26,17 +26,6 @@ LEASES = """\
 address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,state,user_context
 192.168.1.120,02:00:00:00:00:78,,3600,4000000000,1,0,0,plotter,0,
 """
-ROUTER = """\
-# 2024-05-20 12:00:00 by RouterOS 7.14.3
-/ip pool
-add name=pool1 ranges=192.168.1.100-192.168.1.200
-/ip dhcp-server
-add address-pool=pool1 interface=bridge lease-time=10m name=lan
-/ip dhcp-server lease
-add address=192.168.1.10 mac-address=02:00:00:00:00:01 server=lan comment=director
-/ip dhcp-server network
-add address=192.168.1.0/24 dns-server=192.168.1.1 gateway=192.168.1.1
-"""
 
 
 def of_node(text, number):
@@ -45,13 +34,9 @@ def of_node(text, number):
     return text.replace("listen: 10.0.0.1:", f"listen: 10.0.0.{number}:").replace("node-1.", f"node-{number}.")
 
 
-def status_of(machine):
-    return json.loads(machine.sh("leasehold status --json 2>/dev/null || echo {}"))
-
-
 def serving(machine, *numbers):
     """True when this machine says of these nodes that they serve every network."""
-    networks = status_of(machine).get("networks")
+    networks = status(machine).get("networks")
     return bool(networks) and all(
         set(numbers) <= {m["node"] for m in n["nodes"] if m["serving"]} for n in networks)
 
@@ -102,7 +87,7 @@ def office(install):
         for machine in office.machines.values():
             begin(machine, install)
         first = office.machines[1]
-        assert wait_for(lambda: status_of(first).get("majority")), first.log()
+        assert wait_for(lambda: status(first).get("majority")), first.log()
         office.shown = first.sh(install.block("leasehold settings apply network.yaml"))
         for machine in office.machines.values():
             assert wait_for(lambda m=machine: serving(m, *NODES), 20), machine.log()

@@ -7,12 +7,12 @@ import subprocess
 import time
 
 import pytest
+from commands import ctl
 from conftest import LEASEHOLD, ROOT, ask_for_text
 from dhcp6 import INFORMATION_REQUEST, ia_na, oro
 from lab import LAN6, Lab
 from old_servers import ADDRESS, BUSY_S, Asker, OldServer, program, surroundings
 from rawclient6 import Cable, Client6
-from test_operate import ctl
 
 TEXT = ' a, "b" \\x64\\ #c; \'ü\' $d '
 DUID = "00030001020000000001"

@@ -1,6 +1,5 @@
 """A flood of messages from invented clients takes neither memory nor the service of those that are known."""
 import collections
-import json
 import os
 import socket
 import threading
@@ -45,7 +44,7 @@ def flood(cluster, namespace, n):
 def reasons(node):
     """How often each reason was given, whatever the kind of the message."""
     found = collections.Counter()
-    for row in json.loads(node.ctl("status", "--json"))["messages"]:
+    for row in node.status()["messages"]:
         found[row["reason"]] += row["count"]
     return found
 

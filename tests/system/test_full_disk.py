@@ -1,17 +1,16 @@
 """A cluster finds its way back from a disk that has filled up."""
 import contextlib
 import glob
-import json
 import os
 import sqlite3
 
 import pytest
 
 from audit import let_lead
-from churn import MB, SETTINGS, Visitors, alerts_of, data_of, free_bytes, history_of, pauses
+from churn import (MB, SETTINGS, Visitors, alerts_of, assert_ready, data_of, free_bytes, history_of, pass_the_log, pauses,
+                   same_history, settle)
 from conftest import LEASEHOLD, apply_settings, equal_rows, no_crash
 from lab import PATIENCE_S, Lab, wait_for
-from test_small_disk import assert_ready, pass_the_log, same_history, settle
 
 
 def take(node, n_bytes):
@@ -132,7 +131,7 @@ def test_the_last_node_goes_on_renewing_and_makes_room_only_when_it_is_restarted
             leave_free(last, 10 * MB)
         return "event=compacting" in last.log_text()
     assert not wait_for(fills_up, 15)
-    assert json.loads(last.ctl("status", "--json", check=False))["outage"]["renews"] and "disk-nearly-full" in alerts_of(last)
+    assert last.status()["outage"]["renews"] and "disk-nearly-full" in alerts_of(last)
     last.stop()
     last.start()
     assert wait_for(lambda: "no-majority" in alerts_of(last)) and "disk-nearly-full" not in alerts_of(last)
@@ -146,7 +145,7 @@ def test_a_leader_that_has_dropped_history_prunes_for_a_member_that_still_has_it
     leader, member = lab.nodes[1], lab.nodes[2]
 
     def sizes(node):
-        status = json.loads(node.ctl("status", "--json", check=False))
+        status = node.status()
         return status["database_used_bytes"], status["members"][node.number - 1]["database_limit_bytes"]
     leader.stop()
     with contextlib.closing(sqlite3.connect(leader.database)) as database:  # as after `history-dropped`

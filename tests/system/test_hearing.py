@@ -5,8 +5,8 @@ import socket
 import pytest
 from conftest import LEASEHOLD, apply_settings, network, no_crash
 from lab import PATIENCE_S, Lab, run, wait_for
-from rawclient import ACK, DISCOVER, OFFER, RawClient
-from relayed import RELAYS, node_mac
+from rawclient import ACK, DISCOVER, RawClient
+from relayed import RELAYS, discover, node_mac
 from stopwatch import Stopwatch
 from wire import Quality, Wire
 
@@ -28,7 +28,7 @@ def namespace(lab):
 
 def status_of(lab, by, node, key):
     """What node @by says of @node in the network lan."""
-    status = json.loads(lab.nodes[by].ctl("status", "--json"))
+    status = lab.nodes[by].status()
     return next(n[key] for n in status["networks"][0]["nodes"] if n["node"] == node)
 
 
@@ -89,14 +89,6 @@ def test_a_node_whose_answers_are_lost_is_passed_over_until_a_client_hears_it(la
         assert status_of(lab, 2, 2, "effective_ms") == 0, "it answers in the place of node 1"
     assert wait_for(lambda: is_served(lab, namespace) and status_of(lab, 2, 1, "serving"))
     assert wait_for(lambda: status_of(lab, 1, 1, "serving"))
-
-
-def discover(lab, client, number):
-    """From a relay that knows the address of one node."""
-    client.new_transaction()
-    client.send(DISCOVER, giaddr=RELAYS[0], source=RELAYS[0], ports=(67, 67),
-                to=lab.nodes[number].address, to_mac=node_mac(lab, number))
-    return client.receive(2.5, (OFFER,))
 
 
 def test_what_a_relay_tells_one_node_alone_that_node_answers(lab, namespace):

@@ -66,7 +66,7 @@ class Listener:
 def leader_of(lab):
     for node in lab.nodes.values():
         if node.is_running() and os.path.exists(node.socket):
-            status = json.loads(node.ctl("status", "--json", check=False) or "{}")
+            status = node.status()
             if status.get("leader") and status["majority"] and status["caught_up"]:
                 return lab.nodes[status["leader"]]
     return None
@@ -155,7 +155,7 @@ def test_a_program_is_told_each_event_and_one_that_fails_is_told_again(tmp_path)
             assert words[5] == "lan"
             event = json.loads(words[6])
             assert (event["sequence"], event["kind"]) == (int(sequence), kind)
-        assert wait_for(lambda: json.loads(node.ctl("status", "--json"))["hooks"][0]["waiting"] == 0)
+        node.wait_until(lambda status: status["hooks"][0]["waiting"] == 0)
         assert client.address in node.ctl("events", "--type", "bound,released")
         first, second = json.loads(node.ctl("who", client.address, "--json"))[0], node.ctl("who", "--hw-address", hardware)
         assert (first["hw_address"], first["reason"]) == (hardware, "released") and client.address in second
@@ -313,7 +313,7 @@ def test_a_hook_knows_how_many_events_were_forgotten_before_it_works_again(tmp_p
         (tmp_path / "broken").unlink()
 
         def hook():
-            return json.loads(node.ctl("status", "--json"))["hooks"][0]
+            return node.status()["hooks"][0]
         assert wait_for(lambda: hook()["waiting"] == 0, 3 * PATIENCE_S)
         numbers = [int(line) for line in told.read_text().split()]
         assert numbers == sorted(set(numbers))

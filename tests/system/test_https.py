@@ -10,34 +10,16 @@ import stat
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, ROOT, no_crash, network
-from https import PORT, ROLES, make_certificate, offer
-from lab import PATIENCE_S, Inside, Lab, wait_for
-
-SAMPLES = {"/v1/leases/": "192.168.77.180", "/v1/settings/versions/": "1",
-           "/v1/reservations/": "0000000000000001", "/dashboard/": "dom.js", "/v1/clients/": "01020000000001",
-           "/v1/blocks/": "address/192.168.77.181"}
-CHANGES = {  # what would change something, were it allowed
-    ("PUT", "/v1/settings"): network(lease="11m").encode(),
-    ("POST", "/v1/reservations"): b'{"address": "192.168.77.60", "hw-address": "02:00:00:00:70:01"}',
-    ("POST", "/v1/reservations:import"):
-        b'{"reservations": [{"address": "192.168.77.61", "hw-address": "02:00:00:00:70:02"}]}',
-    ("POST", "/v1/leases:import"): b'{"leases": [{"address": "192.168.77.182", "expires_at_ms": null,'
-                                   b' "hw_address": "02:00:00:00:70:03"}]}',
-    ("PUT", "/v1/blocks/address/192.168.77.181"): b"",
-}
+from conftest import LEASEHOLD, ROOT, network
+from https import PORT, ROLES, ask, lone_node, make_certificate
+from lab import PATIENCE_S, Inside, wait_for
+from openapi import CHANGES, changeable, routes
 
 
-def routes():
-    """Method, path with something in the place of each {word}, and role of every route."""
-    with open(os.path.join(ROOT, "docs/openapi.json")) as f:
-        paths = json.load(f)["paths"]
-    for path, methods in paths.items():
-        for prefix, sample in SAMPLES.items():
-            if "{" in path and path.startswith(prefix):
-                path = prefix + sample + path[path.rindex("}") + 1:]
-        for method, operation in methods.items():
-            yield method.upper(), re.sub(r"{\w+}", "1", path), operation["x-role"]
+@pytest.fixture(scope="module")
+def node():
+    with lone_node() as started:
+        yield started
 
 
 def scripts():
@@ -45,38 +27,8 @@ def scripts():
     return [name for name in os.listdir(os.path.join(ROOT, "server/dashboard")) if name.endswith((".js", ".css"))]
 
 
-@pytest.fixture(scope="module")
-def node():
-    with Lab(LEASEHOLD, nodes=1) as lab:
-        n = lab.nodes[1]
-        offer(n)
-        lab.start(network())
-        yield n
-        no_crash(lab)
-
-
-def ask(node, method, path, token=None, body=None, source="127.0.0.1", headers=None):
-    context = ssl.create_default_context(cafile=node.pem)
-    with Inside(node.namespace):
-        plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S, source_address=(source, 0))
-    connection = http.client.HTTPSConnection(node.address, timeout=10)
-    connection.sock = context.wrap_socket(plain, server_hostname=node.address)
-    given = {"Authorization": f"Bearer {token}"} if token else {}
-    connection.request(method, path, body=body, headers={**given, **(headers or {})})
-    answer = connection.getresponse()
-    text = answer.read().decode(errors="replace")
-    connection.close()
-    return answer.status, answer.headers, text
-
-
-def made(node):
-    """All that a route may change. The log itself goes on: it has the cluster's events, too."""
-    return [node.sql(f"select * from {view}") for view in
-            ("leases", "history", "reservations", "blocks", "settings", "nodes")]
-
-
 def test_every_route_wants_its_role_and_nothing_changes_without_it(node):
-    before = made(node)
+    before = changeable(node)
     for i, (method, path, role) in enumerate(r for r in routes() if r[2] != "none"):
         body = CHANGES.get((method, path), b"" if method in ("GET", "DELETE") else b"{}")
         status, headers, text = ask(node, method, path, body=body)
@@ -90,7 +42,7 @@ def test_every_route_wants_its_role_and_nothing_changes_without_it(node):
         for lower in ROLES[:ROLES.index(role)]:
             status, _, text = ask(node, method, path, node.tokens[lower], body)
             assert status == 403 and f"needs the role {role}" in text, (method, path, lower)
-    assert made(node) == before
+    assert changeable(node) == before
 
 
 def test_every_route_answers_who_has_its_role_or_more(node):

@@ -4,13 +4,13 @@ import os
 import shutil
 
 import pytest
+from commands import refusal
 
 from conftest import LEASEHOLD, apply_settings, equal_rows, network, no_crash
 from dhcp6 import ia_na, ia_pd
 from lab import LAN6, Lab, run, wait_for
 from rawclient6 import Cable, Client6
-from test_nodes import refusal
-from test_upgrade import OLDER, restart
+from versions import OLDER, restart
 
 SETTINGS = network().replace("    subnets:", f"""\
     ipv6:

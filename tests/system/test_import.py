@@ -6,17 +6,18 @@ import subprocess
 import time
 
 import pytest
+from commands import ctl, do
 from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network
 from lab import wait_for
 from old_servers import program, surroundings
 from rawclient import ACK, RawClient
-from test_operate import ctl, do
 
 
 def take(node, *words):
     code, out, err = ctl(node, "lease", "import", *words)
     assert code == 0 and "problems: 0" in err, (words, out, err)
     return out
+
 
 HEADER = ("address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostname,"
           "state,user_context\n")

@@ -7,12 +7,12 @@ import time
 
 import pytest
 from clients6 import Dhclient6
+from commands import ctl
 from conftest import LEASEHOLD, ROOT, ask_for_text, no_crash
 from dhcp6 import ARCHITECTURE, INTERFACE_ID, SERVER_ID, USER_CLASS, duid_ll, ia_na, ia_pd, oro, u16s
 from lab import LAN6, Lab, wait_for
 from old_servers import OldServer
 from rawclient6 import ON_LINK, Cable, Client6, Relay6
-from test_operate import ctl
 
 IPV4_ALONE = "networks: [{name: lan, subnets: [{subnet: 192.168.77.0/24}]}]\n"
 ASKED = (17, 23, 24, 31, 59, 60, 65001)

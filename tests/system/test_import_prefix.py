@@ -6,9 +6,9 @@ import https
 import pytest
 from conftest import LEASEHOLD, no_crash
 from dhcp6 import is_in
+from kea_api import ask, ids
 from lab import LAN, Lab, run, wait_for
 from rawclient6 import Cable, Client6
-from test_kea_api import ask, ids
 
 NAS = "02:00:00:00:00:10"
 DNSMASQ = f"""\

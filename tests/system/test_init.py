@@ -2,7 +2,6 @@
 
 Between the machines of the test `ssh` is a script that runs the command on the machine with this address.
 """
-import json
 import os
 import pty
 import re
@@ -11,41 +10,10 @@ import subprocess
 
 import pytest
 from lab import PATIENCE_S, wait_for
-from office import Machine, Office, Page, printed, roles
+from office import Office, Page, lease, machine, printed, refused, roles, serving
 from old_servers import OldServer
-from rawclient import ACK, RawClient
 
 MEMBER = re.compile(r'{id: (\d+), address: "?([^"}]+)"?}')
-SSH = """#!/bin/sh
-set -e
-[ "$1" != -t ] || shift
-pid=$(sed -n "s/^${{1#root@}} //p" {folder}/addresses)
-shift
-exec nsenter -t "$pid" -m -n -r env PATH="$PATH" sh -c "$*"
-"""
-
-
-def machine(office, number, lan):
-    """A machine with one interface, in the network to serve."""
-    made = Machine(office, f"i{number}", lan=lan)
-    made.write("/usr/local/bin/ssh", SSH.format(folder=office.folder))
-    made.sh("chmod 755 /usr/local/bin/ssh")
-    with open(os.path.join(office.folder, "addresses"), "a") as f:
-        f.write(f"{lan} {made.process.pid}\n")
-    return made
-
-
-def serving(one):
-    """Which nodes serve the network, as this machine knows."""
-    networks = json.loads(one.sh("leasehold status --json 2>/dev/null || echo {}")).get("networks")
-    return sorted(m["node"] for m in networks[0]["nodes"] if m["serving"]) if networks else []
-
-
-def lease(office, name):
-    client = RawClient(office.lab, office.lab.add_client(name, "02:00:00:00:ab:01"))
-    assert client.obtain().type == ACK
-    client.close()
-    return client.address
 
 
 @pytest.fixture()
@@ -86,12 +54,6 @@ def members(machine, path="/etc/leasehold/node.yaml"):
     """Who stands in a node.yaml, which the server takes."""
     machine.sh(f"leasehold settings check {path}")
     return {int(n): address for n, address in MEMBER.findall(machine.sh(f"cat {path}"))}
-
-
-def refused(machine, command):
-    done = subprocess.run(machine.words(command), stdin=subprocess.DEVNULL, capture_output=True, text=True)
-    assert done.returncode != 0, done.stdout
-    return done.stderr
 
 
 def test_a_machine_comes_back_as_a_new_node(office):

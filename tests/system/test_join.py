@@ -10,12 +10,10 @@ import pytest
 from https import make_certificate
 from joining import HOME, assert_cluster, host, invite, is_renewed, join, members, refusal, roster, status
 from lab import PATIENCE_S, wait_for
-from office import Office, Page
+from office import DIRECTOR, ROUTER, Office, Page, serving
+from openapi import mistakes
 from rawclient import ACK, RawClient
 from receiver_servers import WebServer
-from test_docs import DIRECTOR, ROUTER
-from test_init import serving
-from test_openapi import mistakes
 
 PASSWORD = "seven lamps in a row"
 STOP, START = "systemctl stop leasehold", "systemctl start leasehold"

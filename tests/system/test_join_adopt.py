@@ -7,9 +7,8 @@ import re
 from conftest import LEASEHOLD
 from joining import HOME, assert_cluster, host, is_renewed, join, refusal
 from lab import PATIENCE_S, wait_for
-from office import Office, Page, printed
-from test_init import lease, machine, serving
-from test_upgrade import OLDER
+from office import Office, Page, lease, machine, printed, serving
+from versions import OLDER
 
 CONFIG = "/etc/leasehold/node.yaml"
 

@@ -1,19 +1,18 @@
 """Kea's control API: reservations and subnets, which Debian's Kea has no commands for; errors and roles; and failover."""
-import base64
 import csv
-import http.client
 import json
 import os
 import re
-import ssl
 import subprocess
 
 import https
 import pytest
 from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, no_crash
 from dhcp6 import ia_na, ia_pd
+from https import JSON
+from kea_api import ask, basic, ids, post
 from kea_shell import kea_shell, signed_in
-from lab import LAN6, PATIENCE_S, Inside, Lab, client_words, wait_for
+from lab import LAN6, Lab, client_words, wait_for
 from rawclient import DISCOVER, NAK, RawClient
 from rawclient6 import Cable, Client6
 
@@ -38,7 +37,6 @@ networks:
     subnets: [{{subnet: 10.4.0.0/16, pools: [{{range: 10.4.0.1-10.4.255.254}}]}}]
 """
 FAR = 0x0a040000 // 2
-JSON = {"Content-Type": "application/json"}
 SERVICE = "192.168.77.5"
 
 
@@ -51,41 +49,12 @@ def node():
         no_crash(lab)
 
 
-def basic(password):
-    return {"Authorization": "Basic " + base64.b64encode(f"anybody:{password}".encode()).decode()}
-
-
-def post(node, body, headers, path="/kea/4"):
-    """Status, headers and JSON of a request over HTTPS."""
-    connection = http.client.HTTPSConnection(node.address, https.PORT, timeout=PATIENCE_S,
-                                             context=ssl.create_default_context(cafile=node.pem))
-    with Inside(node.namespace):
-        connection.connect()
-    connection.request("POST", path, body=body, headers=headers)
-    answer = connection.getresponse()
-    found = answer.status, answer.headers, json.load(answer)
-    connection.close()
-    return found
-
-
-def ask(node, command, arguments=None, result=0, family=4):
-    """The arguments of an answer with this result, or else its text."""
-    body = {"command": command, **({} if arguments is None else {"arguments": arguments})}
-    status, _, [answer] = post(node, json.dumps(body), JSON | basic(node.tokens["operate"]), f"/kea/{family}")
-    assert (status, answer["result"]) == (200, result), answer
-    return answer.get("arguments", answer.get("text"))
-
-
 def stored(node, name):
     return json.loads(ask_for_text(node, "GET", f"/v1/reservations/{name}")[2]).get("reservation")
 
 
 def index(node):
     return node.sql("select count(*), max(version) from reservations")
-
-
-def ids(node, family):
-    return {s["subnet"]: s["id"] for s in ask(node, f"subnet{family}-list", family=family)["subnets"]}
 
 
 def test_subnets_keep_their_ids(node):

@@ -1,18 +1,16 @@
 """Two of three nodes are dead: the last one says what that means for clients, and its names resolve, also after its restart."""
-import json
-
+from alerts import alerts_by_id
 from asker import NOERROR, NXDOMAIN, ask
 from audit import let_lead
 from browser import Browser
-from conftest import LEASEHOLD, ask_for_text, equal_rows, no_crash
+from conftest import LEASEHOLD, equal_rows, no_crash
 from dhcp6 import ia_na
 from dns_servers import add_host
+from faults import drop_above
 from https import offer
 from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
-from names import ZONE, NamedClient, network_with_names
+from names import ZONE, NamedClient, network_with_names, questions_counted
 from rawclient6 import Cable, Client6
-from test_dns import counts
-from test_mtu import alerts, drop_above
 
 SETTINGS = f"""\
 names: {{zone: {ZONE}}}
@@ -27,13 +25,9 @@ networks:
 USER_CLASS = 77
 
 
-def status(node):
-    return json.loads(ask_for_text(node, "GET", "/v1/status")[2])
-
-
 def outage_of(node):
-    assert wait_for(lambda: node.get("/healthz") and ("no-majority", node.number) in alerts(node))
-    return status(node)["outage"]
+    assert wait_for(lambda: node.get("/healthz") and ("no-majority", node.number) in alerts_by_id(node))
+    return node.status()["outage"]
 
 
 def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_their_names():
@@ -47,7 +41,7 @@ def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_thei
         laptop = NamedClient(lab, desk, "laptop")
         laptop.extra.append((USER_CLASS, b"brief"))
         found = (NOERROR, [laptop.get().yiaddr])
-        assert equal_rows(lab) and status(last)["outage"]["first_loss"] is None
+        assert equal_rows(lab) and last.status()["outage"]["first_loss"] is None
         for node in others:
             node.kill()
 
@@ -67,7 +61,7 @@ def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_thei
                 page.looks_right(f"no-quorum-{name}")
 
         expiry = last.sql("select expires_at from leases")[0][0]
-        assert wait_for(lambda: status(last)["cluster_time"] > expiry)
+        last.wait_until(lambda status: status["cluster_time"] > expiry)
         assert laptop.renew().yiaddr == found[1][0]
         assert ask(host, last.address, f"laptop.{ZONE}") == found, "the name lasts as long as the address"
 
@@ -80,8 +74,8 @@ def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_thei
         assert ask(host, last.address, f"nobody.{ZONE}").code == NXDOMAIN
 
         others[0].start()
-        assert wait_for(last.is_ready) and status(last)["outage"]["leases"] == 0
-        assert wait_for(lambda: [pool["headroom_only"] for pool in status(last)["pools"]] == [1], 2 * PATIENCE_S)
+        assert wait_for(last.is_ready) and last.status()["outage"]["leases"] == 0
+        last.wait_until(lambda status: [pool["headroom_only"] for pool in status["pools"]] == [1], 2 * PATIENCE_S)
         no_crash(lab, killed=(3,))
 
 
@@ -99,8 +93,8 @@ def test_a_node_that_cannot_catch_up_after_its_start_leaves_dns_to_the_others(tm
         first.ctl("settings", "apply", str(tmp_path / "large.yaml"))
         behind.kill()
         behind.start()
-        assert wait_for(lambda: behind.get("/healthz") and ("node-stalled", 3) in alerts(behind), 4 * PATIENCE_S)
-        before = counts(behind)["BEHIND"]
+        assert wait_for(lambda: behind.get("/healthz") and ("node-stalled", 3) in alerts_by_id(behind), 4 * PATIENCE_S)
+        before = questions_counted(behind)["BEHIND"]
         assert wait_for(lambda: ask(host, behind.address, f"printer.{ZONE}", seconds=0.1) is None
-                        and counts(behind)["BEHIND"] > before)
+                        and questions_counted(behind)["BEHIND"] > before)
         no_crash(lab)

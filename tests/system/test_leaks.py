@@ -7,15 +7,15 @@ import shutil
 import subprocess
 
 import pytest
+from api_socket import call
 from conftest import LEASEHOLD, ask_for_text, network, no_crash
-from https import offer
-from identity_providers import SECRET, OwnProvider
+from https import ask, offer
+from identity_providers import SECRET, OwnProvider, set_provider
 from lab import Lab, wait_for
-from receiver_servers import WebServer
-from test_https import ask, routes
-from test_provider_answers import Visitor
-from test_secrets import PHONE, TOKEN, TOPIC, WEB, call, set_provider
-from test_tokens import rows_of
+from openapi import routes
+from receiver_servers import PHONE, TOKEN, TOPIC, WEB, WebServer
+from sign_in import Visitor
+from stored import rows_of
 
 PASSWORD, RECEIVER_PASSWORD, PATH = "nine herons by the weir", "pa55-Wd07nRc4", "p4th-Ty63bKs1"
 RECEIVERS = {"phone": PHONE, "chat": {"slack": f"{WEB}/{PATH}"}, "heartbeat": {"heartbeat": f"{WEB}/{PATH}"},

@@ -9,7 +9,7 @@ from rawclient import RawClient
 
 
 def lan_of(node):
-    return json.loads(node.ctl("status", "--json"))["networks"][0]
+    return node.status()["networks"][0]
 
 
 def is_serving(asked, about):

@@ -5,9 +5,10 @@ import socket
 import subprocess
 
 import pytest
+from api_socket import ask, sql
+from commands import leasehold
 from conftest import LEASEHOLD, ask_for_text, network, serving
 from lab import PATIENCE_S, wait_for
-from test_api import ask, ctl, sql
 
 CHANGES = 1100  # more than a page
 lab = serving(network(), nodes=1)
@@ -34,7 +35,7 @@ def test_events_since_are_all_printed_in_each_format(node):
 
 
 def test_the_last_events_say_that_there_are_others(node):
-    last, chosen = (ctl("events", "--audit", "--json", *more, socket_path=node.socket) for more in ((), ("--limit", "50")))
+    last, chosen = (leasehold("events", "--audit", "--json", *more, socket_path=node.socket) for more in ((), ("--limit", "50")))
     assert last.stdout == chosen.stdout and "the last 50" in last.stderr and not chosen.stderr
 
 
@@ -56,7 +57,8 @@ def test_a_history_says_that_it_is_cut(node):
                "expires_at_ms": None}
               for n in range(2)]
     assert ask(node, "POST", "/v1/leases:import", json.dumps({"leases": leases}))[0] == 200
-    assert ["more leases" in ctl("who", "twin", "--limit", n, socket_path=node.socket).stderr for n in "12"] == [True, False]
+    said = [leasehold("who", "twin", "--limit", n, socket_path=node.socket).stderr for n in "12"]
+    assert ["more leases" in text for text in said] == [True, False]
 
 
 def test_output_that_cannot_be_written_is_a_failure(node):
@@ -72,6 +74,6 @@ def test_an_error_names_its_limit(node, tmp_path):
     assert "at most 200" in sql(node, "select 1" + ", 1" * 200)[2]["detail"]
     large = tmp_path / "large"
     large.write_text("#" * 8388609)
-    assert "8388608" in ctl("serve", "--config", large).stderr
-    assert "65536" in ctl("token", "list", "--tokens", large).stderr
-    assert "at most 8" in ctl("import", "kea", *[large] * 10).stderr
+    assert "8388608" in leasehold("serve", "--config", large).stderr
+    assert "65536" in leasehold("token", "list", "--tokens", large).stderr
+    assert "at most 8" in leasehold("import", "kea", *[large] * 10).stderr

@@ -10,9 +10,9 @@ from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
 from dhcp6 import fqdn, ia_na, ia_pd
 from https import offer
 from lab import Lab, wait_for
+from openapi import check
 from rawclient import ACK, RawClient
 from rawclient6 import Cable, Client6, Relay6
-from test_openapi import check
 
 NAS = "02:00:00:00:60:01"
 SETTINGS = """\

@@ -2,15 +2,16 @@
 
 No address is given twice and no ACK is lost; nobody waits while nodes join.
 """
-import json
 import os
 import time
 
 import pytest
+from commands import refusal
 
 from conftest import LEASEHOLD, ROOT, equal_rows, network, no_crash
 from lab import Lab, Node, wait_for
-from test_nodes import check, load_on, nodes_of, refusal
+from load import check, load_on
+from members import add, has_role, nodes_of, start_joining
 
 
 @pytest.fixture(scope="module")
@@ -18,22 +19,6 @@ def lab():
     with Lab(LEASEHOLD) as lab:
         lab.start(network())
         yield lab
-
-
-def start_joining(lab, number):
-    """A new node with an empty folder, as the manual says: the members and itself, and join: yes."""
-    lab.nodes[number] = node = Node(lab, number)
-    node.configure(list(lab.nodes), network(), "  join: yes\n")
-    node.start()
-    return node
-
-
-def add(lab, by, number, *words):
-    return lab.nodes[by].ctl("node", "add", str(number), f"10.77.0.{number}:6767", *words)
-
-
-def has_role(lab, by, number, role):
-    return nodes_of(lab.nodes[by]).get(number, {}).get("role") == role
 
 
 def test_three_become_five_while_clients_are_served(lab):
@@ -101,7 +86,7 @@ def test_a_standby_has_everything_and_answers_nobody(lab):
     assert wait_for(lambda: node.sql("select count(*) from leases") == lab.nodes[by].sql(
         "select count(*) from leases"))
     time.sleep(1)
-    shown = json.loads(node.ctl("status", "--json"))
+    shown = node.status()
     assert not any(n["serving"] for w in shown["networks"] for n in w["nodes"] if n["node"] == 7)
     assert has_role(lab, by, 7, "stand-by") and not node.is_ready()
     node.kill()

@@ -6,8 +6,7 @@ import pytest
 from conftest import ROOT
 from joining import assert_cluster, host
 from lab import wait_for
-from office import Office, Page
-from test_init import lease, serving
+from office import Office, Page, lease, serving
 
 STOP, MOUNT = "systemctl stop leasehold", "mount --bind /run/usb /mnt/sda1"
 # Stands in for rc.common and procd.

@@ -1,10 +1,10 @@
 """The network between the nodes drops large packets without an ICMP message: the nodes get through, or say so."""
-import json
-
 import pytest
+from alerts import alerts_by_id
 from audit import let_lead
 from browser import Browser
 from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash
+from faults import drop_above
 from https import offer
 from lab import PATIENCE_S, PEERS, Lab, wait_for
 
@@ -15,15 +15,6 @@ def with_reservations(n):
     """Settings that take many packets."""
     hosts = "".join(f"          - {{hw-address: '02:11:00:00:00:{i:02x}', address: 10.0.0.{i}}}\n" for i in range(1, n))
     return network() + f"      - subnet: 10.0.0.0/24\n        reservations:\n{hosts}"
-
-
-def drop_above(lab, node, size):
-    """Packets to the node. The lab's cables would carry many segments as one packet (GSO), which no real one does."""
-    for sender in lab.nodes.values():
-        lab.ip(sender.namespace, "link", "set", "peer0", "gso_max_segs", "1")
-    lab.run_in(node.namespace, "nft", "add table inet path; flush table inet path; "
-               "add chain inet path in { type filter hook input priority 0; }; "
-               f"add rule inet path in iifname peer0 meta length > {size} drop")
 
 
 def start(lab, family):
@@ -41,10 +32,6 @@ def start(lab, family):
     assert wait_for(lambda: all(node.is_ready() and node.counts_all() for node in lab.nodes.values()), LONG_S)
 
 
-def alerts(node):
-    return {(alert["id"], alert["node"]): alert for alert in json.loads(ask_for_text(node, "GET", "/v1/status")[2])["alerts"]}
-
-
 @pytest.mark.parametrize("family, mtu", [(4, 1280), (6, 1280), (4, 576), (6, 600)])
 def test_a_cluster_forms_forwards_and_catches_up_through_a_narrow_path(family, mtu):
     """Below 1280 the TLS handshake is too large already."""
@@ -57,7 +44,7 @@ def test_a_cluster_forms_forwards_and_catches_up_through_a_narrow_path(family, m
         apply_settings(lab, with_reservations(80), by=2)
         lab.nodes[3].start()
         assert wait_for(lab.nodes[3].is_ready, LONG_S) and equal_rows(lab)
-        assert wait_for(lambda: not alerts(lab.nodes[1])), alerts(lab.nodes[1])
+        assert wait_for(lambda: not alerts_by_id(lab.nodes[1])), alerts_by_id(lab.nodes[1])
         no_crash(lab)
 
 
@@ -73,8 +60,8 @@ def test_a_node_that_is_heard_and_cannot_catch_up_does_not_count(tmp_path):
         (tmp_path / "large.yaml").write_text(with_reservations(80))
         first.ctl("settings", "apply", str(tmp_path / "large.yaml"))
         for node in lab.nodes.values():
-            assert wait_for(lambda n=node: ("node-stalled", 3) in alerts(n), LONG_S), alerts(node)
-            assert "MTU" in alerts(node)["node-stalled", 3]["text"]
+            assert wait_for(lambda n=node: ("node-stalled", 3) in alerts_by_id(n), LONG_S), alerts_by_id(node)
+            assert "MTU" in alerts_by_id(node)["node-stalled", 3]["text"]
         assert wait_for(lambda: " stalled " in first.ctl("status") and " voter  stalled " in first.ctl("node", "list"))
         assert 'leasehold_peer_stalled{node="3"} 1' in ask_for_text(first, "GET", "/metrics")[2]
         assert ask_for_text(first, "DELETE", "/v1/nodes/2")[0] == 409, "the stalled node would be needed for every lease"
@@ -86,7 +73,7 @@ def test_a_node_that_is_heard_and_cannot_catch_up_does_not_count(tmp_path):
             page.sees("2 of 3 nodes answer", "Does not catch up", "If one more fails, new clients get no address.")
 
         drop_above(lab, stalled, 576)
-        assert wait_for(lambda: stalled.is_ready() and not alerts(first), LONG_S), alerts(first)
+        assert wait_for(lambda: stalled.is_ready() and not alerts_by_id(first), LONG_S), alerts_by_id(first)
         assert wait_for(lambda: first.sql("select count(distinct kind) from events where fields = 'peer=3' "
                                           "and kind in ('peer-stalled', 'peer-caught-up')") == [(2,)])
         no_crash(lab)

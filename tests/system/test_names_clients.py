@@ -306,7 +306,7 @@ def test_a_network_has_its_own_names_or_none(lab, client):
 def test_a_new_leader_looks_for_the_holder_and_a_node_alone_tells_the_name(lab, client):
     holder, newcomer = client("heir"), client("heir")
     holder.get()
-    leader = lab.nodes[json.loads(lab.nodes[1].ctl("status", "--json"))["leader"]]
+    leader = lab.nodes[lab.nodes[1].status()["leader"]]
     newcomer.get()
     leader.kill()
     try:

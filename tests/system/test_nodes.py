@@ -2,22 +2,14 @@
 
 No client notices any of it: each waits less than a second for every answer.
 """
-import json
-import re
-import threading
 import time
 
-from conftest import equal_rows, rows
+from commands import refusal
+from conftest import equal_rows
 from lab import PATIENCE_S, wait_for
+from load import check, load_on
+from members import nodes_of
 from rawclient import ACK, REQUEST, RawClient
-from stopwatch import Stopwatch
-
-LIMIT_S = 1.0
-CLIENTS = 4
-
-
-def nodes_of(node):
-    return {n["node"]: n for n in json.loads(node.ctl("node", "list", "--json"))}
 
 
 def leader_of(lab):
@@ -27,15 +19,6 @@ def leader_of(lab):
     return seen.pop() if len(seen) == 1 else None
 
 
-def refusal(node, *words):
-    """What is said of a command that is refused."""
-    try:
-        node.ctl(*words)
-    except RuntimeError as error:
-        return str(error)
-    return ""
-
-
 def renew(lab, client, node):
     """A unicast REQUEST, as at T1, to this node alone."""
     mac = lab.ip(node.namespace, "link", "show", "lan0").split("link/ether ")[1].split()[0]
@@ -43,68 +26,6 @@ def renew(lab, client, node):
     client.send(REQUEST, ciaddr=client.address, source=client.address, to=node.address,
                 to_mac=bytes.fromhex(mac.replace(":", "")))
     return client.receive(PATIENCE_S, (ACK,))
-
-
-class Load(threading.Thread):
-    """A client that asks and asks, as a new one and as one that rebinds; what it waited for is kept."""
-
-    def __init__(self, lab, namespace):
-        super().__init__(daemon=True)
-        self.lab, self.client = lab, RawClient(lab, namespace)
-        self.client_ends = threading.Event()
-        self.waits, self.lost, self.addresses = [], 0, set()
-
-    def ask(self, how):
-        watch = Stopwatch(self.lab)
-        answer = how()
-        self.waits.append(watch.seconds())
-        if answer and answer.type == ACK:
-            self.addresses.add(answer.yiaddr)
-        else:
-            self.lost += 1
-
-    def run(self):
-        while not self.client_ends.is_set():
-            self.ask(lambda: self.client.obtain(4, retry=4))
-            self.client_ends.wait(0.05)
-            self.ask(lambda: self.client.rebind(4))
-            self.client_ends.wait(0.05)
-
-    def end(self):
-        self.client_ends.set()
-        self.join()
-        self.client.close()
-
-
-def load_on(lab, namespace):
-    loads = [Load(lab, namespace) for _ in range(CLIENTS)]
-    for load in loads:
-        load.start()
-    return loads
-
-
-def bound_on(node):
-    return {r[0] for r in rows(node) if r[1] == "bound"}
-
-
-def story(lab):
-    """What the nodes have logged, in one order, without the answers that came at once."""
-    return "\n".join(sorted(f"{line} (node {n})" for n, node in lab.nodes.items() for line in node.log_text().splitlines()
-                            if not re.search(r"event=exchange .*answer=(ack|offer) .* ms=\d\d? ", line))[-150:])
-
-
-def check(loads, lab, what):
-    for load in loads:
-        load.end()
-    waits = [w for load in loads for w in load.waits]
-    print(f"\n{what}: {len(waits)} answers, the longest wait {max(waits):.2f} s")
-    assert sum(load.lost for load in loads) == 0, story(lab)
-    assert max(waits) < LIMIT_S, f"{sorted(waits)[-5:]}\n{story(lab)}"
-    given = [load.addresses for load in loads]
-    assert all(len(addresses) == 1 for addresses in given), given
-    assert len(set.union(*given)) == CLIENTS, "an address was given twice"
-    for node in lab.nodes.values():
-        assert wait_for(lambda n=node: set.union(*given) <= bound_on(n)), f"node {node.number} lacks an ACK"
 
 
 def test_the_list_tells_of_every_node_and_the_lowest_threshold_leads(cluster):

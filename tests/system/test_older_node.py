@@ -10,7 +10,7 @@ import threading
 import pytest
 from conftest import LEASEHOLD, ROOT, ask_for_text
 from lab import Lab, wait_for
-from test_api import on_a_terminal
+from terminal import on_a_terminal
 
 SETTINGS = """\
 networks:

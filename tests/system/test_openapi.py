@@ -1,15 +1,13 @@
 """What the API answers is what docs/openapi.json says: every route, every status, every member."""
 import json
-import os
 import re
 
 import pytest
-from conftest import ROOT, ask_for_text, network
+from conftest import ask_for_text, network
+from https import ask, lone_node
 from lab import wait_for
-from test_https import ask, node  # noqa: F401 (a fixture)
+from openapi import DOCUMENT, check, mistakes
 
-with open(os.path.join(ROOT, "docs/openapi.json")) as file:
-    DOCUMENT = json.load(file)
 ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
@@ -43,6 +41,12 @@ LEASE = {"address": "192.168.77.160", "hw_address": MAC, "expires_at_ms": None, 
 RECEIVER = {"ntfy": "http://127.0.0.1:9/dhcp", "only": "critical"}
 PROVIDER = {"issuer": "https://127.0.0.1:9", "client-id": "x", "secret": "y", "roles": {"read": ["staff"]}}
 NEW_ID = "/v1/reservations/00000000000000aa"
+
+
+@pytest.fixture(scope="module")
+def node():
+    with lone_node() as started:
+        yield started
 
 
 def import_of(**more):
@@ -318,73 +322,6 @@ REQUESTS = [
 ]
 
 
-def operation_of(method, path):
-    """The operation that @path is of: the one with the most of it spelled out."""
-    path = path.split("?")[0]
-    found = [p for p in DOCUMENT["paths"]
-             if method.lower() in DOCUMENT["paths"][p]
-             and re.fullmatch(re.sub(r"\\{\w+\\}", "[^/]+", re.escape(p)), path)]
-    return DOCUMENT["paths"][min(found, key=lambda p: p.count("{"))][method.lower()]
-
-
-def resolve(schema):
-    return resolve(DOCUMENT["components"][schema["$ref"].split("/")[2]][schema["$ref"].split("/")[3]]
-                   ) if "$ref" in schema else schema
-
-
-def is_type(value, name):
-    return {"string": lambda: isinstance(value, str),
-            "integer": lambda: isinstance(value, int) and not isinstance(value, bool),
-            "boolean": lambda: isinstance(value, bool),
-            "object": lambda: isinstance(value, dict),
-            "array": lambda: isinstance(value, list),
-            "null": lambda: value is None}[name]()
-
-
-def mistakes(value, schema, at="body"):
-    """Where @value is not what the schema says; of JSON Schema what the document uses."""
-    schema = resolve(schema)
-    if "anyOf" in schema:
-        found = [list(mistakes(value, s, at)) for s in schema["anyOf"]]
-        if all(found):
-            yield from min(found, key=len)
-        return
-    types = schema.get("type", [])
-    types = types if isinstance(types, list) else [types]
-    if types and not any(is_type(value, t) for t in types):
-        yield f"{at}: {value!r} is no {'/'.join(types)}"
-        return
-    if value is not None and "enum" in schema and value not in schema["enum"]:
-        yield f"{at}: {value!r} is none of {schema['enum']}"
-    if isinstance(value, dict):
-        for name in schema.get("required", []):
-            if name not in value:
-                yield f"{at}: {name} is missing"
-        for name, inner in value.items():
-            if name in schema.get("properties", {}):
-                yield from mistakes(inner, schema["properties"][name], f"{at}.{name}")
-            elif schema.get("additionalProperties") is False:
-                yield f"{at}: {name} is not in the document"
-    for i, inner in enumerate(value if isinstance(value, list) else []):
-        yield from mistakes(inner, schema.get("items", {}), f"{at}[{i}]")
-
-
-def check(method, path, status, headers, text):
-    operation = operation_of(method, path)
-    response = operation["responses"].get(str(status))
-    assert response, f"{method} {path} answered {status}, which is not in the document: {text}"
-    response = resolve(response)
-    kind = headers["Content-Type"].split(";")[0]
-    assert kind in response["content"], (method, path, kind)
-    if "json" in kind:
-        assert not list(mistakes(json.loads(text), response["content"][kind]["schema"])), (
-            method, path, text, list(mistakes(json.loads(text), response["content"][kind]["schema"])))
-    assert ("ETag" in headers) == ("ETag" in response.get("headers", {})) or "dry-run" in path
-    if kind == "application/problem+json":
-        assert json.loads(text)["status"] == status
-    return operation["operationId"], str(status)
-
-
 def body_of(body):
     return json.dumps(body).encode() if isinstance(body, (dict, list)) else \
         body.encode() if body else b""
@@ -462,7 +399,7 @@ def test_a_change_that_is_asked_with_more_than_it_knows_is_refused(node, method,
     if "requestBody" not in operation:
         status, _, text = ask_for_text(node, method, path, b'{"dry-run": true}')
         assert status in (400, 413), (status, text)
-    assert json.loads(node.ctl("status", "--json"))["applied_index"] == json.loads(before)["applied_index"]
+    assert node.status()["applied_index"] == json.loads(before)["applied_index"]
 
 
 def test_the_validator_finds_mistakes():

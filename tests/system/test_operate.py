@@ -4,6 +4,7 @@ import re
 import subprocess
 
 import pytest
+from commands import ctl, do
 from conftest import LEASEHOLD, network, rows
 from lab import PATIENCE_S, wait_for
 from rawclient import ACK, DISCOVER, NAK, OFFER, RawClient
@@ -13,29 +14,13 @@ class Roles:
     """The leader, the node on which things are changed, and the one that answers clients."""
 
     def __init__(self, cluster):
-        self.leader = wait_for(lambda: next((n for n in cluster.nodes.values() if status(n)["is_leader"]), None))
+        self.leader = wait_for(lambda: next((n for n in cluster.nodes.values() if n.status()["is_leader"]), None))
         self.answerer, self.maker = [n for n in cluster.nodes.values() if n != self.leader]
         thresholds = ", ".join(
             f"{{node: {n.number}, value: {'none' if n == self.answerer else '20s'}}}"
             for n in cluster.nodes.values())
         self.network = network().replace(
             network()[network().index("[{node: 1"):network().index("]") + 1], f"[{thresholds}]")
-
-
-def status(node):
-    return json.loads(node.ctl("status", "--json"))
-
-
-def ctl(node, *words):
-    done = subprocess.run([LEASEHOLD, *words, "--socket", node.socket],
-                          stdin=subprocess.DEVNULL, capture_output=True, text=True)
-    return done.returncode, done.stdout, done.stderr
-
-
-def do(node, *words):
-    code, out, err = ctl(node, *words)
-    assert code == 0 and err == "", (words, out, err)
-    return out
 
 
 def refused(node, *words):

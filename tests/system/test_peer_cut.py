@@ -1,5 +1,4 @@
 """Two servers that both have quorum, but do not hear each other: one has the service address, in both families."""
-import json
 import time
 
 import pytest
@@ -51,7 +50,7 @@ def test_the_address_has_one_holder_and_fails_over_while_the_witness_leads():
         with link_cut(lab, first, second):
             assert wait_for(lambda: leader_of(lab) == witness and first.is_ready() and second.is_ready(), 60, 0.2)
             settles_on(lab, 1)
-            nodes = json.loads(second.ctl("status", "--json"))["networks"][0]["nodes"]
+            nodes = second.status()["networks"][0]["nodes"]
             assert [n["node"] for n in nodes if n["holds_service_address"]] == [1]
 
             switch_port(lab, first, "down")

@@ -1,5 +1,4 @@
 """An interface is in the network that node.yaml says, or its node answers relays there and nobody on the link itself."""
-import json
 import os
 import subprocess
 
@@ -40,12 +39,8 @@ def lab():
         no_crash(lab)
 
 
-def status(node):
-    return json.loads(node.ctl("status", "--json"))
-
-
 def link_of(node):
-    return status(node)["networks"][0]
+    return node.status()["networks"][0]
 
 
 def serving(lab, about):
@@ -55,7 +50,7 @@ def serving(lab, about):
 
 
 def alerts(node):
-    return [a["text"] for a in status(node)["alerts"]]
+    return [a["text"] for a in node.status()["alerts"]]
 
 
 def rewrite_links(node, link):
@@ -85,7 +80,7 @@ def test_clients_of_another_wire_get_nothing_when_interfaces_were_swapped(lab):
     rewrite_links(first, "  - {interface: office0, network: lan}")
     offer = offer_to_a_stranger(lab, on_office, 3)
     assert offer is None, f"{offer.yiaddr} is of lan, and the client on another wire"
-    assert wait_for(lambda: any(m["reason"] == "RELAYS_ONLY" for m in status(first)["messages"]))
+    first.wait_until(lambda status: any(m["reason"] == "RELAYS_ONLY" for m in status["messages"]))
     assert wait_for(lambda: serving(lab, second) == {1, 2, 3} and not serving(lab, first))
     offer = offer_to_a_stranger(lab, on_lan, PATIENCE_S)
     assert offer.server_id == second.address, "who is next answers at once, as with a cable pulled"

@@ -68,10 +68,6 @@ def obtain(lab, host):
     return ack.yiaddr
 
 
-def status(node):
-    return json.loads(wait_for(lambda: node.ctl("status", "--json", check=False)))
-
-
 def comes_back_with(node, addresses):
     node.start()
     return wait_for(lambda: node.is_ready() and addresses <= {row[0] for row in node.sql("select address from active_leases")})
@@ -154,7 +150,7 @@ def test_a_write_that_hangs_without_aio_does_not_stop_the_event_loop(lab, node, 
         offer = wait_for(lambda: client.send(DISCOVER) or client.receive(1, (OFFER,)))
         with faults.hanging(lab, node):
             assert client.request(offer, seconds=1) is None
-            assert status(node)["members"]
+            node.wait_until(lambda status: status["members"])
         assert client.obtain().type == ACK
 
 
@@ -182,7 +178,7 @@ def test_dhcpv6_and_its_routes_work_with_old_sockets(lab, node, host):
         stray.send_octets(stray.build(SOLICIT, ia_na()), to="ff02::1")
         sent = []
         assert wait_for(lambda: sent.append(client.send(SOLICIT, ia_na())) or client.receive(PATIENCE_S / 4))
-        received = wait_for(lambda: status(node)["counters"]["datagrams_received"])
+        received = node.wait_until(lambda status: status["counters"]["datagrams_received"])
         assert received <= len(sent), "not once for each socket, nor the stray"
         prefix = client.obtain(ia_na(), ia_pd(1)).prefixes[0]
         assert wait_for(lambda: (client.hw_address,) in node.sql("select hw_address from leases6"))
@@ -218,7 +214,7 @@ def test_a_service_address_is_recognised_without_its_mark(lab, node):
 
 def test_an_interface_is_placed_by_its_routes_without_fib_lookups(lab, node):
     def link():
-        return status(node)["networks"][0]
+        return wait_for(node.status)["networks"][0]
     faults.set_kernel(lab, node, LINUX_4_4)
     lab.start(SETTINGS)
     for routes, is_misplaced in (([], True),

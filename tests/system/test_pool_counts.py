@@ -4,11 +4,13 @@ import os
 import re
 import time
 
+from alerts import kinds
+from api_socket import get
 from conftest import LEASEHOLD, ROOT, ask_for_text
 from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
+from leases import release
 from rawclient import RawClient
 from rules6 import Site
-from test_two_nodes import get, kinds, release
 
 PRESENT = bytes.fromhex("020000000001")
 SETTINGS = f"""\

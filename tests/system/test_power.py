@@ -63,7 +63,7 @@ def test_clients_are_served_while_all_clocks_are_years_behind(lab):
 
 def hours_ahead(node):
     """Of this machine: the time that people read."""
-    then = datetime.fromisoformat(json.loads(node.ctl("status", "--json"))["cluster_time"].replace("Z", "+00:00"))
+    then = datetime.fromisoformat(node.status()["cluster_time"].replace("Z", "+00:00"))
     return round((then.timestamp() - time.time()) / 3600)
 
 

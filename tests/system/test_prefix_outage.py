@@ -4,7 +4,7 @@ import time
 
 from conftest import LEASEHOLD, ask_for_text, no_crash
 from lab import PATIENCE_S, Lab, wait_for
-from named_prefixes import Radvd, becomes, named, status
+from named_prefixes import Radvd, becomes, named
 from rawclient6 import Cable, Client6
 
 HEARD, TOLD, VALID_S = "2001:db8:1::/64", "2001:db8:2::/64", 20
@@ -29,7 +29,7 @@ def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_re
             return sorted(reply.addresses) if reply and all(lease.preferred for lease in reply.na.leases) else None
         Radvd(lab, 1).advertise(HEARD, options=f"AdvPreferredLifetime {VALID_S}; AdvValidLifetime {VALID_S};")
         becomes(lab, "heard", HEARD)
-        assert repeat_until(lambda: sum(s["left"] for s in status(survivor)["spares"]) >= 20)
+        assert repeat_until(lambda: sum(s["left"] for s in survivor.status()["spares"]) >= 20)
         known, new = Client6(cable), Client6(cable)
         had = {known: preferred(known.obtain())}
         other.kill()
@@ -39,13 +39,13 @@ def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_re
         assert preferred(known.renew()) == had[known]
         had[new] = preferred(new.obtain())
         assert [len(addresses) for addresses in had.values()] == [2, 2]
-        alone = status(survivor)
+        alone = survivor.status()
         assert [(p["prefix"], p["problem"]) for p in alone["named_prefixes"]] == [(HEARD, None), (TOLD, None)]
         assert stored_end < alone["outage"]["first_loss_ms"] / 1000 < time.time() + VALID_S + 5
         assert f"IPv6 prefix {alone['outage']['limiting_prefix']} sets that limit" in survivor.ctl("status", check=False)
 
         other.start()
-        assert wait_for(lambda: status(survivor)["majority"] and all(named(survivor, n)["prefix"] for n in ("heard", "told")))
+        survivor.wait_until(lambda status: status["majority"] and all(named(survivor, n)["prefix"] for n in ("heard", "told")))
         for client, addresses in had.items():
             assert repeat_until(lambda c=client, a=addresses: preferred(c.renew(seconds=2)) == a)
         assert survivor.sql("select count(*) from events where kind = 'prefix-changed'") == [(2,)]
@@ -59,8 +59,8 @@ def test_the_spare_addresses_of_a_prefix_that_has_run_out_do_not_count():
         body = json.dumps({"prefix": TOLD, "valid": str(VALID_S)})
 
         def left():
-            return sum(s["left"] for s in status(survivor)["spares"])
+            return sum(s["left"] for s in survivor.status()["spares"])
         assert wait_for(lambda: ask_for_text(survivor, "PUT", "/v1/prefixes/told", body) and left() == 10, interval=1)
         other.kill()
-        assert wait_for(lambda: not status(survivor)["majority"]) and left() == 10
+        assert wait_for(lambda: not survivor.status()["majority"]) and left() == 10
         assert wait_for(lambda: left() == 0, VALID_S + PATIENCE_S, 1)

@@ -7,7 +7,7 @@ from audit import let_lead
 from conftest import LEASEHOLD, ask_for_text, no_crash
 from faults import cut_off
 from lab import Lab, wait_for
-from named_prefixes import Radvd, becomes, named, reports, status
+from named_prefixes import Radvd, becomes, named, reports
 
 SETTINGS = """\
 prefixes:
@@ -104,7 +104,7 @@ def test_a_change_without_quorum_waits(lab):
     router.advertise("2001:db8:60::/64")
     becomes(lab, "late", "2001:db8:60::/64")
     with cut_off(lab, lab.node, ("peers",)):
-        assert wait_for(lambda: status(lab.node).get("majority") is False, interval=0.1)
+        assert wait_for(lambda: lab.node.status().get("majority") is False, interval=0.1)
         router.advertise("2001:db8:61::/64")
         assert answers(lab.node, "2001:db8:72::/56", 503)
         kept = json.loads(ask_for_text(lab.node, "PUT", "/v1/prefixes/told", json.dumps({"prefix": "2001:db8:72::/56"}))[2])
@@ -119,7 +119,7 @@ def test_a_change_without_quorum_waits(lab):
 
 def test_a_command_that_waits_undoes_no_later_one(lab):
     with cut_off(lab, lab.node, ("peers",)):
-        assert wait_for(lambda: status(lab.node).get("majority") is False, interval=0.1)
+        assert wait_for(lambda: lab.node.status().get("majority") is False, interval=0.1)
         assert answers(lab.node, "2001:db8:73::/56", 503)
         reports(lab.node, "told", "unstored", "2001:db8:73::/56")
         assert answers(lab.nodes[2], "2001:db8:74::/56", 200)

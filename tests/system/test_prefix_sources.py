@@ -10,12 +10,10 @@ import pytest
 from browser import Browser, Keys
 from clients6 import Dhcpcd6, Networkd6
 from conftest import LEASEHOLD, ROOT, no_crash
-from https import offer
+from https import JSON, ask, offer
 from lab import LAN, PATIENCE_S, Lab, run, wait_for
 from named_prefixes import Radvd, becomes, named
-from test_https import ask, routes
-from test_openapi import check
-from test_sign_in import JSON
+from openapi import check, routes
 
 HEARD = "2001:db8:5::/64"
 SETTINGS = f"""\

@@ -3,7 +3,6 @@
 The tests play the browser. test_provider.py has a real one, and a real provider.
 """
 import concurrent.futures
-import itertools
 import json
 import os
 import pathlib
@@ -11,16 +10,14 @@ import subprocess
 
 import pytest
 from conftest import LEASEHOLD, network, no_crash
-from https import make_certificate, offer
+from https import ask, make_certificate, offer
 from identity_providers import ADDRESS, CLIENT, SECRET, OwnProvider, b64
 from lab import Lab, wait_for
+from openapi import check, routes
 from rawclient import ACK, RawClient
-from test_https import ask, routes
-from test_openapi import check
-from test_sign_in import BLOCK, JSON, code_of, session, status_of
+from sign_in import BLOCK, Visitor, code_of, session, status_of
 
 METADATA = "/.well-known/openid-configuration"
-sources = (f"127.0.{2 + n // 250}.{1 + n % 250}" for n in itertools.count())  # each has its own count of wrong guesses
 
 
 @pytest.fixture(scope="module")
@@ -46,36 +43,6 @@ def provider(lab):
         lab.provider.start()
     lab.provider.twist, lab.provider.asked = {}, []
     return lab.provider
-
-
-class Visitor:
-    """A browser with its own address. `status` and `said` are those of the last response."""
-
-    def __init__(self, node):
-        self.node, self.source, self.headers = node, next(sources), dict(JSON)
-
-    def post(self, path, body=None):
-        self.status, headers, text = ask(self.node, "POST", path, body=body and json.dumps(body), source=self.source,
-                                         headers=self.headers)
-        check("POST", path, self.status, headers, text)
-        self.said, self.cookie = json.loads(text), headers["Set-Cookie"]
-        if self.cookie:
-            self.headers["Cookie"] = self.cookie.split(";")[0]
-        return self
-
-    def start(self):
-        return self.post("/v1/sign-in:start")
-
-    def finish(self, response):
-        return self.post("/v1/sign-in:finish", response)
-
-    def sign_in(self, provider, **changes):
-        return self.finish({**provider.authorize(self.said["url"]), **changes}) if self.start().status == 200 else self
-
-    def is_refused(self, status, words):
-        assert (self.status, self.cookie) == (status, None) and words in self.said["detail"], self.said
-        assert status_of(self.node, self.headers) == 401
-        assert wait_for(lambda: f"event=sign-in-refused from={self.source} " in self.node.log_text())
 
 
 def checked(node, status):

@@ -14,10 +14,9 @@ from browser import Browser
 from conftest import LEASEHOLD, ask_for_text, network
 from https import offer
 from lab import PATIENCE_S, Lab, wait_for
-from office import Office, Page, printed
+from office import Office, Page, machine, printed, refused
+from openapi import check
 from receiver_servers import MailServer, WebServer, make_tls
-from test_init import machine, refused
-from test_openapi import check
 
 HOSTS = ("mail.example.net", "ntfy.example.net", "hooks.example.net", "monitor.example.net", "api.telegram.org",
          "hooks.slack.com", "discord.com", "homeassistant.local")

@@ -1,56 +1,28 @@
 """`leasehold recover` makes the last node a cluster; the old nodes return, stop serving, and rejoin."""
 import contextlib
-import glob
 import json
 import os
 import pathlib
 import signal
 import socket
-import subprocess
 import time
 
-from conftest import LEASEHOLD, equal_rows, no_crash, rows
+from conftest import LEASEHOLD, equal_rows, no_crash
 
 import faults
+from alerts import raised
 from asker import NOERROR, ask
 from audit import let_lead
 from dns_servers import add_host
 from lab import Lab, wait_for
+from leases import bound
 from names import ZONE, NamedClient, network_with_names
 from rawclient import ACK, DISCOVER, NAK, OFFER
+from recovery import command, is_fenced, kept, recover
 from trial import SMALL_DISK_MB
 from witness import link_cut, make_witness
 
 PRINTER = bytes.fromhex("020000000099")
-
-
-def command(node, *words):
-    return [LEASEHOLD, "recover", *words, "--socket", node.socket]
-
-
-def recover(node, *words):
-    done = subprocess.run(command(node, *words), stdin=subprocess.DEVNULL, capture_output=True, text=True)
-    return done.returncode, done.stdout + done.stderr
-
-
-def status(node):
-    return json.loads(node.ctl("status", "--json", check=False) or "{}")
-
-
-def alerts(node):
-    return sorted((alert["kind"], alert["node"]) for alert in status(node).get("alerts", []))
-
-
-def is_fenced(node):
-    return alerts(node) == [("node-fenced", node.number)]
-
-
-def kept(node):
-    return glob.glob(os.path.join(node.folder, "data", "replaced-*"))
-
-
-def bound(node):
-    return {row[0] for row in rows(node) if row[1] == "bound"}
 
 
 def host_with_lease(lab, name, number):
@@ -88,7 +60,7 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
             node.kill()
 
         survivor.start()
-        assert wait_for(lambda: ("no-majority", 1) in alerts(survivor))
+        assert wait_for(lambda: ("no-majority", 1) in raised(survivor))
         assert ask(desk, survivor.address, f"pc0.{ZONE}") == (NOERROR, addresses[:1])
         assert ask(desk, survivor.address, f"printer.{ZONE}") == (NOERROR, addresses[-1:])
         code, out = recover(survivor)
@@ -98,7 +70,7 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         assert code == 0 and "went on without it from" in out and "node rejoin 3" in out, out
         assert survivor.is_ready() and len(kept(survivor)) == 1
         assert wait_for(lambda: bound(survivor) == set(addresses))
-        assert wait_for(lambda: alerts(survivor) == [("node-not-rejoined", 2), ("node-not-rejoined", 3)]), alerts(survivor)
+        assert wait_for(lambda: raised(survivor) == [("node-not-rejoined", 2), ("node-not-rejoined", 3)]), raised(survivor)
         assert "grafana" in survivor.ctl("token", "list", "--cluster")
         assert wait_for(lambda: "cluster-recovered" in survivor.ctl("events", "--json"))
         assert json.loads(survivor.ctl("events", "--audit", "--json"))[-1]["text"].startswith(
@@ -124,13 +96,13 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
                 node.kill()
                 node.start()
             assert wait_for(lambda: all(map(is_fenced, others)))
-            assert wait_for(lambda: any(m["fresh"] for m in status(others[0]).get("members", []) if m["node"] == 3))
+            others[0].wait_until(lambda status: any(m["fresh"] for m in status.get("members", []) if m["node"] == 3))
             assert not any(node.is_ready() for node in others)
 
         for node in others:
             survivor.ctl("node", "rejoin", str(node.number))
         for node in lab.nodes.values():
-            assert wait_for(lambda n=node: n.is_ready() and n.counts_all() and not alerts(n)), node.ctl("status", check=False)
+            assert wait_for(lambda n=node: n.is_ready() and n.counts_all() and not raised(n)), node.ctl("status", check=False)
         assert equal_rows(lab)
         survivor.kill()
         for client in [*clients, renewing, newcomer]:
@@ -143,7 +115,7 @@ def test_wrong_use_is_refused_and_changes_nothing():
         node, second, third = lab.nodes.values()
         lab.mount_small(os.path.join(node.folder, "data"), SMALL_DISK_MB)
         lab.start(network_with_names())
-        cluster_id = status(node)["cluster_id"]
+        cluster_id = node.status()["cluster_id"]
         third.kill()
         code, out = recover(node, "--yes")
         assert code == 1 and "reaches a majority" in out, out
@@ -153,7 +125,7 @@ def test_wrong_use_is_refused_and_changes_nothing():
         node.signal(signal.SIGSTOP)  # so that it has no time to empty its WAL
         with faults.full(lab, node):
             node.signal(signal.SIGCONT)
-            assert wait_for(lambda: status(node).get("disk_nearly_full")), node.log_text()[-3000:]
+            assert wait_for(lambda: node.status().get("disk_nearly_full")), node.log_text()[-3000:]
             code, out = recover(node, "--yes")
             assert code == 1 and "nearly full" in out, out
         assert wait_for(lambda: recover(node, "--dry-run")[0] == 0)
@@ -172,7 +144,7 @@ def test_wrong_use_is_refused_and_changes_nothing():
         second.start()
         assert wait_for(node.is_ready)
         assert time.monotonic() - began > 2  # they first waited for node 3, which might have been recovered
-        assert status(node)["cluster_id"] == cluster_id and not kept(node)
+        assert node.status()["cluster_id"] == cluster_id and not kept(node)
         no_crash(lab, killed=[3])
 
 
@@ -241,7 +213,7 @@ def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
             survivor.kill()
             running.kill()
             survivor.start()
-            assert wait_for(lambda: status(survivor))
+            assert wait_for(survivor.status)
             if not kept(survivor):
                 code, out = recover(survivor, "--yes", "--json")
                 assert code == 0 and [n["node"] for n in json.loads(out)["absent"]] == [1, 2], out
@@ -252,12 +224,12 @@ def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
             def names_a_rogue():
                 newcomer.new_transaction()
                 newcomer.send(DISCOVER, broadcast=True)
-                return any(kind == "other-server" for kind, _ in alerts(survivor))
+                return any(kind == "other-server" for kind, _ in raised(survivor))
             assert wait_for(names_a_rogue, interval=0.5), survivor.ctl("status", check=False)
             survivor.ctl("node", "rejoin", "1")  # before it returns
             survivor.ctl("node", "remove", "2")
         assert wait_for(lambda: kept(others[0]) and others[0].is_ready()), others[0].log_text()[-2000:]
-        assert status(others[0])["cluster_id"] == status(survivor)["cluster_id"]
+        assert others[0].status()["cluster_id"] == survivor.status()["cluster_id"]
         assert wait_for(lambda: not others[1].is_running()) and others[1].process.returncode == 77
         assert kept(others[1]) and client.renew().yiaddr == address
         no_crash(lab, killed=[2])

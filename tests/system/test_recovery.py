@@ -6,16 +6,7 @@ import subprocess
 from conftest import LEASEHOLD, equal_rows, network, no_crash, rows
 from lab import Lab, wait_for
 from rawclient import ACK, RawClient
-
-
-def snapshot(*words):
-    done = subprocess.run([LEASEHOLD, "snapshot", *words], stdin=subprocess.DEVNULL, capture_output=True,
-                          text=True)
-    return done.returncode, done.stdout + done.stderr
-
-
-def config(node):
-    return os.path.join(node.folder, "node.yaml")
+from recovery import config, snapshot
 
 
 def verifies(node):

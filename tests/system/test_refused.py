@@ -78,7 +78,7 @@ def test_it_is_gone_from_all_lists_as_soon_as_it_has_an_address(lab, namespace):
     assert wait_for(lambda: all("BLOCKED" not in text and "192.168.77.9" in text for text in said(lab, colons(client.mac))))
     for node in lab.nodes.values():  # the events still name it, for the block
         assert all("block" in line for line in node.ctl("status").splitlines() if colons(client.mac) in line)
-        assert colons(client.mac) not in [r["hw_address"] for r in json.loads(node.ctl("status", "--json"))["refused"]]
+        assert colons(client.mac) not in [r["hw_address"] for r in node.status()["refused"]]
 
 
 def test_each_refusal_has_its_own_sentence(lab, namespace):

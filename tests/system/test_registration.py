@@ -6,15 +6,15 @@ import struct
 import pytest
 from browser import MARKUP, Browser
 from conftest import LEASEHOLD, ask_for_text, no_crash
-from dhcp6 import CLIENT_ID, IA_ADDRESS, INFORMATION_REQUEST, INTERFACE_ID, SERVER_ID, duid_ll, encode, oro, packed
+from dhcp6 import (ADDR_REG_ENABLE, ADDR_REG_INFORM, ADDR_REG_REPLY, CLIENT_ID, IA_ADDRESS, INFORMATION_REQUEST, INTERFACE_ID,
+                   SERVER_ID, duid_ll, encode, oro, packed)
 from https import offer
 from lab import LAN, LAN6, Lab, wait_for
+from openapi import check
 from rawclient import ACK, RawClient
 from rawclient6 import new_mac
 from rules6 import plugged_in
-from test_openapi import check
 
-ADDR_REG_INFORM, ADDR_REG_REPLY, ADDR_REG_ENABLE = 36, 37, 148
 SETTINGS = f"""\
 names: {{zone: home.arpa}}
 networks:

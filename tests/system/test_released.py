@@ -14,9 +14,9 @@ import pytest
 import stored
 from conftest import LEASEHOLD, ask_for_text, equal_rows, no_crash
 from lab import Lab, run, wait_for
+from load import check, load_on
 from rawclient import DISCOVER, OFFER, RawClient
-from test_nodes import check, load_on
-from test_upgrade import OLDER, restart
+from versions import OLDER, restart
 
 WEEK = 7 * 86400
 KNOWN = "02:00:00:00:01:00"  # a client that has a lease
@@ -81,7 +81,7 @@ def test_one_node_after_the_other_gets_the_program_of_today_while_clients_are_se
         assert not [row for _, row in stored.lost(before, node, but=COUNTS) if not given & set(row)]
     assert equal_rows(lab)
     last.ctl("node", "remove", "4")  # a wish, which the leader carries out
-    assert wait_for(lambda: [m["node"] for m in json.loads(last.ctl("status", "--json"))["members"]] == [1, 2, 3])
+    last.wait_until(lambda status: [m["node"] for m in status["members"]] == [1, 2, 3])
     has_audit_log = bool(last.sql("select 1 from events where author is not null"))
     assert has_audit_log == (int(last.environment["OLDER_LEVEL"]) >= 5), "the audit log needs its feature level"
     in_force = "select version, source from settings where in_force"

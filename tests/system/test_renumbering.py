@@ -8,7 +8,7 @@ from conftest import LEASEHOLD, ask_for_text, no_crash
 from dhcp6 import REBIND, RENEW, REPLY
 from dns_servers import dig
 from lab import LAN, PATIENCE_S, Lab, wait_for
-from named_prefixes import Radvd, becomes, status
+from named_prefixes import Radvd, becomes
 from watch6 import Tap
 
 OLD, NEW, LAST, ULA = "2001:db8:a00::", "2001:db8:b00::", "2001:db8:c00::", "fd5a:1::"
@@ -104,7 +104,7 @@ def test_rule_157_real_clients_follow_the_advertised_prefix_while_a_node_is_dead
         local = [wait_for(lambda c=client: preferred(c, "eth0", ULA)) for client in clients]
         assert all(local)
 
-        dead = lab.nodes[wait_for(lambda: status(lab.nodes[1]).get("leader"))]
+        dead = lab.nodes[wait_for(lambda: lab.nodes[1].status().get("leader"))]
         dead.kill()
         for former, start, deprecated in (OLD, NEW, f"{OLD}/64"), (NEW, LAST, None):
             router.advertise(f"{ULA}/64", f"{start}/64", deprecated=deprecated)

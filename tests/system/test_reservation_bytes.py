@@ -6,9 +6,9 @@ import subprocess
 import time
 
 import pytest
+from commands import ctl, do
 from conftest import LEASEHOLD, ask_for_text
 from lab import Lab, wait_for
-from test_operate import ctl, do
 
 SETTINGS = """\
 classes: [{name: phones}]

@@ -10,9 +10,8 @@ import pytest
 from browser import Browser
 from https import make_certificate
 from lab import PATIENCE_S, Inside, wait_for
-from office import Office, Page
+from office import Office, Page, machine
 from old_servers import UNPACKED, program, surroundings
-from test_init import machine
 
 NODE, PROXY, DESK, STRANGER = "https://192.168.1.2:8443", "192.168.1.10", "192.168.1.77", "192.168.1.78"
 PORTS = {"recipe": 443, "nginx": 444, "apache": 445}

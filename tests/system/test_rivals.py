@@ -7,12 +7,14 @@ import time
 from conftest import LEASEHOLD, equal_rows, no_crash
 
 import faults
+from alerts import raised
 from dhcp6 import ia_na
 from lab import Lab, wait_for
+from leases import bound
 from names import NamedClient, network_with_names
 from rawclient import DISCOVER, OFFER
 from rawclient6 import Cable, Client6
-from test_recover import alerts, bound, is_fenced, kept, recover, status
+from recovery import is_fenced, kept, recover
 
 TWO_ADDRESSES = """\
 networks:
@@ -51,14 +53,14 @@ def abandon(lab, node, namespace):
 
 
 def stands_back(node):
-    return alerts(node) == [("node-stands-back", node.number)]
+    return raised(node) == [("node-stands-back", node.number)]
 
 
 def take_in(lab, member, node):
-    assert wait_for(lambda: member.is_ready() and ("node-stands-back", node.number) in alerts(member)), alerts(member)
+    assert wait_for(lambda: member.is_ready() and ("node-stands-back", node.number) in raised(member)), raised(member)
     member.ctl("node", "rejoin", str(node.number))
     assert wait_for(node.is_ready, 30), node.log_text()[-2000:]
-    assert status(node)["cluster_id"] == status(member)["cluster_id"]
+    assert node.status()["cluster_id"] == member.status()["cluster_id"]
 
 
 def test_an_abandoned_survivor_stands_back_although_its_clock_was_later():
@@ -80,7 +82,7 @@ def test_an_abandoned_survivor_stands_back_although_its_clock_was_later():
         first.start()
         assert wait_for(lambda: stands_back(first)), first.log_text()[-2000:]
         text = first.ctl("status", check=False)
-        assert status(first)["cluster_id"] in text and status(second)["cluster_id"] in text and "node rejoin 1" in text, text
+        assert first.status()["cluster_id"] in text and second.status()["cluster_id"] in text and "node rejoin 1" in text, text
         assert second.is_ready() and third.is_ready() and wait_for(lambda: address in bound(second))
         assert wait_for(lambda: "runs, in another cluster" in recover(first, "--yes")[1])
 
@@ -105,7 +107,7 @@ def test_two_survivors_that_start_together_wait_for_the_operator():
         abandon(lab, second, client.namespace)
         first.start()
         second.start()
-        assert wait_for(lambda: stands_back(first) and stands_back(second)), (alerts(first), alerts(second))
+        assert wait_for(lambda: stands_back(first) and stands_back(second)), (raised(first), raised(second))
         third.start()
         assert wait_for(lambda: is_fenced(third)), third.log_text()[-2000:]
         assert "stands back for another cluster" in make_survivor(first)
@@ -149,7 +151,7 @@ def test_a_survivor_that_the_old_cluster_has_removed_does_not_fence_it_after_a_p
             node.start()
         assert wait_for(lambda: all(node.is_ready() for node in others))
         others[0].ctl("node", "remove", "1")
-        assert wait_for(lambda: all(len(status(node).get("members", [])) == 2 for node in others))
+        assert wait_for(lambda: all(len(node.status().get("members", [])) == 2 for node in others))
         address = NamedClient(lab, client.namespace).get().yiaddr
         for node in others:
             node.stop()
@@ -215,7 +217,7 @@ def test_a_recovery_reuses_neither_event_numbers_nor_ipv6_addresses():
             address = str(holder.obtain().addresses[0])
             cable.macs[address] = holder.mac  # it answers Neighbor Solicitations
             assert wait_for(lambda: "bound" in others[0].ctl("events", "--json"))
-            cursor = status(others[0])["last_event"]
+            cursor = others[0].status()["last_event"]
             for node in others:
                 node.kill()
             survivor.start()
@@ -229,6 +231,6 @@ def test_a_recovery_reuses_neither_event_numbers_nor_ipv6_addresses():
         def kinds_since(number):
             return [event["kind"] for event in json.loads(survivor.ctl("events", "--json", "--since", str(number)))]
         assert wait_for(lambda: kinds_since(cursor).count("bound") == 2) and kinds_since(cursor)[0] == "numbers-skipped"
-        of_a_rival = status(survivor)["last_event"] + 10**11
+        of_a_rival = survivor.status()["last_event"] + 10**11
         assert kinds_since(of_a_rival)[0] == "numbers-skipped"
         no_crash(lab, killed=[2, 3])

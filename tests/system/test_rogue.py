@@ -1,6 +1,4 @@
 """Another DHCP server takes the clients: as long as it goes on, every node says which one, whom it has, and what to do."""
-import json
-
 import pytest
 from conftest import LEASEHOLD, ask_for_text, network, no_crash
 from lab import PATIENCE_S, Lab, wait_for
@@ -53,7 +51,7 @@ def test_a_server_that_takes_the_clients_is_told_by_every_node_until_it_is_gone(
         for node in nodes:
             said = checked(node)
             assert said.startswith("CRITICAL") and f"{SERVER} ({CARD})" in said and mac in said and "switch it off" in said
-            rogue, = json.loads(node.ctl("status", "--json"))["rogue_servers"]
+            rogue, = node.status()["rogue_servers"]
             assert (rogue["network"], rogue["n_clients"], rogue["relay"]) == ("lan", 1, None)
             metrics = ask_for_text(node, "GET", "/metrics")[2]
             assert f'leasehold_rogue_server_clients{{network="lan",server="{SERVER}"}} 1\n' in metrics

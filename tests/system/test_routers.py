@@ -70,7 +70,7 @@ def all_route(lab, prefix, next_hop):
 
 
 def alerts(node, kind):
-    return [a["text"] for a in json.loads(node.ctl("status", "--json", check=False))["alerts"] if a["kind"] == kind]
+    return [a["text"] for a in node.status()["alerts"] if a["kind"] == kind]
 
 
 def start_again(lab, node):
@@ -244,7 +244,7 @@ def test_rule_186_a_lease_lasts_longer_while_a_node_is_unheard(lab, cable, host)
 
 def test_rule_184_ten_requestors_at_a_time(lab, host):
     def requestors():
-        return json.loads(lab.nodes[1].ctl("status", "--json", check=False))["requestors"]
+        return lab.nodes[1].status()["requestors"]
     assert wait_for(lambda: requestors() == 0)
     with ExitStack() as stack:
         connections = [stack.enter_context(Connection(host, REQUESTOR, lab.nodes[1])) for _ in range(11)]

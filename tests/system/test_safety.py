@@ -17,6 +17,7 @@ import faults
 from conftest import LEASEHOLD, equal_rows, network, no_crash
 from lab import Lab, wait_for
 from rawclient import ACK, RawClient
+from recovery import config, snapshot
 
 
 @pytest.fixture(name="lab", scope="module")
@@ -267,16 +268,6 @@ def test_a_server_that_root_ran_by_hand_leaves_its_files_to_the_owner_of_the_fol
             if not path.endswith("linked")} == {owner}
     assert os.stat(other).st_uid == 0
     start(node)
-
-
-def snapshot(*words):
-    done = subprocess.run([LEASEHOLD, "snapshot", *words], stdin=subprocess.DEVNULL, capture_output=True,
-                          text=True)
-    return done.returncode, done.stdout + done.stderr
-
-
-def config(node):
-    return os.path.join(node.folder, "node.yaml")
 
 
 def test_a_snapshot_of_a_running_node_is_whole_and_a_damaged_one_is_refused(lab, tmp_path):

@@ -2,7 +2,6 @@
 
 The picture is saved to the file that LEASEHOLD_SCREENSHOT names, if any (docs/internals/TESTING.md).
 """
-import json
 import os
 import struct
 
@@ -67,7 +66,7 @@ def test_home_shows_a_healthy_cluster():
             browser.driver.execute_script("document.getAnimations().forEach((animation) => animation.finish())")
             png = browser.driver.get_screenshot_as_png()
             assert not browser.complaints()
-        assert not json.loads(lab.nodes[1].ctl("status", "--json"))["alerts"]
+        assert not lab.nodes[1].status()["alerts"]
         no_crash(lab)
     assert struct.unpack(">II", png[16:24]) == (WIDTH, HEIGHT) and len(png) < BYTES_MAX, len(png)
     if path := os.environ.get("LEASEHOLD_SCREENSHOT"):

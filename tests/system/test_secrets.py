@@ -3,20 +3,17 @@ import contextlib
 import json
 
 import pytest
+from api_socket import call
 from browser import Browser
 from conftest import LEASEHOLD, ask_for_text, network, no_crash
-from https import offer
-from identity_providers import ADDRESS, CLIENT, SECRET, OwnProvider
+from https import ask, offer
+from identity_providers import ADDRESS, CLIENT, SECRET, OwnProvider, set_provider
 from lab import PATIENCE_S, Lab, wait_for
 from office import Page
-from receiver_servers import WebServer
-from test_https import ask, routes
-from test_provider_answers import Visitor
-from test_sign_in import status_of
+from openapi import routes
+from receiver_servers import PHONE, TOKEN, TOPIC, WEB, WebServer
+from sign_in import Visitor, status_of
 
-TOPIC, TOKEN = "t0pic-Qx81vLm3", "t0ken-Hj52wPz9"
-WEB = "http://127.0.0.1:8080"
-PHONE = {"ntfy": f"{WEB}/{TOPIC}", "token": TOKEN}
 PROVIDER = "/v1/sign-in/provider"
 
 
@@ -50,17 +47,6 @@ def node(lab):
     one.web.requests.clear()
     one.web.answers.clear()
     return one
-
-
-def call(node, method, path, body=None, status=200):
-    got, _, text = ask_for_text(node, method, path, None if body is None else json.dumps(body))
-    assert got == status, text
-    return json.loads(text)
-
-
-def set_provider(node, provider):
-    node.ctl("sign-in", "set", f"issuer={provider.issuer}", f"client-id={CLIENT}", f"secret-file={provider.secret_file}",
-             f"ca={provider.pem}", "roles.operate=night shift,help-desk")
 
 
 def messages(node, words):

@@ -5,7 +5,6 @@ the loss of the majority another node answers the client's renewals within 2 s; 
 what the nodes announce, as any host does. What a killed node leaves goes by itself, or with its next
 start. An address that an administrator has configured is left alone. Without the setting nobody has it.
 """
-import json
 import socket
 import time
 from contextlib import contextmanager
@@ -70,7 +69,7 @@ def holders(lab):
 
 
 def lan_of(node):
-    return json.loads(node.ctl("status", "--json"))["networks"][0]
+    return node.status()["networks"][0]
 
 
 def said_holders(node):

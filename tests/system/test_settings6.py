@@ -8,8 +8,8 @@ import pytest
 from conftest import LEASEHOLD, ask_for_text, serving
 from dhcp6 import SOLICIT, ia_na, ia_pd
 from lab import wait_for
+from openapi import check
 from rawclient6 import Cable, Client6, Relay6
-from test_openapi import check
 
 SETTINGS = """\
 networks:

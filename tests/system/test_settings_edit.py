@@ -8,8 +8,8 @@ import subprocess
 import pytest
 from conftest import LEASEHOLD, ask_for_text, serving
 from lab import wait_for
-from test_openapi import check
-from test_sign_in import Terminal
+from openapi import check
+from terminal import Terminal
 
 FIRST = """\
 lease-time: 8h

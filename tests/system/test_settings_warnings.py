@@ -2,10 +2,10 @@
 import json
 
 import pytest
+from commands import ctl
 from conftest import LEASEHOLD, ask_for_text
 from lab import Lab
-from test_openapi import check
-from test_operate import ctl
+from openapi import check
 
 SETTINGS = """\
 networks:

@@ -11,17 +11,15 @@ import time
 
 import pytest
 from conftest import ROOT
-from first_start import PASSWORD, ROUTERS, Visitor, last_link, rest_lease, uploads
+from first_start import DNSMASQ, PASSWORD, ROUTERS, Visitor, last_link, rest_lease, uploads
 from lab import PATIENCE_S, wait_for
-from office import Office, Page, roles
+from office import Office, Page, address_of, lease, machine, refused, roles, serving
 from old_servers import OldServer
 from rawclient import DISCOVER, OFFER, RawClient
 from receiver_servers import WebServer
-from test_init import lease, machine, refused, serving
 
 HOME = "/var/lib/leasehold/config"
 SAMPLES = pathlib.Path(ROOT, "tests/samples")
-DNSMASQ = "port=0\ndhcp-range=192.168.1.210,192.168.1.220,1h\n"
 DNSMASQ6 = "port=0\ndhcp-range=fd00:1::100,fd00:1::1ff,1h\n"
 
 
@@ -46,13 +44,6 @@ def old_server(office, config=DNSMASQ):
         office.lab.ip(other, "address", "add", "fd00:1::1/64", "dev", "lan0", "nodad")
         office.lab.link_local(other, "lan0")
     return OldServer(office.lab, other, "dnsmasq", config)
-
-
-def address_of(office, last):
-    """What the client 02:00:00:00:00:LAST gets."""
-    namespace = office.lab.add_client(f"n{office.lab.n_ports}", None)
-    with contextlib.closing(RawClient(office.lab, namespace, mac=bytes([2, 0, 0, 0, 0, last]))) as client:
-        return client.obtain().yiaddr
 
 
 def test_nobody_gets_anything_without_the_code(office):

@@ -5,14 +5,13 @@ import pathlib
 
 import pytest
 from browser import Browser
-from first_start import PASSWORD, ROUTERS, Visitor, last_link
+from first_start import DNSMASQ, PASSWORD, ROUTERS, Visitor, last_link
 from lab import PATIENCE_S, wait_for
 from named_prefixes import Radvd
-from office import Office, Page
+from office import Office, Page, address_of
 from old_servers import OldServer
 from receiver_servers import WebServer
-from test_setup import DNSMASQ, address_of
-from test_witness import site
+from witness_site import site
 
 ACTIONS_MAX = 25
 

@@ -3,69 +3,26 @@ import contextlib
 import hashlib
 import http.client
 import json
-import os
 import pathlib
-import pty
 import re
-import select
 import socket
 import ssl
 import subprocess
 import textwrap
 
 import pytest
-from browser import Browser
+from browser import Browser, visit
 from conftest import LEASEHOLD, equal_rows, network, no_crash
 from faults import make_skewable, skewed
-from https import PORT, ROLES, offer
-from lab import PATIENCE_S, Inside, Lab, wait_for
-from office import Office, Page, printed
+from https import JSON, PORT, ROLES, ask, connect, offer
+from lab import Inside, Lab, wait_for
+from office import Office, Page, machine, printed, refused
+from openapi import CHANGES, changeable, routes
 from rawclient import ACK, RawClient
-from test_https import CHANGES, ask, made, routes
-from test_init import machine, refused
+from sign_in import BLOCK, code_of, follow, offer_of, session, status_of
+from terminal import Terminal
 
-JSON = {"Content-Type": "application/json"}
-BLOCK = "/v1/blocks/address/192.168.77.181"
 AT_ONCE = 6  # requests that wait for their bodies; the node closes a connection that is idle for 15 s
-
-
-class Terminal:
-    """A command in front of a person."""
-
-    def __init__(self, words):
-        self.outer, inner = pty.openpty()
-        self.process = subprocess.Popen(words, stdin=inner, stdout=inner, stderr=inner)
-        os.close(inner)
-        self.unread = ""
-
-    def __enter__(self):
-        return self
-
-    def __exit__(self, *_):
-        self.process.kill()
-        self.process.wait()
-        os.close(self.outer)
-
-    def shows(self, pattern):
-        """Reads on until there is this, and returns it."""
-        while not (found := re.search(pattern, self.unread)):
-            assert select.select([self.outer], [], [], PATIENCE_S)[0], self.unread
-            try:
-                self.unread += os.read(self.outer, 4096).decode()
-            except OSError:  # its other end is closed
-                pytest.fail(f"no {pattern} in {self.unread}")
-        self.unread = self.unread[found.end():]
-        return found[0]
-
-    def answer(self, question, words=""):
-        self.shows(question + r"[^\n]*: $")
-        os.write(self.outer, f"{words}\n".encode())
-
-    def link(self):
-        return self.shows(r"https://\S+(?=\s)")
-
-    def ends(self):
-        return self.process.wait(PATIENCE_S)
 
 
 @pytest.fixture(scope="module")
@@ -76,25 +33,6 @@ def node():
         lab.start(network())
         yield lab.nodes[1]
         no_crash(lab)
-
-
-def code_of(node, *words):
-    return json.loads(node.ctl("dashboard", "--json", *words))["url"].partition("#enter?code=")[2]
-
-
-def offer_of(node, source="127.0.0.1", headers=JSON, **secret):
-    return ask(node, "POST", "/v1/session", body=json.dumps(secret), source=source, headers=headers)
-
-
-def session(node, **secret):
-    """The headers of a browser that has signed in."""
-    status, headers, text = offer_of(node, **secret)
-    assert status == 200, text
-    return {**JSON, "Cookie": headers["Set-Cookie"].split(";")[0], "Origin": f"https://{node.address}"}
-
-
-def status_of(node, headers, method="GET", path="/v1/access"):
-    return ask(node, method, path, headers=headers)[0]
 
 
 def test_a_link_gives_its_role_in_the_name_of_its_maker(node):
@@ -145,25 +83,9 @@ def test_wrong_codes_lock_their_address_out_and_old_cookies_do_not(node):
     assert session(node, code=code)
 
 
-def connect(node):
-    with Inside(node.namespace):
-        plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S)
-    connection = http.client.HTTPSConnection(node.address)
-    connection.sock = ssl.create_default_context(cafile=node.pem).wrap_socket(plain, server_hostname=node.address)
-    return connection
-
-
 def token_command(node, *words):
     return subprocess.run([LEASEHOLD, "token", *words, "--tokens", node.tokens_file], check=True,
                           capture_output=True, text=True).stdout.strip()
-
-
-def follow(node, headers):
-    connection = connect(node)
-    connection.request("GET", "/v1/events?follow=yes", headers=headers)
-    answer = connection.getresponse()
-    assert answer.status == 200
-    return answer
 
 
 def test_sessions_end_with_their_token_or_all_at_once(node):
@@ -217,11 +139,11 @@ def statuses_after(node, end, name, changes):
 def test_no_request_outlives_its_token_or_session(node, end):
     changes = [(method, path) for method, path, role in routes() if method != "GET" and role in ("operate", "admin")]
     assert len(changes) > 20 and equal_rows(node.lab)
-    before, statuses = made(node), {}
+    before, statuses = changeable(node), {}
     for i in range(0, len(changes), AT_ONCE):
         statuses |= statuses_after(node, end, f"{end.replace(' ', '-')}-{i}", changes[i:i + AT_ONCE])
     assert statuses == dict.fromkeys(changes, 403 if end == "lower role" else 401)
-    assert made(node) == before
+    assert changeable(node) == before
 
 
 def test_a_long_download_ends_with_its_token(node):
@@ -264,11 +186,6 @@ def browser(office):
     office.lab.ip(desk, "address", "add", "192.168.1.77/24", "dev", "eth0")  # not later: the browser would drop its requests
     with Browser(desk, office.lab.folder) as made:
         yield made
-
-
-def visit(browser, url):
-    browser.driver.get("about:blank")
-    browser.driver.get(url)
 
 
 def test_a_new_user_presses_enter_and_is_signed_in(office, browser):

@@ -6,9 +6,10 @@ import subprocess
 import pytest
 
 import stored
-from churn import DISK_MB, MB, SETTINGS, Visitors, alerts_of, data_of, history_of, pass_through, pauses
+from churn import (DISK_MB, MB, SETTINGS, Visitors, alerts_of, assert_ready, data_of, history_of, pass_the_log, pass_through,
+                   pauses, same_history)
 from conftest import LEASEHOLD, apply_settings, equal_rows, network, no_crash
-from lab import PATIENCE_S, Lab, run, wait_for
+from lab import Lab, run, wait_for
 from rawclient import RawClient
 
 DIRECTORY_MAX = 32 * MB
@@ -17,23 +18,6 @@ DIRECTORY_MAX = 32 * MB
 def size_of(node):
     """By the lengths of the files, which an archive keeps, and not by their blocks."""
     return int(run("du", "--summarize", "--bytes", data_of(node), check=False).split()[0])
-
-
-def assert_ready(*nodes, seconds=3 * PATIENCE_S):
-    for node in nodes:
-        assert wait_for(lambda n=node: n.is_ready() or not n.is_running(), seconds) and node.is_running(), node.log_text()[-3000:]
-
-
-def same_history(lab):
-    return wait_for(lambda: len({history_of(node) for node in lab.nodes.values()}) == 1)
-
-
-def settle(lab, visitors):
-    """Lets the checkpoints catch up, so that the files have their usual sizes."""
-    def is_short():
-        running = [node for node in lab.nodes.values() if node.is_running()]
-        return visitors.visit() and all(os.path.getsize(node.database + "-wal") < 15 * MB for node in running)
-    assert wait_for(is_short, 3 * PATIENCE_S, 0.5)
 
 
 @pytest.fixture
@@ -95,15 +79,6 @@ def test_a_cluster_at_its_limit_is_recovered_and_its_nodes_rejoin(lab):
         assert_ready(node)
     pass_the_log(lab, visitors)
     assert equal_rows(lab)
-
-
-def pass_the_log(lab, visitors):
-    """Visitors come until the running nodes have dropped every entry that they have now."""
-    def first_entry(node):
-        return min(int(os.path.basename(path).split("-")[0]) for path in glob.glob(f"{data_of(node)}/raft/0*") or ["0"])
-    index = lab.nodes[1].sql("select applied_index from cluster")[0][0]
-    visitors.until(lambda: all(first_entry(node) > index for node in lab.nodes.values() if node.is_running()))
-    settle(lab, visitors)
 
 
 @pytest.mark.parametrize("release", stored.releases())

@@ -1,52 +1,17 @@
 """An address that only one machine may have, and that another one has: every node says so, and only when it is so."""
-import json
 import time
-from contextlib import contextmanager
 
 import pytest
-from conftest import ask_for_text, network, serving
+from conftest import ask_for_text, serving
 from lab import PATIENCE_S, wait_for
-from relayed import packed
+from squatters import SERVICE, WITH_SERVICE, Squatter, conflicts
 from stopwatch import Stopwatch
 
-ROUTER, SERVICE = "192.168.77.254", "192.168.77.5"
-SETTINGS = network().replace("    headroom", f"    service-address: {SERVICE}\n    headroom")
+ROUTER = "192.168.77.254"
 TOLD_S = 9  # three questions, and what waits for a turn
 
 
-lab = serving(SETTINGS)
-
-
-class Machine:
-    """A host of the LAN with an address that it gives itself."""
-
-    def __init__(self, lab, name, mac):
-        self.lab, self.mac, self.namespace = lab, mac, lab.add_client(name, mac)
-
-    def take(self, address):
-        self.lab.ip(self.namespace, "address", "add", f"{address}/24", "dev", "eth0")
-        self.announce(address)
-
-    def leave(self, address):
-        self.lab.ip(self.namespace, "address", "del", f"{address}/24", "dev", "eth0")
-
-    def announce(self, address):
-        """As RFC 5227, 2.3 has it."""
-        mac, wire = bytes.fromhex(self.mac.replace(":", "")), self.lab.lan_socket(self.namespace)
-        wire.send(b"\xff" * 6 + mac + b"\x08\x06\0\1\x08\0\6\4\0\1" + mac + packed(address) + bytes(6) + packed(address))
-        wire.close()
-
-    @contextmanager
-    def having(self, address):
-        self.take(address)
-        try:
-            yield
-        finally:
-            self.leave(address)
-
-
-def problems(node):
-    return [p for p in json.loads(node.ctl("status", "--json"))["network_problems"] if p["kind"] == "address-conflict"]
+lab = serving(WITH_SERVICE)
 
 
 def events(node):
@@ -55,13 +20,13 @@ def events(node):
 
 @pytest.fixture(scope="module")
 def stranger(lab):
-    return Machine(lab, "stranger", "02:00:00:00:fe:01")
+    return Squatter(lab, "stranger", "02:00:00:00:fe:01")
 
 
 def is_told(lab, address, *cards):
     """Every node that runs says so in its status, and all that see it are counted."""
     nodes = [n for n in lab.nodes.values() if n.is_running()]
-    found = [p for n in nodes for p in problems(n) if p["address"] == address and p["found_by"] == len(nodes)]
+    found = [p for n in nodes for p in conflicts(n) if p["address"] == address and p["found_by"] == len(nodes)]
     return len(found) == len(nodes) and all(card in found[0]["text"] for card in cards)
 
 
@@ -77,7 +42,7 @@ def test_a_machine_that_takes_an_address_of_the_cluster_is_told_as_long_as_it_ha
         assert said.endswith("give that host another address")
         assert (f'leasehold_network_problem{{kind="address-conflict",network="lan",address="{address}"}} 3'
                 in ask_for_text(node, "GET", "/metrics")[2])
-    assert wait_for(lambda: not any(problems(n) for n in lab.nodes.values()), 2 * PATIENCE_S)
+    assert wait_for(lambda: not any(conflicts(n) for n in lab.nodes.values()), 2 * PATIENCE_S)
     told = f'address={address} whose="{whose}" hardware={stranger.mac} network=lan'
     assert wait_for(lambda: told in events(node)) and events(node).count(told) == 1
     assert wait_for(lambda: f"event=server-address-alone address={address}" in node.log_text())
@@ -93,28 +58,28 @@ def test_the_others_notice_who_has_the_address_of_a_node_that_is_off(lab, strang
     assert wait_for(third.is_ready, 3 * PATIENCE_S)
     with stranger.having(first.address):
         assert wait_for(lambda: is_told(lab, first.address, stranger.mac, "node 1"))
-        assert "unless it is the node with a new MAC address" in problems(third)[0]["next"]
+        assert "unless it is the node with a new MAC address" in conflicts(third)[0]["next"]
     lab.ip(first.namespace, "link", "set", "lan0", "up")
     first.start()
     assert wait_for(first.counts_all, 3 * PATIENCE_S)
-    assert wait_for(lambda: not any(problems(n) for n in lab.nodes.values()), 2 * PATIENCE_S)
+    assert wait_for(lambda: not any(conflicts(n) for n in lab.nodes.values()), 2 * PATIENCE_S)
 
 
 def test_two_machines_with_the_address_of_a_router_are_both_named(lab, stranger):
-    router = Machine(lab, "router", "02:00:00:00:fe:02")
+    router = Squatter(lab, "router", "02:00:00:00:fe:02")
     with router.having(ROUTER):
         time.sleep(1)
-        assert not problems(lab.nodes[1])
+        assert not conflicts(lab.nodes[1])
         with stranger.having(ROUTER):
             assert wait_for(lambda: is_told(lab, ROUTER, stranger.mac, router.mac))
-    assert wait_for(lambda: not any(problems(n) for n in lab.nodes.values()), 2 * PATIENCE_S)
+    assert wait_for(lambda: not any(conflicts(n) for n in lab.nodes.values()), 2 * PATIENCE_S)
 
 
 def test_what_is_right_raises_nothing(lab):
     """Everything at once, for as long as a conflict takes to be told."""
     n_before, first = len(events(lab.nodes[2])), lab.nodes[1]
-    routers = [Machine(lab, f"vrrp{i}", f"02:00:00:00:fd:0{i}") for i in (1, 2)]
-    proxy = Machine(lab, "proxy", "02:00:00:00:fd:09")
+    routers = [Squatter(lab, f"vrrp{i}", f"02:00:00:00:fd:0{i}") for i in (1, 2)]
+    proxy = Squatter(lab, "proxy", "02:00:00:00:fd:09")
     lab.run_in(proxy.namespace, "sh", "-ec", "cd /proc/sys/net/ipv4; echo 1 > ip_forward; echo 1 > conf/eth0/proxy_arp_pvlan")
     proxy.take("192.168.77.250")
     lab.plug(first.namespace, "lan1", "lan")  # a second card: the kernel answers by both for all its addresses
@@ -126,9 +91,9 @@ def test_what_is_right_raises_nothing(lab):
             active.announce(ROUTER)
             proxy.announce("192.168.77.250")
             time.sleep(1.5)
-            assert not problems(lab.nodes[2]) and not problems(lab.nodes[3]), passive.mac
+            assert not conflicts(lab.nodes[2]) and not conflicts(lab.nodes[3]), passive.mac
     first.start()
     assert wait_for(first.counts_all, 3 * PATIENCE_S)
     time.sleep(TOLD_S)
-    assert not any(problems(n) for n in lab.nodes.values())
+    assert not any(conflicts(n) for n in lab.nodes.values())
     assert len(events(lab.nodes[2])) == n_before

@@ -1,5 +1,4 @@
 """Cluster tokens: every node accepts one until it is removed or expires, and nobody can read its hash."""
-import ctypes
 import hashlib
 import json
 import os
@@ -10,14 +9,16 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from audit import let_lead
 from browser import Browser
+from commands import leasehold
 from conftest import LEASEHOLD, equal_rows, network, no_crash
-from https import ROLES, offer
+from https import JSON, ROLES, ask, offer
 from lab import Lab, wait_for
+from members import start_again
+from openapi import routes
 from selenium.webdriver.common.keys import Keys
-from test_api import ctl
-from test_https import ask, routes
-from test_sign_in import JSON, session
-from test_upgrade import OLDER
+from sign_in import session
+from stored import rows_of
+from versions import OLDER
 from witness import link_cut
 
 
@@ -47,12 +48,6 @@ def statuses(lab, token, source):
     return [ask(node, "GET", "/v1/access", token, source=source)[0] for node in lab.nodes.values() if node.is_running()]
 
 
-def restart(*nodes):
-    for node in nodes:
-        node.start()
-    assert wait_for(lambda: all(node.is_ready() for node in nodes))
-
-
 def test_a_removed_token_and_its_sessions_are_refused_on_every_node_at_once(lab):
     token = add(lab.nodes[1], "desk", "operate")
     assert statuses(lab, token, "127.0.2.1") == [200] * 3
@@ -74,18 +69,18 @@ def test_a_removed_token_and_its_sessions_are_refused_on_every_node_at_once(lab)
 
 def test_a_name_in_both_the_file_and_the_cluster_is_pointed_out(lab):
     for words in (("add", "read", "--role", "read"), ("remove", "read")):
-        done = ctl("token", *words, "--cluster", socket_path=lab.nodes[1].socket)
+        done = leasehold("token", *words, "--cluster", socket_path=lab.nodes[1].socket)
         assert done.returncode == 0 and "token file has another token of this name" in done.stderr
 
 
 def test_a_change_of_the_file_keeps_comments_and_removes_a_name_wholly(tmp_path):
     path, kept = tmp_path / "tokens", f"copy read {1:064x} # ask first"
     path.write_bytes(f"# monitoring\r\ntwice read {1:064x}\r\ntwice admin {2:064x}\r\n{kept}".encode("utf-16"))
-    assert "stays valid as copy" in ctl("token", "remove", "twice", "--tokens", path).stderr
+    assert "stays valid as copy" in leasehold("token", "remove", "twice", "--tokens", path).stderr
     assert path.read_text() == f"# monitoring\n{kept}"
     with ThreadPoolExecutor(8) as pool:
-        list(pool.map(lambda n: ctl("token", "add", f"host-{n}", "--role", "read", "--tokens", path), range(8)))
-    assert len(ctl("token", "list", "--tokens", path).stdout.splitlines()) == 9
+        list(pool.map(lambda n: leasehold("token", "add", f"host-{n}", "--role", "read", "--tokens", path), range(8)))
+    assert len(leasehold("token", "list", "--tokens", path).stdout.splitlines()) == 9
 
 
 def test_an_expired_token_and_its_sessions_are_refused_on_every_node(lab):
@@ -117,14 +112,6 @@ def test_bad_input_is_refused_with_the_reason(lab):
         got, said = failure(node, *words.split())
         assert got == code and reason in said, (words, got, said)
     node.ctl("token", "remove", "taken", "--cluster")
-
-
-def rows_of(image):
-    """The uncompressed rows of a snapshot: a zstd frame between its header and its checksum."""
-    frame, rows = image[image.index(b"\x28\xb5\x2f\xfd"):-8], ctypes.create_string_buffer(1 << 20)
-    n = ctypes.CDLL("libzstd.so.1").ZSTD_decompress(rows, ctypes.c_size_t(len(rows)), frame, ctypes.c_size_t(len(frame)))
-    assert n > 0
-    return rows.raw[:n]
 
 
 def test_no_role_reads_a_token_or_its_hash(lab, tmp_path):
@@ -160,7 +147,7 @@ def test_the_backup_of_a_stopped_node_has_no_tokens_either(lab, tmp_path):
     digest = hashlib.sha256(add(node, "offline", "admin").encode()).digest()
     node.stop()
     node.ctl("snapshot", "save", str(tmp_path / "backup"), "--config", f"{node.folder}/node.yaml")
-    restart(node)
+    start_again(node)
     node.ctl("token", "remove", "offline", "--cluster")
     rows = rows_of((tmp_path / "backup").read_bytes())
     assert b"token=offline" in rows and digest not in rows
@@ -178,7 +165,7 @@ def test_a_token_works_without_quorum_and_a_node_that_was_down_learns_of_its_rem
     assert wait_for(lambda: second.ctl("status", check=False))
     assert statuses(lab, kept, "127.0.2.3") == [200]
     assert failure(second, "remove", "kept", "--cluster")[0] == 4
-    restart(first, third)
+    start_again(first, third)
     assert statuses(lab, kept, "127.0.2.3") == [200] * 3 and statuses(lab, removed, "127.0.2.3") == [401] * 3
     first.ctl("token", "remove", "kept", "--cluster")
 
@@ -264,7 +251,7 @@ def test_an_admin_gives_a_colleague_a_login_that_survives_its_node_by_keyboard_a
         browser.driver.close()
         browser.driver.switch_to.window(colleague)
         browser.sees("No password")
-        restart(first)
+        start_again(first)
         browser.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
         for node in lab.nodes.values():
             sign_in(browser, node, "alice", token)

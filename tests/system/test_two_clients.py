@@ -13,11 +13,11 @@ from clients6 import Dhclient6, Dhcp6c, Dhcpcd6
 from conftest import LEASEHOLD, equal_rows, no_crash
 from dhcp6 import REBIND, REQUEST
 from lab import LAN, LAN6, PATIENCE_S, Lab, client_words, run, wait_for
+from leases import HOLD_OPEN
 from watch6 import Tap
 
 PLACES = {"lan": (LAN, LAN6), "far": ("192.168.9", "2001:db8:9")}
 ROLES = ("rebooting", "reserved", "unseen", "new")
-HOLD_OPEN = 1
 
 
 def mac_of(family, place, role):

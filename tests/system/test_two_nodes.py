@@ -1,37 +1,21 @@
 """What the operator of two nodes sees and does, and the price of `without-quorum: serve` among three."""
 import contextlib
 import json
-import socket
 
+from alerts import kinds
+from api_socket import get
 from browser import Browser
+from commands import refusal
 from conftest import LEASEHOLD, ask_for_text, equal_rows, network, no_crash
 from https import offer
 from lab import PATIENCE_S, Lab, wait_for
+from leases import HOLD_OPEN, release
+from load import Rounds, all_go_on
+from notified import ONE_RECEIVER
 from office import Office, Page, printed
-from rawclient import ACK, RELEASE, RawClient
+from rawclient import ACK, RawClient
 from receiver_servers import WebServer
-from test_nodes import refusal
-from test_notifications import ONE_RECEIVER
-from test_two_clients import HOLD_OPEN
-from test_two_upgrade import Load, all_go_on, status
-from test_witness import assert_all_well, run_printed, site
-
-
-def get(node, path):
-    return json.loads(ask_for_text(node, "GET", path)[2])
-
-
-def kinds(node):
-    return [alert["kind"] for alert in status(node).get("alerts", [{"kind": "no answer"}])]
-
-
-def release(client, node):
-    """Repeats it, because a RELEASE in the millisecond of the ACK counts for nothing."""
-    def is_released():
-        client.new_transaction()
-        client.send(RELEASE, [(54, socket.inet_aton(client.server))], ciaddr=client.address, source=client.address)
-        return node.sql(f"select 1 from leases where address = '{client.address}' and state = 'released'")
-    assert wait_for(is_released, interval=0.2)
+from witness_site import assert_all_well, run_printed, site
 
 
 def import_spares(node, owner):
@@ -51,7 +35,7 @@ def test_init_makes_a_cluster_of_two_and_a_witness_joins_while_a_client_is_serve
             first.sh(line)
         assert_all_well(first, second)
         assert wait_for(lambda: "within a headroom of 16 h 0 min, with 10 spare addresses" in second.sh("leasehold status"))
-        load = Load(office.lab, office.lab.add_client("load", "02:00:00:00:dd:42"))
+        load = Rounds(office.lab, office.lab.add_client("load", "02:00:00:00:dd:42"))
         try:
             run_printed(first, page.block("leasehold init --witness"))
             assert_all_well(first, second, witness)
@@ -80,7 +64,7 @@ def test_the_survivor_says_whom_it_serves_and_when_that_ends():
             page.click("Serve all clients")
             page.click("Review and apply")
             page.click("Apply")
-            assert wait_for(lambda: kinds(survivor) == [] and [p["spare"] for p in status(survivor).get("pools", [])] == [4])
+            survivor.wait_until(lambda status: kinds(survivor) == [] and [p["spare"] for p in status.get("pools", [])] == [4])
             assert "headroom: 16h" in survivor.ctl("settings", "show").splitlines()
             assert get(survivor, "/v1/leases")["leases"] == []
             assert [m["address"] for m in get(survivor, "/v1/machines")["machines"]] == ["192.168.77.9"]

@@ -2,49 +2,17 @@
 
 The older nodes run the program of LEASEHOLD_OLDER at feature level 6 or 5. With -s the tests print the longest wait.
 """
-import json
 import re
-import threading
-import time
 
+from commands import refusal
 from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash
-from lab import PATIENCE_S, Lab, wait_for
+from lab import Lab, wait_for
+from load import Rounds, all_go_on
 from rawclient import ACK, RawClient
-from test_nodes import refusal
-from test_upgrade import HIGHEST, OLDER, restart
+from versions import HIGHEST, OLDER, restart
 
 RENEW = network(headroom="16h")
 SERVE = "without-quorum: serve\n" + RENEW
-
-
-class Load(threading.Thread):
-    """A client that starts anew, rebinds and reboots in turn, and retransmits as a real one does.
-
-    A guest starts anew only once: between the return of quorum and the record of its loan, that may bring it another address.
-    """
-
-    def __init__(self, lab, namespace, is_guest=False):
-        super().__init__(daemon=True)
-        self.is_guest = is_guest
-        self.client, self.ends = RawClient(lab, namespace), threading.Event()
-        self.rounds, self.waits, self.answers = 0, [], set()
-        self.start()
-
-    def run(self):
-        while not self.ends.wait(0.1):
-            first = [] if self.is_guest and self.rounds > 0 else [self.client.obtain]
-            for ask in (*first, self.client.rebind, self.client.reboot):
-                began = time.monotonic()
-                answer = ask()
-                self.waits.append(time.monotonic() - began)
-                self.answers.add(answer and (answer.type, answer.yiaddr))
-            self.rounds += 1
-
-
-def all_go_on(loads):
-    """Waits until each client has begun and finished a round."""
-    goals = {load: load.rounds + 2 for load in loads}
-    return wait_for(lambda: all(load.rounds >= goal for load, goal in goals.items()), 3 * PATIENCE_S)
 
 
 def metric(node, name):
@@ -62,13 +30,13 @@ def test_two_nodes_restart_in_turn_and_every_client_is_answered():
         assert all(wait_for(node.has_spares) for node in lab.nodes.values())
         sleeper = RawClient(lab, namespace)  # its lease is older than the second start of either node
         asleep = sleeper.obtain().yiaddr
-        loads = [Load(lab, namespace) for _ in range(6)]
+        loads = [Rounds(lab, namespace) for _ in range(6)]
         try:
             assert all_go_on(loads)
             for node in lab.nodes.values():
                 other = lab.nodes[3 - node.number]
                 assert node.stop() == 0
-                loads += [Load(lab, namespace, is_guest=True) for _ in range(3)]
+                loads += [Rounds(lab, namespace, is_guest=True) for _ in range(3)]
                 assert all_go_on(loads)
                 assert wait_for(lambda: metric(other, "spare_addresses_lent") == ['{network="lan"} 3'])
                 assert node.number == 1 or sleeper.reboot().yiaddr == asleep
@@ -77,7 +45,7 @@ def test_two_nodes_restart_in_turn_and_every_client_is_answered():
                 assert wait_for(lambda: node.is_ready() and node.counts_all() and node.has_spares())
                 assert wait_for(lambda: metric(other, "spare_addresses_lent") == ['{network="lan"} 0'])
                 assert all_go_on(loads)
-            assert wait_for(lambda: status(other).get("feature_level_possible") == HIGHEST)
+            other.wait_until(lambda status: status.get("feature_level_possible") == HIGHEST)
             other.ctl("upgrade", "finish")
             assert all_go_on(loads)
         finally:
@@ -94,15 +62,11 @@ def test_two_nodes_restart_in_turn_and_every_client_is_answered():
         no_crash(lab)
 
 
-def status(node):
-    return json.loads(node.ctl("status", "--json", check=False) or "{}")
-
-
 def leave_alone(lab):
     assert equal_rows(lab)
     for number in (2, 3):
         lab.nodes[number].kill()
-    assert wait_for(lambda: status(lab.nodes[1]).get("majority") is False)
+    lab.nodes[1].wait_until(lambda status: status.get("majority") is False)
 
 
 def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp_path):
@@ -116,7 +80,7 @@ def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp
         address = known.obtain().yiaddr
         for node in lab.nodes.values():
             restart(lab, node, LEASEHOLD)
-        assert wait_for(lambda: status(last).get("feature_level_possible", 0) >= 6)
+        last.wait_until(lambda status: status.get("feature_level_possible", 0) >= 6)
         (tmp_path / "serve.yaml").write_text(SERVE)
         for how in ("--dry-run", "--yes"):
             told = refusal(last, "settings", "apply", str(tmp_path / "serve.yaml"), how)
@@ -156,7 +120,7 @@ def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():
         for times, kinds in (("lease-time: 30m", ["headroom-short"]), ("lease-time: 1d", []),
                              ("lease-time: 7h", ["headroom-short"]), ("headroom: 5m", [])):
             apply_settings(lab, f"without-quorum: serve\n{times}\n{pool}")
-            assert wait_for(lambda: [alert["kind"] for alert in status(lab.nodes[1])["alerts"]] == kinds), times
+            assert wait_for(lambda: [alert["kind"] for alert in lab.nodes[1].status()["alerts"]] == kinds), times
 
 
 def test_a_network_without_the_key_is_not_shown_as_served():
@@ -166,5 +130,5 @@ def test_a_network_without_the_key_is_not_shown_as_served():
                           "     subnets: [{subnet: 10.9.0.0/24, pools: [{range: 10.9.0.10-10.9.0.99}]}]}\n")
         assert wait_for(survivor.has_spares)
         dead.kill()
-        assert wait_for(lambda: status(survivor).get("outage", {}).get("serves"))
+        survivor.wait_until(lambda status: status.get("outage", {}).get("serves"))
         assert wait_for(lambda: re.search(r"^lan .* nobody", survivor.ctl("status", check=False), re.M))

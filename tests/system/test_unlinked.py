@@ -1,5 +1,4 @@
 """A network that no node can serve, and a node that may lose its address: every node says so, with what to write."""
-import json
 import os
 
 from conftest import ask_for_text, serving
@@ -25,7 +24,7 @@ lab = serving(SETTINGS)
 
 
 def problems(node, kind):
-    return {p["network"]: p["next"] for p in json.loads(node.ctl("status", "--json"))["network_problems"]
+    return {p["network"]: p["next"] for p in node.status()["network_problems"]
             if p["kind"] == kind}
 
 

@@ -28,12 +28,8 @@ networks:
     return lab.add_client("desk", "02:00:00:00:aa:01")
 
 
-def status(node):
-    return json.loads(node.ctl("status", "--json", check=False))
-
-
 def has_quorum(node):
-    return status(node)["majority"]
+    return node.status()["majority"]
 
 
 def spares(node, owner):
@@ -49,7 +45,7 @@ def why_full(lab, desk, node):
     """Lets one more client ask in vain. Returns the alert."""
     def alert():
         assert not RawClient(lab, desk).obtain(1)
-        return " ".join(json.dumps(a) for a in status(node)["alerts"] if a["kind"] == "pool-full")
+        return " ".join(json.dumps(a) for a in node.status()["alerts"] if a["kind"] == "pool-full")
     return wait_for(alert)
 
 
@@ -138,7 +134,7 @@ def test_leases_that_were_renewed_without_quorum_keep_running_and_keep_their_nam
             client.mac = client.hardware = bytes([2, 1, 0, 0, i // 256, i % 256])
             client.extra = [(12, b"host%d" % i), (51, LEASE_S.to_bytes(4, "big"))]
             hosts[client.mac] = client.obtain().yiaddr
-        leader = status(lab.nodes[1])["leader"]
+        leader = lab.nodes[1].status()["leader"]
         first, second = lab.nodes[leader], lab.nodes[3 - leader]
         over_at = time.monotonic() + LEASE_S + MARGIN_S
         assert wait_for(lambda: second.sql("select count(dns_name) from active_leases") == [(n,)])

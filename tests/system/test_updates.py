@@ -14,7 +14,7 @@ import pytest
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
 from dns_servers import add_host
 from lab import LAN, PATIENCE_S, Inside, Lab, wait_for
-from updated import KINDS, Machine, Site, dhcid_of, give_keys, leader_of, pointer_of, settings_of, start, status_of
+from updated import KINDS, Machine, Site, dhcid_of, give_keys, leader_of, pointer_of, settings_of, start
 
 LOOK_S = 0.2  # each look starts dig twice
 
@@ -65,7 +65,7 @@ def add_by_hand(world, site, name, kind, value):
 
 
 def alerts_of(node, kind):
-    return [alert["text"] for alert in status_of(node).get("alerts", []) if alert["kind"] == kind]
+    return [alert["text"] for alert in node.status().get("alerts", []) if alert["kind"] == kind]
 
 
 def events_of(node, kind):
@@ -147,7 +147,7 @@ def test_no_name_is_missing_after_dns_was_down_and_the_leader_was_killed(world):
     coming = world.relay.get(*[Machine(site, f"m{i}") for site in world.sites for i in range(20)])
     world.relay.release(*leaving)
     leader = leader_of(world.lab)
-    assert wait_for(lambda: status_of(leader).get("names_waiting", 0) >= len(coming) + len(leaving))
+    leader.wait_until(lambda status: status.get("names_waiting", 0) >= len(coming) + len(leaving))
     leader.kill()
     leader_of(world.lab)
     for site in world.sites:
@@ -184,7 +184,7 @@ def test_a_wrong_key_is_told_on_every_node_and_mended_by_a_reload(world):
         give_keys(node, right)
     assert_in_dns(world, named(machines))
     assert wait_for(lambda: all(site.zone in events_of(follower, "dns-works") for site in world.sites))
-    assert wait_for(lambda: not status_of(follower).get("dns_problems", True))
+    follower.wait_until(lambda status: not status.get("dns_problems", True))
 
 
 def test_check_lists_what_dns_lacks_and_sync_brings_it_back(world):
@@ -260,7 +260,7 @@ def test_false_answers_are_not_believed_and_the_next_server_is_asked(world):
         apply_settings(world.lab, settings_of(world.sites, bind=f'server: ["{LAN}.60:5354", "{LAN}.60:5353"]'))
         assert_in_dns(world, named(world.relay.get(Machine(site, "gerda"))), sites=[site])
         assert wait_for(lambda: (f"{LAN}.60:5353", "NOERROR") in [
-            (u["server"], u["answer"]) for node in world.lab.nodes.values() for u in status_of(node)["dns_updates"]])
+            (u["server"], u["answer"]) for node in world.lab.nodes.values() for u in node.status()["dns_updates"]])
 
 
 def test_a_missing_zone_is_told_and_names_leave_with_their_settings(world):
@@ -272,7 +272,7 @@ def test_a_missing_zone_is_told_and_names_leave_with_their_settings(world):
     for site in sites:
         assert wait_for(lambda s=site: s.reverse in events_of(lab.nodes[1], "dns-zone-missing"), interval=LOOK_S)
     apply_settings(lab, settings_of(sites))
-    assert wait_for(lambda: not any(status_of(node).get("dns_problems", True) for node in lab.nodes.values()), interval=LOOK_S)
+    assert wait_for(lambda: not any(node.status().get("dns_problems", True) for node in lab.nodes.values()), interval=LOOK_S)
     for site in sites[1:]:
         site.server.stop()
     without_names = re.sub(r"    names: .*\n", "", settings_of(sites))

@@ -5,21 +5,17 @@ back, and from then on an older program is refused, with what to do, wherever it
 """
 import json
 import os
-import re
 import subprocess
 
 import pytest
+from commands import refusal
 
 from conftest import LEASEHOLD, equal_rows, network, no_crash
 from lab import Lab, run, wait_for
+from load import check, load_on
+from members import add, has_role, nodes_of, start_joining
 from rawclient import RawClient
-from test_members import add, has_role, start_joining
-from test_nodes import check, load_on, nodes_of, refusal
-
-OLDER = os.environ.get("LEASEHOLD_OLDER",
-                       os.path.join(os.path.dirname(LEASEHOLD), "../tests/leasehold-older"))
-with open(os.path.join(os.path.dirname(__file__), "../../proto/features.def")) as features:
-    HIGHEST = int(re.search(r"^#define LEVEL_HIGHEST (\d+)", features.read(), re.M).group(1))
+from versions import HIGHEST, OLDER, restart
 
 
 @pytest.fixture(scope="module")
@@ -29,17 +25,6 @@ def lab():
             node.program = OLDER
         lab.start(network())
         yield lab
-
-
-def status(node):
-    return json.loads(node.ctl("status", "--json"))
-
-
-def restart(lab, node, program):
-    node.stop()
-    node.program = program
-    node.start()
-    assert wait_for(lambda: node.is_ready() and node.counts_all()), node.log_text()[-3000:]
 
 
 def levels(lab):
@@ -99,7 +84,7 @@ def test_one_node_after_the_other_gets_the_new_program_under_load(lab):
     loads = load_on(lab, lab.add_client("upgrade", "02:00:00:00:dd:20"))
     first, second, third = lab.nodes.values()
     address = quarantined(lab)
-    assert status(first)["feature_level"] == 1
+    assert first.status()["feature_level"] == 1
     restart(lab, first, LEASEHOLD)
     assert wait_for(lambda: levels(lab) == {1: HIGHEST, 2: 1, 3: 1})
     told = refusal(first, "lease", "release", address)
@@ -110,7 +95,7 @@ def test_one_node_after_the_other_gets_the_new_program_under_load(lab):
     restart(lab, second, LEASEHOLD)
     restart(lab, third, LEASEHOLD)
     assert wait_for(lambda: levels(lab) == {1: HIGHEST, 2: HIGHEST, 3: HIGHEST})
-    assert status(second)["feature_level"] == 1
+    assert second.status()["feature_level"] == 1
     assert "leasehold upgrade finish" in refusal(first, "lease", "release", address)
     with_id = os.path.join(lab.folder, "with-id.yaml")
     with open(with_id, "w") as f:
@@ -119,7 +104,7 @@ def test_one_node_after_the_other_gets_the_new_program_under_load(lab):
     assert "leasehold upgrade finish" in second.ctl("status")
     assert f"at feature level {HIGHEST}" in third.ctl("upgrade", "finish")
     assert "already" in first.ctl("upgrade", "finish")
-    assert all(status(node)["feature_level"] == HIGHEST for node in lab.nodes.values())
+    assert all(node.status()["feature_level"] == HIGHEST for node in lab.nodes.values())
     assert "released" in second.ctl("lease", "release", address)
     second.ctl("settings", "apply", newer_settings(lab))
     check(loads, lab, "upgraded")

@@ -11,7 +11,7 @@ from browser import Browser
 from conftest import LEASEHOLD, apply_settings, ask_for_text, network, no_crash
 from https import offer
 from lab import Lab, wait_for
-from test_recover import recover, status
+from recovery import recover
 
 BRANCH = "  - {name: branch, subnets: [{subnet: 10.9.0.0/24}]}\n"
 CHANGES = {"machines": "Reserve an address", "machine/192.168.77.9": "Rename", "networks": "Add a network",
@@ -84,7 +84,7 @@ def test_the_page_the_alert_and_the_command_have_one_sentence_for_a_dead_node(la
     lab.nodes[2].kill()
     page.sees(sentence, "Node 2 is unreachable", "Clients behind a relay")
     assert says(node, rf"\A{sentence}", "Clients behind a relay", "^2 .* silent$")
-    assert wait_for(lambda: [a["effect"] for a in status(node).get("alerts", [])] == [sentence])
+    node.wait_until(lambda status: [a["effect"] for a in status.get("alerts", [])] == [sentence])
     lab.nodes[2].start()
     page.sees("All is well")
 
@@ -110,7 +110,7 @@ def test_the_outage_and_the_recovery(lab, page):
         page.sees(button)
     page.write(network() + "# a draft\n")
     page.sees("Review and apply")
-    assert wait_for(lambda: status(node).get("verdict", {}).get("answering") == "All nodes answer", 60)
+    node.wait_until(lambda status: status.get("verdict", {}).get("answering") == "All nodes answer", 60)
     assert wait_for(lambda: (log := node.log_text()).count("event=quorum-lost") == log.count("event=quorum-regained"))
     failed = now()
     for number in (2, 3):

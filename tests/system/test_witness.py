@@ -10,9 +10,9 @@ from browser import Browser
 from conftest import LEASEHOLD, ask_for_text, network
 from https import offer
 from lab import PATIENCE_S, Lab, wait_for
-from office import Office, Page, printed
-from test_init import lease, machine, refused, serving
+from office import Office, Page, lease, machine, printed, refused, serving
 from witness import Line, make_witness
+from witness_site import assert_all_well, run_printed, site
 
 ANSWERS = "--router none --dns none --names no --notify no --web no --subnet6 no"
 BOTH_FAMILIES_AND_NAMES = """\
@@ -27,45 +27,6 @@ leasequery: {from: ["2001:db8:77::/64"]}
 def office():
     with Office() as office:
         yield office
-
-
-def site(office, *far):
-    """Two servers, and hosts with the addresses @far behind a router."""
-    lab, router = office.lab, f"{office.lab.prefix}router"
-    lab.add_bridge("far")
-    lab.add_namespace(router)
-    lab.plug(router, "lan0", "lan", "192.168.1.1/24")
-    lab.plug(router, "far0", "far", "10.9.0.1/24")
-    lab.run_in(router, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward")
-    hosts = []
-    for number, address in enumerate(("192.168.1.2", "192.168.1.3", *far), 1):
-        hosts.append(machine(office, number, address))
-        if address in far:
-            lab.ip(lab.switch, "link", "set", f"p{lab.n_ports}", "master", "far")
-        lab.ip(hosts[-1].namespace, "route", "add", "default", "via", address.rpartition(".")[0] + ".1")
-    return hosts
-
-
-def run_printed(host, command):
-    for line in printed(host.sh(command)):
-        host.sh(line)
-
-
-def states(host):
-    """The columns ROLE and STATE of `node list`."""
-    return [" ".join(re.split(r"  +", line)[2:4]) for line in host.sh("leasehold node list").splitlines()[1:]]
-
-
-def alerts(host):
-    return {a["kind"]: a["text"] for a in json.loads(host.sh("leasehold status --json"))["alerts"]}
-
-
-def assert_all_well(*hosts):
-    """Of two servers, and perhaps a witness."""
-    for host in hosts:
-        assert wait_for(lambda h=host: states(h) == ["voter serving", "voter serving", "witness voting"][:len(hosts)]), \
-            f"{states(host)}\n{host.log()[-1500:]}\n{hosts[-1].log()[-1500:]}"
-        assert wait_for(lambda h=host: not alerts(h)), alerts(host)
 
 
 def test_the_printed_commands_give_a_cluster_without_an_alert(office):

@@ -1,6 +1,5 @@
 """Two servers and a distant witness under load: every node is killed, and every link is cut."""
 import itertools
-import json
 import time
 
 import pytest
@@ -76,7 +75,7 @@ def test_leadership_settles_when_a_link_is_cut(trial):
             while time.monotonic() < end:
                 longest = max(longest, trial.fresh_client())
                 time.sleep(0.5)
-            members = json.loads(one.ctl("status", "--json"))["members"]
+            members = one.status()["members"]
             assert [m["node"] for m in members if not m["fresh"]] == [other.number]
             assert wait_for(lambda: all(server.is_ready() for server in trial.servers)), "clients may be on either side"
             n_changes = len(trial.leaders() - before)

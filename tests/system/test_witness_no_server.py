@@ -2,15 +2,14 @@
 import contextlib
 import re
 
-import test_sole
 from conftest import LEASEHOLD, network
 from dhcp6 import CLIENT_ID, ia_pd
 from lab import PATIENCE_S, Lab, wait_for
 from rawclient import RawClient
 from rawclient6 import Cable, Client6
-from relayed import RELAYS
+from relayed import RELAYS, discover
 from requestor import BY_CLIENT, ask_by_udp, client_of, query
-from test_hearing import discover
+from squatters import SERVICE, WITH_SERVICE, Squatter, conflicts
 from witness import make_witness
 
 BRIEF_PREFIXES = """\
@@ -48,13 +47,13 @@ def test_a_relay_must_reach_both_servers_but_not_the_witness():
 
 
 def test_a_host_that_takes_the_service_address_is_not_mistaken_for_the_witness():
-    with witnessed(test_sole.SETTINGS) as lab:
-        intruder = test_sole.Machine(lab, "intruder", "02:00:00:00:fe:01")
-        intruder.take(test_sole.SERVICE)
+    with witnessed(WITH_SERVICE) as lab:
+        intruder = Squatter(lab, "intruder", "02:00:00:00:fe:01")
+        intruder.take(SERVICE)
 
         def is_reported():
-            intruder.announce(test_sole.SERVICE)
-            return intruder.mac in str(test_sole.problems(lab.nodes[1]))
+            intruder.announce(SERVICE)
+            return intruder.mac in str(conflicts(lab.nodes[1]))
         assert wait_for(is_reported, interval=1)
 
 

@@ -5,7 +5,6 @@ Each server has a network of its own behind one relay: 172.16.0.0/16 with the zo
 import base64
 import hashlib
 import ipaddress
-import json
 import os
 import random
 import signal
@@ -126,13 +125,9 @@ def start(lab, sites):
     return relay
 
 
-def status_of(node):
-    return json.loads(node.ctl("status", "--json", check=False) or "{}")
-
-
 def leader_of(lab):
     def find():
-        return next((n for n in lab.nodes.values() if n.is_running() and status_of(n).get("is_leader")), None)
+        return next((n for n in lab.nodes.values() if n.is_running() and n.status().get("is_leader")), None)
     leader = wait_for(find)
     assert leader, "no node leads"
     return leader

@@ -16,7 +16,7 @@ import time
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from conftest import equal_rows, no_crash  # noqa: E402
 from lab import Inside, Lab, wait_for  # noqa: E402
-from updated import KINDS, Machine, Site, leader_of, start, status_of  # noqa: E402
+from updated import KINDS, Machine, Site, leader_of, start  # noqa: E402
 
 AT_A_TIME, TIMED, KILLS = 20, 100, 3
 
@@ -63,10 +63,10 @@ def try_server(options, kind):
             change_names(site, relay, machines, serial)
             if serial in [rounds * (i + 1) // (KILLS + 1) for i in range(KILLS)]:
                 leader = leader_of(lab)
-                waited.append(status_of(leader)["names_waiting"])
+                waited.append(leader.status()["names_waiting"])
                 leader.kill()
                 leader.start()
-        assert wait_for(lambda: status_of(leader_of(lab))["names_waiting"] == 0, 900, 0.5), "names still wait"
+        assert wait_for(lambda: leader_of(lab).status()["names_waiting"] == 0, 900, 0.5), "names still wait"
         assert equal_rows(lab)
         names = lab.nodes[1].sql("select name, address from names")
         differences = site.differences(names)
