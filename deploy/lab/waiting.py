@@ -35,6 +35,8 @@ def _observe(what: Callable[..., Any], seen: list[tuple[str, object]]) -> Any:
             if depth == 1:
                 seen.extend(item for item in frame.f_locals.items() if isinstance(item[1], (str, int, float, list, set, dict)))
             if depth <= DEPTH_MAX and not code.co_filename.startswith(PYTHONS_OWN) and not code.co_name.startswith("_"):
+                if seen and seen[-1][1] is result and isinstance(result, (str, list, dict)):  # it was only passed on
+                    seen.pop()
                 seen.append((f"{code.co_name}()", result))
             depth -= 1
 

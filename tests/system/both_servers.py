@@ -3,8 +3,10 @@ import contextlib
 import os
 import re
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
-from conftest import LEASEHOLD, ROOT, apply_settings, no_crash
+from api_socket import call
+from conftest import LEASEHOLD, ROOT, apply_settings, equal_rows, no_crash
 from lab import Lab
 from old_servers import ADDRESS, BUSY_S, FAR, RELAY, Asker, OldServer, differences, ranges_of
 
@@ -46,8 +48,9 @@ def begin_anew(lab, settings):
     """The settings in force, and no lease of other ones: no promise is shortened."""
     node = lab.nodes[1]
     apply_settings(lab, settings)
+    assert equal_rows(lab)
     for (address,) in node.sql("select address from leases where state = 'bound'"):
-        node.ctl("lease", "release", address)
+        call(node, "POST", f"/v1/leases/{address}:release")
 
 
 def import_file(tmp_path, kind, config):
@@ -86,14 +89,15 @@ def ask_both(lab, kind, config, settings):
     ranges = ranges_of(settings)
     found = []
     begin_anew(lab, settings)
-    with OldServer(lab, lab.old, kind, config):
-        for asker in CROWD:
-            had = asker.ask(lab, lab.askers["old"], lab.old)
-            has = asker.ask(lab, lab.askers["lan"], lab.nodes[1].namespace)
-            if had and not has:
-                has = asker.ask(lab, lab.askers["lan"], lab.nodes[1].namespace, BUSY_S)
-            if has and not had:
-                had = asker.ask(lab, lab.askers["old"], lab.old, BUSY_S)
-            found += [f"{asker.name}: {what}: {a} -> {b}" for what, (a, b) in
-                      differences(asker, had, has, ranges).items()]
+    with OldServer(lab, lab.old, kind, config), ThreadPoolExecutor(2 * len(CROWD)) as pool:
+        old, new = (lab, lab.askers["old"], lab.old), (lab, lab.askers["lan"], lab.nodes[1].namespace)
+        for is_relayed in (False, True):  # in turn, because host 1 is in both places
+            asked = [(a, pool.submit(a.ask, *old), pool.submit(a.ask, *new)) for a in CROWD if a.relay == is_relayed]
+            for asker, had, has in [(a, one.result(), other.result()) for a, one, other in asked]:
+                if had and not has:
+                    has = asker.ask(*new, BUSY_S)
+                if has and not had:
+                    had = asker.ask(*old, BUSY_S)
+                found += [f"{asker.name}: {what}: {a} -> {b}" for what, (a, b) in
+                          differences(asker, had, has, ranges).items()]
     return found

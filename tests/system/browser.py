@@ -20,7 +20,8 @@ from selenium.webdriver.common.keys import Keys
 
 OPTIONS = ("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--no-first-run",
            "--disable-extensions", "--disable-background-networking", "--disable-component-update", "--disable-sync",
-           "--ignore-certificate-errors", "--window-size=1400,900")
+           "--ignore-certificate-errors", "--window-size=1400,900", "--disable-smooth-scrolling",
+           "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess")  # each takes a renderer
 PICTURES = os.environ.get("LEASEHOLD_PICTURES")  # a folder for pictures of the pages
 LATENCY_MS = int(os.environ.get("LEASEHOLD_LATENCY_MS", 0))  # delays each request by a random time up to this
 PAGE_PATIENCE_S = 2 * PATIENCE_S  # a page may ask only every ten seconds

@@ -13,7 +13,7 @@ ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)
 sys.path.insert(0, os.path.join(ROOT, "deploy", "lab"))
 
 import waiting  # noqa: E402
-from lab import PATIENCE_S, Lab, Node, wait_for  # noqa: E402
+from lab import PATIENCE_S, Lab, request, wait_for  # noqa: E402
 
 LEASEHOLD = os.environ.get("LEASEHOLD", os.path.join(ROOT, "build/dev/server/leasehold"))
 
@@ -132,7 +132,9 @@ def no_crash(lab, killed=()):
             assert word not in node.log_text(), node.log_text()[-3000:]
 
 
-ask_for_text = Node.request
+def ask_for_text(node, method, path, body=None, headers=None):
+    """Status, headers and body of one request."""
+    return request(node.socket, method, path, body, headers)
 
 
 def serving(settings, **how):

@@ -5,6 +5,7 @@ All of them touch only what the lab has made.
 """
 import contextlib
 import fcntl
+import functools
 import os
 import random
 import shutil
@@ -12,6 +13,7 @@ import signal
 import sqlite3
 import struct
 import subprocess
+import tempfile
 from contextlib import contextmanager
 
 from lab import wait_for
@@ -142,12 +144,21 @@ def _wires(lab, node, networks, up, down, seed=None):
             wire.close()
 
 
+@functools.cache
+def _compiled(name):
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run(["gcc", "-shared", "-fPIC", "-O1", "-o", f"{folder}/library", os.path.join(HERE, name + ".c")],
+                       check=True, stdin=subprocess.DEVNULL)
+        with open(f"{folder}/library", "rb") as f:
+            return f.read()
+
+
 def _preload(lab, node, name, **environment):
     """Before the node's start: NAME.c stands between it and the system, beside those that do already."""
     library, before = os.path.join(lab.folder, name + ".so"), node.environment.get("LD_PRELOAD", "")
     if not os.path.exists(library):
-        subprocess.run(["gcc", "-shared", "-fPIC", "-O1", "-o", library, os.path.join(HERE, name + ".c")],
-                       check=True, stdin=subprocess.DEVNULL)
+        with open(library, "wb") as f:
+            f.write(_compiled(name))
     node.environment.update(LD_PRELOAD=f"{before}:{library}".strip(":"), **environment)
 
 

@@ -1,13 +1,11 @@
 """HTTPS for the API of a node, with a token for each role."""
-import contextlib
 import http.client
 import os
 import socket
 import ssl
 import subprocess
 
-from conftest import LEASEHOLD, network, no_crash
-from lab import PATIENCE_S, Inside, Lab
+from lab import PATIENCE_S, Inside
 
 ROLES = ("read", "operate", "admin")
 PORT = 8443
@@ -35,30 +33,23 @@ def offer(node, address=None):
                 f" tokens: {node.tokens_file}}}")
 
 
-@contextlib.contextmanager
-def lone_node():
-    """A cluster of one node, with HTTPS and its tokens."""
-    with Lab(LEASEHOLD, nodes=1) as lab:
-        offer(lab.nodes[1])
-        lab.start(network())
-        yield lab.nodes[1]
-        no_crash(lab)
-
-
-def connect(node):
-    with Inside(node.namespace):
-        plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S)
-    connection = http.client.HTTPSConnection(node.address)
-    connection.sock = ssl.create_default_context(cafile=node.pem).wrap_socket(plain, server_hostname=node.address)
+def secure(plain, cafile, port=None):
+    """HTTPS over a connected socket. Without a context, each connection would first read all CAs of the system."""
+    address, context = plain.getpeername()[0], ssl.create_default_context(cafile=cafile)
+    connection = http.client.HTTPSConnection(address, port, context=context)
+    plain.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    connection.sock = context.wrap_socket(plain, server_hostname=address)
     return connection
 
 
-def ask(node, method, path, token=None, body=None, source="127.0.0.1", headers=None):
-    context = ssl.create_default_context(cafile=node.pem)
+def connect(node, source=""):
     with Inside(node.namespace):
         plain = socket.create_connection((node.address, PORT), timeout=PATIENCE_S, source_address=(source, 0))
-    connection = http.client.HTTPSConnection(node.address, timeout=10)
-    connection.sock = context.wrap_socket(plain, server_hostname=node.address)
+    return secure(plain, node.pem)
+
+
+def ask(node, method, path, token=None, body=None, source="127.0.0.1", headers=None):
+    connection = connect(node, source)
     given = {"Authorization": f"Bearer {token}"} if token else {}
     connection.request(method, path, body=body, headers={**given, **(headers or {})})
     answer = connection.getresponse()

@@ -23,7 +23,7 @@ import time
 import urllib.parse
 
 from dns_servers import add_host
-from https import make_certificate
+from https import make_certificate, secure
 from lab import PATIENCE_S, Inside, wait_for
 from old_servers import UNPACKED, surroundings
 
@@ -240,10 +240,9 @@ class Glewlwyd(Provider):
         self.process.wait()
 
     def api(self, method, path, body=None):
-        connection = http.client.HTTPSConnection(ADDRESS, 4593)
         with Inside(self.namespace):
             plain = socket.create_connection((ADDRESS, 4593), PATIENCE_S)
-        connection.sock = ssl.create_default_context(cafile=self.pem).wrap_socket(plain, server_hostname=ADDRESS)
+        connection = secure(plain, self.pem, 4593)
         connection.request(method, f"/api/{path}", body and json.dumps(body),
                            {"Content-Type": "application/json", "Cookie": self.cookie})
         answer = connection.getresponse()

@@ -14,7 +14,7 @@ def host(office, number):
 
 
 def status(machine):
-    return json.loads(machine.sh("leasehold status --json 2>/dev/null || echo {}"))
+    return machine.status()
 
 
 def members(machine):

@@ -3,7 +3,8 @@ import os
 
 from clients6 import unpacked
 from conftest import ask_for_text
-from lab import PATIENCE_S, wait_for
+from lab import PATIENCE_S, Node, wait_for
+status = Node.status
 
 
 class Radvd:
@@ -35,7 +36,7 @@ class Radvd:
 
 
 def named(node, name):
-    return next((p for p in node.status().get("named_prefixes", []) if p["name"] == name), {})
+    return next((p for p in status(node).get("named_prefixes", []) if p["name"] == name), {})
 
 
 def becomes(lab, name, prefix):

@@ -3,8 +3,7 @@ import collections
 import re
 import socket
 
-from conftest import ask_for_text
-from lab import PATIENCE_S
+from lab import PATIENCE_S, request
 from rawclient import ACK, RELEASE, RawClient
 
 ZONE = "office.example"
@@ -91,6 +90,6 @@ class NamedClient(RawClient):
 
 
 def questions_counted(node):
-    text = ask_for_text(node, "GET", "/metrics")[2]
+    text = request(node.socket, "GET", "/metrics")[2]
     found = re.findall(r'^leasehold_dns_questions_total\{answer="(\w+)"\} (\d+)$', text, re.M)
     return collections.Counter({answer: int(n) for answer, n in found})

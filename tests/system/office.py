@@ -11,7 +11,7 @@ import re
 import subprocess
 
 from conftest import LEASEHOLD, ROOT
-from lab import Lab, wait_for
+from lab import Lab, status_at, wait_for
 from rawclient import ACK, RawClient
 
 PATH = "/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -138,7 +138,14 @@ class Machine:
             f.write(SYSTEMCTL)
         setup = SETUP.format(folder=self.folder, leasehold=LEASEHOLD, systemctl=systemctl)
         self.process = lab.spawn(self.namespace, "unshare", "-m", "sh", "-c", setup)
-        assert wait_for(lambda: self.try_("test -e /run/is-up") == 0, 30), self.name
+        assert wait_for(lambda: os.path.exists(self.path("/run/is-up")), 30), self.name
+
+    def path(self, name):
+        """Where one of its files is seen from outside."""
+        return f"/proc/{self.process.pid}/root{name}"
+
+    def status(self):
+        return status_at(self.path("/run/leasehold/api.sock"))
 
     def words(self, command):
         return ["nsenter", "-t", str(self.process.pid), "-m", "-n", "-r", f"--wd={self.office.folder}",
@@ -161,7 +168,9 @@ class Machine:
         subprocess.run(self.words(f"cat {how}{path}"), input=text, text=True, check=True)
 
     def log(self):
-        return subprocess.run(self.words("cat /run/server.log"), capture_output=True, text=True).stdout
+        with contextlib.suppress(OSError), open(self.path("/run/server.log"), errors="replace") as f:
+            return f.read()
+        return ""
 
 
 class Office:
@@ -193,7 +202,7 @@ def machine(office, number, lan):
 
 def serving(one):
     """Which nodes serve the network, as this machine knows."""
-    networks = json.loads(one.sh("leasehold status --json 2>/dev/null || echo {}")).get("networks")
+    networks = one.status().get("networks")
     return sorted(m["node"] for m in networks[0]["nodes"] if m["serving"]) if networks else []
 
 

@@ -1,9 +1,12 @@
 """The routes of docs/openapi.json, and whether a response is as that document says."""
+import contextlib
 import json
 import os
 import re
 
-from conftest import ROOT, network
+from conftest import LEASEHOLD, ROOT, network, no_crash
+from https import offer
+from lab import Lab
 
 with open(os.path.join(ROOT, "docs/openapi.json")) as file:
     DOCUMENT = json.load(file)
@@ -104,3 +107,13 @@ def changeable(node):
     """All that a route may change. The log itself goes on: it has the cluster's events, too."""
     return [node.sql(f"select * from {view}") for view in
             ("leases", "history", "reservations", "blocks", "settings", "nodes")]
+
+
+@contextlib.contextmanager
+def lone_node():
+    """A cluster of one node, with HTTPS and its tokens."""
+    with Lab(LEASEHOLD, nodes=1) as lab:
+        offer(lab.nodes[1])
+        lab.start(network())
+        yield lab.nodes[1]
+        no_crash(lab)

@@ -11,9 +11,9 @@ import subprocess
 
 import pytest
 from conftest import LEASEHOLD, ROOT, network
-from https import PORT, ROLES, ask, lone_node, make_certificate
+from https import PORT, ROLES, ask, make_certificate, secure
 from lab import PATIENCE_S, Inside, wait_for
-from openapi import CHANGES, changeable, routes
+from openapi import CHANGES, changeable, lone_node, routes
 
 
 @pytest.fixture(scope="module")
@@ -177,8 +177,7 @@ def test_who_has_a_token_is_not_kept_out_by_those_who_say_nothing(node):
             for _ in range(200):
                 silent.append(socket.create_connection((node.address, PORT), timeout=10))
             patient = socket.create_connection((node.address, PORT), timeout=10)
-        connection = http.client.HTTPSConnection(node.address, timeout=10)
-        connection.sock = ssl.create_default_context(cafile=node.pem).wrap_socket(patient, server_hostname=node.address)
+        connection = secure(patient, node.pem)
         for _ in range(3):  # nor when more of them come in between
             connection.request("GET", "/v1/status", headers={"Authorization": f"Bearer {node.tokens['read']}"})
             answer = connection.getresponse()

@@ -4,9 +4,9 @@ import re
 
 import pytest
 from conftest import ask_for_text, network
-from https import ask, lone_node
+from https import ask
 from lab import wait_for
-from openapi import DOCUMENT, check, mistakes
+from openapi import DOCUMENT, check, lone_node, mistakes
 
 ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json

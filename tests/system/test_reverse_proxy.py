@@ -1,14 +1,12 @@
 """Dashboard and API work behind Debian's nginx and Apache: with their default headers, and by the recipes of ACCESS.md."""
 import contextlib
-import http.client
 import pathlib
 import socket
-import ssl
 import textwrap
 
 import pytest
 from browser import Browser
-from https import make_certificate
+from https import make_certificate, secure
 from lab import PATIENCE_S, Inside, wait_for
 from office import Office, Page, machine
 from old_servers import UNPACKED, program, surroundings
@@ -83,8 +81,7 @@ def ask(office, port, method, path, body=None, headers=None, source=DESK):
     """The response of a proxy, unread."""
     with Inside(office.desk.namespace):
         plain = socket.create_connection((PROXY, port), PATIENCE_S, (source, 0))
-    connection = http.client.HTTPSConnection(PROXY, port)
-    connection.sock = ssl.create_default_context(cafile=office.pem).wrap_socket(plain, server_hostname=PROXY)
+    connection = secure(plain, office.pem, port)
     connection.request(method, path, body, {"Authorization": f"Bearer {office.token}", "Connection": "close", **(headers or {})})
     return connection.getresponse()
 

@@ -14,12 +14,13 @@ import subprocess
 import time
 
 from dns_servers import Bind, Knot, PowerDns, add_host, empty_zone
-from lab import LAN, PATIENCE_S, Inside, run, wait_for
+from lab import LAN, PATIENCE_S, Inside, Node, run, wait_for
 from old_servers import UNPACKED, surroundings
 from rawclient import ACK, COOKIE, DISCOVER, NAK, OFFER, RELEASE, REQUEST, Reply
 
 KINDS = ("bind", "knot", "powerdns")
 RELAY = f"{LAN}.240"
+status_of = Node.status
 
 
 class Site:
@@ -127,7 +128,7 @@ def start(lab, sites):
 
 def leader_of(lab):
     def find():
-        return next((n for n in lab.nodes.values() if n.is_running() and n.status().get("is_leader")), None)
+        return next((n for n in lab.nodes.values() if n.is_running() and status_of(n).get("is_leader")), None)
     leader = wait_for(find)
     assert leader, "no node leads"
     return leader
