@@ -1,12 +1,17 @@
 #include "replication/peer/frame.h"
 
+#include <endian.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "base/err.h"
 #include "base/reader.h"
-#include "base/writer.h"
+
+/* The bytes of a header before the length. */
+static const uint8_t fixed[] = { 'L', 'H', FRAME_VERSION, FRAME_MESSAGE };
+
+_Static_assert(sizeof fixed + sizeof(uint32_t) == FRAME_HEADER, "the length ends the header");
 
 void frame_reader_init(struct frame_reader *r, size_t message_max)
 {
@@ -66,10 +71,9 @@ void frame_reader_filled(struct frame_reader *r, size_t n)
 /* Checks the fixed bytes of a header, as many as have arrived. */
 static bool is_garbage(struct bytes header)
 {
-    static const uint8_t expected[] = { 'L', 'H', FRAME_VERSION, FRAME_MESSAGE };
-    size_t n = header.n < sizeof expected ? header.n : sizeof expected;
+    size_t n = header.n < sizeof fixed ? header.n : sizeof fixed;
 
-    return memcmp(header.at, expected, n) != 0;
+    return memcmp(header.at, fixed, n) != 0;
 }
 
 int frame_reader_next(struct frame_reader *r, struct bytes *ret_message)
@@ -100,13 +104,9 @@ int frame_reader_next(struct frame_reader *r, struct bytes *ret_message)
 
 void frame_write_header(uint8_t out[FRAME_HEADER], size_t message_size)
 {
-    struct writer w = writer_of(out, FRAME_HEADER);
+    const uint32_t length = htobe32((uint32_t)message_size);
 
     require(message_size <= UINT32_MAX);
-    writer_u8(&w, 'L');
-    writer_u8(&w, 'H');
-    writer_u8(&w, FRAME_VERSION);
-    writer_u8(&w, FRAME_MESSAGE);
-    writer_u32(&w, (uint32_t)message_size);
-    ensure(!w.overrun && w.n == FRAME_HEADER);
+    memcpy(out, fixed, sizeof fixed);
+    memcpy(out + sizeof fixed, &length, sizeof length);
 }
