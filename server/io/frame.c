@@ -10,6 +10,7 @@ enum {
     IP6_VERSION = 0x60000000,     /* no traffic class or flow label */
     IP_TTL = 64,                  /* RFC 1700 */
     IP_PROTOCOL_UDP = 17,
+    IP_PROTOCOL_FRAGMENT = 44,
     IP_DONT_FRAGMENT = 0x4000,
 };
 
@@ -168,4 +169,23 @@ bool frame_parse(struct bytes datagram, struct frame_ends *ret_ends, struct byte
     *ret_ends = ends;
     *ret_payload = reader_take(&udp, length - FRAME_UDP_HEADER);
     return true;
+}
+
+bool frame6_parse_head(struct bytes packet, struct frame6_head *ret_head)
+{
+    struct reader r = reader_of(packet);
+
+    (void)reader_take(&r, 6); /* version, traffic class, flow label, length */
+
+    const bool is_fragment = reader_u8(&r) == IP_PROTOCOL_FRAGMENT;
+
+    (void)reader_u8(&r); /* hop limit */
+    ret_head->source = reader_take(&r, IP6_SIZE);
+    (void)reader_take(&r, IP6_SIZE + (is_fragment ? FRAME_FRAGMENT_HEADER : 0u));
+    ret_head->source_port = reader_u16(&r);
+    (void)reader_u16(&r);
+    ret_head->udp_length = reader_u16(&r);
+    (void)reader_u16(&r);
+    ret_head->payload = r.rest;
+    return !r.overrun;
 }

@@ -14,6 +14,7 @@
 enum {
     FRAME_IP_HEADER = 20,
     FRAME_IP6_HEADER = 40,
+    FRAME_FRAGMENT_HEADER = 8, /* of IPv6 */
     FRAME_UDP_HEADER = 8,
     FRAME_HEADERS = FRAME_IP_HEADER + FRAME_UDP_HEADER,
 };
@@ -39,6 +40,17 @@ void frame6_build(struct writer *w, const struct frame6_ends *ends, struct bytes
 /* Parses an unfragmented IPv4 packet with a UDP datagram; the payload points into it. Returns false
  * if it is not one. Ignores checksums, which may be missing due to offloading. */
 bool frame_parse(struct bytes datagram, struct frame_ends *ret_ends, struct bytes *ret_payload);
+
+/* The start of an IPv6 packet with a UDP datagram. The bytes point into it. */
+struct frame6_head {
+    struct bytes source;
+    uint16_t source_port, udp_length;
+    struct bytes payload; /* as much as was captured */
+};
+
+/* Parses a packet, or a first fragment, that a socket filter has found to be UDP. Returns false if
+ * it ends within the headers. */
+bool frame6_parse_head(struct bytes packet, struct frame6_head *ret_head);
 
 /* Adds the Internet checksum of @b to @sum, an earlier result not yet folded (RFC 1071). */
 uint32_t frame_checksum_add(uint32_t sum, struct bytes b);

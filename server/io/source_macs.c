@@ -16,9 +16,7 @@
 
 enum {
     NEXT_HEADER_AT = 6,
-    SOURCE_AT = 8,
-    FRAGMENT_HEADER = 8,
-    HEAD_SIZE = FRAME_IP6_HEADER + FRAGMENT_HEADER + FRAME_UDP_HEADER + MESSAGE6_HEADER_SIZE,
+    HEAD_SIZE = FRAME_IP6_HEADER + FRAME_FRAGMENT_HEADER + FRAME_UDP_HEADER + MESSAGE6_HEADER_SIZE,
     AHEAD_MAX_MS = 1000,
     RECORDS = 256, /* a power of two, and several batches: CPUs may reorder frames */
 };
@@ -54,7 +52,7 @@ static bool filter_clients(int fd)
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_FRAGMENT, 0, 4),
         BPF_STMT(BPF_LD | BPF_H | BPF_ABS, FRAME_IP6_HEADER + 2),
         BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, 0xfff8, 8, 0),
-        BPF_STMT(BPF_LDX | BPF_IMM, FRAME_IP6_HEADER + FRAGMENT_HEADER),
+        BPF_STMT(BPF_LDX | BPF_IMM, FRAME_IP6_HEADER + FRAME_FRAGMENT_HEADER),
         BPF_STMT(BPF_LD | BPF_B | BPF_ABS, FRAME_IP6_HEADER),
         BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, IPPROTO_UDP, 0, 5),
         BPF_STMT(BPF_LD | BPF_H | BPF_IND, 2),
@@ -123,25 +121,15 @@ static uint64_t key_of(struct bytes source, uint16_t port, size_t length, struct
 
 static void record_frame(struct source_macs *s, struct bytes head, const struct sockaddr_ll *from)
 {
-    struct reader r = reader_of(head);
-    bool is_fragment = head.n > NEXT_HEADER_AT && head.at[NEXT_HEADER_AT] == IPPROTO_FRAGMENT;
+    struct frame6_head h;
 
-    (void)reader_take(&r, FRAME_IP6_HEADER + (is_fragment ? FRAGMENT_HEADER : 0u));
-
-    uint16_t port = reader_u16(&r);
-
-    (void)reader_u16(&r);
-
-    uint16_t length = reader_u16(&r);
-
-    (void)reader_u16(&r);
-    if (r.overrun || from->sll_halen != ETH_ALEN) {
+    if (!frame6_parse_head(head, &h) || from->sll_halen != ETH_ALEN) {
         return;
     }
 
     struct record *record = &s->records[s->end % RECORDS];
 
-    record->key = key_of(bytes_slice(head, SOURCE_AT, IP6_SIZE), port, length, r.rest);
+    record->key = key_of(h.source, h.source_port, h.udp_length, h.payload);
     memcpy(record->sender, from->sll_addr, ETH_ALEN);
     s->end++;
     s->first += s->end - s->first > RECORDS;
