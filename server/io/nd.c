@@ -34,13 +34,11 @@ static int hop_limit_of(struct msghdr *m)
     return limit;
 }
 
-/* The scope id of a link-local source is its interface. */
-bool nd_read(int fd, const struct nd_ops *ops)
+bool nd_receive(int fd, void *buffer, size_t size, struct nd_arrival *ret_arrival)
 {
     _Alignas(struct cmsghdr) uint8_t control[CMSG_SPACE(sizeof(int))];
-    uint8_t packet[PACKET_MAX];
     struct sockaddr_in6 from = { .sin6_family = AF_INET6 };
-    struct iovec part = { packet, sizeof packet };
+    struct iovec part = { buffer, size };
     struct msghdr m = {
         .msg_name = &from,
         .msg_namelen = sizeof from,
@@ -50,16 +48,28 @@ bool nd_read(int fd, const struct nd_ops *ops)
         .msg_controllen = sizeof control,
     };
     ssize_t length = recvmsg(fd, &m, MSG_DONTWAIT);
-    struct advertisement advertisement;
-    struct ip6 source;
 
     if (length < 0) {
         return false;
     }
-    memcpy(source.octets, &from.sin6_addr, IP6_SIZE);
-    if (nd_advertisement_parse(
-            bytes_of(packet, (size_t)length), source, hop_limit_of(&m), &advertisement)) {
-        ops->received(ops->data, from.sin6_scope_id, &advertisement);
+    ret_arrival->packet = bytes_of(buffer, (size_t)length);
+    memcpy(ret_arrival->source.octets, &from.sin6_addr, IP6_SIZE);
+    ret_arrival->index = from.sin6_scope_id;
+    ret_arrival->hop_limit = hop_limit_of(&m);
+    return true;
+}
+
+bool nd_read(int fd, const struct nd_ops *ops)
+{
+    uint8_t buffer[PACKET_MAX];
+    struct advertisement advertisement;
+    struct nd_arrival a;
+
+    if (!nd_receive(fd, buffer, sizeof buffer, &a)) {
+        return false;
+    }
+    if (nd_advertisement_parse(a.packet, a.source, a.hop_limit, &advertisement)) {
+        ops->received(ops->data, a.index, &advertisement);
     }
     return true;
 }

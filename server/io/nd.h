@@ -23,6 +23,16 @@ struct nd_ops {
  * errno set, and the caller closes *@ret_fd unless that is negative. */
 bool nd_open_socket(const uint8_t *types, unsigned n, int *ret_fd);
 
+struct nd_arrival {
+    struct bytes packet;
+    struct ip6 source;
+    unsigned index; /* of the interface; 0 unless the source is link-local */
+    int hop_limit;
+};
+
+/* Reads a packet from such a socket into @buffer. Returns false if none is waiting. */
+bool nd_receive(int fd, void *buffer, size_t size, struct nd_arrival *ret_arrival);
+
 /* For such a socket outside the loop: nd_read() passes one advertisement to @ops, and returns false
  * if no packet is waiting. nd_solicit_on() is like nd_solicit(), and sets errno. */
 bool nd_read(int fd, const struct nd_ops *ops);

@@ -136,13 +136,15 @@ struct ip6 nd_group_of(struct ip6 target)
     return ip6_of(UINT64_C(0xff02) << 48, UINT64_C(0x1ff000000) | (ip6_low(target) & 0xffffff));
 }
 
-bool nd_probe_parse(struct bytes packet, struct ip6 *ret_target, struct hardware *ret_hardware)
+bool nd_probe_parse(
+    struct bytes packet, int hop_limit, struct ip6 *ret_target, struct hardware *ret_hardware)
 {
     struct reader r = reader_of(packet);
     uint8_t type = reader_u8(&r);
+    uint8_t code = reader_u8(&r);
 
-    (void)reader_take(&r, 7); /* code, checksum and flags */
-    if (type != ND_NEIGHBOUR_ADVERTISEMENT ||
+    (void)reader_take(&r, 6); /* checksum and flags */
+    if (type != ND_NEIGHBOUR_ADVERTISEMENT || code != 0 || hop_limit != ND_HOP_LIMIT ||
         !ip6_from_bytes(reader_take(&r, IP6_SIZE), ret_target)) {
         return false;
     }

@@ -35,9 +35,11 @@ struct bytes nd_probe_build(uint8_t out[ND_PACKET_MAX], const uint8_t *mac, stru
 /* Returns the solicited-node multicast address of @target (RFC 4291 2.7.1). */
 struct ip6 nd_group_of(struct ip6 target);
 
-/* Gets the target of a Neighbor Advertisement. Returns false if @packet is not one. Sets
- * *@ret_hardware only if its first option is the target's MAC address. */
-bool nd_probe_parse(struct bytes packet, struct ip6 *ret_target, struct hardware *ret_hardware);
+/* Gets the target of a Neighbor Advertisement. Returns false if @packet is not one, or may come
+ * from another link (RFC 4861 7.1.2). Sets *@ret_hardware only if its first option is the target's
+ * MAC address. */
+bool nd_probe_parse(
+    struct bytes packet, int hop_limit, struct ip6 *ret_target, struct hardware *ret_hardware);
 
 /* Builds an echo request with @target as its data, because the reply to an anycast address comes
  * from another source address (RFC 4443 4.2). */

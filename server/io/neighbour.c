@@ -270,25 +270,19 @@ static void read_icmp(struct neighbours *n)
     }
 }
 
-/* The scope id of a link-local source is its interface; that of any other source is 0. */
 static void read_icmp6(struct neighbours *n)
 {
-    uint8_t packet[PACKET_MAX];
+    uint8_t buffer[PACKET_MAX];
+    struct nd_arrival a;
 
-    for (unsigned i = 0; i < READS_PER_TURN; i++) {
+    for (unsigned i = 0; i < READS_PER_TURN && nd_receive(n->icmp6, buffer, sizeof buffer, &a);
+         i++) {
         struct hardware responder = { .n = 0 };
-        struct sockaddr_in6 from = { .sin6_family = AF_INET6 };
-        socklen_t n_from = sizeof from;
-        ssize_t size = recvfrom(
-            n->icmp6, packet, sizeof packet, MSG_DONTWAIT, (struct sockaddr *)&from, &n_from);
         struct ip6 target;
 
-        if (size < 0) {
-            return;
-        }
-        if (nd_probe_parse(bytes_of(packet, (size_t)size), &target, &responder) ||
-            nd_echo_parse(bytes_of(packet, (size_t)size), n->echo_id, &target)) {
-            finish_in_use(n, from.sin6_scope_id, ip_of6(target), &responder);
+        if (nd_probe_parse(a.packet, a.hop_limit, &target, &responder) ||
+            nd_echo_parse(a.packet, n->echo_id, &target)) {
+            finish_in_use(n, a.index, ip_of6(target), &responder);
         }
     }
 }

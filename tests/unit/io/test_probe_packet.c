@@ -133,12 +133,16 @@ TEST(rfc_4861_a_solicitation_goes_to_the_group_of_its_target_and_an_advertisemen
     assert_int_equal(packet.n, 32);
     assert_memory_equal(buffer, "\x87\0\0\0\0\0\0\0\x20\x01\x0d\xb8", 12);
     assert_memory_equal(buffer + 24, "\1\1\2\0\0\0\0\1", 8);
-    assert_false(nd_probe_parse(packet, &heard, &from));
+    assert_false(nd_probe_parse(packet, ND_HOP_LIMIT, &heard, &from));
     packet = nd_announcement_build(buffer, own, target);
-    assert_false(nd_probe_parse(bytes_slice(packet, 0, 23), &heard, &from));
-    assert_true(nd_probe_parse(bytes_slice(packet, 0, 31), &heard, &from) && from.n == 0);
-    assert_true(nd_probe_parse(packet, &heard, &from) && ip6_equal(heard, target));
+    assert_false(nd_probe_parse(bytes_slice(packet, 0, 23), ND_HOP_LIMIT, &heard, &from));
+    assert_true(
+        nd_probe_parse(bytes_slice(packet, 0, 31), ND_HOP_LIMIT, &heard, &from) && from.n == 0);
+    assert_true(nd_probe_parse(packet, ND_HOP_LIMIT, &heard, &from) && ip6_equal(heard, target));
     assert_true(bytes_equal(hardware_address(&from), bytes_of(own, ND_MAC_SIZE)));
+    assert_false(nd_probe_parse(packet, ND_HOP_LIMIT - 1, &heard, &from));
+    buffer[1] = 1; /* the code */
+    assert_false(nd_probe_parse(packet, ND_HOP_LIMIT, &heard, &from));
 }
 
 TEST(rfc_4443_an_echo_reply_tells_its_target_by_its_data)
