@@ -166,14 +166,26 @@ static bool parse_ip6_endpoint(const char *text, struct ip6 *ret_address)
            values_parse_number(end + 2, UINT16_MAX, &port) && port > 0;
 }
 
+/* A peer's address is stored, logged and dialled as it is written. So it has no control characters
+ * or quotes, and no blanks but spaces before the port, which dialling skips. */
+static bool is_verbatim(const char *endpoint)
+{
+    for (const char *c = endpoint; *c != '\0'; c += *c == ':' ? 1 + strspn(c + 1, " ") : 1) {
+        if ((uint8_t)*c < ' ' || *c == '"' || pasted_blanks(bytes_of_text(c)) > 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool values_is_endpoint(const char *text)
 {
     struct ip6 ip6;
     struct ip4 address = IP4_ANY;
     uint16_t port = 0;
 
-    return values_parse_endpoint(text, &address, &port) ||
-           (parse_ip6_endpoint(text, &ip6) && !ip6_is_any(ip6));
+    return is_verbatim(text) && (values_parse_endpoint(text, &address, &port) ||
+                                 (parse_ip6_endpoint(text, &ip6) && !ip6_is_any(ip6)));
 }
 
 bool values_is_wildcard_endpoint(const char *text)

@@ -86,6 +86,11 @@ TEST(an_endpoint_needs_an_address_and_a_port)
     assert_true(values_is_endpoint("[fe80::1%eth0]:6767"));
     assert_false(values_is_endpoint("[fe80::1%]:6767"));
     assert_false(values_is_endpoint("[fd00::1]:0"));
+    assert_true(values_is_endpoint("10.0.0.1: 6767"));
+    assert_false(values_is_endpoint("10.0.0.1 :6767"));
+    assert_false(values_is_endpoint("10.0.0.1:\n6767"));
+    assert_false(values_is_endpoint("[fe80::1%\033c]:6767"));
+    assert_false(values_is_endpoint("[fe80::1%\"]:6767"));
     assert_false(values_is_endpoint("[fd00::1]"));
     assert_false(values_is_endpoint("[::]:6767"));
     assert_false(values_is_endpoint("[10.0.0.1]:6767"));
