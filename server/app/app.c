@@ -524,7 +524,9 @@ static int open_hooks(struct app *a)
 
 static int open_watch(struct app *a)
 {
-    const struct watch_ops ops = { .data = a, .received = on_server_reply };
+    const struct watch_ops ops = { .data = a,
+                                   .received = on_server_reply,
+                                   .dropped = app_count_invalid_packet };
     int r = app_is_witness(a) ? 0 : watch_new(&a->watch, &a->loop, &ops);
 
     return r == 0 ? 0 : r == ERR_IO ? APP_REFUSED : APP_INTERNAL;

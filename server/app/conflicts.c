@@ -304,7 +304,9 @@ bool app_probe6(void *data, struct bytes network, struct probe *p)
 
 int app_conflicts_open(struct app *a)
 {
-    const struct neighbour_ops ops = { .data = a, .received = on_arp };
+    const struct neighbour_ops ops = { .data = a,
+                                       .received = on_arp,
+                                       .dropped = app_count_invalid_packet };
     int r = 0;
 
     a->conflicts = calloc(1, sizeof *a->conflicts);

@@ -62,3 +62,8 @@ int app_exchanges_open(struct app *a)
     app_addresses_open(a);
     return 0;
 }
+
+void app_count_invalid_packet(void *data)
+{
+    exchanges_count_invalid_packet(((struct app *)data)->exchanges);
+}

@@ -129,7 +129,9 @@ void app_routers_announce(const struct app *a, unsigned link, struct ip6 address
 
 static void follow_nd(struct app *a, bool is_wanted)
 {
-    const struct nd_ops ops = { .data = a, .received = on_advertisement };
+    const struct nd_ops ops = { .data = a,
+                                .received = on_advertisement,
+                                .dropped = app_count_invalid_packet };
     struct app_routers *r = a->routers;
     int error = is_wanted && r->nd == NULL ? nd_new(&r->nd, &a->loop, &ops) : 0;
 

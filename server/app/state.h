@@ -183,6 +183,7 @@ void app_ipv6_describe(const struct app *a, unsigned link, struct network_status
 
 /* exchanges.c: connects the packet path to the sockets and the Raft log */
 int app_exchanges_open(struct app *a); /* 0 or an app_exit */
+void app_count_invalid_packet(void *data);
 
 /* load.c: drains the backlog, and switches huge pages. Returns 0 or a libuv error. */
 int app_load_open(struct app *a);

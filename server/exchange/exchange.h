@@ -96,13 +96,14 @@ enum {
     QUARANTINES_MAX = 64, /* Quarantine commands waiting for the log */
 };
 
-#define EXCHANGE_COUNTERS(X)                                                  \
-    X(probes)            /* conflict probes started */                        \
-    X(probes_clear)      /* probes without an answer */                       \
-    X(probes_in_use)     /* probes with an answer: event=address-conflict */  \
-    X(probes_impossible) /* not probed: too many at once, no time, no link */ \
-    X(quarantined)       /* addresses quarantined after a probe */            \
-    X(rogue_replies)     /* replies seen from rogue servers */                \
+#define EXCHANGE_COUNTERS(X)                                                   \
+    X(probes)            /* conflict probes started */                         \
+    X(probes_clear)      /* probes without an answer */                        \
+    X(probes_in_use)     /* probes with an answer: event=address-conflict */   \
+    X(probes_impossible) /* not probed: too many at once, no time, no link */  \
+    X(quarantined)       /* addresses quarantined after a probe */             \
+    X(rogue_replies)     /* replies seen from rogue servers */                 \
+    X(packets_invalid)   /* dropped by conflict, rogue and router detection */ \
     X(replies_shortened) /* replies that left out an option for lack of space */
 
 struct exchange_counters {
@@ -132,13 +133,16 @@ void exchanges_receive6(struct exchanges *x, const struct arrival *arrival, stru
 /*
  * Rogue server detection: checks a server's reply that was captured on a link, sent from the MAC
  * address @from. An OFFER or ACK from outside the cluster leads to event=rogue-server. @arrival has
- * the source address and the link. Malformed input is ignored.
+ * the source address and the link. Malformed input is counted and dropped.
  */
 void exchanges_check_reply(
     struct exchanges *x,
     const struct arrival *arrival,
     const struct hardware *from,
     struct bytes datagram);
+
+/* Counts a captured reply, an ARP packet or a Neighbor Discovery packet that was dropped. */
+void exchanges_count_invalid_packet(struct exchanges *x);
 
 /*
  * The packet path's part of the status messages between nodes:

@@ -79,6 +79,11 @@ void exchange_count(struct exchanges *x, const struct exchange_head *h, unsigned
     }
 }
 
+void exchanges_count_invalid_packet(struct exchanges *x)
+{
+    x->counters.packets_invalid++;
+}
+
 /* Lowers unanswered messages from info to debug;
  * only those that harm a client are logged higher. */
 static enum log_level level_of(const struct decision *d)

@@ -70,6 +70,8 @@ bool nd_read(int fd, const struct nd_ops *ops)
     }
     if (nd_advertisement_parse(a.packet, a.source, a.hop_limit, &advertisement)) {
         ops->received(ops->data, a.index, &advertisement);
+    } else if (ops->dropped != NULL) {
+        ops->dropped(ops->data);
     }
     return true;
 }

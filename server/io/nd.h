@@ -17,6 +17,7 @@ struct nd;
 struct nd_ops {
     void *data;
     void (*received)(void *data, unsigned index, const struct advertisement *advertisement);
+    void (*dropped)(void *data); /* an invalid advertisement; may be NULL */
 };
 
 /* Opens a raw ICMPv6 socket that receives only the @n @types. On failure it returns false with

@@ -248,6 +248,8 @@ static void read_arp(struct neighbours *n)
         if (probe_arp_parse(bytes_of(packet, (size_t)size), &claim)) {
             finish_in_use(n, index, ip_of4(claim.address), &claim.hardware);
             n->ops.received(n->ops.data, index, &claim);
+        } else {
+            n->ops.dropped(n->ops.data);
         }
     }
 }
@@ -283,6 +285,8 @@ static void read_icmp6(struct neighbours *n)
         if (nd_probe_parse(a.packet, a.hop_limit, &target, &responder) ||
             nd_echo_parse(a.packet, n->echo_id, &target)) {
             finish_in_use(n, a.index, ip_of6(target), &responder);
+        } else if (a.packet.n > 0 && a.packet.at[0] == ND_NEIGHBOUR_ADVERTISEMENT) {
+            n->ops.dropped(n->ops.data);
         }
     }
 }

@@ -21,6 +21,9 @@ struct neighbour_ops {
     /* Reports that a host on interface @index uses an address: seen in an ARP reply or, for the
      * addresses of neighbours_watch(), in any ARP packet. */
     void (*received)(void *data, unsigned index, const struct arp_claim *claim);
+    /* Reports an invalid ARP packet or Neighbor Advertisement. An echo reply that answers no probe
+     * belongs to another program, and is not reported. */
+    void (*dropped)(void *data);
 };
 
 enum { NEIGHBOURS_WATCHED_MAX = 256 };

@@ -46,7 +46,7 @@ static void received(void *data, unsigned index, const struct advertisement *a)
 static int ask(int fd, const char *interface, struct router_offers *offers)
 {
     struct listener l = { .offers = offers };
-    const struct nd_ops ops = { &l, received };
+    const struct nd_ops ops = { .data = &l, .received = received };
     struct pollfd readable = { .fd = fd, .events = POLLIN };
     char name[IFNAMSIZ] = "";
     int64_t start = monotonic_ms();

@@ -35,6 +35,7 @@ static void take_packet(struct watch *w, const struct sockaddr_ll *from, struct 
     struct bytes payload;
 
     if (!frame_parse(packet, &ends, &payload)) {
+        w->ops.dropped(w->ops.data);
         return;
     }
     hardware.n = from->sll_halen < sizeof from->sll_addr ? from->sll_halen : sizeof from->sll_addr;

@@ -24,6 +24,7 @@ struct watch_ops {
         const struct hardware *from,
         const struct frame_ends *ends,
         struct bytes reply);
+    void (*dropped)(void *data); /* a reply that is no whole UDP datagram */
 };
 
 /* Copies @ops. Returns 0, ERR_NOMEM or ERR_IO (logged; CAP_NET_RAW is missing). */

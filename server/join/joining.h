@@ -24,6 +24,7 @@ struct joining {
     struct proposal proposal;
     unsigned n_waits;
     struct log_limit refusals;
+    uint64_t n_refused;
 };
 
 /* joining.c */

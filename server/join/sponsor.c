@@ -250,6 +250,7 @@ char *joining_answer(void *data, const X509 *guest, const char *from, struct byt
     char reason[LOG_TEXT_MAX];
     unsigned n_suppressed = 0;
 
+    j->n_refused += why[0] != '\0';
     if (why[0] != '\0' && log_limit_pass(&j->refusals, monotonic_ms(), &n_suppressed)) {
         log_warning(
             "join-refused",

@@ -4,7 +4,7 @@ from conftest import serving
 from dhcp6 import INTERFACE_ID, duid_llt, ia_pd
 from lab import wait_for
 from rawclient import RawClient
-from rawclient6 import link_local_of, new_mac
+from rawclient6 import ICMP, link_local_of, new_mac
 from rules6 import plugged_in
 
 SETTINGS = """\
@@ -17,6 +17,7 @@ networks:
         reservations:
           - {hw-address: "02:00:00:00:01:01", address: 192.168.77.10, address6: "::10"}
           - {hw-address: "02:00:00:00:01:02", address: 192.168.77.11, address6: "::11"}
+          - {hw-address: "02:00:00:00:01:04", address: 192.168.77.14, address6: "::14"}
     ipv6:
       subnets: [{subnet: "2001:db8:77::/64"}]
       reservations: [{hw-address: "02:00:00:00:01:03", prefixes: ["2001:db8:7003::/48"]}]
@@ -28,7 +29,7 @@ networks:
         - {interface-id: port1, prefixes: ["2001:db8:9001::/48"]}
         - {interface-id: port2, prefixes: ["2001:db8:9002::/48"]}
 """
-REPEATER, NAS, ROUTER = (bytes([2, 0, 0, 0, 1, n]) for n in (1, 2, 3))
+REPEATER, NAS, ROUTER, FAULTY = (bytes([2, 0, 0, 0, 1, n]) for n in (1, 2, 3, 4))
 lab = serving(SETTINGS, families="46", nodes=1)
 site = plugged_in()
 
@@ -96,3 +97,18 @@ def test_rule_62_a_client_behind_a_repeater_that_rewrites_chaddr_gets_another_ad
     assert obtain(b"\1" + REPEATER) == "192.168.77.10"
     host("add", "192.168.77.10/24")
     assert obtain(b"\1" + NAS) != "192.168.77.10"
+
+
+def test_invalid_packets_of_the_link_are_counted(lab, site):
+    def invalid():
+        return lab.nodes[1].status()["counters"]["packets_invalid"]
+    for _ in range(2):  # the second causes a probe, from which on the node reads Neighbor Advertisements
+        site.bound(mac=FAULTY)
+    assert invalid() == 0
+    cut_arp = "0806 0001 0800 0604 0002 0200"
+    cut_reply = "0800 4500001d 00000000 40116ce6 c0a84d42 ffffffff 0043 0044 0100 0000 02"
+    for frame in (cut_arp, cut_reply):
+        site.socket.send(b"\xff" * 6 + FAULTY + bytes.fromhex(frame))
+    for kind in (129, 134, 136):  # an echo reply, which does not count, and both advertisements
+        site.send(FAULTY, link_local_of(FAULTY), "ff02::1", ICMP, bytes([kind]) + bytes(7))
+    assert wait_for(lambda: invalid() == 4)

@@ -139,12 +139,16 @@ def test_a_token_that_is_removed_ends_at_once(node):
     ("GET", "/v1/status", "dhcp.example:8443", None),
     ("POST", "/", "dhcp.example:8443", None)])
 def test_plain_http_gets_only_the_way_to_https(node, method, path, host, location):
+    def refused():
+        return node.status()["counters"]["https_plain_refused"]
+    before = refused()
     connection = http.client.HTTPConnection(node.address, PORT, timeout=PATIENCE_S)
     with Inside(node.namespace):
         connection.request(method, path, headers={"Host": host, "Authorization": f"Bearer {node.tokens['read']}"})
     answer = connection.getresponse()
     assert (answer.status, answer.headers["Location"]) == (302 if location else 400, location)
     assert answer.read() == b"This port needs HTTPS. Begin the address with https://\n"
+    assert refused() == before + 1
 
 
 def test_the_command_line_uses_the_port(node, tmp_path):

@@ -90,6 +90,7 @@ def test_each_refusal_names_the_next_step_and_changes_nothing(office):
     first.sh(f"leasehold node uninvite {withdrawn['name']}")
     assert "does not know this token" in refusal(second, f"leasehold join {withdrawn['token']}")
     assert "is the address of node 1" in refusal(second, f"{line} --address 192.168.1.2")
+    assert status(first)["counters"]["joins_refused"] == 3
     assert "has a node already" in refusal(first, line)
     assert "is running" in refusal(first, "leasehold node invite --replace 1")
 

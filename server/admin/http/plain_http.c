@@ -1,6 +1,7 @@
 #include "server/admin/http/plain_http.h"
 
 #include <gnutls/gnutls.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -9,8 +10,12 @@
 
 enum { REQUEST_MAX = 8192, AUTHORITY_MAX = 260, RESPONSE_MAX = 512, METHOD_MIN = 3 };
 
+enum { TLS_HANDSHAKE = 22 }; /* the content type of the first record (RFC 8446 5.1) */
+
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define SENTENCE "This port needs HTTPS. Begin the address with https://\n"
+
+static atomic_uint n_refused;
 
 static bool is_request(const char *text)
 {
@@ -85,6 +90,9 @@ static ssize_t pull_first(gnutls_transport_ptr_t session, void *buffer, size_t s
     }
     first[n] = '\0';
     gnutls_transport_set_pull_function(session, pull);
+    if (first[0] != TLS_HANDSHAKE) {
+        (void)atomic_fetch_add(&n_refused, 1);
+    }
     if (!is_request(first)) {
         return pull(session, buffer, size);
     }
@@ -104,4 +112,9 @@ void plain_http_watch(struct MHD_Connection *connection)
         gnutls_transport_set_pull_function(session, pull_first);
         gnutls_transport_set_pull_timeout_function(session, await);
     }
+}
+
+unsigned plain_http_n_refused(void)
+{
+    return atomic_load(&n_refused);
 }

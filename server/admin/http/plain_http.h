@@ -11,4 +11,7 @@
 /* Call it for a new @connection, before its handshake. It does nothing without TLS. */
 void plain_http_watch(struct MHD_Connection *connection);
 
+/* Returns how many connections to this process have not begun with TLS. Thread-safe. */
+unsigned plain_http_n_refused(void);
+
 #endif

@@ -10,6 +10,7 @@
 #include "replication/rivals.h"
 #include "server/admin/common/feature_level.h"
 #include "server/admin/http/certificate.h"
+#include "server/admin/http/plain_http.h"
 #include "server/admin/status/advice.h"
 #include "server/admin/status/capacity.h"
 #include "server/admin/status/dns_port.h"
@@ -25,6 +26,7 @@
 #include "server/admin/status/status6.h"
 #include "server/admin/status/storage.h"
 #include "server/io/udp6.h"
+#include "server/join/joining.h"
 #include "server/policy/decision.h"
 #include "server/policy/failover/order.h"
 #include "server/policy/failover/placement.h"
@@ -328,10 +330,20 @@ static void collect_networks(const struct collector *l)
 
 /* --- counters --- */
 
+static void count_connections(const struct admin_sources *sources, struct status_counters *ret)
+{
+    const struct mesh_counters *mesh = mesh_counters(sources->mesh);
+
+    ret->joins_refused = sources->joining == NULL ? 0 : (int64_t)sources->joining->n_refused;
+    ret->https_plain_refused = plain_http_n_refused();
+#define X(name) ret->peers_##name = (int64_t)mesh->name;
+    MESH_COUNTERS(X)
+#undef X
+}
+
 static void collect_counters(const struct admin_sources *sources, struct status_counters *ret)
 {
     const struct replica_counters *replica = replica_counters(sources->replica);
-    const struct mesh_counters *mesh = mesh_counters(sources->mesh);
     const struct udp_counters *udp = udp_counters(sources->udp);
     const struct udp_counters *udp6 =
         udp6_of(sources) == NULL ? NULL : udp6_counters(udp6_of(sources));
@@ -356,9 +368,7 @@ static void collect_counters(const struct admin_sources *sources, struct status_
 #define X(name) ret->datagrams_##name = (int64_t)(udp->name + (udp6 == NULL ? 0 : udp6->name));
     UDP_COUNTERS(X)
 #undef X
-#define X(name) ret->peers_##name = (int64_t)mesh->name;
-    MESH_COUNTERS(X)
-#undef X
+    count_connections(sources, ret);
 }
 
 static const char *kind_name(int family, unsigned kind)

@@ -115,8 +115,11 @@ void exchanges_check_reply(
     struct message *m = &x->current->message;
     struct rogue_evidence evidence = { .source = arrival->source, .hardware = *from };
 
-    if (datagram.n > EXCHANGE_DATAGRAM_MAX || message_parse(m, datagram) != 0 ||
-        !gives_an_address(m)) {
+    if (datagram.n > EXCHANGE_DATAGRAM_MAX || message_parse(m, datagram) != 0) {
+        exchanges_count_invalid_packet(x);
+        return;
+    }
+    if (!gives_an_address(m)) {
         return;
     }
     evidence.server_id = message_server_identifier(m);
