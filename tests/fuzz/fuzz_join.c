@@ -26,8 +26,8 @@
  *
  * - 0: the request of a guest. Only a valid token leads to a proposal, and only one that the
  *   guest's own key has claimed leads to a certificate.
- * - 1: the TLS client of a stranger, in parts with a byte of length each: its ALPN list, and the URI
- *   of each certificate that it forges. After the first, an empty URI stands for the member's
+ * - 1: the TLS client of a stranger, in parts with a byte of length each: its ALPN list, and the
+ *   URI of each certificate that it forges. After the first, an empty URI stands for the member's
  *   certificate. The stranger never counts as a node.
  */
 #define CLAIMED_ADDRESS "10.0.0.4:6767"
