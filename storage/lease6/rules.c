@@ -99,7 +99,7 @@ static bool fill_verdict(struct claim *c, struct verdict6 *v)
         return false;
     }
     c->ia.network = location.network;
-    c->ia.subnet = is_address ? location.subnet : NULL;
+    c->ia.subnet = location.subnet;
     c->reservation = network6_reservation_of(g->map, c->prefix);
     v->in_pool =
         is_address ? location.pool != NULL
