@@ -115,6 +115,16 @@ TEST(rule_138_a_router_without_a_record_gets_the_hinted_length)
     GETS(P64, REBIND, 2, .pd = FOREIGN " ::/64");
 }
 
+TEST(rule_126_the_copy_of_a_known_router_is_unknown_with_match_duid_no)
+{
+    site6_apply(&node, SITE(POOLS, ", match-duid: no"));
+    GETS(P48, REQUEST, 1, .pd = "::/48");
+    assert_int_equal(
+        site6_exchange(&node, MSG6(REBIND, 1, .mac = 2, .iaid = 2, .pd = P60 " ::/56")), 0);
+    assert_int_equal(site6_exchange(&node, MSG6(REBIND, 1, .iaid = 2, .pd = P60 " ::/56")), 1);
+    assert_true(site6_is_bound(&node, P56));
+}
+
 #define CASE(name) \
     cmocka_unit_test_setup_teardown(name, exchange_case_setup, exchange_case_teardown)
 
@@ -127,6 +137,7 @@ int main(void)
         CASE(rule_138_a_renewal_comes_as_near_to_the_hint_as_the_pools_allow),
         CASE(rule_138_a_hint_counts_with_on_move_keep),
         CASE(rule_138_a_router_without_a_record_gets_the_hinted_length),
+        CASE(rule_126_the_copy_of_a_known_router_is_unknown_with_match_duid_no),
     };
 
     return cmocka_run_group_tests_name("exchange6_hints", tests, NULL, NULL);

@@ -343,6 +343,21 @@ TEST(rule_125_without_pings_a_line_follows_the_router_that_renews)
     assert_int_equal(holder_of(PREFIX), 31);
 }
 
+TEST(rule_125_without_pings_only_the_renewal_of_an_interim_lease_takes_over)
+{
+    site6_apply(&node, RESERVED(BY_LINE));
+    node.filters_pings = true;
+    (void)later(MSG6(REQUEST, 1, ON_LINE, .pd = ""), NULL);
+
+    const struct last_reply6 interim = later(MSG6(RENEW, 2, ON_LINE, .pd = ""), NULL);
+
+    assert_int_equal(holder_of(PREFIX), 11);
+    (void)later(MSG6(REQUEST, 2, ON_LINE, .pd = interim.prefix), NULL);
+    assert_int_equal(holder_of(PREFIX), 11);
+    (void)later(MSG6(REBIND, 2, ON_LINE, .pd = interim.prefix), NULL);
+    assert_int_equal(holder_of(PREFIX), 21);
+}
+
 TEST(rule_125_without_pings_only_the_same_interface_takes_over)
 {
     site6_apply(&node, RESERVED(BY_DUID));
@@ -412,6 +427,7 @@ int main(void)
         CASE(rule_125_behind_a_relay_a_ping_decides),
         CASE(rule_125_two_routers_that_drop_pings_do_not_take_turns),
         CASE(rule_125_without_pings_a_line_follows_the_router_that_renews),
+        CASE(rule_125_without_pings_only_the_renewal_of_an_interim_lease_takes_over),
         CASE(rule_125_without_pings_only_the_same_interface_takes_over),
         CASE(rule_152_without_pings_only_a_limit_of_one_gives_a_circuit_to_the_next_router),
         CASE(below_level_5_a_node_probes_before_it_proposes_what_the_log_hands_over_blindly),

@@ -390,6 +390,19 @@ TEST(names_follow_the_setting_and_keep_the_newest_addresses)
     assert_int_equal(n_named("phone"), 1);
 }
 
+TEST(a_reserved_address_keeps_its_name_beside_the_newest_addresses)
+{
+    site6_apply(
+        &node,
+        "names: {zone: home.arpa}\n" SITE6_LAN(
+            ", registration: named, reservations:"
+            " [{hw-address: '02:00:00:00:00:01', address6: '::a:1', hostname: phone}]"));
+    for (unsigned i = 1; i <= REGISTRATIONS_OF_NAME_MAX + 2; i++) {
+        assert_stored(INFORM(1, nth(i), 600, .more = "0027 0007 01 0570686f6e65"));
+    }
+    assert_int_equal(n_named("phone"), 1 + REGISTRATIONS_OF_NAME_MAX);
+}
+
 static void put_prefix(const char *value, uint32_t former_valid_s)
 {
     const struct command c = {
@@ -500,6 +513,7 @@ int main(void)
         CASE(rule_176_many_clients_stop_at_the_limit_of_the_network_and_leases_go_on),
         CASE(an_address_gets_the_name_of_its_ipv4_lease_whichever_comes_first),
         CASE(names_follow_the_setting_and_keep_the_newest_addresses),
+        CASE(a_reserved_address_keeps_its_name_beside_the_newest_addresses),
         CASE(a_registration_loses_its_name_with_a_new_prefix_and_ends_with_its_own),
         CASE(a_node_that_takes_over_acts_on_the_last_message_for_each_address),
         CASE(rule_171_a_registration_waits_for_its_prefix),

@@ -102,6 +102,28 @@ TEST(rule_158_a_value_that_is_still_valid_is_deprecated)
     TIMES(h.na, A ":100", 0, 0);
 }
 
+TEST(rule_158_a_deprecated_lease_that_does_not_fit_into_the_command_is_ended)
+{
+    char settings[1024];
+    int n = snprintf(
+        settings,
+        sizeof settings,
+        "prefixes: [{name: isp, length: 56}]\nnetworks:\n- name: lan\n  ipv6:\n"
+        "    delegation: [{prefix: 'isp:80::/60', length: 60}]\n    subnets:\n");
+
+    for (unsigned i = 1; i < ITEMS6_MAX; i++) { /* the new prefix is the last item */
+        n += snprintf(settings + n, sizeof settings - (size_t)n, "    - subnet: fd00:%x::/64\n", i);
+    }
+    (void)begin(settings);
+    set(B ":/56", 600);
+
+    const struct last_reply6 h = ask(MSG6(RENEW, 1, .na = "", .pd = A "80::/60"));
+
+    assert_int_equal(h.na.n, ITEMS6_MAX - 1);
+    assert_string_equal(h.prefix, B "80::/60");
+    TIMES(h.pd, A "80::/60", 0, 0);
+}
+
 TEST(rule_158_a_prefix_that_returns_finds_its_holds)
 {
     (void)begin(HOME(""));
@@ -307,6 +329,7 @@ int main(void)
         CASE(rule_158_one_renewal_brings_the_new_leases_and_ends_the_old),
         CASE(rule_158_stale_leases_are_told_unasked_while_they_would_be_valid),
         CASE(rule_158_a_value_that_is_still_valid_is_deprecated),
+        CASE(rule_158_a_deprecated_lease_that_does_not_fit_into_the_command_is_ended),
         CASE(rule_158_a_prefix_that_returns_finds_its_holds),
         CASE(rule_159_no_lease_outlasts_its_prefix),
         CASE(a_change_during_a_request_gives_the_new_address),

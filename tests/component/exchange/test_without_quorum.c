@@ -624,6 +624,27 @@ TEST(a_relayed_loan_keeps_its_line_and_counts_against_the_limit)
     assert_true(bytes_equal(machine_row(request.wanted)->agent_info, m.agent_info));
 }
 
+/* Returns whether @client, behind the relay's port @line, gets an IPv6 address. */
+static bool gets6(unsigned client, const char *line)
+{
+    const struct client_message6 m =
+        MSG6(REQUEST, client, .na = "", .waited_ms = 60000, .link = "fd00:1::1", .line = line);
+
+    return site6_exchange(&node, m) == 1 && site6_last_reply(&node).address[0] != '\0';
+}
+
+TEST(loans_and_leases_of_ipv6_count_against_the_limit_of_their_line)
+{
+    site6_apply(&node, SERVE "\n" SITE6_LAN(", limits: {leases-per-circuit: 1}"));
+    assert_true(gets6(1, "p1"));
+    lose_quorum();
+    assert_false(gets6(2, "p1"));
+    assert_true(gets6(3, "p2"));
+    assert_false(gets6(4, "p2"));
+    assert_true(gets6(3, "p2"));
+    assert_true(gets6(4, "p3"));
+}
+
 TEST(an_import_gets_a_spare_address_only_when_all_have_vouched)
 {
     struct spare_walk w = { .network = lan(), .node = 2 };
@@ -697,6 +718,7 @@ int main(void)
         CASE(the_spare_address_of_a_peer_is_neither_given_nor_refused),
         CASE(a_router_with_only_a_prefix_gets_an_address_from_the_node_that_it_asks),
         CASE(a_relayed_loan_keeps_its_line_and_counts_against_the_limit),
+        CASE(loans_and_leases_of_ipv6_count_against_the_limit_of_their_line),
         CASE(an_import_gets_a_spare_address_only_when_all_have_vouched),
         CASE(after_a_recovery_the_client_that_renews_a_spare_address_keeps_it),
     };

@@ -93,6 +93,19 @@ TEST(a_value_is_stored_and_is_no_version_of_the_settings)
     SHOWS("SELECT count(*) FROM names", "0");
 }
 
+TEST(in_a_deprecated_value_an_ia_renews_only_exactly_what_it_has)
+{
+    begin(HOME(""));
+    assert_int_equal(v6_bind(IA(1), A "80::/60"), OUTCOME_DONE);
+    assert_int_equal(set(B ":/56", 3600), OUTCOME_DONE);
+    assert_int_equal(v6_bind(IA(1), A "80::/59"), OUTCOME_UNAVAILABLE);
+    assert_int_equal(v6_bind(IA(1), A "80::/61"), OUTCOME_UNAVAILABLE);
+    assert_int_equal(v6_bind(IA(2), A "80::/60"), OUTCOME_UNAVAILABLE);
+    assert_int_equal(v6_bind(IA(1), A "80::/60"), OUTCOME_DONE);
+    assert_int_equal(v6_release(IA(1), A "80::/60"), OUTCOME_DONE);
+    assert_int_equal(v6_bind(IA(1), A "80::/60"), OUTCOME_UNAVAILABLE);
+}
+
 static void is_refused_after(int64_t seconds)
 {
     v6.now.ms += seconds * 1000;
@@ -273,6 +286,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         CASE(mistakes_in_the_settings_are_explained_in_their_own_words),
         CASE(a_value_is_stored_and_is_no_version_of_the_settings),
+        CASE(in_a_deprecated_value_an_ia_renews_only_exactly_what_it_has),
         CASE(wrong_values_change_nothing),
         CASE(new_settings_keep_a_value_that_fits_them),
         CASE(names_and_routes_follow),

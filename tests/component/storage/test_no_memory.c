@@ -13,6 +13,7 @@
 #include "support/heap.h"
 #include "support/new_store.h"
 #include "support/script.h"
+#include "support/store6_case.h"
 #include "support/test.h"
 
 /* A node exits when an allocation fails. It must never take that for malformed input, which the
@@ -200,6 +201,59 @@ TEST(an_entry_is_applied_or_the_node_ends)
     assert_only_memory_lacks(apply_all);
 }
 
+/* Releases or declines two addresses, and fails the allocation after @n more. Returns true if one
+ * failed. */
+static bool end_two_failing(enum command_kind kind, int n)
+{
+    const struct named_lease6 items[] = {
+        { v6_prefix("fd00::1"), 1 },
+        { v6_prefix("fd00::2"), 2 }
+    };
+    struct command c = { .origin = 2, .boot_id = 1, .sequence = 1, .kind = kind };
+    struct result results[BATCH_COMMANDS_MAX];
+    bool is_skipped = false;
+
+    assert_int_equal(v6_set_up(NULL), 0);
+    v6_network("subnets: [{subnet: 'fd00::/64', range: '::1-::2'}]");
+    assert_int_equal(v6_bind(IA(1, .iaid = 1), "fd00::1"), OUTCOME_DONE);
+    assert_int_equal(v6_bind(IA(1, .iaid = 2), "fd00::2"), OUTCOME_DONE);
+    v6.now.ms += 1000;
+    if (kind == COMMAND_RELEASE6) {
+        c.release6 = (struct release6_command){ v6_client(IA(1)), 2, items, v6.now };
+    } else {
+        c.decline6 = (struct decline6_command){ v6_client(IA(1)), 2, items, v6.now };
+    }
+
+    const struct script_entry made =
+        script_encode(store_applied_index(v6.store) + 1, v6.now, &c, 1);
+    const struct store_entry e = { made.index, 1, bytes_of(made.data, made.n) };
+
+    heap_fail_once_after(n);
+
+    const int r = store_apply(v6.store, &e, results, &is_skipped);
+    const bool has_failed = heap_has_failed();
+
+    heap_fail_after(-1);
+    assert_int_equal(r, has_failed ? ERR_NOMEM : 0);
+    free(made.data);
+    assert_int_equal(v6_tear_down(NULL), 0);
+    return has_failed;
+}
+
+TEST(a_later_item_does_not_hide_that_one_has_failed)
+{
+    static const enum command_kind kinds[] = { COMMAND_RELEASE6, COMMAND_DECLINE6 };
+
+    for (unsigned i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+        int n = 0;
+
+        while (end_two_failing(kinds[i], n)) {
+            n++;
+        }
+        assert_true(n > 0);
+    }
+}
+
 TEST(a_snapshot_is_restored_or_the_node_ends)
 {
     assert_only_memory_lacks(restore);
@@ -270,6 +324,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_entry_is_applied_or_the_node_ends),
+        cmocka_unit_test(a_later_item_does_not_hide_that_one_has_failed),
         cmocka_unit_test(an_entry_of_any_size_is_decoded_or_the_node_ends),
         cmocka_unit_test(a_snapshot_is_restored_or_the_node_ends),
         cmocka_unit_test(a_database_is_opened_or_the_node_ends),

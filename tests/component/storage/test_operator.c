@@ -489,6 +489,54 @@ TEST(a_node_whose_log_is_lost_comes_back_with_one_other_directory_when_it_is_out
     assert_true(digest_equal(store_digest(store), digest));
 }
 
+/* Applies @c twice. Returns it with its sequence number, for further repeats. */
+static struct command done_twice(struct command c)
+{
+    c.sequence = ++next_sequence;
+    assert_int_equal(apply(c), OUTCOME_DONE);
+    assert_int_equal(apply(c), OUTCOME_DONE);
+    return c;
+}
+
+TEST(a_repeated_change_of_a_node_is_done_until_another_has_undone_it)
+{
+    const struct command joins = {
+        .kind = COMMAND_PUT_NODE,
+        .put_node = { .node = 2,
+                     .incarnation = 9,
+                     .cluster_id = 1,
+                     .address = bytes_of_text("10.0.0.2:6767") }
+    };
+
+    assert_int_equal(apply(joins), OUTCOME_DONE);
+
+    const struct command drain = done_twice(change_node(2, NODE_CHANGE_DRAIN));
+    const struct command overtaken = done_twice(let_come(NODE_CHANGE_REJOIN, 10, 9));
+    const struct command rejoin = done_twice(let_come(NODE_CHANGE_REJOIN, 11, 9));
+
+    (void)done_twice(let_come(NODE_CHANGE_READMIT, 11, 0));
+    (void)done_twice(change_node(2, NODE_CHANGE_RESUME));
+    assert_int_equal(apply(rejoin), OUTCOME_DONE);
+    assert_int_equal(apply(overtaken), OUTCOME_REPEATED);
+    assert_int_equal(apply(drain), OUTCOME_REPEATED);
+}
+
+TEST(repeated_settings_are_done_only_if_they_are_in_force)
+{
+    struct command c = {
+        .kind = COMMAND_PUT_SETTINGS,
+        .put_settings = { .version = 2,
+                         .document = script_document(),
+                         .source = bytes_of_text("first\n") }
+    };
+
+    (void)done_twice(c);
+    c.put_settings.document = bytes_of_text("a rival of the same version");
+    c.sequence = ++next_sequence;
+    assert_int_equal(apply(c), OUTCOME_STALE);
+    assert_int_equal(apply(c), OUTCOME_REPEATED);
+}
+
 TEST(a_member_that_never_came_can_be_removed_but_not_the_last_voter)
 {
     (void)apply(add_node(2, "10.0.0.2:6767"));
@@ -589,6 +637,8 @@ int main(void)
         CASE(a_drained_node_is_drained_until_it_is_resumed),
         CASE(a_number_and_an_address_are_one_nodes_and_a_removed_one_never_comes_back),
         CASE(a_node_whose_log_is_lost_comes_back_with_one_other_directory_when_it_is_out),
+        CASE(a_repeated_change_of_a_node_is_done_until_another_has_undone_it),
+        CASE(repeated_settings_are_done_only_if_they_are_in_force),
         CASE(a_member_that_never_came_can_be_removed_but_not_the_last_voter),
         CASE(there_are_only_so_many_members),
         CASE(what_commands_have_made_is_there_after_reopening),

@@ -20,6 +20,19 @@ static struct script script;
 static uint8_t *image;
 static size_t n_image;
 
+static void apply(struct store *s, const struct command *commands, unsigned n)
+{
+    struct result results[BATCH_COMMANDS_MAX];
+    struct script_entry made =
+        script_encode(store_applied_index(s) + 1, store_cluster_time(s), commands, n);
+    struct store_entry e = { made.index, 3, bytes_of(made.data, made.n) };
+    bool is_skipped = false;
+
+    assert_int_equal(store_apply(s, &e, results, &is_skipped), 0);
+    assert_int_equal(store_commit(s), 0);
+    free(made.data);
+}
+
 /* One more entry: what has become of nodes that no command of the script may have touched. */
 static void change_nodes(struct store *s)
 {
@@ -45,18 +58,8 @@ static void change_nodes(struct store *s)
                            .change = NODE_CHANGE_ADD_VOTER,
                            .address = bytes_of_text("10.0.0.8:6767") } },
     };
-    struct result results[BATCH_COMMANDS_MAX];
-    struct script_entry made = script_encode(
-        script.at[ENTRIES - 1].index + 1,
-        store_cluster_time(s),
-        commands,
-        sizeof commands / sizeof commands[0]);
-    struct store_entry e = { made.index, 3, bytes_of(made.data, made.n) };
-    bool is_skipped = false;
 
-    assert_int_equal(store_apply(s, &e, results, &is_skipped), 0);
-    assert_int_equal(store_commit(s), 0);
-    free(made.data);
+    apply(s, commands, sizeof commands / sizeof commands[0]);
 }
 
 static int set_up(void **state)
@@ -225,6 +228,35 @@ TEST(the_last_recoveries_are_remembered_and_so_are_nodes_that_never_returned)
     s = store_free(s);
 }
 
+TEST(a_second_recovery_names_the_last_data_directory_that_a_member_had)
+{
+    const struct bytes address = bytes_of_text("10.0.0.9:6767");
+    struct store *s = survivor_of("one.db", 1);
+    struct command c = {
+        .origin = 1,
+        .boot_id = 10,
+        .sequence = 1,
+        .kind = COMMAND_CHANGE_NODE,
+        .change_node = { .node = 9, .change = NODE_CHANGE_ADD_VOTER, .address = address },
+    };
+
+    apply(s, &c, 1);
+    assert_int_equal(store_role(s, 9), STORE_VOTER); /* added, but never started */
+    assert_int_equal(recluster_survivor(s, &(struct recluster_survivor){ .node = 1 }), 0);
+    assert_int_equal(lineage_node(store_lineage(s), 9)->incarnation, 99);
+    c.sequence++;
+    c.kind = COMMAND_PUT_NODE;
+    c.put_node = (struct put_node_command){ .node = 9,
+                                            .incarnation = 101,
+                                            .address = address,
+                                            .cluster_id = store_cluster_id(s),
+                                            .level = LEVEL_HIGHEST };
+    apply(s, &c, 1);
+    assert_int_equal(recluster_survivor(s, &(struct recluster_survivor){ .node = 1 }), 0);
+    assert_int_equal(lineage_node(store_lineage(s), 9)->incarnation, 101);
+    s = store_free(s);
+}
+
 static uint64_t series_of(const struct store *s)
 {
     return store_last_event(s) / EVENT_SERIES;
@@ -305,6 +337,7 @@ int main(void)
         CASE(every_node_makes_the_same_cluster_of_one_image),
         CASE(a_recovered_cluster_names_the_old_one_and_its_members),
         CASE(the_last_recoveries_are_remembered_and_so_are_nodes_that_never_returned),
+        CASE(a_second_recovery_names_the_last_data_directory_that_a_member_had),
         CASE(no_event_number_of_a_replaced_cluster_is_used_again),
         CASE(the_gap_between_two_series_of_events_prunes_none),
         CASE(a_restored_backup_of_a_recovered_cluster_replaces_nothing),

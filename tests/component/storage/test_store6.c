@@ -174,6 +174,19 @@ TEST(a_pool_whose_length_was_changed_gives_nothing_that_overlaps_what_is_held)
     ASSERT_OUTCOME(v6_bind(IA(1), P), "taken");
 }
 
+TEST(a_lease_gives_its_client_no_right_to_a_prefix_around_it)
+{
+    v6_network(POOL(56));
+    ASSERT_OUTCOME(v6_bind(IA(1), P), "done");
+    ASSERT_OUTCOME(v6_bind(IA(2), Q), "done");
+    v6_network(POOL(48) ", reservations: [{hw-address: '02:00:00:00:00:01', prefixes: ['" AROUND
+                        "']}]");
+    ASSERT_OUTCOME(v6_apply(v6_bind_of(IA(1), AROUND, OTHERS_END)).outcome, "taken");
+    ASSERT_OUTCOME(revoke(1, P, REVOCATION_AFTER_HOLD), "done");
+    ASSERT_OUTCOME(v6_bind(IA(1), AROUND), "taken");
+    ASSERT_OUTCOME(import(IA(1), AROUND, 100), "taken");
+}
+
 TEST(rule_139_a_client_keeps_what_has_left_the_pools_only_with_on_move_keep)
 {
     v6_network(LAN);
@@ -324,6 +337,16 @@ TEST(rule_143_a_declined_address_is_in_quarantine_for_a_while)
     assert_string_equal(ends(), A "|declined");
 }
 
+TEST(a_decline_does_not_shorten_the_hold_of_a_revoked_lease)
+{
+    v6_network(LAN);
+    ASSERT_OUTCOME(v6_bind(IA(1), A), "done");
+    ASSERT_OUTCOME(revoke(1, A, REVOCATION_AFTER_HOLD), "done");
+    ASSERT_OUTCOME(decline(IA(1), A), "unknown");
+    v6_wait(100);
+    ASSERT_OUTCOME(v6_bind(IA(2), A), "taken");
+}
+
 TEST(only_prefixes_and_addresses_of_small_ranges_are_remembered)
 {
     v6_network("subnets: [{subnet: '2001:db8:1::/64', range: '::10-::13'}, "
@@ -443,6 +466,7 @@ int main(void)
         CASE(an_ia_gets_no_second_lease_of_which_its_node_did_not_know),
         CASE(rule_138_a_new_lease_stands_beside_the_old_one_until_the_client_has_left_that),
         CASE(a_pool_whose_length_was_changed_gives_nothing_that_overlaps_what_is_held),
+        CASE(a_lease_gives_its_client_no_right_to_a_prefix_around_it),
         CASE(rule_139_a_client_keeps_what_has_left_the_pools_only_with_on_move_keep),
         CASE(nobody_gets_a_reserved_interface_id_or_the_address_of_a_server),
         CASE(a_pool_for_classes_is_bound_only_by_the_settings_that_the_node_knew),
@@ -454,6 +478,7 @@ int main(void)
         CASE(rule_126_copies_of_a_machine_are_two_clients_with_match_duid_no),
         CASE(rule_142_a_release_frees_nothing_that_was_renewed_after_it),
         CASE(rule_143_a_declined_address_is_in_quarantine_for_a_while),
+        CASE(a_decline_does_not_shorten_the_hold_of_a_revoked_lease),
         CASE(only_prefixes_and_addresses_of_small_ranges_are_remembered),
         CASE(a_lease_that_was_renewed_meanwhile_does_not_expire),
         CASE(a_duid_has_at_most_64_leases_of_a_kind_and_as_many_memories),

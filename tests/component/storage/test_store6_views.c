@@ -3,6 +3,7 @@
 #include "storage/db/query.h"
 #include "storage/state/forecast.h"
 #include "storage/state/recluster.h"
+#include "storage/state/state.h"
 #include "support/new_store.h"
 #include "support/sql.h"
 #include "support/store6_case.h"
@@ -244,6 +245,27 @@ TEST(verify_finds_a_change_of_any_column)
     }
 }
 
+/* The digest is compared only after the values have been copied. */
+TEST(a_malformed_identity_is_not_loaded)
+{
+    static const char *const changes[] = {
+        "UPDATE identity SET address_key = zeroblob(31)",
+        "UPDATE identity SET server_duid = x'00'",
+        "UPDATE identity SET version = 0",
+    };
+    const enum db_statement select = rows_statements(ROWS_IDENTITY).select;
+    struct db *db = v6.store->db;
+
+    for (unsigned i = 0; i < sizeof changes / sizeof changes[0]; i++) {
+        assert_int_equal(db_exec(db, "BEGIN"), 0);
+        assert_int_equal(db_exec(db, changes[i]), 0);
+        assert_int_equal(db_step(db, select), DB_ROW);
+        assert_int_equal(state_load_identity(v6.store, ROWS_IDENTITY), STATE_DAMAGED);
+        db_reset(db, select);
+        assert_int_equal(db_rollback(db), 0);
+    }
+}
+
 TEST(a_cluster_made_anew_keeps_the_leases_and_unless_it_is_a_copy_the_identity)
 {
     struct store *same = new_store(v6.dir, "same.db");
@@ -302,6 +324,7 @@ int main(void)
         CASE(a_dry_run_counts_the_leases_that_new_settings_hit),
         CASE(the_address_key_is_not_for_who_may_only_ask_sql),
         CASE(verify_finds_a_change_of_any_column),
+        CASE(a_malformed_identity_is_not_loaded),
         CASE(a_cluster_made_anew_keeps_the_leases_and_unless_it_is_a_copy_the_identity),
         CASE(a_watcher_is_told_of_each_change),
     };

@@ -287,6 +287,23 @@ TEST(a_machine_leaves_its_address_in_another_network_also_without_follow)
     assert_string_equal(named_all(), "anna-2 10.1.0.11;anna 10.2.0.10");
 }
 
+TEST(an_address_that_is_reserved_during_its_probe_keeps_the_name)
+{
+    const struct reservation r = reservation_of("\2\0\0\0\0\7", LAN + 11, "printer");
+    struct name_probe look;
+    uint64_t cursor = 0;
+
+    named_settings();
+    (void)named_get(7, LAN + 11, "printer");
+    (void)named_get(7, WIFI + 10, "printer");
+    assert_true(store_next_name_probe(named.store, &cursor, &look) && look.is_own);
+    named.n_reservations = 1;
+    named.reservations = &r;
+    named_settings();
+    assert_int_equal(take(&look, named_now()), OUTCOME_STALE);
+    assert_string_equal(named_all(), "printer 10.1.0.11;printer 10.2.0.10");
+}
+
 TEST(an_operator_gives_a_name)
 {
     named_settings();
@@ -372,6 +389,7 @@ int main(void)
         CASE(copies_of_a_machine_do_not_crowd_one_name),
         CASE(a_name_follows_when_its_holder_is_silent),
         CASE(a_machine_leaves_its_address_in_another_network_also_without_follow),
+        CASE(an_address_that_is_reserved_during_its_probe_keeps_the_name),
         CASE(an_operator_gives_a_name),
         CASE(an_imported_lease_has_a_name),
         CASE(many_leases_follow_the_settings_in_steps),

@@ -228,6 +228,17 @@ TEST(many_reservations_are_written_in_steps_and_seen_as_a_whole)
     assert_same_rows();
 }
 
+TEST(malformed_settings_are_not_read_ahead)
+{
+    const struct put_settings_command plain = { .version = 1, .document = bytes_of_text("\xff") };
+    const struct put_settings_command packed = { .version = 1, .packed = bytes_of_text("\xff") };
+    struct ready_settings *ready = NULL;
+
+    assert_int_equal(ready_settings_new(&ready, &plain), READY_SETTINGS_INVALID);
+    assert_int_equal(ready_settings_new(&ready, &packed), READY_SETTINGS_INVALID);
+    assert_null(ready);
+}
+
 TEST(a_node_that_ends_in_between_has_the_tables_of_before)
 {
     put_settings(10, 12);
@@ -350,6 +361,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         CASE(many_reservations_are_written_in_steps_and_seen_as_a_whole),
+        CASE(malformed_settings_are_not_read_ahead),
         CASE(a_node_that_ends_in_between_has_the_tables_of_before),
         CASE(new_settings_in_between_bring_back_what_others_had_taken_away),
         CASE(whatever_comes_between_two_steps_the_rows_are_the_same),

@@ -261,6 +261,23 @@ TEST(a_boot_server_and_its_file_in_options_are_in_the_fields_too)
     assert_int_equal(choice.boot.next_server.value, lan_address(1, 6).value);
 }
 
+TEST(a_boot_file_is_copied_to_the_field_only_if_its_nul_fits_too)
+{
+    static uint8_t name[MESSAGE_FILE_SIZE];
+
+    memset(name, 'x', sizeof name);
+    values[0][0] =
+        (struct option_value){ OPTION_BOOT_FILE_NAME, false, bytes_of(name, sizeof name), false };
+    lan.subnets[0].options = (struct option_list){ 1, values[0] };
+    client(TEXT("\103"), OPTION_VENDOR_CLASS, TEXT("PXEClient"));
+    choose_for(lan_address(1, 100), false);
+    assert_int_equal(choice.boot.file.n, 0);
+    assert_non_null(chosen(OPTION_BOOT_FILE_NAME));
+    values[0][0].value.n--;
+    choose_for(lan_address(1, 100), false);
+    assert_int_equal(choice.boot.file.n, sizeof name - 1);
+}
+
 TEST(the_boot_file_of_a_class_is_not_contradicted_by_that_of_the_network)
 {
     values[0][0] = (struct option_value){ OPTION_BOOT_FILE_NAME, false, TEXT("all.0"), false };
@@ -308,6 +325,13 @@ TEST(rule_19_old_windows_gets_classless_routes_by_the_code_it_asks_for)
     choose_for(lan_address(1, 100), false);
     assert_null(chosen(OPTION_MS_ROUTES));
     assert_non_null(chosen(OPTION_CLASSLESS_ROUTES));
+}
+
+TEST(rule_19_old_windows_gets_no_routes_where_none_are_set)
+{
+    client(TEXT("\xf9"), 0, TEXT(""));
+    choose_for(lan_address(1, 100), false);
+    assert_null(chosen(OPTION_MS_ROUTES));
 }
 
 /* A PXE ROM loads a boot file at once if it gets vendor class, machine id and discovery control. */
@@ -453,11 +477,15 @@ int main(void)
         cmocka_unit_test_setup_teardown(
             a_boot_server_and_its_file_in_options_are_in_the_fields_too, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
+            a_boot_file_is_copied_to_the_field_only_if_its_nul_fits_too, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
             the_boot_file_of_a_class_is_not_contradicted_by_that_of_the_network, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             the_mask_is_the_subnet_s_unless_an_inner_scope_says_another, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             rule_19_old_windows_gets_classless_routes_by_the_code_it_asks_for, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            rule_19_old_windows_gets_no_routes_where_none_are_set, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             rule_65_a_pxe_client_with_a_boot_file_gets_its_class_its_machine_and_discovery_control,
             set_up,

@@ -200,6 +200,24 @@ TEST(who_answers_for_every_address_has_none_of_them_and_hides_nobody_who_has)
     assert_memory_equal(t.macs[0].address, other.address, 6);
 }
 
+TEST(a_proxy_that_missed_the_last_probe_does_not_end_the_conflict_with_another_host)
+{
+    CLEANUP(conflicts_freep) struct conflicts *c = watching(UNIQUE_NODE);
+    struct conflict_probe t;
+
+    for (unsigned i = 0; i < CONFLICT_PROBES; i++) {
+        assert_true(turn(c, &t));
+        claim(c, &one, true);
+        claim(c, &other, true);
+    }
+    assert_true(turn(c, &t));
+    claim(c, &one, true);
+    conflicts_note_proxy(c, LINK, &other, now);
+    assert_true(turn(c, &t));
+    assert_true(t.is_conflict);
+    assert_memory_equal(t.macs[0].address, one.address, 6);
+}
+
 TEST(what_is_known_of_an_address_goes_on_when_others_come_and_go)
 {
     CLEANUP(conflicts_freep) struct conflicts *c = watching(UNIQUE_NODE);
@@ -237,6 +255,8 @@ int main(void)
         cmocka_unit_test(
             the_macs_of_routers_that_share_the_load_are_one_owner_and_a_machine_beside_them_is_not),
         cmocka_unit_test(who_answers_for_every_address_has_none_of_them_and_hides_nobody_who_has),
+        cmocka_unit_test(
+            a_proxy_that_missed_the_last_probe_does_not_end_the_conflict_with_another_host),
         cmocka_unit_test(what_is_known_of_an_address_goes_on_when_others_come_and_go),
     };
 

@@ -86,6 +86,43 @@ TEST(without_a_majority_nobody_has_it)
     assert_false(holder_is_me(&network, &view, true));
 }
 
+/* The view of node 2 of two, with `without-quorum: serve`. */
+static void pair(void)
+{
+    scene(2);
+    network.without_quorum = WITHOUT_QUORUM_SERVE;
+    view.is_signed_on = true;
+    view.nodes[0] = (struct serving_node){ .node = 1, .is_voter = true };
+    view.nodes[1].is_voter = true;
+    view.n = 2;
+}
+
+TEST(the_last_of_two_takes_it_with_quorum_or_while_losing_that)
+{
+    pair();
+    assert_true(holder_is_me(&network, &view, false));
+    view.has_majority = false;
+    assert_false(holder_is_me(&network, &view, false));
+    view.is_losing_quorum = true;
+    assert_true(holder_is_me(&network, &view, false));
+    view.nodes[0].holds_service = true;
+    assert_false(holder_is_me(&network, &view, false));
+}
+
+TEST(a_holder_without_quorum_keeps_it_unless_others_may_serve)
+{
+    pair();
+    view.has_majority = false;
+    assert_true(holder_is_me(&network, &view, true));
+    view.nodes[0].is_serving = true;
+    assert_false(holder_is_me(&network, &view, true));
+    view.nodes[0].is_serving = false;
+    view.nodes[view.n++] = (struct serving_node){ .node = 3 };
+    assert_true(holder_is_me(&network, &view, true));
+    view.nodes[2].is_voter = true;
+    assert_false(holder_is_me(&network, &view, true));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -95,6 +132,8 @@ int main(void)
         cmocka_unit_test(a_holder_gives_it_up_for_any_preferred_node),
         cmocka_unit_test(an_unheard_holder_is_a_rival_if_it_is_preferred_or_unaware),
         cmocka_unit_test(without_a_majority_nobody_has_it),
+        cmocka_unit_test(the_last_of_two_takes_it_with_quorum_or_while_losing_that),
+        cmocka_unit_test(a_holder_without_quorum_keeps_it_unless_others_may_serve),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

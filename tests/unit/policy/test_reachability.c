@@ -225,6 +225,10 @@ TEST(under_load_a_few_marks_tell)
     }
     reachability_gossip_fill(reachability, &all);
     assert_true(all.n <= GOSSIP_MARKS_MAX && all.sampling > 1);
+    assert_int_not_equal(all.n, 0);
+    for (unsigned i = 0; i < all.n; i++) {
+        assert_int_equal(all.marks[i] % (1U << (all.sampling - 1)), 0);
+    }
     assert_false(reachability_is_unreachable(reachability, link, OTHER));
     assert_true(reachability_is_unreachable(reachability, link, UNREACHED));
     pass(600000);

@@ -59,7 +59,7 @@ TEST(the_times_of_a_class_go_before_those_of_the_subnet)
 
 TEST(rule_20_t1_and_t2_of_a_class_go_before_those_of_the_subnet)
 {
-    const struct client_class class = {
+    struct client_class class = {
         .times = { .min = { NO },
                   .default_ = { NO },
                   .max = { NO },
@@ -76,6 +76,12 @@ TEST(rule_20_t1_and_t2_of_a_class_go_before_those_of_the_subnet)
     t = times_with_classes(&subnet, IP4_ANY, &s, &set);
     assert_int_equal(t.renew.permille, 300);
     assert_int_equal(t.rebind.time.value, 500);
+    class.times.renew = (struct lease_moment){ .time = { 100 } };
+    class.times.rebind = (struct lease_moment){ .time = { 200 } };
+    t = times_with_classes(&subnet, IP4_ANY, &s, &set);
+    assert_int_equal(t.renew.time.value, 100);
+    assert_int_equal(t.renew.permille, 0);
+    assert_int_equal(t.rebind.time.value, 200);
 }
 
 TEST(rule_20_the_times_of_a_pool_go_before_those_of_its_subnet)

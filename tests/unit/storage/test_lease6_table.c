@@ -194,9 +194,9 @@ TEST(the_owner_of_a_copy_is_notified_of_emptied_slots)
     m.t = lease6_table_free(m.t);
 }
 
-TEST(rows_that_overlap_are_not_loaded)
+static void assert_overlap_is_found(const char *space)
 {
-    assert_true(prefix6_parse("2001:db8::/48", &m.space));
+    assert_true(prefix6_parse(space, &m.space));
     assert_int_equal(lease6_table_new(&m.t, 7), 0);
     for (unsigned last = 3; last <= 4; last++) {
         const struct cell cells[] = {
@@ -214,6 +214,12 @@ TEST(rows_that_overlap_are_not_loaded)
         lease6_table_clear(m.t);
     }
     m.t = lease6_table_free(m.t);
+}
+
+TEST(rows_that_overlap_are_not_loaded)
+{
+    assert_overlap_is_found("2001:db8::/48");
+    assert_overlap_is_found("2001:db8::/120");
 }
 
 TEST(without_memory_nothing_changes)

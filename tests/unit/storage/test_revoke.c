@@ -81,6 +81,24 @@ TEST(a_revoked_lease_stays_held_as_long_as_it_was_and_is_not_prolonged)
     assert_int_equal(lease_binding_end(&l, &next, LEVEL_FIRST), BINDING_REVOKED);
 }
 
+TEST(a_decline_does_not_shorten_the_hold_of_a_revoked_lease)
+{
+    const struct transition_facts facts = facts_now();
+    struct lease old = row_of_a(LEASE_REVOKED, NOW + 60000);
+    const struct decline_command c = {
+        .address = { ADDRESS },
+        .client_key = bytes_of_text("a"),
+        .server_id = old.server_id,
+        .received_at = { NOW - 10 },
+        .offered = true,
+    };
+    struct lease l;
+
+    assert_int_equal(transition_decline(&old, &c, &facts, &l), OUTCOME_UNKNOWN);
+    old.state = LEASE_BOUND;
+    assert_int_equal(transition_decline(&old, &c, &facts, &l), OUTCOME_DONE);
+}
+
 TEST(a_forced_revocation_and_a_release_by_an_operator_free_the_address_at_once)
 {
     static const struct {
@@ -124,6 +142,7 @@ int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_revoked_lease_stays_held_as_long_as_it_was_and_is_not_prolonged),
+        cmocka_unit_test(a_decline_does_not_shorten_the_hold_of_a_revoked_lease),
         cmocka_unit_test(a_forced_revocation_and_a_release_by_an_operator_free_the_address_at_once),
         cmocka_unit_test(only_the_lease_that_the_operator_saw_is_revoked),
     };
