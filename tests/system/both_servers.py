@@ -6,8 +6,7 @@ import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from api_socket import call
-from conftest import LEASEHOLD, ROOT, apply_settings, equal_rows, no_crash
-from lab import Lab
+from conftest import LEASEHOLD, ROOT, apply_settings, equal_rows, no_crash, offline_ca_lab
 from old_servers import ADDRESS, BUSY_S, FAR, RELAY, Asker, OldServer, differences, ranges_of
 
 SERVED = os.path.join(ROOT, "tests", "samples", "served")
@@ -67,7 +66,7 @@ def import_file(tmp_path, kind, config):
 
 @contextlib.contextmanager
 def lab_of_both():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.start(START)
         lab.add_bridge("old")
         lab.old = f"{lab.prefix}old"

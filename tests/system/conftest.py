@@ -14,6 +14,7 @@ sys.path.insert(0, os.path.join(ROOT, "deploy", "lab"))
 
 import waiting  # noqa: E402
 from lab import PATIENCE_S, Lab, request, wait_for  # noqa: E402
+from usual import UsualLab  # noqa: E402
 
 LEASEHOLD = os.environ.get("LEASEHOLD", os.path.join(ROOT, "build/dev/server/leasehold"))
 
@@ -92,15 +93,7 @@ def rows(node):
 
 
 def apply_settings(lab, text, by=1):
-    """Brings settings into force, and waits until every node that runs goes by them."""
-    path = os.path.join(lab.folder, "applied.yaml")
-    with open(path, "w") as f:
-        f.write(text)
-    lab.nodes[by].ctl("settings", "apply", path)
-    for node in lab.nodes.values():
-        assert not node.is_running() or wait_for(
-            lambda n=node: n.sql("select source from settings where in_force") == [(text,)]), \
-            f"node {node.number} goes by other settings"
+    lab.apply(text, by)
 
 
 def applied_index(node):
@@ -137,15 +130,29 @@ def ask_for_text(node, method, path, body=None, headers=None):
     return request(node.socket, method, path, body, headers)
 
 
-def serving(settings, **how):
-    """A fixture: nodes that serve by these settings, the same for all tests of a file."""
+def usual_lab(nodes=3, families="4"):
+    """Hosts of which start() makes a cluster as users do, by `setup` and `join`."""
+    return UsualLab(LEASEHOLD, nodes, families=families)
+
+
+def offline_ca_lab(nodes=3, leasehold=LEASEHOLD, **how):
+    """The older kind: node.yaml by hand, certificates of `leasehold pki`, and a network of its own between the nodes."""
+    return Lab(leasehold, nodes, **how)
+
+
+def serving(settings=None, make=usual_lab, **how):
+    """A fixture: nodes that serve, the same for all tests of a file."""
     @pytest.fixture(scope="module")
     def lab():
-        with Lab(LEASEHOLD, **how) as made:
+        with make(**how) as made:
             made.start(settings)
             yield made
             no_crash(made)
     return lab
 
 
-cluster = serving(network())
+def serving_with_offline_ca(settings, **how):
+    return serving(settings, offline_ca_lab, **how)
+
+
+cluster = serving()

@@ -19,16 +19,22 @@ def make_certificate(address, pem, key):
          "-keyout", key, "-out", pem], check=True, capture_output=True)
 
 
+def add_tokens(node):
+    """Each has the name of its role. A usual node has HTTPS anyway, and needs only this."""
+    os.makedirs(os.path.dirname(node.tokens_file), exist_ok=True)
+    node.tokens = {role: subprocess.run(
+        [node.program, "token", "add", role, "--role", role, "--tokens", node.tokens_file],
+        check=True, capture_output=True, text=True).stdout.strip() for role in ROLES}
+
+
 def offer(node, address=None):
-    """Before it is configured: at its address to clients, or another one. Each token has the name of its role."""
+    """Before a node with the offline CA is configured: at its address to clients, or another one."""
     address = address or node.address
     node.url = f"https://{address}:{PORT}/"
     node.pem, node.key, node.tokens_file = (
         os.path.join(node.folder, name) for name in ("api.pem", "api.key", "tokens"))
     make_certificate(address, node.pem, node.key)
-    node.tokens = {role: subprocess.run(
-        [node.program, "token", "add", role, "--role", role, "--tokens", node.tokens_file],
-        check=True, capture_output=True, text=True).stdout.strip() for role in ROLES}
+    add_tokens(node)
     node.api = (f", https: {{address: {address}:{PORT}, certificate: {node.pem}, key: {node.key},"
                 f" tokens: {node.tokens_file}}}")
 

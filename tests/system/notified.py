@@ -4,8 +4,8 @@ import contextlib
 import json
 
 import https
-from conftest import LEASEHOLD, network, no_crash
-from lab import Lab, wait_for
+from conftest import network, no_crash, offline_ca_lab
+from lab import wait_for
 from receiver_servers import WebServer
 
 URL = "http://127.0.0.1:8080"
@@ -56,7 +56,7 @@ class Cluster:
 
 @contextlib.contextmanager
 def cluster_with(notify):
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         cluster = Cluster(lab)
         try:
             for node in lab.nodes.values():

@@ -4,9 +4,8 @@ import json
 import os
 import re
 
-from conftest import LEASEHOLD, ROOT, network, no_crash
+from conftest import ROOT, network, no_crash, offline_ca_lab
 from https import offer
-from lab import Lab
 
 with open(os.path.join(ROOT, "docs/openapi.json")) as file:
     DOCUMENT = json.load(file)
@@ -112,7 +111,7 @@ def changeable(node):
 @contextlib.contextmanager
 def lone_node():
     """A cluster of one node, with HTTPS and its tokens."""
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         offer(lab.nodes[1])
         lab.start(network())
         yield lab.nodes[1]

@@ -10,9 +10,9 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from accounts import OTHER, PASSWORD, account, add, change
 from audit import let_lead
-from conftest import LEASEHOLD, ROOT, equal_rows, network, no_crash
+from conftest import LEASEHOLD, ROOT, equal_rows, network, no_crash, offline_ca_lab
 from https import JSON, PORT, ROLES, ask, connect, offer
-from lab import PATIENCE_S, Inside, Lab, run, wait_for
+from lab import PATIENCE_S, Inside, run, wait_for
 from members import start_again
 from openapi import CHANGES, routes
 from sign_in import follow, offer_of, session, status_of
@@ -23,7 +23,7 @@ from witness import link_cut
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         for node in lab.nodes.values():
             offer(node)
         lab.start(network())
@@ -187,7 +187,7 @@ def hash_of(password):
 
 
 def test_the_account_of_the_set_up_gets_into_an_older_backup_but_not_beside_other_accounts():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         node = lab.nodes[1]
         offer(node)
         node.configure([1], "")

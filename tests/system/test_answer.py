@@ -11,14 +11,14 @@ import socket
 
 import faults
 import pytest
-from conftest import LEASEHOLD, equal_rows, network, no_crash, rows
-from lab import PATIENCE_S, Lab, wait_for
+from conftest import equal_rows, network, no_crash, offline_ca_lab, rows
+from lab import PATIENCE_S, wait_for
 from rawclient import ACK, DISCOVER, NAK, OFFER, RELEASE, REQUEST, RawClient
 
 
 @pytest.fixture(name="lab", scope="module")
 def make_lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.start(network())
         yield lab
 

@@ -10,10 +10,12 @@ import subprocess
 import pytest
 from api_socket import ask, sql
 from commands import leasehold
-from conftest import LEASEHOLD, apply_settings, ask_for_text, network, rows
+from conftest import LEASEHOLD, apply_settings, ask_for_text, network, rows, serving
 from lab import wait_for
 from rawclient import RawClient
 from terminal import on_a_terminal
+
+cluster = serving(network())
 
 
 def version(node):
@@ -208,7 +210,7 @@ def test_settings_are_changed_on_every_node_or_nowhere(cluster):
     node = cluster.nodes[2]
     status, headers, shown = ask(node, "GET", "/v1/settings")
     assert status == 200 and headers["ETag"] == f'"{shown["version"]}"'
-    assert shown["source"] == network()
+    assert shown["source"] == cluster.completed(network())
     before = shown["version"]
     wrong = network().replace("delay-threshold", "delay-treshold").replace("headroom: 5m", "headroom: 5")
     status, _, body = ask(node, "PUT", "/v1/settings", wrong)
@@ -260,8 +262,7 @@ def test_the_screen_fits_the_terminal_and_a_pipe_has_no_colour(cluster):
 
 def test_idle_connections_do_not_keep_others_out_for_long(cluster):
     node = cluster.nodes[3]
-    pid = int(subprocess.run(["pgrep", "-f", f"serve --config {node.folder}"],
-                             capture_output=True, text=True, check=True).stdout.split()[0])
+    pid = node.process.pid
     before = len(os.listdir(f"/proc/{pid}/fd"))
     idle = []
     for _ in range(500):

@@ -2,9 +2,8 @@
 import contextlib
 
 import pytest
-from conftest import LEASEHOLD, no_crash
+from conftest import no_crash, offline_ca_lab
 from guest import MACHINES, SLOW_S, StandIn, eventually
-from lab import Lab
 from rawclient import RawClient
 
 MEMORY_MAX = 32_000_000  # on 32 bits
@@ -37,7 +36,7 @@ def agrees(verified):
 
 @pytest.mark.parametrize("architecture", MACHINES)
 def test_it_serves_keeps_its_leases_and_shares_its_files_with_amd64(architecture, tmp_path):
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, second, third = lab.nodes.values()
         for node in lab.nodes.values():
             node.configure(lab.nodes, SETTINGS)

@@ -5,9 +5,9 @@ import shlex
 
 import pytest
 from browser import MARKUP, Browser
-from conftest import LEASEHOLD, equal_rows, network, no_crash
+from conftest import equal_rows, network, no_crash, offline_ca_lab
 from https import ask, offer
-from lab import Lab, wait_for
+from lab import wait_for
 from rawclient import RawClient
 
 MAC, PRESS = "02:00:00:00:00:01", "02:00:00:00:00:20"
@@ -55,7 +55,7 @@ def write(lab, name, text, mode=0o644):
 @pytest.fixture(scope="module")
 def lab():
     """A cluster in which root has made all CHANGES, at node 2. `told` has their kinds and sentences."""
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         for node in lab.nodes.values():
             offer(node)
         hook = write(lab, "hook", f"#!/bin/sh\ncat >>{lab.folder}/hooked\n", 0o755)

@@ -8,8 +8,8 @@ import subprocess
 
 import pytest
 from api_socket import get
-from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, offline_ca_lab
+from lab import wait_for
 from rawclient import ACK, RawClient
 from relayed import FAR, add_relays, dora
 
@@ -30,7 +30,7 @@ GUESTS = """\
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         made.nodes[1].links = made.nodes[2].links = " auto\n"
         made.start(LAN)
         made.add_bridge("guests")

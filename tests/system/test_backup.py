@@ -7,9 +7,9 @@ import subprocess
 
 import pytest
 from browser import Browser
-from conftest import LEASEHOLD, ROOT, network, no_crash
+from conftest import LEASEHOLD, ROOT, network, no_crash, offline_ca_lab
 from https import offer
-from lab import Lab, wait_for
+from lab import wait_for
 from office import Office, Page, machine, printed
 from rawclient import ACK, RawClient
 from terminal import Terminal
@@ -19,7 +19,7 @@ TIMER = "systemctl enable --now leasehold-backup.timer"
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         offer(lab.nodes[1])
         lab.start(network())
         yield lab

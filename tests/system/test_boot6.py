@@ -3,7 +3,7 @@ import os
 import struct
 
 from clients6 import UNPACKED, advertise, unpacked
-from conftest import serving
+from conftest import serving_with_offline_ca
 from dhcp6 import REQUEST
 from lab import PATIENCE_S, wait_for
 from machine import Machine
@@ -23,7 +23,7 @@ classes:
     match: {{architecture: [7, 9]}}
     options6: {{boot-file-url: "tftp://[{SERVER}]/hello.efi"}}
 """
-lab = serving(SETTINGS, families="6")
+lab = serving_with_offline_ca(SETTINGS, families="6")
 
 
 def efi_program(line):

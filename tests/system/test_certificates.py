@@ -6,8 +6,8 @@ import time
 
 import faults
 import pytest
-from conftest import LEASEHOLD, equal_rows, network, no_crash
-from lab import Lab, run, wait_for
+from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab
+from lab import run, wait_for
 from rawclient import ACK, RawClient
 
 LEFT_MS = 15000  # of the certificates, when the nodes start
@@ -53,7 +53,7 @@ def is_alarmed(node):
 
 @pytest.fixture
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         for node in made.nodes.values():
             faults.make_skewable(made, node)
         yield made

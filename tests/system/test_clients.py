@@ -7,7 +7,6 @@ from conftest import equal_rows, rows
 from lab import client_words, run, wait_for
 
 
-
 def address_of(lab, namespace):
     found = re.search(r"inet (192\.168\.77\.\d+)", lab.ip(namespace, "-4", "address", "show"))
     return found and found.group(1)

@@ -9,7 +9,7 @@ import time
 
 import pytest
 from clients6 import CLIENTS6, unpacked
-from conftest import serving
+from conftest import serving_with_offline_ca
 from dhcp6 import CLIENT_ID, DECLINE, REBIND, RENEW, REPLY, REQUEST, SOLICIT, is_in
 from lab import PATIENCE_S, wait_for
 from rules6 import IN_ORDER
@@ -27,7 +27,7 @@ networks:
     {IN_ORDER}
     ipv6: {{{TIMES}, subnets: [{{subnet: "2001:db8:9::/64"}}], delegation: [{{prefix: "2001:db8:9000::/36", length: 56}}]}}
 """
-lab = serving(SETTINGS, families="6")
+lab = serving_with_offline_ca(SETTINGS, families="6")
 
 
 def make_clients(lab, number):

@@ -1,12 +1,13 @@
 """An address that somebody uses without a lease is offered to nobody, on no node."""
 import time
 
-from conftest import equal_rows, network, no_crash
+from conftest import equal_rows, network, no_crash, serving
 from lab import wait_for
 from rawclient import ACK, OFFER, RawClient
 from squatters import offer_of, offered, squat
 
-SQUATTED = "192.168.77.150"
+SQUATTED = "192.168.77.155"  # above the spare addresses
+cluster = serving(network())
 
 
 def state_of(node, address):
@@ -34,7 +35,7 @@ def test_a_squatted_address_is_passed_over_within_500_ms_and_quarantined_everywh
         assert wait_for(lambda n=node: state_of(n, SQUATTED)), f"node {node.number}"
         assert state_of(node, SQUATTED) == ("declined", "02:00:00:00:05:02")
     assert client.request(offer).type == ACK
-    assert "event=address-conflict address=192.168.77.150" in cluster.nodes[1].log_text()
+    assert "event=address-conflict address=192.168.77.155" in cluster.nodes[1].log_text()
     assert counters(cluster.nodes[1])["quarantined"] == 1
     assert equal_rows(cluster)
     client.close()

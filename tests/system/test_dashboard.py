@@ -9,9 +9,9 @@ import re
 import pytest
 from api_socket import get
 from browser import MARKUP, Browser, Keys
-from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, network, no_crash
+from conftest import ROOT, apply_settings, ask_for_text, network, no_crash, offline_ca_lab
 from https import offer
-from lab import Lab, wait_for
+from lab import wait_for
 from rawclient import DISCOVER, OFFER, REQUEST, RawClient
 from terminal import on_a_terminal
 
@@ -28,7 +28,7 @@ def text_of(path):
 @pytest.fixture(scope="module")
 def lab():
     """Three nodes with HTTPS and without settings."""
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         for node in made.nodes.values():
             offer(node)
             node.configure(made.nodes, "")

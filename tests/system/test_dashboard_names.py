@@ -5,10 +5,10 @@ from urllib.parse import quote
 
 import pytest
 from browser import MARKUP, Browser, Keys
-from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
+from conftest import apply_settings, ask_for_text, no_crash, offline_ca_lab
 from dns_servers import Bind, Dnsmasq, add_host, dig, empty_zone
 from https import offer
-from lab import Lab, wait_for
+from lab import wait_for
 from names import NamedClient
 from openapi import check
 
@@ -29,7 +29,7 @@ networks:
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         made.node = made.nodes[1]
         offer(made.node)
         made.start(SETTINGS)

@@ -4,11 +4,11 @@ import os
 import pytest
 from browser import MARKUP, Browser, Keys
 from commands import refusal
-from conftest import LEASEHOLD, no_crash
+from conftest import no_crash, usual_lab
 from dhcp6 import fqdn, ia_na
 from dns_servers import dig
-from https import offer
-from lab import Lab, wait_for
+from https import add_tokens
+from lab import wait_for
 from rawclient6 import Cable, Client6
 from reservation_page import PRINTER, added, ask, choose, obtain4, obtain6, octets
 
@@ -28,9 +28,9 @@ FAR = "  - {name: far, subnets: [{subnet: 10.9.0.0/16}]}\n"
 @pytest.fixture(scope="module")
 def lab():
     """The printer has leases from the pools, and a reservation of other addresses."""
-    with Lab(LEASEHOLD, nodes=1, families="46") as made:
+    with usual_lab(nodes=1, families="46") as made:
         made.node = made.nodes[1]
-        offer(made.node)
+        add_tokens(made.node)
         made.start(SETTINGS)
         made.desk = made.add_client("desk", "02:00:00:00:ee:01")
         made.leased = obtain4(made, PRINTER, "printer")

@@ -6,9 +6,9 @@ import time
 
 import pytest
 from browser import MARKUP, Browser
-from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, no_crash
+from conftest import ROOT, apply_settings, ask_for_text, no_crash, offline_ca_lab
 from https import offer
-from lab import Lab, wait_for
+from lab import wait_for
 from rawclient import DISCOVER, RawClient
 from selenium.webdriver.common.keys import Keys
 
@@ -33,7 +33,7 @@ networks:
 @pytest.fixture(scope="module")
 def lab():
     """One node with HTTPS and without settings."""
-    with Lab(LEASEHOLD, nodes=1) as made:
+    with offline_ca_lab(nodes=1) as made:
         node = made.nodes[1]
         offer(node)
         node.configure(made.nodes, "")

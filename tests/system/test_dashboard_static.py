@@ -2,10 +2,9 @@
 reservations from a CSV file."""
 import pytest
 from browser import MARKUP, Browser, Keys
-from conftest import LEASEHOLD, no_crash
+from conftest import no_crash, offline_ca_lab
 from dhcp6 import fqdn, ia_na, ia_pd
 from https import offer
-from lab import Lab
 from rawclient6 import Cable, Client6
 from reservation_page import DESK, NAS, PRINTER, added, ask, choose, obtain4, obtain6, octets
 
@@ -31,7 +30,7 @@ networks:
 @pytest.fixture(scope="module")
 def lab():
     """The NAS and the printer have both families, the desk has IPv4 alone, and a router with a hostile name IPv6 alone."""
-    with Lab(LEASEHOLD, nodes=1, families="46") as made:
+    with offline_ca_lab(nodes=1, families="46") as made:
         made.node = made.nodes[1]
         offer(made.node)
         made.start(SETTINGS)

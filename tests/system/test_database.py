@@ -5,8 +5,8 @@ import subprocess
 import sys
 
 import pytest
-from conftest import LEASEHOLD, network, no_crash
-from lab import PATIENCE_S, Lab, wait_for
+from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
+from lab import PATIENCE_S, wait_for
 from rawclient import RawClient
 
 DISK_MB = 600
@@ -31,7 +31,7 @@ exec {LEASEHOLD} "$@"
 
 @pytest.fixture
 def lab():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.nodes[1].program = os.path.join(lab.folder, "service")
         with open(lab.nodes[1].program, "w") as f:
             f.write(SERVICE)

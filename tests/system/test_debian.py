@@ -6,9 +6,9 @@ import platform
 import tempfile
 
 import pytest
-from conftest import equal_rows, network, no_crash
+from conftest import equal_rows, network, no_crash, offline_ca_lab
 from debian import RELEASES, install_on
-from lab import Lab, wait_for
+from lab import wait_for
 from load import check, load_on
 
 OWN = platform.freedesktop_os_release().get("VERSION_CODENAME")
@@ -23,7 +23,7 @@ def debians():
 
 @pytest.fixture(scope="module")
 def lab(debians):
-    with Lab(debians[0].leasehold) as lab:
+    with offline_ca_lab(leasehold=debians[0].leasehold) as lab:
         lab.start(network())
         yield lab
         no_crash(lab)

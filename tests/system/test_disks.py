@@ -4,8 +4,8 @@ import time
 import faults
 import pytest
 from audit import leader_of, let_lead
-from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash
-from lab import PATIENCE_S, Lab, wait_for
+from conftest import apply_settings, ask_for_text, equal_rows, network, no_crash, offline_ca_lab
+from lab import PATIENCE_S, wait_for
 from rawclient import ACK, RawClient
 from stopwatch import Stopwatch
 
@@ -16,7 +16,7 @@ PREFERRED_S = 10  # another node is the better leader for so long before it lead
 
 def make_lab(what="data", nodes=3):
     """Nodes that serve, whose disks fail at a word."""
-    lab = Lab(LEASEHOLD, nodes)
+    lab = offline_ca_lab(nodes)
     try:
         for node in lab.nodes.values():
             faults.make_failing(lab, node, what)

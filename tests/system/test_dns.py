@@ -12,11 +12,11 @@ import time
 
 import pytest
 
-from conftest import LEASEHOLD, apply_settings, no_crash, serving
+from conftest import apply_settings, no_crash, offline_ca_lab, serving_with_offline_ca
 
 from asker import AAAA, NOERROR, NXDOMAIN, PTR, Asker, ask, connect, framed, question, read, receive_framed
 from dns_servers import Bind, Dnsmasq, Unbound, add_host, dig
-from lab import Inside, Lab, wait_for
+from lab import Inside, wait_for
 from names import ZONE, NamedClient, labels, network_with_names, questions_counted
 from wire import Quality, Wire
 
@@ -28,7 +28,7 @@ SETTINGS = (f"options: {{domain-name-servers: [{RESOLVER}]}}\n"
             + network_with_names(f"{{zone: {ZONE}, ttl: 1s, records: {{print: printer, {RECORDS}}}}}"))
 DOUBT_S = 0.25  # then a node says what it knows
 
-cluster = serving(SETTINGS)
+cluster = serving_with_offline_ca(SETTINGS)
 unused_records = itertools.count()
 
 
@@ -237,7 +237,7 @@ def test_a_node_without_a_majority_answers_also_after_its_restart(cluster, host)
 
 
 def test_the_sockets_follow_other_programs_the_links_the_settings_and_listen():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         node, host = lab.nodes[1], add_host(lab, "host", HOST)
         with Dnsmasq(lab, node.namespace, node.address) as other:
             lab.start(network_with_names())

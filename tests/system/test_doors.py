@@ -4,8 +4,8 @@ import subprocess
 from urllib.parse import quote
 
 import pytest
-from conftest import LEASEHOLD, ask_for_text, network
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, ask_for_text, network, usual_lab
+from lab import wait_for
 from rawclient import RawClient
 
 GOOD = ["desk 4", "\U0001F5A8 beside \"the\" door: $(x) #4", "x" * 255]
@@ -15,7 +15,7 @@ CARD = "02:00:00:00:0a:{:02x}"
 
 @pytest.fixture(scope="module")
 def node():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with usual_lab(nodes=1) as lab:
         lab.start(network())
         lab.nodes[1].client = RawClient(lab, lab.add_client("raw", "02:00:00:00:00:01"))
         yield lab.nodes[1]

@@ -8,9 +8,9 @@ import time
 
 import pytest
 from commands import ctl
-from conftest import LEASEHOLD, ROOT, ask_for_text
+from conftest import LEASEHOLD, ROOT, ask_for_text, offline_ca_lab
 from dhcp6 import INFORMATION_REQUEST, ia_na, oro
-from lab import LAN6, Lab
+from lab import LAN6
 from old_servers import ADDRESS, BUSY_S, Asker, OldServer, program, surroundings
 from rawclient6 import Cable, Client6
 
@@ -64,7 +64,7 @@ SETTINGS = json.dumps({"networks": [{
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, 1, families="46") as made:
+    with offline_ca_lab(1, families="46") as made:
         made.start(SETTINGS)
         made.add_bridge("old")
         made.old = f"{made.prefix}old"
@@ -168,7 +168,7 @@ def test_leases_with_any_octets_come_back_in_another_cluster(lab, tmp_path, out_
     status, _, text = ask_for_text(node, "POST", "/v1/leases:import",
                                    json.dumps({"leases": list(any_leases(random.Random(4)))}))
     assert status == 200, text
-    with Lab(LEASEHOLD, 1, families="46") as other:
+    with offline_ca_lab(1, families="46") as other:
         other.start(SETTINGS)
         for family in ([], ["--ipv6"]):
             path = str(tmp_path / f"leases{len(family)}")

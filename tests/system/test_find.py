@@ -3,13 +3,13 @@ import json
 import os
 import subprocess
 
-from conftest import LEASEHOLD, network, no_crash
+from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
 from https import offer
-from lab import Lab, wait_for
+from lab import wait_for
 
 
 def test_a_node_is_found_by_its_number(tmp_path):
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         one, two, three = lab.nodes.values()
         offer(two)
         token = tmp_path / "token"

@@ -3,8 +3,8 @@ import subprocess
 
 import pytest
 from audit import let_lead
-from conftest import LEASEHOLD, applied_index, network, no_crash
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, applied_index, network, no_crash, offline_ca_lab
+from lab import wait_for
 from rawclient import ACK, RawClient
 
 
@@ -47,7 +47,7 @@ def expect_renewals(office, told):
 
 @pytest.fixture
 def lab():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         yield lab
         no_crash(lab)
 
@@ -66,7 +66,7 @@ def test_readers_and_a_restart_find_deferred_renewals(lab):
 
 
 def test_a_recovery_counts_the_renewals_that_are_only_in_the_log():
-    with Lab(LEASEHOLD, nodes=5) as lab:
+    with offline_ca_lab(nodes=5) as lab:
         office = Office(lab)
         ahead, behind, *others = lab.nodes.values()
         let_lead(lab, ahead)

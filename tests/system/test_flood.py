@@ -5,7 +5,7 @@ import socket
 import threading
 import time
 
-from conftest import network, serving
+from conftest import network, serving_with_offline_ca
 from lab import wait_for
 from rawclient import ACK, DECLINE, DISCOVER, REQUEST, RawClient
 
@@ -14,7 +14,7 @@ MEMORY_MAX = 48 * 1024  # KiB that a flood of N may add: every table of clients 
 LIMITS = "    limits: {low-percent: 30, new-clients-when-low: 1}\n    subnets:"
 
 
-cluster = serving(network().replace("    subnets:", LIMITS))
+cluster = serving_with_offline_ca(network().replace("    subnets:", LIMITS))
 
 
 def pid_of(node):

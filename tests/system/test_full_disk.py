@@ -9,8 +9,8 @@ import pytest
 from audit import let_lead
 from churn import (MB, SETTINGS, Visitors, alerts_of, assert_ready, data_of, free_bytes, history_of, pass_the_log, pauses,
                    same_history, settle)
-from conftest import LEASEHOLD, apply_settings, equal_rows, no_crash
-from lab import PATIENCE_S, Lab, wait_for
+from conftest import apply_settings, equal_rows, no_crash, offline_ca_lab
+from lab import PATIENCE_S, wait_for
 
 
 def take(node, n_bytes):
@@ -35,7 +35,7 @@ def as_of_0_4_0(node):
 @pytest.fixture
 def roomy():
     """Three nodes on 200 MB each, with about 30 MB of history and events, and their visitors."""
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         for node in made.nodes.values():
             made.mount_ext4(data_of(node), 200)
         made.start(SETTINGS)

@@ -3,8 +3,8 @@ import json
 import socket
 
 import pytest
-from conftest import LEASEHOLD, apply_settings, network, no_crash
-from lab import PATIENCE_S, Lab, run, wait_for
+from conftest import LEASEHOLD, apply_settings, network, no_crash, offline_ca_lab
+from lab import PATIENCE_S, run, wait_for
 from rawclient import ACK, DISCOVER, RawClient
 from relayed import RELAYS, discover, node_mac
 from stopwatch import Stopwatch
@@ -13,7 +13,7 @@ from wire import Quality, Wire
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         made.start(network(pool="192.168.77.10-192.168.77.200"))
         yield made
         no_crash(made)

@@ -10,8 +10,8 @@ import threading
 import time
 
 import pytest
-from conftest import LEASEHOLD, ROOT, ask_for_text, network, no_crash
-from lab import PATIENCE_S, Inside, Lab, run, wait_for
+from conftest import LEASEHOLD, ROOT, ask_for_text, network, no_crash, offline_ca_lab
+from lab import PATIENCE_S, Inside, run, wait_for
 from rawclient import DISCOVER, OFFER, RawClient
 
 LEASES = 5000
@@ -86,7 +86,7 @@ def test_ten_thousand_events_of_leases_with_three_changes_of_leader_are_all_told
     token = tmp_path / "token"
     token.write_text("secret\n")
     leases = tmp_path / "dnsmasq.leases"
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         listener = Listener(lab, pause=0.05)
         lab.start(WIDE.format(), f"hook: {{webhook: 'http://127.0.0.1:8080/x', token-file: {token}}}\n")
         end = int(time.time()) + 10
@@ -138,7 +138,7 @@ def test_a_program_is_told_each_event_and_one_that_fails_is_told_again(tmp_path)
     program.write_text(SCRIPT.format(folder=tmp_path))
     program.chmod(0o755)
     (tmp_path / "broken").touch()
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.start(network(), f"hook: {{program: {program}, events: [bound, released]}}\n")
         client = RawClient(lab, lab.add_client("a", "02:00:00:00:00:61"))
         client.obtain()
@@ -206,7 +206,7 @@ def test_no_program_gets_a_capability_of_the_server(start):
     def sets_in(status):
         return [int(bits, 16) for bits in re.findall(r"^Cap(?:Inh|Prm|Eff|Amb):\t(\w+)$", status.read_text(), re.M)]
 
-    with Lab(LEASEHOLD, nodes=1, tls=False) as lab:
+    with offline_ca_lab(nodes=1, tls=False) as lab:
         node = lab.nodes[1]
         folder = pathlib.Path(node.folder)
         node.program = script("start", f'exec {STARTS[start]} {shutil.copy(LEASEHOLD, folder)} "$@"')
@@ -270,7 +270,7 @@ def test_each_kind_of_event_happens_and_says_what_the_page_says(tmp_path):
     program = tmp_path / "on-lease"
     program.write_text(RECORDER.format(folder=tmp_path))
     program.chmod(0o755)
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.start(network(lease="5s", headroom="1s"), f"hook: {{program: {program}}}\n")
         make_every_kind_of_event(lab, lab.nodes[1])
 
@@ -296,7 +296,7 @@ def test_a_hook_knows_how_many_events_were_forgotten_before_it_works_again(tmp_p
     program, told = tmp_path / "on-lease", tmp_path / "told"
     program.write_text(COUNTER.format(folder=tmp_path))
     program.chmod(0o755)
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.start(network() + "events: {keep: 20}\n", f"hook: {{program: {program}}}\n")
         node, client = lab.nodes[1], RawClient(lab, lab.add_client("a", "02:00:00:00:00:64"))
         assert wait_for(told.exists)
@@ -337,7 +337,7 @@ def test_a_program_goes_on_where_the_leader_before_stopped(tmp_path):
     program.chmod(0o755)
     end = int(time.time()) + 3600
     leases.write_text("".join(f"{end} 02:00:00:02:00:{i:02x} 10.99.1.{i} * *\n" for i in range(1, 101)))
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.start(WIDE.format(), f"hook: {{program: {program}, events: [bound]}}\n")
         wait_for(lambda: leader_of(lab)).ctl("lease", "import", "dnsmasq", str(leases))
 
@@ -355,7 +355,7 @@ def test_a_program_goes_on_where_the_leader_before_stopped(tmp_path):
 
 def test_a_hook_that_the_leader_lacks_is_an_alert():
     """Somebody has written it into the file of one node alone."""
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.start(network())
         leader = wait_for(lambda: leader_of(lab))
         node = next(n for n in reversed(lab.nodes.values()) if n is not leader)

@@ -12,8 +12,8 @@ import socket
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, ROOT, ask_for_text, equal_rows, network, no_crash
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, ROOT, ask_for_text, equal_rows, network, no_crash, offline_ca_lab
+from lab import wait_for
 from rawclient import ACK, REQUEST, RawClient
 
 STRANGER = "192.168.77.250"
@@ -88,7 +88,7 @@ def hostile():
     before = os.environ.get("LEASEHOLD_LOG_LEVEL")
     os.environ["LEASEHOLD_LOG_LEVEL"] = "debug"
     try:
-        with Lab(LEASEHOLD) as lab:
+        with offline_ca_lab() as lab:
             lab.start("names: {zone: lab.example, taken: number}\n" + network(pool="192.168.77.20-192.168.77.239").replace(
                 "        pools:", "        conflict-detection: no\n        pools:"))
             given = {}

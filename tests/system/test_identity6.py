@@ -6,9 +6,9 @@ import shutil
 import pytest
 from commands import refusal
 
-from conftest import LEASEHOLD, apply_settings, equal_rows, network, no_crash
+from conftest import LEASEHOLD, apply_settings, equal_rows, network, no_crash, offline_ca_lab
 from dhcp6 import ia_na, ia_pd
-from lab import LAN6, Lab, run, wait_for
+from lab import LAN6, run, wait_for
 from rawclient6 import Cable, Client6
 from versions import OLDER, restart
 
@@ -21,7 +21,7 @@ SETTINGS = network().replace("    subnets:", f"""\
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, families="46") as lab:
+    with offline_ca_lab(families="46") as lab:
         for node in lab.nodes.values():
             node.program = OLDER
             node.environment["OLDER_LEVEL"] = "3"

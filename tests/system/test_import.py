@@ -7,10 +7,12 @@ import time
 
 import pytest
 from commands import ctl, do
-from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network
+from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, offline_ca_lab, serving
 from lab import wait_for
 from old_servers import program, surroundings
 from rawclient import ACK, RawClient
+
+cluster = serving(network())
 
 
 def take(node, *words):
@@ -160,10 +162,12 @@ def test_a_routeros_server_is_mapped_to_the_network_that_its_leases_must_be_of(c
     assert lease(cluster.nodes[2], 185)[:3] == ("bound", mac(64), "phone")
 
 
-def test_settings_that_leave_a_link_without_its_network_are_told(cluster, tmp_path):
+def test_settings_that_leave_a_link_without_its_network_are_told(tmp_path):
     path = tmp_path / "network.yaml"
     path.write_text("networks: [{name: 192.168.77.0, subnets: [{subnet: 192.168.77.0/24}]}]\n")
-    code, out, err = ctl(cluster.nodes[1], "settings", "apply", str(path), "--dry-run")
+    with offline_ca_lab(nodes=1) as lab:  # its node.yaml names the network
+        lab.start(network())
+        code, out, err = ctl(lab.nodes[1], "settings", "apply", str(path), "--dry-run")
     assert code == 0 and "nothing is changed" in out
     assert "no client is served on" in err and "--map THEIRS=lan" in err
 

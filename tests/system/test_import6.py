@@ -8,9 +8,9 @@ import time
 import pytest
 from clients6 import Dhclient6
 from commands import ctl
-from conftest import LEASEHOLD, ROOT, ask_for_text, no_crash
+from conftest import ROOT, ask_for_text, no_crash, offline_ca_lab
 from dhcp6 import ARCHITECTURE, INTERFACE_ID, SERVER_ID, USER_CLASS, duid_ll, ia_na, ia_pd, oro, u16s
-from lab import LAN6, Lab, wait_for
+from lab import LAN6, wait_for
 from old_servers import OldServer
 from rawclient6 import ON_LINK, Cable, Client6, Relay6
 
@@ -98,7 +98,7 @@ def way_back(node, kind, folder):
 def test_clients_renew_with_the_cluster_and_then_with_the_old_server_again(kind, tmp_path):
     """A real client and seven made ones have leases of the old server. After the import they renew under its DUID, and get the
     same leases, lifetimes and options. After the export they get them from the old server again."""
-    with Lab(LEASEHOLD, 1, families="46") as lab:
+    with offline_ca_lab(1, families="46") as lab:
         lab.start(IPV4_ALONE)
         node, apart = lab.nodes[1], f"{lab.prefix}old"
         lab.add_namespace(apart)
@@ -137,7 +137,7 @@ def test_clients_of_dnsmasq_renew_with_the_cluster_and_go_on_to_routeros(tmp_pat
     printer = bytes.fromhex("020000000606")
     config = (f"port=0\ndhcp-range={LAN6}::100,{LAN6}::1ff,64,2h\ndhcp-option=option6:dns-server,[2001:db8::53]\n"
               f"dhcp-option=option6:domain-search,example.net\ndhcp-host=id:{duid_ll(printer).hex(':')},[::66]\n")
-    with Lab(LEASEHOLD, 1, families="46") as lab:
+    with offline_ca_lab(1, families="46") as lab:
         lab.start(IPV4_ALONE)
         node, apart = lab.nodes[1], f"{lab.prefix}old"
         lab.add_namespace(apart)
@@ -182,7 +182,7 @@ def test_leases_that_do_not_fit_are_refused_by_their_lines_and_a_strange_duid_is
         body = json.dumps({"leases": [lease]})
         return ask_for_text(node, "POST", "/v1/leases:import", body, {"Content-Type": "application/json"})[0]
 
-    with Lab(LEASEHOLD, 1, families="6") as lab:
+    with offline_ca_lab(1, families="6") as lab:
         lab.start(f"networks: [{{name: lan, ipv6: {{subnets: [{{subnet: '{LAN6}::/64', range: '{LAN6}::-{LAN6}::ffff'}}],"
                   " delegation: [{prefix: '2001:db8:8000::/40', length: 56}]}}]\n")
         node, path = lab.nodes[1], tmp_path / "leases"

@@ -4,10 +4,10 @@ import os
 
 import https
 import pytest
-from conftest import LEASEHOLD, no_crash
+from conftest import LEASEHOLD, no_crash, offline_ca_lab
 from dhcp6 import is_in
 from kea_api import ask, ids
-from lab import LAN, Lab, run, wait_for
+from lab import LAN, run, wait_for
 from rawclient6 import Cable, Client6
 
 NAS = "02:00:00:00:00:10"
@@ -22,7 +22,7 @@ dhcp-host={NAS},[::10]
 
 @pytest.fixture(scope="module")
 def node():
-    with Lab(LEASEHOLD, 1, families="46") as lab:
+    with offline_ca_lab(1, families="46") as lab:
         path = os.path.join(lab.folder, "dnsmasq.conf")
         with open(path, "w") as f:
             f.write(DNSMASQ)

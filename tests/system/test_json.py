@@ -5,7 +5,7 @@ import re
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, ROOT, network
+from conftest import LEASEHOLD, ROOT, network, serving_with_offline_ca
 from rawclient import RawClient
 
 WITHOUT = {
@@ -119,6 +119,7 @@ COMMANDS = [
     ("import opnsense {samples}/pfsense.xml", {"settings", "notes", "problems"}),
     ("import compare kea {samples}/kea.json {samples}/kea.json.yaml", {"same", "differences", "notes"}),
 ]
+cluster = serving_with_offline_ca(network())
 
 
 def run(*words, socket=""):

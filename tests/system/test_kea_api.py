@@ -7,12 +7,12 @@ import subprocess
 
 import https
 import pytest
-from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, no_crash
+from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, no_crash, offline_ca_lab
 from dhcp6 import ia_na, ia_pd
 from https import JSON
 from kea_api import ask, basic, ids, post
 from kea_shell import kea_shell, signed_in
-from lab import LAN6, Lab, client_words, wait_for
+from lab import LAN6, client_words, wait_for
 from rawclient import DISCOVER, NAK, RawClient
 from rawclient6 import Cable, Client6
 
@@ -42,7 +42,7 @@ SERVICE = "192.168.77.5"
 
 @pytest.fixture(scope="module")
 def node():
-    with Lab(LEASEHOLD, 1, families="46") as lab:
+    with offline_ca_lab(1, families="46") as lab:
         https.offer(lab.nodes[1])
         lab.start(SETTINGS)
         yield lab.nodes[1]
@@ -332,7 +332,7 @@ def addresses_in(certificate):
 
 
 def test_one_url_outlives_the_node_that_took_a_reservation():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         pki, token = start_as_init_says(lab)
         lab.run_in(lab.switch, LEASEHOLD, "pki", "renew", "1", "--folder", pki)
         lab.run_in(lab.switch, LEASEHOLD, "init", "--join", "192.168.77.4", "--folder", pki,

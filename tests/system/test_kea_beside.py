@@ -11,10 +11,10 @@ import subprocess
 
 import https
 import pytest
-from conftest import LEASEHOLD, ROOT, no_crash
+from conftest import LEASEHOLD, ROOT, no_crash, offline_ca_lab
 from dhcp6 import duid_ll, ia_na, ia_pd
 from kea_shell import kea_shell, signed_in
-from lab import LAN6, Lab, wait_for
+from lab import LAN6, wait_for
 from old_servers import ADDRESS, UNPACKED, OldServer
 from rawclient import RawClient
 from rawclient6 import Cable, Client6
@@ -154,7 +154,7 @@ def start_kea(lab, stack):
 @pytest.fixture(scope="module")
 def both():
     """A function that sends a command to Kea and to the node, and returns both results."""
-    with Lab(LEASEHOLD, 1, families="46") as lab, contextlib.ExitStack() as stack:
+    with offline_ca_lab(1, families="46") as lab, contextlib.ExitStack() as stack:
         node = lab.nodes[1]
         https.offer(node)
         lab.start(import_settings(lab))

@@ -4,8 +4,8 @@ Thresholds none, 10 s, 20 s. Twenty times the node that answers is killed. A cli
 seen before has an address within 3 s of its next DISCOVER; no address is given twice; every ACK
 that a client got is in the SQLite of all three nodes within 1 s of their being up.
 """
-from conftest import LEASEHOLD, network, no_crash, rows
-from lab import Lab, wait_for
+from conftest import network, no_crash, rows, usual_lab
+from lab import wait_for
 from rawclient import ACK, REPEAT_S, RawClient
 from stopwatch import Stopwatch
 
@@ -45,7 +45,7 @@ def one_kill(lab, namespace, given):
 
 def test_twenty_of_twenty_kills_go_unnoticed():
     given = set()
-    with Lab(LEASEHOLD) as lab:
+    with usual_lab() as lab:
         lab.start(network())
         namespace = lab.add_client("raw", "02:00:00:00:aa:aa")
         first = RawClient(lab, namespace)

@@ -3,12 +3,12 @@ from alerts import alerts_by_id
 from asker import NOERROR, NXDOMAIN, ask
 from audit import let_lead
 from browser import Browser
-from conftest import LEASEHOLD, equal_rows, no_crash
+from conftest import equal_rows, no_crash, offline_ca_lab
 from dhcp6 import ia_na
 from dns_servers import add_host
 from faults import drop_above
 from https import offer
-from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
+from lab import LAN, LAN6, PATIENCE_S, wait_for
 from names import ZONE, NamedClient, network_with_names, questions_counted
 from rawclient6 import Cable, Client6
 
@@ -31,7 +31,7 @@ def outage_of(node):
 
 
 def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_their_names():
-    with Lab(LEASEHOLD, families="46") as lab:
+    with offline_ca_lab(families="46") as lab:
         last, *others = lab.nodes.values()
         offer(last)
         lab.start(SETTINGS)
@@ -81,7 +81,7 @@ def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_thei
 
 def test_a_node_that_cannot_catch_up_after_its_start_leaves_dns_to_the_others(tmp_path):
     """Status messages and heartbeats fit the path to it, and the entry with new settings does not."""
-    with Lab(LEASEHOLD, tls=False) as lab:
+    with offline_ca_lab(tls=False) as lab:
         first, behind = lab.nodes[1], lab.nodes[3]
         drop_above(lab, behind, 1500)
         lab.start(network_with_names())

@@ -8,10 +8,10 @@ import subprocess
 
 import pytest
 from api_socket import call
-from conftest import LEASEHOLD, ask_for_text, network, no_crash
+from conftest import ask_for_text, network, no_crash, offline_ca_lab
 from https import ask, offer
 from identity_providers import SECRET, OwnProvider, set_provider
-from lab import Lab, wait_for
+from lab import wait_for
 from openapi import routes
 from receiver_servers import PHONE, TOKEN, TOPIC, WEB, WebServer
 from sign_in import Visitor
@@ -45,7 +45,7 @@ def pin_keys(node):
 
 @pytest.fixture(scope="module")
 def node():
-    with Lab(LEASEHOLD, nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 8080)) as web:
+    with offline_ca_lab(nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 8080)) as web:
         one, provider = lab.nodes[1], OwnProvider(lab)
         provider.start()
         offer(one)

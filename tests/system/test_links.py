@@ -3,9 +3,11 @@ import json
 import re
 import resource
 
-from conftest import ask_for_text, no_crash
+from conftest import ask_for_text, network, no_crash, serving_with_offline_ca
 from lab import wait_for
 from rawclient import RawClient
+
+cluster = serving_with_offline_ca(network())
 
 
 def lan_of(node):

@@ -2,9 +2,9 @@
 import socket
 
 import pytest
-from conftest import LEASEHOLD, apply_settings, no_crash
+from conftest import apply_settings, no_crash, offline_ca_lab
 from dhcp6 import is_in
-from lab import LAN6, Inside, Lab, wait_for
+from lab import LAN6, Inside, wait_for
 from rawclient6 import Cable, Client6, Relay6
 
 WITHOUT = "networks:\n  - {name: other, subnets: [{subnet: 10.9.0.0/24}]}\n"
@@ -14,7 +14,7 @@ FAR = WITHOUT + "  - {name: far, ipv6: {subnets: [{subnet: '2001:db8:9::/64'}]}}
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, nodes=1, families="6") as made:
+    with offline_ca_lab(nodes=1, families="6") as made:
         node = made.nodes[1]
         node.links = " auto\n"
         node.configure(made.nodes, WITHOUT)
@@ -60,6 +60,6 @@ def test_a_relay_is_answered_on_an_interface_that_is_no_link(lab, cable):
 
 
 def test_a_first_start_without_ipv4_misses_no_address():
-    with Lab(LEASEHOLD, nodes=1, families="6") as other:
+    with offline_ca_lab(nodes=1, families="6") as other:
         other.start(WITH)
         assert "no IPv4 address" not in other.nodes[1].log_text()

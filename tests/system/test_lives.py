@@ -12,8 +12,8 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from conftest import LEASEHOLD, equal_rows, no_crash
-from lab import Lab, wait_for
+from conftest import equal_rows, no_crash, usual_lab
+from lab import wait_for
 from machine import Machine
 from realclients import CLIENTS, Squatter, Udhcpc
 
@@ -150,7 +150,7 @@ def live_in_the_branch(client, nodes):
 def lives():
     os.environ["LEASEHOLD_LOG_LEVEL"] = "debug"
     try:
-        with Lab(LEASEHOLD) as lab:
+        with usual_lab() as lab:
             lab.add_bridge("branch")
             lab.add_router("relay", "branch", "192.168.77.250", "10.88.0.1/24")
             lab.start(SETTINGS)

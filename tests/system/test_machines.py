@@ -8,9 +8,9 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from browser import MARKUP, Browser
-from conftest import LEASEHOLD, ask_for_text, equal_rows, network, no_crash
+from conftest import ask_for_text, equal_rows, network, no_crash, offline_ca_lab
 from https import offer
-from lab import Lab, wait_for
+from lab import wait_for
 from rawclient import ACK, BOOTP, DISCOVER, RawClient
 from selenium.webdriver.common.keys import Keys
 
@@ -26,7 +26,7 @@ CROWD = 300
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         offer(made.nodes[1])
         made.start(network(pool=f"192.168.77.100-192.168.77.{100 + POOL - 1}"))
         made.desk = made.add_client("desk", "02:00:00:00:ee:01")

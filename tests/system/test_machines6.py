@@ -6,10 +6,10 @@ import subprocess
 
 import pytest
 from browser import MARKUP, Browser, Keys
-from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
+from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, offline_ca_lab
 from dhcp6 import fqdn, ia_na, ia_pd
 from https import offer
-from lab import Lab, wait_for
+from lab import wait_for
 from openapi import check
 from rawclient import ACK, RawClient
 from rawclient6 import Cable, Client6, Relay6
@@ -36,7 +36,7 @@ echo "$LEASEHOLD_EVENT $LEASEHOLD_FAMILY $LEASEHOLD_ADDRESS $LEASEHOLD_PREFIX_LE
 @pytest.fixture(scope="module")
 def lab():
     """The NAS has both families, and tells its name by IPv4 alone. The router is behind a relay, and has IPv6 only."""
-    with Lab(LEASEHOLD, nodes=1, families="46") as made:
+    with offline_ca_lab(nodes=1, families="46") as made:
         made.node, made.hook = made.nodes[1], os.path.join(made.folder, "hook")
         with open(os.open(made.hook, os.O_WRONLY | os.O_CREAT, 0o755), "w") as f:
             f.write(HOOK)
@@ -287,7 +287,7 @@ def test_a_form_turns_ipv6_on(lab, browser):
 
 
 def test_nodes_without_ipv4_are_ready_and_status_names_a_relay_that_knows_one_of_them():
-    with Lab(LEASEHOLD, families="6") as made:
+    with offline_ca_lab(families="6") as made:
         made.start('networks: [{name: lan, ipv6: {subnets: [{subnet: "2001:db8:77::/64"}]}}]\n')
         node = made.nodes[1]
         assert wait_for(lambda: re.search(r"^lan +lan0 +open +IPv6 +1, 2, 3$", node.ctl("status"), re.M)), node.ctl("status")

@@ -8,15 +8,15 @@ import time
 import pytest
 from commands import refusal
 
-from conftest import LEASEHOLD, ROOT, equal_rows, network, no_crash
-from lab import Lab, Node, wait_for
+from conftest import ROOT, equal_rows, network, no_crash, offline_ca_lab
+from lab import Node, wait_for
 from load import check, load_on
 from members import add, has_role, nodes_of, start_joining
 
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.start(network())
         yield lab
 

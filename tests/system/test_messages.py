@@ -3,9 +3,11 @@ import socket
 import time
 
 import pytest
-from conftest import equal_rows, rows
+from conftest import equal_rows, network, rows, serving
 from lab import PATIENCE_S, wait_for
 from rawclient import ACK, DISCOVER, INFORM, NAK, OFFER, RELEASE, REQUEST, RawClient
+
+cluster = serving(network())
 
 
 @pytest.fixture(scope="module")

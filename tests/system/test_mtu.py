@@ -3,10 +3,10 @@ import pytest
 from alerts import alerts_by_id
 from audit import let_lead
 from browser import Browser
-from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash
+from conftest import apply_settings, ask_for_text, equal_rows, network, no_crash, offline_ca_lab
 from faults import drop_above
 from https import offer
-from lab import PATIENCE_S, PEERS, Lab, wait_for
+from lab import PATIENCE_S, PEERS, wait_for
 
 LONG_S = 4 * PATIENCE_S
 
@@ -35,7 +35,7 @@ def start(lab, family):
 @pytest.mark.parametrize("family, mtu", [(4, 1280), (6, 1280), (4, 576), (6, 600)])
 def test_a_cluster_forms_forwards_and_catches_up_through_a_narrow_path(family, mtu):
     """Below 1280 the TLS handshake is too large already."""
-    with Lab(LEASEHOLD, families="46") as lab:
+    with offline_ca_lab(families="46") as lab:
         for node in lab.nodes.values():
             drop_above(lab, node, mtu)
         start(lab, family)
@@ -50,7 +50,7 @@ def test_a_cluster_forms_forwards_and_catches_up_through_a_narrow_path(family, m
 
 def test_a_node_that_is_heard_and_cannot_catch_up_does_not_count(tmp_path):
     """Without TLS, the greeting and the status messages fit the path, and only entries do not."""
-    with Lab(LEASEHOLD, tls=False) as lab:
+    with offline_ca_lab(tls=False) as lab:
         first, stalled = lab.nodes[1], lab.nodes[3]
         drop_above(lab, stalled, 1500)
         offer(first)

@@ -4,10 +4,10 @@ import re
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, apply_settings, no_crash
+from conftest import LEASEHOLD, apply_settings, no_crash, usual_lab
 from dhcp6 import FQDN, fqdn, ia_na, ia_pd
 from dns_servers import Bind, add_host, dig, empty_zone
-from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
+from lab import LAN, LAN6, PATIENCE_S, wait_for
 from names import NamedClient
 from rawclient import ACK, RawClient
 from rawclient6 import Cable, Client6
@@ -37,7 +37,7 @@ networks:
 
 @pytest.fixture(name="lab", scope="module")
 def make_lab():
-    with Lab(LEASEHOLD, families="46", nodes=1) as lab:
+    with usual_lab(families="46", nodes=1) as lab:
         lab.start(settings("taken: number"))
         lab.host = add_host(lab, "bind", SERVER)
         lab.ip(lab.host, "address", "add", f"{LAN6}::53/64", "dev", "lan0")

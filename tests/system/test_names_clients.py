@@ -5,9 +5,9 @@ import pty
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
+from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, usual_lab
 from dns_servers import dig
-from lab import Lab, client_words, wait_for
+from lab import client_words, wait_for
 from names import DOMAIN_NAME, FQDN, HOST_NAME, ZONE, E, N, NamedClient, O, S, fqdn, labels, told
 from rawclient import ACK, DISCOVER, INFORM, OFFER
 
@@ -39,7 +39,7 @@ def settings(names=NAMES, far=""):
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with usual_lab() as made:
         made.start(settings())
         made.add_bridge("far")
         made.add_router("far", "far", "192.168.77.254", "10.7.0.1/24")

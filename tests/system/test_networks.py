@@ -6,9 +6,9 @@ import time
 
 import pytest
 from browser import MARKUP, Browser
-from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
-from https import offer
-from lab import Lab, wait_for
+from conftest import apply_settings, ask_for_text, no_crash, usual_lab
+from https import add_tokens
+from lab import wait_for
 from rawclient import ACK, OFFER, REQUEST, RawClient
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
@@ -53,10 +53,9 @@ def give(node, leases):
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, nodes=1) as made:
+    with usual_lab(nodes=1) as made:
         node = made.nodes[1]
-        node.links = " auto\n"
-        offer(node)
+        add_tokens(node)
         made.start(SETTINGS)
         made.add_bridge("vlan40")
         made.plug(node.namespace, "lan0.40", "vlan40", "10.40.0.2/24")  # not later: the browser would drop its requests

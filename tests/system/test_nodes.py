@@ -5,11 +5,13 @@ No client notices any of it: each waits less than a second for every answer.
 import time
 
 from commands import refusal
-from conftest import equal_rows
+from conftest import equal_rows, network, serving
 from lab import PATIENCE_S, wait_for
 from load import check, load_on
 from members import nodes_of
 from rawclient import ACK, REQUEST, RawClient
+
+cluster = serving(network())
 
 
 def leader_of(lab):

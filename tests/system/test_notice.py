@@ -5,8 +5,8 @@ import resource
 import faults
 import pytest
 from audit import let_lead
-from conftest import LEASEHOLD, apply_settings, equal_rows, network, no_crash
-from lab import Lab, wait_for
+from conftest import apply_settings, equal_rows, network, no_crash, offline_ca_lab
+from lab import wait_for
 from rawclient import ACK, RawClient
 from stopwatch import Stopwatch
 
@@ -15,7 +15,7 @@ PEER_PORT = 6767
 
 @pytest.fixture
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         for node in made.nodes.values():
             faults.make_skewable(made, node)
         made.start(network())

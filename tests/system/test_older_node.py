@@ -8,8 +8,8 @@ import subprocess
 import threading
 
 import pytest
-from conftest import LEASEHOLD, ROOT, ask_for_text
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, ROOT, ask_for_text, usual_lab
+from lab import wait_for
 from terminal import on_a_terminal
 
 SETTINGS = """\
@@ -40,7 +40,7 @@ class Older(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture(scope="module")
 def older():
-    with Lab(LEASEHOLD, nodes=1, families="46") as lab:
+    with usual_lab(nodes=1, families="46") as lab:
         lab.start(SETTINGS)
         with socketserver.UnixStreamServer(os.path.join(lab.folder, "older.sock"), Older) as server:
             server.node = lab.nodes[1]
@@ -67,7 +67,7 @@ def test_settings_are_checked_and_applied(older, tmp_path):
     path.write_text(SETTINGS.replace("192.168.77", "192.168.78"))
     assert "fewer warnings" in run(older, "settings", "check", path).stderr
     assert "only relays on lan0" in run(older, "settings", "apply", path, "--dry-run").stderr
-    assert "settings 2 are active" in run(older, "settings", "apply", path).stdout
+    assert "settings 3 are active" in run(older, "settings", "apply", path).stdout
 
 
 def test_the_exports_are_the_same(older):

@@ -5,9 +5,11 @@ import subprocess
 
 import pytest
 from commands import ctl, do
-from conftest import LEASEHOLD, network, rows
+from conftest import LEASEHOLD, network, rows, serving_with_offline_ca
 from lab import PATIENCE_S, wait_for
 from rawclient import ACK, DISCOVER, NAK, OFFER, RawClient
+
+cluster = serving_with_offline_ca(network())
 
 
 class Roles:

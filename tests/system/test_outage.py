@@ -7,9 +7,9 @@ import time
 
 import faults
 import pytest
-from conftest import LEASEHOLD, equal_rows, no_crash
+from conftest import LEASEHOLD, equal_rows, no_crash, offline_ca_lab
 from dhcp6 import ia_pd
-from lab import LAN6, Lab, run, wait_for
+from lab import LAN6, run, wait_for
 from rawclient import RawClient
 from rawclient6 import Cable, Client6
 
@@ -34,7 +34,7 @@ def is_confirmed_since(lab, cluster_ms):
 @pytest.fixture(scope="module")
 def lab():
     """A trial of three days ago. It gave out an address and a prefix for a day, made a backup, and was stopped."""
-    with Lab(LEASEHOLD, families="46", tls=False) as made:
+    with offline_ca_lab(families="46", tls=False) as made:
         nodes = made.nodes.values()
         for node in nodes:
             faults.make_skewable(made, node)

@@ -5,8 +5,8 @@ import select
 import socket
 
 from clients6 import UNPACKED
-from conftest import LEASEHOLD, network
-from lab import PATIENCE_S, Inside, Lab, wait_for
+from conftest import LEASEHOLD, network, offline_ca_lab
+from lab import PATIENCE_S, Inside, wait_for
 from receiver_servers import WebServer, make_tls
 
 PASSWORD = "Zq7sEcReTx9Kw"
@@ -37,7 +37,7 @@ def test_hooks_notifications_and_programs_use_the_proxy(tmp_path):
     token.write_text("from-notepad\r\n", encoding="utf-8-sig")
     conf.write_text(f"Port 3128\nListen 127.0.0.1\nTimeout 600\nBasicAuth dhcp {PASSWORD}\n")
     program = script(tmp_path / "page", f"exec curl -sS --cacert {pem} {url}/program")
-    with Lab(LEASEHOLD, nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 443, tls)) as web:
+    with offline_ca_lab(nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 443, tls)) as web:
         node = lab.nodes[1]
 
         def errors():
@@ -74,7 +74,7 @@ def test_a_receiver_in_the_own_networks_needs_no_proxy_and_may_use_one(tmp_path)
     pem, conf = tmp_path / "web.pem", tmp_path / "tinyproxy.conf"
     tls = make_tls(hosts, pem, tmp_path / "web.key")
     conf.write_text("Port 3128\nListen 127.0.0.1\nTimeout 600\n")
-    with Lab(LEASEHOLD, nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 443, tls, "")) as web:
+    with offline_ca_lab(nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 443, tls, "")) as web:
         node = lab.nodes[1]
 
         def errors():
@@ -102,7 +102,7 @@ def test_a_receiver_in_the_own_networks_needs_no_proxy_and_may_use_one(tmp_path)
 
 def test_a_hook_whose_lookup_hangs_does_not_hold_up_the_stop(tmp_path):
     """The lookup would last for 150 seconds."""
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         node = lab.nodes[1]
         node.program = with_own_file(tmp_path, LEASEHOLD, "resolv.conf", "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n")
         with Inside(node.namespace):

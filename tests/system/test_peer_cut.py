@@ -3,8 +3,8 @@ import time
 
 import pytest
 from audit import leader_of, let_lead
-from conftest import LEASEHOLD, no_crash
-from lab import LAN6, PEERS, Lab, wait_for
+from conftest import no_crash, offline_ca_lab
+from lab import LAN6, PEERS, wait_for
 from witness import NOBODY, link_cut, make_witness
 
 SERVICE, SERVICE6 = "192.168.77.50", f"{LAN6}::547"
@@ -43,7 +43,7 @@ def switch_port(lab, node, *words):
 
 
 def test_the_address_has_one_holder_and_fails_over_while_the_witness_leads():
-    with Lab(LEASEHOLD, families="46") as lab:
+    with offline_ca_lab(families="46") as lab:
         first, second, witness = lab.nodes.values()
         make_witness(witness)
         lab.start(SETTINGS)
@@ -70,7 +70,7 @@ def test_the_address_has_one_holder_and_fails_over_while_the_witness_leads():
 
 @pytest.mark.parametrize("n_nodes", [3, 5])
 def test_a_cut_between_two_followers_and_its_repair_never_move_the_address(n_nodes):
-    with Lab(LEASEHOLD, nodes=n_nodes, families="46") as lab:
+    with offline_ca_lab(nodes=n_nodes, families="46") as lab:
         lab.start(SETTINGS)
         let_lead(lab, lab.nodes[3])
         assert wait_for(lambda: holders(lab) == [[1], [1]])
@@ -86,7 +86,7 @@ def test_a_cut_between_two_followers_and_its_repair_never_move_the_address(n_nod
 
 @pytest.mark.parametrize("mute, deaf", [(1, 2), (2, 1)])
 def test_a_cut_in_one_direction_does_not_move_it_either(mute, deaf):
-    with Lab(LEASEHOLD, families="46") as lab:
+    with offline_ca_lab(families="46") as lab:
         lab.start(SETTINGS)
         let_lead(lab, lab.nodes[3])
         assert wait_for(lambda: holders(lab) == [[1], [1]])

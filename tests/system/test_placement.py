@@ -3,8 +3,8 @@ import os
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, ask_for_text, no_crash
-from lab import PATIENCE_S, Lab, wait_for
+from conftest import LEASEHOLD, ask_for_text, no_crash, offline_ca_lab
+from lab import PATIENCE_S, wait_for
 from rawclient import ACK, DISCOVER, NAK, OFFER, REQUEST, RawClient
 from relayed import FAR, RELAYS, dora, node_mac, relay
 
@@ -30,7 +30,7 @@ networks:
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.add_bridge("office")
         for node in lab.nodes.values():
             lab.plug(node.namespace, "office0", "office", f"172.20.0.{node.number}/24")
@@ -199,7 +199,7 @@ def test_a_link_to_a_network_that_settings_lack_is_told(lab):
 
 def test_nodes_that_serve_relays_alone_share_them_as_ever():
     """Their own link is in no network of the settings: one OFFER for a client, and renewals without the relay."""
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         namespace = lab.add_client("relay", "02:00:00:00:aa:aa")
         lab.ip(namespace, "address", "add", f"{RELAYS[0]}/24", "dev", "eth0")
         for node in lab.nodes.values():

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import faults
 import pytest
-from conftest import LEASEHOLD, no_crash
+from conftest import LEASEHOLD, no_crash, offline_ca_lab
 from dhcp6 import SOLICIT, ia_na, ia_pd
-from lab import LAN, LAN6, PATIENCE_S, PEERS, Inside, Lab, wait_for
+from lab import LAN, LAN6, PATIENCE_S, PEERS, Inside, wait_for
 from rawclient import ACK, DISCOVER, OFFER, RawClient
 from rawclient6 import Cable, Client6
 
@@ -40,7 +40,7 @@ networks:
 
 @pytest.fixture
 def lab():
-    with Lab(LEASEHOLD, nodes=1, families="46") as made:
+    with offline_ca_lab(nodes=1, families="46") as made:
         yield made
 
 

@@ -6,8 +6,8 @@ import time
 
 from alerts import kinds
 from api_socket import get
-from conftest import LEASEHOLD, ROOT, ask_for_text
-from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
+from conftest import ROOT, ask_for_text, offline_ca_lab
+from lab import LAN, LAN6, PATIENCE_S, wait_for
 from leases import release
 from rawclient import RawClient
 from rules6 import Site
@@ -69,7 +69,7 @@ def said_of(node, address):
 
 
 def test_every_place_has_the_same_counts():
-    with Lab(LEASEHOLD, nodes=3, families="46") as lab:
+    with offline_ca_lab(nodes=3, families="46") as lab:
         node, second, third = lab.nodes.values()
         lab.start(SETTINGS)
         assert wait_for(lambda: node.sql("select spare from pools union all select spare from pools6") == [(3,), (3,)])
@@ -107,7 +107,7 @@ def test_the_status_has_the_pools_of_thousands_of_networks():
     settings = "without-quorum: serve\nspare: 1\nnetworks:\n" + "".join(
         f"  - {{name: lan{i or ''}, subnets: [{{subnet: {s}.0/24, pools: [{{range: {s}.50-{s}.250, exclude: [{s}.99]}}]}}]}}\n"
         for i, s in enumerate(subnets))
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         for node in lab.nodes.values():
             node.configure(lab.nodes, settings)
             node.start()

@@ -9,8 +9,8 @@ from datetime import datetime
 
 import faults
 import pytest
-from conftest import LEASEHOLD, apply_settings, network, no_crash
-from lab import Lab, wait_for
+from conftest import apply_settings, network, no_crash, offline_ca_lab
+from lab import wait_for
 from rawclient import ACK, DISCOVER, OFFER, REPEAT_S, RawClient
 
 YEAR_MS = 365 * 24 * faults.HOUR_MS
@@ -18,7 +18,7 @@ YEAR_MS = 365 * 24 * faults.HOUR_MS
 
 @pytest.fixture
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         for node in made.nodes.values():
             faults.make_skewable(made, node)
         made.start(network(pool="192.168.77.10-192.168.77.250"))
@@ -204,7 +204,7 @@ def test_nodes_find_each_other_when_each_file_knows_its_own_new_address_alone(la
 
 
 def test_nodes_speak_ipv6_with_each_other():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         nodes = lab.nodes.values()
         for node in nodes:
             readdress(lab, node, f"fd00:77::{node.number}/64 nodad")
@@ -219,7 +219,7 @@ def test_nodes_speak_ipv6_with_each_other():
 
 def test_nodes_listen_on_an_interface_that_is_made_late_and_then_anew():
     """An IPv6 address of a link belongs to its interface, as a bridge has it."""
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         nodes = lab.nodes.values()
         for node in nodes:
             lab.ip(node.namespace, "link", "del", "peer0")

@@ -2,8 +2,8 @@
 import json
 import time
 
-from conftest import LEASEHOLD, ask_for_text, no_crash
-from lab import PATIENCE_S, Lab, wait_for
+from conftest import ask_for_text, no_crash, offline_ca_lab
+from lab import PATIENCE_S, wait_for
 from named_prefixes import Radvd, becomes, named
 from rawclient6 import Cable, Client6
 
@@ -16,7 +16,7 @@ networks: [{name: lan, ipv6: {subnets: [{subnet: heard}, {subnet: told}]}}]
 
 
 def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_returns():
-    with Lab(LEASEHOLD, nodes=2, families="6") as lab, Cable(lab, lab.add_client("raw", "02:00:00:00:aa:01")) as cable:
+    with offline_ca_lab(nodes=2, families="6") as lab, Cable(lab, lab.add_client("raw", "02:00:00:00:aa:01")) as cable:
         lab.start(SETTINGS)
         survivor, other = lab.nodes.values()
 
@@ -53,7 +53,7 @@ def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_re
 
 
 def test_the_spare_addresses_of_a_prefix_that_has_run_out_do_not_count():
-    with Lab(LEASEHOLD, nodes=2, families="6") as lab:
+    with offline_ca_lab(nodes=2, families="6") as lab:
         lab.start(SETTINGS)
         survivor, other = lab.nodes.values()
         body = json.dumps({"prefix": TOLD, "valid": str(VALID_S)})

@@ -4,9 +4,9 @@ import re
 
 import pytest
 from audit import let_lead
-from conftest import LEASEHOLD, ask_for_text, no_crash
+from conftest import ask_for_text, no_crash, offline_ca_lab
 from faults import cut_off
-from lab import Lab, wait_for
+from lab import wait_for
 from named_prefixes import Radvd, becomes, named, reports
 
 SETTINGS = """\
@@ -25,7 +25,7 @@ networks:
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, families="6") as made:
+    with offline_ca_lab(families="6") as made:
         made.start(SETTINGS)
         made.add_bridge("apart")
         for number in 1, 2:

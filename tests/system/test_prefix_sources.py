@@ -9,9 +9,9 @@ import subprocess
 import pytest
 from browser import Browser, Keys
 from clients6 import Dhcpcd6, Networkd6
-from conftest import LEASEHOLD, ROOT, no_crash
+from conftest import LEASEHOLD, ROOT, no_crash, offline_ca_lab
 from https import JSON, ask, offer
-from lab import LAN, PATIENCE_S, Lab, run, wait_for
+from lab import LAN, PATIENCE_S, run, wait_for
 from named_prefixes import Radvd, becomes, named
 from openapi import check, routes
 
@@ -32,7 +32,7 @@ networks: [{name: lan, ipv6: {subnets: [{subnet: "2001:db8:77::/64"}], delegatio
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, nodes=1, families="46") as made:
+    with offline_ca_lab(nodes=1, families="46") as made:
         made.node = made.nodes[1]
         offer(made.node)
         made.router = Radvd(made, 1)
@@ -94,7 +94,7 @@ class HookedDhcpcd(Dhcpcd6):
 
 @pytest.mark.parametrize("kind,number", [(HookedDhcpcd, 3), (Networkd6, 4)])
 def test_the_recipe_reports_what_the_provider_delegates(lab, kind, number):
-    with Lab(LEASEHOLD, nodes=1, families="6") as provider:
+    with offline_ca_lab(nodes=1, families="6") as provider:
         provider.start(PROVIDER)
         router = kind(provider, "02:00:00:00:61:01")
         lab.plug(router.namespace, "lan0", "lan", f"{LAN}.25{number}/24")

@@ -3,11 +3,11 @@ import textwrap
 
 import pytest
 from browser import Browser
-from conftest import LEASEHOLD, network, no_crash
+from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
 from dns_servers import add_host
 from https import offer
 from identity_providers import ADDRESS, Glewlwyd
-from lab import Lab, run, wait_for
+from lab import run, wait_for
 from office import Page
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
@@ -19,7 +19,7 @@ SECOND = "https://192.168.77.22:8443"  # browsers know node 2 by another address
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.provider = Glewlwyd(lab)
         for node in lab.nodes.values():
             offer(node)

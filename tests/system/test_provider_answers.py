@@ -9,10 +9,10 @@ import pathlib
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, network, no_crash
+from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
 from https import ask, make_certificate, offer
 from identity_providers import ADDRESS, CLIENT, SECRET, OwnProvider, b64
-from lab import Lab, wait_for
+from lab import wait_for
 from openapi import check, routes
 from rawclient import ACK, RawClient
 from sign_in import BLOCK, Visitor, code_of, session, status_of
@@ -22,7 +22,7 @@ METADATA = "/.well-known/openid-configuration"
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         node, lab.provider = lab.nodes[1], OwnProvider(lab)
         offer(node)
         lab.provider.serve(node)

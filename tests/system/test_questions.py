@@ -6,8 +6,8 @@ import threading
 import time
 
 import pytest
-from conftest import LEASEHOLD, apply_settings, ask_for_text, network, no_crash
-from lab import Lab, wait_for
+from conftest import apply_settings, ask_for_text, network, no_crash, offline_ca_lab, serving_with_offline_ca
+from lab import wait_for
 from rawclient import ACK, RawClient
 from stopwatch import Stopwatch
 
@@ -17,6 +17,7 @@ VERSIONS = 4
 LEASES = 10000  # as many as a page can have
 READERS = 16
 ONES = "with recursive r(n) as (select 1 union all select n + 1 from r"
+cluster = serving_with_offline_ca(network())
 
 
 def settings(comment):
@@ -53,7 +54,7 @@ class Renewing(threading.Thread):
 
 @pytest.fixture(scope="module")
 def cluster():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.start(network())
         for i in range(VERSIONS):
             apply_settings(lab, settings(i))
@@ -156,7 +157,7 @@ def parent_of(pid):
 
 
 def test_a_node_that_stops_waits_for_no_question():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.start(network())
         node = lab.nodes[1]
         slow = ask_slowly(node, b"POST /v1/sql", json.dumps({"sql": f"{ONES}) select count(*) from r"}).encode())

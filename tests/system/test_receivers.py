@@ -11,9 +11,9 @@ import types
 
 import pytest
 from browser import Browser
-from conftest import LEASEHOLD, ask_for_text, network
+from conftest import ask_for_text, network, offline_ca_lab
 from https import offer
-from lab import PATIENCE_S, Lab, wait_for
+from lab import PATIENCE_S, wait_for
 from office import Office, Page, machine, printed, refused
 from openapi import check
 from receiver_servers import MailServer, WebServer, make_tls
@@ -299,7 +299,7 @@ def test_init_writes_the_answer_for_every_node(office):
 
 
 def test_the_dashboard_lists_the_receivers_and_sends_a_test():
-    with Lab(LEASEHOLD, nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 8080)) as web:
+    with offline_ca_lab(nodes=1) as lab, contextlib.closing(WebServer(lab.nodes[1].namespace, 8080)) as web:
         node = lab.nodes[1]
         offer(node)
         lab.start(network(), receivers("ntfy: 'http://localhost:8080/dhcp'", "webhook: 'http://127.0.0.1:8080/hook'",

@@ -7,14 +7,14 @@ import signal
 import socket
 import time
 
-from conftest import LEASEHOLD, equal_rows, no_crash
+from conftest import equal_rows, no_crash, offline_ca_lab
 
 import faults
 from alerts import raised
 from asker import NOERROR, ask
 from audit import let_lead
 from dns_servers import add_host
-from lab import Lab, wait_for
+from lab import wait_for
 from leases import bound
 from names import ZONE, NamedClient, network_with_names
 from rawclient import ACK, DISCOVER, NAK, OFFER
@@ -43,7 +43,7 @@ def offer_for(client, wanted):
 def test_one_node_returns_from_a_power_cut_and_the_others_later():
     """Node 1 misses two leases before the power fails. The settings have `conflict-detection: no`.
     The old files and the new ones fit a small disk together."""
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         for node in lab.nodes.values():
             lab.mount_small(os.path.join(node.folder, "data"), SMALL_DISK_MB)
         lab.start(network_with_names())
@@ -111,7 +111,7 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
 
 
 def test_wrong_use_is_refused_and_changes_nothing():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         node, second, third = lab.nodes.values()
         lab.mount_small(os.path.join(node.folder, "data"), SMALL_DISK_MB)
         lab.start(network_with_names())
@@ -149,7 +149,7 @@ def test_wrong_use_is_refused_and_changes_nothing():
 
 
 def test_of_five_nodes_only_the_survivor_with_the_newest_leases_recovers():
-    with Lab(LEASEHOLD, nodes=5) as lab:
+    with offline_ca_lab(nodes=5) as lab:
         lab.start(network_with_names())
         behind, ahead, *others = lab.nodes.values()
         let_lead(lab, others[0])
@@ -178,7 +178,7 @@ def test_of_five_nodes_only_the_survivor_with_the_newest_leases_recovers():
 
 
 def test_a_witness_that_has_the_only_data_left_warns_and_recovers():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, second, witness = lab.nodes.values()
         make_witness(witness)
         lab.start(network_with_names())
@@ -200,7 +200,7 @@ def test_a_witness_that_has_the_only_data_left_warns_and_recovers():
 def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
     """The command and the server are killed when the server begins. component.dir_switch kills it at every other step.
     Then the operator is wrong: the other nodes run, behind a partition."""
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.start(network_with_names())
         *others, survivor = lab.nodes.values()
         client = NamedClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa"))

@@ -3,8 +3,8 @@ import os
 import shutil
 import subprocess
 
-from conftest import LEASEHOLD, equal_rows, network, no_crash, rows
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab, rows
+from lab import wait_for
 from rawclient import ACK, RawClient
 from recovery import config, snapshot
 
@@ -18,7 +18,7 @@ def test_a_cluster_is_made_anew_of_one_node_that_is_left(tmp_path):
     """Two of three nodes are lost with their disks, the moment after a client got its ACK. A new cluster
     has every lease that the third one had stored, and the old third node cannot join it."""
     file = str(tmp_path / "last")
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.start(network())
         lab.nodes[3].ctl("token", "add", "desk", "--role", "read", "--cluster")
         namespace = lab.add_client("raw", "02:00:00:00:aa:aa")
@@ -73,7 +73,7 @@ def damage_log(node):
 
 def test_the_only_node_of_a_cluster_comes_back_by_its_database_when_its_log_is_damaged(tmp_path):
     file = str(tmp_path / "last")
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.start(network())
         node = lab.nodes[1]
         given = RawClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa")).obtain().yiaddr

@@ -6,8 +6,8 @@ import subprocess
 
 import faults
 import pytest
-from conftest import LEASEHOLD, ask_for_text, equal_rows, network, no_crash, rows
-from lab import Lab, wait_for
+from conftest import ask_for_text, equal_rows, network, no_crash, offline_ca_lab, rows
+from lab import wait_for
 from rawclient import ACK, RawClient
 from stopwatch import Stopwatch
 from trial import SMALL_DISK_MB
@@ -15,7 +15,7 @@ from trial import SMALL_DISK_MB
 
 @pytest.fixture
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         yield made
 
 
@@ -185,7 +185,7 @@ def test_a_damaged_database_is_rebuilt_without_a_hand(lab):
 
 
 def test_a_full_disk_loses_nothing_and_the_others_serve_on():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         node = lab.nodes[1]
         lab.mount_small(os.path.join(node.folder, "data"), SMALL_DISK_MB)
         start(lab)

@@ -3,8 +3,8 @@ import json
 import socket
 
 import pytest
-from conftest import LEASEHOLD, ask_for_text, network, no_crash
-from lab import Lab, wait_for
+from conftest import ask_for_text, network, no_crash, usual_lab
+from lab import wait_for
 from rawclient import ACK, BOOTP, DISCOVER, OFFER, RawClient
 
 FULL = network(pool="192.168.77.100-192.168.77.101")
@@ -13,7 +13,7 @@ NAME = "scanner"
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with usual_lab() as made:
         made.start(FULL)
         yield made
         no_crash(made)

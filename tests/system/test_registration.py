@@ -5,11 +5,11 @@ import struct
 
 import pytest
 from browser import MARKUP, Browser
-from conftest import LEASEHOLD, ask_for_text, no_crash
+from conftest import ask_for_text, no_crash, usual_lab
 from dhcp6 import (ADDR_REG_ENABLE, ADDR_REG_INFORM, ADDR_REG_REPLY, CLIENT_ID, IA_ADDRESS, INFORMATION_REQUEST, INTERFACE_ID,
                    SERVER_ID, duid_ll, encode, oro, packed)
-from https import offer
-from lab import LAN, LAN6, Lab, wait_for
+from https import add_tokens
+from lab import LAN, LAN6, wait_for
 from openapi import check
 from rawclient import ACK, RawClient
 from rawclient6 import new_mac
@@ -29,8 +29,8 @@ site = plugged_in()
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, families="46") as made:
-        offer(made.nodes[1])
+    with usual_lab(families="46") as made:
+        add_tokens(made.nodes[1])
         made.start(SETTINGS)
         yield made
         no_crash(made)

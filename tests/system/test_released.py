@@ -12,8 +12,8 @@ import shutil
 import pytest
 
 import stored
-from conftest import LEASEHOLD, ask_for_text, equal_rows, no_crash
-from lab import Lab, run, wait_for
+from conftest import LEASEHOLD, ask_for_text, equal_rows, no_crash, offline_ca_lab
+from lab import run, wait_for
 from load import check, load_on
 from rawclient import DISCOVER, OFFER, RawClient
 from versions import OLDER, restart
@@ -31,7 +31,7 @@ def release(request):
 
 @pytest.fixture(scope="module")
 def lab(release):
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         stored.bring_back(lab, os.path.join(release, "cluster.tar.xz"))
         lab.before = {node: stored.views(node) for node in lab.nodes.values()}
         for node in lab.nodes.values():
@@ -101,7 +101,7 @@ def test_one_node_after_the_other_gets_the_program_of_today_while_clients_are_se
 
 
 def test_one_node_alone_takes_up_the_backup_of_all(release):
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         stored.bring_back(lab, os.path.join(release, "cluster.tar.xz"))
         node = lab.nodes[1]
         before, held = stored.views(node), dict(node.sql(HOLDS))

@@ -1,9 +1,9 @@
 """Networks get other names while routers have prefixes: a lease stores the old name until its next renewal."""
 import pytest
 
-from conftest import LEASEHOLD, apply_settings, no_crash
+from conftest import apply_settings, no_crash, offline_ca_lab
 from dhcp6 import ia_pd
-from lab import LAN6, Lab, wait_for
+from lab import LAN6, wait_for
 from rawclient6 import Cable, Client6
 
 
@@ -24,7 +24,7 @@ networks:
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, nodes=1, families="6") as made:
+    with offline_ca_lab(nodes=1, families="6") as made:
         made.nodes[1].links = " auto\n"
         made.start(settings("lan", "far"))
         with Cable(made, made.add_client("raw", "02:00:00:00:aa:aa")) as cable:

@@ -4,10 +4,10 @@ import os
 import shutil
 
 import pytest
-from conftest import LEASEHOLD, apply_settings, no_crash
+from conftest import LEASEHOLD, apply_settings, no_crash, offline_ca_lab
 from dhcp6 import fqdn
 from dns_servers import Bind, add_host, dig, empty_zone
-from lab import LAN, PATIENCE_S, Lab, run, wait_for
+from lab import LAN, PATIENCE_S, run, wait_for
 from rawclient6 import Cable, Client6
 from updated import pointer_of
 
@@ -31,7 +31,7 @@ networks:
 
 @pytest.fixture(name="lab", scope="module")
 def make_lab():
-    with Lab(LEASEHOLD, families="46", nodes=1) as lab:
+    with offline_ca_lab(families="46", nodes=1) as lab:
         lab.start(settings("taken: number"))
         lab.host = add_host(lab, "bind", SERVER)
         with Cable(lab, lab.add_client("raw", "02:00:00:00:aa:aa")) as cable:

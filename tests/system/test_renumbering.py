@@ -4,10 +4,10 @@ import json
 import re
 
 from clients6 import Dhcpcd6, Networkd6
-from conftest import LEASEHOLD, ask_for_text, no_crash
+from conftest import ask_for_text, no_crash, usual_lab
 from dhcp6 import REBIND, RENEW, REPLY
 from dns_servers import dig
-from lab import LAN, PATIENCE_S, Lab, wait_for
+from lab import LAN, PATIENCE_S, wait_for
 from named_prefixes import Radvd, becomes
 from watch6 import Tap
 
@@ -91,7 +91,7 @@ def all_follow(lab, clients, start):
 
 
 def test_rule_157_real_clients_follow_the_advertised_prefix_while_a_node_is_dead():
-    with Lab(LEASEHOLD, families="46") as lab:
+    with usual_lab(families="46") as lab:
         router = Radvd(lab, 1)
         router.advertise(f"{ULA}/64", f"{OLD}/64")
         lab.start(SETTINGS)
@@ -117,5 +117,5 @@ def test_rule_157_real_clients_follow_the_advertised_prefix_while_a_node_is_dead
         dead.start()
         all_follow(lab, clients, LAST)
         assert wait_for(lambda: not any(within(node.routes6(), NEW) for node in lab.nodes.values()))
-        assert dead.sql("select count(*) from settings") == [(1,)]
+        assert dead.sql("select count(*) from settings") == [(2,)]  # that of the set-up, and SETTINGS
         no_crash(lab)

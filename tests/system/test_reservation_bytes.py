@@ -7,8 +7,8 @@ import time
 
 import pytest
 from commands import ctl, do
-from conftest import LEASEHOLD, ask_for_text
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, ask_for_text, usual_lab
+from lab import wait_for
 
 SETTINGS = """\
 classes: [{name: phones}]
@@ -31,7 +31,7 @@ CSV = {"Content-Type": "text/csv"}
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD, 3, families="46") as made:
+    with usual_lab(3, families="46") as made:
         made.start(SETTINGS)
         yield made
 

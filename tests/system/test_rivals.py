@@ -4,12 +4,12 @@ import shutil
 import signal
 import time
 
-from conftest import LEASEHOLD, equal_rows, no_crash
+from conftest import equal_rows, no_crash, offline_ca_lab
 
 import faults
 from alerts import raised
 from dhcp6 import ia_na
-from lab import Lab, wait_for
+from lab import wait_for
 from leases import bound
 from names import NamedClient, network_with_names
 from rawclient import DISCOVER, OFFER
@@ -64,7 +64,7 @@ def take_in(lab, member, node):
 
 
 def test_an_abandoned_survivor_stands_back_although_its_clock_was_later():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, second, third = lab.nodes.values()
         faults.make_skewable(lab, second)
         client = begin(lab)
@@ -100,7 +100,7 @@ def test_an_abandoned_survivor_stands_back_although_its_clock_was_later():
 
 
 def test_two_survivors_that_start_together_wait_for_the_operator():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, second, third = lab.nodes.values()
         client = begin(lab)
         address = abandon(lab, first, client.namespace)
@@ -117,7 +117,7 @@ def test_two_survivors_that_start_together_wait_for_the_operator():
 
 
 def test_an_old_cluster_that_went_on_serving_is_not_fenced():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, *others = lab.nodes.values()
         client = begin(lab)
         abandon(lab, first, client.namespace)
@@ -143,7 +143,7 @@ def test_an_old_cluster_that_went_on_serving_is_not_fenced():
 
 
 def test_a_survivor_that_the_old_cluster_has_removed_does_not_fence_it_after_a_power_cut():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, *others = lab.nodes.values()
         client = begin(lab)
         abandon(lab, first, client.namespace)
@@ -165,7 +165,7 @@ def test_a_survivor_that_the_old_cluster_has_removed_does_not_fence_it_after_a_p
 
 
 def test_fenced_nodes_recover_from_their_kept_data_and_the_survivor_returns():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, second, third = lab.nodes.values()
         client = begin(lab)
         first.start()
@@ -192,7 +192,7 @@ def test_fenced_nodes_recover_from_their_kept_data_and_the_survivor_returns():
 
 def test_nodes_that_were_paused_during_a_recovery_ask_before_they_serve():
     """They wake up with status messages of the survivor in their sockets."""
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.start(network_with_names())
         survivor, *others = lab.nodes.values()
         for node in others:
@@ -208,7 +208,7 @@ def test_nodes_that_were_paused_during_a_recovery_ask_before_they_serve():
 
 
 def test_a_recovery_reuses_neither_event_numbers_nor_ipv6_addresses():
-    with Lab(LEASEHOLD, families="46") as lab:
+    with offline_ca_lab(families="46") as lab:
         lab.start(TWO_ADDRESSES)
         survivor, *others = lab.nodes.values()
         with Cable(lab, lab.add_client("raw", "02:00:00:00:aa:aa")) as cable:

@@ -1,7 +1,7 @@
 """Another DHCP server takes the clients: as long as it goes on, every node says which one, whom it has, and what to do."""
 import pytest
-from conftest import LEASEHOLD, ask_for_text, network, no_crash
-from lab import PATIENCE_S, Lab, wait_for
+from conftest import ask_for_text, network, no_crash, usual_lab
+from lab import PATIENCE_S, wait_for
 from old_servers import OldServer
 from rawclient import ACK, DISCOVER, OFFER, RawClient
 from stopwatch import Stopwatch
@@ -13,7 +13,7 @@ NOTICED_S, GONE_S = 5, 40
 
 @pytest.fixture(scope="module", params=[1, 3], ids=["one", "three"])
 def lab(request):
-    with Lab(LEASEHOLD, nodes=request.param) as made:
+    with usual_lab(nodes=request.param) as made:
         made.start(network())
         yield made
         no_crash(made)

@@ -8,7 +8,7 @@ from contextlib import ExitStack, contextmanager
 import pytest
 
 import old_servers
-from conftest import apply_settings, ask_for_text, serving
+from conftest import apply_settings, ask_for_text, serving_with_offline_ca
 from dhcp6 import CLIENT_ID, INTERFACE_ID, LEASEQUERY_DONE, RELAY_ID, USER_CLASS, Envelope, ia_na, ia_pd, packed
 from faults import cut_off
 from lab import LAN6, Inside, wait_for
@@ -37,7 +37,7 @@ networks:
       routes: kernel
 """
 
-lab = serving(SETTINGS, families="6")
+lab = serving_with_offline_ca(SETTINGS, families="6")
 
 
 @pytest.fixture(scope="module")

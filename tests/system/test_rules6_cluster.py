@@ -5,7 +5,7 @@ Node 1 answers everybody while it runs. The tests follow each other.
 import signal
 
 import pytest
-from conftest import apply_settings, serving
+from conftest import apply_settings, serving_with_offline_ca
 from dhcp6 import (DNS_SERVERS, INFORMATION_REQUEST, REBIND, RELEASE, RENEW, REQUEST, SERVER_ID, SOLICIT, SUCCESS, ia_na, ia_pd,
                    is_in, oro)
 from faults import cut_off, killed, stopped
@@ -35,7 +35,7 @@ networks:
 BEFORE = FORM.format(in_order=IN_ORDER, range="::100-::1ff", more="", finer=56, coarser=58, number="a1")
 AFTER = FORM.format(in_order=IN_ORDER, range="::200-::2ff", more=', {subnet: "fd00:4::/64"}', finer=58, coarser=56, number="a2")
 NETWORKS = ("nak", "shrink", "keep", "growing", "finer", "coarser", "renumbered")
-lab = serving(BEFORE, families="46")
+lab = serving_with_offline_ca(BEFORE, families="46")
 site = plugged_in()
 
 

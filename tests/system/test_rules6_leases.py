@@ -12,7 +12,7 @@ from lab import wait_for
 from rawclient6 import REPEAT_S, new_mac
 from rules6 import ask_octets, has_none_available, plugged_in
 
-lab = serving(SETTINGS, families="46")
+lab = serving("without-quorum: renew\n" + SETTINGS, families="46")  # its tests empty small pools, and reuse what was released
 site = plugged_in()
 
 

@@ -2,7 +2,7 @@
 import struct
 
 import pytest
-from conftest import serving
+from conftest import serving_with_offline_ca
 from dhcp6 import (CONFIRM, DNS_SERVERS, ECHO, IA_PD, IA_PREFIX, INFORMATION_REQUEST, INTERFACE_ID, NO_BINDING, PD_EXCLUDE,
                    REBIND, RELAY_FORW, RELAY_ID, RELAY_MESSAGE, RELAY_PORT, RELAY_REPL, RELAY_SUPPLIED, RELEASE, REMOTE_ID, RENEW,
                    REPLY, REQUEST, SOLICIT, SUBSCRIBER_ID, SUCCESS, USER_CLASS, duid_ll, encode, envelope, ia_na, ia_pd, is_in,
@@ -51,7 +51,7 @@ networks:
 """
 FAR, GUARDED, FEW_ADDRESSES, FEW_PREFIXES, PREFIXES_ALONE, LINES = (f"2001:db8:{n}::1" for n in range(1, 7))
 ENTERPRISE = struct.pack("!I", 32473)  # for examples (RFC 5612)
-lab = serving(SETTINGS, families="6")
+lab = serving_with_offline_ca(SETTINGS, families="6")
 site = plugged_in()
 
 

@@ -14,15 +14,15 @@ import subprocess
 import pytest
 
 import faults
-from conftest import LEASEHOLD, equal_rows, network, no_crash
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab
+from lab import wait_for
 from rawclient import ACK, RawClient
 from recovery import config, snapshot
 
 
 @pytest.fixture(name="lab", scope="module")
 def make_lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         lab.start(network())
         namespace = lab.add_client("raw", "02:00:00:00:aa:aa")
         lab.clients = [RawClient(lab, namespace) for _ in range(20)]

@@ -6,9 +6,8 @@ import os
 import struct
 
 from browser import Browser
-from conftest import LEASEHOLD, no_crash
+from conftest import no_crash, offline_ca_lab
 from https import offer
-from lab import Lab
 from rawclient import ACK, RawClient
 
 WIDTH, HEIGHT = 1200, 490
@@ -45,7 +44,7 @@ def connect_clients(lab):
 
 
 def test_home_shows_a_healthy_cluster():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         for vlan in VLANS:
             lab.add_bridge(f"vlan{vlan}")
         for number, node in lab.nodes.items():

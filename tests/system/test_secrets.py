@@ -5,10 +5,10 @@ import json
 import pytest
 from api_socket import call
 from browser import Browser
-from conftest import LEASEHOLD, ask_for_text, network, no_crash
+from conftest import ask_for_text, network, no_crash, offline_ca_lab
 from https import ask, offer
 from identity_providers import ADDRESS, CLIENT, SECRET, OwnProvider, set_provider
-from lab import PATIENCE_S, Lab, wait_for
+from lab import PATIENCE_S, wait_for
 from office import Page
 from openapi import routes
 from receiver_servers import PHONE, TOKEN, TOPIC, WEB, WebServer
@@ -20,7 +20,7 @@ PROVIDER = "/v1/sign-in/provider"
 @contextlib.contextmanager
 def cluster(nodes, extra=""):
     """Each node has a web server on its own loopback."""
-    with Lab(LEASEHOLD, nodes=nodes) as lab, contextlib.ExitStack() as stack:
+    with offline_ca_lab(nodes=nodes) as lab, contextlib.ExitStack() as stack:
         lab.provider = OwnProvider(lab)
         lab.provider.start()
         stack.callback(lab.provider.stop)

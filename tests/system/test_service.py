@@ -11,8 +11,8 @@ from contextlib import contextmanager
 
 import pytest
 
-from conftest import LEASEHOLD, apply_settings, network, no_crash
-from lab import PATIENCE_S, Lab, wait_for
+from conftest import apply_settings, network, no_crash, offline_ca_lab
+from lab import PATIENCE_S, wait_for
 from rawclient import ACK, DISCOVER, OFFER, REQUEST, RawClient
 from relayed import RELAYS, node_mac
 from stopwatch import Stopwatch
@@ -87,7 +87,7 @@ def cable(lab, node, interface, state):
 
 @pytest.fixture(scope="class")
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         made.start(SETTINGS)
         assert wait_for(lambda: holders(made) == [1], 20)
         yield made

@@ -6,7 +6,7 @@ import signal
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, ask_for_text, serving
+from conftest import LEASEHOLD, ask_for_text, serving_with_offline_ca
 from lab import wait_for
 from openapi import check
 from terminal import Terminal
@@ -22,7 +22,7 @@ networks:
 GUEST = "  - name: guest\n    subnets: [{subnet: 10.9.0.0/24}]\n"
 NAMES = "names: {zone: home.arpa}\n"
 SHORTER = "sed -i s/8h/4h/"
-lab = serving(FIRST, nodes=2)
+lab = serving_with_offline_ca(FIRST, nodes=2)
 
 
 @pytest.fixture

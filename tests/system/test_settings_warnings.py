@@ -3,8 +3,7 @@ import json
 
 import pytest
 from commands import ctl
-from conftest import LEASEHOLD, ask_for_text
-from lab import Lab
+from conftest import ask_for_text, offline_ca_lab
 from openapi import check
 
 SETTINGS = """\
@@ -22,7 +21,7 @@ CHANGES = [
 
 @pytest.fixture(scope="module")
 def node():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.start(SETTINGS)
         lab.nodes[1].ctl("reservation", "add", "10.9.0.9", "--client-id", "00616263")
         yield lab.nodes[1]

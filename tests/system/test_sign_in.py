@@ -12,10 +12,10 @@ import textwrap
 
 import pytest
 from browser import Browser, visit
-from conftest import LEASEHOLD, equal_rows, network, no_crash
+from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab
 from faults import make_skewable, skewed
 from https import JSON, PORT, ROLES, ask, connect, offer
-from lab import Inside, Lab, wait_for
+from lab import Inside, wait_for
 from office import Office, Page, machine, printed, refused
 from openapi import CHANGES, changeable, routes
 from rawclient import ACK, RawClient
@@ -27,7 +27,7 @@ AT_ONCE = 6  # requests that wait for their bodies; the node closes a connection
 
 @pytest.fixture(scope="module")
 def node():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         offer(lab.nodes[1])
         make_skewable(lab, lab.nodes[1])
         lab.start(network())

@@ -8,8 +8,8 @@ import pytest
 import stored
 from churn import (DISK_MB, MB, SETTINGS, Visitors, alerts_of, assert_ready, data_of, history_of, pass_the_log, pass_through,
                    pauses, same_history)
-from conftest import LEASEHOLD, apply_settings, equal_rows, network, no_crash
-from lab import Lab, run, wait_for
+from conftest import LEASEHOLD, apply_settings, equal_rows, network, no_crash, offline_ca_lab
+from lab import run, wait_for
 from rawclient import RawClient
 
 DIRECTORY_MAX = 32 * MB
@@ -22,7 +22,7 @@ def size_of(node):
 
 @pytest.fixture
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         for node in made.nodes.values():
             made.mount_ext4(data_of(node), DISK_MB)
         made.start(network())
@@ -83,7 +83,7 @@ def test_a_cluster_at_its_limit_is_recovered_and_its_nodes_rejoin(lab):
 
 @pytest.mark.parametrize("release", stored.releases())
 def test_the_directory_of_a_release_shrinks_at_the_first_start(release):
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         stored.bring_back(lab, os.path.join(stored.RELEASES, release, "cluster.tar.xz"))
         before = {node: stored.views(node) for node in lab.nodes.values()}
         for node in lab.nodes.values():

@@ -4,9 +4,9 @@ import os
 import pytest
 
 from churn import DISK_MB, alerts_of, data_of, pauses
-from conftest import LEASEHOLD, apply_settings, no_crash
+from conftest import apply_settings, no_crash, offline_ca_lab
 from dhcp6 import REQUEST, ia_na, u16s
-from lab import LAN, LAN6, PATIENCE_S, Lab, wait_for
+from lab import LAN, LAN6, PATIENCE_S, wait_for
 from rawclient import RawClient
 from rules6 import Site
 
@@ -34,7 +34,7 @@ def flood(site, is_long=False):
 
 @pytest.mark.parametrize("small, is_long", [((1, 2), False), ((2,), True)])
 def test_a_flood_stops_and_ends(small, is_long):
-    with Lab(LEASEHOLD, nodes=2, families="46") as lab:
+    with offline_ca_lab(nodes=2, families="46") as lab:
         for number in small:
             lab.mount_ext4(data_of(lab.nodes[number]), DISK_MB)
         lab.start(SETTINGS)
@@ -57,7 +57,7 @@ def test_a_flood_stops_and_ends(small, is_long):
 
 
 def test_leases_that_have_expired_give_way_at_max_leases():
-    with Lab(LEASEHOLD, nodes=2, families="46") as lab:
+    with offline_ca_lab(nodes=2, families="46") as lab:
         lab.start(SETTINGS.replace("ipv6: {", "ipv6: {max-leases: 3, ").replace(f"{LEASE_S}s", "10s"))
         with Site(lab) as site:
             for _ in range(3):

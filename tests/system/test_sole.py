@@ -2,7 +2,7 @@
 import time
 
 import pytest
-from conftest import ask_for_text, serving
+from conftest import ask_for_text, serving_with_offline_ca
 from lab import PATIENCE_S, wait_for
 from squatters import SERVICE, WITH_SERVICE, Squatter, conflicts
 from stopwatch import Stopwatch
@@ -11,7 +11,7 @@ ROUTER = "192.168.77.254"
 TOLD_S = 9  # three questions, and what waits for a turn
 
 
-lab = serving(WITH_SERVICE)
+lab = serving_with_offline_ca(WITH_SERVICE)
 
 
 def events(node):

@@ -6,7 +6,7 @@ from typing import Any, Callable
 from urllib.parse import quote
 
 import pytest
-from conftest import LEASEHOLD, ask_for_text, serving
+from conftest import LEASEHOLD, ask_for_text, serving_with_offline_ca
 from lab import wait_for
 
 NBSP = "\u00a0"
@@ -25,7 +25,7 @@ def settings(subnet: str = SUBNET, zone: str = ZONE, reserved: Any = None, reser
                  "reservations": reserved6 or []}}]}, ensure_ascii=False)
 
 
-lab = serving(settings(), nodes=1, families="46")
+lab = serving_with_offline_ca(settings(), nodes=1, families="46")
 
 
 def around(text: str) -> list[str]:

@@ -9,9 +9,9 @@ import subprocess
 import https
 import pytest
 from built import BUILD, TARGETS, VERSION, result, unpack_image, unpack_program
-from conftest import LEASEHOLD, ROOT, network, no_crash
+from conftest import ROOT, network, no_crash, offline_ca_lab
 from first_start import ROUTERS, Visitor, uploads
-from lab import PEERS, Lab, run, wait_for
+from lab import PEERS, run, wait_for
 from rawclient import RawClient
 from receiver_servers import WebServer, make_tls
 
@@ -51,7 +51,7 @@ def obtain(lab):
 
 @pytest.fixture()
 def lab():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         lab.cable = lab.add_client("a", None)
         yield lab
         no_crash(lab)

@@ -7,8 +7,8 @@ import struct
 import termios
 
 import pytest
-from conftest import LEASEHOLD, network, no_crash
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
+from lab import wait_for
 from rawclient import RawClient
 
 MANY = 5  # clients
@@ -17,7 +17,7 @@ MANY = 5  # clients
 @pytest.fixture(scope="module")
 def lab():
     """One node, and five clients with leases."""
-    with Lab(LEASEHOLD, nodes=1) as made:
+    with offline_ca_lab(nodes=1) as made:
         made.start(network())
         namespace = made.add_client("crowd", "02:00:00:00:ee:01")
         for number in range(MANY):

@@ -7,8 +7,8 @@ import threading
 import time
 
 import pytest
-from conftest import LEASEHOLD, equal_rows, network, no_crash
-from lab import Inside, Lab, run, wait_for
+from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab
+from lab import Inside, run, wait_for
 from rawclient import ACK, RawClient
 
 PEER_PORT = 6767
@@ -16,7 +16,7 @@ PEER_PORT = 6767
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         made.start(network(pool="192.168.77.10-192.168.77.250"))
         yield made
         no_crash(made, killed=(3,))

@@ -10,9 +10,9 @@ import pytest
 from audit import let_lead
 from browser import Browser
 from commands import leasehold
-from conftest import LEASEHOLD, equal_rows, network, no_crash
+from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab
 from https import JSON, ROLES, ask, offer
-from lab import Lab, wait_for
+from lab import wait_for
 from members import start_again
 from openapi import routes
 from selenium.webdriver.common.keys import Keys
@@ -24,7 +24,7 @@ from witness import link_cut
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         for node in lab.nodes.values():
             offer(node)
         lab.start(network())
@@ -178,7 +178,7 @@ CHANGES = (("POST", "/v1/tokens", {"name": "heir", "role": "admin"}), ("POST", "
 @pytest.mark.parametrize("level", ["5", None])
 def test_a_node_that_has_not_heard_of_a_removal_lets_the_token_change_nothing(level):
     """The requests wait in the node until its link to the leader is back. At level 5 the log cannot check the token."""
-    with Lab(LEASEHOLD) as lab, ThreadPoolExecutor(2 * len(CHANGES) + 1) as pool:
+    with offline_ca_lab() as lab, ThreadPoolExecutor(2 * len(CHANGES) + 1) as pool:
         first, second, third = lab.nodes.values()
         for node in lab.nodes.values():
             offer(node)

@@ -10,9 +10,9 @@ import time
 
 import pytest
 from clients6 import Dhclient6, Dhcp6c, Dhcpcd6
-from conftest import LEASEHOLD, equal_rows, no_crash
+from conftest import equal_rows, no_crash, usual_lab
 from dhcp6 import REBIND, REQUEST
-from lab import LAN, LAN6, PATIENCE_S, Lab, client_words, run, wait_for
+from lab import LAN, LAN6, PATIENCE_S, client_words, run, wait_for
 from leases import HOLD_OPEN
 from watch6 import Tap
 
@@ -121,7 +121,7 @@ def has_open_hold(node, host):
 
 @pytest.mark.parametrize("victim", (1, 2))
 def test_the_survivor_serves_everybody_and_each_keeps_its_address(victim):
-    with Lab(LEASEHOLD, nodes=2, families="46") as lab:
+    with usual_lab(nodes=2, families="46") as lab:
         dead, survivor = lab.nodes[victim], lab.nodes[3 - victim]
         lab.add_bridge("far")
         lab.add_router("four", "far", f"{LAN}.254", "192.168.9.254/24")

@@ -6,9 +6,9 @@ from alerts import kinds
 from api_socket import get
 from browser import Browser
 from commands import refusal
-from conftest import LEASEHOLD, ask_for_text, equal_rows, network, no_crash
+from conftest import ask_for_text, equal_rows, network, no_crash, offline_ca_lab
 from https import offer
-from lab import PATIENCE_S, Lab, wait_for
+from lab import PATIENCE_S, wait_for
 from leases import HOLD_OPEN, release
 from load import Rounds, all_go_on
 from notified import ONE_RECEIVER
@@ -47,7 +47,7 @@ def test_init_makes_a_cluster_of_two_and_a_witness_joins_while_a_client_is_serve
 
 
 def test_the_survivor_says_whom_it_serves_and_when_that_ends():
-    with Lab(LEASEHOLD, nodes=2) as lab, contextlib.closing(WebServer(lab.nodes[2].namespace, 8080)) as receiver:
+    with offline_ca_lab(nodes=2) as lab, contextlib.closing(WebServer(lab.nodes[2].namespace, 8080)) as receiver:
         dead, survivor = lab.nodes.values()
 
         def is_told(*parts):
@@ -103,7 +103,7 @@ def test_the_survivor_says_whom_it_serves_and_when_that_ends():
 
 
 def test_released_addresses_wait_for_a_dead_node_and_an_operator_declares_it_off():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, _, dead = lab.nodes.values()
         offer(first)
         lab.start("without-quorum: serve\nspare: 3\n" + network(headroom="16h"))

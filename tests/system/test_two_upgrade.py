@@ -5,8 +5,8 @@ The older nodes run the program of LEASEHOLD_OLDER at feature level 6 or 5. With
 import re
 
 from commands import refusal
-from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash
-from lab import Lab, wait_for
+from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash, offline_ca_lab
+from lab import wait_for
 from load import Rounds, all_go_on
 from rawclient import ACK, RawClient
 from versions import HIGHEST, OLDER, restart
@@ -22,7 +22,7 @@ def metric(node, name):
 
 
 def test_two_nodes_restart_in_turn_and_every_client_is_answered():
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         for node in lab.nodes.values():
             node.program, node.environment["OLDER_LEVEL"] = OLDER, "6"
         lab.start(SERVE)
@@ -70,7 +70,7 @@ def leave_alone(lab):
 
 
 def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp_path):
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         last = lab.nodes[1]
         for node in lab.nodes.values():
             node.program, node.environment["OLDER_LEVEL"] = OLDER, "5"
@@ -114,7 +114,7 @@ def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp
 
 
 def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         pool = "networks: [{name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.100-192.168.77.200}]}]}]\n"
         lab.start(SERVE)
         for times, kinds in (("lease-time: 30m", ["headroom-short"]), ("lease-time: 1d", []),
@@ -124,7 +124,7 @@ def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():
 
 
 def test_a_network_without_the_key_is_not_shown_as_served():
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         dead, survivor = lab.nodes.values()
         lab.start(RENEW + "  - {name: far, without-quorum: serve,\n"
                           "     subnets: [{subnet: 10.9.0.0/24, pools: [{range: 10.9.0.10-10.9.0.99}]}]}\n")

@@ -1,7 +1,7 @@
 """A network that no node can serve, and a node that may lose its address: every node says so, with what to write."""
 import os
 
-from conftest import ask_for_text, serving
+from conftest import ask_for_text, serving_with_offline_ca
 from lab import PATIENCE_S, wait_for
 from rawclient import RawClient
 from relayed import FAR, RELAYS, dora
@@ -20,7 +20,7 @@ networks:
 TOLD_S = 8  # a look every three seconds, and a word to the others
 
 
-lab = serving(SETTINGS)
+lab = serving_with_offline_ca(SETTINGS)
 
 
 def problems(node, kind):

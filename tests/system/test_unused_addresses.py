@@ -3,8 +3,8 @@ import json
 import time
 
 import faults
-from conftest import LEASEHOLD, ask_for_text, no_crash
-from lab import LAN, PATIENCE_S, Lab, wait_for
+from conftest import ask_for_text, no_crash, offline_ca_lab
+from lab import LAN, PATIENCE_S, wait_for
 from rawclient import RawClient
 from witness import make_witness
 
@@ -55,7 +55,7 @@ def import_leases(node, addresses):
 
 
 def test_after_a_power_cut_only_the_earlier_spare_addresses_wait():
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         first, second = lab.nodes.values()
         desk = start(lab)
         earlier = spares(first, 2)
@@ -68,7 +68,7 @@ def test_after_a_power_cut_only_the_earlier_spare_addresses_wait():
 
 
 def test_after_a_clean_stop_of_both_nodes_every_address_can_be_imported():
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         first, second = lab.nodes.values()
         start(lab)
         with faults.restarted(lab, first):
@@ -82,7 +82,7 @@ def test_after_a_clean_stop_of_both_nodes_every_address_can_be_imported():
 
 
 def test_beside_a_dead_server_a_reservation_is_corrected_and_the_pool_is_used():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         first, second, witness = lab.nodes.values()
         make_witness(witness)
         desk = start(lab)
@@ -97,7 +97,7 @@ def test_beside_a_dead_server_a_reservation_is_corrected_and_the_pool_is_used():
 
 
 def test_after_the_recovery_of_a_pair_the_rest_waits_an_hour():
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         first, second = lab.nodes.values()
         desk = start(lab)
         second.kill()
@@ -111,7 +111,7 @@ def test_after_the_recovery_of_a_pair_the_rest_waits_an_hour():
 
 
 def test_no_client_gets_the_address_of_a_router_that_fails_with_its_node():
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         first, second = lab.nodes.values()
         routers = {f"{LAN}.{i}": lab.add_client(f"r{i}", f"02:00:00:00:07:{i:02x}") for i in (107, 109)}
         for address, namespace in routers.items():
@@ -128,7 +128,7 @@ def test_no_client_gets_the_address_of_a_router_that_fails_with_its_node():
 
 def test_leases_that_were_renewed_without_quorum_keep_running_and_keep_their_names():
     n = 480  # more than a node records at once, and than three quarters of the pool
-    with Lab(LEASEHOLD, nodes=2) as lab:
+    with offline_ca_lab(nodes=2) as lab:
         client, hosts = RawClient(lab, start(lab, pool="192.168.78.1-192.168.79.254")), {}
         for i in range(n):
             client.mac = client.hardware = bytes([2, 1, 0, 0, i // 256, i % 256])

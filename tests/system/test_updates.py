@@ -11,9 +11,9 @@ import threading
 import types
 
 import pytest
-from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash
+from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, offline_ca_lab
 from dns_servers import add_host
-from lab import LAN, PATIENCE_S, Inside, Lab, wait_for
+from lab import LAN, PATIENCE_S, Inside, wait_for
 from updated import KINDS, Machine, Site, dhcid_of, give_keys, leader_of, pointer_of, settings_of, start
 
 LOOK_S = 0.2  # each look starts dig twice
@@ -21,7 +21,7 @@ LOOK_S = 0.2  # each look starts dig twice
 
 @pytest.fixture(scope="module")
 def world():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         sites = [Site(kind) for kind in KINDS]
         yield types.SimpleNamespace(lab=lab, sites=sites, relay=start(lab, sites),
                                     others={site: set() for site in sites})  # what people have written

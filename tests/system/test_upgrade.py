@@ -10,8 +10,8 @@ import subprocess
 import pytest
 from commands import refusal
 
-from conftest import LEASEHOLD, equal_rows, network, no_crash
-from lab import Lab, run, wait_for
+from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab
+from lab import run, wait_for
 from load import check, load_on
 from members import add, has_role, nodes_of, start_joining
 from rawclient import RawClient
@@ -20,7 +20,7 @@ from versions import HIGHEST, OLDER, restart
 
 @pytest.fixture(scope="module")
 def lab():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         for node in lab.nodes.values():
             node.program = OLDER
         lab.start(network())

@@ -8,9 +8,9 @@ import subprocess
 
 import pytest
 from browser import Browser
-from conftest import LEASEHOLD, apply_settings, ask_for_text, network, no_crash
+from conftest import LEASEHOLD, apply_settings, ask_for_text, network, no_crash, offline_ca_lab
 from https import offer
-from lab import Lab, wait_for
+from lab import wait_for
 from recovery import recover
 
 BRANCH = "  - {name: branch, subnets: [{subnet: 10.9.0.0/24}]}\n"
@@ -26,7 +26,7 @@ exec unshare --uts --pid --mount-proc --kill-child sh -c 'hostname garage && exe
 @pytest.fixture(scope="module")
 def lab():
     """Node 3 is the first process of a host with a name of its own."""
-    with Lab(LEASEHOLD) as made:
+    with offline_ca_lab() as made:
         offer(made.nodes[1])
         script = pathlib.Path(made.folder, "container")
         script.write_text(CONTAINER)

@@ -5,8 +5,8 @@ import socket
 import time
 
 import pytest
-from conftest import LEASEHOLD, no_crash
-from lab import PATIENCE_S, Inside, Lab, wait_for
+from conftest import no_crash, offline_ca_lab
+from lab import PATIENCE_S, Inside, wait_for
 from rawclient import ACK, DISCOVER, OFFER, REQUEST, RawClient
 
 NETWORK = """\
@@ -38,7 +38,7 @@ def client_of(lab, name, mac):
 @pytest.fixture(scope="module")
 def wide():
     """Each node has addresses of twenty networks, and then one in the second subnet of the wire."""
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         for node in lab.nodes.values():
             for i in range(20):
                 lab.ip(node.namespace, "address", "add", f"172.20.{i}.{node.number}/24", "dev", "lan0")
@@ -69,7 +69,7 @@ def test_a_peer_takes_the_place_of_an_address_in_the_second_subnet(wide):
 
 @pytest.fixture(scope="module")
 def alone():
-    with Lab(LEASEHOLD, nodes=1) as lab:
+    with offline_ca_lab(nodes=1) as lab:
         node = lab.nodes[1]
         lab.ip(node.namespace, "link", "property", "add", "dev", "lan0", "altname", "enp0s6")
         lab.start(ANSWERS)

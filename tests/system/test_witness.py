@@ -7,9 +7,9 @@ import subprocess
 
 import pytest
 from browser import Browser
-from conftest import LEASEHOLD, ask_for_text, network
+from conftest import LEASEHOLD, ask_for_text, network, offline_ca_lab
 from https import offer
-from lab import PATIENCE_S, Lab, wait_for
+from lab import PATIENCE_S, wait_for
 from office import Office, Page, lease, machine, printed, refused, serving
 from witness import Line, make_witness
 from witness_site import assert_all_well, run_printed, site
@@ -88,7 +88,7 @@ def test_init_refuses_a_witness_that_is_of_no_use_and_asks_for_a_missing_one(off
 
 
 def test_operators_see_the_witness_and_are_kept_from_ending_the_quorum():
-    with Lab(LEASEHOLD, families="46") as lab:
+    with offline_ca_lab(families="46") as lab:
         first, second, witness = lab.nodes.values()
         make_witness(witness)
         offer(first)

@@ -4,9 +4,9 @@ import time
 
 import pytest
 from audit import leader_of, let_lead
-from conftest import LEASEHOLD
+from conftest import offline_ca_lab
 from crowd import Crowd
-from lab import Lab, wait_for
+from lab import wait_for
 from ledger import Ledger
 from stopwatch import Stopwatch
 from trial import LEASE_S, Trial, network
@@ -37,7 +37,7 @@ class WitnessTrial(Trial):
 
 @pytest.fixture(scope="module")
 def trial():
-    with Lab(LEASEHOLD) as lab:
+    with offline_ca_lab() as lab:
         make_witness(lab.nodes[3])
         with Line(lab.nodes[3]) as line:
             made = WitnessTrial(lab)

@@ -2,9 +2,9 @@
 import contextlib
 import re
 
-from conftest import LEASEHOLD, network
+from conftest import network, offline_ca_lab
 from dhcp6 import CLIENT_ID, ia_pd
-from lab import PATIENCE_S, Lab, wait_for
+from lab import PATIENCE_S, wait_for
 from rawclient import RawClient
 from rawclient6 import Cable, Client6
 from relayed import RELAYS, discover
@@ -26,7 +26,7 @@ networks:
 
 @contextlib.contextmanager
 def witnessed(settings, **how):
-    with Lab(LEASEHOLD, **how) as lab:
+    with offline_ca_lab(**how) as lab:
         make_witness(lab.nodes[3])
         lab.start(settings)
         yield lab
