@@ -10,7 +10,7 @@ from audit import let_lead
 from churn import (MB, SETTINGS, Visitors, alerts_of, assert_ready, data_of, free_bytes, history_of, pass_the_log, pauses,
                    same_history, settle)
 from conftest import apply_settings, equal_rows, no_crash, offline_ca_lab
-from lab import PATIENCE_S, wait_for
+from lab import PATIENCE_S, run, wait_for
 
 
 def take(node, n_bytes):
@@ -32,15 +32,40 @@ def as_of_0_4_0(node):
     database.close()
 
 
-@pytest.fixture
-def roomy():
-    """Three nodes on 200 MB each, with about 30 MB of history and events, and their visitors."""
+@contextlib.contextmanager
+def lab_on_200_mb():
     with offline_ca_lab() as made:
         for node in made.nodes.values():
             made.mount_ext4(data_of(node), 200)
+        yield made
+
+
+@pytest.fixture(scope="module")
+def filled():
+    """Three stopped nodes with about 30 MB of history and events, and how many visitors they have had."""
+    with lab_on_200_mb() as made:
         made.start(SETTINGS)
         visitors = Visitors(made, 240)
         visitors.until(lambda: os.path.getsize(made.nodes[3].database) > 26 * MB)
+        settle(made, visitors)
+        assert same_history(made)
+        no_crash(made)
+        for node in made.nodes.values():
+            node.stop()
+        yield made, visitors.n
+
+
+@pytest.fixture
+def roomy(filled):
+    """A running copy of these nodes, and its visitors."""
+    original, n_visitors = filled
+    with lab_on_200_mb() as made:
+        run("cp", "-aT", original.pki, made.pki)
+        for number, node in made.nodes.items():
+            run("cp", "-aT", "--sparse=never", data_of(original.nodes[number]), data_of(node))
+        made.start(SETTINGS)
+        visitors = Visitors(made, 240)
+        visitors.n = n_visitors
         settle(made, visitors)
         assert same_history(made) and history_of(made.nodes[3])[0] == 1
         yield made, visitors

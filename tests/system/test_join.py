@@ -30,7 +30,7 @@ def office():
 
 def found(office):
     first = host(office, 1)
-    first.sh("leasehold setup")
+    first.sh("leasehold setup --force")  # without listening for other servers
     return first
 
 

@@ -6,7 +6,6 @@ ten minutes and more are in tests/unit/notify.
 import concurrent.futures
 import os
 import re
-import time
 
 import pytest
 from conftest import ask_for_text, network
@@ -126,7 +125,6 @@ def outcomes(request):
         futures = {}
         for scenario in (item.callspec.params["scenario"] for item in request.session.items if item.module is request.module):
             futures[scenario] = pool.submit(scenario)
-            time.sleep(2)  # the setup of a lab takes a core
         yield futures
 
 

@@ -8,7 +8,7 @@ import pytest
 import stored
 from churn import (DISK_MB, MB, SETTINGS, Visitors, alerts_of, assert_ready, data_of, history_of, pass_the_log, pass_through,
                    pauses, same_history)
-from conftest import LEASEHOLD, apply_settings, equal_rows, network, no_crash, offline_ca_lab
+from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash, offline_ca_lab
 from lab import run, wait_for
 from rawclient import RawClient
 
@@ -31,13 +31,11 @@ def lab():
 
 
 def test_nodes_on_64_mb_serve_while_they_write_40_mb_to_their_logs(lab):
-    path = os.path.join(lab.folder, "network.yaml")
     away = lab.nodes[3]
     away.kill()
     for number in range(450):  # entries of 90 kB
-        with open(path, "w") as f:
-            f.write(network() + f"# settings number {number:06}\n" * 3600)
-        lab.nodes[1].ctl("settings", "apply", path)
+        status, _, said = ask_for_text(lab.nodes[1], "PUT", "/v1/settings", network() + f"# settings number {number:06}\n" * 3600)
+        assert status == 200, said
         assert max(map(size_of, lab.nodes.values())) <= DIRECTORY_MAX
     assert glob.glob(f"{data_of(lab.nodes[1])}/raft/snapshot-*"), "so few entries cause a snapshot only by their size"
     away.start()
