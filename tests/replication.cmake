@@ -50,6 +50,10 @@ target_link_options(component_cluster_rest PRIVATE
   LINKER:--wrap=turn_clock_monotonic,--wrap=turn_clock_wall,--wrap=turn_clock_has_time_server)
 component_test(cluster_restarts LINK replication PkgConfig::UV)
 component_test(owed LINK replication PkgConfig::UV)
+component_test(replica LINK replication PkgConfig::UV)
+as_older_program(component_replica)
+component_test(turn_clock LINK replication PkgConfig::UV)
+target_link_options(component_turn_clock PRIVATE LINKER:--wrap=clock_gettime)
 
 component_test(reached_file LINK replication)
 component_test(vote_record LINK replication)

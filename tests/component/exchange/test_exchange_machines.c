@@ -155,6 +155,20 @@ TEST(an_offer_does_not_keep_its_address_from_its_client_when_the_level_rises)
 
 /* Firmware and system of a host have different identifiers, and the network allows one lease per
  * MAC address. */
+/* The log would refuse every REQUEST for the released address. */
+TEST(a_machine_at_its_limit_is_not_offered_an_address_that_it_has_released)
+{
+    const struct ip4 released = machine_obtain(7, "\1firmware", IP4_ANY);
+    const struct ip4 last = machine_obtain(7, "\377system", IP4_ANY);
+
+    one_node_wait(&node, 5);
+    machine_give_back(MESSAGE_RELEASE, 7, "\1firmware", released);
+    node.lan.networks[0].limits.leases_per_hardware = 1;
+    apply();
+    one_node_wait(&node, 61000);
+    assert_int_equal(machine_obtain_seen(7, "\1firmware", NULL).value, last.value);
+}
+
 TEST(the_next_stage_of_a_machine_at_its_limit_goes_on_with_the_address_of_the_last)
 {
     static const struct hardware mac = {
@@ -409,6 +423,7 @@ int main(void)
         CASE(a_machine_that_boots_after_a_change_of_match_client_id_gets_its_address_again),
         CASE(machines_that_share_an_identifier_have_an_address_each_and_are_told_of),
         CASE(machines_that_share_an_identifier_are_told_apart_while_the_log_works),
+        CASE(a_machine_at_its_limit_is_not_offered_an_address_that_it_has_released),
         CASE(the_next_stage_of_a_machine_at_its_limit_goes_on_with_the_address_of_the_last),
         CASE(a_laptop_at_its_limit_gets_an_address_in_the_next_network),
         CASE(rule_57_a_declined_address_that_nobody_uses_is_given_when_no_other_is_left),

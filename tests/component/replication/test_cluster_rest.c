@@ -7,6 +7,7 @@
 enum { MINUTE_MS = 60000, HOUR_MS = 60 * MINUTE_MS, PATIENCE_MS = 20000 };
 
 static int64_t skipped_ms;
+static int64_t stepped_ms; /* of the wall clocks alone */
 
 struct instant __real_turn_clock_monotonic(void *data);
 struct instant __wrap_turn_clock_monotonic(void *data);
@@ -21,7 +22,7 @@ struct instant __wrap_turn_clock_monotonic(void *data)
 
 struct instant __wrap_turn_clock_wall(void *data)
 {
-    return instant_add_ms(__real_turn_clock_wall(data), skipped_ms);
+    return instant_add_ms(__real_turn_clock_wall(data), skipped_ms + stepped_ms);
 }
 
 bool __wrap_turn_clock_has_time_server(void *data)
@@ -181,6 +182,23 @@ TEST(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more)
     assert_in_range(age_ms, real_age_ms - 10000, real_age_ms);
 }
 
+static bool has_stepped(struct cluster *c, void *data)
+{
+    (void)c;
+    (void)data;
+    return wall_offset(store_wall(store())) > HOUR_MS / 2;
+}
+
+TEST(a_step_of_the_clocks_is_no_outage_if_a_voter_has_run_through_it)
+{
+    struct instant bound_at = begin(1);
+
+    stepped_ms += HOUR_MS;
+    rest(2);
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_stepped, NULL));
+    assert_false(has_outage(&cluster, &bound_at));
+}
+
 static bool knows_holds(struct cluster *c, void *data)
 {
     struct serving_view view;
@@ -214,6 +232,7 @@ int main(void)
         CASE(one_entry_follows_the_expiry_of_a_lease_that_is_still_held),
         CASE(a_lease_after_a_rest_is_confirmed_within_a_minute),
         CASE(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more),
+        CASE(a_step_of_the_clocks_is_no_outage_if_a_voter_has_run_through_it),
         CASE(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute),
     };
 
