@@ -9,6 +9,7 @@
 #include "sim/renumber.h"
 #include "sim/serve.h"
 #include "storage/lease6/rules.h"
+#include "storage/state/lineage.h"
 #include "storage/store6.h"
 
 enum {
@@ -52,7 +53,7 @@ static struct {
     int64_t on_since;   /* since when the cluster has a server DUID; 0: not yet */
     struct duid server;
     unsigned level;
-    bool is_recovered; /* the cluster was recovered from one node */
+    bool is_in_doubt; /* before this entry, leases that a recovery has lost could be running */
 } seen;
 
 void check6_begin(struct world *w)
@@ -136,7 +137,7 @@ static bool is_in_use(const struct row *r)
  * uses @other. Both must then be held. */
 static bool is_adopted_beside(const struct row *r, const struct row *other)
 {
-    return seen.is_recovered && is_in_use(r) && is_in_use(other);
+    return seen.is_in_doubt && is_in_use(r) && is_in_use(other);
 }
 
 static void check_single(const struct row *r, struct instant now)
@@ -293,6 +294,13 @@ static void carry_doubts(const struct row *old, const struct row *end)
     }
 }
 
+static void note_doubt(const struct store *s)
+{
+    struct instant since;
+
+    seen.is_in_doubt = lineage_is_in_doubt(s, &since);
+}
+
 void check6_entry(const struct store *s, uint64_t index)
 {
     static struct row before[ROWS_MAX];
@@ -323,6 +331,7 @@ void check6_entry(const struct store *s, uint64_t index)
     for (; old < end; old++) {
         check_kept(old, NULL);
     }
+    note_doubt(s);
 }
 
 bool check6_is_on(void)
@@ -333,7 +342,7 @@ bool check6_is_on(void)
 void check6_restored(const struct store *s)
 {
     check6_begin(world);
-    seen.is_recovered = world->has_fences;
+    note_doubt(s);
     read_settings(s);
     read_rows(s);
     for (struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
