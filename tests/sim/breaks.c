@@ -178,7 +178,7 @@ enum outcome __wrap_transition_release(
 
     if (is_broken(BREAK_STALE_RELEASE)) {
         seen.server_id = IP4_ANY;
-        seen.received_at = INSTANT_NEVER;
+        seen.received_at = facts->now;
     }
     return __real_transition_release(old, &seen, facts, ret_new);
 }

@@ -8,6 +8,9 @@
  *
  * breaks.def lists them. Some are planted in the simulated world (disk, proposals). The others wrap
  * functions of the server at link time (ld --wrap), so the server needs no switch for them.
+ *
+ * If a bug shows only after a rare draw, its scenario fixes that draw while the bug is planted. It
+ * must pick a case that the unbroken rules cover, so that only the bug can fail the run.
  */
 enum sim_break {
     BREAK_NOTHING,

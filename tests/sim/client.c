@@ -373,11 +373,10 @@ static void on_ack(struct client *c, const struct message *m)
     on_bound(c);
 }
 
-static void on_offer(struct client *c, const struct message *m)
+void client_select(struct client *c, struct ip4 address, struct ip4 server_id)
 {
-    counts_of(c)->offers++;
-    c->address = m->header.yiaddr;
-    c->server_id = message_server_identifier(m);
+    c->address = address;
+    c->server_id = server_id;
     c->state = REQUESTING;
     c->tries = 0;
     c->began = c->world->queue.now;
@@ -418,7 +417,8 @@ void client_reply(struct client *c, const struct client_reply *r)
     switch (message_type(m)) {
     case MESSAGE_OFFER:
         if (c->state == SELECTING) {
-            on_offer(c, m);
+            counts_of(c)->offers++;
+            client_select(c, m->header.yiaddr, message_server_identifier(m));
         }
         return;
     case MESSAGE_ACK:

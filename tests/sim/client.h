@@ -57,6 +57,9 @@ void client_change_mac(struct client *c);
 /* Makes the client release its lease, if it has one, and stay silent until client_restart(). */
 void client_leave(struct client *c);
 
+/* Makes the client request @address, as after an OFFER of @server_id. */
+void client_select(struct client *c, struct ip4 address, struct ip4 server_id);
+
 /* Makes the client decline its address, if it has one. */
 void client_decline(struct client *c);
 

@@ -176,7 +176,8 @@ static void set_clock(struct world *w, unsigned number)
 static void have_outage(struct world *w, unsigned number)
 {
     (void)number;
-    if (dark_until != 0 || !random_chance(&chance, 200)) {
+    if (dark_until != 0 ||
+        !(is_broken(BREAK_OUTAGE_COUNTED) ? is_apart : random_chance(&chance, 200))) {
         return;
     }
     dark_until = w->queue.now + OUTAGE_MS;

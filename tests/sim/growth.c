@@ -1,5 +1,6 @@
 #include "sim/growth.h"
 
+#include "sim/breaks.h"
 #include "sim/faults.h"
 #include "sim/machine.h"
 #include "sim/members.h"
@@ -66,9 +67,9 @@ static void grow(void *data)
         return;
     }
     if (w->n_nodes == 1 || (w->n_nodes < FULL && random_chance(&chance, 500))) {
-        members_add(w, random_chance(&chance, 800));
+        members_add(w, random_chance(&chance, 800) || is_broken(BREAK_OLD_TERM));
     } else {
-        (void)members_let_vote(w, random_chance(&chance, 700));
+        (void)members_let_vote(w, random_chance(&chance, 700) && !is_broken(BREAK_OLD_TERM));
     }
     later(w, random_between(&chance, 1, EVERY_MS), grow);
 }
@@ -77,6 +78,9 @@ void growth_begin(struct world *w)
 {
     chance = random_of(w->seed ^ UINT64_C(0x67726f776e));
     is_on = w->n_first == 1;
+    if (is_broken(BREAK_OLD_TERM)) { /* a stand-by then often writes before its leader */
+        w->faults.latency_max = 1;
+    }
     if (is_on) {
         later(w, random_between(&chance, 1, FIRST_MS), grow);
         kill_overtaken(w);

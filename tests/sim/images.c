@@ -1,5 +1,6 @@
 #include "sim/images.h"
 
+#include "sim/breaks.h"
 #include "sim/faults.h"
 #include "sim/node.h"
 
@@ -75,7 +76,7 @@ static void roll_back(void *data)
         return;
     }
     world_trace(w, "node %u is put back to its image", play.victim);
-    node_roll_back(w->nodes[play.victim]);
+    (is_broken(BREAK_REBORN) ? node_lose_disk : node_roll_back)(w->nodes[play.victim]);
     if (random_chance(&chance, 300)) {
         node_kill(w->nodes[play.witness]);
         node_start(w->nodes[play.witness]);

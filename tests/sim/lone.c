@@ -24,7 +24,8 @@ static bool is_on, is_over;
 
 static struct {
     unsigned survivor;
-    bool has_image;         /* of the survivor, from before this round or an earlier one */
+    bool has_image; /* of the survivor, from before this round or an earlier one */
+    int64_t image_at;
     uint64_t isolated_life; /* the life in which it has heard no other node; 0: none */
 } play;
 
@@ -155,6 +156,14 @@ static void end_round(struct world *w)
     world_after(w, random_between(&chance, 1, TOGETHER_MS), begin_round, 0, 0);
 }
 
+/* The planted bug needs an image from before the reservations have moved. */
+static bool wants_roll_back(const struct world *w)
+{
+    return is_broken(BREAK_RESERVED_ALONE)
+               ? w->island != 0 && w->queue.now - play.image_at > RUN_MS / 4
+               : random_chance(&chance, 500);
+}
+
 /* A rollback is survivable only if @others_have_all that is committed: else one of them and the
  * survivor would be a majority without it. */
 static void restart(struct world *w, bool others_have_all)
@@ -162,7 +171,7 @@ static void restart(struct world *w, bool others_have_all)
     struct node *n = w->nodes[play.survivor];
 
     node_kill(n);
-    if (others_have_all && play.has_image && random_chance(&chance, 500)) {
+    if (others_have_all && play.has_image && wants_roll_back(w)) {
         world_trace(w, "node %u is put back to its image", play.survivor);
         node_roll_back(n);
         play.has_image = false;
@@ -202,6 +211,7 @@ static void begin_round(struct world *w, unsigned a, unsigned b)
     if (!play.has_image) {
         play.survivor = 1 + (unsigned)random_below(&chance, N_NODES);
         play.has_image = true;
+        play.image_at = w->queue.now;
         node_take_image(w->nodes[play.survivor]);
     }
 

@@ -55,8 +55,7 @@ static void lose(struct world *w, unsigned number)
     bool is_disk = random_chance(&chance, 500);
     bool has_power = random_chance(&chance, 700);
 
-    /* With BREAK_REBORN, members.c makes the lost disks. */
-    if (is_broken(BREAK_REBORN) || w->is_retired[number] || members_is_removed(number)) {
+    if (w->is_retired[number] || members_is_removed(number)) {
         return;
     }
     if (!is_first && (!members_are_settled(w) || !can_be_healed(w))) {
@@ -162,7 +161,8 @@ static void hold_up(struct world *w, unsigned number)
 void losses_begin(struct world *w)
 {
     chance = random_of(w->seed ^ UINT64_C(0x6c6f73736573));
-    is_over = random_below(&chance, 6) < 4 || w->n_first < VOTERS_MIN;
+    is_over =
+        (random_below(&chance, 6) < 4 && !is_broken(BREAK_ANY_DIR)) || w->n_first < VOTERS_MIN;
     is_first = true;
     n_losses = 0;
     if (is_over) {

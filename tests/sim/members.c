@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "sim/breaks.h"
 #include "sim/lan.h"
 #include "sim/machine.h"
 #include "sim/node.h"
@@ -276,11 +275,6 @@ static void replace(struct world *w, unsigned number)
     if (node_is_alive(w->nodes[number])) {
         node_kill(w->nodes[number]);
     }
-    if (is_broken(BREAK_REBORN)) {
-        node_lose_disk(w->nodes[number]);
-        node_start(w->nodes[number]);
-        return;
-    }
     w->is_retired[number] = true;
     remove_one(w, number);
     add(w);
@@ -305,10 +299,6 @@ static void one_change(struct world *w)
         return;
     }
     n_changes++;
-    if (is_broken(BREAK_REBORN)) { /* no node is gone for good then, so any may fail */
-        replace(w, a);
-        return;
-    }
     switch (random_below(&chance, 6)) {
     case 0:
     case 1:

@@ -4,6 +4,7 @@
 
 #include "base/own.h"
 #include "sim/backup.h"
+#include "sim/breaks.h"
 #include "sim/imports.h"
 #include "sim/lan.h"
 #include "sim/machine.h"
@@ -29,6 +30,12 @@ static unsigned n_outages, n_restores, n_renames;
 static int64_t between(int64_t least, int64_t most)
 {
     return random_between(&chance, least, most);
+}
+
+/* These planted bugs show when an old backup of aged leases is restored, and nobody can renew. */
+static bool needs_restore(void)
+{
+    return is_broken(BREAK_BACKUP_AGED) || is_broken(BREAK_RENEWAL_LOST);
 }
 
 static struct node *any_node(const struct world *w)
@@ -142,9 +149,10 @@ static void restore(struct world *w, unsigned down_ms, unsigned cut_ms)
 static int64_t lose_cluster(struct world *w)
 {
     struct node *n = any_node(w);
-    const unsigned age_ms = (unsigned)between(1, BACKUP_AGE_MAX_MS);
+    const unsigned age_ms =
+        needs_restore() ? BACKUP_AGE_MAX_MS : (unsigned)between(1, BACKUP_AGE_MAX_MS);
     const unsigned down_ms = (unsigned)between(1000, 10000);
-    const unsigned cut_ms = random_chance(&chance, 500) ? 0 : w->lease_s * 1000;
+    const unsigned cut_ms = random_chance(&chance, 500) && !needs_restore() ? 0 : w->lease_s * 1000;
 
     if (!is_serving(n)) {
         return 0;
@@ -199,6 +207,10 @@ static void act(struct world *w, unsigned a, unsigned b)
     if (is_serving(n) && sim_settings_floors(n) != SIM_FLOORS_APART) {
         /* the imported addresses are in that network */
         sim_settings_want_floors(w, n, SIM_FLOORS_APART);
+    } else if (needs_restore()) {
+        takes_ms = w->queue.now < last_act_at - BACKUP_AGE_MAX_MS ? 0 : lose_cluster(w);
+    } else if (is_broken(BREAK_OUTAGE_TWICE)) {
+        takes_ms = have_outage(w);
     } else {
         takes_ms = acts[random_below(&chance, ARRAY_LENGTH(acts))](w);
     }
@@ -235,7 +247,8 @@ void recovery_begin(struct world *w)
 {
     world = w;
     chance = random_of(w->seed ^ UINT64_C(0x7265636f76657279));
-    has_time_servers = random_chance(&chance, 750);
+    has_time_servers =
+        random_chance(&chance, 750) || needs_restore() || is_broken(BREAK_OUTAGE_TWICE);
     n_outages = n_restores = n_renames = 0;
     w->lease_s *= SCALE;
     w->lease_max_s *= SCALE;

@@ -84,13 +84,26 @@ static void change_sides(struct world *w, unsigned number, unsigned unused)
     sides_place(w, number, w->client_sides[number] == SIDE_BRANCH ? SIDE_MAIN : SIDE_BRANCH);
 }
 
-static void come_back(struct world *w, unsigned number, unsigned unused)
+void sides_leave(struct world *w, unsigned number)
 {
-    (void)unused;
+    client_leave(lan_client(w->lan, number));
+    if (has_ipv6(w, number)) {
+        client6_leave(lan6_client(number));
+    }
+}
+
+void sides_restart(struct world *w, unsigned number)
+{
     client_restart(lan_client(w->lan, number), false);
     if (has_ipv6(w, number)) {
         client6_restart(lan6_client(number), false);
     }
+}
+
+static void come_back(struct world *w, unsigned number, unsigned unused)
+{
+    (void)unused;
+    sides_restart(w, number);
 }
 
 void sides_commute(struct world *w, struct random *chance, unsigned number, int64_t away_ms)
@@ -98,10 +111,7 @@ void sides_commute(struct world *w, struct random *chance, unsigned number, int6
     if (random_chance(chance, 150)) {
         client_decline(lan_client(w->lan, number));
     } else if (random_chance(chance, 700)) {
-        client_leave(lan_client(w->lan, number));
-        if (has_ipv6(w, number)) {
-            client6_leave(lan6_client(number));
-        }
+        sides_leave(w, number);
     }
     world_after(w, away_ms + (random_chance(chance, 600) ? 0 : BOUND_MS), change_sides, number, 0);
     world_after(w, away_ms, come_back, number, 0);

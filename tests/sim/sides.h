@@ -26,4 +26,8 @@ void sides_roam(struct world *w, struct random *chance, unsigned per_mille);
  * after @away_ms. It changes sides just before or just after that. */
 void sides_commute(struct world *w, struct random *chance, unsigned number, int64_t away_ms);
 
+/* Make client @number of each family release its leases and stay silent, and start over. */
+void sides_leave(struct world *w, unsigned number);
+void sides_restart(struct world *w, unsigned number);
+
 #endif

@@ -5,7 +5,9 @@
 
 #include "replication/rivals.h"
 #include "sim/backup.h"
+#include "sim/breaks.h"
 #include "sim/check.h"
+#include "sim/client.h"
 #include "sim/lan.h"
 #include "sim/machine.h"
 #include "sim/node_parts.h"
@@ -14,6 +16,7 @@
 enum {
     SCALE = 3, /* factor for the lease times, so that an outage of a minute matters */
     RUN_MS = 600000,
+    FIRST_MAX_MS = 80000, /* until the first round; NTP has confirmed the time of leases by then */
     WINDOW_MAX_MS = 120000,
     RETURN_MAX_MS = 30000,
     UNREACHED_MAX_MS = 1600, /* from the return of a node until it reaches the survivor */
@@ -38,6 +41,12 @@ static unsigned n_recoveries, n_rivals, n_lost;
 static int64_t between(int64_t least, int64_t most)
 {
     return random_between(&chance, least, most);
+}
+
+/* This planted bug shows when the survivor has missed long renewals, and nobody can renew again. */
+static bool needs_long_window(void)
+{
+    return is_broken(BREAK_WINDOW_OUTAGE);
 }
 
 static void start(struct world *w, unsigned number)
@@ -158,15 +167,16 @@ static void reboot_apart(struct world *w, unsigned a, unsigned b)
 static void plan_returns(struct world *w, bool is_last)
 {
     const int64_t together_ms = random_chance(&chance, 600) ? between(1, RETURN_MAX_MS) : 0;
+    const unsigned per_mille = is_broken(BREAK_LATER_CLOCK_WINS) ? 0 : 750;
 
     for (unsigned i = 1; i <= w->n_nodes; i++) {
-        if (i != survivor && (is_last || random_chance(&chance, 750))) {
+        if (i != survivor && (is_last || random_chance(&chance, per_mille))) {
             world_after(
                 w, together_ms > 0 ? together_ms : between(1, RETURN_MAX_MS), come_back, i, 0);
             world_after(w, between(1, ROUND_MS - 5000), want, i, 0);
         }
     }
-    if (random_chance(&chance, 400)) {
+    if (random_chance(&chance, 400) || is_broken(BREAK_FENCE_FORGOTTEN)) {
         world_after(w, REBOOT_MS, reboot_apart, 0, 0);
     }
 }
@@ -215,15 +225,19 @@ static void recover(struct world *w, unsigned a, unsigned b)
     }
     w->lan_cut[survivor] = false;
     /* A host without a battery that was off for long is behind, until NTP sets its clock. */
-    machine_set_wall(w, survivor, was_left_out && w->seed % 4 != 0 ? -RUN_MS : 0);
+    machine_set_wall(
+        w,
+        survivor,
+        was_left_out && (w->seed % 4 != 0 || is_broken(BREAK_LATER_CLOCK_WINS)) ? -RUN_MS : 0);
     backup_recover(w, survivor, note_leases);
     machine_set_wall(w, survivor, 0);
     w->nodes[survivor]->dir.fence = (struct fence_memory){ .left = 0 };
     w->nodes[survivor]->is_just_recovered = true;
     start(w, survivor);
-    if (random_chance(&chance, 400)) { /* clients then rely on their last ACK */
-        w->lan_cut[survivor] = true;
-        world_after(w, between(1, round_ms - 1), plug_in, survivor, 0);
+    if (random_chance(&chance, 400) || needs_long_window()) {
+        w->lan_cut[survivor] = true; /* clients then rely on their last ACK */
+        world_after(
+            w, needs_long_window() ? round_ms - 1 : between(1, round_ms - 1), plug_in, survivor, 0);
     }
     n_recoveries++;
     is_cut_off = false;
@@ -281,8 +295,13 @@ static void begin_round(struct world *w, unsigned a, unsigned b)
     if (random_chance(&chance, 600)) {
         stop(w, survivor);
     }
-    lan_change_wanted_leases(w->lan, &chance, w->lease_max_s);
-    world_after(w, random_chance(&chance, 200) ? 1 : between(1, WINDOW_MAX_MS), fail_all, a, b);
+    if (!needs_long_window()) {
+        lan_change_wanted_leases(w->lan, &chance, w->lease_max_s);
+    }
+
+    const int64_t window_ms = random_chance(&chance, 200) ? 1 : between(1, WINDOW_MAX_MS);
+
+    world_after(w, needs_long_window() ? WINDOW_MAX_MS : window_ms, fail_all, a, b);
 }
 
 /* ---- the checks */
@@ -337,13 +356,17 @@ void successor_begin(struct world *w)
     w->lease_max_s *= SCALE;
     w->run_ms = RUN_MS;
     last_round_at = w->queue.now + RUN_MS - LONGEST_MS;
+    for (unsigned i = 1; i <= w->n_clients && needs_long_window(); i++) {
+        lan_client(w->lan, i)->wanted_lease = w->lease_max_s;
+    }
 
-    const bool has_time_servers = random_chance(&chance, 750);
+    const bool has_time_servers = random_chance(&chance, 750) || needs_long_window();
 
     for (unsigned i = 1; i <= w->n_nodes; i++) {
         machine_find_time_server(w, i, has_time_servers);
     }
-    world_after(w, between(15000, 40000), begin_round, 0, 0);
+    world_after(
+        w, needs_long_window() ? FIRST_MAX_MS : between(15000, FIRST_MAX_MS), begin_round, 0, 0);
     world_after(w, DIAL_MS, dial, 0, 0);
     world_after(w, REJOIN_MS, rejoin, 0, 0);
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "proto/level.h"
+#include "sim/breaks.h"
 #include "sim/machine.h"
 #include "sim/members.h"
 #include "sim/node.h"
@@ -159,11 +160,15 @@ static void one_change(void *data)
 
 void upgrade_begin(struct world *w)
 {
+    const bool needs_oldest = is_broken(BREAK_OWN_LEVEL) || is_broken(BREAK_LEVEL_IGNORED) ||
+                              is_broken(BREAK_LEVEL_UNASKED);
+
     chance = random_of(w->seed ^ UINT64_C(0x75706772616465));
-    is_on = random_chance(&chance, 300);
+    is_on = random_chance(&chance, 300) || needs_oldest;
     is_over = false;
     n_changes = 0;
-    level_before = LEVEL_FIRST + (unsigned)(w->seed % (LEVEL_HIGHEST - LEVEL_FIRST));
+    level_before = needs_oldest ? LEVEL_FIRST
+                                : LEVEL_FIRST + (unsigned)(w->seed % (LEVEL_HIGHEST - LEVEL_FIRST));
     memset(has_been_newer, 0, sizeof has_been_newer);
     if (!is_on) {
         return;

@@ -7,6 +7,7 @@ enum {
     ELECTED_MS = 2000,   /* from the death of the leader until a server leads */
     LEADS_MAX_MS = 2000, /* the witness, while a server is ready */
     APART_MS = 15000,    /* from a cut between the servers until both have quorum again */
+    ELECTIONS = 5,       /* a witness that campaigns too early still loses about half of them */
     PATIENCE_MS = 20000,
     QUIET_MS = 5000, /* entries of a restart or an election are stored everywhere by then */
 };
@@ -189,6 +190,11 @@ void witness_check_failover(struct world *w, void (*run)(struct world *w, int64_
 {
     struct trial t = { .world = w, .run = run };
 
+    for (unsigned i = 1; i < ELECTIONS && find_servers(&t); i++) {
+        check_server_wins(&t);
+        node_start(w->nodes[t.leader]);
+        pass(&t, QUIET_MS);
+    }
     if (find_servers(&t)) {
         check_server_wins(&t);
         check_witness_hands_over(&t);

@@ -1,0 +1,150 @@
+#include "sim/stale.h"
+
+#include "sim/check.h"
+#include "sim/client.h"
+#include "sim/lan.h"
+#include "sim/machine.h"
+#include "sim/majority_rule.h"
+#include "sim/settings.h"
+#include "sim/sides.h"
+
+/* The steps, in seconds from the start. */
+enum {
+    CONTEST_S = 17,
+    TRANSFER_S = 18,
+    DELAY_S = 20,
+    CROSS_S = 21,
+    SHORTEN_S = 28,
+    RELEASE_S = 30,
+    AGAIN_S = 31,
+    RETURN_S = 40,
+    DELIVER_S = 110,
+    END_S = 115,
+};
+
+enum {
+    LAGGING = 1, /* the node that answers first; as a follower, it forwards its commands */
+    LEADER = 2,
+    N_CLIENTS = 12,
+    HEADROOM_S = 60, /* the holds that the lagging node knows end during the delay */
+    CLOCK_ERROR_MS = 3600000,
+};
+
+/* What a client does, by its number. */
+enum part {
+    RELEASES, /* at the lagging node, and gets the address again from the majority */
+    REQUESTS, /* its first address at the lagging node, and gets another from the majority */
+    REBOOTS,  /* at the lagging node, with an address that it has released to the majority */
+    RENEWS,   /* at the lagging node, after the majority has given it a shorter hold */
+    PARTS,
+};
+
+/* Returns an address that has never been leased, after skipping @n such. */
+static struct ip4 unused_address(const struct world *w, unsigned n)
+{
+    const struct lease_table *leases = store_leases(node_store(w->nodes[LEADER]));
+    struct ip4 address = ip4_of(SIM_POOL_FIRST);
+    struct lease l;
+
+    while (lease_table_find(leases, address, &l) || n-- > 0) {
+        address.value++;
+    }
+    return address;
+}
+
+/* Each node is asked for the same address at once, so all but one decide by a stale row. */
+static void contest(struct world *w)
+{
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        client_select(lan_client(w->lan, N_CLIENTS + i), unused_address(w, 0), lan_node_address(i));
+    }
+}
+
+static void play(struct world *w, unsigned number, unsigned second)
+{
+    const enum part part = (enum part)(number % PARTS);
+    const bool returns = part == REBOOTS || part == RENEWS;
+    struct client *c = lan_client(w->lan, number);
+
+    if (second == DELAY_S || (second == RETURN_S && returns)) {
+        sides_place(w, number, SIDE_BRANCH);
+    } else if (second == CROSS_S) {
+        sides_place(w, number, SIDE_MAIN);
+    }
+    if ((second == 0 && part == REQUESTS) || (second == DELAY_S && part == RELEASES) ||
+        (second == RELEASE_S && returns)) {
+        sides_leave(w, number);
+    } else if (second == DELAY_S && part == REQUESTS) {
+        client_select(c, unused_address(w, number / PARTS), lan_node_address(LAGGING));
+    } else if (
+        second == CROSS_S || (second == AGAIN_S && part == RENEWS) ||
+        (second == END_S && part == REBOOTS)) {
+        sides_restart(w, number);
+    } else if (second == RETURN_S && part == REBOOTS) {
+        c->reboots_after_release = true;
+        client_restart(c, true);
+    } else if (second == RETURN_S && part == RENEWS) {
+        c->server_id = lan_node_address(LAGGING); /* its lease is too short for rebinding */
+    }
+}
+
+static void delay_messages(struct world *w)
+{
+    const int64_t until = w->queue.now + (DELIVER_S - DELAY_S) * INT64_C(1000);
+
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        w->node_sides[i] = i == LAGGING ? SIDE_BRANCH : SIDE_MAIN;
+        w->last_delivery[LAGGING][i] = w->last_delivery[i][LAGGING] = until;
+    }
+}
+
+static void check_held(const struct world *w)
+{
+    unsigned cursor = 0;
+    struct belief b;
+    char text[IP4_TEXT_MAX];
+
+    while (lan_next_belief(w->lan, &cursor, &b)) {
+        if (!majority_rule_gives(check_rule(w->check), b.client, b.address, w->queue.now)) {
+            world_fail(
+                w, "client %u loses %s, which it uses", b.client, ip4_format(b.address, text));
+        }
+    }
+}
+
+static void step(struct world *w, unsigned second, unsigned unused)
+{
+    check_held(w);
+    if (second == CONTEST_S) {
+        contest(w);
+    } else if (second == TRANSFER_S) {
+        node_transfer(w->nodes[LEADER], LEADER);
+    } else if (second == DELAY_S) {
+        delay_messages(w);
+    } else if (second == SHORTEN_S) {
+        w->headroom_s = 0;
+        sim_settings_want_floors(w, w->nodes[LEADER], SIM_FLOORS_ONE);
+    } else if (second == RETURN_S) {
+        machine_set_wall(w, LEADER, CLOCK_ERROR_MS);
+    }
+    for (unsigned i = 1; i <= N_CLIENTS; i++) {
+        play(w, i, second);
+    }
+    if (second < END_S) {
+        world_after(w, 1000, step, second + 1, unused);
+    } else {
+        sides_join(w);
+    }
+}
+
+void stale_begin(struct world *w)
+{
+    w->headroom_s = HEADROOM_S;
+    w->faults.loss_per_mille = w->faults.lan_loss_per_mille = 0;
+    w->run_ms = END_S * INT64_C(1000);
+    lan_calm(w->lan);
+    for (unsigned i = N_CLIENTS + 1; i <= w->n_clients; i++) {
+        client_leave(lan_client(w->lan, i));
+    }
+    world_after(w, 0, step, 0, 0);
+}
