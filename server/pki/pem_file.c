@@ -62,8 +62,8 @@ char *pem_format_chain(const X509 *first, const STACK_OF(X509) * rest, int from)
         is_done = PEM_write_bio_X509(pem, sk_X509_value(rest, i)) == 1;
     }
 
-    const long n = is_done ? BIO_get_mem_data(pem, &at) : 0;
-    char *text = n > 0 ? strndup(at, (size_t)n) : NULL;
+    const long n = is_done && BIO_write(pem, "", 1) == 1 ? BIO_get_mem_data(pem, &at) : 0;
+    char *text = n > 0 ? strdup(at) : NULL;
 
     (void)BIO_free(pem);
     return text;
