@@ -124,7 +124,7 @@ static int load(void)
         return r < 0 ? r : CERTIFICATE_UNFIT;
     }
     read_leaf();
-    log_info("https-certificate", "file=%s read", current.paths[CHAIN]);
+    log_info("https-certificate", "file=%s result=read", current.paths[CHAIN]);
     return 0;
 }
 
