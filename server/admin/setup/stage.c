@@ -43,10 +43,13 @@ void setup_see_settings(uint64_t version)
 
 bool setup_is_open(void)
 {
-    if (stage == RUNNING && !node_home_is_unfinished(settings_version)) {
+    const int now = stage; /* once: the main loop may change it */
+
+    if (now == RUNNING && !node_home_is_unfinished(settings_version)) {
         stage = DONE;
+        return false;
     }
-    return stage != DONE;
+    return now != DONE;
 }
 
 bool setup_is_busy(void)
