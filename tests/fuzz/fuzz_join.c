@@ -26,9 +26,9 @@
  *
  * - 0: the request of a guest. Only a valid token leads to a proposal, and only one that the
  *   guest's own key has claimed leads to a certificate.
- * - 1: the TLS client of a stranger, in parts with a byte of length each: its ALPN list, and the
+ * - 1: an unknown TLS client, in parts with a byte of length each: its ALPN list, and the
  *   URI of each certificate that it forges. After the first, an empty URI stands for the member's
- *   certificate. The stranger never counts as a node.
+ *   certificate. The client never counts as a node.
  */
 #define CLAIMED_ADDRESS "10.0.0.4:6767"
 
@@ -41,7 +41,7 @@ static struct joining joining = {
 };
 static struct tls *tls;
 static SSL_CTX *clients;
-static EVP_PKEY *key; /* the stranger's */
+static EVP_PKEY *key; /* the client's */
 static X509 *guest, *member;
 static bool has_proposed;
 
@@ -212,7 +212,7 @@ static struct bytes next_part(struct reader *r)
     return reader_take(r, reader_u8(r));
 }
 
-static SSL *new_stranger(struct bytes alpn, struct reader *uris)
+static SSL *new_client(struct bytes alpn, struct reader *uris)
 {
     SSL *ssl = SSL_new(clients);
     X509 *own = forge(next_part(uris));
@@ -235,7 +235,7 @@ static void shake_hands(struct bytes input)
     struct reader parts = reader_of(input);
     const struct bytes alpn = next_part(&parts);
     const bool is_guest = bytes_equal(alpn, bytes_of_text(TLS_GUEST_ALPN));
-    SSL *ssl = new_stranger(alpn, &parts);
+    SSL *ssl = new_client(alpn, &parts);
     struct tls_session *session = NULL;
     int outcome = 0;
 

@@ -92,11 +92,11 @@ def ask_both(lab, kind, config, settings):
         old, new = (lab, lab.askers["old"], lab.old), (lab, lab.askers["lan"], lab.nodes[1].namespace)
         for is_relayed in (False, True):  # in turn, because host 1 is in both places
             asked = [(a, pool.submit(a.ask, *old), pool.submit(a.ask, *new)) for a in CROWD if a.relay == is_relayed]
-            for asker, had, has in [(a, one.result(), other.result()) for a, one, other in asked]:
+            for client, had, has in [(a, one.result(), other.result()) for a, one, other in asked]:
                 if had and not has:
-                    has = asker.ask(*new, BUSY_S)
+                    has = client.ask(*new, BUSY_S)
                 if has and not had:
-                    had = asker.ask(*old, BUSY_S)
-                found += [f"{asker.name}: {what}: {a} -> {b}" for what, (a, b) in
-                          differences(asker, had, has, ranges).items()]
+                    had = client.ask(*old, BUSY_S)
+                found += [f"{client.name}: {what}: {a} -> {b}" for what, (a, b) in
+                          differences(client, had, has, ranges).items()]
     return found
