@@ -388,18 +388,23 @@ CHANGES = [(method.upper(), re.sub(r"\{\w+\}", "1", path), operation) for path, 
            for method, operation in methods.items() if method != "get" and operation["x-role"] != "read"]
 
 
+def last_change(node):
+    """The newest entry of the audit log. The Raft log would not do: the node writes to it on its own, too."""
+    return json.loads(ask_for_text(node, "GET", "/v1/activity?by=people&limit=1")[2])
+
+
 @pytest.mark.parametrize("method,path,operation", CHANGES)
 def test_a_change_that_is_asked_with_more_than_it_knows_is_refused(node, method, path, operation):
     """Who writes dry_run for dry-run, or asks for one where there is none, wants nothing to be changed."""
     known = [p["name"] for p in operation.get("parameters", []) if p["in"] == "query"]
-    before = node.ctl("status", "--json")
+    before = last_change(node)
     for query in ("dry_run=yes", "x", "force=yes", *[f"{name}=no&{name}=yes" for name in known]):
         status, _, text = ask_for_text(node, method, f"{path}?{query}")
         assert status == 400 and query.split("=")[0] in json.loads(text)["detail"], (query, status, text)
     if "requestBody" not in operation:
         status, _, text = ask_for_text(node, method, path, b'{"dry-run": true}')
         assert status in (400, 413), (status, text)
-    assert node.status()["applied_index"] == json.loads(before)["applied_index"]
+    assert last_change(node) == before
 
 
 def test_the_validator_finds_mistakes():
