@@ -4,13 +4,13 @@ groups:
   - name: leasehold
     rules:
       - alert: LeaseholdCritical
-        expr: max without (instance, text) (leasehold_alert{severity="critical", id!~"receivers-differ|no-majority|no-failover|no-settings"}) == 1
+        expr: max without (instance, text) (leasehold_alert{severity="critical", id!~"data-in-memory|receivers-differ|no-majority|no-failover|no-settings"}) == 1
         for: 30s
         annotations: &told
           summary: "{{ with printf `leasehold_alert{id=%q, network=%q, node=%q}` $labels.id $labels.network $labels.node | query | sortByLabel `instance` }}{{ . | first | label `text` }}{{ end }}"
           description: "{{ range printf `leasehold_alert{id=%q, network=%q, node=%q}` $labels.id $labels.network $labels.node | query | sortByLabel `instance` }}{{ .Labels.instance }} says: {{ .Labels.text }}. {{ end }}"
       - alert: LeaseholdWarning
-        expr: max without (instance, text) (leasehold_alert{severity="warning", id!~"receivers-differ|no-majority|no-failover|no-settings"} or leasehold_alert{id="no-majority"}) == 1
+        expr: max without (instance, text) (leasehold_alert{severity="warning", id!~"data-in-memory|receivers-differ|no-majority|no-failover|no-settings"} or leasehold_alert{id="no-majority"}) == 1
         for: 2m
         labels: {severity: warning} # also where a single node has no quorum: the others serve
         annotations: *told
@@ -57,6 +57,11 @@ groups:
           summary: "commits on {{ $labels.instance }} take longer than clients wait"
           description: "Next step: check the disks of the nodes and the network between them."
       # Generated from alerts.def, as are the delays and exceptions of the first three rules.
+      - alert: LeaseholdWarning
+        expr: max without (instance, text) (leasehold_alert{severity="warning", id="data-in-memory"}) == 1
+        for: 60m
+        labels: {id: data-in-memory}
+        annotations: *told
       - alert: LeaseholdWarning
         expr: max without (instance, text) (leasehold_alert{severity="warning", id="receivers-differ"}) == 1
         for: 10m

@@ -9,7 +9,7 @@ HOME = "/var/lib/leasehold/config"
 
 def host(office, number):
     """An empty machine, whose address ends in @number plus one."""
-    office.machines[number] = Machine(office, f"j{number}", lan=f"192.168.1.{number + 1}")
+    office.machines[number] = Machine(office, f"j{number}", lan=f"192.168.1.{number + 1}", on_disk=True)
     return office.machines[number]
 
 

@@ -122,7 +122,8 @@ def roles(machine):
 
 
 class Machine:
-    def __init__(self, office, name, address=None, lan=None):
+    def __init__(self, office, name, address=None, lan=None, on_disk=False):
+        """Unless @on_disk, its /var/lib is in memory, of which a node warns."""
         self.office, self.name = office, name
         lab = office.lab
         self.namespace = f"{lab.prefix}m{name}"
@@ -139,6 +140,8 @@ class Machine:
         setup = SETUP.format(folder=self.folder, leasehold=LEASEHOLD, systemctl=systemctl)
         self.process = lab.spawn(self.namespace, "unshare", "-m", "sh", "-c", setup)
         assert wait_for(lambda: os.path.exists(self.path("/run/is-up")), 30), self.name
+        if on_disk:
+            self.sh(f"mkdir -m 755 {self.folder}/lib; mount --bind {self.folder}/lib /var/lib")
 
     def path(self, name):
         """Where one of its files is seen from outside."""
@@ -192,7 +195,7 @@ class Office:
 
 def machine(office, number, lan):
     """A machine with one interface, in the network to serve."""
-    made = Machine(office, f"i{number}", lan=lan)
+    made = Machine(office, f"i{number}", lan=lan, on_disk=True)
     made.write("/usr/local/bin/ssh", SSH.format(folder=office.folder))
     made.sh("chmod 755 /usr/local/bin/ssh")
     with open(os.path.join(office.folder, "addresses"), "a") as f:

@@ -48,7 +48,7 @@ def has_role(machine, number, role):
 
 def install_on(office, install, number, node_yaml):
     """Steps 2 to 4 on the machine of a node, whose certificate is in the folder `pki`."""
-    machine = Machine(office, str(number), f"10.0.0.{number}", f"192.168.1.{number + 1}")
+    machine = Machine(office, str(number), f"10.0.0.{number}", f"192.168.1.{number + 1}", on_disk=True)
     office.machines[number] = machine
     machine.sh(of_node(install.block("install -m 0644 pki/ca.pem"), number))
     machine.write("/etc/leasehold/node.yaml", node_yaml)

@@ -132,7 +132,7 @@ def page():
 def office():
     """A node that `leasehold init` has made, and a laptop that got its lease before there were names."""
     with Office() as office:
-        office.node = node = Machine(office, "1", lan="192.168.1.2")
+        office.node = node = Machine(office, "1", lan="192.168.1.2", on_disk=True)
         node.sh("leasehold init --subnet 192.168.1.0/24 --router none --dns 192.168.1.53; systemctl start leasehold")
         office.first_settings = node.sh(f"cat {SETTINGS}")
         assert "names" not in office.first_settings

@@ -55,6 +55,9 @@ static void check_node(struct alerts *a, const struct status *status, struct ins
     if (status->disk_nearly_full) {
         alerts_raise(a, ALERT_IS_DISK_NEARLY_FULL);
     }
+    if (status->data_in_memory) {
+        alerts_raise(a, ALERT_IS_DATA_IN_MEMORY);
+    }
 }
 
 static unsigned count_voters(const struct status *status)

@@ -25,11 +25,13 @@
 #include "server/admin/status/service.h"
 #include "server/admin/status/status6.h"
 #include "server/admin/status/storage.h"
+#include "server/config/node_home.h"
 #include "server/io/udp6.h"
 #include "server/join/joining.h"
 #include "server/policy/decision.h"
 #include "server/policy/failover/order.h"
 #include "server/policy/failover/placement.h"
+#include "storage/disk_free.h"
 #include "storage/state/lineage.h"
 
 enum { REFUSED_SHOWN = 20 };
@@ -470,6 +472,13 @@ static void collect_hooks(const struct collector *l)
 
 /* --- the cluster --- */
 
+/* Whoever names another directory has chosen its file system, perhaps for a trial. */
+static bool is_data_in_memory(const struct node_config *config)
+{
+    return bytes_equal(config->data, bytes_of_text(NODE_HOME_DATA)) &&
+           disk_is_in_memory(NODE_HOME_DATA);
+}
+
 static struct status cluster_of(const struct admin_sources *sources, struct arena *arena)
 {
     const struct replica *r = sources->replica;
@@ -492,6 +501,7 @@ static struct status cluster_of(const struct admin_sources *sources, struct aren
         .disk_nearly_full = !replica_has_space(r),
         .database_used_bytes = (int64_t)replica_database(r).used_bytes,
         .database_held = host_is_database_held(sources->host),
+        .data_in_memory = is_data_in_memory(sources->config),
         .disk_hangs = replica_disk_hangs(r),
         .starting = replica_is_starting(r),
         .caught_up = replica_is_caught_up(r),

@@ -1,6 +1,5 @@
 #include <errno.h>
 #include <limits.h>
-#include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,6 +22,7 @@
 #include "server/io/raw.h"
 #include "server/io/udp_socket.h"
 #include "server/json/member.h"
+#include "storage/disk_free.h"
 #include "storage/store.h"
 
 /* `leasehold platform check`: tries what a node needs of its host, with the node's own functions.
@@ -97,7 +97,7 @@ static void check_file_system(struct report *r, const char *dir)
     }
 
     const uint32_t type = (uint32_t)about.f_type;
-    const bool is_in_memory = type == TMPFS_MAGIC || type == RAMFS_MAGIC;
+    const bool is_in_memory = disk_is_in_memory(dir);
 
     add(r,
         "directory",
