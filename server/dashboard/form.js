@@ -167,12 +167,14 @@ function optionsOf(part, path, values, usual, whose) {
 }
 
 // Shows the lease time and its limits. The text has one duration, which is also the
-// maximum, until a limit needs a mapping.
+// maximum, until a limit needs a mapping. A maximum that equals the lease time follows it.
 function timesOf(part, path, value, usual) {
   const whole = (v) => (isMap(v) ? v : v ? { default: v, max: v } : {});
   const own = isMap(value) ? value : { default: value }, outer = { ...whole(usual), ...(!isMap(value) && value && { max: value }) };
+  const withTime = (old, v) => (v && old.max && old.max === old.default ? [path, { ...old, default: v, max: v }] : [[...path, "default"], v]);
   return keysOf(part.anyOf[1]).map(([key, inner], i) => fieldOf(i ? inner : part, i ? [...path, key] : path, own[key], outer[key],
-    (text, v, old = read(path, text)) => (isMap(old) && !isMap(v) ? [[...path, key], v] : [path, !i ? v : v ? { ...whole(old), [key]: v } : old])));
+    (text, v, old = read(path, text)) => (isMap(old) && !isMap(v) ? (i ? [[...path, key], v] : withTime(old, v))
+      : [path, !i ? v : v ? { ...whole(old), [key]: v } : old])));
 }
 
 // Shows `names` as its zone, which is all that most need, or as "no". Its other keys are in a fold.

@@ -231,6 +231,14 @@ classes:
 """.replace("\n", "\r\n")
 
 
+def test_a_maximum_that_equals_the_lease_time_follows_it(lab, browser):
+    """Earlier imports wrote such a maximum, and its field is folded away."""
+    text = OFFICE.replace("lease-time: 1h", "lease-time: {default: 10m, max: 10m}")
+    begin(lab, browser, text, "settings/guest")
+    browser.type("Lease time", "12h")
+    assert apply(lab, browser) == text.replace("10m", "12h")
+
+
 def test_names_stay_when_a_form_changes_something_else_and_are_shown(lab, browser):
     names = "names:\n  zone: office.example\n  records: {nas: [192.168.77.6, 192.168.77.7], files: nas}\n"
     text = names + OFFICE.replace("  - name: guest\n", "  - name: guest\n    names: no\n")
