@@ -129,6 +129,7 @@ add_library(admin STATIC
   machines/scan.c
   machines/show.c
   machines/story.c
+  names/keys.c
   names/name_list.c
   names/zone_check.c
   names/zone_routes.c

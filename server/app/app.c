@@ -23,6 +23,7 @@
 #include "server/app/privileges.h"
 #include "server/app/process.h"
 #include "server/app/state.h"
+#include "server/config/node_home.h"
 #include "server/config/node_https.h"
 #include "server/config/read_file.h"
 #include "server/ctl/init/host.h"
@@ -330,6 +331,9 @@ int app_read_config(const struct app *a, struct node_file **ret_file)
 
         (void)fprintf(stderr, "%s\n", problem_format(&problems->list[i], a->config_path, line));
     }
+    if (r > 0 && node_home_hidden_by(a->config_path) != NULL) {
+        (void)fprintf(stderr, "leasehold: %s\n", node_home_hidden_by(a->config_path));
+    }
     free(text);
     free(problems);
     return r == 0 ? 0 : r < 0 ? APP_INTERNAL : APP_REFUSED;
@@ -536,6 +540,7 @@ static int open_admin(struct app *a)
 {
     const struct admin_sources sources = {
         .config = &a->file->value,
+        .config_path = a->config_path,
         .https = a->https,
         .database = a->database,
         .store = a->store,

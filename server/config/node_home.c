@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include "base/file.h"
@@ -24,6 +25,14 @@ const char *node_home_find(void)
         return NODE_FILE_PATH;
     }
     return is_missing(NODE_HOME_FILE) ? NULL : NODE_HOME_FILE;
+}
+
+const char *node_home_hidden_by(const char *path)
+{
+    return strcmp(path, NODE_FILE_PATH) != 0 || is_missing(NODE_HOME_FILE) ? NULL
+                                                                           : NODE_FILE_PATH
+               " hides " NODE_HOME_FILE ", which this node got when it was set up; "
+               "next step: move your keys into that file, and remove " NODE_FILE_PATH;
 }
 
 bool node_home_has_data(void)

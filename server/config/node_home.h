@@ -31,6 +31,9 @@ enum { NODE_HOME_WEB_PORT = 8443 };
  * that may exist, but cannot be reached, counts. */
 const char *node_home_find(void);
 
+/* Returns advice for errors in the node.yaml at @path if that hides the one in the home, or NULL. */
+const char *node_home_hidden_by(const char *path);
+
 /* Returns whether the data directory belongs to a node, which a set-up must not replace. */
 bool node_home_has_data(void);
 

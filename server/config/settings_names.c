@@ -75,7 +75,7 @@ WALK_READER(settings_read_zone)
 
 WALK_READER(settings_read_key)
 {
-    static const char expected[] = "none, or the name of a key in the file that node.yaml names";
+    static const char expected[] = "none, or the name of a TSIG key";
     struct names_settings *names = record;
 
     (void)f;

@@ -35,6 +35,7 @@ add_library(ctl STATIC
   dns/names.c
   dns/names_check.c
   dns/names_forward.c
+  dns/names_key.c
   dns/names_server.c
   dns/names_zones.c
   reservation/block.c

@@ -11,6 +11,9 @@ extern const unsigned ctl_n_commands;
  * takes. */
 const struct ctl_command *ctl_find_command(int argc, char **argv, int *ret_words);
 
+/* Returns what follows the @n @words in the command @name, or NULL if it does not begin with them. */
+const char *ctl_name_after(const char *name, int n, char **words);
+
 /* Prints the shell completions for the last of the @n @words after "leasehold", one per line.
  * Returns the exit code. */
 int ctl_complete(int n, char **words);

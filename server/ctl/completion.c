@@ -113,46 +113,38 @@ static void offer_words(const char *current, const char *words)
     }
 }
 
-/* Returns true if no earlier command in the table has the same first word as command @i. */
-static bool is_first_of_family(unsigned i)
+/* Returns true if an earlier command than number @i begins with the same @n octets, as words. */
+static bool is_offered(unsigned i, size_t n)
 {
-    size_t n = strcspn(ctl_commands[i].name, " ");
-
     for (unsigned j = 0; j < i; j++) {
-        if (strncmp(ctl_commands[i].name, ctl_commands[j].name, n) == 0 &&
-            strcspn(ctl_commands[j].name, " ") == n) {
-            return false;
+        const char *name = ctl_commands[j].name;
+
+        if (strncmp(ctl_commands[i].name, name, n) == 0 && strcspn(name + n, " ") == 0) {
+            return true;
         }
     }
-    return true;
+    return false;
+}
+
+/* Offers the words that can follow the @n @words in the name of a command. */
+static void offer_next_words(int n, char **words, const char *current)
+{
+    for (unsigned i = 0; i < ctl_n_commands; i++) {
+        const struct ctl_command *c = &ctl_commands[i];
+        const char *rest = ctl_name_after(c->name, n, words);
+        const size_t length = rest == NULL ? 0 : strcspn(rest, " ");
+
+        if (length > 0 && !is_offered(i, (size_t)(rest - c->name) + length)) {
+            offer(current, rest, length, rest[length] == '\0' ? ctl_text(c) : "");
+        }
+    }
 }
 
 static void offer_first_words(const char *current)
 {
-    for (unsigned i = 0; i < ctl_n_commands; i++) {
-        const char *name = ctl_commands[i].name;
-        size_t n = strcspn(name, " ");
-
-        if (is_first_of_family(i)) {
-            offer(current, name, n, name[n] == '\0' ? ctl_text(&ctl_commands[i]) : "");
-        }
-    }
+    offer_next_words(0, NULL, current);
     offer(current, "--help", 6, "all commands");
     offer(current, "--version", 9, "the version");
-}
-
-/* Offers the subcommands of @first. */
-static void offer_second_words(const char *first, const char *current)
-{
-    size_t n = strlen(first);
-
-    for (unsigned i = 0; i < ctl_n_commands; i++) {
-        const char *name = ctl_commands[i].name;
-
-        if (strncmp(name, first, n) == 0 && name[n] == ' ') {
-            offer(current, name + n + 1, strlen(name + n + 1), ctl_text(&ctl_commands[i]));
-        }
-    }
 }
 
 static bool is_file(const char *argument)
@@ -277,10 +269,8 @@ int ctl_complete(int n, char **words)
     const struct ctl_command *c = ctl_find_command(n - 1, words, &n_of_name);
     unsigned option = option_with_value(words[n - 2]);
 
-    if (c == NULL && n == 2) {
-        offer_second_words(words[0], current);
-    } else if (c == NULL) {
-        return CTL_USAGE;
+    if (c == NULL) {
+        offer_next_words(n - 1, words, current);
     } else if (option < CTL_OPTION_COUNT) {
         offer_values(option, current);
     } else if (current[0] == '-') {

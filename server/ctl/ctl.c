@@ -176,19 +176,28 @@ static void print_overview(FILE *to)
 
 /* --- finding the command --- */
 
+const char *ctl_name_after(const char *name, int n, char **words)
+{
+    for (int i = 0; i < n; i++) {
+        const size_t length = strcspn(name, " ");
+
+        if (length == 0 || strlen(words[i]) != length || strncmp(name, words[i], length) != 0) {
+            return NULL;
+        }
+        name += length + (name[length] != '\0');
+    }
+    return name;
+}
+
 /* Returns the number of words in the command @name if @argv begins with them, else 0. */
 static int match_words(const char *name, int argc, char **argv)
 {
-    const char *space = strchr(name, ' ');
-    size_t first = space == NULL ? strlen(name) : (size_t)(space - name);
+    int n = 1;
 
-    if (argc < 1 || strlen(argv[0]) != first || strncmp(name, argv[0], first) != 0) {
-        return 0;
+    for (const char *at = name; *at != '\0'; at++) {
+        n += *at == ' ';
     }
-    if (space == NULL) {
-        return 1;
-    }
-    return argc >= 2 && strcmp(space + 1, argv[1]) == 0 ? 2 : 0;
+    return n <= argc && ctl_name_after(name, n, argv) != NULL ? n : 0;
 }
 
 const struct ctl_command *ctl_find_command(int argc, char **argv, int *ret_words)
@@ -202,36 +211,39 @@ const struct ctl_command *ctl_find_command(int argc, char **argv, int *ret_words
     return NULL;
 }
 
-/* Writes the commands whose first word is @word to @out, separated by commas. */
-static void list_beginning_with(const char *word, char *out, size_t size)
+/* Writes the commands that begin with the @n @words to @out, separated by commas. Returns whether
+ * there is one. */
+static bool list_beginning_with(int n, char **words, char *out, size_t size)
 {
     struct strbuf list = strbuf_of(out, size);
 
     for (unsigned i = 0; i < ctl_n_commands; i++) {
-        const char *name = ctl_commands[i].name;
-
-        if (strncmp(name, word, strlen(word)) == 0 && name[strlen(word)] == ' ') {
+        if (ctl_name_after(ctl_commands[i].name, n, words) != NULL) {
             strbuf_separate(&list, ", ");
-            strbuf_printf(&list, "%s", name);
+            strbuf_printf(&list, "%s", ctl_commands[i].name);
         }
     }
+    return out[0] != '\0';
 }
 
 static int unknown_command(int argc, char **argv)
 {
     char words[64];
     char family[256];
-    bool has_two = argc >= 2 && argv[1][0] != '-';
+    struct strbuf typed = strbuf_of(words, sizeof words);
+    const int n_known = argc >= 2 && list_beginning_with(2, argv, family, sizeof family) ? 2 : 1;
+    const bool has_more = argc > n_known && argv[n_known][0] != '-';
 
-    (void)snprintf(
-        words, sizeof words, "%s%s%s", argv[0], has_two ? " " : "", has_two ? argv[1] : "");
-    list_beginning_with(argv[0], family, sizeof family);
-
-    if (!has_two && family[0] != '\0') {
+    for (int i = 0; i < n_known + has_more; i++) {
+        strbuf_separate(&typed, " ");
+        strbuf_printf(&typed, "%s", argv[i]);
+    }
+    if (list_beginning_with(n_known, argv, family, sizeof family) && !has_more) {
         return ctl_fail(
             CTL_USAGE,
-            "\"%s\" needs a second word; there is: %s; each explains itself with --help",
+            "\"%s\" needs a %s word; there is: %s; each explains itself with --help",
             words,
+            n_known == 1 ? "second" : "third",
             family);
     }
 

@@ -76,6 +76,7 @@ const char *const ctl_examples[] = {
     "names check --ask 192.168.1.1",
     "names forward dnsmasq",
     "names server bind network.yaml --output dns.keys",
+    "names key add dns.keys",
     "completion zsh > ~/.zfunc/_leasehold",
 };
 

@@ -45,7 +45,8 @@ add_library(updates STATIC
   update/ddns.c
   update/ddns_thread.c
   update/known_targets.c
-  update/notices.c)
+  update/notices.c
+  update/stored_keys.c)
 target_link_libraries(updates
   PUBLIC updater replication store
   PRIVATE flags config dhcid PkgConfig::UV Threads::Threads)

@@ -67,6 +67,9 @@ COMMANDS = [
     ("upgrade finish", {"version"}),
     ("names check", {"names", "differences"}),
     ("names sync", {"index"}),
+    ("names key add {folder}/dns.keys", {"index"}),
+    ("names key list", {"name", "algorithm", "author"}),
+    ("names key remove updater", {"index"}),
     ("events", {"sequence", "kind"}),
     ("who {held}", {"address", "started_at"}),
     ("sql select+1+as+one", {"one"}),
@@ -130,7 +133,7 @@ def run(*words, socket=""):
 
 def commands():
     listed = run("--help").stdout.split("commands:\n")[1].split("\n\n")[0]
-    return [re.match(r"  ([a-z-]+(?: [a-z-]+)?)", line).group(1) for line in listed.splitlines()]
+    return [re.match(r"  ([a-z-]+(?: [a-z-]+){0,2})", line).group(1) for line in listed.splitlines()]
 
 
 @pytest.fixture(scope="module")
@@ -142,6 +145,7 @@ def places(cluster, tmp_path_factory):
     client.close()
     (folder / "hosts.csv").write_text("ip,mac\n192.168.77.21,02:00:00:00:aa:02\n")
     (folder / "leases").write_text("[]")
+    (folder / "dns.keys").write_text("key updater { algorithm hmac-sha256; secret YQ==; };")
     (folder / "other.yaml").write_text(network(lease="20m") + "names: {zone: lab.example}\n")
     with open(os.path.join(cluster.nodes[1].folder, "node.yaml")) as f:
         (folder / "node.yaml").write_text(re.sub(r"(?m)^data: .*", f"data: {folder}/data", f.read()))

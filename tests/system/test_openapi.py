@@ -30,6 +30,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              *(("finishSignIn", status) for status in ("200", "401", "403", "502")), ("checkSignIn", "200"),
              *((name, "409") for name in ("putReceiver", "removeReceiver", "putProvider", "removeProvider")),  # a low level
              ("putReceiver", "412"), ("putProvider", "412"),  # two changes at once: component.secrets
+             ("addDnsKeys", "409"), ("removeDnsKey", "409"),  # a low level
              ("syncNames", "409"),  # a cluster below the feature level of names
              ("rejoinNode", "200")}  # one that waits outside: test_safety
 SELDOM = {"408", "429", "500", "503", "504"}  # a slow, stopped or damaged node; 429: test_https
@@ -166,6 +167,11 @@ REQUESTS = [
     ("GET", "/v1/receivers", None, {}, 200),
     *(("DELETE", f"/v1/receivers/r{i}", None, {}, 200 if i < 8 else 404) for i in range(9)),
     ("DELETE", "/v1/receivers/Phone", None, {}, 400),
+    ("POST", "/v1/names/keys", {"text": "key"}, {}, 400),
+    *(("POST", "/v1/names/keys", {"text": "".join(f"key k{i}-{k} {{ algorithm hmac-md5; secret YQ==; }};" for k in range(16))},
+       {}, 200 if i < 4 else 422) for i in range(5)),
+    ("GET", "/v1/names/keys", None, {}, 200),
+    *(("DELETE", f"/v1/names/keys/{name}", None, {}, status) for name, status in (("k0-0", 200), ("k0-0", 404), ("-", 400))),
     ("POST", "/v1/sign-in/provider:check", PROVIDER, {}, 200),
     ("POST", "/v1/sign-in/provider:check", {}, {}, 400),
     ("PUT", "/v1/sign-in/provider", {}, {}, 400),

@@ -28,6 +28,7 @@ struct admin_recovery {
  * only on the loop thread. */
 struct admin_sources {
     const struct node_config *config;
+    const char *config_path; /* of its node.yaml */
     struct peer_https https; /* as advertised */
     const char *database;    /* path of the SQLite file */
     struct store *store;

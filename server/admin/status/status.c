@@ -509,6 +509,9 @@ static struct status cluster_of(const struct admin_sources *sources, struct aren
         .applied_index = (int64_t)store_applied_index(s),
         .digest = status_print(arena, "%s", digest_format(store_digest(s), digest)),
         .cluster_time = status_instant(arena, wall_of(store_wall(s), replica_cluster_time(r))),
+        .config_file = sources->config_path == NULL
+                           ? NULL
+                           : status_text(arena, bytes_of_text(sources->config_path)),
         .time_behind_ms = replica_time_behind(r),
         .settings_version = (int64_t)network_map_version(store_map(s)),
         .leases_late = exchanges_are_timing_out(sources->exchanges),

@@ -15,6 +15,7 @@
 #include "base/own.h"
 #include "replication/offline.h"
 #include "server/config/node_file.h"
+#include "server/config/node_home.h"
 #include "server/config/read_file.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/cluster/as_owner.h"
@@ -45,6 +46,9 @@ struct node_file *ctl_read_node_file(const char *path)
 
             table_print_error("", problem_format(&problems->list[i], path, line));
         }
+    }
+    if (file == NULL && node_home_hidden_by(path) != NULL) {
+        (void)ctl_fail(0, "%s", node_home_hidden_by(path));
     }
     free(text);
     free(problems);
@@ -251,7 +255,8 @@ static void print_age(const char *saved_at, long long age_s)
     (void)printf("the backup is of %s, %s old\n", saved_at, ctl_format_duration(age_s, age));
     (void)printf(
         "its running leases are held for at least one lease time from the new cluster's start\n"
-        "a backup has no secrets: add accounts, tokens, receivers and single sign-on again\n"
+        "a backup has no secrets: add accounts, tokens, receivers, TSIG keys and single sign-on "
+        "again\n"
         "missing may be: leases, reservations, blocks and settings from after the backup\n"
         "an address or a prefix of such a lease can go to a second client; in IPv4, "
         "conflict-detection prevents that if the first one answers\n");

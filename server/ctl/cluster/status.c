@@ -46,6 +46,17 @@ static void print_level(const json_t *s)
     (void)putchar('\n');
 }
 
+/* Nodes before 0.6.0 do not name their file. */
+static void print_config(const json_t *s)
+{
+    char *path = table_text(member_text(s, "config_file"));
+
+    if (path != NULL && path[0] != '\0') {
+        (void)printf("configured by %s\n", path);
+    }
+    free(path);
+}
+
 static void print_head(const json_t *s)
 {
     long long leader = member_number(s, "leader");
@@ -83,6 +94,7 @@ static void print_head(const json_t *s)
         (void)printf("settings %lld\n", member_number(s, "settings_version"));
     }
     print_level(s);
+    print_config(s);
     if (member_is_true(s, "ipv6")) {
         (void)printf(
             "IPv6: %lld lease rows, server DUID %s\n",

@@ -2,9 +2,11 @@
 
 #include <fcntl.h>
 
+#include "server/dns/update/tsig_keys.h"
+
 void key_file_print(FILE *to, const char *name, const char *algorithm, const char *secret)
 {
-    (void)fprintf(to, "key \"%s\" { algorithm %s; secret \"%s\"; };\n", name, algorithm, secret);
+    (void)fprintf(to, TSIG_STATEMENT, name, algorithm, secret);
 }
 
 FILE *key_file_create(const char *path)

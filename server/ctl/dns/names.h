@@ -10,6 +10,9 @@ int ctl_names_hosts(const struct ctl_line *line);
 int ctl_names_check(const struct ctl_line *line);
 int ctl_names_forward(const struct ctl_line *line);
 int ctl_names_server(const struct ctl_line *line);
+int ctl_names_key_add(const struct ctl_line *line);
+int ctl_names_key_list(const struct ctl_line *line);
+int ctl_names_key_remove(const struct ctl_line *line);
 
 struct ddns_server;
 bool ctl_read_dns_server(const char *text, struct ddns_server *ret_server);

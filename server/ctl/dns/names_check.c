@@ -11,6 +11,7 @@
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 #include "server/dns/update/dns_request.h"
+#include "server/json/member.h"
 #include "storage/settings/names.h"
 
 /* `leasehold names check`: queries DNS for the A, AAAA and PTR record of every client, and lists
@@ -308,6 +309,25 @@ static void print_differences(const struct check *c)
     }
 }
 
+/* Prints the alerts that explain missing records, such as a key that the cluster lacks. */
+static void print_causes(const struct check *c)
+{
+    struct node_response answer;
+    size_t i = 0;
+    json_t *alert = NULL;
+
+    if (node_get_status(ctl_socket(c->line), NODE_QUIET, &answer) != CTL_DONE) {
+        return;
+    }
+    json_array_foreach(json_object_get(answer.body, "alerts"), i, alert)
+    {
+        if (strncmp(member_text(alert, "kind"), "dns-", strlen("dns-")) == 0) {
+            (void)ctl_fail(0, "warning: %s", member_text(alert, "text"));
+        }
+    }
+    node_response_deinit(&answer);
+}
+
 static int report(const struct check *c)
 {
     int exit = CTL_DONE;
@@ -317,6 +337,9 @@ static int report(const struct check *c)
             "{s:I, s:O}", "names", (json_int_t)c->n_names, "differences", c->differences));
     } else {
         print_differences(c);
+    }
+    if (json_array_size(c->differences) > 0) {
+        print_causes(c);
     }
     if (c->n_silences >= SILENCES_MAX) {
         return ctl_fail(CTL_REFUSED, "DNS does not answer; the check ends here");

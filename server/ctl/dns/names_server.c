@@ -1,10 +1,12 @@
 #include <errno.h>
 #include <string.h>
 
+#include "server/ctl/api/node_client.h"
 #include "server/ctl/common/key_file.h"
 #include "server/ctl/dns/names.h"
 #include "server/ctl/dns/names_zones.h"
 #include "server/ctl/output/export_file.h"
+#include "server/json/member.h"
 #include "server/pki/token.h"
 
 /* `leasehold names server`: prints the configuration that makes a DNS server accept DDNS updates
@@ -104,8 +106,37 @@ static const struct dns_server {
     { "powerdns", print_powerdns },
 };
 
+/* Sets r->key to @name. If that is empty, the nodes sign with their only key, so the new one takes
+ * the name of the cluster's. No node has to answer. */
+static void name_key(const struct ctl_line *line, struct bytes name, struct server_config *r)
+{
+    const struct node_request request = { .route = REQUEST(list_dns_keys), .is_quiet = true };
+    struct node_response answer;
+    const bool has_answer = ctl_send(line, &request, NULL, &answer) == CTL_DONE;
+    const json_t *stored = has_answer ? json_object_get(answer.body, "keys") : NULL;
+
+    if (name.n == 0) {
+        name = bytes_of_text(
+            json_array_size(stored) == 1 ? member_text(json_array_get(stored, 0), "name")
+                                         : "leasehold");
+    }
+    (void)snprintf(r->key, sizeof r->key, "%.*s", (int)name.n, (const char *)name.at);
+    for (size_t i = 0; i < json_array_size(stored); i++) {
+        if (strcmp(member_text(json_array_get(stored, i), "name"), r->key) == 0) {
+            (void)ctl_fail(
+                0,
+                "warning: the cluster already has a key %s, with another secret; replace it both "
+                "there and on the DNS server, or take only the lines for the zones",
+                r->key);
+        }
+    }
+    if (has_answer) {
+        node_response_deinit(&answer);
+    }
+}
+
 /* Generates a key with the name that the settings use. Returns the exit code. */
-static int make_key(struct server_config *r)
+static int make_key(const struct ctl_line *line, struct server_config *r)
 {
     struct bytes name = r->zones.list.at[0].names->key;
 
@@ -119,8 +150,7 @@ static int make_key(struct server_config *r)
                 r->zones.list.at[i].name);
         }
     }
-    name = name.n > 0 ? name : bytes_of_text("leasehold");
-    (void)snprintf(r->key, sizeof r->key, "%.*s", (int)name.n, (const char *)name.at);
+    name_key(line, name, r);
     return token_new_key(r->secret) ? CTL_DONE : ctl_fail(CTL_REFUSED, "there is no randomness");
 }
 
@@ -135,7 +165,7 @@ static int give_key(const struct ctl_line *line, const struct server_config *r)
     }
     if (path == NULL) {
         (void)fputs(
-            "# Each node needs this line in its key file (node.yaml: names: {keys: FILE}):\n"
+            "# Give the cluster this line in a file, with leasehold names key add FILE:\n"
             "#   ",
             stdout);
     }
@@ -147,10 +177,7 @@ static int give_key(const struct ctl_line *line, const struct server_config *r)
         return CTL_REFUSED;
     }
     return ctl_fail(
-        CTL_DONE,
-        "%s has the new key; next step: copy it to each node, and name it in node.yaml: names: "
-        "{keys: FILE}",
-        path);
+        CTL_DONE, "%s has the new key; next step: leasehold names key add %s", path, path);
 }
 
 int ctl_names_server(const struct ctl_line *line)
@@ -167,7 +194,7 @@ int ctl_names_server(const struct ctl_line *line)
             CTL_USAGE, "names server %s: expected bind, knot or powerdns", line->arguments[0]);
     }
     exit = names_zones_read(line, ZONE_UPDATED, &r.zones);
-    exit = exit == CTL_DONE ? make_key(&r) : exit;
+    exit = exit == CTL_DONE ? make_key(line, &r) : exit;
     exit = exit == CTL_DONE ? give_key(line, &r) : exit;
     if (exit == CTL_DONE) {
         s->print(&r);

@@ -9,6 +9,7 @@
 #include "base/monotonic.h"
 #include "server/dns/update/confirmer.h"
 #include "server/dns/update/known_targets.h"
+#include "server/dns/update/stored_keys.h"
 #include "storage/settings/names.h"
 #include "storage/store_names.h"
 
@@ -27,7 +28,10 @@ struct ddns {
     struct ddns_config config;
     uv_timer_t timer;
     bool is_soon;
-    struct tsig_keys keys;
+    struct tsig_keys keys; /* of the file and of the cluster */
+    struct secret_watch watch;
+    uint64_t keys_revision; /* of the cluster's keys */
+    bool are_keys_stale;
     struct notices notices;
     struct ddns_counters counters;
 
@@ -144,11 +148,13 @@ static void on_targets_known(void *data)
     }
 }
 
-static void read_keys(struct ddns *u)
+static void read_key_file(struct ddns *u)
 {
     const char *path = u->config.keys;
 
     if (path == NULL) {
+        explicit_bzero(u->keys.at, u->keys.n * sizeof *u->keys.at);
+        u->keys.n = 0;
         return;
     }
     tsig_keys_read(path, &u->keys);
@@ -160,6 +166,15 @@ static void read_keys(struct ddns *u)
     } else {
         log_info("dns-keys", "path=%s keys=%u", path, u->keys.n);
     }
+}
+
+static void on_secrets(void *data, const struct store *s)
+{
+    struct ddns *u = data;
+    const uint64_t revision = stored_keys_revision(s);
+
+    u->are_keys_stale |= revision != u->keys_revision;
+    u->keys_revision = revision;
 }
 
 static void follow_settings(struct ddns *u)
@@ -324,6 +339,9 @@ static void follow(struct ddns *u)
     if (network_map_revision(store_map(s)) != u->map_revision) {
         follow_settings(u);
     }
+    if (u->are_keys_stale) {
+        ddns_reload(u);
+    }
 
     bool has_work = u->n_targets > 0 || name_table_counts(store_names(s)).waiting > 0;
     bool is_active =
@@ -411,6 +429,8 @@ int ddns_new(struct ddns **ret_ddns, const struct ddns_config *config)
         .on_read = on_targets_known,
         .data = u,
     };
+    u->watch = (struct secret_watch){ .changed = on_secrets, .data = u };
+    store_watch_secrets(config->store, &u->watch);
     follow_settings(u);
     *ret_ddns = u;
     return 0;
@@ -424,7 +444,9 @@ void ddns_tick(struct ddns *u)
 
 void ddns_reload(struct ddns *u)
 {
-    read_keys(u);
+    read_key_file(u);
+    stored_keys_merge(u->config.store, &u->keys);
+    u->are_keys_stale = false;
     notices_of_keys(&u->notices, &u->keys, u->targets, u->config.is_witness ? 0 : u->n_targets);
     if (u->epoch != 0) {
         queue_keys(u);

@@ -68,7 +68,7 @@ void notices_of_keys(
     unsigned n_targets)
 {
     n->keys.n = 0;
-    if (keys->is_exposed && keys->n > 0) {
+    if (keys->is_exposed && keys->n_of_file > 0) {
         add(&n->keys, &(struct notice){ .kind = NOTICE_KEYS_EXPOSED }, KEY_NOTICES_MAX);
     }
     for (unsigned i = 0; i < n_targets; i++) {

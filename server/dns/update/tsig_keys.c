@@ -164,6 +164,7 @@ static bool read_algorithm(struct scanner *s, struct tsig_key *key)
     for (unsigned i = 0; i < ARRAY_LENGTH(known); i++) {
         if (is_token(without_dot(s->token), known[i].written)) {
             key->algorithm = known[i].sent;
+            key->algorithm_word = known[i].written;
             scan(s);
             return true;
         }
@@ -247,6 +248,34 @@ void tsig_keys_parse(struct bytes text, struct tsig_keys *ret_keys)
         memset(k, 0, sizeof *k);
         (void)snprintf(k->problem, sizeof k->problem, "line %u: %s", s.line, s.problem);
     }
+    k->n_of_file = k->n;
+}
+
+bool tsig_key_parse(struct bytes text, struct tsig_key *ret_key)
+{
+    struct scanner s = { .rest = text };
+
+    memset(ret_key, 0, sizeof *ret_key);
+    scan(&s);
+    return read_key(&s, ret_key);
+}
+
+const char *tsig_key_format(const struct tsig_key *key, char out[TSIG_STATEMENT_MAX])
+{
+    (void)snprintf(
+        out, TSIG_STATEMENT_MAX, TSIG_STATEMENT, key->name, key->algorithm_word, key->secret);
+    return out;
+}
+
+void tsig_keys_put(struct tsig_keys *k, const struct tsig_key *key)
+{
+    const struct tsig_key *old = find(k, key->name);
+
+    if (old != NULL) {
+        k->at[old - k->at] = *key;
+    } else if (k->n < ARRAY_LENGTH(k->at)) {
+        k->at[k->n++] = *key;
+    }
 }
 
 void tsig_keys_read(const char *path, struct tsig_keys *ret_keys)
@@ -279,8 +308,8 @@ bool tsig_keys_choose(const struct tsig_keys *k, const char *name, const struct 
         *ret_key = find(k, name);
         return *ret_key != NULL;
     }
-    *ret_key = k->n == 1 ? &k->at[0] : NULL;
-    return k->problem[0] == '\0';
+    *ret_key = k->n_of_file == 1 || k->n == 1 ? &k->at[0] : NULL;
+    return *ret_key != NULL || k->problem[0] == '\0';
 }
 
 struct tsig_keys *tsig_keys_free(struct tsig_keys *k)

@@ -12,31 +12,46 @@
  */
 enum {
     TSIG_FILE_MAX = 256 * 1024,
-    TSIG_KEYS_MAX = 64,
+    TSIG_KEYS_MAX = 64, /* in a file, and again in the cluster */
     TSIG_NAME_MAX = 254,
     TSIG_SECRET_MAX = 1024,
     TSIG_PROBLEM_MAX = 200,
+    TSIG_STATEMENT_MAX = TSIG_NAME_MAX + TSIG_SECRET_MAX + 80,
 };
+
+/* The format of a statement, for its name, algorithm and secret. */
+#define TSIG_STATEMENT "key \"%s\" { algorithm %s; secret \"%s\"; };\n"
 
 struct tsig_key {
     char name[TSIG_NAME_MAX];     /* lower case, without a trailing dot */
     const char *algorithm;        /* its name on the wire */
+    const char *algorithm_word;   /* and in a file */
     char secret[TSIG_SECRET_MAX]; /* base64 */
 };
 
 struct tsig_keys {
     char problem[TSIG_PROBLEM_MAX]; /* why the file is unusable; empty: it is valid */
     bool is_exposed;                /* other users can read or write the file */
-    unsigned n;
-    struct tsig_key at[TSIG_KEYS_MAX];
+    unsigned n, n_of_file;          /* the names of the file come first */
+    struct tsig_key at[2 * TSIG_KEYS_MAX];
 };
 
 /* Both overwrite all of @ret_keys. On an error, `problem` is set and there are no keys. */
 void tsig_keys_parse(struct bytes text, struct tsig_keys *ret_keys);
 void tsig_keys_read(const char *path, struct tsig_keys *ret_keys);
 
-/* Finds the key @name. An empty name selects the only key, or NULL (no signature) if there is not
- * exactly one. Returns false if the named key is missing, or the key file is unusable. */
+/* Convert one `key` statement. The text ends with a line feed. */
+bool tsig_key_parse(struct bytes text, struct tsig_key *ret_key);
+const char *tsig_key_format(const struct tsig_key *key, char out[TSIG_STATEMENT_MAX]);
+
+/* Adds a key of the cluster. It replaces one of the same name. */
+void tsig_keys_put(struct tsig_keys *k, const struct tsig_key *key);
+
+/*
+ * Finds the key @name. An empty name selects the name of the file's only key, else the only key of
+ * all, else NULL (no signature). Returns false if the named key is missing, or if none is selected
+ * and the key file is unusable.
+ */
 bool tsig_keys_choose(const struct tsig_keys *k, const char *name, const struct tsig_key **ret_key);
 
 /* Wipes the secrets and frees @k, which may be NULL. Returns NULL. */

@@ -332,8 +332,8 @@ TEST(what_keeps_names_from_a_dns_server_is_told)
         { "'dns_problems': [{'kind': 'zone-missing', 'zone': 'a.example', 'server': '10.0.0.53'}],",
          "warning: the DNS server 10.0.0.53 does not have the zone a.example; create it there\n"        },
         { "'dns_problems': [{'kind': 'key-lacking', 'node': 2, 'reason': 'line 1: no'}],",
-         "warning: node 2 lacks the key for DDNS: its file gives none: line 1: no; see "
-          "`names: keys` in its node.yaml\n"                                                            },
+         "warning: node 2 lacks the key for DDNS: its file gives none: line 1: no; add it: "
+          "leasehold names key add FILE\n"                                                              },
         { "'dns_problems': [{'kind': 'keys-exposed', 'node': 3}],",
          "warning: the TSIG keys of node 3 are world-readable; change the mode of the file\n"           },
     };

@@ -88,6 +88,44 @@ TEST(an_error_is_named_with_its_line_and_gives_no_key)
     }
 }
 
+static void put(const char *text)
+{
+    char statement[TSIG_STATEMENT_MAX];
+    struct tsig_key key;
+
+    assert_true(tsig_key_parse(bytes_of_text(text), &key));
+    assert_true(tsig_key_parse(bytes_of_text(tsig_key_format(&key, statement)), &key));
+    tsig_keys_put(&keys, &key);
+}
+
+TEST(a_key_of_the_cluster_replaces_only_that_of_its_name)
+{
+    const struct tsig_key *key = NULL;
+
+    tsig_keys_parse(bytes_of_text("key a { algorithm hmac-md5; secret YQ==; };"), &keys);
+    put("key b { algorithm hmac-md5; secret Yg==; };");
+    assert_true(tsig_keys_choose(&keys, "", &key));
+    assert_string_equal(key->secret, "YQ==");
+    put("key A. { algorithm hmac-sha1; secret Yw==; };");
+    assert_true(tsig_keys_choose(&keys, "", &key));
+    assert_string_equal(key->secret, "Yw==");
+    assert_string_equal(key->algorithm, "hmac-sha1.");
+    assert_true(tsig_keys_choose(&keys, "b", &key));
+    assert_string_equal(key->algorithm, "hmac-md5.sig-alg.reg.int.");
+}
+
+TEST(the_only_key_of_the_cluster_signs_beside_a_broken_file)
+{
+    const struct tsig_key *key = NULL;
+
+    tsig_keys_parse(bytes_of_text("broken"), &keys);
+    put("key b { algorithm hmac-md5; secret Yg==; };");
+    assert_true(tsig_keys_choose(&keys, "", &key));
+    assert_string_equal(key->name, "b");
+    put("key c { algorithm hmac-md5; secret Yg==; };");
+    assert_false(tsig_keys_choose(&keys, "", &key));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -95,6 +133,8 @@ int main(void)
         cmocka_unit_test(of_several_keys_none_signs_by_itself),
         cmocka_unit_test(a_key_is_read_as_a_web_page_has_it),
         cmocka_unit_test(an_error_is_named_with_its_line_and_gives_no_key),
+        cmocka_unit_test(a_key_of_the_cluster_replaces_only_that_of_its_name),
+        cmocka_unit_test(the_only_key_of_the_cluster_signs_beside_a_broken_file),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
