@@ -57,6 +57,7 @@ add_library(admin STATIC
   cluster/sign_in_provider.c
   cluster/sql.c
   cluster/tokens.c
+  cluster/trust.c
   cluster/upgrade.c
   cluster/verify.c
   common/bulk.c

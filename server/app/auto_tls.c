@@ -4,14 +4,20 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "server/admin/http/certificate.h"
+#include "server/admin/setup/stage.h"
 #include "server/app/app.h"
 #include "server/app/state.h"
 #include "server/config/node_https.h"
-#include "server/join/joining.h"
+#include "server/config/values.h"
+#include "server/ctl/init/host.h"
+#include "server/join/trust_record.h"
 #include "server/pki/own_files.h"
+#include "server/pki/trust.h"
+#include "server/pki/web_files.h"
 
 /* `tls: auto` in the server process: connects server/join to the mesh, and has a worker save the
- * roster and renew the certificates. */
+ * roster, renew the certificates, and read what programs must trust. */
 
 enum {
     RENEW_MS = 60 * 60 * 1000, /* between two looks at the certificates */
@@ -23,6 +29,10 @@ struct app_auto_tls {
     char dir[DATA_PATH_MAX + sizeof "/" OWN_FILES_DIR];
     char ca[PATH_MAX], chain[PATH_MAX], key[PATH_MAX], crl[PATH_MAX];
     struct tls_config tls;
+    struct ip4 web_address;
+    char trust[SECRET_PART_MAX + 1]; /* of trust_read(), if has_trust */
+    bool has_trust;
+    int64_t trust_until_ms;            /* the end of the HTTPS certificate when that was read */
     struct instant renew_at, retry_at; /* monotonic */
     bool is_unsaved, is_working;
     uv_work_t work;
@@ -30,6 +40,7 @@ struct app_auto_tls {
     struct { /* the worker's */
         bool saves, renews, has_renewed;
         struct roster roster;
+        char *trust;
         struct instant now;
         int error;
     } job;
@@ -80,21 +91,29 @@ static int read_files(struct app_auto_tls *t)
                                                                 : refuse(t, OWN_FILE_ROSTER, error);
 }
 
-static int make_web_if_used(const struct app_auto_tls *t, const struct node_https *https)
+/* Returns the address at which programs reach the node's HTTPS, or IP4_ANY if it has only a name. */
+static struct ip4 find_web_address(const struct node_config *c)
 {
-    char path[PATH_MAX];
-    struct ip4 address = IP4_ANY;
+    const struct peer_https https = node_https_advertised(c, host_main_address());
+    struct ip4 address = https.address;
     uint16_t port = 0;
 
-    (void)own_files_path(t->dir, OWN_FILE_WEB_CERTIFICATE, path);
-    if (strcmp(node_text(https->certificate), path) != 0) {
+    if (ip4_is_any(address)) {
+        (void)values_parse_endpoint(node_https_peer_address(c), &address, &port);
+    }
+    return address;
+}
+
+static int make_web_if_used(struct app_auto_tls *t, const struct node_config *c)
+{
+    if (!trust_has_web_ca(c)) {
         return 0;
     }
-    (void)node_https_parse(node_text(https->address), &address, &port);
+    t->web_address = find_web_address(c);
 
-    const int error = own_files_make_web(t->dir, address, https->service_address);
+    const int error = web_files_make(t->dir, t->web_address, c->https.service_address);
 
-    return error == 0 ? 0 : refuse(t, OWN_FILE_WEB_CERTIFICATE, error);
+    return error == 0 ? 0 : refuse(t, WEB_FILE_CERTIFICATE, error);
 }
 
 int app_auto_tls_open(struct app *a)
@@ -119,7 +138,7 @@ int app_auto_tls_open(struct app *a)
 
     const int exit = read_files(t);
 
-    return exit == 0 ? make_web_if_used(t, &c->https) : exit;
+    return exit == 0 ? make_web_if_used(t, c) : exit;
 }
 
 void app_auto_tls_configure(struct app *a, struct host_config *config)
@@ -137,8 +156,26 @@ int app_auto_tls_start(struct app *a)
 {
     if (a->auto_tls != NULL) {
         a->joining->replica = host_replica(a->host);
+        /* The browser that is setting the node up would refuse another certificate. */
+        a->auto_tls->renew_at =
+            instant_add_ms(app_monotonic(a), setup_had_visitor() ? RENEW_MS : 0);
     }
     return 0;
+}
+
+static int renew(struct app_auto_tls *t)
+{
+    const struct node_config *c = t->joining.config;
+    bool has_web = false;
+    const int web_error =
+        trust_has_web_ca(c)
+            ? web_files_renew(
+                  t->dir, t->web_address, c->https.service_address, t->job.now, &has_web)
+            : 0;
+    const int error = own_files_renew(t->dir, t->job.now, &t->job.has_renewed);
+
+    t->job.has_renewed = t->job.has_renewed || has_web;
+    return error != 0 ? error : web_error;
 }
 
 static void run_job(uv_work_t *work)
@@ -148,8 +185,9 @@ static void run_job(uv_work_t *work)
     t->job.has_renewed = false;
     t->job.error = t->job.saves ? own_files_write_roster(t->dir, &t->job.roster) : 0;
     if (t->job.error == 0 && t->job.renews) {
-        t->job.error = own_files_renew(t->dir, t->job.now, &t->job.has_renewed);
+        t->job.error = renew(t);
     }
+    t->job.trust = trust_read(t->joining.config);
 }
 
 static void after_job(uv_work_t *work, int status)
@@ -159,6 +197,12 @@ static void after_job(uv_work_t *work, int status)
 
     (void)status;
     t->is_working = false;
+    if (t->job.trust != NULL && strlen(t->job.trust) < sizeof t->trust) {
+        (void)snprintf(t->trust, sizeof t->trust, "%s", t->job.trust);
+        t->has_trust = true;
+    }
+    free(t->job.trust);
+    t->job.trust = NULL;
     if (t->job.has_renewed) {
         log_info("certificates-renewed", "path=%s", t->dir);
         host_reload(a->host);
@@ -187,6 +231,9 @@ void app_auto_tls_tick(struct app *a)
         t->is_unsaved = true;
         host_reload(a->host);
     }
+    if (t->has_trust) {
+        trust_record_keep(a->joining, t->trust);
+    }
     if (t->is_working || instant_before(app_monotonic(a), t->retry_at)) {
         return;
     }
@@ -194,7 +241,8 @@ void app_auto_tls_tick(struct app *a)
     t->job.renews = !instant_before(app_monotonic(a), t->renew_at) &&
                     joining_is_ready(a->joining) && roster_is_complete(&a->joining->roster);
     t->job.saves = t->is_unsaved;
-    if (t->job.saves || t->job.renews) {
+    if (t->job.saves || t->job.renews || t->trust_until_ms != certificate_until_ms()) {
+        t->trust_until_ms = certificate_until_ms();
         t->job.roster = a->joining->roster;
         t->job.now = joining_now(a->joining);
         t->is_working = uv_queue_work(&a->loop, &t->work, run_job, after_job) == 0;

@@ -15,7 +15,7 @@
 #define NODE_HOME_FILE   NODE_HOME_DIR "/node.yaml"
 #define NODE_HOME_TOKENS NODE_HOME_DIR "/tokens"
 
-/* The self-signed certificate of the set-up page. */
+/* The certificate of the set-up page. */
 #define NODE_HOME_WEB_CERTIFICATE NODE_HOME_DIR "/web.pem"
 #define NODE_HOME_WEB_KEY         NODE_HOME_DIR "/web.key"
 

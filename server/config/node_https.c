@@ -19,7 +19,7 @@ bool node_https_parse(const char *text, struct ip4 *ret_address, uint16_t *ret_p
     return true;
 }
 
-static const char *peer_address(const struct node_config *c)
+const char *node_https_peer_address(const struct node_config *c)
 {
     for (unsigned i = 0; i < c->n_members; i++) {
         if (c->members[i].id == c->node) {
@@ -35,7 +35,8 @@ struct peer_https node_https_advertised(const struct node_config *c, struct ip4 
     struct peer_https https = { .port = 0 };
 
     if (node_https_parse(node_text(c->https.address), &https.address, &https.port) &&
-        ip4_is_any(https.address) && peer_address(c)[0] == '[') { /* HTTPS is over IPv4 only */
+        ip4_is_any(https.address) &&
+        node_https_peer_address(c)[0] == '[') { /* HTTPS is over IPv4 only */
         https.address = ip4_is_any(host_address) ? loopback : host_address;
     }
     return https;
@@ -46,7 +47,7 @@ char *node_https_site(
 {
     char text[IP4_TEXT_MAX];
     const char *host =
-        ip4_is_any(https.address) ? peer_address(c) : ip4_format(https.address, text);
+        ip4_is_any(https.address) ? node_https_peer_address(c) : ip4_format(https.address, text);
 
     out[0] = '\0';
     if (https.port != 0) {

@@ -78,6 +78,7 @@ add_library(ctl STATIC
   cluster/status.c
   cluster/token.c
   cluster/token_cluster.c
+  cluster/trust.c
   cluster/verify.c
   init/first_files.c
   init/home.c

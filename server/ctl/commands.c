@@ -131,6 +131,16 @@ const struct ctl_command ctl_commands[] = {
         .run = ctl_dashboard,
     },
     {
+        .name = "trust",
+        .text = "print the certificates that a program must trust to reach the nodes over HTTPS",
+        .more = "Save them in a file, and name that as the program's CA file. It covers all nodes, "
+                "and stays valid when they renew their certificates. Repeat this after a node has "
+                "joined or was removed. If the certificate of a node is missing, the others are "
+                "printed, and the exit code is 1.",
+        .options = OPTIONS(API, OPT(JSON)),
+        .run = ctl_trust,
+    },
+    {
         .name = "sign-in set",
         .request = REQUEST(put_provider),
         .arguments = "KEY=VALUE [KEY=VALUE...]",
@@ -590,7 +600,9 @@ const struct ctl_command ctl_commands[] = {
         .more = "Copy only the certificate, node-N.pem, to the node. It uses the new one within "
                 "a minute, or at once after SIGHUP. The old certificate stays valid until it "
                 "expires. The new one names the same addresses, or those of --address and "
-                "--service-address.",
+                "--service-address.\n\n"
+                "With ca in place of a node, it writes ca.pem again, with the same key, name and "
+                "period. That repairs a CA of version 0.5 or older, which Mbed TLS cannot read.",
         .options = OPTIONS(OPT(ADDRESS), OPT(SERVICE_ADDRESS), OPT(DIR), OPT(DAYS), OPT(JSON)),
         .run = ctl_pki_renew,
     },

@@ -12,6 +12,7 @@ const char *const ctl_examples[] = {
     "status --check",
     "dashboard",
     "dashboard --role read",
+    "trust",
     "sign-in set roles.read=staff",
     "sign-in show",
     "sign-in remove",

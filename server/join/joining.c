@@ -142,6 +142,16 @@ void joining_store(struct joining *j, const struct join_record *record, const st
     propose(j, &c);
 }
 
+void joining_change_secret(struct joining *j, const struct secret_change *change)
+{
+    const struct command c = {
+        .kind = COMMAND_CHANGE_SECRETS,
+        .change_secrets = { .items = change, .n_items = 1 },
+    };
+
+    propose(j, &c);
+}
+
 void joining_change_node(struct joining *j, const struct change_node_command *c, const char *author)
 {
     const struct command command = {

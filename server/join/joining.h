@@ -46,10 +46,11 @@ uint32_t joining_next_id(const struct joining *j); /* for a new node; 0: none is
 /* Returns where a new node finds @peer. After a renumbering, only node.yaml has that. */
 const char *joining_address(const struct joining *j, const struct replica_peer *peer);
 
-/* Both do nothing while a proposal is under way, and report no result: callers try again until the
+/* These do nothing while a proposal is under way, and report no result: callers try again until the
  * state is as they want it. @record or @roster may be NULL. */
 void joining_store(
     struct joining *j, const struct join_record *record, const struct roster *roster);
+void joining_change_secret(struct joining *j, const struct secret_change *change);
 void joining_change_node(
     struct joining *j, const struct change_node_command *c, const char *author);
 

@@ -11,16 +11,22 @@
 #include "base/strbuf.h"
 #include "replication/peer/node_uri.h"
 
-enum { SERIAL_BITS = 127 }; /* RFC 5280 4.1.2.2: at most 20 octets; random */
+enum {
+    SERIAL_BITS = 127, /* RFC 5280 4.1.2.2: at most 20 octets; random */
+    DAY_S = 86400,
+};
 
 EVP_PKEY *make_key(void)
 {
     return EVP_EC_gen("P-256");
 }
 
+/* In days and seconds, because a time_t of 32 bits ends in 2038. */
 static bool set_time(ASN1_TIME *to, struct instant at)
 {
-    return ASN1_TIME_set(to, (time_t)(at.ms / 1000)) != NULL;
+    const int64_t seconds = at.ms / 1000;
+
+    return ASN1_TIME_adj(to, 0, (int)(seconds / DAY_S), (long)(seconds % DAY_S)) != NULL;
 }
 
 static bool set_validity(X509 *x, const struct validity *validity)
@@ -45,24 +51,24 @@ static bool add_name(X509_NAME *name, const char *what, const char *text)
                name, what, MBSTRING_ASC, (const unsigned char *)text, -1, -1, 0) == 1;
 }
 
-static bool set_subject(X509 *x, const char *cluster, uint32_t node)
+static bool set_subject(X509 *x, const struct subject *s)
 {
     char text[32] = "leasehold CA";
     X509_NAME *name = X509_get_subject_name(x);
 
-    if (cluster == NULL) {
+    if (s->cluster == NULL) {
         /* In a file of several trusted ones, OpenSSL finds only the first of each name. */
         const ASN1_INTEGER *serial = X509_get0_serialNumber(x);
         const struct bytes octets =
             bytes_of(ASN1_STRING_get0_data(serial), (size_t)ASN1_STRING_length(serial));
 
         return add_name(name, "OU", bytes_format_hex(octets, 0, text, sizeof text)) &&
-               add_name(name, "CN", "Leasehold");
+               add_name(name, "CN", s->is_web_ca ? MAKE_WEB_NAME " web CA" : MAKE_WEB_NAME);
     }
-    if (node != 0) {
-        (void)snprintf(text, sizeof text, "node %u", node);
+    if (s->node != 0) {
+        (void)snprintf(text, sizeof text, "node %u", s->node);
     }
-    return add_name(name, "O", cluster) && add_name(name, "CN", text);
+    return add_name(name, "O", s->cluster) && add_name(name, "CN", text);
 }
 
 static bool extend(X509 *x, const X509 *issuer, int nid, const char *value)
@@ -84,7 +90,7 @@ static bool extend_all(X509 *x, const X509 *issuer, const struct subject *s)
     char uri[NODE_URI_MAX], address[IP4_TEXT_MAX];
     char name[sizeof "URI:,IP:,IP:" + sizeof uri + 2 * sizeof address];
     struct strbuf names = strbuf_of(name, sizeof name);
-    bool is_ca = s->cluster != NULL && s->node == 0;
+    bool is_ca = s->is_web_ca || (s->cluster != NULL && s->node == 0);
 
     if (s->cluster == NULL) {
         strbuf_printf(&names, "DNS:localhost"); /* as through an SSH tunnel */
@@ -97,6 +103,9 @@ static bool extend_all(X509 *x, const X509 *issuer, const struct subject *s)
     if (!ip4_is_any(s->service_address)) {
         strbuf_printf(&names, ",IP:%s", ip4_format(s->service_address, address));
     }
+    /* A self-signed certificate gets no authority key identifier (RFC 5280 4.2.1.1): OpenSSL would
+     * leave it empty, which Mbed TLS refuses. A web CA is limited, so that a host which trusts it
+     * does not accept it for other sites; not critically, which Mbed TLS refuses too. */
     return extend(
                x,
                issuer,
@@ -109,8 +118,9 @@ static bool extend_all(X509 *x, const X509 *issuer, const struct subject *s)
                is_ca ? "critical,keyCertSign,cRLSign" : "critical,digitalSignature") &&
            (is_ca || extend(x, issuer, NID_ext_key_usage, "serverAuth,clientAuth")) &&
            extend(x, issuer, NID_subject_key_identifier, "hash") &&
-           extend(x, issuer, NID_authority_key_identifier, "keyid") &&
-           extend(x, issuer, NID_subject_alt_name, name);
+           (issuer == x || extend(x, issuer, NID_authority_key_identifier, "keyid")) &&
+           (s->is_web_ca ? extend(x, issuer, NID_name_constraints, "permitted;DNS:localhost")
+                         : extend(x, issuer, NID_subject_alt_name, name));
 }
 
 X509 *make_certificate(
@@ -123,8 +133,7 @@ X509 *make_certificate(
     const X509 *issuer = by->certificate == NULL ? x : by->certificate;
 
     if (x != NULL && X509_set_version(x, X509_VERSION_3) == 1 && set_serial(x) &&
-        set_validity(x, validity) && X509_set_pubkey(x, key) == 1 &&
-        set_subject(x, subject->cluster, subject->node) &&
+        set_validity(x, validity) && X509_set_pubkey(x, key) == 1 && set_subject(x, subject) &&
         X509_set_issuer_name(x, X509_get_subject_name(issuer)) == 1 &&
         extend_all(x, issuer, subject) && X509_sign(x, by->key, EVP_sha256()) > 0) {
         return x;
@@ -289,10 +298,20 @@ struct ip4 make_address_of(const X509 *certificate, unsigned index)
     return ip4_of(ntohl(address));
 }
 
+static struct instant instant_of(const ASN1_TIME *time)
+{
+    struct tm parts = { 0 };
+
+    (void)ASN1_TIME_to_tm(time, &parts);
+    return (struct instant){ (int64_t)timegm(&parts) * 1000 };
+}
+
+struct instant make_start_of(const X509 *certificate)
+{
+    return instant_of(X509_get0_notBefore(certificate));
+}
+
 struct instant make_end_of(const X509 *certificate)
 {
-    struct tm end = { 0 };
-
-    (void)ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end);
-    return (struct instant){ (int64_t)timegm(&end) * 1000 };
+    return instant_of(X509_get0_notAfter(certificate));
 }

@@ -29,7 +29,11 @@ struct subject {
     uint32_t node;              /* 0: the cluster's CA */
     struct ip4 address;         /* IP address SAN for the node's HTTPS; IP4_ANY: none */
     struct ip4 service_address; /* a second one, only beside `address` */
+    bool is_web_ca;             /* without `cluster`: the CA of one node's HTTPS */
 };
+
+/* The common name of a certificate for HTTPS alone. */
+#define MAKE_WEB_NAME "Leasehold"
 
 X509 *make_certificate(
     const struct signer *by,
@@ -51,6 +55,7 @@ bool make_read_names(const X509 *certificate, char *cluster, uint32_t *ret_node)
 
 /* Returns the IP address SAN @index, from 0, or IP4_ANY. */
 struct ip4 make_address_of(const X509 *certificate, unsigned index);
+struct instant make_start_of(const X509 *certificate);
 struct instant make_end_of(const X509 *certificate);
 
 #endif

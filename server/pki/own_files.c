@@ -12,6 +12,7 @@
 #include "server/config/read_file.h"
 #include "server/pki/make.h"
 #include "server/pki/pem_file.h"
+#include "server/pki/web_files.h"
 
 enum {
     DAY_MS = 86400000,
@@ -24,9 +25,14 @@ static struct instant days_after(struct instant t, int days)
     return instant_add_ms(t, (int64_t)days * DAY_MS);
 }
 
-static struct validity validity_at(struct instant now)
+struct validity own_files_validity(struct instant now)
 {
     return (struct validity){ days_after(now, -1), days_after(now, VALID_DAYS) };
+}
+
+bool own_files_is_due(const X509 *certificate, struct instant now)
+{
+    return !instant_before(days_after(now, RENEW_DAYS), make_end_of(certificate));
 }
 
 char *own_files_path(const char *dir, const char *name, char out[PATH_MAX])
@@ -47,11 +53,11 @@ static int write_text(const char *dir, const char *name, const char *text)
 
 /* ---- The first files */
 
-int own_files_make_key(const char *dir)
+int own_files_make_key(const char *dir, const char *name)
 {
     char path[PATH_MAX];
 
-    if (access(own_files_path(dir, OWN_FILE_KEY, path), F_OK) == 0) {
+    if (access(own_files_path(dir, name, path), F_OK) == 0) {
         return 0;
     }
 
@@ -62,36 +68,28 @@ int own_files_make_key(const char *dir)
     return error;
 }
 
-static int make_pair(
-    const char *dir, const char *key_name, const char *name, const struct subject *subject)
+static int make_pair(const char *dir, const struct subject *subject)
 {
-    const struct validity validity = validity_at((struct instant){ (int64_t)time(NULL) * 1000 });
+    const struct validity validity =
+        own_files_validity((struct instant){ (int64_t)time(NULL) * 1000 });
     const struct signer self = { .key = make_key() };
     X509 *x = self.key == NULL ? NULL : make_certificate(&self, self.key, subject, &validity);
     char path[PATH_MAX];
-    int error = x == NULL ? ENOMEM : pem_write_key(own_files_path(dir, key_name, path), self.key);
+    int error =
+        x == NULL ? ENOMEM : pem_write_key(own_files_path(dir, OWN_FILE_KEY, path), self.key);
 
-    error = error == 0 ? pem_write_certificate(own_files_path(dir, name, path), x) : error;
+    error =
+        error == 0 ? pem_write_certificate(own_files_path(dir, OWN_FILE_CHAIN, path), x) : error;
     X509_free(x);
     EVP_PKEY_free(self.key);
     return error;
-}
-
-int own_files_make_web(const char *dir, struct ip4 address, struct ip4 service_address)
-{
-    const struct subject subject = { .address = address, .service_address = service_address };
-    char path[PATH_MAX];
-
-    return access(own_files_path(dir, OWN_FILE_WEB_CERTIFICATE, path), F_OK) == 0
-               ? 0
-               : make_pair(dir, OWN_FILE_WEB_KEY, OWN_FILE_WEB_CERTIFICATE, &subject);
 }
 
 int own_files_found(const char *dir, const char *cluster)
 {
     const struct subject subject = { .cluster = cluster, .node = 1 };
     struct roster roster = { .serial = 1, .last = 1, .n = 1, .at[0].node = 1 };
-    int error = make_pair(dir, OWN_FILE_KEY, OWN_FILE_CHAIN, &subject);
+    int error = make_pair(dir, &subject);
 
     error = error == 0 ? own_files_read_fingerprint(dir, &roster.at[0].fingerprint) : error;
     return error == 0 ? own_files_write_roster(dir, &roster) : error;
@@ -175,7 +173,7 @@ char *own_files_admit(
     const char *dir, const X509 *guest, const char *cluster, uint32_t node, struct instant now)
 {
     const struct subject subject = { .cluster = cluster, .node = node };
-    const struct validity validity = validity_at(now);
+    const struct validity validity = own_files_validity(now);
     struct pair own;
     X509 *x = pair_read(&own, dir, OWN_FILE_KEY, OWN_FILE_CHAIN)
                   ? make_certificate(&own.signer, X509_get0_pubkey(guest), &subject, &validity)
@@ -191,11 +189,11 @@ char *own_files_admit(
 static int renew_if_due(
     const struct pair *p, const char *dir, const char *name, struct instant now, bool *has_renewed)
 {
-    if (instant_before(days_after(now, RENEW_DAYS), make_end_of(p->signer.certificate))) {
+    if (!own_files_is_due(p->signer.certificate, now)) {
         return 0;
     }
 
-    const struct validity validity = validity_at(now);
+    const struct validity validity = own_files_validity(now);
     X509 *x = make_renewal(&p->signer, &validity);
     char *pem = x == NULL ? NULL : pem_format_chain(x, p->chain, is_self_signed(p) ? 1 : 0);
     const int error = pem == NULL ? ENOMEM : write_text(dir, name, pem);
@@ -216,9 +214,9 @@ int own_files_renew(const char *dir, struct instant now, bool *ret_has_renewed)
                 ? renew_if_due(&p, dir, OWN_FILE_CHAIN, now, ret_has_renewed)
                 : errno;
     pair_deinit(&p);
-    if (pair_read(&p, dir, OWN_FILE_WEB_KEY, OWN_FILE_WEB_CERTIFICATE) && is_self_signed(&p) &&
+    if (pair_read(&p, dir, WEB_FILE_KEY, WEB_FILE_CERTIFICATE) && is_self_signed(&p) &&
         error == 0) {
-        error = renew_if_due(&p, dir, OWN_FILE_WEB_CERTIFICATE, now, ret_has_renewed);
+        error = renew_if_due(&p, dir, WEB_FILE_CERTIFICATE, now, ret_has_renewed);
     }
     pair_deinit(&p);
     return error;

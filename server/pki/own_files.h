@@ -8,7 +8,7 @@
 
 /*
  * The files that a node with `tls: auto` keeps in OWN_FILES_DIR of its data directory. No key ever
- * leaves it, and there is no CA. Functions that return an int return 0 or an errno.
+ * leaves it, and the cluster has no CA. Functions that return an int return 0 or an errno.
  */
 #define OWN_FILES_DIR "config"
 
@@ -16,24 +16,23 @@
 /* Its certificate, then that of the member that has signed it, and so on. */
 #define OWN_FILE_CHAIN "node.pem"
 /* A copy of the log's roster, for a start without the log. */
-#define OWN_FILE_ROSTER          "roster"
-#define OWN_FILE_WEB_KEY         "web.key"
-#define OWN_FILE_WEB_CERTIFICATE "web.pem"
+#define OWN_FILE_ROSTER "roster"
 /* These two count only while a cluster that had a CA completes its roster. */
 #define OWN_FILE_CA  "ca.pem"
 #define OWN_FILE_CRL "crl.pem"
 
+struct validity;
 struct x509_st;
 
 /* Returns @out. */
 char *own_files_path(const char *dir, const char *name, char out[PATH_MAX]);
 
-/* Creates the node's key, unless it exists. */
-int own_files_make_key(const char *dir);
+/* The period of a certificate that is made at @now, and whether one is to be renewed then. */
+struct validity own_files_validity(struct instant now);
+bool own_files_is_due(const struct x509_st *certificate, struct instant now);
 
-/* Creates a key and a self-signed certificate for HTTPS, unless that exists. The addresses may be
- * IP4_ANY. */
-int own_files_make_web(const char *dir, struct ip4 address, struct ip4 service_address);
+/* Creates the key @name, unless it exists. */
+int own_files_make_key(const char *dir, const char *name);
 
 /* Creates the key, the certificate and the roster of node 1 of a new cluster. */
 int own_files_found(const char *dir, const char *cluster);
@@ -51,8 +50,8 @@ char *own_files_admit(
     uint32_t node,
     struct instant now);
 
-/* Renews both certificates, with their keys, if they end soon. That of HTTPS is left alone unless
- * it is self-signed. */
+/* Renews the node's certificate, with its key, if it ends soon. Likewise a self-signed one that the
+ * operator has put in place of that of web_files.h. */
 int own_files_renew(const char *dir, struct instant now, bool *ret_has_renewed);
 
 #endif

@@ -197,6 +197,24 @@ int pki_init(struct pki_order *o, const char *cluster)
     return r;
 }
 
+int pki_renew_ca(struct pki_order *o)
+{
+    struct path path = path_of(o, "ca.pem");
+    struct signer ca;
+    int r = open_signer(o, &ca);
+
+    if (r == 0) {
+        const struct validity same = { make_start_of(ca.certificate), make_end_of(ca.certificate) };
+        X509 *x = make_renewal(&ca, &same);
+
+        r = x == NULL ? ERR_NOMEM : written(o, path, pem_write_certificate(path.at, x));
+        o->ends = same.until;
+        X509_free(x);
+    }
+    close_signer(&ca);
+    return r;
+}
+
 /* ---- Nodes */
 
 /* Writes the copy in issued/ first: without it, the certificate could not be revoked. */
@@ -212,7 +230,10 @@ static int write_certificate(struct pki_order *o, uint32_t node, const X509 *cer
 static struct subject find_subject(const struct pki_order *o, uint32_t node)
 {
     X509 *last = pem_read_certificate(path_of_node(o, node, "pem").at);
-    struct subject s = { o->cluster, node, o->address, o->service_address };
+    struct subject s = { .cluster = o->cluster,
+                         .node = node,
+                         .address = o->address,
+                         .service_address = o->service_address };
 
     if (last != NULL && ip4_is_any(s.address)) {
         s.address = make_address_of(last, 0);

@@ -55,6 +55,7 @@ COMMANDS = [
     ("node list", {"node", "role", "lag"}),
     ("node invite", REFUSED),  # these nodes have a CA
     ("node invitations", set()),
+    ("trust", {"nodes"}),
     ("node uninvite 0123abcd", REFUSED),
     ("node add 4 127.0.0.1:9 --standby", {"index"}),
     ("node remove 4", {"index"}),

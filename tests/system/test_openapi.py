@@ -10,6 +10,7 @@ from openapi import DOCUMENT, check, lone_node, mistakes
 
 ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json
+             ("getTrust", "409"),  # a damaged certificate: test_trust
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
              *(("enterSetup", status) for status in ("200", "401", "403")),  # a first start: test_setup
              ("runSetupStep", "200"), ("runSetupStep", "422"),
@@ -292,6 +293,7 @@ REQUESTS = [
     ("GET", "/v1/names/check?zone=lab.example", None, {}, 200),
     ("GET", "/v1/names/check?zone=other.example", None, {}, 404),
     ("GET", "/v1/names/check", None, {}, 400),
+    ("GET", "/v1/trust", None, {}, 200),
     ("GET", "/v1/join-tokens", None, {}, 200),
     ("POST", "/v1/join-tokens", {"witness": True}, {}, 409),
     ("POST", "/v1/join-tokens", {"for": "8d"}, {}, 400),

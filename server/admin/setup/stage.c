@@ -16,6 +16,7 @@
 enum stage { DONE, WAITING, RUNNING };
 
 static atomic_int stage;
+static atomic_bool had_visitor;
 static _Atomic uint64_t settings_version;
 static atomic_int n_steps;      /* that run */
 static struct ip4 page_address; /* these two are set before the threads start */
@@ -50,6 +51,11 @@ bool setup_is_open(void)
         return false;
     }
     return now != DONE;
+}
+
+bool setup_had_visitor(void)
+{
+    return had_visitor;
 }
 
 bool setup_is_busy(void)
@@ -140,6 +146,7 @@ void api_enter_setup(const struct http_request *request, struct http_answer *ans
         http_problem(answer, MHD_HTTP_UNAUTHORIZED, refusal, NULL);
         return;
     }
+    had_visitor = true;
     (void)sessions_end_all(request->sessions, moment_now()); /* one browser at a time */
     sign_in_begin(request, answer, &grant, NULL);
 }

@@ -27,6 +27,9 @@ void setup_see_settings(uint64_t version);
 /* Returns whether the set-up page stands in for the dashboard. */
 bool setup_is_open(void);
 
+/* Returns whether a browser has entered the set-up page of this process. */
+bool setup_had_visitor(void);
+
 /* Returns whether a step of the page runs. */
 bool setup_is_busy(void);
 

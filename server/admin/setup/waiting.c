@@ -13,7 +13,7 @@
 #include "server/admin/setup/stage.h"
 #include "server/admin/setup/step.h"
 #include "server/config/node_home.h"
-#include "server/pki/own_files.h"
+#include "server/pki/web_files.h"
 
 struct setup_waiting {
     struct query_gate gate;
@@ -68,7 +68,7 @@ static bool serve(struct setup_waiting *w, struct ip4 address, uint16_t port)
 
     page.tokens = w->tokens;
     page.has_tls = true;
-    return check(NODE_HOME_DIR, own_files_make_web(NODE_HOME_DIR, address, IP4_ANY)) &&
+    return check(NODE_HOME_DIR, web_files_make(NODE_HOME_DIR, address, IP4_ANY)) &&
            certificate_open(NODE_HOME_WEB_CERTIFICATE, NODE_HOME_WEB_KEY) == 0 &&
            check("HTTPS", listen_on_address(IP4_ANY, port, &page.listen_fd_take)) &&
            check("HTTPS", http_new(&w->https, &page)) &&

@@ -1,5 +1,6 @@
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <time.h>
 
@@ -221,8 +222,39 @@ static void print_renewed(const struct pki_order *o, uint32_t node)
         node);
 }
 
+static int renew_ca(const struct ctl_line *line)
+{
+    struct pki_order o;
+
+    if (line->values[CTL_OPTION_DAYS] != NULL || line->values[CTL_OPTION_ADDRESS] != NULL ||
+        line->values[CTL_OPTION_SERVICE_ADDRESS] != NULL) {
+        return ctl_fail(CTL_USAGE, "the CA keeps its period, and has no address; omit the option");
+    }
+    if (!pki_order_read(line, CA_DAYS, &o)) {
+        return CTL_USAGE;
+    }
+
+    const int r = pki_renew_ca(&o);
+
+    if (r != 0) {
+        return pki_order_refuse(&o, r);
+    }
+    if (ctl_wants_json(line)) {
+        return print_json(&o, 0);
+    }
+    (void)printf(
+        "%s/ca.pem: the CA of cluster %s, with the same key and name\n"
+        "next: put it in the place of the old one on each node; old copies stay valid\n",
+        o.dir,
+        o.cluster);
+    return CTL_DONE;
+}
+
 int ctl_pki_renew(const struct ctl_line *line)
 {
+    if (strcmp(line->arguments[0], "ca") == 0) {
+        return renew_ca(line);
+    }
     return make_certificate(line, pki_renew, print_renewed);
 }
 

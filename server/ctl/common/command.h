@@ -241,6 +241,7 @@ int ctl_sql(const struct ctl_line *line);
 int ctl_token_add(const struct ctl_line *line);
 int ctl_token_list(const struct ctl_line *line);
 int ctl_token_remove(const struct ctl_line *line);
+int ctl_trust(const struct ctl_line *line);
 int ctl_pki_init(const struct ctl_line *line);
 int ctl_pki_issue(const struct ctl_line *line);
 int ctl_pki_renew(const struct ctl_line *line);

@@ -17,6 +17,7 @@
 #include "server/ctl/init/join_request.h"
 #include "server/json/member.h"
 #include "server/pki/own_files.h"
+#include "server/pki/web_files.h"
 
 enum { POLL_MS = 200, VOTE_WAIT_MS = 60000 };
 
@@ -96,8 +97,8 @@ static int write_node(
     c.listen = bytes_of_text(is_behind_nat ? wildcard : endpoint);
     c.tls.is_auto = true;
     c.https.address = bytes_of_text(web);
-    c.https.certificate = bytes_of_text(NODE_HOME_DIR "/" OWN_FILE_WEB_CERTIFICATE);
-    c.https.key = bytes_of_text(NODE_HOME_DIR "/" OWN_FILE_WEB_KEY);
+    c.https.certificate = bytes_of_text(NODE_HOME_DIR "/" WEB_FILE_CERTIFICATE);
+    c.https.key = bytes_of_text(NODE_HOME_DIR "/" WEB_FILE_KEY);
     c.https.tokens = bytes_of_text(NODE_HOME_TOKENS);
 
     char *text = init_node_text(&c);
@@ -105,7 +106,7 @@ static int write_node(
     if (text == NULL) {
         return CTL_REFUSED;
     }
-    error = own_files_make_web(
+    error = web_files_make(
         NODE_HOME_DIR,
         ip4_is_any(address) ? host_main_address() : address,
         c.https.service_address);
@@ -197,7 +198,7 @@ int join_cluster(const struct join_place *place, const char *text)
 
     int exit = place->address == NULL ? CTL_DONE : read_endpoint(place->address, endpoint);
 
-    exit = exit == CTL_DONE ? check_written(own_files_make_key(NODE_HOME_DIR)) : exit;
+    exit = exit == CTL_DONE ? check_written(own_files_make_key(NODE_HOME_DIR, OWN_FILE_KEY)) : exit;
     exit = exit == CTL_DONE ? join_request(&token, endpoint, &answer) : exit;
     exit = exit == CTL_DONE ? write_joining(answer, endpoint, place->web_port) : exit;
     json_decref(answer);

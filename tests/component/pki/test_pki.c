@@ -1,4 +1,4 @@
-#include <openssl/x509.h>
+#include <openssl/x509v3.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -94,6 +94,31 @@ TEST(a_certificate_does_not_outlive_its_ca)
     o.until = instant_add_ms(now, 9999 * 86400000L);
     assert_int_equal(pki_issue(&o, 1), 0);
     assert_int_equal(o.ends.ms, now.ms + 1000 * 86400000L);
+}
+
+/* Version 0.5 wrote an empty authority key identifier, which Mbed TLS refuses. */
+TEST(renewing_the_ca_repairs_that_of_an_older_version)
+{
+    struct pki_order o = order();
+    X509 *old = pem_read_certificate(file_in(dir, "ca.pem"));
+    EVP_PKEY *key = pem_read_key(file_in(dir, "ca.key"));
+    AUTHORITY_KEYID *empty = AUTHORITY_KEYID_new();
+
+    assert_int_equal(X509_add1_ext_i2d(old, NID_authority_key_identifier, empty, 0, 0), 1);
+    assert_true(X509_sign(old, key, EVP_sha256()) > 0);
+    assert_int_equal(pem_write_certificate(file_in(dir, "ca.pem"), old), 0);
+    assert_int_equal(pki_renew_ca(&o), 0);
+
+    X509 *x = pem_read_certificate(file_in(dir, "ca.pem"));
+
+    assert_int_equal(X509_get_ext_by_NID(x, NID_authority_key_identifier, -1), -1);
+    assert_int_equal(X509_verify(x, X509_get0_pubkey(old)), 1);
+    assert_int_equal(X509_subject_name_cmp(x, old), 0);
+    assert_int_equal(make_end_of(x).ms, make_end_of(old).ms);
+    X509_free(x);
+    AUTHORITY_KEYID_free(empty);
+    EVP_PKEY_free(key);
+    X509_free(old);
 }
 
 /* The clock of a board without a battery, before it has found a time server. */
@@ -232,6 +257,7 @@ int main(void)
         CASE(keys_are_for_their_owner_and_the_rest_for_the_group),
         CASE(a_certificate_names_its_node_and_its_cluster_and_ends_as_ordered),
         CASE(a_certificate_does_not_outlive_its_ca),
+        CASE(renewing_the_ca_repairs_that_of_an_older_version),
         CASE(what_is_made_while_the_clock_says_1970_lasts_once_the_clock_is_right),
         CASE(a_key_is_replaced_by_force_alone_and_kept_when_renewed),
         CASE(a_ca_is_replaced_by_force_alone),
