@@ -98,6 +98,7 @@ add_library(ctl STATIC
   setup/drain.c
   setup/founding.c
   setup/old_files.c
+  setup/restore.c
   setup/self.c
   setup/setup.c
   setup/solicit_probe.c

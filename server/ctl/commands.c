@@ -467,13 +467,16 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "FILE",
         .text = "create the data directory of a node from a snapshot, for a new cluster",
         .more = "Use it when a cluster has lost more than half of its nodes for good. Stop the "
-                "remaining nodes, restore the same FILE on every member of the new cluster, and "
+                "remaining nodes, and run it on a host without a node. That becomes node 1, at its "
+                "main address or at --address, and starts. It refuses while another DHCP server "
+                "answers, unless you add --force. Then add the others with node invite.\n\n"
+                "With an offline CA, restore the same FILE on every member of the new cluster, and "
                 "start them. --config names the member's node.yaml, and this the directory, which "
                 "must be missing or empty. Nodes of the old cluster cannot join the new one. If "
                 "you run the command as root, the new files get the same owner as the directory.\n\n"
                 "The new cluster keeps the server DUID, so IPv6 clients go on renewing. For a "
                 "copy that runs beside the original, add --new-identity on every member.",
-        .options = OPTIONS(OPT(CONFIG), OPT(NEW_IDENTITY), OPT(JSON)),
+        .options = OPTIONS(OPT(CONFIG), OPT(ADDRESS), OPT(FORCE), OPT(NEW_IDENTITY), OPT(JSON)),
         .run = ctl_snapshot_restore,
     },
     {

@@ -22,6 +22,7 @@
 #include "server/ctl/output/duration.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
+#include "server/ctl/setup/restore.h"
 #include "storage/state/recluster.h"
 
 /* `leasehold snapshot`: backup and restore of the whole cluster state as one file. */
@@ -295,16 +296,17 @@ static int print_restored(
         (unsigned long long)cluster_id,
         node->n_members);
     print_age(saved_at, age.value);
-    (void)puts("next: the same with this file on every other member, then start all of them");
+    (void)puts(
+        line->values[CTL_OPTION_CONFIG] == NULL
+            ? "next: add the other nodes with leasehold node invite"
+            : "next: the same with this file on every other member, then start all of them");
     return CTL_DONE;
 }
 
 static int restore_image(
-    const struct ctl_line *line,
-    const struct offline_node *node,
-    const struct store_image *head,
-    struct bytes image)
+    const struct ctl_line *line, const struct offline_node *node, const struct ctl_snapshot *s)
 {
+    const struct bytes image = bytes_of(s->image, s->n);
     struct as_owner before;
     int r = 0;
 
@@ -314,82 +316,72 @@ static int restore_image(
     r = offline_restore(node, image);
     as_owner_end(&before);
     if (r != 0) {
-        return ctl_fail(CTL_REFUSED, "%s was not made", node->dir);
+        return ctl_fail(
+            CTL_REFUSED,
+            "%s was not made; next step: check the disk, or take another backup",
+            node->dir);
     }
-    return print_restored(line, node, head, recluster_id(image, node->identity));
+    return line == NULL ? CTL_DONE
+                        : print_restored(line, node, &s->head, recluster_id(image, node->identity));
 }
 
-static int restore(const struct ctl_line *line, const struct node_file *file)
+int ctl_read_snapshot(const char *path, struct ctl_snapshot *ret_snapshot)
 {
-    const char *path = line->arguments[0];
-    struct replica_member members[MEMBERS_MAX];
-    struct offline_node node = node_of(file, members);
-    struct store_image head = { .applied_index = 0 };
-    uint8_t *image = NULL;
-    size_t n = 0;
-    int exit = read_image(path, &image, &n, &head);
+    struct ctl_snapshot s = { .image = NULL };
+    const int exit = read_image(path, &s.image, &s.n, &s.head);
 
-    if (line->values[CTL_OPTION_NEW_IDENTITY] != NULL) {
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+    if (s.head.applied_index == 0) {
+        free(s.image);
+        return ctl_fail(CTL_REFUSED, "%s is of a cluster that was not formed yet", path);
+    }
+    *ret_snapshot = s;
+    return CTL_DONE;
+}
+
+int ctl_restore_snapshot(
+    const struct ctl_snapshot *s, const char *config, const struct ctl_line *line)
+{
+    CLEANUP(node_file_freep) struct node_file *file = ctl_read_node_file(config);
+    struct replica_member members[MEMBERS_MAX];
+
+    if (file == NULL) {
+        return CTL_REFUSED;
+    }
+
+    struct offline_node node = node_of(file, members);
+
+    if (line != NULL && line->values[CTL_OPTION_NEW_IDENTITY] != NULL) {
         node.identity = RECLUSTER_NEW_IDENTITY;
     }
-    if (exit == CTL_DONE && strcmp(head.cluster, node.cluster) != 0) {
-        exit = ctl_fail(
+    if (strcmp(s->head.cluster, node.cluster) != 0) {
+        return ctl_fail(
             CTL_REFUSED,
             "the snapshot is of the cluster %s, and node.yaml names %s",
-            head.cluster,
+            s->head.cluster,
             node.cluster);
-    } else if (exit == CTL_DONE && head.applied_index == 0) {
-        exit = ctl_fail(CTL_REFUSED, "%s is of a cluster that was not formed yet", path);
-    } else if (exit == CTL_DONE) {
-        exit = restore_image(line, &node, &head, bytes_of(image, n));
     }
-    free(image);
-    return exit;
+    return restore_image(line, &node, s);
 }
 
 int ctl_snapshot_restore(const struct ctl_line *line)
 {
     const char *config = line->values[CTL_OPTION_CONFIG];
+    struct ctl_snapshot s = { .image = NULL };
 
     if (config == NULL) {
-        return ctl_fail(CTL_USAGE, "snapshot restore needs --config FILE, the node's node.yaml");
+        return restore_as_first_node(line);
+    }
+    if (line->values[CTL_OPTION_ADDRESS] != NULL) {
+        return ctl_fail(CTL_USAGE, "--address: with --config, node.yaml has the address; omit it");
     }
     (void)umask(027);
 
-    CLEANUP(node_file_freep) struct node_file *file = ctl_read_node_file(config);
+    int exit = ctl_read_snapshot(line->arguments[0], &s);
 
-    return file == NULL ? CTL_REFUSED : restore(line, file);
-}
-
-int ctl_read_snapshot_head(const char *path, struct store_image *ret_head)
-{
-    uint8_t *image = NULL;
-    size_t n = 0;
-    const int exit = read_image(path, &image, &n, ret_head);
-
-    free(image);
+    exit = exit == CTL_DONE ? ctl_restore_snapshot(&s, config, line) : exit;
+    free(s.image);
     return exit;
-}
-
-int ctl_restore_snapshot(const char *path, const char *config)
-{
-    CLEANUP(node_file_freep) struct node_file *file = ctl_read_node_file(config);
-    struct replica_member members[MEMBERS_MAX];
-    struct store_image head = { .applied_index = 0 };
-    uint8_t *image = NULL;
-    size_t n = 0;
-
-    if (file == NULL || read_image(path, &image, &n, &head) != CTL_DONE) {
-        return CTL_REFUSED;
-    }
-
-    const struct offline_node node = node_of(file, members);
-    const bool is_done = head.applied_index > 0 && offline_restore(&node, bytes_of(image, n)) == 0;
-
-    free(image);
-    return is_done
-               ? CTL_DONE
-               : ctl_fail(
-                     CTL_REFUSED,
-                     "this backup was not restored; next step: check the disk, or take another");
 }

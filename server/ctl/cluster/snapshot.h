@@ -2,14 +2,23 @@
 #define SERVER_CTL_CLUSTER_SNAPSHOT_H
 
 #include "server/config/node_file.h"
+#include "server/ctl/common/command.h"
 #include "storage/state/recluster.h"
 
 /* Reads the node.yaml at @path. Returns NULL after printing an error. */
 struct node_file *ctl_read_node_file(const char *path);
 
-/* For the set-up page: read the head of the backup at @path, and restore it for the node.yaml
- * @config. Both print only errors, and return the exit code. */
-int ctl_read_snapshot_head(const char *path, struct store_image *ret_head);
-int ctl_restore_snapshot(const char *path, const char *config);
+struct ctl_snapshot {
+    uint8_t *image; /* the caller frees it */
+    size_t n;
+    struct store_image head;
+};
+
+/* Both print any error, and return the exit code. */
+int ctl_read_snapshot(const char *path, struct ctl_snapshot *ret_snapshot);
+
+/* Restores @s for the node.yaml @config. With a @line, it obeys that, and prints the result. */
+int ctl_restore_snapshot(
+    const struct ctl_snapshot *s, const char *config, const struct ctl_line *line);
 
 #endif

@@ -48,7 +48,7 @@ int home_enter(struct as_owner *before)
     return CTL_DONE;
 }
 
-static int check_unused(void)
+int home_check_unused(void)
 {
     const char *file = node_home_find();
 
@@ -74,7 +74,7 @@ int home_clear(void)
         NODE_HOME_DATA "/lock",
         NODE_HOME_DRAFT, /* last: it marks the others as incomplete */
     };
-    const int exit = check_unused();
+    const int exit = home_check_unused();
 
     if (exit != CTL_DONE) {
         return exit;

@@ -11,7 +11,10 @@
 /* Creates the directories, and becomes their owner. On success, call as_owner_end() later. */
 int home_enter(struct as_owner *before);
 
-/* Refuses a host that is or was a node, and removes what an unfinished set-up has left. */
+/* Refuses a host that is or was a node. */
+int home_check_unused(void);
+
+/* The same, and removes what an unfinished set-up has left. */
 int home_clear(void);
 
 /* Returns whether a server waits in the set-up mode. It takes a node.yaml as soon as it appears. */

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "base/file.h"
-#include "server/ctl/cluster/snapshot.h"
 #include "server/ctl/init/home.h"
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/join.h"
@@ -51,21 +50,29 @@ static int publish_draft(void)
     return error == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, NODE_HOME_FILE ": %s", strerror(error));
 }
 
-int founding_restore(const struct founding *f, const char *backup)
+int founding_restore_snapshot(const struct founding *f, const struct ctl_snapshot *backup)
 {
-    struct store_image head = { .applied_index = 0 };
-    int exit = ctl_read_snapshot_head(backup, &head);
+    int exit = home_clear();
 
-    exit = exit == CTL_DONE ? home_clear() : exit;
     if (exit != CTL_DONE) {
         return exit;
     }
-    exit = write_node(f, head.cluster, NODE_HOME_DRAFT);
-    exit = exit == CTL_DONE ? ctl_restore_snapshot(backup, NODE_HOME_DRAFT) : exit;
+    exit = write_node(f, backup->head.cluster, NODE_HOME_DRAFT);
+    exit = exit == CTL_DONE ? ctl_restore_snapshot(backup, NODE_HOME_DRAFT, f->line) : exit;
     exit = exit == CTL_DONE ? write_account(f) : exit;
     if (exit != CTL_DONE) {
         (void)home_clear();
         return exit;
     }
     return publish_draft();
+}
+
+int founding_restore(const struct founding *f, const char *backup)
+{
+    struct ctl_snapshot snapshot = { .image = NULL };
+    int exit = ctl_read_snapshot(backup, &snapshot);
+
+    exit = exit == CTL_DONE ? founding_restore_snapshot(f, &snapshot) : exit;
+    free(snapshot.image);
+    return exit;
 }
