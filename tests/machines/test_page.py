@@ -1,4 +1,4 @@
-"""QUICKSTART.md and WITNESS.md as they are printed: one machine, then three, with systemd, apt and ssh as they are."""
+"""QUICKSTART.md and OFFLINE-CA.md as they are printed: one machine, then three, with systemd, apt and ssh as they are."""
 import time
 
 import pytest
@@ -58,7 +58,7 @@ def test_two_servers_and_a_witness_have_no_alert(machines, lab):
     first.sh("ssh -o StrictHostKeyChecking=accept-new root@10.9.0.5 true")
     for machine in machines:
         machine.sh("apt-get install ./leasehold_*.deb")
-    for line in printed(first.sh(Page("guides/WITNESS.md").block("192.168.1.2,192.168.1.3 --witness"))):
+    for line in printed(first.sh(Page("guides/OFFLINE-CA.md").block("192.168.1.2,192.168.1.3 --witness"))):
         first.sh(line)
     for machine in machines:
         assert wait_for(lambda m=machine: m.try_("leasehold status --check") == 0, 60), machine.sh("leasehold status")
@@ -75,7 +75,7 @@ def test_two_servers_and_a_witness_have_no_alert(machines, lab):
 
 def test_the_last_machine_recovers_under_the_unit(machines):
     """The server replaces its own process twice, which the unit's filter of system calls must allow."""
-    page = Page("guides/INSTALL.md")
+    page = Page("guides/OFFLINE-CA.md")
     first, second, _ = machines
     for machine in machines:
         machine.sh("apt-get install ./leasehold_*.deb")

@@ -5,12 +5,19 @@ from lab import PATIENCE_S, wait_for
 from office import Machine
 
 HOME = "/var/lib/leasehold/config"
+NODE_YAML = f"{HOME}/node.yaml"
 
 
 def host(office, number):
     """An empty machine, whose address ends in @number plus one."""
     office.machines[number] = Machine(office, f"j{number}", lan=f"192.168.1.{number + 1}", on_disk=True)
     return office.machines[number]
+
+
+def found(office):
+    first = host(office, 1)
+    first.sh("leasehold setup --force")  # without listening for other servers
+    return first
 
 
 def status(machine):

@@ -1,12 +1,13 @@
-"""What the pages tell an operator to do is done, in their order and as it is printed."""
+"""What the pages tell an operator to do is done as it is printed, on a cluster from `leasehold setup` and `join`."""
 import json
 import os
 import re
+import textwrap
 
 import pytest
 from conftest import ROOT
-from joining import status
-from lab import wait_for
+from joining import HOME, assert_cluster, host, join, refusal, status
+from lab import PATIENCE_S, wait_for
 from office import DIRECTOR, ROUTER, Machine, Office, Page
 from rawclient import ACK, RawClient
 
@@ -28,36 +29,11 @@ address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev,hostn
 """
 
 
-def of_node(text, number):
-    """What a page says of node 1, as it is for another one."""
-    text = re.sub(r"^node: 1$", f"node: {number}", text, flags=re.M)
-    return text.replace("listen: 10.0.0.1:", f"listen: 10.0.0.{number}:").replace("node-1.", f"node-{number}.")
-
-
 def serving(machine, *numbers):
     """True when this machine says of these nodes that they serve every network."""
     networks = status(machine).get("networks")
     return bool(networks) and all(
         set(numbers) <= {m["node"] for m in n["nodes"] if m["serving"]} for n in networks)
-
-
-def has_role(machine, number, role):
-    nodes = json.loads(machine.sh("leasehold node list --json"))
-    return any(n["node"] == number and n["role"] == role for n in nodes)
-
-
-def install_on(office, install, number, node_yaml):
-    """Steps 2 to 4 on the machine of a node, whose certificate is in the folder `pki`."""
-    machine = Machine(office, str(number), f"10.0.0.{number}", f"192.168.1.{number + 1}", on_disk=True)
-    office.machines[number] = machine
-    machine.sh(of_node(install.block("install -m 0644 pki/ca.pem"), number))
-    machine.write("/etc/leasehold/node.yaml", node_yaml)
-    assert f"no errors; node {number}," in machine.sh(install.block("settings check /etc/leasehold/node.yaml"))
-    return machine
-
-
-def begin(machine, page):
-    machine.sh(page.block("systemctl enable --now leasehold"))
 
 
 @pytest.fixture(scope="module")
@@ -76,19 +52,17 @@ def backup():
 
 
 @pytest.fixture(scope="module")
-def office(install):
-    """INSTALL.md from the certificates to a cluster that serves."""
+def office(install, operations):
+    """INSTALL.md without a browser, and two more nodes by OPERATIONS.md."""
     with Office() as office:
-        office.desk = Machine(office, "desk")
-        office.desk.sh(install.block("leasehold pki init"))
-        for number in NODES:
-            install_on(office, install, number, of_node(install.block("data: /var/lib/leasehold"), number))
-        office.desk.write("network.yaml", install.block("headroom:"))
-        for machine in office.machines.values():
-            begin(machine, install)
-        first = office.machines[1]
-        assert wait_for(lambda: status(first).get("majority")), first.log()
-        office.shown = first.sh(install.block("leasehold settings apply network.yaml"))
+        office.desk, first = Machine(office, "desk"), host(office, 1)
+        first.write("router.rsc", ROUTER)
+        first.write("leases.json", LEASES)
+        first.sh(install.block("leasehold setup router.rsc"))
+        for number in NODES[1:]:
+            host(office, number).sh(first.sh(operations.block("leasehold node invite")))
+        assert_cluster(office.machines)
+        first.sh("leasehold settings show >network.yaml")
         for machine in office.machines.values():
             assert wait_for(lambda m=machine: serving(m, *NODES), 20), machine.log()
         office.client = office.lab.add_client("raw", "02:00:00:00:aa:aa")
@@ -96,14 +70,51 @@ def office(install):
 
 
 def test_three_nodes_are_installed(office, operations):
-    """The cluster of INSTALL.md gives a client the address that it says, and every node shows it."""
+    """The cluster gives a client its address from the old router, and every node shows it."""
     director = RawClient(office.lab, office.client, mac=DIRECTOR)
     assert director.obtain().type == ACK and director.address == "192.168.1.10"
     director.close()
-    assert all(part in office.shown for part in ("office", "lan", "10.0.0.3")), office.shown
     every_day = operations.block("leasehold lease list").replace("journalctl -u leasehold", "cat /run/server.log")
     for machine in office.machines.values():
         assert wait_for(lambda m=machine: m.sh(every_day).count("192.168.1.10") >= 3)
+
+
+def test_a_node_has_the_files_of_the_table(office, install):
+    with open(os.path.join(ROOT, "docs", install.name)) as f:
+        listed = set(re.findall(r"`config/([\w.-]+)`", f.read()))
+    office.machines[2].sh("leasehold token add local --role read")
+    assert set(office.machines[2].sh(f"ls {HOME}").split()) == listed
+
+
+def test_a_program_signs_in_with_a_token(office):
+    page = Page("guides/ACCESS.md")
+    assert wait_for(lambda: office.machines[2].try_(page.block("leasehold trust")) == 0)
+    add, by_curl, by_command = page.block("token add").splitlines()
+    office.machines[2].sh(add)
+    laptop = Machine(office, "laptop", lan="192.168.1.77")
+    assert json.loads(laptop.sh(f"export no_proxy='*'; {by_curl}"))["node"] == 1
+    assert "office" in laptop.sh(f"export no_proxy='*'; {by_command}")
+    assert office.machines[3].sh(page.block("leasehold dashboard")).startswith("https://192.168.1.4:8443/#enter?code=")
+    page.all_used("openssl req", "certificate: ",  # test_trust.py does these
+                  "ssh -N", "sign-in set", "sign-in check",  # test_sign_in.py, test_secrets.py and test_provider.py these
+                  "proxy_pass", "ProxyPass", "proxies:")  # and test_reverse_proxy.py these
+
+
+def test_a_vlan_needs_an_interface_and_the_settings_alone(office, operations):
+    """The tagged interfaces are plain ones here."""
+    first = office.machines[1]
+    interface, address = re.search(r"iface (\S+) .*\s+address (\S+)", operations.block("iface eth0.40")).groups()
+    office.lab.add_bridge("vlan")
+    for number, machine in office.machines.items():
+        office.lab.plug(machine.namespace, interface, "vlan", address.replace(".2/", f".{number + 1}/"))
+    added = textwrap.dedent(operations.block("name: lab"))
+    first.edits(first.sh("leasehold settings show").replace("networks:\n", "networks:\n" + added))
+    first.sh("leasehold settings edit")
+    assert wait_for(lambda: len(status(first)["networks"]) == 2 and serving(first, *NODES)), first.log()
+    client = RawClient(office.lab, office.lab.add_client("vlan", "02:00:00:00:40:01", "vlan"))
+    assert client.obtain().type == ACK and client.address.startswith("10.40.0.")
+    client.close()
+    first.sh("leasehold settings apply network.yaml")
 
 
 def test_what_changes_every_day_is_changed(office, operations):
@@ -112,7 +123,7 @@ def test_what_changes_every_day_is_changed(office, operations):
     assert "label printer" in shown and shown.count("02:00:00:00:00:01") >= 2, shown
     assert "label printer" in office.machines[3].sh("leasehold reservation list")
     shown = office.machines[2].sh(operations.block("--dry-run"))
-    assert "nothing is changed" in shown and "leaves 1 as they are" in shown, shown
+    assert "nothing is changed" in shown and "moves 0, refuses 0" in shown, shown
     assert "get new values when they renew" in shown, shown
     office.machines[2].edits("# edited\n" + office.machines[2].sh("leasehold settings show"))
     assert "are active" in office.machines[2].sh(operations.block("leasehold settings edit"))
@@ -121,7 +132,7 @@ def test_what_changes_every_day_is_changed(office, operations):
 def test_every_settings_file_of_the_pages_is_right(office):
     """What a page shows as network.yaml has no mistake."""
     n = 0
-    for name in ("guides/INSTALL.md", "SETTINGS.md", "guides/NETBOOT.md", "API.md"):
+    for name in ("guides/OFFLINE-CA.md", "SETTINGS.md", "guides/NETBOOT.md", "API.md"):
         for kind, text in Page(name).blocks:
             if kind == "yaml" and text.startswith("networks:"):
                 office.desk.write("example.yaml", text)
@@ -167,15 +178,6 @@ def test_another_server_is_left_behind(office):
     desk.sh("leasehold settings apply network.yaml")
 
 
-def test_certificates_are_renewed(office, operations):
-    """OPERATIONS.md: a new certificate for node 1 is taken without a restart."""
-    first = office.machines[1]
-    office.desk.sh(operations.block("leasehold pki renew 1"))
-    first.sh("install -m 0644 pki/node-1.pem /etc/leasehold/node.pem; systemctl reload leasehold")
-    assert wait_for(lambda: first.log().rpartition("event=started")[2].count("event=certificates")), first.log()
-    assert wait_for(lambda: serving(office.machines[2], *NODES), 20)
-
-
 def test_a_cluster_is_looked_after(office, operations, backup):
     """Verified, probed, saved, and upgraded on a node that goes on where it was."""
     second = office.machines[2]
@@ -184,6 +186,9 @@ def test_a_cluster_is_looked_after(office, operations, backup):
     second.sh(troubleshooting.block("leasehold probe"))
     shown = second.sh(backup.block("leasehold snapshot inspect"))
     assert shown.count("cluster office") == 2, shown
+    second.sh(f"mkdir -p /etc/systemd/system; cp {ROOT}/deploy/leasehold-backup.* /etc/systemd/system")
+    second.sh(backup.block("leasehold-backup.timer"))
+    assert second.sh("ls /var/backups/leasehold").startswith("office-node2-")
     second.sh(upgrading.block("apt-get install").replace("apt-get install", "# apt-get install"))
     assert wait_for(lambda: second.try_(upgrading.block("leasehold upgrade finish")) == 0)
     second.sh(upgrading.block("systemctl stop leasehold"))  # for a newer Debian; its reboot starts the server again
@@ -191,57 +196,53 @@ def test_a_cluster_is_looked_after(office, operations, backup):
     assert wait_for(lambda: serving(office.machines[3], *NODES), 20), second.log()
     assert wait_for(lambda: second.try_(upgrading.block("leasehold node list\nleasehold verify")) == 0)
     troubleshooting.all_used()
-    upgrading.all_used("/var/lib/leasehold/config")  # test_join_adopt.py does this
+    upgrading.all_used("cd /etc/leasehold", "config/web.pem", "pki renew ca")  # test_join_adopt, test_trust, test_offline_ca
 
 
-def test_a_node_is_added_and_another_one_replaced(office, install, operations):
-    """OPERATIONS.md: node 4 joins; node 2 is lost with its disk and node 6 takes its place; node 3 is sold."""
-    first, added = office.machines[1], operations.block("join: yes")
-    office.desk.sh("leasehold pki issue 4; leasehold pki issue 6")
-    begin(install_on(office, install, 4, added), install)
-    first.sh(operations.block("leasehold node add 4"))
-    assert wait_for(lambda: has_role(first, 4, "voter"), 20), office.machines[4].log()
+def test_a_dead_node_is_replaced(office, install, operations):
+    first = office.machines[1]
     office.machines.pop(2).sh("systemctl stop leasehold")
-    sixth = added.replace("10.0.0.4", "10.0.0.6").replace("node: 4", "node: 6").replace("id: 4", "id: 6")
-    begin(install_on(office, install, 6, sixth), install)
-    assert wait_for(lambda: first.try_(operations.block("leasehold node remove 2")) == 0)
-    assert wait_for(lambda: has_role(first, 6, "voter"), 20), office.machines[6].log()
-    office.desk.sh(operations.block("leasehold pki revoke 3"))
-    for number in (1, 4, 6):
-        office.machines[number].sh("install -m 0644 pki/crl.pem /etc/leasehold/; systemctl reload leasehold")
-    first.sh("leasehold node remove 3")
-    assert wait_for(lambda: serving(first, 1, 4, 6), 20)
-    operations.all_used("iface eth0.40", "name: lab",  # test_sign_in.py does these
-                        "leasehold node invite", "--replace 2")  # and test_join.py these
-    install.all_used("leasehold init --nodes", "leasehold init\n", "leasehold init --join",  # test_init.py does these
-                     "leasehold setup",  # test_setup.py does this
-                     "apt-get install ./leasehold_*.deb",  # this server is the one that was built
-                     "leasehold.openwrt",  # test_missing_disk.py
-                     "leasehold.sysusers", "cmake --install", "systemd-sysusers", "ansible-playbook")  # tests/install does these
+    assert_cluster(office.machines, down=[2])
+    host(office, 4).sh(first.sh(operations.block("--replace 2")))
+    assert_cluster(office.machines)
+    assert wait_for(lambda: serving(first, 1, 3, 4), 20)
+    operations.all_used()
+    install.all_used("leasehold.openwrt",  # test_missing_disk.py does this
+                     "leasehold.sysusers", "cmake --install", "systemd-sysusers")  # and tests/install these
 
 
-def test_a_lost_cluster_is_made_anew(office, operations, backup):
-    """BACKUP.md: of one node that is left, with the names of the old cluster and every lease that it had."""
-    last, members = office.machines[6], (1, 4, 6)
-    listed = "".join(f"\\n    - {{id: {n}, address: 10.0.0.{n}:6767}}" for n in members)
-    for number in members:
-        office.machines[number].sh(backup.block("systemctl disable --now leasehold"))
+def test_the_last_node_recovers_and_another_rejoins(office, backup):
+    first, last = office.machines[1], office.machines[3]
+    for number in (1, 4):
+        office.machines[number].sh("systemctl stop leasehold")
+    assert wait_for(lambda: last.try_(backup.block("leasehold recover").strip() + " --yes") == 0, 2 * PATIENCE_S, 1)
+    last.sh(backup.block("leasehold node rejoin 2").replace("2", "1"))
+    first.sh("systemctl start leasehold")
+    assert wait_for(lambda: serving(last, 1, 3), 3 * PATIENCE_S), first.log()[-3000:]
+
+
+def test_a_lost_cluster_is_made_anew(office, backup):
+    """BACKUP.md: of one node that is left, with the name of the old cluster and every lease that it had."""
+    other, last = office.machines[1], office.machines[3]
+    restore = backup.block("leasehold snapshot restore").strip()
+    last.sh(backup.block("systemctl disable --now leasehold"))
     last.sh(backup.block("leasehold snapshot save /var/backups/last"))
-    last.sh("cp /var/backups/last .")
-    for number in members:
-        machine = office.machines[number]
-        machine.sh(f"sed -i '/join: yes/d; /^    - {{id: [1-6], /d; s/^  members:$/&{listed}/' /etc/leasehold/node.yaml")
-        machine.sh("cp last /var/backups")
-        machine.sh(backup.block("leasehold snapshot restore"))
-    for number in members:
-        office.machines[number].sh(backup.block("   systemctl enable"))
-    assert wait_for(lambda: serving(office.machines[1], *members), 20), office.machines[1].log()
-    assert wait_for(lambda: last.try_(operations.block("leasehold verify --all-nodes")) == 0)
+    last.sh("chmod 0700 /var/backups")  # the server's user cannot read it
+    assert "has a node already" in refusal(last, restore)
+    last.sh(backup.block("leasehold.old"))
+    assert "--address: expected" in last.sh(f"{restore} --address nas 2>&1", status=2)
+    assert last.try_("leasehold snapshot restore router.rsc") == 1 and last.try_("test -e /var/lib/leasehold") == 1
+    other.sh(backup.block("systemctl disable --now leasehold"))
+    other.sh(backup.block("leasehold.old"))
+    assert "node invite" in last.sh(restore)
+    assert_cluster({1: last})
+    assert wait_for(lambda: "192.168.1.10" in last.sh("leasehold lease list"))
+    join(other, last)
+    assert wait_for(lambda: len(status(other)["members"]) == 2 and other.try_("leasehold verify --all-nodes") == 0)
     director = RawClient(office.lab, office.client, mac=DIRECTOR)
-    assert director.obtain().type == ACK and director.address == "192.168.1.10"
+    assert wait_for(director.obtain).type == ACK and director.address == "192.168.1.10"
     director.close()
-    backup.all_used("leasehold recover", "leasehold node rejoin 2",  # test_recover.py does these
-                    "leasehold-backup.timer")  # test_backup.py does this
+    backup.all_used()
 
 
 def test_the_two_commands_of_the_readme_are_there():

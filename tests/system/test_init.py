@@ -23,8 +23,8 @@ def office():
 
 
 def test_one_machine_serves_and_becomes_three(office):
-    """INSTALL.md: a lease from one machine, which two others know when they have joined."""
-    page = Page("guides/INSTALL.md")
+    """OFFLINE-CA.md: a lease from one machine, which two others know when they have joined."""
+    page = Page("guides/OFFLINE-CA.md")
     first, *others = [machine(office, n, f"192.168.1.{n + 1}") for n in (1, 2, 3)]
     typed = page.block("leasehold init\n").splitlines()
     assert len(typed) == 2
@@ -136,10 +136,10 @@ def test_no_node_joins_a_cluster_that_has_not_begun(office):
 
 
 def test_three_machines_are_made_from_a_desk(office):
-    """INSTALL.md: the same for three that are new, from a machine that is none of them."""
+    """OFFLINE-CA.md: the same for three that are new, from a machine that is none of them."""
     nodes = [machine(office, n, f"192.168.1.{n + 1}") for n in (1, 2, 3)]
     desk = machine(office, "desk", "192.168.1.99")
-    typed = Page("guides/INSTALL.md").block("leasehold init --nodes")
+    typed = Page("guides/OFFLINE-CA.md").block("leasehold init --nodes")
     for line in printed(desk.sh(typed)):
         desk.sh(line)
     assert wait_for(lambda: serving(nodes[0]) == [1, 2, 3]), nodes[0].log()

@@ -8,7 +8,7 @@ import types
 import faults
 import pytest
 from https import make_certificate
-from joining import HOME, assert_cluster, host, invite, is_renewed, join, members, refusal, roster, status
+from joining import HOME, assert_cluster, found, host, invite, is_renewed, join, members, refusal, roster, status
 from lab import PATIENCE_S, wait_for
 from office import DIRECTOR, ROUTER, Office, Page, serving
 from openapi import mistakes
@@ -26,12 +26,6 @@ def office():
         yield office
         for machine in office.machines.values():
             assert "Sanitizer" not in machine.log() and "runtime error" not in machine.log(), machine.log()[-3000:]
-
-
-def found(office):
-    first = host(office, 1)
-    first.sh("leasehold setup --force")  # without listening for other servers
-    return first
 
 
 def call(machine, number, method, path, token=None, body=None):
@@ -56,7 +50,9 @@ def test_five_commands_make_two_servers_and_a_witness(office):
         first.sh("leasehold setup router.rsc --password-file password --notify http://127.0.0.1:8080/alerts")
         lines = [first.sh(Page("guides/OPERATIONS.md").block("leasehold node invite"))]
         assert "as node 2, a server" in second.sh(lines[0])
-        lines.append(second.sh(Page("guides/WITNESS.md").block("leasehold node invite")))
+        page = Page("guides/WITNESS.md")
+        lines.append(second.sh(page.block("leasehold node invite")))
+        page.all_used()
         assert "as node 3, a witness" in witness.sh(lines[1])
 
         assert_cluster({1: first, 2: second, 3: witness})
@@ -64,7 +60,7 @@ def test_five_commands_make_two_servers_and_a_witness(office):
         assert all(receiver.requests for receiver in receivers)
     assert wait_for(lambda: serving(second) == [1, 2])
     assert call(desk, 3, "POST", "/v1/session", body={"name": "admin", "password": PASSWORD})[0] == 200
-    desk.write("nodes.pem", "".join(machine.sh(f"cat {HOME}/web.pem") for machine in (first, second, witness)))
+    assert wait_for(lambda: second.try_("leasehold trust >nodes.pem") == 0)
     desk.sh("curl -sSf --fail-early --noproxy '*' --cacert nodes.pem 'https://192.168.1.[2-4]:8443/'")
     assert second.sh(f"stat -c '%a %U' {HOME}/node.key") == "600 leasehold\n"
     assert wait_for(lambda: "node-added" in first.sh("leasehold events --audit --json"))

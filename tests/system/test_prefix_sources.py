@@ -3,14 +3,13 @@ import json
 import os
 import pty
 import re
-import shutil
 import subprocess
 
 import pytest
 from browser import Browser, Keys
 from clients6 import Dhcpcd6, Networkd6
-from conftest import LEASEHOLD, ROOT, no_crash, offline_ca_lab
-from https import JSON, ask, offer
+from conftest import LEASEHOLD, ROOT, no_crash, offline_ca_lab, usual_lab
+from https import JSON, add_tokens, ask
 from lab import LAN, PATIENCE_S, run, wait_for
 from named_prefixes import Radvd, becomes, named
 from openapi import check, routes
@@ -32,12 +31,12 @@ networks: [{name: lan, ipv6: {subnets: [{subnet: "2001:db8:77::/64"}], delegatio
 
 @pytest.fixture(scope="module")
 def lab():
-    with offline_ca_lab(nodes=1, families="46") as made:
+    with usual_lab(nodes=1, families="46") as made:
         made.node = made.nodes[1]
-        offer(made.node)
         made.router = Radvd(made, 1)
         made.router.advertise("fd5a:1::/64", HEARD)
         made.start(SETTINGS)
+        add_tokens(made.node)
         made.token = made.node.ctl("token", "add", "router", "--role", "prefix", "--cluster").strip()
         yield made
         no_crash(made)
@@ -98,7 +97,7 @@ def test_the_recipe_reports_what_the_provider_delegates(lab, kind, number):
         provider.start(PROVIDER)
         router = kind(provider, "02:00:00:00:61:01")
         lab.plug(router.namespace, "lan0", "lan", f"{LAN}.25{number}/24")
-        shutil.copy(lab.node.pem, os.path.join(router.folder, "ca.pem"))
+        router.write("leasehold.pem", lab.node.ctl("trust"))
         router.write("prefix-token", lab.token + "\n")
         script = recipe(router, "From a script", "set-prefix")
         cron = recipe(router, "systemd-networkd", "cron")

@@ -7,6 +7,7 @@ import textwrap
 import pytest
 from browser import Browser
 from https import make_certificate, secure
+from joining import NODE_YAML
 from lab import PATIENCE_S, Inside, wait_for
 from office import Office, Page, machine
 from old_servers import UNPACKED, program, surroundings
@@ -61,10 +62,9 @@ def office():
         page, node, proxy = Page("guides/ACCESS.md"), machine(made, 1, "192.168.1.2"), machine(made, 2, PROXY)
         made.node, made.desk, folder = node, machine(made, 3, DESK), pathlib.Path(proxy.folder)
         made.lab.ip(made.desk.namespace, "address", "add", f"{STRANGER}/24", "dev", "eth0")
-        node.sh("leasehold init --subnet 10.9.0.0/24")
-        section = page.block("  https:\n") + textwrap.indent(page.block("proxies:"), "    ")
-        node.write("/etc/leasehold/node.yaml", section, how=">>")
-        node.sh(f"systemctl start leasehold; cp /etc/leasehold/ca.pem {folder}")
+        node.sh("leasehold setup --force")
+        node.write(NODE_YAML, textwrap.indent(page.block("proxies:"), "    "), how=">>")
+        node.sh(f"cd {folder}; {page.block('leasehold trust')}systemctl restart leasehold")
         made.token, made.pem = node.sh("leasehold token add desk --role admin").strip(), folder / "dhcp1.pem"
         assert wait_for(lambda: node.try_("leasehold settings show") == 0), node.log()
         start_proxies(made.lab, proxy.namespace, folder, page)
@@ -89,7 +89,7 @@ def ask(office, port, method, path, body=None, headers=None, source=DESK):
 @pytest.mark.parametrize("proxy", PORTS)
 def test_a_browser_signs_in_and_its_change_arrives_in_the_event_stream(office, browser, proxy):
     port = PORTS[proxy]
-    block = f"/v1/blocks/address/10.9.0.{port - 400}"
+    block = f"/v1/blocks/address/192.168.1.{port - 400}"
     browser.driver.get(office.node.sh("leasehold dashboard").split()[0].replace(NODE, f"https://{PROXY}:{port}"))
     browser.sees(f"Signed in as root at {PROXY if proxy == 'nginx' else DESK}")
     with contextlib.closing(ask(office, port, "GET", "/v1/events?follow=yes&kind=blocked")) as stream:

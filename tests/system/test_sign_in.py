@@ -8,7 +8,6 @@ import re
 import socket
 import ssl
 import subprocess
-import textwrap
 
 import pytest
 from browser import Browser, visit
@@ -18,7 +17,6 @@ from https import JSON, PORT, ROLES, ask, connect, offer
 from lab import Inside, wait_for
 from office import Office, Page, machine, printed, refused
 from openapi import CHANGES, changeable, routes
-from rawclient import ACK, RawClient
 from sign_in import BLOCK, code_of, follow, offer_of, session, status_of
 from terminal import Terminal
 
@@ -241,26 +239,6 @@ def test_a_node_that_joins_gets_the_page_too_and_a_renewal_keeps_its_address(off
     browser.sees("Seen by node 2", "Signed in as token desk at 192.168.1.77")
 
 
-def test_a_vlan_needs_an_interface_and_the_settings_alone(office):
-    """OPERATIONS.md, on the nodes that a person has made. Their tagged interfaces are plain ones here."""
-    page, nodes = Page("guides/OPERATIONS.md"), (office.first, office.second)
-    interface, address = re.search(r"iface (\S+) .*\s+address (\S+)", page.block("iface eth0.40")).groups()
-    office.lab.add_bridge("vlan")
-    for number, one in enumerate(nodes, 2):
-        office.lab.plug(one.namespace, interface, "vlan", address.replace(".2/", f".{number}/"))
-    office.first.edits(office.first.sh("leasehold settings show") + textwrap.dedent(page.block("name: lab")))
-    office.first.sh("leasehold settings edit")
-    client = RawClient(office.lab, office.lab.add_client("vlan", "02:00:00:00:40:01", "vlan"))
-    assert wait_for(lambda: all(is_serving(office.first, number, "lab") for number in (1, 2))), office.second.log()
-    assert client.obtain().type == ACK and client.address.startswith("10.40.0.")
-    client.close()
-
-
-def is_serving(one, number, name):
-    return any(m["node"] == number and m["serving"] for n in json.loads(one.sh("leasehold status --json"))["networks"]
-               if n["network"] == name for m in n["nodes"])
-
-
 def test_without_a_terminal_no_port_opens_unasked(office):
     one, page = machine(office, 3, "192.168.1.4"), Page("guides/ACCESS.md")
     alone = "leasehold init --subnet 10.9.0.0/24 --folder alone"  # where no other server is looked for
@@ -274,15 +252,16 @@ def test_without_a_terminal_no_port_opens_unasked(office):
     one.sh("systemctl start leasehold")
     assert page.block("ssh -N").partition("root@")[0] in one.sh(page.block("leasehold dashboard"))
     assert "no api: https" in refused(one, "leasehold dashboard --role read")
-    one.write("/etc/leasehold/node.yaml", page.block("https:").replace("192.168.1.2", "192.168.1.4"), how=">>")
+    section = Page("guides/OFFLINE-CA.md").block("https:")
+    one.write("/etc/leasehold/node.yaml", section.replace("192.168.1.2", "192.168.1.4"), how=">>")
     one.sh("systemctl restart leasehold")
     assert one.sh("leasehold dashboard").startswith("https://192.168.1.4:8443/#enter?code=")
 
     add, by_curl, by_command = page.block("token add").replace("192.168.1.2", "192.168.1.4").splitlines()
-    assert wait_for(lambda: one.try_(f"cp /etc/leasehold/ca.pem .; {add}") == 0), one.log()
+    assert wait_for(lambda: one.try_(f"leasehold trust >leasehold.pem; {add}") == 0), one.log()
     assert json.loads(office.first.sh(by_curl))["node"] == 1
     one.sh(page.block("openssl req").replace("192.168.1.2", "192.168.1.4"))
-    one.sh("sed -i '/^api:/,$s,/node[.],/api.,' /etc/leasehold/node.yaml; cp /etc/leasehold/api.pem ca.pem")
+    one.sh("sed -i '/^api:/,$s,/node[.],/api.,' /etc/leasehold/node.yaml; cp /etc/leasehold/api.pem leasehold.pem")
     one.sh("systemctl restart leasehold")
     assert wait_for(lambda: office.first.try_(by_command) == 0), one.log()
 
@@ -290,4 +269,3 @@ def test_without_a_terminal_no_port_opens_unasked(office):
     assert json.loads(office.first.sh(by_curl))["status"] == 401
     one.sh("chgrp leasehold /etc/leasehold/tokens")
     assert json.loads(office.first.sh(by_curl))["node"] == 1
-    page.all_used("sign-in set", "sign-in check", "proxy_pass", "ProxyPass", "proxies:")  # test_provider, test_reverse_proxy

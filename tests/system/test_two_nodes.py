@@ -26,7 +26,7 @@ def import_spares(node, owner):
 
 
 def test_init_makes_a_cluster_of_two_and_a_witness_joins_while_a_client_is_served():
-    page = Page("guides/WITNESS.md")
+    page = Page("guides/OFFLINE-CA.md")
     with Office() as office:
         first, second, witness = site(office, "10.9.0.6")
         said = first.sh(page.block("leasehold init --nodes 192.168.1.2,192.168.1.3"))

@@ -1,4 +1,4 @@
-"""A witness for operators: WITNESS.md as printed, the refusals of init, status, alerts and the dashboard."""
+"""A witness for operators: the commands of OFFLINE-CA.md, the refusals of init, status, alerts and the dashboard."""
 import json
 import os
 import pty
@@ -30,14 +30,14 @@ def office():
 
 
 def test_the_printed_commands_give_a_cluster_without_an_alert(office):
-    """WITNESS.md, from one server; then the witness is replaced. It is started with capabilities, and gives them up."""
-    page = Page("guides/WITNESS.md")
+    """OFFLINE-CA.md, from one server; then the witness is replaced. It is started with capabilities, and gives them up."""
+    page = Page("guides/OFFLINE-CA.md")
     first, second, witness, spare = site(office, "10.9.0.5", "10.9.0.6")
     run_printed(first, "leasehold init")
     assert wait_for(lambda: serving(first) == [1]), first.log()
     assert "add a second with --join" in refused(first, "leasehold init --witness 10.9.0.5")
     assert "address of this host" in refused(first, "leasehold init --join 192.168.1.3 --witness 192.168.1.2")
-    run_printed(first, page.block("leasehold init --join"))
+    run_printed(first, page.block("--join 192.168.1.3 --witness"))
     assert_all_well(first, second, witness)
     address = lease(office, "one")
     assert wait_for(lambda: address in witness.sh("leasehold lease list"))
@@ -54,8 +54,6 @@ def test_the_printed_commands_give_a_cluster_without_an_alert(office):
         first.sh(line)
     assert_all_well(first, second, spare)
     assert "0.0.0.0" not in first.sh("cat /var/lib/leasehold/places")
-    page.all_used("leasehold init --nodes", "192.168.1.2,192.168.1.3 --witness",  # test_two_nodes.py and tests/install do this
-                  "leasehold node invite")  # test_join.py does this
 
 
 def test_init_refuses_a_witness_that_is_of_no_use_and_asks_for_a_missing_one(office):

@@ -56,7 +56,7 @@ static void print_tunnel_hint(const char *socket)
         "This node has no HTTPS, so the way to its dashboard is SSH. Run on your own computer:\n"
         "  ssh -N -L 8080:%s root@%s\n"
         "Then open http://localhost:8080/\n"
-        "To get a link instead, switch HTTPS on: see ACCESS.md in /usr/share/doc/leasehold.\n",
+        "To get a link instead, switch HTTPS on: see OFFLINE-CA.md in /usr/share/doc/leasehold.\n",
         socket,
         host);
 }
