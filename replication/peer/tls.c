@@ -295,6 +295,14 @@ static const char suites[] =
 
 static const char next_issue[] = "see `leasehold pki issue --help`";
 
+/* Returns the advice for a bad file: @with_ca, unless the node has made its files itself. */
+static const char *next_for(const struct tls *t, const char *with_ca)
+{
+    return t->paths[TLS_CA] != NULL
+               ? with_ca
+               : "restore it, or replace this node: leasehold node invite --replace";
+}
+
 static int refuse(const char *path, const char *reason, const char *next)
 {
     log_error("certificates", "file=%s reason=\"%s\" next=\"%s\"", path, reason, next);
@@ -302,7 +310,7 @@ static int refuse(const char *path, const char *reason, const char *next)
 }
 
 /* Refuses a file with OpenSSL's first error as the reason. */
-static int refuse_content(const char *path, const char *what)
+static int refuse_content(const struct tls *t, const char *path, const char *what)
 {
     const char *error = ERR_reason_error_string(ERR_peek_error());
     char reason[TLS_REASON_MAX];
@@ -314,7 +322,9 @@ static int refuse_content(const char *path, const char *what)
         what,
         error == NULL ? "unknown" : error);
     return refuse(
-        path, reason, "take the PEM files as `leasehold pki` wrote them: ASCII, lines end in LF");
+        path,
+        reason,
+        next_for(t, "take the PEM files as `leasehold pki` wrote them: ASCII, lines end in LF"));
 }
 
 static const char next_unmapped[] =
@@ -348,7 +358,7 @@ static int check_exposed_key(const char *path, const struct stat *st)
 }
 
 /* Checks that a file is readable and, if it is a key, that it is not world-readable. */
-static int check_file(const char *path, bool is_secret)
+static int check_file(const struct tls *t, const char *path, bool is_secret)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC);
     struct stat st = { 0 };
@@ -359,7 +369,10 @@ static int check_file(const char *path, bool is_secret)
         (void)close(fd);
     }
     if (!is_known) {
-        return refuse(path, strerror(error), error == EACCES ? next_if_denied(path) : next_issue);
+        return refuse(
+            path,
+            strerror(error),
+            error == EACCES ? next_if_denied(path) : next_for(t, next_issue));
     }
     return is_secret && (st.st_mode & S_IRWXO) != 0 ? check_exposed_key(path, &st) : 0;
 }
@@ -392,7 +405,7 @@ static SSL_CTX *new_context(struct tls *t)
     return c;
 }
 
-static int read_crl(SSL_CTX *c, const char *path)
+static int read_crl(const struct tls *t, SSL_CTX *c, const char *path)
 {
     X509_STORE *store = SSL_CTX_get_cert_store(c);
     BIO *file = BIO_new_file(path, "r");
@@ -407,7 +420,7 @@ static int read_crl(SSL_CTX *c, const char *path)
     }
     (void)BIO_free(file);
     if (n == 0 || !is_added) {
-        return refuse_content(path, "revocation list");
+        return refuse_content(t, path, "revocation list");
     }
     (void)X509_STORE_set_flags(store, X509_V_FLAG_CRL_CHECK);
     return 0;
@@ -418,7 +431,7 @@ static int read_files(const struct tls *t, SSL_CTX *c)
     const char *key = t->paths[TLS_KEY];
 
     for (unsigned i = 0; i < TLS_N_FILES; i++) {
-        int r = t->paths[i] == NULL ? 0 : check_file(t->paths[i], i == TLS_KEY);
+        int r = t->paths[i] == NULL ? 0 : check_file(t, t->paths[i], i == TLS_KEY);
 
         if (r != 0) {
             return r;
@@ -426,20 +439,20 @@ static int read_files(const struct tls *t, SSL_CTX *c)
     }
     ERR_clear_error();
     if (t->paths[TLS_CA] != NULL && SSL_CTX_load_verify_file(c, t->paths[TLS_CA]) != 1) {
-        return refuse_content(t->paths[TLS_CA], "certificate of a CA");
+        return refuse_content(t, t->paths[TLS_CA], "certificate of a CA");
     }
     if (SSL_CTX_use_certificate_chain_file(c, t->paths[TLS_CERTIFICATE]) != 1) {
-        return refuse_content(t->paths[TLS_CERTIFICATE], "certificate");
+        return refuse_content(t, t->paths[TLS_CERTIFICATE], "certificate");
     }
     if (SSL_CTX_use_PrivateKey_file(c, key, SSL_FILETYPE_PEM) != 1) {
         return ERR_GET_REASON(ERR_peek_error()) == X509_R_KEY_VALUES_MISMATCH
                    ? refuse(
                          key,
                          "the key is not that of the certificate",
-                         "use a key and a certificate that were issued together")
-                   : refuse_content(key, "key without a password");
+                         next_for(t, "use a key and a certificate that were issued together"))
+                   : refuse_content(t, key, "key without a password");
     }
-    return t->paths[TLS_CRL] == NULL ? 0 : read_crl(c, t->paths[TLS_CRL]);
+    return t->paths[TLS_CRL] == NULL ? 0 : read_crl(t, c, t->paths[TLS_CRL]);
 }
 
 /* Refuses our own certificate if no peer would accept it, so that the error shows on the node where
@@ -460,7 +473,7 @@ static int check_own_certificate(struct tls *t, SSL_CTX *c)
         return refuse(path, X509_verify_cert_error_string(error), next_issue);
     }
     if (tls_certificate_node(own, t->cluster, &node, reason) != 0) {
-        return refuse(path, reason, next_issue);
+        return refuse(path, reason, next_for(t, next_issue));
     }
     if (node != t->node) {
         (void)snprintf(reason, sizeof reason, "it is of node %u, not of node %u", node, t->node);

@@ -234,8 +234,8 @@ static void check_tls(struct walk *w, yaml_node_t *node, const struct node_confi
         walk_problem(
             w,
             node,
-            "the cluster section needs the key \"tls\", with certificates that `leasehold pki "
-            "init` and `leasehold pki issue` make");
+            "the cluster section needs the key \"tls\": auto on a node that was set up or has "
+            "joined by a token, else the files that `leasehold pki issue` makes");
     } else if (c->is_plain && !is_local && !c->is_insecure) {
         walk_problem(
             w,

@@ -27,6 +27,11 @@ const char *node_home_find(void)
     return is_missing(NODE_HOME_FILE) ? NULL : NODE_HOME_FILE;
 }
 
+bool node_home_is_in_use(void)
+{
+    return is_missing(NODE_FILE_PATH) && !is_missing(NODE_HOME_FILE);
+}
+
 const char *node_home_hidden_by(const char *path)
 {
     return strcmp(path, NODE_FILE_PATH) != 0 || is_missing(NODE_HOME_FILE) ? NULL

@@ -31,6 +31,9 @@ enum { NODE_HOME_WEB_PORT = 8443 };
  * that may exist, but cannot be reached, counts. */
 const char *node_home_find(void);
 
+/* Returns whether this host's node was set up, or has joined by a token. */
+bool node_home_is_in_use(void);
+
 /* Returns advice for errors in the node.yaml at @path if that hides the one in the home, or NULL. */
 const char *node_home_hidden_by(const char *path);
 

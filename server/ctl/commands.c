@@ -447,7 +447,7 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "DIRECTORY",
         .text = "save a snapshot in a directory, and delete the oldest ones there",
         .more = "leasehold-backup.timer runs this every night. The snapshot comes from the running "
-                "node of --config (/etc/leasehold/node.yaml), and is named after the cluster, the "
+                "node of this host or of --config, and is named after the cluster, the "
                 "node and the time in UTC. Only such files of this node are deleted, and only "
                 "after the new one is on disk. If the command fails, the cluster has the alert "
                 "backup-failed until it succeeds again.",

@@ -159,8 +159,10 @@ static bool prepare_rejoin(struct call *call, const struct admin_sources *source
             call->detail,
             sizeof call->detail,
             "it is there with its own data directory, or no other one has come under its number in "
-            "the last minute; start node %u with an empty one and join: yes in its node.yaml first",
-            c->node);
+            "the last minute; %s",
+            sources->config->tls.is_auto
+                ? "if its disk is lost, replace it: leasehold node invite --replace"
+                : "first start it with an empty one and join: yes in its node.yaml");
         return false;
     }
     return true;
@@ -266,6 +268,10 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
     const struct change_node_command *c = &call->command.change_node;
     const struct node_input *input = call->input;
 
+    if (c->address.n > 0 && sources->config->tls.is_auto) {
+        call->note = "this cluster admits a new host only by a token, from leasehold node invite; "
+                     "leasehold node remove undoes this";
+    }
     add_if_former(call, sources);
 
     const enum outcome outcome = check_membership(c, sources);

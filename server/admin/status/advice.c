@@ -90,6 +90,14 @@ const char *advice_host(const struct status *status, struct arena *arena, long l
     return NULL;
 }
 
+/* Only this node's path is known. */
+static const char *config_of(const struct status *status, long long node)
+{
+    const bool is_own = node == 0 || node == status->node;
+
+    return is_own && status->config_file != NULL ? status->config_file : "node.yaml";
+}
+
 void advice_set_values(
     const struct status *status, struct arena *arena, long long node, json_t *values)
 {
@@ -98,6 +106,7 @@ void advice_set_values(
 
     (void)json_object_set_new(
         values, "host", host == NULL ? json_sprintf("node %lld", node) : rows_text(host));
+    (void)json_object_set_new(values, "config", rows_text(config_of(status, node)));
     (void)json_object_set_new(values, "log", json_string(w->log));
     (void)json_object_set_new(values, "restart", json_string(w->restart));
     (void)json_object_set_new(values, "reload", json_string(w->reload));

@@ -40,8 +40,9 @@ enum {
  * {network}, {subject} and the values that the condition sets. Commands go between backquotes.
  *
  * Advice has to fit the alert's node, or else this one: {host} names it, {log} is what to read,
- * and {restart} and {reload} are what to do. The flags `systemd` and `container` say how it is
- * installed, and `invites` that nodes join by tokens. A step that needs `quorum` tests that flag.
+ * {config} is its node.yaml, and {restart} and {reload} are what to do. The flags `systemd` and
+ * `container` say how it is installed, and `invites` that nodes join by tokens. A step that needs
+ * `quorum` tests that flag.
  *
  * A notification has the title, the effect and the first step: at most 33 words together.
  */

@@ -5,6 +5,7 @@
 #include <time.h>
 
 #include "base/err.h"
+#include "server/config/node_home.h"
 #include "server/config/values.h"
 #include "server/ctl/cluster/pki_order.h"
 #include "server/ctl/output/json_out.h"
@@ -62,7 +63,15 @@ bool pki_order_read(const struct ctl_line *line, unsigned days, struct pki_order
 
 int pki_order_refuse(const struct pki_order *o, int r)
 {
-    return ctl_fail(CTL_REFUSED, "%s", r == PKI_REFUSED ? o->reason : err_str(r));
+    (void)ctl_fail(0, "%s", r == PKI_REFUSED ? o->reason : err_str(r));
+    if (node_home_is_in_use()) {
+        (void)ctl_fail(
+            0,
+            "this host's node needs no CA: it renews its certificates itself, leasehold node "
+            "invite "
+            "adds a node, and leasehold node remove shuts one out");
+    }
+    return CTL_REFUSED;
 }
 
 static bool read_node(const struct ctl_line *line, uint32_t *ret_node)

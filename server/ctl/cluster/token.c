@@ -56,13 +56,11 @@ static int refuse_name(void)
 static const char *path_of(const struct ctl_line *line)
 {
     const char *given = line->values[CTL_OPTION_TOKENS];
-    const char *config = node_home_find();
 
     if (given != NULL) {
         return given;
     }
-    return config != NULL && strcmp(config, NODE_HOME_FILE) == 0 ? NODE_HOME_TOKENS
-                                                                 : TOKEN_FILE_DEFAULT;
+    return node_home_is_in_use() ? NODE_HOME_TOKENS : TOKEN_FILE_DEFAULT;
 }
 
 /* The token file with its text, so that a change keeps the comments and the order. */

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "server/config/node_home.h"
 #include "server/config/read_file.h"
 #include "server/ctl/common/server_file.h"
 #include "server/ctl/init/first_files.h"
@@ -45,9 +46,11 @@ static int read_own(const struct init *i, struct own_file *own)
     if (r > 0) {
         (void)ctl_fail(
             0,
-            "%s: %s; next step: run this on a host whose node is in the cluster",
+            "%s: %s; next step: %s",
             own->path,
-            config_read_error(r, CONFIG_TEXT_MAX));
+            config_read_error(r, CONFIG_TEXT_MAX),
+            node_home_is_in_use() ? "leasehold node invite, because this host's cluster has no CA"
+                                  : "run this on a host whose node is in the cluster");
     } else if (r == 0 && problems != NULL) {
         r = node_file_parse(bytes_of(own->text, own->n), problems, &own->node);
         if (r == NODE_FILE_INVALID) {

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "server/config/node_home.h"
 #include "server/ctl/init/init_answers.h"
 
 static const char why[] =
@@ -19,7 +20,7 @@ bool init_witness_joins_alone(const struct init *i)
 
     (void)snprintf(path, sizeof path, "%s/node.yaml", i->dir);
     return values[CTL_OPTION_WITNESS] != NULL && values[CTL_OPTION_NODES] == NULL &&
-           values[CTL_OPTION_FORCE] == NULL && access(path, F_OK) == 0;
+           values[CTL_OPTION_FORCE] == NULL && (access(path, F_OK) == 0 || node_home_is_in_use());
 }
 
 static bool is_of_this_host(struct ip4 address)

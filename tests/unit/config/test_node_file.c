@@ -335,8 +335,8 @@ TEST(a_cluster_without_tls_is_told_how_to_get_it)
     assert_null(parse(CLUSTER_WITH("127.0.0.1", "")));
     assert_string_equal(
         told(),
-        "node.yaml:4:3: the cluster section needs the key \"tls\", with certificates that "
-        "`leasehold pki init` and `leasehold pki issue` make\n");
+        "node.yaml:4:3: the cluster section needs the key \"tls\": auto on a node that was set up "
+        "or has joined by a token, else the files that `leasehold pki issue` makes\n");
 }
 
 TEST(plain_tcp_is_for_this_machine_alone)
