@@ -14,9 +14,9 @@ def host(office, number):
     return office.machines[number]
 
 
-def found(office):
+def found(office, options=""):
     first = host(office, 1)
-    first.sh("leasehold setup --force")  # without listening for other servers
+    first.sh(f"leasehold setup --force {options}")  # without listening for other servers
     return first
 
 
@@ -62,3 +62,12 @@ def refusal(machine, command, exit_code=1):
 
 def is_renewed(machine, name):
     return machine.try_(f"openssl x509 -in {HOME}/{name} -checkend {700 * 86400}") == 0
+
+
+def three_nodes(office, options=""):
+    """A cluster as the quick start makes it."""
+    first = found(office, options)
+    for number in (2, 3):
+        join(host(office, number), first)
+    assert_cluster(office.machines)
+    return first

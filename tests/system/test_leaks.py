@@ -18,6 +18,7 @@ from sign_in import Visitor
 from stored import rows_of
 
 PASSWORD, RECEIVER_PASSWORD, PATH = "nine herons by the weir", "pa55-Wd07nRc4", "p4th-Ty63bKs1"
+TSIG = "dHNpZy1XZDA3blJjNC1UeTYz"
 RECEIVERS = {"phone": PHONE, "chat": {"slack": f"{WEB}/{PATH}"}, "heartbeat": {"heartbeat": f"{WEB}/{PATH}"},
              "desk": {"webhook": f"{WEB}/{PATH}", "user": "dhcp", "password": RECEIVER_PASSWORD}}
 
@@ -25,7 +26,7 @@ RECEIVERS = {"phone": PHONE, "chat": {"slack": f"{WEB}/{PATH}"}, "heartbeat": {"
 def unsealed(node):
     """The hashes of passwords and of join tokens, decrypted as only the server's user can. GCM encrypts in counter mode."""
     key = pathlib.Path(f"{node.database}-key").read_bytes()
-    for sealed, in node.sql("select sealed from secret where cast(kind as text) not in ('receiver', 'sign-in')"):
+    for sealed, in node.sql("select sealed from secret where cast(kind as text) not in ('receiver', 'sign-in', 'tsig-key')"):
         padded = subprocess.run(["openssl", "enc", "-aes-256-ctr", "-K", key.hex(), "-iv", f"{sealed[:12].hex()}00000002"],
                                 input=sealed[28:], capture_output=True, check=True).stdout
         if value := padded.rstrip(b"\0")[:-1]:
@@ -57,12 +58,13 @@ def node():
         call(one, "POST", "/v1/accounts", {"name": "desk", "role": "admin", "password": PASSWORD})
         for name, keys in RECEIVERS.items():
             call(one, "PUT", f"/v1/receivers/{name}", keys)
+        call(one, "POST", "/v1/names/keys", {"text": f"key updater {{ algorithm hmac-sha256; secret {TSIG}; }};"})
         set_provider(one, provider)
         assert Visitor(one).sign_in(provider).status == 200
         assert Visitor(one).post("/v1/session", {"name": "desk", "password": PASSWORD}).status == 200
         assert wait_for(lambda: any(r.path == "/hook" and b"provider" in r.body for r in web.requests))
         one.tested, one.web = call(one, "POST", "/v1/notify:test"), web
-        one.stored = [*unsealed(one), *map(str.encode, (TOPIC, TOKEN, SECRET, RECEIVER_PASSWORD, PATH))]
+        one.stored = [*unsealed(one), *map(str.encode, (TOPIC, TOKEN, SECRET, RECEIVER_PASSWORD, PATH, TSIG))]
         one.secrets = [*one.stored, *map(str.encode, (PASSWORD, invited, key))]
         yield one
         provider.stop()
@@ -78,7 +80,7 @@ def found(node, content):
 
 def test_only_files_of_the_servers_user_have_them(node):
     files = [f for f in pathlib.Path(node.folder, "data").rglob("*") if f.is_file() and f.suffix != ".new"]
-    assert len(node.stored) == 7 and any(s.startswith(b"$argon2id$") for s in node.stored)
+    assert len(node.stored) == 8 and any(s.startswith(b"$argon2id$") for s in node.stored)
     assert found(node, b"".join(f.read_bytes() for f in files if f.parent.name == "raft")) == node.stored
     assert not [f for f in files if f.stat().st_mode & 0o077 and found(node, f.read_bytes())]
 
@@ -100,7 +102,7 @@ def test_no_sql_shows_one(node):
 
 
 @pytest.mark.parametrize("command", ["status", "events", "notify list", "sign-in show", "sign-in check", "account list",
-                                     "node invitations", "settings show", "settings export kea",
+                                     "node invitations", "names key list", "settings show", "settings export kea",
                                      "reservation export --format csv"])
 def test_no_command_shows_one(node, command):
     shown = node.ctl(*command.split(), check=False)

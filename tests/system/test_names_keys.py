@@ -70,17 +70,12 @@ def test_nodes_that_joined_later_sign_when_the_first_is_down(lab):
 
 def test_no_secret_is_shown_and_each_change_is_audited(lab):
     node = lab.nodes[2]
-    backup = os.path.join(lab.folder, "backup")
-    node.ctl("snapshot", "save", backup)
     shown = node.ctl("names", "key", "list", "--format", "csv") + node.ctl("status", "--json") + node.ctl("events", "--audit")
     assert "knot,hmac-sha256,root" in shown
     for kind, name in (("set", "knot"), ("removed", "meanwhile")):
         assert re.search(f'secret-{kind} .* author="root" type="tsig-key" name="{name}"', shown)
-    shown = shown.encode() + b"".join(n.log_text().encode() for n in lab.nodes.values())
-    for path in (backup, *(os.path.join(node.folder, "data", name) for name in ("leases.db", "leases.db-wal"))):
-        with open(path, "rb") as f:
-            shown += f.read()
-    assert not any(re.search('secret "(.*)"', site.key)[1].encode() in shown for site in lab.sites)
+    shown += "".join(n.log_text() for n in lab.nodes.values())  # test_leaks.py looks in all other places
+    assert not any(re.search('secret "(.*)"', site.key)[1] in shown for site in lab.sites)
 
 
 def test_a_removed_or_replaced_key_counts_at_once(lab):
@@ -91,7 +86,7 @@ def test_a_removed_or_replaced_key_counts_at_once(lab):
     machine, = lab.relay.get(Machine(site, "third"))
     assert wait_for(lambda: "lacks the key bind for DDNS; add it: leasehold names key add" in ctl(node, "names", "check")[2])
     add(lab, statement("bind"))
-    assert wait_for(lambda: any("BADSIG" in a["text"] for a in alerts(node, "dns-failing")), 6 * PATIENCE_S), node.status()["alerts"]
+    assert wait_for(lambda: any("BADSIG" in a["text"] for a in alerts(node, "dns-failing")), 6 * PATIENCE_S), node.status()
     add(lab, site.key)
     assert is_named(machine) and wait_for(lambda: not alerts(node, "dns-key-lacking"))
 

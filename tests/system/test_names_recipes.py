@@ -6,11 +6,13 @@ import subprocess
 import pytest
 from conftest import LEASEHOLD
 from dns_servers import Bind, Dnsmasq, Unbound, add_host, empty_zone
-from lab import wait_for
+from joining import NODE_YAML, assert_cluster, three_nodes
+from lab import PATIENCE_S, wait_for
 from names import NamedClient
-from office import Machine, Office, Page
+from office import Office, Page
+from updated import KINDS, start_server
 
-SETTINGS = "/etc/leasehold/network.yaml"
+SETTINGS = "draft.yaml"
 SECRET = "c2FtcGxlLW9mLWEta2V5IQ=="
 DHCPD = f"""\
 ddns-update-style standard;
@@ -130,11 +132,11 @@ def page():
 
 @pytest.fixture(scope="module")
 def office():
-    """A node that `leasehold init` has made, and a laptop that got its lease before there were names."""
+    """Three nodes from `setup` and `join`, and a laptop that got its lease before there were names."""
     with Office() as office:
-        office.node = node = Machine(office, "1", lan="192.168.1.2", on_disk=True)
-        node.sh("leasehold init --subnet 192.168.1.0/24 --router none --dns 192.168.1.53; systemctl start leasehold")
-        office.first_settings = node.sh(f"cat {SETTINGS}")
+        office.node = node = three_nodes(office, "--router none --dns 192.168.1.53")
+        office.first_settings = node.sh("leasehold settings show")
+        office.dns_host = add_host(office.lab, "server", "192.168.1.54")
         assert "names" not in office.first_settings
         office.resolver = add_host(office.lab, "resolver", "192.168.1.53")
         office.laptop = NamedClient(office.lab, office.lab.add_client("raw", "02:00:00:00:aa:aa"), "Laptop")
@@ -207,32 +209,51 @@ def test_a_zone_that_the_resolver_has_and_a_server_that_is_a_node_are_told(offic
     assert "the DNS server of corp.example is node 1" in node.sh(f"{check} 2>&1")
 
 
-def test_the_commands_know_another_port_of_the_node(office):
+def test_the_nodes_move_to_another_port(office, page):
+    for number, node in office.machines.items():
+        node.sh(f"cp {NODE_YAML} usual-{number}.yaml")
+        node.sh(page.block("names: {listen:").replace("192.168.1.2", f"192.168.1.{number + 1}"))
+        assert_cluster(office.machines)
     node = office.node
-    node.sh("""cp /etc/leasehold/node.yaml usual.yaml
-               echo 'names: {listen: [127.0.0.1, "192.168.1.2:5300"]}' >>/etc/leasehold/node.yaml
-               systemctl restart leasehold""")
     assert wait_for(lambda: node.try_("leasehold names check") == 0), node.log()
-    assert "server=/home.arpa/192.168.1.2#5300\n" in node.sh("leasehold names forward dnsmasq")
-    node.sh("cat usual.yaml >/etc/leasehold/node.yaml")  # the next recipe restarts the node
+    lines = node.sh("leasehold names forward dnsmasq")
+    assert "server=/home.arpa/192.168.1.4#5300\n" in lines
+    with Dnsmasq(office.lab, office.resolver, "192.168.1.53", lines) as dnsmasq:
+        assert has_laptop(office, dnsmasq, "home.arpa"), dnsmasq.text()
+    for number, node in office.machines.items():
+        node.sh(f"cat usual-{number}.yaml >{NODE_YAML}; systemctl restart leasehold")
+        assert_cluster(office.machines)
 
 
-def test_bind_is_kept_up_to_date(office, page):
-    node = office.node
-    write_settings(office, page.block("server: 192.168.1.54").lstrip())
-    node.sh(f"cp {SETTINGS} draft.yaml")
-    lines = node.sh(page.block("names server bind")).replace("/var/lib/bind/", "")
+@pytest.mark.parametrize("kind, down", list(zip(KINDS, (None, 1, 3))))
+def test_a_dns_server_is_kept_up_to_date_also_with_a_node_down(office, page, kind, down):
+    """Each run replaces the key of the one before, and its server is empty."""
+    node = office.machines[2]
+    if down:
+        office.machines[down].sh("systemctl stop leasehold")
+        assert_cluster({n: m for n, m in office.machines.items() if n != down}, [down])
+    settings = page.block("server: 192.168.1.54").lstrip() + office.first_settings
+    node.write("draft.yaml", settings)
+    node.edits(settings)
+    lines = node.sh("rm -f dns.keys\n" + page.block("names server bind").replace("bind", kind))
     new_zone = "".join(re.findall(r"^#   (@ .*\n)", lines, re.M))
     zones = {"office.example": empty_zone("office.example"), "1.168.192.in-addr.arpa": new_zone}
-    with Bind(office.lab, add_host(office.lab, "bind", "192.168.1.54"), "192.168.1.54", lines, zones) as bind:
-        node.sh(page.block("install -m 0640"))
-        assert wait_for(lambda: node.try_(page.block("leasehold names check\n")) == 0), node.log()
-        assert has_laptop(office, bind, "office.example"), bind.text()
+    server = start_server(kind, (office.lab, office.dns_host, "192.168.1.54"), lines, zones)
+    try:
+        node.sh(page.block("names key add") + "leasehold names sync")
+        assert wait_for(lambda: node.try_(page.block("leasehold names check\n")) == 0, 3 * PATIENCE_S), node.log()
+        assert has_laptop(office, server, "office.example"), server.text()
+    finally:
+        server.kill()
+    if down:
+        office.machines[down].sh("systemctl start leasehold")
+        assert_cluster(office.machines)
 
 
 def test_the_recipe_for_windows_applies(office, page):
     write_settings(office, re.sub(r"^   ", "", page.block("dhcp.corp.example"), flags=re.M))
     office.node.sh("leasehold settings edit")
     lines = office.node.sh(page.block("forward windows"))
-    assert '-Name "corp.example" -ChildZoneName "dhcp"' in lines and "-MasterServers 192.168.1.2 " in lines
+    assert '-Name "corp.example" -ChildZoneName "dhcp"' in lines
+    assert "-MasterServers 192.168.1.2,192.168.1.3,192.168.1.4 " in lines
     page.all_used()

@@ -7,12 +7,14 @@ import contextlib
 import json
 import re
 import subprocess
+import textwrap
 import types
 
 import pytest
 from browser import Browser
 from conftest import ask_for_text, network, offline_ca_lab
 from https import offer
+from joining import HOME, NODE_YAML
 from lab import PATIENCE_S, wait_for
 from office import Office, Page, machine, printed, refused
 from openapi import check
@@ -45,7 +47,7 @@ def office():
 
 @pytest.fixture(scope="module")
 def site(office, page):
-    """A host with a running node, and the servers of all receivers."""
+    """A node from `leasehold setup`, and the servers of all receivers."""
     host = machine(office, 1, "192.168.1.2")
     pem = f"{office.folder}/receivers.pem"
     tls = make_tls(HOSTS, pem, f"{office.folder}/receivers.key")
@@ -58,21 +60,23 @@ def site(office, page):
                    "local_mail": MailServer(host.namespace, 25)}
         for server in servers.values():
             stack.callback(server.close)
-        assert "leasehold notify test" in printed(host.sh(page.block("leasehold init --notify").strip() + " --web yes"))
-        base, _, chosen = host.sh("cat /etc/leasehold/node.yaml").partition("notify:")
-        assert chosen == '\n  to:\n  - ntfy: "https://ntfy.example.net/dhcp"\n'
+        host.sh(page.block("leasehold setup --notify").strip() + " --force --cluster-name office")
+        assert posted(servers["web"], "ntfy.example.net", "/")[0]["topic"] == "dhcp"
+        base = host.sh(f"cat {NODE_YAML}")
         for name, content in FILES.items():
             typed = Page("SECRETS.md").block("install -m 0640").replace("ntfy.token", name)
             subprocess.run(host.words(typed), input=f"{content}\n", text=True, check=True)
-        host.sh("systemctl start leasehold")
         yield types.SimpleNamespace(host=host, base=base, page=page, **servers)
         assert SECRET not in host.log()
 
 
 def use(site, notify):
-    """Restarts the node with this section, and forgets what the servers have received."""
-    site.host.write("/etc/leasehold/node.yaml", site.base + notify)
+    """Restarts the node with this section and no other receiver, and forgets what the servers have received."""
+    for receiver in json.loads(site.host.sh("leasehold notify list --json")):
+        site.host.sh(f"leasehold notify remove {receiver['name']}")
+    site.host.write(NODE_YAML, site.base + notify)
     site.host.sh(Page("SECRETS.md").block("leasehold notify test").replace("leasehold notify test", ""))
+    assert wait_for(lambda: site.host.status().get("majority") and site.host.status().get("caught_up"))
     for web in (site.web, site.plain_web):
         web.requests.clear()
         web.answers.clear()
@@ -83,8 +87,10 @@ def receivers(*each):
 
 
 def try_recipe(site, part, name):
-    use(site, site.page.block(part))
+    use(site, "")
+    site.host.sh(f"cd {HOME}\n{site.page.block(part)}")
     assert site.host.sh("leasehold notify test") == f"{name}: sent\n"
+    assert SECRET not in site.host.sh("leasehold notify list")
 
 
 def posted(web, host, path):
@@ -103,7 +109,7 @@ def errors(site):
 
 
 def test_mail_with_starttls_and_a_password(site):
-    try_recipe(site, "- mail:", "mail ops@example.net")
+    try_recipe(site, "mail=", "ops")
     (sender, recipients, mail), = site.mail.mails
     assert (sender, recipients) == ("dhcp@example.net", ["ops@example.net"])
     assert (mail["To"], mail["Subject"]) == ("ops@example.net", TITLE)
@@ -112,13 +118,13 @@ def test_mail_with_starttls_and_a_password(site):
 
 
 def test_ntfy(site):
-    try_recipe(site, "- ntfy:", "ntfy ntfy.example.net")
+    try_recipe(site, "token-file=ntfy", "phone")
     assert posted(site.web, "ntfy.example.net", "/") == (
         {"topic": "dhcp", "title": TITLE, "message": TEXT, "priority": 3, "click": LINK}, f"Bearer {SECRET}")
 
 
 def test_telegram(site):
-    try_recipe(site, "- telegram:", "telegram -1001234567")
+    try_recipe(site, "telegram=", "bot")
     body, authorization = posted(site.web, "api.telegram.org", TELEGRAM)
     assert (body["chat_id"], body["text"], authorization) == ("-1001234567", f"{TITLE}\n{TEXT}\n\n{LINK}", None)
     assert "parse_mode" not in body
@@ -128,39 +134,28 @@ def test_telegram(site):
 
 
 def test_slack_and_discord(site):
-    try_recipe(site, "- slack-url-file:", "slack")
+    try_recipe(site, "slack-url-file=", "chat")
     assert posted(site.web, "hooks.slack.com", SLACK)[0]["text"] == f"{TITLE}\n{TEXT}\n\n{LINK}"
-    use(site, receivers("slack-url-file: /etc/leasehold/discord.url"))
+    use(site, receivers(f"slack-url-file: {HOME}/discord.url"))
     site.host.sh("leasehold notify test")
     assert TEXT in posted(site.web, "discord.com", f"{DISCORD}/slack")[0]["text"]
 
 
-def test_the_cluster_keeps_each_kind_with_the_keys_of_its_recipe(site):
-    use(site, "")
-    wait_for(lambda: "200" in site.host.sh("curl -so /dev/null -w '%{http_code}' --unix-socket /run/leasehold/api.sock "
-                                           "http://localhost/readyz"))
+def test_a_receiver_of_node_yaml_is_notified_beside_those_of_the_cluster(site):
+    use(site, textwrap.dedent(Page("SECRETS.md").block("- ntfy:")))
     site.host.sh(site.page.block("leasehold notify add"))
-    recipes = {"bot": "- telegram:", "chat": "- slack-url-file:", "heartbeat": "heartbeat:", "ops": "- mail:"}
-    for name, part in recipes.items():
-        keys = re.findall(r"([a-z-]+): (\S+)", site.page.block(part))
-        site.host.sh(f"leasehold notify add {name} " + " ".join(map("=".join, keys)))
-    names = [*recipes, "phone"]
-    assert site.host.sh("leasehold notify test") == "".join(f"{name}: sent\n" for name in names)
-    assert posted(site.web, "api.telegram.org", TELEGRAM) and posted(site.web, "hooks.slack.com", SLACK)
-    assert site.mail.mails.pop()[1] == ["ops@example.net"]
-    assert SECRET not in site.host.sh("leasehold notify list")
-    for name in names:
-        site.host.sh(f"leasehold notify remove {name}")
+    assert sorted(site.host.sh("leasehold notify test").splitlines()) == ["ntfy ntfy.example.net: sent", "phone: sent"]
+    assert {r.headers["Authorization"] for r in site.web.requests} == {None, f"Bearer {SECRET}"}
 
 
 def test_a_webhook(site):
-    try_recipe(site, "- webhook:", "webhook hooks.example.net")
+    try_recipe(site, "webhook=", "tickets")
     assert posted(site.web, "hooks.example.net", "/dhcp") == (json.loads(Page("HOOKS.md").block('"severity"')),
                                                               f"Bearer {SECRET}")
 
 
 def test_home_assistant_gets_the_members_that_its_automation_reads(site):
-    try_recipe(site, "- webhook-url-file:", "webhook")
+    try_recipe(site, "webhook-url-file=", "home")
     body, _ = posted(site.plain_web, "homeassistant.local:8123", f"/api/webhook/{SECRET}")
     assert [body[key] for key in re.findall(r"trigger\.json\.(\w+)", site.page.block("webhook_id"))] == [TITLE, TEXT]
 
@@ -178,7 +173,7 @@ def test_apprise(site):
 
 
 def test_the_heartbeat(site):
-    try_recipe(site, "heartbeat:", "heartbeat")
+    try_recipe(site, "heartbeat=", "heartbeat")
     assert {r[:3] for r in site.web.requests} == {("GET", "monitor.example.net", "/ping/abc")}
     site.web.answers["/ping/abc"] = (200, {}, "OK (not found)")
     assert errors(site) == ["HTTP status 200: OK (not found)"]
@@ -189,7 +184,7 @@ def test_every_example_was_run(site):
 
 
 def test_the_other_ways_to_a_mail_server_and_its_refusals(site):
-    login = "user: dhcp@example.net, password-file: /etc/leasehold"
+    login = f"user: dhcp@example.net, password-file: {HOME}"
     use(site, receivers(
         f"mail: a@example.net, server: 'smtps://mail.example.net', {login}/mail.password",
         "mail: b@example.net",
@@ -210,11 +205,11 @@ def test_the_other_ways_to_a_mail_server_and_its_refusals(site):
 
 def test_an_error_explains_itself_but_shows_no_secret(site):
     use(site, receivers(
-        "telegram: 1, token-file: /etc/leasehold/bot.token",
-        "slack-url-file: /etc/leasehold/slack.url",
-        "slack-url-file: /etc/leasehold/discord.url",
-        "webhook: 'https://hooks.example.net/echo', token-file: /etc/leasehold/webhook.token",
-        f"ntfy: 'https://ntfy.example.net/{SECRET}', user: me, password-file: /etc/leasehold/mail.password",
+        f"telegram: 1, token-file: {HOME}/bot.token",
+        f"slack-url-file: {HOME}/slack.url",
+        f"slack-url-file: {HOME}/discord.url",
+        f"webhook: 'https://hooks.example.net/echo', token-file: {HOME}/webhook.token",
+        f"ntfy: 'https://ntfy.example.net/{SECRET}', user: me, password-file: {HOME}/mail.password",
         "webhook: 'https://hooks.example.net/moved'",
         f"webhook: 'https://hooks.example.net:9/{SECRET}'",
         "program: /bin/false"))
@@ -264,15 +259,22 @@ def test_receivers_that_hang_hold_up_neither_the_others_nor_a_shutdown(site):
         assert b"18 seconds" not in test.communicate()[0]
 
 
-def test_a_joining_node_gets_the_receivers_and_their_files(site):
-    notify = site.page.block("- mail:") + "    - {program: /bin/true, only: critical, also: [new-client, rogue-server]}\n"
-    use(site, notify + "  heartbeat-url-file: /run/heartbeat.url\n")
-    assert "--notify: with --join" in site.host.sh("leasehold init --join 192.168.1.3 --notify no 2>&1", status=2)
-    assert wait_for(lambda: site.host.try_("leasehold sql 'select 1 from nodes'") == 0)
-    shown = site.host.sh("leasehold init --join 192.168.1.3 2>&1")
+def test_with_an_offline_ca_a_joining_node_gets_the_receivers_and_their_files(office):
+    host = machine(office, 7, "192.168.1.7")
+    assert "leasehold notify test" in printed(host.sh("leasehold init --notify https://ntfy.example.net/dhcp --force"))
+    base, _, chosen = host.sh("cat /etc/leasehold/node.yaml").partition("notify:")
+    assert chosen == '\n  to:\n  - ntfy: "https://ntfy.example.net/dhcp"\n'
+    host.write("/etc/leasehold/node.yaml", base + receivers(
+        "mail: ops@example.net, server: 'smtp://mail.example.net:587', user: dhcp@example.net, "
+        "password-file: /etc/leasehold/mail.password",
+        "program: /bin/true, only: critical, also: [new-client, rogue-server]") + "  heartbeat-url-file: /run/heartbeat.url\n")
+    host.sh(f"echo {SECRET} | install -m 0640 -g leasehold /dev/stdin /etc/leasehold/mail.password; systemctl start leasehold")
+    assert "--notify: with --join" in host.sh("leasehold init --join 192.168.1.3 --notify no 2>&1", status=2)
+    assert wait_for(lambda: host.try_("leasehold sql 'select 1 from nodes'") == 0)
+    shown = host.sh("leasehold init --join 192.168.1.3 2>&1")
     assert "put /run/heartbeat.url on the host of node 2" in shown and "put /bin/true on" in shown
-    assert site.host.sh("cat pki/node-2/mail.password; stat -c %a pki/node-2/mail.password") == f"{SECRET}\n640\n"
-    assert site.host.sh("cat pki/node-2/node.yaml").partition("notify:\n")[2].replace('"', "").split() == """
+    assert host.sh("cat pki/node-2/mail.password; stat -c %a pki/node-2/mail.password") == f"{SECRET}\n640\n"
+    assert host.sh("cat pki/node-2/node.yaml").partition("notify:\n")[2].replace('"', "").split() == """
         to:
         - mail: ops@example.net server: smtp://mail.example.net:587 user: dhcp@example.net
           password-file: /etc/leasehold/mail.password

@@ -113,6 +113,20 @@ def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp
         no_crash(lab, killed=(2, 3))
 
 
+def test_tsig_keys_wait_for_a_level_at_which_every_leader_signs_with_them(tmp_path):
+    (tmp_path / "dns.keys").write_text("key updater { algorithm hmac-sha256; secret YQ==; };")
+    add = ("names", "key", "add", str(tmp_path / "dns.keys"))
+    with offline_ca_lab(nodes=1) as lab:
+        node = lab.nodes[1]
+        node.program, node.environment["OLDER_LEVEL"] = OLDER, "6"
+        lab.start(RENEW)
+        restart(lab, node, LEASEHOLD)
+        node.wait_until(lambda status: status.get("feature_level_possible", 0) >= 7)
+        assert "needs feature level 7, and the cluster is at 6" in refusal(node, *add)
+        node.ctl("upgrade", "finish")
+        node.ctl(*add)
+
+
 def test_a_pair_is_warned_of_a_default_headroom_that_ends_within_a_night():
     with offline_ca_lab(nodes=2) as lab:
         pool = "networks: [{name: lan, subnets: [{subnet: 192.168.77.0/24, pools: [{range: 192.168.77.100-192.168.77.200}]}]}]\n"

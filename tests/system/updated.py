@@ -23,6 +23,20 @@ RELAY = f"{LAN}.240"
 status_of = Node.status
 
 
+def start_server(kind, place, lines, zones):
+    """Starts a server with the @lines of `leasehold names server`. Those for PowerDNS create its zones."""
+    if kind == "bind":
+        return Bind(*place, lines.replace("/var/lib/bind/", ""), zones).start()
+    if kind == "knot":
+        return Knot(*place, lines.replace("acl: leasehold", "acl: [leasehold, transfer]"), zones).start()
+    server = PowerDns(*place, "dnsupdate=yes")
+    server.configure()
+    tool = f'pdnsutil() {{ {UNPACKED}/bin/pdnsutil --config-dir={server.folder} "$@"; }}\n'
+    subprocess.run(["sh", "-ec", tool + lines], env=surroundings(server.folder), check=True,
+                   stdin=subprocess.DEVNULL, capture_output=True)
+    return server.start()
+
+
 class Site:
     """One of the servers, with its network, its zones and its key."""
 
@@ -51,17 +65,7 @@ class Site:
             self.key = f.read()
         place = (lab, add_host(lab, self.kind, self.address), self.address)
         zones = {name: empty_zone(name) for name in (self.zone, self.reverse)}
-        if self.kind == "bind":
-            self.server = Bind(*place, lines.replace("/var/lib/bind/", ""), zones)
-        elif self.kind == "knot":
-            self.server = Knot(*place, lines.replace("acl: leasehold", "acl: [leasehold, transfer]"), zones)
-        else:
-            self.server = PowerDns(*place, "dnsupdate=yes")
-            self.server.configure()
-            tool = f'pdnsutil() {{ {UNPACKED}/bin/pdnsutil --config-dir={self.server.folder} "$@"; }}\n'
-            subprocess.run(["sh", "-ec", tool + lines], env=surroundings(self.server.folder), check=True,
-                           stdin=subprocess.DEVNULL, capture_output=True)
-        self.server.start()
+        self.server = start_server(self.kind, place, lines, zones)
 
     def records(self):
         """(name, type, value) of all that both zones have, without SOA and NS."""
