@@ -16,6 +16,7 @@ add_library(config STATIC
   node_sign_in.c
   problems.c
   read_file.c
+  charset_choice.c
   reservation_text.c
   settings_condition.c
   settings_definitions.c

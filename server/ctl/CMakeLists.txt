@@ -32,6 +32,7 @@ add_library(ctl STATIC
   import/import_file.c
   import/import_keys.c
   import/import_notes.c
+  import/import_set.c
   dns/names.c
   dns/names_check.c
   dns/names_forward.c

@@ -28,9 +28,9 @@ static const char import_more[] =
     "of the file and what to write instead; then what was written differently; and "
     "last how many lines give clients nothing. Lines that cannot be read are "
     "skipped; with --strict the import fails (exit code 1).\n\n"
-    "Of Kea and ISC dhcpd, name the files of IPv4 and IPv6 together, in any order. Add the "
-    "file with the DUID of the old server, kea-dhcp6-serverid or dhcpd6.leases, so that its "
-    "clients renew with the cluster; behind it that of a partner.\n\n"
+    "Name all files of the old server, in any order: those of IPv4 and IPv6, included files, "
+    "static leases, and the file with its DUID, such as kea-dhcp6-serverid or a lease file, so "
+    "that its clients renew with the cluster. Of two partners, the first gives the DUID.\n\n"
     "Names in DNS become the key names. The secrets of their keys go to a file beside "
     "--output, network.keys for network.yaml. If a node runs here and its cluster cannot "
     "take names yet, the import leaves them out; --names yes or no decides it.\n\n"
@@ -46,12 +46,12 @@ const struct ctl_command ctl_commands[] = {
                 "the account admin, and applies the first settings. On a terminal it asks for what "
                 "you do not give as an option. Otherwise it uses the suggestions of init.\n\n"
                 "Each FILE is a configuration or a lease file of your old DHCP server, in any format "
-                "of import and lease import. The first configuration gives the settings.\n\n"
+                "of import and lease import, or a CSV file of reservations, in any order.\n\n"
                 "While another DHCP server answers, it stops before the settings, unless you add "
                 "--force. Turn that server off, and run the same command again. leasehold node invite "
                 "adds more nodes, before or after.",
         .options = OPTIONS(OPT(INTERFACE), OPT(POOL), OPT(ROUTER), OPT(DNS), OPT(SUBNET6), OPT(ROUTER6), OPT(NAMES),
-                   OPT(NOTIFY), OPT(CLUSTER_NAME), OPT(PASSWORD_FILE), OPT(FORCE)),
+                   OPT(NOTIFY), OPT(CLUSTER_NAME), OPT(PASSWORD_FILE), OPT(FORCE), OPT(CHARSET)),
         .run = ctl_setup,
     },
     {
@@ -729,10 +729,10 @@ const struct ctl_command ctl_commands[] = {
         .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_settings_address_key,
     },
-#define X(format, files, what, ...)                                      \
+#define X(format, what, ...)                                             \
     {                                                                    \
         .name = "import " #format,                                       \
-        .arguments = files,                                              \
+        .arguments = "FILE [FILE...]",                                   \
         .text = "convert " what " into a network.yaml",                  \
         .more = import_more,                                             \
         .options = OPTIONS(OPT(MAP), OPT(CHARSET), OPT(OUTPUT), OPT(JSON), OPT(STRICT), \
@@ -743,7 +743,7 @@ const struct ctl_command ctl_commands[] = {
 #undef X
     {
         .name = "import compare",
-        .arguments = "FORMAT FILE SETTINGS [NETWORK_FILE]",
+        .arguments = "FORMAT FILE SETTINGS [FILE...]",
         .text = "compare what clients got from another server with what a network.yaml gives "
                 "them",
         .more = "FORMAT is the same word as after import. In each subnet, the same clients ask "

@@ -56,6 +56,9 @@ add_library(import STATIC
   export/rsc6.c
   export/rsc_out.c
   export/rsc_reservations.c
+  files/import_files.c
+  files/includes.c
+  files/recognise.c
   firewalls/odhcpd_leases.c
   firewalls/openwrt.c
   firewalls/openwrt6.c
@@ -119,6 +122,7 @@ add_library(import STATIC
   rsc/matcher.c
   rsc/network.c
   rsc/options.c
+  rsc/others.c
   rsc/pool.c
   rsc/pool6.c
   rsc/router.c

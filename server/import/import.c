@@ -3,14 +3,16 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "base/utf8.h"
 #include "proto/settings.h"
+#include "server/config/charset_choice.h"
 #include "server/import/plan/dns.h"
 #include "server/import/plan/ipv6.h"
 #include "server/import/plan/named.h"
 #include "server/import/plan/options.h"
 
 const struct import_format import_formats[] = {
-#define X(name, files, text, read) { #name, text, read },
+#define X(name, text, read, takes, find_include) { #name, text, read, takes, find_include },
     IMPORT_FORMATS(X)
 #undef X
 };
@@ -18,13 +20,15 @@ const struct import_format import_formats[] = {
 const unsigned import_n_formats = ARRAY_LENGTH(import_formats);
 
 const struct import_format lease_formats[] = {
-    { "kea",     "Kea: the CSV file of its memfile backend",  leases_kea     },
-    { "dhcpd",   "ISC dhcpd: dhcpd.leases",                   leases_dhcpd   },
-    { "dnsmasq", "dnsmasq: dnsmasq.leases",                   leases_dnsmasq },
-    { "rest",    "RouterOS: GET /rest/ip/dhcp-server/lease",  leases_rest    },
-    { "json",    "Leasehold: lease export --format json",     leases_json    },
-    { "windows", "Windows Server: Export-DhcpServer -Leases", leases_windows },
-    { "odhcpd",  "OpenWrt: the leasefile of odhcpd",          leases_odhcpd  },
+    { .name = "kea",     .text = "Kea: the CSV file of its memfile backend", .read = leases_kea     },
+    { .name = "dhcpd",   .text = "ISC dhcpd: dhcpd.leases",                  .read = leases_dhcpd   },
+    { .name = "dnsmasq", .text = "dnsmasq: dnsmasq.leases",                  .read = leases_dnsmasq },
+    { .name = "rest",    .text = "RouterOS: GET /rest/ip/dhcp-server/lease", .read = leases_rest    },
+    { .name = "json",    .text = "Leasehold: lease export --format json",    .read = leases_json    },
+    { .name = "windows",
+     .text = "Windows Server: Export-DhcpServer -Leases",
+     .read = leases_windows                                                                         },
+    { .name = "odhcpd",  .text = "OpenWrt: the leasefile of odhcpd",         .read = leases_odhcpd  },
 };
 
 const unsigned lease_n_formats = ARRAY_LENGTH(lease_formats);
@@ -122,17 +126,32 @@ static void note_many(struct plan *p)
 }
 
 /* Only the user can check whether text was decoded with the right character set. */
-static void note_recoded(struct plan *p)
+static void note_recoded(struct plan *p, const char *charset)
 {
-    if (p->recoded != NULL) {
-        plan_note(
-            p,
-            PLAN_CHANGED,
-            0,
-            "texts that are not UTF-8 are read as %s, like \"%.60s\"; --charset says otherwise",
-            p->recoded_as,
-            p->recoded);
+    const struct bytes sample = p->recoded;
+    struct charset_choice choice;
+    char others[CHARSET_OTHERS_MAX];
+
+    if (sample.n == 0) {
+        return;
     }
+    charset_choice_list(sample, charset, &choice);
+
+    const char *text = plan_decode(p, sample, charset);
+    size_t n = 0;
+
+    for (unsigned i = 0; i < CHARSET_SAMPLE_LETTERS && text[n] != '\0'; i++) {
+        n += utf8_length((const uint8_t *)text + n, strlen(text + n));
+    }
+    plan_note(
+        p,
+        PLAN_CHANGED,
+        0,
+        "texts that are not UTF-8 are read as %s, like \"%.*s\"",
+        charset,
+        (int)n,
+        text);
+    plan_advise(p, "--charset says otherwise%s", charset_choice_others(&choice, others));
 }
 
 static void note_server_identifiers(struct plan *p)
@@ -177,11 +196,18 @@ int import_configuration(
     struct bytes text,
     const struct import_options *options)
 {
+    p->name = options->name;
+    p->pieces = options->pieces;
+    p->found_duids = options->server_duids;
+
     int r = format->read(p, text, options);
 
-    note_recoded(p);
+    note_recoded(p, options->charset);
     if (r != 0) {
         return r;
+    }
+    for (const struct plan_name *duid = p->found_duids; duid != NULL; duid = duid->next) {
+        plan_add_name(p, &p->server_duids, plan_text(p, "%s", duid->name));
     }
     plan_finalize_names(p);
     if (p->networks != NULL) {
@@ -190,7 +216,6 @@ int import_configuration(
         forget_ipv4(p);
     }
     if (p->ipv6 != NULL) {
-        note_recoded(p->ipv6);
         plan_finalize_ipv6(p->ipv6);
         plan_finalize_named(p);
         plan_join_ipv6(p);
@@ -204,4 +229,46 @@ int import_configuration(
     note_server_identifiers(p);
     plan_note_dns_steps(p, options->keys_file);
     return r;
+}
+
+static int read_as(
+    const struct import_format *format,
+    struct bytes text,
+    const struct import_options *options,
+    struct plan **ret_plan)
+{
+    int r = plan_new(ret_plan);
+
+    if (r != 0 || !options->is_for_hosts) {
+        return r != 0 ? r : import_configuration(*ret_plan, format, text, options);
+    }
+    r = format->read(*ret_plan, text, options);
+    if (import_format_by_name(format->name) == format) { /* leases keep only ASCII names */
+        note_recoded(*ret_plan, options->charset);
+    }
+    return r;
+}
+
+int import_plan(
+    const struct import_format *format,
+    struct bytes text,
+    const struct import_options *options,
+    struct plan **ret_plan)
+{
+    struct import_options guessing = *options;
+
+    /* Only the reader knows the escapes of its format, and so which texts are not UTF-8. */
+    guessing.charset = options->charset != NULL ? options->charset : CHARSET_USUAL;
+
+    const int r = read_as(format, text, &guessing, ret_plan);
+
+    if (r != 0 || options->charset != NULL) {
+        return r;
+    }
+    guessing.charset = charset_choice_guess((*ret_plan)->recoded);
+    if (strcmp(guessing.charset, CHARSET_USUAL) == 0) {
+        return 0;
+    }
+    *ret_plan = plan_free(*ret_plan);
+    return read_as(format, text, &guessing, ret_plan);
 }

@@ -11,7 +11,7 @@
  * import report with its line number, and the rest is still imported. All readers return 0 or
  * ERR_NOMEM.
  */
-enum { IMPORT_EXTRA_FILES_MAX = 8 };
+enum { IMPORT_EXTRA_FILES_MAX = 32 };
 
 struct import_extra_file {
     struct bytes text; /* empty: no file, and none after it */
@@ -19,7 +19,7 @@ struct import_extra_file {
 };
 
 struct import_options {
-    const char *charset;    /* of text that is not valid UTF-8 */
+    const char *charset;    /* of text that is not valid UTF-8; see import_plan() */
     const char *const *map; /* --map: "THEIRS=OURS", server and network names */
     unsigned n_map;
     bool *map_used;     /* n_map flags, set for each --map entry that was used; may be NULL */
@@ -31,12 +31,39 @@ struct import_options {
     bool without_kea_ids;                    /* the cluster's feature level is too low for them */
     bool serves_alone;                       /* write `without-quorum: serve` */
     const char *keys_file;                   /* file that will receive the TSIG secrets; or NULL */
+    const char *name;                        /* of the first file; may be NULL */
+    struct plan_piece *pieces;               /* of the texts that consist of several files */
+    const struct plan_name *server_duids;    /* from the old server's lease files */
 };
+
+/* The further files that go with a configuration, besides lease files and tables. */
+enum import_takes {
+    IMPORT_TAKES_OTHERS = 1 << 0,     /* its reader gets the other files of this format */
+    IMPORT_TAKES_NETWORK = 1 << 1,    /* its reader gets one that has no subnets */
+    IMPORT_TAKES_HOSTS = 1 << 2,      /* those without subnets continue its text */
+    IMPORT_TAKES_FOLDER = 1 << 3,     /* all continue its text, in the order of their names */
+    IMPORT_TAKES_ROUTERS = 1 << 4,    /* the others are of second routers, or have static leases */
+    IMPORT_TAKES_DUID = 1 << 5,       /* a lease file has the server's DUID */
+    IMPORT_TAKES_OWN_LEASES = 1 << 6, /* it is a lease file too, of the format with its name */
+};
+
+/* A directive that includes a file: its octets in a line, and the path that it names. */
+struct import_include {
+    size_t from, to;
+    struct bytes path;
+};
+
+/* Return true if @line has such a directive. */
+bool include_of_dhcpd(struct bytes line, struct import_include *ret);
+bool include_of_dnsmasq(struct bytes line, struct import_include *ret);
+bool include_of_kea(struct bytes line, struct import_include *ret);
 
 struct import_format {
     const char *name; /* "rsc" */
     const char *text; /* description of the files, for the user */
     int (*read)(struct plan *p, struct bytes text, const struct import_options *options);
+    unsigned takes;                                                      /* enum import_takes */
+    bool (*find_include)(struct bytes line, struct import_include *ret); /* or NULL */
 };
 
 /* Reads a configuration into @p and makes it valid as settings: network names are unique, each
@@ -47,22 +74,35 @@ int import_configuration(
     struct bytes text,
     const struct import_options *options);
 
-/* X(name, file arguments on the command line, description, reader) */
+/*
+ * Reads a configuration, or with options->is_for_hosts its reservations or a lease file, into a new
+ * plan. Guesses the encoding if options->charset is NULL. Returns 0 or ERR_NOMEM; the caller frees
+ * the plan in either case.
+ */
+int import_plan(
+    const struct import_format *format,
+    struct bytes text,
+    const struct import_options *options,
+    struct plan **ret_plan);
+
+/* X(name, description, reader, the further files that it takes, its include directive) */
+/* clang-format off */
 #define IMPORT_FORMATS(X)                                                                          \
-    X(rsc, "FILE", "a RouterOS export (/export)", import_rsc)                                      \
-    X(kea, "FILE [FILE...]", "a configuration of kea-dhcp4, kea-dhcp6 or both", import_kea)        \
-    X(dhcpd, "FILE [FILE...]", "a dhcpd.conf of ISC dhcpd, for IPv4, IPv6 or both,", import_dhcpd) \
-    X(dnsmasq,                                                                                     \
-      "FILE [LEASES_FILE]",                                                                        \
-      "a configuration of dnsmasq, or its dhcp-hostsfile,",                                        \
-      import_dnsmasq)                                                                              \
-    X(windows, "FILE", "the output of Export-DhcpServer or netsh (Windows)", import_windows)       \
-    X(openwrt,                                                                                     \
-      "FILE [NETWORK_FILE]",                                                                       \
-      "/etc/config/dhcp and /etc/config/network of OpenWrt",                                       \
-      import_openwrt)                                                                              \
-    X(pfsense, "FILE", "the config.xml of pfSense", import_pfsense)                                \
-    X(opnsense, "FILE", "the config.xml of OPNsense", import_pfsense)
+    X(rsc, "a RouterOS export (/export)", import_rsc,                                              \
+      IMPORT_TAKES_OTHERS | IMPORT_TAKES_ROUTERS, NULL)                                            \
+    X(kea, "a configuration of kea-dhcp4, kea-dhcp6 or both", import_kea,                          \
+      IMPORT_TAKES_OTHERS, include_of_kea)                                                         \
+    X(dhcpd, "a dhcpd.conf of ISC dhcpd, for IPv4, IPv6 or both,", import_dhcpd,                   \
+      IMPORT_TAKES_OTHERS | IMPORT_TAKES_HOSTS | IMPORT_TAKES_DUID, include_of_dhcpd)              \
+    X(dnsmasq, "a configuration of dnsmasq, or its dhcp-hostsfile,", import_dnsmasq,               \
+      IMPORT_TAKES_FOLDER | IMPORT_TAKES_DUID, include_of_dnsmasq)                                 \
+    X(windows, "the output of Export-DhcpServer or netsh (Windows)", import_windows,               \
+      IMPORT_TAKES_OWN_LEASES, NULL)                                                               \
+    X(openwrt, "/etc/config/dhcp and /etc/config/network of OpenWrt", import_openwrt,              \
+      IMPORT_TAKES_NETWORK, NULL)                                                                  \
+    X(pfsense, "the config.xml of pfSense", import_pfsense, IMPORT_TAKES_DUID, NULL)               \
+    X(opnsense, "the config.xml of OPNsense", import_pfsense, IMPORT_TAKES_DUID, NULL)
+/* clang-format on */
 
 extern const struct import_format import_formats[];
 extern const unsigned import_n_formats;

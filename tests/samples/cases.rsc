@@ -17,7 +17,7 @@ add address=192.168.5.0/24 dns-none=yes gateway=192.168.5.1 netmask=32
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 192.168.5.0/24
     options:
@@ -54,7 +54,7 @@ add action=drop chain=input
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 192.168.5.0/24
     conflict-detection: yes
@@ -76,7 +76,7 @@ add address=192.168.5.0/24 dns-server=192.168.5.1 gateway=192.168.5.1
 networks:
 - name: lan
   authoritative: after-2s
-  lease-time: {default: 10m, max: 10m}
+  lease-time: 10m
   subnets:
   - subnet: 192.168.5.0/24
     options:
@@ -117,7 +117,7 @@ add address=nonsense
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 192.168.5.0/24
     conflict-detection: yes
@@ -129,7 +129,7 @@ networks:
     - {hw-address: ["02:00:00:00:00:02", "02:00:00:00:00:03"], address: 192.168.5.11, classes: [lease-1d]}
 - name: cameras
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 192.168.6.0/24
     conflict-detection: yes
@@ -140,7 +140,7 @@ classes:
   match: {hw-address-prefix: "02:00:00:00:00:04", network: lan}
   block: yes
 - name: lease-1d
-  lease-time: {default: 1d, max: 1d}
+  lease-time: 1d
 === networks whose names are no good here are called after their interfaces
 /ip pool
 add name=a ranges=10.7.0.100-10.7.0.199
@@ -157,14 +157,14 @@ add address=10.9.0.0/24 dns-none=yes
 --- told
 11 left out: no dns-server for clients of 10.8.0.0/24: RouterOS hands out its own name servers then, here none are sent; write domain-name-servers
 0 changed: conflict-detection: yes checks each address before it is offered, as RouterOS does: let the firewall pass pings from the nodes to relayed subnets, or remove the key there
-0 changed: texts that are not UTF-8 are read as windows-1251, like "Этаж"; --charset says otherwise
+0 changed: texts that are not UTF-8 are read as windows-1251, like "Этаж"; --charset says otherwise: cp866 gives "▌Єрц", koi8-r gives "щРЮФ", windows-1253 gives "έςΰζ", windows-1256 gives "فٍàو"
 6 changed: the network "Этаж" is called ether2 here; --map "ether2=NAME" calls it otherwise
 8 changed: the network "wi-fi" is called ether4 here; --map "ether4=NAME" calls it otherwise
 --- made
 networks:
 - name: ether2
   authoritative: yes
-  lease-time: {default: 10m, max: 10m}
+  lease-time: 10m
   subnets:
   - subnet: 10.7.0.0/24
     conflict-detection: yes
@@ -174,7 +174,7 @@ networks:
     - {range: 10.7.0.100-10.7.0.199}
 - name: wi-fi
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
     conflict-detection: yes
@@ -182,7 +182,7 @@ networks:
     - {range: 10.8.0.100-10.8.0.199}
 - name: ether4
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.9.0.0/24
     conflict-detection: yes
@@ -201,7 +201,7 @@ add address=10.7.0.0/24 dns-none=yes
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     pools:
@@ -221,7 +221,7 @@ add address=10.7.0.0/24 dns-none=yes gateway=10.7.0.1
 networks:
 - name: doors
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -244,7 +244,7 @@ add address=10.7.0.0/24 dns-none=yes
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     pools:
@@ -269,7 +269,7 @@ add address=10.5.0.70 mac-address=02:00:00:00:00:02 server=srv1
 networks:
 - name: srv1
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.5.0.0/24
     options:
@@ -297,7 +297,7 @@ add address=10.8.0.0/24 dns-none=yes gateway=10.8.0.1
 networks:
 - name: lan
   authoritative: after-2s
-  lease-time: {default: 10m, max: 10m}
+  lease-time: 10m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -328,7 +328,7 @@ add address=10.8.0.0/24 dns-server=10.8.0.1 gateway=10.8.0.1
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     conflict-detection: yes
@@ -340,7 +340,7 @@ networks:
     - {range: 10.7.0.100-10.7.0.199}
 - name: hall
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
     conflict-detection: yes
@@ -376,7 +376,7 @@ add address=10.8.0.128/25 dns-none=yes gateway=10.8.0.2 netmask=24
 networks:
 - name: main
   authoritative: yes
-  lease-time: {default: 1h, max: 1h}
+  lease-time: 1h
   subnets:
   - subnet: 10.7.0.0/24
     conflict-detection: yes
@@ -389,7 +389,7 @@ networks:
     - {hw-address: "02:00:00:00:00:02", address: 10.7.0.70, options: {domain-name-servers: 10.7.0.53}}
 - name: guests
   authoritative: yes
-  lease-time: {default: 1h, max: 1h}
+  lease-time: 1h
   subnets:
   - subnet: 10.8.0.0/24
     conflict-detection: yes
@@ -424,7 +424,7 @@ add address=10.7.0.0/24 dns-none=yes gateway=10.7.0.1 next-server=10.7.0.4
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     next-server: 10.7.0.4
@@ -464,7 +464,7 @@ add address=10.7.1.0/24 dns-none=yes gateway=10.7.1.1
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -493,7 +493,7 @@ add address=10.7.0.96/27 boot-file-name=hall.img dns-server=10.7.0.1 gateway=10.
 networks:
 - name: s1
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -527,7 +527,7 @@ add address=10.7.0.96/27 dns-none=yes gateway=10.7.0.1 netmask=24 ntp-server=10.
 networks:
 - name: s1
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     next-server: 10.7.0.4
@@ -564,7 +564,7 @@ add address=10.8.0.0/24 boot-file-name=pxelinux.0 dns-none=yes gateway=10.8.0.1
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     conflict-detection: yes
@@ -576,7 +576,7 @@ networks:
     - {range: 10.7.0.100-10.7.0.199}
 - name: lab
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
     conflict-detection: yes
@@ -605,7 +605,7 @@ add address=10.9.0.0/24 dns-none=yes gateway=10.9.0.1
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -639,7 +639,7 @@ matcher add address-pool=static-only code=60 name=camera server=lan value=camera
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -666,7 +666,7 @@ add address=10.7.0.0/24 gateway=0.0.0.0 next-server=0.0.0.0
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -686,7 +686,7 @@ add address=10.7.0.0/24 dns-none=yes gateway=10.7.0.1
 networks:
 - name: defconf
   authoritative: yes
-  lease-time: {default: 10m, max: 10m}
+  lease-time: 10m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -740,7 +740,7 @@ add name=m32 code=60 value=v32 server=s address-pool=static-only
 networks:
 - name: s
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -838,7 +838,7 @@ add address=10.8.0.6 mac-address=02:00:00:00:00:02 server=b
 networks:
 - name: a
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     conflict-detection: yes
@@ -849,7 +849,7 @@ networks:
     - {range: 10.7.0.10-10.7.0.99}
 - name: b
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.8.0.0/24
     conflict-detection: yes
@@ -887,7 +887,7 @@ networks:
 - name: lan
   authoritative: yes
   match-client-id: no
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -940,7 +940,7 @@ add address=2001:db8:8000:400::/56 disabled=yes duid=0x00030001020000000004 iaid
 networks:
 - name: lan
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:
@@ -967,7 +967,7 @@ networks:
     - {hw-address: "02:00:00:00:00:02", prefixes: ["2001:db8:9000::/48"], classes: [lease-1w]}
 classes:
 - name: lease-1w
-  lease-time: {default: 1w, max: 1w}
+  lease-time: 1w
 === before 7.17 address-pool has the prefixes, and servers of one name may be on two links
 /ip pool
 add name=four ranges=10.7.0.100-10.7.0.199
@@ -995,15 +995,15 @@ add address=2001:db8:b000:5::/64 duid=0x00030001020000000001 iaid=1 server=all
 17 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
 16 left out: binding-script=:log info x of a DHCPv6 server: the old server ran it for each lease, and here it does not run, so what it did is missing: let a hook do it (EVENTS.md)
-15 changed: the network server1-ipv6 has IPv6 alone: if it is on the link of a network of IPv4, join them with --map ether3=NAME
-16 changed: the network server2 has IPv6 alone: if it is on the link of a network of IPv4, join them with --map server2=NAME
-17 changed: the network server3 has IPv6 alone: if it is on the link of a network of IPv4, join them with --map server3=NAME
+15 changed: the network server1-ipv6 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map ether3=NAME does that
+16 changed: the network server2 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map server2=NAME does that
+17 changed: the network server3 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map server3=NAME does that
 10 left out: a pool of prefixes: the pool of prefixes 2001:db8:a000::/40 overlaps the pool of prefixes 2001:db8:a000::/40 of network server1-ipv6
 --- made
 networks:
 - name: server1
   authoritative: yes
-  lease-time: {default: 30m, max: 30m}
+  lease-time: 30m
   subnets:
   - subnet: 10.7.0.0/24
     options:

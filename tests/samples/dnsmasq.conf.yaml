@@ -13,7 +13,7 @@ networks:
   subnets:
   - subnet: 192.168.5.0/24
     conflict-detection: yes
-    lease-time: {default: 12h, max: 12h}
+    lease-time: 12h
     options:
       interface-mtu: 1400
     pools:
@@ -28,13 +28,13 @@ networks:
   subnets:
   - subnet: 192.168.6.0/24
     conflict-detection: yes
-    lease-time: {default: 1h, max: 1h}
+    lease-time: 1h
     reservations:
     - {hw-address: "02:00:00:00:00:24", hostname: saw}
     - {client-id: "01:02:03", address: 192.168.6.22}
 classes:
 - name: lease-infinite
-  lease-time: {default: infinite, max: infinite}
+  lease-time: infinite
 - name: not-lan
   match: {not: {network: 192.168.5.0}}
   options:

@@ -1,7 +1,7 @@
 networks:
 - name: office
   authoritative: after-2s
-  lease-time: {default: 1d10m, max: 1d10m}
+  lease-time: 1d10m
   subnets:
   - subnet: 192.168.100.0/24
     options:
@@ -28,4 +28,4 @@ classes:
   match: {hw-address-prefix: "02:00:00:00:00:29"}
   block: yes
 - name: lease-7h
-  lease-time: {default: 7h, max: 7h}
+  lease-time: 7h

@@ -11,7 +11,7 @@ networks:
   subnets:
   - subnet: 192.168.1.0/24
     conflict-detection: yes
-    lease-time: {default: 12h, max: 12h}
+    lease-time: 12h
     options:
       ntp-servers: 192.168.1.5
       tftp-server-name: 192.168.1.5
@@ -28,7 +28,7 @@ networks:
   subnets:
   - subnet: 10.7.0.0/22
     conflict-detection: yes
-    lease-time: {default: 1h, max: 1h}
+    lease-time: 1h
     options:
       routers: 10.7.0.254
       domain-name-servers: [9.9.9.9, 1.1.1.1]
@@ -47,4 +47,4 @@ classes:
   match: {hw-address-prefix: "02:00:00:00:00:04"}
   block: yes
 - name: lease-2h
-  lease-time: {default: 2h, max: 2h}
+  lease-time: 2h

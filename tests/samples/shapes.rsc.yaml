@@ -4,7 +4,7 @@ networks:
   always-broadcast: yes
   bootp: dynamic
   bootp-lease-time: 1h
-  lease-time: {default: 5m, max: 5m}
+  lease-time: 5m
   subnets:
   - subnet: 192.168.0.0/16
     conflict-detection: no
@@ -33,6 +33,6 @@ classes:
   match: {hw-address-prefix: "02:00:00:00:00:29"}
   block: yes
 - name: lease-1h
-  lease-time: {default: 1h, max: 1h}
+  lease-time: 1h
 - name: lease-7h
-  lease-time: {default: 7h, max: 7h}
+  lease-time: 7h

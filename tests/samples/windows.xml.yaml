@@ -7,7 +7,7 @@ networks:
   subnets:
   - subnet: 10.20.0.0/24
     conflict-detection: yes
-    lease-time: {default: 1w1d, max: 1w1d}
+    lease-time: 1w1d
     options:
       routers: 10.20.0.1
       classless-static-routes: "10.30.0.0/24 10.20.0.1"
@@ -23,14 +23,14 @@ networks:
   subnets:
   - subnet: 10.20.1.0/24
     conflict-detection: yes
-    lease-time: {default: infinite, max: infinite}
+    lease-time: infinite
     options:
       routers: 10.20.1.1
     pools:
     - {range: 10.20.1.10-10.20.1.200}
   - subnet: 10.20.2.0/24
     conflict-detection: yes
-    lease-time: {default: 12h, max: 12h}
+    lease-time: 12h
     pools:
     - {range: 10.20.2.10-10.20.2.200}
 - name: six
@@ -47,7 +47,7 @@ classes:
   block: yes
 - name: head-office-phones
   match: {family: ipv4, network: head-office, any: [{vendor-class: {starts-with: DeskPhone}}, {hw-address-prefix: "02:11:11"}]}
-  lease-time: {default: 1h, max: 1h}
+  lease-time: 1h
   options:
     ip-telephone: sip.example.net
 - name: head-office-others

@@ -20,7 +20,9 @@ bool plan_case_has(
     const struct plan *plan, enum plan_note_kind kind, unsigned line, const char *part)
 {
     for (const struct plan_note *n = plan->notes; n != NULL; n = n->next) {
-        if (n->kind == kind && n->line == line && strstr(n->text, part) != NULL) {
+        if (n->kind == kind && n->line == line &&
+            (strstr(n->text, part) != NULL ||
+             (n->advice != NULL && strstr(n->advice, part) != NULL))) {
             return true;
         }
     }

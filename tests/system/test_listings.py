@@ -76,4 +76,4 @@ def test_an_error_names_its_limit(node, tmp_path):
     large.write_text("#" * 8388609)
     assert "8388608" in leasehold("serve", "--config", large).stderr
     assert "65536" in leasehold("token", "list", "--tokens", large).stderr
-    assert "at most 8" in leasehold("import", "kea", *[large] * 10).stderr
+    assert "at most 32" in leasehold("import", "kea", *[large] * 34).stderr

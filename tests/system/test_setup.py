@@ -5,7 +5,6 @@ import json
 import os
 import pathlib
 import re
-import signal
 import subprocess
 import time
 
@@ -19,7 +18,6 @@ from rawclient import DISCOVER, OFFER, RawClient
 from receiver_servers import WebServer
 
 HOME = "/var/lib/leasehold/config"
-SAMPLES = pathlib.Path(ROOT, "tests/samples")
 DNSMASQ6 = "port=0\ndhcp-range=fd00:1::100,fd00:1::1ff,1h\n"
 
 
@@ -145,21 +143,21 @@ def test_no_client_gets_the_address_of_an_old_lease_during_the_switch_over(offic
 
 
 def test_a_switch_over_whose_import_dies_twice_serves_nobody_until_it_succeeds(office):
-    """The leases are in a named pipe that is written once, so their import hangs."""
+    """The refusals of the first file fill the pipe of the command, which waits while the node's socket is taken away."""
     host, visitor = waiting(office)
-    host.write("a.json", ROUTERS["a.json"])
-    host.sh("mkfifo pipe")
+    host.write("b.json", ROUTERS["a.json"])
+    host.sh("for i in $(seq 2000); do echo 4000000000 02:00:00:00:00:05 10.0.$((i / 200)).$((i % 200 + 1)) '* *'; done >a.leases")
     for last in 150, 151:
-        command = host.words(f"cat a.json >pipe & exec leasehold setup pipe --force --pool 192.168.1.100-192.168.1.{last}")
+        command = host.words(f"exec leasehold setup a.leases b.json --force --pool 192.168.1.100-192.168.1.{last}")
         setup = subprocess.Popen(command, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True)
         office.lab.processes.append(setup)
-        find_import = ["pgrep", "--parent", str(setup.pid), "--full", "lease import"]
-        found = wait_for(lambda words=find_import: subprocess.run(words, capture_output=True).stdout, 4 * PATIENCE_S)
-        os.kill(int(found), signal.SIGKILL)
-        assert "serves nobody; next step: try again" in setup.communicate(timeout=PATIENCE_S)[1]
+        assert any("refused" in line for line in setup.stderr)
+        host.sh("mv /run/leasehold/api.sock /run/leasehold/away")
+        assert "serves nobody; next step: try again" in setup.communicate(timeout=4 * PATIENCE_S)[1]
+        host.sh("mv /run/leasehold/away /run/leasehold/api.sock")
         assert json.loads(host.sh("leasehold status --json"))["members"][0]["draining"]
         assert visitor.ask("GET", "/v1/setup")[1]["stage"] == "unfinished"
-    host.sh("leasehold setup a.json --pool 192.168.1.100-192.168.1.152")
+    host.sh("leasehold setup b.json --pool 192.168.1.100-192.168.1.152")
     assert address_of(office, 10) == "192.168.1.120" and visitor.ask("GET", "/v1/setup")[1]["stage"] == "done"
 
 
@@ -177,29 +175,6 @@ def test_the_switch_over_finds_dhcpv6_servers_and_says_where_it_cannot_look(offi
             ["guest: this node has no address there"]
     office.lab.set_ipv6(host.namespace, "eth0/disable_ipv6", 1)
     assert "whether another DHCPv6 server answers there is not known" in visitor.step("probe", settings=both)["report"][0]
-
-
-def test_uploads_are_recognised_by_their_contents(office):
-    host, visitor = waiting(office)
-    visitor.found(host.log)
-    for kind, *names in (("rsc", "export.rsc"), ("kea", "kea.json", "kea6.json"), ("dhcpd", "dhcpd.conf"),
-                         ("dnsmasq", "dnsmasq.conf"), ("windows", "windows.xml"), ("pfsense", "pfsense.xml"),
-                         ("openwrt", "openwrt.dhcp", "openwrt.network")):
-        files = {f"-file {i}": (SAMPLES / name).read_bytes() for i, name in enumerate(names)}
-        printed = host.sh(f"cd {SAMPLES}; leasehold import {kind} {' '.join(names)}")
-        assert visitor.step("review", files=uploads(files))["settings"] == printed, kind
-    leases = {"from Windows": ROUTERS["a.json"].encode("utf-16"), "2": "4000000000 02:00:00:00:00:05 192.168.1.130 tv *\n"}
-    leases["standby"] = json.dumps([{"address": "192.168.1.10", "mac-address": "02:00:00:00:00:01", "server": "dhcp1",
-                                     "status": "waiting", "dynamic": "false"}])
-    assert visitor.step("review", files=uploads(leases))["leases"] == 2
-    for files, sentence in (({"photo": bytes(range(256))}, "photo"), ({"empty": ""}, "neither subnets nor leases"),
-                            ({"../node.yaml": "x"}, "without a slash"), ({"..": "x"}, "cannot be stored"),
-                            ({str(n): "" for n in range(9)}, "at most 8"),
-                            ({"a": ROUTERS["a.rsc"], "b": (SAMPLES / "kea.json").read_bytes()}, "b is a second configuration")):
-        assert sentence in visitor.refusal("review", files=uploads(files))
-    cut = visitor.post("/v1/setup/review", {"files": uploads({"cut": ROUTERS["a.json"][:-9]})}, 422)
-    assert cut["report"][0].startswith("cut:1: problem: "), cut
-    host.sh(f"test ! -e {HOME}/uploads")
 
 
 def test_one_command_waits_for_the_old_server_and_its_backup_is_restored(office):

@@ -172,6 +172,14 @@ static bool find_header(struct reservation_csv *csv, struct bytes text, unsigned
     return false;
 }
 
+bool reservation_csv_has_header(struct bytes text)
+{
+    struct reservation_csv csv;
+    unsigned title_line = 0;
+
+    return find_header(&csv, text, &title_line);
+}
+
 /* If two columns have the same key, ignores the one with the vague heading. Returns an error
  * message if that does not decide, else NULL. */
 static json_t *settle_rivals(struct reservation_csv *csv, unsigned a, unsigned b)

@@ -28,6 +28,9 @@ struct reservation_csv {
     const struct reservation_column *columns[CSV_CELLS_MAX];
 };
 
+/* Returns true if @text, in any encoding that extends ASCII, has such a header. */
+bool reservation_csv_has_header(struct bytes text);
+
 /* Finds the header of @text, which is UTF-8 and borrowed. Appends a message to the array @notes for
  * everything that is ignored. Returns NULL, or an error message as a JSON string. */
 json_t *reservation_csv_begin(struct reservation_csv *csv, struct bytes text, json_t *notes);

@@ -12,6 +12,7 @@
 #include "server/admin/http/browser.h"
 #include "server/admin/reservations/reservation_csv.h"
 #include "server/admin/reservations/reservation_json.h"
+#include "server/config/charset_choice.h"
 #include "server/config/read_file.h"
 
 /* POST /v1/reservations:import: adds many reservations from JSON or CSV, by default all or none. */
@@ -214,14 +215,13 @@ static bool read_table(struct reading *in, struct bytes text)
     return is_read;
 }
 
-/* Returns the `charset` parameter of a Content-Type. The default is Excel's encoding in Western
- * locales. */
+/* Returns the `charset` parameter of a Content-Type, or NULL. */
 static const char *charset_of(const char *type, char out[CHARSET_MAX])
 {
     const char *at = strcasestr(type, "charset=");
 
     if (at == NULL) {
-        return "windows-1252";
+        return NULL;
     }
     at += strlen("charset=");
     at += *at == '"';
@@ -242,11 +242,18 @@ static bool read_csv(struct reading *in, const char *type)
         r = config_decode_text(&text, &n);
     }
     if (r == 0 && !utf8_is_valid(bytes_of(text, n))) {
+        const struct bytes sample = charset_choice_sample(bytes_of(text, n));
+        struct charset_choice choice;
+        char others[CHARSET_OTHERS_MAX];
+
+        charset = charset == NULL ? charset_choice_guess(sample) : charset;
+        charset_choice_list(sample, charset, &choice);
         (void)json_array_append_new(
             in->notes,
             json_sprintf(
-                "the file is not in UTF-8, and is read as %s; name its charset if that is wrong",
-                charset));
+                "the file is not in UTF-8, and is read as %s; name its charset if that is wrong%s",
+                charset,
+                charset_choice_others(&choice, others)));
         r = config_recode(charset, &text, &n);
     }
 
@@ -259,7 +266,7 @@ static bool read_csv(struct reading *in, const char *type)
                         : json_sprintf(
                               "the file is not text in UTF-8, UTF-16 or %s; in a spreadsheet, save "
                               "it as CSV, or name its charset",
-                              charset));
+                              charset == NULL ? CHARSET_USUAL : charset));
     }
     free(text);
     return is_read;

@@ -27,7 +27,7 @@ enum ctl_exit {
     X(WHERE, "where", 'w', "KEY=VALUE", "only leases that match; repeatable")                             \
     X(FAMILY6, "ipv6", '6', NULL, "IPv6 instead of IPv4")                                                   \
     X(MAP, "map", 'm', "THEIRS=OURS", "rename this network; repeatable")                                  \
-    X(CHARSET, "charset", 'C', "NAME", "encoding of texts that are not in UTF-8 (default windows-1252)")  \
+    X(CHARSET, "charset", 'C', "NAME", "encoding of texts that are not in UTF-8 (default: a guess)")      \
     X(OUTPUT, "output", 'o', "FILE", "write to this file, not to standard output")                        \
     X(LIMIT, "limit", 'n', "N", "at most N rows")                                                         \
     X(LOG_LEVEL, "log-level", 'l', "LEVEL", "error, warning, info (default) or debug")                    \
@@ -121,7 +121,7 @@ enum ctl_option {
 enum {
     CTL_WHERE_MAX = 16,
     CTL_GIVEN_MAX = 64,
-    CTL_REPEATED_MAX = 8 /* arguments for "[WORD...]" */
+    CTL_REPEATED_MAX = 32 /* arguments for "[WORD...]" */
 };
 
 struct ctl_option_text {

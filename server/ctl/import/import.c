@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "server/config/settings_file.h"
-#include "server/ctl/import/import_file.h"
 #include "server/ctl/import/import_keys.h"
 #include "server/ctl/import/import_notes.h"
+#include "server/ctl/import/import_set.h"
 #include "server/ctl/output/disk_writes.h"
 #include "server/ctl/output/export_file.h"
 #include "server/ctl/output/json_out.h"
@@ -62,11 +62,10 @@ static const char *next_step(const struct ctl_line *line, const struct plan *p)
         { "import rsc",
          "export /ip pool and /ip dhcp-server with it, or leasehold lease import rsc for "
           "reservations "
-          "alone"                                                                         },
-        { "import dnsmasq",
-         "put the dhcp-range lines and the dhcp-host lines into one file and import that" },
-        { "import dhcpd",   "put the subnets, which other files may have, into this one"  },
-        { "import openwrt", "import both files: leasehold import openwrt dhcp network"    },
+          "alone"                                                                      },
+        { "import dnsmasq", "name the file with the dhcp-range lines too"              },
+        { "import dhcpd",   "name the files that have the subnets too"                 },
+        { "import openwrt", "import both files: leasehold import openwrt dhcp network" },
     };
 
     if (p->n_notes[PLAN_PROBLEM] > 0) {
@@ -128,19 +127,20 @@ static int print_json(const struct plan *p, const struct generated *generated)
 
 int ctl_import(const struct ctl_line *line)
 {
-    CLEANUP(plan_freep) struct plan *plan = NULL;
+    struct import_set set = { .n = (unsigned)line->n_arguments };
     struct generated *generated = calloc(1, sizeof *generated);
 
     if (generated == NULL) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
+    for (unsigned i = 0; i < set.n; i++) {
+        set.at[i].name = line->arguments[i];
+    }
 
-    int exit = import_file_read(
-        line,
-        import_format_by_name(line->command->name + sizeof "import"),
-        line->arguments[0],
-        PLAN_TEXT_MAX,
-        &plan);
+    const struct import_format *format =
+        import_format_by_name(line->command->name + sizeof "import");
+    int exit = import_set_convert(line, format, true, &set);
+    const struct plan *plan = set.plan;
 
     if (exit == CTL_DONE) {
         exit = make(line, plan, generated);
@@ -150,5 +150,6 @@ int ctl_import(const struct ctl_line *line)
     }
     free(generated->yaml);
     free(generated);
+    import_set_deinit(&set);
     return exit;
 }

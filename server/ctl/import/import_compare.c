@@ -3,8 +3,8 @@
 #include "base/err.h"
 #include "server/config/settings_file.h"
 #include "server/ctl/api/settings_text.h"
-#include "server/ctl/import/import_file.h"
 #include "server/ctl/import/import_notes.h"
+#include "server/ctl/import/import_set.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 #include "server/import/compare/compare.h"
@@ -72,10 +72,11 @@ static int print_json(const struct compare_result *c, const struct plan *old, bo
 
 static int compare(
     const struct ctl_line *line,
-    struct plan *old,
+    const struct import_set *set,
     const struct settings_file *settings,
     enum table_format format)
 {
+    struct plan *old = set->plan;
     const struct plan_network *v4 = old->networks;
     unsigned n_lost = 0;
     struct compare_result result;
@@ -91,14 +92,14 @@ static int compare(
         return ctl_fail(
             CTL_REFUSED,
             "%s has no networks with subnets%s to compare",
-            line->arguments[1],
+            set->name,
             old->ipv6 == NULL ? "" : " of IPv4");
     }
     if (compare_settings(old, settings->encoded, &result) != 0) {
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
     n_lost = old->n_notes[PLAN_LEFT_OUT] + old->n_notes[PLAN_PROBLEM];
-    import_notes_print_losses(old, line->arguments[1]);
+    import_notes_print_losses(old, set->name);
     exit = format == TABLE_JSON ? print_json(&result, old, result.n + n_lost == 0)
                                 : print_table(&result, format);
     if (exit == CTL_DONE && result.n + n_lost > 0) {
@@ -107,7 +108,7 @@ static int compare(
     (void)fprintf(
         stderr,
         "%s and %s: %u differences, %u lines that are left out\n",
-        line->arguments[1],
+        set->name,
         line->arguments[2],
         result.n,
         n_lost);
@@ -116,7 +117,7 @@ static int compare(
 
 int ctl_import_compare(const struct ctl_line *line)
 {
-    CLEANUP(plan_freep) struct plan *old = NULL;
+    struct import_set set = { .n = (unsigned)line->n_arguments - 2 };
     CLEANUP(settings_file_freep) struct settings_file *settings = NULL;
     const struct import_format *theirs = import_format_by_name(line->arguments[0]);
     enum table_format format = TABLE_HUMAN;
@@ -132,8 +133,11 @@ int ctl_import_compare(const struct ctl_line *line)
         return CTL_USAGE;
     }
     exit = ctl_read_settings(line->arguments[2], &settings);
-    if (exit == CTL_DONE) {
-        exit = import_file_read(line, theirs, line->arguments[1], PLAN_TEXT_MAX, &old);
+    for (unsigned i = 0; i < set.n; i++) {
+        set.at[i].name = line->arguments[i == 0 ? 1 : i + 2];
     }
-    return exit == CTL_DONE ? compare(line, old, settings, format) : exit;
+    exit = exit == CTL_DONE ? import_set_convert(line, theirs, false, &set) : exit;
+    exit = exit == CTL_DONE ? compare(line, &set, settings, format) : exit;
+    import_set_deinit(&set);
+    return exit;
 }

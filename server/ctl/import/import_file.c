@@ -1,6 +1,5 @@
 #include "server/ctl/import/import_file.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <iconv.h>
 #include <limits.h>
@@ -15,14 +14,10 @@
 #include "server/config/read_file.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/api/settings_text.h"
-#include "server/ctl/import/import_keys.h"
 #include "server/ctl/import/import_notes.h"
 #include "server/ctl/output/table.h"
 #include "server/import/export/export.h"
 #include "server/import/export/rsc_out.h"
-
-static_assert(
-    (int)CTL_REPEATED_MAX <= (int)IMPORT_EXTRA_FILES_MAX, "all files of the command line are read");
 
 enum { NAMES_MAX = 500 }; /* octets of the list of names in an error message */
 
@@ -86,8 +81,7 @@ static struct instant now(void)
     return (struct instant){ (int64_t)time(NULL) * 1000 };
 }
 
-/* An unused --map is probably a typo, so it is an error. Returns the exit code. */
-static int check_maps(const struct plan *plan, const struct import_options *options)
+int import_check_maps(const struct plan *plan, const struct import_options *options)
 {
     char names[NAMES_MAX];
     struct strbuf list = strbuf_of(names, sizeof names);
@@ -110,65 +104,6 @@ static int check_maps(const struct plan *plan, const struct import_options *opti
     }
     free(shown);
     return exit;
-}
-
-/* Returns the exit code. *@ret_plan may be set even on failure. */
-static int read_plan(
-    const struct import_format *format,
-    const char *path,
-    size_t max,
-    const struct import_options *options,
-    struct plan **ret_plan)
-{
-    uint8_t *text = NULL;
-    size_t n = 0;
-    int r = config_read_text(path, max, &text, &n);
-
-    if (r != 0) {
-        return ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, max));
-    }
-    if (n == 0 && !options->is_for_hosts) {
-        free(text);
-        return ctl_fail(CTL_REFUSED, "%s: the file is empty", path);
-    }
-    r = plan_new(ret_plan);
-    if (r == 0) {
-        r = import_format_by_name(format->name) == format && !options->is_for_hosts
-                ? import_configuration(*ret_plan, format, bytes_of(text, n), options)
-                : format->read(*ret_plan, bytes_of(text, n), options);
-    }
-    free(text);
-    return r == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
-}
-
-/* Reads the further files of a configuration; the caller frees @texts. Returns the exit code. */
-static int read_beside(
-    const struct ctl_line *line,
-    const struct import_format *format,
-    uint8_t *texts[IMPORT_EXTRA_FILES_MAX],
-    struct import_options *options)
-{
-    int first = line->command->run == ctl_import           ? 1
-                : line->command->run == ctl_import_compare ? 3
-                                                           : line->n_arguments;
-    /* dhcpd keeps its DUID in its lease file, which may be large. */
-    size_t max = format->read == import_dhcpd ? PLAN_LEASES_TEXT_MAX : PLAN_TEXT_MAX;
-
-    for (int i = 0; i < IMPORT_EXTRA_FILES_MAX && first + i < line->n_arguments; i++) {
-        const char *path = line->arguments[first + i];
-        size_t n = 0;
-        int r = config_read_text(path, max, &texts[i], &n);
-
-        if (r != 0 || n == 0) {
-            return ctl_fail(
-                CTL_REFUSED,
-                "%s: %s",
-                path,
-                r == 0 ? "the file is empty" : config_read_error(r, max));
-        }
-        options->extra_files[i] = (struct import_extra_file){ bytes_of(texts[i], n), path };
-    }
-    return CTL_DONE;
 }
 
 /* Appends the file whose name is @path plus @suffix to *@ret_text. Returns 0 or an errno. */
@@ -196,16 +131,11 @@ static int add_file(const char *path, const char *suffix, uint8_t **ret_text, si
     return r;
 }
 
-/* Reads the older lease files that Kea would load at its start: its lease file cleanup moves the
- * leases to another file, and continues with an empty one. Returns the exit code. */
-static int read_older_leases(const char *path, uint8_t **ret_text, struct bytes *ret_beside)
+int import_read_older_leases(const char *path, uint8_t **ret_text, struct bytes *ret_older)
 {
     size_t n = 0;
     int r = 0;
 
-    if (strcmp(path, "-") == 0) {
-        return CTL_DONE;
-    }
     r = add_file(path, ".completed", ret_text, &n);
     if (r == ENOENT) {
         r = add_file(path, ".2", ret_text, &n);
@@ -214,15 +144,20 @@ static int read_older_leases(const char *path, uint8_t **ret_text, struct bytes 
     if (r != ENOENT && r != 0) {
         return ctl_fail(CTL_REFUSED, "%s.*: %s", path, config_read_error(r, PLAN_LEASES_TEXT_MAX));
     }
-    *ret_beside = bytes_of(*ret_text, n);
-    return n > 0 ? CTL_DONE
-                 : ctl_fail(
-                       CTL_DONE,
-                       "%s: Kea has its older leases in %s.2 or %s.completed; there is none beside "
-                       "this file: if the old server has one, copy it too and import again",
-                       path,
-                       path,
-                       path);
+    *ret_older = bytes_of(*ret_text, n);
+    return CTL_DONE;
+}
+
+void import_note_no_older_leases(struct plan *p, const char *path)
+{
+    plan_note(
+        p,
+        PLAN_CHANGED,
+        0,
+        "Kea has its older leases in %s.2 or %s.completed; there is none beside this file: if the "
+        "old server has one, copy it too and import again",
+        path,
+        path);
 }
 
 /* Returns the feature level that imported settings must not exceed: that of the cluster, if a node
@@ -232,7 +167,7 @@ static unsigned level_for_settings(const struct ctl_line *line)
     struct node_response answer;
     json_int_t level = 0;
 
-    if (line->command->run == ctl_import &&
+    if ((line->command == NULL || line->command->run != ctl_import_compare) &&
         node_get_status(ctl_socket(line), NODE_QUIET, &answer) == CTL_DONE) {
         level = json_integer_value(json_object_get(answer.body, "feature_level"));
         node_response_deinit(&answer);
@@ -240,8 +175,7 @@ static unsigned level_for_settings(const struct ctl_line *line)
     return level > 0 ? (unsigned)level : level_highest();
 }
 
-/* Leaves out what the cluster's feature level does not allow. Returns the exit code. */
-static int choose_features(const struct ctl_line *line, struct import_options *options)
+int import_choose_features(const struct ctl_line *line, struct import_options *options)
 {
     const char *given = line->values[CTL_OPTION_NAMES];
     unsigned level = level_for_settings(line);
@@ -259,9 +193,7 @@ static int choose_features(const struct ctl_line *line, struct import_options *o
     return CTL_DONE;
 }
 
-/* Drops the IPv6 leases of a mixed file if the cluster has no IPv6, so that the IPv4 leases can
- * still be imported. */
-static void spare_ipv4(const struct ctl_line *line, struct plan *p)
+void import_spare_ipv4(const struct ctl_line *line, struct plan *p)
 {
     struct settings_file *file = plan_has_both_families(p) ? ctl_try_settings(line) : NULL;
 
@@ -271,6 +203,49 @@ static void spare_ipv4(const struct ctl_line *line, struct plan *p)
     (void)settings_file_free(file);
 }
 
+int import_options_of(
+    const struct ctl_line *line, bool map_used[CTL_WHERE_MAX], struct import_options *ret_options)
+{
+    const char *charset = line->values[CTL_OPTION_CHARSET];
+
+    memset(map_used, 0, CTL_WHERE_MAX * sizeof *map_used);
+    *ret_options = (struct import_options){ .charset = charset,
+                                            .map = line->map,
+                                            .n_map = line->n_map,
+                                            .map_used = map_used,
+                                            .now = now() };
+    return are_maps(line) && (charset == NULL || import_is_charset(charset)) ? CTL_DONE : CTL_USAGE;
+}
+
+/* Returns the exit code. *@ret_plan may be set even on failure. */
+static int read_plan(
+    const struct import_format *format,
+    const char *path,
+    size_t max,
+    struct import_options options,
+    struct plan **ret_plan)
+{
+    const bool is_kea = format == lease_format_by_name("kea") && strcmp(path, "-") != 0;
+    struct bytes *older = &options.extra_files[0].text;
+    uint8_t *beside = NULL;
+    uint8_t *text = NULL;
+    size_t n = 0;
+    const int r = config_read_text(path, max, &text, &n);
+    int exit = r != 0   ? ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, max))
+               : is_kea ? import_read_older_leases(path, &beside, older)
+                        : CTL_DONE;
+
+    if (exit == CTL_DONE && import_plan(format, bytes_of(text, n), &options, ret_plan) != 0) {
+        exit = ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    if (exit == CTL_DONE && is_kea && older->n == 0) {
+        import_note_no_older_leases(*ret_plan, path);
+    }
+    free(beside);
+    free(text);
+    return exit;
+}
+
 int import_file_read(
     const struct ctl_line *line,
     const struct import_format *format,
@@ -278,55 +253,22 @@ int import_file_read(
     size_t max,
     struct plan **ret_plan)
 {
-    const char *charset = line->values[CTL_OPTION_CHARSET];
-    bool map_used[CTL_WHERE_MAX] = { false };
-    bool is_for_compare = line->command->run == ctl_import_compare;
-    bool is_configuration = is_for_compare || line->command->run == ctl_import;
-    bool is_strict = is_configuration ? line->values[CTL_OPTION_STRICT] != NULL
-                                      : line->values[CTL_OPTION_PARTIAL] == NULL;
-    uint8_t *beside[IMPORT_EXTRA_FILES_MAX] = { NULL };
-    char keys_file[PATH_MAX];
-    struct import_options options = {
-        .charset = charset == NULL ? "windows-1252" : charset,
-        .map = line->map,
-        .n_map = line->n_map,
-        .map_used = map_used,
-        .now = now(),
-        .is_for_hosts = !is_configuration,
-        .keys_file = import_keys_path(line, keys_file),
-    };
-    int exit = CTL_DONE;
+    bool map_used[CTL_WHERE_MAX];
+    struct import_options options;
+    int exit = import_options_of(line, map_used, &options);
 
-    if (!are_maps(line) || !import_is_charset(options.charset) ||
-        choose_features(line, &options) != CTL_DONE) {
-        return CTL_USAGE;
-    }
-    exit = format == lease_format_by_name("kea")
-               ? read_older_leases(path, &beside[0], &options.extra_files[0].text)
-               : read_beside(line, format, beside, &options);
-    if (exit == CTL_DONE) {
-        exit = read_plan(format, path, max, &options, ret_plan);
-    }
-    if (exit == CTL_DONE && !is_configuration) {
-        spare_ipv4(line, *ret_plan);
-    }
-    for (unsigned i = 0; i < IMPORT_EXTRA_FILES_MAX; i++) {
-        free(beside[i]);
-        options.extra_files[i].text = bytes_of(NULL, 0);
-    }
+    options.is_for_hosts = true;
+    exit = exit == CTL_DONE ? read_plan(format, path, max, options, ret_plan) : exit;
     if (exit != CTL_DONE) {
         return exit;
     }
-    if (!is_for_compare) {
-        import_notes_print(*ret_plan, path);
-    }
-    if ((*ret_plan)->n_notes[PLAN_PROBLEM] > 0 && is_strict) {
+    import_spare_ipv4(line, *ret_plan);
+    import_notes_print(*ret_plan, path, true);
+    if ((*ret_plan)->n_notes[PLAN_PROBLEM] > 0 && line->values[CTL_OPTION_PARTIAL] == NULL) {
         return ctl_fail(
             CTL_REFUSED,
-            "there are problems: nothing is made of the file%s",
-            is_configuration
-                ? ""
-                : "; next step: correct these lines, or import the others with --partial");
+            "there are problems: nothing is made of the file; next step: correct these lines, or "
+            "import the others with --partial");
     }
-    return check_maps(*ret_plan, &options);
+    return import_check_maps(*ret_plan, &options);
 }

@@ -6,14 +6,12 @@
 #include "server/import/import.h"
 
 /*
- * Reads a configuration or lease file of another server into a plan, the format-neutral result of
- * an import. Applies --map, --charset and --names.
+ * Reads the leases or reservations in a file of another server into a plan, the format-neutral
+ * result of an import. Applies --map and --charset, and reports on standard error what is not taken.
  *
- * Reports on standard error what was not converted; for `import compare` the caller does that.
- * Returns CTL_DONE, or another exit code if the file is unreadable, if a line is invalid (in a
- * configuration only with --strict, in leases unless --partial), or if --map names something that
- * is not in it. The file may have @max octets. Further arguments of the command name further files
- * of a configuration. The caller frees the plan in either case.
+ * Returns CTL_DONE, or another exit code if the file is unreadable, if a line is invalid (unless
+ * --partial), or if --map names something that is not in it. The file may have @max octets. The
+ * caller frees the plan in either case.
  */
 int import_file_read(
     const struct ctl_line *line,
@@ -21,6 +19,27 @@ int import_file_read(
     const char *path,
     size_t max,
     struct plan **ret_plan);
+
+/* The parts of that which import_set.h shares. They print any error, and return the exit code. */
+
+/* Takes --map and --charset. *@ret_options borrows @map_used. */
+int import_options_of(
+    const struct ctl_line *line, bool map_used[CTL_WHERE_MAX], struct import_options *ret_options);
+
+/* Takes --names, and leaves out what the cluster's feature level does not allow. */
+int import_choose_features(const struct ctl_line *line, struct import_options *options);
+
+/* An unused --map is probably a typo, so it is an error. */
+int import_check_maps(const struct plan *plan, const struct import_options *options);
+
+/* Reads the older lease files that Kea would load at its start: its lease file cleanup moves the
+ * leases to another file, and continues with an empty one. The caller frees *@ret_text. */
+int import_read_older_leases(const char *path, uint8_t **ret_text, struct bytes *ret_older);
+void import_note_no_older_leases(struct plan *p, const char *path);
+
+/* Drops the IPv6 leases of a mixed file if the cluster has no IPv6, so that the IPv4 leases can
+ * still be imported. */
+void import_spare_ipv4(const struct ctl_line *line, struct plan *p);
 
 /* Checks the --map of an export against @settings, which may be NULL. Prints any error, and returns
  * the exit code. */

@@ -24,6 +24,15 @@ const char *import_keys_path(const struct ctl_line *line, char out[PATH_MAX])
     return out;
 }
 
+void import_keys_print(FILE *to, const struct plan *p)
+{
+    for (const struct plan_dns_key *key = p->dns.keys; key != NULL; key = key->next) {
+        if (key->is_used) {
+            key_file_print(to, key->name, key->algorithm, key->secret);
+        }
+    }
+}
+
 int import_keys_write(const struct ctl_line *line, const struct plan *p)
 {
     const struct plan_dns_key *key = p->dns.keys;
@@ -40,10 +49,8 @@ int import_keys_write(const struct ctl_line *line, const struct plan *p)
     if (to == NULL && errno == EEXIST) { /* probably from an earlier run */
         return ctl_fail(CTL_DONE, "warning: %s exists, and stays as it is", path);
     }
-    for (; key != NULL && to != NULL; key = key->next) {
-        if (key->is_used) {
-            key_file_print(to, key->name, key->algorithm, key->secret);
-        }
+    if (to != NULL) {
+        import_keys_print(to, p);
     }
     return to != NULL && fclose(to) == 0 ? CTL_DONE
                                          : ctl_fail(CTL_REFUSED, "%s: %s", path, strerror(errno));

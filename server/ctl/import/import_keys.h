@@ -2,6 +2,7 @@
 #define SERVER_CTL_IMPORT_IMPORT_KEYS_H
 
 #include <limits.h>
+#include <stdio.h>
 
 #include "server/ctl/common/command.h"
 #include "server/import/plan/plan.h"
@@ -12,7 +13,10 @@
  * --output. */
 const char *import_keys_path(const struct ctl_line *line, char out[PATH_MAX]);
 
-/* Writes the keys that the settings use. Never overwrites a file. Returns the exit code. */
+/* Prints the keys that the settings use. */
+void import_keys_print(FILE *to, const struct plan *p);
+
+/* Writes these to that file. Never overwrites a file. Returns the exit code. */
 int import_keys_write(const struct ctl_line *line, const struct plan *p);
 
 #endif

@@ -23,12 +23,38 @@ static int by_file(const struct plan_note *x, const struct plan_note *y)
     return strcmp(x->file == NULL ? "" : x->file, y->file == NULL ? "" : y->file);
 }
 
+/* Orders notes by what they say. */
+static int by_words(const struct plan_note *x, const struct plan_note *y)
+{
+    const int order = strcmp(x->text, y->text);
+
+    return order != 0
+               ? order
+               : strcmp(x->advice == NULL ? "" : x->advice, y->advice == NULL ? "" : y->advice);
+}
+
+/* Returns the text of @note with its advice, malloc()ed; or NULL when out of memory. */
+static char *advised(const struct plan_note *note)
+{
+    char *text = NULL;
+
+    return note->advice == NULL                                      ? strdup(note->text)
+           : asprintf(&text, "%s; %s", note->text, note->advice) < 0 ? NULL
+                                                                     : text;
+}
+
+/* Where the notes go. */
+struct report {
+    const char *path;
+    bool has_advice;
+};
+
 /* Orders notes so that those with the same text are adjacent. */
 static int by_text(const void *a, const void *b)
 {
     const struct plan_note *x = *(const struct plan_note *const *)a;
     const struct plan_note *y = *(const struct plan_note *const *)b;
-    int order = strcmp(x->text, y->text);
+    int order = by_words(x, y);
 
     order = order != 0 ? order : by_file(x, y);
     return order != 0 ? order : x->line < y->line ? -1 : x->line > y->line;
@@ -72,17 +98,19 @@ static void print_lines(const struct sentence *s)
     (void)fprintf(stderr, "%s", n > 0 ? ")" : "");
 }
 
-static void print_sentence(const struct sentence *s, const char *path)
+static void print_sentence(const struct sentence *s, struct report to)
 {
     const struct plan_note *note = s->notes[0];
-    char *text = table_sentence(note->text);
+    char *whole = to.has_advice ? advised(note) : NULL;
+    char *text = table_sentence(whole == NULL ? note->text : whole);
 
-    (void)fprintf(stderr, "%s", note->file == NULL ? path : note->file);
+    (void)fprintf(stderr, "%s", note->file == NULL ? to.path : note->file);
     if (note->line > 0) {
         (void)fprintf(stderr, ":%u", note->line);
     }
     (void)fprintf(stderr, ": %s: %s", import_note_kind(note->kind), text == NULL ? "" : text);
     free(text);
+    free(whole);
     print_lines(s);
     (void)fprintf(stderr, "\n");
 }
@@ -91,7 +119,7 @@ static void print_sentence(const struct sentence *s, const char *path)
 static void print_kind(
     const struct plan *p,
     enum plan_note_kind kind,
-    const char *path,
+    struct report to,
     const struct plan_note **notes)
 {
     struct sentence *sentences = NULL;
@@ -109,7 +137,7 @@ static void print_kind(
     }
     qsort(notes, n, sizeof(const struct plan_note *), by_text);
     for (size_t i = 0; i < n; i++) {
-        if (i == 0 || strcmp(notes[i]->text, notes[i - 1]->text) != 0 ||
+        if (i == 0 || by_words(notes[i], notes[i - 1]) != 0 ||
             by_file(notes[i], notes[i - 1]) != 0) {
             sentences[n_sentences++].notes = &notes[i];
         }
@@ -117,19 +145,19 @@ static void print_kind(
     }
     qsort(sentences, n_sentences, sizeof *sentences, by_line);
     for (size_t i = 0; i < n_sentences; i++) {
-        print_sentence(&sentences[i], path);
+        print_sentence(&sentences[i], to);
     }
     free(sentences);
 }
 
 static void print_kinds(
-    const struct plan *p, const char *path, const enum plan_note_kind *kinds, unsigned n)
+    const struct plan *p, struct report to, const enum plan_note_kind *kinds, unsigned n)
 {
     const struct plan_note **notes =
         calloc((size_t)PLAN_NOTES_MAX + 1, sizeof(const struct plan_note *));
 
     for (unsigned i = 0; notes != NULL && i < n; i++) {
-        print_kind(p, kinds[i], path, notes);
+        print_kind(p, kinds[i], to, notes);
     }
     free(notes);
 }
@@ -138,17 +166,27 @@ static const enum plan_note_kind order[] = { PLAN_PROBLEM, PLAN_LEFT_OUT, PLAN_C
 
 void import_notes_print_losses(const struct plan *p, const char *path)
 {
-    print_kinds(p, path, order, 2);
+    print_kinds(p, (struct report){ path, true }, order, 2);
+}
+
+void import_notes_print_plain(const struct plan *p, const char *path)
+{
+    print_kinds(p, (struct report){ path, false }, order, ARRAY_LENGTH(order));
+}
+
+void import_notes_print_plain_losses(const struct plan *p, const char *path)
+{
+    print_kinds(p, (struct report){ path, false }, order, 2);
 }
 
 void import_notes_print_all(const struct plan *p, const char *path)
 {
-    print_kinds(p, path, order, ARRAY_LENGTH(order));
+    print_kinds(p, (struct report){ path, true }, order, ARRAY_LENGTH(order));
 }
 
-void import_notes_print(const struct plan *p, const char *path)
+void import_notes_print(const struct plan *p, const char *path, bool has_advice)
 {
-    import_notes_print_all(p, path);
+    print_kinds(p, (struct report){ path, has_advice }, order, ARRAY_LENGTH(order));
     (void)fprintf(
         stderr,
         "%s: taken over: %u, changed: %u, left out: %u, problems: %u",
@@ -168,7 +206,8 @@ json_t *import_note_list(const struct plan *p)
     json_t *list = json_array();
 
     for (const struct plan_note *n = p->notes; n != NULL; n = n->next) {
-        char *text = table_text(n->text);
+        char *whole = advised(n);
+        char *text = table_text(whole == NULL ? n->text : whole);
         json_t *note = json_pack(
             "{s:I, s:s, s:s}",
             "line",
@@ -183,6 +222,7 @@ json_t *import_note_list(const struct plan *p)
         }
         (void)json_array_append_new(list, note);
         free(text);
+        free(whole);
     }
     return list;
 }

@@ -9,15 +9,19 @@
  * Prints the report of an import from another DHCP server on standard error, worst entries
  * ("notes") first: unreadable lines, features that were left out, changes. Then prints the totals;
  * lines without effect on clients are only counted. A note that applies to several lines is printed
- * once.
+ * once. Without @has_advice, no note names a flag.
  */
-void import_notes_print(const struct plan *p, const char *path);
+void import_notes_print(const struct plan *p, const char *path, bool has_advice);
 
 /* Like import_notes_print(), without the totals. */
 void import_notes_print_all(const struct plan *p, const char *path);
 
 /* Prints only the notes on unreadable lines and on features that were left out. */
 void import_notes_print_losses(const struct plan *p, const char *path);
+
+/* The same two without the advice. */
+void import_notes_print_plain(const struct plan *p, const char *path);
+void import_notes_print_plain_losses(const struct plan *p, const char *path);
 
 /* Returns the notes as a new JSON array. */
 json_t *import_note_list(const struct plan *p);

@@ -1,3 +1,5 @@
+#include "server/ctl/lease/lease_import.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -447,12 +449,31 @@ static void warn_of_duid(const struct ctl_line *line, const struct plan *p)
     }
 }
 
+int lease_import_plan(const struct ctl_line *line, const char *path, struct plan *plan)
+{
+    struct import_run *run = calloc(1, sizeof *run);
+
+    if (run == NULL) {
+        return ctl_fail(CTL_REFUSED, "out of memory");
+    }
+    run->line = line;
+    run->path = path;
+    run->plan = plan;
+    run->now = (struct instant){ (int64_t)time(NULL) * 1000 };
+
+    const int exit = run_import(run);
+
+    warn_of_duid(line, plan);
+    free_rows(run);
+    free(run);
+    return exit;
+}
+
 int ctl_lease_import(const struct ctl_line *line)
 {
     const struct import_format *format = lease_format_by_name(line->arguments[0]);
     bool is_rsc = strcmp(line->arguments[0], "rsc") == 0;
     CLEANUP(plan_freep) struct plan *plan = NULL;
-    struct import_run *run = NULL;
     int exit = CTL_USAGE;
 
     if (is_rsc) {
@@ -466,20 +487,5 @@ int ctl_lease_import(const struct ctl_line *line)
     }
     exit = import_file_read(
         line, format, line->arguments[line->n_arguments - 1], PLAN_LEASES_TEXT_MAX, &plan);
-    if (exit != CTL_DONE) {
-        return exit;
-    }
-    run = calloc(1, sizeof *run);
-    if (run == NULL) {
-        return ctl_fail(CTL_REFUSED, "out of memory");
-    }
-    run->line = line;
-    run->path = line->arguments[1];
-    run->plan = plan;
-    run->now = (struct instant){ (int64_t)time(NULL) * 1000 };
-    exit = run_import(run);
-    warn_of_duid(line, plan);
-    free_rows(run);
-    free(run);
-    return exit;
+    return exit == CTL_DONE ? lease_import_plan(line, line->arguments[1], plan) : exit;
 }

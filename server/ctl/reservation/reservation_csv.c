@@ -7,6 +7,7 @@
 #include "server/ctl/import/import_file.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
+#include "server/ctl/reservation/reservation_import.h"
 
 /* CSV import of reservations. The command uploads the file, and the node parses it. */
 
@@ -131,9 +132,18 @@ static int import_file(struct csv_import *in)
     return exit != CTL_DONE ? exit : finish(in, true);
 }
 
+int reservation_import_table(const struct ctl_line *line, const char *path, struct bytes text)
+{
+    struct csv_import in = { .line = line, .path = path, .file = text };
+    const int exit = import_file(&in);
+
+    json_decref(in.answer);
+    return exit;
+}
+
 int ctl_reservation_import_csv(const struct ctl_line *line)
 {
-    struct csv_import in = { .line = line, .path = line->arguments[0] };
+    const char *path = line->arguments[0];
     const char *charset = line->values[CTL_OPTION_CHARSET];
     uint8_t *text = NULL;
     size_t n = 0;
@@ -142,17 +152,12 @@ int ctl_reservation_import_csv(const struct ctl_line *line)
         return CTL_USAGE;
     }
 
-    int r = config_read_text(in.path, API_RESERVATIONS_MAX, &text, &n);
-
-    in.file = bytes_of(text, n);
-
+    int r = config_read_text(path, API_RESERVATIONS_MAX, &text, &n);
     int exit =
-        r != 0
-            ? ctl_fail(CTL_REFUSED, "%s: %s", in.path, config_read_error(r, API_RESERVATIONS_MAX))
-        : n == 0 ? ctl_fail(CTL_REFUSED, "%s: the file is empty", in.path)
-                 : import_file(&in);
+        r != 0   ? ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, API_RESERVATIONS_MAX))
+        : n == 0 ? ctl_fail(CTL_REFUSED, "%s: the file is empty", path)
+                 : reservation_import_table(line, path, bytes_of(text, n));
 
-    json_decref(in.answer);
     free(text);
     return exit;
 }

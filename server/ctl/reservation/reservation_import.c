@@ -322,20 +322,11 @@ static int import_all(struct import_run *run)
     return exit != CTL_DONE ? exit : finish(run, true);
 }
 
-int ctl_reservation_import(const struct ctl_line *line)
+int reservation_import_plan(const struct ctl_line *line, const char *path, const struct plan *plan)
 {
-    CLEANUP(plan_freep) struct plan *plan = NULL;
-    struct import_run run = { .line = line, .path = line->arguments[1] };
-    int exit = import_file_read(
-        line,
-        import_format_by_name("rsc"),
-        line->arguments[line->n_arguments - 1],
-        PLAN_TEXT_MAX,
-        &plan);
+    struct import_run run = { .line = line, .path = path };
+    int exit = CTL_DONE;
 
-    if (exit != CTL_DONE) {
-        return exit;
-    }
     if (!collect_all(&run, plan)) {
         exit = ctl_fail(CTL_REFUSED, "out of memory");
     } else {
@@ -344,4 +335,17 @@ int ctl_reservation_import(const struct ctl_line *line)
     }
     free(run.all);
     return exit;
+}
+
+int ctl_reservation_import(const struct ctl_line *line)
+{
+    CLEANUP(plan_freep) struct plan *plan = NULL;
+    const int exit = import_file_read(
+        line,
+        import_format_by_name("rsc"),
+        line->arguments[line->n_arguments - 1],
+        PLAN_TEXT_MAX,
+        &plan);
+
+    return exit == CTL_DONE ? reservation_import_plan(line, line->arguments[1], plan) : exit;
 }

@@ -2,9 +2,16 @@
 #define SERVER_CTL_RESERVATION_RESERVATION_IMPORT_H
 
 #include "server/ctl/common/command.h"
+#include "server/import/plan/plan.h"
 
 /* `lease import rsc FILE`: imports the static leases of a RouterOS export as reservations. Returns
  * the exit code. */
 int ctl_reservation_import(const struct ctl_line *line);
+
+/* The same with the reservations of @plan, which are from the file @path. */
+int reservation_import_plan(const struct ctl_line *line, const char *path, const struct plan *plan);
+
+/* Does `reservation import` with @text, the contents of the CSV file @path. */
+int reservation_import_table(const struct ctl_line *line, const char *path, struct bytes text);
 
 #endif

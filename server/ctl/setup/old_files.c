@@ -1,223 +1,138 @@
 #include "server/ctl/setup/old_files.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <time.h>
-#include <unistd.h>
 
-#include "server/config/read_file.h"
 #include "server/ctl/api/settings_text.h"
+#include "server/ctl/dns/names_key.h"
+#include "server/ctl/import/import_file.h"
+#include "server/ctl/import/import_keys.h"
 #include "server/ctl/import/import_notes.h"
+#include "server/ctl/import/import_set.h"
+#include "server/ctl/lease/lease_import.h"
 #include "server/ctl/output/table.h"
-#include "server/ctl/setup/self.h"
+#include "server/ctl/reservation/reservation_import.h"
 #include "server/import/compare/compare.h"
 
-enum { FD_PATH_MAX = 32 };
-
-static struct import_options usual_options(void)
-{
-    return (struct import_options){ .charset = "windows-1252",
-                                    .now = { (int64_t)time(NULL) * 1000 } };
-}
-
-/* --- recognition: the reader that takes the most from a file is the right one --- */
-
-/* The leases of a RouterOS count even if none is bound, as on a standby router. */
-static bool is_rest_list(struct bytes text, const struct import_options *o)
-{
-    CLEANUP(plan_freep) struct plan *p = NULL;
-
-    return plan_new(&p) == 0 && lease_format_by_name("rest")->read(p, text, o) == 0 &&
-           p->n_notes[PLAN_PROBLEM] == 0;
-}
-
-static void find_leases(struct old_file *file, struct bytes text, const struct import_options *o)
-{
-    for (unsigned i = 0; i < lease_n_formats; i++) {
-        CLEANUP(plan_freep) struct plan *p = NULL;
-
-        if (plan_new(&p) == 0 && lease_formats[i].read(p, text, o) == 0 &&
-            p->n_leases > file->n_leases) {
-            file->leases = &lease_formats[i];
-            file->n_leases = p->n_leases;
-        }
-    }
-    if (file->leases == NULL && is_rest_list(text, o)) {
-        file->leases = lease_format_by_name("rest");
-    }
-}
-
-static void find_settings(struct old_file *file, struct bytes text, const struct import_options *o)
-{
-    unsigned most = 0;
-
-    for (unsigned i = 0; i < import_n_formats && text.n <= PLAN_TEXT_MAX; i++) {
-        CLEANUP(plan_freep) struct plan *p = NULL;
-        const struct import_format *format = &import_formats[i];
-
-        if ((o->extra_files[0].text.n == 0 || format->read == import_openwrt) &&
-            plan_new(&p) == 0 && import_configuration(p, format, text, o) == 0 &&
-            p->networks != NULL && (file->settings == NULL || p->n_notes[PLAN_TAKEN] > most)) {
-            file->settings = format;
-            most = p->n_notes[PLAN_TAKEN];
-        }
-    }
-}
-
-/* Names the lines of a lease file that are lost. A JSON list without any lease is taken for that of
- * RouterOS. */
-static void report_losses(const struct old_file *file, struct bytes text)
-{
-    CLEANUP(plan_freep) struct plan *p = NULL;
-    const bool is_list = file->leases == NULL && text.n > 0 && text.at[0] == '[';
-    const struct import_format *format = is_list ? lease_format_by_name("rest") : file->leases;
-    struct import_options options = usual_options();
-
-    options.is_for_hosts = true;
-    if (format != NULL && plan_new(&p) == 0 && format->read(p, text, &options) == 0) {
-        import_notes_print_losses(p, file->path);
-    }
-}
-
-static void recognise(struct old_files *f, unsigned i, const struct bytes *texts)
-{
-    struct old_file *file = &f->at[i];
-    struct import_options options = usual_options();
-
-    options.is_for_hosts = true;
-    find_leases(file, texts[i], &options);
-    options.is_for_hosts = false;
-    find_settings(file, texts[i], &options);
-
-    /* OpenWrt has its subnets in a second file. */
-    for (unsigned k = 0; k < f->n && file->settings == NULL && file->leases == NULL; k++) {
-        if (k != i && texts[k].n <= PLAN_TEXT_MAX) {
-            options.extra_files[0] = (struct import_extra_file){ texts[k], f->at[k].path };
-            find_settings(file, texts[i], &options);
-        }
-    }
-    f->main = f->main == NULL && file->settings != NULL ? file : f->main;
-}
-
-/* Returns whether @file belongs to the main configuration, as that for IPv6 does. */
-static bool is_part(const struct old_files *f, const struct old_file *file)
-{
-    const struct import_format *format = f->main == NULL ? NULL : f->main->settings;
-
-    return format != NULL && file != f->main && file->leases == NULL &&
-           (file->settings == NULL || file->settings == format) &&
-           (format->read == import_kea || format->read == import_dhcpd ||
-            format->read == import_openwrt);
-}
-
-static bool is_second_router(const struct old_files *f, const struct old_file *file)
-{
-    return file != f->main && file->settings != NULL && file->settings->read == import_rsc;
-}
-
-static int check_use(const struct old_files *f, const struct old_file *file)
-{
-    if (file == f->main || file->leases != NULL || is_part(f, file) || is_second_router(f, file)) {
-        return CTL_DONE;
-    }
-    return ctl_fail(
-        CTL_REFUSED,
-        "the file %s %s; next step: leave it out, or export it again",
-        file->path,
-        file->settings != NULL
-            ? "is a second configuration"
-            : "is damaged, or has neither subnets nor leases of a known DHCP server");
-}
+/* Each import takes what it can. */
+static const struct ctl_line partial = { .values[CTL_OPTION_PARTIAL] = "" };
 
 int old_files_recognise(struct old_files *f)
 {
-    uint8_t *buffers[OLD_FILES_MAX] = { NULL };
-    struct bytes texts[OLD_FILES_MAX] = { 0 };
+    const struct ctl_line line = { .values[CTL_OPTION_CHARSET] = f->charset };
+
+    return import_set_read(&line, &f->set);
+}
+
+void old_files_deinit(struct old_files *f)
+{
+    import_set_deinit(&f->set);
+}
+
+int old_files_check(const struct old_files *f)
+{
     int exit = CTL_DONE;
 
-    for (unsigned i = 0; i < f->n && exit == CTL_DONE; i++) {
-        const char *path = f->at[i].path;
-        size_t n = 0;
-        const int r = config_read_text(path, PLAN_LEASES_TEXT_MAX, &buffers[i], &n);
+    for (unsigned i = 0; i < f->set.n; i++) {
+        const struct import_file *file = &f->set.at[i];
+        char line[sizeof ":4294967295"] = "";
 
-        texts[i] = bytes_of(buffers[i], n);
-        if (r != 0) {
-            exit =
-                ctl_fail(CTL_REFUSED, "%s: %s", path, config_read_error(r, PLAN_LEASES_TEXT_MAX));
+        if (file->refusal_line > 0) {
+            (void)snprintf(line, sizeof line, ":%u", file->refusal_line);
         }
-    }
-    for (unsigned i = 0; i < f->n && exit == CTL_DONE; i++) {
-        recognise(f, i, texts);
-        report_losses(&f->at[i], texts[i]);
-    }
-    for (unsigned i = 0; i < f->n; i++) {
-        exit = exit == CTL_DONE ? check_use(f, &f->at[i]) : exit;
-        free(buffers[i]);
+        if (file->refusal != NULL) {
+            char *cause = table_sentence(file->refusal);
+
+            exit = ctl_fail(CTL_REFUSED, "%s%s: %s", file->name, line, cause == NULL ? "" : cause);
+            free(cause);
+        }
     }
     return exit;
 }
 
-/* --- the imports --- */
-
-/* Returns a file in memory with its path, or -1 after printing an error. */
-static int open_scratch(char ret_path[FD_PATH_MAX])
-{
-    const int fd = memfd_create("settings", MFD_CLOEXEC);
-
-    (void)snprintf(ret_path, FD_PATH_MAX, "/proc/self/fd/%d", fd);
-    return fd >= 0 ? fd : ctl_fail(-1, "no scratch file: %s", strerror(errno));
-}
-
 int old_files_convert(const struct old_files *f, char **ret_settings)
 {
-    const char *words[SELF_WORDS_MAX] = { "import", f->main->settings->name, "--", f->main->path };
-    char path[FD_PATH_MAX];
-    const int fd = open_scratch(path);
-    uint8_t *text = NULL;
-    size_t n = 0;
-
-    if (fd < 0) {
-        return CTL_REFUSED;
-    }
-    for (unsigned i = 0, n_words = 4; i < f->n; i++) {
-        if (is_part(f, &f->at[i])) {
-            words[n_words++] = f->at[i].path;
-        }
-    }
-
-    /* The import also prints settings that it refuses, so that they can be corrected. */
-    const bool has_text =
-        self_run(words, fd) <= CTL_REFUSED && ctl_read_text(path, &text, &n) && n > 0;
-
-    *ret_settings = has_text ? strndup((const char *)text, n) : NULL;
-    free(text);
-    (void)close(fd);
-    return *ret_settings == NULL ? CTL_REFUSED : CTL_DONE;
+    *ret_settings = plan_to_yaml(f->set.plan);
+    return *ret_settings != NULL ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
 }
 
-static void compare(const struct old_file *file, const struct settings_file *settings)
-{
-    CLEANUP(plan_freep) struct plan *p = NULL;
-    const struct import_options options = usual_options();
-    struct compare_result result = { .rows = NULL };
-    uint8_t *text = NULL;
-    size_t n = 0;
-    int r = config_read_text(file->path, PLAN_TEXT_MAX, &text, &n);
+/* --- the report --- */
 
-    r = r == 0 ? plan_new(&p) : r;
-    r = r == 0 ? import_configuration(p, file->settings, bytes_of(text, n), &options) : r;
-    r = r == 0 ? compare_settings(p, settings->encoded, &result) : r;
-    free(text);
-    if (r != 0) {
-        (void)ctl_fail(0, "%s could not be compared with the settings", file->path);
+static const char *level_of(const struct plan_note *note)
+{
+    return note->is_urgent || note->kind == PLAN_PROBLEM ? "decide"
+           : note->kind == PLAN_LEFT_OUT                 ? "know"
+                                                         : "detail";
+}
+
+static void list_notes(const struct plan *p, const char *name, json_t *list)
+{
+    for (const struct plan_note *n = p == NULL ? NULL : p->notes; n != NULL; n = n->next) {
+        if (n->kind == PLAN_UNRELATED || n->kind == PLAN_TAKEN) {
+            continue;
+        }
+
+        char *text = table_sentence(n->text);
+        json_t *missing = json_array();
+
+        for (unsigned i = 0; i < PLAN_MISSING_MAX && n->missing[i] != 0; i++) {
+            (void)json_array_append_new(missing, json_integer(n->missing[i]));
+        }
+        (void)json_array_append_new(
+            list,
+            json_pack(
+                "{s:s, s:I, s:s, s:s, s:s, s:o}",
+                "file",
+                n->file == NULL ? name : n->file,
+                "line",
+                (json_int_t)n->line,
+                "kind",
+                import_note_kind(n->kind),
+                "level",
+                level_of(n),
+                "text",
+                text == NULL ? "" : text,
+                "missing",
+                missing));
+        free(text);
+    }
+}
+
+json_t *old_files_notes(const struct old_files *f)
+{
+    json_t *list = json_array();
+
+    list_notes(f->set.plan, f->set.name, list);
+    for (unsigned i = 0; i < f->set.n; i++) {
+        list_notes(f->set.at[i].plan, f->set.at[i].name, list);
+    }
+    return list;
+}
+
+void old_files_report(const struct old_files *f)
+{
+    if (f->set.main != NULL) {
+        import_notes_print(f->set.plan, f->set.name, false);
+    }
+    for (unsigned i = 0; i < f->set.n; i++) {
+        if (f->set.at[i].plan != NULL) {
+            import_notes_print_plain(f->set.at[i].plan, f->set.at[i].name);
+        }
+    }
+}
+
+static void compare(const struct import_file *file, const struct settings_file *settings)
+{
+    struct plan *p = file->router;
+    struct compare_result result = { .rows = NULL };
+
+    if (compare_settings(p, settings->encoded, &result) != 0) {
+        (void)ctl_fail(0, "%s could not be compared with the settings", file->name);
         return;
     }
-    import_notes_print_losses(p, file->path);
-    (void)ctl_fail(
-        0, "%s: adds only its static leases; differences before that: %u", file->path, result.n);
+    import_notes_print_plain_losses(p, file->name);
+    (void)ctl_fail(0, "%s: adds only its static leases; differences: %u", file->name, result.n);
     for (const struct compare_row *d = result.rows; d != NULL; d = d->next) {
         table_print_error(
             "",
@@ -234,44 +149,88 @@ static void compare(const struct old_file *file, const struct settings_file *set
 
 void old_files_compare(const struct old_files *f, const char *settings)
 {
-    for (unsigned i = 0; i < f->n; i++) {
+    for (unsigned i = 0; i < f->set.n; i++) {
         CLEANUP(settings_file_freep) struct settings_file *parsed = NULL;
+        const struct import_file *file = &f->set.at[i];
 
-        if (is_second_router(f, &f->at[i]) &&
+        if (file->router != NULL && file->router->networks != NULL &&
             ctl_parse_settings(bytes_of_text(settings), "network.yaml", &parsed) == CTL_DONE) {
-            compare(&f->at[i], parsed);
+            compare(file, parsed);
         }
     }
 }
 
+/* --- the switch-over --- */
+
+int old_files_store_keys(const struct old_files *f)
+{
+    char *text = NULL;
+    size_t n = 0;
+    FILE *to = open_memstream(&text, &n);
+
+    if (to != NULL) {
+        import_keys_print(to, f->set.plan);
+    }
+
+    const int exit = to == NULL || fclose(to) != 0 ? ctl_fail(CTL_REFUSED, "out of memory")
+                     : n > 0                       ? names_key_store(&partial, bytes_of(text, n))
+                                                   : CTL_DONE;
+
+    free(text);
+    return exit;
+}
+
 bool old_files_have_leases(const struct old_files *f)
 {
-    for (unsigned i = 0; i < f->n; i++) {
-        if (f->at[i].n_leases > 0 || is_second_router(f, &f->at[i])) {
+    for (unsigned i = 0; i < f->set.n; i++) {
+        if (f->set.at[i].n_leases + f->set.at[i].n_reservations > 0) {
             return true;
         }
     }
     return false;
 }
 
-/* Returns the graver of @exit and the import's exit code. */
-static int import(int exit, const char *format, const char *path)
+static int import(const struct import_file *file)
 {
-    const int own =
-        self_run(SELF_WORDS("lease", "import", "--partial", "--", format, path), STDERR_FILENO);
+    if (file->is_table) {
+        return reservation_import_table(&partial, file->name, file->text);
+    }
+    import_spare_ipv4(&partial, file->plan);
+    import_notes_print_plain_losses(file->plan, file->name);
 
-    return own > exit ? own : exit;
+    const int exit = file->role == IMPORT_RESERVATIONS
+                         ? reservation_import_plan(&partial, file->name, file->plan)
+                         : lease_import_plan(&partial, file->name, file->plan);
+
+    return exit == CTL_DONE && file->plan->n_notes[PLAN_PROBLEM] > 0 ? CTL_REFUSED : exit;
+}
+
+/* Of two files that disagree, the earlier wins: reservations before leases, and then by name. */
+static int by_precedence(const void *a, const void *b)
+{
+    const struct import_file *x = *(const struct import_file *const *)a;
+    const struct import_file *y = *(const struct import_file *const *)b;
+    const int order = (x->n_leases > 0) - (y->n_leases > 0);
+
+    return order != 0 ? order : strcmp(x->name, y->name);
 }
 
 int old_files_import_leases(const struct old_files *f, bool *ret_is_whole)
 {
+    const struct import_file *files[IMPORT_FILES_MAX];
+    unsigned n = 0;
     int exit = CTL_DONE;
 
-    for (unsigned i = 0; i < f->n; i++) {
-        exit = is_second_router(f, &f->at[i]) ? import(exit, "rsc", f->at[i].path) : exit;
+    for (unsigned i = 0; i < f->set.n; i++) {
+        if (f->set.at[i].n_leases + f->set.at[i].n_reservations > 0) {
+            files[n++] = &f->set.at[i];
+        }
     }
-    for (unsigned i = 0; i < f->n; i++) {
-        exit = f->at[i].n_leases > 0 ? import(exit, f->at[i].leases->name, f->at[i].path) : exit;
+    qsort(files, n, sizeof(const struct import_file *), by_precedence);
+    for (unsigned i = 0; i < n && exit <= CTL_REFUSED; i++) {
+        const int own = import(files[i]);
+
+        exit = own > exit ? own : exit;
     }
     *ret_is_whole = exit == CTL_DONE;
     return exit <= CTL_REFUSED

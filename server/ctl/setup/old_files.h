@@ -1,44 +1,52 @@
 #ifndef SERVER_CTL_SETUP_OLD_FILES_H
 #define SERVER_CTL_SETUP_OLD_FILES_H
 
-#include "server/ctl/common/command.h"
-#include "server/import/import.h"
+#include <jansson.h>
 
-/*
- * The files of the DHCP server that a new cluster replaces, recognised by their contents. The
- * functions report on standard error, and return the exit code.
- *
- * The first configuration gives the settings. Another RouterOS export is that of a second router,
- * and adds its static leases.
- */
+#include "server/ctl/common/command.h"
+#include "server/import/files/import_files.h"
+
+/* What the set-up does with the files of the DHCP server that a new cluster replaces. The functions
+ * report on standard error, and return the exit code. */
 enum { OLD_FILES_MAX = CTL_REPEATED_MAX };
 
-struct old_file {
-    const char *path;
-    const struct import_format *settings, *leases; /* what it has; Windows has both in one file */
-    unsigned n_leases;
-};
-
 struct old_files {
-    unsigned n;
-    struct old_file at[OLD_FILES_MAX];
-    const struct old_file *main; /* NULL if no file has settings */
+    const char *charset;   /* of text that is not UTF-8; NULL: a guess */
+    struct import_set set; /* the caller gives it the paths as names */
 };
 
-/* Fills in @f, which has the paths. Refuses a file of which nothing would be taken. */
+/* Fills in f->set. A file that it refuses is no failure; the others are read without it. */
 int old_files_recognise(struct old_files *f);
 
-/* Converts f->main to a network.yaml, which may have errors. The caller frees it. */
+/* Fails if a file was refused, and names each with its line and the cause. */
+int old_files_check(const struct old_files *f);
+
+/* Converts the main file to a network.yaml, which may have errors. The caller frees it. */
 int old_files_convert(const struct old_files *f, char **ret_settings);
+
+/*
+ * Returns the notes of all files as a new array. Each has `file`, `line`, `kind`, `text`, the
+ * option codes that are `missing`, and a `level`: "decide" before the switch-over, "know", or
+ * "detail". No text names a flag.
+ */
+json_t *old_files_notes(const struct old_files *f);
+
+/* Prints the same notes. */
+void old_files_report(const struct old_files *f);
 
 /* Reports what the clients of a second router would get otherwise with @settings. */
 void old_files_compare(const struct old_files *f, const char *settings);
 
+/* Stores the TSIG keys that the converted settings name in this host's cluster. */
+int old_files_store_keys(const struct old_files *f);
+
 /* Returns whether old_files_import_leases() has anything to import. */
 bool old_files_have_leases(const struct old_files *f);
 
-/* Imports the leases into this host's cluster. Those that it refuses are reported, and clear
- * *@ret_is_whole. */
+/* Imports the leases, and the reservations that are not in the settings, into this host's cluster.
+ * Those that cannot be read or are refused are reported, and clear *@ret_is_whole. */
 int old_files_import_leases(const struct old_files *f, bool *ret_is_whole);
+
+void old_files_deinit(struct old_files *f);
 
 #endif

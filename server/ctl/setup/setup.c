@@ -25,14 +25,17 @@ static int plan(
     struct init_answers a;
     int exit = old_files_recognise(files);
 
+    exit = exit == CTL_DONE ? old_files_check(files) : exit;
     if (exit == CTL_DONE) {
-        exit = files->main == NULL ? init_answers_get(line, &a) : init_answers_get_link(line, &a);
+        old_files_report(files);
+        exit =
+            files->set.main == NULL ? init_answers_get(line, &a) : init_answers_get_link(line, &a);
     }
     if (exit != CTL_DONE) {
         return exit;
     }
     *ret_own = a.network.own;
-    if (files->main == NULL) {
+    if (files->set.main == NULL) {
         *ret_settings = first_files_network(&a.network);
     } else {
         (void)old_files_convert(files, ret_settings);
@@ -138,14 +141,15 @@ static int add_account(const struct ctl_line *line)
 
 int ctl_setup(const struct ctl_line *line)
 {
-    struct old_files files = { .n = (unsigned)line->n_arguments };
+    struct old_files files = { .charset = line->values[CTL_OPTION_CHARSET],
+                               .set.n = (unsigned)line->n_arguments };
     struct ip4 own = IP4_ANY;
     char *settings = NULL;
 
     (void)unsetenv("LEASEHOLD_NODE"); /* all requests are for this host's node */
     (void)unsetenv("LEASEHOLD_SOCKET");
-    for (unsigned i = 0; i < files.n; i++) {
-        files.at[i].path = line->arguments[i];
+    for (unsigned i = 0; i < files.set.n; i++) {
+        files.set.at[i].name = line->arguments[i];
     }
 
     int exit = plan(line, &files, &own, &settings);
@@ -161,6 +165,7 @@ int ctl_setup(const struct ctl_line *line)
     exit = exit == CTL_DONE ? add_account(line) : exit;
     exit = exit == CTL_DONE ? switch_over_run(&order) : exit;
     free(settings);
+    old_files_deinit(&files);
     if (exit == CTL_DONE) {
         (void)puts("The cluster serves; leasehold node invite adds a node. Open its dashboard:");
         (void)dashboard_invite(NODE_FILE_SOCKET, ROLE_ADMIN, false);

@@ -128,11 +128,11 @@ static int restore(struct step *s)
     struct founding f;
     int exit = read_founding(s, &f);
 
-    if (exit == CTL_DONE && s->files.n != 1) {
+    if (exit == CTL_DONE && s->files.set.n != 1) {
         return ctl_fail(CTL_USAGE, "choose one backup file");
     }
     exit = exit == CTL_DONE && !is_forced(s) ? switch_over_check_alone(NULL) : exit;
-    return exit == CTL_DONE ? founding_restore(&f, s->files.at[0].path) : exit;
+    return exit == CTL_DONE ? founding_restore(&f, s->files.set.at[0].name) : exit;
 }
 
 static int join(struct step *s)
@@ -166,9 +166,11 @@ static int review(struct step *s)
     json_int_t n_leases = 0;
     int exit = old_files_recognise(&s->files);
 
+    exit = exit == CTL_DONE ? old_files_check(&s->files) : exit;
     if (exit == CTL_DONE) {
-        exit = s->files.main == NULL ? suggest_settings(s, &made)
-                                     : old_files_convert(&s->files, &made);
+        old_files_report(&s->files);
+        exit = s->files.set.main == NULL ? suggest_settings(s, &made)
+                                         : old_files_convert(&s->files, &made);
     }
     if (exit != CTL_DONE) {
         return exit;
@@ -181,8 +183,8 @@ static int review(struct step *s)
         old_files_compare(&s->files, settings);
         put(s, "subnets", subnets);
     }
-    for (unsigned i = 0; i < s->files.n; i++) {
-        n_leases += s->files.at[i].n_leases;
+    for (unsigned i = 0; i < s->files.set.n; i++) {
+        n_leases += s->files.set.at[i].n_leases;
     }
     put(s, "settings", json_string(settings));
     put(s, "leases", json_integer(n_leases));
@@ -209,6 +211,7 @@ static int start(struct step *s)
     int exit = old_files_recognise(&s->files);
 
     (void)snprintf(comment, sizeof comment, "set up by %s", author == NULL ? "the page" : author);
+    exit = exit == CTL_DONE ? old_files_check(&s->files) : exit;
     exit = exit == CTL_DONE ? switch_over_run(&order) : exit;
     put(s, "whole", json_boolean(order.is_whole));
     return exit;
@@ -228,7 +231,9 @@ static int run_alone(int (*run)(struct step *s), struct step *s)
 
     int exit = uploads_store(json_object_get(s->order, "files"), &s->files);
 
+    s->files.charset = text_of(s, "charset", NULL);
     exit = exit == CTL_DONE ? run(s) : exit;
+    old_files_deinit(&s->files);
     uploads_remove();
     (void)close(lock);
     return exit;

@@ -353,6 +353,7 @@ int switch_over_run(struct switch_over *s)
     if (exit == CTL_DONE && version == 0 && !s->is_forced) {
         exit = switch_over_check_alone(s->settings);
     }
+    exit = exit == CTL_DONE ? old_files_store_keys(s->files) : exit;
     if (exit != CTL_DONE) {
         return exit;
     }

@@ -1,6 +1,7 @@
 #include "server/ctl/setup/uploads.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -48,8 +49,22 @@ static int store(const char *name, const char *base64)
                : ctl_fail(CTL_REFUSED, "the file %s cannot be stored: %s", name, strerror(error));
 }
 
+/* The files of two servers often have one name. Returns @name, or "NAME (2)" in @out. */
+static const char *unused_name(const char *name, char out[NAME_MAX + 1])
+{
+    const char *unused = name;
+    struct stat about;
+
+    for (unsigned n = 2; n <= OLD_FILES_MAX && stat(unused, &about) == 0 && S_ISREG(about.st_mode);
+         n++) {
+        unused = snprintf(out, NAME_MAX + 1, "%s (%u)", name, n) <= NAME_MAX ? out : name;
+    }
+    return unused;
+}
+
 int uploads_store(const json_t *list, struct old_files *ret_files)
 {
+    static char names[OLD_FILES_MAX][NAME_MAX + 1];
     int exit = CTL_DONE;
 
     if (json_array_size(list) > OLD_FILES_MAX) {
@@ -59,12 +74,14 @@ int uploads_store(const json_t *list, struct old_files *ret_files)
     if (mkdir(UPLOADS_DIR, 0700) != 0 || chdir(UPLOADS_DIR) != 0) {
         return ctl_fail(CTL_REFUSED, UPLOADS_DIR ": %s", strerror(errno));
     }
-    *ret_files = (struct old_files){ .n = (unsigned)json_array_size(list) };
-    for (unsigned i = 0; i < ret_files->n && exit == CTL_DONE; i++) {
-        const json_t *file = json_array_get(list, i);
+    for (struct import_set *set = &ret_files->set;
+         set->n < json_array_size(list) && exit == CTL_DONE;) {
+        const json_t *file = json_array_get(list, set->n);
+        const char *name = json_string_value(json_object_get(file, "name"));
 
-        ret_files->at[i].path = json_string_value(json_object_get(file, "name"));
-        exit = store(ret_files->at[i].path, json_string_value(json_object_get(file, "content")));
+        name = name == NULL ? NULL : unused_name(name, names[set->n]);
+        set->at[set->n++].name = name;
+        exit = store(name, json_string_value(json_object_get(file, "content")));
     }
     return exit;
 }

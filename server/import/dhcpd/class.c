@@ -325,7 +325,11 @@ static void take_branch(
     struct dhcpd_scope inner = dhcpd_scope_in(
         scope,
         DHCPD_CLASS,
-        plan_text(in->plan, "clients that the \"%s\" of line %u is about", s->words[0], s->line));
+        plan_text(
+            in->plan,
+            "clients that the \"%s\" of %s is about",
+            s->words[0],
+            plan_line_name(in->plan, s->line)));
 
     struct plan_class *c = NULL;
 

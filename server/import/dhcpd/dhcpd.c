@@ -348,7 +348,9 @@ static void take_group(
     struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *outer)
 {
     struct dhcpd_scope scope = dhcpd_scope_in(
-        outer, DHCPD_GROUP, plan_text(in->plan, "what is in the group of line %u", s->line));
+        outer,
+        DHCPD_GROUP,
+        plan_text(in->plan, "what is in the group of %s", plan_line_name(in->plan, s->line)));
 
     if (!make_part(in, &scope)) {
         return;
@@ -372,7 +374,10 @@ static void take_pool(
     struct dhcpd_scope scope = dhcpd_scope_in(
         outer,
         DHCPD_POOL,
-        plan_text(in->plan, "clients with an address of the pool of line %u", s->line));
+        plan_text(
+            in->plan,
+            "clients with an address of the pool of %s",
+            plan_line_name(in->plan, s->line)));
 
     dhcpd_take_statements(in, s->inside, &scope);
     dhcpd_resolve_times(in, &scope);

@@ -4,10 +4,8 @@
 #include "server/import/dhcpd/parts.h"
 #include "server/import/inner.h"
 #include "server/import/plan/ipv6.h"
-#include "server/import/text/lease.h"
 
-/* Sorts the input files of dhcpd, given in any order: a configuration per address family, and lease
- * files for the server's DUID. */
+/* Sorts the input files of dhcpd, given in any order: a configuration per address family. */
 
 static bool has_block(struct dhcpd_statement *s, const char *word)
 {
@@ -48,52 +46,10 @@ static struct dhcpd_statement *without_ipv4(struct dhcpd_statement *list)
     return list;
 }
 
-static bool begins(struct bytes line, const char *text)
-{
-    return lease_is(bytes_slice(line, 0, strlen(text)), text);
-}
-
-/* Recognizes a lease file by how its lines begin. *@ret_duid is its last server-duid line. */
-static bool is_of_leases(struct bytes text, struct bytes *ret_duid)
-{
-    struct lease_lines lines = { .text = text };
-    struct bytes line;
-    bool is_written = false;
-
-    *ret_duid = bytes_of(NULL, 0);
-    while (lease_line(&lines, &line)) {
-        if (begins(lease_trimmed(line), "subnet") || begins(line, "shared-network")) {
-            return false;
-        }
-        *ret_duid = begins(line, "server-duid ") ? line : *ret_duid;
-        is_written = is_written || begins(line, "authoring-byte-order ") || begins(line, "ia-");
-    }
-    return is_written || ret_duid->n > 0;
-}
-
-static void take_duid(struct plan *p, struct bytes line, const struct import_options *options)
-{
-    CLEANUP(plan_freep) struct plan *leases = NULL;
-
-    if (plan_new(&leases) != 0 || leases_dhcpd(leases, line, options) != 0) {
-        p->arena.is_exhausted = true;
-    } else if (leases->server_duids != NULL) {
-        plan_add_name(p, &p->server_duids, plan_text(p, "%s", leases->server_duids->name));
-    } else {
-        plan_note(
-            p,
-            PLAN_PROBLEM,
-            0,
-            "these leases have no server-duid; leasehold lease import takes leases");
-    }
-}
-
 struct dhcpd_files {
     struct import_extra_file v4, v6;
     struct dhcpd_statement *of_v4, *of_v6;
     bool has_v4;
-    unsigned n_leases;
-    struct import_extra_file duids[1 + IMPORT_EXTRA_FILES_MAX]; /* one line per lease file */
 };
 
 static void sort_in(
@@ -103,24 +59,10 @@ static void sort_in(
     const struct import_options *options)
 {
     struct dhcpd_statement *statements = NULL;
-    struct bytes duid;
     bool is_v6 = false;
     bool is_v4 = false;
 
     p->file = file.name;
-    if (options->extra_files[0].text.n > 0 && is_of_leases(file.text, &duid)) {
-        all->duids[all->n_leases++] = (struct import_extra_file){ duid, file.name };
-        return;
-    }
-    if (file.text.n > PLAN_TEXT_MAX) {
-        plan_note(
-            p,
-            PLAN_PROBLEM,
-            0,
-            "the file is too long for a configuration: at most %d bytes",
-            PLAN_TEXT_MAX);
-        return;
-    }
     statements = dhcpd_parse(p, file.text, options->charset);
     is_v6 = has_block(statements, "subnet6");
     is_v4 = !is_v6 || has_block(statements, "subnet");
@@ -159,11 +101,6 @@ int import_dhcpd(struct plan *p, struct bytes text, const struct import_options 
     if (all.of_v6 != NULL && plan_add_ipv6(p) != NULL) {
         p->ipv6->file = all.v6.name;
         dhcpd_take_server_duid(p->ipv6, all.of_v6);
-        for (unsigned i = 0; i < all.n_leases; i++) {
-            p->file = all.duids[i].name;
-            take_duid(p, all.duids[i].text, options);
-        }
-        p->file = all.v4.name;
         (void)import_dhcpd_statements(p->ipv6, all.of_v6, options);
         plan_note_no_duid(p->ipv6, "/var/lib/dhcp/dhcpd6.leases");
     }

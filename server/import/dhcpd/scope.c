@@ -329,8 +329,7 @@ static void take(struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcp
             in->plan,
             strstr(dhcpd_word(s, 1), ".key") != NULL ? PLAN_UNRELATED : PLAN_LEFT_OUT,
             s->line,
-            "the file %s: what it gives to %s is missing here; put its text in the place of this "
-            "line and import again",
+            "the file %s: what it gives to %s is missing here; add that file, and import again",
             dhcpd_word(s, 1),
             scope->subject);
     } else if (

@@ -103,6 +103,7 @@ static bool fill_in(struct dnsmasq_import *in, struct plan_subnet *subnet, uint1
         has_by_range(in, subnet, code)) {
         return false;
     }
+    *(code == OPTION_ROUTERS ? &in->plan->gave_own_router : &in->plan->gave_own_dns) = true;
     if (own == NULL) {
         return true;
     }
@@ -151,6 +152,7 @@ static void fill_in_subnet(struct dnsmasq_import *in, struct plan_subnet *subnet
     }
     if (own != NULL && ip4_parse(own, &taken)) {
         plan_exclude(in->plan, subnet, taken); /* dnsmasq never leases its own address */
+        plan_add_own_address(in->plan, taken, false, subnet->line);
     }
     if (lacks_router || lacks_dns) {
         note_missing(in, subnet, lacks_router, lacks_dns);
@@ -223,6 +225,23 @@ static void take_tag(struct dnsmasq_import *in, const struct dnsmasq_line *l)
     plan_note(in->plan, PLAN_TAKEN, l->line, "a tag");
 }
 
+/* The text has the files of the directory that were given, but these may not be all. */
+static void take_directory(struct dnsmasq_import *in, const struct dnsmasq_line *l)
+{
+    const struct plan_piece *piece = in->plan->pieces;
+    const bool has_files = piece != NULL && piece->next != NULL;
+
+    plan_note(
+        in->plan,
+        has_files ? PLAN_CHANGED : PLAN_LEFT_OUT,
+        l->line,
+        "%s=%s: %s",
+        l->key,
+        l->n == 0 ? "" : l->items[0].text,
+        has_files ? "only the files that you gave are read; check that it has no others"
+                  : "hosts and options in it are missing here; add its files, and import again");
+}
+
 /* The line is imported in a separate pass. */
 static void take_later(struct dnsmasq_import *in, const struct dnsmasq_line *l)
 {
@@ -257,12 +276,15 @@ static const struct {
     { "dhcp-subscrid",      take_tag            },
     { "tag-if",             take_tag            },
     { "domain",             take_tag            },
+    { "conf-dir",           take_directory      },
+    { "dhcp-hostsdir",      take_directory      },
+    { "dhcp-optsdir",       take_directory      },
     { "dhcp-range",         take_later          },
     { "pxe-service",        take_later          },
 };
 
 static const char other_file[] =
-    "hosts and options in it are missing here; put its text into this file and import again";
+    "hosts and options in it are missing here; add that file, and import again";
 static const char relay[] =
     "clients behind it are no longer served; keep dnsmasq or another relay there";
 
@@ -272,8 +294,7 @@ static const struct plan_unread unread_keys[] = {
     { "dhcp-hosts*",         other_file                                                        },
     { "dhcp-opts*",          other_file                                                        },
     { "read-ethers",
-     "the addresses in /etc/ethers are not reserved here; put its lines into this file and import "
-      "again"                                                                                  },
+     "the addresses in /etc/ethers are not reserved here; add that file, and import again"     },
     { "dhcp-reply-delay",    "write delay-threshold with the number of a node"                 },
     { "dhcp-alternate-port", "clients that ask there are not served; they must ask at port 67" },
     { "dhcp-relay",          relay                                                             },
@@ -331,31 +352,10 @@ static bool has_line(const struct dnsmasq_import *in, const char *key, const cha
     return l != NULL;
 }
 
-/* Takes the server's DUID from the lease file, which is the second input file. */
-static void take_duid(struct plan *p, const struct import_options *options)
-{
-    CLEANUP(plan_freep) struct plan *leases = NULL;
-
-    if (plan_new(&leases) != 0 ||
-        leases_dnsmasq(leases, options->extra_files[0].text, options) != 0) {
-        p->arena.is_exhausted = true;
-    } else if (leases->server_duids != NULL) {
-        plan_add_name(p, &p->server_duids, plan_text(p, "%s", leases->server_duids->name));
-    } else {
-        p->file = options->extra_files[0].name;
-        plan_note(p, PLAN_PROBLEM, 0, "expected dnsmasq.leases with a line that begins with duid");
-        p->file = NULL;
-    }
-}
-
 int import_dnsmasq(struct plan *p, struct bytes text, const struct import_options *options)
 {
-    int r = 0;
+    int r = import_dnsmasq_lines(p, dnsmasq_parse(p, text, options->charset), options);
 
-    if (options->extra_files[0].text.n > 0) {
-        take_duid(p, options);
-    }
-    r = import_dnsmasq_lines(p, dnsmasq_parse(p, text, options->charset), options);
     if (p->ipv6 != NULL) {
         plan_note_no_duid(p->ipv6, "/var/lib/misc/dnsmasq.leases");
     }

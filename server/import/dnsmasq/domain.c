@@ -60,10 +60,10 @@ static void give_to_pools(
                 in->plan,
                 PLAN_LEFT_OUT,
                 l->line,
-                "the domain %s of a part of the range in line %u: divide the range, and write "
+                "the domain %s of a part of the range in %s: divide the range, and write "
                 "domain-name there",
                 l->items[0].text,
-                pool->line);
+                plan_line_name(in->plan, pool->line));
         }
     }
 }

@@ -16,7 +16,8 @@ static void ignore(struct dnsmasq_import *in, const struct dnsmasq_host *h, unsi
             PLAN_LEFT_OUT,
             line,
             "a host that is ignored, but its client cannot be identified here: it gets an address "
-            "from now on; next step: leasehold block add --hw-address ADDRESS");
+            "from now on");
+        plan_advise(in->plan, "next step: leasehold block add --hw-address ADDRESS");
         return;
     }
     c = plan_class_in_front(in->plan, plan_line_class_name(in->plan, "ignored", line), line);
@@ -27,14 +28,14 @@ static void ignore(struct dnsmasq_import *in, const struct dnsmasq_host *h, unsi
             in->plan,
             PLAN_CHANGED,
             line,
-            "a host that is ignored: the class %s blocks it%s",
-            c->name,
-            h->when != NULL ? ""
-                            : plan_text(
-                                  in->plan,
-                                  "; leasehold block add --hw-address %s does the same without a "
-                                  "class",
-                                  h->n_macs == 0 ? "ADDRESS" : h->macs[0]));
+            "a host that is ignored: the class %s blocks it",
+            c->name);
+    }
+    if (c != NULL && h->when == NULL) {
+        plan_advise(
+            in->plan,
+            "leasehold block add --hw-address %s does the same without a class",
+            h->n_macs == 0 ? "ADDRESS" : h->macs[0]);
     }
 }
 

@@ -373,9 +373,9 @@ void dnsmasq_order_ranges(struct dnsmasq_import *in)
                 in->plan,
                 PLAN_CHANGED,
                 next->line,
-                "a range whose addresses dnsmasq gives only when the one in line %u is full: the "
+                "a range whose addresses dnsmasq gives only when the one in %s is full: the "
                 "class %s, which everybody is in, keeps it so",
-                first->line,
+                plan_line_name(in->plan, first->line),
                 c->name);
         }
     }

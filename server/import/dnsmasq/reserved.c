@@ -155,9 +155,9 @@ static void add_range_class(struct dnsmasq_import *in, struct plan_reservation *
             in->plan,
             PLAN_LEFT_OUT,
             r->line,
-            "too many ranges may apply to a host: it does not get the values of that in line %u, "
+            "too many ranges may apply to a host: it does not get the values of that in %s, "
             "or of further ones",
-            found.lost->line);
+            plan_line_name(in->plan, found.lost->line));
     }
     for (unsigned i = 0; i < found.n; i++) {
         name = plan_text(in->plan, "%s %u", name, found.at[i]->line);

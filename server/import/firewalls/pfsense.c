@@ -307,8 +307,7 @@ int import_pfsense(struct plan *p, struct bytes text, const struct import_option
     }
     if (p->ipv6 != NULL) {
         name_interfaces(&in);
-        plan_note_hidden_duid(
-            p->ipv6, "leasehold lease import says it for the leases of dhcpd and dnsmasq");
+        plan_note_hidden_duid(p->ipv6, "or add the lease file of dhcpd or dnsmasq, which has it");
     }
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;
 }

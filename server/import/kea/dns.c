@@ -65,7 +65,7 @@ void kea_take_updates(struct kea_import *in, struct tree *dhcp4)
             PLAN_LEFT_OUT,
             sender->line,
             "the names of clients in DNS: their servers and keys are in the file of kea-dhcp-ddns; "
-            "import both: leasehold import kea kea-dhcp4.conf kea-dhcp-ddns.conf");
+            "add kea-dhcp-ddns.conf, and import again");
         in->updates = NULL;
     }
 }

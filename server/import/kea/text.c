@@ -89,8 +89,7 @@ static bool skip_include(struct reading *r)
         r->plan,
         PLAN_LEFT_OUT,
         line,
-        "the file %.*s: what it gives is missing here; put its text in the place of this line and "
-        "import again",
+        "the file %.*s: what it gives is missing here; add that file, and import again",
         (int)strcspn(name, "\""),
         name);
     return true;

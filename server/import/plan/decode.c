@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "server/config/charset_choice.h"
 #include "server/import/plan/plan.h"
 
 /* Converts text of an imported file, in any encoding, to UTF-8 that is safe to print. */
@@ -63,9 +64,9 @@ const char *plan_decode(struct plan *p, struct bytes b, const char *charset)
         (void)iconv_close(from);
     }
     text = text != NULL ? text : plan_printable(p, b);
-    if (p->recoded == NULL) {
-        p->recoded = text;
-        p->recoded_as = charset;
+    p = plan_is_ipv6(p) ? p->first : p;
+    if (charset_choice_is_better(b, p->recoded)) {
+        p->recoded = arena_copy(&p->arena, b);
     }
     return text;
 }

@@ -257,15 +257,16 @@ unsigned plan_refuse_dns(
 static void note_key(struct plan *p, const struct plan_dns *dns, const char *keys_file)
 {
     struct plan_dns_key *key = name_index_find(&p->dns.keys_by_name, dns->key);
+    const char *file = p->file;
 
-    p->file = key == NULL ? NULL : key->file;
+    p->file = key == NULL ? file : key->file;
     if (key == NULL || key->secret == NULL) {
         plan_note(
             p,
             PLAN_LEFT_OUT,
             key == NULL ? dns->config->line : key->line,
-            "the secret of the key %s, which %s: give each node a file with this key, as "
-            "tsig-keygen prints it, and name that in node.yaml under names: keys",
+            "the secret of the key %s, which %s: add the file that has it, and import "
+            "again, or store it with leasehold names key add FILE",
             dns->key,
             key == NULL ? "is not in the file" : "the file does not have in base64");
     } else if (!key->is_used) {
@@ -274,13 +275,15 @@ static void note_key(struct plan *p, const struct plan_dns *dns, const char *key
             p,
             PLAN_CHANGED,
             key->line,
-            "the secret of the key %s is not in the settings: %s %s; copy that to each node, and "
-            "name it in node.yaml under names: keys",
-            key->name,
-            keys_file == NULL ? "with --output, the import writes it to" : "it goes to",
-            keys_file == NULL ? "a file beside them" : keys_file);
+            "the secret of the key %s is not in the settings, but a secret of the cluster",
+            key->name);
+        if (keys_file == NULL) {
+            plan_advise(p, "with --output, the import writes it to a file beside them");
+        } else {
+            plan_advise(p, "before you apply them, run leasehold names key add %s", keys_file);
+        }
     }
-    p->file = NULL;
+    p->file = file;
 }
 
 static void note_section(struct plan *p, const struct plan_dns *dns, const char *keys_file)
@@ -323,11 +326,7 @@ void plan_note_dns_steps(struct plan *p, const char *keys_file)
         }
     }
     if (reported.n > 0) {
-        plan_note(
-            p,
-            PLAN_CHANGED,
-            0,
-            "DNS names need feature level %d; for a cluster below it, import with --names no",
-            LEVEL_OF_NAMES);
+        plan_note(p, PLAN_CHANGED, 0, "DNS names need feature level %d", LEVEL_OF_NAMES);
+        plan_advise(p, "for a cluster below it, import with --names no");
     }
 }

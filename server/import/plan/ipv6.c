@@ -33,7 +33,7 @@ static bool lacks_duid(const struct plan *p)
     while (n != NULL && n->subnets == NULL) {
         n = n->next;
     }
-    return n != NULL && p->first->server_duids == NULL;
+    return n != NULL && p->first->server_duids == NULL && p->first->found_duids == NULL;
 }
 
 void plan_note_no_duid(struct plan *p, const char *path)
@@ -44,7 +44,7 @@ void plan_note_no_duid(struct plan *p, const char *path)
             PLAN_LEFT_OUT,
             0,
             "the DUID of the old server: its clients renew in vain, and keep their leases only "
-            "when they rebind; name its file %s too, and import again",
+            "when they rebind; add its file %s, and import again",
             path);
     }
 }

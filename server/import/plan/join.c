@@ -73,9 +73,9 @@ static void join_only_ones(struct plan *p)
         p->ipv6,
         PLAN_CHANGED,
         v6->line,
-        "each family has one network, so both are the network %s here; if they are on different "
-        "links, give each a name with --map",
+        "each family has one network, so both are the network %s here",
         n->name);
+    plan_advise(p, "if they are on different links, give each a name with --map");
 }
 
 static void add_others(struct plan *p)
@@ -97,9 +97,9 @@ static void add_others(struct plan *p)
                 PLAN_CHANGED,
                 v6->line,
                 "the network %s has IPv6 alone: if it is on the link of a network of IPv4, join "
-                "them with --map %s=NAME",
-                v6->name,
-                v6->map_by == NULL ? v6->name : v6->map_by);
+                "them",
+                v6->name);
+            plan_advise(p, "--map %s=NAME does that", v6->map_by == NULL ? v6->name : v6->map_by);
         }
     }
 }

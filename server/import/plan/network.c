@@ -99,13 +99,8 @@ void plan_finalize_names(struct plan *p)
         name_index_put(&taken, &p->arena, n->name, n);
         if (strcmp(plan_name(p, theirs), n->name) != 0) {
             plan_note(
-                p,
-                PLAN_CHANGED,
-                n->line,
-                "the network \"%s\" is called %s here; --map \"%s=NAME\" calls it otherwise",
-                theirs,
-                n->name,
-                by);
+                p, PLAN_CHANGED, n->line, "the network \"%s\" is called %s here", theirs, n->name);
+            plan_advise(p, "--map \"%s=NAME\" calls it otherwise", by);
         }
     }
 }

@@ -75,13 +75,73 @@ const char *plan_printable(struct plan *p, struct bytes b)
     return text == NULL ? "" : printable(b, text, size);
 }
 
+static struct plan *main_plan(struct plan *p)
+{
+    return plan_is_ipv6(p) ? p->first : p;
+}
+
+static bool is_same_file(const char *a, const char *b)
+{
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+/* Returns the file that has *@line of the current text, or NULL if that is no joined text. Makes
+ * *@line one of that file. */
+static const char *find_line(struct plan *p, unsigned *line)
+{
+    const struct plan_piece *piece = main_plan(p)->pieces;
+
+    while (piece != NULL && (piece->first > *line || !is_same_file(piece->of, p->file))) {
+        piece = piece->next;
+    }
+    if (piece == NULL) {
+        return NULL;
+    }
+    *line = *line - piece->first + piece->line;
+    return piece->file;
+}
+
+void plan_add_piece(struct plan *p, unsigned first, const char *file)
+{
+    struct plan_piece *piece = arena_array(&p->arena, 1, sizeof *piece);
+
+    if (piece != NULL) {
+        *piece = (struct plan_piece){ p->pieces, p->file, first, file, 1 };
+        p->pieces = piece;
+    }
+}
+
+const char *plan_line_name(struct plan *p, unsigned line)
+{
+    const char *file = find_line(p, &line);
+
+    return file == NULL ? plan_text(p, "line %u", line) : plan_text(p, "line %u of %s", line, file);
+}
+
+void plan_add_own_address(struct plan *p, struct ip4 address, bool is_vrrp, unsigned line)
+{
+    struct plan_own_address *own = arena_array(&p->arena, 1, sizeof *own);
+    unsigned in_file = line;
+    const char *file = find_line(p, &in_file);
+
+    if (own != NULL) {
+        *own = (struct plan_own_address){
+            p->own_addresses, address, is_vrrp, file == NULL ? p->name : file, line
+        };
+        p->own_addresses = own;
+    }
+}
+
 void plan_note(struct plan *p, enum plan_note_kind kind, unsigned line, const char *format, ...)
 {
-    const char *file = p->file;
+    const char *file = find_line(p, &line);
     struct plan_note *note = NULL;
     va_list args;
 
-    p = plan_is_ipv6(p) ? p->first : p;
+    file = file == NULL ? p->file : file;
+    p = main_plan(p);
+    file = is_same_file(file, p->name) ? NULL : file;
+    p->latest_note = NULL;
     if (p->n_notes[kind]++ > PLAN_NOTES_MAX || kind == PLAN_TAKEN) {
         return;
     }
@@ -105,7 +165,26 @@ void plan_note(struct plan *p, enum plan_note_kind kind, unsigned line, const ch
     } else {
         p->last_note->next = note;
     }
-    p->last_note = note;
+    p->last_note = p->latest_note = note;
+}
+
+void plan_advise(struct plan *p, const char *format, ...)
+{
+    va_list args;
+
+    p = main_plan(p);
+    if (p->latest_note != NULL) {
+        va_start(args, format);
+        p->latest_note->advice = plan_text_of(p, format, args);
+        va_end(args);
+    }
+}
+
+void plan_set_urgent(struct plan *p)
+{
+    if (main_plan(p)->latest_note != NULL) {
+        main_plan(p)->latest_note->is_urgent = true;
+    }
 }
 
 const char plan_lost_names[] =

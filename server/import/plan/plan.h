@@ -46,7 +46,29 @@ struct plan_note {
     unsigned line;    /* from 1; 0: the file as a whole */
     const char *file; /* file name; NULL: the first file */
     const char *text;
+    const char *advice;       /* for the command line, where flags can be named; or NULL */
+    const char *static_lease; /* the one that it is about, as in plan.static_leases; or NULL */
+    bool is_urgent;           /* must be settled before the cutover */
     uint16_t missing[PLAN_MISSING_MAX]; /* codes of the options not imported; 0: none */
+};
+
+/* A reader can get several files as one text, with continuous line numbers. A piece says where the
+ * lines come from, up to the next piece. */
+struct plan_piece {
+    struct plan_piece *next; /* the pieces of one text are in descending order */
+    const char *of;          /* the text, as in plan.file */
+    unsigned first;          /* its line in that text */
+    const char *file;
+    unsigned line; /* the same line in @file */
+};
+
+/* An address of the old server's own host. */
+struct plan_own_address {
+    struct plan_own_address *next;
+    struct ip4 address;
+    bool is_vrrp;
+    const char *file; /* NULL only if the first file has no name */
+    unsigned line;    /* for plan_note() */
 };
 
 struct plan_option {
@@ -270,7 +292,14 @@ struct plan {
     unsigned n_leases;
     struct plan_name *server_duids; /* colon-separated hex: the old server's, then its partners' */
     struct plan_name *mappable;     /* the names in the file that --map can rename */
-    const char *recoded, *recoded_as; /* the first non-UTF-8 text and its charset, until reported */
+    const struct plan_name *found_duids; /* of lease files; they come after @server_duids */
+    struct plan_own_address *own_addresses;
+    bool gave_own_router, gave_own_dns; /* the old server named itself as these by default */
+    struct name_index static_leases;    /* all that the exports have, by rsc_lease_key() */
+    struct bytes recoded;               /* the text that best shows an encoding other than UTF-8 */
+    struct plan_piece *pieces;
+    const char *name;              /* of the first file; may be NULL */
+    struct plan_note *latest_note; /* of the last plan_note(); NULL: it was only counted */
     struct plan_note *notes, *last_note;
     const char *file; /* the file being read, for notes; NULL: the first file */
     unsigned n_notes[PLAN_NOTE_KINDS];
@@ -307,6 +336,21 @@ const char *plan_decode(struct plan *p, struct bytes b, const char *charset);
  * main plan. PLAN_TAKEN notes, and those beyond PLAN_NOTES_MAX of a kind, are only counted. */
 __attribute__((format(printf, 4, 5))) void plan_note(
     struct plan *p, enum plan_note_kind kind, unsigned line, const char *format, ...);
+
+/* Adds to the last note what a user of the command line can do about it. */
+__attribute__((format(printf, 2, 3))) void plan_advise(struct plan *p, const char *format, ...);
+
+/* Marks the last note as one that must be settled before the cutover. */
+void plan_set_urgent(struct plan *p);
+
+/* Says that @file begins at the line @first of the current text, behind all earlier pieces. */
+void plan_add_piece(struct plan *p, unsigned first, const char *file);
+
+/* Returns "line 12", or "line 3 of hosts.conf" if the current text consists of several files. */
+const char *plan_line_name(struct plan *p, unsigned line);
+
+/* Records an address of the old server's host, which @line of the current text has. */
+void plan_add_own_address(struct plan *p, struct ip4 address, bool is_vrrp, unsigned line);
 
 /*
  * A table row that tells plan_note_unread() how to report a keyword that the importer has not

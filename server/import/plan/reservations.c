@@ -160,8 +160,9 @@ void plan_distribute_hosts(struct plan *p, struct plan_reservation *list, bool i
                 list->line,
                 "a host without an address: all of these in all subnets would be too many, above "
                 "%d; add "
-                "those that matter where they are: leasehold reservation add --subnet",
+                "those that matter where they are",
                 EVERYWHERE_MAX);
+            plan_advise(p, "leasehold reservation add --subnet does that");
         } else {
             move_to_subnet(p, list, is_known_used);
         }
@@ -219,10 +220,10 @@ static void drop(struct plan *p, struct host_entry *twice, const struct host_ent
         PLAN_LEFT_OUT,
         twice->r->line,
         ip4_equal(twice->r->address, first->r->address)
-            ? "a host: %s is reserved already, in line %u; its client gets another address"
-            : "a host with the address %s: line %u is about the same client, and counts",
+            ? "a host: %s is reserved already, in %s; its client gets another address"
+            : "a host with the address %s: %s is about the same client, and counts",
         ip4_format(twice->r->address, address),
-        first->r->line);
+        plan_line_name(p, first->r->line));
 }
 
 static bool is_known_by_mac(const struct plan_reservation *r)
@@ -253,10 +254,10 @@ static bool join_macs(struct plan *p, struct host_entry *other, const struct hos
         p,
         PLAN_CHANGED,
         other->r->line,
-        "a host: %s is reserved in line %u too: one reservation has the MAC addresses of both, and "
+        "a host: %s is reserved in %s too: one reservation has the MAC addresses of both, and "
         "one at a time gets it",
         ip4_format(other->r->address, address),
-        first->r->line);
+        plan_line_name(p, first->r->line));
     return true;
 }
 

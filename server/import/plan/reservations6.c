@@ -202,9 +202,9 @@ static void join(struct plan *p, struct plan_reservation *first, const struct pl
         p,
         PLAN_CHANGED,
         r->line,
-        "a host: line %u is about the same client in the same network; one reservation has what "
+        "a host: %s is about the same client in the same network; one reservation has what "
         "both say",
-        first->line);
+        plan_line_name(p, first->line));
 }
 
 /* Drops the addresses or prefixes of @list that an earlier host has reserved. */
@@ -223,9 +223,9 @@ static void drop_taken(
             p,
             PLAN_LEFT_OUT,
             r->line,
-            "a host: %s is reserved already, in line %u; its client gets another",
+            "a host: %s is reserved already, in %s; its client gets another",
             (*list)->name,
-            first->line);
+            plan_line_name(p, first->line));
         *list = (*list)->next;
     }
 }

@@ -59,7 +59,11 @@ static void write_options(
 
 static void write_times(struct yaml_out *y, const struct plan_scope *s)
 {
-    if (s->lease_time != NULL || s->min_lease_time != NULL || s->max_lease_time != NULL) {
+    /* A single duration is the maximum too, and stays so when the user changes it. */
+    if (s->lease_time != NULL && s->min_lease_time == NULL && s->max_lease_time != NULL &&
+        strcmp(s->lease_time, s->max_lease_time) == 0) {
+        yaml_out_pair(y, "lease-time", s->lease_time);
+    } else if (s->lease_time != NULL || s->min_lease_time != NULL || s->max_lease_time != NULL) {
         yaml_out_text(y, "lease-time");
         yaml_out_map(y, YAML_OUT_FLOW);
         yaml_out_pair(y, "default", s->lease_time);

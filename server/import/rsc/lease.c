@@ -1,6 +1,5 @@
 #include <string.h>
 
-#include "base/utf8.h"
 #include "proto/option/hex.h"
 #include "server/config/values.h"
 #include "server/import/rsc/parts.h"
@@ -131,6 +130,9 @@ static void block(struct rsc_import *in, const struct rsc_command *c)
         return;
     }
 
+    /* A condition on the network would end the block when that is renamed. */
+    network = in->plan->networks != NULL && in->plan->networks->next == NULL ? NULL : network;
+
     struct plan_class *class =
         hw == NULL || !has_classes(in)
             ? NULL
@@ -147,13 +149,15 @@ static void block(struct rsc_import *in, const struct rsc_command *c)
         in->plan,
         class == NULL ? PLAN_LEFT_OUT : PLAN_CHANGED,
         c->line,
-        class == NULL ? "a blocked client; next step, when the rest is applied: leasehold block "
-                        "add --hw-address %s"
-        : network != NULL
-            ? "a blocked client: a class blocks it where its server was; leasehold block "
-              "add --hw-address %s blocks it everywhere"
-            : "a blocked client: a class blocks it; leasehold block add --hw-address %s does "
-              "the same without a class",
+        "a blocked client%s",
+        class == NULL     ? ""
+        : network != NULL ? ": a class blocks it where its server was"
+                          : ": a class blocks it");
+    plan_advise(
+        in->plan,
+        class == NULL ? "next step, when the rest is applied: leasehold block add --hw-address %s"
+        : network != NULL ? "leasehold block add --hw-address %s blocks it everywhere"
+                          : "leasehold block add --hw-address %s does the same without a class",
         hw == NULL ? "ADDRESS" : hw);
 }
 
@@ -179,22 +183,11 @@ static bool is_left_out(struct rsc_import *in, const struct rsc_command *c)
     return false;
 }
 
-/* Reports a comment that is not UTF-8: only the user can check that it was decoded correctly. */
 static const char *comment_of(struct rsc_import *in, const struct rsc_command *c)
 {
     const struct bytes *value = rsc_value(c, "comment");
     const char *comment = rsc_text(in, c, "comment");
 
-    if (value != NULL && !utf8_is_valid(*value)) {
-        plan_note(
-            in->plan,
-            PLAN_CHANGED,
-            c->line,
-            "a comment that is not UTF-8, read as %s: \"%s\"; --charset says otherwise",
-            in->options->charset,
-            comment);
-        in->plan->recoded = NULL;
-    }
     if (value != NULL && value->n > 0) { /* keep a valid comment byte for byte */
         const char *whole = plan_text(in->plan, "%.*s", (int)value->n, (const char *)value->at);
 

@@ -4,11 +4,11 @@
 
 #include "base/err.h"
 #include "base/own.h"
+#include "base/utf8.h"
 #include "proto/command.h"
 #include "proto/dhcp/message.h"
 #include "proto/dhcp6/duid.h"
-#include "server/import/import.h"
-#include "server/import/rsc/value.h"
+#include "server/import/rsc/parts.h"
 #include "server/import/text/lease.h"
 
 /*
@@ -144,6 +144,18 @@ static bool read_binding(
         in, duid_is_well_formed(l->client_id), entry, "duid", "a whole DUID with its type");
 }
 
+static void note_static(struct json_leases *in, const json_t *entry)
+{
+    struct plan *p = in->plan;
+
+    note_entry(in, PLAN_LEFT_OUT, entry, "a static lease, which only an export brings along");
+    plan_advise(p, "leasehold lease import rsc takes those");
+    if (p->latest_note != NULL) {
+        p->latest_note->static_lease =
+            rsc_lease_key(p, field(entry, "address"), field(entry, "mac-address"));
+    }
+}
+
 static void take_rest(struct json_leases *in, const json_t *entry)
 {
     struct plan_lease l = { .hw_type = HARDWARE_ETHERNET };
@@ -159,8 +171,7 @@ static void take_rest(struct json_leases *in, const json_t *entry)
         (!lease_address(field(entry, "address"), &l.address) || ip4_is_any(l.address));
 
     if (!lease_is(field(entry, "dynamic"), "true") && !is_of_pool) {
-        note_entry(
-            in, PLAN_LEFT_OUT, entry, "a static lease; leasehold lease import rsc takes those");
+        note_static(in, entry);
     } else if (!lease_is(field(entry, "status"), "bound")) {
         note_entry(in, PLAN_LEFT_OUT, entry, "not bound");
     } else if (
@@ -291,12 +302,42 @@ static void take_own(struct json_leases *in, const json_t *entry)
 
 /* --- the file --- */
 
+/* RouterOS sends the bytes of a comment or a name as they were typed, in any encoding. Returns
+ * @text with each such string in UTF-8. */
+static struct bytes decoded(struct json_leases *in, struct bytes text)
+{
+    uint8_t *out = arena_alloc(&in->plan->arena, 4 * text.n);
+    struct writer all = writer_of(out, out == NULL ? 0 : 4 * text.n);
+
+    for (struct bytes rest = text; rest.n > 0;) {
+        const uint8_t *quote = memchr(rest.at, '"', rest.n);
+        const struct bytes part = lease_field(&rest, '"');
+        const char *plain =
+            utf8_is_valid(part) ? NULL : plan_decode(in->plan, part, in->options->charset);
+
+        if (plain == NULL) {
+            writer_bytes(&all, part);
+        } else if (strstr(plain, "\\x") == NULL) {
+            writer_bytes(&all, bytes_of_text(plain));
+        } else { /* not valid in that encoding either */
+            for (size_t i = 0; i < part.n; i++) {
+                writer_u8(&all, part.at[i] < 0x80 ? part.at[i] : '?');
+            }
+        }
+        writer_bytes(&all, bytes_of(quote, quote != NULL));
+    }
+    return writer_done(&all);
+}
+
 static int read_list(
     struct json_leases *in,
     struct bytes text,
     void (*take)(struct json_leases *in, const json_t *entry))
 {
     json_error_t error;
+
+    text = utf8_is_valid(text) ? text : decoded(in, text);
+
     /* Some clients end their host name with a NUL. */
     json_t *root = json_loadb((const char *)text.at, text.n, JSON_ALLOW_NUL, &error);
     size_t i = 0;

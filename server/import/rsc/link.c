@@ -21,7 +21,7 @@ static void add_link(struct rsc_import *in, struct ip4_prefix subnet, struct rsc
     }
 }
 
-static const struct rsc_record *server_at(struct rsc_import *in, struct ip4 address)
+const struct rsc_record *rsc_server_at(struct rsc_import *in, struct ip4 address)
 {
     struct ip4_prefix subnet;
 
@@ -32,7 +32,7 @@ static const struct rsc_record *server_at(struct rsc_import *in, struct ip4 addr
 
 struct plan_network *rsc_network_at(struct rsc_import *in, struct ip4 address)
 {
-    const struct rsc_record *server = server_at(in, address);
+    const struct rsc_record *server = rsc_server_at(in, address);
 
     return server == NULL ? NULL : server->network;
 }
@@ -70,7 +70,7 @@ static bool has_lost_address(struct rsc_import *in, struct rsc_record *s, const 
     return name_index_find(&in->addressed, interface) == NULL &&
            (name_index_find(&in->disabled_addresses, interface) != NULL ||
             (rsc_pool_begin(in, rsc_text(in, &s->command, "address-pool"), &first) &&
-             server_at(in, first) != NULL));
+             rsc_server_at(in, first) != NULL));
 }
 
 /* A relay can also name itself by an address outside the subnet of its clients. */
@@ -80,7 +80,7 @@ static void add_relayed_link(struct rsc_import *in, struct rsc_record *s)
     struct ip4_prefix subnet;
     struct ip4 first;
 
-    if (!ip4_is_any(relay) && rsc_runs(in, &s->command) && server_at(in, relay) == NULL &&
+    if (!ip4_is_any(relay) && rsc_runs(in, &s->command) && rsc_server_at(in, relay) == NULL &&
         rsc_network_around(in, (struct ip4_range){ relay, relay }, &subnet) != NULL &&
         rsc_pool_begin(in, rsc_text(in, &s->command, "address-pool"), &first) &&
         ip4_prefix_contains(subnet, first)) {

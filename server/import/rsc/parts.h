@@ -19,6 +19,7 @@
  * matcher.c  matchers, which become classes
  * lease.c    static leases, which become reservations
  * router.c   the rest of the router: its interfaces, and other users of its pools
+ * others.c   the static leases of further exports
  * server6.c  DHCPv6 servers with their pools and options
  * pool6.c    the prefix of an IPv6 pool, which may come from the provider
  * binding.c  static DHCPv6 bindings
@@ -53,6 +54,8 @@ struct rsc_import {
     struct rsc_record *ntp_client, *ntp_servers;
     struct bytes identity;         /* the router's name; may be empty */
     struct rsc_record *pool_users; /* other services that assign addresses */
+    struct rsc_record *bridges;
+    struct name_index known_leases;                                /* see others.c */
     struct name_index bridge_ports, children, disabled_interfaces; /* to records */
     struct name_index addressed, disabled_addresses;               /* by interface */
     struct prefix_index links;              /* subnets, to the records of their servers */
@@ -108,7 +111,11 @@ const char *rsc_link_of(struct rsc_import *in, const struct rsc_record *a);
 /* Returns true if the /ip address @a is on @interface, which may be NULL, or on a port of it. */
 bool rsc_is_on(struct rsc_import *in, const struct rsc_record *a, const char *interface);
 
-/* Takes the addresses of the router and of its other services out of the imported pools. */
+/* Records the addresses of the router in the plan, and reports bridges that may keep DHCP from the
+ * nodes. */
+void rsc_survey_router(struct rsc_import *in);
+
+/* Takes the addresses of the routers and of the other services of the first out of the imported pools. */
 void rsc_cede_to_router(struct rsc_import *in);
 
 /* --- servers --- */
@@ -139,6 +146,9 @@ struct plan_network *rsc_network_of(const struct rsc_import *in, const char *ser
 
 /* Prepares rsc_network_at(), and marks the servers whose interface has no address as invalid. */
 void rsc_find_links(struct rsc_import *in);
+
+/* Returns the server whose interface or relay is in the subnet of @address, or NULL. */
+const struct rsc_record *rsc_server_at(struct rsc_import *in, struct ip4 address);
 
 /* Returns the network of the server whose interface or relay is in the subnet of @address, or NULL
  * if the file does not tell. */
@@ -228,6 +238,17 @@ void rsc_take_option_set(
 
 void rsc_take_matchers(struct rsc_import *in);
 void rsc_take_leases(struct rsc_import *in);
+
+/* --- further exports --- */
+
+/* Returns the key of a static lease in plan.static_leases. A binding has no @mac. */
+const char *rsc_lease_key(struct plan *p, struct bytes address, struct bytes mac);
+
+/* Puts the leases and bindings of one export into plan.static_leases. */
+void rsc_index_leases(struct rsc_import *in);
+
+/* Moves the static leases of @other that @in lacks to @in. */
+void rsc_add_other(struct rsc_import *in, struct rsc_import *other);
 
 /* --- IPv6 --- */
 

@@ -169,11 +169,12 @@ static void take_range(
                 PLAN_LEFT_OUT,
                 line,
                 "the range %s-%s of the server %s is in a subnet of the server %s; if both serve "
-                "one link, --map them to one name",
+                "one link, make them one network",
                 ip4_format(part.first, from),
                 ip4_format(part.last, to),
                 network->name,
                 subnet->network->name);
+            plan_advise(in->plan, "--map them to one name");
             network->is_reported = true;
         }
         if (part.last.value == UINT32_MAX) {

@@ -84,6 +84,8 @@ void rsc_observe(struct rsc_import *in, const struct rsc_command *c)
     }
     if (strcmp(c->menu, "interface bridge port") == 0) {
         index_by(in, &in->bridge_ports, c, rsc_text(in, c, "interface"));
+    } else if (strcmp(c->menu, "interface bridge") == 0) {
+        in->bridges = record_of(in, c, in->bridges);
     } else if (strcmp(c->menu, "ip dhcp-client") == 0) {
         index_by(in, &in->addressed, c, rsc_text(in, c, "interface"));
     } else if (has_parent(c->menu)) {
@@ -226,8 +228,6 @@ static void cede_to(
 
 void rsc_cede_to_router(struct rsc_import *in)
 {
-    struct ip4 own;
-
     for (const struct rsc_record *u = in->pool_users; u != NULL; u = u->next) {
         for (unsigned i = 0; i < ARRAY_LENGTH(uses); i++) {
             if (strcmp(u->command.menu, uses[i].menu) == 0) {
@@ -235,9 +235,79 @@ void rsc_cede_to_router(struct rsc_import *in)
             }
         }
     }
-    for (const struct rsc_record *a = in->addresses; a != NULL; a = a->next) {
-        if (rsc_own_address(in, a, &own)) {
-            plan_cede(in->plan, (struct ip4_range){ own, own }, a->command.line, "/ip address");
+    for (const struct plan_own_address *a = in->plan->own_addresses; a != NULL; a = a->next) {
+        plan_cede(in->plan, (struct ip4_range){ a->address, a->address }, a->line, "/ip address");
+    }
+}
+
+/* --- what the nodes meet on this router --- */
+
+/* Returns true if a DHCP server is on @bridge, or on an interface above it, such as a VLAN. */
+static bool has_server(struct rsc_import *in, const char *bridge)
+{
+    for (const struct rsc_record *s = in->servers; s != NULL; s = s->next) {
+        const char *interface = rsc_text(in, &s->command, "interface");
+
+        for (size_t i = 0; interface != NULL && i <= in->children.n; i++) { /* bounds a cycle */
+            const struct rsc_record *child = name_index_find(&in->children, interface);
+
+            if (strcmp(interface, bridge) == 0) {
+                return true;
+            }
+            interface = child == NULL ? NULL : rsc_text(in, &child->command, "interface");
         }
+    }
+    return false;
+}
+
+/* The router's own server is on the bridge itself, but a node is behind one of its ports. */
+static void note_bridge(struct rsc_import *in, const struct rsc_command *c)
+{
+    static const struct {
+        const char *key, *text;
+    } filters[] = {
+        { "dhcp-snooping",
+         "it drops the replies of the nodes until the ports that lead to them have trusted=yes, "
+          "also the veth of a container"                            },
+        { "vlan-filtering",
+         "the port of each node, also the veth of a container, needs the pvid of its clients' "
+          "VLAN, and the other VLANs need a relay or a tagged port" },
+    };
+
+    const char *name = interface_name(in, c);
+
+    for (unsigned i = 0; name != NULL && i < ARRAY_LENGTH(filters); i++) {
+        if (rsc_is_yes(c, filters[i].key) && has_server(in, name)) {
+            plan_note(
+                in->plan,
+                PLAN_CHANGED,
+                c->line,
+                "the bridge %s has %s=yes: %s",
+                name,
+                filters[i].key,
+                filters[i].text);
+            plan_set_urgent(in->plan);
+        }
+    }
+}
+
+void rsc_survey_router(struct rsc_import *in)
+{
+    struct ip4 own;
+
+    for (const struct rsc_record *a = in->addresses; a != NULL; a = a->next) {
+        const struct rsc_record *interface =
+            a->interface == NULL ? NULL : name_index_find(&in->children, a->interface);
+
+        if (rsc_own_address(in, a, &own)) {
+            plan_add_own_address(
+                in->plan,
+                own,
+                interface != NULL && strcmp(interface->command.menu, "interface vrrp") == 0,
+                a->command.line);
+        }
+    }
+    for (const struct rsc_record *b = in->bridges; b != NULL; b = b->next) {
+        note_bridge(in, &b->command);
     }
 }

@@ -233,13 +233,15 @@ static void index_records(struct rsc_import *in)
     }
 }
 
-static int read_all(struct rsc_import *in, struct bytes file)
+/* The lines of @file are counted from *@line, which becomes the first that it has not used. */
+static int read_all(struct rsc_import *in, struct bytes file, unsigned *line)
 {
     struct rsc_reader reader;
     struct rsc_command command;
     int r = 0;
 
     rsc_reader_init(&reader, file, &in->plan->arena);
+    reader.line = *line;
     while ((r = rsc_read(&reader, &command)) != RSC_END) {
         if (r == RSC_MALFORMED) {
             plan_note(
@@ -252,6 +254,7 @@ static int read_all(struct rsc_import *in, struct bytes file)
             return ERR_NOMEM;
         }
     }
+    *line = reader.line + 1;
     in->is_version_6 =
         reader.version == 0 ? looks_like_version_6(in) : reader.version < RSC_VERSION(7, 0);
     in->has_short_leases =
@@ -264,6 +267,15 @@ static int read_all(struct rsc_import *in, struct bytes file)
             "the export says that a part about DHCP failed (#error exporting): what it contains is "
             "missing here; export again");
     }
+    return 0;
+}
+
+/* Reads one export, and finds out what runs on its router. */
+static int read_export(struct rsc_import *in, struct bytes file, unsigned *line)
+{
+    if (read_all(in, file, line) != 0) {
+        return ERR_NOMEM;
+    }
     in->pools = reversed(in->pools);
     in->servers = reversed(in->servers);
     in->networks = reversed(in->networks);
@@ -272,13 +284,42 @@ static int read_all(struct rsc_import *in, struct bytes file)
     in->ntp_servers = reversed(in->ntp_servers);
     in->pool_users = reversed(in->pool_users);
     in->bindings = reversed(in->bindings);
+    in->matchers = reversed(in->matchers);
     rsc_drop_invalid_addresses(in, &in->addresses);
     rsc_drop_invalid_addresses(in, &in->addresses6);
     read_prefixes(in, in->networks);
     read_prefixes(in, in->addresses);
     index_records(in);
-    in->matchers = reversed(in->matchers);
+    rsc_find_links(in);
+    rsc_index_leases(in);
+    if (!in->options->is_for_hosts) {
+        rsc_survey_router(in);
+    }
     return 0;
+}
+
+/* The further exports continue the line numbers of the first. */
+static int read_exports(struct rsc_import *in, struct bytes text)
+{
+    const struct import_extra_file *files = in->options->extra_files;
+    unsigned line = 1;
+
+    if (files[0].text.n > 0) {
+        plan_add_piece(in->plan, line, in->plan->name);
+    }
+
+    int r = read_export(in, text, &line);
+
+    for (unsigned i = 0; r == 0 && i < IMPORT_EXTRA_FILES_MAX && files[i].text.n > 0; i++) {
+        struct rsc_import other = { .plan = in->plan, .options = in->options };
+
+        plan_add_piece(in->plan, line, files[i].name);
+        r = read_export(&other, files[i].text, &line);
+        if (r == 0) {
+            rsc_add_other(in, &other);
+        }
+    }
+    return r;
 }
 
 /* --- properties that are not imported --- */
@@ -373,10 +414,9 @@ int import_rsc(struct plan *p, struct bytes text, const struct import_options *o
 {
     struct rsc_import in = { .plan = p, .options = options };
 
-    if (read_all(&in, text) != 0) {
+    if (read_exports(&in, text) != 0) {
         return ERR_NOMEM;
     }
-    rsc_find_links(&in);
     rsc_take_servers(&in);
     rsc_take_leased_subnets(&in);
     if (!options->is_for_hosts) {

@@ -221,7 +221,8 @@ struct tree *xml_parse(struct plan *p, struct bytes text, const char *charset)
             r.refused != NULL ? r.refused : XML_ErrorString(XML_GetErrorCode(r.parser)));
     }
     if (r.is_declared) {
-        p->recoded = NULL; /* the file declares its charset, so no need to ask the user */
+        p->recoded =
+            bytes_of(NULL, 0); /* the file declares its charset, so no need to ask the user */
     }
     XML_ParserFree(r.parser);
     free(r.text);

@@ -283,7 +283,7 @@ TEST(a_comment_that_is_not_utf_8_is_told_with_the_encoding_that_it_was_read_in)
         bytes_of_text("/ip dhcp-server lease\nadd address=10.0.0.1 comment=\"\\CF\\F0\" "
                       "mac-address=02:00:00:00:00:01\n"));
 
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 2, "read as windows-1251"));
+    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "read as windows-1251, like \"Пр\""));
     plan = plan_free(plan);
 }
 

@@ -5,6 +5,7 @@
 #include "proto/dhcp6/duid.h"
 #include "server/import/export/export.h"
 #include "server/import/export/rsc.h"
+#include "server/import/files/import_files.h"
 #include "support/plan_case.h"
 #include "support/test.h"
 
@@ -18,6 +19,7 @@
 #define FILES(...)          ((const char *const[]){ __VA_ARGS__, NULL })
 
 static struct plan *plan;
+static const char *first_name; /* of the file that has given it */
 static struct settings_file *file;
 static char text[4096];
 
@@ -33,22 +35,24 @@ static int tear_down(void **state)
 static const struct settings *import(
     const char *format, const char *const *files, const char *const *map)
 {
-    static const char *const names[] = { "1", "2", "3", "4" };
-    struct import_options options = { .charset = "windows-1252", .map = map };
+    static const char *const names[] = { "", "1", "2", "3", "4" };
+    struct import_options options = { .map = map };
+    struct import_set set = { .n = 0 };
 
-    for (unsigned i = 1; files[i] != NULL; i++) {
-        options.extra_files[i - 1] =
-            (struct import_extra_file){ bytes_of_text(files[i]), names[i - 1] };
+    arena_init(&set.arena);
+    for (; files[set.n] != NULL; set.n++) {
+        set.at[set.n].name = names[set.n];
+        set.at[set.n].text = bytes_of_text(files[set.n]);
     }
     while (map != NULL && map[options.n_map] != NULL) {
         options.n_map++;
     }
     (void)tear_down(NULL);
-    assert_int_equal(plan_new(&plan), 0);
-    assert_int_equal(
-        import_configuration(
-            plan, import_format_by_name(format), bytes_of_text(files[0]), &options),
-        0);
+    assert_int_equal(import_files(&set, import_format_by_name(format), &options), 0);
+    plan = set.plan;
+    first_name = set.name;
+    set.plan = NULL;
+    import_set_deinit(&set);
     file = plan_case_read(plan);
     return &file->value;
 }
@@ -65,7 +69,7 @@ static const char *file_of_note(const char *part)
     while (note != NULL && strstr(note->text, part) == NULL) {
         note = note->next;
     }
-    return note == NULL ? "no note" : note->file == NULL ? "" : note->file;
+    return note == NULL ? "no note" : note->file == NULL ? first_name : note->file;
 }
 
 /* --- configurations --- */
@@ -193,7 +197,7 @@ TEST(dnsmasq_has_its_duid_in_the_lease_file)
     assert_duid(s->server_duid, "00:03:00:01:02:00:00:00:00:0a");
     assert_string_equal(file_of_note("DUID"), "no note");
     (void)import("dnsmasq", FILES("dhcp-range=2001:db8::10,2001:db8::ff\n", "port=0\n"), NULL);
-    assert_string_equal(file_of_note("begins with duid"), "1");
+    assert_string_equal(file_of_note("add its file /var/lib/misc/dnsmasq.leases"), "");
 }
 
 TEST(a_dnsmasq_host_with_an_ipv6_address_is_an_ipv4_client_if_no_range_serves_dhcpv6)

@@ -37,7 +37,14 @@ static void list_notes(const struct plan *plan, char out[TOLD_SIZE])
 
         if (kinds[note->kind] != NULL) {
             n += (size_t)snprintf(
-                out + n, TOLD_SIZE - n, "%u %s: %s\n", note->line, kinds[note->kind], note->text);
+                out + n,
+                TOLD_SIZE - n,
+                "%u %s: %s%s%s\n",
+                note->line,
+                kinds[note->kind],
+                note->text,
+                note->advice == NULL ? "" : "; ",
+                note->advice == NULL ? "" : note->advice);
             assert_true(n < TOLD_SIZE);
         }
     }

@@ -1,0 +1,611 @@
+#include "server/import/files/import_files.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/err.h"
+#include "base/printable.h"
+#include "server/import/files/includes.h"
+#include "server/import/files/recognise.h"
+
+enum { REFUSAL_MAX = 1024, QUOTED_MAX = 64 };
+
+/* What is known of a file while the set is sorted. */
+struct entry {
+    const struct recognised *kind;
+    const struct import_format *format; /* NULL: it is no configuration */
+    bool has_subnets, is_included, is_tried;
+    struct plan *failed; /* of an attempt to take the settings from it */
+};
+
+struct sorting {
+    struct import_set *set;
+    const struct import_format *given;
+    struct import_options options;
+    struct entry at[IMPORT_FILES_MAX];
+    unsigned by_name[IMPORT_FILES_MAX]; /* the indexes of the files */
+};
+
+void import_set_refuse(
+    struct import_set *set, struct import_file *file, unsigned line, const char *format, ...)
+{
+    char *text = arena_alloc(&set->arena, REFUSAL_MAX);
+    va_list args;
+
+    if (text != NULL) {
+        va_start(args, format);
+        (void)vsnprintf(text, REFUSAL_MAX, format, args);
+        va_end(args);
+    }
+    file->refusal = text == NULL ? "out of memory" : text;
+    file->refusal_line = line;
+    file->role = IMPORT_REFUSED;
+    file->plan = plan_free(file->plan);
+    file->n_leases = 0;
+}
+
+static bool is_open(const struct import_file *file)
+{
+    return file->role == IMPORT_REFUSED && file->refusal == NULL;
+}
+
+static bool is_of(const struct entry *e, const struct import_format *format)
+{
+    return e->format != NULL && e->format->read == format->read;
+}
+
+static const struct plan_note *first_note(const struct plan *p, enum plan_note_kind kind)
+{
+    const struct plan_note *note = p->notes;
+
+    while (note != NULL && note->kind != kind) {
+        note = note->next;
+    }
+    return note;
+}
+
+static void refuse_by(
+    struct import_set *set, struct import_file *file, const struct plan_note *note)
+{
+    if (note->file == NULL || strcmp(note->file, file->name) == 0) {
+        import_set_refuse(set, file, note->line, "%s", note->text);
+    } else {
+        import_set_refuse(set, file, 0, "%s:%u: %s", note->file, note->line, note->text);
+    }
+}
+
+/* --- recognition --- */
+
+/* Of equal files, the one whose name sorts first counts. */
+static bool is_copy(const struct import_set *set, unsigned i)
+{
+    for (unsigned k = 0; k < set->n; k++) {
+        const int order = strcmp(set->at[k].name, set->at[i].name);
+
+        if ((order < 0 || (order == 0 && k < i)) && set->at[k].older.n == set->at[i].older.n &&
+            bytes_equal(set->at[k].text, set->at[i].text)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Kea's lease file cleanup moves leases to a file whose name has one of these endings. */
+static bool has_older_leases(const struct import_set *set, const char *name)
+{
+    for (unsigned k = 0; k < set->n; k++) {
+        const size_t n = strlen(set->at[k].name);
+
+        if (set->at[k].older.n > 0 && strncmp(name, set->at[k].name, n) == 0 &&
+            (strcmp(name + n, ".1") == 0 || strcmp(name + n, ".2") == 0 ||
+             strcmp(name + n, ".completed") == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void recognise(struct sorting *s, unsigned i)
+{
+    struct import_file *file = &s->set->at[i];
+    struct entry *e = &s->at[i];
+
+    e->kind = recognise_file(file->text, file->has_header);
+    file->what = e->kind->what;
+    if (file->refusal != NULL) {
+        file->what = "an unreadable file";
+    } else if (has_older_leases(s->set, file->name)) {
+        file->role = IMPORT_PART;
+    } else if (e->kind->type == RECOGNISED_EMPTY) {
+        file->role = IMPORT_NOTHING;
+    } else if (is_copy(s->set, i)) {
+        file->role = IMPORT_NOTHING;
+        file->what = "a copy of another file";
+    } else if (e->kind->type == RECOGNISED_CONFIGURATION) {
+        e->format = import_format_by_name(e->kind->format);
+    }
+}
+
+/* If no file looks like the format that the user has named, its reader gets the first. */
+static void heed_format(struct sorting *s)
+{
+    unsigned first = s->set->n;
+
+    for (unsigned i = s->set->n; i > 0; i--) {
+        if (is_of(&s->at[i - 1], s->given)) {
+            return;
+        }
+        first = s->set->at[i - 1].refusal == NULL ? i - 1 : first;
+    }
+    if (first < s->set->n) {
+        s->at[first].format = s->given;
+        s->set->at[first].role = IMPORT_REFUSED;
+    }
+}
+
+/* Finds out which configurations have subnets, and which are only included by another. */
+static void survey(struct sorting *s, unsigned i)
+{
+    struct import_file *file = &s->set->at[i];
+    struct includes in = { .set = s->set, .format = s->at[i].format };
+
+    if (file->text.n > PLAN_TEXT_MAX) {
+        import_set_refuse(
+            s->set,
+            file,
+            0,
+            "it has more than %d bytes, the most of a configuration",
+            PLAN_TEXT_MAX);
+        s->at[i].format = NULL;
+        return;
+    }
+    s->at[i].has_subnets =
+        s->set->n == 1 || recognise_subnets(includes_join(&in, &i, 1, NULL), in.format->name);
+    for (unsigned k = 0; k < s->set->n; k++) {
+        s->at[k].is_included = s->at[k].is_included || in.is_named[k];
+    }
+}
+
+/* --- leases --- */
+
+static int read_leases(struct sorting *s, struct import_file *file, const char *format)
+{
+    struct import_options options = { .charset = s->options.charset,
+                                      .now = s->options.now,
+                                      .is_for_hosts = true,
+                                      .extra_files = { { file->older, NULL } } };
+    const int r = import_plan(lease_format_by_name(format), file->text, &options, &file->plan);
+
+    file->n_leases = r == 0 ? file->plan->n_leases : 0;
+    return r;
+}
+
+static int take_leases(struct sorting *s, unsigned i)
+{
+    struct import_file *file = &s->set->at[i];
+    const int r = read_leases(s, file, s->at[i].kind->format);
+    const struct plan_note *problem = r == 0 ? first_note(file->plan, PLAN_PROBLEM) : NULL;
+
+    file->role = IMPORT_LEASES;
+    if (problem != NULL && file->n_leases == 0 && file->plan->server_duids == NULL) {
+        refuse_by(s->set, file, problem);
+    }
+    return r;
+}
+
+/* The export of Windows Server can have leases too, also that of a failover partner. */
+static int take_own_leases(struct sorting *s, unsigned i)
+{
+    struct import_file *file = &s->set->at[i];
+    const int r = read_leases(s, file, s->at[i].format->name);
+
+    if (file->n_leases == 0) {
+        file->plan = plan_free(file->plan);
+    } else if (is_open(file)) {
+        file->role = IMPORT_LEASES;
+    }
+    return r;
+}
+
+static struct plan_name *server_duids(struct sorting *s)
+{
+    struct plan_name *duids = NULL;
+
+    for (unsigned i = 0; i < s->set->n; i++) {
+        struct plan *p = s->set->at[i].plan;
+
+        if (p != NULL && p->server_duids != NULL) {
+            plan_add_name(p, &duids, p->server_duids->name);
+        }
+    }
+    return duids;
+}
+
+/* --- the settings --- */
+
+static unsigned rank_of(const struct sorting *s, unsigned i)
+{
+    return 4U * !s->at[i].is_included + 2U * s->at[i].has_subnets +
+           (s->set->n == 1 || !recognise_delay(s->set->at[i].text));
+}
+
+/* Returns the index of the untried file that is fittest to give the settings, or set->n. */
+static unsigned next_candidate(const struct sorting *s)
+{
+    const struct import_set *set = s->set;
+    unsigned best = set->n;
+
+    for (unsigned i = 0; i < set->n; i++) {
+        const struct entry *e = &s->at[i];
+
+        if (e->format == NULL || e->is_tried || (s->given != NULL && !is_of(e, s->given))) {
+            continue;
+        }
+
+        const int lead = best == set->n ? 1 : (int)rank_of(s, i) - (int)rank_of(s, best);
+
+        if (lead > 0 || (lead == 0 && is_of(&s->at[best], e->format) &&
+                         e->format->takes & IMPORT_TAKES_FOLDER &&
+                         strcmp(set->at[i].name, set->at[best].name) < 0)) {
+            best = i;
+        }
+    }
+    return best;
+}
+
+/* Returns true if the file @i may go to the reader of the file @main. */
+static bool is_further(const struct sorting *s, unsigned main, unsigned i)
+{
+    const struct entry *e = &s->at[i];
+
+    return i != main && !e->is_included && is_open(&s->set->at[i]) &&
+           (is_of(e, s->at[main].format) || (s->given != NULL && s->given->find_include != NULL &&
+                                             e->kind->type == RECOGNISED_UNKNOWN));
+}
+
+/* Lists @main, and behind it the files that continue its text, by name. Returns their number. */
+static unsigned list_text(const struct sorting *s, unsigned main, unsigned files[IMPORT_FILES_MAX])
+{
+    const unsigned takes = s->at[main].format->takes;
+    unsigned n = 1;
+
+    files[0] = main;
+    for (unsigned k = 0; k < s->set->n; k++) {
+        const unsigned i = s->by_name[k];
+
+        if (is_further(s, main, i) && (takes & IMPORT_TAKES_FOLDER ||
+                                       (takes & IMPORT_TAKES_HOSTS && !s->at[i].has_subnets))) {
+            files[n++] = i;
+        }
+    }
+    return n;
+}
+
+/* Reads the file @main with its further files, and marks these in @in. */
+static int read_with_further(
+    struct sorting *s, unsigned main, struct includes *in, struct plan **ret)
+{
+    const unsigned takes = in->format->takes;
+    struct import_options options = s->options;
+    unsigned files[IMPORT_FILES_MAX];
+    const struct bytes text = includes_join(in, files, list_text(s, main, files), NULL);
+    unsigned n = 0;
+
+    for (unsigned k = 0; k < s->set->n; k++) {
+        /* Elsewhere the order says which of two partners gives the DUID. */
+        const unsigned i = takes & IMPORT_TAKES_ROUTERS ? s->by_name[k] : k;
+        const char *name = s->set->at[i].name;
+
+        if (is_further(s, main, i) && !in->is_read[i] &&
+            (takes & IMPORT_TAKES_OTHERS ||
+             (takes & IMPORT_TAKES_NETWORK && n == 0 && !s->at[i].has_subnets))) {
+            options.extra_files[n++] =
+                (struct import_extra_file){ includes_join(in, &i, 1, name), name };
+        }
+    }
+    options.name = s->set->at[main].name;
+    options.pieces = in->pieces;
+    options.server_duids = takes & IMPORT_TAKES_DUID ? server_duids(s) : NULL;
+    return import_plan(in->format, text, &options, ret);
+}
+
+static void mark_parts(struct sorting *s, const struct includes *in)
+{
+    for (unsigned i = 0; i < s->set->n; i++) {
+        struct import_file *file = &s->set->at[i];
+
+        if (in->is_read[i]) {
+            file->role = IMPORT_PART;
+            file->what = in->is_named[i] ? "an included file" : file->what;
+        }
+    }
+}
+
+static int choose_main(struct sorting *s)
+{
+    struct import_set *set = s->set;
+
+    for (unsigned i = next_candidate(s); i < set->n; i = next_candidate(s)) {
+        struct includes in = { .set = set, .format = s->at[i].format };
+        struct plan *p = NULL;
+        const int r = read_with_further(s, i, &in, &p);
+
+        s->at[i].is_tried = true;
+        if (r == 0 && p->networks != NULL) {
+            mark_parts(s, &in);
+            set->at[i].role = IMPORT_MAIN;
+            set->main = &set->at[i];
+            set->name = set->at[i].name;
+            set->plan = p;
+            return 0;
+        }
+        s->at[i].failed = p;
+        set->name = set->name == NULL ? set->at[i].name : set->name;
+        if (r != 0) {
+            return r;
+        }
+    }
+    return 0;
+}
+
+/* Reads a second router for what it serves itself, which is compared with the settings. */
+static int take_router(
+    struct sorting *s, struct import_file *file, const struct import_format *format)
+{
+    const struct import_options options = { .charset = s->set->charset.name,
+                                            .now = s->options.now };
+
+    file->role = IMPORT_ROUTER;
+    return import_plan(format, file->text, &options, &file->router);
+}
+
+/* Without a configuration, a file that has only static leases adds them to the cluster. */
+static int take_hosts(struct sorting *s, unsigned i)
+{
+    struct import_file *file = &s->set->at[i];
+    struct import_options options = s->options;
+
+    options.is_for_hosts = true;
+    file->role = IMPORT_RESERVATIONS;
+
+    const int r = import_plan(s->at[i].format, file->text, &options, &file->plan);
+
+    file->n_reservations = r == 0 ? file->plan->n_notes[PLAN_TAKEN] : 0;
+    return r;
+}
+
+/* --- the remaining files --- */
+
+static void refuse_configuration(struct sorting *s, unsigned i)
+{
+    struct import_set *set = s->set;
+    struct import_file *file = &set->at[i];
+    const struct entry *e = &s->at[i];
+    const struct plan_note *cause = e->failed == NULL ? NULL : first_note(e->failed, PLAN_PROBLEM);
+    const char *instead = e->kind->instead;
+
+    if (cause == NULL && e->failed != NULL && e->has_subnets) {
+        cause = first_note(e->failed, PLAN_LEFT_OUT);
+    }
+    if (e->failed != NULL && e->failed->has_silent && !e->failed->has_serving) {
+        import_set_refuse(
+            set,
+            file,
+            0,
+            "its DHCP servers are disabled, or only relay; add the configuration of the server "
+            "that gives the addresses, as it is while it runs");
+    } else if (cause != NULL) {
+        refuse_by(set, file, cause);
+    } else if (set->main != NULL) {
+        import_set_refuse(
+            set,
+            file,
+            0,
+            "it is %s, and the settings come from %s; %s",
+            file->what,
+            set->main->name,
+            instead != NULL ? instead : "leave one of them out");
+    } else {
+        import_set_refuse(
+            set,
+            file,
+            0,
+            "it is %s, but has no subnets; add the file that has them%s%s",
+            file->what,
+            instead != NULL ? ", or " : "",
+            instead != NULL ? instead : "");
+    }
+}
+
+static void refuse_other(struct sorting *s, unsigned i)
+{
+    struct import_file *file = &s->set->at[i];
+    const struct recognised *kind = s->at[i].kind;
+    char quoted[QUOTED_MAX];
+    struct bytes line;
+
+    if (kind->type == RECOGNISED_UNUSABLE) {
+        import_set_refuse(s->set, file, 0, "it is %s; %s", kind->what, kind->instead);
+        return;
+    }
+
+    const unsigned number = recognise_first_line(file->text, &line);
+
+    import_set_refuse(
+        s->set,
+        file,
+        number,
+        "no configuration or lease file of a known DHCP server begins with \"%s\"; a file that "
+        "another includes must keep its name, and a table of reservations needs a header like "
+        "address,mac,hostname",
+        printable(line, quoted, sizeof quoted));
+}
+
+static int take_rest(struct sorting *s, unsigned i)
+{
+    struct import_set *set = s->set;
+    struct import_file *file = &set->at[i];
+    const struct entry *e = &s->at[i];
+    const unsigned takes = e->format == NULL ? 0 : e->format->takes;
+    const int r = takes & IMPORT_TAKES_OWN_LEASES ? take_own_leases(s, i) : 0;
+
+    if (r != 0 || (!is_open(file) && !(takes & IMPORT_TAKES_ROUTERS))) {
+        return r;
+    }
+    if (takes & IMPORT_TAKES_ROUTERS && file->role == IMPORT_PART) {
+        file->what = e->has_subnets ? "the export of a second router" : "static leases of RouterOS";
+        return e->has_subnets ? take_router(s, file, e->format) : 0;
+    }
+    if (!is_open(file)) {
+        return 0;
+    }
+    if (takes & IMPORT_TAKES_ROUTERS && !e->has_subnets && s->given == NULL) {
+        file->what = "static leases of RouterOS";
+        return take_hosts(s, i);
+    }
+    if (e->format != NULL) {
+        refuse_configuration(s, i);
+    } else if (e->kind->type == RECOGNISED_TABLE) {
+        file->role = IMPORT_RESERVATIONS;
+        file->is_table = true;
+    } else {
+        refuse_other(s, i);
+    }
+    return 0;
+}
+
+/* --- the set --- */
+
+/* One encoding applies to all files, for they come from one person. */
+static void choose_charset(struct sorting *s)
+{
+    struct import_set *set = s->set;
+    struct bytes sample = set->plan->recoded;
+
+    for (unsigned i = 0; i < set->n && set->plan->recoded.n == 0; i++) {
+        const struct plan *failed = s->at[i].failed;
+        const struct bytes own = s->at[i].kind->type == RECOGNISED_TABLE
+                                     ? charset_choice_sample(set->at[i].text)
+                                 : failed != NULL ? failed->recoded
+                                                  : bytes_of(NULL, 0);
+
+        sample = charset_choice_is_better(own, sample) ? own : sample;
+    }
+    s->options.charset =
+        s->options.charset != NULL ? s->options.charset : charset_choice_guess(sample);
+    charset_choice_list(sample, s->options.charset, &set->charset);
+}
+
+static bool has_static_lease(const struct import_set *set, const char *key)
+{
+    bool has = name_index_find(&set->plan->static_leases, key) != NULL;
+
+    for (unsigned i = 0; i < set->n && !has; i++) {
+        has = set->at[i].plan != NULL &&
+              name_index_find(&set->at[i].plan->static_leases, key) != NULL;
+    }
+    return has;
+}
+
+/* A router's lease list has its static leases too. Those that an export has are not lost. */
+static void settle_static_leases(const struct import_set *set, struct plan *p)
+{
+    for (struct plan_note *note = p->notes; note != NULL; note = note->next) {
+        if (note->static_lease != NULL && has_static_lease(set, note->static_lease)) {
+            p->n_notes[note->kind]--;
+            note->kind = PLAN_UNRELATED;
+            p->n_notes[note->kind]++;
+        }
+    }
+}
+
+/* If the user has named the format, its reader's notes tell why there are no settings. */
+static int keep_failure(struct sorting *s)
+{
+    struct import_set *set = s->set;
+
+    for (unsigned i = 0; s->given != NULL && i < set->n; i++) {
+        if (s->at[i].failed != NULL && s->at[i].kind->type != RECOGNISED_UNUSABLE) {
+            set->at[i].role = IMPORT_PART;
+        }
+        if (set->at[i].role == IMPORT_PART && set->at[i].name == set->name && set->plan == NULL) {
+            set->plan = s->at[i].failed;
+            s->at[i].failed = NULL;
+        }
+        s->at[i].format = s->at[i].kind->type == RECOGNISED_UNUSABLE ? NULL : s->at[i].format;
+    }
+    set->name = set->name == NULL && set->n > 0 ? set->at[0].name : set->name;
+    return set->plan == NULL ? plan_new(&set->plan) : 0;
+}
+
+static void insert_by_name(struct sorting *s, unsigned i)
+{
+    unsigned at = i;
+
+    for (; at > 0 && strcmp(s->set->at[s->by_name[at - 1]].name, s->set->at[i].name) > 0; at--) {
+        s->by_name[at] = s->by_name[at - 1];
+    }
+    s->by_name[at] = i;
+}
+
+static int sort(struct sorting *s)
+{
+    struct import_set *set = s->set;
+    int r = 0;
+
+    for (unsigned i = 0; i < set->n; i++) {
+        recognise(s, i);
+        insert_by_name(s, i);
+    }
+    if (s->given != NULL) {
+        heed_format(s);
+    }
+    for (unsigned i = 0; i < set->n && r == 0; i++) {
+        if (s->at[i].format != NULL) {
+            survey(s, i);
+        } else if (is_open(&set->at[i]) && s->at[i].kind->type == RECOGNISED_LEASES) {
+            r = take_leases(s, i);
+        }
+    }
+    r = r == 0 ? choose_main(s) : r;
+    r = r == 0 && set->main == NULL ? keep_failure(s) : r;
+    if (r == 0) {
+        choose_charset(s);
+    }
+    for (unsigned i = 0; i < set->n && r == 0; i++) {
+        r = take_rest(s, i);
+    }
+    for (unsigned i = 0; i < set->n && r == 0; i++) {
+        if (set->at[i].plan != NULL) {
+            settle_static_leases(set, set->at[i].plan);
+        }
+    }
+    return r;
+}
+
+int import_files(
+    struct import_set *set,
+    const struct import_format *format,
+    const struct import_options *options)
+{
+    struct sorting s = { .set = set, .given = format, .options = *options };
+    const int r = sort(&s);
+
+    for (unsigned i = 0; i < set->n; i++) {
+        (void)plan_free(s.at[i].failed);
+    }
+    return r == 0 && set->arena.is_exhausted ? ERR_NOMEM : r;
+}
+
+void import_set_deinit(struct import_set *set)
+{
+    for (unsigned i = 0; i < set->n; i++) {
+        set->at[i].plan = plan_free(set->at[i].plan);
+        set->at[i].router = plan_free(set->at[i].router);
+        free(set->at[i].buffers[0]);
+        free(set->at[i].buffers[1]);
+    }
+    set->plan = plan_free(set->plan);
+    arena_deinit(&set->arena);
+}

@@ -1,0 +1,72 @@
+#ifndef IMPORT_FILES_IMPORT_FILES_H
+#define IMPORT_FILES_IMPORT_FILES_H
+
+#include "server/config/charset_choice.h"
+#include "server/import/import.h"
+
+/*
+ * Imports the files of an old DHCP server, given in any order and recognised by their contents.
+ *
+ * One configuration gives the settings, with the further files that its row of IMPORT_FORMATS
+ * takes. A file that cannot be used gets a refusal, and the others are imported without it. The
+ * order counts only between two servers that are equally fit to give the settings or the DUID.
+ */
+enum { IMPORT_FILES_MAX = 1 + IMPORT_EXTRA_FILES_MAX };
+
+enum import_role {
+    IMPORT_REFUSED,
+    IMPORT_MAIN,         /* gives the settings */
+    IMPORT_PART,         /* is read with another file */
+    IMPORT_ROUTER,       /* of a second router: adds its static leases to the settings */
+    IMPORT_LEASES,       /* for the running cluster */
+    IMPORT_RESERVATIONS, /* likewise: a table, or static leases without a configuration */
+    IMPORT_NOTHING,      /* empty, or a copy of another */
+};
+
+struct import_file {
+    const char *name;
+    struct bytes text;   /* as config_read_text() gives it */
+    struct bytes older;  /* the older leases of Kea that lie beside this file */
+    uint8_t *buffers[2]; /* of these two, if import_set_deinit() is to free them */
+    bool has_header;     /* that of a CSV file of reservations */
+
+    /* The results. The caller may refuse a file beforehand. */
+    const char *refusal;   /* the cause; NULL: the file is taken */
+    unsigned refusal_line; /* 0: none */
+    enum import_role role;
+    const char *what;    /* "a RouterOS export" */
+    struct plan *plan;   /* its leases or reservations, with their notes; or NULL */
+    struct plan *router; /* what the second router serves itself; or NULL */
+    bool is_table;       /* a CSV file, which the node reads */
+    unsigned n_leases, n_reservations;
+};
+
+struct import_set {
+    unsigned n;
+    struct import_file at[IMPORT_FILES_MAX];
+    struct arena arena; /* the caller initialises it */
+
+    /* The results. */
+    const struct import_file *main; /* NULL: no file gives settings */
+    struct plan *plan;              /* the settings, keys and notes; without @main, no networks */
+    const char *name;               /* the file of those of its notes that name none */
+    struct charset_choice charset;
+};
+
+/*
+ * Fills in the results of @set, which has the names and texts. @format is NULL, or what the user
+ * says that the configuration is: then set->plan has the notes also if it gives no settings.
+ * Returns 0 or ERR_NOMEM. Call import_set_deinit() in either case.
+ */
+int import_files(
+    struct import_set *set,
+    const struct import_format *format,
+    const struct import_options *options);
+
+/* Gives @file a refusal, before or after import_files(). */
+__attribute__((format(printf, 4, 5))) void import_set_refuse(
+    struct import_set *set, struct import_file *file, unsigned line, const char *format, ...);
+
+void import_set_deinit(struct import_set *set);
+
+#endif

@@ -1,0 +1,206 @@
+#include <string.h>
+
+#include "server/import/rsc/parts.h"
+
+/*
+ * Adds the static leases of further exports to those of the first: of a second router, of a
+ * standby, or of `/ip dhcp-server lease export`. Two routers mostly have the same ones.
+ */
+
+static const char *text_of(struct rsc_import *in, const struct rsc_record *r, const char *key)
+{
+    const char *text = NULL;
+
+    for (unsigned i = 0; i < r->command.n_pairs; i++) { /* rsc_text() would mark it as read */
+        const struct rsc_pair *pair = &r->command.pairs[i];
+
+        text = strcmp(pair->key, key) == 0 ? plan_printable(in->plan, pair->value) : text;
+    }
+    return text == NULL ? "" : text;
+}
+
+const char *rsc_lease_key(struct plan *p, struct bytes address, struct bytes mac)
+{
+    const char *hw = mac.n == 0 ? NULL : rsc_hw_address(p, mac);
+
+    return plan_text(
+        p, "%s %s", address.n == 0 ? "0.0.0.0" : plan_printable(p, address), hw == NULL ? "" : hw);
+}
+
+static const char *key_of(struct rsc_import *in, const struct rsc_record *lease)
+{
+    return rsc_lease_key(
+        in->plan,
+        bytes_of_text(text_of(in, lease, "address")),
+        bytes_of_text(text_of(in, lease, "mac-address")));
+}
+
+/* Returns a text that is equal for two leases that give one client the same. */
+static const char *identity_of(struct rsc_import *in, const struct rsc_record *lease)
+{
+    const bool has_mac = text_of(in, lease, "mac-address")[0] != '\0';
+
+    return plan_text(
+        in->plan,
+        "%s %d %s %s %s %s",
+        key_of(in, lease),
+        strcmp(text_of(in, lease, "block-access"), "yes") == 0,
+        has_mac ? "" : text_of(in, lease, "client-id"),
+        text_of(in, lease, "duid"),
+        text_of(in, lease, "agent-circuit-id"),
+        text_of(in, lease, "agent-remote-id"));
+}
+
+/* Returns the address that @lease reserves, or NULL. */
+static const char *address_of(struct rsc_import *in, const struct rsc_record *lease)
+{
+    const char *text = text_of(in, lease, "address");
+    struct ip4 address;
+
+    return ip4_parse(text, &address) && !ip4_is_any(address) &&
+                   strcmp(text_of(in, lease, "block-access"), "yes") != 0
+               ? text
+               : NULL;
+}
+
+/* Indexes the leases of @list that apply, by their identity and by their address. */
+static void remember(struct rsc_import *in, struct rsc_record *list)
+{
+    for (struct rsc_record *l = list; l != NULL; l = l->next) {
+        const char *address = address_of(in, l);
+
+        if (rsc_is_in_force(in, &l->command)) {
+            name_index_put(&in->known_leases, &in->plan->arena, identity_of(in, l), l);
+            if (address != NULL) {
+                name_index_put(&in->known_leases, &in->plan->arena, address, l);
+            }
+        }
+    }
+}
+
+static bool is_standby(struct rsc_import *other)
+{
+    const struct rsc_record *s = other->servers;
+
+    while (s != NULL && !rsc_runs(other, &s->command)) {
+        s = s->next;
+    }
+    return s == NULL;
+}
+
+/* A disabled server counts if it stands by for one that runs on the first router. */
+static bool applies(struct rsc_import *in, struct rsc_import *other, const struct rsc_command *c)
+{
+    const struct rsc_record *twin = rsc_server_of(in, c);
+
+    return rsc_is_in_force(other, c) ||
+           (!rsc_is_yes(c, "disabled") && rsc_server_of(other, c) != NULL &&
+            (is_standby(other) || (twin != NULL && rsc_runs(in, &twin->command))));
+}
+
+/* Renames the server of @lease to that of the first router in the same subnet. If there is none,
+ * the lease is for all servers. */
+static void translate_server(
+    struct rsc_import *in, struct rsc_import *other, const struct rsc_record *lease)
+{
+    const struct rsc_record *theirs = rsc_server_of(other, &lease->command);
+    const struct rsc_record *ours = NULL;
+    struct ip4 address;
+
+    if (theirs == NULL || rsc_is_ipv6(&lease->command)) {
+        return;
+    }
+    if (rsc_pool_begin(other, rsc_text(other, &theirs->command, "address-pool"), &address)) {
+        ours = rsc_server_at(in, address);
+    }
+    for (unsigned i = 0; i < lease->command.n_pairs; i++) {
+        struct rsc_pair *pair = &lease->command.pairs[i];
+        const struct bytes *name = ours == NULL ? NULL : rsc_value(&ours->command, "name");
+
+        if (strcmp(pair->key, "server") == 0) {
+            pair->is_unset = name == NULL;
+            pair->value = name == NULL ? pair->value : *name;
+        }
+    }
+}
+
+static bool is_new(struct rsc_import *in, const struct rsc_record *lease)
+{
+    const char *address = address_of(in, lease);
+    const struct rsc_record *rival =
+        address == NULL ? NULL : name_index_find(&in->known_leases, address);
+
+    if (name_index_find(&in->known_leases, identity_of(in, lease)) != NULL) {
+        plan_note(in->plan, PLAN_UNRELATED, lease->command.line, "a lease that another file has");
+        return false;
+    }
+    if (rival != NULL) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            lease->command.line,
+            "a static lease of %s: %s has this address for another client, and counts",
+            address,
+            plan_line_name(in->plan, rival->command.line));
+        plan_set_urgent(in->plan);
+    }
+    return rival == NULL;
+}
+
+static struct rsc_record **end_of(struct rsc_record **list)
+{
+    while (*list != NULL) {
+        list = &(*list)->next;
+    }
+    return list;
+}
+
+static void add_leases(
+    struct rsc_import *in,
+    struct rsc_import *other,
+    struct rsc_record **ours,
+    struct rsc_record *list)
+{
+    struct rsc_record **first = end_of(ours);
+    struct rsc_record **end = first;
+
+    while (list != NULL) {
+        struct rsc_record *lease = list;
+
+        list = lease->next;
+        if (applies(in, other, &lease->command) && is_new(in, lease)) {
+            translate_server(in, other, lease);
+            lease->next = NULL;
+            *end = lease;
+            end = &lease->next;
+        }
+    }
+    remember(in, *first);
+}
+
+void rsc_index_leases(struct rsc_import *in)
+{
+    struct rsc_record *const lists[] = { in->leases, in->bindings };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(lists); i++) {
+        for (struct rsc_record *l = lists[i]; l != NULL; l = l->next) {
+            name_index_put(&in->plan->static_leases, &in->plan->arena, key_of(in, l), l);
+        }
+    }
+}
+
+void rsc_add_other(struct rsc_import *in, struct rsc_import *other)
+{
+    if (in->known_leases.n == 0) {
+        remember(in, in->leases);
+        remember(in, in->bindings);
+    }
+    add_leases(in, other, &in->leases, other->leases);
+    add_leases(in, other, &in->bindings, other->bindings);
+
+    /* Leases name their options. Of two with one name, that of the first router counts. */
+    *end_of(&in->dhcp_options) = other->dhcp_options;
+    *end_of(&in->option_sets) = other->option_sets;
+    *end_of(&in->options6) = other->options6;
+    *end_of(&in->option_sets6) = other->option_sets6;
+}

@@ -1,0 +1,187 @@
+"""The files of an old server, for the set-up page and for `leasehold import`: any order, any encoding, and what is refused."""
+import json
+import pathlib
+import re
+import subprocess
+
+import pytest
+from conftest import LEASEHOLD, ROOT
+from first_start import ROUTERS, Visitor, uploads
+from office import Office, address_of, machine
+
+SAMPLES = pathlib.Path(ROOT, "tests/samples")
+DUID = "00:01:00:01:2a:00:00:01:02:00:00:00:00:fe"
+STATIC = "/ip dhcp-server lease\nadd address=192.168.1.31 mac-address=02:00:00:00:00:31 server=dhcp1{}\n"
+TABLE = "IP;MAC;Description\n192.168.1.41;02-00-00-00-00-41;Принтер\n"
+KEY = 'key updater { algorithm hmac-sha256; secret "c2V2ZW4gZ3JlZW4gaGVyb25zIGluIGEgcm93IQ=="; };\n'
+DDNS = """ddns-update-style standard;
+ddns-domainname "example.org";
+include "/etc/bind/ddns.key";
+zone example.org. { primary 192.168.1.53; key updater; }
+subnet 192.168.1.0 netmask 255.255.255.0 {
+  range 192.168.1.100 192.168.1.149;
+  option routers 192.168.1.1;
+  option domain-name-servers 192.168.1.1;
+  include "/etc/dhcp/hosts";
+}
+"""
+HOSTS = "host nas { hardware ethernet 02:00:00:00:00:31; fixed-address 192.168.1.31; }\n"
+
+
+def samples(*names):
+    return {name: (SAMPLES / name).read_bytes() for name in names}
+
+
+def second(change):
+    return ROUTERS["b.rsc"].replace("interface=", f"{change} interface=")
+
+
+# The format, the files, and what only their further files bring into the settings.
+SETS = [
+    ("rsc", samples("export.rsc") | {"empty.json": "[]\r\n"}, []),
+    ("rsc", samples("shapes.rsc"), []),
+    ("rsc", {"a.rsc": ROUTERS["a.rsc"], "b.rsc": second("delay-threshold=5s"), "leases.rsc": STATIC.format(""),
+             "a.json": ROUTERS["a.json"].encode("utf-16"), "hosts.csv": TABLE}, ["192.168.1.198", "192.168.1.31", "-192.168.1.149"]),
+    ("rsc", {"a.rsc": ROUTERS["a.rsc"], "standby.rsc": second("disabled=yes")}, ["192.168.1.198"]),
+    ("kea", samples("kea.json", "kea6.json") | {"kea-dhcp6-serverid": DUID + "\n"}, [DUID]),
+    ("kea", {"kea.conf": '{"Dhcp4": {"subnet4": [<?include "/etc/kea/lan.json"?>]}}',
+             "lan.json": '{"subnet": "192.168.1.0/24",\n"reservations": <?include "hosts.json"?>}',
+             "hosts.json": '[{"hw-address": "02:00:00:00:00:31", "ip-address": "192.168.1.31"}]'}, ["192.168.1.31"]),
+    ("dhcpd", samples("dhcpd.conf", "dhcpd6.conf") | {"dhcpd.leases": "", "dhcpd6.leases": f"server-duid {DUID};\n"}, [DUID]),
+    ("dhcpd", {"dhcpd.conf": DDNS, "hosts": HOSTS, "ddns.key": KEY}, ["192.168.1.31"]),
+    ("dnsmasq", samples("dnsmasq.conf") | {"dnsmasq.leases": ""}, []),
+    ("dnsmasq", {"01-pihole.conf": "addn-hosts=/etc/pihole/local.list\ndhcp-hostsfile=/etc/more\n",
+                 "02-pihole-dhcp.conf": "dhcp-range=192.168.1.100,192.168.1.199,24h\ndhcp-range=fd00:1::100,fd00:1::1ff,64\n",
+                 "04-pihole-static-dhcp.conf": "dhcp-host=02:00:00:00:00:31,192.168.1.31,nas\n", "more": "tv,192.168.1.32\n",
+                 "dhcp.leases": f"duid {DUID}\n"}, ["192.168.1.31", "192.168.1.32", DUID]),
+    ("windows", samples("windows.xml"), []),
+    ("pfsense", samples("pfsense.xml"), []),
+    ("openwrt", samples("openwrt.dhcp", "openwrt.network"), []),
+]
+
+
+def founded(office):
+    host = machine(office, 1, "192.168.1.2")
+    host.sh("systemctl enable --now leasehold")
+    return host, Visitor(host.namespace, "192.168.1.2").found(host.log)
+
+
+@pytest.fixture(scope="module")
+def page():
+    with Office() as office:
+        yield founded(office)[1]
+
+
+@pytest.fixture()
+def office():
+    with Office() as office:
+        yield office
+
+
+def convert(folder, kind, files, *flags):
+    for name, content in files.items():
+        (folder / name).write_bytes(content.encode() if isinstance(content, str) else content)
+    done = subprocess.run([LEASEHOLD, "import", kind, "--json", "--socket", "none", *flags, *files], cwd=folder,
+                          capture_output=True, text=True)
+    return json.loads(done.stdout)["settings"], done.stderr
+
+
+@pytest.mark.parametrize(("kind", "files", "parts"), SETS, ids=[",".join(files) for _, files, _ in SETS])
+def test_the_page_and_the_command_make_the_same_of_files_in_any_order(page, tmp_path, kind, files, parts):
+    orders = [files, dict(reversed(files.items()))][:len(files)]
+    printed = [convert(tmp_path, kind, order) for order in orders]
+    shown = [page.step("review", files=uploads(order)) for order in orders]
+    settings = printed[0][0]
+    assert [one for one, _ in printed] + [one["settings"] for one in shown] == [settings] * 2 * len(orders)
+    assert all(part in settings for part in parts), settings
+    assert sorted(re.findall(r"(?m)^\S+:\d+: .*", printed[0][1])) == sorted(re.findall(r"(?m)^\S+:\d+: .*", printed[-1][1]))
+    assert not re.search(r" --[a-z]", json.dumps({**shown[0], "settings": ""}))
+
+
+def test_a_note_has_the_line_of_the_file_that_it_is_about(tmp_path):
+    files = {"dhcpd.conf": DDNS + "nonsense 1;\n", "hosts": "\n" + HOSTS + HOSTS.replace(".31;", ".32;")}
+    report = convert(tmp_path, "dhcpd", files)[1]
+    assert "dhcpd.conf:11: left out: nonsense" in report
+    assert re.search(r"hosts:[23]: left out: .* line [23] of hosts is about the same client", report), report
+    rival = STATIC.format("").replace("1.31", "1.10")
+    assert "b.rsc:2: left out: a static lease of 192.168.1.10: line 7 of a.rsc has this address for another client" in \
+        convert(tmp_path, "rsc", {"b.rsc": rival, "a.rsc": ROUTERS["a.rsc"]})[1]
+    settings, report = convert(tmp_path, "dhcpd", {"a": 'include "b";\n', "b": DDNS + 'include "a";\n'})
+    assert "192.168.1.100" in settings and "b:11: left out: the file a:" in report
+
+
+@pytest.mark.parametrize(("name", "content", "cause"), [
+    ("router.backup", b"\x88\xac\xa1\xb1" + bytes(range(256)), "router.backup: it is not a text file"),
+    ("cut.json", ROUTERS["a.json"].replace(", ", ",\n")[:-9], "cut.json:8: expected a JSON array of leases"),
+    ("half", "/ip pool".encode("utf-16")[:-1], "half: it begins like UTF-16"),
+    ("pihole.toml", "# Pi-hole\n[dns]\n  upstreams = []\n", "use /etc/pihole/dnsmasq.conf instead"),
+    ("letter", "\nDear all,\n", 'letter:2: no configuration or lease file of a known DHCP server begins with "Dear all,"'),
+    ("bare.csv", "192.168.1.41;02:00:00:00:00:41\n", "begin it with a row like address,mac,hostname"),
+    ("two.csv", "ip,mac,MAC address\n", "could both be the hw-address"),
+    ("kea.conf", '{"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24"}]}}', "it is a configuration of Kea, and the settings come from a.rsc"),
+], ids=lambda value: value if isinstance(value, str) and len(value) < 15 else "")
+def test_a_refusal_has_the_cause(page, tmp_path, name, content, cause):
+    files = {"a.rsc": ROUTERS["a.rsc"], name: content}
+    assert cause in page.refusal("review", files=uploads(files))
+    if name != "half":  # the command stops at a file that it cannot read
+        settings, report = convert(tmp_path, "rsc", files)
+        assert "192.168.1.100-192.168.1.149" in settings and cause in report.replace(" problem:", "")
+
+
+def test_a_damaged_or_disabled_configuration_is_refused_with_its_cause(page):
+    assert "kea.conf:2: no JSON: expected a colon" in page.refusal("review", files=uploads({"kea.conf": '{"Dhcp4": {\n"a" 1}}'}))
+    assert "its DHCP servers are disabled" in page.refusal("review", files=uploads({"b.rsc": second("disabled=yes")}))
+
+
+def test_uploads_need_plain_names_which_may_be_equal(page):
+    for files, sentence in (({"../node.yaml": "x"}, "without a slash"), ({"..": "x"}, "cannot be stored"),
+                            ({str(n): "" for n in range(33)}, "at most 32")):
+        assert sentence in page.refusal("review", files=uploads(files))
+    twins = uploads({"-lease": ROUTERS["a.json"]}) + uploads({"-lease": ROUTERS["b.json"]}) + uploads({"copy": ROUTERS["a.json"]})
+    assert page.step("review", files=twins)["leases"] == 2
+
+
+def test_a_russian_comment_is_the_same_in_every_encoding(page, tmp_path):
+    export = ROUTERS["a.rsc"] + STATIC.format(' comment="Принтер 2"')
+    escaped = export.replace("Принтер", "".join(f"\\{byte:02X}" for byte in "Принтер".encode("cp1251")))
+    for content in export, export.encode("utf-16"), export.encode("cp1251"), escaped:
+        settings, report = convert(tmp_path, "rsc", {"a.rsc": content})
+        assert "Принтер 2" in settings and page.step("review", files=uploads({"a.rsc": content}))["settings"] == settings
+    assert 'read as windows-1251, like "Принтер 2"; --charset' in report and 'koi8-r gives "оПХМРЕП 2"' in report
+    koi = {"a.rsc": export.encode("koi8-r")}
+    assert convert(tmp_path, "rsc", koi, "--charset", "koi8-r")[0] == settings
+    assert page.step("review", files=uploads(koi), charset="koi8-r")["settings"] == settings
+    assert "Größe" in convert(tmp_path, "rsc", {"a.rsc": export.replace("Принтер", "Größe").encode("cp1252")})[0]
+
+
+def test_the_switch_over_takes_lease_lists_and_tables_in_a_code_page(office):
+    host, visitor = founded(office)
+    dynamic = json.loads(ROUTERS["a.json"])[0] | {"comment": 'Ноутбук "Оли"'}
+    static = [dynamic | {"address": f"192.168.1.{last}", "mac-address": f"02:00:00:00:00:0{n}", "dynamic": "false"}
+              for last, n in ((10, 1), (11, 3))]
+    files = uploads({"a.json": json.dumps([dynamic, *static], ensure_ascii=False).encode("cp1251"),
+                     "hosts.csv": TABLE.encode("cp1251"), "a.rsc": ROUTERS["a.rsc"]})
+    done = visitor.step("start", settings=visitor.step("review", files=files)["settings"], files=files, force=True)
+    assert [re.search(r"\((.*)\)", line)[1] for line in done["report"] if "a static lease" in line] == ["192.168.1.11"]
+    assert "Принтер" in host.sh("leasehold reservation export --format csv")
+    assert address_of(office, 10) == "192.168.1.120"
+    host.sh("test ! -e /var/lib/leasehold/config/uploads")
+
+
+def test_static_leases_need_no_export_and_kea_has_its_older_leases_beside(office):
+    host, visitor = founded(office)
+    header = "address,hwaddr,client_id,valid_lifetime,expire,subnet_id\n"
+    row = "192.168.1.120,02:00:00:00:00:{},,3600,4000000000,1\n"
+    files = uploads({"kea.csv.2": header + row.format("0b") + row.format("0c").replace(".120", ".121"),
+                     "kea.csv": header + row.format("0a"), "leases.rsc": STATIC.format("")})
+    shown = visitor.step("review", files=files, answers={"pool": "192.168.1.100-192.168.1.149"})
+    assert shown["leases"] == 2 and visitor.step("start", settings=shown["settings"], files=files, force=True)["whole"]
+    assert "192.168.1.31" in host.sh("leasehold reservation list") and address_of(office, 10) == "192.168.1.120"
+
+
+def test_the_switch_over_stores_the_keys_of_the_old_server(office):
+    host, visitor = founded(office)
+    files = uploads({"ddns.key": KEY, "dhcpd.conf": DDNS, "hosts": HOSTS})
+    shown = visitor.step("review", files=files)
+    done = visitor.step("start", settings=shown["settings"], files=files, force=True)
+    assert "updater" in host.sh("leasehold names key list") and "c2V2ZW4" not in json.dumps([shown, done])
