@@ -22,7 +22,6 @@
 #include "server/ctl/output/duration.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
-#include "server/ctl/setup/restore.h"
 #include "storage/state/recluster.h"
 
 /* `leasehold snapshot`: backup and restore of the whole cluster state as one file. */
@@ -364,24 +363,4 @@ int ctl_restore_snapshot(
             node.cluster);
     }
     return restore_image(line, &node, s);
-}
-
-int ctl_snapshot_restore(const struct ctl_line *line)
-{
-    const char *config = line->values[CTL_OPTION_CONFIG];
-    struct ctl_snapshot s = { .image = NULL };
-
-    if (config == NULL) {
-        return restore_as_first_node(line);
-    }
-    if (line->values[CTL_OPTION_ADDRESS] != NULL) {
-        return ctl_fail(CTL_USAGE, "--address: with --config, node.yaml has the address; omit it");
-    }
-    (void)umask(027);
-
-    int exit = ctl_read_snapshot(line->arguments[0], &s);
-
-    exit = exit == CTL_DONE ? ctl_restore_snapshot(&s, config, line) : exit;
-    free(s.image);
-    return exit;
 }

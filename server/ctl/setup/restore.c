@@ -1,11 +1,12 @@
-#include "server/ctl/setup/restore.h"
-
 #include <stdlib.h>
+#include <sys/stat.h>
 
 #include "server/ctl/init/home.h"
 #include "server/ctl/init/host.h"
 #include "server/ctl/setup/founding.h"
 #include "server/ctl/setup/switch_over.h"
+
+/* `leasehold snapshot restore`: for the node of a node.yaml, or on an empty host. */
 
 static int find_address(const struct ctl_line *line, struct ip4 *ret_address)
 {
@@ -17,7 +18,8 @@ static int find_address(const struct ctl_line *line, struct ip4 *ret_address)
                : ctl_fail(CTL_USAGE, "--address: expected an address of this host, like 10.0.0.1");
 }
 
-int restore_as_first_node(const struct ctl_line *line)
+/* Does what the set-up page does, and starts the node. */
+static int restore_as_first_node(const struct ctl_line *line)
 {
     struct founding f = { .web_port = home_web_port(), .line = line };
     struct ctl_snapshot snapshot = { .image = NULL };
@@ -37,4 +39,24 @@ int restore_as_first_node(const struct ctl_line *line)
     }
     free(snapshot.image);
     return exit == CTL_DONE ? home_start_node() : exit;
+}
+
+int ctl_snapshot_restore(const struct ctl_line *line)
+{
+    const char *config = line->values[CTL_OPTION_CONFIG];
+    struct ctl_snapshot s = { .image = NULL };
+
+    if (config == NULL) {
+        return restore_as_first_node(line);
+    }
+    if (line->values[CTL_OPTION_ADDRESS] != NULL) {
+        return ctl_fail(CTL_USAGE, "--address: with --config, node.yaml has the address; omit it");
+    }
+    (void)umask(027);
+
+    int exit = ctl_read_snapshot(line->arguments[0], &s);
+
+    exit = exit == CTL_DONE ? ctl_restore_snapshot(&s, config, line) : exit;
+    free(s.image);
+    return exit;
 }
