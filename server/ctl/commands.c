@@ -298,7 +298,7 @@ const struct ctl_command ctl_commands[] = {
         .more = "Prints one line. Run it on the new host, paste it into its set-up page, or set it "
                 "as LEASEHOLD_JOIN in its container. Keep it secret until then: a node has full "
                 "control of the cluster.",
-        .options = OPTIONS(API, OPT(JSON), OPT(AS_WITNESS), OPT(REPLACE), OPT(JOIN_FOR)),
+        .options = OPTIONS(API, OPT(JSON), OPT(AS_WITNESS), OPT(STANDBY), OPT(REPLACE), OPT(JOIN_FOR)),
         .run = ctl_node_invite,
     },
     {

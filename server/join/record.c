@@ -58,7 +58,11 @@ static bool decode(const struct cluster_secret *row, struct join_record *r)
     r->key.fingerprint.low = reader_u64(&from);
     read_text(&from, r->address, sizeof r->address);
     read_text(&from, r->author, sizeof r->author);
-    return !from.overrun;
+    if (from.overrun) {
+        return false;
+    }
+    r->is_standby = reader_u8(&from) != 0; /* 0 if it is missing, as from version 0.5 */
+    return true;
 }
 
 static struct secret_change change_of(const char *kind, const char *name, uint64_t version)
@@ -89,6 +93,7 @@ struct secret_change join_record_change(
     writer_bytes(&to, bytes_of_text(r->address));
     writer_u8(&to, (uint8_t)strlen(r->author));
     writer_bytes(&to, bytes_of_text(r->author));
+    writer_u8(&to, r->is_standby);
     change.shown = writer_done(&to);
     change.hidden = bytes_of(r->hash, sizeof r->hash);
     return change;

@@ -26,7 +26,7 @@ struct join_record {
     uint64_t version;              /* 0: not stored yet */
     char author[AUTHOR_MAX + 1];
     struct instant expires_at; /* the cluster's wall time */
-    bool is_witness, is_done, is_withdrawn;
+    bool is_witness, is_standby, is_done, is_withdrawn;
     uint32_t replaces;     /* the node that is removed when the new one runs; 0: none */
     struct roster_key key; /* of the node that has claimed it; node 0: none */
     char address[MEMBER_ADDRESS_MAX];

@@ -267,7 +267,7 @@ char *joining_answer(void *data, const X509 *guest, const char *from, struct byt
 void joining_waits(void *data, uint32_t node)
 {
     struct joining *j = data;
-    struct change_node_command c = { .node = node, .change = NODE_CHANGE_ADD_VOTER };
+    struct change_node_command c = { .node = node };
     struct join_record r;
 
     if (!joining_is_ready(j) || store_role(j->store, node) != STORE_FIRST ||
@@ -281,6 +281,7 @@ void joining_waits(void *data, uint32_t node)
     }
     j->n_waits = 0;
     if (r.replaces == 0 || !joining_belongs(j, r.replaces)) {
+        c.change = r.is_standby ? NODE_CHANGE_ADD_STANDBY : NODE_CHANGE_ADD_VOTER;
         c.address = bytes_of_text(r.address);
         joining_change_node(j, &c, r.author);
     } else if (store_role(j->store, r.replaces) != STORE_REMOVED) {

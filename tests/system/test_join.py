@@ -119,6 +119,17 @@ def test_each_refusal_names_the_next_step_and_changes_nothing(office):
     assert_cluster({1: first, 2: second, 3: third})
 
 
+def test_a_standby_joins_and_its_replacement_is_one_too(office):
+    first, second, third = found(office), host(office, 2), host(office, 3)
+    assert "choose one" in first.sh("leasehold node invite --standby --witness 2>&1 || true")
+    assert "as node 2, a standby" in second.sh(first.sh("leasehold node invite --standby"))
+    assert wait_for(lambda: members(first) == {1: "voter", 2: "stand-by"} and serving(second) == [1])
+    second.sh(STOP)
+    line = wait_for(lambda: first.sh("leasehold node invite --replace 2 || true"), interval=0.5)
+    assert "as node 3, a standby" in third.sh(line)
+    assert wait_for(lambda: members(first) == {1: "voter", 3: "stand-by"})
+
+
 def test_a_node_behind_nat_listens_on_all_its_addresses(office):
     first, second = found(office), host(office, 2)
     assert "has joined" in second.sh(f"leasehold join {invite(first, '--witness')['token']} --address 192.168.1.77")

@@ -13,6 +13,8 @@
 
 enum { LIFETIME_MS = 60 * 60 * 1000, LIFETIME_MAX_MS = 7 * 24 * LIFETIME_MS };
 
+enum { STANDBY_LEVEL = 7 }; /* an older node would add a standby as a voter */
+
 /* Returns false, for a task's prepare(). */
 __attribute__((format(printf, 3, 4))) static bool refuse(
     struct call *call, enum outcome outcome, const char *format, ...)
@@ -42,13 +44,15 @@ static json_t *describe(const struct join_record *r, struct instant now)
     char end[INSTANT_TEXT_MAX];
 
     return json_pack(
-        "{s:s, s:s, s:b, s:o, s:o, s:s?, s:s, s:o}",
+        "{s:s, s:s, s:b, s:b, s:o, s:o, s:s?, s:s, s:o}",
         "name",
         r->name,
         "state",
         states[join_record_state(r, now)],
         "witness",
         r->is_witness,
+        "standby",
+        r->is_standby,
         "replaces",
         node_or_null(r->replaces),
         "node",
@@ -205,6 +209,23 @@ static bool was_witness(const struct joining *j, uint32_t node)
     return join_record_of_node(j->store, node, &r) && r.is_witness;
 }
 
+/* A node that replaces another takes its role, unless the request names one. */
+static bool choose_role(struct call *call, const struct joining *j, struct join_record *r)
+{
+    if (r->replaces != 0 && !r->is_witness && !r->is_standby) {
+        r->is_standby = store_role(j->store, r->replaces) == STORE_STANDBY &&
+                        store_level(j->store) >= STANDBY_LEVEL;
+        r->is_witness = !r->is_standby && was_witness(j, r->replaces);
+    }
+    return !r->is_standby || store_level(j->store) >= STANDBY_LEVEL ||
+           refuse(
+               call,
+               OUTCOME_CONFLICT,
+               "a standby joins by a token from feature level %d on; next step: `leasehold upgrade "
+               "finish`",
+               STANDBY_LEVEL);
+}
+
 static bool prepare_add(struct call *call, const struct admin_sources *sources)
 {
     const struct joining *j = sources->joining;
@@ -220,7 +241,7 @@ static bool prepare_add(struct call *call, const struct admin_sources *sources)
             "this cluster takes no join tokens, because its node.yaml lacks `tls: auto`; next "
             "step: `leasehold init --join`, or see \"Adopt joining by token\" in UPGRADING.md");
     }
-    if (!check_cluster(call, j, r->replaces) || !make_room(call, j)) {
+    if (!check_cluster(call, j, r->replaces) || !choose_role(call, j, r) || !make_room(call, j)) {
         return false;
     }
     add_contact(&input->token, j, j->own);
@@ -229,7 +250,6 @@ static bool prepare_add(struct call *call, const struct admin_sources *sources)
             add_contact(&input->token, j, *k);
         }
     }
-    r->is_witness = r->is_witness || (r->replaces != 0 && was_witness(j, r->replaces));
     r->expires_at = instant_add_ms(joining_now(j), (int64_t)input->lifetime_ms);
     memcpy(r->author, call->author, sizeof r->author);
     secret_call_add(call, join_record_change(r, encoded));
@@ -245,16 +265,26 @@ void api_add_join_token(const struct http_request *request, struct http_answer *
     const char *lifetime = json_string_value(json_object_get(request->object, "for"));
     const char *replace = json_string_value(json_object_get(request->object, "replace"));
     struct add_input input = { .lifetime_ms = LIFETIME_MS };
+    const bool is_witness = member_is_true(request->object, "witness");
+    const bool is_standby = member_is_true(request->object, "standby");
     uint64_t node = 0;
 
-    if (lifetime != NULL && (!values_parse_duration(lifetime, &input.lifetime_ms) ||
+    if (is_witness && is_standby) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "a witness votes, and a standby does not; choose one",
+            NULL);
+    } else if (
+        lifetime != NULL && (!values_parse_duration(lifetime, &input.lifetime_ms) ||
                              input.lifetime_ms < 1000 || input.lifetime_ms > LIFETIME_MAX_MS)) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "for: expected a duration from 1s to 7d", NULL);
     } else if (replace != NULL && (!values_parse_number(replace, UINT32_MAX, &node) || node == 0)) {
         http_problem(answer, MHD_HTTP_BAD_REQUEST, "replace: expected the number of a node", NULL);
     } else if (
         token_new_code(input.token.secret) && join_record_init(&input.record, input.token.secret)) {
-        input.record.is_witness = member_is_true(request->object, "witness");
+        input.record.is_witness = is_witness;
+        input.record.is_standby = is_standby;
         input.record.replaces = (uint32_t)node;
         answer_change(request, answer, &task, bytes_of(&input, sizeof input));
     }

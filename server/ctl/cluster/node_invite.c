@@ -10,6 +10,9 @@
 
 static const char *role_of(const json_t *token)
 {
+    if (member_is_true(token, "standby")) {
+        return "standby";
+    }
     return member_is_true(token, "witness") ? "witness" : "server";
 }
 

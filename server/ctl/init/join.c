@@ -207,36 +207,39 @@ int join_cluster(const struct join_place *place, const char *text)
 
 /* ---- `leasehold join` */
 
-static bool report_if_voting(const json_t *status)
+static bool report_if_member(const json_t *status)
 {
     const json_t *member = NULL;
     size_t i = 0;
 
     json_array_foreach(json_object_get(status, "members"), i, member)
     {
+        const bool is_standby = strcmp(member_text(member, "role"), "stand-by") == 0;
+        const char *voter = member_is_true(member, "witness") ? "witness" : "server";
+
         if (member_is_true(member, "self") && member_is_true(status, "majority") &&
-            strcmp(member_text(member, "role"), "voter") == 0) {
+            (is_standby || strcmp(member_text(member, "role"), "voter") == 0)) {
             (void)printf(
                 "This host has joined the cluster %s as node %lld, a %s.\n",
                 member_text(status, "cluster"),
                 member_number(member, "node"),
-                member_is_true(member, "witness") ? "witness" : "server");
+                is_standby ? "standby" : voter);
             return true;
         }
     }
     return false;
 }
 
-static int wait_until_voting(void)
+static int wait_until_member(void)
 {
     for (unsigned ms = 0; ms < VOTE_WAIT_MS; ms += POLL_MS) {
         struct node_response answer;
 
         if (node_get_status(NODE_FILE_SOCKET, NODE_QUIET, &answer) == CTL_DONE) {
-            const bool is_voting = report_if_voting(answer.body);
+            const bool is_member = report_if_member(answer.body);
 
             node_response_deinit(&answer);
-            if (is_voting) {
+            if (is_member) {
                 return CTL_DONE;
             }
         }
@@ -272,5 +275,5 @@ int ctl_join(const struct ctl_line *line)
         as_owner_end(&before);
     }
     exit = exit == CTL_DONE ? home_start_node() : exit;
-    return exit == CTL_DONE ? wait_until_voting() : exit;
+    return exit == CTL_DONE ? wait_until_member() : exit;
 }
