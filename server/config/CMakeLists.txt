@@ -40,6 +40,7 @@ add_library(config STATIC
   values.c
   walk.c
   walk_read.c
+  yaml_edit.c
   yaml_error.c
   yaml_out.c
   yaml_pairs.c
