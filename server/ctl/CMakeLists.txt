@@ -96,10 +96,16 @@ add_library(ctl STATIC
   init/init_witness.c
   init/join.c
   init/join_request.c
+  setup/clients.c
   setup/drain.c
   setup/founding.c
   setup/old_files.c
+  setup/question.c
+  setup/question_options.c
+  setup/question_pools.c
   setup/restore.c
+  setup/review.c
+  setup/review_terminal.c
   setup/self.c
   setup/setup.c
   setup/solicit_probe.c

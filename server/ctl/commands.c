@@ -47,6 +47,8 @@ const struct ctl_command ctl_commands[] = {
                 "you do not give as an option. Otherwise it uses the suggestions of init.\n\n"
                 "Each FILE is a configuration or a lease file of your old DHCP server, in any format "
                 "of import and lease import, or a CSV file of reservations, in any order.\n\n"
+                "It prints what clients will get, and asks what the files leave open. Without a terminal "
+                "it only warns of that; --router, --dns and --charset answer such questions.\n\n"
                 "While another DHCP server answers, it stops before the settings, unless you add "
                 "--force. Turn that server off, and run the same command again. leasehold node invite "
                 "adds more nodes, before or after.",

@@ -4,7 +4,7 @@ import { button, draw, h, icon, nodeLink } from "./dom.js";
 import { ask } from "./ask.js";
 import { nameField, newPasswordField } from "./password_fields.js";
 import {
-  folded, form, openDashboard, pause, readUpload, screen, step, VERBATIM, warning,
+  folded, form, openDashboard, pause, readUpload, screen, step, VERBATIM, warning, warningsOf,
 } from "./setup_parts.js";
 import { changed } from "./state.js";
 import { field } from "./tell.js";
@@ -17,8 +17,11 @@ const LOGS = {
   RouterOS: "/log/print",
 };
 
-/** @type {{ cluster: string, links: { interface: string, address: string, leased: boolean }[] }} */
-let host = { cluster: "", links: [] };
+/**
+ * @type {{ cluster: string, warnings: { title: string, text: string }[],
+ *   links: { interface: string, address: string, leased: boolean }[] }}
+ */
+let host = { cluster: "", warnings: [], links: [] };
 
 /** A code in the link is taken out of the address, so that no history keeps it. */
 export function askForCode() {
@@ -47,7 +50,7 @@ const way = (title, words, show) => h("div", { class: "card way" },
   h("button", { onclick: show }, title), h("p", { class: "quiet" }, words), icon("next"));
 
 function showWays() {
-  screen("Set up this node", "It gives out no addresses yet.",
+  screen("Set up this node", "It gives out no addresses yet.", warningsOf(host.warnings),
     way("Start a new cluster", "Only on the first node. It can take over from your old server.",
       showNew),
     way("Join a cluster", "Another node runs already, and gives you a token.", showJoin),

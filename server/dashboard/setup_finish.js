@@ -7,7 +7,7 @@ import { busyWith } from "./busy.js";
 import { receiverForm } from "./receiver_form.js";
 import { forgetDraft, networkTask, origin, plan } from "./setup_network.js";
 import {
-  DASHBOARD_PATH, form, openDashboard, pause, report, screen, settled, step, warning,
+  DASHBOARD_PATH, folded, form, openDashboard, pause, report, screen, settled, step, warning,
 } from "./setup_parts.js";
 import { state } from "./state.js";
 import { field } from "./tell.js";
@@ -100,13 +100,18 @@ function switchTask() {
     if (plan.settings === "") {
       throw new Error("first correct the error under \"Network\"");
     }
-    const { settings, files } = plan;
-    const done = await step("start", { settings, files, force: force.checked && !override.hidden });
+    if (plan.undecided !== "") {
+      throw new Error(`first decide this under "Network": ${plan.undecided}`);
+    }
+    const { settings, files, charset } = plan;
+    const isForced = force.checked && !override.hidden;
+    const done = await step("start", { settings, files, charset, force: isForced });
     forgetDraft();
     screen("Your cluster serves", "Clients appear on the dashboard as they ask for an address.",
       !done.whole && warning("Not all leases were taken over.",
         "The report names the others. Their clients may get a new address."),
-      report(done.report), h("p", {}, button("Open the dashboard", openDashboard, "main")));
+      done.whole ? folded("Report", report(done.report)) : report(done.report),
+      h("p", {}, button("Open the dashboard", openDashboard, "main")));
   };
   if (state.status.settings_version > 0) {
     draw(others, warning("The switch-over was cut off.",

@@ -2,21 +2,21 @@
 // the old server. They stay in the browser's tab until the switch-over, also over a reload.
 
 import { button, draw, h } from "./dom.js";
-import { busyWith } from "./busy.js";
+import { afterClick, busyWith } from "./busy.js";
 import {
   folded, readUpload, refusalOf, report, revealRefusal, settled, step, VERBATIM,
 } from "./setup_parts.js";
+import { isOpen, reviewOf } from "./setup_review.js";
 import { state } from "./state.js";
 import { field } from "./tell.js";
 import { plural, sentence } from "./words.js";
 
-const SUBNETS_SHOWN = 8;
 const DRAFT_KEY = "setup-draft";
 const ERROR_LINE = /^network\.yaml:(\d+):\d+: (.*)/m;
 const QUESTIONS = {
   interface: "Interface",
   pool: "Addresses to give out",
-  router: "Router",
+  router: "Gateway",
   dns: "DNS servers",
   subnet6: "IPv6 subnets",
   names: "Domain for the clients' names",
@@ -27,6 +27,10 @@ const draft = JSON.parse(sessionStorage.getItem(DRAFT_KEY) ?? "{}");
 /** What the switch-over gets. `settings` is empty while they have an error. */
 export const plan = {
   settings: "",
+  /** The title of the first question that needs an answer. */
+  undecided: "",
+  /** @type {string | undefined} of the files */
+  charset: undefined,
   /** @type {import("./setup_parts.js").Upload[]} */
   files: draft.files ?? [],
   /** @type {Promise<unknown>} ends when the last change is checked */
@@ -41,7 +45,7 @@ let edited = draft.edited ?? "";
 export const origin = h("p");
 
 const summary = h("div", { class: "stack", role: "status" });
-const fileList = h("ul", { class: "plain-list first", hidden: true });
+const fileList = h("ul", { class: "plain-list first files", hidden: true });
 const text = h("textarea", { "aria-label": "network.yaml", ...VERBATIM });
 const inputs = Object.fromEntries(Object.keys(QUESTIONS)
   .map((name) => [name, h(name === "interface" ? "select" : "input", VERBATIM)]));
@@ -81,19 +85,6 @@ function firstError(lines = []) {
     : h("p", { class: "refusal" }, "Correct the errors under \"Edit as text\".");
 }
 
-/** @param {{ network: string, subnet: string, pools: string[], reservations?: number }} s */
-const subnetLine = (s) => settled([h("b", {}, s.subnet), ` in ${s.network}`, h("br"),
-  s.pools.length > 0 ? `Gives out ${s.pools.join(", ")}` : "No pool",
-  s.reservations > 0 && `, and ${plural(s.reservations, "reservation")}`]);
-
-/** @param {Record<string, string>} given */
-function optionLines(given) {
-  return h("dl", { class: "facts" }, Object.entries(QUESTIONS)
-    .filter(([name]) => !["interface", "pool"].includes(name) && given[name] !== "no")
-    .map(([name, label]) => [h("dt", {}, name === "names" ? "Domain" : label),
-      h("dd", { class: given[name] === "none" && "alarm" }, given[name].replaceAll(",", ", "))]));
-}
-
 /**
  * Offers to follow the IPv6 prefix of a router that the node has heard.
  * @param {{ router6: string, heard6: Record<string, string> }} given
@@ -118,32 +109,57 @@ function forgetRouters() {
 
 const hasHeardRouters = () => Object.keys(answers.heard6 ?? {}).length > 0;
 
-/** @param {any} result of the step `review` */
-function show(result) {
-  const subnets = result.subnets ?? [];
-  const lacks = result.answers && !edited
-    && [result.answers.router, result.answers.dns].includes("none");
-  plan.settings = result.subnets ? result.settings : "";
-  if (result.answers) { // or each review would listen for seconds, and might hear something else
-    Object.assign(answers, { router6: result.answers.router6, heard6: result.answers.heard6 });
-  }
-  const source = result.answers ? "the suggested" : "the old server's";
-  draw(origin, `The cluster starts with ${edited ? "your edited" : source} settings, and with `,
-    result.leases > 0 ? plural(result.leases, "old lease") : "no old leases", ".");
-  text.value = result.settings;
-  questions.hidden = !result.answers || edited !== "";
-  questions.toggleAttribute("open", questions.hasAttribute("open") || Boolean(lacks));
+/** @param {{ name: string, what: string }[]} known what the node has taken them for */
+function listFiles(known = []) {
+  const whatIs = (/** @type {string} */ name) => known.find((file) => file.name === name)?.what;
+  fileList.hidden = plan.files.length === 0;
+  draw(fileList, plan.files.map(({ name }) => h("li", { class: "pair" },
+    h("span", {}, name, " ", h("small", {}, whatIs(name))),
+    button("Remove", () => review(() => forget(name)), "plain"))));
+}
+
+/** @param {Record<string, any>} suggested */
+function showSuggestions(suggested) {
+  const { router6, heard6, subnet6 } = suggested;
+  // Or each review would listen for seconds, and might hear something else.
+  Object.assign(answers, { router6, heard6, subnet6 });
   for (const [name, input] of Object.entries(inputs)) {
     if (input !== document.activeElement) {
-      input.value = result.answers?.[name] ?? "";
+      input.value = suggested[name] ?? "";
     }
   }
-  draw(summary, subnets.slice(0, SUBNETS_SHOWN).map(subnetLine),
-    subnets.length > SUBNETS_SHOWN && settled(`${plural(subnets.length, "subnet")} in all`),
-    !questions.hidden && [optionLines(result.answers), prefixOffer(result.answers)],
-    result.leases > 0 && settled(`${plural(result.leases, "lease")} to take over`),
-    report(result.report),
-    !result.subnets && firstError(result.report));
+}
+
+/** @param {any} result of the step `review` */
+function show(result) {
+  /** @type {import("./setup_review.js").Replies} */
+  const replies = {
+    given: answers,
+    answer: (more) => review(() => Object.assign(answers, more)),
+    fillIn: (more) => review(() => Object.keys(more).forEach((id) => {
+      answers[id] ||= more[id];
+    })),
+    remove: (name) => review(() => forget(name)),
+  };
+  plan.settings = result.subnets ? result.settings : "";
+  plan.undecided =
+    result.questions.find((/** @type {any} */ q) => q.needed && isOpen(q))?.title ?? "";
+  plan.charset = answers.charset;
+  if (result.suggested) {
+    showSuggestions(result.answers);
+  }
+  const source = result.suggested ? "the suggested" : "the old server's";
+  draw(origin, `The cluster starts with ${edited ? "your edited" : source} settings, and with `,
+    result.leases > 0 ? plural(result.leases, "old lease") : "no old leases", ".");
+  origin.closest("form")?.querySelector("[role=alert]")?.replaceChildren(); // is about older ones
+  text.value = result.settings;
+  questions.hidden = !result.suggested;
+  listFiles(result.files);
+  draw(summary,
+    reviewOf(result, replies, [!questions.hidden && prefixOffer(result.answers),
+      result.leases > 0 && settled(`${plural(result.leases, "lease")} to take over`)]),
+    !result.subnets && firstError(result.report),
+    result.report.length > 0 && folded("Full report", report(result.report)));
 }
 
 /**
@@ -152,13 +168,17 @@ function show(result) {
  */
 function review(change) {
   plan.checked = plan.checked.then(change).then(() => {
-    fileList.hidden = plan.files.length === 0;
-    draw(fileList, plan.files.map(({ name }) => h("li", { class: "pair" }, name,
-      button("Remove", () => review(() => forget(name)), "plain"))));
+    const { files } = plan;
+    const { charset } = answers;
+    listFiles();
     keepDraft();
-    return step("review", { answers, files: plan.files, settings: edited });
-  }).then(show).catch((error) => {
+    return step("review", { answers, files, charset, settings: edited, partial: true });
+  }).then(async (result) => {
+    await afterClick();
+    show(result);
+  }).catch((error) => {
     plan.settings = "";
+    questions.toggleAttribute("open", true);
     draw(summary, refusalOf(error), checkAgain());
     draw(origin);
   }).then(() => revealRefusal(summary));
@@ -172,6 +192,9 @@ function checkAgain() {
 /** @param {string} name */
 function forget(name) {
   plan.files = plan.files.filter((file) => file.name !== name);
+  if (plan.files.length === 0) {
+    delete answers.charset;
+  }
 }
 
 /**
@@ -196,12 +219,14 @@ function uploadButton() {
 
 /** Begins with the interface that has this node's address. */
 async function findInterface() {
-  /** @type {{ links: { interface: string, address: string }[] }} */
+  /** @type {{ links: { interface: string, address: string, private: boolean }[] }} */
   const { links } = await step("host");
   const own = state.status.members.find((/** @type {any} */ m) => m.self)?.address ?? "";
   const names = [...new Set(links.map((link) => link.interface))];
   draw(inputs.interface, names.map((name) => h("option", {}, name)));
-  answers.interface ??= links.find((link) => own.startsWith(`${link.address}:`))?.interface ?? "";
+  inputs.interface.value = ""; // until the node has accepted one
+  answers.interface ??=
+    links.find((link) => !link.private && own.startsWith(`${link.address}:`))?.interface ?? "";
 }
 
 export function networkTask() {

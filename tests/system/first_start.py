@@ -36,6 +36,42 @@ ROUTERS = {
     "b.json": rest_lease("192.168.1.199", "02:00:00:00:00:0B"),
 }
 
+VRRP_EXPORT = """\
+# 2025-05-20 12:00:00 by RouterOS 7.18.2
+/interface bridge
+add dhcp-snooping=yes name=bridge
+/interface vlan
+add interface=bridge name=vlan20 vlan-id=20
+/interface vrrp
+add interface=bridge name=vrrp1 vrid=1
+add interface=vlan20 name=vrrp20 vrid=20
+/ip pool
+add name=office ranges=192.168.1.{office}
+add name=guests ranges=192.168.20.{guests}
+/ip dhcp-server
+add address-pool=office {delay}interface=bridge lease-time=10m name=lan
+add address-pool=guests {delay}interface=vlan20 lease-time=10m name=guest
+/ip address
+add address=192.168.1.{own}/24 interface=bridge network=192.168.1.0
+add address=192.168.20.{own}/24 interface=vlan20 network=192.168.20.0
+add address=192.168.1.1 interface=vrrp1 network=192.168.1.1
+add address=192.168.20.1 interface=vrrp20 network=192.168.20.1
+/ip dhcp-server lease
+add address=192.168.1.{lease} server=lan
+/ip dhcp-server network
+add address=192.168.1.0/24 dns-server=192.168.1.{own} gateway=192.168.1.{own}
+add address=192.168.20.0/24 gateway=192.168.20.{own}
+"""
+# Two routers with a VLAN that name themselves, and a script of static leases. RouterOS escapes the bytes of CP1251 in an export.
+VRRP_ROUTERS = {
+    "b.rsc": VRRP_EXPORT.format(own=252, office="150-192.168.1.199", guests="150-192.168.20.252", delay="delay-threshold=5s ",
+                                lease='11 comment="Принтер на складе" mac-address=02:00:00:00:00:02'),
+    "a.rsc": VRRP_EXPORT.format(own=251, office="100-192.168.1.149", guests="100-192.168.20.149", delay="",
+                                lease=r'10 comment="\C1\F3\F5\E3\E0\EB\F2\E5\F0\E8\FF" mac-address=02:00:00:00:00:01'),
+    "leases.rsc": '/ip dhcp-server lease\n'
+                  'add address=192.168.1.12 comment="Ноутбук директора" mac-address=02:00:00:00:00:03 server=lan\n',
+}
+
 
 def last_link(read_log):
     """The last link to the set-up page in a log, and its code."""

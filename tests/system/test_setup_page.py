@@ -2,14 +2,16 @@
 import contextlib
 import json
 import pathlib
+import socket
 
 import pytest
-from browser import Browser
-from first_start import DNSMASQ, PASSWORD, ROUTERS, Visitor, last_link
+from browser import Browser, Keys
+from first_start import DNSMASQ, PASSWORD, ROUTERS, VRRP_ROUTERS, Visitor, last_link
 from lab import PATIENCE_S, wait_for
 from named_prefixes import Radvd
 from office import Office, Page, address_of
 from old_servers import OldServer
+from rawclient import RawClient
 from receiver_servers import WebServer
 from witness_site import site
 
@@ -38,10 +40,13 @@ class Person(Browser):
         self.field(label).send_keys(text)
         self.settle()
 
-    def upload(self, *names):
+    def upload(self, *names, files=ROUTERS):
         for name in names:
-            pathlib.Path(self.folder, name).write_text(ROUTERS[name])
+            pathlib.Path(self.folder, name).write_bytes(files[name].encode("cp1251"))
         self.fill("Upload files", "\n".join(f"{self.folder}/{name}" for name in names))
+
+    def answer(self, question, text):
+        self.on(f"[id='field-{question}']", lambda field: field.send_keys(Keys.CONTROL, "a", Keys.NULL, text, Keys.TAB))
 
     def edit(self, old, new):
         self.on("textarea", lambda area: self.driver.execute_script(
@@ -96,7 +101,7 @@ def test_three_empty_nodes_become_two_servers_and_a_witness(office):
             person.create_cluster()
             person.looks_right("setup-suggested")
             person.upload("a.rsc", "a.json")
-            person.sees("192.168.1.100 to 192.168.1.149, and 1 reservation", "1 lease to take over", "a.rsc: taken over")
+            person.sees("192.168.1.100 to 192.168.1.149", "and 1 reservation", "1 lease to take over")
             person.fill("Topic URL", "http://127.0.0.1:8080/dhcp")
             person.click("Test and save")
             person.sees("Alerts go to")
@@ -107,8 +112,10 @@ def test_three_empty_nodes_become_two_servers_and_a_witness(office):
             person.looks_right("setup-ready")
         person.sees("No other DHCP server answers")
         person.click("Start serving")
-        person.sees("Your cluster serves", "imported: 1 running")
+        person.sees("Your cluster serves")
         person.looks_right("setup-done")
+        person.click("Report")
+        person.sees("imported: 1 running")
         person.click("Open the dashboard")
         person.sees("Signed in as", "All is well")
         assert (address_of(office, 1), address_of(office, 10)) == ("192.168.1.10", "192.168.1.120")
@@ -141,8 +148,7 @@ def test_two_routers_become_a_cluster(office):
         person.fill("Password", PASSWORD)
         person.click("Sign in")
         person.upload("a.rsc", "b.rsc")
-        person.sees("192.168.1.150-192.168.1.199", "02:00:00:00:00:02")
-        person.looks_right("setup-routers")
+        person.sees("The second router has another pool", "and 2 reservations")
         person.click("Edit as text")
         person.edit(".149", ".199, mistake")
         person.sees("Show the line")
@@ -168,6 +174,62 @@ def test_two_routers_become_a_cluster(office):
     first.sh("kill -9 $(cat /run/server.pid)")
     assert {last: address_of(office, last) for last in static | dynamic} == static | dynamic
     Page("guides/ROUTEROS.md").all_used("/export", "/ip/dhcp-server/disable", "/ip/dhcp-relay/add")  # these need a router
+
+
+def served(office, last, bridge="lan"):
+    """The address, gateway, DNS server and lease time of a new client."""
+    cable = office.lab.add_client(f"n{office.lab.n_ports}", None, bridge)
+    with contextlib.closing(RawClient(office.lab, cable, mac=bytes([2, 0, 0, 0, 0, last]))) as client:
+        client.extra = [(55, bytes([1, 3, 6]))]
+        ack = client.obtain(3 * PATIENCE_S)
+    return ack.yiaddr, socket.inet_ntoa(ack.options[3]), socket.inet_ntoa(ack.options[6]), int.from_bytes(ack.options[51], "big")
+
+
+def test_the_questions_lead_from_two_exports_to_served_clients(office):
+    """ROUTEROS.md without "Edit as text". The node has an interface in the VLAN."""
+    host = site(office)[0]
+    office.lab.add_bridge("guest")
+    office.lab.plug(host.namespace, "vlan20", "guest", "192.168.20.2/24")
+    started([host])
+    with Person(office) as person:
+        person.follow_link(host)
+        person.create_cluster()
+        files = {**VRRP_ROUTERS, "notes.txt": "Позвонить провайдеру\n"}
+        person.upload(*files, files=files)
+        person.sees("What clients will get", "Cannot use notes.txt", "Which of these reads right?",
+                    "a.rsc, line 3; b.rsc, line 3", "snoop",
+                    "The gateway of lan (192.168.1.0/24) is one router's own address, 192.168.1.251",
+                    "Clients of guest (192.168.20.0/24) get no DNS server", "Leases last only 10 min")
+        assert "guest" in person.text_of(".gets.lacking") and "lan" in person.text_of(".gets.ready")
+        person.looks_right("setup-questions")
+        person.click("Start serving")
+        person.sees('First decide this under "Network"')
+
+        person.click("Remove notes.txt")
+        person.misses("Cannot use")
+        person.on("[name=charset]:not(:checked)", lambda choice: choice.click())
+        person.until(lambda: "Бухгалтерия" not in person.on("textarea", lambda area: area.get_attribute("value")))
+        person.click("Your answers")
+        person.on("[id='choice-windows-1251']", lambda choice: choice.click())
+        person.settle()
+        person.answer("dns-192.168.20.0/24", "127.0.0.1")
+        person.sees("Expected addresses that clients can reach")
+        person.looks_right("setup-mistake")
+        person.answer("dns-192.168.20.0/24", "9.9.9.9")
+        person.click("Use all 6 suggestions")
+        person.driver.refresh()  # keeps the answers
+        person.sees("192.168.1.150 to 192.168.1.199", "192.168.20.150 to 192.168.20.250", "12 h", "Your answers")
+        person.misses("To decide")
+        person.looks_right("setup-decided")
+        person.click("Start serving")
+        person.sees("Your cluster serves")
+        assert "Not all" not in person.text() and "Edit as text" not in person.actions
+    for last, address in (1, "192.168.1.10"), (2, "192.168.1.11"), (3, "192.168.1.12"):  # of a.rsc, b.rsc and leases.rsc
+        assert served(office, last) == (address, "192.168.1.1", "192.168.1.1", 12 * 3600)
+    address, *rest = served(office, 20, "guest")
+    assert address.startswith("192.168.20.") and rest == ["192.168.20.1", "9.9.9.9", 12 * 3600]
+    settings = host.sh("leasehold settings show")
+    assert all(comment in settings for comment in ("Бухгалтерия", "Принтер на складе", "Ноутбук директора"))
 
 
 def values(host):
@@ -196,7 +258,7 @@ def test_the_page_offers_the_prefix_that_it_hears(office):
         assert is_offered() and not follows()
         person.choose("Serve this prefix by DHCPv6, and follow it", "Yes")
         person.until(follows)
-        person.sees("isp::/64 in lan", "Gives out isp::")
+        person.sees("lan isp::/64", "Addresses\nisp::")
         person.click("Edit as text")
         person.edit("networks:\n", "networks:\n- {name: guest, subnets: [{subnet: 10.7.0.0/24}]}\n")
         person.sees("Check this yourself.", "guest: this node has no address there")

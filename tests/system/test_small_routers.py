@@ -91,7 +91,10 @@ def test_two_small_routers_go_through_their_guide_and_restore_a_backup(house):
     assert a.sh("cat /proc/sys/vm/overcommit_memory; grep SwapTotal /proc/meminfo").split() == ["0", "SwapTotal:", "0", "kB"]
     first.step("found", **first.account())
     first.sign_in()
-    settings = first.step("review", files=uploads(EXPORTS))["settings"].replace("1.149", "1.199")
+    asked = first.step("review", files=uploads(EXPORTS), partial=True)["questions"]
+    answers = {question["id"]: question["suggestion"] for question in asked if question["needed"]}
+    assert answers == {"second-pool": "192.168.1.150-192.168.1.199"}
+    settings = first.step("review", files=uploads(EXPORTS), partial=True, answers=answers)["settings"]
     code, said = first.ask("PUT", "/v1/receivers/ntfy", {"ntfy": "http://192.168.1.1:8080/dhcp"})
     assert code == 200, said
     second.step("join", token=first.post("/v1/join-tokens", {})["token"])

@@ -1,16 +1,22 @@
 #include "server/ctl/init/host.h"
 
 #include <arpa/inet.h>
+#include <fnmatch.h>
 #include <ifaddrs.h>
 #include <linux/if_addr.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "base/own.h"
 #include "proto/option/text.h"
 #include "server/io/address.h"
 
-#define PROC_NET "/proc/self/net" /* the systemd unit hides /proc/net */
+#define PROC_NET        "/proc/self/net" /* the systemd unit hides /proc/net */
+#define RESOLV_CONF     "/etc/resolv.conf"
+#define BEHIND_STUB     "/run/systemd/resolve/resolv.conf"
+#define TAILSCALE_STUB6 "fd7a:115c:a1e0::53"
 
 /* The longest prefix with space for a router, this server and a client. */
 enum { LENGTH_MAX = 29 };
@@ -21,6 +27,36 @@ static struct ip4 ip4_of_socket(const struct sockaddr *address)
 
     memcpy(&in, address, sizeof in);
     return ip4_of(ntohl(in.sin_addr.s_addr));
+}
+
+/* Knows the bridges of Docker, Podman, libvirt, LXC and Incus by their names. From inside a
+ * container, only their default subnets tell. */
+static bool is_private(const struct host_link *link)
+{
+    static const char *const bridges[] = {
+        "docker[0-9]*",
+        "docker_gwbridge",
+        "br-[0-9a-f][0-9a-f][0-9a-f][0-9a-f]????????",
+        "podman[0-9]*",
+        "cni*",
+        "virbr[0-9]*",
+        "lx[cd]br[0-9]*",
+        "incusbr[0-9]*",
+    };
+    const uint32_t network = link->subnet.network.value;
+    const bool is_whole = link->subnet.length == 16;
+    const bool is_in_container =
+        access("/.dockerenv", F_OK) == 0 || access("/run/.containerenv", F_OK) == 0;
+    const bool is_first = is_whole && (network == 0xac110000 || network == 0x0a580000);
+    const bool is_further = (is_whole && network >> 20 == 0xac1) || network >> 16 == 0x0a59;
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(bridges); i++) {
+        if (fnmatch(bridges[i], link->interface, 0) == 0) {
+            return true;
+        }
+    }
+    /* The first are 172.17.0.0/16 and 10.88.0.0/16; further ones lie in 172.16/12 and 10.89/16. */
+    return is_first || (is_in_container && is_further);
 }
 
 /* Reads one address of an interface. Returns false if it is unsuitable for serving clients. */
@@ -39,6 +75,7 @@ static bool read_link(const struct ifaddrs *a, struct host_link *link)
     link->address = ip4_of_socket(a->ifa_addr);
     link->subnet.network = ip4_of(link->address.value & mask);
     link->subnet.length = (uint8_t)__builtin_popcount(mask);
+    link->is_private = is_private(link);
     return link->subnet.length > 0 && link->subnet.length <= LENGTH_MAX;
 }
 
@@ -109,13 +146,18 @@ bool host_router(struct ip4_prefix subnet, struct ip4 *ret_router)
 unsigned host_main_link(const struct host_link *links, unsigned n)
 {
     struct ip4 router = IP4_ANY;
+    unsigned best = 0;
+    int best_rank = -1;
 
     for (unsigned i = 0; i < n; i++) {
-        if (host_router(links[i].subnet, &router)) {
-            return i;
+        const int rank = 2 * !links[i].is_private + host_router(links[i].subnet, &router);
+
+        if (rank > best_rank) {
+            best = i;
+            best_rank = rank;
         }
     }
-    return 0;
+    return best;
 }
 
 struct ip4 host_main_address(void)
@@ -142,29 +184,69 @@ static bool next_resolver(FILE *file, char ret_address[IP6_TEXT_MAX])
     return false;
 }
 
+static FILE *open_resolvers(void)
+{
+    FILE *file = fopen(RESOLV_CONF, "re");
+    char address[IP6_TEXT_MAX];
+    bool has_stub = false;
+
+    while (next_resolver(file, address)) {
+        has_stub = has_stub || strcmp(address, "127.0.0.53") == 0;
+    }
+    return fopen(has_stub && access(BEHIND_STUB, R_OK) == 0 ? BEHIND_STUB : RESOLV_CONF, "re");
+}
+
+bool host_is_local_resolver(struct ip4 address)
+{
+    static const struct ip4_prefix local[] = {
+        { { 0x00000000 }, 8  }, /* this host */
+        { { 0x7f000000 }, 8  }, /* loopback */
+        { { 0xa9fe0000 }, 16 }, /* link-local, as Podman's pasta and node-local caches use it */
+        { { 0x64646464 }, 32 }, /* 100.100.100.100, Tailscale's stub */
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(local); i++) {
+        if (ip4_prefix_contains(local[i], address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_on_private_link(struct ip4 address)
+{
+    struct host_link links[HOST_LINKS_MAX];
+
+    for (unsigned i = host_links(links); i > 0; i--) {
+        if (links[i - 1].is_private && ip4_prefix_contains(links[i - 1].subnet, address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 unsigned host_resolvers(struct ip4 out[HOST_RESOLVERS_MAX])
 {
-    static const struct ip4_prefix loopback = { { 0x7f000000 }, 8 };
-    FILE *file = fopen("/etc/resolv.conf", "re");
+    FILE *file = open_resolvers();
     char address[IP6_TEXT_MAX];
     unsigned n = 0;
 
     while (next_resolver(file, address)) {
         n += n < HOST_RESOLVERS_MAX && ip4_parse(address, &out[n]) &&
-             !ip4_prefix_contains(loopback, out[n]);
+             !host_is_local_resolver(out[n]) && !is_on_private_link(out[n]);
     }
     return n;
 }
 
 unsigned host_resolvers6(struct ip6 out[HOST_RESOLVERS_MAX])
 {
-    FILE *file = fopen("/etc/resolv.conf", "re");
+    FILE *file = open_resolvers();
     char address[IP6_TEXT_MAX];
     unsigned n = 0;
 
     while (next_resolver(file, address)) {
         n += n < HOST_RESOLVERS_MAX && ip6_parse(address, &out[n]) && ip6_high(out[n]) != 0 &&
-             !ip6_is_link_local(out[n]);
+             !ip6_is_link_local(out[n]) && strcmp(address, TAILSCALE_STUB6) != 0;
     }
     return n;
 }

@@ -16,6 +16,7 @@ struct host_link {
     char interface[IF_NAMESIZE];
     struct ip4 address;
     struct ip4_prefix subnet;
+    bool is_private; /* a bridge among the containers or virtual machines of one host */
 };
 
 /* Fills @out, and returns the number of entries. */
@@ -27,14 +28,17 @@ bool host_has_leased(struct ip4 address);
 /* Finds this host's default gateway in @subnet. Returns false if there is none. */
 bool host_router(struct ip4_prefix subnet, struct ip4 *ret_router);
 
-/* Returns the index of the link with the default gateway, or 0. */
+/* Returns the index of the link with the default gateway, or else 0. Private links come last. */
 unsigned host_main_link(const struct host_link *links, unsigned n);
 
 /* Returns the address of that link, or IP4_ANY if this host has no links. */
 struct ip4 host_main_address(void);
 
-/* List the resolvers in /etc/resolv.conf that clients could use too, so none on loopback. Return
- * their number. */
+/* Returns whether @address means something else on each host, as a loopback address does. */
+bool host_is_local_resolver(struct ip4 address);
+
+/* List this host's resolvers that clients could use too. For the stub of systemd-resolved, they
+ * are the servers that it asks. Return their number. */
 unsigned host_resolvers(struct ip4 out[HOST_RESOLVERS_MAX]);
 unsigned host_resolvers6(struct ip6 out[HOST_RESOLVERS_MAX]);
 

@@ -95,12 +95,14 @@ static bool take_interface(struct init_answers *a, const char *text)
 
 static enum suggestion suggest_interface(const struct init_answers *a, char *out)
 {
-    if (a->n_links == 0) {
+    const struct host_link *best = &a->links[host_main_link(a->links, a->n_links)];
+
+    if (a->n_links == 0 || best->is_private) {
         return NOTHING;
     }
-    (void)snprintf(out, ANSWER_MAX, "%s", a->links[0].interface);
-    for (unsigned i = 1; i < a->n_links; i++) {
-        if (strcmp(a->links[0].interface, a->links[i].interface) != 0) {
+    (void)snprintf(out, ANSWER_MAX, "%s", best->interface);
+    for (unsigned i = 0; i < a->n_links; i++) {
+        if (!a->links[i].is_private && strcmp(best->interface, a->links[i].interface) != 0) {
             return UNSURE;
         }
     }
@@ -281,7 +283,8 @@ static bool take_subnets6(struct init_answers *a, const char *text)
 }
 
 /* Suggests only stable prefixes: after a renumbering, clients would keep getting dead addresses.
- * An advertised one may be a Thread border router's, or one in which no client asks. */
+ * Clients ask only where a router sets the flag M, which a Thread border router does not. A prompt
+ * also offers a static prefix for which no router is heard yet. */
 static enum suggestion suggest_subnets6(const struct init_answers *a, char *out)
 {
     struct host_subnet6 own[HOST_SUBNETS6_MAX];
@@ -291,13 +294,13 @@ static enum suggestion suggest_subnets6(const struct init_answers *a, char *out)
     struct router_offers offers = { .n = 0 };
 
     for (unsigned i = 0; i < n; i++) {
-        if (own[i].is_lasting && !own[i].is_static) {
+        if (own[i].is_lasting && !a->is_unattended) {
             (void)router_probe(a->interface, &offers);
             break;
         }
     }
     for (unsigned i = 0; i < n; i++) {
-        if (own[i].is_static ||
+        if ((own[i].is_static && offers.heard.n == 0 && a->command != NULL) ||
             (own[i].is_lasting && router_offers_manage(&offers, own[i].prefix))) {
             strbuf_separate(&list, ",");
             strbuf_printf(&list, "%s", prefix6_format(own[i].prefix, text));
@@ -346,10 +349,11 @@ static void list_links(const struct init_answers *a, FILE *to)
     for (unsigned i = 0; i < a->n_links; i++) {
         (void)fprintf(
             to,
-            "  %-15s %s/%u\n",
+            "  %-15s %s/%u%s\n",
             a->links[i].interface,
             ip4_format(a->links[i].address, address),
-            a->links[i].subnet.length);
+            a->links[i].subnet.length,
+            a->links[i].is_private ? "  " INIT_PRIVATE_LINK : "");
     }
 }
 
@@ -463,7 +467,8 @@ static int ask(const struct ctl_line *line, unsigned n, struct init_answers *ret
     bool is_interactive = ctl_is_interactive(line);
     int exit = CTL_DONE;
 
-    *ret_answers = (struct init_answers){ .command = line->command };
+    *ret_answers =
+        (struct init_answers){ .command = line->command, .is_unattended = !is_interactive };
     ret_answers->n_links = host_links(ret_answers->links);
     for (unsigned i = 0; i < n && exit == CTL_DONE; i++) {
         const enum ctl_option option = questions[i].option;
@@ -496,11 +501,14 @@ int init_answers_get_link(const struct ctl_line *line, struct init_answers *ret_
     enum { LINK_QUESTIONS = 2 };
 
     for (unsigned i = LINK_QUESTIONS; i < ARRAY_LENGTH(questions); i++) {
-        if (line->values[questions[i].option] != NULL) {
+        const enum ctl_option option = questions[i].option;
+
+        if (line->values[option] != NULL && option != CTL_OPTION_ROUTER &&
+            option != CTL_OPTION_DNS) {
             return ctl_fail(
                 CTL_USAGE,
                 "--%s: the old server's configuration sets this",
-                ctl_options[questions[i].option].name);
+                ctl_options[option].name);
         }
     }
     if (line->values[CTL_OPTION_ROUTER6] != NULL) {
@@ -523,6 +531,12 @@ int init_answers_complete(json_t *texts, struct init_answers *ret_answers)
             (void)q->suggest(ret_answers, suggested);
             (void)json_object_set_new(texts, name, json_string(suggested));
             text = suggested;
+        }
+        if (q->option == CTL_OPTION_INTERFACE && text[0] == '\0' && ret_answers->n_links > 0) {
+            return ctl_fail(
+                CTL_USAGE,
+                "%s is " INIT_PRIVATE_LINK "; next step: " INIT_PRIVATE_CURE,
+                ret_answers->links[0].interface);
         }
         if (!q->take(ret_answers, text)) {
             return ctl_fail(CTL_USAGE, "%s: expected %s", q->text, q->expected);

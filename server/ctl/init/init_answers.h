@@ -9,20 +9,26 @@
 
 /* Collects the parameters of `leasehold init` from options, prompts and this host's setup. */
 
+#define INIT_PRIVATE_LINK "a private bridge for containers, which no client reaches"
+#define INIT_PRIVATE_CURE \
+    "give the node an address in the clients' network, in Docker by network_mode: host"
+
 struct init_answers {
     const struct ctl_command *command;      /* that asks; NULL for the set-up page */
     struct host_link links[HOST_LINKS_MAX]; /* of this host */
     unsigned n_links;
     char interface[IF_NAMESIZE]; /* to serve; the same on every node */
     struct first_network network;
-    bool has_witness; /* it is the last of network.nodes */
+    bool is_unattended; /* nothing is prompted for */
+    bool has_witness;   /* it is the last of network.nodes */
 };
 
 /* Takes each parameter from its option, else from a prompt on the terminal, else from this host's
  * network setup. Prints any error, and returns the exit code. */
 int init_answers_get(const struct ctl_line *line, struct init_answers *ret_answers);
 
-/* The same for the interface and its subnet alone, beside imported settings. */
+/* The same for the interface and its subnet alone, beside imported settings. --router and --dns
+ * are left to the caller. */
 int init_answers_get_link(const struct ctl_line *line, struct init_answers *ret_answers);
 
 /* The same for the set-up page. @texts has its answers by the names of the options, and gets the

@@ -10,6 +10,7 @@
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/init/init_notify.h"
 #include "server/ctl/setup/founding.h"
+#include "server/ctl/setup/review_terminal.h"
 #include "server/ctl/setup/self.h"
 #include "server/ctl/setup/switch_over.h"
 
@@ -18,37 +19,59 @@
 
 #define RECEIVER_EXPECTED "the URL of an ntfy topic or a webhook, a mail address, or no"
 
+static int read_files(const struct ctl_line *line, const char *charset, struct old_files *files)
+{
+    *files = (struct old_files){ .charset = charset, .set.n = (unsigned)line->n_arguments };
+    for (unsigned i = 0; i < files->set.n; i++) {
+        files->set.at[i].name = line->arguments[i];
+    }
+
+    const int exit = old_files_recognise(files);
+
+    return exit == CTL_DONE ? old_files_check(files) : exit;
+}
+
+/* Reads the files, and again if their encoding had to be asked for. @charset gets that answer. */
+static int open_files(
+    const struct ctl_line *line, char charset[INIT_ANSWER_MAX], struct old_files *files)
+{
+    int exit = read_files(line, line->values[CTL_OPTION_CHARSET], files);
+
+    exit = exit == CTL_DONE ? review_terminal_charset(line, files, charset) : exit;
+    if (exit == CTL_DONE && charset[0] != '\0') {
+        old_files_deinit(files);
+        exit = read_files(line, charset, files);
+    }
+    return exit;
+}
+
 /* Makes valid settings before anything is written. The caller frees them, also on failure. */
 static int plan(
-    const struct ctl_line *line, struct old_files *files, struct ip4 *ret_own, char **ret_settings)
+    const struct ctl_line *line,
+    const struct old_files *files,
+    struct ip4 *ret_own,
+    char **ret_settings)
 {
     struct init_answers a;
-    int exit = old_files_recognise(files);
+    char *made = NULL;
 
-    exit = exit == CTL_DONE ? old_files_check(files) : exit;
-    if (exit == CTL_DONE) {
-        old_files_report(files);
-        exit =
-            files->set.main == NULL ? init_answers_get(line, &a) : init_answers_get_link(line, &a);
-    }
+    old_files_report(files);
+
+    int exit =
+        files->set.main == NULL ? init_answers_get(line, &a) : init_answers_get_link(line, &a);
+
     if (exit != CTL_DONE) {
         return exit;
     }
     *ret_own = a.network.own;
     if (files->set.main == NULL) {
-        *ret_settings = first_files_network(&a.network);
+        made = first_files_network(&a.network);
     } else {
-        (void)old_files_convert(files, ret_settings);
+        (void)old_files_convert(files, &made);
     }
-
-    json_t *subnets = *ret_settings == NULL ? NULL : switch_over_describe(*ret_settings);
-
-    if (subnets == NULL) {
-        return ctl_fail(CTL_REFUSED, "this makes no settings; nothing was written");
-    }
-    json_decref(subnets);
-    old_files_compare(files, *ret_settings);
-    return CTL_DONE;
+    exit = review_terminal_run(line, files, made == NULL ? "" : made, ret_settings);
+    free(made);
+    return exit;
 }
 
 static int become_node(const struct ctl_line *line, struct ip4 own)
@@ -141,18 +164,18 @@ static int add_account(const struct ctl_line *line)
 
 int ctl_setup(const struct ctl_line *line)
 {
-    struct old_files files = { .charset = line->values[CTL_OPTION_CHARSET],
-                               .set.n = (unsigned)line->n_arguments };
+    struct old_files files;
+    char charset[INIT_ANSWER_MAX] = "";
     struct ip4 own = IP4_ANY;
     char *settings = NULL;
 
     (void)unsetenv("LEASEHOLD_NODE"); /* all requests are for this host's node */
     (void)unsetenv("LEASEHOLD_SOCKET");
-    for (unsigned i = 0; i < files.set.n; i++) {
-        files.set.at[i].name = line->arguments[i];
-    }
 
-    int exit = plan(line, &files, &own, &settings);
+    int exit = open_files(line, charset, &files);
+
+    exit = exit == CTL_DONE ? plan(line, &files, &own, &settings) : exit;
+
     struct switch_over order = {
         .settings = settings,
         .files = &files,

@@ -16,6 +16,7 @@
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/join.h"
 #include "server/ctl/setup/founding.h"
+#include "server/ctl/setup/review.h"
 #include "server/ctl/setup/switch_over.h"
 #include "server/ctl/setup/uploads.h"
 #include "server/json/member.h"
@@ -62,15 +63,18 @@ static int describe_host(struct step *s)
         (void)json_array_append_new(
             list,
             json_pack(
-                "{s:s, s:s, s:b}",
+                "{s:s, s:s, s:b, s:b}",
                 "interface",
                 link->interface,
                 "address",
                 ip4_format(link->address, address),
                 "leased",
-                host_has_leased(link->address)));
+                host_has_leased(link->address),
+                "private",
+                link->is_private));
     }
     put(s, "links", list);
+    put(s, "warnings", review_host());
     put(s, "cluster", json_string(INIT_CLUSTER));
     return CTL_DONE;
 }
@@ -146,50 +150,69 @@ static int join(struct step *s)
 
 /* --- on a node without settings --- */
 
-static int suggest_settings(struct step *s, char **ret_settings)
+static int suggest_settings(const struct step *s, json_t *answers, char **ret_settings)
 {
     struct init_answers a;
-    json_t *answers = json_object();
 
     (void)json_object_update(answers, json_object_get(s->order, "answers"));
 
     const int exit = init_answers_complete(answers, &a);
 
-    put(s, "answers", answers);
     *ret_settings = exit == CTL_DONE ? first_files_network(&a.network) : NULL;
     return exit;
 }
 
+/* Each question gets its member of @answers, which is empty while it is open. */
+static void list_answers(const json_t *questions, json_t *answers)
+{
+    for (size_t i = 0; i < json_array_size(questions); i++) {
+        const json_t *q = json_array_get(questions, i);
+
+        if (json_object_get(answers, member_text(q, "id")) == NULL) {
+            (void)json_object_set_new(
+                answers, member_text(q, "id"), json_string(member_text(q, "answer")));
+        }
+    }
+}
+
+/* With `partial`, a refused file becomes a question, and the others are reviewed without it. */
 static int review(struct step *s)
 {
+    const char *edited = text_of(s, "settings", NULL);
+    json_t *answers = json_object();
     char *made = NULL;
-    json_int_t n_leases = 0;
     int exit = old_files_recognise(&s->files);
 
-    exit = exit == CTL_DONE ? old_files_check(&s->files) : exit;
+    if (exit == CTL_DONE && !member_is_true(s->order, "partial")) {
+        exit = old_files_check(&s->files);
+    }
     if (exit == CTL_DONE) {
         old_files_report(&s->files);
-        exit = s->files.set.main == NULL ? suggest_settings(s, &made)
+    }
+    if (exit == CTL_DONE && edited == NULL) {
+        exit = s->files.set.main == NULL ? suggest_settings(s, answers, &made)
                                          : old_files_convert(&s->files, &made);
     }
-    if (exit != CTL_DONE) {
-        return exit;
-    }
+    if (exit == CTL_DONE) {
+        const struct review r = {
+            .files = &s->files,
+            .settings = edited != NULL ? edited
+                        : made != NULL ? made
+                                       : "",
+            .is_edited = edited != NULL,
+            .answers = json_object_get(s->order, "answers"),
+        };
 
-    const char *settings = text_of(s, "settings", made == NULL ? "" : made);
-    json_t *subnets = switch_over_describe(settings);
-
-    if (subnets != NULL) {
-        old_files_compare(&s->files, settings);
-        put(s, "subnets", subnets);
+        (void)json_object_update_new(s->result, review_make(&r));
+        list_answers(json_object_get(s->result, "questions"), answers);
+        put(s, "suggested", json_boolean(s->files.set.main == NULL && edited == NULL));
     }
-    for (unsigned i = 0; i < s->files.set.n; i++) {
-        n_leases += s->files.set.at[i].n_leases;
+    if (json_object_get(s->result, "subnets") != NULL) {
+        old_files_compare(&s->files, member_text(s->result, "settings"));
     }
-    put(s, "settings", json_string(settings));
-    put(s, "leases", json_integer(n_leases));
+    put(s, "answers", answers);
     free(made);
-    return CTL_DONE;
+    return exit;
 }
 
 static int probe(struct step *s)

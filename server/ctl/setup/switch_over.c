@@ -16,11 +16,8 @@
 #include "server/ctl/setup/drain.h"
 #include "server/ctl/setup/solicit_probe.h"
 #include "server/json/member.h"
-#include "storage/settings/named_prefix.h"
 
 enum { POLL_MS = 100, READY_WAIT_MS = 30000, QUERY_MAX = 512, NETWORKS_NAMED = 8 };
-
-#define SETTINGS_NAME "network.yaml"
 
 /* --- other servers --- */
 
@@ -41,8 +38,7 @@ static bool is_on_link(const struct network *network, const struct host_link *li
     return is_on;
 }
 
-/* Returns the first of the @n @links that is in @network, or NULL. */
-static const struct host_link *find_link(
+const struct host_link *switch_over_find_link(
     const struct network *network, const struct host_link *links, unsigned n)
 {
     for (unsigned i = 0; i < n; i++) {
@@ -126,7 +122,7 @@ static void probe_networks(
 
     for (unsigned i = 0; i < settings->n_networks; i++) {
         const struct network *network = &settings->networks[i];
-        const struct host_link *link = find_link(network, links, n);
+        const struct host_link *link = switch_over_find_link(network, links, n);
 
         if (link != NULL && network->n_subnets > 0) {
             probe4(link, servers);
@@ -158,7 +154,7 @@ json_t *switch_over_find_servers(const char *settings)
     json_t *servers = json_array();
 
     if (settings != NULL) {
-        (void)ctl_parse_settings(bytes_of_text(settings), SETTINGS_NAME, &file);
+        (void)ctl_parse_settings(bytes_of_text(settings), SWITCH_OVER_SETTINGS, &file);
     }
     if (file != NULL) {
         probe_networks(&file->value, links, n, servers);
@@ -184,97 +180,6 @@ int switch_over_check_alone(const char *settings)
     }
     json_decref(servers);
     return exit;
-}
-
-/* --- the summary --- */
-
-static json_t *describe_subnet(const struct network *network, const struct subnet *subnet)
-{
-    char prefix[IP4_PREFIX_TEXT_MAX];
-    char first[IP4_TEXT_MAX];
-    char last[IP4_TEXT_MAX];
-    json_t *pools = json_array();
-
-    for (unsigned i = 0; i < subnet->n_pools; i++) {
-        const struct ip4_range range = subnet->pools[i].range;
-
-        (void)json_array_append_new(
-            pools,
-            json_sprintf("%s to %s", ip4_format(range.first, first), ip4_format(range.last, last)));
-    }
-    return json_pack(
-        "{s:s%, s:s, s:o, s:i}",
-        "network",
-        (const char *)network->name.at,
-        network->name.n,
-        "subnet",
-        ip4_prefix_format(subnet->prefix, prefix),
-        "pools",
-        pools,
-        "reservations",
-        (int)subnet->n_reservations);
-}
-
-static json_t *describe_subnet6(
-    const struct settings *s, const struct network *network, const struct subnet6 *subnet)
-{
-    char prefix[NAMED_PREFIX_TEXT_MAX];
-    char first[NAMED_PREFIX_TEXT_MAX];
-    char last[NAMED_PREFIX_TEXT_MAX];
-    json_t *pools = json_array();
-
-    for (unsigned i = 0; i < subnet->n_pools; i++) {
-        const struct ip6_range range = subnet->pools[i].range;
-
-        (void)named_prefix_format(s, prefix6_of(range.first, IP6_BITS), first);
-        (void)named_prefix_format(s, prefix6_of(range.last, IP6_BITS), last);
-        (void)json_array_append_new(pools, json_sprintf("%s to %s", first, last));
-    }
-    return json_pack(
-        "{s:s%, s:s, s:o}",
-        "network",
-        (const char *)network->name.at,
-        network->name.n,
-        "subnet",
-        named_prefix_format(s, subnet->prefix, prefix),
-        "pools",
-        pools);
-}
-
-json_t *switch_over_describe(const char *settings)
-{
-    CLEANUP(settings_file_freep) struct settings_file *file = NULL;
-    struct host_link links[HOST_LINKS_MAX];
-    const unsigned n_links = host_links(links);
-    bool is_attached = false;
-    bool has_ipv4 = false;
-
-    if (ctl_parse_settings(bytes_of_text(settings), SETTINGS_NAME, &file) != CTL_DONE) {
-        return NULL;
-    }
-
-    json_t *subnets = json_array();
-
-    for (unsigned i = 0; i < file->value.n_networks; i++) {
-        const struct network *network = &file->value.networks[i];
-
-        for (unsigned k = 0; k < network->n_subnets; k++) {
-            (void)json_array_append_new(subnets, describe_subnet(network, &network->subnets[k]));
-        }
-        for (unsigned k = 0; k < network->ipv6.n_subnets; k++) {
-            (void)json_array_append_new(
-                subnets, describe_subnet6(&file->value, network, &network->ipv6.subnets[k]));
-        }
-        has_ipv4 = has_ipv4 || network->n_subnets > 0;
-        is_attached = is_attached || find_link(network, links, n_links) != NULL;
-    }
-    if (!is_attached && has_ipv4) {
-        (void)ctl_fail(
-            0,
-            "warning: this node has no address in any of these subnets, so it would answer nobody; "
-            "next step: add its own subnet as a network without pools");
-    }
-    return subnets;
 }
 
 /* --- the switch --- */
@@ -319,7 +224,7 @@ static int put_settings(const struct switch_over *s, json_int_t version)
     (void)snprintf(etag, sizeof etag, "\"%lld\"", version);
     (void)url_add_parameter(query, sizeof query, "comment", s->comment);
 
-    const int exit = node_call(&request, SETTINGS_NAME, &answer);
+    const int exit = node_call(&request, SWITCH_OVER_SETTINGS, &answer);
 
     if (exit == CTL_DONE) {
         node_print_warnings(answer.body);

@@ -3,9 +3,13 @@
 
 #include <jansson.h>
 
+#include "proto/settings.h"
+#include "server/ctl/init/host.h"
 #include "server/ctl/setup/old_files.h"
 
 /* The last step of a set-up: the cluster gets its first settings and the old leases, and serves. */
+
+#define SWITCH_OVER_SETTINGS "network.yaml" /* what errors call them */
 
 struct switch_over {
     const char *settings; /* a network.yaml */
@@ -19,8 +23,9 @@ struct switch_over {
  * where it cannot tell. With NULL, it asks all links by IPv4. Each link takes some seconds. */
 json_t *switch_over_find_servers(const char *settings);
 
-/* Returns a line for each subnet of @settings, or NULL after printing their errors. */
-json_t *switch_over_describe(const char *settings);
+/* Returns the first of this host's @n @links that is in @network, or NULL. */
+const struct host_link *switch_over_find_link(
+    const struct network *network, const struct host_link *links, unsigned n);
 
 /* The rest print any error, and return the exit code. */
 

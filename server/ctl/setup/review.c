@@ -1,0 +1,297 @@
+#include "server/ctl/setup/review.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "server/config/node_home.h"
+#include "server/ctl/api/settings_text.h"
+#include "server/ctl/init/init_answers.h"
+#include "server/ctl/output/table.h"
+#include "server/ctl/setup/question.h"
+#include "server/ctl/setup/switch_over.h"
+#include "server/json/member.h"
+#include "storage/disk_free.h"
+
+enum { PLACES_TEXT_MAX = 80 }; /* the report has further ones */
+
+/* --- warnings --- */
+
+static void warn(json_t *warnings, json_t *title_take, const char *text)
+{
+    (void)json_array_append_new(
+        warnings, json_pack("{s:o, s:s}", "title", title_take, "text", text));
+}
+
+json_t *review_host(void)
+{
+    json_t *warnings = json_array();
+
+    if (disk_is_in_memory(access(NODE_HOME_DATA, F_OK) == 0 ? NODE_HOME_DATA : "/var/lib")) {
+        warn(
+            warnings,
+            json_string("The data of this node is in memory"),
+            "A reboot loses its leases, settings and keys. Stop it, put " NODE_HOME_DATA
+            " on a disk, and start it again.");
+    }
+    return warnings;
+}
+
+static void warn_of_links(json_t *warnings, const struct settings *s)
+{
+    struct host_link links[HOST_LINKS_MAX];
+    const unsigned n_links = host_links(links);
+    bool is_attached = false;
+    bool has_ipv4 = false;
+
+    for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
+        const struct host_link *link = switch_over_find_link(n, links, n_links);
+
+        has_ipv4 = has_ipv4 || n->n_subnets > 0;
+        is_attached = is_attached || link != NULL;
+        if (link != NULL && link->is_private && n->n_subnets > 0 && n->subnets[0].n_pools > 0) {
+            warn(
+                warnings,
+                json_sprintf("%s looks like " INIT_PRIVATE_LINK, link->interface),
+                "If your clients are elsewhere, " INIT_PRIVATE_CURE ".");
+        }
+    }
+    if (!is_attached && has_ipv4) {
+        warn(
+            warnings,
+            json_string("This node has no address in any of these subnets"),
+            "So it would answer nobody. Give it one, or add its own subnet as a network without "
+            "pools.");
+    }
+}
+
+static json_t *place_of(const char *file, json_int_t line)
+{
+    return line > 0 ? json_sprintf("%s, line %lld", file, line) : json_string(file);
+}
+
+/* A question stands for each note about a missing gateway or DNS server. */
+static bool is_asked_for(const json_t *note)
+{
+    const json_int_t code = json_integer_value(json_array_get(json_object_get(note, "missing"), 0));
+
+    return code == OPTION_ROUTERS || code == OPTION_DOMAIN_NAME_SERVERS;
+}
+
+/* Two routers often have the same note, which is then one warning with both places. */
+static void warn_of_notes(json_t *warnings, const struct old_files *files)
+{
+    json_t *notes = old_files_notes(files);
+    json_t *places = json_object(); /* by text */
+    const char *text = NULL;
+    json_t *place = NULL;
+
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        const json_t *note = json_array_get(notes, i);
+        const char *before = member_text(places, member_text(note, "text"));
+
+        if (strcmp(member_text(note, "level"), "decide") != 0 || is_asked_for(note) ||
+            strlen(before) > PLACES_TEXT_MAX) {
+            continue;
+        }
+        place = place_of(member_text(note, "file"), member_number(note, "line"));
+        (void)json_object_set_new(
+            places,
+            member_text(note, "text"),
+            json_sprintf(
+                "%s%s%s", before, before[0] == '\0' ? "" : "; ", json_string_value(place)));
+        json_decref(place);
+    }
+    json_object_foreach(places, text, place)
+    {
+        warn(warnings, json_incref(place), text);
+    }
+    json_decref(places);
+    json_decref(notes);
+}
+
+static bool has_subnet(const struct settings *s, struct ip4_prefix prefix)
+{
+    for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
+        for (unsigned k = 0; k < n->n_subnets; k++) {
+            if (ip4_prefix_overlaps(n->subnets[k].prefix, prefix)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void warn_of_router(
+    json_t *warnings, const struct import_file *file, const struct settings *s)
+{
+    char prefix[IP4_PREFIX_TEXT_MAX];
+
+    for (const struct plan_network *n = file->router->networks; n != NULL; n = n->next) {
+        for (const struct plan_subnet *subnet = n->subnets; subnet != NULL; subnet = subnet->next) {
+            if (subnet->pools != NULL && !has_subnet(s, subnet->prefix)) {
+                warn(
+                    warnings,
+                    json_sprintf(
+                        "Only %s serves %s", file->name, ip4_prefix_format(subnet->prefix, prefix)),
+                    "The settings lack this subnet. Add it, or leave that router's DHCP server on "
+                    "for it.");
+            }
+        }
+    }
+}
+
+/* --- the files --- */
+
+static void ask_about_refused(json_t *questions, const struct import_file *file)
+{
+    json_t *place = place_of(file->name, file->refusal_line);
+    char *cause = table_sentence(file->refusal);
+
+    (void)json_array_append_new(
+        questions,
+        json_pack(
+            "{s:o, s:o, s:s, s:s, s:b}",
+            "id",
+            json_sprintf("file %s", file->name),
+            "title",
+            json_sprintf("Cannot use %s", json_string_value(place)),
+            "text",
+            cause == NULL ? "" : cause,
+            "file",
+            file->name,
+            "needed",
+            true));
+    free(cause);
+    json_decref(place);
+}
+
+json_t *review_charset(const struct old_files *files)
+{
+    const struct charset_choice *c = &files->set.charset;
+
+    if (c->n < 2) {
+        return NULL;
+    }
+
+    json_t *choices = json_array();
+
+    for (unsigned i = 0; i < c->n; i++) {
+        const struct charset_candidate *one = &c->candidates[i];
+
+        (void)json_array_append_new(
+            choices,
+            json_pack(
+                "{s:s, s:s, s:s}", "value", one->name, "label", one->label, "sample", one->sample));
+    }
+    return json_pack(
+        "{s:s, s:s, s:s, s:s, s:s, s:s*, s:o, s:b}",
+        "id",
+        "charset",
+        "title",
+        "Which of these reads right?",
+        "text",
+        "The files do not name the encoding of their comments and names.",
+        "label",
+        "Encoding",
+        "suggestion",
+        c->name,
+        "answer",
+        files->charset,
+        "choices",
+        choices,
+        "needed",
+        false);
+}
+
+static void review_files(json_t *result, const struct old_files *files)
+{
+    json_t *questions = json_object_get(result, "questions");
+    json_t *list = json_array();
+    json_int_t n_leases = 0;
+
+    for (const struct import_file *f = files->set.at; f < files->set.at + files->set.n; f++) {
+        (void)json_array_append_new(
+            list,
+            json_pack(
+                "{s:s, s:s}", "name", f->name, "what", f->refusal != NULL ? "not used" : f->what));
+        n_leases += f->n_leases;
+        if (f->refusal != NULL) {
+            ask_about_refused(questions, f);
+        }
+    }
+    (void)json_array_append_new(questions, review_charset(files));
+    warn_of_notes(json_object_get(result, "warnings"), files);
+    (void)json_object_set_new(result, "files", list);
+    (void)json_object_set_new(result, "leases", json_integer(n_leases));
+}
+
+/* --- the settings --- */
+
+static struct settings_file *parse(const char *text)
+{
+    struct settings_file *file = NULL;
+
+    (void)ctl_parse_settings(bytes_of_text(text), SWITCH_OVER_SETTINGS, &file);
+    return file;
+}
+
+/* Returns the text with the answers, which the caller frees; NULL when out of memory. */
+static char *ask(const struct review *r, const struct settings *settings, json_t *questions)
+{
+    struct asking a = {
+        .settings = settings,
+        .files = &r->files->set,
+        .answers = r->is_edited ? NULL : r->answers,
+        .edit = yaml_edit_new(r->settings),
+        .questions = json_array(),
+    };
+
+    if (a.edit == NULL) {
+        json_decref(a.questions);
+        return NULL;
+    }
+    question_all(&a);
+
+    /* They get no fields, because what the edited text says is the decision. */
+    for (size_t i = 0; i < json_array_size(a.questions) && r->is_edited; i++) {
+        (void)json_object_del(json_array_get(a.questions, i), "label");
+        (void)json_object_set_new(json_array_get(a.questions, i), "needed", json_false());
+    }
+    (void)json_array_extend(questions, a.questions);
+    json_decref(a.questions);
+    return yaml_edit_end(a.edit);
+}
+
+static void review_settings(json_t *result, const struct review *r)
+{
+    CLEANUP(settings_file_freep) struct settings_file *before = parse(r->settings);
+    char *text =
+        before == NULL ? NULL : ask(r, &before->value, json_object_get(result, "questions"));
+    const bool is_changed = text != NULL && strcmp(text, r->settings) != 0;
+    CLEANUP(settings_file_freep) struct settings_file *after = is_changed ? parse(text) : NULL;
+    const struct settings_file *final = is_changed ? after : before;
+    json_t *warnings = json_object_get(result, "warnings");
+    const struct import_set *set = &r->files->set;
+
+    (void)json_object_set_new(result, "settings", json_string(text == NULL ? r->settings : text));
+    if (text != NULL && final != NULL) {
+        (void)json_object_set_new(result, "subnets", clients_describe(&final->value));
+        warn_of_links(warnings, &final->value);
+        for (const struct import_file *f = set->at; f < set->at + set->n; f++) {
+            if (f->role == IMPORT_ROUTER) {
+                warn_of_router(warnings, f, &final->value);
+            }
+        }
+    }
+    free(text);
+}
+
+json_t *review_make(const struct review *r)
+{
+    json_t *result = json_pack("{s:[], s:o}", "questions", "warnings", review_host());
+
+    review_files(result, r->files);
+    review_settings(result, r);
+    return result;
+}

@@ -1,0 +1,161 @@
+"""What the set-up suggests, asks and warns of before the switch-over, on its page and in `leasehold setup`."""
+import contextlib
+import os
+import pty
+import subprocess
+
+import pytest
+from first_start import VRRP_ROUTERS, Visitor, uploads
+from lab import PATIENCE_S, wait_for
+from named_prefixes import Radvd
+from office import Machine, Office, machine, refused
+
+PI_HOLE = "dhcp-range=192.168.1.100,192.168.1.199,24h\ndhcp-option=option:router,192.168.1.1\n"
+DNSMASQ = "dhcp-range=192.168.1.100,192.168.1.199,24h\ndhcp-range=192.168.20.100,192.168.20.199,5m\n"
+EXPORTS = {name: text.encode("cp1251") for name, text in VRRP_ROUTERS.items()}
+
+
+@pytest.fixture()
+def office():
+    with Office() as office:
+        yield office
+
+
+def founded(host):
+    host.sh("systemctl enable --now leasehold")
+    return Visitor(host.namespace, "192.168.1.2").found(host.log)
+
+
+def review(page, files=None, **more):
+    return page.step("review", files=uploads(files or {}), partial=True, **more)
+
+
+def column(reviewed, member):
+    return {question["id"]: question.get(member) for question in reviewed["questions"]}
+
+
+def test_what_an_upload_leaves_open_is_asked(office):
+    host = machine(office, 1, "192.168.1.2")
+    office.lab.ip(host.namespace, "route", "add", "default", "via", "192.168.1.1")
+    host.sh("rm -f /etc/resolv.conf; echo nameserver 192.168.1.1 >/etc/resolv.conf")
+    page = founded(host)
+    asked = review(page, {"pihole.conf": PI_HOLE})
+    assert column(asked, "suggestion") == {"dns": ""}  # the router's resolver would bypass the Pi-hole
+    assert [(s["ready"], s["gateway"], s["dns"]) for s in asked["subnets"]] == [(False, "192.168.1.1", "")]
+    assert not review(page, {"pihole.conf": PI_HOLE + "dhcp-option=6,127.0.0.1\n"})["subnets"][0]["ready"]
+
+    files = {"dnsmasq.conf": DNSMASQ}
+    asked = review(page, files, answers={"dns": "192.168.1.53"})
+    assert column(asked, "suggestion") == {"router": "192.168.1.1", "dns": "", "router 192.168.20.0/24": "",
+                                           "dns 192.168.20.0/24": "192.168.1.53", "lease-time": "12h"}
+    wrong = {"router": "192.168.20.1", "dns": "127.0.0.53", "router 192.168.20.0/24": "192.168.20.255",
+             "dns 192.168.20.0/24": "1.1.1.1], x: [y", "lease-time": "10"}
+    asked = review(page, files, answers=wrong)
+    assert all(column(asked, "error").values()) and asked["settings"] == review(page, files)["settings"]
+    right = {"router": "192.168.1.1", "dns": "192.168.1.53 9.9.9.9", "router 192.168.20.0/24": "none",
+             "dns 192.168.20.0/24": "none", "lease-time": "2h"}
+    asked = review(page, files, answers=right)
+    assert column(asked, "answer") == right
+    assert [(s["ready"], s["gateway"], s["dns"], s["lease_time"]) for s in asked["subnets"]] == \
+        [(True, "192.168.1.1", "192.168.1.53, 9.9.9.9", "1 d"), (True, "", "", "2 h")]
+
+    edited = "# mine\n" + review(page, files)["settings"]
+    asked = review(page, files, answers=right, settings=edited)
+    assert asked["settings"] == edited and set(column(asked, "label").values()) == {None}
+
+
+def test_two_routers_are_asked_about_their_pools_and_their_own_addresses(office):
+    page = founded(machine(office, 1, "192.168.1.2"))
+    suggested = column(review(page, EXPORTS), "suggestion")
+    assert (suggested["shared-router"], suggested["shared-dns"]) == ("192.168.1.1", "192.168.1.1")
+    assert suggested["second-pool 192.168.20.0/24"] == "192.168.20.150-192.168.20.250"
+    assert review(page, EXPORTS, answers={"second-pool": "192.168.1.1-192.168.1.255"})["subnets"][0]["pools"] == \
+        ["192.168.1.100 to 192.168.1.149", "192.168.1.3 to 192.168.1.99", "192.168.1.150 to 192.168.1.250",
+         "192.168.1.253 to 192.168.1.254"]
+    assert column(review(page, EXPORTS, answers={"second-pool": "10.0.0.1-10.0.0.9"}), "error")["second-pool"]
+
+    plain = {name: b"".join(line for line in text.splitlines(True) if b"vrrp" not in line or line.startswith(b"/"))
+             for name, text in EXPORTS.items()}
+    suggested = column(review(page, plain), "suggestion")
+    assert suggested["shared-router"] == "192.168.1.251"
+    assert sorted(suggested["shared-dns"].split(", ")) == ["192.168.1.251", "192.168.1.252"]
+    assert not [kind for kind in column(review(page, {"a.rsc": plain["a.rsc"]}), "id") if kind.startswith(("shared", "second"))]
+
+    more = {**EXPORTS, "b.rsc": EXPORTS["b.rsc"].replace(b"192.168.20.", b"192.168.30.")}
+    assert "Only b.rsc serves 192.168.30.0/24" in [warning["title"] for warning in review(page, more)["warnings"]]
+
+
+def test_the_command_reports_and_asks_the_same(office):
+    first, second = machine(office, 1, "192.168.1.2"), machine(office, 2, "192.168.1.3")
+    first.write("pihole.conf", PI_HOLE)
+    assert "--router: the old server's configuration" in refused(first, "leasehold setup pihole.conf --router 192.168.1.9")
+    assert "--dns: expected addresses that clients can reach" in refused(first, "leasehold setup pihole.conf --dns 127.0.0.1")
+    first.write("dnsmasq.conf", DNSMASQ)
+    said = first.sh("leasehold setup dnsmasq.conf --force --dns 192.168.1.53")
+    assert said.count("DNS servers   192.168.1.53") == 2 and "(192.168.20.0/24) get no gateway" in said
+    first.sh("systemctl stop leasehold")
+
+    for name, content in EXPORTS.items():
+        with open(os.path.join(office.folder, name), "wb") as f:
+            f.write(content)
+    second.write("password", "seven green herons\n")
+    terminal, inner = pty.openpty()
+    # The encoding; gateway, DNS and pool of each network, with one mistake; the lease time
+    os.write(terminal, b"\n" + b"\n\n\n" + b"\nnowhere\n9.9.9.9\nnone\n" + b"1d\n")
+    command = second.words(f"leasehold setup {' '.join(EXPORTS)} --force --notify no --password-file password")
+    setup = subprocess.Popen(command, stdin=inner, stdout=inner, stderr=inner)
+    office.lab.processes.append(setup)
+    os.close(inner)
+    shown = b""
+    with contextlib.suppress(OSError), open(terminal, "rb", 0) as screen:  # until its other end is closed
+        while chunk := screen.read(4096):
+            shown += chunk
+    assert setup.wait(PATIENCE_S) == 0 and b"expected addresses" in shown and b"snoop" in shown, shown
+    settings = second.sh("leasehold settings show")
+    for part in ("routers: [192.168.1.1]", "routers: [192.168.20.1]", "[9.9.9.9]", "192.168.1.150-", "lease-time: 1d",
+                 "Бухгалтерия"):
+        assert part in settings, settings
+    assert "192.168.20.150" not in settings
+
+
+def test_only_what_works_for_clients_is_suggested(office):
+    host = machine(office, 1, "192.168.1.2")
+    office.lab.add_bridge("containers")
+    office.lab.plug(host.namespace, "docker0", "containers", "172.30.0.1/16")
+    office.lab.ip(host.namespace, "route", "add", "default", "via", "172.30.0.9")
+    page = founded(host)
+
+    def resolvers(*addresses):
+        host.sh(f"rm -f /etc/resolv.conf; printf 'nameserver %s\\n' {' '.join(addresses)} >/etc/resolv.conf")
+        return review(page, answers={"router6": "no", "heard6": {}})
+    asked = resolvers("127.0.0.11", "172.30.0.1", "169.254.1.1", "100.100.100.100")
+    assert (asked["answers"]["interface"], asked["answers"]["dns"]) == ("eth0", "none")
+    assert not asked["subnets"][0]["ready"] and column(asked, "needed") == {"router": True, "dns": True}
+    host.sh("mkdir -p /run/systemd/resolve; echo nameserver 192.168.1.53 >/run/systemd/resolve/resolv.conf")
+    assert resolvers("127.0.0.53")["answers"]["dns"] == "192.168.1.53"
+    assert "private bridge" in review(page, answers={"interface": "docker0"})["warnings"][0]["title"]
+
+    office.lab.link_local(host.namespace, "eth0")
+    office.lab.ip(host.namespace, "address", "add", "2001:db8:5::2/64", "dev", "eth0", "nodad")
+    assert review(page)["answers"]["subnet6"] == "no"  # no router tells clients to ask
+    Radvd(office.lab, 1).advertise("2001:db8:5::/64")
+    assert wait_for(lambda: review(page)["answers"]["subnet6"] == "2001:db8:5::/64", 4 * PATIENCE_S)
+
+
+def test_a_container_on_its_private_bridge_gets_no_suggestion(office):
+    host = machine(office, 1, "172.17.0.2")
+    host.sh("ip address flush dev eth0; ip address add 172.17.0.2/16 dev eth0")
+    assert "private bridge" in refused(host, "leasehold setup --force")
+    host.sh("systemctl enable --now leasehold")
+    page = Visitor(host.namespace, "172.17.0.2").found(host.log)
+    assert "eth0 is a private bridge" in page.refusal("review")
+    assert page.step("review", settings="networks: [{name: lan, subnets: [{subnet: 172.17.0.0/16}]}]")["warnings"] == []
+
+
+def test_data_in_memory_is_told_before_and_after_the_switch_over(office):
+    host = Machine(office, "small", lan="192.168.1.2")
+    page = founded(host)
+    for step in "host", "review":
+        assert [warning["title"] for warning in page.step(step)["warnings"]] == ["The data of this node is in memory"]
+    assert "warning: The data of this node is in memory" in host.sh("leasehold setup --force")
+    assert "data-in-memory" in [alert["kind"] for alert in host.status()["alerts"]]
