@@ -10,6 +10,7 @@ from office import Office, Page, lease, refused
 from receiver_servers import WebServer, make_tls
 
 HIDING = "/etc/leasehold/node.yaml"
+PROGRAM = '#!/bin/sh\necho "$LEASEHOLD_EVENT $LEASEHOLD_ADDRESS" >>/run/leasehold/told\n'
 SERVE = "timeout 30 leasehold serve"
 
 
@@ -79,9 +80,9 @@ def test_the_hook_of_the_manual_is_called_also_with_the_leader_down(office):
         for node in office.machines.values():
             node.write("/etc/hosts", "127.0.0.1 localhost ops.example.net\n")
             node.sh(f"cat {pem} >/etc/ssl/certs/ca-certificates.crt; mount -t tmpfs -o mode=755 none /usr/local/sbin")
-            node.write("/usr/local/sbin/on-lease", '#!/bin/sh\necho "$LEASEHOLD_EVENT $LEASEHOLD_ADDRESS" >>/run/leasehold/told\n')
-            subprocess.run(node.words(Page("SECRETS.md").block("install -m 0640").replace("ntfy.token", "hook.token")),
-                           input="sesame\n", text=True, check=True)
+            node.write("/usr/local/sbin/on-lease", PROGRAM)
+            typed = Page("SECRETS.md").block("install -m 0640").replace("ntfy.token", "hook.token")
+            subprocess.run(node.words(typed), input="sesame\n", text=True, check=True)
             node.write(NODE_YAML, page.block("hook:"), ">>")
             node.sh("chmod 755 /usr/local/sbin/on-lease\n" + page.block("systemctl restart"))
             assert_cluster(office.machines)
