@@ -55,7 +55,7 @@ def test_the_secret_of_an_import_is_in_one_file_and_nowhere_else(tmp_path, kind,
     assert SECRET not in done.stdout + done.stderr and sorted(os.listdir(tmp_path)) == files
     done = run(tmp_path, "import", kind, *files, "--output", "network.yaml")
     keys, settings = tmp_path / "network.keys", (tmp_path / "network.yaml").read_text()
-    assert "goes to network.keys" in done.stderr and SECRET not in done.stdout + done.stderr + settings
+    assert "names key add network.keys" in done.stderr and SECRET not in done.stdout + done.stderr + settings
     assert keys.read_text() == f'key "updater" {{ algorithm hmac-sha256; secret "{SECRET}"; }};\n'
     assert keys.stat().st_mode & 0o777 == 0o600 and "server: 192.168.1.54" in settings
 
