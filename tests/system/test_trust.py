@@ -6,6 +6,7 @@ import textwrap
 
 import pytest
 from conftest import ROOT
+from first_start import Visitor
 from joining import HOME, NODE_YAML, assert_cluster, found, host, is_renewed, join
 from kea_shell import kea_shell, signed_in
 from lab import PATIENCE_S, wait_for
@@ -153,3 +154,19 @@ def test_a_node_that_has_stored_no_certificate_is_named(office):
     assert wait_for(lambda: office.second.try_("leasehold trust") == 1)
     said = office.second.sh("leasehold trust 2>&1", status=1)
     assert "the certificate of node 9 is missing" in said and said.count("BEGIN") == 2
+
+
+def test_the_certificate_does_not_change_under_the_browser_of_a_set_up():
+    """The browser has opened another address of the host than the one in the first certificate."""
+    with Office() as office:
+        node = office.desk = host(office, 1)
+        node.sh("systemctl start leasehold; ip link add lan1 type veth peer name lan2; ip link set lan1 up; ip link set lan2 up;"
+                "ip address add 10.9.0.1/24 dev lan1")
+        visitor = Visitor(node.namespace, "10.9.0.1").found(node.log)
+        assert_cluster({1: node})
+        stored = "sqlite3 -readonly /var/lib/leasehold/leases.db 'select cast(kind as text) from secret'"
+        assert wait_for(lambda: "https-trust" in node.sh(stored))  # it would have renewed by then
+        assert visitor.ask("GET", "/v1/setup")[0] == 200 and len(visitor.certificates) == 1
+        save_trust(node, 1)
+        restart(node)
+        assert wait_for(lambda: reaches(office, "10.9.0.1"))
