@@ -413,9 +413,10 @@ static void check_class_networks(struct checker *l)
             if (t->kind == TERM_NETWORK && network_map_by_name(l->map, t->value) == NULL) {
                 problem_add(
                     &l->found,
-                    "this class names the network %.*s, and there is none of this name",
+                    "this class names the network %.*s, and there is none of this name%s",
                     (int)t->value.n,
-                    (const char *)t->value.at);
+                    (const char *)t->value.at,
+                    s->classes[i].is_blocked ? ", so it blocks nobody there" : "");
             }
         }
     }

@@ -41,7 +41,7 @@ enum import_takes {
     IMPORT_TAKES_OTHERS = 1 << 0,     /* its reader gets the other files of this format */
     IMPORT_TAKES_NETWORK = 1 << 1,    /* its reader gets one that has no subnets */
     IMPORT_TAKES_HOSTS = 1 << 2,      /* those without subnets continue its text */
-    IMPORT_TAKES_FOLDER = 1 << 3,     /* all continue its text, in the order of their names */
+    IMPORT_TAKES_ALL = 1 << 3,        /* all continue its text, in the order of their names */
     IMPORT_TAKES_ROUTERS = 1 << 4,    /* the others are of second routers, or have static leases */
     IMPORT_TAKES_DUID = 1 << 5,       /* a lease file has the server's DUID */
     IMPORT_TAKES_OWN_LEASES = 1 << 6, /* it is a lease file too, of the format with its name */
@@ -95,7 +95,7 @@ int import_plan(
     X(dhcpd, "a dhcpd.conf of ISC dhcpd, for IPv4, IPv6 or both,", import_dhcpd,                   \
       IMPORT_TAKES_OTHERS | IMPORT_TAKES_HOSTS | IMPORT_TAKES_DUID, include_of_dhcpd)              \
     X(dnsmasq, "a configuration of dnsmasq, or its dhcp-hostsfile,", import_dnsmasq,               \
-      IMPORT_TAKES_FOLDER | IMPORT_TAKES_DUID, include_of_dnsmasq)                                 \
+      IMPORT_TAKES_ALL | IMPORT_TAKES_DUID, include_of_dnsmasq)                                    \
     X(windows, "the output of Export-DhcpServer or netsh (Windows)", import_windows,               \
       IMPORT_TAKES_OWN_LEASES, NULL)                                                               \
     X(openwrt, "/etc/config/dhcp and /etc/config/network of OpenWrt", import_openwrt,              \

@@ -174,7 +174,7 @@ def test_another_server_is_left_behind(office):
     desk.sh(f"cd migration; rm kea-leases4.csv\n{page.block('leasehold settings export')}")
     assert "192.168.1.120,02:00:00:00:00:78" in desk.sh("cat migration/kea-leases4.csv")
     assert '"hw-address": "02:00:00:00:00:01"' in desk.sh("cat migration/kea-dhcp4.conf")
-    page.all_used()
+    page.all_used("leasehold setup")  # test_setup_files
     desk.sh("leasehold settings apply network.yaml")
 
 

@@ -135,7 +135,7 @@ def test_a_file_that_cannot_be_read_imports_nothing(cluster, tmp_path):
 @pytest.mark.parametrize("form, text, step", [
     ("dnsmasq", "dhcp-range=10.0.0.0,proxy\n", "the file of the DHCP server that gives"),
     ("dnsmasq", "dhcp-relay=10.0.0.1,10.0.0.2\n", "the file of the DHCP server that gives"),
-    ("dnsmasq", "dhcp-host=02:00:00:00:00:01,10.0.0.2\n", "put the dhcp-range lines"),
+    ("dnsmasq", "dhcp-host=02:00:00:00:00:01,10.0.0.2\n", "name the file with the dhcp-range lines"),
     ("openwrt", "config dhcp lan\n option ignore 1\n", "the file of the DHCP server that gives"),
     ("openwrt", "config dhcp wan\n option ignore 1\nconfig dhcp lan\n", "import both files"),
     ("rsc", "/ip dhcp-server\nadd name=a disabled=yes\n", "the file of the DHCP server that gives"),

@@ -2,7 +2,6 @@
 import concurrent.futures
 import contextlib
 import json
-import os
 import pathlib
 import re
 import subprocess

@@ -7,12 +7,14 @@ import subprocess
 import pytest
 from conftest import LEASEHOLD, ROOT
 from first_start import ROUTERS, Visitor, uploads
-from office import Office, address_of, machine
+from office import Office, Page, address_of, machine
 
 SAMPLES = pathlib.Path(ROOT, "tests/samples")
 DUID = "00:01:00:01:2a:00:00:01:02:00:00:00:00:fe"
 STATIC = "/ip dhcp-server lease\nadd address=192.168.1.31 mac-address=02:00:00:00:00:31 server=dhcp1{}\n"
 TABLE = "IP;MAC;Description\n192.168.1.41;02-00-00-00-00-41;Принтер\n"
+KEA_HEADER = "address,hwaddr,client_id,valid_lifetime,expire,subnet_id\n"
+KEA_ROW = "192.168.1.120,02:00:00:00:00:{},,3600,4000000000,1\n"
 KEY = 'key updater { algorithm hmac-sha256; secret "c2V2ZW4gZ3JlZW4gaGVyb25zIGluIGEgcm93IQ=="; };\n'
 DDNS = """ddns-update-style standard;
 ddns-domainname "example.org";
@@ -41,7 +43,8 @@ SETS = [
     ("rsc", samples("export.rsc") | {"empty.json": "[]\r\n"}, []),
     ("rsc", samples("shapes.rsc"), []),
     ("rsc", {"a.rsc": ROUTERS["a.rsc"], "b.rsc": second("delay-threshold=5s"), "leases.rsc": STATIC.format(""),
-             "a.json": ROUTERS["a.json"].encode("utf-16"), "hosts.csv": TABLE}, ["192.168.1.198", "192.168.1.31", "-192.168.1.149"]),
+             "a.json": ROUTERS["a.json"].encode("utf-16"), "hosts.csv": TABLE},
+     ["192.168.1.198", "192.168.1.31", "-192.168.1.149"]),
     ("rsc", {"a.rsc": ROUTERS["a.rsc"], "standby.rsc": second("disabled=yes")}, ["192.168.1.198"]),
     ("kea", samples("kea.json", "kea6.json") | {"kea-dhcp6-serverid": DUID + "\n"}, [DUID]),
     ("kea", {"kea.conf": '{"Dhcp4": {"subnet4": [<?include "/etc/kea/lan.json"?>]}}',
@@ -118,7 +121,8 @@ def test_a_note_has_the_line_of_the_file_that_it_is_about(tmp_path):
     ("letter", "\nDear all,\n", 'letter:2: no configuration or lease file of a known DHCP server begins with "Dear all,"'),
     ("bare.csv", "192.168.1.41;02:00:00:00:00:41\n", "begin it with a row like address,mac,hostname"),
     ("two.csv", "ip,mac,MAC address\n", "could both be the hw-address"),
-    ("kea.conf", '{"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24"}]}}', "it is a configuration of Kea, and the settings come from a.rsc"),
+    ("kea.conf", '{"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24"}]}}',
+     "it is a configuration of Kea, and the settings come from a.rsc"),
 ], ids=lambda value: value if isinstance(value, str) and len(value) < 15 else "")
 def test_a_refusal_has_the_cause(page, tmp_path, name, content, cause):
     files = {"a.rsc": ROUTERS["a.rsc"], name: content}
@@ -170,8 +174,7 @@ def test_the_switch_over_takes_lease_lists_and_tables_in_a_code_page(office):
 
 def test_static_leases_need_no_export_and_kea_has_its_older_leases_beside(office):
     host, visitor = founded(office)
-    header = "address,hwaddr,client_id,valid_lifetime,expire,subnet_id\n"
-    row = "192.168.1.120,02:00:00:00:00:{},,3600,4000000000,1\n"
+    header, row = KEA_HEADER, KEA_ROW
     files = uploads({"kea.csv.2": header + row.format("0b") + row.format("0c").replace(".120", ".121"),
                      "kea.csv": header + row.format("0a"), "leases.rsc": STATIC.format("")})
     shown = visitor.step("review", files=files, answers={"pool": "192.168.1.100-192.168.1.149"})
@@ -185,3 +188,28 @@ def test_the_switch_over_stores_the_keys_of_the_old_server(office):
     shown = visitor.step("review", files=files)
     done = visitor.step("start", settings=shown["settings"], files=files, force=True)
     assert "updater" in host.sh("leasehold names key list") and "c2V2ZW4" not in json.dumps([shown, done])
+
+
+def test_the_command_of_the_guide_migrates_with_one_line(office):
+    host = machine(office, 1, "192.168.1.2")
+    host.write("router.rsc", ROUTERS["a.rsc"])
+    host.write("kea-leases4.csv", KEA_HEADER + KEA_ROW.format("0a"))
+    host.sh(Page("guides/MIGRATION.md").block("leasehold setup"))
+    assert address_of(office, 10) == "192.168.1.120" and address_of(office, 1) == "192.168.1.10"
+
+
+def test_a_block_outlasts_a_new_name_of_its_network_or_a_warning_says_so(tmp_path):
+    export = ROUTERS["a.rsc"] + STATIC.format(" block-access=yes")
+    assert "network:" not in convert(tmp_path, "rsc", {"a.rsc": export})[0]
+    guests = export.replace("pool1", "pool2").replace("dhcp1", "guests").replace("168.1.", "168.2.").replace("=bridge", "=vlan2")
+    settings = convert(tmp_path, "rsc", {"a.rsc": export + guests})[0]
+    (tmp_path / "network.yaml").write_text(settings.replace("name: dhcp1", "name: lan"))
+    done = subprocess.run([LEASEHOLD, "settings", "check", "network.yaml"], cwd=tmp_path, capture_output=True, text=True)
+    assert "the network dhcp1, and there is none of this name, so it blocks nobody there" in done.stdout + done.stderr
+
+
+def test_a_bridge_that_filters_dhcp_is_reported_if_a_server_is_on_it(tmp_path):
+    bridges = "/interface bridge\nadd dhcp-snooping=yes name=main vlan-filtering=yes\nadd dhcp-snooping=yes name=other\n"
+    vlan = "/interface vlan\nadd interface=main name=bridge vlan-id=7\n"
+    report = convert(tmp_path, "rsc", {"a.rsc": bridges + vlan + ROUTERS["a.rsc"]})[1]
+    assert re.findall(r"the bridge (\w+) has ([\w-]+)", report) == [("main", "dhcp-snooping"), ("main", "vlan-filtering")]

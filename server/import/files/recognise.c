@@ -113,7 +113,7 @@ static bool has_mark(struct bytes line, const char *marks)
     const size_t n = line.n < sizeof text ? line.n : sizeof text - 1;
 
     for (size_t i = 0; i < n; i++) { /* fnmatch() goes by the locale beyond ASCII */
-        text[i] = line.at[i] < 0x80 ? (char)line.at[i] : '?';
+        text[i] = (char)(line.at[i] < 0x80 ? line.at[i] : '?');
     }
     text[n] = '\0';
     for (const char *end = strchr(marks, '\n'); end != NULL; end = strchr(marks, '\n')) {
