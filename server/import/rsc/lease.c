@@ -115,6 +115,29 @@ static void match_by_port(
                 : "its MAC address and client-id are dropped");
 }
 
+static void note_block(
+    struct rsc_import *in,
+    const struct rsc_command *c,
+    const struct plan_class *class,
+    const char *hw,
+    bool is_local)
+{
+    plan_note(
+        in->plan,
+        class == NULL ? PLAN_LEFT_OUT : PLAN_CHANGED,
+        c->line,
+        "a blocked client%s",
+        class == NULL ? ""
+        : is_local    ? ": a class blocks it where its server was"
+                      : ": a class blocks it");
+    plan_advise(
+        in->plan,
+        class == NULL ? "next step, when the rest is applied: leasehold block add --hw-address %s"
+        : is_local    ? "leasehold block add --hw-address %s blocks it everywhere"
+                      : "leasehold block add --hw-address %s does the same without a class",
+        hw == NULL ? "ADDRESS" : hw);
+}
+
 /* Imports block-access as a blocking class. If only reservations are imported, it is reported
  * instead. */
 static void block(struct rsc_import *in, const struct rsc_command *c)
@@ -145,20 +168,7 @@ static void block(struct rsc_import *in, const struct rsc_command *c)
         both[1] = network == NULL ? NULL : match_network(in->plan, network);
         class->match = match_join(in->plan, "all", both, both[1] == NULL ? 1 : 2);
     }
-    plan_note(
-        in->plan,
-        class == NULL ? PLAN_LEFT_OUT : PLAN_CHANGED,
-        c->line,
-        "a blocked client%s",
-        class == NULL     ? ""
-        : network != NULL ? ": a class blocks it where its server was"
-                          : ": a class blocks it");
-    plan_advise(
-        in->plan,
-        class == NULL ? "next step, when the rest is applied: leasehold block add --hw-address %s"
-        : network != NULL ? "leasehold block add --hw-address %s blocks it everywhere"
-                          : "leasehold block add --hw-address %s does the same without a class",
-        hw == NULL ? "ADDRESS" : hw);
+    note_block(in, c, class, hw, network != NULL);
 }
 
 static bool is_left_out(struct rsc_import *in, const struct rsc_command *c)
