@@ -34,14 +34,15 @@ def add_relays(lab, name):
     return namespace
 
 
-def relay(lab, client, kind, options=(), agent=(), relay_address=RELAYS[0], port=67):
-    """What a relay passes on, by unicast to every node."""
+def relay(lab, client, kind, options=(), agent=(), through=RELAYS[:1], port=67):
+    """What these relays pass on, by unicast to every node. All frames leave at once, so that copies count as such."""
     every = list(options)
     if agent:
         every.append((82, sub_options(*agent)))
-    for number, node in lab.nodes.items():
-        client.send(kind, every, giaddr=relay_address, source=relay_address, ports=(port, 67),
-                    to=node.address, to_mac=node_mac(lab, number))
+    macs = {node.address: node_mac(lab, number) for number, node in lab.nodes.items()}
+    for address, mac in macs.items():
+        for giaddr in through:
+            client.send(kind, every, giaddr=giaddr, source=giaddr, ports=(port, 67), to=address, to_mac=mac)
 
 
 def dora(lab, client, agent, **how):

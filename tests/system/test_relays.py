@@ -92,8 +92,7 @@ def test_rule_27_a_nak_through_a_relay_asks_it_to_broadcast(lab, client):
 
 def test_rule_66_two_relays_get_one_offer_and_a_copy_gets_none(lab, client):
     client.new_transaction()
-    for address in (RELAYS[0], RELAYS[0], RELAYS[1]):
-        relay(lab, client, DISCOVER, relay_address=address, agent=(FAR,))
+    relay(lab, client, DISCOVER, agent=(FAR,), through=(RELAYS[0], RELAYS[0], RELAYS[1]))
     offers = [client.receive(PATIENCE_S, (OFFER,)), client.receive(PATIENCE_S, (OFFER,))]
     assert client.receive(0.5, (OFFER,)) is None
     assert len({offer.yiaddr for offer in offers}) == 1
