@@ -9,7 +9,11 @@
  * whether it had a TSIG. If its highest bit is set, the input is a key file instead. */
 enum { ID = 0x1234, SIGNED = 0x10, KEYS = 0x80 };
 
-static const struct tsig_key key = { "leasehold", "hmac-sha256.", "c2VjcmV0IG9mIHRoZSBmdXp6ZXI=" };
+static const struct tsig_key key = {
+    .name = "leasehold",
+    .algorithm = "hmac-sha256.",
+    .secret = "c2VjcmV0IG9mIHRoZSBmdXp6ZXI=",
+};
 
 static void read_keys(struct bytes text)
 {
