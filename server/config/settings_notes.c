@@ -447,7 +447,7 @@ static void check_subnets(struct checker *l)
     l->found.here.network = -1;
 }
 
-static int check_all(struct checker *l, const struct settings_file *file)
+static int check_all(struct checker *l, const struct settings_file *file, bool with_missing)
 {
     struct settings_document *document = NULL;
     struct network_map *map = NULL;
@@ -463,7 +463,9 @@ static int check_all(struct checker *l, const struct settings_file *file)
         check_class_networks(l);
         boot_notes_collect(&l->found, network_map_settings(map));
         names_notes_collect(&l->found, network_map_settings(map));
-        subnet_notes_collect(&l->found, network_map_settings(map));
+        if (with_missing) {
+            subnet_notes_collect(&l->found, network_map_settings(map));
+        }
     }
     map = network_map_free(map);
     return r == 0 ? 0 : ERR_NOMEM;
@@ -488,8 +490,11 @@ static int locate_findings(struct walk *w, yaml_node_t *root, void *data)
     return 0;
 }
 
-int settings_notes(
-    const struct settings_file *file, struct bytes text, struct config_problems *ret_notes)
+static int collect(
+    const struct settings_file *file,
+    struct bytes text,
+    bool with_missing,
+    struct config_problems *ret_notes)
 {
     struct checker *l = calloc(1, sizeof *l);
     struct settings_problem *found = calloc(PROBLEMS_MAX, sizeof *found);
@@ -500,7 +505,7 @@ int settings_notes(
         l->found = (struct problem_list){ .problems = found,
                                           .max = PROBLEMS_MAX,
                                           .here = problem_nowhere() };
-        r = check_all(l, file);
+        r = check_all(l, file, with_missing);
     }
     if (r == 0 && l->found.n > 0) {
         struct findings findings = { .value = &file->value, .found = &l->found };
@@ -518,4 +523,16 @@ int settings_notes(
     free(found);
     free(l);
     return r < 0 ? r : 0;
+}
+
+int settings_notes(
+    const struct settings_file *file, struct bytes text, struct config_problems *ret_notes)
+{
+    return collect(file, text, true, ret_notes);
+}
+
+int settings_notes_without_missing(
+    const struct settings_file *file, struct bytes text, struct config_problems *ret_notes)
+{
+    return collect(file, text, false, ret_notes);
 }

@@ -16,6 +16,10 @@
 int settings_notes(
     const struct settings_file *file, struct bytes text, struct config_problems *ret_notes);
 
+/* The same without those of a missing router or DNS server, for a caller that asks for these. */
+int settings_notes_without_missing(
+    const struct settings_file *file, struct bytes text, struct config_problems *ret_notes);
+
 /* Returns true if @r can match no client because @network ignores client identifiers.
  * settings_note_unmatched is the warning for that. */
 bool settings_note_is_unmatched(const struct network *network, const struct reservation *r);

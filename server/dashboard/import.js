@@ -224,7 +224,7 @@ async function review(upload, input) {
 
 export function askToImport() {
   const input = h("input", { type: "file", accept: ".csv,.tsv,.txt,text/csv" });
-  const charset = { name: "charset", pattern: "[\\w.:\\-]*", placeholder: "windows-1252" };
+  const charset = { name: "charset", pattern: "[\\w.:\\-]*", placeholder: "automatic" };
   propose({
     title: "Import reservations",
     says: [["Choose a CSV file whose header names its columns, such as ",

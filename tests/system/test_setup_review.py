@@ -64,6 +64,15 @@ def test_what_an_upload_leaves_open_is_asked(office):
     assert asked["settings"] == edited and set(column(asked, "label").values()) == {None}
 
 
+def test_the_review_says_that_a_renamed_network_unblocks_its_clients(office):
+    page = founded(machine(office, 1, "192.168.1.2"))
+    settings = ("classes: [{name: banned, match: {network: dhcp1}, block: yes}]\n"
+                "networks: [{name: NAME, subnets: [{subnet: 192.168.1.0/24}]}]\n")
+    assert review(page, settings=settings.replace("NAME", "dhcp1"))["warnings"] == []
+    (warning,) = review(page, settings=settings.replace("NAME", "lan"))["warnings"]
+    assert warning["title"] == "The settings, line 1" and "it blocks nobody there" in warning["text"]
+
+
 def test_two_routers_are_asked_about_their_pools_and_their_own_addresses(office):
     page = founded(machine(office, 1, "192.168.1.2"))
     suggested = column(review(page, EXPORTS), "suggestion")

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "server/config/node_home.h"
+#include "server/config/settings_notes.h"
 #include "server/ctl/api/settings_text.h"
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/output/table.h"
@@ -108,6 +109,23 @@ static void warn_of_notes(json_t *warnings, const struct old_files *files)
     }
     json_decref(places);
     json_decref(notes);
+}
+
+/* The warnings of `settings check`, such as for a blocking class whose network was renamed. */
+static void warn_of_settings(json_t *warnings, const struct settings_file *file, const char *text)
+{
+    struct config_problems *notes = calloc(1, sizeof *notes);
+    const bool is_known =
+        notes != NULL && settings_notes_without_missing(file, bytes_of_text(text), notes) == 0;
+
+    for (unsigned i = 0; is_known && i < problems_kept(notes); i++) {
+        const struct config_problem *note = problems_at(notes, i);
+        char *sentence = table_sentence(note->text);
+
+        warn(warnings, place_of("The settings", note->at.line), sentence == NULL ? "" : sentence);
+        free(sentence);
+    }
+    free(notes);
 }
 
 static bool has_subnet(const struct settings *s, struct ip4_prefix prefix)
@@ -278,6 +296,7 @@ static void review_settings(json_t *result, const struct review *r)
     if (text != NULL && final != NULL) {
         (void)json_object_set_new(result, "subnets", clients_describe(&final->value));
         warn_of_links(warnings, &final->value);
+        warn_of_settings(warnings, final, text);
         for (const struct import_file *f = set->at; f < set->at + set->n; f++) {
             if (f->role == IMPORT_ROUTER) {
                 warn_of_router(warnings, f, &final->value);
