@@ -91,7 +91,7 @@ static int read_files(struct app_auto_tls *t)
                                                                 : refuse(t, OWN_FILE_ROSTER, error);
 }
 
-/* Returns the address at which programs reach the node's HTTPS, or IP4_ANY if it has only a name. */
+/* Returns the address at which programs reach the node's HTTPS; IP4_ANY if it has only a name. */
 static struct ip4 find_web_address(const struct node_config *c)
 {
     const struct peer_https https = node_https_advertised(c, host_main_address());

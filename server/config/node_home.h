@@ -34,7 +34,7 @@ const char *node_home_find(void);
 /* Returns whether this host's node was set up, or has joined by a token. */
 bool node_home_is_in_use(void);
 
-/* Returns advice for errors in the node.yaml at @path if that hides the one in the home, or NULL. */
+/* Returns advice for errors in the node.yaml at @path if it hides that of the home, or NULL. */
 const char *node_home_hidden_by(const char *path);
 
 /* Returns whether the data directory belongs to a node, which a set-up must not replace. */

@@ -11,7 +11,7 @@ extern const unsigned ctl_n_commands;
  * takes. */
 const struct ctl_command *ctl_find_command(int argc, char **argv, int *ret_words);
 
-/* Returns what follows the @n @words in the command @name, or NULL if it does not begin with them. */
+/* Returns what follows the @n @words in the command @name; NULL if it begins otherwise. */
 const char *ctl_name_after(const char *name, int n, char **words);
 
 /* Prints the shell completions for the last of the @n @words after "leasehold", one per line.

@@ -7,7 +7,7 @@
 #include "base/ip4.h"
 
 /*
- * The HTTPS certificate of a node with `tls: auto`, and the node's web CA, which signs nothing else.
+ * The HTTPS certificate of a node with `tls: auto`, and its web CA, which signs nothing else.
  *
  * Browsers want a certificate that ends within about two years, and programs want a file that they
  * can trust for good. So programs trust the CA, and the certificate is renewed below it. Functions

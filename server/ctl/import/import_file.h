@@ -7,7 +7,7 @@
 
 /*
  * Reads the leases or reservations in a file of another server into a plan, the format-neutral
- * result of an import. Applies --map and --charset, and reports on standard error what is not taken.
+ * result of an import. Applies --map and --charset, and reports losses on standard error.
  *
  * Returns CTL_DONE, or another exit code if the file is unreadable, if a line is invalid (unless
  * --partial), or if --map names something that is not in it. The file may have @max octets. The

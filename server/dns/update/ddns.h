@@ -26,7 +26,7 @@ struct ddns_config {
 
 int ddns_new(struct ddns **ret_ddns, const struct ddns_config *config);
 
-/* Adapts to changes of the settings, the cluster's keys and the leadership. Call a few times a second. */
+/* Adapts to changes of the settings, the keys and the leadership. Call a few times a second. */
 void ddns_tick(struct ddns *u);
 
 /* Reloads the TSIG keys, and retries failed updates at once. */

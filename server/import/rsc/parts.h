@@ -115,7 +115,7 @@ bool rsc_is_on(struct rsc_import *in, const struct rsc_record *a, const char *in
  * nodes. */
 void rsc_survey_router(struct rsc_import *in);
 
-/* Takes the addresses of the routers and of the other services of the first out of the imported pools. */
+/* Takes the addresses of the routers, and of the first one's other services, out of the pools. */
 void rsc_cede_to_router(struct rsc_import *in);
 
 /* --- servers --- */
