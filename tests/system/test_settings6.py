@@ -5,9 +5,10 @@ import re
 import subprocess
 
 import pytest
-from conftest import LEASEHOLD, ask_for_text, serving
+from conftest import LEASEHOLD, ask_for_text, serving, usual_lab
 from dhcp6 import SOLICIT, ia_na, ia_pd
 from lab import wait_for
+from office import Page
 from openapi import check
 from rawclient6 import Cable, Client6, Relay6
 
@@ -134,3 +135,27 @@ def test_rule_122_blocks_of_a_duid_and_of_an_address_outlive_a_restart(lab, cabl
     assert blocked.ask(SOLICIT, ia_na(1), seconds=1) is None
     node.ctl("block", "remove", "--duid", blocked.duid.hex())
     assert blocked.obtain(ia_na(1)).addresses
+
+
+def run_block(node, part):
+    """The output of each command of a block of IPV6.md."""
+    block = Page("guides/IPV6.md").block(part).replace("192.168.1.", "192.168.77.")
+    return [node.ctl(*line.split()[1:]) for line in block.splitlines()]
+
+
+def test_the_commands_of_the_manual_work_as_printed():
+    prefixes = ["2001:db8:8000:700::/56", "2001:db8:8000:800::/56"]
+    with usual_lab(nodes=1, families="46") as lab, Cable(lab, lab.add_client("raw", "02:00:00:00:aa:aa")) as cable:
+        lab.start(SETTINGS)
+        node = lab.nodes[1]
+        clients = [Client6(cable, duid=bytes.fromhex(f"000300010200000000{last}")) for last in ("07", "09")]
+        run_block(node, "reservation add")
+        becomes(lab, "select count(*) from blocks", [(1,)])
+        node.ctl("reservation", "add", "--duid", clients[1].duid.hex(":"), "--prefix", prefixes[1])
+        for client, prefix in zip(clients, prefixes):
+            assert client.obtain(ia_pd(1)).prefixes == [prefix]
+            node.ctl("reservation", "remove", prefix)  # the next block is about dynamic leases
+        who, leases, listed, _, _ = run_block(node, "leasehold who")
+        assert prefixes[0] in who and all(prefix in leases and prefix in listed for prefix in prefixes)
+        assert wait_for(lambda: prefixes[0] in node.ctl("reservation", "list"))
+        becomes(lab, "select count(*) from leases6 where state = 'revoked'", [(1,)])
