@@ -139,9 +139,14 @@ class Browser:
                                    "else location.hash = arguments[0]", f"#{page}")
         self.settle()
 
+    def forget_session(self):
+        """Leaves the page first. It would poll without its cookie, perhaps through a fetch() that a test has replaced."""
+        self.driver.get("about:blank")
+        self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+
     def enter(self, node, role, page="home"):
         """Shows the token of a role, as a person does."""
-        self.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+        self.forget_session()
         self.open(node, page)
         self.on("#password", lambda field: field.send_keys(node.tokens[role], Keys.ENTER))
         self.sees("Seen by node")

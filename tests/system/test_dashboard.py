@@ -216,8 +216,8 @@ def test_every_kind_of_alert_has_a_button_that_leads_to_its_cure(lab, page):
     page.enter(lab.nodes[1], "admin")
     page.driver.execute_script("""
         const real = fetch;
-        window.fetch = async (path, how) => path !== "/v1/status" ? real(path, how)
-          : Response.json({ ...await (await real(path, how)).json(), alerts: arguments[0] });""", alerts)
+        window.fetch = (path, how) => real(path, how).then(async (answer) => path !== "/v1/status" || !answer.ok ? answer
+          : Response.json({ ...await answer.json(), alerts: arguments[0] }));""", alerts)
     page.sees(f"{len(every)} things need you")
     cures = page.driver.execute_script("""
         return [...document.querySelectorAll(".problems .button")].map((button) => {

@@ -52,7 +52,7 @@ def go_on(browser):
 
 
 def sign_in(browser, node, name, page="home"):
-    browser.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
+    browser.forget_session()
     browser.open(node, page)
     browser.press(BUTTON)
     browser.on("#username", lambda field: field.send_keys(name))
