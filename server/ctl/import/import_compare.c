@@ -99,7 +99,7 @@ static int compare(
         return ctl_fail(CTL_REFUSED, "out of memory");
     }
     n_lost = old->n_notes[PLAN_LEFT_OUT] + old->n_notes[PLAN_PROBLEM];
-    import_notes_print_losses(old, set->name);
+    import_notes_print_losses(old, set->name, true);
     exit = format == TABLE_JSON ? print_json(&result, old, result.n + n_lost == 0)
                                 : print_table(&result, format);
     if (exit == CTL_DONE && result.n + n_lost > 0) {

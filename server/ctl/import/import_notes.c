@@ -164,29 +164,19 @@ static void print_kinds(
 
 static const enum plan_note_kind order[] = { PLAN_PROBLEM, PLAN_LEFT_OUT, PLAN_CHANGED };
 
-void import_notes_print_losses(const struct plan *p, const char *path)
+void import_notes_print_losses(const struct plan *p, const char *path, bool has_advice)
 {
-    print_kinds(p, (struct report){ path, true }, order, 2);
+    print_kinds(p, (struct report){ path, has_advice }, order, 2);
 }
 
-void import_notes_print_plain(const struct plan *p, const char *path)
+void import_notes_print_all(const struct plan *p, const char *path, bool has_advice)
 {
-    print_kinds(p, (struct report){ path, false }, order, ARRAY_LENGTH(order));
-}
-
-void import_notes_print_plain_losses(const struct plan *p, const char *path)
-{
-    print_kinds(p, (struct report){ path, false }, order, 2);
-}
-
-void import_notes_print_all(const struct plan *p, const char *path)
-{
-    print_kinds(p, (struct report){ path, true }, order, ARRAY_LENGTH(order));
+    print_kinds(p, (struct report){ path, has_advice }, order, ARRAY_LENGTH(order));
 }
 
 void import_notes_print(const struct plan *p, const char *path, bool has_advice)
 {
-    print_kinds(p, (struct report){ path, has_advice }, order, ARRAY_LENGTH(order));
+    import_notes_print_all(p, path, has_advice);
     (void)fprintf(
         stderr,
         "%s: taken over: %u, changed: %u, left out: %u, problems: %u",

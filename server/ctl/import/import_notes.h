@@ -14,14 +14,10 @@
 void import_notes_print(const struct plan *p, const char *path, bool has_advice);
 
 /* Like import_notes_print(), without the totals. */
-void import_notes_print_all(const struct plan *p, const char *path);
+void import_notes_print_all(const struct plan *p, const char *path, bool has_advice);
 
 /* Prints only the notes on unreadable lines and on features that were left out. */
-void import_notes_print_losses(const struct plan *p, const char *path);
-
-/* The same two without the advice. */
-void import_notes_print_plain(const struct plan *p, const char *path);
-void import_notes_print_plain_losses(const struct plan *p, const char *path);
+void import_notes_print_losses(const struct plan *p, const char *path, bool has_advice);
 
 /* Returns the notes as a new JSON array. */
 json_t *import_note_list(const struct plan *p);

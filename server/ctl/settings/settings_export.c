@@ -131,7 +131,7 @@ static int write_out(struct settings_export *e, const struct export_format *form
         exit = write_text(e, text);
     }
     if (exit == CTL_DONE) {
-        import_notes_print_all(e->notes, e->line->arguments[0]);
+        import_notes_print_all(e->notes, e->line->arguments[0], true);
     }
     free(text);
     return exit;

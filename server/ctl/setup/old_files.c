@@ -117,7 +117,7 @@ void old_files_report(const struct old_files *f)
     }
     for (unsigned i = 0; i < f->set.n; i++) {
         if (f->set.at[i].plan != NULL) {
-            import_notes_print_plain(f->set.at[i].plan, f->set.at[i].name);
+            import_notes_print_all(f->set.at[i].plan, f->set.at[i].name, false);
         }
     }
 }
@@ -131,7 +131,7 @@ static void compare(const struct import_file *file, const struct settings_file *
         (void)ctl_fail(0, "%s could not be compared with the settings", file->name);
         return;
     }
-    import_notes_print_plain_losses(p, file->name);
+    import_notes_print_losses(p, file->name, false);
     (void)ctl_fail(0, "%s: adds only its static leases; differences: %u", file->name, result.n);
     for (const struct compare_row *d = result.rows; d != NULL; d = d->next) {
         table_print_error(
@@ -196,7 +196,7 @@ static int import(const struct import_file *file)
         return reservation_import_table(&partial, file->name, file->text);
     }
     import_spare_ipv4(&partial, file->plan);
-    import_notes_print_plain_losses(file->plan, file->name);
+    import_notes_print_losses(file->plan, file->name, false);
 
     const int exit = file->role == IMPORT_RESERVATIONS
                          ? reservation_import_plan(&partial, file->name, file->plan)
