@@ -8,7 +8,7 @@
 
 enum { LINES_MAX = 8 }; /* line numbers listed after a note; more are only counted */
 
-const char *import_note_kind(enum plan_note_kind kind)
+static const char *kind_name(enum plan_note_kind kind)
 {
     static const char *const kinds[PLAN_NOTE_KINDS] = {
         "taken", "left out", "changed", "problem", "unrelated"
@@ -108,7 +108,7 @@ static void print_sentence(const struct sentence *s, struct report to)
     if (note->line > 0) {
         (void)fprintf(stderr, ":%u", note->line);
     }
-    (void)fprintf(stderr, ": %s: %s", import_note_kind(note->kind), text == NULL ? "" : text);
+    (void)fprintf(stderr, ": %s: %s", kind_name(note->kind), text == NULL ? "" : text);
     free(text);
     free(whole);
     print_lines(s);
@@ -203,7 +203,7 @@ json_t *import_note_list(const struct plan *p)
             "line",
             (json_int_t)n->line,
             "kind",
-            import_note_kind(n->kind),
+            kind_name(n->kind),
             "text",
             text == NULL ? "" : text);
 

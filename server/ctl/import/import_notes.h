@@ -22,7 +22,4 @@ void import_notes_print_losses(const struct plan *p, const char *path, bool has_
 /* Returns the notes as a new JSON array. */
 json_t *import_note_list(const struct plan *p);
 
-/* Returns "taken", "left out", "changed", "problem" or "unrelated". */
-const char *import_note_kind(enum plan_note_kind kind);
-
 #endif

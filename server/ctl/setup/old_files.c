@@ -59,57 +59,6 @@ int old_files_convert(const struct old_files *f, char **ret_settings)
 
 /* --- the report --- */
 
-static const char *level_of(const struct plan_note *note)
-{
-    return note->is_urgent || note->kind == PLAN_PROBLEM ? "decide"
-           : note->kind == PLAN_LEFT_OUT                 ? "know"
-                                                         : "detail";
-}
-
-static void list_notes(const struct plan *p, const char *name, json_t *list)
-{
-    for (const struct plan_note *n = p == NULL ? NULL : p->notes; n != NULL; n = n->next) {
-        if (n->kind == PLAN_UNRELATED || n->kind == PLAN_TAKEN) {
-            continue;
-        }
-
-        char *text = table_sentence(n->text);
-        json_t *missing = json_array();
-
-        for (unsigned i = 0; i < PLAN_MISSING_MAX && n->missing[i] != 0; i++) {
-            (void)json_array_append_new(missing, json_integer(n->missing[i]));
-        }
-        (void)json_array_append_new(
-            list,
-            json_pack(
-                "{s:s, s:I, s:s, s:s, s:s, s:o}",
-                "file",
-                n->file == NULL ? name : n->file,
-                "line",
-                (json_int_t)n->line,
-                "kind",
-                import_note_kind(n->kind),
-                "level",
-                level_of(n),
-                "text",
-                text == NULL ? "" : text,
-                "missing",
-                missing));
-        free(text);
-    }
-}
-
-json_t *old_files_notes(const struct old_files *f)
-{
-    json_t *list = json_array();
-
-    list_notes(f->set.plan, f->set.name, list);
-    for (unsigned i = 0; i < f->set.n; i++) {
-        list_notes(f->set.at[i].plan, f->set.at[i].name, list);
-    }
-    return list;
-}
-
 void old_files_report(const struct old_files *f)
 {
     if (f->set.main != NULL) {

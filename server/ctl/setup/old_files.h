@@ -1,8 +1,6 @@
 #ifndef SERVER_CTL_SETUP_OLD_FILES_H
 #define SERVER_CTL_SETUP_OLD_FILES_H
 
-#include <jansson.h>
-
 #include "server/ctl/common/command.h"
 #include "server/import/files/import_files.h"
 
@@ -24,14 +22,7 @@ int old_files_check(const struct old_files *f);
 /* Converts the main file to a network.yaml, which may have errors. The caller frees it. */
 int old_files_convert(const struct old_files *f, char **ret_settings);
 
-/*
- * Returns the notes of all files as a new array. Each has `file`, `line`, `kind`, `text`, the
- * option codes that are `missing`, and a `level`: "decide" before the switch-over, "know", or
- * "detail". No text names a flag.
- */
-json_t *old_files_notes(const struct old_files *f);
-
-/* Prints the same notes. */
+/* Prints the notes of all files. No text names a flag. */
 void old_files_report(const struct old_files *f);
 
 /* Reports what the clients of a second router would get otherwise with @settings. */

@@ -71,44 +71,63 @@ static json_t *place_of(const char *file, json_int_t line)
     return line > 0 ? json_sprintf("%s, line %lld", file, line) : json_string(file);
 }
 
-/* A question stands for each note about a missing gateway or DNS server. */
-static bool is_asked_for(const json_t *note)
+/* Returns true if @note must be settled before the switch-over. */
+static bool needs_decision(const struct plan_note *note)
 {
-    const json_int_t code = json_integer_value(json_array_get(json_object_get(note, "missing"), 0));
+    return note->kind == PLAN_PROBLEM ||
+           (note->is_urgent && (note->kind == PLAN_LEFT_OUT || note->kind == PLAN_CHANGED));
+}
 
-    return code == OPTION_ROUTERS || code == OPTION_DOMAIN_NAME_SERVERS;
+/* A question stands for each note about a missing gateway or DNS server. */
+static bool is_asked_for(const struct plan_note *note)
+{
+    return note->missing[0] == OPTION_ROUTERS || note->missing[0] == OPTION_DOMAIN_NAME_SERVERS;
+}
+
+/* Appends the place of @note to the member of @places that is named by its text. */
+static void add_place(json_t *places, const struct plan_note *note, const char *file)
+{
+    char *text = table_sentence(note->text);
+    const char *key = text == NULL ? "" : text;
+    const char *before = member_text(places, key);
+    json_t *place = place_of(note->file == NULL ? file : note->file, note->line);
+
+    if (place != NULL && strlen(before) <= PLACES_TEXT_MAX) {
+        (void)json_object_set_new(
+            places,
+            key,
+            json_sprintf(
+                "%s%s%s", before, before[0] == '\0' ? "" : "; ", json_string_value(place)));
+    }
+    json_decref(place);
+    free(text);
+}
+
+static void add_places(json_t *places, const struct plan *p, const char *file)
+{
+    for (const struct plan_note *n = p == NULL ? NULL : p->notes; n != NULL; n = n->next) {
+        if (needs_decision(n) && !is_asked_for(n)) {
+            add_place(places, n, file);
+        }
+    }
 }
 
 /* Two routers often have the same note, which is then one warning with both places. */
-static void warn_of_notes(json_t *warnings, const struct old_files *files)
+static void warn_of_notes(json_t *warnings, const struct import_set *set)
 {
-    json_t *notes = old_files_notes(files);
     json_t *places = json_object(); /* by text */
     const char *text = NULL;
     json_t *place = NULL;
 
-    for (size_t i = 0; i < json_array_size(notes); i++) {
-        const json_t *note = json_array_get(notes, i);
-        const char *before = member_text(places, member_text(note, "text"));
-
-        if (strcmp(member_text(note, "level"), "decide") != 0 || is_asked_for(note) ||
-            strlen(before) > PLACES_TEXT_MAX) {
-            continue;
-        }
-        place = place_of(member_text(note, "file"), member_number(note, "line"));
-        (void)json_object_set_new(
-            places,
-            member_text(note, "text"),
-            json_sprintf(
-                "%s%s%s", before, before[0] == '\0' ? "" : "; ", json_string_value(place)));
-        json_decref(place);
+    add_places(places, set->plan, set->name);
+    for (unsigned i = 0; i < set->n; i++) {
+        add_places(places, set->at[i].plan, set->at[i].name);
     }
     json_object_foreach(places, text, place)
     {
         warn(warnings, json_incref(place), text);
     }
     json_decref(places);
-    json_decref(notes);
 }
 
 /* The warnings of `settings check`, such as for a blocking class whose network was renamed. */
@@ -239,7 +258,7 @@ static void review_files(json_t *result, const struct old_files *files)
         }
     }
     (void)json_array_append_new(questions, review_charset(files));
-    warn_of_notes(json_object_get(result, "warnings"), files);
+    warn_of_notes(json_object_get(result, "warnings"), &files->set);
     (void)json_object_set_new(result, "files", list);
     (void)json_object_set_new(result, "leases", json_integer(n_leases));
 }
