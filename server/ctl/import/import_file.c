@@ -160,25 +160,24 @@ void import_note_no_older_leases(struct plan *p, const char *path)
         path);
 }
 
-/* Returns the feature level that imported settings must not exceed: that of the cluster, if a node
- * answers. */
-static unsigned level_for_settings(const struct ctl_line *line)
+/* Returns the feature level of the cluster, or the highest if no node answers. */
+static unsigned level_of_cluster(const struct ctl_line *line)
 {
     struct node_response answer;
     json_int_t level = 0;
 
-    if ((line->command == NULL || line->command->run != ctl_import_compare) &&
-        node_get_status(ctl_socket(line), NODE_QUIET, &answer) == CTL_DONE) {
+    if (node_get_status(ctl_socket(line), NODE_QUIET, &answer) == CTL_DONE) {
         level = json_integer_value(json_object_get(answer.body, "feature_level"));
         node_response_deinit(&answer);
     }
     return level > 0 ? (unsigned)level : level_highest();
 }
 
-int import_choose_features(const struct ctl_line *line, struct import_options *options)
+int import_choose_features(
+    const struct ctl_line *line, bool is_for_cluster, struct import_options *options)
 {
     const char *given = line->values[CTL_OPTION_NAMES];
-    unsigned level = level_for_settings(line);
+    const unsigned level = is_for_cluster ? level_of_cluster(line) : level_highest();
 
     options->without_kea_ids = level < LEVEL_OF_KEA_ID;
     options->serves_alone = level >= LEVEL_OF_WITHOUT_QUORUM;

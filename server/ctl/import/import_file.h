@@ -26,8 +26,9 @@ int import_file_read(
 int import_options_of(
     const struct ctl_line *line, bool map_used[CTL_WHERE_MAX], struct import_options *ret_options);
 
-/* Takes --names, and leaves out what the cluster's feature level does not allow. */
-int import_choose_features(const struct ctl_line *line, struct import_options *options);
+/* Takes --names. With @is_for_cluster, leaves out what the cluster's feature level forbids. */
+int import_choose_features(
+    const struct ctl_line *line, bool is_for_cluster, struct import_options *options);
 
 /* An unused --map is probably a typo, so it is an error. */
 int import_check_maps(const struct plan *plan, const struct import_options *options);

@@ -114,6 +114,7 @@ static int import_all(
 
 static int read_all(
     const struct ctl_line *line,
+    bool is_for_cluster,
     struct import_set *set,
     bool map_used[CTL_WHERE_MAX],
     struct import_options *ret_options)
@@ -121,7 +122,7 @@ static int read_all(
     int exit = import_options_of(line, map_used, ret_options);
 
     arena_init(&set->arena);
-    exit = exit == CTL_DONE ? import_choose_features(line, ret_options) : exit;
+    exit = exit == CTL_DONE ? import_choose_features(line, is_for_cluster, ret_options) : exit;
     for (unsigned i = 0; i < set->n && exit == CTL_DONE; i++) {
         exit = read_file(set, &set->at[i]);
     }
@@ -132,7 +133,7 @@ int import_set_read(const struct ctl_line *line, struct import_set *set)
 {
     bool map_used[CTL_WHERE_MAX];
     struct import_options options;
-    const int exit = read_all(line, set, map_used, &options);
+    const int exit = read_all(line, true, set, map_used, &options);
 
     return exit == CTL_DONE ? import_all(set, NULL, &options) : exit;
 }
@@ -171,13 +172,13 @@ static void note_file(struct plan *p, const struct import_file *file)
 int import_set_convert(
     const struct ctl_line *line,
     const struct import_format *format,
-    bool is_reported,
+    bool is_for_cluster,
     struct import_set *set)
 {
     bool map_used[CTL_WHERE_MAX];
     char keys_file[PATH_MAX];
     struct import_options options;
-    int exit = read_all(line, set, map_used, &options);
+    int exit = read_all(line, is_for_cluster, set, map_used, &options);
 
     options.keys_file = import_keys_path(line, keys_file);
     exit = exit == CTL_DONE ? check_readable(set) : exit;
@@ -189,7 +190,7 @@ int import_set_convert(
     for (unsigned i = 0; i < set->n; i++) {
         note_file(set->plan, &set->at[i]);
     }
-    if (is_reported) {
+    if (is_for_cluster) {
         import_notes_print(set->plan, set->name, true);
     }
     if (set->plan->n_notes[PLAN_PROBLEM] > 0 && line->values[CTL_OPTION_STRICT] != NULL) {

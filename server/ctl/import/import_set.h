@@ -14,12 +14,13 @@ int import_set_read(const struct ctl_line *line, struct import_set *set);
 /*
  * The same for `import` and `import compare`, whose @format is given. It fails if a file cannot be
  * read, if --map names something that the files lack, or with --strict if there is a problem. Other
- * refusals become problems in set->plan. With @is_reported, it prints the report.
+ * refusals become problems in set->plan. With @is_for_cluster, the settings keep to the cluster's
+ * feature level, and it prints the report; a comparison wants neither.
  */
 int import_set_convert(
     const struct ctl_line *line,
     const struct import_format *format,
-    bool is_reported,
+    bool is_for_cluster,
     struct import_set *set);
 
 #endif
