@@ -10,15 +10,12 @@
 #include "server/ctl/import/import_file.h"
 #include "server/ctl/import/import_keys.h"
 #include "server/ctl/import/import_notes.h"
-#include "server/import/files/recognise.h"
 
 static_assert((int)CTL_REPEATED_MAX < (int)IMPORT_FILES_MAX, "a set has room for all arguments");
 
-static bool is_kea_leases(struct bytes text)
+static bool is_kea_leases(const struct import_file *file)
 {
-    const struct recognised *kind = recognise_file(text, false);
-
-    return kind->type == RECOGNISED_LEASES && strcmp(kind->format, "kea") == 0;
+    return file->kind->type == RECOGNISED_LEASES && strcmp(file->kind->format, "kea") == 0;
 }
 
 /* Refuses the file if it cannot be read. */
@@ -27,7 +24,9 @@ static int read_file(struct import_set *set, struct import_file *file)
     size_t n = 0;
     const int r = config_read_text(file->name, PLAN_LEASES_TEXT_MAX, &file->buffers[0], &n);
 
-    if (r != 0) {
+    if (r == 0) {
+        file->text = bytes_of(file->buffers[0], n);
+    } else {
         import_set_refuse(
             set,
             file,
@@ -35,11 +34,9 @@ static int read_file(struct import_set *set, struct import_file *file)
             "%s",
             r == EILSEQ ? "it begins like UTF-16, but is cut off or no text; save it again as UTF-8"
                         : config_read_error(r, PLAN_LEASES_TEXT_MAX));
-        return CTL_DONE;
     }
-    file->text = bytes_of(file->buffers[0], n);
-    file->has_header = reservation_csv_has_header(file->text);
-    return is_kea_leases(file->text)
+    file->kind = recognise_file(file->text, r == 0 && reservation_csv_has_header(file->text));
+    return is_kea_leases(file)
                ? import_read_older_leases(file->name, &file->buffers[1], &file->older)
                : CTL_DONE;
 }
@@ -105,7 +102,7 @@ static int import_all(
 
         if (file->is_table) {
             exit = check_table(set, file);
-        } else if (file->role == IMPORT_LEASES && file->older.n == 0 && is_kea_leases(file->text)) {
+        } else if (file->role == IMPORT_LEASES && file->older.n == 0 && is_kea_leases(file)) {
             import_note_no_older_leases(file->plan, file->name);
         }
     }

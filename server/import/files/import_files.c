@@ -7,13 +7,11 @@
 #include "base/err.h"
 #include "base/printable.h"
 #include "server/import/files/includes.h"
-#include "server/import/files/recognise.h"
 
 enum { REFUSAL_MAX = 1024, QUOTED_MAX = 64 };
 
 /* What is known of a file while the set is sorted. */
 struct entry {
-    struct recognised kind;
     const struct import_format *format; /* NULL: it is no configuration */
     bool has_subnets, is_included, is_tried;
     struct plan *failed; /* of an attempt to take the settings from it */
@@ -106,24 +104,22 @@ static bool has_older_leases(const struct import_set *set, const char *name)
     return false;
 }
 
-static void recognise(struct sorting *s, unsigned i)
+static void classify(struct sorting *s, unsigned i)
 {
     struct import_file *file = &s->set->at[i];
-    struct entry *e = &s->at[i];
 
-    e->kind = *recognise_file(file->text, file->has_header);
-    file->what = e->kind.what;
+    file->what = file->kind->what;
     if (file->refusal != NULL) {
         file->what = "an unreadable file";
     } else if (has_older_leases(s->set, file->name)) {
         file->role = IMPORT_PART;
-    } else if (e->kind.type == RECOGNISED_EMPTY) {
+    } else if (file->kind->type == RECOGNISED_EMPTY) {
         file->role = IMPORT_NOTHING;
     } else if (is_copy(s->set, i)) {
         file->role = IMPORT_NOTHING;
         file->what = "a copy of another file";
-    } else if (e->kind.type == RECOGNISED_CONFIGURATION) {
-        e->format = import_format_by_name(e->kind.format);
+    } else if (file->kind->type == RECOGNISED_CONFIGURATION) {
+        s->at[i].format = import_format_by_name(file->kind->format);
     }
 }
 
@@ -184,7 +180,7 @@ static int read_leases(struct sorting *s, struct import_file *file, const char *
 static int take_leases(struct sorting *s, unsigned i)
 {
     struct import_file *file = &s->set->at[i];
-    const int r = read_leases(s, file, s->at[i].kind.format);
+    const int r = read_leases(s, file, file->kind->format);
     const struct plan_note *problem = r == 0 ? first_note(file->plan, PLAN_PROBLEM) : NULL;
 
     file->role = IMPORT_LEASES;
@@ -261,7 +257,7 @@ static bool is_further(const struct sorting *s, unsigned main, unsigned i)
 
     return i != main && !e->is_included && is_open(&s->set->at[i]) &&
            (is_of(e, s->at[main].format) || (s->given != NULL && s->given->find_include != NULL &&
-                                             e->kind.type == RECOGNISED_UNKNOWN));
+                                             s->set->at[i].kind->type == RECOGNISED_UNKNOWN));
 }
 
 /* Lists @main, and behind it the files that continue its text, by name. Returns their number. */
@@ -383,7 +379,7 @@ static void refuse_configuration(struct sorting *s, unsigned i)
     struct import_file *file = &set->at[i];
     const struct entry *e = &s->at[i];
     const struct plan_note *cause = e->failed == NULL ? NULL : first_note(e->failed, PLAN_PROBLEM);
-    const char *instead = e->kind.instead;
+    const char *instead = file->kind->instead;
 
     if (cause == NULL && e->failed != NULL && e->has_subnets) {
         cause = first_note(e->failed, PLAN_LEFT_OUT);
@@ -421,7 +417,7 @@ static void refuse_configuration(struct sorting *s, unsigned i)
 static void refuse_other(struct sorting *s, unsigned i)
 {
     struct import_file *file = &s->set->at[i];
-    const struct recognised *kind = &s->at[i].kind;
+    const struct recognised *kind = file->kind;
     char quoted[QUOTED_MAX];
     struct bytes line;
 
@@ -466,7 +462,7 @@ static int take_rest(struct sorting *s, unsigned i)
     }
     if (e->format != NULL) {
         refuse_configuration(s, i);
-    } else if (e->kind.type == RECOGNISED_TABLE) {
+    } else if (file->kind->type == RECOGNISED_TABLE) {
         file->role = IMPORT_RESERVATIONS;
         file->is_table = true;
     } else {
@@ -485,7 +481,7 @@ static void choose_charset(struct sorting *s)
 
     for (unsigned i = 0; i < set->n && set->plan->recoded.n == 0; i++) {
         const struct plan *failed = s->at[i].failed;
-        const struct bytes own = s->at[i].kind.type == RECOGNISED_TABLE
+        const struct bytes own = set->at[i].kind->type == RECOGNISED_TABLE
                                      ? charset_choice_sample(set->at[i].text)
                                  : failed != NULL ? failed->recoded
                                                   : bytes_of(NULL, 0);
@@ -526,14 +522,14 @@ static int keep_failure(struct sorting *s)
     struct import_set *set = s->set;
 
     for (unsigned i = 0; s->given != NULL && i < set->n; i++) {
-        if (s->at[i].failed != NULL && s->at[i].kind.type != RECOGNISED_UNUSABLE) {
+        if (s->at[i].failed != NULL && set->at[i].kind->type != RECOGNISED_UNUSABLE) {
             set->at[i].role = IMPORT_PART;
         }
         if (set->at[i].role == IMPORT_PART && set->at[i].name == set->name && set->plan == NULL) {
             set->plan = s->at[i].failed;
             s->at[i].failed = NULL;
         }
-        s->at[i].format = s->at[i].kind.type == RECOGNISED_UNUSABLE ? NULL : s->at[i].format;
+        s->at[i].format = set->at[i].kind->type == RECOGNISED_UNUSABLE ? NULL : s->at[i].format;
     }
     set->name = set->name == NULL && set->n > 0 ? set->at[0].name : set->name;
     return set->plan == NULL ? plan_new(&set->plan) : 0;
@@ -555,7 +551,7 @@ static int sort(struct sorting *s)
     int r = 0;
 
     for (unsigned i = 0; i < set->n; i++) {
-        recognise(s, i);
+        classify(s, i);
         insert_by_name(s, i);
     }
     if (s->given != NULL) {
@@ -564,7 +560,7 @@ static int sort(struct sorting *s)
     for (unsigned i = 0; i < set->n && r == 0; i++) {
         if (s->at[i].format != NULL) {
             survey(s, i);
-        } else if (is_open(&set->at[i]) && s->at[i].kind.type == RECOGNISED_LEASES) {
+        } else if (is_open(&set->at[i]) && set->at[i].kind->type == RECOGNISED_LEASES) {
             r = take_leases(s, i);
         }
     }

@@ -2,6 +2,7 @@
 #define IMPORT_FILES_IMPORT_FILES_H
 
 #include "server/config/charset_choice.h"
+#include "server/import/files/recognise.h"
 #include "server/import/import.h"
 
 /*
@@ -25,10 +26,10 @@ enum import_role {
 
 struct import_file {
     const char *name;
-    struct bytes text;   /* as config_read_text() gives it */
-    struct bytes older;  /* the older leases of Kea that lie beside this file */
-    uint8_t *buffers[2]; /* of these two, if import_set_deinit() is to free them */
-    bool has_header;     /* that of a CSV file of reservations */
+    struct bytes text;             /* as config_read_text() gives it */
+    struct bytes older;            /* the older leases of Kea that lie beside this file */
+    uint8_t *buffers[2];           /* of these two, if import_set_deinit() is to free them */
+    const struct recognised *kind; /* what recognise_file() says of @text */
 
     /* The results. The caller may refuse a file beforehand. */
     const char *refusal;   /* the cause; NULL: the file is taken */
@@ -54,8 +55,8 @@ struct import_set {
 };
 
 /*
- * Fills in the results of @set, which has the names and texts. @format is NULL, or what the user
- * says that the configuration is: then set->plan has the notes also if it gives no settings.
+ * Fills in the results of @set, which has the names, texts and kinds. @format is NULL, or what the
+ * user says that the configuration is: then set->plan has the notes also if it gives no settings.
  * Returns 0 or ERR_NOMEM. Call import_set_deinit() in either case.
  */
 int import_files(

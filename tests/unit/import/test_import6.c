@@ -43,6 +43,7 @@ static const struct settings *import(
     for (; files[set.n] != NULL; set.n++) {
         set.at[set.n].name = names[set.n];
         set.at[set.n].text = bytes_of_text(files[set.n]);
+        set.at[set.n].kind = recognise_file(set.at[set.n].text, false);
     }
     while (map != NULL && map[options.n_map] != NULL) {
         options.n_map++;
