@@ -57,6 +57,7 @@ add_library(import STATIC
   export/rsc_out.c
   export/rsc_reservations.c
   files/import_files.c
+  files/import_refuse.c
   files/includes.c
   files/recognise.c
   firewalls/odhcpd_leases.c

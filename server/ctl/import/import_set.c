@@ -10,6 +10,7 @@
 #include "server/ctl/import/import_file.h"
 #include "server/ctl/import/import_keys.h"
 #include "server/ctl/import/import_notes.h"
+#include "server/import/files/import_refuse.h"
 
 static_assert((int)CTL_REPEATED_MAX < (int)IMPORT_FILES_MAX, "a set has room for all arguments");
 
@@ -27,7 +28,7 @@ static int read_file(struct import_set *set, struct import_file *file)
     if (r == 0) {
         file->text = bytes_of(file->buffers[0], n);
     } else {
-        import_set_refuse(
+        import_refuse(
             set,
             file,
             0,
@@ -67,7 +68,7 @@ static int check_table(struct import_set *set, struct import_file *file)
 
     if (!utf8_is_valid(file->text) &&
         config_recode(set->charset.name, &file->buffers[0], &n) != 0) {
-        import_set_refuse(
+        import_refuse(
             set, file, 0, "it is neither UTF-8 nor %s; choose its encoding", set->charset.name);
         return CTL_DONE;
     }
@@ -80,7 +81,7 @@ static int check_table(struct import_set *set, struct import_file *file)
     json_t *fault = reservation_csv_begin(&csv, file->text, remarks);
 
     if (fault != NULL) {
-        import_set_refuse(set, file, 0, "%s", json_string_value(fault));
+        import_refuse(set, file, 0, "%s", json_string_value(fault));
     } else {
         note_rows(file, &csv, remarks);
     }

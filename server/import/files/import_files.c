@@ -1,14 +1,11 @@
 #include "server/import/files/import_files.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/err.h"
-#include "base/printable.h"
+#include "server/import/files/import_refuse.h"
 #include "server/import/files/includes.h"
-
-enum { REFUSAL_MAX = 1024, QUOTED_MAX = 64 };
 
 /* What is known of a file while the set is sorted. */
 struct entry {
@@ -25,24 +22,6 @@ struct sorting {
     unsigned by_name[IMPORT_FILES_MAX]; /* the indexes of the files */
 };
 
-void import_set_refuse(
-    struct import_set *set, struct import_file *file, unsigned line, const char *format, ...)
-{
-    char *text = arena_alloc(&set->arena, REFUSAL_MAX);
-    va_list args;
-
-    if (text != NULL) {
-        va_start(args, format);
-        (void)vsnprintf(text, REFUSAL_MAX, format, args);
-        va_end(args);
-    }
-    file->refusal = text == NULL ? "out of memory" : text;
-    file->refusal_line = line;
-    file->role = IMPORT_REFUSED;
-    file->plan = plan_free(file->plan);
-    file->n_leases = 0;
-}
-
 static bool is_open(const struct import_file *file)
 {
     return file->role == IMPORT_REFUSED && file->refusal == NULL;
@@ -51,26 +30,6 @@ static bool is_open(const struct import_file *file)
 static bool is_of(const struct entry *e, const struct import_format *format)
 {
     return e->format != NULL && e->format->read == format->read;
-}
-
-static const struct plan_note *first_note(const struct plan *p, enum plan_note_kind kind)
-{
-    const struct plan_note *note = p->notes;
-
-    while (note != NULL && note->kind != kind) {
-        note = note->next;
-    }
-    return note;
-}
-
-static void refuse_by(
-    struct import_set *set, struct import_file *file, const struct plan_note *note)
-{
-    if (note->file == NULL || strcmp(note->file, file->name) == 0) {
-        import_set_refuse(set, file, note->line, "%s", note->text);
-    } else {
-        import_set_refuse(set, file, 0, "%s:%u: %s", note->file, note->line, note->text);
-    }
 }
 
 /* --- recognition --- */
@@ -147,12 +106,7 @@ static void survey(struct sorting *s, unsigned i)
     struct includes in = { .set = s->set, .format = s->at[i].format };
 
     if (file->text.n > PLAN_TEXT_MAX) {
-        import_set_refuse(
-            s->set,
-            file,
-            0,
-            "it has more than %d bytes, the most of a configuration",
-            PLAN_TEXT_MAX);
+        import_refuse_size(s->set, file);
         s->at[i].format = NULL;
         return;
     }
@@ -181,11 +135,10 @@ static int take_leases(struct sorting *s, unsigned i)
 {
     struct import_file *file = &s->set->at[i];
     const int r = read_leases(s, file, file->kind->format);
-    const struct plan_note *problem = r == 0 ? first_note(file->plan, PLAN_PROBLEM) : NULL;
 
     file->role = IMPORT_LEASES;
-    if (problem != NULL && file->n_leases == 0 && file->plan->server_duids == NULL) {
-        refuse_by(s->set, file, problem);
+    if (r == 0 && file->n_leases == 0 && file->plan->server_duids == NULL) {
+        import_refuse_if_problem(s->set, file);
     }
     return r;
 }
@@ -373,71 +326,6 @@ static int take_hosts(struct sorting *s, unsigned i)
 
 /* --- the remaining files --- */
 
-static void refuse_configuration(struct sorting *s, unsigned i)
-{
-    struct import_set *set = s->set;
-    struct import_file *file = &set->at[i];
-    const struct entry *e = &s->at[i];
-    const struct plan_note *cause = e->failed == NULL ? NULL : first_note(e->failed, PLAN_PROBLEM);
-    const char *instead = file->kind->instead;
-
-    if (cause == NULL && e->failed != NULL && e->has_subnets) {
-        cause = first_note(e->failed, PLAN_LEFT_OUT);
-    }
-    if (e->failed != NULL && e->failed->has_silent && !e->failed->has_serving) {
-        import_set_refuse(
-            set,
-            file,
-            0,
-            "its DHCP servers are disabled, or only relay; add the configuration of the server "
-            "that gives the addresses, as it is while it runs");
-    } else if (cause != NULL) {
-        refuse_by(set, file, cause);
-    } else if (set->main != NULL) {
-        import_set_refuse(
-            set,
-            file,
-            0,
-            "it is %s, and the settings come from %s; %s",
-            file->what,
-            set->main->name,
-            instead != NULL ? instead : "leave one of them out");
-    } else {
-        import_set_refuse(
-            set,
-            file,
-            0,
-            "it is %s, but has no subnets; add the file that has them%s%s",
-            file->what,
-            instead != NULL ? ", or " : "",
-            instead != NULL ? instead : "");
-    }
-}
-
-static void refuse_other(struct sorting *s, unsigned i)
-{
-    struct import_file *file = &s->set->at[i];
-    const struct recognised *kind = file->kind;
-    char quoted[QUOTED_MAX];
-    struct bytes line;
-
-    if (kind->type == RECOGNISED_UNUSABLE) {
-        import_set_refuse(s->set, file, 0, "it is %s; %s", kind->what, kind->instead);
-        return;
-    }
-
-    const unsigned number = recognise_first_line(file->text, &line);
-
-    import_set_refuse(
-        s->set,
-        file,
-        number,
-        "no configuration or lease file of a known DHCP server begins with \"%s\"; a file that "
-        "another includes must keep its name, and a table of reservations needs a header like "
-        "address,mac,hostname",
-        printable(line, quoted, sizeof quoted));
-}
-
 static int take_rest(struct sorting *s, unsigned i)
 {
     struct import_set *set = s->set;
@@ -461,12 +349,12 @@ static int take_rest(struct sorting *s, unsigned i)
         return take_hosts(s, i);
     }
     if (e->format != NULL) {
-        refuse_configuration(s, i);
+        import_refuse_configuration(set, file, e->failed, e->has_subnets);
     } else if (file->kind->type == RECOGNISED_TABLE) {
         file->role = IMPORT_RESERVATIONS;
         file->is_table = true;
     } else {
-        refuse_other(s, i);
+        import_refuse_other(set, file);
     }
     return 0;
 }

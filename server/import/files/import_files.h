@@ -64,10 +64,6 @@ int import_files(
     const struct import_format *format,
     const struct import_options *options);
 
-/* Gives @file a refusal, before or after import_files(). */
-__attribute__((format(printf, 4, 5))) void import_set_refuse(
-    struct import_set *set, struct import_file *file, unsigned line, const char *format, ...);
-
 void import_set_deinit(struct import_set *set);
 
 #endif
