@@ -121,7 +121,7 @@ def test_each_refusal_names_the_next_step_and_changes_nothing(office):
 
 def test_a_standby_joins_and_its_replacement_is_one_too(office):
     first, second, third = found(office), host(office, 2), host(office, 3)
-    assert "choose one" in first.sh("leasehold node invite --standby --witness 2>&1 || true")
+    assert "choose one" in first.sh("leasehold node invite --standby --witness 2>&1", status=1)
     assert "as node 2, a standby" in second.sh(first.sh("leasehold node invite --standby"))
     assert wait_for(lambda: members(first) == {1: "voter", 2: "stand-by"} and serving(second) == [1])
     second.sh(STOP)
