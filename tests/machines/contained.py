@@ -1,17 +1,22 @@
 """Hosts that run the image as docs/guides/CONTAINERS.md says, without an engine.
 
-crun runs what an engine would make of deploy/container/compose.yaml: the network of the host, three capabilities, a
-root that is read-only.
+A shell runs the blocks of the page, with a `docker` that only notes its calls. Host then does for each what an engine would:
+docker-compose reads the Compose file, and crun runs the service. A call or a key that is unknown here fails the test.
 """
 import json
 import os
+import shutil
 import subprocess
+import tarfile
 
 import yaml
 from conftest import ROOT
-from lab import Node, wait_for
+from lab import Inside, Node, run, wait_for
 
-COMPOSE = os.path.join(ROOT, "deploy", "container", "compose.yaml")
+IMAGES = os.path.join(ROOT, "build", "image")
+DOCKER = r"""docker() { /usr/bin/python3 -c 'import json, os, sys; print(json.dumps([sys.argv[1:], dict(os.environ)]))' "$@"; }
+"""
+GATEWAY, PRIVATE = "172.18.0.1", "172.18.0.2"  # the host and the container in the engine's own network
 SETUP_MAY = ["NET_BIND_SERVICE", "NET_RAW", "CHOWN", "FOWNER", "DAC_OVERRIDE"]  # of what `docker run` gives
 # crun knows no machine with both kinds of control groups: it sees the new one, and leaves it alone.
 RUN = """
@@ -20,21 +25,6 @@ mount --make-rprivate /
 mount -t cgroup2 none /sys/fs/cgroup
 exec crun --root {bundle}/state --cgroup-manager=disabled run --bundle {bundle} leasehold
 """
-
-
-def service(is_witness):
-    """What the Compose file says of the service. Every key must be known here, or to write_bundle().
-
-    The namespace of a witness stands for the engine's own network with its forwarded port."""
-    path = COMPOSE.replace(".yaml", "-witness.yaml") if is_witness else COMPOSE
-    subprocess.run(["docker-compose", "-f", path, "config", "-q"], check=True)
-    with open(path) as f:
-        keys = yaml.safe_load(f)["services"]["leasehold"]
-    assert keys.pop("restart") == "unless-stopped"
-    assert keys.pop("ports") == ["6767:6767", "8443:8443"] if is_witness else keys.pop("network_mode") == "host"
-    assert keys.pop("environment") == ["LEASEHOLD_JOIN", "LEASEHOLD_ADDRESS"]
-    assert keys.pop("image").startswith("leasehold:")
-    return keys
 
 
 def write_bundle(image, folder, words, mounts, cap_drop=(), cap_add=(), read_only=False, tmpfs=(), environment=()):
@@ -60,34 +50,90 @@ def write_bundle(image, folder, words, mounts, cap_drop=(), cap_add=(), read_onl
 
 
 class Host(Node):
-    """A node whose folder `leasehold` is what a host has beside compose.yaml."""
+    """A node whose folder has the Compose files and the image file @archive; @image is that image, unpacked."""
 
-    def __init__(self, lab, number, image):
+    def __init__(self, lab, number, image, archive):
         super().__init__(lab, number)
-        self.image = image
+        self.image, self.tags, self.service = image, [], {}
+        self.network = self.namespace  # of the container
         self.files, self.data = os.path.join(self.folder, "leasehold"), os.path.join(self.folder, "data")
         self.bundle = os.path.join(self.folder, "bundle")
-        os.makedirs(self.files)
+        for name in ("compose.yaml", "compose-witness.yaml"):
+            shutil.copy(os.path.join(ROOT, "deploy", "container", name), self.folder)
+        os.symlink(archive, os.path.join(self.folder, os.path.basename(archive)))
+
+    def prepare(self):
+        """It has no certificate, and no second interface."""
+
+    def type(self, block):
+        """Runs a block of the page, and returns what its calls of `docker` print."""
+        calls = subprocess.run(["sh", "-ec", DOCKER + block], cwd=self.folder, env={"PATH": "/usr/bin:/bin"},
+                               stdout=subprocess.PIPE, text=True, check=True).stdout
+        return "".join(self.docker(*json.loads(call)) for call in calls.splitlines())
+
+    def docker(self, words, environment):
+        match words:
+            case ["load", "-i", name]:
+                with tarfile.open(os.path.join(self.folder, name)) as archive:
+                    self.tags += json.load(archive.extractfile("manifest.json"))[0]["RepoTags"]
+            case ["compose", *options, "up", "-d"]:
+                resolved = subprocess.run(["docker-compose", *options, "config"], cwd=self.folder, env=environment,
+                                          stdout=subprocess.PIPE, check=True).stdout
+                self.create(**yaml.safe_load(resolved)["services"]["leasehold"])
+                self.start()
+            case ["compose", "logs"]:
+                assert wait_for(self.log_text)
+                return self.log_text()
+            case _:
+                raise AssertionError(f"docker {' '.join(words)}: this is not in the script of the test")
+        return ""
+
+    def create(self, image, restart, environment, volumes, network_mode=None, ports=(), **keys):
+        """Takes a service of a Compose file. Its other @keys must be known to write_bundle()."""
+        assert f"docker.io/library/{image}" in self.tags, f"{image} is not loaded, so an engine would ask a registry"
+        assert restart == "unless-stopped"
+        assert network_mode in (None, "host")
+        if not network_mode:
+            self.publish(ports)
+        mounts = [(self.data if source == "data" else source, to, how) for source, to, how in (v.split(":") for v in volumes)]
+        assert all(os.path.isdir(source) for source, _, _ in mounts), mounts
+        self.service = {**keys, "mounts": mounts,
+                        "environment": [f"{name}={value}" for name, value in environment.items() if value is not None]}
+
+    def publish(self, ports):
+        """Puts the container behind NAT, so that it has none of the host's addresses."""
+        lab, self.network = self.lab, f"{self.namespace}c"
+        lab.add_namespace(self.network)
+        lab.ip(self.namespace, "link", "add", "docker0", "type", "veth", "peer", "name", "eth0", "netns", self.network)
+        for namespace, interface, address in ((self.namespace, "docker0", GATEWAY), (self.network, "eth0", PRIVATE)):
+            lab.ip(namespace, "address", "add", f"{address}/16", "dev", interface)
+            lab.ip(namespace, "link", "set", interface, "up")
+        lab.ip(self.network, "route", "add", "default", "via", GATEWAY)
+        with Inside(self.namespace), open("/proc/sys/net/ipv4/ip_forward", "w") as f:
+            f.write("1")
+        nat = ["ip", "netns", "exec", self.namespace, "iptables", "-t", "nat", "-A"]
+        run(*nat, "POSTROUTING", "-s", PRIVATE, "-j", "MASQUERADE")
+        for port in ports:
+            run(*nat, "PREROUTING", "-i", "lan0", "-p", "tcp", "--dport", str(port["published"]),
+                "-j", "DNAT", "--to", f"{PRIVATE}:{port['target']}")
 
     def run(self, output):
         """Ends with all processes of the container, and they with it."""
-        return self.lab.spawn(self.namespace, "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
+        return self.lab.spawn(self.network, "unshare", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc",
                               "sh", "-ec", RUN.format(bundle=self.bundle), output=output)
 
     def set_up(self, *words):
         """`docker run --rm --network host -v ./leasehold:/etc/leasehold leasehold WORDS`"""
+        os.makedirs(self.files, exist_ok=True)
         write_bundle(self.image, self.bundle, words, [(self.files, "/etc/leasehold", "rw")], cap_add=SETUP_MAY)
         with open(self.log, "w") as output:
             status = self.run(output).wait(60)
         assert status == 0, self.log_text()
 
-    def start(self, *environment):
-        """`docker compose up -d`"""
-        keys = {**service(self.is_witness), "environment": environment}
-        volumes = [(*volume.split(":"), "rw")[:3] for volume in keys.pop("volumes")]
-        folders = {"./leasehold": self.files, "data": self.data}
+    def start(self):
+        """Starts the container that `docker compose up` has created."""
         subprocess.run(["rm", "-rf", os.path.join(self.bundle, "state")], check=True)  # of a container that was killed
-        write_bundle(self.image, self.bundle, [], [(folders[source], to, how) for source, to, how in volumes], **keys)
+        write_bundle(self.image, self.bundle, [], **self.service)
         with open(self.log, "a") as output:
             self.process = self.run(output)
         assert wait_for(lambda: self.first().get("leasehold")), self.log_text()
@@ -106,8 +152,3 @@ class Host(Node):
         """`docker compose exec leasehold sh -c COMMAND`"""
         enter = ["nsenter", "-t", self.first()["tini"], "-m", "-p", "-n", "-r", "env", "-i", "PATH=/usr/bin:/bin"]
         return subprocess.run([*enter, "sh", "-c", command], capture_output=True, text=True).stdout
-
-    def configure(self, members, network_yaml, extra=""):
-        """`leasehold init` has written all but these settings."""
-        with open(os.path.join(self.files, "network.yaml"), "w") as f:
-            f.write(network_yaml)

@@ -4,21 +4,20 @@ import json
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 
 import pytest
 from booted import Booted
 from built import unpack_program
 from conftest import LEASEHOLD, ROOT
-from contained import Host
-from demo import Demo
-from first_start import Visitor
-from lab import Lab, wait_for
+from contained import IMAGES, Host
+from demo import NETWORK, Demo
+from first_start import Visitor, last_link
+from lab import LAN, Lab, run, wait_for
 from office import Page
 
 OWN = {"x86_64": "amd64", "aarch64": "arm64"}[os.uname().machine]
-IMAGES = os.path.join(ROOT, "build", "image")
+GUIDE = "guides/CONTAINERS.md"
 
 
 def blob(digest):
@@ -81,24 +80,62 @@ def test_the_static_program_runs_under_the_unit(bases, lab):
     assert machine.sh("stat -c '%U' /run/leasehold/api.sock") == "leasehold\n"
 
 
+def block(part):
+    """A block of the guide, for the architecture of this machine."""
+    return Page(GUIDE).block(part).replace("-amd64.tar", f"-{OWN}.tar")
+
+
 @pytest.fixture()
 def hosts(tmp_path):
-    """Three hosts with the files that `leasehold init` in a container on the first has made."""
+    """Three hosts that have the image file and the Compose files."""
     _, config, files = unpack(OWN, tmp_path)
     assert config["config"]["Entrypoint"][0].endswith("tini")
+    archive = os.path.join(IMAGES, f"leasehold-{run(LEASEHOLD, '--version').split()[1]}-{OWN}.tar")
     with Lab(LEASEHOLD, nodes=0) as lab:
-        lab.nodes = {n: Host(lab, n, files.parent) for n in (1, 2, 3)}
-        first, *others = lab.nodes.values()
-        first.set_up("init", "--nodes", ",".join(n.address for n in lab.nodes.values()), "--interface", "lan0")
-        for host in others:
-            shutil.copytree(f"{first.files}/pki/node-{host.number}", host.files, dirs_exist_ok=True)
-        shutil.rmtree(f"{first.files}/pki")
+        lab.nodes = {n: Host(lab, n, files.parent, archive) for n in (1, 2, 3)}
         yield lab
+
+
+def set_up_page(host):
+    """Starts a server as the guide says. Returns a browser for its page, and a function that reads its log."""
+    typed = block("docker compose up")
+    host.type(typed)
+    return Visitor(host.namespace, host.address), lambda: host.type(typed.splitlines()[-1])
+
+
+def invite(host, option=""):
+    return re.search(r"lhj1_\S+", host.sh(f"leasehold node invite {option}"))[0]
+
+
+def wait_for_member(first, host, state):
+    assert wait_for(lambda: re.search(f"{host.address}.* {state}", first.sh("leasehold node list"))), host.log_text()
+
+
+class DemoAfterSetUp(Demo):
+    def start(self):
+        first, *others = self.lab.nodes.values()
+        visitor, read_log = set_up_page(first)
+        visitor.found(read_log)
+        for host in others:
+            other, read_log = set_up_page(host)
+            other.enter(last_link(read_log)[1])
+            other.step("join", token=invite(first))
+            wait_for_member(first, host, "voter")
+        visitor.step("start", settings=NETWORK, force=True)
+        self.lab.wait_until_serving()
+
+
+def test_each_block_of_the_guide_is_tried_or_needs_a_router():
+    page = Page(GUIDE)
+    for tried in ("docker compose up", "compose-witness.yaml"):
+        page.block(tried)
+    page.all_used("image.py --packages",  # make() builds only one of these images
+                  "/system/device-mode", "/container/add", "/container/start", "/ip/address/add")
 
 
 def test_three_containers_tell_the_story_of_the_demo(hosts):
     """Real clients, a kill of the node that answers, its return; and who is first reaps what a hook leaves behind."""
-    Demo(hosts).tell()
+    DemoAfterSetUp(hosts).tell()
     host = hosts.nodes[2]
     assert "cluster office" in host.sh("leasehold status")
     host.sh("EDITOR='sed -i 1i#edited' leasehold settings edit --yes")
@@ -107,21 +144,38 @@ def test_three_containers_tell_the_story_of_the_demo(hosts):
     host.sh("(sleep 0.2 & sleep 0.1 &)")
     assert wait_for(lambda: host.sh("cat /proc/[0-9]*/comm").count("sleep") == 0, 10)
     log = hosts.nodes[3].log_text().splitlines()
-    assert [line for line in log if " warning " in line and "peer=1" not in line] == []  # node 1 was killed
+    expected = "event=setup |node 3 is no member yet|peer=1"  # its link, its join, and the kill of node 1
+    assert [line for line in log if " warning " in line and not re.search(expected, line)] == []
 
 
-def test_a_witness_runs_without_capabilities(tmp_path):
-    """docs/guides/CONTAINERS.md: the set-up page, tokens in the environment, and compose-witness.yaml."""
-    _, _, files = unpack(OWN, tmp_path)
-    with Lab(LEASEHOLD, nodes=0) as lab:
-        lab.nodes = {n: Host(lab, n, files.parent) for n in (1, 2, 3)}
-        first, second, witness = lab.nodes.values()
-        witness.is_witness = True
-        first.start()
-        Visitor(first.namespace, first.address).found(first.log_text)
-        for host, option, state in ((second, "", "voter"), (witness, "--witness", "witness +voting")):
-            line = first.sh(f"leasehold node invite {option}").strip()
-            host.start(f"LEASEHOLD_JOIN={line}", f"LEASEHOLD_ADDRESS={host.address}")
-            assert wait_for(lambda: re.search(f"{host.address}.* {state}", first.sh("leasehold node list"))), host.log_text()
-        with open(f"/proc/{witness.first()['leasehold']}/status") as f:
-            assert "CapPrm:\t0000000000000000" in f.read()
+def test_a_witness_runs_without_capabilities(hosts):
+    """Tokens in the environment, and a witness in another subnet that is reached only by its published ports."""
+    first, second, witness = hosts.nodes.values()
+    witness.address = "10.9.0.5"
+    hosts.ip(witness.namespace, "address", "flush", "dev", "lan0")
+    hosts.ip(witness.namespace, "address", "add", witness.address, "dev", "lan0")
+    hosts.ip(witness.namespace, "route", "add", f"{LAN}.0/24", "dev", "lan0")
+    for host in (first, second):
+        hosts.ip(host.namespace, "route", "add", witness.address, "dev", "lan0")
+    visitor, read_log = set_up_page(first)
+    visitor.found(read_log)
+    second.type(f"export LEASEHOLD_JOIN={invite(first)}\n" + block("docker compose up"))
+    wait_for_member(first, second, "voter")
+    witness.type(block("compose-witness.yaml").replace("lhj1_...", invite(first, "--witness")))
+    wait_for_member(first, witness, "witness +voting")
+    Visitor(first.namespace, witness.address).sign_in()
+    with open(f"/proc/{witness.first()['leasehold']}/status") as f:
+        assert "CapPrm:\t0000000000000000" in f.read()
+
+
+def test_a_node_yaml_on_a_read_only_mount_needs_its_empty_file(hosts):
+    host = hosts.nodes[1]
+    host.set_up("init", "--interface", "lan0")
+    host.type(block("docker compose up"))
+    assert wait_for(host.is_ready), host.log_text()
+    assert host.log_text().count("event=start-unrecorded") == 1
+    pathlib.Path(host.files, "node.yaml.started").touch()
+    host.kill()
+    host.start()
+    assert wait_for(host.is_ready), host.log_text()
+    assert host.log_text().count("event=start-unrecorded") == 1
