@@ -19,8 +19,10 @@ add_library(replication STATIC
   identity.c
   inbox.c
   last_resort.c
+  lasting.c
   leadership.c
   least_room.c
+  loans_file.c
   membership.c
   named_dirs.c
   notices.c
@@ -30,6 +32,7 @@ add_library(replication STATIC
   rollback.c
   pending.c
   proposer.c
+  proven.c
   pruning.c
   reached.c
   replica.c
@@ -56,6 +59,7 @@ add_library(replication STATIC
   peer/host.c
   peer/host_fence.c
   peer/keys_file.c
+  peer/loans_writer.c
   peer/mesh.c
   peer/mesh_greet.c
   peer/mesh_hold.c

@@ -14,6 +14,7 @@
 #include "base/file.h"
 #include "base/log.h"
 #include "replication/dir_file.h"
+#include "replication/loans_file.h"
 
 static const char partial_name[] = "next.partial";
 static const char next_name[] = "next";
@@ -92,7 +93,7 @@ static bool is_of_cluster(const char *name)
     return strncmp(name, database, sizeof database - 1) == 0 || strcmp(name, "raft") == 0 ||
            strcmp(name, "identity") == 0 || strcmp(name, "reached") == 0 ||
            strcmp(name, fenced_name) == 0 || strcmp(name, DIR_STANDING_BACK) == 0 ||
-           strcmp(name, DIR_UNHEARD) == 0;
+           strcmp(name, DIR_UNHEARD) == 0 || strcmp(name, LOANS_FILE_NAME) == 0;
 }
 
 static int move_files(const char *from, const char *to)

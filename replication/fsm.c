@@ -70,14 +70,9 @@ static void is_too_old(struct replica *r)
         "that the other nodes run");
 }
 
-static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
+static void apply(struct replica *r, uint64_t index, struct bytes data)
 {
-    struct replica *r = fsm->data;
-    struct store_entry entry = {
-        .index = raft_last_applied(&r->raft) + 1,
-        .term = r->raft.current_term,
-        .data = bytes_of(buf->base, buf->len),
-    };
+    const struct store_entry entry = { .index = index, .term = r->raft.current_term, .data = data };
     int rv = store_apply(r->store, &entry, r->applied.results, &r->applied.is_skipped);
 
     if (rv == ERR_CORRUPT) {
@@ -95,7 +90,20 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void *
     if (!store_digest_agrees(r->store)) {
         diverged(r);
     }
-    r->applied.index = entry.index;
+    r->applied.index = index;
+}
+
+void fsm_apply_early(struct replica *r, uint64_t index, struct bytes entry)
+{
+    apply(r, index, entry);
+    clock_set(&r->clock, store_cluster_time(r->store), replica_now(r));
+}
+
+static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
+{
+    struct replica *r = fsm->data;
+
+    apply(r, raft_last_applied(&r->raft) + 1, bytes_of(buf->base, buf->len));
     after_apply(r, buf);
     *result = &r->applied;
     return 0;

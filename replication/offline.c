@@ -14,6 +14,7 @@
 #include "replication/dir_file.h"
 #include "replication/dir_switch.h"
 #include "replication/identity.h"
+#include "replication/loans_file.h"
 #include "replication/raft/dir.h"
 #include "replication/stopped_file.h"
 #include "storage/state/recluster.h"
@@ -280,7 +281,7 @@ static int make_raft(const struct offline_node *node, struct bytes image)
 
 /* Comes last, so that the server refuses a half-restored directory: it has a log but no
  * identity. */
-static int make_identity(const struct offline_node *node)
+static int make_identity(const struct offline_node *node, struct loans_file loans)
 {
     const struct identity_options options = {
         .dir = node->dir, .cluster = node->cluster, .node = node->node, .wall = node->wall
@@ -293,6 +294,11 @@ static int make_identity(const struct offline_node *node)
     }
     if (r == 0) {
         r = identity_set_formed(&id, node->dir);
+    }
+    if (r == 0 && loans.run != 0) {
+        int error = 0; /* without the file, the run counts as crashed */
+
+        (void)loans_file_write(node->dir, id.incarnation, loans, &error);
     }
     identity_close(&id);
     return r;
@@ -311,7 +317,7 @@ int offline_restore(const struct offline_node *node, struct bytes image)
         r = make_raft(node, bytes_of(made, n));
     }
     if (r == 0) {
-        r = make_identity(node);
+        r = make_identity(node, (struct loans_file){ .run = 0 });
     }
     free(made);
     return r;
@@ -351,7 +357,11 @@ static int save_or_kept(const struct offline_node *node, const struct identity *
 
 /* Makes the snapshot of the cluster that replaces that of the locked directory. */
 static int make_successor(
-    const struct offline_node *node, const struct identity *id, uint8_t **ret_image, size_t *ret_n)
+    const struct offline_node *node,
+    const struct identity *id,
+    uint64_t lasting_run,
+    uint8_t **ret_image,
+    size_t *ret_n)
 {
     char path[PATH_MAX];
     const bool stands_back =
@@ -365,6 +375,7 @@ static int make_successor(
         .author = node->author,
         .alone_ms = node->alone_ms,
         .stopped = stopped_file_read(node->dir, id->incarnation),
+        .lasting_run = lasting_run,
         .has_rival = stands_back || is_fenced(node, id, &left),
     };
     struct store *s = NULL;
@@ -382,7 +393,7 @@ static int make_successor(
 }
 
 /* Writes the files of a cluster that has only this node, and commits the switch to them. */
-static int switch_to(const struct offline_node *node, struct bytes image)
+static int switch_to(const struct offline_node *node, struct bytes image, struct loans_file loans)
 {
     char path[PATH_MAX];
     struct offline_node next = *node;
@@ -394,7 +405,7 @@ static int switch_to(const struct offline_node *node, struct bytes image)
         next.members++;
     }
     r = r == 0 ? make_raft(&next, image) : r;
-    r = r == 0 ? make_identity(&next) : r;
+    r = r == 0 ? make_identity(&next, loans) : r;
     r = r == 0 ? dir_switch_commit(node->dir) : r;
     if (r != 0) {
         dir_switch_abort(node->dir);
@@ -405,12 +416,14 @@ static int switch_to(const struct offline_node *node, struct bytes image)
 int offline_replace(const struct offline_node *node)
 {
     struct identity id = { .lock = -1 };
-    uint8_t *image = NULL;
+    uint8_t *image = NULL, *buffer = NULL;
     size_t n = 0;
     int r = lock(node, &id);
+    const struct loans_file loans = loans_file_read(node->dir, id.incarnation, &buffer);
 
-    r = r == 0 ? make_successor(node, &id, &image, &n) : r;
-    r = r == 0 ? switch_to(node, bytes_of(image, n)) : r;
+    r = r == 0 ? make_successor(node, &id, loans.run, &image, &n) : r;
+    r = r == 0 ? switch_to(node, bytes_of(image, n), loans) : r;
+    free(buffer);
     free(image);
     identity_close(&id);
     return r;

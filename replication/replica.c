@@ -197,7 +197,8 @@ int replica_new(
         rv = ERR_CONFIG;
         goto fail;
     }
-    rv = command_decoder_new(&r->decoder);
+    rv = lasting_init(r);
+    rv = rv == 0 ? command_decoder_new(&r->decoder) : rv;
     rv = rv == 0 ? init_raft(r, io) : rv;
     if (rv != 0) {
         goto fail;
@@ -228,6 +229,7 @@ struct replica *replica_abandon(struct replica *r)
     r->snapshot.pin = store_pin_free(r->snapshot.pin);
     free(r->snapshot.image); /* built, and not yet finalised */
     pending_deinit(&r->pending);
+    lasting_deinit(r);
     for (unsigned i = 0; i < MEMBERS_MAX; i++) {
         inbox_deinit(&r->inboxes[i]);
     }
@@ -336,6 +338,7 @@ int replica_start(struct replica *r, bool is_pristine)
         wait_to_join(r);
     }
     rollback_start(r);
+    lasting_start(r);
     membership_follow(r);
     named_dirs_read(r);
     return r->config.rejoins || raft_last_index(&r->raft) >= store_applied_index(r->store)

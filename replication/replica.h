@@ -5,6 +5,7 @@
 
 #include "proto/peer.h"
 #include "replication/fence.h"
+#include "replication/loans_file.h"
 #include "replication/reached.h"
 #include "replication/serving.h"
 #include "storage/lease/run.h"
@@ -52,6 +53,7 @@ struct replica_config {
     struct fence_memory fence;  /* saved from replica_fence_memory() */
     struct reached_all reached; /* saved from replica_reached(); all zero: nothing */
     struct stopped_run stopped; /* saved from replica_end_run() */
+    struct loans_file loans;    /* saved by replica_ops.write_loans; replica_new() copies it */
     /* Timeouts and limits. 0 selects the default given in the comment. */
     unsigned election_ms, heartbeat_ms;             /* 500, 100 */
     unsigned peer_timeout_ms;                       /* 1500 */
@@ -108,6 +110,9 @@ struct replica_ops {
     /* Returns false if applying @c now would block the loop; the caller retries. NULL: always
      * true. */
     bool (*is_ready)(void *data, const struct put_settings_command *c);
+    /* Starts loans_file_write(), and calls replica_loans_written() in a later turn. Until then the
+     * bytes of @file are valid, and there is no other call. NULL: no run is lasting. */
+    void (*write_loans)(void *data, struct loans_file file);
 };
 
 /* Creates a replica on @io and @store, which it borrows. Returns 0 or ERR_*. */
@@ -269,6 +274,32 @@ void replica_cancel_claim(struct replica *r, struct claim *c);
  * that the log lacks. Call it before the client gets one. The node does not vouch until then.
  * @has_spare: one of them may be of a spare address. */
 void replica_set_lent_until(struct replica *r, struct instant until, bool has_spare);
+
+/* Saves the loans of a lasting run, and takes over the allocation @loans. Calls @saved, never from
+ * inside this call, with whether a start can no longer miss them. Only one call may be pending. */
+struct loans_saving {
+    void (*saved)(struct loans_saving *s, bool is_safe);
+    void *data;
+};
+
+void replica_save_loans(struct replica *r, struct loans_saving *s, uint8_t *loans, size_t n);
+void replica_loans_written(struct replica *r, enum loans_write outcome);
+
+/* Returns the loans that were saved last. Before any call of the above, those of the last process. */
+struct bytes replica_saved_loans(const struct replica *r);
+
+/* What stands between this node and serving alone after a restart. */
+enum loans_problem {
+    LOANS_PROBLEM_NONE,
+    LOANS_PROBLEM_LOST,       /* at the start, the file of its run was missing or damaged */
+    LOANS_PROBLEM_UNWRITABLE, /* it serves without the file */
+    LOANS_PROBLEM_STUCK,      /* it cannot even remove the file, and makes no new loan */
+};
+
+enum loans_problem replica_loans_problem(const struct replica *r);
+
+/* Returns whether this node has just started with a lasting run, and still looks for its partner. */
+bool replica_asks_partner(const struct replica *r);
 
 /* Returns whether this node is stopping, and has yet to sign off. If it exits before that, closed
  * holds wait until it is back. */

@@ -91,6 +91,10 @@ struct wall_watch {
 /* This node's run, and the leader's work on marked holds (vouching.c). */
 struct vouching {
     struct proposal run, tend;
+    uint64_t id;     /* of this node's run, which may have yet to sign on */
+    uint64_t former; /* an earlier one whose loans this process knows; 0: none */
+    unsigned n_runs; /* that this process has begun after its first */
+    bool is_lasting;
     bool has_lent_spare;
     bool is_retired;                   /* this run uses no marked hold ever again */
     struct instant lent_until;         /* monotonic; see replica_set_lent_until() */
@@ -101,6 +105,29 @@ struct vouching {
     struct instant run_not_before, rows_not_before, pools_not_before, planned_at;
     struct instant last_sign_on; /* of any node, when the pools were last searched */
     struct hold_plan plan;
+};
+
+/* The file of loans, and the change between a plain and a lasting run (lasting.c). */
+struct lasting {
+    uint64_t run;       /* that the file is to name; 0: there is to be no file */
+    uint64_t run_saved; /* that it names; 0: there is none, or that is not known */
+    bool is_removed;    /* there is none */
+    bool is_due;        /* a write must follow */
+    bool is_writing;
+    uint64_t run_writing;
+    uint8_t *loans, *next_loans; /* the latter has come during a write */
+    size_t n_loans, n_next_loans;
+    struct loans_saving *saving, *next_saving;
+    enum loans_problem problem;
+    bool has_asked; /* its partner, after the start */
+    struct instant asking_since, retry_at, wanted_at;
+};
+
+/* What this node's own log proves to be committed (proven.c). */
+struct proven {
+    uint64_t by; /* the entry that proves it */
+    uint64_t index;
+    struct instant time; /* no later entry is older */
 };
 
 /* The leader's state of leadership transfers (succession.c). */
@@ -238,6 +265,8 @@ struct replica {
     struct upkeep upkeep;
     struct wall_watch wall;
     struct vouching vouching;
+    struct lasting lasting;
+    struct proven proven;
     struct event_latch disk; /* on: the disk hangs (disk_watch.c) */
     struct notices notices;
     struct reached_all reached;
@@ -277,6 +306,8 @@ bool replica_may_serve(const struct replica *r);
 /* fsm.c: the state machine */
 void fsm_init(struct replica *r);
 void fsm_size_log(struct replica *r); /* sizes the in-memory log; call before raft_start() */
+/* Applies the committed entry @index before libraft does, which then skips it. */
+void fsm_apply_early(struct replica *r, uint64_t index, struct bytes entry);
 
 /* proposer.c: own commands, and batching into log entries */
 void proposer_init(struct replica *r);
@@ -342,6 +373,23 @@ bool vouching_is_signed_on(const struct replica *r);
 /* Returns whether this node is to end leases and names now. When quorum has just returned, the
  * leader first lets the nodes record what they have renewed meanwhile. */
 bool vouching_lets_expire(const struct replica *r);
+
+/* Begins the run @id, which lends once it has signed on. */
+void vouching_begin_run(struct replica *r, uint64_t id, bool is_lasting);
+
+/* lasting.c: a run that outlives its process */
+int lasting_init(struct replica *r); /* returns 0 or ERR_NOMEM */
+void lasting_deinit(struct replica *r);
+void lasting_start(struct replica *r); /* call when the log is loaded */
+void lasting_tick(struct replica *r, struct instant now);
+bool lasting_has_asked(const struct replica *r);
+bool lasting_is_changing(const struct replica *r); /* no run is to sign on or off yet */
+bool lasting_is_ending(const struct replica *r);   /* the lasting run lends no more */
+
+/* proven.c: the entries that a start can apply without quorum */
+uint64_t proven_by(struct replica *r, uint64_t index); /* returns what entry @index proves, or 0 */
+void proven_apply(struct replica *r);
+void proven_update(struct replica *r);
 
 /* disk_watch.c: the disk watchdog */
 void disk_watch_init(struct replica *r);

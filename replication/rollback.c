@@ -42,27 +42,12 @@ static struct reached on_disk(const struct replica *r)
     };
 }
 
-/* Reads from the last batch in the log how far its leader had applied, which proves these entries
- * committed. The local database may be behind that. */
-static struct reached proven(struct replica *r)
-{
-    uint64_t i = raft_last_index(&r->raft);
-    const struct raft_entry *e = guard_log_entry(&r->raft, i);
-    struct batch batch;
-
-    while (e != NULL && e->type != RAFT_COMMAND) {
-        e = guard_log_entry(&r->raft, --i);
-    }
-    if (e == NULL || batch_decode(r->decoder, bytes_of(e->buf.base, e->buf.len), &batch) != 0) {
-        return (struct reached){ .dir = 0 };
-    }
-    return (struct reached){ .committed = batch.digest_index,
-                             .committed_term = guard_log_term(&r->raft, batch.digest_index) };
-}
-
 void rollback_start(struct replica *r)
 {
-    const struct reached committed = proven(r);
+    /* The local database may be behind this. */
+    const uint64_t proven = proven_by(r, raft_last_index(&r->raft));
+    const struct reached committed = { .committed = proven,
+                                       .committed_term = guard_log_term(&r->raft, proven) };
 
     r->loaded = r->reached_now = on_disk(r);
     reached_add(&r->reached_now, &committed);

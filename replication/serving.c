@@ -36,18 +36,27 @@ static bool is_losing_quorum(const struct replica *r)
 
 static void describe_self(const struct replica *r, struct serving_view *ret_view)
 {
+    const bool is_server = all_are_steady(r) && replica_is_voter(r) && !membership_is_leaving(r) &&
+                           !guard_is_installing(r->guard);
+
     ret_view->self = r->config.node;
     ret_view->has_majority = r->membership.is_formed && replica_may_serve(r);
-    ret_view->knows_holds = r->clock.has_own && all_are_steady(r) && replica_is_voter(r) &&
-                            !membership_is_leaving(r) && !guard_is_installing(r->guard);
-    ret_view->is_signed_on = ret_view->knows_holds && vouching_is_signed_on(r);
+    ret_view->knows_holds = r->clock.has_own && is_server;
+    ret_view->is_signed_on =
+        (r->clock.has_own || lasting_has_asked(r)) && is_server && vouching_is_signed_on(r);
+    ret_view->is_lasting = ret_view->is_signed_on && r->vouching.is_lasting;
+    ret_view->has_kept_loans = !r->is_rolled_back;
+    ret_view->lasting_run = r->vouching.is_lasting ? r->vouching.id : 0;
+    ret_view->proven_index = r->proven.index;
     ret_view->is_losing_quorum = ret_view->is_signed_on && is_losing_quorum(r);
     ret_view->has_share = claim_has_share(r);
     ret_view->is_early =
         instant_before(replica_now(r), instant_add_ms(r->upkeep.starting_until, EARLY_MS));
     ret_view->room = r->upkeep.room.size;
     ret_view->since = r->clock.since;
-    ret_view->latest = clock_latest(&r->clock, replica_now(r));
+    ret_view->latest = r->clock.has_own || !ret_view->is_lasting
+                           ? clock_latest(&r->clock, replica_now(r))
+                           : replica_cluster_time(r);
 }
 
 void replica_serving(const struct replica *r, struct bytes network, struct serving_view *ret_view)

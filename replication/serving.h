@@ -39,13 +39,17 @@ static inline bool serving_is_server(const struct serving_node *n)
 
 struct serving_view {
     uint32_t self;
-    bool has_majority;     /* this node may offer and bind: it has quorum and has caught up */
-    bool is_early;         /* just started: some members may not have reported yet */
-    bool has_share;        /* may offer addresses of its share without a claim (claim.c) */
-    bool knows_holds;      /* without quorum, may renew within holds renewed from `since` on */
-    bool is_signed_on;     /* without quorum, may use marked holds (storage/lease/run.h) */
-    bool is_losing_quorum; /* it may count a majority that cannot store anything now */
+    bool has_majority;   /* this node may offer and bind: it has quorum and has caught up */
+    bool is_early;       /* just started: some members may not have reported yet */
+    bool has_share;      /* may offer addresses of its share without a claim (claim.c) */
+    bool knows_holds;    /* without quorum, may renew within holds renewed from `since` on */
+    bool is_signed_on;   /* without quorum, may use marked holds (storage/lease/run.h) */
+    bool is_lasting;     /* so may lasting holds, even if it does not know the holds' times */
+    bool has_kept_loans; /* the loans of its last process are real: its disk was not rolled back */
+    bool is_losing_quorum;        /* it may count a majority that cannot store anything now */
     struct instant since, latest; /* cluster time; `latest` is its upper bound now */
+    uint64_t lasting_run;         /* which must save a loan before its first reply; 0: none */
+    uint64_t proven_index;        /* of a lasting run: any start applies the log up to here */
     uint64_t room;                /* see replica_room() */
     unsigned n;
     struct serving_node nodes[MEMBERS_MAX];

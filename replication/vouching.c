@@ -14,6 +14,7 @@ enum {
     COLLECT_MS = 2000,    /* the longest that an item waits for others to share its entry */
     BEHIND_MS = 5000,     /* the status of a healthy node lags the log by less */
     REUNION_MS = 10000,   /* for all nodes to record their loans when quorum is back */
+    PROOF_MS = 8000, /* until an entry follows a new lasting hold, and so proves it (proven.c) */
 };
 
 /* ---- This node's run */
@@ -22,7 +23,18 @@ bool vouching_is_signed_on(const struct replica *r)
 {
     const struct node_run run = store_run(r->store, r->config.node);
 
-    return !r->vouching.is_retired && run_is_on(&run, r->config.boot_id);
+    return !r->vouching.is_retired && !lasting_is_ending(r) && run_is_on(&run, r->vouching.id);
+}
+
+void vouching_begin_run(struct replica *r, uint64_t id, bool is_lasting)
+{
+    struct vouching *v = &r->vouching;
+
+    if (store_run(r->store, r->config.node).id == v->id) {
+        v->former = v->id;
+    }
+    v->id = id;
+    v->is_lasting = is_lasting;
 }
 
 void replica_set_lent_until(struct replica *r, struct instant until, bool has_spare)
@@ -35,16 +47,24 @@ void replica_set_lent_until(struct replica *r, struct instant until, bool has_sp
  * crashed. */
 void vouching_fill_status(struct replica *r, struct peer_status *s)
 {
-    if (store_run(r->store, r->config.node).id == r->config.boot_id &&
-        run_may_vouch(r->vouching.lent_until, replica_now(r))) {
-        r->vouching.vouched = store_cluster_time(r->store);
+    struct vouching *v = &r->vouching;
+
+    if (store_runs_kind(r->store) != RUNS_PLAIN) {
+        proven_update(r);
     }
-    s->vouched = r->vouching.vouched;
+    if (store_run(r->store, r->config.node).id == v->id && !lasting_is_ending(r) &&
+        run_may_vouch(v->lent_until, replica_now(r))) {
+        /* A lasting run vouches only for what each of its later processes will know. */
+        v->vouched =
+            v->is_lasting ? instant_max(v->vouched, r->proven.time) : store_cluster_time(r->store);
+    }
+    s->vouched = v->vouched;
 }
 
 bool replica_is_signing_off(const struct replica *r)
 {
     return r->status.members[r->status.self].is_stopping && replica_has_majority(r) &&
+           !r->vouching.is_lasting &&
            (store_run(r->store, r->config.node).id != 0 || proposal_is_pending(&r->vouching.run));
 }
 
@@ -55,12 +75,56 @@ static struct seconds rest_of(struct instant until, struct instant now)
 
 struct stopped_run replica_end_run(struct replica *r)
 {
+    const uint64_t id = r->vouching.is_lasting ? 0 : r->vouching.id;
+
     r->vouching.is_retired = true;
     return (struct stopped_run){
-        .id = store_run(r->store, r->config.node).id == r->config.boot_id ? r->config.boot_id : 0,
+        .id = store_run(r->store, r->config.node).id == id ? id : 0,
         .lent = rest_of(r->vouching.lent_until, replica_now(r)),
         .has_lent_spare = r->vouching.has_lent_spare,
     };
+}
+
+/* Returns the command that ends the run @signed_on, and begins the present one unless that is retired. */
+static struct set_run_command set_run_of(
+    const struct replica *r, uint64_t signed_on, struct instant now)
+{
+    const struct vouching *v = &r->vouching;
+    const bool is_own = signed_on != 0 && (signed_on == v->id || signed_on == v->former);
+    struct set_run_command c = {
+        .node = r->config.node,
+        .run = v->is_retired ? signed_on : v->id,
+        .is_off = v->is_retired,
+        .lent = rest_of(v->lent_until, now),
+    };
+
+    if (!store_has(r->store, FEATURE_OWN_WAITS)) {
+        return c;
+    }
+    if (is_own || v->is_retired) {
+        c.stopped = is_own ? signed_on : 0;
+        c.has_kept_spares = !v->has_lent_spare;
+    } else {
+        c.stopped = r->config.stopped.id;
+        c.has_kept_spares = !r->config.stopped.has_lent_spare;
+        c.lent = rest_of(v->stopped_lent_until, now);
+    }
+    if (!v->is_retired) {
+        c.replaces = signed_on;
+        c.is_lasting = v->is_lasting;
+    }
+    return c;
+}
+
+/* A lasting run goes on when its process stops. */
+static void retire_if_due(struct replica *r, struct instant now)
+{
+    struct vouching *v = &r->vouching;
+
+    v->retired_at = v->is_retired ? v->retired_at : now;
+    v->is_retired |= r->config.is_witness ||
+                     store_role(r->store, r->config.node) == STORE_REMOVED ||
+                     (r->status.members[r->status.self].is_stopping && !v->is_lasting);
 }
 
 static void sign(struct replica *r, struct instant now)
@@ -69,12 +133,9 @@ static void sign(struct replica *r, struct instant now)
     const uint64_t signed_on = store_run(r->store, r->config.node).id;
     struct command c = { .kind = COMMAND_SET_RUN };
 
-    v->retired_at = v->is_retired ? v->retired_at : now;
-    v->is_retired |= r->config.is_witness || r->status.members[r->status.self].is_stopping ||
-                     store_role(r->store, r->config.node) == STORE_REMOVED;
-    if (signed_on == (v->is_retired ? 0 : r->config.boot_id) || proposal_is_pending(&v->run) ||
+    if (signed_on == (v->is_retired ? 0 : v->id) || proposal_is_pending(&v->run) ||
         instant_before(now, v->run_not_before) || !replica_has_majority(r) ||
-        !replica_is_caught_up(r) || !replica_is_named(r)) {
+        !replica_is_caught_up(r) || !replica_is_named(r) || lasting_is_changing(r)) {
         return;
     }
     if (v->is_retired && instant_before(now, v->lent_until) &&
@@ -85,19 +146,7 @@ static void sign(struct replica *r, struct instant now)
     if (signed_on == 0 && !(replica_is_voter(r) && store_marks_holds(r->store))) {
         return;
     }
-    c.set_run = (struct set_run_command){
-        .node = r->config.node,
-        .run = v->is_retired ? signed_on : r->config.boot_id,
-        .is_off = v->is_retired,
-        .lent = rest_of(v->lent_until, now),
-    };
-    if (v->is_retired) {
-        c.set_run.has_kept_spares = !v->has_lent_spare && store_has(r->store, FEATURE_OWN_WAITS);
-    } else if (store_has(r->store, FEATURE_OWN_WAITS)) {
-        c.set_run.has_kept_spares = !r->config.stopped.has_lent_spare;
-        c.set_run.stopped = r->config.stopped.id;
-        c.set_run.lent = rest_of(v->stopped_lent_until, now);
-    }
+    c.set_run = set_run_of(r, signed_on, now);
     v->run_not_before = instant_add_ms(now, RUN_RETRY_MS);
     (void)proposer_add(r, &v->run, &c, UPKEEP_TIMEOUT_MS);
 }
@@ -220,6 +269,10 @@ static bool search(struct replica *r, struct instant now)
     plan->all = voucher_of_all(r);
     plan->wants_spares = status_count_voters(&r->status) > 1;
     v->planned_at = plan->n == 0 ? now : v->planned_at;
+    plan->needs_entry |= store_runs_kind(r->store) != RUNS_PLAIN &&
+                         r->proven.by == store_applied_index(r->store) &&
+                         r->proven.index < store_last_opening(r->store) &&
+                         plan->now.ms - store_cluster_time(r->store).ms >= PROOF_MS;
     /* A node that has just started needs its spare addresses before its partner stops in turn. */
     if ((!instant_before(now, v->pools_not_before) ||
          !instant_equal(last_sign_on, v->last_sign_on)) &&
@@ -261,6 +314,7 @@ void vouching_init(struct replica *r)
 {
     struct vouching *v = &r->vouching;
 
+    v->id = r->config.boot_id;
     v->plan.voucher_of = voucher_of;
     v->plan.data = r;
     v->unled_at = replica_now(r);
@@ -274,6 +328,8 @@ void vouching_tick(struct replica *r, struct instant now)
     if (!replica_is_ready_leader(r) || !replica_has_majority(r)) {
         r->vouching.unled_at = now;
     }
+    retire_if_due(r, now);
+    lasting_tick(r, now);
     sign(r, now);
     tend(r, now);
 }

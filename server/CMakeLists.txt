@@ -26,6 +26,7 @@ add_library(exchange STATIC
   exchange/exchange.c
   exchange/openings.c
   exchange/lending.c
+  exchange/loan_saver.c
   exchange/reachability.c
   exchange/names.c
   exchange/new_clients.c

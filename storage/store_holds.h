@@ -16,6 +16,12 @@ struct node_run store_run(const struct store *s, uint32_t node);
  * Returns the node, or 0 at the end. */
 uint32_t store_next_run(const struct store *s, unsigned *cursor, struct node_run *ret_run);
 
+enum runs_kind store_runs_kind(const struct store *s);
+
+/* Returns the index of the last entry that this process has seen open a lasting hold, or give it to
+ * a client; 0: none. */
+uint64_t store_last_opening(const struct store *s);
+
 /* Returns whether a network has `without-quorum: serve`, or a hold is still marked. */
 bool store_marks_holds(const struct store *s);
 
@@ -39,6 +45,9 @@ unsigned store_count_spares(
 
 struct hold_pool_use {
     uint64_t size, n_free;
+    /* Both are 0 unless the pool has spare addresses for lasting runs. */
+    uint64_t n_spare;    /* those, which are part of `n_free` */
+    uint64_t least_free; /* so that each node gets `spare` of them */
 };
 
 /* Returns until when leases may run at @at for which no node can vouch. */

@@ -15,6 +15,7 @@
 #include "replication/peer/free_space.h"
 #include "replication/peer/host_fence.h"
 #include "replication/peer/keys_file.h"
+#include "replication/peer/loans_writer.h"
 #include "replication/peer/peer_files.h"
 #include "replication/peer/places_file.h"
 #include "replication/peer/reached_file.h"
@@ -43,6 +44,7 @@ struct host {
     uint64_t checkpoint_hangs_at; /* uv_now() */
     uint64_t checkpoint_pages;    /* length of the WAL when the last checkpoint began */
     struct peer_files files;
+    struct loans_writer loans;
     struct event_latch held; /* a reader pins the database's WAL */
     struct settings_ahead ahead;
     struct free_space space;
@@ -142,7 +144,23 @@ static void host_fatal(void *data, const char *reason)
 {
     struct host *h = data;
 
+    if (reason == replica_was_removed) {
+        loans_writer_abolish(&h->loans); /* or it would serve if it started alone */
+    }
     h->ops.fatal(h->ops.data, reason);
+}
+
+static void write_loans(void *data, struct loans_file file)
+{
+    loans_writer_start(&((struct host *)data)->loans, file);
+}
+
+static void on_loans_written(void *data, enum loans_write outcome)
+{
+    struct host *h = data;
+
+    replica_loans_written(h->replica, outcome);
+    maybe_closed(h);
 }
 
 static bool has_space(void *data)
@@ -800,9 +818,24 @@ static int open_replica(struct host *h)
         .database = database,
         .disk_hangs = disk_hangs,
         .is_ready = is_ready,
+        .write_loans = write_loans,
+    };
+    struct replica_config config = h->config.replica;
+    uint8_t *buffer = NULL;
+
+    config.loans = loans_file_read(h->config.dir, h->identity.incarnation, &buffer);
+    h->loans = (struct loans_writer){
+        .loop = h->config.loop,
+        .dir = h->config.dir,
+        .incarnation = h->identity.incarnation,
+        .done = on_loans_written,
+        .data = h,
     };
 
-    return replica_new(&h->replica, &h->config.replica, raft_disk_io(h->disk), h->store, &ops);
+    const int r = replica_new(&h->replica, &config, raft_disk_io(h->disk), h->store, &ops);
+
+    free(buffer);
+    return r;
 }
 
 static int start(struct host *h)
@@ -925,7 +958,7 @@ static void on_handle_closed(uv_handle_t *handle)
 static void maybe_closed(struct host *h)
 {
     if (h->is_replica_closed && h->n_handles == 0 && !h->is_warming && !h->is_checkpointing &&
-        h->is_ahead_closed && !h->has_called_closed) {
+        !h->loans.is_busy && h->is_ahead_closed && !h->has_called_closed) {
         h->has_called_closed = true;
         h->closed(h->closed_data);
     }

@@ -73,6 +73,7 @@ static struct settings settings_of(
         },
         .names = record->names,
         .options6 = record->options6,
+        .pair_serves_alone = record->pair_serves_alone,
         .server_duid = record->server_duid,
         .n_former_duids = record->n_former_duids,
         .former_duids = record->former_duids,

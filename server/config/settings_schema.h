@@ -47,6 +47,7 @@ struct settings_record {
     struct names_settings names;
     struct option_list options6;
     struct lease_moment preferred;
+    bool pair_serves_alone;
     struct bytes server_duid;
     unsigned n_former_duids;
     const struct bytes *former_duids;

@@ -60,6 +60,16 @@ static void set_lent_until(void *data, struct instant until, bool has_spare)
     replica_set_lent_until(data, until, has_spare);
 }
 
+static void save_loans(void *data, struct loans_saving *s, uint8_t *loans, size_t n)
+{
+    replica_save_loans(data, s, loans, n);
+}
+
+static struct bytes saved_loans(void *data)
+{
+    return replica_saved_loans(data);
+}
+
 struct proposer_ops proposer_ops_of(struct replica *r)
 {
     return (struct proposer_ops){
@@ -74,6 +84,8 @@ struct proposer_ops proposer_ops_of(struct replica *r)
         .claim = claim,
         .cancel_claim = cancel_claim,
         .set_lent_until = set_lent_until,
+        .save_loans = save_loans,
+        .saved_loans = saved_loans,
     };
 }
 
@@ -140,9 +152,13 @@ int exchanges_new(
     x->proposer = *proposer;
     x->proposer.serving6 = proposer->serving6 == NULL ? proposer->serving : proposer->serving6;
     x->ops = *ops;
-    if (new_memory(x, seed) != 0) {
+
+    int r = new_memory(x, seed);
+
+    r = r == 0 ? exchange_inherit_loans(x) : r;
+    if (r != 0) {
         exchanges_free(x);
-        return ERR_NOMEM;
+        return r;
     }
     init_limits(x);
     exchange4_learn_relays(x);

@@ -67,6 +67,9 @@ struct proposer_ops {
     void (*cancel_claim)(void *data, struct claim *c);
     /* See replica_set_lent_until(). Called only if the view has `is_signed_on`, or has had it. */
     void (*set_lent_until)(void *data, struct instant until, bool has_spare);
+    /* See replica_save_loans() and replica_saved_loans(). May be NULL if no run is lasting. */
+    void (*save_loans)(void *data, struct loans_saving *s, uint8_t *loans, size_t n);
+    struct bytes (*saved_loans)(void *data);
 };
 
 /* Returns callbacks that forward to the replica @r, which must outlive them. */
@@ -113,7 +116,7 @@ struct exchange_counters {
 };
 
 /* Creates the packet path. Borrows @store and copies both tables of callbacks. Returns 0,
- * ERR_NOMEM, or ERR_IO if no random seed is available. */
+ * ERR_NOMEM, ERR_IO if no random seed is available, or ERR_CORRUPT for the saved loans. */
 int exchanges_new(
     struct exchanges **ret_exchanges,
     struct store *store,

@@ -28,6 +28,7 @@
  *   openings.c      the classes of a DISCOVER or SOLICIT, for later messages that say less
  *   failover.c      reports when this node answers as a backup for a preferred one
  *   lending.c       leases that are given without quorum, and recorded afterwards
+ *   loan_saver.c    the replies that wait until a lasting run has saved such a lease
  *   client_trace.c  the last messages of each client, for troubleshooting
  *   new_clients.c   announces and counts clients with their first lease
  *   report.c        counters and the log line of each exchange
@@ -60,8 +61,9 @@ struct exchange_head {
     struct serving_view view; /* the nodes that could answer the message */
     struct turn turn;
     struct decision decision;
-    bool has_waited;  /* for a commit, or for confirmation by a majority */
-    int64_t again_ms; /* if deferred, retry this long after arrival; 0: no timed retry */
+    bool has_waited;      /* for a commit, or for confirmation by a majority */
+    int64_t again_ms;     /* if deferred, retry this long after arrival; 0: no timed retry */
+    uint64_t needs_saved; /* the version of the saved loans for which its reply waits; 0: none */
 };
 
 /* Returns a key that is distinct for each path by which the client's messages arrive. */
@@ -393,9 +395,14 @@ void exchange_failovers_tick(struct exchanges *x, struct instant now);
 
 /* ---- lending.c */
 
-int lending_new(struct lending **ret_lending);
+int lending_new(struct lending **ret_lending, uint64_t seed);
 struct lending *lending_free(struct lending *l);
 bool lending_is_recording(const struct lending *l); /* a loan has yet to get into the log */
+
+/* Takes over the loans of the last process, as running for the longest time. Returns 0 or ERR_*. */
+int exchange_inherit_loans(struct exchanges *x);
+int lending_encode(
+    const struct lending *l, uint8_t **ret_bytes, size_t *ret_n); /* loans_encode() */
 
 /* Returns what this node knows of the holds in the network of @h. */
 struct headroom_facts exchange_headroom(const struct exchange_head *h);
@@ -404,9 +411,13 @@ struct headroom_facts exchange_headroom(const struct exchange_head *h);
 struct lender exchange_lender(
     const struct exchanges *x, const struct exchange_head *h, struct loan_tags tags);
 
-/* Notes a lease that is about to be given within its hold. @bind, a Bind or a Bind6 with one item,
- * is proposed when there is quorum. Returns false if memory is short: it must not be given then. */
-bool exchange_lend(struct exchanges *x, const struct lender *lender, struct command *bind);
+/* Notes a lease that @h is about to give within its hold. @bind, a Bind or a Bind6 with one item,
+ * is proposed when there is quorum. Returns REASON_NONE, or why the lease must not be given. */
+enum reason exchange_lend(
+    struct exchanges *x,
+    struct exchange_head *h,
+    const struct lender *lender,
+    struct command *bind);
 
 /* Finds the Bind of an unrecorded loan of @address to @client. Its bytes are valid until the next
  * call or tick. Returns false if there is none. */
@@ -421,6 +432,28 @@ void exchange_end_loan(
     struct exchanges *x, const struct lender *lender, struct ip_prefix at, bool is_declined);
 
 void exchange_lending_withdraw(struct exchanges *x); /* cancels its proposals */
+
+/* ---- loan_saver.c */
+
+int loan_saver_new(struct loan_saver **ret_saver);
+struct loan_saver *loan_saver_free(struct loan_saver *s);
+
+/* Call after a change of the loans. Returns the version that will have it. The first is saved at
+ * the next tick or reply, and the second, which nothing waits for, within a minute. */
+uint64_t loan_saver_want(struct loan_saver *s);
+void loan_saver_want_later(struct loan_saver *s, struct instant now);
+
+bool loan_saver_has(const struct loan_saver *s, uint64_t version); /* false for 0 */
+bool loan_saver_is_stuck(const struct loan_saver *s);              /* the last attempt has failed */
+void exchange_save_loans(struct exchanges *x);                     /* if that is due */
+
+/* Sends the reply to @h, once its loans are saved. @route is for DHCPv4, and @port for DHCPv6. */
+void exchange_send(
+    struct exchanges *x,
+    const struct exchange_head *h,
+    const struct route *route,
+    uint16_t port,
+    struct bytes reply);
 
 /* ---- report.c */
 

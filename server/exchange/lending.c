@@ -11,6 +11,9 @@
 /*
  * Keeps the leases that this node gives within a hold (server/policy/loans.h), and records them in
  * the log when there is quorum. The node does not vouch while one within a marked hold is left.
+ *
+ * A lasting run saves such a loan before its first reply, and once more before it proposes the Bind
+ * of a spare address (loan_saver.c).
  */
 enum {
     RECORDS_MAX = 96,  /* proposed at once; with EXCHANGES_MAX, less than PROPOSALS_MAX */
@@ -27,14 +30,16 @@ struct record {
 struct lending {
     struct loans *loans;
     struct command_decoder *decoder;
-    bool is_recording; /* a loan has needed a record since the last tick began */
+    uint64_t seed;        /* of the hashes of clients */
+    uint64_t lasting_run; /* for which the loans are saved; 0: none */
+    bool is_recording;    /* a loan has needed a record since the last tick began */
     unsigned n_marked;
     struct instant marked_until; /* monotonic; valid while there are any */
     bool has_spare;              /* likewise: a spare address has been among them */
     struct record records[RECORDS_MAX];
 };
 
-int lending_new(struct lending **ret_lending)
+int lending_new(struct lending **ret_lending, uint64_t seed)
 {
     struct lending *l = calloc(1, sizeof *l);
 
@@ -42,6 +47,7 @@ int lending_new(struct lending **ret_lending)
         (void)lending_free(l);
         return ERR_NOMEM;
     }
+    l->seed = seed;
     *ret_lending = l;
     return 0;
 }
@@ -80,6 +86,7 @@ static struct headroom_facts headroom_of(
         .since = view->since,
         .latest = view->latest,
         .is_signed_on = view->is_signed_on,
+        .is_lasting = view->is_lasting,
         .serves = network->without_quorum == WITHOUT_QUORUM_SERVE,
     };
 }
@@ -96,7 +103,7 @@ struct lender exchange_lender(
         .loans = x->lending->loans,
         .node = h->view.self,
         .since = store_run(x->store, h->view.self).since,
-        .client = hash64(h->key.client, h->key.network ^ x->waiting->seed),
+        .client = hash64(h->key.client, h->key.network ^ x->lending->seed),
         .tags = tags,
     };
 }
@@ -131,7 +138,8 @@ struct spare_count exchanges_spares(
         const bool is_lent = loans_find(x->lending->loans, w.at) != NULL;
 
         count.lent += is_lent;
-        count.left += !is_lent && headroom_left(&facts, &w.period).value > 0 &&
+        count.left += !is_lent && headroom_serves(&facts, &w.period) &&
+                      headroom_lease(&facts, &w.period, hold_lease_max()).value > 0 &&
                       instant_before(view.latest, preferred_until(x, w.at));
         count.until = instant_max(count.until, headroom_last_expiry(&facts, &w.period));
     }
@@ -219,13 +227,72 @@ static void note_marked(struct exchanges *x, struct loan *loan, bool is_spare)
     x->proposer.set_lent_until(x->proposer.data, l->marked_until, l->has_spare);
 }
 
-bool exchange_lend(struct exchanges *x, const struct lender *lender, struct command *bind)
+int exchange_inherit_loans(struct exchanges *x)
 {
-    if (!store_has(x->store, FEATURE_WITHOUT_QUORUM)) {
-        return true; /* no hold is marked, and the log could not record the lease */
+    struct lending *l = x->lending;
+    const struct bytes saved = x->proposer.saved_loans == NULL
+                                   ? bytes_of(NULL, 0)
+                                   : x->proposer.saved_loans(x->proposer.data);
+
+    if (saved.n == 0) {
+        return 0;
     }
 
+    const int r = loans_decode(
+        l->loans, saved, instant_add_seconds(exchanges_now(x), hold_lease_max()), &l->seed);
+    struct serving_view view;
+
+    exchange_network_serving(x, false, bytes_of_text(""), &view);
+    l->lasting_run = view.lasting_run;
+    for (unsigned n = loans_count(l->loans); n > 0 && r == 0; n--) {
+        struct loan *loan = loans_rotate(l->loans);
+
+        loan->saved_in = 1;
+        note_marked(x, loan, loan->is_spare);
+    }
+    return r;
+}
+
+int lending_encode(const struct lending *l, uint8_t **ret_bytes, size_t *ret_n)
+{
+    return loans_encode(l->loans, l->seed, ret_bytes, ret_n);
+}
+
+/* The file of another run may lack any loan. */
+static void follow_run(struct lending *l, const struct serving_view *view)
+{
+    for (unsigned n = l->lasting_run == view->lasting_run ? 0 : loans_count(l->loans); n > 0; n--) {
+        loans_rotate(l->loans)->saved_in = 0;
+    }
+    l->lasting_run = view->lasting_run;
+}
+
+/* Returns whether a lasting run has yet to ask for a write before it gives @given to @lender's client. */
+static bool needs_saving(
+    const struct lending *l, const struct lender *lender, const struct given *given)
+{
+    const struct loan *loan = loans_find(l->loans, given->at);
+
+    return l->lasting_run != 0 && lease_period_is_marked(&given->held) &&
+           (loan == NULL || loan->saved_in == 0 || loan->client != lender->client ||
+            loan->state == LOAN_ABANDONED || !loan->is_marked);
+}
+
+enum reason exchange_lend(
+    struct exchanges *x, struct exchange_head *h, const struct lender *lender, struct command *bind)
+{
+    if (!store_has(x->store, FEATURE_WITHOUT_QUORUM)) {
+        return REASON_NONE; /* no hold is marked, and the log could not record the lease */
+    }
+    follow_run(x->lending, &h->view);
+
     const struct given given = prepare(x->store, bind);
+    const bool is_unsaved = needs_saving(x->lending, lender, &given);
+
+    if (is_unsaved && loan_saver_is_stuck(x->saver)) {
+        return REASON_LOAN_UNSAVED;
+    }
+
     const struct instant until = instant_add_seconds(exchanges_now(x), given.lease);
     uint8_t *encoded = NULL;
     size_t n = 0;
@@ -234,7 +301,7 @@ bool exchange_lend(struct exchanges *x, const struct lender *lender, struct comm
 
     if (loan == NULL) {
         free(encoded);
-        return false;
+        return REASON_OVERLOADED;
     }
     loan->until = loan->bind == NULL ? until : instant_max(loan->until, until);
     free(loan->bind);
@@ -244,13 +311,20 @@ bool exchange_lend(struct exchanges *x, const struct lender *lender, struct comm
     loan->tags = lender->tags;
     loan->state = LOAN_UNRECORDED;
     loan->is_outdated = true;
-    loan->is_awaited = false;
+    loan->is_awaited = loan->is_inherited = false;
     x->lending->is_recording = true;
     loan->is_spare = lease_period_is_spare(&given.held);
     if (lease_period_is_marked(&given.held)) {
         note_marked(x, loan, hold_lender(&given.held) != 0);
     }
-    return true;
+    if (is_unsaved) {
+        loan->is_noted |= loan->is_spare && h->view.has_majority; /* which saves the second write */
+        loan->saved_in = loan_saver_want(x->saver);
+    }
+    if (x->lending->lasting_run != 0 && loan->saved_in > h->needs_saved) {
+        h->needs_saved = loan->saved_in;
+    }
+    return REASON_NONE;
 }
 
 /* The message may be an old one, so the loan still runs to its end. */
@@ -377,6 +451,19 @@ static bool needs_record(const struct loan *loan, struct instant now)
            (loan->is_spare && loan->is_uncertain);
 }
 
+/* Returns whether a start would know that a Bind for @loan may be applied, and sees to it if not. */
+static bool may_propose(struct exchanges *x, struct loan *loan)
+{
+    if (x->lending->lasting_run == 0 || !loan->is_spare) {
+        return true;
+    }
+    if (!loan->is_noted || loan->saved_in == 0) {
+        loan->is_noted = true;
+        loan->saved_in = loan_saver_want(x->saver);
+    }
+    return loan_saver_has(x->saver, loan->saved_in);
+}
+
 static bool is_over(const struct exchanges *x, const struct loan *loan, struct instant now)
 {
     return store_applied_index(x->store) >= loan->index &&
@@ -391,17 +478,34 @@ static void unmark(struct exchanges *x, struct loan *loan, struct instant now)
     loan->is_marked = false;
 }
 
+static void forget(struct exchanges *x, struct loan *loan, struct instant now)
+{
+    if (loan->saved_in != 0) {
+        loan_saver_want_later(x->saver, now);
+    }
+    unmark(x, loan, now);
+    loans_remove(x->lending->loans, loan);
+}
+
 /* Takes the next step for @loan. @record is a free slot, or NULL without quorum. */
 static void advance(
-    struct exchanges *x, struct record *record, struct loan *loan, struct instant now)
+    struct exchanges *x, const struct serving_view *view, struct record *record, struct loan *loan)
 {
-    if (needs_record(loan, now)) {
-        if (record != NULL) {
+    const struct instant now = exchanges_now(x);
+
+    if (loan->is_inherited && !view->has_kept_loans) {
+        forget(x, loan, now); /* its address may have been lent again since */
+    } else if (needs_record(loan, now)) {
+        if (record != NULL && may_propose(x, loan)) {
             propose(x, record, loan, now);
         }
     } else if (is_over(x, loan, now)) {
-        unmark(x, loan, now);
-        loans_remove(x->lending->loans, loan);
+        /* After a start, the address would look like a spare one until that entry is proven. */
+        if (view->lasting_run != 0 && loan->is_spare && view->proven_index < loan->index) {
+            unmark(x, loan, now);
+        } else {
+            forget(x, loan, now);
+        }
     } else if (loan->is_awaited) {
         unmark(x, loan, now);
     } else if (
@@ -422,6 +526,7 @@ static void visit(struct exchanges *x, unsigned max)
 
     if (n > 0) {
         exchange_network_serving(x, false, bytes_of_text(""), &view);
+        follow_run(l, &view);
     }
     for (unsigned i = 0; i < n && i < max; i++) {
         while (slot < RECORDS_MAX && l->records[slot].loan != NULL) {
@@ -436,7 +541,7 @@ static void visit(struct exchanges *x, unsigned max)
 
         l->is_recording |= needs_record(loan, now);
         if (!loan->is_proposed) {
-            advance(x, view.has_majority ? &l->records[slot] : NULL, loan, now);
+            advance(x, &view, view.has_majority ? &l->records[slot] : NULL, loan);
         }
     }
 }
@@ -445,4 +550,5 @@ void exchanges_record(struct exchanges *x)
 {
     x->lending->is_recording = false;
     visit(x, VISITS_MAX);
+    exchange_save_loans(x);
 }

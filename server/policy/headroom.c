@@ -10,7 +10,13 @@ bool headroom_knows(const struct headroom_facts *facts, const struct lease_perio
 
 bool headroom_serves(const struct headroom_facts *facts, const struct lease_period *t)
 {
-    return facts->serves && facts->is_signed_on && lease_period_is_open(t);
+    return facts->serves && facts->is_signed_on && lease_period_is_open(t) &&
+           (facts->is_known || lease_period_is_lasting(t));
+}
+
+static bool has_no_end(const struct headroom_facts *facts, const struct lease_period *t)
+{
+    return facts->is_lasting && lease_period_is_lasting(t) && lease_period_is_open(t);
 }
 
 /* Returns the time beyond which no renewal without quorum may last. */
@@ -40,7 +46,7 @@ struct seconds headroom_lease(
     if (lease_period_is_marked(t)) {
         wanted = facts->is_signed_on ? shorter(wanted, hold_lease_max()) : (struct seconds){ 0 };
     }
-    return shorter(wanted, headroom_left(facts, t));
+    return has_no_end(facts, t) ? wanted : shorter(wanted, headroom_left(facts, t));
 }
 
 struct instant headroom_last_expiry(
@@ -49,6 +55,9 @@ struct instant headroom_last_expiry(
     const bool renews =
         headroom_knows(facts, t) && (facts->is_signed_on || !lease_period_is_marked(t));
 
+    if (has_no_end(facts, t)) {
+        return INSTANT_NEVER;
+    }
     return renews || headroom_serves(facts, t) ? instant_max(t->expires_at, deadline_of(t))
                                                : t->expires_at;
 }

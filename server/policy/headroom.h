@@ -25,6 +25,7 @@ struct headroom_facts {
     struct instant latest; /* upper bound of the current cluster time */
     bool has_given_up;     /* this node saw a RELEASE or DECLINE since the client's last ACK */
     bool is_signed_on;     /* this node may use marked holds (storage/lease/hold.h) */
+    bool is_lasting;       /* and lasting ones without a time limit, even if not `is_known` */
     bool serves;           /* the network has `without-quorum: serve` */
 };
 

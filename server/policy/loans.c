@@ -2,8 +2,11 @@
 
 #include <search.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/err.h"
+#include "base/reader.h"
+#include "base/writer.h"
 #include "proto/settings.h"
 #include "storage/lease/hold.h"
 
@@ -110,6 +113,111 @@ bool loans_keep_from(const struct loans *t, struct ip_prefix at, uint64_t client
 
     return l != NULL && (l->is_declined || (l->is_spare && l->client != client));
 }
+
+/* ---- The stored form: the seed, and then for each loan what encode() writes */
+
+enum { FLAG_SPARE = 1, FLAG_NOTED = 2, FLAG_ABANDONED = 4, FLAG_DECLINED = 8 };
+
+enum { FIXED_SIZE_MAX = 3 + IP6_SIZE + 3 * sizeof(uint64_t) + sizeof(uint32_t) };
+
+/* A spare address stays its client's until each later start knows what has become of it. */
+static bool is_kept(const struct loan *l)
+{
+    return l->is_marked || l->is_spare;
+}
+
+static void encode(struct writer *w, const struct loan *l)
+{
+    writer_u8(
+        w,
+        (uint8_t)((l->is_spare ? FLAG_SPARE : 0) | (l->is_noted ? FLAG_NOTED : 0) |
+                  (l->state == LOAN_ABANDONED ? FLAG_ABANDONED : 0) |
+                  (l->is_declined ? FLAG_DECLINED : 0)));
+    writer_u8(w, l->at.length);
+    writer_u8(w, l->at.network.n);
+    writer_bytes(w, ip_bytes(&l->at.network));
+    writer_u64(w, l->client);
+    writer_u64(w, l->tags.mac);
+    writer_u64(w, l->tags.circuit);
+    writer_u32(w, (uint32_t)l->n_bind);
+    writer_bytes(w, bytes_of(l->bind, l->n_bind));
+}
+
+int loans_encode(const struct loans *t, uint64_t seed, uint8_t **ret_bytes, size_t *ret_n)
+{
+    const struct loan *l = t->ring;
+    size_t size = 0;
+
+    for (unsigned i = 0; i < t->n; i++, l = l->next) {
+        size += is_kept(l) ? FIXED_SIZE_MAX + l->n_bind : 0;
+    }
+    *ret_bytes = size == 0 ? NULL : malloc(sizeof seed + size);
+    *ret_n = 0;
+    if (*ret_bytes == NULL) {
+        return size == 0 ? 0 : ERR_NOMEM;
+    }
+
+    struct writer w = writer_of(*ret_bytes, sizeof seed + size);
+
+    writer_u64(&w, seed);
+    for (unsigned i = 0; i < t->n; i++, l = l->next) {
+        if (is_kept(l)) {
+            encode(&w, l);
+        }
+    }
+    *ret_n = w.n;
+    return 0;
+}
+
+static int decode(struct loans *t, struct reader *r, struct instant until)
+{
+    const unsigned flags = reader_u8(r);
+    const uint8_t length = reader_u8(r);
+    const struct bytes address = reader_take(r, reader_u8(r));
+    const uint64_t client = reader_u64(r);
+    const uint64_t mac = reader_u64(r);
+    const uint64_t circuit = reader_u64(r);
+    const struct bytes bind = reader_take(r, reader_u32(r));
+
+    if (r->overrun || bind.n == 0 || (address.n != sizeof(uint32_t) && address.n != IP6_SIZE)) {
+        return ERR_CORRUPT;
+    }
+
+    struct loan *l = loans_get(t, (struct ip_prefix){ ip_of_bytes(address), length });
+
+    if (l == NULL || l->bind != NULL) {
+        return l == NULL ? ERR_NOMEM : ERR_CORRUPT;
+    }
+    l->bind = malloc(bind.n);
+    if (l->bind == NULL) {
+        return ERR_NOMEM;
+    }
+    memcpy(l->bind, bind.at, bind.n);
+    l->n_bind = bind.n;
+    l->client = client;
+    l->tags = (struct loan_tags){ mac, circuit };
+    l->until = until;
+    l->state = (flags & FLAG_ABANDONED) != 0 ? LOAN_ABANDONED : LOAN_UNRECORDED;
+    l->is_spare = (flags & FLAG_SPARE) != 0;
+    l->is_noted = l->is_uncertain = (flags & FLAG_NOTED) != 0;
+    l->is_declined = (flags & FLAG_DECLINED) != 0;
+    l->is_inherited = true;
+    return 0;
+}
+
+int loans_decode(struct loans *t, struct bytes encoded, struct instant until, uint64_t *seed)
+{
+    struct reader r = reader_of(encoded);
+    int rv = 0;
+
+    *seed = encoded.n == 0 ? *seed : reader_u64(&r);
+    while (rv == 0 && r.rest.n > 0) {
+        rv = decode(t, &r, until);
+    }
+    return rv;
+}
+
+/* ---- The lender */
 
 bool lender_owns(const struct lender *l, const struct lease_period *t)
 {

@@ -7,7 +7,8 @@
 
 /*
  * Loans: the leases of both families that this node has given within a hold, and that the log does
- * not have yet. There is at most one for each lease row. Pure, and lost with the process.
+ * not have yet. There is at most one for each lease row. Pure. They are lost with the
+ * process, unless its run is lasting.
  */
 struct loans;
 
@@ -36,6 +37,9 @@ struct loan {
     bool is_proposed;  /* a Bind for it waits for its result */
     bool is_outdated;  /* the client has renewed it since that was proposed */
     bool is_uncertain; /* a Bind for it got no result, and may still be applied */
+    bool is_noted;     /* the file may say that a Bind for it was proposed */
+    bool is_inherited; /* from the last process, and not renewed since */
+    uint64_t saved_in; /* the first version of the file that has it as it is; 0: none */
     uint8_t *bind;     /* the encoded command that records it; freed with the loan */
     size_t n_bind;
     struct loan *prev, *next; /* private: a ring of all loans */
@@ -56,6 +60,14 @@ struct loan *loans_rotate(struct loans *t);
 
 /* Returns whether @at must not go to @client: it is lent to another, or was declined. */
 bool loans_keep_from(const struct loans *t, struct ip_prefix at, uint64_t client);
+
+/* Encodes the loans within marked holds for the next process, with the @seed of their clients'
+ * hashes. The caller frees *@ret_bytes, which is NULL if there are none. Returns 0 or ERR_NOMEM. */
+int loans_encode(const struct loans *t, uint64_t seed, uint8_t **ret_bytes, size_t *ret_n);
+
+/* Adds such loans as running @until, and sets *@seed if there are any. One whose Bind may have been
+ * proposed is uncertain. Returns 0, ERR_NOMEM or ERR_CORRUPT. */
+int loans_decode(struct loans *t, struct bytes encoded, struct instant until, uint64_t *seed);
 
 /* This node as a lender to one client. */
 struct lender {

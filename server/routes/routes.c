@@ -94,7 +94,8 @@ static bool is_behind_router(const struct routes *r, const struct lease6 *l)
 static unsigned index_of(const struct routes *r, const struct lease6 *l)
 {
     if (l == NULL || lease6_kind_of(l->prefix) != LEASE6_PREFIX || ip6_is_any(l->next_hop) ||
-        l->state != LEASE_BOUND || network6_has_ended(store_map(r->store), l->prefix)) {
+        (l->state != LEASE_BOUND && lease_use_of(&l->period) != LEASE_USE_KEPT) ||
+        network6_has_ended(store_map(r->store), l->prefix)) {
         return 0;
     }
 
@@ -116,7 +117,9 @@ static struct keeper_order order_for(const struct routes *r, const struct lease6
         .route = { .prefix = l->prefix,
                   .next_hop = l->next_hop,
                   .index = index,
-                  .until = instant_add_ms(l->held_until, r->clock_offset_ms) },
+                  .until = lease_period_is_lasting(&l->period)
+                                ? INSTANT_NEVER
+                                : instant_add_ms(l->held_until, r->clock_offset_ms) },
     };
 }
 

@@ -10,6 +10,11 @@ struct seconds hold_lease_max(void)
     return (struct seconds){ 3600 };
 }
 
+struct seconds hold_kept_time(void)
+{
+    return (struct seconds){ 7 * 24 * 3600 };
+}
+
 bool hold_is_revocable(const struct lease_period *t, unsigned level)
 {
     return !lease_period_is_spare(t) || level >= LEVEL_OF_SPARES_RETURNED;
@@ -18,9 +23,9 @@ bool hold_is_revocable(const struct lease_period *t, unsigned level)
 void hold_close(const struct lease_period *old, struct lease_period *next, struct instant now)
 {
     if (lease_period_is_marked(old) && lease_period_is_held(old, now)) {
-        next->hold = (old->hold & HOLD_KIND) | HOLD_CLOSED;
+        next->hold = (old->hold & (HOLD_KIND | HOLD_LASTING)) | HOLD_CLOSED;
         next->expires_at = instant_max(next->expires_at, now);
-        next->held_until = instant_max(next->held_until, old->held_until);
+        next->held_until = instant_max(instant_max(next->held_until, old->held_until), now);
     }
 }
 
@@ -36,7 +41,7 @@ void hold_carry(const struct lease_period *old, struct lease_period *next, struc
         next->expires_at = instant_max(next->expires_at, old->expires_at);
     }
     if (lease_period_is_marked(old)) {
-        next->hold = HOLD_OPEN;
+        next->hold = (old->hold & HOLD_LASTING) | HOLD_OPEN;
     }
 }
 
@@ -63,13 +68,12 @@ bool hold_record_is_late(
 
 bool hold_is_lent_by(const struct lease_period *t, uint32_t node, struct instant since)
 {
-    return t->hold == (HOLD_SPARE | HOLD_OPEN) && t->node == node &&
-           instant_before(since, t->started_at);
+    return lease_period_is_open_spare(t) && t->node == node && instant_before(since, t->started_at);
 }
 
 bool hold_is_orphan(const struct lease_period *t)
 {
-    return t->hold == (HOLD_SPARE | HOLD_CLOSED) && t->node == 0;
+    return (t->hold & ~HOLD_LASTING) == (HOLD_SPARE | HOLD_CLOSED) && t->node == 0;
 }
 
 bool hold_spare_admits(

@@ -4,6 +4,7 @@
 #include "base/ip.h"
 #include "proto/command.h"
 #include "storage/lease/period.h"
+#include "storage/lease/run.h"
 
 /*
  * The rules for marked holds, from which a node without quorum serves clients of both families
@@ -19,6 +20,9 @@
  *
  * A vacant hold keeps a reserved address or prefix for a host that has not had it yet. Like a spare
  * address it has no client, and so has HOLD_SPARE too. Any node gives it, to that host alone.
+ *
+ * While a lasting run is signed on (run.h), each marked hold becomes lasting: time does not end it.
+ * That goes with the mark, until the leader finds no such run any more.
  */
 
 static inline bool hold_is_vacant(const struct lease_period *t)
@@ -46,6 +50,9 @@ struct seconds hold_lease_max(void);
 
 /* Returns the length of a standing hold. */
 struct seconds hold_standing_time(struct seconds headroom);
+
+/* Returns for how long a lasting hold stays open after its lease has ended. */
+struct seconds hold_kept_time(void);
 
 /* @next ends the lease @old early. If that has a marked hold, @next keeps it, closed. */
 void hold_close(const struct lease_period *old, struct lease_period *next, struct instant now);
@@ -102,6 +109,7 @@ struct hold_facts {
     struct instant settings_since;
     int64_t passed_ms; /* outages since the last renewal */
     struct seconds headroom, probation;
+    enum runs_kind runs;
     bool serves;      /* its network has `without-quorum: serve` */
     bool is_standing; /* it is reserved for the row's client, or is spare or vacant and in force */
     bool is_needed;   /* for another client's reservation, or by its pool */

@@ -12,10 +12,16 @@ struct seconds hold_standing_time(struct seconds headroom)
 
 static bool stand(struct lease_period *t, const struct hold_facts *f)
 {
-    t->hold = (t->hold & HOLD_KIND) | HOLD_OPEN;
+    t->hold = (t->hold & (HOLD_KIND | HOLD_LASTING)) | HOLD_OPEN;
     t->held_until =
         instant_max(t->held_until, instant_add_seconds(f->now, hold_standing_time(f->headroom)));
     return true;
+}
+
+static void expire(struct lease_period *t, struct instant now)
+{
+    t->state = LEASE_EXPIRED;
+    t->expires_at = instant_before(now, t->expires_at) ? now : t->expires_at;
 }
 
 /* All standing holds are due at the full hour, so that they share log entries and pages. */
@@ -28,11 +34,11 @@ static bool tend_standing(struct lease_period *t, const struct hold_facts *f)
 
     if (t->state == LEASE_BOUND && hold_promise_is_over(t, before_headroom) &&
         !instant_before(f->now, f->quiet_at)) {
-        t->state = LEASE_EXPIRED; /* when a plain hold would have ended */
-        t->expires_at = instant_before(f->now, t->expires_at) ? f->now : t->expires_at;
+        expire(t, f->now); /* when a plain hold would have ended */
         return stand(t, f);
     }
-    return instant_before(
+    return f->runs != RUNS_LASTING &&
+           instant_before(
                t->held_until, instant_add_seconds(hour, hold_standing_time(f->headroom))) &&
            stand(t, f);
 }
@@ -48,11 +54,31 @@ static bool is_unpromised(const struct lease_period *t, const struct hold_facts 
     return is_promise_over(t, f) && !instant_before(f->now, f->former_end);
 }
 
+/* Returns whether the idle hold @t stays open for a client that may return. */
+static bool is_kept(const struct lease_period *t, const struct hold_facts *f)
+{
+    return f->serves && lease_period_is_lasting(t) && !lease_period_is_spare(t) &&
+           instant_before(f->now, t->held_until);
+}
+
+/* Ends the lease within a lasting hold at the time when Expire would have ended both. */
+static bool outlast_lease(struct lease_period *t, const struct hold_facts *f)
+{
+    if (!lease_period_is_lasting(t) || t->state != LEASE_BOUND ||
+        instant_before(f->now, t->held_until)) {
+        return false;
+    }
+    expire(t, f->now);
+    t->held_until =
+        instant_max(t->held_until, instant_add_seconds(t->expires_at, hold_kept_time()));
+    return true;
+}
+
 static bool tend_open(struct lease_period *t, const struct hold_facts *f)
 {
     const struct lease_period old = *t;
 
-    if (lease_period_is_idle(t) ? f->is_needed || !f->is_standing
+    if (lease_period_is_idle(t) ? f->is_needed || !(f->is_standing || is_kept(t, f))
                                 : f->is_needed && is_unpromised(t, f)) {
         *t = lease_period_ended(&old, old.state == LEASE_BOUND ? LEASE_EXPIRED : old.state, f->now);
         hold_close(&old, t, f->now);
@@ -63,7 +89,7 @@ static bool tend_open(struct lease_period *t, const struct hold_facts *f)
         t->hold = 0;
         return true;
     }
-    return f->is_standing && tend_standing(t, f);
+    return f->is_standing ? tend_standing(t, f) : outlast_lease(t, f);
 }
 
 /* The hold now ends by time, so a run that crashes later does not delay it again. */
@@ -96,6 +122,17 @@ static bool tend_closed(struct lease_period *t, const struct hold_facts *f)
     return true;
 }
 
+/* Makes the marked hold @t lasting, or hands it back to time. Returns false if neither is due. */
+static bool follow_runs(struct lease_period *t, const struct hold_facts *f)
+{
+    if (lease_period_is_lasting(t) == (f->runs != RUNS_PLAIN)) {
+        return false;
+    }
+    t->hold ^= HOLD_LASTING;
+    t->held_until = instant_max(t->held_until, f->quiet_at);
+    return true;
+}
+
 bool hold_tend(struct lease_period *t, const struct hold_facts *f)
 {
     if (f->is_standing && lease_period_has_ended(t) && !lease_period_is_open(t)) {
@@ -105,7 +142,7 @@ bool hold_tend(struct lease_period *t, const struct hold_facts *f)
         return false; /* that is for Expire */
     }
     if (lease_period_is_marked(t)) {
-        return lease_period_is_open(t) ? tend_open(t, f) : tend_closed(t, f);
+        return (lease_period_is_open(t) ? tend_open(t, f) : tend_closed(t, f)) || follow_runs(t, f);
     }
     if (f->serves && t->state == LEASE_BOUND) {
         t->hold = HOLD_OPEN;

@@ -20,14 +20,17 @@ const char *lease_state_name(enum lease_state state)
 bool lease_period_is_sound(const struct lease_period *t)
 {
     return t->state >= LEASE_BOUND && t->state <= LEASE_REVOKED &&
-           t->hold <= (HOLD_KIND | HOLD_CLOSED) && !instant_before(t->held_until, t->expires_at);
+           (t->hold & ~HOLD_LASTING) <= (HOLD_KIND | HOLD_CLOSED) &&
+           (lease_period_is_marked(t) || !lease_period_is_lasting(t)) &&
+           !instant_before(t->held_until, t->expires_at);
 }
 
 bool lease_period_is_held(const struct lease_period *t, struct instant now)
 {
     bool holds = t->state == LEASE_BOUND || t->state == LEASE_DECLINED || t->state == LEASE_REVOKED;
 
-    return (holds || lease_period_is_marked(t)) && instant_before(now, t->held_until);
+    return lease_period_is_lasting(t) ||
+           ((holds || lease_period_is_marked(t)) && instant_before(now, t->held_until));
 }
 
 bool lease_period_is_for_client(const struct lease_period *t, struct instant now)

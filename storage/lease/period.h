@@ -30,6 +30,7 @@ enum {
     HOLD_SPARE = 4,  /* the row has no client: it is, or was, a spare address of `node` */
     HOLD_VACANT = 8, /* with HOLD_SPARE: it is kept for a reserved host instead */
     HOLD_KIND = HOLD_SPARE | HOLD_VACANT, /* the bits that outlast the mark */
+    HOLD_LASTING = 16, /* with a mark: it does not end at `held_until`, but only by vouching */
 };
 
 /* The members as a macro, so that a struct can also embed them anonymously. */
@@ -67,6 +68,17 @@ static inline bool lease_period_is_marked(const struct lease_period *t)
 static inline bool lease_period_is_spare(const struct lease_period *t)
 {
     return (t->hold & HOLD_SPARE) != 0;
+}
+
+static inline bool lease_period_is_lasting(const struct lease_period *t)
+{
+    return (t->hold & HOLD_LASTING) != 0;
+}
+
+/* Returns true for a spare address that its node may lend. */
+static inline bool lease_period_is_open_spare(const struct lease_period *t)
+{
+    return lease_period_is_open(t) && (t->hold & HOLD_KIND) == HOLD_SPARE;
 }
 
 static inline bool lease_period_has_ended(const struct lease_period *t)

@@ -2,9 +2,9 @@
 
 #include "storage/lease/hold.h"
 
-bool run_is_on(const struct node_run *run, uint64_t boot_id)
+bool run_is_on(const struct node_run *run, uint64_t id)
 {
-    return run->id == boot_id && run->gone_at.ms == 0;
+    return run->id == id && run->gone_at.ms == 0;
 }
 
 struct seconds run_wait(bool is_own_word, struct seconds lent)
@@ -30,7 +30,7 @@ struct instant run_quiet_at(const struct node_run *run, const struct lease_perio
     if (ended_at.ms != 0 && instant_before(ended_at, t->started_at)) {
         return (struct instant){ 0 };
     }
-    return instant_before(t->held_until, end) ? t->held_until : end;
+    return instant_before(t->held_until, end) && !lease_period_is_lasting(t) ? t->held_until : end;
 }
 
 struct instant run_vouched(const struct node_run *run, struct instant reported, struct instant now)

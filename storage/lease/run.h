@@ -10,14 +10,25 @@
  * It vouches by a cluster time in its status: that of its last applied entry, at a moment when the
  * log had all the running leases that it had given. So none of its leases rests on a hold that was
  * closed before that time.
+ *
+ * In a pair with `pair-serves-alone`, a run is lasting: the next process continues it, and knows
+ * its loans from a file. It cannot tell for how long it was off, so it needs lasting holds.
  */
 struct node_run {
-    uint64_t id;             /* the boot id that is signed on; 0: none */
+    uint64_t id; /* of the run that is signed on; 0: none */
+    bool is_lasting;
     struct instant since;    /* when a run last signed on; 0: never */
     struct instant quiet_at; /* the leases of its earlier runs have ended by then */
     struct instant gone_at;  /* of a removed node: the holds that it may know end by then; else 0 */
     struct instant ended_at; /* ended and removed runs have used no later hold; 0: not recorded */
     struct instant spares_ended_at; /* the same for its spare addresses */
+};
+
+/* The runs that are signed on. */
+enum runs_kind {
+    RUNS_PLAIN, /* none of them is lasting */
+    RUNS_MIXED,
+    RUNS_LASTING,
 };
 
 /* What a run leaves for the next one when it stops without signing off. It lends nothing
@@ -28,7 +39,7 @@ struct stopped_run {
     bool has_lent_spare;
 };
 
-bool run_is_on(const struct node_run *run, uint64_t boot_id);
+bool run_is_on(const struct node_run *run, uint64_t id);
 
 /* Returns for how long the leases of a run may outlast it. Only the run itself knows @lent. */
 struct seconds run_wait(bool is_own_word, struct seconds lent);

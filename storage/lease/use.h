@@ -8,6 +8,7 @@
 enum lease_use {
     LEASE_USE_SPARE,    /* an open spare address, which counts as free */
     LEASE_USE_STANDING, /* kept for a reserved host that has no lease */
+    LEASE_USE_KEPT,     /* a lasting hold for a client that may return, which counts as free */
     LEASE_USE_CLOSED,   /* without a lease, but not free before every node has vouched */
     LEASE_USE_CLIENT,   /* in use: leased, revoked or in quarantine */
     LEASE_USE_NONE,     /* it only remembers its last client */
@@ -20,8 +21,11 @@ static inline enum lease_use lease_use_of(const struct lease_period *t)
     if (!lease_period_has_ended(t)) {
         return LEASE_USE_CLIENT;
     }
+    if (lease_period_is_open_spare(t)) {
+        return LEASE_USE_SPARE;
+    }
     if (lease_period_is_open(t)) {
-        return (t->hold & HOLD_KIND) == HOLD_SPARE ? LEASE_USE_SPARE : LEASE_USE_STANDING;
+        return t->hold == (HOLD_OPEN | HOLD_LASTING) ? LEASE_USE_KEPT : LEASE_USE_STANDING;
     }
     return lease_period_is_closed(t) ? LEASE_USE_CLOSED : LEASE_USE_NONE;
 }

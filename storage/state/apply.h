@@ -29,6 +29,10 @@ void apply_bind6_again(const struct apply_context *a, struct result *result);
  * ERR_*. */
 int apply6_settle(const struct apply_context *a, struct step6 step);
 
+/* Makes @next lasting if it is marked, and a lasting run is signed on. @old may be NULL. */
+void apply_lasting(
+    const struct apply_context *a, const struct lease_period *old, struct lease_period *next);
+
 /* The Bind of a lease that was given without quorum is refused. If @at is a spare address of its
  * origin, closes that: it has a client, but never gets a lease. Returns 0 or ERR_*. */
 int apply_refused_loan(const struct apply_context *a, struct ip_prefix at);

@@ -16,9 +16,14 @@ int apply_lease(const struct apply_context *a, const struct lease *old, const st
 int apply_lease_as(
     const struct apply_context *a,
     const struct lease *old,
-    const struct lease *new,
+    const struct lease *planned,
     enum binding_end end)
 {
+    struct lease row = *planned;
+    const struct lease *new = &row;
+
+    apply_lasting(a, old == NULL ? NULL : &old->period, &row.period);
+
     struct lease_events e = lease_events_of(a->c->kind, end, old, new);
     int r = 0;
 

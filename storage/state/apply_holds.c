@@ -17,25 +17,40 @@ static void end_run(const struct apply_context *a, struct node_run *run, bool is
     }
 }
 
+/* A process may have several runs, and its commands can overtake each other. So a sign-on names the
+ * run that it replaces, unless it is the plain first run of its process and follows a plain one. */
+static bool may_sign_on(const struct apply_context *a, const struct node_run *present)
+{
+    const struct set_run_command *c = &a->c->set_run;
+
+    if (a->level >= LEVEL_OF_LASTING_RUNS && c->replaces == present->id) {
+        return true;
+    }
+    return c->run == a->c->boot_id && c->replaces == 0 && !c->is_lasting && !present->is_lasting;
+}
+
 int apply_set_run(const struct apply_context *a, struct result *result)
 {
     const struct set_run_command *c = &a->c->set_run;
     const struct node_row *row = state_node(a->s, c->node);
-    const bool is_own_word =
-        c->node == a->c->origin && c->run == a->c->boot_id && a->c->author.n == 0;
+    const bool is_of_node = c->node == a->c->origin && a->c->author.n == 0;
     struct node_run run = store_run(a->s, c->node);
 
     result->outcome = row == NULL ? OUTCOME_UNKNOWN : OUTCOME_DONE;
     if (row == NULL || run.id == (c->is_off ? 0 : c->run)) {
         return 0;
     }
-    if (c->is_off ? run.id != c->run : !is_own_word || row->role == STORE_REMOVED) {
+    if (c->is_off ? run.id != c->run
+                  : !is_of_node || !may_sign_on(a, &run) || row->role == STORE_REMOVED) {
         result->outcome = OUTCOME_STALE;
         return 0;
     }
     if (run.id != 0) {
-        end_run(a, &run, c->is_off ? is_own_word : c->stopped == run.id);
+        const bool is_of_process = c->is_off && run.id == a->c->boot_id;
+
+        end_run(a, &run, is_of_node && (is_of_process || c->stopped == run.id));
     }
+    run.is_lasting = !c->is_off && c->is_lasting;
     run.id = c->is_off ? 0 : c->run;
     run.since = c->is_off ? run.since : a->now;
     return state_put_run(a->s, c->node, &run);
@@ -61,7 +76,9 @@ int apply_removed_run(const struct apply_context *a, uint32_t node)
     if (run.id == 0 || run.gone_at.ms != 0) {
         return 0;
     }
-    run.gone_at = last_marked_hold(a->s, true, last_marked_hold(a->s, false, a->now));
+    run.gone_at = run.is_lasting
+                      ? INSTANT_NEVER
+                      : last_marked_hold(a->s, true, last_marked_hold(a->s, false, a->now));
     if (a->level >= LEVEL_OF_OWN_WAITS) {
         run.ended_at = run.spares_ended_at = a->now;
     }
@@ -69,6 +86,23 @@ int apply_removed_run(const struct apply_context *a, uint32_t node)
 }
 
 /* ---- Holds */
+
+void apply_lasting(
+    const struct apply_context *a, const struct lease_period *old, struct lease_period *next)
+{
+    if (!lease_period_is_marked(next) || store_runs_kind(a->s) == RUNS_PLAIN) {
+        return;
+    }
+    next->hold |= HOLD_LASTING;
+    if (lease_period_is_open(next) && (old == NULL || old->hold != next->hold)) {
+        a->s->last_opening = a->index;
+    }
+}
+
+uint64_t store_last_opening(const struct store *s)
+{
+    return s->last_opening;
+}
 
 static const struct instant never_vouched = { 0 };
 

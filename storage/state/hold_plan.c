@@ -15,6 +15,8 @@ enum {
     SPARES_MOST = 4,        /* all nodes together get at most 1/n of it, but each gets one */
     IMPORT_MS = 10000,      /* none is taken for this long while an import waits for some */
     SPARE_SETS = 3, /* the most of one node, with the closed ones: it may crash again and again */
+    LASTING_SPARES_MAX = 256, /* of one node in one pool, unless `spare` is more */
+    LASTING_SLACK = 8, /* a stock may be off by 1/n, so that a Bind causes no further entry */
 };
 
 bool store_marks_holds(const struct store *s)
@@ -55,7 +57,7 @@ static bool may_take_spares(const struct store *s, const struct hold_plan *plan)
 {
     struct instant recovered_at;
 
-    return !lineage_is_in_doubt(s, &recovered_at) &&
+    return (!lineage_is_in_doubt(s, &recovered_at) || lineage_last(&s->lineage)->is_complete) &&
            plan->now.ms - s->import_waits_at.ms >= IMPORT_MS;
 }
 
@@ -178,7 +180,7 @@ static void plan_surplus(const struct store *s, struct hold_plan *plan, const st
 {
     const struct lease_period *t = hold_row_period(row);
 
-    if (plan->all.is_prompt && t->state == LEASE_BOUND && hold_promise_is_over(t, plan->now) &&
+    if (plan->all.is_prompt && !lease_period_is_spare(t) && hold_promise_is_over(t, plan->now) &&
         surplus_wants_hold(s, &plan->room, hold_row_at(row)) &&
         can_close(*t, hold_row_facts(s, row, plan->now, plan->all.vouched))) {
         (void)add(plan, hold_row_at(row), (struct tended_hold){ .is_needed = true });
@@ -213,11 +215,86 @@ bool store_plan_rows(const struct store *s, struct hold_plan *plan)
     return true;
 }
 
+/* ---- The use of a pool */
+
+static bool has_addresses(const struct hold_pool *p)
+{
+    return p->map != NULL || p->length == IP6_BITS;
+}
+
+/* The spare addresses of one node in one pool. */
+struct stock {
+    const struct hold_pool *pool;
+    uint32_t node;
+    uint64_t n_wanted, n_open, n_held;
+};
+
+static struct stock count_stock(const struct store *s, const struct hold_pool *p, uint32_t node)
+{
+    const struct instant since = store_run(s, node).since;
+    struct stock k = { .pool = p, .node = node };
+    uint64_t cursor = 0;
+    struct hold_row row;
+
+    while (hold_pool_next_spare(s, p, node, &cursor, &row)) {
+        k.n_held += lease_period_is_marked(hold_row_period(&row));
+        k.n_open += hold_is_lent_by(hold_row_period(&row), node, since);
+    }
+    return k;
+}
+
+/* Lists the stocks in @p of the nodes that are signed on. Returns how many. */
+static unsigned list_stocks(
+    const struct store *s, const struct hold_pool *p, struct stock stocks[MEMBERS_MAX])
+{
+    unsigned n = 0;
+
+    for (const struct node_row *row = s->nodes; row < s->nodes + s->n_nodes && n < MEMBERS_MAX;
+         row++) {
+        if (row->role != STORE_REMOVED && row->run.id != 0) {
+            stocks[n++] = count_stock(s, p, row->node);
+        }
+    }
+    return n;
+}
+
+/* A node that may serve alone for weeks gets two fifths of the addresses that no client holds. These
+ * spare addresses count as free, and `spare` says how many must be. */
+static struct hold_pool_use use_of(
+    const struct store *s, const struct network *network, const struct hold_pool *p)
+{
+    struct hold_pool_use use = hold_pool_count(s, p);
+    struct stock stocks[MEMBERS_MAX];
+
+    if (store_runs_kind(s) == RUNS_PLAIN || network->spare == 0 || !has_addresses(p)) {
+        return use;
+    }
+
+    const unsigned n = list_stocks(s, p, stocks);
+    const uint64_t least_free = (network->spare * UINT64_C(5) + 1) / 2;
+
+    if (n <= 2) {
+        for (unsigned i = 0; i < n; i++) {
+            use.n_spare += stocks[i].n_held;
+        }
+        use.n_free += use.n_spare;
+        use.least_free = least_free < use.size ? least_free : use.size;
+    }
+    return use;
+}
+
 /* ---- Pools that run short */
 
 static uint64_t share_of(struct hold_pool_use use, unsigned n)
 {
     return use.size / n + (use.size % n != 0);
+}
+
+static uint64_t wanted_free(struct hold_pool_use use)
+{
+    const uint64_t share = share_of(use, WANTED_FREE);
+
+    return share > use.least_free ? share : use.least_free;
 }
 
 struct candidate {
@@ -245,7 +322,8 @@ static bool consider(
 {
     const struct lease_period *t = hold_row_period(row);
 
-    if (!lease_period_is_marked(t) || !voucher_for(s, plan, row).is_prompt) {
+    if (!lease_period_is_marked(t) || !voucher_for(s, plan, row).is_prompt ||
+        (plan->use.least_free > 0 && hold_lender(t) != 0)) {
         return false;
     }
 
@@ -269,7 +347,8 @@ static bool consider(
 static bool is_needed(const struct hold_plan *plan, const struct candidate *c)
 {
     return plan->use.n_free + (c->is_soon ? plan->n_soon : plan->n_closed) <
-           share_of(plan->use, instant_is_never(c->ended_at) ? SPARES_KEPT : WANTED_FREE);
+           (instant_is_never(c->ended_at) ? share_of(plan->use, SPARES_KEPT)
+                                          : wanted_free(plan->use));
 }
 
 /* Closes the oldest holds without a lease in the next part of @p. Returns true at its end. */
@@ -294,7 +373,7 @@ static bool reclaim(const struct store *s, struct hold_plan *plan, const struct 
 
 static bool runs_short(struct hold_pool_use use)
 {
-    return use.n_free < share_of(use, WANTED_FREE);
+    return use.n_free < wanted_free(use);
 }
 
 struct former_wait store_former_wait(
@@ -307,7 +386,7 @@ struct former_wait store_former_wait(
     for (unsigned i = 0; s->former_holds.n > 0 && hold_pool_at(s, network, i, &p); i++) {
         struct ip from = p.first;
 
-        if (!runs_short(hold_pool_count(s, &p))) {
+        if (!runs_short(use_of(s, network, &p))) {
             continue;
         }
         for (; *n_rows > 0 && hold_pool_next_row(s, &p, &from, &row); --*n_rows) {
@@ -327,23 +406,15 @@ struct former_wait store_former_wait(
 
 /* ---- Spare addresses */
 
-/* The spare addresses of one node in one pool. */
-struct stock {
-    const struct hold_pool *pool;
-    uint32_t node;
-    uint64_t n_wanted, n_open, n_held;
-};
-
-/* Counts them, and closes those beyond `n_wanted`. */
-static void take_stock(const struct store *s, struct hold_plan *plan, struct stock *k)
+/* Closes those beyond `n_wanted`. */
+static void trim_stock(const struct store *s, struct hold_plan *plan, const struct stock *k)
 {
     const struct instant since = store_run(s, k->node).since;
-    uint64_t cursor = 0;
+    uint64_t cursor = 0, n_open = 0;
     struct hold_row row;
 
     while (hold_pool_next_spare(s, k->pool, k->node, &cursor, &row)) {
-        k->n_held += lease_period_is_marked(hold_row_period(&row));
-        if (hold_is_lent_by(hold_row_period(&row), k->node, since) && ++k->n_open > k->n_wanted) {
+        if (hold_is_lent_by(hold_row_period(&row), k->node, since) && ++n_open > k->n_wanted) {
             (void)add(plan, hold_row_at(&row), (struct tended_hold){ .is_needed = true });
         } else if (lease_period_is_closed(hold_row_period(&row))) {
             plan_row(s, plan, &row); /* sooner than the search of a large table would */
@@ -405,28 +476,54 @@ static uint32_t spares_wanted(const struct store *s, const struct network *netwo
     return part >= network->spare ? network->spare : part > 0 ? (uint32_t)part : 1;
 }
 
-/* Gives each node @n_wanted spare addresses in @p, or an equal part of what the pool can spare. */
+/* What a pool is to have: `each` spare addresses for a node, or up to `slack` more or fewer. None
+ * is taken from its last `left` free addresses. */
+struct spare_goal {
+    uint64_t each, slack, left;
+};
+
+static struct spare_goal goal_of(
+    const struct store *s, const struct network *network, struct hold_pool_use use)
+{
+    const uint64_t most = network->spare > LASTING_SPARES_MAX ? network->spare : LASTING_SPARES_MAX;
+    const uint64_t fifth = use.n_free / 5;
+
+    if (use.least_free == 0) {
+        return (struct spare_goal){ .each = spares_wanted(s, network, use.size),
+                                    .left = share_of(use, SPARES_TAKEN) };
+    }
+
+    const uint64_t each = fifth < most / 2 ? use.n_free * 2 / 5 : most;
+
+    return (struct spare_goal){ each, each / LASTING_SLACK, fifth < each ? fifth : each };
+}
+
+/* Gives each node its spare addresses in @p, or an equal part of what the pool can spare. */
 static void plan_spares(
     const struct store *s,
     struct hold_plan *plan,
     const struct hold_pool *p,
     struct hold_pool_use use,
-    uint32_t n_wanted)
+    struct spare_goal goal)
 {
-    const uint64_t n_left = share_of(use, SPARES_TAKEN);
-    uint64_t n_more = use.n_free > n_left ? use.n_free - n_left : 0;
+    const uint64_t n_free = use.n_free - use.n_spare;
     struct stock stocks[MEMBERS_MAX];
+    const unsigned n_stocks = list_stocks(s, p, stocks);
     unsigned n = 0;
 
-    for (const struct node_row *row = s->nodes; row < s->nodes + s->n_nodes && n < MEMBERS_MAX;
-         row++) {
-        if (row->role != STORE_REMOVED && row->run.id != 0) {
-            stocks[n] =
-                (struct stock){ p, row->node, row->role == STORE_STANDBY ? 0 : n_wanted, 0, 0 };
-            take_stock(s, plan, &stocks[n]);
-            n += is_short(&stocks[n]) && !voucher_of(plan, row->node).is_silent;
+    for (struct stock *k = stocks; k < stocks + n_stocks; k++) {
+        const bool is_near =
+            k->n_open + goal.slack >= goal.each && k->n_open <= goal.each + goal.slack;
+
+        k->n_wanted = store_role(s, k->node) == STORE_STANDBY ? 0 : is_near ? k->n_open : goal.each;
+        trim_stock(s, plan, k);
+        if (is_short(k) && !voucher_of(plan, k->node).is_silent) {
+            stocks[n++] = *k;
         }
     }
+
+    uint64_t n_more = n_free > goal.left ? n_free - goal.left : 0;
+
     for (unsigned i = 0; i < n && may_take_spares(s, plan); i++) {
         struct stock *k = &stocks[i];
         const uint64_t part = n_more / (n - i);
@@ -445,11 +542,11 @@ static bool plan_pool(
     const struct hold_pool *p)
 {
     if (plan->from.n == 0) {
-        const struct hold_pool_use use = hold_pool_count(s, p);
+        const struct hold_pool_use use = use_of(s, network, p);
+        const struct spare_goal none = { .each = 0 };
 
-        if (p->map != NULL || p->length == IP6_BITS) {
-            plan_spares(
-                s, plan, p, use, plan->wants_spares ? spares_wanted(s, network, use.size) : 0);
+        if (has_addresses(p)) {
+            plan_spares(s, plan, p, use, plan->wants_spares ? goal_of(s, network, use) : none);
         }
         if (plan->n == HOLD_PLAN_MAX || !runs_short(use)) {
             return plan->n < HOLD_PLAN_MAX;

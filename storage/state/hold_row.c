@@ -204,6 +204,7 @@ struct hold_facts hold_row_facts(
         .headroom = place.headroom,
         .probation = place.network == NULL ? (struct seconds){ PROBATION_DEFAULT_S }
                                            : place.network->probation,
+        .runs = store_runs_kind(s),
         .serves = serves(&place),
     };
 

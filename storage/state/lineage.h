@@ -18,6 +18,7 @@ struct lineage_recovery {
     struct instant since;        /* cluster time at which the new cluster began */
     struct instant probes_until; /* cluster time by which every lease of the window has ended */
     struct instant window_from, window_until; /* wall time */
+    bool is_complete; /* the survivor's run was lasting, and it had every committed entry */
 };
 
 struct former_node {

@@ -39,7 +39,7 @@ int state_clear(struct store *s)
     s->tokens.n = 0;
     state_clear_secrets(s);
     s->former_holds.n = 0;
-    s->n_marked = s->n_closed = 0;
+    s->n_marked = s->n_closed = s->last_opening = 0;
     origins_deinit(&s->origins);
     s->ring = (struct digest_ring){ .next = 0 };
     s->has_diverged = false;

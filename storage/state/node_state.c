@@ -94,7 +94,7 @@ int state_load_node(struct store *s, enum row_table table)
     struct node_row read = { .node = 0 };
     bool fits = rows_read(s->db, table, &read) && read.node != 0 && read.level <= LEVEL_MAX &&
                 read.role <= STORE_REMOVED;
-    bool may_be_new = table == ROWS_NODE || table == ROWS_MEMBER;
+    bool may_be_new = table == ROWS_NODE || table == ROWS_MEMBER || table == ROWS_NODE_RUN;
 
     if (!fits || (state_node(s, read.node) == NULL && !may_be_new)) {
         return STATE_DAMAGED;
@@ -169,7 +169,6 @@ int state_put_run(struct store *s, uint32_t node, const struct node_run *run)
 {
     struct node_row new = copy_of(s, node);
 
-    require(state_node(s, node) != NULL);
     new.run = *run;
     return put(s, ROWS_NODE_RUN, &new);
 }
@@ -205,4 +204,15 @@ uint32_t store_next_run(const struct store *s, unsigned *cursor, struct node_run
         }
     }
     return 0;
+}
+
+enum runs_kind store_runs_kind(const struct store *s)
+{
+    bool has_plain = false, has_lasting = false;
+
+    for (const struct node_row *row = s->nodes; row < s->nodes + s->n_nodes; row++) {
+        has_plain |= row->run.id != 0 && !row->run.is_lasting;
+        has_lasting |= row->run.is_lasting;
+    }
+    return !has_lasting ? RUNS_PLAIN : has_plain ? RUNS_MIXED : RUNS_LASTING;
 }

@@ -113,7 +113,14 @@ struct window {
     bool is_of_backup;   /* only active leases count as renewed, for their last lease time */
     bool has_only_loans; /* nothing was committed */
     uint32_t idle_node;  /* has lent no spare address; 0: there is no such node */
+    uint32_t kept_node;  /* goes on with its lasting run; likewise */
 };
+
+/* Returns whether @t is a spare address for which its node will vouch in the new cluster. */
+static bool stays_spare(struct window w, const struct lease_period *t)
+{
+    return w.kept_node != 0 && hold_lender(t) == w.kept_node;
+}
 
 /* Returns the hold that covers a renewal of @t at @now for its last lease time. */
 static struct seconds hold_as_last(const struct lease_period *t, struct instant now)
@@ -143,6 +150,10 @@ static struct seconds hold_at_most(const struct lease_period *t, struct seconds 
  */
 static bool cover_renewal(struct lease_period *t, struct seconds hold, struct instant now)
 {
+    const struct seconds loan = run_wait(false, (struct seconds){ 0 });
+
+    hold = lease_period_is_lasting(t) && hold.value < loan.value ? loan : hold;
+
     const struct instant end = instant_add_seconds(now, hold);
 
     if ((t->state != LEASE_BOUND && !lease_period_is_marked(t)) || hold.value == 0 ||
@@ -190,6 +201,10 @@ static int cover_renewals4(struct store *s, struct window w, struct instant now)
     int r = 0;
 
     while (r == 0 && lease_table_next(s->leases, &cursor, &old)) {
+        if (stays_spare(w, &old.period)) {
+            continue;
+        }
+
         struct lease row = old;
         const struct seconds hold =
             w.is_of_backup ? hold_as_last(&old.period, now)
@@ -215,6 +230,10 @@ static int cover_renewals6(struct store *s, struct window w, struct instant now)
     int r = 0;
 
     while (r == 0 && lease6_table_next_slot(s->v6.leases, &cursor, end, &old)) {
+        if (stays_spare(w, &old.period)) {
+            continue;
+        }
+
         struct lease6 row = old;
         const struct step6 step = { &old, &row, BINDING_CONTINUES };
         const struct seconds hold =
@@ -403,8 +422,16 @@ static int record_request(struct store *s, const struct recluster_survivor *surv
 static bool is_of_pair(const struct store *s, const struct recluster_survivor *survivor)
 {
     const struct node_row *own = state_node(s, survivor->node);
+    unsigned n = 0;
 
-    return s->n_nodes == 2 && !survivor->has_rival && own != NULL &&
+    if (own == NULL) {
+        return false;
+    }
+    /* A lasting run has signed on while two nodes voted, so a node that was removed before had left. */
+    for (const struct node_row *row = s->nodes; row < s->nodes + s->n_nodes; row++) {
+        n += row->role != STORE_REMOVED || !own->run.is_lasting || row->run.id != 0;
+    }
+    return n == 2 && !survivor->has_rival &&
            (own->role == STORE_FIRST || own->role == STORE_VOTER) &&
            own->incarnation == survivor->incarnation && own->run.id != 0;
 }
@@ -412,10 +439,16 @@ static bool is_of_pair(const struct store *s, const struct recluster_survivor *s
 static struct window window_of(const struct store *s, const struct recluster_survivor *survivor)
 {
     const bool is_pair = is_of_pair(s, survivor);
-    const bool is_idle = is_pair && !survivor->stopped.has_lent_spare &&
-                         survivor->stopped.id == store_run(s, survivor->node).id;
+    const struct node_run run = store_run(s, survivor->node);
+    const bool is_idle =
+        is_pair && !survivor->stopped.has_lent_spare && survivor->stopped.id == run.id;
+    const bool is_kept = is_pair && run.is_lasting && survivor->lasting_run == run.id;
 
-    return (struct window){ .has_only_loans = is_pair, .idle_node = is_idle ? survivor->node : 0 };
+    return (struct window){
+        .has_only_loans = is_pair,
+        .idle_node = is_idle ? survivor->node : 0,
+        .kept_node = is_kept ? survivor->node : 0,
+    };
 }
 
 int recluster_survivor(struct store *s, const struct recluster_survivor *survivor)
@@ -423,20 +456,25 @@ int recluster_survivor(struct store *s, const struct recluster_survivor *survivo
     /* Two survivors with the same log must not found clusters with the same id. */
     const uint64_t parts[] = { s->meta.cluster_id, survivor->incarnation, survivor->boot_id };
     const uint64_t id = hash64(bytes_of(parts, sizeof parts), survivor->node) | 1;
+    const struct window window = window_of(s, survivor);
+    const struct node_run run = store_run(s, survivor->node);
     struct lineage lineage;
     int r = state_begin(s);
 
     require(s->meta.cluster_id != 0);
     recluster_plan(s, survivor->node, survivor->wall, &lineage);
+    lineage.recoveries[lineage.n_recoveries - 1].is_complete =
+        window.has_only_loans && run.is_lasting;
     r = r == 0 && survivor->alone_ms > 0 ? skip_outage(s, survivor) : r;
     if (r == 0) {
         r = state_raise_level(s, LEVEL_OF_RECOVERY, s->meta.applied_index, s->meta.cluster_time);
     }
-    r = r == 0 ? keep_leases(s, window_of(s, survivor)) : r;
+    r = r == 0 ? keep_leases(s, window) : r;
     r = r == 0 ? state_put_lineage(s, &lineage) : r;
     r = r == 0 ? begin_series(s, id, survivor->has_rival ? 2 : 1) : r;
     r = r == 0 && survivor->alone_ms > 0 ? record_outage(s, survivor) : r;
     r = r == 0 && survivor->author.n > 0 ? record_request(s, survivor) : r;
     r = r == 0 ? forget_nodes(s, id) : r;
+    r = r == 0 && window.kept_node != 0 ? state_put_run(s, survivor->node, &run) : r;
     return r == 0 ? store_commit(s) : r;
 }

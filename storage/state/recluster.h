@@ -57,6 +57,7 @@ struct recluster_survivor {
     int64_t alone_ms;    /* for how long it has had no quorum; 0: the outage is not recorded */
     bool has_rival;      /* another recovery has preceded it, whose event numbers it must exceed */
     struct stopped_run stopped;
+    uint64_t lasting_run; /* whose loans its next start will know; 0: none */
 };
 
 /* Returns the lineage that a recovery by the node @survivor at @wall would give @s. */

@@ -98,6 +98,7 @@ struct store {
     struct former_holds former_holds;
     uint64_t n_marked, n_closed;    /* holds of both families */
     struct instant import_waits_at; /* when a spare address last made an import wait; not stored */
+    uint64_t last_opening;          /* see store_last_opening() */
     struct levels levels;
     struct wall wall;
     struct lineage lineage;

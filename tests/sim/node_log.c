@@ -151,6 +151,20 @@ static void set_lent_until(void *data, struct instant until, bool has_spare)
     n->log.set_lent_until(n->log.data, until, has_spare);
 }
 
+static void save_loans(void *data, struct loans_saving *s, uint8_t *loans, size_t size)
+{
+    struct node *n = data;
+
+    n->log.save_loans(n->log.data, s, loans, size);
+}
+
+static struct bytes saved_loans(void *data)
+{
+    struct node *n = data;
+
+    return n->log.saved_loans(n->log.data);
+}
+
 struct proposer_ops node_log_ops(struct node *n)
 {
     n->log = proposer_ops_of(n->replica);
@@ -164,6 +178,8 @@ struct proposer_ops node_log_ops(struct node *n)
         .confirm = confirm,
         .cancel_confirmation = cancel_confirmation,
         .set_lent_until = set_lent_until,
+        .save_loans = save_loans,
+        .saved_loans = saved_loans,
         .claim = claim,
         .cancel_claim = cancel_claim,
     };

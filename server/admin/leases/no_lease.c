@@ -34,6 +34,7 @@ static void put_hold(struct strbuf *t, const struct lease_period *hold)
             "it has no stored lease, but stays held while a node may have given it out without "
             "quorum; `leasehold lease release` ends that");
         break;
+    case LEASE_USE_KEPT:
     case LEASE_USE_CLIENT:
     case LEASE_USE_NONE:
         strbuf_printf(t, "it has no lease; `leasehold who` tells who had it");

@@ -105,7 +105,7 @@ static void count_held(struct pool_held *p, const struct lease_numbers *l, struc
             l->period.state == LEASE_BOUND && !instant_before(now, l->period.expires_at);
     } else if (!is_reserved) {
         p->spare += use == LEASE_USE_SPARE;
-        p->closed += use != LEASE_USE_SPARE;
+        p->closed += use != LEASE_USE_SPARE && use != LEASE_USE_KEPT;
     }
 }
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "server/admin/status/refused.h"
+#include "storage/lease/use.h"
 #include "storage/settings/names.h"
 
 enum {
@@ -130,7 +131,11 @@ enum address_state address_map_state_of_hold(const struct lease_period *t, struc
     const struct lease times = { .period = *t };
 
     if (lease_period_is_idle(t)) {
-        return t->hold == (HOLD_SPARE | HOLD_OPEN) ? ADDRESS_SPARE : ADDRESS_CLOSED;
+        const enum lease_use use = lease_use_of(t);
+
+        return use == LEASE_USE_SPARE  ? ADDRESS_SPARE
+               : use == LEASE_USE_KEPT ? ADDRESS_FREE
+                                       : ADDRESS_CLOSED;
     }
     return address_map_is_online(&times, now) ? ADDRESS_USED : ADDRESS_QUIET;
 }

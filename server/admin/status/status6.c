@@ -90,9 +90,10 @@ static struct fill fill_of(const struct store *s, struct slots6 pool)
         f.used + count_use(s, &pool, LEASE_USE_STANDING) + count_use(s, &pool, LEASE_USE_CLOSED);
 
     /* After a change of the delegated length, there may be more leases than slots. */
-    f.free = !has_free_slot(s, &pool) ? count_use(s, &pool, LEASE_USE_SPARE)
-             : taken < f.size         ? f.size - taken
-                                      : 1;
+    f.free = !has_free_slot(s, &pool)
+                 ? count_use(s, &pool, LEASE_USE_SPARE) + count_use(s, &pool, LEASE_USE_KEPT)
+             : taken < f.size ? f.size - taken
+                              : 1;
     return f;
 }
 

@@ -174,8 +174,11 @@ void exchange4_lend(struct exchanges *x, struct exchange4 *e)
         c.bind = first;
         lender.tags.circuit = tally_tag_of_circuit(first.relay, first.agent_info);
     }
-    if (!exchange_lend(x, &lender, &c)) {
-        exchange4_silence(e, REASON_OVERLOADED);
+
+    const enum reason failure = exchange_lend(x, &e->head, &lender, &c);
+
+    if (failure != REASON_NONE) {
+        exchange4_silence(e, failure);
         return;
     }
     if (!e->head.decision.is_known && e->head.decision.reason == REASON_LENT) {

@@ -61,7 +61,7 @@ static void send(
     struct route route = route_of(&e->request, reply->type, reply->yiaddr, is_broadcast);
 
     route.server_id = reply->server_id;
-    x->ops.send(x->ops.data, &e->head.arrival, &route, bytes_of(x->reply, n));
+    exchange_send(x, &e->head, &route, 0, bytes_of(x->reply, n));
 }
 
 void exchange4_reply(

@@ -377,6 +377,7 @@ bool exchange6_read(struct exchanges *x, const struct arrival *arrival, struct b
     e->head.deferred_since = (struct instant){ -1 };
     e->head.has_waited = false;
     e->head.again_ms = 0;
+    e->head.needs_saved = 0;
     e->head.network = NULL;
     e->head.turn = (struct turn){ .reason = REASON_NONE };
     e->head.decision = (struct decision){ .verdict = VERDICT_SILENT };

@@ -101,9 +101,10 @@ void exchange6_reply(struct exchanges *x, struct exchange6 *e)
         return;
     }
     x->counters.replies_shortened += missed.n > 0;
-    x->ops.send6(
-        x->ops.data,
-        &e->head.arrival,
+    exchange_send(
+        x,
+        &e->head,
+        NULL,
         relay_chain_reply_port(&e->message.relay_chain, e->head.arrival.source_port),
         bytes_of(v6->reply, n));
 }

@@ -253,16 +253,19 @@ static struct decision over_limit(const struct decide_facts *f, struct grant *re
 /* DHCPDISCOVER (RFC 2131 4.3.1). */
 static struct decision discover(const struct decide_facts *f, struct grant *ret_grant)
 {
+    /* By rapid commit a peer may bind another address, and the log would then refuse a loan. */
+    const bool may_lend = !(f->request->wants_rapid_commit && f->scope->network->rapid_commit);
+    struct decision d = silence(REASON_POOL_EXHAUSTED);
     struct allocation a;
 
     if (pick_address(f, &a) != 0) {
-        struct decision d = silence(REASON_POOL_EXHAUSTED);
-
         ret_grant->address = pick_reserved_address(f);
-        /* A peer may bind another address at once, and the log would then refuse the loan. */
-        if (!(f->request->wants_rapid_commit && f->scope->network->rapid_commit)) {
+        if (may_lend) {
             in_hold_offer_spare(f, &d, ret_grant);
         }
+        return d;
+    }
+    if (may_lend && a.source > ALLOCATE_WANTED && in_hold_offer_wanted(f, &d, ret_grant)) {
         return d;
     }
 

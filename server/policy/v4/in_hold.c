@@ -182,6 +182,9 @@ static struct decision serve(const struct decide_facts *f, struct grant *ret_gra
     if (is_discover) {
         visit(&q, f->request->client);
     }
+    if (is_discover && f->headroom.is_lasting) {
+        consider(&q, f->request->address); /* it goes before spare addresses that fit as well */
+    }
     if (is_discover ? q.fit < FIT_STANDING : q.fit == FIT_OFFERED) {
         visit_spares(&q);
     }
@@ -217,6 +220,26 @@ void in_hold_offer_spare(
     }
 }
 
+bool in_hold_offer_wanted(
+    const struct decide_facts *f, struct decision *ret_decision, struct grant *grant)
+{
+    const struct address_status s = address_status_of(f, f->request->address);
+    struct grant spare = *grant;
+
+    if (!f->headroom.is_lasting || !s.has_row || !lender_owns(&f->lender, &s.row.period)) {
+        return false;
+    }
+
+    const struct decision d = serve(f, &spare);
+
+    if (d.verdict != VERDICT_OFFER || !ip4_equal(spare.address, s.address)) {
+        return false;
+    }
+    *ret_decision = d;
+    *grant = spare;
+    return true;
+}
+
 /* ---- Dispatch */
 
 /* Only the lender knows the client of a spare address until that is in the log. A client that
@@ -238,7 +261,7 @@ bool in_hold_decide(
     struct lease row;
     const bool names_spare = serves && is_request &&
                              lease_table_find(f->leases, f->request->address, &row) &&
-                             row.hold == (HOLD_SPARE | HOLD_OPEN);
+                             lease_period_is_open_spare(&row.period);
 
     *ret_decision = silence(REASON_NO_MAJORITY);
     if (serves && (f->is_alone || f->is_losing_quorum || names_spare)) {

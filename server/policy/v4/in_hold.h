@@ -20,4 +20,9 @@ bool in_hold_decide(
 void in_hold_offer_spare(
     const struct decide_facts *f, struct decision *decision, struct grant *grant);
 
+/* A lasting run has so many spare addresses that a client often asks for one. Offers that, or
+ * returns false and changes nothing. */
+bool in_hold_offer_wanted(
+    const struct decide_facts *f, struct decision *ret_decision, struct grant *grant);
+
 #endif

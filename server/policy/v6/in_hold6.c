@@ -342,7 +342,7 @@ static uint32_t lender_named(const struct assignment6 *g)
     for (const struct request6_ia *ia = q->ias; ia < q->ias + q->n_ias; ia++) {
         for (unsigned i = 0; i < ia->n_items; i++) {
             if (lease6_table_find(g->f->context.leases, request6_items(q, ia)[i], &row) &&
-                row.hold == (HOLD_SPARE | HOLD_OPEN)) {
+                lease_period_is_open_spare(&row.period)) {
                 return row.node;
             }
         }

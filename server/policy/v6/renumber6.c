@@ -35,12 +35,18 @@ bool renumber6_is_undecided(const struct decide6_facts *f)
 
 struct lifetimes6 renumber6_longest(const struct decide6_facts *f, struct prefix6 p)
 {
-    const struct prefix_value *v =
-        renumber6_value(prefix_table_around(network_map_prefixes(f->context.map), p), f->reported);
+    const struct prefix_value *stored =
+        prefix_table_around(network_map_prefixes(f->context.map), p);
+    const struct prefix_value *v = renumber6_value(stored, f->reported);
     struct lifetimes6 most = { .preferred = SECONDS_INFINITE, .valid = SECONDS_INFINITE };
 
     if (v == NULL) {
         return most;
+    }
+    /* A node that has started alone cannot tell how much of the stored lifetimes is left. */
+    if (f->is_alone && f->headroom.is_lasting && !f->headroom.is_known && v == stored &&
+        !instant_is_never(v->preferred_until)) {
+        return (struct lifetimes6){ .valid = { 0 } };
     }
 
     const struct instant now = instant_max(

@@ -82,7 +82,7 @@ FROM (SELECT *,
     held_until_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= held_until_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS held_until_wall,
     (SELECT iif(lease.address >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length), s.id, NULL)
     FROM subnet AS s WHERE s.id <= lease.address ORDER BY s.id DESC LIMIT 1) AS subnet_now FROM lease
-    WHERE hold IS NULL OR hold < 4) AS l; -- a spare address has no client
+    WHERE hold IS NULL OR hold & 4 = 0) AS l; -- a spare address has no client
 
 -- Bound, and the promise not over at the cluster time of the last applied entry.
 CREATE VIEW active_leases AS
@@ -329,31 +329,32 @@ SELECT
     iif(hold & 1, 'open', 'closed') AS hold,
     address AS address_n
 FROM lease
-WHERE lease.hold IN (5, 6);
+WHERE lease.hold & 15 IN (5, 6);
 
 -- For the view of the pools.
 CREATE VIEW held_address AS
 SELECT address,
     state <> 'released' AND state <> 'expired' AS is_used,
-    hold IS 5 AS is_spare,
+    hold & 15 IS 5 AS is_spare,
+    hold IS 17 AS is_kept,
     state = 'bound' AND expires_at_ms <= (SELECT cluster_time_ms FROM meta) AS is_expired
 FROM lease
 WHERE (state = 'bound' OR state = 'declined' OR state = 'revoked' OR hold & 3)
-    AND (held_until_ms IS NULL OR held_until_ms > (SELECT cluster_time_ms FROM meta));
+    AND (held_until_ms IS NULL OR held_until_ms > (SELECT cluster_time_ms FROM meta) OR hold & 16);
 
 -- For the view of the pools: the held addresses by their use (storage/lease/use.h). Neither pools nor excluded ranges overlap.
 -- If a reservation has no address, is_reserved is NULL instead of 0.
 CREATE VIEW pool_use AS
 SELECT pool_id, sum(is_used) AS used, sum(is_used AND is_reserved) AS used_reserved,
     sum(is_spare AND is_reserved IS NOT 1) AS spare,
-    sum(NOT (is_used OR is_spare OR is_reserved IS 1)) AS closed,
+    sum(NOT (is_used OR is_spare OR is_kept OR is_reserved IS 1)) AS closed,
     sum(is_expired) AS headroom_only
 FROM (
     SELECT
         (SELECT iif(h.address <= p.last, p.id, NULL) FROM pool AS p
             WHERE p.first <= h.address ORDER BY p.first DESC LIMIT 1) AS pool_id,
         h.address IN (SELECT address FROM reservation) AS is_reserved,
-        h.is_used, h.is_spare, h.is_expired
+        h.is_used, h.is_spare, h.is_kept, h.is_expired
     FROM held_address AS h
     WHERE h.address > coalesce((SELECT e.last FROM pool_exclude AS e WHERE e.first <= h.address ORDER BY e.first DESC LIMIT 1), -1)
 )

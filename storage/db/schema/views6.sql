@@ -71,7 +71,7 @@ FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
     min(nullif(expires_at_ms, 9223372036854775807) + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
         iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), 9223372036854775807, (SELECT cluster_time_ms FROM cluster))) AS expires_at_wall,
     nullif(held_until_ms, 9223372036854775807) + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= held_until_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS held_until_wall
-    FROM lease6 WHERE hold IS NULL OR hold < 4) AS l; -- a spare address has no client
+    FROM lease6 WHERE hold IS NULL OR hold & 4 = 0) AS l; -- a spare address has no client
 
 CREATE VIEW active_leases6 AS
 SELECT *
@@ -170,7 +170,7 @@ FROM (
             FROM (SELECT DISTINCT first_n, length FROM reserved6 WHERE first_n BETWEEN p.first_n AND p.last_n) AS r
             WHERE r.first_n > coalesce((SELECT e.last_n FROM pool6_exclude AS e WHERE e.first_n <= r.first_n ORDER BY e.first_n DESC LIMIT 1), x'')
                 AND r.first_n NOT IN (SELECT address_n FROM lease6
-                    WHERE (state = 1 OR state >= 4) AND held_until_ms > (SELECT cluster_time_ms FROM meta))
+                    WHERE (state = 1 OR state >= 4) AND (held_until_ms > (SELECT cluster_time_ms FROM meta) OR hold & 16))
         ) AS reserved
     FROM pool6 AS p
     JOIN network AS n ON n.id = p.network_id
@@ -181,16 +181,17 @@ FROM (
 CREATE VIEW pool6_use AS
 SELECT is_delegation, first_n, sum(is_used) AS used,
     sum(is_spare AND NOT is_reserved) AS spare,
-    sum(NOT (is_used OR is_spare OR is_reserved)) AS closed
+    sum(NOT (is_used OR is_spare OR is_kept OR is_reserved)) AS closed
 FROM (
     SELECT l.length < 128 AS is_delegation,
         l.state = 1 OR l.state >= 4 AS is_used,
-        l.hold IS 5 AS is_spare,
+        l.hold & 15 IS 5 AS is_spare,
+        l.hold IS 17 AS is_kept,
         l.address_n IN (SELECT first_n FROM reserved6) AS is_reserved,
         (SELECT iif(l.address_n <= p.last_n, p.first_n, NULL) FROM pool6 AS p
             WHERE p.is_delegation = (l.length < 128) AND p.first_n <= l.address_n ORDER BY p.first_n DESC LIMIT 1) AS first_n
     FROM lease6 AS l
-    WHERE (l.state = 1 OR l.state >= 4 OR l.hold & 3) AND l.held_until_ms > (SELECT cluster_time_ms FROM meta)
+    WHERE (l.state = 1 OR l.state >= 4 OR l.hold & 3) AND (l.held_until_ms > (SELECT cluster_time_ms FROM meta) OR l.hold & 16)
         AND l.address_n > coalesce((SELECT e.last_n FROM pool6_exclude AS e WHERE e.first_n <= l.address_n ORDER BY e.first_n DESC LIMIT 1), x'')
 )
 GROUP BY is_delegation, first_n;

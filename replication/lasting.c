@@ -1,0 +1,266 @@
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/err.h"
+#include "base/hash.h"
+#include "replication/replica_state.h"
+
+/*
+ * A run that outlives its process (docs/internals/PROTOCOL.md, A pair that serves alone).
+ *
+ * The file `loans` names such a run before it signs on, and is gone before it ends. So whenever a
+ * start finds the file, the log still waits for that run, unless an operator has ended it.
+ */
+enum {
+    RETRY_MS = 5000,     /* after a write has failed */
+    RECORDING_MS = 5000, /* for a lasting run to record its loans before it ends */
+};
+
+/* ---- The file */
+
+static void write_if_due(struct replica *r)
+{
+    struct lasting *l = &r->lasting;
+
+    if (!l->is_due || l->is_writing || r->is_closing) {
+        return;
+    }
+    if (l->next_saving != NULL) {
+        free(l->loans);
+        l->loans = l->next_loans;
+        l->n_loans = l->n_next_loans;
+        l->saving = l->next_saving;
+        l->next_loans = NULL;
+        l->next_saving = NULL;
+    }
+    l->n_loans = l->run == 0 ? 0 : l->n_loans; /* they are no loans of the next run */
+    l->is_due = l->is_removed = false;
+    l->is_writing = true;
+    l->run_writing = l->run;
+    r->ops.write_loans(
+        r->ops.data, (struct loans_file){ l->run, bytes_of(l->loans, l->n_loans), false });
+}
+
+static void name_run(struct replica *r, uint64_t run)
+{
+    r->lasting.run = run;
+    r->lasting.is_due = true;
+    write_if_due(r);
+}
+
+void replica_save_loans(struct replica *r, struct loans_saving *s, uint8_t *loans, size_t n)
+{
+    struct lasting *l = &r->lasting;
+
+    require(l->saving == NULL && l->next_saving == NULL);
+    l->next_saving = s;
+    l->next_loans = loans;
+    l->n_next_loans = n;
+    l->is_due = true;
+    write_if_due(r);
+}
+
+void replica_loans_written(struct replica *r, enum loans_write outcome)
+{
+    struct lasting *l = &r->lasting;
+    struct loans_saving *saving = l->saving;
+    const bool has_failed = outcome != (l->run_writing == 0 ? LOANS_REMOVED : LOANS_WRITTEN);
+
+    l->is_writing = false;
+    l->saving = NULL;
+    l->run_saved = outcome == LOANS_WRITTEN ? l->run_writing : 0;
+    l->is_removed = outcome == LOANS_REMOVED;
+    l->problem = !has_failed              ? LOANS_PROBLEM_NONE
+                 : outcome == LOANS_STUCK ? LOANS_PROBLEM_STUCK
+                                          : LOANS_PROBLEM_UNWRITABLE;
+    l->retry_at = has_failed ? instant_add_ms(replica_now(r), RETRY_MS) : INSTANT_NEVER;
+    if (saving != NULL && !r->is_closing) {
+        saving->saved(saving, outcome != LOANS_STUCK);
+    }
+    write_if_due(r);
+}
+
+struct bytes replica_saved_loans(const struct replica *r)
+{
+    return bytes_of(r->lasting.loans, r->lasting.n_loans);
+}
+
+enum loans_problem replica_loans_problem(const struct replica *r)
+{
+    return r->lasting.problem;
+}
+
+/* ---- The start */
+
+int lasting_init(struct replica *r)
+{
+    const struct loans_file file = r->config.loans;
+    struct lasting *l = &r->lasting;
+
+    r->config.loans.loans = bytes_of(NULL, 0);
+    l->retry_at = INSTANT_NEVER;
+    l->asking_since = l->wanted_at = replica_now(r);
+    if (file.run == 0) {
+        return 0;
+    }
+    l->run = l->run_saved = r->vouching.id = file.run;
+    r->vouching.is_lasting = true;
+    if (file.loans.n > 0) {
+        l->loans = malloc(file.loans.n);
+        if (l->loans == NULL) {
+            return ERR_NOMEM;
+        }
+        memcpy(l->loans, file.loans.at, file.loans.n);
+        l->n_loans = file.loans.n;
+    }
+    return 0;
+}
+
+void lasting_deinit(struct replica *r)
+{
+    free(r->lasting.loans);
+    free(r->lasting.next_loans);
+}
+
+void lasting_start(struct replica *r)
+{
+    if (r->vouching.is_lasting) {
+        proven_apply(r);
+    } else if (r->config.loans.is_damaged || store_run(r->store, r->config.node).is_lasting) {
+        r->lasting.problem = LOANS_PROBLEM_LOST;
+        log_warning(
+            "loans-lost",
+            "node=%u reason=\"the file `%s` is %s\" next=\"this node serves again when it has "
+            "quorum\"",
+            r->config.node,
+            LOANS_FILE_NAME,
+            r->config.loans.is_damaged ? "damaged" : "missing");
+    }
+}
+
+static bool has_open_link(const struct replica *r)
+{
+    const struct member *self = &r->status.members[r->status.self];
+
+    for (const struct member_network *n = self->networks; n < self->networks + self->n_networks;
+         n++) {
+        if (status_has_open(n) || n->of[SERVING_IPV4].relays_only ||
+            n->of[SERVING_IPV6].relays_only) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The partner would tell this node that it was replaced, removed or rolled back. It is probably
+ * within reach no sooner than the clients are. */
+static void ask_partner(struct replica *r, struct instant now)
+{
+    struct lasting *l = &r->lasting;
+
+    if (!has_open_link(r) && !store_is_draining(r->store, r->config.node)) {
+        l->asking_since = now;
+    }
+    l->has_asked |= now.ms - l->asking_since.ms >= REPLICA_ALONE_MS;
+}
+
+bool lasting_has_asked(const struct replica *r)
+{
+    return r->vouching.is_lasting && r->lasting.has_asked;
+}
+
+bool replica_asks_partner(const struct replica *r)
+{
+    return r->is_started && r->vouching.is_lasting && vouching_is_signed_on(r) &&
+           !r->lasting.has_asked && !r->clock.has_own;
+}
+
+/* ---- From a plain run to a lasting one, and back */
+
+static bool is_wanted(const struct replica *r)
+{
+    return network_map_settings(store_map(r->store))->pair_serves_alone &&
+           store_marks_holds(r->store) && status_count_voters(&r->status) == 2 &&
+           replica_is_voter(r) && !r->vouching.is_retired && r->ops.write_loans != NULL;
+}
+
+/* A run that this process has inherited may have lent more than a rolled-back file says. */
+static bool is_void(const struct replica *r)
+{
+    return r->is_rolled_back && r->vouching.is_lasting && r->vouching.id == r->config.loans.run;
+}
+
+bool lasting_is_ending(const struct replica *r)
+{
+    return is_void(r) || (r->vouching.is_lasting && r->lasting.run != r->vouching.id);
+}
+
+bool lasting_is_changing(const struct replica *r)
+{
+    const struct lasting *l = &r->lasting;
+
+    return lasting_is_ending(r) ||
+           (r->vouching.is_lasting ? r->vouching.is_retired : l->run != 0 && l->is_writing);
+}
+
+static uint64_t next_id(struct replica *r)
+{
+    const uint64_t parts[] = { r->config.boot_id, ++r->vouching.n_runs };
+
+    return hash64(bytes_of(parts, sizeof parts), r->config.incarnation) >> 1 | UINT64_C(1) << 62;
+}
+
+static void leave(struct replica *r, struct instant now, bool is_current)
+{
+    struct lasting *l = &r->lasting;
+    const bool is_recording = instant_before(now, r->vouching.lent_until) &&
+                              now.ms - l->wanted_at.ms < RECORDING_MS && !r->vouching.is_retired;
+
+    if (l->run != 0 && (is_void(r) || (is_current && !is_wanted(r) && !is_recording))) {
+        name_run(r, 0);
+    } else if (l->run == 0 && l->is_removed) {
+        const bool knows_loans = !is_void(r);
+
+        vouching_begin_run(r, next_id(r), false);
+        r->vouching.former = knows_loans ? r->vouching.former : 0;
+    }
+}
+
+static void enter(struct replica *r, bool is_current)
+{
+    struct lasting *l = &r->lasting;
+
+    if (!is_current) {
+        return;
+    }
+    if (is_wanted(r) != (l->run != 0)) {
+        name_run(r, l->run == 0 ? next_id(r) : 0);
+    } else if (l->run != 0 && l->run_saved == l->run && !l->is_writing) {
+        vouching_begin_run(r, l->run, true);
+    }
+}
+
+void lasting_tick(struct replica *r, struct instant now)
+{
+    struct lasting *l = &r->lasting;
+    const bool is_current =
+        replica_has_majority(r) && replica_is_caught_up(r) && replica_is_named(r);
+
+    ask_partner(r, now);
+    if (!is_current || is_wanted(r)) {
+        l->wanted_at = now;
+    }
+    if (r->vouching.is_lasting) {
+        leave(r, now, is_current);
+    } else {
+        enter(r, is_current);
+    }
+    if (is_current && l->problem == LOANS_PROBLEM_LOST && l->run == 0 && !l->is_writing) {
+        name_run(r, 0);
+    }
+    if (!instant_before(now, l->retry_at)) {
+        l->retry_at = INSTANT_NEVER;
+        name_run(r, l->run);
+    }
+}

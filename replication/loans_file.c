@@ -1,0 +1,115 @@
+#include "replication/loans_file.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/file.h"
+#include "base/hash.h"
+#include "base/reader.h"
+#include "base/writer.h"
+#include "replication/dir_file.h"
+
+static const uint64_t magic = UINT64_C(0x4c484c4f414e5331); /* "LHLOANS1" */
+
+enum { HEAD_SIZE = 24, CHECKSUM_SIZE = 8 };
+
+/* Returns the contents of the open file @f, or no bytes. */
+static struct bytes read_all(FILE *f, uint8_t **ret_buffer)
+{
+    struct stat st;
+
+    if (fstat(fileno(f), &st) != 0 || st.st_size <= 0 || st.st_size > INT32_MAX) {
+        return bytes_of(NULL, 0);
+    }
+    *ret_buffer = malloc((size_t)st.st_size);
+    return bytes_of(
+        *ret_buffer, *ret_buffer == NULL ? 0 : fread(*ret_buffer, 1, (size_t)st.st_size, f));
+}
+
+static struct loans_file parse(struct bytes all, uint64_t incarnation)
+{
+    const struct loans_file damaged = { .is_damaged = true };
+    struct reader r = reader_of(all);
+
+    if (all.n < HEAD_SIZE + CHECKSUM_SIZE || reader_u64(&r) != magic) {
+        return damaged;
+    }
+
+    const bool is_own = reader_u64(&r) == incarnation;
+    const uint64_t run = reader_u64(&r);
+    const struct bytes loans = reader_take(&r, r.rest.n - CHECKSUM_SIZE);
+
+    if (reader_u64(&r) != hash64(bytes_slice(all, 0, all.n - CHECKSUM_SIZE), 0)) {
+        return damaged;
+    }
+    return is_own ? (struct loans_file){ .run = run, .loans = loans }
+                  : (struct loans_file){ .run = 0 };
+}
+
+struct loans_file loans_file_read(const char *dir, uint64_t incarnation, uint8_t **ret_buffer)
+{
+    char path[PATH_MAX];
+    FILE *f = dir_path(dir, LOANS_FILE_NAME, path) ? fopen(path, "re") : NULL;
+
+    *ret_buffer = NULL;
+    if (f == NULL) {
+        return (struct loans_file){ .is_damaged = errno != ENOENT };
+    }
+
+    const struct bytes all = read_all(f, ret_buffer);
+
+    (void)fclose(f);
+    return parse(all, incarnation);
+}
+
+/* These two return 0 or an errno. */
+
+static int replace(const char *dir, uint64_t incarnation, struct loans_file file)
+{
+    const size_t n = HEAD_SIZE + file.loans.n + CHECKSUM_SIZE;
+    char *buffer = malloc(n);
+
+    if (buffer == NULL) {
+        return ENOMEM;
+    }
+
+    struct writer w = writer_of(buffer, n);
+
+    writer_u64(&w, magic);
+    writer_u64(&w, incarnation);
+    writer_u64(&w, file.run);
+    writer_bytes(&w, file.loans);
+    writer_u64(&w, hash64(writer_done(&w), 0));
+
+    const int error = dir_replace(dir, LOANS_FILE_NAME, buffer, n) ? 0 : errno;
+
+    free(buffer);
+    return error;
+}
+
+static int remove_file(const char *dir)
+{
+    char path[PATH_MAX];
+
+    if (!dir_path(dir, LOANS_FILE_NAME, path)) {
+        return ENAMETOOLONG;
+    }
+    return unlink(path) == 0 || errno == ENOENT ? file_sync_dir(dir) : errno;
+}
+
+enum loans_write loans_file_write(
+    const char *dir, uint64_t incarnation, struct loans_file file, int *ret_error)
+{
+    *ret_error = file.run == 0 ? 0 : replace(dir, incarnation, file);
+    if (file.run != 0 && *ret_error == 0) {
+        return LOANS_WRITTEN;
+    }
+
+    const int error = remove_file(dir);
+
+    *ret_error = *ret_error == 0 ? error : *ret_error;
+    return error == 0 ? LOANS_REMOVED : LOANS_STUCK;
+}
