@@ -27,7 +27,7 @@ bool responder6_answers_alone(
     enum request6_kind kind, const struct network *network, const struct serving_view *view)
 {
     if (kind == REQUEST6_RENEW || kind == REQUEST6_REBIND || kind == REQUEST6_ADDR_REG_INFORM) {
-        return view->knows_holds;
+        return view->knows_holds || order_serves_alone(network, view);
     }
     return (kind == REQUEST6_SOLICIT || kind == REQUEST6_REQUEST || kind == REQUEST6_CONFIRM) &&
            order_serves_alone(network, view);
@@ -77,7 +77,7 @@ struct responder6_verdict responder6_decide(const struct responder6_facts *f)
         .turn = { .reason = REASON_NONE,
                  .elapsed_ms = order_waited(f->network, f->request->elapsed_ms, f->observed_ms) },
     };
-    bool is_catching_up = f->view->is_early && !f->view->knows_holds;
+    bool is_catching_up = f->view->is_early && !f->view->knows_holds && !f->view->is_lasting;
 
     if (f->view->has_majority ||
         (f->request->kind == REQUEST6_INFORMATION_REQUEST && !is_catching_up)) {
