@@ -49,6 +49,7 @@ system_test(two_upgrade)
 system_test(join TIMEOUT 600)
 system_test(join_adopt)
 system_test(join_page)
+system_test(replace TIMEOUT 600)
 set_property(TEST system.upgrade system.released system.identity6 system.two_upgrade system.join_adopt
   APPEND PROPERTY ENVIRONMENT "LEASEHOLD_OLDER=$<TARGET_FILE:leasehold-older>")
 system_test(debian TIMEOUT 900)
@@ -117,6 +118,7 @@ set_tests_properties(system.dashboard system.dashboard_settings system.machines 
   PROPERTIES RESOURCE_LOCK browser1 COST 800)
 set_tests_properties(system.screenshot system.receivers system.secrets system.witness system.tokens system.audit
   system.provider system.backup system.reverse_proxy system.two_nodes system.verdict system.setup_page system.join_page
+  system.replace
   PROPERTIES RESOURCE_LOCK browser2 COST 800)
 system_test(find)
 system_test(sockets6)

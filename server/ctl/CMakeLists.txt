@@ -66,6 +66,7 @@ add_library(ctl STATIC
   cluster/events.c
   cluster/node.c
   cluster/node_invite.c
+  cluster/node_replace.c
   cluster/notify.c
   cluster/pki.c
   cluster/platform_check.c

@@ -299,8 +299,11 @@ const struct ctl_command ctl_commands[] = {
         .request = REQUEST(add_join_token),
         .more = "Prints one line. Run it on the new host, paste it into its set-up page, or set it "
                 "as LEASEHOLD_JOIN in its container. Keep it secret until then: a node has full "
-                "control of the cluster.",
-        .options = OPTIONS(API, OPT(JSON), OPT(AS_WITNESS), OPT(STANDBY), OPT(REPLACE), OPT(JOIN_FOR)),
+                "control of the cluster.\n\n"
+                "If one of two nodes is dead, the other has no quorum. With --replace, it then "
+                "asks whether the dead one is off for good, and first restarts as a cluster of one, "
+                "as leasehold recover does. Wipe the disk of a node that you have replaced.",
+        .options = OPTIONS(API, OPT(JSON), OPT(AS_WITNESS), OPT(STANDBY), OPT(REPLACE), OPT(JOIN_FOR), OPT(YES)),
         .run = ctl_node_invite,
     },
     {

@@ -86,27 +86,23 @@ export function addNode(role, replaced) {
       h("p", { class: "quiet" },
         "It admits one node, within an hour. Keep it secret: a node controls the whole cluster.",
         replaced ? ` Node ${replaced} is removed for good when the new one runs.` : ""));
+    const wipe = h("p", {},
+      h("b", {}, `Wipe the disk of node ${replaced} before it is ever switched on again.`),
+      " A replaced server could give out addresses that are in use.");
     explain(replaced ? `Replace node ${replaced} by a new ${kind}` : `Add a ${kind}`,
-      offer, progress);
+      offer, ...replaced ? [wipe] : [], progress);
     at("ask").addEventListener("close", () => line.remove(), { once: true });
     setTimeout(() => follow(token.name, progress, offer), POLL_MS);
   });
 }
 
-/**
- * The buttons for the page of the cluster.
- * @param {object} status
- * @param {{ node: number, self: boolean, fresh: boolean }[]} status.members
- * @param {{ node: number }[]} status.former_members those that are missing since a recovery
- */
-export function addNodeEntry({ members, former_members: formers }) {
-  const dead = [...members.filter((m) => !m.self && !m.fresh), ...formers];
+/** The buttons for the page of the cluster. */
+export function addNodeEntry() {
   return [
     h("p", {}, "A server answers clients. A witness only stores and votes, so that either of two ",
       "servers may fail."),
     h("p", { class: "row" },
       button("Add a server", () => addNode("server")),
-      button("Add a witness", () => addNode("witness")),
-      dead.map(({ node }) => button(`Replace node ${node}`, () => addNode("server", node)))),
+      button("Add a witness", () => addNode("witness"))),
   ];
 }

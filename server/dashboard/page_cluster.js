@@ -11,6 +11,7 @@ import { providerEntry } from "./page_provider.js";
 import { viaProvider } from "./provider.js";
 import { quorumFacts, withoutQuorum } from "./quorum.js";
 import { receiverFacts, receiverList } from "./receivers.js";
+import { replaceButton, replaceButtonOf } from "./replace_node.js";
 import { state } from "./state.js";
 import { act, propose } from "./tell.js";
 import { judgementOf, lamp, verdictFacts, whoAnswers } from "./verdict.js";
@@ -35,6 +36,8 @@ const finish = (level) => propose({ title: "Finish the upgrade", verb: "Finish t
   says: [`When feature level ${level} is active, older versions cannot join any more. This cannot be undone.`],
   act: async () => ({ told: `Feature level ${(await ask("/v1/upgrade:finish", { method: "POST" })).version} is active.` }) });
 
+const inRow = (control) => control && h("p", { class: "row" }, control);
+
 function card(m) {
   const { status } = state, { node } = m, { leader } = status, judged = judgementOf(status, node), isUp = m.self || m.fresh;
   return h("li", { class: "card node" },
@@ -42,6 +45,7 @@ function card(m) {
     h("p", {}, h("b", {}, judged.text), !isUp && m.age_ms >= 0 && [", last seen ", ago(Date.now() - m.age_ms)], judged.behind && ", catching up"),
     h("p", { class: "quiet" }, m.host && `${m.host}, `, m.address, m.self ? ", this node" : isUp && m.https && [", ", nodeLink("its dashboard", m.https, viaProvider("cluster"))]),
     roundTrip(m) && h("p", { class: "quiet" }, roundTrip(m)),
+    inRow(replaceButton(node)),
     may("admin") && (judged.may_resume || judged.may_pause) && h("p", { class: "row" },
       judged.may_resume ? button("Resume", () => act(() => change(node, "resume", "answers again", () => post(node, "drain"))), "main")
         : button("Pause", () => pause(node)),
@@ -59,10 +63,11 @@ export function render() {
   const part = (words, ...content) => h("section", {}, h("h2", { class: "label" }, words), content);
   return { title: "Cluster", content: [
     h("header", { class: "lead" }, h("h1", {}, verdict.answering), h("p", {}, verdict.clients, " ", verdict.outlook)),
-    troubles(status).map((a) => h("section", { class: a.emergency ? "verdict grave" : "verdict" }, h("strong", {}, a.title), `${a.title}.` !== told(a) && h("p", {}, told(a)), detailsOf(a), stepsOf(a))),
+    troubles(status).map((a) => h("section", { class: a.emergency ? "verdict grave" : "verdict" }, h("strong", {}, a.title), `${a.title}.` !== told(a) && h("p", {}, told(a)), detailsOf(a), stepsOf(a),
+      inRow(replaceButtonOf(a, a.emergency ? "white" : "")))),
     h("ul", { class: "cards nodes" }, servers(members).map(card)),
     witnessSection(members, card),
-    mayChange("admin") && status.invites && part("Add a node", addNodeEntry(status)),
+    mayChange("admin") && status.invites && part("Add a node", addNodeEntry()),
     part("Who answers", whoAnswers(status)),
     members.length > 1 && verdict.may_change && status.settings_version > 0 && part("Without quorum", withoutQuorum(status)),
     status.rogue_servers.length > 0 && part("Rogue DHCP servers", status.rogue_servers.map((r) => h("p", {},

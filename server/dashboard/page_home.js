@@ -5,6 +5,7 @@ import { detailsOf, placeOf } from "./alert.js";
 import { ask } from "./ask.js";
 import { fullPoolsText, waitingText } from "./full.js";
 import { nobodyNotified } from "./receivers.js";
+import { replaceButtonOf } from "./replace_node.js";
 import { state } from "./state.js";
 import { explain } from "./tell.js";
 import { undoneProblems } from "./undone.js";
@@ -38,9 +39,11 @@ function wordsOf(p) {
 
 function problem(p) {
   const isGrave = p.emergency, place = !p.actions && (p.link ?? placeOf(p));
+  const kind = isGrave ? "white" : "", replace = replaceButtonOf(p, kind);
+  const cure = p.actions ? p.actions() : place ? link(...place, `button ${kind}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p)));
   return h("li", { class: isGrave ? "grave" : p.severity }, icon(p.severity === "critical" ? "alarm" : "warning"),
     h("div", {}, h("h2", {}, p.title), h("p", {}, wordsOf(p), p.since && [" It began ", ago(p.since), "."]), detailsOf(p)),
-    p.actions ? p.actions() : place ? link(...place, `button ${isGrave ? "white" : ""}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p))));
+    replace ? h("div", { class: "row actions" }, cure, replace) : cure);
 }
 
 export const every = 10000;

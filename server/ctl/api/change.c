@@ -128,7 +128,7 @@ static const char *value_of(const struct ctl_line *line, const char *name)
     return NULL;
 }
 
-static json_t *make_body(const struct ctl_line *line)
+json_t *ctl_route_body(const struct ctl_line *line)
 {
     const struct api_takes *takes = &line->command->request->takes;
     json_t *body = json_object();
@@ -152,7 +152,7 @@ int ctl_call_route(
     struct node_response *ret_answer)
 {
     struct node_request request = { .route = line->command->request };
-    json_t *body = make_body(line);
+    json_t *body = ctl_route_body(line);
 
     for (unsigned i = 0; values != NULL && i < NODE_VALUES_MAX; i++) {
         request.values[i] = values[i];

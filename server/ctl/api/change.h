@@ -17,6 +17,9 @@ int ctl_change(
     const json_t *body,
     const char *what);
 
+/* Returns a new object with the options and arguments that the command's own API route takes. */
+json_t *ctl_route_body(const struct ctl_line *line);
+
 /* Sends the request of the command's own API route, with a body that is built from its options and
  * arguments. @values is NULL if the route has no placeholder. Returns as node_call() does. */
 int ctl_call_route(

@@ -3,6 +3,7 @@
 #include "base/own.h"
 #include "server/ctl/api/change.h"
 #include "server/ctl/api/listing.h"
+#include "server/ctl/cluster/node_replace.h"
 #include "server/ctl/output/json_out.h"
 #include "server/json/member.h"
 
@@ -16,11 +17,28 @@ static const char *role_of(const json_t *token)
     return member_is_true(token, "witness") ? "witness" : "server";
 }
 
+/* Asks first, so that the node refuses a bad option or a lesser role before any recovery. */
+static int invite_successor(const struct ctl_line *line, struct node_response *ret_answer)
+{
+    const struct node_request request = { .route = line->command->request, .may_be_busy = true };
+    json_t *body = ctl_route_body(line);
+    int exit = ctl_send(line, &request, body, ret_answer);
+
+    json_decref(body);
+    if (exit != CTL_DONE || !ret_answer->is_busy) {
+        return exit;
+    }
+    node_response_deinit(ret_answer);
+    exit = node_replace_recover(line);
+    return exit == CTL_DONE ? ctl_call_route(line, NULL, ret_answer) : exit;
+}
+
 int ctl_node_invite(const struct ctl_line *line)
 {
+    const bool replaces = line->values[CTL_OPTION_REPLACE] != NULL;
     struct node_response answer;
     char end[TABLE_TIME_MAX];
-    int exit = ctl_call_route(line, NULL, &answer);
+    int exit = replaces ? invite_successor(line, &answer) : ctl_call_route(line, NULL, &answer);
 
     if (exit != CTL_DONE) {
         return exit;
@@ -28,6 +46,13 @@ int ctl_node_invite(const struct ctl_line *line)
     if (ctl_wants_json(line)) {
         exit = ctl_print_json(json_incref(answer.body));
     } else {
+        if (replaces) {
+            (void)fprintf(
+                stderr,
+                "Wipe the disk of node %lld before it is ever switched on again.\n"
+                "A replaced server could give out addresses that are in use.\n",
+                member_number(answer.body, "replaces"));
+        }
         (void)fprintf(
             stderr,
             "Run this on the new %s, or paste it into its set-up page. It works once, until %s.\n",

@@ -1,8 +1,9 @@
+#include "server/ctl/cluster/recover.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "server/ctl/api/change.h"
-#include "server/ctl/api/node_client.h"
 #include "server/ctl/common/pause.h"
 #include "server/ctl/output/duration.h"
 #include "server/ctl/output/json_out.h"
@@ -28,8 +29,7 @@ static int get_state(const struct ctl_line *line, bool is_quiet, struct node_res
     return node_call(&request, NULL, ret_state);
 }
 
-/* Gets the state of a node that may recover. Returns the exit code. */
-static int get_plan(const struct ctl_line *line, struct node_response *ret_state)
+int recover_get_plan(const struct ctl_line *line, struct node_response *ret_state)
 {
     int exit = get_state(line, false, ret_state);
 
@@ -217,11 +217,18 @@ static int wait_for_node(const struct ctl_line *line, long long before, struct n
         "the node is not back; start it, and repeat this command if it has no quorum then");
 }
 
+int recover_run(const struct ctl_line *line, struct node_response *state)
+{
+    const int exit = request_recovery(line);
+
+    return exit == CTL_DONE ? wait_for_node(line, last_number(state->body), state) : exit;
+}
+
 int ctl_recover(const struct ctl_line *line)
 {
     const bool is_dry = line->values[CTL_OPTION_DRY_RUN] != NULL;
     struct node_response state = { .status = 0 };
-    int exit = get_plan(line, &state);
+    int exit = recover_get_plan(line, &state);
     const bool had_plan = json_is_object(json_object_get(state.body, "next"));
 
     if (exit == CTL_DONE && !ctl_wants_json(line)) {
@@ -230,8 +237,7 @@ int ctl_recover(const struct ctl_line *line)
     if (exit == CTL_DONE && !is_dry) {
         exit = confirm(line);
         (void)fflush(stdout);
-        exit = exit == CTL_DONE ? request_recovery(line) : exit;
-        exit = exit == CTL_DONE ? wait_for_node(line, last_number(state.body), &state) : exit;
+        exit = exit == CTL_DONE ? recover_run(line, &state) : exit;
     }
     if (exit == CTL_DONE && !is_dry && !ctl_wants_json(line) && !had_plan) {
         print_window(state.body, json_object_get(state.body, "last"));

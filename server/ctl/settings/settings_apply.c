@@ -151,12 +151,13 @@ static FILE *open_answers(const struct ctl_line *line, bool is_piped)
 
 bool ctl_confirm(FILE *answers, const char *question, bool by_default)
 {
+    FILE *screen = isatty(STDOUT_FILENO) == 1 ? stdout : stderr;
     char *reply = NULL;
     size_t size = 0;
     bool agrees = false;
 
-    (void)printf("%s %s ", question, by_default ? "[Y/n]" : "[y/N]");
-    (void)fflush(stdout);
+    (void)fprintf(screen, "%s %s ", question, by_default ? "[Y/n]" : "[y/N]");
+    (void)fflush(screen);
     if (getline(&reply, &size, answers) > 0) {
         agrees = reply[0] == 'y' || reply[0] == 'Y' || (by_default && reply[0] == '\n');
     }
