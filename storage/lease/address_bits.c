@@ -52,7 +52,7 @@ void address_bits_set(struct address_bits *b, struct ip4 a, bool used, enum leas
     set(&block->used, bit, used);
     set(&block->remembered, bit, used && use == LEASE_USE_NONE);
     set(&block->in_use, bit, use == LEASE_USE_CLIENT);
-    set(&block->spare, bit, use == LEASE_USE_SPARE);
+    set(&block->spare, bit, use == LEASE_USE_SPARE || use == LEASE_USE_KEPT);
     set(&c->has_unused[word / 64], word_bit, block->used != UINT64_MAX);
     set(&c->has_remembered[word / 64], word_bit, block->remembered != 0);
 }

@@ -106,7 +106,7 @@ struct lease_block {
     uint64_t used;       /* the address has a row */
     uint64_t remembered; /* the row is released or expired */
     uint64_t in_use;     /* LEASE_USE_CLIENT (storage/lease/use.h) */
-    uint64_t spare;      /* LEASE_USE_SPARE */
+    uint64_t spare;      /* LEASE_USE_SPARE or LEASE_USE_KEPT */
 };
 
 /* Returns the addresses that count as free, if a pool offers them. */

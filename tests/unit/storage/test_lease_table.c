@@ -47,6 +47,19 @@ static const char *rows_of(const char *client)
     return text;
 }
 
+TEST(an_address_that_is_kept_for_a_past_client_counts_as_free)
+{
+    struct lease l = sample_lease(64, "laptop");
+
+    l.state = LEASE_EXPIRED;
+    l.period.hold = HOLD_OPEN | HOLD_LASTING;
+    assert_int_equal(lease_table_put(table, &l), 0);
+    assert_int_equal(lease_block_free(lease_table_block(table, ip4_of(64))) & 1, 1);
+    l.state = LEASE_BOUND;
+    assert_int_equal(lease_table_put(table, &l), 0);
+    assert_int_equal(lease_block_free(lease_table_block(table, ip4_of(64))) & 1, 0);
+}
+
 TEST(a_row_is_found_with_every_field)
 {
     struct lease in = sample_lease(0x0a000005, "a");
@@ -415,6 +428,7 @@ int main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
     static const struct CMUnitTest tests[] = {
+        CASE(an_address_that_is_kept_for_a_past_client_counts_as_free),
         CASE(a_row_is_found_with_every_field),
         CASE(a_row_may_be_replaced_by_one_that_borrows_from_it),
         CASE(a_row_that_changes_its_client_is_found_by_the_new_one_alone),
