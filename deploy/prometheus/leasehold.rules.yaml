@@ -19,8 +19,8 @@ groups:
         for: 10s
         labels: {severity: critical}
         annotations:
-          summary: "no node has quorum: clients are served for a limited time at most"
-          description: "Known clients are served until the end of their hold. Next step: bring back one of the nodes that up or leasehold_peer_up shows as 0."
+          summary: "no node has quorum: changes wait, and clients may be served for a limited time at most"
+          description: "Known clients are served until the end of their hold, or with no time limit under pair-serves-alone. Next step: bring back one of the nodes that up or leasehold_peer_up shows as 0."
       - alert: LeaseholdNodeDown
         expr: up{job="leasehold"} == 0
         for: 1m

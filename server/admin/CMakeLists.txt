@@ -185,6 +185,7 @@ add_library(admin STATIC
   status/metrics.c
   status/network_problems.c
   status/outage.c
+  status/pair.c
   status/pool_rows.c
   status/prefixes.c
   status/receivers.c

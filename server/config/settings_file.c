@@ -309,7 +309,7 @@ void settings_file_put(
     c->source = is_packed ? bytes_of(NULL, 0) : text;
 }
 
-void settings_write_quorum_keys(struct yaml_out *y)
+void settings_write_quorum_keys(struct yaml_out *y, bool pair_serves_alone)
 {
     char spare[16];
 
@@ -317,6 +317,7 @@ void settings_write_quorum_keys(struct yaml_out *y)
     yaml_out_pair(y, "without-quorum", "serve");
     yaml_out_pair(y, "spare", spare);
     yaml_out_pair(y, "headroom", SETTINGS_NIGHT_HEADROOM);
+    yaml_out_pair(y, "pair-serves-alone", pair_serves_alone ? "yes" : NULL);
 }
 
 struct settings_file *settings_file_free(struct settings_file *f)

@@ -36,9 +36,14 @@ struct yaml_out;
 /* Clients keep their addresses through a night without quorum. */
 #define SETTINGS_NIGHT_HEADROOM "16h"
 
+/* What the operator of a pair with `pair-serves-alone` has to do. */
+#define SETTINGS_PAIR_PRICE \
+    "you must wipe a node that you have replaced, and never start one from an old disk image"
+
 /* Writes `without-quorum: serve`, `spare` and `headroom` into the open mapping, as all generated
- * settings have them. They are not the default, because older settings must keep their meaning. */
-void settings_write_quorum_keys(struct yaml_out *y);
+ * settings have them. They are not the default, because older settings must keep their meaning.
+ * `pair-serves-alone` has a price, so it needs the operator's choice. */
+void settings_write_quorum_keys(struct yaml_out *y, bool pair_serves_alone);
 
 struct settings_file *settings_file_free(struct settings_file *f);
 

@@ -92,6 +92,7 @@ add_library(ctl STATIC
   init/init_join.c
   init/init_members.c
   init/init_notify.c
+  init/init_pair.c
   init/init_parts.c
   init/init_web.c
   init/init_witness.c

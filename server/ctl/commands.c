@@ -51,9 +51,10 @@ const struct ctl_command ctl_commands[] = {
                 "it only warns of that; --router, --dns and --charset answer such questions.\n\n"
                 "While another DHCP server answers, it stops before the settings, unless you add "
                 "--force. Turn that server off, and run the same command again. leasehold node invite "
-                "adds more nodes, before or after.",
+                "adds more nodes, before or after.\n\n"
+                "The settings get pair-serves-alone: yes unless you decline. It takes effect while exactly two nodes vote.",
         .options = OPTIONS(OPT(INTERFACE), OPT(POOL), OPT(ROUTER), OPT(DNS), OPT(SUBNET6), OPT(ROUTER6), OPT(NAMES),
-                   OPT(NOTIFY), OPT(CLUSTER_NAME), OPT(PASSWORD_FILE), OPT(FORCE), OPT(CHARSET)),
+                   OPT(PAIR_SERVES_ALONE), OPT(NOTIFY), OPT(CLUSTER_NAME), OPT(PASSWORD_FILE), OPT(FORCE), OPT(CHARSET)),
         .run = ctl_setup,
     },
     {
@@ -77,10 +78,10 @@ const struct ctl_command ctl_commands[] = {
                 "With --join it creates the files of more nodes for the cluster of this "
                 "host's node, for example to go from one host to three. It also adds them "
                 "to the node.yaml of this host. If init gave this node HTTPS, they get it too. They also get its receivers of notifications.\n\n"
-                "Two servers work alone, and survive more with a witness: a third node that stores the leases and votes, but needs no link to the clients. "
+                "Two servers get pair-serves-alone: yes unless you decline. With a witness, changes work too while one is down. That is a third node that stores the leases and votes, but needs no link to the clients. "
                 "Name it with --witness, beside --nodes or --join. By itself, --witness adds one to the cluster of this host's node.",
         .options = OPTIONS(OPT(INTERFACE), OPT(SUBNET), OPT(NODES), OPT(POOL), OPT(ROUTER), OPT(DNS),
-                   OPT(SUBNET6), OPT(ROUTER6), OPT(JOIN), OPT(WITNESS), OPT(WEB), OPT(SERVICE_ADDRESS), OPT(BACKUP), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
+                   OPT(SUBNET6), OPT(ROUTER6), OPT(JOIN), OPT(WITNESS), OPT(PAIR_SERVES_ALONE), OPT(WEB), OPT(SERVICE_ADDRESS), OPT(BACKUP), OPT(NAMES), OPT(NOTIFY), OPT(CONFIG), OPT(DIR), OPT(FORCE), OPT(JSON)),
         .run = ctl_init,
     },
     {

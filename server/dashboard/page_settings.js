@@ -8,7 +8,7 @@ import { asFile, draft, isDraft, meet, tryOut, write } from "./draft.js";
 import { editorOf } from "./editor.js";
 import { adder, fieldsOf, form, idOf, itemsOf, listOf, remover } from "./form.js";
 import { addNetwork, grown } from "./prepare.js";
-import { servingWithoutQuorum } from "./quorum.js";
+import { servingAlone, servingWithoutQuorum } from "./quorum.js";
 import { effectOf, review, warningsOf } from "./review.js";
 import { changed, go, keep, redraw, where } from "./state.js";
 import { act, explain, tell, whyNot } from "./tell.js";
@@ -206,13 +206,13 @@ export function render({ live, versions }, { rest: [name], query }) {
   later(attempt(() => { // when the page is there
     editor.reveal(path);
     if (query.grow || query.add || query.field) keepOwn(name ? to("settings", name) : "settings");
-    if (query.serve || query.prefix) keepOwn("settings?part=all");
+    if (query.serve || query.alone || query.prefix) keepOwn("settings?part=all");
     if (query.field) focusOn([...path, ...pathOf(schema.properties.networks.items, query.field) ?? []]);
     if (query.prefix) focusOn(["prefixes", listOf(values().prefixes).findIndex((p) => p?.name === query.prefix), "name"]);
     if (form.isLocked) return;
     if (query.add) adding();
-    if (!query.grow && !query.serve) return;
-    form.change(query.serve ? servingWithoutQuorum(draft.text) : grown(name, query.grow));
+    if (!query.grow && !query.serve && !query.alone) return;
+    form.change(query.grow ? grown(name, query.grow) : (query.serve ? servingWithoutQuorum : servingAlone)(draft.text));
     showForm();
     at("look")?.focus();
   }));

@@ -2,6 +2,7 @@
 
 import { ask, may } from "./ask.js";
 import { button, h, link, to } from "./dom.js";
+import { PAIR_KEY, PAIR_PRICE } from "./pair.js";
 import { propose } from "./tell.js";
 import { count, exact, listed, plural, span } from "./words.js";
 import { parse, set } from "./yaml.js";
@@ -15,7 +16,8 @@ const LISTED = 6;
  * @typedef {object} Status the part of GET /v1/status that is shown here
  * @property {number} node
  * @property {number} feature_level
- * @property {{serve: string[], renew: string[], headroom_s: number, closed: number}} holds
+ * @property {{serve: string[], renew: string[], headroom_s: number, closed: number,
+ *   pair: string | null}} holds
  * @property {{network: string, family: number, left: number}[]} spares
  * @property {Unvouched[]} unvouched
  */
@@ -57,6 +59,9 @@ export function servingWithoutQuorum(settings) {
   return text;
 }
 
+/** @param {string} settings */
+export const servingAlone = (settings) => set(settings, [PAIR_KEY], "yes");
+
 /** @param {string[]} items */
 const some = (items) =>
   listed(items.length > LISTED ? [...items.slice(0, LISTED), "others"] : items);
@@ -94,8 +99,16 @@ export function withoutQuorum({ node, feature_level: level, holds, spares, unvou
   return h("div", { class: "stack" },
     holds.serve.length > 0 && h("p", {},
       `In ${some(holds.serve)}, a server that is left alone serves known and reserved clients, `,
-      `within a headroom of ${span(holds.headroom_s * 1000)}. `,
+      holds.pair === "on" ? "with no time limit, also after a power cut. "
+        : `within a headroom of ${span(holds.headroom_s * 1000)}. `,
       "In return, released addresses stay held while a server is unreachable."),
+    holds.pair === "on" && h("p", {},
+      "Wipe a node that you have replaced, and never start one from an old disk image."),
+    holds.pair === "idle" && h("p", { class: "quiet" }, `The setting ${PAIR_KEY} has no effect unless `,
+      holds.serve.length > 0 ? "exactly two nodes vote." : "a network serves all clients without quorum."),
+    holds.pair === "suggested" && h("p", { class: "row" },
+      h("span", {}, "Either node can serve alone with no time limit, also after a power cut. ", PAIR_PRICE),
+      may("admin") && link("Let one node serve alone", to("settings", { part: "all", alone: 1 }), "button")),
     left.length > 0 && h("p", {},
       `Spare addresses of node ${node} for new clients: ${some(left)}.`),
     holds.renew.length > 0 && h("p", { class: "row" },

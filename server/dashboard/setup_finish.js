@@ -5,7 +5,7 @@ import { addNode } from "./add_node.js";
 import { ask } from "./ask.js";
 import { busyWith } from "./busy.js";
 import { receiverForm } from "./receiver_form.js";
-import { forgetDraft, networkTask, origin, plan } from "./setup_network.js";
+import { forgetDraft, networkTask, origin, pairOffer, plan } from "./setup_network.js";
 import {
   DASHBOARD_PATH, folded, form, openDashboard, pause, report, screen, settled, step, warning,
 } from "./setup_parts.js";
@@ -48,7 +48,8 @@ function receiverTask() {
 
 const nodeTask = () => [
   h("p", { class: "quiet" }, "A second server answers when this one fails. With a third node, "
-    + "it can do so without a time limit. That may be a witness, which needs no link to clients."),
+    + "changes work meanwhile too. That may be a witness, which needs no link to clients."),
+  pairOffer(),
   members,
   h("p", { class: "row" }, button("Add a server", () => addNode("server")),
     button("Add a witness", () => addNode("witness"))),

@@ -6,6 +6,7 @@ import { afterClick, busyWith } from "./busy.js";
 import {
   folded, readUpload, refusalOf, report, revealRefusal, settled, step, VERBATIM,
 } from "./setup_parts.js";
+import { hasPairKey, PAIR_KEY, PAIR_LEVEL, PAIR_PROMISE } from "./pair.js";
 import { isOpen, reviewOf } from "./setup_review.js";
 import { state } from "./state.js";
 import { field } from "./tell.js";
@@ -53,6 +54,8 @@ const questions = folded("Change the suggestions",
   Object.entries(QUESTIONS).map(([name, label]) => field(label, { name }, inputs[name])));
 const editor = folded("Edit as text", text, checkAgain());
 
+const pairChoice = h("input", { type: "checkbox", checked: answers[PAIR_KEY] !== "no" });
+
 export const forgetDraft = () => sessionStorage.removeItem(DRAFT_KEY);
 
 function keepDraft() {
@@ -97,6 +100,17 @@ function prefixOffer({ router6, heard6 }) {
   return routers.length > 0 && [
     Object.values(heard6).map((words) => h("p", {}, sentence(words))),
     field("Serve this prefix by DHCPv6, and follow it", { name: "router6" }, choice)];
+}
+
+/** Offers `pair-serves-alone`. An edited text decides by itself. */
+export function pairOffer() {
+  pairChoice.onchange = () => {
+    const value = pairChoice.checked ? "yes" : "no";
+    review(() => Object.assign(answers, { [PAIR_KEY]: value }));
+  };
+  return state.status.feature_level >= PAIR_LEVEL && [
+    field("Let one of two servers serve alone", { name: PAIR_KEY }, pairChoice),
+    h("p", { class: "quiet" }, PAIR_PROMISE)];
 }
 
 /** Has the node listen for routers again. An offer that was declined stays so. */
@@ -153,6 +167,8 @@ function show(result) {
     result.leases > 0 ? plural(result.leases, "old lease") : "no old leases", ".");
   origin.closest("form")?.querySelector("[role=alert]")?.replaceChildren(); // is about older ones
   text.value = result.settings;
+  pairChoice.disabled = edited !== "";
+  pairChoice.checked = edited === "" ? answers[PAIR_KEY] !== "no" : hasPairKey(edited);
   questions.hidden = !result.suggested;
   listFiles(result.files);
   draw(summary,
@@ -243,7 +259,8 @@ export function networkTask() {
     input.onchange = () => {
       const value = input.value.trim();
       review(() => {
-        answers = { ...(name === "interface" ? {} : answers), [name]: value };
+        const kept = name === "interface" ? { [PAIR_KEY]: answers[PAIR_KEY] } : answers;
+        answers = { ...kept, [name]: value };
         if (name === "subnet6") {
           forgetRouters(); // a static subnet is not offered
         }

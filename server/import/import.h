@@ -30,6 +30,7 @@ struct import_options {
     const char *why_no_names;                /* why DNS names are not imported; NULL: they are */
     bool without_kea_ids;                    /* the cluster's feature level is too low for them */
     bool serves_alone;                       /* write `without-quorum: serve` */
+    bool pair_serves_alone;                  /* write that key too */
     const char *keys_file;                   /* file that will receive the TSIG secrets; or NULL */
     const char *name;                        /* of the first file; may be NULL */
     struct plan_piece *pieces;               /* of the texts that consist of several files */

@@ -4,6 +4,7 @@ lease-time: {default: 30d, min: 5s, max: 5200w}
 headroom: 30d
 without-quorum: renew
 spare: 2
+pair-serves-alone: yes
 renew-time: 50%
 rebind-time: 85%
 next-server: 192.168.77.5

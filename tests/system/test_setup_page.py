@@ -164,13 +164,14 @@ def test_two_routers_become_a_cluster(office):
         person.sees("Your cluster serves")
         assert "Not all" not in person.text()
         assert person.driver.execute_script("return sessionStorage.getItem('setup-draft')") is None
+    assert "pair-serves-alone: yes" in second.sh("leasehold settings show")
 
     def sql(text):
         return second.sh(f"leasehold sql '{text}'")
     static, dynamic = {1: "192.168.1.10", 2: "192.168.1.198"}, {10: "192.168.1.120", 11: "192.168.1.199"}
     assert wait_for(lambda: static[2] not in sql("select address from spare_addresses"))
     assert {last: address_of(office, last) for last in static} == static
-    assert wait_for(lambda: sql("select state from lease where hold = 1").count("bound") == 4)
+    assert wait_for(lambda: sql("select state from lease where hold & 15 = 1").count("bound") == 4)
     first.sh("kill -9 $(cat /run/server.pid)")
     assert {last: address_of(office, last) for last in static | dynamic} == static | dynamic
     Page("guides/ROUTEROS.md").all_used("/export", "/ip/dhcp-server/disable", "/ip/dhcp-relay/add")  # these need a router
@@ -217,6 +218,10 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
         person.looks_right("setup-mistake")
         person.answer("dns-192.168.20.0/24", "9.9.9.9")
         person.click("Use all 6 suggestions")
+        person.sees("you must wipe a node that you have replaced")
+        assert person.field("Let one of two servers serve alone").is_selected()
+        person.field("Let one of two servers serve alone").click()
+        person.settle()
         person.driver.refresh()  # keeps the answers
         person.sees("192.168.1.150 to 192.168.1.199", "192.168.20.150 to 192.168.20.250", "12 h", "Your answers")
         person.misses("To decide")
@@ -230,6 +235,7 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
     assert address.startswith("192.168.20.") and rest == ["192.168.20.1", "9.9.9.9", 12 * 3600]
     settings = host.sh("leasehold settings show")
     assert all(comment in settings for comment in ("Бухгалтерия", "Принтер на складе", "Ноутбук директора"))
+    assert "pair-serves-alone" not in settings
 
 
 def values(host):

@@ -109,8 +109,8 @@ def test_the_command_reports_and_asks_the_same(office):
             f.write(content)
     second.write("password", "seven green herons\n")
     terminal, inner = pty.openpty()
-    # The encoding; gateway, DNS and pool of each network, with one mistake; the lease time
-    os.write(terminal, b"\n" + b"\n\n\n" + b"\nnowhere\n9.9.9.9\nnone\n" + b"1d\n")
+    # The encoding; the pair; gateway, DNS and pool of each network, with one mistake; the lease time
+    os.write(terminal, b"\n" + b"perhaps\n\n" + b"\n\n\n" + b"\nnowhere\n9.9.9.9\nnone\n" + b"1d\n")
     command = second.words(f"leasehold setup {' '.join(EXPORTS)} --force --notify no --password-file password")
     setup = subprocess.Popen(command, stdin=inner, stdout=inner, stderr=inner)
     office.lab.processes.append(setup)
@@ -120,9 +120,10 @@ def test_the_command_reports_and_asks_the_same(office):
         while chunk := screen.read(4096):
             shown += chunk
     assert setup.wait(PATIENCE_S) == 0 and b"expected addresses" in shown and b"snoop" in shown, shown
+    assert b"you must wipe a node" in shown and b"expected yes or no" in shown, shown
     settings = second.sh("leasehold settings show")
     for part in ("routers: [192.168.1.1]", "routers: [192.168.20.1]", "[9.9.9.9]", "192.168.1.150-", "lease-time: 1d",
-                 "Бухгалтерия"):
+                 "Бухгалтерия", "pair-serves-alone: yes"):
         assert part in settings, settings
     assert "192.168.20.150" not in settings
 

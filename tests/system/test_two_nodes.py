@@ -1,6 +1,7 @@
 """What the operator of two nodes sees and does, and the price of `without-quorum: serve` among three."""
 import contextlib
 import json
+from pathlib import Path
 
 from alerts import kinds
 from api_socket import get
@@ -30,16 +31,18 @@ def test_init_makes_a_cluster_of_two_and_a_witness_joins_while_a_client_is_serve
     with Office() as office:
         first, second, witness = site(office, "10.9.0.6")
         said = first.sh(page.block("leasehold init --nodes 192.168.1.2,192.168.1.3"))
-        assert "until you run leasehold recover" in said and "leasehold init --witness ADDRESS" in said
+        assert "with no time limit" in said and "leasehold init --witness ADDRESS" in said
         for line in printed(said):
             first.sh(line)
         assert_all_well(first, second)
-        assert wait_for(lambda: "within a headroom of 16 h 0 min, with 10 spare addresses" in second.sh("leasehold status"))
+        assert wait_for(lambda: "would serve with no time limit, with 4" in second.sh("leasehold status"))  # of 112
         load = Rounds(office.lab, office.lab.add_client("load", "02:00:00:00:dd:42"))
         try:
             run_printed(first, page.block("leasehold init --witness"))
             assert_all_well(first, second, witness)
             assert all_go_on([load])
+            said = second.sh("leasehold status")
+            assert "within a headroom of 16 h 0 min" in said and "has no effect unless exactly two nodes vote" in said, said
         finally:
             load.ends.set()
             load.join()
@@ -99,6 +102,21 @@ def test_the_survivor_says_whom_it_serves_and_when_that_ends():
         assert is_told("Node 2 serves nobody", "Clients get no address from node 2")
         dead.start()
         assert wait_for(lambda: kinds(survivor) == []), kinds(survivor)
+
+        assert "set pair-serves-alone: yes; in return, you must wipe" in survivor.ctl("status")
+        with Browser(survivor.namespace, lab.folder) as page:
+            page.enter(survivor, "admin", "cluster")
+            page.sees("never start one from an old disk image")
+            page.click("Let one node serve alone")
+            page.click("Review and apply")
+            page.click("Apply")
+            survivor.wait_until(lambda status: status.get("holds", {}).get("pair") == "on")
+            page.go("cluster")
+            page.sees("with no time limit, also after a power cut")
+            assert not page.complaints()
+        assert "set pair-serves-alone" not in survivor.ctl("status")
+        (old := Path(lab.folder, "dnsmasq.conf")).write_text("dhcp-range=192.168.77.100,192.168.77.150,255.255.255.0,1h\n")
+        assert "pair-serves-alone: yes" in survivor.ctl("import", "dnsmasq", str(old))
         no_crash(lab)
 
 

@@ -68,6 +68,7 @@ def test_init_refuses_a_witness_that_is_of_no_use_and_asks_for_a_missing_one(off
                           (f"{two} --witness 127.0.0.1", "one host"),
                           (f"{two} --witness nas", "one host"),
                           (f"{two},192.168.1.4 --witness 10.9.0.5", "3 servers need none"),
+                          (f"{two} --pair-serves-alone perhaps", "--pair-serves-alone: expected yes or no"),
                           ("--witness 10.9.0.5", "name two with --nodes")):
         assert told in refused(first, f"leasehold init {options}"), options
     assert first.sh("ls -A /etc/leasehold; test ! -e pki") == ""
@@ -83,6 +84,10 @@ def test_init_refuses_a_witness_that_is_of_no_use_and_asks_for_a_missing_one(off
         assert part in shown, shown
     assert "links: none" in first.sh("cat pki/node-3/node.yaml") and "links: auto" in first.sh("cat pki/node-2/node.yaml")
     assert "exclude: [192.168.1.150]" in first.sh("cat /etc/leasehold/network.yaml")
+    assert "pair-serves-alone" not in shown + first.sh("cat /etc/leasehold/network.yaml")
+    for option, has_key in ("", True), ("--pair-serves-alone no", False):
+        assert "you must wipe a node" in first.sh(f"leasehold init {two} --force {option} {ANSWERS} 2>&1")
+        assert ("pair-serves-alone: yes" in first.sh("cat /etc/leasehold/network.yaml")) == has_key
 
 
 def test_operators_see_the_witness_and_are_kept_from_ending_the_quorum():

@@ -74,7 +74,8 @@ class UsualLab(Lab):
     def start(self, settings=None):
         """Makes the cluster, and waits until it is at rest. @settings become the second version, if a test needs its own."""
         first, *others = self.nodes.values()
-        first.begin("setup", *ANSWERS)
+        # Three nodes are a pair for a moment of their joins. What that leaves behind would differ from run to run.
+        first.begin("setup", *ANSWERS, *([] if len(self.nodes) == 2 else ["--pair-serves-alone", "no"]))
         first.finish()
         self.first_settings = first.ctl("settings", "show")
         if settings:

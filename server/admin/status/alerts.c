@@ -16,6 +16,7 @@
 #include "server/admin/status/holds.h"
 #include "server/admin/status/link_alerts.h"
 #include "server/admin/status/outage.h"
+#include "server/admin/status/pair.h"
 #include "server/admin/status/receivers.h"
 #include "server/admin/status/routers.h"
 #include "server/admin/status/status6.h"
@@ -58,18 +59,6 @@ static void check_node(struct alerts *a, const struct status *status, struct ins
     if (status->data_in_memory) {
         alerts_raise(a, ALERT_IS_DATA_IN_MEMORY);
     }
-}
-
-static unsigned count_voters(const struct status *status)
-{
-    unsigned n = 0;
-
-    for (unsigned i = 0; i < status->members.n; i++) {
-        const struct status_member *member = &status->members.at[i];
-
-        n += verdict_is_voter(member);
-    }
-    return n;
 }
 
 /* Returns whether a further voter is on its way, so that nobody has to find another host. */
@@ -118,7 +107,7 @@ static void check_servers(struct alerts *a, const struct status *status)
             server = member->node;
         }
     }
-    if (n_servers == 1 && count_voters(status) > 1 && !expects_voter(status)) {
+    if (n_servers == 1 && verdict_count_voters(status) > 1 && !expects_voter(status)) {
         alerts_about(a, server, NULL, NULL);
         alerts_raise(a, ALERT_IS_ONE_SERVER);
     }
@@ -128,11 +117,12 @@ static void check_cluster(struct alerts *a, const struct status *status)
 {
     /* Of two voters both are needed, which matters where a node alone only renews, or not for long.
      * Without quorum, a more severe alert applies. */
-    const bool is_pair = count_voters(status) == 2 && status->majority && !expects_voter(status);
+    const bool is_pair =
+        verdict_count_voters(status) == 2 && status->majority && !expects_voter(status);
 
     if (is_pair && status->holds.renew.n > 0) {
         alerts_raise(a, ALERT_IS_TWO_VOTERS);
-    } else if (is_pair && status->holds.short_headroom.n > 0) {
+    } else if (is_pair && status->holds.short_headroom.n > 0 && !pair_is_on(status)) {
         alerts_about(a, 0, status->holds.short_headroom.at[0], NULL);
         alerts_raise(a, ALERT_IS_HEADROOM_SHORT);
         alerts_about(a, 0, NULL, NULL);
@@ -313,6 +303,7 @@ static void check_disks(struct alerts *a, const struct status *status)
         if (member->disk_hangs) {
             alerts_set_flag(a, "no_quorum", !has_disks(status));
             alerts_set_flag(a, "serves", holds_serve_everywhere(status));
+            alerts_set_flag(a, "unlimited", pair_is_on(status) && !member->self);
             alerts_raise(a, ALERT_IS_DISK_HANGS);
         } else if (fastest != NULL && ms > ALERT_WRITE_MS && ms > 4 * least_ms) {
             alerts_set_number(a, "ms", ms);
@@ -533,6 +524,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     check_silent(a, status, now);
     alerts_about(a, self, NULL, NULL);
     check_database(a, status);
+    pair_alerts(a, status);
     outage_spare_alerts(a, status);
     alerts_about(a, 0, NULL, NULL);
     check_cluster(a, status);

@@ -144,6 +144,7 @@ static void collect_unvouched(
         status->unvouched.at[status->unvouched.n++] = (struct status_unvouched){
             .node = nodes[i].node,
             .reachable = member != NULL && member->fresh,
+            .removed = nodes[i].is_removed,
             .off = store_run(s, nodes[i].node).id == 0,
             .until = instant_is_never(nodes[i].until)
                          ? NULL

@@ -4,6 +4,7 @@
 
 #include "base/strbuf.h"
 #include "server/admin/status/advice.h"
+#include "server/admin/status/pair.h"
 #include "server/admin/status/verdict_nodes.h"
 #include "server/policy/v6/renumber6.h"
 #include "server/routes/named_prefixes.h"
@@ -53,17 +54,22 @@ static void count_lease(
 {
     struct outage_prefix *named = prefix_of(f, s, v);
     const struct instant end = v != NULL && named == NULL ? v->valid_until : INSTANT_NEVER;
-    const struct headroom_facts facts = { .is_known = true,
+    const struct headroom_facts facts = { .is_known = f->knows_holds || !f->is_lasting,
+                                          .is_lasting = f->is_lasting,
                                           .since = f->since,
                                           .is_signed_on = f->is_signed_on,
                                           .serves = lease_period_is_open(t) };
     const struct wall *wall = store_wall(s);
     /* An earlier outage of all nodes has used up a part of the lease. */
     int64_t passed_ms = wall_passed(wall, t->renewed_at);
+    const struct instant last_expiry = headroom_last_expiry(&facts, t);
 
+    if (f->is_lasting && instant_is_never(last_expiry) && named == NULL && instant_is_never(end)) {
+        return;
+    }
     if (lease_period_is_idle(t) && lease_period_is_open(t) &&
         (!lease_period_is_spare(t) || hold_is_vacant(t)) && !instant_is_never(t->held_until)) {
-        const struct instant until = wall_of(wall, headroom_last_expiry(&facts, t));
+        const struct instant until = wall_of(wall, last_expiry);
 
         if (f->reserved_until.ms == 0 || instant_before(until, f->reserved_until)) {
             f->reserved_until = until;
@@ -78,7 +84,7 @@ static void count_lease(
     }
 
     const struct instant renewed =
-        instant_add_ms(headroom_last_expiry(&facts, t), lease_period_is_marked(t) ? 0 : -passed_ms);
+        instant_add_ms(last_expiry, lease_period_is_marked(t) ? 0 : -passed_ms);
     const struct instant not_renewed = instant_add_ms(t->expires_at, -passed_ms);
 
     add_loss(
@@ -101,10 +107,13 @@ bool outage_forecast_step(
     struct lease6 lease6;
 
     if (f->index != store_applied_index(s) || !instant_equal(f->since, view->since) ||
-        f->is_signed_on != view->is_signed_on) {
+        f->is_signed_on != view->is_signed_on || f->is_lasting != view->is_lasting ||
+        f->knows_holds != view->knows_holds) {
         *f = (struct outage_forecast){ .index = store_applied_index(s),
                                        .since = view->since,
-                                       .is_signed_on = view->is_signed_on };
+                                       .is_signed_on = view->is_signed_on,
+                                       .is_lasting = view->is_lasting,
+                                       .knows_holds = view->knows_holds };
     }
 
     const uint64_t end = f->cursor + n_slots < n ? f->cursor + n_slots : n;
@@ -139,7 +148,7 @@ const char *outage_forecast_limit(
         const struct outage_prefix *p = prefix_of(f, s, v);
         const struct instant end = wall_of(store_wall(s), v->valid_until);
 
-        if (p != NULL && p->last.ms != 0) {
+        if (p != NULL && p->last.ms != 0 && !instant_is_never(earlier(p->last, end))) {
             name = instant_before(end, f->if_renewed.first) ? v->name : name;
             add_loss(&f->if_renewed.first, &f->if_renewed.last, earlier(p->last, end));
         }
@@ -181,9 +190,11 @@ void outage_collect(const struct admin_sources *sources, struct arena *arena, st
         return;
     }
     replica_serving(sources->replica, bytes_of_text(""), &view);
-    status->outage.renews = view.knows_holds && hears_clients(status);
+    status->outage.renews = (view.knows_holds || view.is_lasting) && hears_clients(status);
     status->outage.serves = status->outage.renews && view.is_signed_on && status->holds.serve.n > 0;
     status->outage.restarted = !view.knows_holds && status->is_voter;
+    status->outage.unlimited = status->outage.serves && view.is_lasting;
+    status->outage.asks_partner = replica_asks_partner(sources->replica);
     if (!outage_forecast_step(sources->forecast, sources->store, &view, STEP_SLOTS)) {
         return;
     }
@@ -195,15 +206,18 @@ void outage_collect(const struct admin_sources *sources, struct arena *arena, st
     if (prefix != NULL && status->outage.renews) {
         status->outage.limiting_prefix = status_text(arena, bytes_of_text(prefix));
     }
-    status->outage.reserved_until_ms = status->outage.serves ? f.reserved_until.ms : 0;
-    if (f.n_leases > 0) {
-        const struct outage_losses *l = status->outage.renews ? &f.if_renewed : &f.if_not_renewed;
+    if (status->outage.serves && !instant_is_never(f.reserved_until)) {
+        status->outage.reserved_until_ms = f.reserved_until.ms;
+    }
 
+    const struct outage_losses *l = status->outage.renews ? &f.if_renewed : &f.if_not_renewed;
+
+    if (f.n_leases > 0 && !instant_is_never(l->first) && !status->outage.asks_partner) {
         status->outage.leases = (long long)f.n_leases;
         status->outage.first_loss = status_instant(arena, l->first);
         status->outage.first_loss_ms = l->first.ms;
-        status->outage.last_loss = status_instant(arena, l->last);
-        status->outage.last_loss_ms = l->last.ms;
+        status->outage.last_loss = status_instant(arena, instant_max(l->first, l->last));
+        status->outage.last_loss_ms = instant_max(l->first, l->last).ms;
     }
 }
 
@@ -221,7 +235,10 @@ const char *outage_sentence(const struct status *status, struct arena *arena, st
     }
     if (o->serves) {
         strbuf_printf(
-            &t, "%s are served for now", status->holds.renew.n > 0 ? "Some clients" : "Clients");
+            &t,
+            "%s are served %s",
+            status->holds.renew.n > 0 ? "Some clients" : "Clients",
+            o->unlimited ? "with no time limit" : "for now");
     } else {
         strbuf_printf(
             &t,
@@ -229,10 +246,11 @@ const char *outage_sentence(const struct status *status, struct arena *arena, st
             o->renews ? "New clients" : "Clients",
             status->node);
     }
+    strbuf_printf(&t, "%s", o->leases == 0 ? "" : o->unlimited ? "; some " : "; ");
     if (o->leases > 0 && o->first_loss_ms <= now.ms) {
-        strbuf_printf(&t, "; leases have begun to run out");
+        strbuf_printf(&t, "leases have begun to run out");
     } else if (o->leases > 0) {
-        strbuf_printf(&t, "; leases last %suntil ", o->limiting_prefix == NULL ? "" : "at least ");
+        strbuf_printf(&t, "leases last %suntil ", o->limiting_prefix == NULL ? "" : "at least ");
         advice_put_time(&t, o->first_loss_ms, now.ms);
     }
     return status_print(arena, "%s.", buffer);
@@ -268,6 +286,9 @@ static void put_losses(struct strbuf *t, const struct status_outage *o, struct i
 {
     bool has_begun = o->first_loss_ms <= now.ms;
 
+    if (o->unlimited) {
+        strbuf_printf(t, "Leases that still have a limit: %lld. ", o->leases);
+    }
     strbuf_printf(
         t,
         "The %s client %s its address ",
@@ -301,9 +322,15 @@ static void put_service(struct strbuf *t, const struct status *status)
             "Node %lld gives known and reserved clients their addresses, also after a reboot%s.%s",
             status->node,
             has_dns ? ", and answers DNS queries" : "",
-            status->holds.renew.n > 0
-                ? " In networks with `without-quorum: renew`, it only renews running leases."
-                : "");
+            status->holds.renew.n == 0 ? ""
+            : status->outage.restarted
+                ? " In networks with `without-quorum: renew`, it serves nobody."
+                : " In networks with `without-quorum: renew`, it only renews running leases.");
+    } else if (status->outage.asks_partner) {
+        strbuf_printf(
+            t,
+            "Node %lld looks for the other node. It serves alone five seconds after a link is up.",
+            status->node);
     } else if (status->outage.renews) {
         strbuf_printf(
             t,
@@ -324,7 +351,7 @@ static void put_spares(struct strbuf *t, const struct status *status, struct ins
 {
     const unsigned n = status->spares.n < SPARES_LISTED ? status->spares.n : SPARES_LISTED;
 
-    if (status->outage.spares_until_ms <= now.ms) {
+    if (status->outage.unlimited ? n == 0 : status->outage.spares_until_ms <= now.ms) {
         strbuf_printf(t, "It has no spare addresses, so new clients get none.");
         return;
     }
@@ -340,10 +367,12 @@ static void put_spares(struct strbuf *t, const struct status *status, struct ins
             s->network,
             s->family == 6 ? " (IPv6)" : "");
     }
-    strbuf_printf(
-        t, "%s. Their leases end ", n < status->spares.n ? ", and those of other networks" : "");
-    put_time(t, status->outage.spares_until_ms, now);
-    strbuf_printf(t, " at the latest.");
+    strbuf_printf(t, "%s.", n < status->spares.n ? ", and those of other networks" : "");
+    if (status->outage.spares_until_ms > 0) {
+        strbuf_printf(t, " Their leases end ");
+        put_time(t, status->outage.spares_until_ms, now);
+        strbuf_printf(t, " at the latest.");
+    }
 }
 
 static void put_reserved(struct strbuf *t, long long until_ms, struct instant now)
@@ -356,9 +385,28 @@ static void put_reserved(struct strbuf *t, long long until_ms, struct instant no
     strbuf_printf(t, ".");
 }
 
+/* Returns whether the next start serves the networks with `without-quorum: serve` again. */
+static bool survives_restart(const struct status *status)
+{
+    return status->outage.unlimited && status->holds.loans_problem == NULL;
+}
+
+static bool must_keep_running(const struct status *status)
+{
+    const bool needs_clock = status->holds.renew.n > 0 && !status->outage.restarted;
+
+    return status->outage.renews && (!survives_restart(status) || needs_clock);
+}
+
 static void put_restart(struct strbuf *t, const struct status *status)
 {
-    if (status->outage.renews) {
+    if (survives_restart(status)) {
+        strbuf_printf(
+            t,
+            "Node %lld also serves after a restart or a power cut%s.",
+            status->node,
+            must_keep_running(status) ? ", except in networks with `without-quorum: renew`" : "");
+    } else if (status->outage.renews) {
         strbuf_printf(
             t,
             "Do not restart node %lld: after a restart it %s until quorum is back.",
@@ -392,6 +440,14 @@ static void set_lost(struct alerts *a, const struct status *status)
     }
     advice_put_list(&t, &hosts);
     alerts_set_text(a, "lost", buffer);
+}
+
+/* Names the node to replace. That can wait, because this one serves without a limit. */
+static void set_partner(struct alerts *a, const struct status *status)
+{
+    if (status->outage.unlimited && pair_partner(status) != 0) {
+        alerts_set_number(a, "partner", pair_partner(status));
+    }
 }
 
 void outage_alert(struct alerts *a, const struct status *status, struct instant now)
@@ -429,10 +485,13 @@ void outage_alert(struct alerts *a, const struct status *status, struct instant 
         }
     }
     set_lost(a, status);
-    alerts_set_flag(a, "renews", status->outage.renews);
+    set_partner(a, status);
+    alerts_set_flag(a, "keep_running", must_keep_running(status));
+    alerts_set_flag(a, "unlimited", status->outage.unlimited);
     alerts_set_flag(a, "serves", status->outage.serves);
     alerts_raise(a, ALERT_IS_NO_MAJORITY);
-    if (status->outage.restarted && status->holds.serve.n > 0 && !status->is_witness) {
+    if (status->outage.restarted && !status->outage.serves && !status->outage.asks_partner &&
+        status->holds.serve.n > 0 && !status->is_witness) {
         alerts_raise(a, ALERT_IS_NOT_SERVING_ALONE);
     }
 }
@@ -444,6 +503,7 @@ void outage_spare_alerts(struct alerts *a, const struct status *status)
 
         if (s->left == 0 && s->lent > 0) {
             alerts_about(a, status->node, s->network, s->family == 6 ? "IPv6" : "IPv4");
+            set_partner(a, status);
             alerts_raise(a, ALERT_IS_SPARES_USED_UP);
         }
     }

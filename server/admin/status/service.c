@@ -136,6 +136,7 @@ static bool is_alone_there(
     const struct status *status, const struct status_service *s, const struct status_turn *t)
 {
     return t->node == status->node && status->outage.renews &&
+           (!status->outage.restarted || status_lists(&status->holds.serve, s->network)) &&
            (s->relayed || has_open_link(status, s->network));
 }
 

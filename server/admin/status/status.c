@@ -18,6 +18,7 @@
 #include "server/admin/status/holds.h"
 #include "server/admin/status/network_problems.h"
 #include "server/admin/status/outage.h"
+#include "server/admin/status/pair.h"
 #include "server/admin/status/receivers.h"
 #include "server/admin/status/rogues.h"
 #include "server/admin/status/routers.h"
@@ -610,6 +611,7 @@ struct status *status_collect(const struct admin_sources *sources, struct arena 
     capacity_collect(sources, arena, l.status);
     storage_collect(sources, arena, l.status);
     holds_collect(sources, arena, l.status);
+    pair_collect(sources, l.status);
     outage_collect(sources, arena, l.status);
     collect_messages(&l);
     collect_findings(&l);

@@ -6,6 +6,7 @@
 #include "server/admin/common/phrase.h"
 #include "server/admin/status/advice.h"
 #include "server/admin/status/holds.h"
+#include "server/admin/status/pair.h"
 
 enum { LAG_SHOWN = 100 }; /* log entries; a few are always on their way */
 
@@ -27,6 +28,18 @@ bool verdict_is_joining(const struct status_member *m)
 static bool is_up(const struct status_member *m)
 {
     return m->self || m->fresh;
+}
+
+unsigned verdict_count_voters(const struct status *status)
+{
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < status->members.n; i++) {
+        const struct status_member *member = &status->members.at[i];
+
+        n += verdict_is_voter(member);
+    }
+    return n;
 }
 
 int verdict_spare_voters(const struct status *status)
@@ -208,6 +221,9 @@ static const char *outlook_text(
             "%d node%s may fail, and the others still give out addresses.",
             n,
             n == 1 ? "" : "s");
+    }
+    if (holds_serve_everywhere(status) && pair_is_on(status)) {
+        return "If one node fails, the other serves with no time limit, and changes wait.";
     }
     return holds_serve_everywhere(status)
                ? "After the next failure, clients are still served for a limited time."

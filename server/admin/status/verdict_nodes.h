@@ -21,6 +21,7 @@ const struct status_node *verdict_node_of(const struct status *status, long long
 /* Both return false for NULL. A joining member becomes a voter when it has caught up. */
 bool verdict_is_voter(const struct status_member *m);
 bool verdict_is_joining(const struct status_member *m);
+unsigned verdict_count_voters(const struct status *status);
 
 /* Returns how many more voters may fail before quorum is lost; negative without it. */
 int verdict_spare_voters(const struct status *status);

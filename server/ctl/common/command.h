@@ -90,6 +90,7 @@ enum ctl_exit {
     X(SUBNET6, "subnet6", 0, "PREFIXES", "IPv6 subnets to serve too; yes: those of the interface")        \
     X(JOIN, "join", 0, "ADDRESSES", "addresses of hosts that join this host's cluster")             \
     X(WITNESS, "witness", 0, "ADDRESS", "address of a node that only stores and votes")                   \
+    X(PAIR_SERVES_ALONE, "pair-serves-alone", 0, "ANSWER", "one of two servers may serve alone: yes or no")\
     X(SERVICE_ADDRESS, "service-address", 0, "ADDRESS", "the virtual IP that one node at a time has")    \
     X(WEB, "web", 0, "ANSWER", "the dashboard over HTTPS on the new nodes: yes, no, or its port")         \
     X(BACKUP, "backup", 0, "ANSWER", "daily backups on the new nodes: yes or no")                         \

@@ -18,6 +18,7 @@
 #include "server/ctl/output/table.h"
 #include "server/import/export/export.h"
 #include "server/import/export/rsc_out.h"
+#include "server/json/member.h"
 
 enum { NAMES_MAX = 500 }; /* octets of the list of names in an error message */
 
@@ -160,27 +161,31 @@ void import_note_no_older_leases(struct plan *p, const char *path)
         path);
 }
 
-/* Returns the feature level of the cluster, or the highest if no node answers. */
-static unsigned level_of_cluster(const struct ctl_line *line)
+struct import_target import_ask_target(const struct ctl_line *line)
 {
     struct node_response answer;
     json_int_t level = 0;
+    bool has_key = false;
 
     if (node_get_status(ctl_socket(line), NODE_QUIET, &answer) == CTL_DONE) {
         level = json_integer_value(json_object_get(answer.body, "feature_level"));
+        has_key = member_is_true(json_object_get(answer.body, "holds"), "pair_serves_alone");
         node_response_deinit(&answer);
     }
-    return level > 0 ? (unsigned)level : level_highest();
+    return (struct import_target){ level > 0 ? (unsigned)level : level_highest(), has_key };
 }
 
 int import_choose_features(
     const struct ctl_line *line, bool is_for_cluster, struct import_options *options)
 {
     const char *given = line->values[CTL_OPTION_NAMES];
-    const unsigned level = is_for_cluster ? level_of_cluster(line) : level_highest();
+    const struct import_target target =
+        is_for_cluster ? import_ask_target(line) : (struct import_target){ level_highest(), false };
+    const unsigned level = target.level;
 
     options->without_kea_ids = level < LEVEL_OF_KEA_ID;
     options->serves_alone = level >= LEVEL_OF_WITHOUT_QUORUM;
+    options->pair_serves_alone = target.pair_serves_alone;
     if (given != NULL && strcmp(given, "no") == 0) {
         options->why_no_names = "you said --names no";
     } else if (given != NULL && strcmp(given, "yes") != 0) {

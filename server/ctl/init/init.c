@@ -11,6 +11,7 @@
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/init/init_backup.h"
 #include "server/ctl/init/init_notify.h"
+#include "server/ctl/init/init_pair.h"
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/init_web.h"
 #include "server/ctl/init/init_witness.h"
@@ -212,6 +213,11 @@ static int begin_cluster(struct init *i)
 {
     struct init_answers a;
     int exit = init_answers_get(i->line, &a);
+
+    if (exit == CTL_DONE) {
+        exit = init_pair_choose(i->line, a.network.n_nodes == 2, &a.network.pair_serves_alone);
+    }
+
     char *network_yaml = exit == CTL_DONE ? first_files_network(&a.network) : NULL;
 
     if (exit != CTL_DONE) {
@@ -225,6 +231,7 @@ static int begin_cluster(struct init *i)
     i->has_names = a.network.zone[0] != '\0';
     i->is_new = true;
     i->is_pair = a.network.n_nodes == 2;
+    i->pair_serves_alone = a.network.pair_serves_alone;
     exit = check(network_yaml);
     for (uint32_t node = 1; node <= a.network.n_nodes && exit == CTL_DONE; node++) {
         exit = init_check_free(i, node);

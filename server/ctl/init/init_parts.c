@@ -347,7 +347,7 @@ static void print(const struct init *i)
                    "in return, released addresses stay held while a node is unreachable");
     }
     if (i->is_pair) {
-        init_witness_explain_pair();
+        init_witness_explain_pair(i->pair_serves_alone);
     }
     if (i->has_names) {
         (void)puts("names: once the nodes run, your resolver must forward to them; leasehold names "

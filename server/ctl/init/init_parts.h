@@ -16,17 +16,18 @@ enum { INIT_PEER_PORT = 6767 };
 
 struct init {
     const struct ctl_line *line;
-    const char *pki;    /* directory of the CA, and of the files for other hosts */
-    char dir[PATH_MAX]; /* configuration directory on each node */
-    json_t *next;       /* shell commands for the user, in order */
-    uint32_t here;      /* the node on this host; 0: none */
-    bool has_others;    /* files for other hosts were written */
-    bool has_names;     /* the settings give clients DNS names */
-    bool is_new;        /* a new cluster, rather than a node that joins */
-    bool is_pair;       /* the cluster will have two nodes */
-    bool has_backups;   /* the new nodes make daily backups */
-    uint16_t web_port;  /* HTTPS port of the new nodes; 0: off */
-    bool may_start;     /* init may offer to start this host's node at once */
+    const char *pki;        /* directory of the CA, and of the files for other hosts */
+    char dir[PATH_MAX];     /* configuration directory on each node */
+    json_t *next;           /* shell commands for the user, in order */
+    uint32_t here;          /* the node on this host; 0: none */
+    bool has_others;        /* files for other hosts were written */
+    bool has_names;         /* the settings give clients DNS names */
+    bool is_new;            /* a new cluster, rather than a node that joins */
+    bool is_pair;           /* the cluster will have two nodes */
+    bool pair_serves_alone; /* its new settings have that key */
+    bool has_backups;       /* the new nodes make daily backups */
+    uint16_t web_port;      /* HTTPS port of the new nodes; 0: off */
+    bool may_start;         /* init may offer to start this host's node at once */
     char cluster[NAME_MAX + 1];
     struct ip4 service_address; /* for the certificates and HTTPS; IP4_ANY: none */
     struct arena arena;

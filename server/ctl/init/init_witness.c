@@ -6,12 +6,13 @@
 #include <unistd.h>
 
 #include "server/config/node_home.h"
+#include "server/config/settings_file.h"
 #include "server/ctl/init/init_answers.h"
 
 static const char why[] =
-    "Two servers work without a witness, but one that is left alone serves for a limited time, and "
-    "not after its own restart. A witness ends both limits: a third node that only stores and "
-    "votes, on a NAS, a small board or a rented machine.";
+    "Two servers work without a witness, but one that is left alone accepts no changes. With a "
+    "witness it has quorum: that is a third node that only stores and votes, on a NAS, a small "
+    "board or a rented machine.";
 
 bool init_witness_joins_alone(const struct init *i)
 {
@@ -157,13 +158,21 @@ struct node_config init_witness_config(const struct node_config *server)
     return c;
 }
 
-void init_witness_explain_pair(void)
+void init_witness_explain_pair(bool serves_alone)
 {
+    if (serves_alone) {
+        (void)puts("two nodes: each serves on if the other fails, with no time limit; changes and "
+                   "new DNS names wait meanwhile, unless you add a witness, which needs no "
+                   "interruption: leasehold init --witness ADDRESS");
+        return;
+    }
     (void)puts("two nodes: with without-quorum: serve, each serves on if the other fails, until "
                "the headroom is used up; changes and new DNS names wait meanwhile");
     (void)puts("two nodes: one that starts while the other is down gives out no address until you "
                "run leasehold recover; a witness ends both limits, and can be added without an "
                "interruption: leasehold init --witness ADDRESS");
+    (void)puts("two nodes: pair-serves-alone: yes in the settings ends both limits too; in "
+               "return, " SETTINGS_PAIR_PRICE);
 }
 
 void init_witness_advise(const struct node_config *c)

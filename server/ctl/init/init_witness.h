@@ -33,7 +33,7 @@ int init_witness_choose_joining(
 struct node_config init_witness_config(const struct node_config *server);
 
 /* Prints what a cluster of two nodes does in a failure, and what a witness would add. */
-void init_witness_explain_pair(void);
+void init_witness_explain_pair(bool serves_alone);
 
 /* Prints on standard error what the witness of @c needs, which init cannot check. */
 void init_witness_advise(const struct node_config *c);

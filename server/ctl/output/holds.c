@@ -1,11 +1,18 @@
 #include "server/ctl/output/holds.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "proto/level.h"
+#include "server/config/settings_file.h"
 #include "server/ctl/output/duration.h"
 #include "server/ctl/output/table.h"
 #include "server/json/member.h"
+
+static bool is_pair(const json_t *holds, const char *state)
+{
+    return strcmp(member_text(holds, "pair"), state) == 0;
+}
 
 static void print_serve(const json_t *status, const json_t *holds)
 {
@@ -15,6 +22,11 @@ static void print_serve(const json_t *status, const json_t *holds)
 
     for (size_t i = 0; i < json_array_size(spares); i++) {
         n_left += member_number(json_array_get(spares, i), "left");
+    }
+    if (is_pair(holds, "on")) {
+        (void)printf(
+            "without quorum: would serve with no time limit, with %lld spare addresses\n", n_left);
+        return;
     }
     (void)printf(
         "without quorum: would serve within a headroom of %s, with %lld spare addresses\n",
@@ -34,6 +46,20 @@ static void print_renew(const json_t *status, size_t n_renew, size_t n_serve)
                                                                          : "");
 }
 
+static void print_pair(const json_t *holds)
+{
+    if (is_pair(holds, "suggested")) {
+        (void)puts("to serve alone with no time limit, also after a power cut, set "
+                   "pair-serves-alone: yes; in return, " SETTINGS_PAIR_PRICE);
+    } else if (is_pair(holds, "idle")) {
+        (void)printf(
+            "pair-serves-alone: has no effect %s\n",
+            json_array_size(json_object_get(holds, "serve")) == 0
+                ? "unless a network has without-quorum: serve"
+                : "unless exactly two nodes vote");
+    }
+}
+
 static void print_wait(const json_t *node, long long n_closed)
 {
     char until[TABLE_TIME_MAX];
@@ -42,6 +68,10 @@ static void print_wait(const json_t *node, long long n_closed)
         "unused addresses that wait for node %lld: %lld", member_number(node, "node"), n_closed);
     if (member_text(node, "until")[0] != '\0') {
         (void)printf(", until %s", table_time(member_text(node, "until"), true, until));
+    } else if (member_is_true(node, "removed")) { /* no alert names it */
+        (void)printf(
+            "; it was removed, so if it is wiped, run leasehold node off %lld",
+            member_number(node, "node"));
     }
     (void)putchar('\n');
 }
@@ -62,6 +92,9 @@ void holds_print(const json_t *status)
     }
     if (may_lose_quorum && n_renew > 0) {
         print_renew(status, n_renew, n_serve);
+    }
+    if (member_is_true(status, "majority")) {
+        print_pair(holds);
     }
     for (size_t i = 0; i < json_array_size(unvouched) && n_closed > 0; i++) {
         print_wait(json_array_get(unvouched, i), n_closed);

@@ -51,8 +51,9 @@ int old_files_check(const struct old_files *f)
     return exit;
 }
 
-int old_files_convert(const struct old_files *f, char **ret_settings)
+int old_files_convert(const struct old_files *f, bool pair_serves_alone, char **ret_settings)
 {
+    f->set.plan->pair_serves_alone = pair_serves_alone;
     *ret_settings = plan_to_yaml(f->set.plan);
     return *ret_settings != NULL ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
 }

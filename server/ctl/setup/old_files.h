@@ -20,7 +20,7 @@ int old_files_recognise(struct old_files *f);
 int old_files_check(const struct old_files *f);
 
 /* Converts the main file to a network.yaml, which may have errors. The caller frees it. */
-int old_files_convert(const struct old_files *f, char **ret_settings);
+int old_files_convert(const struct old_files *f, bool pair_serves_alone, char **ret_settings);
 
 /* Prints the notes of all files. No text names a flag. */
 void old_files_report(const struct old_files *f);

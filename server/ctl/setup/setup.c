@@ -4,11 +4,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "proto/level.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/cluster/dashboard.h"
+#include "server/ctl/import/import_file.h"
 #include "server/ctl/init/home.h"
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/init/init_notify.h"
+#include "server/ctl/init/init_pair.h"
 #include "server/ctl/setup/founding.h"
 #include "server/ctl/setup/review_terminal.h"
 #include "server/ctl/setup/self.h"
@@ -60,6 +63,12 @@ static int plan(
     int exit =
         files->set.main == NULL ? init_answers_get(line, &a) : init_answers_get_link(line, &a);
 
+    if (exit == CTL_DONE) { /* a second server joins later, if at all */
+        exit = init_pair_choose(
+            line,
+            import_ask_target(line).level >= LEVEL_OF_LASTING_RUNS,
+            &a.network.pair_serves_alone);
+    }
     if (exit != CTL_DONE) {
         return exit;
     }
@@ -67,7 +76,7 @@ static int plan(
     if (files->set.main == NULL) {
         made = first_files_network(&a.network);
     } else {
-        (void)old_files_convert(files, &made);
+        (void)old_files_convert(files, a.network.pair_serves_alone, &made);
     }
     exit = review_terminal_run(line, files, made == NULL ? "" : made, ret_settings);
     free(made);

@@ -10,7 +10,9 @@
 #include <unistd.h>
 
 #include "base/memory.h"
+#include "proto/level.h"
 #include "server/admin/setup/step.h"
+#include "server/ctl/import/import_file.h"
 #include "server/ctl/init/home.h"
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/init/init_parts.h"
@@ -150,6 +152,16 @@ static int join(struct step *s)
 
 /* --- on a node without settings --- */
 
+/* It is chosen unless it is declined, or the cluster's feature level is too low. */
+static bool wants_pair_key(const struct step *s)
+{
+    static const struct ctl_line own_node = { .command = NULL };
+
+    return strcmp(member_text(json_object_get(s->order, "answers"), "pair-serves-alone"), "no") !=
+               0 &&
+           import_ask_target(&own_node).level >= LEVEL_OF_LASTING_RUNS;
+}
+
 static int suggest_settings(const struct step *s, json_t *answers, char **ret_settings)
 {
     struct init_answers a;
@@ -158,6 +170,7 @@ static int suggest_settings(const struct step *s, json_t *answers, char **ret_se
 
     const int exit = init_answers_complete(answers, &a);
 
+    a.network.pair_serves_alone = wants_pair_key(s);
     *ret_settings = exit == CTL_DONE ? first_files_network(&a.network) : NULL;
     return exit;
 }
@@ -191,7 +204,7 @@ static int review(struct step *s)
     }
     if (exit == CTL_DONE && edited == NULL) {
         exit = s->files.set.main == NULL ? suggest_settings(s, answers, &made)
-                                         : old_files_convert(&s->files, &made);
+                                         : old_files_convert(&s->files, wants_pair_key(s), &made);
     }
     if (exit == CTL_DONE) {
         const struct review r = {

@@ -286,8 +286,9 @@ struct plan {
     /* has_silent: a server in the file is disabled or only relays. has_serving: a server assigns
      * addresses. */
     bool has_silent, has_serving;
-    bool last_host_wins; /* of two hosts for one client, the old server uses the last */
-    bool serves_alone;   /* the settings get `without-quorum: serve` */
+    bool last_host_wins;    /* of two hosts for one client, the old server uses the last */
+    bool serves_alone;      /* the settings get `without-quorum: serve` */
+    bool pair_serves_alone; /* and that key too */
     struct plan_lease *leases, *last_lease;
     unsigned n_leases;
     struct plan_name *server_duids; /* colon-separated hex: the old server's, then its partners' */

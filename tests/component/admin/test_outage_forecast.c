@@ -102,6 +102,34 @@ TEST(a_lease_ends_with_its_named_prefix_or_its_hold_whichever_is_first)
     assert_int_equal(scan.n_leases, 0);
 }
 
+TEST(a_lasting_run_loses_only_the_leases_whose_holds_are_not_lasting)
+{
+    const struct command sign_on = {
+        .origin = 1,
+        .boot_id = 1,
+        .kind = COMMAND_SET_RUN,
+        .set_run = { .node = 1, .run = 1, .is_lasting = true },
+    };
+    struct serving_view view = { .knows_holds = true, .is_signed_on = true };
+    struct outage_forecast f = { .index = 0 };
+
+    v6_settings("without-quorum: serve\npair-serves-alone: yes\nnetworks:\n"
+                "- name: lan\n"
+                "  subnets: [{subnet: 10.1.0.0/24, pools: [{range: 10.1.0.10-10.1.0.20}]}]\n"
+                "  ipv6: {delegation: [{prefix: \"2001:db8:8000::/48\", length: 56}]}\n");
+    assert_int_equal(v6_apply(sign_on).outcome, OUTCOME_DONE);
+    bind4(N4);
+    assert_true(outage_forecast_step(&f, v6.store, &view, 100));
+    assert_int_equal(f.n_leases, N4 + N6 + 1);
+    view.is_lasting = true;
+    assert_true(outage_forecast_step(&f, v6.store, &view, 100));
+    assert_int_equal(f.n_leases, N4 + N6);
+    assert_true(instant_before(f.if_not_renewed.last, f.if_renewed.last));
+    view.knows_holds = false; /* it has started alone */
+    assert_true(outage_forecast_step(&f, v6.store, &view, 100));
+    assert_memory_equal(&f.if_renewed, &f.if_not_renewed, sizeof f.if_renewed);
+}
+
 int main(void)
 {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, v6_tear_down)
@@ -109,6 +137,7 @@ int main(void)
         CASE(each_step_is_bounded_and_each_lease_counts_once),
         CASE(a_log_entry_or_a_restart_begins_the_scan_anew),
         CASE(a_lease_ends_with_its_named_prefix_or_its_hold_whichever_is_first),
+        CASE(a_lasting_run_loses_only_the_leases_whose_holds_are_not_lasting),
     };
 
     return cmocka_run_group_tests_name("outage_forecast", tests, NULL, NULL);

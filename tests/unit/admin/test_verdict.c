@@ -3,8 +3,10 @@
 #include <time.h>
 
 #include "base/own.h"
+#include "proto/level.h"
 #include "server/admin/status/advice.h"
 #include "server/admin/status/alert_list.h"
+#include "server/admin/status/pair.h"
 #include "server/admin/status/verdict.h"
 #include "support/test.h"
 
@@ -236,6 +238,124 @@ TEST(the_survivor_is_not_healthy_and_can_change_nothing)
     }
 }
 
+static void make_pair(void)
+{
+    status.members.n = service[0].nodes.n = service[1].nodes.n = 2;
+    status.feature_level = LEVEL_OF_LASTING_RUNS;
+    status.invites = true;
+    status.holds = (struct status_holds){
+        .serve = { 2, names },
+          .pair_serves_alone = true, .pair = "on"
+    };
+}
+
+/* Node 1 of a pair has started alone. */
+static void start_alone(void)
+{
+    static struct status_spare spares = { .network = "lan", .family = 4, .left = 80 };
+
+    make_pair();
+    lose(2);
+    status.majority = members[0].majority = turns[0][0].ipv4 = false;
+    status.outage = (struct status_outage){
+        .renews = true, .serves = true, .restarted = true, .unlimited = true
+    };
+    status.spares.at = &spares;
+    status.spares.n = 1;
+}
+
+/* Returns the severity of the alert @kind, or "". */
+static const char *severity_of(const char *kind)
+{
+    (void)judge();
+    for (unsigned i = 0; i < status.alerts.n; i++) {
+        if (strcmp(status.alerts.at[i].kind, kind) == 0) {
+            return status.alerts.at[i].severity;
+        }
+    }
+    return "";
+}
+
+TEST(the_key_of_a_pair_is_suggested_only_where_it_would_work)
+{
+    make_pair();
+    assert_string_equal(pair_judge(&status), "on");
+    status.holds.short_headroom = status.holds.serve;
+    assert_string_equal(judge()->headline, "All is well");
+    assert_non_null(strstr(status.verdict.outlook, "with no time limit"));
+    for (status.members.n = 1; status.members.n <= 3; status.members.n += 2) {
+        status.holds.pair_serves_alone = true;
+        assert_string_equal(pair_judge(&status), "idle");
+        status.holds.pair_serves_alone = false;
+        assert_null(pair_judge(&status));
+    }
+    status.members.n = 2;
+    assert_string_equal(pair_judge(&status), "suggested");
+    status.feature_level--;
+    assert_null(pair_judge(&status));
+}
+
+TEST(one_of_a_pair_serves_with_no_limit_and_may_restart)
+{
+    start_alone();
+    assert_string_equal(judge()->clients, "Clients are served with no time limit.");
+    assert_string_equal(severity_of("no-majority"), "critical");
+    assert_string_equal(severity_of("not-serving-alone"), "");
+    assert_true(advises("Bring cellar back.") && advises("also serves after a restart"));
+    assert_true(advises("new clients: 80 in lan.") && advises("node invite --replace 2"));
+    assert_not_advised("not restart");
+    assert_not_advised("Their leases end");
+    assert_not_advised("leasehold recover");
+    status.invites = false;
+    (void)judge();
+    assert_true(advises("leasehold recover"));
+    assert_not_advised("node invite");
+}
+
+TEST(one_of_a_pair_names_the_limits_that_remain)
+{
+    start_alone();
+    status.outage.leases = 1;
+    status.outage.first_loss_ms = now.ms + 60000;
+    assert_string_equal(
+        judge()->clients,
+        "Clients are served with no time limit; some leases last until 08:01 UTC.");
+    status.holds.serve.n = 1;
+    status.holds.renew = (struct status_texts){ 1, names + 1 };
+    (void)judge();
+    assert_true(advises("`without-quorum: renew`, it serves nobody"));
+    assert_string_not_equal(turns[1][0].text, "only renews");
+    status.outage.restarted = false;
+    (void)judge();
+    assert_true(advises("do not restart attic"));
+}
+
+TEST(a_node_that_still_asks_for_its_partner_has_not_given_up)
+{
+    start_alone();
+    status.outage = (struct status_outage){ .restarted = true, .asks_partner = true };
+    assert_string_equal(severity_of("not-serving-alone"), "");
+    assert_true(advises("looks for the other node"));
+    status.outage.asks_partner = false;
+    assert_string_equal(severity_of("not-serving-alone"), "critical");
+}
+
+TEST(each_problem_of_the_file_of_loans_has_its_alert)
+{
+    make_pair();
+    status.holds.loans_problem = "stuck";
+    assert_string_equal(severity_of("loans-stuck"), "warning");
+    start_alone();
+    status.holds.loans_problem = "stuck";
+    assert_string_equal(severity_of("loans-stuck"), "critical");
+    status.holds.loans_problem = "lost";
+    assert_string_equal(severity_of("loans-lost"), "warning");
+    status.holds.loans_problem = "unwritable";
+    assert_string_equal(severity_of("loans-unwritable"), "warning");
+    assert_true(advises("do not restart attic"));
+    assert_not_advised("also serves after a restart");
+}
+
 TEST(no_step_needs_quorum_while_there_is_none)
 {
     static const char *const changes[] = { "settings edit", "settings apply", "node rejoin",
@@ -356,6 +476,16 @@ int main(void)
         cmocka_unit_test_setup_teardown(paused_nodes_are_not_all_well, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             the_survivor_is_not_healthy_and_can_change_nothing, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            the_key_of_a_pair_is_suggested_only_where_it_would_work, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            one_of_a_pair_serves_with_no_limit_and_may_restart, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            one_of_a_pair_names_the_limits_that_remain, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_node_that_still_asks_for_its_partner_has_not_given_up, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            each_problem_of_the_file_of_loans_has_its_alert, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             no_step_needs_quorum_while_there_is_none, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
