@@ -29,8 +29,8 @@ import growth
 import ipv6
 import pairs
 import tail
-from servers import (KEA_TUNED, KEAS, OTHER, Buffers, Leasehold, both_builds, kea_roots, make, measuring, median, ours, parser_of,
-                     percentile)
+from servers import (KEA_TUNED, KEAS, OTHER, PAIR, Buffers, Leasehold, both_builds, kea_roots, make, measuring, median, ours,
+                     parser_of, percentile)
 
 
 def compare(options):
@@ -112,7 +112,7 @@ def costs(options):
     """The CPU for a lease at one rate, beside that of another build. It takes a hundred rounds to tell 3 %."""
     if not options.against:
         sys.exit("--costs needs --against PROGRAM")
-    for name in ("one node", "three nodes"):
+    for name in options.clusters:
         with both_builds(name, options) as (other, own):
             found = pairs.costs(other, own, options.start, options.rounds)
         print(f"{name:<12} {statistics.median(found[1]):.1f} us CPU a lease at {options.start}/s,"
@@ -123,7 +123,7 @@ def peak(options):
     """The rate that is served as often as not, beside that of another build."""
     if not options.against:
         sys.exit("--peak needs --against PROGRAM")
-    for name in ("one node", "three nodes"):
+    for name in options.clusters:
         with make(name + OTHER, options) as other, make(name, options) as own:
             theirs, its = map(statistics.geometric_mean, pairs.peaks(other, own, options.start, options.rounds))
         print(f"{name:<12} {its:.0f} DORA/s, the other build {theirs:.0f}: {its / theirs - 1:+.1%}", flush=True)
@@ -138,6 +138,8 @@ def main():
     parser.add_argument("--seconds", type=int, default=2, help="length of a run")
     parser.add_argument("--share", type=int, default=0, metavar="PERCENT",
                         help="of one core for all processes of a server (default: no limit)")
+    parser.add_argument("--pair", dest="clusters", action="store_const", const=[PAIR], default=["one node", "three nodes"],
+                        help='--costs and --peak ask two nodes with "without-quorum: serve" instead of one and three')
     parser.set_defaults(part=compare)
     for name, part, text in (
             ("--tail", tail.compare, "the slowest answers and the CPU at 1000 DORA/s, also right after a peak"),

@@ -32,6 +32,7 @@ KEAS = (KEA_SHIPPED, KEA_TUNED)
 KEA_ROOTS = SOURCE / "build" / "kea"  # a folder for each other release of Debian
 THREADS = ", MT"                  # ends the name of a Kea with multi-threading: a thread for each core
 OTHER = ", other"                 # ends the name of a server that runs the program of --against
+PAIR = "two nodes"
 NETWORK = f"""\
 networks:
   - name: lan
@@ -303,6 +304,10 @@ class Leasehold(Server):
         self.lab.start(self.setting + self.network)
 
 
+class Pair(Leasehold):
+    network = "without-quorum: serve\nspare: 10\nheadroom: 16h\n" + NETWORK  # as the set-up writes them
+
+
 class Kea(Server):
     """Kea with the sockets and the logger of Debian's /etc/kea/kea-dhcp4.conf, or tuned for a relay."""
 
@@ -385,6 +390,8 @@ class Buffers:
 def make(name, options, kind=Leasehold):
     if name.startswith("Kea"):
         return Kea(name, options, 1)
+    if name.startswith(PAIR):
+        return Pair(name, options, 2)
     return kind(name, options, 3 if name.startswith("three nodes") else 1)
 
 
