@@ -151,6 +151,8 @@ set_property(TEST system.small_disk system.full_disk PROPERTY RESOURCE_LOCK disk
 system_test(certificates)
 system_test(notice)
 system_test(last_node)
+system_test(pair TIMEOUT 500)
+system_test(pair_pools TIMEOUT 400)
 system_test(two_clients)
 system_test(mtu)
 # These wait long: begun last, they would run alone at the end.

@@ -1,4 +1,5 @@
 """Clients that keep asking while a test changes the cluster."""
+import contextlib
 import re
 import threading
 import time
@@ -98,3 +99,18 @@ def all_go_on(loads):
     """Waits until each client has begun and finished a round."""
     goals = {load: load.rounds + 2 for load in loads}
     return wait_for(lambda: all(load.rounds >= goal for load, goal in goals.items()), 3 * PATIENCE_S)
+
+
+@contextlib.contextmanager
+def asking(lab, namespace):
+    """A list of Rounds, to which the caller may add. Each must get an ACK for every message, and always for one address."""
+    loads = [Rounds(lab, namespace) for _ in range(3)]
+    try:
+        assert all_go_on(loads)
+        yield loads
+    finally:
+        for load in loads:
+            load.ends.set()
+        for load in loads:
+            load.join()
+    assert [load.answers for load in loads] == [{(ACK, load.client.address)} for load in loads]

@@ -6,8 +6,9 @@ import re
 
 from commands import refusal
 from conftest import LEASEHOLD, apply_settings, ask_for_text, equal_rows, network, no_crash, offline_ca_lab
-from lab import wait_for
-from load import Rounds, all_go_on
+from lab import PATIENCE_S, wait_for
+from load import Rounds, all_go_on, asking
+from pair import KEY, cut_power, is_recorded, loans_file, prepare, reunite, spares_of
 from rawclient import ACK, RawClient
 from versions import HIGHEST, OLDER, restart
 
@@ -59,6 +60,48 @@ def test_two_nodes_restart_in_turn_and_every_client_is_answered():
         addresses = {(load.client.address,) for load in loads} | {(asleep,)}
         assert len(addresses) == len(loads) + 1
         assert equal_rows(lab) and set(lab.nodes[1].sql("select address from active_leases")) == addresses
+        no_crash(lab)
+
+
+def test_an_upgraded_pair_starts_alone_only_with_the_key(tmp_path):
+    with offline_ca_lab(nodes=2) as lab:
+        dead, survivor = lab.nodes.values()
+        for node in lab.nodes.values():
+            node.program, node.environment["OLDER_LEVEL"] = OLDER, "6"
+        lab.start(SERVE)
+        namespace = lab.add_client("load", "02:00:00:00:dd:42")
+        assert all(wait_for(node.has_spares) for node in lab.nodes.values())
+        sleeper = RawClient(lab, namespace)  # only the older program has stored its lease
+        asleep = sleeper.obtain().yiaddr
+        (tmp_path / "pair.yaml").write_text(KEY + SERVE)
+        with asking(lab, namespace) as loads:
+            for node in lab.nodes.values():
+                restart(lab, node, LEASEHOLD)
+                assert wait_for(node.has_spares) and all_go_on(loads)
+            survivor.wait_until(lambda status: status.get("feature_level_possible") == HIGHEST)
+            assert "leasehold upgrade finish" in refusal(survivor, "settings", "apply", str(tmp_path / "pair.yaml"), "--yes")
+            survivor.ctl("upgrade", "finish")
+            assert all_go_on(loads)
+        clients = [sleeper] + [load.client for load in loads]
+        assert is_recorded(survivor, clients) and spares_of(survivor) <= 10 and not loans_file(survivor).exists()
+        cut_power(lab)
+        survivor.start()
+        assert wait_for(lambda: survivor.get("/healthz")) and sleeper.obtain(8) is None
+
+        reunite(lab)
+        with asking(lab, namespace) as loads:
+            apply_settings(lab, KEY + SERVE)
+            prepare(lab, spares=20)
+        clients += [load.client for load in loads]
+        had = [client.address for client in clients]
+        cut_power(lab)
+        survivor.start()
+        assert sleeper.obtain(2 * PATIENCE_S).yiaddr == asleep
+        assert [client.reboot().yiaddr for client in clients] == had
+        clients.append(RawClient(lab, namespace))
+        assert clients[-1].obtain().yiaddr not in had
+        reunite(lab)
+        assert is_recorded(dead, clients)
         no_crash(lab)
 
 
