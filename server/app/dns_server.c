@@ -1,6 +1,7 @@
 #include "base/ip.h"
 #include "server/app/state.h"
 #include "server/policy/failover/placement.h"
+#include "server/routes/named_prefixes.h"
 
 /* Sets up the authoritative DNS server: its listening addresses, and those of the other nodes. */
 
@@ -76,6 +77,11 @@ static struct ip4 address_of(void *data, uint32_t node)
     return IP4_ANY;
 }
 
+static bool is_unconfirmed(void *data, struct ip6 address)
+{
+    return named_prefixes_is_unconfirmed(((struct app *)data)->named_prefixes, address);
+}
+
 int app_nameserver_open(struct app *a)
 {
     const struct nameserver_config config = {
@@ -85,6 +91,7 @@ int app_nameserver_open(struct app *a)
         .data = a,
         .endpoints = list_endpoints,
         .address_of = address_of,
+        .is_unconfirmed = is_unconfirmed,
     };
 
     return nameserver_new(&a->nameserver, &a->loop, &config) == 0 ? 0 : APP_INTERNAL;

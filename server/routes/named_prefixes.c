@@ -49,6 +49,7 @@ struct named_prefixes {
     struct proposal proposal;
     struct prefix_request *proposed; /* what `proposal` is made of; NULL: an advertisement */
     int64_t offset_ms;               /* of cluster time from monotonic time */
+    bool has_started_alone;          /* and serves, without having had quorum since */
     struct prefix_table reported;
     struct followed at[NAMED_PREFIXES_MAX]; /* in the order of the settings */
 };
@@ -263,13 +264,25 @@ const struct prefix_table *named_prefixes_reported(const struct named_prefixes *
     return p == NULL ? NULL : &p->reported;
 }
 
+static bool is_unconfirmed(const struct named_prefixes *p, const struct prefix_value *stored)
+{
+    return p->has_started_alone && renumber6_needs_report(stored, &p->reported);
+}
+
+bool named_prefixes_is_unconfirmed(const struct named_prefixes *p, struct ip6 address)
+{
+    return p != NULL &&
+           is_unconfirmed(p, prefix_table_around(values_of(p), prefix6_of(address, IP6_BITS)));
+}
+
 const struct prefix_value *named_prefixes_current(const struct named_prefixes *p, struct bytes name)
 {
-    const struct prefix_value *v = renumber6_value(
-        prefix_table_current(values_of(p), name),
-        replica_has_majority(replica_of(p)) ? NULL : &p->reported);
+    const struct prefix_value *stored = prefix_table_current(values_of(p), name);
+    const struct prefix_value *v =
+        renumber6_value(stored, replica_has_majority(replica_of(p)) ? NULL : &p->reported);
 
-    return v != NULL && instant_before(replica_cluster_time(replica_of(p)), v->preferred_until)
+    return v != NULL && !is_unconfirmed(p, stored) &&
+                   instant_before(replica_cluster_time(replica_of(p)), v->preferred_until)
                ? v
                : NULL;
 }
@@ -534,7 +547,12 @@ static void follow(
         note_lifetimes(f, current, &step.current);
         publish_lifetimes(p, f, *current);
     }
-    if (f->follower.stored.length == 0 && named_prefixes_current(p, named->name) == NULL) {
+    if (is_unconfirmed(p, current)) {
+        note(
+            &f->finding,
+            PREFIX_PROBLEM_UNSET,
+            "this node has started alone, and no router or script has confirmed the value since");
+    } else if (f->follower.stored.length == 0 && named_prefixes_current(p, named->name) == NULL) {
         note_unset(f, named, now);
     }
     note_step(f, &step);
@@ -548,7 +566,10 @@ void named_prefixes_tick(struct named_prefixes *p, const struct links6 *links)
 {
     const struct settings *s = network_map_settings(store_map(p->store));
     struct instant now = read_clock(p);
+    struct serving_view view;
 
+    replica_serving6(replica_of(p), bytes_of_text(""), &view);
+    p->has_started_alone = view.is_lasting && !view.knows_holds && !view.has_majority;
     p->reported.n = 0;
     for (unsigned i = 0; i < s->n_prefixes; i++) {
         unsigned link = attach(&p->at[i], &s->prefixes[i], links);

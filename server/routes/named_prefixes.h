@@ -69,6 +69,10 @@ bool named_prefixes_requested(
 /* Returns the table for renumber6_value(), or NULL if @p is NULL. */
 const struct prefix_table *named_prefixes_reported(const struct named_prefixes *p);
 
+/* Returns whether this node has started alone, and @address is in a value that nobody has
+ * repeated since. @p may be NULL. */
+bool named_prefixes_is_unconfirmed(const struct named_prefixes *p, struct ip6 address);
+
 /* Returns the preferred value of @name with the lifetimes that this node goes by, or NULL. */
 const struct prefix_value *named_prefixes_current(
     const struct named_prefixes *p, struct bytes name);

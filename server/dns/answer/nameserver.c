@@ -62,12 +62,16 @@ struct nameserver {
 static const struct names_settings *settings_of(
     const struct nameserver *a, const struct name_row *row)
 {
-    const struct names_settings *n =
-        network_map_names_of(store_map(a->config.store), ip_of_bytes(row->address));
+    const struct ip address = ip_of_bytes(row->address);
+    const struct names_settings *n = network_map_names_of(store_map(a->config.store), address);
     bool is_ours = n != NULL && n->n_servers == 0 && bytes_equal(n->zone, row->zone);
     bool lasts = a->has_quorum ? store_name_lasts(a->config.store, row, a->now)
                                : store_name_is_held(a->config.store, row, a->now);
 
+    if (!a->has_quorum && ip_is6(address) &&
+        a->config.is_unconfirmed(a->config.data, ip_as6(address))) {
+        return NULL;
+    }
     return is_ours && lasts ? n : NULL;
 }
 

@@ -24,6 +24,8 @@ struct nameserver_config {
     void (*endpoints)(void *data, struct endpoints *ret_endpoints);
     /* Returns the address of member @node for its A record (ns1, ...), or IP4_ANY if unknown. */
     struct ip4 (*address_of)(void *data, uint32_t node);
+    /* Returns whether @address is in a named prefix that may have ended in a power cut. */
+    bool (*is_unconfirmed)(void *data, struct ip6 address);
 };
 
 /* Returns 0 or ERR_NOMEM. */

@@ -17,6 +17,12 @@ const struct prefix_value *renumber6_value(
     return copy != NULL && instant_equal(copy->put_at, stored->put_at) ? copy : stored;
 }
 
+bool renumber6_needs_report(const struct prefix_value *stored, const struct prefix_table *reported)
+{
+    return stored != NULL && !instant_is_never(stored->preferred_until) &&
+           renumber6_value(stored, reported) == stored;
+}
+
 bool renumber6_is_undecided(const struct decide6_facts *f)
 {
     const struct request6 *q = f->requester->request;
@@ -43,9 +49,8 @@ struct lifetimes6 renumber6_longest(const struct decide6_facts *f, struct prefix
     if (v == NULL) {
         return most;
     }
-    /* A node that has started alone cannot tell how much of the stored lifetimes is left. */
-    if (f->is_alone && f->headroom.is_lasting && !f->headroom.is_known && v == stored &&
-        !instant_is_never(v->preferred_until)) {
+    if (f->is_alone && f->headroom.is_lasting && !f->headroom.is_known &&
+        renumber6_needs_report(stored, f->reported)) {
         return (struct lifetimes6){ .valid = { 0 } };
     }
 

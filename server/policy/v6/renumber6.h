@@ -15,6 +15,10 @@ enum {
 const struct prefix_value *renumber6_value(
     const struct prefix_value *stored, const struct prefix_table *reported);
 
+/* A node that has started alone cannot tell how much of the stored lifetimes is left. Returns true
+ * if it must not use @stored, which may be NULL, until a router or script repeats it. */
+bool renumber6_needs_report(const struct prefix_value *stored, const struct prefix_table *reported);
+
 /* Returns true if the message names a lease in a value that is still current, although its
  * preferred lifetime has ended. The log is about to end that value, or to get new lifetimes. */
 bool renumber6_is_undecided(const struct decide6_facts *f);
