@@ -47,7 +47,7 @@ struct hold_pool_use {
     uint64_t size, n_free;
     /* Both are 0 unless the pool has spare addresses for lasting runs. */
     uint64_t n_spare;    /* those, which are part of `n_free` */
-    uint64_t least_free; /* so that each node gets `spare` of them */
+    uint64_t least_free; /* for which any ended lease is closed: enough for `spare` of each node */
 };
 
 /* Returns until when leases may run at @at for which no node can vouch. */

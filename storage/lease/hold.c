@@ -15,6 +15,11 @@ struct seconds hold_kept_time(void)
     return (struct seconds){ 7 * 24 * 3600 };
 }
 
+uint32_t hold_spares_max(void)
+{
+    return 256;
+}
+
 bool hold_is_revocable(const struct lease_period *t, unsigned level)
 {
     return !lease_period_is_spare(t) || level >= LEVEL_OF_SPARES_RETURNED;

@@ -54,6 +54,9 @@ struct seconds hold_standing_time(struct seconds headroom);
 /* Returns for how long a lasting hold stays open after its lease has ended. */
 struct seconds hold_kept_time(void);
 
+/* Returns the most spare addresses of a lasting run in one pool, unless `spare` is more. */
+uint32_t hold_spares_max(void);
+
 /* @next ends the lease @old early. If that has a marked hold, @next keeps it, closed. */
 void hold_close(const struct lease_period *old, struct lease_period *next, struct instant now);
 

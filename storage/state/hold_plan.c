@@ -14,8 +14,8 @@ enum {
     SPARES_KEPT = 20,       /* and given back until 1/n is free */
     SPARES_MOST = 4,        /* all nodes together get at most 1/n of it, but each gets one */
     IMPORT_MS = 10000,      /* none is taken for this long while an import waits for some */
-    SPARE_SETS = 3, /* the most of one node, with the closed ones: it may crash again and again */
-    LASTING_SPARES_MAX = 256, /* of one node in one pool, unless `spare` is more */
+    SPARE_SETS = 3,  /* the most of one node, with the closed ones: it may crash again and again */
+    LEAST_FREE = 10, /* in a lasting pair, clients that may return keep all but 1/n */
     LASTING_SLACK = 8, /* a stock may be off by 1/n, so that a Bind causes no further entry */
 };
 
@@ -271,7 +271,9 @@ static struct hold_pool_use use_of(
     }
 
     const unsigned n = list_stocks(s, p, stocks);
-    const uint64_t least_free = (network->spare * UINT64_C(5) + 1) / 2;
+    const uint64_t for_spare = (network->spare * UINT64_C(5) + 1) / 2;
+    const uint64_t least_free =
+        for_spare > use.size / LEAST_FREE ? for_spare : use.size / LEAST_FREE;
 
     if (n <= 2) {
         for (unsigned i = 0; i < n; i++) {
@@ -300,6 +302,7 @@ static uint64_t wanted_free(struct hold_pool_use use)
 struct candidate {
     struct instant ended_at; /* INSTANT_NEVER: a spare address, the last resort */
     struct ip_prefix at;
+    bool may_return; /* its client does, so it goes only for `least_free` */
     bool is_soon; /* it would be free in a moment, rather than when the loans of a run have ended */
 };
 
@@ -310,6 +313,13 @@ static int by_age(const void *left, const void *right)
     return instant_equal(a->ended_at, b->ended_at)    ? ip_compare(a->at.network, b->at.network)
            : instant_before(a->ended_at, b->ended_at) ? -1
                                                       : 1;
+}
+
+/* A client is awaited for as long as it had stayed. So a guest gives way before a laptop that is off
+ * for the weekend, whose address might otherwise become a spare one. */
+static struct instant awaited_until(const struct lease_period *t)
+{
+    return instant_add_seconds(t->expires_at, instant_seconds_until(t->expires_at, t->started_at));
 }
 
 /* Counts @row if it is on its way to being free. Returns whether closing it would help. It would
@@ -337,6 +347,11 @@ static bool consider(
         .at = hold_row_at(row),
         .is_soon = !instant_before(plan->now, f.quiet_at),
     };
+    if (plan->use.least_free > 0 && !lease_period_is_spare(t)) {
+        ret_candidate->ended_at = awaited_until(t);
+        ret_candidate->may_return =
+            t->state == LEASE_BOUND || instant_before(plan->now, awaited_until(t));
+    }
     if (lease_period_is_closed(t) && lease_period_is_idle(t)) {
         plan->n_closed++;
         plan->n_soon += ret_candidate->is_soon;
@@ -346,9 +361,11 @@ static bool consider(
 
 static bool is_needed(const struct hold_plan *plan, const struct candidate *c)
 {
-    return plan->use.n_free + (c->is_soon ? plan->n_soon : plan->n_closed) <
-           (instant_is_never(c->ended_at) ? share_of(plan->use, SPARES_KEPT)
-                                          : wanted_free(plan->use));
+    const uint64_t wanted = instant_is_never(c->ended_at) ? share_of(plan->use, SPARES_KEPT)
+                            : c->may_return               ? plan->use.least_free
+                                                          : wanted_free(plan->use);
+
+    return plan->use.n_free + (c->is_soon ? plan->n_soon : plan->n_closed) < wanted;
 }
 
 /* Closes the oldest holds without a lease in the next part of @p. Returns true at its end. */
@@ -485,7 +502,7 @@ struct spare_goal {
 static struct spare_goal goal_of(
     const struct store *s, const struct network *network, struct hold_pool_use use)
 {
-    const uint64_t most = network->spare > LASTING_SPARES_MAX ? network->spare : LASTING_SPARES_MAX;
+    const uint64_t most = network->spare > hold_spares_max() ? network->spare : hold_spares_max();
     const uint64_t fifth = use.n_free / 5;
 
     if (use.least_free == 0) {
