@@ -313,7 +313,9 @@ enum reason exchange_lend(
     loan->is_outdated = true;
     loan->is_awaited = loan->is_inherited = false;
     x->lending->is_recording = true;
-    loan->is_spare = lease_period_is_spare(&given.held);
+    /* After a start, the address may look like a spare one again. */
+    loan->is_spare =
+        lease_period_is_spare(&given.held) || (loan->is_spare && x->lending->lasting_run != 0);
     if (lease_period_is_marked(&given.held)) {
         note_marked(x, loan, hold_lender(&given.held) != 0);
     }
