@@ -315,9 +315,10 @@ void in_hold6_give_spare(struct assignment6 g, struct decision *decision)
     struct plan6 *refusal = g.plan;
     struct plan6 plan;
 
-    /* By rapid commit a peer may bind another address, and the log would then refuse the loan. */
+    /* By rapid commit a peer may bind another address, and the log would then refuse the loan. A
+     * lasting pair accepts that, because most of its addresses are spare. */
     if (!g.f->headroom.serves || assign6_is_renewal(&g) || refusal->n > 0 ||
-        (q->wants_rapid_commit && n->rapid_commit)) {
+        (q->wants_rapid_commit && n->rapid_commit && !g.f->headroom.is_lasting)) {
         return;
     }
     g.plan = &plan;
