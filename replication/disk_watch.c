@@ -32,10 +32,11 @@ bool replica_disk_hangs(const struct replica *r)
     return r->disk.is_on;
 }
 
-static bool can_take_over(const struct member *m)
+/* A lasting run needs its disk even to lend, and its partner lends without quorum. */
+static bool can_take_over(const struct replica *r, const struct member *m)
 {
-    return m->role == MEMBER_VOTER && m->has_majority && !m->disk_hangs && !m->is_witness &&
-           !m->is_leaving;
+    return m->role == MEMBER_VOTER && (m->has_majority || r->vouching.is_lasting) &&
+           !m->disk_hangs && !m->is_witness && !m->is_leaving;
 }
 
 bool disk_watch_lets_serve(const struct replica *r)
@@ -45,7 +46,7 @@ bool disk_watch_lets_serve(const struct replica *r)
     for (unsigned i = 0; i < r->status.n && r->disk.is_on; i++) {
         const struct member *m = &r->status.members[i];
 
-        if (i != r->status.self && can_take_over(m) && status_is_fresh(&r->status, i, now)) {
+        if (i != r->status.self && can_take_over(r, m) && status_is_fresh(&r->status, i, now)) {
             return false;
         }
     }

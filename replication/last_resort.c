@@ -50,5 +50,6 @@ void last_resort_update(struct replica *r, struct network_status *networks, unsi
     for (unsigned i = 0; lags && i < n; i++) {
         is_needed = keep_network(r, &networks[i]) || is_needed;
     }
-    r->upkeep.is_last_resort = is_needed && can_propose(r);
+    r->upkeep.is_last_resort =
+        is_needed && can_propose(r) && !(r->vouching.is_lasting && replica_disk_hangs(r));
 }

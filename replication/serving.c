@@ -34,6 +34,13 @@ static bool is_losing_quorum(const struct replica *r)
     return n * 2 <= status_count_voters(t) || is_pair_without_leader(r);
 }
 
+static bool may_lend(const struct replica *r)
+{
+    return r->vouching.is_lasting
+               ? (r->clock.has_own || lasting_has_asked(r)) && disk_watch_lets_serve(r)
+               : r->clock.has_own;
+}
+
 static void describe_self(const struct replica *r, struct serving_view *ret_view)
 {
     const bool is_server = all_are_steady(r) && replica_is_voter(r) && !membership_is_leaving(r) &&
@@ -42,8 +49,7 @@ static void describe_self(const struct replica *r, struct serving_view *ret_view
     ret_view->self = r->config.node;
     ret_view->has_majority = r->membership.is_formed && replica_may_serve(r);
     ret_view->knows_holds = r->clock.has_own && is_server;
-    ret_view->is_signed_on =
-        (r->clock.has_own || lasting_has_asked(r)) && is_server && vouching_is_signed_on(r);
+    ret_view->is_signed_on = is_server && vouching_is_signed_on(r) && may_lend(r);
     ret_view->is_lasting = ret_view->is_signed_on && r->vouching.is_lasting;
     ret_view->has_kept_loans = !r->is_rolled_back;
     ret_view->lasting_run = r->vouching.is_lasting ? r->vouching.id : 0;
