@@ -8,6 +8,7 @@ add_executable(leasehold-sim
   sim/breaks_holds.c sim/split.c sim/stale.c
   sim/paths.c
   sim/available.c sim/crowd.c
+  sim/breaks_pair.c sim/month.c sim/node_loans.c sim/traps.c
   sim/breaks_serve.c sim/cuts.c sim/kept.c sim/partner.c sim/serve.c sim/served.c sim/sides.c
   sim/breaks6.c sim/check6.c sim/client6.c sim/ipv6.c sim/lan6.c sim/register6.c sim/renumber.c)
 target_include_directories(leasehold-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
@@ -25,6 +26,7 @@ foreach(function clock_latest event_store_put getrandom guard_new headroom_is_su
     hold_is_lent_by in_hold_decide in_hold6_decide hold_is_orphan hold_spare_admits loans_keep_from loans_rotate apply_bind
     apply_bind6 apply_release6 renumber6_lifetimes
     exchange_lend decide_request decide6_request run_quiet_at in_hold_offer_spare store_plan_pools
+    hold_kept_time hold_spares_max lease_period_is_held exchange_send loans_decode replica_serving proven_apply lasting_has_asked rollback_status_received lender_owns
     exchange4_join exchange4_resume
     exchange6_holder_state rules6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
@@ -74,6 +76,18 @@ sim_test(days_5 1 --days --ipv6 --nodes 5 --acts roam,commute,visit,revoke,setti
 sim_test(served 8 SHORT --served --ipv6)
 sim_test(crowd 8 SHORT --crowd --ipv6)
 sim_test(partner 2 --partner)
+sim_test(pair 10 SHORT --pair --cuts --ipv6)
+sim_test(pair_served 2 --pair --served --ipv6)
+sim_test(pair_crowd 4 --pair --crowd)
+sim_test(pair_partner 1 --pair --partner)
+sim_test(pair_faults 2 --pair)
+sim_test(pair_successor 1 --pair --successor --nodes 2)
+sim_test(pair_renumber 1 --pair --cuts --renumber)
+sim_test(month 1 --month)
+foreach(trap lost-file restart hung-disk failed-disk proposed recorded old-database old-image key-removed replaced third-node)
+  string(REPLACE - _ name ${trap})
+  sim_test(trap_${name} 1 --trap ${trap})
+endforeach()
 sim_test(serve 2 --serve --ipv6)
 foreach(scenario clocks lone names recovery successor)
   sim_test(serve_${scenario} 1 --serve --ipv6 --${scenario})
@@ -185,3 +199,18 @@ caught(spare-withheld "${unused}" NAME spare_withheld_beside_witness --crowd=dea
 caught(crash-stops-all "${unused}" --crowd=power-cut)
 caught(stop-forgotten "${unused}" --crowd=shutdown --nodes 2)
 caught(loan-stops-all "${unused}" --crowd=visit)
+# The rules of `pair-serves-alone`, in their order.
+caught(loans-unmissed "${unheld}" --trap lost-file)
+caught(time-ends-hold "${unheld}" --pair --cuts --acts settings,power)
+caught(lasting-cut "${unheld}" --trap key-removed)
+caught(loan-unsaved "${unheld}" --trap hung-disk)
+caught(failure-ignored "${unheld}" --trap failed-disk)
+caught(loans-ended "${unheld}" --trap restart)
+caught(record-unnoted "${unheld}" --trap proposed)
+caught(record-unproven "${unheld}" --trap recorded)
+caught(log-unapplied "${unheld}" --trap old-database)
+caught(partner-unasked "for a replaced cluster, and has not asked" --pair --successor --nodes 2)
+caught(rollback-ignored "${unheld}" --trap old-image)
+caught(file-outlasts "${unheld}" --trap third-node)
+caught(window-vouched "${unheld}" NAME window_of_pair --trap replaced)
+caught(spare-shared "${unheld}" --pair --cuts --acts visit)

@@ -30,7 +30,7 @@ static struct {
     int64_t lent_until[LOANS]; /* by a hash of the address; in true time */
 
     struct runs {
-        uint64_t signed_on, stopped; /* lives */
+        uint64_t signed_on, stopped; /* runs */
         int64_t lent_until;          /* true time */
         int64_t lent_at_stop_ms;
         struct instant ended_at, quiet_at;
@@ -64,7 +64,8 @@ static void raise_to(int64_t *time, int64_t later)
 
 WRAP(exchange_lend);
 
-bool __wrap_exchange_lend(struct exchanges *x, const struct lender *lender, struct command *bind)
+enum reason __wrap_exchange_lend(
+    struct exchanges *x, struct exchange_head *h, const struct lender *lender, struct command *bind)
 {
     if (serve_is_on()) {
         const bool is_ipv4 = bind->kind == COMMAND_BIND;
@@ -78,14 +79,22 @@ bool __wrap_exchange_lend(struct exchanges *x, const struct lender *lender, stru
             until);
         raise_to(&seen.of[lender->node].lent_until, until);
     }
-    return __real_exchange_lend(x, lender, bind);
+    return __real_exchange_lend(x, h, lender, bind);
+}
+
+void available_note_inherited(unsigned node, struct ip_prefix at)
+{
+    const int64_t until = world->queue.now + with_margin_ms(hold_lease_max());
+
+    raise_to(loan_of(at), until);
+    raise_to(&seen.of[node].lent_until, until);
 }
 
 void available_note_stop(unsigned node)
 {
     struct runs *r = &seen.of[node];
 
-    if (serve_is_on() && r->signed_on == node_life(world->nodes[node])) {
+    if (serve_is_on() && r->signed_on == node_run_id(world->nodes[node])) {
         r->stopped = r->signed_on;
         r->lent_at_stop_ms = r->lent_until - world->queue.now;
     }
@@ -96,7 +105,7 @@ static int64_t wait_ms(const struct store *s, unsigned node, uint64_t next)
 {
     const struct runs *r = &seen.of[node];
 
-    if (next == 0 && node_life(world->nodes[node]) == r->signed_on &&
+    if (next == 0 && node_run_id(world->nodes[node]) == r->signed_on &&
         node_is_stopping(world->nodes[node])) {
         return r->lent_until + NODE_STOP_MAX_MS - world->queue.now;
     }
@@ -190,7 +199,7 @@ static bool look_at_nodes(unsigned leader)
         const struct node *n = world->nodes[i];
         const bool is_in_touch =
             is_well(i) && !world->cut[i][leader] && !world->cut[leader][i] &&
-            (seen.of[i].signed_on == 0 || seen.of[i].signed_on == node_life(n)) &&
+            (seen.of[i].signed_on == 0 || seen.of[i].signed_on == node_run_id(n)) &&
             !instant_before(store_cluster_time(node_store(n)), seen.last_entry);
 
         is_same = is_same && (is_in_touch || !node_has_quorum(n));

@@ -1,6 +1,7 @@
 #ifndef SIM_AVAILABLE_H
 #define SIM_AVAILABLE_H
 
+#include "base/ip.h"
 #include "sim/world.h"
 #include "storage/store.h"
 
@@ -19,5 +20,8 @@ void available_begin(struct world *w);
 
 void available_note_entry(const struct store *s); /* after each new entry */
 void available_note_stop(unsigned node);          /* at the end of a clean stop */
+
+/* A lasting run has started with a loan of @at, which it must take to last an hour. */
+void available_note_inherited(unsigned node, struct ip_prefix at);
 
 #endif

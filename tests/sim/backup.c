@@ -11,6 +11,8 @@
 #include "sim/lan6.h"
 #include "sim/log_matching.h"
 #include "sim/machine.h"
+#include "sim/members.h"
+#include "sim/node_parts.h"
 #include "sim/records.h"
 #include "storage/state/recluster.h"
 #include "storage/store6.h"
@@ -160,6 +162,7 @@ void backup_recover(
         .wall = machine_wall(w, number),
         .author = bytes_of_text("ops"),
         .alone_ms = REPLICA_ALONE_MS,
+        .lasting_run = node_loans_read(n).run,
     };
     struct scratch t = { .store = NULL };
 
@@ -172,8 +175,31 @@ void backup_recover(
     w->is_replaced[0] = false;
     build_image(t.store, &t.image, &t.n_image);
     node_restore(n, bytes_of(t.image, t.n_image), NODE_ALONE);
+    n->dir.loans.incarnation = survivor.lasting_run == 0 ? 0 : node_incarnation(n);
     w->successor_id = store_cluster_id(t.store);
     inspect(w, t.store);
     begin_checks_anew(w, t.store);
     scratch_close(&t);
+}
+
+static void inspect_nothing(struct world *w, const struct store *s)
+{
+    (void)w;
+    (void)s;
+}
+
+void backup_replace_partner(struct world *w, unsigned number)
+{
+    const unsigned partner = 3 - number;
+
+    world_trace(w, "the operator replaces node %u", partner);
+    for (unsigned i = 1; i <= 2; i++) {
+        if (node_is_alive(w->nodes[i])) {
+            node_kill(w->nodes[i]);
+        }
+    }
+    w->is_retired[partner] = w->is_replaced[partner] = true;
+    backup_recover(w, number, inspect_nothing);
+    node_start(w->nodes[number]);
+    members_exchange(w, partner);
 }

@@ -20,4 +20,7 @@ void backup_restore(struct world *w);
 void backup_recover(
     struct world *w, unsigned number, void (*inspect)(struct world *w, const struct store *s));
 
+/* Ends the partner of node @number in a pair for good, recovers that node, and adds a new one. */
+void backup_replace_partner(struct world *w, unsigned number);
+
 #endif

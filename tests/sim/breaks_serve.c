@@ -97,6 +97,10 @@ struct hold_facts __wrap_hold_row_facts(
     if (is_broken(BREAK_SPARE_WITHHELD) && lease_period_is_spare(hold_row_period(row))) {
         f.quiet_at = state_quiet_at(s, &(struct lease_period){ .held_until = INSTANT_NEVER });
     }
+    if (is_broken(BREAK_LASTING_CUT) && f.runs == RUNS_PLAIN &&
+        lease_period_is_lasting(hold_row_period(row))) {
+        f.quiet_at.ms = 0;
+    }
     is_standing = f.is_standing;
     return f;
 }

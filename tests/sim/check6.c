@@ -104,7 +104,7 @@ static bool is_held_for(const struct row *r, unsigned client)
 
 static bool is_bound(const struct row *r, struct instant now)
 {
-    return r->period.state == LEASE_BOUND && instant_before(now, r->period.held_until);
+    return r->period.state == LEASE_BOUND && instant_before(now, kept_end(&r->period));
 }
 
 /* Returns true if both belong to one IA, and are addresses of one subnet or prefixes of one
@@ -181,7 +181,7 @@ static void check_change(struct row *r, const struct row *old, struct instant no
             (struct grant){ r->prefix,
                             kept_for(t, r->client),
                             index,
-                            t->held_until,
+                            kept_end(t),
                             majority_rule_is_stored(check_rule(world->check), index) };
     }
     if (t->state != LEASE_BOUND) {
@@ -207,7 +207,7 @@ static bool is_same(const struct row *a, const struct row *b)
            a->period.hold == b->period.hold &&
            instant_equal(a->period.started_at, b->period.started_at) &&
            instant_equal(a->period.expires_at, b->period.expires_at) &&
-           instant_equal(a->period.held_until, b->period.held_until);
+           instant_equal(kept_end(&a->period), kept_end(&b->period));
 }
 
 /* Copies the lease table. It is sorted, so comparing neighbours finds every overlap. */
@@ -349,7 +349,11 @@ void check6_restored(const struct store *s)
         r->since = world->queue.now;
         r->is_in_doubt = world->has_fences;
         seen.grants[seen.n_grants++] =
-            (struct grant){ r->prefix, r->client, 0, r->period.held_until, true };
+            (struct grant){ r->prefix,
+                            lease_period_is_open_spare(&r->period) ? KEPT_SPARE : r->client,
+                            0,
+                            kept_end(&r->period),
+                            true };
     }
 }
 
@@ -442,7 +446,7 @@ static bool has_been_free(struct prefix6 slot)
         const bool is_fresh = serve_is_on() && world->queue.now - r->since < FREE_MIN_MS;
 
         if (prefix6_overlaps(r->prefix, slot) &&
-            (is_fresh || instant_before(since, r->period.held_until))) {
+            (is_fresh || instant_before(since, kept_end(&r->period)))) {
             return false;
         }
     }

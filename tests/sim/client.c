@@ -469,6 +469,11 @@ void client_init(struct client *c, struct world *w, unsigned number)
     set_timer(c, world_ms(c->world, random_between(r, 1, 15000)), begin);
 }
 
+void client_use_identifier(struct client *c)
+{
+    set_key(c, true, "\xff\x02\0");
+}
+
 void client_copy(struct client *c, struct client *original)
 {
     if (c->sends_client_id && original->sends_client_id) {

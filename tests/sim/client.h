@@ -47,6 +47,8 @@ struct client {
 /* Initialises the client, and schedules its first DISCOVER. */
 void client_init(struct client *c, struct world *w, unsigned number);
 
+void client_use_identifier(struct client *c); /* whatever it has drawn */
+
 /* Makes @c a clone of @original: if both send a client identifier, it is the same one. */
 void client_copy(struct client *c, struct client *original);
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "sim/backup.h"
 #include "sim/breaks.h"
 #include "sim/client.h"
 #include "sim/kept.h"
@@ -29,13 +30,19 @@ enum {
 
 enum { LOOK_MS = 50, DRIFT_MAX_PPM = 500, CLOCK_ERROR_MAX_MS = 3600000, OUTAGE_MS = 65000 };
 
+enum { STRIKE_MS = 30000, STRIKE_LOOK_MS = 2, ROLLED_BACK_ENTRIES = 8 };
+
 static struct random chance;
 static bool is_on, is_apart, is_flapping;
 static unsigned fixed_kinds, kinds; /* sets of indexes of acts[] */
 static unsigned branch;             /* a node of the latest branch */
 static int64_t ends_at;
 static int64_t dark_until; /* the end of the outage of this run; 0: none yet */
-static int64_t all_up_at;  /* after the cuts; a node that is down later was killed by a check */
+static int64_t calm_until; /* no act and no cut, so that a node that was rolled back hears of it */
+static unsigned imaged;    /* the node of which there is an image; 0: none */
+static uint64_t imaged_end, strike_mark;
+static bool is_striking;
+static int64_t all_up_at; /* after the cuts; a node that is down later was killed by a check */
 
 static int64_t up_to(const struct world *w, int64_t ms)
 {
@@ -105,7 +112,7 @@ static void cut_when_signed_on(struct world *w, unsigned number, unsigned left_m
     if (!is_on || !is_apart) {
         return;
     }
-    if (left_ms > 0 && node_is_alive(n) && store_run(node_store(n), number).id != node_life(n)) {
+    if (left_ms > 0 && node_is_alive(n) && store_run(node_store(n), number).id != node_run_id(n)) {
         world_after(w, LOOK_MS, cut_when_signed_on, number, left_ms - LOOK_MS);
     } else {
         sides_cut(w, &chance, number);
@@ -138,6 +145,7 @@ static void declare_off(struct world *w, unsigned number)
         };
 
         world_trace(w, "the operator declares node %u off", number);
+        node_lose_loans(w->nodes[number]); /* as the manual demands for a lasting run */
         node_propose(n, &c);
     }
 }
@@ -295,6 +303,152 @@ static void revoke(struct world *w, unsigned number)
     }
 }
 
+/* ---- acts for --pair */
+
+/* The database is not synced. Without it, the node starts from its last snapshot. */
+static void cut_power(struct world *w, unsigned number)
+{
+    kill_for(w, number, up_to(w, SOON_MS));
+    node_damage_database(w->nodes[number], NODE_DATABASE_LOST);
+}
+
+static void lose_file(struct world *w, unsigned number)
+{
+    kill_for(w, number, up_to(w, SOON_MS));
+    world_trace(w, "node %u loses its file of loans", number);
+    node_lose_loans(w->nodes[number]);
+}
+
+static void mend_disk(struct world *w, unsigned number, unsigned unused)
+{
+    (void)unused;
+    w->disks[number].is_full = false;
+}
+
+static void spoil_disk(struct world *w, unsigned number)
+{
+    const int64_t ms = up_to(w, DOWN_MS);
+    const uint64_t how = random_below(&chance, 3);
+
+    world_trace(
+        w,
+        "the disk of node %u is %s for %lld ms",
+        number,
+        how == 0   ? "full"
+        : how == 1 ? "stuck"
+                   : "slow",
+        (long long)ms);
+    if (how == 0) {
+        w->disks[number].is_full = true;
+        world_after(w, ms, mend_disk, number, 0);
+    } else if (how == 1) {
+        w->disks[number].stuck_until = w->queue.now + ms;
+    } else if (is_apart) {
+        w->disks[number].slow_until = w->queue.now + ms;
+    }
+}
+
+static void switch_key(struct world *w, unsigned number)
+{
+    (void)number;
+    w->serves_alone = !w->serves_alone || random_chance(&chance, 500);
+    world_trace(w, "the operator wants `pair-serves-alone: %s`", w->serves_alone ? "yes" : "no");
+}
+
+/* A third node joins, and then votes and stands by in turn. */
+static void change_voters(struct world *w, unsigned number)
+{
+    (void)number;
+    if (w->n_first != 2 || !members_are_settled(w)) {
+        return;
+    }
+    if (w->n_nodes == 2) {
+        members_grow(w);
+    } else if (!members_let_vote(w, false)) {
+        (void)members_let_vote(w, true);
+    }
+}
+
+static void cut_branch(struct world *w, int64_t ms);
+
+/* Cuts node @number off from its partner and its power, as soon as any node has applied a change of
+ * its run, or the record of one of its spare addresses. It has no proof of that entry yet. */
+static void strike(struct world *w, unsigned number, unsigned left_ms)
+{
+    uint64_t mark = 0;
+
+    if (!is_on || left_ms == 0 || w->queue.now < calm_until || w->queue.now < dark_until) {
+        is_striking = false;
+        return;
+    }
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        const struct store *s = node_store(w->nodes[i]);
+
+        mark += s == NULL || !node_has_quorum(w->nodes[i]) ? 0 : store_run(s, number).id;
+    }
+    mark += kept_peek_counts().spares_bound;
+    if (left_ms == STRIKE_MS || is_apart || mark == strike_mark ||
+        !node_has_quorum(w->nodes[number])) {
+        strike_mark = mark;
+        world_after(w, STRIKE_LOOK_MS, strike, number, left_ms - STRIKE_LOOK_MS);
+        return;
+    }
+    is_striking = false;
+    branch = number;
+    cut_branch(w, world_ms(w, APART_MS));
+    cut_power(w, number);
+}
+
+static void lie_in_wait(struct world *w, unsigned number)
+{
+    if (!is_striking && w->scale == 1) {
+        is_striking = true;
+        strike(w, number, STRIKE_MS);
+    }
+}
+
+/* Takes an image of the node, or puts it back where the partner is there to tell. */
+static void roll_back(struct world *w, unsigned number)
+{
+    struct node *n = w->nodes[number];
+
+    if (w->n_nodes != 2) {
+        return;
+    }
+    if (imaged == 0) {
+        imaged = number;
+        imaged_end = node_disk(n)->first + node_disk(n)->n;
+        node_take_image(n);
+        return;
+    }
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        if (!node_has_quorum(w->nodes[i]) || node_is_stopping(w->nodes[i]) ||
+            machine_is_paused(w, i) ||
+            store_applied_index(node_store(w->nodes[i])) < imaged_end + ROLLED_BACK_ENTRIES) {
+            return;
+        }
+    }
+    if (!is_apart && w->queue.now > w->disks[imaged].stuck_until) {
+        world_trace(w, "node %u is rolled back", imaged);
+        calm_until = w->queue.now + world_ms(w, ACT_MS);
+        kill_for(w, imaged, 1);
+        node_roll_back(w->nodes[imaged]);
+        imaged = 0;
+    }
+}
+
+/* The partner is wiped, as the manual demands. Its clients keep what it has lent. */
+static void replace_partner(struct world *w, unsigned number)
+{
+    const struct store *s = node_store(w->nodes[number]);
+
+    if (is_apart && w->n_nodes == 2 && store_run(s, number).is_lasting &&
+        !machine_is_paused(w, 3 - number)) {
+        imaged = 0;
+        backup_replace_partner(w, number);
+    }
+}
+
 /* ---- the schedule */
 
 static const struct {
@@ -320,7 +474,17 @@ static const struct {
     { "pause",    pause_node,      200, false },
     { "clock",    set_clock,       200, false },
     { "outage",   have_outage,     100, true  },
+    { "power",    cut_power,       600, true  },
+    { "file",     lose_file,       200, true  },
+    { "disk",     spoil_disk,      250, false },
+    { "key",      switch_key,      400, false },
+    { "voters",   change_voters,   400, false },
+    { "strike",   lie_in_wait,     400, false },
+    { "image",    roll_back,       200, false },
+    { "replace",  replace_partner, 200, false },
 };
+
+enum { PAIR_ACTS = 8 }; /* the last ones, which are drawn only with --pair */
 
 bool cuts_choose_acts(const char *names)
 {
@@ -345,7 +509,9 @@ bool cuts_choose_acts(const char *names)
 static void act(struct world *w, unsigned per_mille, unsigned unused)
 {
     (void)unused;
-    for (unsigned i = 0; i < ARRAY_LENGTH(acts) && is_on && w->queue.now >= dark_until; i++) {
+    for (unsigned i = 0; i < ARRAY_LENGTH(acts) && is_on && w->queue.now >= dark_until &&
+                         w->queue.now >= calm_until;
+         i++) {
         const unsigned number = random_chance(&chance, 800) ? branch : any_node(w);
 
         if ((kinds & 1u << i) != 0 && random_chance(&chance, acts[i].ends_run ? per_mille : 350) &&
@@ -358,7 +524,9 @@ static void act(struct world *w, unsigned per_mille, unsigned unused)
 static void keep_acting(struct world *w, unsigned a, unsigned b)
 {
     if (is_on) {
-        act(w, w->scale > 1 && is_apart ? 1 : 50, 0);
+        const unsigned per_mille = serve_is_for_pair() ? 250 : 50; /* a lasting run goes on */
+
+        act(w, w->scale > 1 && is_apart ? per_mille / 50 : per_mille, 0);
         world_after(w, up_to(w, ACT_MS), keep_acting, a, b);
     }
 }
@@ -375,8 +543,9 @@ static void cut_branch(struct world *w, int64_t ms)
 
 static void cut(struct world *w, unsigned ms, unsigned unused)
 {
-    (void)unused;
-    if (is_on && !is_apart) {
+    if (is_on && w->queue.now < calm_until) {
+        world_after(w, calm_until - w->queue.now, cut, ms, unused);
+    } else if (is_on && !is_apart) {
         branch = random_chance(&chance, 300) || w->is_retired[branch] ? any_node(w) : branch;
         cut_branch(w, ms != 0 ? ms : up_to(w, APART_MS));
     }
@@ -385,7 +554,7 @@ static void cut(struct world *w, unsigned ms, unsigned unused)
 /* The Bind reaches the leader, and the node does not learn what has become of it. */
 void cuts_note_record(struct world *w, unsigned number)
 {
-    if (is_on && !is_apart && is_flapping && number == branch) {
+    if (is_on && !is_apart && is_flapping && number == branch && w->queue.now >= calm_until) {
         is_flapping = false;
         cut_branch(w, world_ms(w, APART_MS));
         sides_leak(w);
@@ -411,11 +580,14 @@ void cuts_begin(struct world *w)
 
     chance = random_of(w->seed ^ UINT64_C(0x63757473));
     is_on = true;
-    is_apart = is_flapping = false;
-    dark_until = 0;
+    is_apart = is_flapping = is_striking = false;
+    dark_until = calm_until = 0;
+    imaged = 0;
     branch = any_node(w);
     kinds = fixed_kinds;
-    for (unsigned i = 0; i < ARRAY_LENGTH(acts) && fixed_kinds == 0; i++) {
+    for (unsigned i = 0;
+         i + (serve_is_for_pair() ? 0 : PAIR_ACTS) < ARRAY_LENGTH(acts) && fixed_kinds == 0;
+         i++) {
         kinds |= random_chance(&chance, acts[i].per_mille) ? 1u << i : 0;
     }
     for (unsigned i = 1; i <= w->n_nodes; i++) {
@@ -452,6 +624,7 @@ void cuts_end(struct world *w)
         sides_join(w);
         for (unsigned i = 1; i <= w->n_nodes; i++) {
             world_after(w, all_up_at - w->queue.now, start, i, 0);
+            w->disks[i].stuck_until = 0;
         }
     }
 }

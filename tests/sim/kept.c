@@ -61,6 +61,11 @@ unsigned kept_for(const struct lease_period *t, unsigned client)
     return t->state == LEASE_BOUND || t->state == LEASE_REVOKED ? client : 0;
 }
 
+struct instant kept_end(const struct lease_period *t)
+{
+    return lease_period_is_lasting(t) ? INSTANT_NEVER : t->held_until;
+}
+
 struct prefix6 kept_prefix_of(struct ip4 address)
 {
     return prefix6_of(ip6_of(0, address.value), IP6_BITS);
@@ -242,8 +247,8 @@ static void check_clients(const struct hold *old, const struct hold *next, struc
     for (unsigned i = 1; i <= n; i++) {
         const int64_t until = is_for(old, i) ? used_until(old->prefix, i) : 0;
         const struct instant end = instant_add_ms(now, until - world->queue.now - SLACK_MS);
-        const bool is_cut = instant_before(next->period.held_until, end) &&
-                            instant_before(next->period.held_until, old->period.held_until);
+        const bool is_cut = instant_before(kept_end(&next->period), end) &&
+                            instant_before(kept_end(&next->period), kept_end(&old->period));
 
         if (until != 0 && (!is_for(next, i) || is_cut)) {
             world_fail(
@@ -256,8 +261,8 @@ static void check_clients(const struct hold *old, const struct hold *next, struc
     }
 }
 
-/* Returns the hold of @p that node @number would serve from without quorum; else a zeroed one. */
-static struct lease_period usable_by(unsigned number, struct prefix6 p)
+/* Returns until when node @number would serve from its hold of @p without quorum; 0: not at all. */
+static struct instant usable_by(unsigned number, struct prefix6 p)
 {
     const struct store *s = node_store(world->nodes[number]);
     const struct bytes name = bytes_of_text("lan");
@@ -275,10 +280,12 @@ static struct lease_period usable_by(unsigned number, struct prefix6 p)
 
         if (lease_period_is_open(t) &&
             (!lease_period_is_spare(t) || hold_is_vacant(t) || t->node == number)) {
-            return *t;
+            return view.is_lasting && lease_period_is_lasting(t) ? INSTANT_NEVER
+                   : view.knows_holds                            ? t->held_until
+                                                                 : (struct instant){ 0 };
         }
     }
-    return (struct lease_period){ .hold = 0 };
+    return (struct instant){ 0 };
 }
 
 /* The node that applies the entry knows of it. A lender knows whom it has proposed. */
@@ -286,10 +293,10 @@ static void check_nodes(const struct hold *old, const struct hold *next, struct 
 {
     const bool is_taken = old->client == KEPT_SPARE && !hold_is_vacant(&old->period) &&
                           next->period.node != old->period.node;
-    const struct instant end = next->client == 0 || is_taken ? now : next->period.held_until;
+    const struct instant end = next->client == 0 || is_taken ? now : kept_end(&next->period);
 
-    for (unsigned i = 1; i <= world->n_nodes && instant_before(end, old->period.held_until); i++) {
-        if (i != heap_owner() && instant_before(end, usable_by(i, old->prefix).held_until)) {
+    for (unsigned i = 1; i <= world->n_nodes && instant_before(end, kept_end(&old->period)); i++) {
+        if (i != heap_owner() && instant_before(end, usable_by(i, old->prefix))) {
             world_fail(
                 world,
                 "the hold of %s ends, and node %u may serve from it",
@@ -303,7 +310,7 @@ static void count_change(const struct hold *old, const struct hold *next, struct
 {
     counts.closed += lease_period_is_open(&old->period) && lease_period_is_closed(&next->period);
     counts.freed += lease_period_is_closed(&old->period) && next->client == 0 &&
-                    instant_before(now, old->period.held_until);
+                    instant_before(now, kept_end(&old->period));
     counts.spares_bound += old->client == KEPT_SPARE && next->period.state == LEASE_BOUND;
 }
 
@@ -361,6 +368,11 @@ void kept_check_entry(const struct store *s)
         check_nodes(old, next, now);
         count_change(old, next, now);
     }
+}
+
+struct kept_counts kept_peek_counts(void)
+{
+    return counts;
 }
 
 struct kept_counts kept_take_counts(void)

@@ -26,6 +26,9 @@ void kept_check_entry(const struct store *s);
 /* Returns whom a row with the period @t and the client @client keeps its address for; 0: nobody. */
 unsigned kept_for(const struct lease_period *t, unsigned client);
 
+/* Returns when the hold @t ends by time, which a lasting one never does. */
+struct instant kept_end(const struct lease_period *t);
+
 /* Returns whether @address is a spare one. The leader may take one that is on offer. */
 bool kept_is_spare(struct ip4 address);
 
@@ -48,7 +51,8 @@ struct kept_counts {
     unsigned closed, freed, spares_bound, excused;
 };
 
-/* Returns the counts since the last call. */
+/* Return the counts since the last call of the second. */
+struct kept_counts kept_peek_counts(void);
 struct kept_counts kept_take_counts(void);
 
 #endif

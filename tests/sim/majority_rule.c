@@ -203,7 +203,7 @@ static void note_rows(struct majority_rule *r, const struct store *s)
                 .kept_for = kept_for(&l.period, (unsigned)client),
                 .index = store_applied_index(s),
                 .client = client,
-                .held_until = l.held_until,
+                .held_until = kept_end(&l.period),
                 .since = is_same_client ? k->since : r->world->queue.now,
             };
         }

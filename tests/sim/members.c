@@ -342,12 +342,17 @@ static void next_change(void *data)
         });
 }
 
-void members_exchange(struct world *w, unsigned number)
+void members_grow(struct world *w)
 {
     n_changes++;
-    remove_one(w, number);
     members_add(w, false);
     propose_all(w);
+}
+
+void members_exchange(struct world *w, unsigned number)
+{
+    remove_one(w, number);
+    members_grow(w);
 }
 
 void members_reset(void)

@@ -14,9 +14,10 @@
 void members_begin(struct world *w);
 void members_end(struct world *w); /* no further changes, and no node stays drained */
 
-/* For a scenario without members_begin(): forget the last run; and, once in a run, remove node
- * @number and add a new one. */
+/* For a scenario without members_begin(): forget the last run; and, once in a run, add a node,
+ * or remove node @number and add a new one. */
 void members_reset(void);
+void members_grow(struct world *w);
 void members_exchange(struct world *w, unsigned number);
 
 /* Starts a new node, and requests that it joins. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "replication/replica_state.h"
 #include "server/exchange/head.h"
 #include "server/policy/v4/offers.h"
 #include "sim/available.h"
@@ -89,6 +90,7 @@ static struct replica_config configuration_of(const struct node *n)
         .is_witness = witness_is(n->number),
         .reached = n->dir.reached,
         .stopped = n->dir.stopped,
+        .loans = node_loans_read(n),
         .election_ms = 500 * n->world->pace,
         .heartbeat_ms = 100 * n->world->pace,
         .peer_timeout_ms = 1500 * n->world->pace,
@@ -170,6 +172,7 @@ void node_start(struct node *n)
     n->life++;
     n->is_alive = true;
     n->stopping_since = 0;
+    n->started_at = n->world->queue.now;
     n->world->disks[n->number].has_failed = false;
     check_forget_node(n->world->check, n->number);
     node_run(n, begin, n);
@@ -256,6 +259,8 @@ struct node *node_free(struct node *n)
     disk_deinit(&n->disk);
     disk_deinit(&n->dir.lost);
     disk_deinit(&n->dir.image);
+    node_loans_copy(&n->dir.loans, NULL);
+    node_loans_copy(&n->dir.image_loans, NULL);
     n->decoder = peer_decoder_free(n->decoder);
     free(n);
     return NULL;
@@ -350,6 +355,25 @@ void node_damage_database(struct node *n, enum node_damage damage)
     } else {
         database_remove(n->path);
     }
+}
+
+static void move_database(const struct node *n, bool is_back)
+{
+    char copy[sizeof n->path + sizeof ".old"];
+
+    (void)snprintf(copy, sizeof copy, "%s.old", n->path);
+    database_remove(is_back ? n->path : copy);
+    require(is_back ? rename(copy, n->path) == 0 : rename(n->path, copy) == 0);
+}
+
+void node_save_database(struct node *n)
+{
+    move_database(n, false);
+}
+
+void node_revert_database(struct node *n)
+{
+    move_database(n, true);
 }
 
 /* Frees a completed proposal whose result is not needed. */
@@ -460,6 +484,11 @@ bool node_offers(const struct node *n, struct ip4 address)
 uint64_t node_life(const struct node *n)
 {
     return n->life;
+}
+
+uint64_t node_run_id(const struct node *n)
+{
+    return n->replica != NULL ? n->replica->vouching.id : n->life;
 }
 
 const struct store *node_store(const struct node *n)

@@ -23,6 +23,7 @@ void node_take_image(struct node *n)
     disk_deinit(&n->dir.image);
     n->dir.image = disk_copy(&n->disk, n->world->queue.now);
     n->dir.image_reached = n->dir.reached;
+    node_loans_copy(&n->dir.image_loans, &n->dir.loans);
 }
 
 /* The database is rebuilt from the log. */
@@ -35,6 +36,7 @@ void node_roll_back(struct node *n)
     n->disk = n->dir.image;
     disk_init(&n->dir.image);
     n->dir.reached = n->dir.image_reached;
+    node_loans_copy(&n->dir.loans, &n->dir.image_loans);
 }
 
 /* Replaces the data directory with an empty one of a new incarnation. */

@@ -151,5 +151,12 @@ bool node_may_reply(const struct node *n)
         replica_has_majority(n->replica) && replica_is_caught_up(n->replica)) {
         world_fail(n->world, "node %u serves clients for a replaced cluster", n->number);
     }
+    if (n->world->is_replaced[n->number] && !n->world->lan_cut[n->number] &&
+        n->world->queue.now - n->started_at < REPLICA_ALONE_MS / 2) {
+        world_fail(
+            n->world,
+            "node %u serves clients for a replaced cluster, and has not asked",
+            n->number);
+    }
     return !n->world->is_replaced[n->number];
 }

@@ -113,6 +113,7 @@ static void op_fatal(void *data, const char *reason)
 
     if (strstr(reason, "was removed from the cluster") != NULL && members_is_removed(n->number)) {
         n->world->is_retired[n->number] = true;
+        node_loans_copy(&n->dir.loans, NULL);
     } else if (
         !may_end(n, reason) && !(strstr(reason, "this version cannot apply") != NULL &&
                                  upgrade_is_due(n->world, n->number))) {
@@ -254,6 +255,7 @@ struct replica_ops node_replica_ops(struct node *n)
         .fatal = op_fatal,
         .members_changed = op_members_changed,
         .has_space = op_has_space,
+        .write_loans = node_loans_write,
     };
 }
 

@@ -10,13 +10,21 @@
 #include "sim/node.h"
 
 /* Private to the node*.c files: the state of a simulated node. */
+struct node_loans {
+    uint64_t incarnation, run;
+    uint8_t *at;
+    size_t n;
+};
+
 struct node_dir {
     uint64_t incarnation, former; /* as in replication/identity.h */
     bool is_formed;
     struct fence_memory fence;
     struct stopped_run stopped;
-    struct disk lost; /* the disk before the last loss of its log */
-    bool is_unwanted; /* a member has refused this directory, and the node has exited */
+    struct node_loans loans, image_loans;
+    struct loans_file writing; /* the next contents of `loans` */
+    struct disk lost;          /* the disk before the last loss of its log */
+    bool is_unwanted;          /* a member has refused this directory, and the node has exited */
     struct reached_all reached;
     int64_t reached_at; /* when `reached` was last written */
     struct disk image;  /* saved by node_take_image(), with image_reached */
@@ -28,6 +36,7 @@ struct node {
     unsigned number;
     uint64_t life;
     bool is_alive;
+    int64_t started_at;
     int64_t stopping_since; /* 0: it is not stopping */
     bool joins;
     bool is_just_recovered; /* until its next start */
@@ -71,6 +80,12 @@ void node_dir_prepare(struct node *n); /* call before a start */
 
 /* Returns true if the running node @n accepts node @other with the data directory @incarnation. */
 bool node_knows_dir(const struct node *n, unsigned other, uint64_t incarnation);
+
+/* ---- node_loans.c: the file of loans */
+
+struct loans_file node_loans_read(const struct node *n);
+void node_loans_write(void *data, struct loans_file file); /* implements replica_ops.write_loans */
+void node_loans_copy(struct node_loans *to, const struct node_loans *from); /* NULL: removes it */
 
 /* ---- node_fence.c: the nodes of a replaced cluster */
 

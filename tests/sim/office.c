@@ -55,7 +55,7 @@ static struct ip4 any_address(const struct world *w)
 {
     return random_chance(&chance, 300)
                ? ip4_of(SIM_UPPER_POOL_FIRST + (uint32_t)random_below(&chance, w->upper_pool_size))
-               : ip4_of(SIM_POOL_FIRST + (uint32_t)random_below(&chance, w->pool_size));
+               : ip4_of(w->pool_first + (uint32_t)random_below(&chance, w->pool_size));
 }
 
 /* ---- what the operator does */

@@ -10,9 +10,9 @@
 #include "sim/settings.h"
 #include "storage/lease/hold.h"
 
-enum { LOOK_MS = 1000 };
+enum { LOOK_MS = 1000, SPARES_MAX = 6 };
 
-static bool is_on;
+static bool is_on, is_for_pair;
 static struct world *world;
 static struct random chance;
 static unsigned n_alone;
@@ -25,6 +25,39 @@ void serve_switch_on(void)
 bool serve_is_on(void)
 {
     return is_on;
+}
+
+void serve_switch_pair_on(void)
+{
+    is_on = is_for_pair = true;
+}
+
+bool serve_is_for_pair(void)
+{
+    return is_for_pair;
+}
+
+bool serve_wants_pair(const struct node *n)
+{
+    return is_for_pair && world->serves_alone && node_is_alive(n) &&
+           store_has(node_store(n), FEATURE_LASTING_RUNS);
+}
+
+struct seconds __wrap_hold_kept_time(void);
+
+/* A week, except that a short run is to see the end of such holds too. */
+struct seconds __wrap_hold_kept_time(void)
+{
+    return (struct seconds){ (world->scale > 1 ? 7u * 24 : 4u) * SERVE_HOUR_S * world->scale };
+}
+
+uint32_t __real_hold_spares_max(void);
+uint32_t __wrap_hold_spares_max(void);
+
+/* The checks look at every row after each entry, also in the vast pools of IPv6. */
+uint32_t __wrap_hold_spares_max(void)
+{
+    return world->pool_size > SIM_POOL_SIZE ? __real_hold_spares_max() : SPARES_MAX;
 }
 
 struct seconds __real_hold_lease_max(void);
@@ -67,7 +100,9 @@ static void insist(struct world *w, unsigned a, unsigned b)
         has_level(n) ? network_map_by_name(store_map(node_store(n)), bytes_of_text("lan")) : NULL;
 
     if (lan != NULL && node_has_quorum(n) &&
-        (lan->without_quorum == WITHOUT_QUORUM_SERVE) != w->serves) {
+        ((lan->without_quorum == WITHOUT_QUORUM_SERVE) != w->serves ||
+         network_map_settings(store_map(node_store(n)))->pair_serves_alone !=
+             serve_wants_pair(n))) {
         sim_settings_want_floors(w, n, sim_settings_floors(n));
     }
     world_after(w, world_ms(w, LOOK_MS), insist, a, b);
@@ -82,6 +117,7 @@ void serve_begin(struct world *w)
     chance = random_of(w->seed ^ UINT64_C(0x7365727665));
     n_alone = 0;
     w->serves = true;
+    w->serves_alone = is_for_pair;
     w->pool_size = (unsigned)random_between(&chance, 8, SIM_POOL_SIZE);
     w->upper_pool_size = w->pool_size;
     w->n_clients = (unsigned)random_between(&chance, 7, 10);

@@ -16,6 +16,11 @@ enum { SERVE_HOUR_S = 12 };
 void serve_switch_on(void); /* for all seeds */
 bool serve_is_on(void);
 
+/* The option --pair: adds `pair-serves-alone`, and implies --serve. */
+void serve_switch_pair_on(void);
+bool serve_is_for_pair(void);
+bool serve_wants_pair(const struct node *n); /* now, and the feature level on @n allows it */
+
 /* Draws the pool, the number of clients and the settings. Call before the LAN is made. */
 void serve_begin(struct world *w);
 

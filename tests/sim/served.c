@@ -7,6 +7,7 @@
 #include "sim/client.h"
 #include "sim/ipv6.h"
 #include "sim/lan6.h"
+#include "sim/serve.h"
 #include "sim/settings.h"
 #include "sim/sides.h"
 #include "storage/store6.h"
@@ -215,6 +216,12 @@ static void fail_nodes(struct world *w)
     if (has_hung_disks(w)) {
         hang_disks(w);
         return;
+    }
+    for (unsigned i = 1; i <= w->n_nodes && serve_is_for_pair() && w->n_nodes == 2; i++) {
+        world_trace(w, "node %u loses its power", i);
+        node_kill(w->nodes[i]);
+        node_damage_database(w->nodes[i], NODE_DATABASE_LOST);
+        node_start(w->nodes[i]);
     }
     if (how >= 2) {
         sides_roam(w, &chance, 1000);

@@ -42,7 +42,8 @@ static bool has_been_free(const struct store *s, struct ip4 address, struct inst
 {
     struct lease l;
 
-    return !lease_table_find(store_leases(s), address, &l) || !instant_before(since, l.held_until);
+    return !lease_table_find(store_leases(s), address, &l) ||
+           !instant_before(since, kept_end(&l.period));
 }
 
 static void check_all_up(const struct world *w)
@@ -86,7 +87,7 @@ void settled_check_clients(const struct world *w)
     if (w->has_fences && event_counts()[EVENT_DIVERGED] > diverged_before) {
         world_fail(w, "a node reports that databases differ");
     }
-    check_waiting(w, false, SIM_POOL_FIRST, w->pool_size);
+    check_waiting(w, false, w->pool_first, w->pool_size);
     if (lan_is_office(w->lan)) {
         check_waiting(w, true, SIM_UPPER_POOL_FIRST, w->upper_pool_size);
     }

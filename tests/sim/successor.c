@@ -11,6 +11,7 @@
 #include "sim/lan.h"
 #include "sim/machine.h"
 #include "sim/node_parts.h"
+#include "sim/serve.h"
 #include "storage/state/lineage.h"
 
 enum {
@@ -273,7 +274,7 @@ static bool can_recover(const struct world *w, unsigned number)
     const struct node *n = w->nodes[number];
 
     return w->is_replaced[number]
-               ? node_is_whole(n)
+               ? node_is_whole(n) && !serve_is_for_pair() /* whose operator must wipe it */
                : node_is_alive(n) && node_is_whole(n) && store_cluster_id(node_store(n)) != 0;
 }
 

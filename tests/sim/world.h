@@ -33,6 +33,7 @@ struct world_faults {
 struct world_disk {
     int64_t slow_until; /* writes take up to SIM_STALL_MAX_MS */
     int64_t hangs_until;
+    int64_t stuck_until; /* the file of loans can be neither written nor removed */
     bool is_full;
     bool fails_next; /* the next write to the log */
     bool has_failed; /* since the node's start, so it may exit */
@@ -91,7 +92,9 @@ struct world {
     uint32_t lease_s, lease_max_s;
     uint32_t least_headroom_s; /* whatever the operator draws */
     bool serves;               /* the operator wants `without-quorum: serve` */
+    bool serves_alone;         /* and `pair-serves-alone` */
     uint32_t spare;
+    uint32_t pool_first;
     unsigned pool_size, upper_pool_size; /* of IPv4: on the LAN, and behind the relay */
     unsigned n_clients, n_clients6;
     uint32_t scale; /* factor for the times of clients and operators */
