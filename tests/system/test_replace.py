@@ -35,8 +35,6 @@ def assert_ready(nodes):
 def pair(office):
     first = found(office)
     second = join(host(office, 2), first)
-    first.sh("leasehold settings show >/run/s; grep -q pair-serves-alone /run/s || echo 'pair-serves-alone: yes' >>/run/s;"
-             "leasehold settings apply /run/s")
     assert_ready({1: first, 2: second})
     return first, second
 
