@@ -108,7 +108,7 @@ def test_each_mistake_and_interruption_can_be_tried_again(office):
     with OldServer(office.lab, host.namespace, "dnsmasq", DNSMASQ):  # on this very host
         assert "still answers, at 192.168.1.2" in visitor.refusal("start", settings=visitor.step("review")["settings"])
     settings = visitor.serve()
-    host.sh("mkdir /run/other; leasehold init --config /run/other/node.yaml")
+    host.sh("mkdir /run/other; leasehold init --pair-serves-alone yes --config /run/other/node.yaml")
     assert "routers: [192.168.1.1]" in settings and settings == host.sh("cat /run/other/network.yaml")
 
     host.sh(f"leasehold node drain 1 --force; echo 1 >{HOME}/switching; systemctl restart leasehold")  # a power cut
