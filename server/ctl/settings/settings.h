@@ -24,8 +24,8 @@ struct settings_put {
 /* Applies settings to the cluster, or with --dry-run prints their effect. Returns the exit code. */
 int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put);
 
-/* Asks a yes/no question on standard output, if that is a terminal, or else on standard error. Reads
- * reply from @answers. EOF means no. */
+/* Asks a yes/no question on standard output, if that is a terminal, or else on standard error.
+ * Reads the reply from @answers. EOF means no. */
 bool ctl_confirm(FILE *answers, const char *question, bool by_default);
 
 /* Prints the warnings in a node's @answer on settings, or that the node is too old to give any. */
