@@ -267,7 +267,7 @@ static void follow_run(struct lending *l, const struct serving_view *view)
     l->lasting_run = view->lasting_run;
 }
 
-/* Returns whether a lasting run has yet to ask for a write before it gives @given to @lender's client. */
+/* Returns whether a lasting run must ask for a write before it gives @given to the client. */
 static bool needs_saving(
     const struct lending *l, const struct lender *lender, const struct given *given)
 {
@@ -275,7 +275,8 @@ static bool needs_saving(
 
     return l->lasting_run != 0 && lease_period_is_marked(&given->held) &&
            (loan == NULL || loan->saved_in == 0 || loan->client != lender->client ||
-            loan->state == LOAN_ABANDONED || !loan->is_marked);
+            loan->state == LOAN_ABANDONED || !loan->is_marked ||
+            (lease_period_is_spare(&given->held) && !loan->is_spare));
 }
 
 enum reason exchange_lend(
@@ -453,7 +454,7 @@ static bool needs_record(const struct loan *loan, struct instant now)
            (loan->is_spare && loan->is_uncertain);
 }
 
-/* Returns whether a start would know that a Bind for @loan may be applied, and sees to it if not. */
+/* Returns whether a start would know that a Bind for @loan may be applied; if not, sees to it. */
 static bool may_propose(struct exchanges *x, struct loan *loan)
 {
     if (x->lending->lasting_run == 0 || !loan->is_spare) {
