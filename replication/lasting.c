@@ -13,7 +13,8 @@
  * start finds the file, the log still waits for that run, unless an operator has ended it.
  */
 enum {
-    RETRY_MS = 5000,     /* after a write has failed */
+    RETRY_MS = 5000, /* for each write in a row that has failed */
+    RETRY_MAX_MS = 60000,
     RECORDING_MS = 5000, /* for a lasting run to record its loans before it ends */
 };
 
@@ -74,7 +75,8 @@ void replica_loans_written(struct replica *r, enum loans_write outcome)
     l->problem = !has_failed              ? LOANS_PROBLEM_NONE
                  : outcome == LOANS_STUCK ? LOANS_PROBLEM_STUCK
                                           : LOANS_PROBLEM_UNWRITABLE;
-    l->retry_at = has_failed ? instant_add_ms(replica_now(r), RETRY_MS) : INSTANT_NEVER;
+    l->retry_ms = has_failed ? l->retry_ms + (l->retry_ms < RETRY_MAX_MS ? RETRY_MS : 0) : 0;
+    l->retry_at = has_failed ? instant_add_ms(replica_now(r), l->retry_ms) : INSTANT_NEVER;
     if (saving != NULL && !r->is_closing) {
         saving->saved(saving, outcome != LOANS_STUCK);
     }

@@ -9,6 +9,8 @@
  * lasting run can rely on having those entries again, without a write of its own.
  */
 
+enum { PROOF_MS = 8000 }; /* for other work to bring the entry that proves the last ones */
+
 /* Decodes the header of entry @index. Returns false if that is no batch, or is not in the log. */
 static bool batch_at(struct replica *r, uint64_t index, struct batch *ret_batch)
 {
@@ -67,4 +69,15 @@ void proven_update(struct replica *r)
             return;
         }
     }
+}
+
+/* A lasting run lends only within holds that are proven. It vouches only for the time of the first
+ * entry that is not, and that lags the log if the last entries were on their way together. */
+bool proven_needs_entry(const struct replica *r, struct instant now)
+{
+    const struct instant last = store_cluster_time(r->store);
+
+    return store_runs_kind(r->store) != RUNS_PLAIN &&
+           r->proven.by == store_applied_index(r->store) && now.ms - last.ms >= PROOF_MS &&
+           (r->proven.index < store_last_opening(r->store) || instant_before(r->proven.time, last));
 }

@@ -285,7 +285,7 @@ struct loans_saving {
 void replica_save_loans(struct replica *r, struct loans_saving *s, uint8_t *loans, size_t n);
 void replica_loans_written(struct replica *r, enum loans_write outcome);
 
-/* Returns the loans that were saved last. Before any call of the above, those of the last process. */
+/* Returns the loans that were saved last, by this process or else by the one before it. */
 struct bytes replica_saved_loans(const struct replica *r);
 
 /* What stands between this node and serving alone after a restart. */
@@ -298,7 +298,7 @@ enum loans_problem {
 
 enum loans_problem replica_loans_problem(const struct replica *r);
 
-/* Returns whether this node has just started with a lasting run, and still looks for its partner. */
+/* Returns whether this node has started with a lasting run, and still looks for its partner. */
 bool replica_asks_partner(const struct replica *r);
 
 /* Returns whether this node is stopping, and has yet to sign off. If it exits before that, closed

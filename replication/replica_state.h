@@ -119,6 +119,7 @@ struct lasting {
     size_t n_loans, n_next_loans;
     struct loans_saving *saving, *next_saving;
     enum loans_problem problem;
+    int64_t retry_ms;
     bool has_asked; /* its partner, after the start */
     struct instant asking_since, retry_at, wanted_at;
 };
@@ -390,6 +391,7 @@ bool lasting_is_ending(const struct replica *r);   /* the lasting run lends no m
 uint64_t proven_by(struct replica *r, uint64_t index); /* returns what entry @index proves, or 0 */
 void proven_apply(struct replica *r);
 void proven_update(struct replica *r);
+bool proven_needs_entry(const struct replica *r, struct instant now);
 
 /* disk_watch.c: the disk watchdog */
 void disk_watch_init(struct replica *r);

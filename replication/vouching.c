@@ -14,7 +14,6 @@ enum {
     COLLECT_MS = 2000,    /* the longest that an item waits for others to share its entry */
     BEHIND_MS = 5000,     /* the status of a healthy node lags the log by less */
     REUNION_MS = 10000,   /* for all nodes to record their loans when quorum is back */
-    PROOF_MS = 8000, /* until an entry follows a new lasting hold, and so proves it (proven.c) */
 };
 
 /* ---- This node's run */
@@ -85,7 +84,7 @@ struct stopped_run replica_end_run(struct replica *r)
     };
 }
 
-/* Returns the command that ends the run @signed_on, and begins the present one unless that is retired. */
+/* Returns the command that ends the run @signed_on, and begins the present one if not retired. */
 static struct set_run_command set_run_of(
     const struct replica *r, uint64_t signed_on, struct instant now)
 {
@@ -171,7 +170,7 @@ static struct voucher voucher_of(const void *data, uint32_t node)
     /* Below this level, apply does not wait for ended or removed runs by itself. */
     const bool has_own_waits = store_has(r->store, FEATURE_OWN_WAITS);
     const struct instant vouched =
-        has_own_waits && run.gone_at.ms != 0
+        has_own_waits && run_ends_by_time(&run)
             ? INSTANT_NEVER
             : run_vouched(&run, i < 0 ? (struct instant){ 0 } : r->status.members[i].vouched, now);
     const bool is_silent = !instant_is_never(vouched) && !is_heard(r, node);
@@ -269,10 +268,7 @@ static bool search(struct replica *r, struct instant now)
     plan->all = voucher_of_all(r);
     plan->wants_spares = status_count_voters(&r->status) > 1;
     v->planned_at = plan->n == 0 ? now : v->planned_at;
-    plan->needs_entry |= store_runs_kind(r->store) != RUNS_PLAIN &&
-                         r->proven.by == store_applied_index(r->store) &&
-                         r->proven.index < store_last_opening(r->store) &&
-                         plan->now.ms - store_cluster_time(r->store).ms >= PROOF_MS;
+    plan->needs_entry |= proven_needs_entry(r, plan->now);
     /* A node that has just started needs its spare addresses before its partner stops in turn. */
     if ((!instant_before(now, v->pools_not_before) ||
          !instant_equal(last_sign_on, v->last_sign_on)) &&

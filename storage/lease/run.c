@@ -17,9 +17,14 @@ bool run_may_vouch(struct instant lent_until, struct instant now)
     return !instant_before(now, lent_until);
 }
 
+bool run_ends_by_time(const struct node_run *run)
+{
+    return run->id != 0 && run->gone_at.ms != 0 && !run->is_lasting;
+}
+
 struct instant run_last_loan_end(const struct node_run *run)
 {
-    return run->id == 0 ? run->quiet_at : instant_max(run->quiet_at, run->gone_at);
+    return run_ends_by_time(run) ? instant_max(run->quiet_at, run->gone_at) : run->quiet_at;
 }
 
 struct instant run_quiet_at(const struct node_run *run, const struct lease_period *t)

@@ -47,6 +47,10 @@ struct seconds run_wait(bool is_own_word, struct seconds lent);
 /* Returns whether a node may vouch at @now, if its unrecorded leases run until @lent_until. */
 bool run_may_vouch(struct instant lent_until, struct instant now);
 
+/* Returns whether @run is of a removed node, and need not vouch because its holds end by time. A
+ * removed lasting run counts as a silent one, until it signs off or is declared off. */
+bool run_ends_by_time(const struct node_run *run);
+
 /* Return until when a loan of an ended or removed run may last: any, or one within the hold @t. */
 struct instant run_last_loan_end(const struct node_run *run);
 struct instant run_quiet_at(const struct node_run *run, const struct lease_period *t);

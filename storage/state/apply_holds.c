@@ -76,9 +76,11 @@ int apply_removed_run(const struct apply_context *a, uint32_t node)
     if (run.id == 0 || run.gone_at.ms != 0) {
         return 0;
     }
-    run.gone_at = run.is_lasting
-                      ? INSTANT_NEVER
-                      : last_marked_hold(a->s, true, last_marked_hold(a->s, false, a->now));
+    if (run.is_lasting) {
+        run.gone_at = INSTANT_NEVER;
+        return state_put_run(a->s, node, &run);
+    }
+    run.gone_at = last_marked_hold(a->s, true, last_marked_hold(a->s, false, a->now));
     if (a->level >= LEVEL_OF_OWN_WAITS) {
         run.ended_at = run.spares_ended_at = a->now;
     }

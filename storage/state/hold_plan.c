@@ -258,7 +258,7 @@ static unsigned list_stocks(
     return n;
 }
 
-/* A node that may serve alone for weeks gets two fifths of the addresses that no client holds. These
+/* A node that may be alone for weeks gets two fifths of the addresses that no client holds. These
  * spare addresses count as free, and `spare` says how many must be. */
 static struct hold_pool_use use_of(
     const struct store *s, const struct network *network, const struct hold_pool *p)
@@ -315,7 +315,7 @@ static int by_age(const void *left, const void *right)
                                                       : 1;
 }
 
-/* A client is awaited for as long as it had stayed. So a guest gives way before a laptop that is off
+/* A client is awaited as long as it had stayed. So a guest gives way before a laptop that is off
  * for the weekend, whose address might otherwise become a spare one. */
 static struct instant awaited_until(const struct lease_period *t)
 {

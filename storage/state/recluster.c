@@ -427,7 +427,7 @@ static bool is_of_pair(const struct store *s, const struct recluster_survivor *s
     if (own == NULL) {
         return false;
     }
-    /* A lasting run has signed on while two nodes voted, so a node that was removed before had left. */
+    /* A lasting run signs on while two nodes vote, so a node that was removed before had left. */
     for (const struct node_row *row = s->nodes; row < s->nodes + s->n_nodes; row++) {
         n += row->role != STORE_REMOVED || !own->run.is_lasting || row->run.id != 0;
     }
