@@ -4,10 +4,10 @@
 #include "sim/world.h"
 
 /*
- * The scenario --month: an office of 150 clients with a pool of 200, in real time. It implies --pair.
+ * The scenario --month: an office of 150 clients and a pool of 200, in real time. Implies --pair.
  *
- * The clients are off at weekends, and half of them at night. Ten new guests come each day. On the
- * second, a power cut kills one node for good. The other serves for 30 days, with a power cut on each,
+ * The clients are off at weekends, and half of them at night. Ten new guests come each day. On day
+ * two, a power cut kills one node for good. The other serves 30 days, with a power cut a day,
  * and then gets a new partner. Nobody may wait for an address, and no regular client gets another.
  */
 enum { MONTH_CLIENTS = 161 };

@@ -5,7 +5,7 @@
 #include "sim/breaks.h"
 #include "sim/node_parts.h"
 
-/* The file `loans` of a simulated node. A kill during a write leaves the old contents or the new. */
+/* The file `loans` of a simulated node. A kill during a write leaves the old one or the new. */
 
 void node_loans_copy(struct node_loans *to, const struct node_loans *from)
 {

@@ -13,7 +13,8 @@ static uint32_t wait_for_second(void)
 TEST(a_run_that_does_not_sign_off_is_waited_for_an_hour)
 {
     assert_int_equal(
-        set_run(2, (struct set_run_command){ 2, 1, true, { 70 }, 0, false }), OUTCOME_DONE);
+        set_run(2, (struct set_run_command){ .node = 2, .run = 1, .is_off = true, .lent = { 70 } }),
+        OUTCOME_DONE);
     assert_int_equal(set_run(2, (struct set_run_command){ .node = 2, .run = 2 }), OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 70);
     assert_int_equal(store_count_spares(node.store, lan(), 2, false), 0);
@@ -21,11 +22,12 @@ TEST(a_run_that_does_not_sign_off_is_waited_for_an_hour)
     assert_int_equal(wait_for_second(), 3613);
     one_node_wait(&node, 2 * HOUR_MS);
     assert_int_equal(
-        set_run(1, (struct set_run_command){ 2, 2, true, { 0 }, 0, false }), OUTCOME_STALE);
+        set_run(1, (struct set_run_command){ .node = 2, .run = 2, .is_off = true }), OUTCOME_STALE);
     assert_int_equal(
-        set_run(1, (struct set_run_command){ 9, 3, true, { 0 }, 0, false }), OUTCOME_UNKNOWN);
+        set_run(1, (struct set_run_command){ .node = 9, .run = 3, .is_off = true }),
+        OUTCOME_UNKNOWN);
     assert_int_equal(
-        set_run(1, (struct set_run_command){ 2, 3, true, { 0 }, 0, false }), OUTCOME_DONE);
+        set_run(1, (struct set_run_command){ .node = 2, .run = 3, .is_off = true }), OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 3613);
 }
 
@@ -187,10 +189,12 @@ TEST(the_marks_stay_while_a_loan_of_a_crashed_run_may_last)
 TEST(only_the_note_of_the_replaced_run_shortens_the_wait)
 {
     assert_int_equal(
-        set_run(2, (struct set_run_command){ 2, 2, false, { 70 }, 1, false }), OUTCOME_DONE);
+        set_run(2, (struct set_run_command){ .node = 2, .run = 2, .lent = { 70 }, .stopped = 1 }),
+        OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 70);
     assert_int_equal(
-        set_run(2, (struct set_run_command){ 2, 3, false, { 70 }, 1, false }), OUTCOME_DONE);
+        set_run(2, (struct set_run_command){ .node = 2, .run = 3, .lent = { 70 }, .stopped = 1 }),
+        OUTCOME_DONE);
     assert_int_equal(wait_for_second(), 3613);
 }
 
@@ -309,7 +313,11 @@ TEST(the_spares_of_a_run_that_has_only_renewed_do_not_wait_for_it)
     const struct ip4 address = obtain(1);
 
     assert_int_equal(
-        set_run(2, (struct set_run_command){ 2, 2, false, { 70 }, 1, true }), OUTCOME_DONE);
+        set_run(
+            2,
+            (struct set_run_command){
+                .node = 2, .run = 2, .lent = { 70 }, .stopped = 1, .has_kept_spares = true }),
+        OUTCOME_DONE);
     assert_int_equal(wait_for(spare), 0);
     assert_int_equal(wait_for(ip_prefix_of_host4(address)), 70);
     lose_quorum();

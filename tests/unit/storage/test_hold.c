@@ -115,6 +115,51 @@ TEST(a_node_counts_while_a_lease_of_any_of_its_runs_may_last)
     assert_true(instant_is_never(run_vouched(&run, AT(50), AT(100))));
 }
 
+TEST(time_ends_the_lease_in_a_lasting_hold_and_the_hold_closes_after_a_week)
+{
+    struct lease_period t = bound(HOLD_OPEN | HOLD_LASTING);
+    struct hold_facts f = { .now = AT(8999), .runs = RUNS_LASTING, .serves = true };
+
+    assert_false(hold_tend(&t, &f));
+    f.now = AT(9000);
+    assert_true(hold_tend(&t, &f));
+    assert_true(t.state == LEASE_EXPIRED && lease_period_is_open(&t));
+    f.now = AT(3000 + 7 * 86400 - 1);
+    assert_false(hold_tend(&t, &f));
+    f.now = AT(3000 + 7 * 86400);
+    assert_true(hold_tend(&t, &f));
+    assert_true(lease_period_is_closed(&t) && lease_period_is_held(&t, AT(INT64_C(1) << 40)));
+    f.vouched = f.now = instant_add_ms(f.now, 1);
+    assert_true(hold_tend(&t, &f));
+    assert_false(lease_period_is_held(&t, f.now));
+}
+
+TEST(a_lasting_hold_whose_time_has_passed_is_closed_and_carried_like_any)
+{
+    const struct lease_period old = bound(HOLD_OPEN | HOLD_LASTING);
+    struct lease_period revoked = old, next = bound(0);
+
+    revoked.state = LEASE_REVOKED;
+    hold_close(&old, &revoked, AT(20000));
+    assert_int_equal(revoked.hold, HOLD_CLOSED | HOLD_LASTING);
+    assert_true(lease_period_is_sound(&revoked));
+    hold_carry(&revoked, &next, AT(30000));
+    assert_int_equal(next.hold, HOLD_OPEN | HOLD_LASTING);
+}
+
+TEST(without_a_lasting_run_time_ends_a_hold_again_after_the_last_loan)
+{
+    const struct node_run ended = { .since = AT(1), .quiet_at = AT(23600), .ended_at = AT(20000) };
+    struct lease_period old = bound(HOLD_OPEN | HOLD_LASTING), t = released(&old, AT(20000));
+    struct hold_facts f = { .now = AT(20001), .runs = RUNS_MIXED, .serves = true };
+
+    f.quiet_at = run_quiet_at(&ended, &t);
+    assert_false(hold_tend(&t, &f));
+    f.runs = RUNS_PLAIN;
+    assert_true(hold_tend(&t, &f));
+    assert_true(lease_period_is_held(&t, AT(23599)) && !lease_period_is_held(&t, AT(23600)));
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -126,6 +171,9 @@ int main(void)
         cmocka_unit_test(a_standing_hold_is_extended_once_in_each_hour),
         cmocka_unit_test(only_its_lender_binds_a_spare_address_and_only_as_it_was_lent),
         cmocka_unit_test(a_node_counts_while_a_lease_of_any_of_its_runs_may_last),
+        cmocka_unit_test(time_ends_the_lease_in_a_lasting_hold_and_the_hold_closes_after_a_week),
+        cmocka_unit_test(a_lasting_hold_whose_time_has_passed_is_closed_and_carried_like_any),
+        cmocka_unit_test(without_a_lasting_run_time_ends_a_hold_again_after_the_last_loan),
     };
 
     return cmocka_run_group_tests_name("hold", tests, NULL, NULL);

@@ -1,0 +1,104 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "replication/loans_file.h"
+#include "support/dir.h"
+#include "support/files.h"
+#include "support/test.h"
+
+enum { INCARNATION = 5, RUN = 6 };
+
+static char dir[DIR_PATH_MAX];
+
+static enum loans_write write_run(uint64_t run)
+{
+    const struct loans_file file = { .run = run, .loans = bytes_of_text("loans") };
+    int error = 0;
+
+    return loans_file_write(dir, INCARNATION, file, &error);
+}
+
+static void assert_reads(uint64_t incarnation, uint64_t run, bool is_damaged)
+{
+    uint8_t *buffer = NULL;
+    const struct loans_file file = loans_file_read(dir, incarnation, &buffer);
+
+    assert_int_equal(file.run, run);
+    assert_int_equal(file.is_damaged, is_damaged);
+    assert_true(bytes_equal(file.loans, bytes_of_text(run == 0 ? "" : "loans")));
+    free(buffer);
+}
+
+static void flip(long at)
+{
+    FILE *f = fopen(file_in(dir, LOANS_FILE_NAME), "r+");
+
+    assert_non_null(f);
+    assert_int_equal(fseek(f, at, SEEK_SET), 0);
+
+    const int octet = fgetc(f);
+
+    assert_int_equal(fseek(f, at, SEEK_SET), 0);
+    assert_int_not_equal(fputc(octet ^ 1, f), EOF);
+    assert_int_equal(fclose(f), 0);
+}
+
+TEST(only_an_intact_file_of_this_data_directory_names_a_run)
+{
+    struct stat st;
+
+    assert_reads(INCARNATION, 0, false);
+    assert_int_equal(write_run(RUN), LOANS_WRITTEN);
+    assert_reads(INCARNATION, RUN, false);
+    assert_reads(INCARNATION + 1, 0, false);
+    assert_int_equal(stat(file_in(dir, LOANS_FILE_NAME), &st), 0);
+    for (long i = 0; i < st.st_size; i++) {
+        flip(i);
+        assert_reads(INCARNATION, 0, true);
+        flip(i);
+    }
+    for (off_t n = st.st_size - 1; n >= 0; n--) {
+        assert_int_equal(truncate(file_in(dir, LOANS_FILE_NAME), n), 0);
+        assert_reads(INCARNATION, 0, true);
+    }
+}
+
+TEST(a_file_that_cannot_be_replaced_is_removed)
+{
+    assert_int_equal(write_run(RUN), LOANS_WRITTEN);
+    assert_int_equal(mkdir(file_in(dir, LOANS_FILE_NAME ".new"), 0700), 0);
+    assert_int_equal(write_run(RUN), LOANS_REMOVED);
+    assert_reads(INCARNATION, 0, false);
+    assert_int_equal(write_run(0), LOANS_REMOVED);
+    assert_int_equal(mkdir(file_in(dir, LOANS_FILE_NAME), 0700), 0);
+    assert_int_equal(write_run(RUN), LOANS_STUCK);
+    assert_int_equal(write_run(0), LOANS_STUCK);
+}
+
+static int set_up(void **state)
+{
+    (void)state;
+    dir_make(dir);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    dir_remove(dir);
+    return 0;
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(
+            only_an_intact_file_of_this_data_directory_names_a_run, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_file_that_cannot_be_replaced_is_removed, set_up, tear_down),
+    };
+
+    return cmocka_run_group_tests_name("loans_file", tests, NULL, NULL);
+}
