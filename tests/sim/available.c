@@ -8,6 +8,7 @@
 #include "server/policy/v6/decide6.h"
 #include "sim/breaks.h"
 #include "sim/heap.h"
+#include "sim/lan.h"
 #include "sim/machine.h"
 #include "sim/node.h"
 #include "sim/serve.h"
@@ -152,6 +153,9 @@ static bool may_be_in_use(const struct store *s, const struct hold_row *row, str
                  !hold_promise_is_over(t, now) || world->queue.now < *loan_of(at) ||
                  instant_before(now, hold_row_facts(s, row, now, now).former_end);
 
+    /* A lasting run keeps its spare addresses, and skips one for which a host has answered. */
+    is_so = is_so || (lease_period_is_lasting(t) && lease_period_is_open_spare(t) &&
+                      !row->is_ipv6 && lan_is_squatted(world->lan, ip_as4(at.network)));
     for (unsigned i = 1; i <= world->n_nodes; i++) {
         is_so = is_so || may_have_lent(i, t, now);
     }

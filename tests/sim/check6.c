@@ -134,10 +134,11 @@ static bool is_in_use(const struct row *r)
 }
 
 /* Returns true if the new row @r adopts a lease that a recovery has lost, while its client also
- * uses @other. Both must then be held. */
+ * uses @other. Both must then be held. The survivor of a pair also records loans from before the
+ * recovery, which their clients may have left. */
 static bool is_adopted_beside(const struct row *r, const struct row *other)
 {
-    return seen.is_in_doubt && is_in_use(r) && is_in_use(other);
+    return seen.is_in_doubt && is_in_use(r) && (is_in_use(other) || serve_is_for_pair());
 }
 
 static void check_single(const struct row *r, struct instant now)

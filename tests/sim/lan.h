@@ -45,6 +45,9 @@ void lan_deliver_unchecked(struct world *w, unsigned node, struct bytes reply);
  */
 bool lan_answers(struct world *w, unsigned node, struct ip4 address, struct hardware *ret_hardware);
 
+/* Returns whether @address is the squatter's, or was until the LAN became calm. */
+bool lan_is_squatted(const struct lan *l, struct ip4 address);
+
 /* Makes some clients clones that share a client identifier, and lets the first change its
  * identifier with each boot stage. Needs a feature level that tells such clients apart. */
 void lan_copy_machines(struct lan *l);
