@@ -534,7 +534,8 @@ static void plan_spares(
 
         k->n_wanted = store_role(s, k->node) == STORE_STANDBY ? 0 : is_near ? k->n_open : goal.each;
         trim_stock(s, plan, k);
-        if (is_short(k) && !voucher_of(plan, k->node).is_silent) {
+        /* The set-up drains all nodes while it imports the old leases. */
+        if (is_short(k) && !voucher_of(plan, k->node).is_silent && !store_is_draining(s, k->node)) {
             stocks[n++] = *k;
         }
     }

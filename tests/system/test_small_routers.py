@@ -101,7 +101,7 @@ def test_two_small_routers_go_through_their_guide_and_restore_a_backup(house):
     assert eventually(lambda: has_partner(first))
     second.sign_in()
     started = first.step("start", settings=settings, files=uploads(ROUTERS | EXPORTS))
-    assert started["whole"], started
+    assert started["whole"], "\n".join(started["report"])
 
     given = {last: address_of(lab, "udhcpc", last) for last in TAKEN_OVER}
     assert given == TAKEN_OVER

@@ -80,6 +80,26 @@ TEST(each_node_has_two_fifths_of_what_no_client_holds)
     assert_int_equal(store_count_spares(node.store, lan(), 2, false), 4);
 }
 
+TEST(a_drained_node_gets_no_spare_addresses_until_it_is_resumed)
+{
+    struct command c = {
+        .origin = 1,
+        .kind = COMMAND_CHANGE_NODE,
+        .change_node = { .node = 2, .change = NODE_CHANGE_DRAIN }
+    };
+
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    assert_int_equal(
+        sign_on(2, (struct set_run_command){ .run = 7, .replaces = LASTING, .is_lasting = true }),
+        OUTCOME_DONE);
+    settle();
+    assert_int_equal(store_count_spares(node.store, lan(), 2, false), 0);
+    c.change_node.change = NODE_CHANGE_RESUME;
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    settle();
+    assert_in_range(store_count_spares(node.store, lan(), 2, false), 7, 8);
+}
+
 TEST(a_client_that_asks_for_a_spare_address_of_this_node_gets_it)
 {
     const struct ip4 own = spare_of(1), partners = spare_of(2);
@@ -189,6 +209,7 @@ int main(void)
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup_lasting, exchange_case_teardown)
         CASE(a_sign_on_that_comes_late_replaces_no_lasting_run),
         CASE(each_node_has_two_fifths_of_what_no_client_holds),
+        CASE(a_drained_node_gets_no_spare_addresses_until_it_is_resumed),
         CASE(a_client_that_asks_for_a_spare_address_of_this_node_gets_it),
         CASE(a_guest_gives_way_before_a_client_that_had_stayed_longer),
         CASE(a_removed_lasting_run_is_waited_for_until_it_is_declared_off),
