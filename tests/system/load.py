@@ -48,6 +48,7 @@ def load_on(lab, namespace):
     loads = [Load(lab, namespace) for _ in range(CLIENTS)]
     for load in loads:
         load.start()
+    assert wait_for(lambda: all(load.waits for load in loads)), "each has had its first exchange, which includes a probe"
     return loads
 
 

@@ -21,7 +21,8 @@ def spares_of(node):
 def prepare(lab, spares):
     """Waits until each node would serve alone, with all that the pair has stored and so many spare addresses."""
     for node in lab.nodes.values():
-        assert wait_for(lambda n=node: n.is_ready() and loans_file(n).exists() and spares_of(n) >= spares), node.status()
+        assert wait_for(lambda n=node: n.is_ready() and loans_file(n).exists() and spares_of(n) >= spares), \
+            f"node {node.number}: {node.ctl('status', check=False)}"
     assert equal_rows(lab)
     lab.nodes[1].ctl("block", "add", "--hw-address", next(_markers))  # an entry proves that those before it are committed
     assert equal_rows(lab)

@@ -91,7 +91,7 @@ def test_an_upgraded_pair_starts_alone_only_with_the_key(tmp_path):
         reunite(lab)
         with asking(lab, namespace) as loads:
             apply_settings(lab, KEY + SERVE)
-            prepare(lab, spares=20)
+            prepare(lab, spares=11)  # more than `spare`; a full stock waits for the hour after the power cut
         clients += [load.client for load in loads]
         had = [client.address for client in clients]
         cut_power(lab)
