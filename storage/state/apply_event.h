@@ -24,7 +24,7 @@ int apply_record_change(const struct apply_context *a, const char *kind, const c
 int apply_lease_as(
     const struct apply_context *a,
     const struct lease *old,
-    const struct lease *new,
+    const struct lease *planned,
     enum binding_end end);
 
 #endif
