@@ -6,7 +6,7 @@ import { busyWith } from "./dashboard/busy.js";
 import { watchForSilence } from "./dashboard/silence.js";
 import { frame, keep, state, where } from "./dashboard/state.js";
 import { ago, prose, sentence } from "./dashboard/words.js";
-import { resumeReplacing } from "./dashboard/replace_node.js";
+import { resumeJob } from "./dashboard/jobs.js";
 import { openSearch } from "./dashboard/search.js";
 import * as accounts from "./dashboard/page_accounts.js";
 import * as activity from "./dashboard/page_activity.js";
@@ -161,7 +161,7 @@ async function refresh(isChanged) {
   if (mine === round && !document.hidden) timer = setTimeout(refresh, PERIOD_MS);
   if (error) return page?.module === home && load(true);
   if (!page || page.module === enter) return open();
-  resumeReplacing();
+  resumeJob();
   if (page.title) drawFrame();
   if (page.offersChanges !== state.status.verdict.may_change && !document.querySelector("dialog[open]")) redraw();
   return load(isChanged);

@@ -7,11 +7,12 @@ import { addNodeEntry } from "./add_node.js";
 import { accountsEntry } from "./page_accounts.js";
 import { tokensEntry } from "./page_tokens.js";
 import { backupFacts, backupList } from "./backup.js";
+import { formerFacts, formerNodes } from "./former_nodes.js";
+import { jobButton, jobButtonsOf, jobButtonsOfNode } from "./jobs.js";
 import { providerEntry } from "./page_provider.js";
 import { viaProvider } from "./provider.js";
 import { quorumFacts, withoutQuorum } from "./quorum.js";
 import { receiverFacts, receiverList } from "./receivers.js";
-import { replaceButton, replaceButtonOf } from "./replace_node.js";
 import { state } from "./state.js";
 import { act, propose } from "./tell.js";
 import { judgementOf, lamp, verdictFacts, whoAnswers } from "./verdict.js";
@@ -32,11 +33,7 @@ function pause(node) {
   }));
 }
 
-const finish = (level) => propose({ title: "Finish the upgrade", verb: "Finish the upgrade", isGrave: true,
-  says: [`When feature level ${level} is active, older versions cannot join any more. This cannot be undone.`],
-  act: async () => ({ told: `Feature level ${(await ask("/v1/upgrade:finish", { method: "POST" })).version} is active.` }) });
-
-const inRow = (control) => control && h("p", { class: "row" }, control);
+const inRow = (controls) => controls.some(Boolean) && h("p", { class: "row" }, controls);
 
 function card(m) {
   const { status } = state, { node } = m, { leader } = status, judged = judgementOf(status, node), isUp = m.self || m.fresh;
@@ -45,18 +42,18 @@ function card(m) {
     h("p", {}, h("b", {}, judged.text), !isUp && m.age_ms >= 0 && [", last seen ", ago(Date.now() - m.age_ms)], judged.behind && ", catching up"),
     h("p", { class: "quiet" }, m.host && `${m.host}, `, m.address, m.self ? ", this node" : isUp && m.https && [", ", nodeLink("its dashboard", m.https, viaProvider("cluster"))]),
     roundTrip(m) && h("p", { class: "quiet" }, roundTrip(m)),
-    inRow(replaceButton(node)),
-    may("admin") && (judged.may_resume || judged.may_pause) && h("p", { class: "row" },
+    may("admin") && inRow([
       judged.may_resume ? button("Resume", () => act(() => change(node, "resume", "answers again", () => post(node, "drain"))), "main")
-        : button("Pause", () => pause(node)),
-      judged.may_lead && button("Make leader", () => act(() => change(node, "transfer", "is the leader", leader && (() => post(leader, "transfer")))))));
+        : judged.may_pause && button("Pause", () => pause(node)),
+      judged.may_lead && button("Make leader", () => act(() => change(node, "transfer", "is the leader", leader && (() => post(leader, "transfer"))))),
+      ...m.self ? [jobButton("recover")] : jobButtonsOfNode(node)]));
 }
 
 const troubles = (status) => status.alerts.filter((a) => a.node || !a.network || a.place === "cluster");
 
-export const watch = (status) => [verdictFacts(status), status.members.map((m) => [m.host, m.https, roundTrip(m)]),
+export const watch = (status) => [verdictFacts(status), status.members.map((m) => [m.host, m.https, m.refused, roundTrip(m)]),
   troubles(status).map((a) => [a.text, a.details, a.steps]), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers),
-  backupFacts(status), quorumFacts(status)];
+  backupFacts(status), quorumFacts(status), formerFacts()];
 
 export function render() {
   const { status } = state, { members, verdict, feature_level: level, feature_level_possible: possible } = status;
@@ -64,8 +61,8 @@ export function render() {
   return { title: "Cluster", content: [
     h("header", { class: "lead" }, h("h1", {}, verdict.answering), h("p", {}, verdict.clients, " ", verdict.outlook)),
     troubles(status).map((a) => h("section", { class: a.emergency ? "verdict grave" : "verdict" }, h("strong", {}, a.title), `${a.title}.` !== told(a) && h("p", {}, told(a)), detailsOf(a), stepsOf(a),
-      inRow(replaceButtonOf(a, a.emergency ? "white" : "")))),
-    h("ul", { class: "cards nodes" }, servers(members).map(card)),
+      inRow(jobButtonsOf(a, a.emergency ? "white" : "")))),
+    h("ul", { class: "cards nodes" }, servers(members).map(card), formerNodes()),
     witnessSection(members, card),
     mayChange("admin") && status.invites && part("Add a node", addNodeEntry()),
     part("Who answers", whoAnswers(status)),
@@ -76,7 +73,7 @@ export function render() {
     part("Access", accountsEntry(), providerEntry(), tokensEntry()),
     part("Backups", backupList(status)),
     part("Version", h("p", { class: "row" }, `Node ${status.node} runs Leasehold ${status.version}. Feature level ${level} is active`,
-      possible > level ? [`. All nodes support level ${possible}.`, mayChange("admin") && button("Finish the upgrade", () => finish(possible))]
+      possible > level ? [`. All nodes support level ${possible}.`, jobButton("finish-upgrade")]
         : ", the highest that all nodes support.")),
   ] };
 }

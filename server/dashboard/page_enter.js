@@ -6,7 +6,7 @@ import { busyWith } from "./busy.js";
 import { keep, state, where } from "./state.js";
 import { meetProvider, providerDoor, viaProvider } from "./provider.js";
 import { changeOwnPassword } from "./password_dialog.js";
-import { replacingNote } from "./replace_node.js";
+import { recoveryNote } from "./recovery.js";
 import { signInForm } from "./sign_in_form.js";
 import { act, tell } from "./tell.js";
 import { exact, sentence } from "./words.js";
@@ -52,7 +52,7 @@ export const continueAt = (member) => nodeLink(`Continue at node ${member.node}`
 export function render() {
   return { title: "Sign in", content: h("section", { class: "door" },
     h("span", { class: "mark large", "aria-hidden": "true" }, Array.from({ length: 6 }, () => h("i"))),
-    h("h1", {}, "Sign in"), replacingNote(), refusal, providerDoor(refuse), signInForm(signIn),
+    h("h1", {}, "Sign in"), recoveryNote(), refusal, providerDoor(refuse), signInForm(signIn),
     h("h2", { class: "label" }, "No password, or forgotten?"),
     h("p", {}, `Enter a token in its place. Or run this on the node ${location.hostname}, for a link that signs you in:`),
     h("pre", {}, h("code", {}, "leasehold dashboard"))) };

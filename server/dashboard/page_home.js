@@ -4,8 +4,8 @@ import { button, h, icon, link } from "./dom.js";
 import { detailsOf, placeOf } from "./alert.js";
 import { ask } from "./ask.js";
 import { fullPoolsText, waitingText } from "./full.js";
+import { jobButtonsOf } from "./jobs.js";
 import { nobodyNotified } from "./receivers.js";
-import { replaceButtonOf } from "./replace_node.js";
 import { state } from "./state.js";
 import { explain } from "./tell.js";
 import { undoneProblems } from "./undone.js";
@@ -39,11 +39,11 @@ function wordsOf(p) {
 
 function problem(p) {
   const isGrave = p.emergency, place = !p.actions && (p.link ?? placeOf(p));
-  const kind = isGrave ? "white" : "", replace = replaceButtonOf(p, kind);
+  const kind = isGrave ? "white" : "", [job] = jobButtonsOf(p, kind);
   const cure = p.actions ? p.actions() : place ? link(...place, `button ${kind}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p)));
   return h("li", { class: isGrave ? "grave" : p.severity }, icon(p.severity === "critical" ? "alarm" : "warning"),
     h("div", {}, h("h2", {}, p.title), h("p", {}, wordsOf(p), p.since && [" It began ", ago(p.since), "."]), detailsOf(p)),
-    replace ? h("div", { class: "row actions" }, cure, replace) : cure);
+    job ? h("div", { class: "row actions" }, cure, job) : cure);
 }
 
 export const every = 10000;

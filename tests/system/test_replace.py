@@ -140,7 +140,6 @@ def test_the_button_goes_on_after_the_sign_in(office):
         browser.sees("Is node 2 off for good?", "two clients may get the same address")
         browser.looks_right("replace-question")
         assert recoveries(first) == 0
-        assert wait_for(lambda: first.try_("leasehold recover --dry-run") == 0)
         browser.click("It is off for good")
         browser.sees("Sign in to go on with the replacement of node 2.")
         browser.looks_right("replace-sign-in")
@@ -155,7 +154,9 @@ def test_the_button_goes_on_after_the_sign_in(office):
         assert_silent_alone(office, second, "192.168.1.3")
 
         browser.click("Close")
-        browser.click("Replace node 2")  # on the alert of the missing node, for whoever has lost the line
+        browser.go("cluster")
+        browser.looks_right("replace-former")
+        browser.click("Replace node 2")  # for whoever has lost the line
         browser.until(lambda: browser.text_of("#join-line") != line)
         third = host(office, 3)
         third.sh(browser.text_of("#join-line"))

@@ -1,0 +1,241 @@
+// The jobs of an admin on the nodes, by name: when each is offered, and what it asks. Any page can
+// show their buttons.
+
+import { addNode } from "./add_node.js";
+import { ask, may, mayChange } from "./ask.js";
+import { at, button } from "./dom.js";
+import { askToRecover, endRecovery } from "./recovery.js";
+import { state } from "./state.js";
+import { act, propose } from "./tell.js";
+
+/**
+ * @typedef {object} Member
+ * @property {number} node
+ * @property {string} role
+ * @property {boolean} self
+ * @property {boolean} fresh
+ * @property {boolean} refused
+ * @property {boolean} witness
+ *
+ * @typedef {object} Job
+ * @property {(node: number) => string} label
+ * @property {(node: number) => boolean} isOffered to an admin
+ * @property {(node: number) => unknown} start
+ * @property {(node: number) => unknown} [goOn] after a recovery that `start` has asked for
+ */
+
+/** @type {(list: Member[], node: number) => Member | undefined} */
+const find = (list, node) => list.find((m) => m.node === node && !m.self);
+
+/** @param {number} node another member, or one from before a recovery */
+const other = (node) => find([...state.status.members, ...state.status.former_members], node);
+
+/** Returns the unreachable other voter, if this node is one of two and has no quorum; else 0. */
+function lostPartner() {
+  const { status } = state;
+  /** @type {Member[]} */
+  const members = status.members;
+  const others = members.filter((m) => !m.self && m.role === "voter");
+  const isLeft = status.is_voter && !status.majority && !status.fenced && !status.stands_back;
+  return isLeft && others.length === 1 && !others[0].fresh ? others[0].node : 0;
+}
+
+/** @param {number} node */
+const isPartner = (node) => node > 0 && node === lostPartner();
+
+/**
+ * The survivor of a pair has no quorum for a change of its members, so it first recovers.
+ * @param {import("./recovery.js").Sequel} sequel
+ * @param {string} then
+ */
+const recoverFirst = (sequel, then) => askToRecover(
+  { title: `Is node ${sequel.node} off for good?`, verb: "It is off for good", then, sequel });
+
+/** @type {(path: string, told: string, method?: string) => Promise<{ told: string }>} */
+const change = (path, told, method = "POST") =>
+  ask(`/v1/nodes/${path}`, { method, body: method === "POST" ? {} : undefined })
+    .then(() => ({ told }));
+
+/** @type {Job} */
+const recover = {
+  label: () => "Recover this node",
+  isOffered: () => !state.status.verdict.may_change && !state.status.starting,
+  start: () => askToRecover({
+    title: "Are all other nodes off?",
+    verb: "They are off: recover",
+    then: "Afterwards, you can rejoin, replace or remove each of them.",
+  }),
+};
+
+/** @type {Job} */
+const replace = {
+  label: (node) => `Replace node ${node}`,
+  isOffered: (node) => state.status.invites
+    && (mayChange("admin") ? Boolean(other(node)) && !other(node).fresh : isPartner(node)),
+  start: (node) => (isPartner(node)
+    ? recoverFirst({ job: "replace", node, words: `the replacement of node ${node}` },
+      "Afterwards, you get the line with which the new node joins.")
+    : replace.goOn(node)),
+  goOn: (node) => addNode("server", node),
+};
+
+/** @type {Job} */
+const rejoin = {
+  label: (node) => `Rejoin node ${node}`,
+  isOffered: (node) => mayChange("admin") && Boolean(other(node)?.refused
+    || find([...state.status.former_members, ...state.status.rivals], node)),
+  start(node) {
+    const isRival = Boolean(find(state.status.rivals, node));
+    propose({
+      title: `Rejoin node ${node}?`,
+      says: [
+        `Node ${node} gets the leases and settings of this cluster, and serves when it has caught `
+          + "up. The clients of this cluster keep their addresses.",
+        isRival
+          ? "It gives up its own cluster. What only that has stored is lost, so its clients may "
+            + "lose their addresses."
+          : "Start it only where it can reach this node, or it may serve as a second cluster.",
+      ],
+      verb: "Rejoin",
+      isGrave: isRival,
+      act: () => change(`${node}:rejoin`, `Node ${node} may rejoin. Start it, unless it runs.`),
+    });
+  },
+};
+
+const WIPE = "Wipe its disk before it is ever switched on again, or it could give out addresses "
+  + "that are in use.";
+
+/** @param {number} node */
+const requestRemoval = (node) => change(`${node}`, `Node ${node} is removed. ${WIPE}`, "DELETE");
+
+/** @type {Job} */
+const remove = {
+  label: (node) => `Remove node ${node}`,
+  isOffered: (node) => (mayChange("admin") ? Boolean(other(node)) : isPartner(node)),
+  start: (node) => (isPartner(node)
+    ? recoverFirst({ job: "remove", node, words: `the removal of node ${node}` },
+      `Afterwards, node ${node} is removed for good. ${WIPE}`)
+    : propose({
+      title: `Remove node ${node} for good?`,
+      says: [
+        other(node).witness
+          ? "Clients notice nothing, but fewer nodes may fail afterwards."
+          : "Clients keep their addresses, and renew them at the other servers. A network that "
+            + "only this node reaches is no longer served.",
+        `Node ${node} can never come back. ${WIPE}`,
+      ],
+      verb: "Remove for good",
+      isGrave: true,
+      act: () => requestRemoval(node),
+    })),
+  goOn(node) {
+    /** @type {HTMLDialogElement} */ (at("ask")).close();
+    return act(() => requestRemoval(node));
+  },
+};
+
+/**
+ * Lists the unreachable nodes, also removed ones, for which unused addresses stay held.
+ * @returns {{ node: number, removed: boolean }[]}
+ */
+export const awaitedNodes = () => state.status.unvouched
+  .filter((/** @type {{ reachable: boolean, off: boolean }} */ n) => !n.reachable && !n.off);
+
+/** @type {Job} */
+const off = {
+  label: (node) => `Declare node ${node} off`,
+  isOffered: (node) => mayChange("admin") && awaitedNodes().some((n) => n.node === node),
+  start: (node) => propose({
+    title: `Is node ${node} switched off?`,
+    says: [
+      `Unused addresses stay held, because node ${node} may be giving them out alone. An hour from `
+        + "now, new clients can get them. The others keep their addresses.",
+      "If it is only cut off, two clients may get the same address.",
+    ],
+    verb: "It is switched off",
+    isGrave: true,
+    act: () => change(`${node}:off`, `Node ${node} is declared off.`),
+  }),
+};
+
+/** @type {Job} */
+const finishUpgrade = {
+  label: () => "Finish the upgrade",
+  isOffered: () =>
+    mayChange("admin") && state.status.feature_level_possible > state.status.feature_level,
+  start: () => propose({
+    title: "Finish the upgrade",
+    says: [
+      "Clients keep their addresses, and are served throughout.",
+      `When feature level ${state.status.feature_level_possible} is active, older versions cannot `
+        + "join any more. This cannot be undone.",
+    ],
+    verb: "Finish the upgrade",
+    isGrave: true,
+    async act() {
+      const { version } = await ask("/v1/upgrade:finish", { method: "POST" });
+      return { told: `Feature level ${version} is active.` };
+    },
+  }),
+};
+
+/** @type {Record<string, Job>} */
+const JOBS = { recover, replace, rejoin, remove, off, "finish-upgrade": finishUpgrade };
+
+/**
+ * Returns the button of a job, if the user can do that now.
+ * @param {string} name in JOBS
+ * @param {number} [node]
+ * @param {string} [kind] of the button
+ * @returns {HTMLElement | false}
+ */
+export function jobButton(name, node = 0, kind = "") {
+  const job = JOBS[name];
+  return may("admin") && job.isOffered(node)
+    && button(job.label(node), () => job.start(node), kind);
+}
+
+/**
+ * Returns the buttons of all jobs that the user can do to a node now.
+ * @param {number} node
+ */
+export const jobButtonsOfNode = (node) =>
+  ["rejoin", "replace", "off", "remove"].map((name) => jobButton(name, node)).filter(Boolean);
+
+/** A node that serves alone can wait for its partner's successor. One that does not, cannot. */
+const withoutQuorum = () =>
+  (state.status.outage.serves ? ["replace", "recover"] : ["recover", "replace"]);
+
+/**
+ * The jobs that end an alert, by its kind, the best first.
+ * @type {Record<string, () => string[]>}
+ */
+const JOBS_OF_ALERTS = {
+  "no-majority": withoutQuorum,
+  "not-serving-alone": withoutQuorum,
+  "spares-used-up": withoutQuorum,
+  "node-silent": () => ["replace", "off"],
+  "node-refused": () => ["rejoin"],
+  "node-not-rejoined": () => ["rejoin", "replace"],
+  "node-stands-back": () => ["rejoin", "recover"],
+  "node-fenced": () => ["recover"],
+  "times-early": () => ["finish-upgrade"],
+};
+
+/**
+ * Returns the buttons for an alert, the best first.
+ * @param {{ kind?: string, node?: number }} alert
+ * @param {string} [kind] of the buttons
+ * @returns {HTMLElement[]}
+ */
+export function jobButtonsOf(alert, kind = "") {
+  const names = JOBS_OF_ALERTS[alert.kind]?.() ?? [];
+  return names.flatMap((name) => jobButton(name, lostPartner() || alert.node, kind) || []);
+}
+
+/** Goes on with a job once the node is back from its recovery. Call it after each status. */
+export async function resumeJob() {
+  const sequel = await endRecovery();
+  return sequel && JOBS[sequel.job].goOn(sequel.node);
+}

@@ -1,0 +1,139 @@
+// The recovery of a node without quorum, alone or as the first step of another job. It restarts the
+// node and ends its sessions, so the browser remembers what is left to do.
+
+import { ask, may, mayChange } from "./ask.js";
+import { h } from "./dom.js";
+import { state } from "./state.js";
+import { act, ASKS, explain, propose } from "./tell.js";
+import { exact, listed, prose, sentence, span } from "./words.js";
+
+/**
+ * @typedef {object} Recovery
+ * @property {number} number
+ * @property {string} window_from
+ * @property {number} probes_s
+ * @property {{ node: number, address: string }[]} absent
+ *
+ * @typedef {object} Plan the answer of GET /v1/recovery
+ * @property {?string} obstacle
+ * @property {boolean} too_early
+ * @property {boolean} under_way
+ * @property {boolean} raises_level
+ * @property {boolean} ipv6
+ * @property {?string} kept
+ * @property {boolean} stands_back
+ * @property {?Recovery} next
+ * @property {?Recovery} last
+ *
+ * @typedef {object} Sequel what follows the recovery
+ * @property {string} job its name in jobs.js
+ * @property {number} node
+ * @property {string} words that name it, such as "the removal of node 2"
+ */
+
+const KEY = "recovering"; // not for one tab alone, because a sign-in link opens another
+const REMEMBERED_MS = 60 * 60 * 1000;
+const EARLY_POLLS = 20;
+const POLL_MS = 500;
+
+/** @returns {?{ before: number, until: number, sequel: ?Sequel }} */
+function pending() {
+  const asked = JSON.parse(localStorage.getItem(KEY));
+  return Date.now() < asked?.until ? asked : null;
+}
+
+/**
+ * Waits while the node is still looking for the others.
+ * @returns {Promise<Plan>}
+ */
+async function loadPlan() {
+  let plan = await ask("/v1/recovery");
+  for (let i = 0; i < EARLY_POLLS && plan.too_early; i++) {
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    plan = await ask("/v1/recovery");
+  }
+  return plan;
+}
+
+/**
+ * Says what the recovery does to clients, and what it can lose.
+ * @param {Plan} plan
+ */
+function consequences({ next, kept, stands_back: standsBack, raises_level: raises, ipv6 }) {
+  const others = listed(next?.absent.map((m) => `node ${m.node} at ${m.address}`) ?? []);
+  const losses = [
+    next && `What other nodes have stored without this one since ${exact(next.window_from)} is `
+      + `lost. For ${span(next.probes_s * 1000)}, addresses are probed before a client gets them.`,
+    next && ipv6 && "A delegated prefix is protected only if its router answers or has renewed it.",
+    kept && "It starts from the data that it had when it was replaced. All later changes are lost.",
+    standsBack && "Whatever the other cluster has stored is lost.",
+    raises && "This also finishes the upgrade, so upgrade the other nodes before they return.",
+  ];
+  return [
+    state.status.is_witness
+      ? "This node is a witness: it will answer no client, and will stop the servers when they "
+        + "return. Recover a server instead, unless all of them have lost their data."
+      : "This node restarts as a cluster of one, with its leases and settings. Clients keep their "
+        + "addresses, and get no answer during the restart.",
+    h("p", {}, h("b", {},
+      `If ${others || "another node"} ${next?.absent.length > 1 ? "are" : "is"} only cut off, `
+      + "two clients may get the same address.")),
+    h("p", { class: "quiet" }, losses.filter(Boolean).join(" ")),
+  ];
+}
+
+/**
+ * Asks once, and has the node recover.
+ * @param {{ title: string, verb: string, then: string, sequel?: Sequel }} question
+ */
+export const askToRecover = ({ title, verb, then, sequel = null }) => act(async () => {
+  const plan = await loadPlan();
+  if (plan.obstacle) {
+    explain("This node cannot recover now", h("p", {}, prose(sentence(plan.obstacle))));
+    return;
+  }
+  const recover = async () => {
+    /** @type {Plan} */
+    const { last } = await ask("/v1/recovery", { method: "POST", body: { others_are_off: true } });
+    const asked = { before: last?.number ?? 0, until: Date.now() + REMEMBERED_MS, sequel };
+    localStorage.setItem(KEY, JSON.stringify(asked));
+    explain("This node restarts", h("p", { role: "status" }, "You may have to sign in again."));
+    return ASKS;
+  };
+  propose({ title, says: [...consequences(plan), then], verb, isGrave: true, act: recover });
+});
+
+/** Says on the sign-in page why the session has ended. */
+export function recoveryNote() {
+  const asked = pending();
+  return asked && h("p", { role: "status" },
+    `This node has restarted. Sign in to go on with ${asked.sequel?.words ?? "the recovery"}.`);
+}
+
+/**
+ * Reports the end of a recovery that this browser has asked for, once.
+ * @returns {Promise<?Sequel>} what is left to do
+ */
+export async function endRecovery() {
+  const asked = may("admin") && pending();
+  /** @type {?Plan} */
+  const plan = asked && await ask("/v1/recovery").catch(() => null);
+  if (!plan || plan.under_way || pending()?.until !== asked.until) {
+    return null;
+  }
+  const hasRecovered = plan.last?.number > asked.before;
+  if (hasRecovered && !mayChange("admin")) {
+    return null;
+  }
+  localStorage.removeItem(KEY);
+  if (!hasRecovered) {
+    explain("This node has not recovered", h("p", {}, "It keeps its data. Its log says why."));
+  } else if (plan.last.absent.some(({ node }) => node === asked.sequel?.node)) {
+    return asked.sequel;
+  } else {
+    explain("This node has recovered", h("p", {}, "It is a cluster of one, and has quorum.",
+      plan.last.absent.length > 0 && " Rejoin the other nodes before you start them, or replace "
+        + "or remove them."));
+  }
+  return null;
+}
