@@ -118,6 +118,7 @@ add_library(ctl STATIC
   completion.c
   ctl.c
   examples.c
+  help.c
   serve.c)
 target_compile_definitions(ctl PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats backup config dhcp dhcp6 dns forwarding import io outbound path_values pki policy replication json schema store update PkgConfig::CURL PkgConfig::JANSSON)

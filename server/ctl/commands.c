@@ -116,10 +116,11 @@ const struct ctl_command ctl_commands[] = {
     {
         .name = "status",
         .text = "show the cluster on one screen: nodes, leader, networks, pools, last events",
-        .more = "On a terminal it begins with the problems that need attention, and the steps that fix them. --watch updates the screen every two seconds. "
+        .more = "On a terminal it begins with the problems that need attention, and the steps that fix them. "
+                "There, Raft's term and index, the digest, and the alerts that follow from another one need --verbose. --watch updates the screen every two seconds. "
                 "--check prints one line for monitoring; the exit code is 0 if all is well, 1 "
                 "for a warning, and 2 for a critical problem or when the node does not answer.",
-        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(WATCH), OPT(CHECK)),
+        .options = OPTIONS(API, OPT(FORMAT), OPT(JSON), OPT(WATCH), OPT(VERBOSE), OPT(CHECK)),
         .run = ctl_status,
     },
     {
@@ -142,40 +143,6 @@ const struct ctl_command ctl_commands[] = {
                 "printed, and the exit code is 1.",
         .options = OPTIONS(API, OPT(JSON)),
         .run = ctl_trust,
-    },
-    {
-        .name = "sign-in set",
-        .request = REQUEST(put_provider),
-        .arguments = "KEY=VALUE [KEY=VALUE...]",
-        .more = "The keys are those of api: sign-in in node.yaml, with roles.admin=GROUP,GROUP and "
-                "urls.NODE=URL. This command reads secret-file and ca; - is standard input. Other "
-                "keys keep their values, and an empty value removes one. A new issuer, client-id "
-                "or ca needs the secret again.",
-        .options = OPTIONS(API, OPT(JSON)),
-        .run = ctl_sign_in_set,
-    },
-    {
-        .name = "sign-in show",
-        .request = REQUEST(show_provider),
-        .options = OPTIONS(API, OPT(JSON)),
-        .run = ctl_sign_in_show,
-    },
-    {
-        .name = "sign-in remove",
-        .request = REQUEST(remove_provider),
-        .options = OPTIONS(API, OPT(JSON)),
-        .done = "removed the provider",
-    },
-    {
-        .name = "sign-in check",
-        .request = REQUEST(check_sign_in),
-        .more = "The node reads its secret, and asks its provider for "
-                "its configuration and its keys, and whether it knows the client. The command "
-                "prints each result, and the redirect URI that the provider must allow. The exit "
-                "code is 1 if a check fails. Each node has its own files and its own redirect URI, "
-                "so run the command on each.",
-        .options = OPTIONS(API, OPT(JSON)),
-        .run = ctl_sign_in_check,
     },
     {
         .name = "platform check",
@@ -581,6 +548,40 @@ const struct ctl_command ctl_commands[] = {
         .run = ctl_token_remove,
     },
 #include "server/ctl/cluster/account_commands.def"
+    {
+        .name = "sign-in set",
+        .request = REQUEST(put_provider),
+        .arguments = "KEY=VALUE [KEY=VALUE...]",
+        .more = "The keys are those of api: sign-in in node.yaml, with roles.admin=GROUP,GROUP and "
+                "urls.NODE=URL. This command reads secret-file and ca; - is standard input. Other "
+                "keys keep their values, and an empty value removes one. A new issuer, client-id "
+                "or ca needs the secret again.",
+        .options = OPTIONS(API, OPT(JSON)),
+        .run = ctl_sign_in_set,
+    },
+    {
+        .name = "sign-in show",
+        .request = REQUEST(show_provider),
+        .options = OPTIONS(API, OPT(JSON)),
+        .run = ctl_sign_in_show,
+    },
+    {
+        .name = "sign-in remove",
+        .request = REQUEST(remove_provider),
+        .options = OPTIONS(API, OPT(JSON)),
+        .done = "removed the provider",
+    },
+    {
+        .name = "sign-in check",
+        .request = REQUEST(check_sign_in),
+        .more = "The node reads its secret, and asks its provider for "
+                "its configuration and its keys, and whether it knows the client. The command "
+                "prints each result, and the redirect URI that the provider must allow. The exit "
+                "code is 1 if a check fails. Each node has its own files and its own redirect URI, "
+                "so run the command on each.",
+        .options = OPTIONS(API, OPT(JSON)),
+        .run = ctl_sign_in_check,
+    },
 #include "server/ctl/dns/names_commands.def"
     {
         .name = "pki init",
@@ -767,6 +768,14 @@ const struct ctl_command ctl_commands[] = {
         .more = "The default is bash. The package installs it for all three shells. By hand: "
                 "source <(leasehold completion)",
         .run = ctl_completion,
+    },
+    {
+        .name = "help",
+        .arguments = "[COMMAND...]",
+        .text = "explain a command, or list several",
+        .more = "Without COMMAND it shows the common commands and the groups. The name of a group, "
+                "the first word of several commands, or all lists those commands.",
+        .run = ctl_help,
     },
 };
 /* clang-format on */

@@ -143,7 +143,7 @@ static void offer_next_words(int n, char **words, const char *current)
 static void offer_first_words(const char *current)
 {
     offer_next_words(0, NULL, current);
-    offer(current, "--help", 6, "all commands");
+    offer(current, "--help", 6, "an overview");
     offer(current, "--version", 9, "the version");
 }
 
@@ -271,6 +271,8 @@ int ctl_complete(int n, char **words)
 
     if (c == NULL) {
         offer_next_words(n - 1, words, current);
+    } else if (c->run == ctl_help && current[0] != '-') {
+        offer_next_words(n - 2, words + 1, current);
     } else if (option < CTL_OPTION_COUNT) {
         offer_values(option, current);
     } else if (current[0] == '-') {

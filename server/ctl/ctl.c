@@ -11,13 +11,13 @@
 #include "base/utf8.h"
 #include "server/admin/setup/step.h"
 #include "server/admin/sql/sql_process.h"
-#include "server/config/node_file.h"
+#include "server/config/problems.h"
 #include "server/ctl/api/change.h"
 #include "server/ctl/api/find_node.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/commands.h"
 #include "server/ctl/common/command.h"
-#include "server/ctl/dns/names.h"
+#include "server/ctl/help.h"
 #include "server/ctl/setup/steps.h"
 
 /* Passes the token file and the CA for HTTPS, from the options or the environment, to the
@@ -30,148 +30,6 @@ static void set_credentials(const struct ctl_line *line)
     node_set_credentials(
         token_file != NULL ? token_file : ctl_getenv("LEASEHOLD_TOKEN_FILE"),
         ca != NULL ? ca : ctl_getenv("LEASEHOLD_CA"));
-}
-
-/* --- help --- */
-
-/* Widths of the left column in a command's help and in the overview, and of a line. */
-enum { HELP_COLUMN = 24, OVERVIEW_COLUMN = 30, HELP_WIDTH = 88 };
-
-const char *ctl_option_text(const struct ctl_command *c, unsigned option)
-{
-    if (option == CTL_OPTION_FORMAT && ctl_has_option(c, CTL_OPTION_OUTPUT)) {
-        return "the format of the file: see above";
-    }
-    if (option == CTL_OPTION_NAMES && c->run == ctl_init) {
-        return "a domain in which clients get DNS names, or no (default)";
-    }
-    if (option == CTL_OPTION_NODES && c->run != ctl_init) {
-        return "where the nodes answer DNS, separated by commas";
-    }
-    if (option == CTL_OPTION_OUTPUT && c->run == ctl_names_server) {
-        return "create this file with the key for the nodes";
-    }
-    if (option == CTL_OPTION_SUBNET && c->run != ctl_init) {
-        return "subnet of a reservation without an address";
-    }
-    if (option == CTL_OPTION_STRICT && c->run == ctl_settings_apply) {
-        return "refuse a file that would undo changes made elsewhere";
-    }
-    return ctl_options[option].text;
-}
-
-const char *ctl_text(const struct ctl_command *c)
-{
-    return c->text != NULL ? c->text : c->request->text;
-}
-
-/* Prints @text word-wrapped, and keeps its own line breaks. */
-static void print_wrapped(const char *text)
-{
-    int column = 0;
-
-    while (*text != '\0') {
-        int n = (int)strcspn(text, " \n");
-
-        if (column > 0 && column + 1 + n > HELP_WIDTH) {
-            (void)putchar('\n');
-            column = 0;
-        }
-        column += printf("%s%.*s", column == 0 ? "" : " ", n, text);
-        text += n;
-        if (*text == '\n') {
-            (void)putchar('\n');
-            column = 0;
-        }
-        text += *text != '\0';
-    }
-    (void)putchar('\n');
-}
-
-static void print_usage(const struct ctl_command *c)
-{
-    (void)printf(
-        "usage: leasehold %s [options]%s%s\n",
-        c->name,
-        c->arguments == NULL ? "" : " ",
-        c->arguments == NULL ? "" : c->arguments);
-}
-
-static void print_examples(const struct ctl_command *c)
-{
-    size_t n = strlen(c->name);
-    bool is_first = true;
-
-    for (unsigned i = 0; i < ctl_n_examples; i++) {
-        const char *example = ctl_examples[i];
-
-        if (strncmp(example, c->name, n) == 0 && (example[n] == ' ' || example[n] == '\0')) {
-            (void)printf("%s  leasehold %s\n", is_first ? "\nexamples:\n" : "", example);
-            is_first = false;
-        }
-    }
-}
-
-static void print_help(const struct ctl_command *c)
-{
-    print_usage(c);
-    (void)printf("\n%s\n", ctl_text(c));
-    if (c->more != NULL) {
-        (void)putchar('\n');
-        print_wrapped(c->more);
-    }
-    (void)printf("\noptions:\n");
-    for (unsigned i = 0; i < CTL_OPTION_COUNT; i++) {
-        char left[40];
-
-        if (!ctl_has_option(c, i)) {
-            continue;
-        }
-        char letter[] = { '-', ctl_options[i].letter, ',', ' ', '\0' };
-
-        (void)snprintf(
-            left,
-            sizeof left,
-            "%s--%s%s%s",
-            ctl_options[i].letter == 0 ? "    " : letter,
-            ctl_options[i].name,
-            ctl_options[i].argument == NULL ? "" : " ",
-            ctl_options[i].argument == NULL ? "" : ctl_options[i].argument);
-        (void)printf("  %-*s %s\n", HELP_COLUMN, left, ctl_option_text(c, i));
-    }
-    print_examples(c);
-    if (ctl_has_option(c, CTL_OPTION_SOCKET)) {
-        (void)printf(
-            "\nThe command asks the first node that is named by --node, --socket, $LEASEHOLD_NODE "
-            "or\n"
-            "$LEASEHOLD_SOCKET; without them, the one at %s.\n"
-            "$LEASEHOLD_TOKEN_FILE and $LEASEHOLD_CA replace --token-file and --ca.\n",
-            NODE_FILE_SOCKET);
-    }
-}
-
-static void print_overview(FILE *to)
-{
-    (void)fprintf(to, "usage: leasehold COMMAND [options]\n\ncommands:\n");
-    for (unsigned i = 0; i < ctl_n_commands; i++) {
-        char left[64];
-
-        (void)snprintf(
-            left,
-            sizeof left,
-            "%s%s%s",
-            ctl_commands[i].name,
-            ctl_commands[i].arguments == NULL ? "" : " ",
-            ctl_commands[i].arguments == NULL ? "" : ctl_commands[i].arguments);
-        (void)fprintf(to, "  %-*s %s\n", OVERVIEW_COLUMN, left, ctl_text(&ctl_commands[i]));
-    }
-    (void)fprintf(
-        to,
-        "\noptions:\n"
-        "  -h, --help                     show this text; after a command: explain the command\n"
-        "  -V, --version                  show the version\n"
-        "\n"
-        "exit codes: 0 done, 1 refused, 2 usage, 3 no node answers, 4 no quorum\n");
 }
 
 /* --- finding the command --- */
@@ -260,6 +118,26 @@ static int unknown_command(int argc, char **argv)
         return ctl_fail(CTL_USAGE, "there is no command \"%s\"; there is: %s", words, family);
     }
     return ctl_fail(CTL_USAGE, "there is no command \"%s\"; see leasehold --help", words);
+}
+
+static bool asks_for_help(const char *word)
+{
+    return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
+}
+
+int ctl_help(const struct ctl_line *line)
+{
+    int n_words = 0;
+    const struct ctl_command *c = ctl_find_command(line->n_arguments, line->arguments, &n_words);
+
+    if (line->n_arguments == 0) {
+        help_print_overview(stdout);
+    } else if (c != NULL) {
+        help_print_command(c);
+    } else if (!help_print_topic(line->n_arguments, line->arguments)) {
+        return unknown_command(line->n_arguments, line->arguments);
+    }
+    return CTL_DONE;
 }
 
 /* --- parsing its options --- */
@@ -460,7 +338,7 @@ static int run_command(struct ctl_line *line, int argc, char **argv)
         return CTL_USAGE;
     }
     if (line->values[CTL_OPTION_HELP] != NULL) {
-        print_help(c);
+        help_print_command(c);
         return CTL_DONE;
     }
     if (line->n_arguments > max && max >= CTL_REPEATED_MAX) {
@@ -506,11 +384,11 @@ int ctl_run(int argc, char **argv, int (*serve)(const char *config_path))
 
     (void)setlocale(LC_CTYPE, "C.UTF-8"); /* tables measure UTF-8 text */
     if (argc < 2) {
-        print_overview(stderr);
+        help_print_overview(stderr);
         return CTL_USAGE;
     }
-    if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0) {
-        print_overview(stdout);
+    if (asks_for_help(argv[1])) {
+        help_print_program();
         return CTL_DONE;
     }
     if (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "-V") == 0) {
@@ -527,6 +405,10 @@ int ctl_run(int argc, char **argv, int (*serve)(const char *config_path))
         return setup_steps_main();
     }
     line.command = ctl_find_command(argc - 1, argv + 1, &words);
+    if (line.command == NULL && asks_for_help(argv[argc - 1]) &&
+        help_print_topic(argc - 2, argv + 1)) {
+        return CTL_DONE;
+    }
     if (line.command == NULL) {
         return unknown_command(argc - 1, argv + 1);
     }

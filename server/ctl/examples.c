@@ -79,6 +79,8 @@ const char *const ctl_examples[] = {
     "names server bind network.yaml --output dns.keys",
     "names key add dns.keys",
     "completion zsh > ~/.zfunc/_leasehold",
+    "help recover",
+    "help clients",
 };
 
 const unsigned ctl_n_examples = ARRAY_LENGTH(ctl_examples);

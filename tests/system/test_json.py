@@ -17,6 +17,7 @@ WITHOUT = {
     "reservation export": "prints a table, or a script for RouterOS",
     "names hosts": "prints a hosts file",
     "names forward": "prints lines for a resolver",
+    "help": "is for people",
     "names server": "prints lines for a DNS server",
     "settings radvd": "prints lines for a router",
 }

@@ -10,6 +10,7 @@ import pytest
 from conftest import LEASEHOLD, network, no_crash, offline_ca_lab
 from lab import wait_for
 from rawclient import RawClient
+from terminal import on_a_terminal
 
 MANY = 5  # clients
 
@@ -109,6 +110,21 @@ def test_a_time_can_be_typed_as_it_is_shown(lab):
     said, _ = at_terminal(node, "who", address, "--at", later[:-4].strip())
     assert "is read as UTC" in said
     assert "UTC" not in node.ctl("who", address, "--at", started)
+
+
+def test_a_person_sees_the_numbers_of_raft_only_on_request(lab):
+    node = lab.nodes[1]
+    for said in (at_terminal(node, "status", "--verbose")[0], node.ctl("status")):
+        assert re.search(r", term \d+, majority, caught up\nindex \d+ of \d+, digest [0-9a-f]{16}, \d+ lease rows", said)
+        assert re.search(r"NODE +ADDRESS +STATE +INDEX +LAG +CLOCK +VERDICT", said)
+    said = at_terminal(node, "status")[0]
+    assert re.search(r"NODE +ADDRESS +STATE +VERDICT\S*\n *1 .* this node +[a-z]", said)
+    assert not re.search(r"(?i)\b(term|index|digest|cluster|quorum|majority)\b", said.partition("\nPOOL")[0].replace(node.folder, ""))
+
+
+def test_the_help_fits_the_terminal():
+    said = on_a_terminal(80, "--help").splitlines()
+    assert len(said) < 24 and max(map(len, said)) <= 80
 
 
 def test_of_many_pools_a_person_sees_the_fullest(lab):

@@ -57,11 +57,19 @@ static void print_config(const json_t *s)
     free(path);
 }
 
-static void print_head(const json_t *s)
+static bool is_single(const json_t *s)
+{
+    return json_array_size(json_object_get(s, "members")) == 1 && member_is_true(s, "majority");
+}
+
+static void print_role(const json_t *s, bool is_brief)
 {
     long long leader = member_number(s, "leader");
-    const char *digest = member_text(s, "digest");
 
+    if (is_brief && is_single(s)) {
+        (void)printf("%s, node %lld\n", member_text(s, "cluster"), member_number(s, "node"));
+        return;
+    }
     (void)printf("cluster %s, node %lld", member_text(s, "cluster"), member_number(s, "node"));
     if (member_is_true(s, "is_witness")) {
         (void)printf(" (witness)");
@@ -71,21 +79,31 @@ static void print_head(const json_t *s)
     } else {
         (void)printf(", leader is node %lld", leader);
     }
-    (void)printf(", term %lld, ", member_number(s, "term"));
+    if (!is_brief) {
+        (void)printf(", term %lld", member_number(s, "term"));
+    }
     if (member_is_true(s, "starting")) {
-        (void)printf("starting\n");
+        (void)printf(", starting\n");
     } else {
         (void)printf(
-            "%s, %s\n",
+            ", %s, %s\n",
             member_is_true(s, "majority") ? "majority" : "NO MAJORITY",
             member_is_true(s, "caught_up") ? "caught up" : "NOT CAUGHT UP");
     }
-    (void)printf(
-        "index %lld of %lld, digest %.16s, %lld lease rows, ",
-        member_number(s, "applied_index"),
-        member_number(s, "commit_index"),
-        digest,
-        member_number(s, "lease_rows"));
+}
+
+/* @is_brief leaves out what only somebody who debugs replication needs. */
+static void print_head(const json_t *s, bool is_brief)
+{
+    print_role(s, is_brief);
+    if (!is_brief) {
+        (void)printf(
+            "index %lld of %lld, digest %.16s, ",
+            member_number(s, "applied_index"),
+            member_number(s, "commit_index"),
+            member_text(s, "digest"));
+    }
+    (void)printf("%lld lease rows, ", member_number(s, "lease_rows"));
     if (member_number(s, "settings_version") == 0) {
         (void)printf(
             member_is_true(s, "settings_coming") ? "no settings yet\n"
@@ -260,12 +278,14 @@ static const json_t *find_same(const json_t *list, const char *key, const json_t
     return NULL;
 }
 
-static void print_members(const json_t *s)
+static void print_members(const json_t *s, bool is_brief)
 {
     static const char *const names[] = { "NODE", "ADDRESS", "STATE",  "INDEX",
                                          "LAG",  "CLOCK",   "VERDICT" };
+    static const char *const brief_names[] = { "NODE", "ADDRESS", "STATE", "VERDICT" };
     const json_t *judged = json_object_get(json_object_get(s, "verdict"), "nodes");
-    struct table *t = table_new(names, ARRAY_LENGTH(names) - (judged == NULL ? 1 : 0));
+    const unsigned n_columns = is_brief ? ARRAY_LENGTH(brief_names) : ARRAY_LENGTH(names);
+    struct table *t = table_new(is_brief ? brief_names : names, n_columns - (judged == NULL));
     long long index = member_number(s, "applied_index");
     size_t i = 0;
     json_t *m = NULL;
@@ -273,14 +293,15 @@ static void print_members(const json_t *s)
     json_array_foreach(json_object_get(s, "members"), i, m)
     {
         long long lag = index - member_number(m, "applied_index");
+        json_t *const verdict = json_object_get(find_same(judged, "node", m), "state");
         json_t *const values[] = {
             json_object_get(m, "node"),
             json_object_get(m, "address"),
             state_text(m),
-            json_object_get(m, "applied_index"),
+            is_brief ? verdict : json_object_get(m, "applied_index"),
             json_integer(lag < 0 ? 0 : lag),
             json_sprintf("%+lld ms", member_number(m, "skew_ms")),
-            json_object_get(find_same(judged, "node", m), "state"),
+            verdict,
         };
 
         if (t != NULL) {
@@ -540,6 +561,8 @@ static void print_events(const json_t *s)
 
 static int show(const struct ctl_line *line, enum table_format format)
 {
+    const bool is_brief =
+        table_terminal_width(stdout) > 0 && line->values[CTL_OPTION_VERBOSE] == NULL;
     struct node_response answer;
     int exit = node_get_status(ctl_socket(line), NODE_PRINT_ERRORS, &answer);
 
@@ -553,13 +576,13 @@ static int show(const struct ctl_line *line, enum table_format format)
         print_verdict(answer.body);
         if (table_terminal_width(stdout) > 0) {
             print_alerts_with_steps(answer.body);
-            print_head(answer.body);
+            print_head(answer.body, is_brief);
         } else {
-            print_head(answer.body);
+            print_head(answer.body, is_brief);
             print_alerts(answer.body);
         }
         ctl_print_file_notes(answer.body);
-        print_members(answer.body);
+        print_members(answer.body, is_brief);
         if (member_is_true(answer.body, "is_witness")) {
             (void)puts("\nThis node is a witness: it stores the leases and votes, but answers no "
                        "clients.");

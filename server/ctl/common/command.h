@@ -75,6 +75,7 @@ enum ctl_exit {
     X(AUDIT, "audit", 0, NULL, "only changes by people and tokens")                                       \
     X(AT, "at", 0, "TIME", "2026-01-02T03:04:05Z, or \"2026-01-02 03:04\" in UTC")                        \
     X(WATCH, "watch", 0, NULL, "update every two seconds until interrupted")                              \
+    X(VERBOSE, "verbose", 'v', NULL, "also show term, index, digest and every alert")                     \
     X(CHECK, "check", 0, NULL, "one line for monitoring; exit code 0 (ok), 1 (warning) or 2")             \
     X(DIR, "folder", 'd', "DIR", "directory of the CA (default ./pki)")                                   \
     X(DAYS, "days", 'D', "N", "how long the new certificate is valid")                                    \
@@ -253,6 +254,7 @@ int ctl_settings_edit(const struct ctl_line *line);
 int ctl_settings_show(const struct ctl_line *line);
 int ctl_import(const struct ctl_line *line);
 int ctl_import_compare(const struct ctl_line *line);
+int ctl_help(const struct ctl_line *line);
 int ctl_completion(const struct ctl_line *line);
 int ctl_settings_schema(const struct ctl_line *line);
 int ctl_settings_history(const struct ctl_line *line);
