@@ -46,9 +46,9 @@ add address=192.168.5.0/24 gateway=192.168.5.1
 add action=drop chain=input
 --- told
 8 changed: no dns-server for clients of 192.168.5.0/24: RouterOS hands out its own name servers then, which are written as they are in /ip dns: 192.0.2.1,192.0.2.2
-6 left out: relay=10.0.0.1: a client is in the subnet that its relay has an address of, and this one has none: give it one, or its clients are not served
-6 left out: use-radius=yes: clients get what the RADIUS server says of them; here they get an address like any other: write reservations
-6 left out: add-arp=yes: on an interface with arp=reply-only clients reach the router by it alone; set arp=enabled there
+6 left out: relay=10.0.0.1: a client gets an address in the subnet of its relay, and this relay is in no subnet of the server: give it an address there, or its clients are not served
+6 left out: use-radius=yes: Leasehold does not ask the RADIUS server, so its clients get an address from the pools; write reservations
+6 left out: add-arp=yes: on an interface with arp=reply-only clients reach the router only through the ARP entries that its DHCP server added; set arp=enabled there
 0 changed: conflict-detection: yes checks each address before it is offered, as RouterOS does: let the firewall pass pings from the nodes to relayed subnets, or remove the key there
 --- made
 networks:
@@ -292,7 +292,7 @@ add address-pool=b interface=ether3 name=hall
 add address=10.7.0.0/24 dns-none=yes gateway=10.7.0.1
 add address=10.8.0.0/24 dns-none=yes gateway=10.8.0.1
 --- told
-5 changed: the file does not say its version, and disabled=no is what version 6 writes: so servers without it are disabled, lease-time is 10m and authoritative after-2sec-delay where nothing is said
+5 changed: the file names no version, but has disabled=no as RouterOS 6 writes it: so servers without that are disabled, and the defaults are lease-time=10m and authoritative=after-2sec-delay
 --- made
 networks:
 - name: lan
@@ -521,8 +521,8 @@ add address=10.7.0.0/24 boot-file-name=all.img dns-server=10.7.0.1 domain=exampl
 add address=10.7.0.32/27 dns-server=10.7.0.2 gateway=10.7.0.1 netmask=24
 add address=10.7.0.96/27 dns-none=yes gateway=10.7.0.1 netmask=24 ntp-server=10.7.0.9
 --- told
-15 changed: a network without a boot file inside of one with all.img: its clients get that here; write it into a class for the clients that need it
-14 changed: a network without a boot file inside of one with all.img: its clients get that here; write it into a class for the clients that need it
+15 changed: a network without a boot file inside of one with all.img: its clients get that file here; write it into a class for the clients that need it
+14 changed: a network without a boot file inside of one with all.img: its clients get that file here; write it into a class for the clients that need it
 --- made
 networks:
 - name: s1
@@ -558,7 +558,7 @@ add address=10.7.0.0/24 boot-file-name=pxelinux.0 dns-none=yes gateway=10.7.0.1
 add address=10.8.0.0/24 boot-file-name=pxelinux.0 dns-none=yes gateway=10.8.0.1
 --- told
 11 left out: no next-server for clients of 10.8.0.0/24: they boot from the router then, and the file does not say its address there; write next-server
-8 changed: relay=255.255.255.255, which is any relay: here a relay is served when it has an address in a subnet of the settings, and its clients get addresses of that one
+8 changed: relay=255.255.255.255, which is any relay: here a relay is served when it has an address in a subnet of the settings, and its clients get addresses of that subnet
 0 changed: conflict-detection: yes checks each address before it is offered, as RouterOS does: let the firewall pass pings from the nodes to relayed subnets, or remove the key there
 --- made
 networks:
@@ -875,12 +875,12 @@ add address=10.7.0.0/24 dns-server=10.7.0.1 gateway=10.7.0.1 brand-new=8
 add address=10.7.0.5 address-lists=guests client-id=1:2:3:4 mac-address=02:00:00:00:00:01 queue-type=default rate-limit=5M/5M server=lan
 add address=10.7.0.6 disabled=yes mac-address=02:00:00:00:00:02 rate-limit=5M/5M server=lan
 --- told
-8 left out: lease-script=:log info $leaseActIP of a server: the old server ran it for each lease, and here it does not run, so what it did is missing: let a hook do it (EVENTS.md)
-8 left out: parent-queue=guests of a server: queues of the router limit how fast its clients are, and none are made here: write them for their addresses
+8 left out: lease-script=:log info $leaseActIP of a server: the old server ran this script for each lease, and Leasehold does not: let a hook do its work (HOOKS.md)
+8 left out: parent-queue=guests of a server: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
 8 left out: brand-new=7 of a server
 11 left out: brand-new=8 of a network
 13 left out: address-lists=guests of a lease
-13 left out: rate-limit=5M/5M of a lease: queues of the router limit how fast its clients are, and none are made here: write them for their addresses
+13 left out: rate-limit=5M/5M of a lease: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
 13 changed: a host that is known by its identifier, which does not count in its network (match-client-id: no): the class client-13 knows it; with its hw-address it can have a reservation
 --- made
 networks:
@@ -934,8 +934,8 @@ add address=2001:db8:8000:400::/56 disabled=yes duid=0x00030001020000000004 iaid
 27 changed: a binding whose duid has six octets and no type: they are taken for the MAC address of its client
 28 left out: a binding whose duid "0x2b7e1a44020000000003" is no whole DUID: its client gets another prefix or address; write a reservation with the DUID that it sends
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
-27 left out: rate-limit=10M/10M of a binding: queues of the router limit how fast its clients are, and none are made here: write them for their addresses
-26 changed: a host: line 24 is about the same client in the same network; one reservation has what both say
+27 left out: rate-limit=10M/10M of a binding: the router made queues that limit the speed of its clients, and Leasehold makes none: add queues for their addresses on the router
+26 changed: a host: line 24 is for the same client in the same network; the two become one reservation
 --- made
 networks:
 - name: lan
@@ -994,7 +994,7 @@ add address=2001:db8:b000:5::/64 duid=0x00030001020000000001 iaid=1 server=all
 13 left out: from-pool=b: the router took a prefix of this pool for itself, and here a client may get that; give the interface a fixed prefix outside the pool
 17 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
-16 left out: binding-script=:log info x of a DHCPv6 server: the old server ran it for each lease, and here it does not run, so what it did is missing: let a hook do it (EVENTS.md)
+16 left out: binding-script=:log info x of a DHCPv6 server: the old server ran this script for each lease, and Leasehold does not: let a hook do its work (HOOKS.md)
 15 changed: the network server1-ipv6 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map ether3=NAME does that
 16 changed: the network server2 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map server2=NAME does that
 17 changed: the network server3 has IPv6 alone: if it is on the link of a network of IPv4, join them; --map server3=NAME does that
@@ -1085,7 +1085,7 @@ add address=2001:db8:7:8010::/60 duid=0x00030001020000000001 iaid=1 server=lan
 --- told
 2 changed: from-pool=My ISP: the router takes prefixes of this pool for itself, so clients get only its upper half, my-isp:8000::/49; check with /ipv6 pool used print that the router has none there
 6 left out: the routes of delegated prefixes, which the router made as their server: let it relay to the nodes, or see Routes of prefixes in IPV6.md
-8 changed: the binding of 2001:db8:7:8010::/60 stays fixed: if it is of the provider's prefix, write it by the name of that, or the nodes refuse its value
+8 changed: the binding of 2001:db8:7:8010::/60 stays fixed: if it lies in the provider's prefix, write it with the name of that prefix, or the nodes refuse the provider's prefix
 0 left out: the DUID of the old server: its clients renew in vain, and keep their leases only when they rebind; write it as server-duid (/ipv6 dhcp-server print detail shows it)
 2 left out: the value of the prefix my-isp, a /48: nobody gets a lease in it until you add from and router under prefixes, or the router calls leasehold prefix set (PREFIXES.md)
 --- made

@@ -106,7 +106,7 @@ def test_a_note_has_the_line_of_the_file_that_it_is_about(tmp_path):
     files = {"dhcpd.conf": DDNS + "nonsense 1;\n", "hosts": "\n" + HOSTS + HOSTS.replace(".31;", ".32;")}
     report = convert(tmp_path, "dhcpd", files)[1]
     assert "dhcpd.conf:11: left out: nonsense" in report
-    assert re.search(r"hosts:[23]: left out: .* line [23] of hosts is about the same client", report), report
+    assert re.search(r"hosts:[23]: left out: .* line [23] of hosts is for the same client", report), report
     rival = STATIC.format("").replace("1.31", "1.10")
     assert "b.rsc:2: left out: a static lease of 192.168.1.10: line 7 of a.rsc has this address for another client" in \
         convert(tmp_path, "rsc", {"b.rsc": rival, "a.rsc": ROUTERS["a.rsc"]})[1]

@@ -269,8 +269,8 @@ static void note_bootp(struct dhcpd_import *in, const struct plan_subnet *s)
                 in->plan,
                 PLAN_CHANGED,
                 pool->line,
-                "a range that BOOTP clients had no address of: another one of their network is for "
-                "them, and here all of them are");
+                "a range that was closed to BOOTP clients: another range of the network is open to "
+                "them, so here all its ranges are");
         }
     }
 }

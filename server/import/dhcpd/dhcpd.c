@@ -101,8 +101,8 @@ static void apply_param(
             in->plan,
             PLAN_CHANGED,
             scope->subnet->line,
-            "%s of %s: another subnet of their shared network has it otherwise, and here it is the "
-            "same for all of them",
+            "%s of %s: another subnet of their shared network has a different value, and here one "
+            "value applies to the whole network",
             h->name,
             scope->subject);
     }
@@ -464,8 +464,8 @@ static void note_wide_ifs(struct dhcpd_import *in)
                 in->plan,
                 PLAN_CHANGED,
                 i->line,
-                "what an if, or the group around it, gives to some subnets of a shared network: "
-                "here it is for all of them");
+                "an if, or the group around it, gives values to only some subnets of a shared "
+                "network: here they apply to all its subnets");
         }
     }
 }

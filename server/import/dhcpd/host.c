@@ -334,9 +334,9 @@ void dhcpd_make_known(struct dhcpd_import *in)
             in->plan,
             PLAN_LEFT_OUT,
             first_missed->line,
-            "clients with a host elsewhere are not known in this network and those behind it, for "
-            "that takes more than %d reservations: write a class that has them, and the ranges "
-            "with it",
+            "clients whose host entry is in another network do not count as known in this network "
+            "and the following ones, because that would take more than %d reservations: write a "
+            "class that has them, and the ranges with it",
             KNOWN_MAX);
     }
 }

@@ -166,8 +166,8 @@ static bool take_boot_value(
             in->plan,
             PLAN_LEFT_OUT,
             s->line,
-            "the empty filename of %s: they had no boot file, and get that of the scopes around, "
-            "if there is one; write boot-file only for those who need it",
+            "the empty filename of %s: they had no boot file, and now get that of an enclosing "
+            "scope, if there is one; write boot-file only for the clients that need it",
             scope->subject);
     } else if (dhcpd_is(s, 0, "filename")) {
         scope->given.boot.boot_file = dhcpd_word(s, 1);
@@ -374,7 +374,8 @@ static const struct plan_unread unread_keys[] = {
     { "limit-*", "here an IA has an address in each subnet, or one prefix" },
     { "min-secs", "they are answered at once; write delay-threshold into the network" },
     { "prepend", "write the whole list as an option" },
-    { "use-lease-addr-for-default-route", "their own address was their router; write routers" },
+    { "use-lease-addr-for-default-route",
+     "each client was given its own address as its router; write routers" },
     /* these affect no client, or match our behavior */
     { "abandon-lease-time", NULL },
     { "adaptive-lease-time-threshold", NULL },

@@ -197,7 +197,7 @@ static void take_switch(struct dnsmasq_import *in, const struct dnsmasq_line *l)
             in->plan,
             PLAN_LEFT_OUT,
             l->line,
-            "%s for %s: a whole network has it here, or has it not",
+            "%s for %s: here this setting applies only to a whole network",
             l->key,
             needs.text);
         return;

@@ -83,11 +83,13 @@ static void note_tags(struct dnsmasq_import *in, const struct dnsmasq_host *h)
         h->made.line,
         "a host for %s: %s",
         h->needs.text,
-        is_given_later ? "dnsmasq looks for hosts before it gives the tag, so nobody is this one"
+        is_given_later
+            ? "dnsmasq matches hosts before it sets this tag, so no client matched this host"
         : h->state == DNSMASQ_TAG_INEXPRESSIBLE
-            ? "who has it cannot be expressed here; write a class with a match, and its address as "
-              "a range for it"
-            : "nothing in the file gives it. When it is an interface, leave out the tag");
+            ? "the condition that sets this tag cannot be converted; write a class with a match, "
+              "and its address as a range for it"
+            : "nothing in the file sets this tag. If it is the name of an interface, leave out the "
+              "tag");
 }
 
 void dnsmasq_take_host(struct dnsmasq_import *in, const struct dnsmasq_line *l)
@@ -115,8 +117,8 @@ void dnsmasq_take_host(struct dnsmasq_import *in, const struct dnsmasq_line *l)
             in->plan,
             PLAN_CHANGED,
             l->line,
-            "a host that is known by its identifier: dnsmasq is told to ignore those "
-            "(dhcp-ignore-clid), so nobody was this one, and nobody is here");
+            "a host that is known by its identifier: dnsmasq ignores client identifiers "
+            "(dhcp-ignore-clid), so no client matched this host, and none does here");
     } else if (dnsmasq_is_one_client(&h) && h.when == NULL) {
         reserve(in, &h);
         plan_note(in->plan, PLAN_TAKEN, l->line, "a host");
@@ -125,7 +127,7 @@ void dnsmasq_take_host(struct dnsmasq_import *in, const struct dnsmasq_line *l)
             in->plan,
             PLAN_LEFT_OUT,
             l->line,
-            "a host that any of several clients may be: they get addresses like any other; write "
+            "a host that matches several clients: they get addresses like any other client; write "
             "one whole MAC address");
     }
     for (struct plan_network *n = in->plan->networks;

@@ -169,9 +169,9 @@ void dnsmasq_make_known(struct dnsmasq_import *in)
             in->plan,
             PLAN_LEFT_OUT,
             n->subnets->line,
-            "%s for clients of %s/%u: more than %u reservations would say it; who has a host in "
-            "another network alone counts there as a client without one: write a reservation "
-            "without an address for those that need it, with the class %s",
+            "%s for clients of %s/%u: more than %u reservations would be needed; a client whose "
+            "only host entry is in another network counts as unknown here: write a reservation "
+            "without an address for each that needs it, with the class %s",
             elsewhere,
             ip4_format(n->subnets->prefix.network, address),
             n->subnets->prefix.length,

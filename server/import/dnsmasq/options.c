@@ -104,8 +104,9 @@ static void take_vendor(
             in->plan,
             PLAN_CHANGED,
             l->line,
-            "%s: who asked for it got its own vendor class back, too, and does not here; for "
-            "access points that need it write vendor-class-identifier into the class %s",
+            "%s: dnsmasq also sent such clients their own vendor class back, and Leasehold does "
+            "not; for access points that need that, write vendor-class-identifier into the class "
+            "%s",
             h->what,
             c->name);
         return;

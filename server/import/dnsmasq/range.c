@@ -373,8 +373,8 @@ void dnsmasq_order_ranges(struct dnsmasq_import *in)
                 in->plan,
                 PLAN_CHANGED,
                 next->line,
-                "a range whose addresses dnsmasq gives only when the one in %s is full: the "
-                "class %s, which everybody is in, keeps it so",
+                "a range whose addresses dnsmasq gives only when the one in %s is full: the class "
+                "%s, which matches every client, keeps this order",
                 plan_line_name(in->plan, first->line),
                 c->name);
         }

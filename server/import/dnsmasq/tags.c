@@ -290,14 +290,15 @@ bool dnsmasq_condition(
             needs,
             line,
             what,
-            "who has it cannot be expressed here; write a class with a match");
+            "the condition that sets this tag cannot be converted; write a class with a match");
     } else if (state == DNSMASQ_TAG_NEVER && needs->is_early && has_tag_of_range(in, needs)) {
         plan_note(
             in->plan,
             PLAN_CHANGED,
             line,
-            "%s for %s: dnsmasq asks before a range gives its tag, so that was nobody, and is "
-            "nobody here; write block into a class for the network if you want it",
+            "%s for %s: dnsmasq tests this before a range sets its tag, so it matched no client, "
+            "and matches none here; to block such clients, write block into a class for the "
+            "network",
             what,
             needs->text);
     } else if (state == DNSMASQ_TAG_NEVER) {
@@ -306,7 +307,8 @@ bool dnsmasq_condition(
             needs,
             line,
             what,
-            "nothing in the file gives it. When it is an interface, write this into its network");
+            "nothing in the file sets this tag. If it is the name of an interface, write this into "
+            "its network");
     }
     return state == DNSMASQ_TAG_EXPRESSIBLE;
 }
@@ -477,7 +479,7 @@ struct dnsmasq_targets dnsmasq_targets(
             needs,
             line,
             what,
-            "who has it cannot be expressed here; write a class with a match");
+            "the condition that sets this tag cannot be converted; write a class with a match");
         return (struct dnsmasq_targets){ .n = 0 };
     }
     return one_target(in, &c->scope);

@@ -46,7 +46,7 @@ static void write_options(struct dhcpd_export *e, struct option_list list)
                 e->plan,
                 PLAN_CHANGED,
                 0,
-                "option %u of IPv6: dhcpd sends it only to who asks for it",
+                "option %u of IPv6: dhcpd sends it only to clients that request it",
                 list.at[i].code);
         }
     }

@@ -271,7 +271,8 @@ static void note_order(struct dhcpd_export *e, unsigned number)
                 e->plan,
                 PLAN_CHANGED,
                 0,
-                "who is in the classes %.*s and %.*s gets from dhcpd what the second one says",
+                "a client in the classes %.*s and %.*s gets the values of the second one from "
+                "dhcpd",
                 (int)c->name.n,
                 (const char *)c->name.at,
                 (int)other->name.n,
@@ -386,8 +387,8 @@ static void write_late_access(struct dhcpd_export *e, const char *clients)
             e->plan,
             PLAN_CHANGED,
             0,
-            "ranges for known or unknown clients: dhcpd knows who has a reservation in any "
-            "network");
+            "ranges for known or unknown clients: for dhcpd, a client is known if it has a "
+            "reservation in any network");
     }
 }
 
@@ -411,8 +412,8 @@ void to_dhcpd_write_access(
                 e->plan,
                 PLAN_LEFT_OUT,
                 0,
-                "a range of the network %.*s for class %.*s, whose clients dhcpd knows too late: "
-                "nobody gets its addresses",
+                "a range of the network %.*s for class %.*s, whose condition needs what dhcpd "
+                "learns only after it has assigned the classes: nobody gets its addresses",
                 (int)network->name.n,
                 (const char *)network->name.at,
                 (int)c->name.n,

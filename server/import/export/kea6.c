@@ -116,7 +116,8 @@ static void note_overridden(const struct kea6_export *e, const struct client_cla
             e->plan,
             PLAN_CHANGED,
             0,
-            "class %.*s gives an option that a network or subnet gives too: in Kea that one counts",
+            "class %.*s gives an option that a network or subnet gives too: in Kea the value of "
+            "the network or subnet wins",
             (int)c->name.n,
             (const char *)c->name.at);
     }

@@ -261,8 +261,8 @@ static void note_precedence(struct kea_export *e, const struct client_class *c)
             e->plan,
             PLAN_CHANGED,
             0,
-            "what class %.*s gives is behind networks or other classes that say the same; in Kea "
-            "it may go before them",
+            "what class %.*s sets is overridden here by networks or other classes that set the "
+            "same; in Kea the class may win",
             (int)c->name.n,
             (const char *)c->name.at);
     }
@@ -293,8 +293,9 @@ static void note_late(struct kea_export *e, unsigned number)
             e->plan,
             PLAN_LEFT_OUT,
             0,
-            "class %.*s, which is of one network, goes before others, and in Kea behind them: "
-            "where a client is in one of them too, write a test that leaves it out of that one: %s",
+            "class %.*s, which is limited to one network, takes precedence over other classes, but "
+            "in Kea they win: if a client is in one of them too, write a test that leaves it out "
+            "of that class: %s",
             (int)c->name.n,
             (const char *)c->name.at,
             others);
@@ -328,7 +329,8 @@ static void write_for_networks(struct kea_export *e, unsigned number, json_t *ne
                 e->plan,
                 PLAN_LEFT_OUT,
                 0,
-                "block and lease-time of class %s, which is of one network: write them by hand",
+                "block and lease-time of class %s, which is limited to one network: write them by "
+                "hand",
                 name);
         }
         if (gives_something(c)) {

@@ -234,8 +234,8 @@ static void note_no_address(struct openwrt_import *in, struct tree *s, const cha
         s->line,
         is_there ? "the addresses of %s: /etc/config/network has no interface of that name with an "
                    "ipaddr; write one, or take the section out"
-                 : "the addresses of %s: its own one is in /etc/config/network; add that file, "
-                   "and import again",
+                 : "the addresses of %s: the interface's own address is in /etc/config/network; "
+                   "add that file, and import again",
         name);
 }
 

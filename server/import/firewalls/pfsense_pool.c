@@ -121,8 +121,7 @@ void pfsense_put_pool(
         return;
     }
     if (!put_access(in, s, &inside, n)) {
-        plan_note(
-            in->plan, PLAN_UNRELATED, range->line, "a range that nobody may have an address of");
+        plan_note(in->plan, PLAN_UNRELATED, range->line, "a range that is closed to all clients");
         return;
     }
     if (n != s->node) { /* the main pool inherits the section's values */

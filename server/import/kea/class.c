@@ -155,8 +155,8 @@ static void note_required(struct kea_import *in, struct tree *o, const char *cla
         in->plan,
         PLAN_CHANGED,
         o->line,
-        "class %s, which the %s %s asks for: clients elsewhere in its network have what it gives, "
-        "too; write that as options of the %s",
+        "class %s, which the %s %s requires: clients elsewhere in the network get its values too; "
+        "write them as options of the %s",
         plan_class_name(in->plan, class_name),
         kind,
         text == NULL ? "(none)" : text,
@@ -301,12 +301,11 @@ static struct plan_node *test_of(struct kea_import *in, struct tree *o, const ch
             in->plan,
             PLAN_LEFT_OUT,
             o->line,
-            strcmp(name, "DROP") == 0
-                ? "the test of class %s: %s; what Kea did not answer by it is answered here: write "
-                  "a match"
-                : "the test of class %s: %s; only clients whose reservations name the class are in "
-                  "it, so the others get nothing of what it gives and no address of ranges for it: "
-                  "write a match",
+            strcmp(name, "DROP") == 0 ? "the test of class %s: %s; clients that Kea dropped by "
+                                        "this test are answered here: write a match"
+                                      : "the test of class %s: %s; only clients whose reservations "
+                                        "name the class are in it, so other clients get neither "
+                                        "its values nor addresses of its ranges: write a match",
             name,
             why);
     }
@@ -365,8 +364,8 @@ static void take_partial(struct kea_import *in, const struct kea_partial *partia
             in->plan,
             PLAN_LEFT_OUT,
             partial->line,
-            "%s for some classes, which nobody can be found in here: write the classes with a "
-            "match, and the option in them",
+            "%s for some classes whose tests cannot be converted: write the classes with a match, "
+            "and the option in them",
             partial->what);
         return;
     }

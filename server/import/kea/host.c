@@ -40,8 +40,8 @@ const char *kea_suffix(struct kea_import *in, struct tree *o, const char *outer)
             in->plan,
             PLAN_CHANGED,
             o->line,
-            "ddns-qualifying-suffix %s: clients without a reservation were told their own name "
-            "with it behind, and are told no name here",
+            "ddns-qualifying-suffix %s: clients without a reservation were sent their own name "
+            "with this suffix, and are sent no name here",
             own);
     }
     return suffix;
@@ -275,8 +275,8 @@ static bool is_found(
             in->plan,
             PLAN_LEFT_OUT,
             o->line,
-            "%s among %s: it is known by nothing that is known here; its client gets another "
-            "address",
+            "%s among %s: it has no kind of identifier that Leasehold supports; its client gets "
+            "another address",
             o->subject,
             outer);
         return false;
@@ -286,8 +286,8 @@ static bool is_found(
             in->plan,
             PLAN_CHANGED,
             o->line,
-            "%s among %s: \"host-reservation-identifiers\" does not name what it is known by, so "
-            "Kea gave it to nobody, and nobody gets it here",
+            "%s among %s: \"host-reservation-identifiers\" does not list its kind of identifier, "
+            "so Kea gave it to no client, and no client gets it here",
             o->subject,
             outer);
         return false;

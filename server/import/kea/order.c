@@ -92,8 +92,8 @@ static void note_order_conflict(struct plan *p, const struct plan_reservation *r
                     p,
                     PLAN_LEFT_OUT,
                     r->line,
-                    "a host in the classes %s and %s: what both say it had from %s, and has from "
-                    "%s here; write it into the reservation",
+                    "a host in the classes %s and %s: it got the values that both set from %s, and "
+                    "gets them from %s here; write them into the reservation",
                     c->name,
                     other->name,
                     c->name,

@@ -12,8 +12,8 @@
 
 const char plan_usual_preferred[] = "62.5%";
 const char plan_names_of_ipv6[] =
-    "the names of IPv6 clients in DNS: here one key names counts for both families, and the import "
-    "makes it of the file of IPv4 alone; write it where it is missing (NAMES.md)";
+    "the names of IPv6 clients in DNS: here the key names applies to both families, and the import "
+    "takes it only from the IPv4 file; write it where it is missing (NAMES.md)";
 
 struct plan *plan_add_ipv6(struct plan *p)
 {

@@ -362,8 +362,9 @@ void plan_exclude_reserved(struct plan *p, struct plan_subnet *s, struct ip4 add
         p,
         PLAN_CHANGED,
         s->line,
-        "more than %d reserved addresses are inside ranges that say something themselves: clients "
-        "of the others have that here, too; write ranges that leave the reserved addresses out",
+        "more than %d reserved addresses are inside ranges with options or lease times of their "
+        "own: the clients of the remaining ones get those values too; write ranges that leave the "
+        "reserved addresses out",
         EXCLUDED_MAX);
 }
 

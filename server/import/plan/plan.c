@@ -190,9 +190,8 @@ void plan_set_urgent(struct plan *p)
 const char plan_lost_names[] =
     "the old server put the names of clients into DNS: write names with their zone "
     "(NAMES.md)";
-const char plan_lost_script[] =
-    "the old server ran it for each lease, and here it does not run, so what it did is missing: "
-    "let a hook do it (EVENTS.md)";
+const char plan_lost_script[] = "the old server ran this script for each lease, and Leasehold does "
+                                "not: let a hook do its work (HOOKS.md)";
 
 enum { QUOTED_MAX = 80 }; /* characters of the file quoted in a note */
 

@@ -221,7 +221,7 @@ static void drop(struct plan *p, struct host_entry *twice, const struct host_ent
         twice->r->line,
         ip4_equal(twice->r->address, first->r->address)
             ? "a host: %s is reserved already, in %s; its client gets another address"
-            : "a host with the address %s: %s is about the same client, and counts",
+            : "a host with the address %s: %s is for the same client, and wins",
         ip4_format(twice->r->address, address),
         plan_line_name(p, first->r->line));
 }

@@ -202,8 +202,7 @@ static void join(struct plan *p, struct plan_reservation *first, const struct pl
         p,
         PLAN_CHANGED,
         r->line,
-        "a host: %s is about the same client in the same network; one reservation has what "
-        "both say",
+        "a host: %s is for the same client in the same network; the two become one reservation",
         plan_line_name(p, first->line));
 }
 

@@ -140,8 +140,8 @@ static bool add_reservation(
             p,
             PLAN_CHANGED,
             c->line,
-            "the binding of %s stays fixed: if it is of the provider's prefix, write it by the "
-            "name of that, or the nodes refuse its value",
+            "the binding of %s stays fixed: if it lies in the provider's prefix, write it with the "
+            "name of that prefix, or the nodes refuse the provider's prefix",
             plan_prefix6_text(p, leased));
     }
     rsc_take_options6(in, c, &host->options);

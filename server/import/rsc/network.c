@@ -440,8 +440,8 @@ static void note_outer_boot(
             in->plan,
             PLAN_CHANGED,
             n->command.line,
-            "a network without a boot file inside of one with %s: its clients get that here; write "
-            "it into a class for the clients that need it",
+            "a network without a boot file inside of one with %s: its clients get that file here; "
+            "write it into a class for the clients that need it",
             file);
     }
 }

@@ -139,7 +139,7 @@ static bool is_new(struct rsc_import *in, const struct rsc_record *lease)
             in->plan,
             PLAN_LEFT_OUT,
             lease->command.line,
-            "a static lease of %s: %s has this address for another client, and counts",
+            "a static lease of %s: %s has this address for another client, and wins",
             address,
             plan_line_name(in->plan, rival->command.line));
         plan_set_urgent(in->plan);

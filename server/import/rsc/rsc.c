@@ -7,8 +7,8 @@
 /* Imports a RouterOS export: stores its commands as records, and runs the passes over them. */
 
 static const char lost_queue[] =
-    "queues of the router limit how fast its clients are, and none are made here: write them for "
-    "their addresses";
+    "the router made queues that limit the speed of its clients, and Leasehold makes none: add "
+    "queues for their addresses on the router";
 
 /* --- reading --- */
 
@@ -205,9 +205,9 @@ static bool looks_like_version_6(struct rsc_import *in)
             in->plan,
             PLAN_CHANGED,
             line,
-            "the file does not say its version, and disabled=no is what version 6 writes: so "
-            "servers without it are disabled, lease-time is 10m and authoritative after-2sec-delay "
-            "where nothing is said");
+            "the file names no version, but has disabled=no as RouterOS 6 writes it: so servers "
+            "without that are disabled, and the defaults are lease-time=10m and "
+            "authoritative=after-2sec-delay");
     }
     return line > 0 && is_silent;
 }

@@ -71,7 +71,7 @@ static void note_relay(
             PLAN_CHANGED,
             c->line,
             "relay=%s, which is any relay: here a relay is served when it has an address in a "
-            "subnet of the settings, and its clients get addresses of that one",
+            "subnet of the settings, and its clients get addresses of that subnet",
             relay);
         return;
     }
@@ -80,8 +80,8 @@ static void note_relay(
             in->plan,
             PLAN_LEFT_OUT,
             c->line,
-            "relay=%s: a client is in the subnet that its relay has an address of, and this one "
-            "has none: give it one, or its clients are not served",
+            "relay=%s: a client gets an address in the subnet of its relay, and this relay is in "
+            "no subnet of the server: give it an address there, or its clients are not served",
             relay);
     }
 }
@@ -96,7 +96,8 @@ static void note_server(struct rsc_import *in, const struct rsc_command *c)
             in->plan,
             PLAN_LEFT_OUT,
             c->line,
-            "delay-threshold=%s is of one node: write delay-threshold: [{node: N, value: %s}]",
+            "delay-threshold=%s belongs to one router, and here each node has its own: write "
+            "delay-threshold: [{node: N, value: %s}]",
             threshold,
             threshold);
     }
@@ -105,16 +106,16 @@ static void note_server(struct rsc_import *in, const struct rsc_command *c)
             in->plan,
             PLAN_LEFT_OUT,
             c->line,
-            "use-radius=yes: clients get what the RADIUS server says of them; here they get an "
-            "address like any other: write reservations");
+            "use-radius=yes: Leasehold does not ask the RADIUS server, so its clients get an "
+            "address from the pools; write reservations");
     }
     if (rsc_is_yes(c, "add-arp")) {
         plan_note(
             in->plan,
             PLAN_LEFT_OUT,
             c->line,
-            "add-arp=yes: on an interface with arp=reply-only clients reach the router by it "
-            "alone; set arp=enabled there");
+            "add-arp=yes: on an interface with arp=reply-only clients reach the router only "
+            "through the ARP entries that its DHCP server added; set arp=enabled there");
     }
 }
 

@@ -246,8 +246,8 @@ static void take_params(struct rsc_import *in, const struct rsc_command *c, stru
             in->plan,
             PLAN_LEFT_OUT,
             c->line,
-            "use-radius=yes: clients get what the RADIUS server says of them; here they get a "
-            "prefix like any other: write reservations");
+            "use-radius=yes: Leasehold does not ask the RADIUS server, so its clients get a prefix "
+            "from the pools; write reservations");
     }
 }
 

@@ -145,7 +145,7 @@ static struct plan_node *read_comparison(struct expression *e)
 
     if (n_right == 0 || is_other ||
         (left[0].kind == OPERAND_VALUE) == (right[0].kind == OPERAND_VALUE)) {
-        expression_fail(e, "it compares something else than what clients send with a value");
+        expression_fail(e, "it does not compare something that clients send with a fixed value");
         return NULL;
     }
 

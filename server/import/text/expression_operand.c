@@ -200,7 +200,7 @@ static bool read_indexed(struct expression *e, struct operand *o, bool *ret_exis
     }
     if (expression_is(e, ".text") && !has_text(e->plan, o)) {
         expression_fail(
-            e, "it compares the text that Kea writes of octets, which never fits; .hex does");
+            e, "it compares the text that Kea writes of octets, which never matches; use .hex");
         return false;
     }
     *ret_exists = expression_is(e, ".exists");

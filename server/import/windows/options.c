@@ -240,8 +240,8 @@ static struct plan_class *class_of(
             in->plan,
             PLAN_LEFT_OUT,
             v->node->line,
-            "%s for those of %s in the class %s: who that is cannot be expressed here; write a "
-            "class with a match",
+            "%s for those of %s in the class %s: the condition cannot be converted; write a class "
+            "with a match",
             v->what,
             t->subject,
             v->vendor == NULL ? v->user : v->vendor);

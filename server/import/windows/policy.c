@@ -195,7 +195,7 @@ static struct windows_range *take_policy(
             "the policy %s: %s; its clients get options like any other, and nobody gets its "
             "addresses: write a class with a match",
             name,
-            condition == NULL ? "who it is for cannot be expressed here"
+            condition == NULL ? "its condition cannot be converted"
                               : "its clients cannot be told from those of other scopes of their "
                                 "superscope");
         policy->is_reported = true;

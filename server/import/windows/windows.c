@@ -75,8 +75,8 @@ static void take_params(struct windows_import *in, const struct windows_scope *s
             in->plan,
             PLAN_LEFT_OUT,
             scope->node->line,
-            "the delay of %s ms with which this server offered addresses to %s: it is of one "
-            "server; write it under delay-threshold with the number of a node",
+            "the delay of %s ms with which this server offered addresses to %s: it applies to one "
+            "server only; write it under delay-threshold with the number of a node",
             delay,
             scope->subject);
     }

@@ -117,7 +117,8 @@ TEST(clients_are_known_in_many_networks_and_told_where_they_are_not)
         }
         plan = plan_case_import("dhcpd", bytes_of(text, n));
         assert_int_equal(
-            plan_case_has(plan, PLAN_LEFT_OUT, 502, "not known in this network"), rows[i].is_told);
+            plan_case_has(plan, PLAN_LEFT_OUT, 502, "do not count as known in this network"),
+            rows[i].is_told);
         plan = plan_free(plan);
     }
     free(text);
