@@ -227,9 +227,17 @@ struct stock {
     const struct hold_pool *pool;
     uint32_t node;
     uint64_t n_wanted, n_open, n_held;
+    uint64_t n_waiting; /* those of `n_held` that wait for the end of loans, which takes an hour */
 };
 
-static struct stock count_stock(const struct store *s, const struct hold_pool *p, uint32_t node)
+/* The stocks in one pool of the nodes that are signed on. */
+struct stocks {
+    unsigned n;
+    struct stock at[MEMBERS_MAX];
+};
+
+static struct stock count_stock(
+    const struct store *s, const struct hold_pool *p, uint32_t node, struct instant now)
 {
     const struct instant since = store_run(s, node).since;
     struct stock k = { .pool = p, .node = node };
@@ -237,52 +245,63 @@ static struct stock count_stock(const struct store *s, const struct hold_pool *p
     struct hold_row row;
 
     while (hold_pool_next_spare(s, p, node, &cursor, &row)) {
-        k.n_held += lease_period_is_marked(hold_row_period(&row));
-        k.n_open += hold_is_lent_by(hold_row_period(&row), node, since);
+        const bool is_held = lease_period_is_marked(hold_row_period(&row));
+        const bool is_open = hold_is_lent_by(hold_row_period(&row), node, since);
+
+        k.n_held += is_held;
+        k.n_open += is_open;
+        k.n_waiting +=
+            is_held && !is_open && instant_before(now, store_hold_quiet_at(s, hold_row_at(&row)));
     }
     return k;
 }
 
-/* Lists the stocks in @p of the nodes that are signed on. Returns how many. */
-static unsigned list_stocks(
-    const struct store *s, const struct hold_pool *p, struct stock stocks[MEMBERS_MAX])
+static struct stocks list_stocks(
+    const struct store *s, const struct hold_pool *p, struct instant now)
 {
-    unsigned n = 0;
+    struct stocks stocks = { .n = 0 };
 
-    for (const struct node_row *row = s->nodes; row < s->nodes + s->n_nodes && n < MEMBERS_MAX;
+    for (const struct node_row *row = s->nodes;
+         has_addresses(p) && row < s->nodes + s->n_nodes && stocks.n < MEMBERS_MAX;
          row++) {
         if (row->role != STORE_REMOVED && row->run.id != 0) {
-            stocks[n++] = count_stock(s, p, row->node);
+            stocks.at[stocks.n++] = count_stock(s, p, row->node, now);
         }
     }
-    return n;
+    return stocks;
 }
 
 /* A node that may be alone for weeks gets two fifths of the addresses that no client holds. These
- * spare addresses count as free, and `spare` says how many must be. */
+ * spare addresses count as free if a client could have them in a moment, and `spare` says how many
+ * addresses must be free. */
 static struct hold_pool_use use_of(
-    const struct store *s, const struct network *network, const struct hold_pool *p)
+    const struct store *s,
+    const struct network *network,
+    const struct hold_pool *p,
+    const struct stocks *stocks)
 {
     struct hold_pool_use use = hold_pool_count(s, p);
-    struct stock stocks[MEMBERS_MAX];
 
-    if (store_runs_kind(s) == RUNS_PLAIN || network->spare == 0 || !has_addresses(p)) {
+    if (store_runs_kind(s) == RUNS_PLAIN || network->spare == 0 || !has_addresses(p) ||
+        stocks->n > 2) {
         return use;
     }
 
-    const unsigned n = list_stocks(s, p, stocks);
     const uint64_t for_spare = (network->spare * UINT64_C(5) + 1) / 2;
     const uint64_t least_free =
         for_spare > use.size / LEAST_FREE ? for_spare : use.size / LEAST_FREE;
 
-    if (n <= 2) {
-        for (unsigned i = 0; i < n; i++) {
-            use.n_spare += stocks[i].n_held;
-        }
-        use.n_free += use.n_spare;
-        use.least_free = least_free < use.size ? least_free : use.size;
+    for (const struct stock *k = stocks->at; k < stocks->at + stocks->n; k++) {
+        use.n_spare += k->n_held - k->n_waiting;
     }
+    use.n_free += use.n_spare;
+    use.least_free = least_free < use.size ? least_free : use.size;
     return use;
+}
+
+static bool is_of_lasting_pair(struct hold_pool_use use)
+{
+    return use.least_free > 0;
 }
 
 /* ---- Pools that run short */
@@ -333,7 +352,7 @@ static bool consider(
     const struct lease_period *t = hold_row_period(row);
 
     if (!lease_period_is_marked(t) || !voucher_for(s, plan, row).is_prompt ||
-        (plan->use.least_free > 0 && hold_lender(t) != 0)) {
+        (is_of_lasting_pair(plan->use) && hold_lender(t) != 0)) {
         return false;
     }
 
@@ -347,7 +366,7 @@ static bool consider(
         .at = hold_row_at(row),
         .is_soon = !instant_before(plan->now, f.quiet_at),
     };
-    if (plan->use.least_free > 0 && !lease_period_is_spare(t)) {
+    if (is_of_lasting_pair(plan->use) && !lease_period_is_spare(t)) {
         ret_candidate->ended_at = awaited_until(t);
         ret_candidate->may_return =
             t->state == LEASE_BOUND || instant_before(plan->now, awaited_until(t));
@@ -401,9 +420,10 @@ struct former_wait store_former_wait(
     struct hold_row row;
 
     for (unsigned i = 0; s->former_holds.n > 0 && hold_pool_at(s, network, i, &p); i++) {
+        const struct stocks stocks = list_stocks(s, &p, now);
         struct ip from = p.first;
 
-        if (!runs_short(use_of(s, network, &p))) {
+        if (!runs_short(use_of(s, network, &p, &stocks))) {
             continue;
         }
         for (; *n_rows > 0 && hold_pool_next_row(s, &p, &from, &row); --*n_rows) {
@@ -505,7 +525,7 @@ static struct spare_goal goal_of(
     const uint64_t most = network->spare > hold_spares_max() ? network->spare : hold_spares_max();
     const uint64_t fifth = use.n_free / 5;
 
-    if (use.least_free == 0) {
+    if (!is_of_lasting_pair(use)) {
         return (struct spare_goal){ .each = spares_wanted(s, network, use.size),
                                     .left = share_of(use, SPARES_TAKEN) };
     }
@@ -515,20 +535,18 @@ static struct spare_goal goal_of(
     return (struct spare_goal){ each, each / LASTING_SLACK, fifth < each ? fifth : each };
 }
 
-/* Gives each node its spare addresses in @p, or an equal part of what the pool can spare. */
+/* Gives each node its spare addresses, or an equal part of what the pool can spare. */
 static void plan_spares(
     const struct store *s,
     struct hold_plan *plan,
-    const struct hold_pool *p,
+    struct stocks stocks,
     struct hold_pool_use use,
     struct spare_goal goal)
 {
     const uint64_t n_free = use.n_free - use.n_spare;
-    struct stock stocks[MEMBERS_MAX];
-    const unsigned n_stocks = list_stocks(s, p, stocks);
     unsigned n = 0;
 
-    for (struct stock *k = stocks; k < stocks + n_stocks; k++) {
+    for (struct stock *k = stocks.at; k < stocks.at + stocks.n; k++) {
         const bool is_near =
             k->n_open + goal.slack >= goal.each && k->n_open <= goal.each + goal.slack;
 
@@ -536,14 +554,14 @@ static void plan_spares(
         trim_stock(s, plan, k);
         /* The set-up drains all nodes while it imports the old leases. */
         if (is_short(k) && !voucher_of(plan, k->node).is_silent && !store_is_draining(s, k->node)) {
-            stocks[n++] = *k;
+            stocks.at[n++] = *k;
         }
     }
 
     uint64_t n_more = n_free > goal.left ? n_free - goal.left : 0;
 
     for (unsigned i = 0; i < n && may_take_spares(s, plan); i++) {
-        struct stock *k = &stocks[i];
+        struct stock *k = &stocks.at[i];
         const uint64_t part = n_more / (n - i);
 
         n_more -= part;
@@ -560,12 +578,11 @@ static bool plan_pool(
     const struct hold_pool *p)
 {
     if (plan->from.n == 0) {
-        const struct hold_pool_use use = use_of(s, network, p);
+        const struct stocks stocks = list_stocks(s, p, plan->now);
+        const struct hold_pool_use use = use_of(s, network, p, &stocks);
         const struct spare_goal none = { .each = 0 };
 
-        if (has_addresses(p)) {
-            plan_spares(s, plan, p, use, plan->wants_spares ? goal_of(s, network, use) : none);
-        }
+        plan_spares(s, plan, stocks, use, plan->wants_spares ? goal_of(s, network, use) : none);
         if (plan->n == HOLD_PLAN_MAX || !runs_short(use)) {
             return plan->n < HOLD_PLAN_MAX;
         }
