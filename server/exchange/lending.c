@@ -271,12 +271,9 @@ static void follow_run(struct lending *l, const struct serving_view *view)
 static bool needs_saving(
     const struct lending *l, const struct lender *lender, const struct given *given)
 {
-    const struct loan *loan = loans_find(l->loans, given->at);
-
     return l->lasting_run != 0 && lease_period_is_marked(&given->held) &&
-           (loan == NULL || loan->saved_in == 0 || loan->client != lender->client ||
-            loan->state == LOAN_ABANDONED || !loan->is_marked ||
-            (lease_period_is_spare(&given->held) && !loan->is_spare));
+           !loans_have_saved(
+               l->loans, given->at, lender->client, lease_period_is_spare(&given->held));
 }
 
 enum reason exchange_lend(

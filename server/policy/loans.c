@@ -126,13 +126,31 @@ static bool is_kept(const struct loan *l)
     return l->is_marked || l->is_spare;
 }
 
+static uint8_t flags_of(const struct loan *l)
+{
+    return (uint8_t)((l->is_spare ? FLAG_SPARE : 0) | (l->is_noted ? FLAG_NOTED : 0) |
+                     (l->state == LOAN_ABANDONED ? FLAG_ABANDONED : 0) |
+                     (l->is_declined ? FLAG_DECLINED : 0));
+}
+
+bool loans_have_saved(const struct loans *t, struct ip_prefix at, uint64_t client, bool is_spare)
+{
+    const struct loan *l = loans_find(t, at);
+
+    if (l == NULL || l->saved_in == 0 || !l->is_marked || l->client != client) {
+        return false;
+    }
+
+    struct loan renewed = *l;
+
+    renewed.state = LOAN_UNRECORDED;
+    renewed.is_spare |= is_spare;
+    return flags_of(&renewed) == flags_of(l);
+}
+
 static void encode(struct writer *w, const struct loan *l)
 {
-    writer_u8(
-        w,
-        (uint8_t)((l->is_spare ? FLAG_SPARE : 0) | (l->is_noted ? FLAG_NOTED : 0) |
-                  (l->state == LOAN_ABANDONED ? FLAG_ABANDONED : 0) |
-                  (l->is_declined ? FLAG_DECLINED : 0)));
+    writer_u8(w, flags_of(l));
     writer_u8(w, l->at.length);
     writer_u8(w, l->at.network.n);
     writer_bytes(w, ip_bytes(&l->at.network));

@@ -61,6 +61,10 @@ struct loan *loans_rotate(struct loans *t);
 /* Returns whether @at must not go to @client: it is lent to another, or was declined. */
 bool loans_keep_from(const struct loans *t, struct ip_prefix at, uint64_t client);
 
+/* Returns whether a loan of @at to @client would change nothing that loans_encode() has stored, or
+ * is asked to store. @is_spare: the address is a spare one now. */
+bool loans_have_saved(const struct loans *t, struct ip_prefix at, uint64_t client, bool is_spare);
+
 /* Encodes the loans within marked holds for the next process, with the @seed of their clients'
  * hashes. The caller frees *@ret_bytes, which is NULL if there are none. Returns 0 or ERR_NOMEM. */
 int loans_encode(const struct loans *t, uint64_t seed, uint8_t **ret_bytes, size_t *ret_n);

@@ -80,6 +80,24 @@ TEST(each_node_has_two_fifths_of_what_no_client_holds)
     assert_int_equal(store_count_spares(node.store, lan(), 2, false), 4);
 }
 
+TEST(spare_addresses_that_wait_for_the_loans_of_a_crashed_run_do_not_count_as_free)
+{
+    assert_int_equal(
+        set_run(
+            2,
+            (struct set_run_command){
+                .node = 2, .run = 7, .replaces = LASTING, .is_lasting = true }),
+        OUTCOME_DONE);
+    settle();
+    assert_int_equal(store_count_spares(node.store, lan(), 1, false), 4);
+    assert_int_equal(store_count_spares(node.store, lan(), 2, false), 4);
+    for (uint8_t client = 1; client <= 12; client++) { /* none is left with the partner */
+        (void)obtain(client);
+        settle();
+    }
+    assert_int_equal(discover(13), 0);
+}
+
 TEST(a_drained_node_gets_no_spare_addresses_until_it_is_resumed)
 {
     struct command c = {
@@ -170,6 +188,35 @@ TEST(a_lease_that_begins_while_a_lasting_run_is_removed_is_not_held_for_ever)
     assert_false(instant_is_never(machine_row(address)->held_until));
 }
 
+TEST(a_renewal_needs_a_write_only_if_the_file_would_say_something_else)
+{
+    const struct ip_prefix at = ip_prefix_of_host4(reserved);
+    struct loans *loans = NULL;
+
+    assert_int_equal(loans_new(&loans), 0);
+    assert_false(loans_have_saved(loans, at, 77, false));
+
+    struct loan *l = loans_get(loans, at);
+
+    l->client = 77;
+    l->is_marked = true;
+    assert_false(loans_have_saved(loans, at, 77, false));
+    l->saved_in = 1;
+    assert_true(loans_have_saved(loans, at, 77, false));
+    assert_false(loans_have_saved(loans, at, 78, false));
+    assert_false(loans_have_saved(loans, at, 77, true)); /* a start would lend it to another */
+    l->is_spare = true;
+    assert_true(loans_have_saved(loans, at, 77, true));
+    assert_true(loans_have_saved(loans, at, 77, false));
+    l->state = LOAN_ABANDONED;
+    assert_false(loans_have_saved(loans, at, 77, true));
+    l->state = LOAN_RECORDED;
+    assert_true(loans_have_saved(loans, at, 77, true));
+    l->is_marked = false;
+    assert_false(loans_have_saved(loans, at, 77, true));
+    (void)loans_free(loans);
+}
+
 TEST(saved_loans_that_are_cut_off_anywhere_are_refused)
 {
     const struct ip_prefix at = ip_prefix_of_host4(reserved);
@@ -209,11 +256,13 @@ int main(void)
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup_lasting, exchange_case_teardown)
         CASE(a_sign_on_that_comes_late_replaces_no_lasting_run),
         CASE(each_node_has_two_fifths_of_what_no_client_holds),
+        CASE(spare_addresses_that_wait_for_the_loans_of_a_crashed_run_do_not_count_as_free),
         CASE(a_drained_node_gets_no_spare_addresses_until_it_is_resumed),
         CASE(a_client_that_asks_for_a_spare_address_of_this_node_gets_it),
         CASE(a_guest_gives_way_before_a_client_that_had_stayed_longer),
         CASE(a_removed_lasting_run_is_waited_for_until_it_is_declared_off),
         CASE(a_lease_that_begins_while_a_lasting_run_is_removed_is_not_held_for_ever),
+        CASE(a_renewal_needs_a_write_only_if_the_file_would_say_something_else),
         CASE(saved_loans_that_are_cut_off_anywhere_are_refused),
     };
 
