@@ -23,22 +23,21 @@ static bool is_text(const char *text, const char *wanted)
 /* Returns whether exactly two nodes vote, and both are servers. */
 static bool is_pair(const struct status *status)
 {
-    unsigned n_voters = 0, n_servers = 0;
+    unsigned n_servers = 0;
 
     for (unsigned i = 0; i < status->members.n; i++) {
-        n_voters += verdict_is_voter(&status->members.at[i]);
         n_servers += verdict_is_voter(&status->members.at[i]) && !status->members.at[i].witness;
     }
-    return n_voters == 2 && n_servers == 2;
+    return verdict_count_voters(status) == 2 && n_servers == 2;
 }
 
 long long pair_partner(const struct status *status)
 {
-    for (unsigned i = 0; i < status->members.n && is_pair(status); i++) {
+    for (unsigned i = 0; i < status->members.n; i++) {
         const struct status_member *m = &status->members.at[i];
 
         if (verdict_is_voter(m) && !m->self) {
-            return m->node;
+            return is_pair(status) ? m->node : 0;
         }
     }
     return 0;
