@@ -53,6 +53,11 @@ static int64_t *loan_of(struct ip_prefix at)
     return &seen.lent_until[hash64(ip_bytes(&at.network), 0) % LOANS];
 }
 
+bool available_is_lent(struct ip_prefix at)
+{
+    return world->queue.now < *loan_of(at);
+}
+
 static int64_t with_margin_ms(struct seconds lease)
 {
     return (lease_hold_time(lease, (struct seconds){ 1 }).value) * INT64_C(1000);
@@ -150,7 +155,7 @@ static bool may_be_in_use(const struct store *s, const struct hold_row *row, str
     bool is_so = !lease_period_is_marked(t) || t->state == LEASE_DECLINED ||
                  place.reservation != NULL ||
                  (place.pool.n > 0 && !hold_place_suits_spare(s, &place, at)) ||
-                 !hold_promise_is_over(t, now) || world->queue.now < *loan_of(at) ||
+                 !hold_promise_is_over(t, now) || available_is_lent(at) ||
                  instant_before(now, hold_row_facts(s, row, now, now).former_end);
 
     /* A lasting run keeps its spare addresses, and skips one for which a host has answered. */

@@ -24,4 +24,6 @@ void available_note_stop(unsigned node);          /* at the end of a clean stop 
 /* A lasting run has started with a loan of @at, which it must take to last an hour. */
 void available_note_inherited(unsigned node, struct ip_prefix at);
 
+bool available_is_lent(struct ip_prefix at); /* a loan of it may still run */
+
 #endif

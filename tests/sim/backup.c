@@ -178,6 +178,7 @@ void backup_recover(
     n->dir.loans.incarnation = survivor.lasting_run == 0 ? 0 : node_incarnation(n);
     w->successor_id = store_cluster_id(t.store);
     inspect(w, t.store);
+    lan_note_disputes(w, number, t.store);
     begin_checks_anew(w, t.store);
     scratch_close(&t);
 }

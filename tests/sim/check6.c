@@ -1,6 +1,7 @@
 #include "sim/check6.h"
 
 #include "base/check.h"
+#include "sim/available.h"
 #include "sim/check.h"
 #include "sim/ipv6.h"
 #include "sim/kept.h"
@@ -133,12 +134,18 @@ static bool is_in_use(const struct row *r)
     return b != NULL && prefix6_equal(b->prefix, r->prefix);
 }
 
+/* The survivor of a pair records loans from before the recovery, which their clients may have left.
+ * And a loan may end while its adoption waits for a probe. */
+static bool is_in_use_or_lent(const struct row *r)
+{
+    return is_in_use(r) || (serve_is_for_pair() && available_is_lent(ip_prefix_of6(r->prefix)));
+}
+
 /* Returns true if the new row @r adopts a lease that a recovery has lost, while its client also
- * uses @other. Both must then be held. The survivor of a pair also records loans from before the
- * recovery, which their clients may have left. */
+ * uses @other. Both must then be held. */
 static bool is_adopted_beside(const struct row *r, const struct row *other)
 {
-    return seen.is_in_doubt && is_in_use(r) && (is_in_use(other) || serve_is_for_pair());
+    return seen.is_in_doubt && is_in_use_or_lent(r) && is_in_use_or_lent(other);
 }
 
 static void check_single(const struct row *r, struct instant now)

@@ -7,6 +7,7 @@
 #include "server/policy/arrival.h"
 #include "sim/outgoing.h"
 #include "sim/world.h"
+#include "storage/store.h"
 
 /*
  * The simulated LAN: the broadcast domain of the nodes and their DHCPv4 clients.
@@ -47,6 +48,11 @@ bool lan_answers(struct world *w, unsigned node, struct ip4 address, struct hard
 
 /* Returns whether @address is the squatter's, or was until the LAN became calm. */
 bool lan_is_squatted(const struct lan *l, struct ip4 address);
+
+/* Notes each lease of the recovered cluster @s for which another host than its client answers the
+ * @survivor. While leases are in doubt, that host prevails. */
+void lan_note_disputes(struct world *w, unsigned survivor, const struct store *s);
+bool lan_is_disputed(const struct lan *l, struct ip4 address);
 
 /* Makes some clients clones that share a client identifier, and lets the first change its
  * identifier with each boot stage. Needs a feature level that tells such clients apart. */

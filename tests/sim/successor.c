@@ -36,7 +36,6 @@ static unsigned survivor; /* of the current round */
 static bool is_cut_off;   /* the survivor, until its recovery */
 static bool is_back[SIM_NODES_MAX + 1], is_wanted[SIM_NODES_MAX + 1];
 static unsigned known_holder[CHECK_ADDRESSES]; /* the client, if the survivor knew its lease */
-static bool is_disputed[CHECK_ADDRESSES];
 static unsigned n_recoveries, n_rivals, n_lost;
 
 static int64_t between(int64_t least, int64_t most)
@@ -187,9 +186,7 @@ static void plan_returns(struct world *w, bool is_last)
 /* Compares the leases of the new cluster @s with those that the clients use. */
 static void note_leases(struct world *w, const struct store *s)
 {
-    uint64_t row = 0;
     unsigned cursor = 0;
-    struct hardware host;
     struct belief b;
     struct lease l;
 
@@ -201,11 +198,6 @@ static void note_leases(struct world *w, const struct store *s)
         } else {
             n_lost++;
         }
-    }
-    while (lease_table_next(store_leases(s), &row, &l)) {
-        is_disputed[check_index_of(l.address)] =
-            lan_answers(w, survivor, l.address, &host) &&
-            !bytes_equal(hardware_address(&host), l.hw_address);
     }
 }
 
@@ -328,11 +320,6 @@ void successor_check_entry(const struct store *s)
     }
 }
 
-bool successor_disputes(struct ip4 address)
-{
-    return world != NULL && is_disputed[check_index_of(address)];
-}
-
 bool successor_may_miss_entries(void)
 {
     for (unsigned i = 1; world != NULL && i <= world->n_nodes; i++) {
@@ -350,7 +337,6 @@ void successor_begin(struct world *w)
     survivor = n_recoveries = n_rivals = n_lost = 0;
     is_cut_off = false;
     memset(known_holder, 0, sizeof known_holder);
-    memset(is_disputed, 0, sizeof is_disputed);
     w->has_fences = true;
     w->detects_no_conflicts = random_chance(&chance, 500);
     w->lease_s *= SCALE;

@@ -20,9 +20,6 @@ void successor_report(void);
 /* Checks that no lease that the survivor knew expires while its client uses it. */
 void successor_check_entry(const struct store *s);
 
-/* Returns whether the survivor had the wrong client for @address, which may then get a NAK. */
-bool successor_disputes(struct ip4 address);
-
 /* Returns whether a node that does not get the present entries may be recovered later. */
 bool successor_may_miss_entries(void);
 
