@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "replication/replica_state.h"
@@ -38,9 +39,6 @@ struct node *node_new(struct world *w, unsigned number)
     TAILQ_INIT(&n->proposals);
     require(peer_decoder_new(&n->decoder) == 0);
     (void)snprintf(n->path, sizeof n->path, "%s/node%u.db", w->dir, number);
-    if (serve_is_on()) {
-        database_copy_blank(n->path);
-    }
     return n;
 }
 
@@ -122,6 +120,10 @@ static void open_store(struct node *n)
         .path = n->path, .cluster = "simulated", .node = n->number, .is_volatile = true
     };
     bool rebuilt = false;
+
+    if (serve_is_on() && access(n->path, F_OK) != 0) {
+        database_copy_blank(n->path);
+    }
 
     int r = store_open(&n->store, &options, &rebuilt);
 
