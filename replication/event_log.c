@@ -1,5 +1,6 @@
 #include "replication/event_log.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +16,7 @@ struct waiting {
     struct instant raised_at; /* monotonic */
     size_t n;
     char fields[EVENT_FIELDS_MAX];
+    char author[AUTHOR_MAX + 1];
 };
 
 struct event_log {
@@ -25,6 +27,7 @@ struct event_log {
     unsigned n_clients;                /* of the waiting events, those of the kind new-client */
     struct waiting waiting[RING_SIZE]; /* a ring buffer */
     struct proposal proposal;
+    const char *author;            /* of the event that is being raised; or NULL */
     struct instant step_due_since; /* monotonic; INSTANT_NEVER: none is due */
     bool is_busy;                  /* the first one is being proposed */
 };
@@ -71,6 +74,18 @@ static void on_event(void *data, enum event_kind kind, const char *fields)
     w->raised_at = now;
     w->n = strlen(fields);
     memcpy(w->fields, fields, w->n);
+    (void)snprintf(w->author, sizeof w->author, "%s", r->author == NULL ? "" : r->author);
+}
+
+void event_log_raise_by(
+    struct event_log *r, const char *author, enum event_kind kind, const char *fields)
+{
+    char text[LOG_TEXT_MAX];
+
+    r->author = author;
+    event_raise(
+        kind, "author=\"%s\" %s", log_sentence(bytes_of_text(author), text, sizeof text), fields);
+    r->author = NULL;
 }
 
 static void forget_first(struct event_log *r)
@@ -130,6 +145,7 @@ void event_log_tick(struct event_log *r)
     if (r->n == 0 || r->is_busy || !r->ops.is_ready(r->ops.data) || waits_for_step(r)) {
         return;
     }
+    c.author = bytes_of_text(w->author);
     c.put_event = (struct put_event_command){
         .kind = bytes_of_text(event_name(w->kind)),
         .fields = bytes_of(w->fields, w->n),

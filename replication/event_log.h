@@ -1,6 +1,7 @@
 #ifndef REPLICATION_EVENT_LOG_H
 #define REPLICATION_EVENT_LOG_H
 
+#include "base/event.h"
 #include "replication/replica.h"
 #include "storage/state/wall.h"
 
@@ -41,6 +42,11 @@ struct event_log_ops {
 /* Subscribes to event_raise(). Returns 0 or ERR_NOMEM. */
 int event_log_new(struct event_log **ret_log, const struct event_log_ops *ops);
 struct event_log *event_log_free(struct event_log *r); /* no proposal may be pending */
+
+/* Like event_raise(), for the audit log: a change by @author that needs no quorum. @fields follow
+ * the field `author`. */
+void event_log_raise_by(
+    struct event_log *r, const char *author, enum event_kind kind, const char *fields);
 
 /* Proposes the next queued event. Call about every 50 ms. */
 void event_log_tick(struct event_log *r);

@@ -77,7 +77,7 @@ void host_reload(struct host *h)
     mesh_reload(h->mesh);
 }
 
-const struct mesh *host_mesh(const struct host *h)
+struct mesh *host_mesh(const struct host *h)
 {
     return h->mesh;
 }

@@ -75,7 +75,7 @@ void host_end_run(struct host *h);
 void host_reload(struct host *h);
 
 struct replica *host_replica(struct host *h);
-const struct mesh *host_mesh(const struct host *h);
+struct mesh *host_mesh(const struct host *h);
 
 /* Returns true from event=database-held until event=database-released. */
 bool host_is_database_held(const struct host *h);

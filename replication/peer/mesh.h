@@ -161,6 +161,14 @@ const char *mesh_diagnosis(const struct mesh *m, uint32_t node, bool *ret_is_ref
 
 void mesh_peer_addresses(const struct mesh *m, struct mesh_addresses *ret_addresses);
 
+/* Returns the address at which @node, which may be this one, was last said to listen; NULL if there
+ * is none that others can dial. */
+const char *mesh_known_address(const struct mesh *m, uint32_t node);
+
+/* Dials the disconnected peer @node at @endpoint now, and keeps that as its known address. Returns
+ * false if there is no such peer. */
+bool mesh_locate(struct mesh *m, uint32_t node, const char *endpoint);
+
 #define MESH_COUNTERS(X)                                     \
     X(accepted)                                              \
     X(connected)                                             \

@@ -1,3 +1,4 @@
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -82,9 +83,9 @@ const char *mesh_dial_address(const struct mesh *m, const struct link *l)
     case 1:
         return configured_address(m, l);
     case 2:
-        return l->advertised[0] == '\0' ? l->address : l->advertised;
-    default:
         return l->address;
+    default:
+        return l->advertised[0] == '\0' ? l->address : l->advertised;
     }
 }
 
@@ -141,6 +142,37 @@ void mesh_learn_addresses(struct mesh *m, const struct peer_hello *hello)
             memcpy(l->advertised, entry->address.at, entry->address.n);
         }
     }
+}
+
+const char *mesh_known_address(const struct mesh *m, uint32_t node)
+{
+    if (node == m->config.node) {
+        return is_wildcard(bytes_of_text(m->config.listen)) ? NULL : m->config.listen;
+    }
+    for (const struct link *l = m->links; l < m->links + m->n_links; l++) {
+        if (l->node == node && l->advertised[0] != '\0') {
+            return l->advertised;
+        }
+    }
+    return NULL;
+}
+
+bool mesh_locate(struct mesh *m, uint32_t node, const char *endpoint)
+{
+    struct link *l = mesh_link(m, node);
+
+    if (l == NULL || !l->is_member || l->current != NULL) {
+        return false;
+    }
+    if (l->dialling != NULL) {
+        connection_close(l->dialling);
+    }
+    memset(l->advertised, 0, sizeof l->advertised);
+    (void)snprintf(l->advertised, sizeof l->advertised, "%s", endpoint);
+    l->n_dials = 0;
+    l->dial_at = 0;
+    l->reverse_dial_at = 0;
+    return true;
 }
 
 struct log_limit mesh_admission_limit(const struct mesh *m)

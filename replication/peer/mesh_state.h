@@ -137,8 +137,8 @@ struct log_limit mesh_admission_limit(const struct mesh *m);
 enum { MESH_ADDRESS_SOURCES = 3 }; /* addresses that mesh_dial_address() rotates through */
 
 /*
- * Returns the address to dial next for @l. It rotates through the one in the Raft configuration,
- * the one in node.yaml, and the one advertised in a Hello, since all nodes may have been renumbered
+ * Returns the address to dial next for @l. It rotates through the one advertised in a Hello, the
+ * one in node.yaml, and the one in the Raft configuration, since all nodes may have been renumbered
  * while they were down. The certificate and data directory identify whoever answers.
  */
 const char *mesh_dial_address(const struct mesh *m, const struct link *l);

@@ -46,6 +46,7 @@ add_library(admin STATIC
   cluster/account_keeper.c
   cluster/accounts.c
   cluster/join_tokens.c
+  cluster/locate.c
   cluster/nodes.c
   cluster/notify.c
   cluster/provider.c

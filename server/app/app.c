@@ -232,6 +232,9 @@ static void finish(struct app *a)
         a->file->value.node,
         (unsigned long long)store_applied_index(a->store));
     data_dir_restore_owner(node_text(a->file->value.data));
+    if (a->restarts && r == 0) {
+        process_restart(NULL);
+    }
     _exit(r == 0 ? APP_STOPPED : APP_INTERNAL);
 }
 
@@ -247,14 +250,8 @@ static void stop_tick(struct app *a)
     }
 }
 
-static void on_signal(uv_signal_t *handle, int number)
+static void begin_stop(struct app *a)
 {
-    struct app *a = handle->data;
-
-    if (a->is_stopping) {
-        finish(a); /* a second signal stops at once */
-    }
-    log_info("stopping", "signal=%d", number);
     a->is_stopping = true;
     a->stop_began = app_monotonic(a);
     app_service_stop(a);
@@ -267,6 +264,24 @@ static void on_signal(uv_signal_t *handle, int number)
     (void)replica_step_down(host_replica(a->host));
     (void)uv_timer_set_repeat(&a->tick, TICK_MS / 5);
     (void)uv_timer_again(&a->tick);
+}
+
+void app_restart(struct app *a)
+{
+    a->restarts = true;
+    begin_stop(a);
+}
+
+static void on_signal(uv_signal_t *handle, int number)
+{
+    struct app *a = handle->data;
+
+    a->restarts = false;
+    if (a->is_stopping) {
+        finish(a); /* a second signal stops at once */
+    }
+    log_info("stopping", "signal=%d", number);
+    begin_stop(a);
 }
 
 /* SIGHUP reloads what may change without a restart: the certificates and the TSIG keys. */
@@ -308,6 +323,7 @@ static void on_tick(uv_timer_t *timer)
     name_transfer_tick(a->name_transfer);
     app_spare_probe_tick(a);
     app_recover_tick(a);
+    app_own_address_tick(a);
 }
 
 /* ---- Startup */
@@ -594,12 +610,29 @@ static int start_loop(struct app *a)
 static int build(struct app *a)
 {
     int (*const steps[])(struct app *) = {
-        app_recover_open,    app_started_check,  open_store,         app_settings_open,
-        app_links_open,      open_udp,           app_conflicts_open, app_auto_tls_open,
-        open_host,           app_started_record, app_auto_tls_start, open_event_log,
-        open_hooks,          app_ddns_open,      app_exchanges_open, open_watch,
-        app_nameserver_open, app_routers_open,   app_service_open,   app_name_transfer_open,
-        open_admin,          start_loop,
+        app_own_address_open,
+        app_recover_open,
+        app_started_check,
+        open_store,
+        app_settings_open,
+        app_links_open,
+        open_udp,
+        app_conflicts_open,
+        app_auto_tls_open,
+        open_host,
+        app_started_record,
+        app_auto_tls_start,
+        open_event_log,
+        open_hooks,
+        app_ddns_open,
+        app_exchanges_open,
+        open_watch,
+        app_nameserver_open,
+        app_routers_open,
+        app_service_open,
+        app_name_transfer_open,
+        open_admin,
+        start_loop,
     };
 
     privileges_limit(&a->file->value);

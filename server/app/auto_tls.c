@@ -104,7 +104,7 @@ static struct ip4 find_web_address(const struct node_config *c)
     return address;
 }
 
-static int make_web_if_used(struct app_auto_tls *t, const struct node_config *c)
+static int make_web_if_used(struct app_auto_tls *t, const struct node_config *c, bool has_moved)
 {
     if (!trust_has_web_ca(c)) {
         return 0;
@@ -113,6 +113,10 @@ static int make_web_if_used(struct app_auto_tls *t, const struct node_config *c)
 
     const int error = web_files_make(t->dir, t->web_address, c->https.service_address);
 
+    /* Now, because a browser would refuse another certificate later. A renewal tries again. */
+    if (error == 0 && has_moved) {
+        (void)web_files_move(t->dir, t->web_address, c->https.service_address);
+    }
     return error == 0 ? 0 : refuse(t, WEB_FILE_CERTIFICATE, error);
 }
 
@@ -138,7 +142,7 @@ int app_auto_tls_open(struct app *a)
 
     const int exit = read_files(t);
 
-    return exit == 0 ? make_web_if_used(t, c) : exit;
+    return exit == 0 ? make_web_if_used(t, c, app_has_moved(a)) : exit;
 }
 
 void app_auto_tls_configure(struct app *a, struct host_config *config)
@@ -156,6 +160,7 @@ int app_auto_tls_start(struct app *a)
 {
     if (a->auto_tls != NULL) {
         a->joining->replica = host_replica(a->host);
+        a->joining->mesh = host_mesh(a->host);
         /* The browser that is setting the node up would refuse another certificate. */
         a->auto_tls->renew_at =
             instant_add_ms(app_monotonic(a), setup_had_visitor() ? RENEW_MS : 0);

@@ -1,8 +1,10 @@
 #ifndef SERVER_APP_STATE_H
 #define SERVER_APP_STATE_H
 
+#include <net/if.h>
 #include <uv.h>
 
+#include "base/event.h"
 #include "replication/event_log.h"
 #include "replication/peer/host.h"
 #include "server/admin/admin.h"
@@ -61,6 +63,18 @@ struct app_backup {
     const char *error; /* why the last one failed; NULL if it did not */
 };
 
+/* The address at which this node listens for its peers and for HTTPS (own_address.c). */
+struct own_address {
+    bool follows;                /* its host's address */
+    struct ip4 configured;       /* in node.yaml */
+    struct ip4 current;          /* since this start */
+    char interface[IF_NAMESIZE]; /* that had the address last; empty: unknown */
+    bool has_seen_interface;     /* since this start */
+    struct event_settled wanted;
+    struct instant next_look;                /* monotonic */
+    struct node_member members[MEMBERS_MAX]; /* after a move, file->value.members points here */
+};
+
 /* The rounds through this node's spare addresses (spare_probe.c). All zero at first. */
 struct spare_probe {
     struct probe probe; /* its address is the last one of the round so far */
@@ -76,6 +90,7 @@ struct spare_probe {
 struct app {
     const char *config_path;
     struct node_file *file;
+    struct own_address own_address;
     struct peer_https https; /* as advertised */
     char database[DATA_PATH_MAX + 16];
     char settings_path[4096]; /* network.yaml beside node.yaml */
@@ -138,6 +153,7 @@ struct app {
     unsigned level;            /* the last feature level seen; 0: no cluster yet */
     bool is_rebuilt;           /* a corrupt database was moved away and is being rebuilt */
     bool is_stopping;
+    bool restarts; /* when it has stopped */
     struct instant stop_began;
 };
 
@@ -155,6 +171,15 @@ void app_list_members(const struct app *a, struct replica_member members[MEMBERS
 
 /* Reads node.yaml and prints its errors. Returns 0 or an app_exit. */
 int app_read_config(const struct app *a, struct node_file **ret_file);
+
+/* Hands over to the other nodes as for SIGTERM, and then starts the program again. */
+void app_restart(struct app *a);
+
+/* own_address.c: follows the host to another address */
+int app_own_address_open(
+    struct app *a); /* before node.yaml's addresses are used; 0 or an app_exit */
+void app_own_address_tick(struct app *a);
+bool app_has_moved(const struct app *a); /* it runs at another address than that of node.yaml */
 
 /* recover.c: `leasehold recover` */
 int app_recover_open(struct app *a);          /* the first step of a start; 0 or an app_exit */

@@ -9,6 +9,7 @@ import { tokensEntry } from "./page_tokens.js";
 import { backupFacts, backupList } from "./backup.js";
 import { formerFacts, formerNodes } from "./former_nodes.js";
 import { jobButton, jobButtonsOf, jobButtonsOfNode } from "./jobs.js";
+import { locateButton } from "./locate_node.js";
 import { providerEntry } from "./page_provider.js";
 import { viaProvider } from "./provider.js";
 import { quorumFacts, withoutQuorum } from "./quorum.js";
@@ -46,12 +47,13 @@ function card(m) {
       judged.may_resume ? button("Resume", () => act(() => change(node, "resume", "answers again", () => post(node, "drain"))), "main")
         : judged.may_pause && button("Pause", () => pause(node)),
       judged.may_lead && button("Make leader", () => act(() => change(node, "transfer", "is the leader", leader && (() => post(leader, "transfer"))))),
+      locateButton(node),
       ...m.self ? [jobButton("recover")] : jobButtonsOfNode(node)]));
 }
 
 const troubles = (status) => status.alerts.filter((a) => a.node || !a.network || a.place === "cluster");
 
-export const watch = (status) => [verdictFacts(status), status.members.map((m) => [m.host, m.https, m.refused, roundTrip(m)]),
+export const watch = (status) => [verdictFacts(status), status.members.map((m) => [m.host, m.address, m.https, m.refused, roundTrip(m)]),
   troubles(status).map((a) => [a.text, a.details, a.steps]), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers),
   backupFacts(status), quorumFacts(status), formerFacts()];
 

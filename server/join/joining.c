@@ -1,5 +1,7 @@
 #include "server/join/joining.h"
 
+#include "replication/peer/mesh.h"
+
 enum {
     PROPOSE_MS = 3000,
     IDS_SKIPPED = 100, /* far more nodes than join a cluster while a member is away */
@@ -106,6 +108,11 @@ uint32_t joining_next_id(const struct joining *j)
 
 const char *joining_address(const struct joining *j, const struct replica_peer *peer)
 {
+    const char *known = j->mesh == NULL ? NULL : mesh_known_address(j->mesh, peer->node);
+
+    if (known != NULL) {
+        return known;
+    }
     for (unsigned i = 0; i < j->config->n_members; i++) {
         if (j->config->members[i].id == peer->node) {
             return node_text(j->config->members[i].address);

@@ -6,6 +6,8 @@
 #include "server/config/node_file.h"
 #include "server/join/record.h"
 
+struct mesh;
+
 /*
  * The members' side of joining by a token, on the event loop.
  *
@@ -19,6 +21,7 @@ struct joining {
     const char *dir; /* of server/pki/own_files.h */
     struct store *store;
     struct replica *replica;
+    const struct mesh *mesh; /* may be NULL */
     struct roster_key own;
     struct roster roster; /* in force on this node; ahead of its log while that catches up */
     struct proposal proposal;
@@ -43,7 +46,7 @@ uint32_t joining_find_unlisted(const struct joining *j, const struct roster *ros
 uint32_t joining_last_id(const struct joining *j); /* the highest that was ever given out */
 uint32_t joining_next_id(const struct joining *j); /* for a new node; 0: none is left */
 
-/* Returns where a new node finds @peer. After a renumbering, only node.yaml has that. */
+/* Returns where a new node finds @peer. The log has only its first address. */
 const char *joining_address(const struct joining *j, const struct replica_peer *peer);
 
 /* These do nothing while a proposal is under way, and report no result: callers try again until the

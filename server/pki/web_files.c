@@ -120,6 +120,18 @@ static bool is_outdated(X509 *certificate, const X509 *ca, const struct subject 
             lacks(certificate, s->service_address));
 }
 
+int web_files_move(const char *dir, struct ip4 address, struct ip4 service_address)
+{
+    const struct subject subject = { .address = address, .service_address = service_address };
+    char path[PATH_MAX];
+    X509 *x = pem_read_certificate(own_files_path(dir, WEB_FILE_CERTIFICATE, path));
+    const bool is_stale = x != NULL && is_made_here(x) && lacks(x, address);
+
+    X509_free(x);
+    ERR_clear_error();
+    return is_stale ? issue(dir, &subject, (struct instant){ (int64_t)time(NULL) * 1000 }) : 0;
+}
+
 int web_files_renew(
     const char *dir,
     struct ip4 address,

@@ -33,4 +33,8 @@ int web_files_renew(
     struct instant now,
     bool *ret_has_renewed);
 
+/* Replaces a certificate of the node's own that lacks @address, by this host's clock. Returns 0 or
+ * an errno. */
+int web_files_move(const char *dir, struct ip4 address, struct ip4 service_address);
+
 #endif

@@ -34,12 +34,12 @@ struct admin_sources {
     struct store *store;
     struct replica *replica;
     const struct host *host;
-    const struct mesh *mesh;
+    struct mesh *mesh;
     const struct joining *joining; /* NULL without `tls: auto` */
     struct udp *udp;
     struct udp6 *const *udp6; /* may be NULL; *udp6 is NULL while DHCPv6 is off */
     struct exchanges *exchanges;
-    const struct event_log *event_log;
+    struct event_log *event_log;
     const struct hooks *hooks;
     struct notify_board *board;                  /* notifications; may be NULL */
     const struct destination_list *destinations; /* admin_new() sets it */

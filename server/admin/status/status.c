@@ -82,6 +82,15 @@ static const char *role_name(const struct replica_peer *p)
     return "none";
 }
 
+/* The log has the address with which a node was added. With `tls: auto`, no other form of it, such
+ * as a host name, has to be kept. */
+static const char *address_of(const struct collector *l, const struct replica_peer *p)
+{
+    const char *known = mesh_known_address(l->sources->mesh, p->node);
+
+    return known != NULL && l->sources->joining != NULL ? known : p->address;
+}
+
 /* Returns the URL of a node's HTTPS API, or NULL if it has none. */
 static const char *https_url(const struct collector *l, const struct replica_peer *p)
 {
@@ -93,7 +102,7 @@ static const char *https_url(const struct collector *l, const struct replica_pee
 
     /* A node that listens on all IPv4 addresses is found at its peer address. */
     const bool is_at_peer = ip4_is_any(p->https.address) && p->address[0] != '[';
-    const char *at = is_at_peer ? p->address : ip4_format(p->https.address, host);
+    const char *at = is_at_peer ? address_of(l, p) : ip4_format(p->https.address, host);
 
     return status_print(l->arena, "https://%.*s:%u", (int)strcspn(at, ":"), at, p->https.port);
 }
@@ -118,7 +127,7 @@ static struct status_member member_of(
 
     return (struct status_member){
         .node = p->node,
-        .address = status_print(l->arena, "%s", p->address),
+        .address = status_print(l->arena, "%s", address_of(l, p)),
         .role = role_name(p),
         .self = p->is_self,
         .fresh = p->is_fresh,

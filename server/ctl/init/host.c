@@ -1,6 +1,7 @@
 #include "server/ctl/init/host.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <fnmatch.h>
 #include <ifaddrs.h>
 #include <linux/if_addr.h>
@@ -166,6 +167,27 @@ struct ip4 host_main_address(void)
     const unsigned n = host_links(links);
 
     return n == 0 ? IP4_ANY : links[host_main_link(links, n)].address;
+}
+
+int host_try_listening(struct ip4 address, uint16_t port)
+{
+    const struct sockaddr_in at = {
+        .sin_family = AF_INET,
+        .sin_port = htons(port),
+        .sin_addr.s_addr = htonl(address.value),
+    };
+    const int yes = 1;
+    const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+    if (fd < 0) {
+        return errno;
+    }
+    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+
+    const int error = bind(fd, (const struct sockaddr *)&at, sizeof at) == 0 ? 0 : errno;
+
+    (void)close(fd);
+    return error;
 }
 
 /* Reads the next `nameserver` of @file, which may be NULL. At EOF, closes it and returns false. */

@@ -34,6 +34,9 @@ unsigned host_main_link(const struct host_link *links, unsigned n);
 /* Returns the address of that link, or IP4_ANY if this host has no links. */
 struct ip4 host_main_address(void);
 
+/* Returns 0 if this host can listen there, or an errno: EADDRNOTAVAIL if it lacks the address. */
+int host_try_listening(struct ip4 address, uint16_t port);
+
 /* Returns whether @address means something else on each host, as a loopback address does. */
 bool host_is_local_resolver(struct ip4 address);
 

@@ -1,7 +1,6 @@
 #include "server/ctl/init/join.h"
 
 #include <errno.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -45,28 +44,6 @@ static int read_endpoint(const char *address, char endpoint[MEMBER_ADDRESS_MAX])
                      CTL_USAGE, "expected an address of this host, like 10.0.0.4 or 10.0.0.4:6767");
 }
 
-/* Returns 0 if this host can listen there, or an errno. */
-static int try_listening(struct ip4 address, uint16_t port)
-{
-    const struct sockaddr_in at = {
-        .sin_family = AF_INET,
-        .sin_port = htons(port),
-        .sin_addr.s_addr = htonl(address.value),
-    };
-    const int yes = 1;
-    const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-
-    if (fd < 0) {
-        return errno;
-    }
-    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-
-    const int error = bind(fd, (const struct sockaddr *)&at, sizeof at) == 0 ? 0 : errno;
-
-    (void)close(fd);
-    return error;
-}
-
 /* ---- The files */
 
 /* Completes @c for a node at @endpoint, and writes it to @file. */
@@ -76,7 +53,8 @@ static int write_node(
     char host[IP4_TEXT_MAX], wildcard[MEMBER_ADDRESS_MAX], web[MEMBER_ADDRESS_MAX], path[PATH_MAX];
     struct ip4 address = IP4_ANY;
     uint16_t port = 0;
-    int error = values_parse_endpoint(endpoint, &address, &port) ? try_listening(address, port) : 0;
+    int error =
+        values_parse_endpoint(endpoint, &address, &port) ? host_try_listening(address, port) : 0;
     const bool is_behind_nat = error == EADDRNOTAVAIL;
 
     if (error == EADDRINUSE) {
