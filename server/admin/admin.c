@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "server/admin/cluster/account_keeper.h"
 #include "server/admin/cluster/provider.h"
+#include "server/admin/cluster/sign_in.h"
 #include "server/admin/common/call.h"
 #include "server/admin/common/destinations.h"
 #include "server/admin/events/event_stream.h"
@@ -235,6 +236,15 @@ int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sour
     }
     *ret_admin = a;
     return 0;
+}
+
+bool admin_log_reset_link(struct admin *a)
+{
+    char site[NOTIFY_LINK_MAX];
+
+    return a->https != NULL &&
+           sign_in_log_reset_link(
+               a->sessions, node_https_site(a->sources.config, a->sources.https, site));
 }
 
 /* Returns whether a thread polls the database for events that may be renewals. */

@@ -28,6 +28,10 @@ int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sour
  * loop thread. */
 void admin_tick(struct admin *a);
 
+/* Logs a link that signs one browser in as an admin, for a forgotten password. Returns false if
+ * there is no HTTPS. */
+bool admin_log_reset_link(struct admin *a);
+
 /* Fails pending requests with 503, joins the threads and removes the socket. @a may be NULL.
  * Returns NULL. */
 struct admin *admin_free(struct admin *a);

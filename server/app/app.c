@@ -398,6 +398,7 @@ static int open_store(struct app *a)
         return refuse_store(a->database, r);
     }
     a->settings_version = network_map_version(store_map(a->store));
+    a->began_empty = store_applied_index(a->store) == 0;
     return 0;
 }
 
@@ -586,7 +587,7 @@ static int open_admin(struct app *a)
     return r == 0 ? 0 : r == ADMIN_NO_SOCKET ? APP_REFUSED : APP_INTERNAL;
 }
 
-/* The last step. Until then a signal simply ends the process, which loses nothing. */
+/* Until this step a signal simply ends the process, which loses nothing. */
 static int start_loop(struct app *a)
 {
     a->terminate.data = a;
@@ -633,6 +634,7 @@ static int build(struct app *a)
         app_name_transfer_open,
         open_admin,
         start_loop,
+        app_reset_link_open,
     };
 
     privileges_limit(&a->file->value);

@@ -152,6 +152,7 @@ struct app {
     uint64_t settings_version; /* the last version that was logged */
     unsigned level;            /* the last feature level seen; 0: no cluster yet */
     bool is_rebuilt;           /* a corrupt database was moved away and is being rebuilt */
+    bool began_empty;          /* the database had no entry at this start */
     bool is_stopping;
     bool restarts; /* when it has stopped */
     struct instant stop_began;
@@ -185,6 +186,9 @@ bool app_has_moved(const struct app *a); /* it runs at another address than that
 int app_recover_open(struct app *a);          /* the first step of a start; 0 or an app_exit */
 void app_recover_report(const struct app *a); /* raises the event, if this start has recovered */
 void app_recover_tick(struct app *a);
+
+/* reset_link.c: logs a sign-in link if the environment asks for one. Returns 0. */
+int app_reset_link_open(struct app *a);
 
 /* started.c: refuses a node that has run before and lacks its data. Return 0 or an app_exit. */
 int app_started_check(struct app *a);  /* before the data directory is created */

@@ -33,7 +33,7 @@ export async function arrive() {
   await meetProvider(signIn, refuse);
   const { name, query } = where();
   if (name !== "enter") return;
-  keep("home");
+  keep(query.to === "accounts" ? "accounts" : "home");
   if (query.code && !(await signIn({ code: query.code }))) tell(refusal.textContent); // for who is signed in already
 }
 
@@ -55,5 +55,7 @@ export function render() {
     h("h1", {}, "Sign in"), recoveryNote(), refusal, providerDoor(refuse), signInForm(signIn),
     h("h2", { class: "label" }, "No password, or forgotten?"),
     h("p", {}, `Enter a token in its place. Or run this on the node ${location.hostname}, for a link that signs you in:`),
-    h("pre", {}, h("code", {}, "leasehold dashboard"))) };
+    h("pre", {}, h("code", {}, "leasehold dashboard")),
+    h("p", {}, "Without a shell, restart the node's container with this variable, and open the link from its log:"),
+    h("pre", {}, h("code", {}, "LEASEHOLD_FORGOT_PASSWORD=1"))) };
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/event.h"
 #include "base/instant.h"
 #include "base/log.h"
 #include "server/admin/cluster/sign_in_password.h"
@@ -15,7 +16,10 @@
 /* Authentication endpoints: the caller's role (/v1/access), one-time sign-in links
  * (/v1/invitations), and browser sessions (/v1/session). */
 
-enum { SITE_MAX = 300 }; /* "https://", a host name, and a port */
+enum {
+    SITE_MAX = 300, /* "https://", a host name, and a port */
+    RESET_LINK_MS = 60 * 60 * 1000,
+};
 
 static const char *text_of(const struct http_request *request, const char *member)
 {
@@ -241,7 +245,7 @@ void api_sign_in(const struct http_request *request, struct http_answer *answer)
         http_problem(
             answer,
             MHD_HTTP_UNAUTHORIZED,
-            code != NULL ? "this link was used already, is older than two minutes, or is incomplete"
+            code != NULL ? "this link was used already, has expired, or is incomplete"
                          : "this node does not know the token",
             NULL);
     }
@@ -324,6 +328,30 @@ static void invite(
         certificate_fingerprint(fingerprint));
 
     http_answer_json(answer, MHD_HTTP_OK, link);
+}
+
+/* By the monotonic clock alone, because a router often sets its wall clock after its start. */
+bool sign_in_log_reset_link(struct sessions *sessions, const char *site)
+{
+    const struct grant grant = {
+        .role = ROLE_ADMIN,
+        .author = "reset link",
+        .ends = { moment_now().monotonic_ms + RESET_LINK_MS, INT64_MAX },
+    };
+    char code[TOKEN_CODE_MAX];
+    char fingerprint[CERTIFICATE_FINGERPRINT_MAX];
+
+    if (sessions_add_link(sessions, &grant, code) == 0) {
+        return false;
+    }
+    event_raise(EVENT_RESET_LINK_CREATED, "sha256=%s", certificate_fingerprint(fingerprint));
+    log_event(
+        log_is_on(LOG_WARNING) ? LOG_WARNING : LOG_ERROR,
+        "reset-link",
+        "open=%s/#enter?code=%s&to=accounts",
+        site,
+        code);
+    return true;
 }
 
 void api_add_invitation(const struct http_request *request, struct http_answer *answer)

@@ -21,4 +21,8 @@ void sign_in_begin(
     struct grant *grant,
     const char *subject);
 
+/* Logs a link to the accounts at @site, which signs one browser in as an admin within an hour.
+ * Returns false if no random bytes are available. Loop thread only. */
+bool sign_in_log_reset_link(struct sessions *sessions, const char *site);
+
 #endif

@@ -53,11 +53,15 @@ struct sessions *sessions_free(struct sessions *s)
 
 /* --- common to links and sessions --- */
 
-/* Generates the secret of a new entry, which expires after @ms. */
-static bool draw(struct entry *e, struct moment now, int64_t ms, char ret_secret[TOKEN_CODE_MAX])
+static struct moment after(struct moment now, int64_t ms)
+{
+    return (struct moment){ now.monotonic_ms + ms, now.wall_ms + ms };
+}
+
+/* Generates the secret of a new entry. */
+static bool draw(struct entry *e, char ret_secret[TOKEN_CODE_MAX])
 {
     e->is_open = true;
-    e->grant.ends = (struct moment){ now.monotonic_ms + ms, now.wall_ms + ms };
     return token_new_code(ret_secret) && token_hash(ret_secret, e->hash);
 }
 
@@ -90,9 +94,18 @@ static struct entry *find(
 uint64_t sessions_invite(
     struct sessions *s, const struct grant *grant, struct moment now, char ret_code[TOKEN_CODE_MAX])
 {
+    struct grant brief = *grant;
+
+    brief.ends = after(now, SESSION_LINK_MS);
+    return sessions_add_link(s, &brief, ret_code);
+}
+
+uint64_t sessions_add_link(
+    struct sessions *s, const struct grant *grant, char ret_code[TOKEN_CODE_MAX])
+{
     struct entry link = { .grant = *grant };
 
-    if (!draw(&link, now, SESSION_LINK_MS, ret_code)) {
+    if (!draw(&link, ret_code)) {
         return 0;
     }
     (void)pthread_mutex_lock(&s->lock);
@@ -193,7 +206,8 @@ bool sessions_begin(
 {
     struct entry session = { .grant = *grant };
 
-    if (!draw(&session, now, SESSION_MS, ret_secret)) {
+    session.grant.ends = after(now, SESSION_MS);
+    if (!draw(&session, ret_secret)) {
         return false;
     }
     (void)pthread_mutex_lock(&s->lock);

@@ -73,6 +73,10 @@ uint64_t sessions_invite(
     struct moment now,
     char ret_code[TOKEN_CODE_MAX]);
 
+/* The same, for a link that lasts until grant->ends. */
+uint64_t sessions_add_link(
+    struct sessions *s, const struct grant *grant, char ret_code[TOKEN_CODE_MAX]);
+
 /* Consumes the link with @code. Returns false if it is unknown, used or expired. */
 bool sessions_redeem(
     struct sessions *s,
