@@ -45,6 +45,7 @@ add_library(admin STATIC
   routes.c
   cluster/account_keeper.c
   cluster/accounts.c
+  cluster/daily_backups.c
   cluster/join_tokens.c
   cluster/locate.c
   cluster/nodes.c
@@ -205,4 +206,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base io path_values
-  PRIVATE flags api_formats config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags api_formats backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

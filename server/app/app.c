@@ -181,7 +181,7 @@ static void gossip_fill(void *data, struct gossip *ret_gossip)
         ddns_gossip_fill(a->ddns, ret_gossip);
     }
     ret_gossip->receivers = a->receivers_digest;
-    ret_gossip->backup_saved_ms = a->backup.record.saved_ms;
+    ret_gossip->backup_saved_ms = a->backup.saved_ms;
     ret_gossip->backup_failed = a->backup.error != NULL;
     ret_gossip->has_backup_timer = a->profile.has_backup_timer;
     ret_gossip->host_name = bytes_of_text(a->profile.name);
@@ -632,6 +632,7 @@ static int build(struct app *a)
         app_routers_open,
         app_service_open,
         app_name_transfer_open,
+        app_backup_open,
         open_admin,
         start_loop,
         app_reset_link_open,

@@ -1,27 +1,164 @@
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
 
+#include "base/err.h"
+#include "base/log.h"
 #include "replication/dir_file.h"
 #include "server/app/installation.h"
 #include "server/app/state.h"
+#include "storage/disk_budget.h"
+#include "storage/disk_free.h"
+#include "storage/store_deferral.h"
+#include "storage/store_space.h"
+#include "storage/store_tokens.h"
 
-/* Follows the record of the scheduled backups, for the status and for the other nodes. */
+/* Has a worker make the daily backup. Follows its record and that of `leasehold snapshot rotate`,
+ * for the status and for the other nodes. */
 
 enum { LOOK_MS = 1000 };
 
+static uint64_t now_ms(void)
+{
+    return (uint64_t)time(NULL) * 1000;
+}
+
+/* ---- The worker */
+
+static void make(struct app *a, char ret_error[BACKUP_ERROR_MAX])
+{
+    struct app_backup *b = &a->backup;
+    const struct node_config *c = &a->file->value;
+    const struct rotation rotation = { b->dir, node_text(c->cluster), c->node };
+    struct store_pin *pin = NULL;
+    uint8_t *image = NULL;
+    size_t n = 0;
+    int r = store_pin_open(a->database, &pin);
+
+    r = r == 0 ? store_pin_build_backup(pin, &image, &n) : r;
+    (void)store_pin_free(pin);
+    if (r != 0) {
+        (void)snprintf(
+            ret_error,
+            BACKUP_ERROR_MAX,
+            r == ERR_NOMEM ? "there is too little memory" : "the database cannot be read");
+        return;
+    }
+    b->job.room.free = disk_free_bytes(node_text(c->data));
+    b->job.room.reserve += n; /* for the log's next snapshot */
+    daily_save(
+        &rotation,
+        bytes_of(image, n),
+        (struct instant){ (int64_t)now_ms() },
+        &b->job.room,
+        ret_error);
+    free(image);
+}
+
+/* On a full disk, the result is only in memory. */
+static void run_job(uv_work_t *work)
+{
+    struct app *a = work->data;
+    struct app_backup *b = &a->backup;
+    char error[BACKUP_ERROR_MAX];
+
+    (void)mkdir(b->dir, 0750); /* saving reports any error */
+    backup_record_begin(&b->job.record, now_ms());
+    (void)backup_record_write(b->dir, &b->job.record);
+    make(a, error);
+    backup_record_end(&b->job.record, error, now_ms());
+    (void)backup_record_write(b->dir, &b->job.record);
+}
+
+/* ---- The loop */
+
+/* Only a changed file is opened: it is in the page cache, so the loop waits for no disk. */
+static void follow(struct followed_record *f, const char *dir)
+{
+    char path[PATH_MAX];
+
+    if (dir_path(dir, BACKUP_RECORD_FILE, path) && file_stamp_has_changed(&f->stamp, path)) {
+        f->record = backup_record_read(dir);
+    }
+}
+
+static void after_job(uv_work_t *work, int status)
+{
+    struct app *a = work->data;
+    struct app_backup *b = &a->backup;
+
+    (void)status;
+    b->is_working = false;
+    follow(&b->daily, b->dir);
+    b->daily.record = b->job.record;
+    if (b->job.record.error[0] != '\0') {
+        log_warning("backup-failed", "reason=\"%s\"", b->job.record.error);
+        b->retry_at = instant_add_ms(app_monotonic(a), DAILY_RETRY_MS);
+    }
+}
+
+/* A node that has not caught up may have a part of an old state. */
+static bool is_due(struct app *a)
+{
+    const struct app_backup *b = &a->backup;
+    const struct replica *r = host_replica(a->host);
+    const struct instant now = app_monotonic(a);
+
+    return !instant_before(now, b->retry_at) && a->settings_version > 0 &&
+           replica_has_majority(r) && replica_is_caught_up(r) &&
+           daily_is_due(&b->daily.record, now_ms(), now.ms - b->started_at.ms);
+}
+
+static void begin_job(struct app *a)
+{
+    struct app_backup *b = &a->backup;
+    const struct disk_budget budget = disk_budget_of_store(a->store);
+
+    b->job.record = b->daily.record;
+    b->job.room = (struct daily_room){ .space = store_disk_space(a->store),
+                                       .reserve = budget.reserve + budget.wal };
+    b->work.data = a;
+    b->is_working = uv_queue_work(&a->loop, &b->work, run_job, after_job) == 0;
+}
+
+/* The worker reads the database, which gets a second to take in all that the log has. */
+static void tend_daily(struct app *a)
+{
+    struct app_backup *b = &a->backup;
+    const bool was_due = b->is_due;
+
+    follow(&b->daily, b->dir);
+    b->is_due = is_due(a);
+    if (b->is_due && was_due) {
+        b->is_due = false;
+        begin_job(a);
+    } else if (b->is_due) {
+        store_end_deferral(a->store);
+    }
+}
+
+int app_backup_open(struct app *a)
+{
+    a->backup.started_at = app_monotonic(a);
+    return dir_path(node_text(a->file->value.data), DAILY_DIR, a->backup.dir) ? 0 : APP_INTERNAL;
+}
+
 void app_backup_tick(struct app *a)
 {
-    const char *dir = node_text(a->file->value.data);
     struct app_backup *b = &a->backup;
-    char path[PATH_MAX];
+    const struct backup_record *daily = &b->daily.record, *timer = &b->timer.record;
 
     if (instant_before(app_monotonic(a), b->next_look)) {
         return;
     }
     b->next_look = instant_add_ms(app_monotonic(a), LOOK_MS);
-    /* Only a changed file is opened: it is in the page cache, so the loop waits for no disk. */
-    if (dir_path(dir, BACKUP_RECORD_FILE, path) && file_stamp_has_changed(&b->stamp, path)) {
-        b->record = backup_record_read(dir);
+    follow(&b->timer, node_text(a->file->value.data));
+    if (!b->is_working) {
+        tend_daily(a);
     }
     a->profile.has_backup_timer = installation_has_backup_timer();
-    b->error = backup_record_failure(&b->record, (uint64_t)time(NULL) * 1000);
+    b->saved_ms = daily->saved_ms > timer->saved_ms ? daily->saved_ms : timer->saved_ms;
+    b->error = backup_record_failure(timer, now_ms());
+    b->error = b->error != NULL ? b->error : backup_record_failure(daily, now_ms());
 }

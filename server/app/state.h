@@ -12,7 +12,7 @@
 #include "server/admin/status/outage.h"
 #include "server/app/app.h"
 #include "server/app/service.h"
-#include "server/backup/record.h"
+#include "server/backup/daily.h"
 #include "server/config/settings_file.h"
 #include "server/dns/answer/nameserver.h"
 #include "server/dns/name_transfer.h"
@@ -55,12 +55,25 @@ struct peer_addresses {
     struct node_addresses at[MEMBERS_MAX];
 };
 
-/* The state of this node's scheduled backups. */
-struct app_backup {
-    struct instant next_look; /* monotonic */
+struct followed_record {
     struct file_stamp stamp;
     struct backup_record record;
-    const char *error; /* why the last one failed; NULL if it did not */
+};
+
+/* The state of this node's scheduled backups. */
+struct app_backup {
+    struct instant started_at, next_look, retry_at; /* monotonic */
+    char dir[PATH_MAX];                             /* of the daily ones */
+    struct followed_record daily, timer;
+    uint64_t saved_ms; /* of the last success of either */
+    const char *error; /* why the last one of either failed; NULL if none did */
+    bool is_due, is_working;
+    uv_work_t work;
+
+    struct { /* the worker's */
+        struct backup_record record;
+        struct daily_room room;
+    } job;
 };
 
 /* The address at which this node listens for its peers and for HTTPS (own_address.c). */
@@ -291,6 +304,7 @@ void app_service_describe(struct app *a, unsigned link, struct network_status *n
 bool app_is_service_address(const struct app *a, struct ip4 address);
 
 /* backup.c */
+int app_backup_open(struct app *a); /* 0 or an app_exit */
 void app_backup_tick(struct app *a);
 
 /* auto_tls.c: the first comes before the host is opened, and the third after that. */

@@ -6,14 +6,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/file.h"
 #include "replication/dir_file.h"
 
-#define DIGITS2 "[0-9][0-9]"
-#define STAMP   DIGITS2 DIGITS2 DIGITS2 DIGITS2 "T" DIGITS2 DIGITS2 DIGITS2 "Z"
+#define DIGITS2      "[0-9][0-9]"
+#define STAMP        DIGITS2 DIGITS2 DIGITS2 DIGITS2 "T" DIGITS2 DIGITS2 DIGITS2 "Z"
+#define STAMP_FORMAT "%Y%m%dT%H%M%SZ"
 
 int rotation_save(
     const struct rotation *r,
@@ -29,7 +31,7 @@ int rotation_save(
     struct tm utc;
 
     if (gmtime_r(&seconds, &utc) == NULL ||
-        strftime(stamp, sizeof stamp, "%Y%m%dT%H%M%SZ", &utc) == 0) {
+        strftime(stamp, sizeof stamp, STAMP_FORMAT, &utc) == 0) {
         return EOVERFLOW;
     }
     (void)snprintf(
@@ -47,33 +49,84 @@ static int newest_first(const struct dirent **a, const struct dirent **b)
     return strcmp((*b)->d_name, (*a)->d_name);
 }
 
-int rotation_prune(
-    const struct rotation *r, const char *saved, unsigned keep, unsigned *ret_n_deleted)
+static bool is_own(const struct rotation *r, const char *name)
 {
     char pattern[ROTATION_NAME_MAX + sizeof STAMP];
-    char path[PATH_MAX];
-    struct dirent **entries = NULL;
-    int n = scandir(r->dir, &entries, NULL, newest_first);
-    int error = n < 0 ? errno : 0;
-    unsigned n_kept = 1;
 
     /* A cluster's name has no character that is special in a pattern. */
     (void)snprintf(pattern, sizeof pattern, "%s-node%u-" STAMP ".snapshot", r->cluster, r->node);
-    *ret_n_deleted = 0;
+    return fnmatch(pattern, name, 0) == 0;
+}
+
+/* Returns false if the file has gone. */
+static bool describe(const struct rotation *r, const char *name, struct rotation_file *ret_file)
+{
+    struct tm utc = { 0 };
+    struct stat about;
+
+    if (!dir_path(r->dir, name, ret_file->path) || lstat(ret_file->path, &about) != 0) {
+        return false;
+    }
+    (void)strptime(strrchr(name, '-') + 1, STAMP_FORMAT, &utc);
+    ret_file->name = name;
+    ret_file->saved_at = (struct instant){ (int64_t)timegm(&utc) * 1000 };
+    ret_file->n_bytes = (uint64_t)about.st_size;
+    return true;
+}
+
+int rotation_visit(const struct rotation *r, rotation_visitor *visit, void *data)
+{
+    struct dirent **entries = NULL;
+    const int n = scandir(r->dir, &entries, NULL, newest_first);
+    const int error = n < 0 ? errno : 0;
+    struct rotation_file file;
+
     for (int i = 0; i < n; i++) {
-        const char *name = entries[i]->d_name;
-        bool is_older = fnmatch(pattern, name, 0) == 0 && strcmp(name, saved) != 0;
-
-        if (is_older && n_kept < keep) {
-            n_kept++;
-        } else if (is_older && dir_path(r->dir, name, path)) {
-            bool is_deleted = unlink(path) == 0;
-
-            error = is_deleted ? error : errno;
-            *ret_n_deleted += is_deleted;
+        if (is_own(r, entries[i]->d_name) && describe(r, entries[i]->d_name, &file)) {
+            visit(data, &file);
         }
         free(entries[i]);
     }
     free(entries);
     return error;
+}
+
+struct pruning {
+    const char *saved;
+    struct rotation_limit left;
+    unsigned n_deleted;
+    int error;
+};
+
+static void keep_or_delete(void *data, const struct rotation_file *file)
+{
+    struct pruning *p = data;
+
+    if (strcmp(file->name, p->saved) == 0) {
+        return;
+    }
+    if (p->left.n_files > 0 && file->n_bytes <= p->left.n_bytes) {
+        p->left.n_files--;
+        p->left.n_bytes -= file->n_bytes;
+        return;
+    }
+
+    const bool is_deleted = unlink(file->path) == 0;
+
+    p->error = is_deleted ? p->error : errno;
+    p->n_deleted += is_deleted;
+    p->left.n_files = 0;
+}
+
+int rotation_prune(
+    const struct rotation *r,
+    const char *saved,
+    struct rotation_limit older,
+    unsigned *ret_n_deleted)
+{
+    struct pruning p = { .saved = saved, .left = older };
+    const int error = rotation_visit(r, keep_or_delete, &p);
+
+    *ret_n_deleted = p.n_deleted;
+    return error != 0 ? error : p.error;
 }

@@ -1,6 +1,8 @@
 #ifndef BACKUP_ROTATION_H
 #define BACKUP_ROTATION_H
 
+#include <limits.h>
+
 #include "base/bytes.h"
 #include "base/instant.h"
 
@@ -24,9 +26,29 @@ int rotation_save(
     struct instant now,
     char ret_name[ROTATION_NAME_MAX]);
 
-/* Deletes all but the newest @keep snapshots. The one named @saved is among those that stay, even
- * if the clock was set back. Returns 0 or an errno. */
+struct rotation_file {
+    const char *name;
+    char path[PATH_MAX];
+    struct instant saved_at; /* by its name */
+    uint64_t n_bytes;
+};
+
+typedef void rotation_visitor(void *data, const struct rotation_file *file);
+
+/* Calls @visit for each of the node's snapshots, the newest first. Returns 0 or an errno. */
+int rotation_visit(const struct rotation *r, rotation_visitor *visit, void *data);
+
+struct rotation_limit {
+    unsigned n_files;
+    uint64_t n_bytes; /* of all of them */
+};
+
+/* Keeps the snapshot named @saved, even if the clock was set back, and the newest others within
+ * @older. Deletes the rest. Returns 0 or an errno. */
 int rotation_prune(
-    const struct rotation *r, const char *saved, unsigned keep, unsigned *ret_n_deleted);
+    const struct rotation *r,
+    const char *saved,
+    struct rotation_limit older,
+    unsigned *ret_n_deleted);
 
 #endif

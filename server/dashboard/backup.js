@@ -1,7 +1,7 @@
 // Lists the nodes' scheduled backups, and downloads a backup of the cluster.
 
 import { may, Refused, Unable } from "./ask.js";
-import { button, h } from "./dom.js";
+import { button, h, link } from "./dom.js";
 import { act, tell } from "./tell.js";
 import { ago, prose, sentence } from "./words.js";
 
@@ -30,30 +30,39 @@ let isSaving = false;
 /**
  * Saves the snapshot only when it is complete. With a plain link, the browser would also save an
  * error under the name of a backup.
- * @param {string} cluster
+ * @param {string} path
+ * @param {string} name
  */
-async function fetchSnapshot(cluster) {
-  const answer = await fetch("/v1/snapshot", { cache: "no-store" });
+async function fetchSnapshot(path, name) {
+  const answer = await fetch(path, { cache: "no-store" });
   if (!answer.ok) {
     const problem = await answer.json();
     throw answer.status === 401 ? new Refused(problem.detail) : new Unable(problem, answer.status);
   }
-  const name = `${cluster}-${new Date().toISOString().replace(/[-:]|\.\d+/g, "")}.snapshot`;
   const href = URL.createObjectURL(await answer.blob());
   h("a", { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), KEPT_MS);
   return { told: `${name} is saved.` };
 }
 
-/** @param {string} cluster */
-async function download(cluster) {
+/**
+ * @param {string} path
+ * @param {string} name of the file
+ */
+export async function download(path, name) {
   if (isSaving) {
     return;
   }
   isSaving = true;
-  tell("Making the backup.", null, true);
-  await act(() => fetchSnapshot(cluster), "No backup was saved. ");
+  tell("Fetching the backup.", null, true);
+  await act(() => fetchSnapshot(path, name), "No backup was saved. ");
   isSaving = false;
+}
+
+/** @param {string} cluster */
+function downloadNew(cluster) {
+  const name = `${cluster}-${new Date().toISOString().replace(/[-:]|\.\d+/g, "")}.snapshot`;
+  return download("/v1/snapshot", name);
 }
 
 /** @param {Member} m */
@@ -96,8 +105,9 @@ export function backupList(status) {
     : h("ul", { class: "card receivers" }, status.members.map((m) => row(m, status.backup_error)));
   return [
     scheduled,
+    may("admin") && h("p", {}, link("Show the daily backups", "backups")),
     may("admin") && h("p", { class: "row" },
-      button("Download a backup", () => download(status.cluster)),
+      button("Download a backup", () => downloadNew(status.cluster)),
       h("span", { class: "quiet" }, "It has all leases and settings. Keep it private.")),
   ];
 }

@@ -10,6 +10,7 @@ import { resumeJob } from "./dashboard/jobs.js";
 import { openSearch } from "./dashboard/search.js";
 import * as accounts from "./dashboard/page_accounts.js";
 import * as activity from "./dashboard/page_activity.js";
+import * as backups from "./dashboard/page_backups.js";
 import * as cluster from "./dashboard/page_cluster.js";
 import * as enter from "./dashboard/page_enter.js";
 import * as home from "./dashboard/page_home.js";
@@ -26,8 +27,8 @@ import * as tokens from "./dashboard/page_tokens.js";
 
 const PERIOD_MS = 2000;
 const NAV = { home: "Home", networks: "Networks", machines: "Clients", names: "DNS", activity: "Activity", cluster: "Cluster", settings: "Settings" };
-const PAGES = { home, networks, address: network, machines, machine, names, activity, cluster, provider, receivers, settings, stranger, accounts, tokens };
-const ABOVE = { address: "networks", machine: "machines", stranger: "home", provider: "cluster", receivers: "cluster", accounts: "cluster", tokens: "cluster" };
+const PAGES = { home, networks, address: network, machines, machine, names, activity, cluster, provider, receivers, settings, stranger, accounts, tokens, backups };
+const ABOVE = { address: "networks", machine: "machines", stranger: "home", provider: "cluster", receivers: "cluster", accounts: "cluster", tokens: "cluster", backups: "cluster" };
 const MOVED = { // addresses that people may have kept from earlier versions
   nodes: () => "cluster",
   pools: () => "networks",

@@ -6,7 +6,7 @@
 /* Adds an alert for each member whose last scheduled backup failed. */
 void backups_alerts(struct alerts *a, const struct status *status);
 
-/* Returns whether scheduled backups are on, or how to turn them on; NULL once one has run. */
-const char *backups_advice(const struct status *status, struct arena *arena);
+/* Returns a sentence for the time before the first scheduled backup; NULL once one has run. */
+const char *backups_advice(const struct status *status);
 
 #endif

@@ -111,7 +111,7 @@ void verdict_conclude(struct status *status, struct arena *arena, struct instant
     *v = (struct status_verdict){
         .severity = status->alerts.n == 0 ? HEALTH_OK : status->alerts.at[0].severity,
         .may_change = status->majority && !status->fenced && !status->stands_back,
-        .backups = backups_advice(status, arena),
+        .backups = backups_advice(status),
     };
 
     const bool all_answer = verdict_judge_nodes(status, arena);

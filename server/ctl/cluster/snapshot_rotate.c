@@ -76,7 +76,11 @@ static void store(struct run *run, struct bytes image, unsigned keep)
         return;
     }
     run->n_bytes = image.n;
-    r = rotation_prune(&run->rotation, run->name, keep, &run->n_deleted);
+    r = rotation_prune(
+        &run->rotation,
+        run->name,
+        (struct rotation_limit){ keep - 1, UINT64_MAX },
+        &run->n_deleted);
     if (r != 0) {
         strbuf_printf(&run->error, "cannot delete old snapshots in %.120s: %s", dir, strerror(r));
     }

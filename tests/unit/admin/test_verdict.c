@@ -420,13 +420,8 @@ TEST(advice_uses_join_tokens_where_the_cluster_has_them)
     }
 }
 
-TEST(backups_that_are_on_need_not_be_turned_on)
+TEST(backups_are_announced_until_one_has_run)
 {
-    members[0].installation = "container";
-    assert_non_null(strstr(judge()->backups, "rotate DIRECTORY` daily in the container on attic."));
-    members[0].installation = "systemd";
-    assert_non_null(strstr(judge()->backups, "To turn them on, run `systemctl enable"));
-    members[2].backup_timer = true;
     assert_string_equal(
         judge()->backups, "Daily backups are on. The first one has yet to be made.");
     members[2].backup_saved_ms = now.ms;
