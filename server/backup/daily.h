@@ -22,7 +22,7 @@ enum {
 
 /*
  * Returns whether a backup is due at the wall time @now_ms, on a node that has run for @up_ms.
- * Without an earlier one, or with a clock that is behind it, the node first runs for DAILY_FIRST_MS:
+ * Without an earlier one, or with a clock that is behind it, the node waits DAILY_FIRST_MS:
  * by then it has leases, and a router has set its clock. Pure.
  */
 bool daily_is_due(const struct backup_record *record, uint64_t now_ms, int64_t up_ms);

@@ -1,16 +1,18 @@
-"""Backups: daily ones as `init` and BACKUP.md turn them on, their rotation and their alert, and the dashboard's button."""
+"""Backups: the node's own daily ones, those of the timer, their rotation and their alert, and the dashboard's buttons."""
 import json
 import os
 import pathlib
 import re
 import subprocess
+import time
 
 import pytest
 from browser import Browser
 from conftest import LEASEHOLD, ROOT, network, no_crash, offline_ca_lab
-from https import offer
+from https import ask, offer
 from lab import wait_for
 from office import Office, Page, machine, printed
+from openapi import check
 from rawclient import ACK, RawClient
 from terminal import Terminal
 
@@ -49,8 +51,8 @@ def test_an_admin_downloads_a_backup_that_can_be_restored(lab, browser, tmp_path
     assert client.obtain().type == ACK
     client.close()
     browser.enter(node, "operate", "cluster")
-    browser.sees("No node has made a daily backup yet", "leasehold snapshot rotate")
-    assert not browser.named("Download a backup")
+    browser.sees("The first one has yet to be made")
+    assert not browser.named("Download a backup") and not browser.named("Show the daily backups")
     browser.enter(node, "admin", "cluster")
     browser.press("Download a backup")
     name = browser.until(lambda: re.search(r"(lab-\d{8}T\d{6}Z\.snapshot) is saved", browser.text()))[1]
@@ -104,7 +106,7 @@ def test_a_full_disk_deletes_nothing_and_every_node_has_the_alert(lab, browser):
     browser.go("cluster")
     browser.sees("The last attempt failed: cannot write to", "No backup yet")
     browser.until(lambda: browser.text().count("Last backup ") == 2)
-    browser.misses("No node has made a daily backup yet")
+    browser.misses("The first one has yet to be made")
     browser.looks_right("backup-failed")
     old.unlink()
     rotate(first, small)
@@ -128,6 +130,47 @@ def test_no_failure_goes_unnoticed(lab, tmp_path):
     assert wait_for(lambda: "interrupted" in "".join(failures(third))) and wait_for(lambda: failures(first))
 
 
+def test_a_node_makes_a_daily_backup_by_itself_also_after_one_was_cut_off(lab, browser, tmp_path):
+    node = lab.nodes[1]
+    folder = pathlib.Path(node.folder, "data/backups")
+    folder.mkdir()
+    old = [f"lab-node1-2020010{day}T030000Z.snapshot" for day in range(9, 0, -1)]
+    for name in (*old, ".lab-node1.new", "notes.txt"):
+        (folder / name).write_text("old")
+    rotate(node, tmp_path / "missing", status=1)
+    (folder / "backup").write_text(f"1 {int(time.time() - 25 * 60) * 1000} \n")
+    assert wait_for(lambda: (folder / "backup").read_text().endswith(" 0 \n"))
+    answer = ask(node, "GET", "/v1/backups", node.tokens["admin"])
+    check("GET", "/v1/backups", *answer)
+    new, *others = (backup["name"] for backup in json.loads(answer[2])["backups"])
+    assert others == old[:6] and set(os.listdir(folder)) == {new, *others, "backup", "notes.txt"}
+    saved_ms = int((folder / "backup").read_text().split()[0])
+    lab.nodes[2].wait_until(lambda status: saved_ms in [m["backup_saved_ms"] for m in status["members"] if m["node"] == 1])
+    assert "missing" in "".join(failures(node))  # that of the timer stays
+
+    for path in ("/v1/backups", f"/v1/backups/{new}"):
+        assert [ask(node, "GET", path, node.tokens[role])[0] for role in ("read", "operate")] == [403, 403]
+    for name in ("notes.txt", "backup", "..%2Fidentity", old[-1]):
+        assert ask(node, "GET", f"/v1/backups/{name}", node.tokens["admin"])[0] == 404
+    browser.enter(node, "admin", "cluster")
+    browser.press("Show the daily backups")
+    browser.press(f"Download: {new}")
+    browser.sees(f"{new} is saved")
+    browser.looks_right("daily-backups")
+    saved = pathlib.Path(lab.folder, new)
+    assert wait_for(lambda: saved.exists() and saved.read_bytes() == (folder / new).read_bytes())
+    subprocess.run([LEASEHOLD, "snapshot", "inspect", saved], check=True)
+
+
+def test_a_daily_backup_that_fails_raises_the_alert(lab):
+    node = lab.nodes[2]
+    folder = pathlib.Path(node.folder, "data/backups")
+    (folder / ".lab-node2.new").mkdir(parents=True)
+    (folder / "backup").write_text("1 0 \n")
+    assert wait_for(lambda: f"cannot write to {folder}" in "".join(failures(node)))
+    assert node.log_text().count("event=backup-failed") == 1
+
+
 def test_init_offers_the_timer_and_its_service_makes_a_backup():
     page = Page("guides/BACKUP.md")
     with Office() as office:
@@ -146,9 +189,6 @@ def test_init_offers_the_timer_and_its_service_makes_a_backup():
         for line in printed(first.sh("leasehold init --join 192.168.1.3 --backup yes"))[:2]:
             first.sh(line)
         second.sh("test -e /run/backup-timer")
-        assert "No node has made a daily backup" in first.sh("leasehold status --json")
-        second.sh("cd /etc/systemd/system; mkdir -p timers.target.wants; ln -s ../leasehold-backup.timer timers.target.wants")
-        assert wait_for(lambda: "Daily backups are on" in first.sh("leasehold status --json || true"), 60)
         first.sh(page.block(TIMER))
         listed = first.sh("cd /var/backups/leasehold; stat -c '%U %a %n' *")
         assert re.fullmatch(r"leasehold 640 office-node1-\w+\.snapshot\n", listed)

@@ -15,6 +15,8 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              *(("enterSetup", status) for status in ("200", "401", "403")),  # a first start: test_setup
              ("runSetupStep", "200"), ("runSetupStep", "422"),
              ("declareNodeOff", "200"),  # a dead node: test_two_nodes
+             ("locateNode", "200"),  # likewise: test_moving
+             ("getBackup", "200"),  # test_backup
              *(("addJoinToken", status) for status in ("200", "404", "422")),  # a node with `tls: auto`: test_join
              ("withdrawJoinToken", "200"), ("withdrawJoinToken", "409"),
              ("recover", "200"),  # a node without quorum: test_recover
@@ -159,6 +161,8 @@ REQUESTS = [
     ("POST", "/kea/4", {"command": "lease4-get-all"}, {"Content-Type": "application/json"}, 200),
     ("POST", "/kea/6", {"command": "config-set"}, {"Content-Type": "application/json"}, 200),
     ("GET", "/v1/snapshot", None, {}, 200),
+    ("GET", "/v1/backups", None, {}, 200),
+    ("GET", "/v1/backups/backup", None, {}, 404),
     ("POST", "/v1/verify", None, {}, 200),
     ("POST", "/v1/notify:test", None, {}, 409),
     ("POST", "/v1/receivers/phone:test", RECEIVER, {}, 200),
@@ -324,6 +328,10 @@ REQUESTS = [
     ("POST", "/v1/nodes/1:off", None, {}, 409),
     ("POST", "/v1/nodes/9:off", None, {}, 404),
     ("POST", "/v1/nodes/x:off", None, {}, 400),
+    ("POST", "/v1/nodes/1:locate", {"address": "127.0.0.7"}, {}, 409),
+    ("POST", "/v1/nodes/9:locate", {"address": " 127.0.0.7:6767 "}, {}, 404),
+    ("POST", "/v1/nodes/x:locate", {"address": "127.0.0.7"}, {}, 400),
+    *(("POST", "/v1/nodes/1:locate", {"address": text}, {}, 400) for text in ("", "localhost", "127.0.0.7:0", "1" * 300)),
     ("POST", "/v1/nodes/1:transfer", None, {}, 200),
     ("POST", "/v1/nodes/9:transfer", None, {}, 409),
     ("POST", "/v1/nodes/x:transfer", None, {}, 400),

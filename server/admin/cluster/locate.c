@@ -9,7 +9,7 @@
 
 /*
  * POST /v1/nodes/{node}:locate: tells this node where a peer is, after all have changed their
- * addresses. That is only a hint for dialling, so it needs no quorum, and a wrong one admits nobody.
+ * addresses. It is only a hint for dialling: it needs no quorum, and a wrong one admits nobody.
  */
 
 struct locate_input {

@@ -489,8 +489,7 @@ int main(void)
             advice_fits_the_installation_of_the_node_that_it_is_about, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             advice_uses_join_tokens_where_the_cluster_has_them, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(
-            backups_that_are_on_need_not_be_turned_on, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(backups_are_announced_until_one_has_run, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             only_recent_and_unintended_refusals_need_attention, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
