@@ -30,7 +30,7 @@ struct row {
     uint64_t ia; /* a hash of DUID and IAID */
     struct lease_period period;
     int64_t since;    /* true time since which the IA has had it */
-    bool is_in_doubt; /* unchanged since a recovery, so another host may turn out to use it */
+    bool is_in_doubt; /* not renewed since a recovery, so another host may turn out to use it */
 };
 
 /* A hold that a log entry has begun or extended. */
@@ -296,7 +296,8 @@ static void carry_doubts(const struct row *old, const struct row *end)
     for (; old < end; old++) {
         const struct row *r = old->is_in_doubt ? row_of(old->prefix) : NULL;
 
-        if (r != NULL && is_same(old, r)) {
+        if (r != NULL && r->ia == old->ia &&
+            instant_equal(r->period.renewed_at, old->period.renewed_at)) {
             seen.rows[r - seen.rows].is_in_doubt = true;
         }
     }
@@ -355,7 +356,7 @@ void check6_restored(const struct store *s)
     read_rows(s);
     for (struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
         r->since = world->queue.now;
-        r->is_in_doubt = world->has_fences;
+        r->is_in_doubt = seen.is_in_doubt;
         seen.grants[seen.n_grants++] =
             (struct grant){ r->prefix,
                             lease_period_is_open_spare(&r->period) ? KEPT_SPARE : r->client,
