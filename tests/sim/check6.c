@@ -595,7 +595,24 @@ static bool is_at_limit(const struct sim_client6 *c)
     return n >= LEASES6_OF_CLIENT_MAX;
 }
 
-/* Each link has a whole /64, so only its own limit lets a client wait for an address. */
+/* Returns true if a late message with an earlier DUID of @c has just got its reserved address. The
+ * handover to the present DUID then begins anew. */
+static bool awaits_handover(const struct sim_client6 *c)
+{
+    const struct duid duid = client6_duid(c->number, c->stage);
+    const struct instant recent = instant_add_ms(cluster_time(), -world_ms(world, WAIT_MAX_MS) / 2);
+
+    for (const struct row *r = seen.rows; r < seen.rows + seen.n_rows; r++) {
+        if (r->client == c->number && r->ia != ia_of(duid_bytes(&duid), r->iaid) &&
+            ipv6_reserved_for(r->prefix) == c->number && is_bound(r, cluster_time()) &&
+            instant_before(recent, r->period.renewed_at)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Each link has a whole /64, so only its own limit or a handover lets a client wait. */
 void check6_waiting(void)
 {
     int64_t since = world == NULL ? 0 : world->queue.now - world_ms(world, WAIT_MAX_MS);
@@ -604,7 +621,7 @@ void check6_waiting(void)
         const struct sim_client6 *c = lan6_client(i);
 
         if (c->ias[0].kind == IA_ADDRESSES && c->waiting_since != 0 && c->waiting_since <= since &&
-            !is_at_limit(c)) {
+            !is_at_limit(c) && !awaits_handover(c)) {
             world_fail(world, "ten seconds after the last fault client %u of IPv6 waits", i);
         }
     }
