@@ -7,6 +7,7 @@
 #include "base/instant.h"
 #include "base/log.h"
 #include "server/admin/cluster/sign_in_password.h"
+#include "server/admin/common/loop_read.h"
 #include "server/admin/http/browser.h"
 #include "server/admin/http/certificate.h"
 #include "server/admin/leases/cache.h"
@@ -188,6 +189,33 @@ void sign_in_begin(
     answer_access(answer, grant->role, grant->author, "session", grant);
 }
 
+static bool read_lack_of_accounts(struct call *call, const struct admin_sources *sources)
+{
+    const char **why = call->input;
+
+    if (replica_is_fenced(sources->replica)) {
+        *why = "this node was replaced in a recovery, and has no accounts any more. Sign in at the "
+               "node that was recovered, and rejoin this one there; or wipe it";
+    } else if (store_cluster_id(sources->store) == 0) {
+        *why = "this node does not have its cluster's accounts and tokens yet. Wait until it has "
+               "joined, or sign in at another node";
+    }
+    return true;
+}
+
+/* Answers 401 with @why, unless this node lacks the data to know a right password or token. */
+static void refuse_secret(
+    const struct http_request *request, struct http_answer *answer, const char *why)
+{
+    static const struct call_task task = { read_lack_of_accounts, NULL };
+    struct call *call = handler_read(request, &task, (const void *)&why, sizeof why, answer);
+
+    if (call != NULL) {
+        http_problem(answer, MHD_HTTP_UNAUTHORIZED, *(const char **)call->input, NULL);
+    }
+    (void)call_free(call);
+}
+
 static void sign_in_by_password(
     const struct http_request *request, struct http_answer *answer, const char *password)
 {
@@ -204,7 +232,7 @@ static void sign_in_by_password(
     if (r == 0) {
         sign_in_begin(request, answer, &grant, NULL);
     } else if (r == SIGN_IN_WRONG) {
-        http_problem(answer, MHD_HTTP_UNAUTHORIZED, "the name or the password is wrong", NULL);
+        refuse_secret(request, answer, "the name or the password is wrong");
     }
 }
 
@@ -241,12 +269,13 @@ void api_sign_in(const struct http_request *request, struct http_answer *answer)
         http_problem(answer, MHD_HTTP_UNAUTHORIZED, HTTP_TOKEN_EXPIRED, NULL);
     } else if (r == OTHER_NAME) {
         http_problem(answer, MHD_HTTP_UNAUTHORIZED, "this token has another name", NULL);
+    } else if (code == NULL) {
+        refuse_secret(request, answer, "this node does not know the token");
     } else {
         http_problem(
             answer,
             MHD_HTTP_UNAUTHORIZED,
-            code != NULL ? "this link was used already, has expired, or is incomplete"
-                         : "this node does not know the token",
+            "this link was used already, has expired, or is incomplete",
             NULL);
     }
 }
