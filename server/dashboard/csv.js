@@ -20,8 +20,8 @@ function cellOf(value) {
 }
 
 /** @type {(name: string, lines: string[]) => {told: string}} */
-export function download(name, lines) {
-  const href = URL.createObjectURL(new Blob(lines, { type: "text/csv" }));
+export function download(name, lines, type = "text/csv") {
+  const href = URL.createObjectURL(new Blob(lines, { type }));
   h("a", { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60000);
   return { told: `${name} is saved.` };

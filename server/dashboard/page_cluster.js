@@ -16,6 +16,7 @@ import { quorumFacts, withoutQuorum } from "./quorum.js";
 import { receiverFacts, receiverList } from "./receivers.js";
 import { state } from "./state.js";
 import { act, propose } from "./tell.js";
+import { trustEntry } from "./trust.js";
 import { judgementOf, lamp, verdictFacts, whoAnswers } from "./verdict.js";
 import { roundTrip, servers, witnessSection } from "./witness.js";
 import { ago, prose, sentence } from "./words.js";
@@ -72,7 +73,7 @@ export function render() {
     status.rogue_servers.length > 0 && part("Rogue DHCP servers", status.rogue_servers.map((r) => h("p", {},
       link(r.server, to("stranger", r.network, r.server)), ` in ${r.network}${r.accepted_by ? ", accepted" : ""}`))),
     part(`Notifications from node ${status.node}`, receiverList(status)),
-    part("Access", accountsEntry(), providerEntry(), tokensEntry()),
+    part("Access", accountsEntry(), providerEntry(), tokensEntry(), trustEntry()),
     part("Backups", backupList(status)),
     part("Version", h("p", { class: "row" }, `Node ${status.node} runs Leasehold ${status.version}. Feature level ${level} is active`,
       possible > level ? [`. All nodes support level ${possible}.`, jobButton("finish-upgrade")]
