@@ -3,6 +3,7 @@
 import { at, button, draw } from "./dom.js";
 import { ask, learnRole, may, Refused } from "./ask.js";
 import { changed, frame, state } from "./state.js";
+import { resumeJob } from "./jobs.js";
 import * as enter from "./page_enter.js";
 import { askForCode, offerWays } from "./setup_begin.js";
 import { showProgress, showTasks } from "./setup_finish.js";
@@ -26,6 +27,7 @@ function turnTo(name, show) {
 async function follow() {
   state.status = await ask("/v1/status");
   showProgress();
+  resumeJob();
 }
 
 async function goOn() {
@@ -52,10 +54,15 @@ function showAbsence() {
     button("Try again", () => location.reload(), "main"));
 }
 
+function showSignIn() {
+  document.querySelector("dialog").close();
+  draw(at("content"), enter.render().content);
+}
+
 /** @param {unknown} error */
 function showTrouble(error) {
   if (error instanceof Refused) {
-    turnTo("sign-in", () => draw(at("content"), enter.render().content));
+    turnTo("sign-in", showSignIn);
   } else if (shown !== "tasks") {
     turnTo("absent", showAbsence);
   }

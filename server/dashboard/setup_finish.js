@@ -4,6 +4,7 @@ import { button, draw, h } from "./dom.js";
 import { addNode } from "./add_node.js";
 import { ask } from "./ask.js";
 import { busyWith } from "./busy.js";
+import { jobButton } from "./jobs.js";
 import { receiverForm } from "./receiver_form.js";
 import { forgetDraft, networkTask, origin, pairOffer, plan } from "./setup_network.js";
 import {
@@ -28,11 +29,20 @@ function memberLine(member) {
   if (member.role === "voter" && (member.self || member.fresh)) {
     return settled(`${who} is a ${member.witness ? "witness" : "server"}`);
   }
-  return h("p", { class: "quiet" }, `${who} ${member.fresh ? "is joining..." : "does not answer"}`);
+  if (member.self || member.fresh) {
+    return h("p", { class: "quiet" }, `${who} is joining...`);
+  }
+  const ways = ["replace", "remove"].map((job) => jobButton(job, member.node)).filter(Boolean);
+  return [
+    h("p", { class: "quiet" }, `${who} does not answer`,
+      ways.length > 0 && ". Start it. If its data is gone, replace it, or go on without it."),
+    ways.length > 0 && h("p", { class: "row" }, ways)];
 }
 
 export function showProgress() {
-  draw(members, state.status?.members.map(memberLine));
+  const { members: present, former_members: former } = state.status;
+  const recover = present.length > 2 && jobButton("recover"); // a pair's jobs include that
+  draw(members, [...present, ...former].map(memberLine), recover && h("p", {}, recover));
 }
 
 function receiverTask() {

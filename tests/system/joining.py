@@ -6,6 +6,9 @@ from office import Machine
 
 HOME = "/var/lib/leasehold/config"
 NODE_YAML = f"{HOME}/node.yaml"
+KILL = "kill -9 $(cat /run/server.pid); while kill -0 $(cat /run/server.pid); do sleep 0.05; done; rm /run/leasehold/api.sock"
+START = "systemctl start leasehold"
+WIPE = "rm -r /var/lib/leasehold /run/server.log"
 
 
 def host(office, number):
@@ -26,6 +29,10 @@ def status(machine):
 
 def members(machine):
     return {m["node"]: m["role"] for m in status(machine).get("members", [])}
+
+
+def recoveries(machine):
+    return machine.sh("ls /var/lib/leasehold").count("replaced-")
 
 
 def roster(machine):

@@ -4,14 +4,12 @@ import types
 
 import pytest
 from browser import Browser
-from joining import assert_cluster, found, host, join, status
+from joining import KILL, START, assert_cluster, found, host, join, recoveries, status
 from lab import PATIENCE_S, wait_for
 from office import Office
 from rawclient import ACK, DISCOVER, OFFER, RawClient
 from terminal import Terminal
 
-KILL = "kill -9 $(cat /run/server.pid); while kill -0 $(cat /run/server.pid); do sleep 0.05; done; rm /run/leasehold/api.sock"
-START = "systemctl start leasehold"
 LOANS = "/var/lib/leasehold/loans"
 LONE_START_S = 10  # by then a node that may serve alone does so
 NO_QUORUM, REFUSED = 4, 1
@@ -53,10 +51,6 @@ def assert_listed(machine, guest):
         rows = machine.sh("leasehold lease list").splitlines()
         return any(guest.address in row.split() and guest.mac.hex(":") in row for row in rows)
     assert wait_for(is_listed, interval=0.5), machine.sh("leasehold lease list")
-
-
-def recoveries(machine):
-    return machine.sh("ls /var/lib/leasehold").count("replaced-")
 
 
 def assert_silent_alone(office, old, address):

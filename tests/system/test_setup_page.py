@@ -1,16 +1,16 @@
 """QUICKSTART.md and ROUTEROS.md in Chromium. No set-up runs a command on a node but the one that starts it."""
 import contextlib
 import json
-import pathlib
 import socket
 
 import pytest
-from browser import Browser, Keys
-from first_start import DNSMASQ, PASSWORD, ROUTERS, VRRP_ROUTERS, Visitor, last_link
+from first_start import DNSMASQ, PASSWORD, VRRP_ROUTERS, Visitor, last_link
+from joining import KILL, START, WIPE
 from lab import PATIENCE_S, wait_for
 from named_prefixes import Radvd
 from office import Office, Page, address_of
 from old_servers import OldServer
+from person import Person
 from rawclient import RawClient
 from receiver_servers import WebServer
 from witness_site import site
@@ -22,64 +22,6 @@ ACTIONS_MAX = 25
 def office():
     with Office() as office:
         yield office
-
-
-class Person(Browser):
-    """Sits at the router, and counts clicks and fields."""
-
-    def __init__(self, office):
-        self.office, self.namespace, self.actions = office, f"{office.lab.prefix}router", []
-        super().__init__(self.namespace, office.folder)
-
-    def click(self, words):
-        self.actions.append(words)
-        super().click(words)
-
-    def fill(self, label, text):
-        self.actions.append(label)
-        self.field(label).send_keys(text)
-        self.settle()
-
-    def upload(self, *names, files=ROUTERS):
-        for name in names:
-            pathlib.Path(self.folder, name).write_bytes(files[name].encode("cp1251"))
-        self.fill("Upload files", "\n".join(f"{self.folder}/{name}" for name in names))
-
-    def answer(self, question, text):
-        self.on(f"[id='field-{question}']", lambda field: field.send_keys(Keys.CONTROL, "a", Keys.NULL, text, Keys.TAB))
-
-    def edit(self, old, new):
-        self.on("textarea", lambda area: self.driver.execute_script(
-            "const [area, ...change] = arguments; area.value = area.value.replace(...change); area.onchange()", area, old, new))
-
-    def follow_link(self, host):
-        self.actions.append("the link in the log")
-        self.driver.get(last_link(host.log)[0])
-        self.sees("Set up this node")
-
-    def create_cluster(self):
-        self.click("Start a new cluster")
-        self.fill("Password", PASSWORD)
-        self.looks_right("setup-account")
-        self.click("Create the cluster")
-        self.sees("Get ready to serve", "192.168.1.128 to 192.168.1.239")
-
-    def add(self, kind, host, number, address):
-        first_tab = self.driver.current_window_handle
-        self.click(f"Add a {kind}")
-        line = self.until(lambda: self.text_of("#join-line"))
-        self.click("Copy")
-        self.driver.switch_to.new_window("tab")
-        self.follow_link(host)
-        self.click("Join a cluster")
-        self.fill("Join token", line)
-        self.looks_right("setup-join")
-        self.click("Join")
-        self.sees("This node is joining")
-        self.driver.close()
-        self.driver.switch_to.window(first_tab)
-        self.sees(f"Node {number} at {address} is a {kind}", f"Node {number} has joined.")
-        self.click("Close")
 
 
 def started(hosts):
@@ -144,9 +86,7 @@ def test_two_routers_become_a_cluster(office):
         person.create_cluster()
         person.driver.delete_all_cookies()
         person.driver.refresh()
-        person.fill("Name", "admin")
-        person.fill("Password", PASSWORD)
-        person.click("Sign in")
+        person.log_in()
         person.upload("a.rsc", "b.rsc")
         person.sees("The second router has another pool", "and 2 reservations")
         person.click("Edit as text")
@@ -175,6 +115,39 @@ def test_two_routers_become_a_cluster(office):
     first.sh("kill -9 $(cat /run/server.pid)")
     assert {last: address_of(office, last) for last in static | dynamic} == static | dynamic
     Page("guides/ROUTEROS.md").all_used("/export", "/ip/dhcp-server/disable", "/ip/dhcp-relay/add")  # these need a router
+
+
+def test_the_set_up_goes_on_when_its_second_node_was_emptied(office):
+    """First with a new second node, and then without one."""
+    first, second = started(site(office))
+    with Person(office) as person:
+        person.follow_link(first)
+        person.create_cluster()
+        person.upload("a.rsc", "a.json")
+        person.add("server", second, 2, "192.168.1.3")
+        second.sh(f"{KILL}; {WIPE}; {START}")
+        person.sees("Node 2 at 192.168.1.3 does not answer")
+        person.looks_right("setup-emptied")
+        person.click("Replace node 2")
+        person.click("It is off for good")
+        person.sees("Sign in to go on with the replacement of node 2.")
+        person.log_in()
+        person.let_join(second, 3)
+        person.sees("Node 3 at 192.168.1.3 is a server")
+        person.misses("Node 2 at")
+
+        second.sh(f"{KILL}; {WIPE}")
+        person.click("Remove node 3")
+        person.click("It is off for good")
+        person.sees("Sign in to go on with the removal of node 3.")
+        person.log_in()
+        person.sees("Node 3 is removed.", "1 lease to take over", "No other DHCP server answers")
+        person.misses("Node 3 at")
+        person.click("Start serving")
+        person.click("Open the dashboard")
+        person.sees("All is well")
+    assert (address_of(office, 1), address_of(office, 10)) == ("192.168.1.10", "192.168.1.120")
+    assert address_of(office, 20).startswith("192.168.1.1")
 
 
 def served(office, last, bridge="lan"):

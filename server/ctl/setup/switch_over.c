@@ -204,7 +204,9 @@ static int wait_until_ready(json_int_t *ret_settings_version)
         ctl_pause(POLL_MS);
     }
     return ctl_fail(
-        CTL_NO_MAJORITY, "the cluster has no quorum; next step: start its nodes, and try again");
+        CTL_NO_MAJORITY,
+        "the cluster has no quorum; next step: start its nodes, or replace one that has lost its "
+        "data, and try again");
 }
 
 static int put_settings(const struct switch_over *s, json_int_t version)
