@@ -85,7 +85,8 @@ export function addNode(role, replaced) {
       h("p", {}, copyButton(line)),
       h("p", { class: "quiet" },
         "It admits one node, within an hour. Keep it secret: a node controls the whole cluster.",
-        replaced ? ` Node ${replaced} is removed for good when the new one runs.` : ""));
+        replaced && ` Node ${replaced} is removed for good when the new one runs. Clients keep `
+          + "their addresses."));
     const wipe = h("p", {},
       h("b", {}, `Wipe the disk of node ${replaced} before it is ever switched on again.`),
       " A replaced server could give out addresses that are in use.");

@@ -79,6 +79,21 @@ const replace = {
   goOn: (node) => addNode("server", node),
 };
 
+/**
+ * A request that is repeated after the node has arrived is refused, but has what it wants.
+ * @param {number} node
+ */
+function requestRejoin(node) {
+  const told = `Node ${node} is taken in again. Start it, unless it runs.`;
+  return change(`${node}:rejoin`, told).catch(async (error) => {
+    const member = error.status === 409 && find((await ask("/v1/status")).members, node);
+    if (member && member.fresh && !member.refused) {
+      return { told };
+    }
+    throw error;
+  });
+}
+
 /** @type {Job} */
 const rejoin = {
   label: (node) => `Rejoin node ${node}`,
@@ -98,7 +113,7 @@ const rejoin = {
       ],
       verb: "Rejoin",
       isGrave: isRival,
-      act: () => change(`${node}:rejoin`, `Node ${node} may rejoin. Start it, unless it runs.`),
+      act: () => requestRejoin(node),
     });
   },
 };
@@ -119,7 +134,7 @@ const remove = {
     : propose({
       title: `Remove node ${node} for good?`,
       says: [
-        other(node).witness
+        other(node)?.witness
           ? "Clients notice nothing, but fewer nodes may fail afterwards."
           : "Clients keep their addresses, and renew them at the other servers. A network that "
             + "only this node reaches is no longer served.",
@@ -153,7 +168,7 @@ const off = {
         + "now, new clients can get them. The others keep their addresses.",
       "If it is only cut off, two clients may get the same address.",
     ],
-    verb: "It is switched off",
+    verb: "It is off",
     isGrave: true,
     act: () => change(`${node}:off`, `Node ${node} is declared off.`),
   }),

@@ -1,9 +1,8 @@
 // Shows what this node does without quorum, and for which nodes released addresses wait.
 
-import { ask, may } from "./ask.js";
-import { button, h, link, to } from "./dom.js";
+import { may } from "./ask.js";
+import { h, link, to } from "./dom.js";
 import { PAIR_KEY, PAIR_PRICE } from "./pair.js";
-import { propose } from "./tell.js";
 import { count, exact, listed, plural, span } from "./words.js";
 import { parse, set } from "./yaml.js";
 
@@ -66,27 +65,13 @@ export const servingAlone = (settings) => set(settings, [PAIR_KEY], "yes");
 const some = (items) =>
   listed(items.length > LISTED ? [...items.slice(0, LISTED), "others"] : items);
 
-/** @param {number} node */
-const declareOff = (node) => propose({
-  title: `Is node ${node} switched off?`,
-  says: ["In an hour, released addresses no longer wait for it. "
-    + "If it is only cut off and still runs, two clients may get the same address."],
-  verb: "It is off",
-  isGrave: true,
-  async act() {
-    await ask(`/v1/nodes/${node}:off`, { method: "POST" });
-    return { told: `Node ${node} is declared off.` };
-  },
-});
-
 /**
  * @param {Unvouched} n
  * @param {number} closed
  */
-const waitFor = (n, closed) => h("p", { class: "row" },
-  h("span", {}, `${plural(closed, "unused address waits", "unused addresses wait")} `,
-    `for node ${n.node}`, n.until && [" until ", exact(n.until)], "."),
-  !n.reachable && !n.off && may("admin") && button("Declare it off", () => declareOff(n.node)));
+const waitFor = (n, closed) => h("p", {},
+  `${plural(closed, "unused address waits", "unused addresses wait")} for node ${n.node}`,
+  n.until && [" until ", exact(n.until)], ".");
 
 /** @param {Status} status */
 export const quorumFacts = ({ holds, spares, unvouched }) =>

@@ -141,7 +141,7 @@ def test_released_addresses_wait_for_a_dead_node_and_an_operator_declares_it_off
             page.enter(first, "admin", "cluster")
             page.sees("1 unused address waits for node 3.")
             page.looks_right("price")
-            page.click("Declare it off")
+            page.click("Declare node 3 off")
             page.click("It is off")
             page.sees("4 unused addresses wait for node 3 until")  # with its spares
         assert wait_for(lambda: "declared that node 3 is off" in first.ctl("events", "--audit", "--json"))
