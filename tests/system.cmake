@@ -50,7 +50,9 @@ system_test(join TIMEOUT 600)
 system_test(join_adopt)
 system_test(join_page)
 system_test(replace TIMEOUT 600)
-set_property(TEST system.upgrade system.released system.identity6 system.two_upgrade system.join_adopt
+system_test(jobs TIMEOUT 600)
+system_test(year TIMEOUT 900)
+set_property(TEST system.upgrade system.released system.identity6 system.two_upgrade system.join_adopt system.year
   APPEND PROPERTY ENVIRONMENT "LEASEHOLD_OLDER=$<TARGET_FILE:leasehold-older>")
 system_test(debian TIMEOUT 900)
 set_property(TEST system.debian PROPERTY COST 1000) # begins first: it waits for the network most of the time
@@ -117,10 +119,11 @@ system_test(unused_addresses)
 # Two browsers at a time, in two queues of equal length: each can take a core. So these begin early.
 set_tests_properties(system.dashboard system.dashboard_settings system.machines system.machines6 system.networks system.sign_in
   system.dashboard_names system.dashboard_static system.dashboard_reserved system.accounts_browser system.prefix_sources
+  system.jobs
   PROPERTIES RESOURCE_LOCK browser1 COST 800)
 set_tests_properties(system.screenshot system.receivers system.secrets system.witness system.tokens system.audit
   system.provider system.backup system.reverse_proxy system.two_nodes system.verdict system.setup_page system.join_page
-  system.replace
+  system.replace system.year
   PROPERTIES RESOURCE_LOCK browser2 COST 800)
 system_test(find)
 system_test(sockets6)

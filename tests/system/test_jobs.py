@@ -1,0 +1,124 @@
+"""The dashboard's jobs on nodes: only an admin can do them, each can be repeated when it is cut off, and all are audited."""
+import types
+
+from browser import Browser
+from first_start import PASSWORD, Visitor
+from joining import KILL, START, assert_cluster, host, members, recoveries, status, three_nodes
+from lab import wait_for
+from office import Office
+from rawclient import RawClient
+
+REQUESTS = (("POST", "/v1/recovery", {"others_are_off": True}), ("POST", "/v1/nodes/2:rejoin", {}),
+            ("POST", "/v1/nodes/3:off", {}), ("DELETE", "/v1/nodes/3", None), ("POST", "/v1/join-tokens", {"replace": "3"}),
+            ("POST", "/v1/upgrade:finish", None))
+# The node gets the next change, but the page does not get its response.
+LOSE_RESPONSE = """
+const real = fetch;
+window.fetch = async (path, how) => {
+  const answer = await real(path, how);
+  if (how.method === "GET") return answer;
+  window.fetch = real;
+  throw new TypeError("Failed to fetch");
+};
+"""
+
+
+def only_admin_has(browser, node, *labels):
+    browser.until(lambda: all(browser.named(label) for label in labels))
+    browser.enter(node, "operate", "cluster")
+    browser.sees("Who answers")
+    assert not any(browser.named(label) for label in labels)
+    browser.enter(node, "admin", "cluster")
+
+
+def do_twice(browser, label, verb, says, told, has_worked=lambda: True):
+    browser.click(label)
+    browser.sees(says)
+    browser.looks_right(f"job-{label.split()[0].lower()}")
+    browser.driver.execute_script(LOSE_RESPONSE)
+    browser.click(verb)
+    browser.sees("This node does not answer.")
+    assert wait_for(has_worked)
+    browser.click(verb)
+    browser.sees(told)
+
+
+def recover(browser):
+    browser.click("Recover this node")
+    browser.sees("Clients keep their addresses", "node 2 at 192.168.1.3:6767 and node 3 at 192.168.1.4:6767 are only cut off")
+    browser.click("They are off: recover")
+
+
+def sign_in_again(browser, node):
+    browser.sees("Sign in to go on with the recovery.")
+    browser.sign_in("", node.tokens["admin"])
+
+
+def recover_despite_a_kill(browser, node, machine):
+    """The kill comes when the node begins. If that is too late, there is nothing to repeat."""
+    killer = machine.office.lab.spawn(machine.namespace, *machine.words(
+        f"until grep -q event=recovering /run/server.log; do sleep 0.01; done; {KILL}"))
+    recover(browser)
+    assert wait_for(lambda: killer.poll() == 0)
+    machine.sh(START)
+    sign_in_again(browser, node)
+    if recoveries(machine) == 0:
+        browser.sees("This node has not recovered")
+        browser.click("Close")
+        recover(browser)
+        sign_in_again(browser, node)
+    browser.sees("This node has recovered")
+    browser.click("Close")
+    assert recoveries(machine) == 1
+
+
+def test_two_of_three_nodes_die_and_one_returns():
+    with Office() as office:
+        first = three_nodes(office)
+        second, third, desk = office.machines[2], office.machines[3], host(office, 50)
+        tokens = {role: first.sh(f"leasehold token add {role} --role {role} --cluster").strip()
+                  for role in ("read", "operate", "admin")}
+        node = types.SimpleNamespace(url="https://192.168.1.2:8443/", tokens=tokens)
+        client = RawClient(office.lab, office.lab.add_client("desk", "02:00:00:00:aa:04"))
+        address = client.obtain().yiaddr
+        for role in ("read", "operate"):
+            for request in REQUESTS:
+                assert Visitor(desk.namespace, "192.168.1.2").ask(*request, Authorization=f"Bearer {tokens[role]}")[0] == 403
+
+        with Browser(desk.namespace, desk.folder) as browser:
+            browser.enter(node, "admin", "cluster")
+            assert wait_for(lambda: first.try_("leasehold trust") == 0)
+            browser.click("Download the certificates")
+            assert browser.saved("leasehold.pem") == first.sh("leasehold trust")
+
+            assert wait_for(lambda: any(spare["left"] for spare in status(third).get("spares", [])))
+            third.sh(KILL)
+            only_admin_has(browser, node, "Declare node 3 off", "Replace node 3", "Remove node 3")
+            assert not browser.named("Recover this node") and not browser.named("Replace node 2")
+            do_twice(browser, "Declare node 3 off", "It is off", "may get the same address", "Node 3 is declared off.")
+            browser.misses("Declare node 3 off")
+
+            second.sh(KILL)
+            only_admin_has(browser, node, "Recover this node")
+            assert not browser.named("Remove node 2")
+            recover_despite_a_kill(browser, node, first)
+            assert client.reboot().yiaddr == address
+
+            second.sh(START)
+            assert wait_for(lambda: status(second).get("fenced")), second.log()[-3000:]
+            for secret in ({"name": "admin", "password": PASSWORD}, {"token": tokens["admin"]}):
+                refusal = Visitor(desk.namespace, "192.168.1.3").post("/v1/session", secret, 401)
+                assert "this node was replaced" in refusal["detail"]
+
+            only_admin_has(browser, node, "Rejoin node 2", "Remove node 3")
+            do_twice(browser, "Rejoin node 2", "Rejoin", "keep their addresses", "Node 2 is taken in again.",
+                     lambda: members(first) == {1: "voter", 2: "voter"})
+            do_twice(browser, "Remove node 3", "Remove for good", "can never come back", "Node 3 is removed.")
+            browser.misses("Remove node 3")
+            assert client.reboot().yiaddr == address
+
+            browser.go("activity")
+            browser.sees(*(f"admin {deed}" for deed in ("declared that node 3 is off", "requested the recovery", "added node 2",
+                                                        "removed node 3")))
+            assert not browser.complaints()
+        assert_cluster({1: first, 2: second})

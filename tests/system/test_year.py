@@ -1,0 +1,201 @@
+"""The first year of two nodes, in Chromium. Nodes are only started and stopped, and clients keep their addresses.
+
+The year begins with the program of LEASEHOLD_OLDER. With -s the test prints the clicks and fields of each job.
+"""
+import contextlib
+import datetime
+import os
+import pathlib
+import re
+
+from conftest import LEASEHOLD
+from first_start import PASSWORD
+from joining import KILL, START, WIPE, assert_cluster, status
+from lab import PATIENCE_S, wait_for
+from load import all_go_on, asking
+from office import Office
+from person import Person
+from rawclient import ACK, RawClient
+from versions import HIGHEST, OLDER
+from witness_site import site
+
+STOP = "systemctl stop leasehold"
+NEW_PASSWORD = "nine grey cranes"
+
+
+class Owner(Person):
+    @contextlib.contextmanager
+    def job(self, name, most):
+        self.actions = []
+        yield
+        print(f"\n{name}: {len(self.actions)} clicks and fields: {', '.join(self.actions)}")
+        assert len(self.actions) <= most
+
+    def visit(self, address, password=PASSWORD):
+        """Signs in anew: a restart has ended the session."""
+        self.actions.append("the bookmark")
+        self.forget_session()
+        self.until(lambda: self.driver.get(f"https://{address}:8443/") or True)
+        self.log_in(password)
+        self.sees("Sign out")
+
+    def turn_to(self, page):
+        self.actions.append(page.capitalize())
+        self.on(f"#nav a[href='#{page}']", lambda tab: tab.click())
+        self.settle()
+
+
+def start(machine, program=LEASEHOLD, environment=""):
+    """As a container starts from another image, or with another environment."""
+    machine.sh(f"install {program} /usr/local/bin/leasehold; {environment} {START}")
+
+
+def assert_either_could_serve(nodes):
+    assert_cluster(nodes)
+    for machine in nodes.values():
+        assert wait_for(lambda m=machine: any(s["left"] for s in status(m).get("spares", [])), 2 * PATIENCE_S, 0.2)
+
+
+def set_up(owner, first, second):
+    for machine in (first, second):
+        start(machine, OLDER, "OLDER_LEVEL=6")
+    with owner.job("the set-up", 13):
+        owner.follow_link(first)
+        owner.create_cluster("192.168.1.128 to ")
+        owner.add("server", second, 2, "192.168.1.3")
+        owner.click("Start serving")
+        owner.click("Open the dashboard")
+        owner.sees("Sign out")
+    assert status(first)["feature_level"] == 6
+
+
+def upgrade(owner, nodes, loads):
+    for machine in nodes.values():
+        assert_either_could_serve(nodes)
+        machine.sh(STOP)
+        assert all_go_on(loads)
+        start(machine)
+    assert_either_could_serve(nodes)
+    with owner.job("an upgrade", 7):
+        owner.visit("192.168.1.2")
+        owner.turn_to("cluster")
+        owner.click("Finish the upgrade")
+        owner.sees("Clients keep their addresses")
+        owner.click("Finish the upgrade")
+        owner.sees(f"Feature level {HIGHEST} is active.")
+    with owner.job("letting one node serve alone", 3):
+        for words in ("Let one node serve alone", "Review and apply", "Apply"):
+            owner.click(words)
+        assert wait_for(lambda: all(os.path.exists(m.path("/var/lib/leasehold/loans")) for m in nodes.values()), 2 * PATIENCE_S)
+
+
+def replace_router(owner, machine, loads, newcomer):
+    """The new router has the address of the dead one."""
+    owner.go("home")
+    machine.sh(f"{KILL}; {WIPE}")
+    owner.sees("Replace node 2")
+    assert all_go_on(loads) and newcomer.obtain().type == ACK
+    start(machine)
+    with owner.job("a dead router", 11):
+        owner.click("Replace node 2")
+        owner.click("It is off for good")
+        owner.sees("Sign in to go on")
+        owner.log_in()
+        owner.let_join(machine, 3)
+
+
+def change_address(owner, machine, nodes):
+    machine.sh(STOP)
+    lab = machine.office.lab
+    lab.ip(machine.namespace, "-4", "address", "flush", "dev", "eth0")
+    lab.ip(machine.namespace, "address", "add", "192.168.1.5/24", "dev", "eth0")
+    start(machine)
+    assert_either_could_serve(nodes)
+    with owner.job("a changed address", 4):
+        owner.visit("192.168.1.5")
+        owner.sees("All is well")
+
+
+def reset_password(owner, machine, nodes):
+    owner.forget_session()
+    machine.sh(STOP)
+    start(machine, environment="LEASEHOLD_FORGOT_PASSWORD=1")
+    assert_cluster(nodes)
+    with owner.job("a forgotten password", 8):
+        owner.actions.append("the link in the log")
+        owner.driver.get(wait_for(lambda: re.findall(r"event=reset-link open=(\S+)", machine.log()))[-1])
+        owner.click("Reset password")
+        owner.fill("New password", NEW_PASSWORD)
+        owner.click("Reset the password")
+        owner.sees("has a new password")
+        owner.click("Sign out")
+        owner.log_in(NEW_PASSWORD)
+        owner.sees("Signed in as user admin")
+
+
+def pass_a_day(machine):
+    """Moves the node's record of its last backup into the past, and then the backup that it makes. Returns its name."""
+    folder = pathlib.Path(machine.path("/var/lib/leasehold/backups"))
+    folder.mkdir(exist_ok=True)
+    os.chown(folder, folder.parent.stat().st_uid, -1)
+    (folder / "backup").write_text("1 0 \n")
+    assert wait_for(lambda: "event=backup-saved" in machine.log()), machine.log()[-3000:]
+    made, = folder.glob("*.snapshot")
+    yesterday = datetime.datetime.now(datetime.timezone.utc) - datetime.timedelta(days=1)
+    return made.rename(folder / re.sub(r"\d{8}T", f"{yesterday:%Y%m%d}T", made.name)).name
+
+
+def restore(owner, first, second, backup):
+    with owner.job("a restore, with the second node", 18):
+        owner.turn_to("cluster")
+        owner.click("Show the daily backups")
+        owner.click("Download")
+        path = pathlib.Path(owner.folder, backup)
+        assert wait_for(lambda: path.exists() and path.stat().st_size)
+        owner.forget_session()
+        for machine in (first, second):
+            machine.sh(f"{STOP}; {WIPE}")
+        for machine in (first, second):
+            start(machine)
+        owner.follow_link(first)
+        owner.click("Restore a backup")
+        owner.fill("Backup file", str(path))
+        owner.fill("Password", PASSWORD)
+        owner.click("Restore and serve")
+        owner.sees("Sign out")
+        owner.turn_to("cluster")
+        owner.click("Add a server")
+        owner.let_join(second, 2)
+
+
+def assert_kept(clients):
+    had = [client.address for client in clients]
+    assert len(set(had)) == len(had)
+    for ask in (RawClient.rebind, RawClient.reboot):
+        assert [(answer := ask(client)) and (answer.type, answer.yiaddr) for client in clients] == [(ACK, one) for one in had]
+
+
+def test_the_first_year():
+    with Office() as office:
+        first, second = site(office)
+        cable = office.lab.add_client("desk", "02:00:00:00:aa:04")
+        sleeper, newcomer, latecomer = (RawClient(office.lab, cable) for _ in range(3))
+        with Owner(office) as owner:
+            set_up(owner, first, second)
+            assert sleeper.obtain().type == ACK  # and asks no more until the restore
+            with asking(office.lab, cable) as loads:
+                upgrade(owner, {1: first, 2: second}, loads)
+                assert_either_could_serve({1: first, 2: second})
+                replace_router(owner, second, loads, newcomer)
+                nodes = {1: first, 3: second}
+                assert_either_could_serve(nodes)
+                change_address(owner, first, nodes)
+                assert all_go_on(loads)
+                reset_password(owner, first, nodes)
+                assert all_go_on(loads)
+            backup = pass_a_day(first)
+            assert latecomer.obtain().type == ACK  # the backup lacks its lease
+            restore(owner, first, second, backup)
+            assert_cluster({1: first, 2: second})
+            assert_kept([sleeper, newcomer, latecomer, *(load.client for load in loads)])
+            assert not [line for line in owner.complaints() if "status of 503" not in line]  # while a node starts
