@@ -15,7 +15,7 @@
  *
  * People forget to remove such a variable, and more of them can read a log than change an
  * environment. So a number is stored as spent before its link is logged. A node that starts without
- * data cannot know the spent one, and spends the number without a link.
+ * data cannot know the spent one, and spends the number without a link. A fenced node knows it.
  */
 #define VARIABLE "LEASEHOLD_FORGOT_PASSWORD"
 
@@ -54,7 +54,7 @@ static void offer(struct app *a, const char *path, uint64_t value)
         refuse("this number was used at an earlier start", another);
     } else if (!dir_replace(node_text(a->file->value.data), spent_file, number, strlen(number))) {
         refuse(strerror(errno), "make room in the data directory, and restart");
-    } else if (a->began_empty) {
+    } else if (a->began_empty && !replica_is_fenced(host_replica(a->host))) {
         refuse("the node has started without data", another);
     } else if (!admin_log_reset_link(a->admin)) {
         refuse("the node does not serve HTTPS", "run leasehold account password NAME on the node");

@@ -80,6 +80,13 @@ def last_link(read_log):
     return found[-1]
 
 
+def reset_link(read_log):
+    """The last link for a forgotten password in a log."""
+    found = wait_for(lambda: re.findall(r"event=reset-link open=(\S+)", read_log()))
+    assert found, read_log()
+    return found[-1]
+
+
 def uploads(files):
     return [{"name": name, "content": base64.b64encode(content.encode() if isinstance(content, str) else content).decode()}
             for name, content in files.items()]

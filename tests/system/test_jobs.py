@@ -1,8 +1,8 @@
 """The dashboard's jobs on nodes: only an admin can do them, each can be repeated when it is cut off, and all are audited."""
 import types
 
-from browser import Browser
-from first_start import PASSWORD, Visitor
+from browser import Browser, visit
+from first_start import PASSWORD, Visitor, reset_link
 from joining import KILL, START, assert_cluster, host, members, recoveries, status, three_nodes
 from lab import wait_for
 from office import Office
@@ -72,6 +72,22 @@ def recover_despite_a_kill(browser, node, machine):
     assert recoveries(machine) == 1
 
 
+def meet_fenced_node(browser, desk, machine, token):
+    """It says why it knows no password. Its owner can still get in, to recover it if the survivor is lost."""
+    machine.sh(START)
+    assert wait_for(lambda: status(machine).get("fenced")), machine.log()[-3000:]
+    machine.sh(f"{KILL}; LEASEHOLD_FORGOT_PASSWORD=1 {START}")
+    link = reset_link(machine.log)
+    for secret in ({"name": "admin", "password": PASSWORD}, {"token": token}):
+        refusal = Visitor(desk.namespace, "192.168.1.3").post("/v1/session", secret, 401)
+        assert "this node was replaced" in refusal["detail"]
+    visit(browser, link)
+    browser.sees("Sign out")
+    browser.go("home")
+    browser.click("Recover this node")
+    browser.sees("This node cannot recover now", "Node 1 runs")
+
+
 def test_two_of_three_nodes_die_and_one_returns():
     with Office() as office:
         first = three_nodes(office)
@@ -104,12 +120,8 @@ def test_two_of_three_nodes_die_and_one_returns():
             recover_despite_a_kill(browser, node, first)
             assert client.reboot().yiaddr == address
 
-            second.sh(START)
-            assert wait_for(lambda: status(second).get("fenced")), second.log()[-3000:]
-            for secret in ({"name": "admin", "password": PASSWORD}, {"token": tokens["admin"]}):
-                refusal = Visitor(desk.namespace, "192.168.1.3").post("/v1/session", secret, 401)
-                assert "this node was replaced" in refusal["detail"]
-
+            meet_fenced_node(browser, desk, second, tokens["admin"])
+            browser.enter(node, "admin", "cluster")
             only_admin_has(browser, node, "Rejoin node 2", "Remove node 3")
             do_twice(browser, "Rejoin node 2", "Rejoin", "keep their addresses", "Node 2 is taken in again.",
                      lambda: members(first) == {1: "voter", 2: "voter"})

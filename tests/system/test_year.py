@@ -7,9 +7,10 @@ import datetime
 import os
 import pathlib
 import re
+import socket
 
 from conftest import LEASEHOLD
-from first_start import PASSWORD
+from first_start import PASSWORD, reset_link
 from joining import KILL, START, WIPE, assert_cluster, status
 from lab import PATIENCE_S, wait_for
 from load import all_go_on, asking
@@ -123,7 +124,7 @@ def reset_password(owner, machine, nodes):
     assert_cluster(nodes)
     with owner.job("a forgotten password", 8):
         owner.actions.append("the link in the log")
-        owner.driver.get(wait_for(lambda: re.findall(r"event=reset-link open=(\S+)", machine.log()))[-1])
+        owner.driver.get(reset_link(machine.log))
         owner.click("Reset password")
         owner.fill("New password", NEW_PASSWORD)
         owner.click("Reset the password")
@@ -145,8 +146,16 @@ def pass_a_day(machine):
     return made.rename(folder / re.sub(r"\d{8}T", f"{yesterday:%Y%m%d}T", made.name)).name
 
 
-def restore(owner, first, second, backup):
-    with owner.job("a restore, with the second node", 18):
+def start_over(client):
+    """As a client does whose lease the cluster does not know: it asks for the address that it had."""
+    had = client.address
+    client.extra = [(50, socket.inet_aton(had))]
+    assert client.obtain().yiaddr == had
+    client.extra = ()
+
+
+def restore(owner, first, second, backup, latecomer):
+    with owner.job("a restore, with the second node", 16):
         owner.turn_to("cluster")
         owner.click("Show the daily backups")
         owner.click("Download")
@@ -163,6 +172,7 @@ def restore(owner, first, second, backup):
         owner.fill("Password", PASSWORD)
         owner.click("Restore and serve")
         owner.sees("Sign out")
+        start_over(latecomer)  # before a pair may take its address for a spare one
         owner.turn_to("cluster")
         owner.click("Add a server")
         owner.let_join(second, 2)
@@ -195,7 +205,7 @@ def test_the_first_year():
                 assert all_go_on(loads)
             backup = pass_a_day(first)
             assert latecomer.obtain().type == ACK  # the backup lacks its lease
-            restore(owner, first, second, backup)
+            restore(owner, first, second, backup, latecomer)
             assert_cluster({1: first, 2: second})
             assert_kept([sleeper, newcomer, latecomer, *(load.client for load in loads)])
             assert not [line for line in owner.complaints() if "status of 503" not in line]  # while a node starts
