@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/event.h"
 #include "base/log.h"
+#include "replication/dir_switch.h"
 #include "server/admin/drift/edited.h"
 #include "server/admin/setup/stage.h"
 #include "server/app/state.h"
@@ -17,10 +18,15 @@
 
 enum { FIRST_SETTINGS_MS = 5000 };
 
-/* A node whose files an operator has written offers no set-up page. */
+/* A node whose files an operator has written offers no set-up page. Neither does a fenced one,
+ * which lacks settings only because it has put its data aside. */
 static void tell_setup(const struct app *a)
 {
-    if (strcmp(a->config_path, NODE_HOME_FILE) == 0 && !app_is_witness(a)) {
+    uint64_t replaced = 0;
+    const bool is_fenced =
+        a->began_empty && dir_switch_is_fenced(node_text(a->file->value.data), &replaced);
+
+    if (strcmp(a->config_path, NODE_HOME_FILE) == 0 && !app_is_witness(a) && !is_fenced) {
         setup_see_settings(a->settings_version);
     }
 }
