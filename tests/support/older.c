@@ -1,5 +1,6 @@
 #include "support/older.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,10 +11,17 @@
 
 unsigned older_level = LEVEL_FIRST;
 
+/* The file is for a machine with its own /run: the steps of its set-up inherit no variables. */
 __attribute__((constructor)) static void read_level(void)
 {
     const char *told = getenv("OLDER_LEVEL");
+    FILE *file = told == NULL ? fopen("/run/older-level", "re") : NULL;
+    char line[16];
 
+    if (file != NULL) {
+        told = fgets(line, sizeof line, file);
+        (void)fclose(file);
+    }
     if (told != NULL) {
         older_level = (unsigned)strtoul(told, NULL, 10);
     }

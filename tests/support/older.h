@@ -11,6 +11,6 @@
  * table so that `on-move: keep` needs level 2, which gives tests a setting that the older version
  * lacks.
  */
-extern unsigned older_level; /* its highest feature level: $OLDER_LEVEL, or LEVEL_FIRST */
+extern unsigned older_level; /* its highest: $OLDER_LEVEL, /run/older-level, or LEVEL_FIRST */
 
 #endif

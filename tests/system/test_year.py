@@ -59,7 +59,8 @@ def assert_either_could_serve(nodes):
 
 def set_up(owner, first, second):
     for machine in (first, second):
-        start(machine, OLDER, "OLDER_LEVEL=6")
+        machine.write("/run/older-level", "6")
+        start(machine, OLDER)
     with owner.job("the set-up", 13):
         owner.follow_link(first)
         owner.create_cluster("192.168.1.128 to ")
