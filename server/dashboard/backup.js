@@ -105,8 +105,8 @@ export function backupList(status) {
     : h("ul", { class: "card receivers" }, status.members.map((m) => row(m, status.backup_error)));
   return [
     scheduled,
-    may("admin") && h("p", {}, link("Show the daily backups", "backups")),
     may("admin") && h("p", { class: "row" },
+      link("Show the daily backups", "backups", "button"),
       button("Download a backup", () => downloadNew(status.cluster)),
       h("span", { class: "quiet" }, "It has all leases and settings. Keep it private.")),
   ];

@@ -56,6 +56,6 @@ export function render() {
     h("h2", { class: "label" }, "No password, or forgotten?"),
     h("p", {}, `Enter a token in its place. Or run this on the node ${location.hostname}, for a link that signs you in:`),
     h("pre", {}, h("code", {}, "leasehold dashboard")),
-    h("p", {}, "Without a shell, restart the node's container with this variable, and open the link from its log:"),
+    h("p", {}, "Without a shell, restart the node's container with this variable, and open the link from its log. If the variable is set already, raise its number:"),
     h("pre", {}, h("code", {}, "LEASEHOLD_FORGOT_PASSWORD=1"))) };
 }

@@ -8,6 +8,7 @@ from https import JSON, add_tokens, ask
 from lab import LAN, wait_for
 from openapi import check
 from rawclient import ACK, RawClient
+from usual import UsualNode
 
 
 @pytest.fixture(scope="module")
@@ -37,9 +38,9 @@ def has_dashboard(node):
 
 
 def expect_cluster(lab):
-    places = [(f"{node.address}:6767", f"https://{node.address}:8443") for node in lab.nodes.values()]
+    places = {(f"{node.address}:6767", f"https://{node.address}:8443") for node in lab.nodes.values()}
     for node in lab.nodes.values():
-        node.wait_until(lambda s: s["majority"] and sorted((m["address"], m["https"]) for m in s["members"]) == sorted(places), 40)
+        node.wait_until(lambda s: s["majority"] and {(m["address"], m["https"]) for m in s["members"]} == places, 40)
 
 
 def locate(node, peer, address, role="admin"):
@@ -82,6 +83,26 @@ def test_an_admin_tells_one_where_the_other_is_after_both_have_moved(lab):
         node.kill()
     for node in (first, second):
         node.start()
+    expect_cluster(lab)
+
+
+def test_a_new_node_joins_the_moved_ones_and_restarts_for_a_move_only_with_quorum(lab):
+    first, second = lab.nodes.values()
+    third = lab.nodes[3] = UsualNode(lab, 3)
+    move(third, "10.9.0.3")
+    third.begin("join", json.loads(first.ctl("node", "invite", "--json"))["token"])
+    third.finish()
+    expect_cluster(lab)
+    assert "10.9.0.2:6767" in pathlib.Path(third.home, "node.yaml").read_text()
+    first.kill()
+    second.kill()
+    third.wait_until(lambda status: not status["majority"])
+    move(third, "10.9.0.13")
+    assert wait_for(lambda: "event=address-changing" in third.log_text(), 30)
+    assert not wait_for(lambda: "event=stopped" in third.log_text(), 2)  # a stop takes at most 1.5 s
+    first.start()
+    second.start()
+    assert has_dashboard(third)
     expect_cluster(lab)
 
 
