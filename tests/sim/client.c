@@ -403,6 +403,14 @@ static bool has_lost_to_twin(const struct client *c)
            other->state == BOUND && other->began >= c->began - RACE_MS;
 }
 
+/* After a recovery, a client that sends no MAC address cannot be told from another host when it
+ * answers the probe for its own INIT-REBOOT. */
+static bool is_taken_for_usurper(const struct client *c)
+{
+    return c->world->successor_id != 0 && c->hides_mac && c->state == REBOOTING &&
+           client_answers(c, c->address);
+}
+
 void client_reply(struct client *c, const struct client_reply *r)
 {
     const struct message *m = r->message;
@@ -436,7 +444,7 @@ void client_reply(struct client *c, const struct client_reply *r)
             world_fail(c->world, "client %u is refused what it was offered", c->number);
         }
         if (c->state == REQUESTING || c->state >= RENEWING) {
-            if (!office_explains(c) && !lone_explains(c)) {
+            if (!office_explains(c) && !lone_explains(c) && !is_taken_for_usurper(c)) {
                 check_nak(
                     c->world->check,
                     r->node,

@@ -80,10 +80,6 @@ bool lan_is_settled(const struct lan *l);
 /* From now on clients send nothing at all. */
 void lan_hush(struct lan *l);
 
-/* Returns how many clients, behind the relay or on the LAN, have waited for an address since
- * @since. */
-unsigned lan_count_waiting(const struct lan *l, bool is_upstairs, int64_t since);
-
 struct lan_counts *lan_counts(struct lan *l);
 
 /* ---- for the clients */

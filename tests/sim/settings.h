@@ -11,6 +11,8 @@ void sim_settings_propose(struct world *w);
  * It must be refused below that level. */
 void sim_settings_want_newer(struct world *w, struct node *n);
 
+enum { SIM_LEASES_PER_MAC = 2 };
+
 /* The second subnet, behind a relay, is absent, a network of its own, or part of the LAN's
  * network. */
 enum sim_floors { SIM_FLOORS_ONE, SIM_FLOORS_APART, SIM_FLOORS_JOINED };

@@ -3,10 +3,12 @@
 #include "base/check.h"
 #include "base/event.h"
 #include "sim/check.h"
+#include "sim/client.h"
 #include "sim/kept.h"
 #include "sim/lan.h"
 #include "sim/node.h"
 #include "sim/serve.h"
+#include "sim/settings.h"
 
 enum {
     WAIT_MAX_MS = 10000,
@@ -55,14 +57,41 @@ static void check_all_up(const struct world *w)
     }
 }
 
+/* A host that boots in stages has several client identifiers, and each may have got a lease. */
+static bool is_at_limit(const struct store *s, const struct client *c)
+{
+    const struct hardware mac = outgoing_hardware(c->number, c->mac);
+    uint64_t cursor = 0;
+    unsigned n = 0;
+    struct lease l;
+
+    while (c->has_stages && lease_table_next(store_leases(s), &cursor, &l)) {
+        n += l.state == LEASE_BOUND && bytes_equal(l.hw_address, hardware_address(&mac));
+    }
+    return n >= SIM_LEASES_PER_MAC;
+}
+
+/* Counts the clients of one floor that have been without an address for too long. */
+static unsigned count_waiting(const struct world *w, const struct store *s, bool is_upstairs)
+{
+    unsigned n = 0;
+
+    for (unsigned i = 1; i <= w->n_clients; i++) {
+        const struct client *c = lan_client(w->lan, i);
+
+        n += c->is_upstairs == is_upstairs && c->waiting_since != 0 &&
+             c->waiting_since <= w->queue.now - world_ms(w, WAIT_MAX_MS) && !is_at_limit(s, c);
+    }
+    return n;
+}
+
 /* Checks the clients of one subnet, whose pool has @size addresses from @first on. */
 static void check_waiting(const struct world *w, bool is_upstairs, uint32_t first, unsigned size)
 {
     const struct node *newest = newest_node(w);
     struct instant now = replica_cluster_time(node_replica(newest));
     struct instant since = instant_add_ms(now, -world_ms(w, FREE_MIN_MS));
-    unsigned n_waiting =
-        lan_count_waiting(w->lan, is_upstairs, w->queue.now - world_ms(w, WAIT_MAX_MS));
+    unsigned n_waiting = count_waiting(w, node_store(newest), is_upstairs);
     unsigned n_free = 0;
 
     for (unsigned i = 0; i < size; i++) {
