@@ -110,7 +110,7 @@ def test_two_of_three_nodes_die_and_one_returns():
             assert wait_for(lambda: any(spare["left"] for spare in status(third).get("spares", [])))
             third.sh(KILL)
             only_admin_has(browser, node, "Declare node 3 off", "Replace node 3", "Remove node 3")
-            assert not browser.named("Recover this node") and not browser.named("Replace node 2")
+            browser.until(lambda: not browser.named("Recover this node") and not browser.named("Replace node 2"))
             do_twice(browser, "Declare node 3 off", "It is off", "may get the same address", "Node 3 is declared off.")
             browser.misses("Declare node 3 off")
 
