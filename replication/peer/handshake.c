@@ -3,9 +3,17 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/log.h"
 #include "proto/level.h"
+
+#define BEING_ADDED " is no member yet: the cluster is adding it"
+
+bool handshake_is_routine(const char *refusal)
+{
+    return strstr(refusal, BEING_ADDED) != NULL;
+}
 
 __attribute__((format(printf, 2, 3))) static int refuse(
     char refusal[PEER_REFUSAL_MAX], const char *format, ...)
@@ -111,7 +119,7 @@ static int check_node(
         const bool is_former = l != NULL && lineage_node(l, h->node) != NULL;
 
         if (self->uses_tokens && !is_former) {
-            return refuse(refusal, "node %u is no member yet: the cluster is adding it", h->node);
+            return refuse(refusal, "node %u" BEING_ADDED, h->node);
         }
         return refuse(
             refusal,

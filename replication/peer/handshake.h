@@ -65,4 +65,7 @@ int handshake_check(
     const struct peer_hello *hello,
     char refusal[PEER_REFUSAL_MAX]);
 
+/* Returns whether every join by a token meets this refusal for a moment. */
+bool handshake_is_routine(const char *refusal);
+
 #endif

@@ -66,7 +66,8 @@ void mesh_log_refusal(
         mesh_record_refusal(m, l, c, text, refuses_us);
     }
     if (log_limit_pass(limit, (int64_t)uv_now(m->config.loop), &n_suppressed)) {
-        log_warning(
+        log_event(
+            handshake_is_routine(text) ? LOG_INFO : LOG_WARNING,
             refuses_us ? "peer-refuses-us" : "peer-refused",
             "peer=%u address=%s reason=\"%s\" suppressed=%u",
             l != NULL ? l->node : 0,
