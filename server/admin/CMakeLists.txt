@@ -84,6 +84,7 @@ add_library(admin STATIC
   http/browser.c
   http/certificate.c
   http/connections.c
+  http/deputy.c
   http/file_stamp.c
   http/http.c
   http/http_route.c

@@ -256,6 +256,9 @@ int program_run(const struct program_run *run, char why[PROGRAM_WHY_MAX])
         (void)snprintf(why, PROGRAM_WHY_MAX, "it cannot be started: %s", strerror(error));
         return PROGRAM_UNABLE;
     }
+    if (run->started != NULL) {
+        run->started(run->data, r.pid);
+    }
     r.end = pidfd_open(r.pid, 0);
     outcome = conclude(&r, watch(&r), why);
     if (r.end >= 0) {

@@ -1,6 +1,8 @@
 #ifndef SERVER_OUTBOUND_PROGRAM_H
 #define SERVER_OUTBOUND_PROGRAM_H
 
+#include <sys/types.h>
+
 #include "base/bytes.h"
 
 /*
@@ -35,6 +37,10 @@ struct program_run {
     unsigned timeout_ms;
     int stop_fd;   /* becomes readable when the server shuts down */
     uint64_t kept; /* capabilities that it may keep, as in base/capabilities.h */
+
+    /* If set, it is called before the program gets any input. */
+    void (*started)(void *data, pid_t group);
+    void *data;
 };
 
 /* Returns 0 if the program exited with status 0, else a program_outcome with a message in @why. */

@@ -20,6 +20,7 @@
 #include "server/admin/http/browser.h"
 #include "server/admin/http/certificate.h"
 #include "server/admin/http/connections.h"
+#include "server/admin/http/deputy.h"
 #include "server/admin/http/kea_http.h"
 #include "server/admin/http/plain_http.h"
 #include "server/admin/http/source.h"
@@ -89,7 +90,8 @@ const char *http_author(const struct http_request *request, char *out)
         (void)snprintf(out, HTTP_AUTHOR_MAX, "%s", request->author);
         return out;
     }
-    if (fd < 0 || getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &n) != 0) {
+    if (fd < 0 || getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &n) != 0 ||
+        deputy_author(peer.pid, out, HTTP_AUTHOR_MAX)) {
         return out;
     }
     if (getpwuid_r(peer.uid, &record, buffer, sizeof buffer, &found) == 0 && found != NULL) {

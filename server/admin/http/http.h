@@ -96,7 +96,7 @@ const struct http_route *http_route_find(const char *method, const char *path);
 void http_route_methods(const char *path, char ret_methods[HTTP_ALLOW_MAX]);
 
 /* Writes the caller's name into @out, HTTP_AUTHOR_MAX bytes: the token or session over HTTPS, or
- * the peer's user name on the unix socket. Returns @out. */
+ * the peer's user name on the unix socket, unless that is a deputy (deputy.h). Returns @out. */
 const char *http_author(const struct http_request *request, char *out);
 
 /* CSRF check for HTTPS. Returns NULL, or the refusal if a page of another site may have caused

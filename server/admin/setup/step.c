@@ -8,6 +8,7 @@
 
 #include "base/capabilities.h"
 #include "base/printable.h"
+#include "server/admin/http/deputy.h"
 #include "server/outbound/program.h"
 
 enum { STEP_MS = 5 * 60 * 1000, OUTPUT_MAX_MB = 64, VARIABLE_MAX = 128, ESCAPED_MAX = 1024 };
@@ -64,12 +65,21 @@ static json_t *read_result(FILE *output, FILE *errors, int outcome, const char *
     return result;
 }
 
+static void appoint(void *data, pid_t group)
+{
+    struct deputy *d = data;
+
+    d->group = group;
+    deputy_begin(d);
+}
+
 static json_t *run_child(const struct setup_step *step, FILE *output, FILE *errors)
 {
     char name[VARIABLE_MAX];
     char author[VARIABLE_MAX];
     char why[PROGRAM_WHY_MAX];
     char *const environment[] = { name, author, NULL };
+    struct deputy deputy = { .author = step->author };
     const struct program_run run = {
         .path = "/proc/self/exe",
         .argument = SETUP_STEP_ARGUMENT,
@@ -83,6 +93,8 @@ static json_t *run_child(const struct setup_step *step, FILE *output, FILE *erro
         /* To look for other DHCP servers; and root may run on another user's volume. */
         .kept = CAPABILITY(CAP_NET_RAW) | CAPABILITY(CAP_NET_BIND_SERVICE) |
                 CAPABILITY(CAP_DAC_OVERRIDE),
+        .started = appoint,
+        .data = &deputy,
     };
 
     (void)snprintf(name, sizeof name, SETUP_STEP_NAME "=%.32s", step->name);
@@ -90,6 +102,7 @@ static json_t *run_child(const struct setup_step *step, FILE *output, FILE *erro
 
     const int outcome = program_run(&run, why);
 
+    deputy_end(&deputy);
     return read_result(output, errors, outcome, why);
 }
 
