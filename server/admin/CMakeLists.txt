@@ -180,6 +180,7 @@ add_library(admin STATIC
   status/alerts.c
   status/backups.c
   status/capacity.c
+  status/causes.c
   status/disk_limits.c
   status/dns_port.c
   status/dns_status.c

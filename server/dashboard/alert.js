@@ -1,9 +1,8 @@
-// Shows the parts of an alert that the home page and the cluster page share.
+// Knows of an alert where it is fixed, and what its text adds to its title.
 
 import { mayChange } from "./ask.js";
-import { h, to } from "./dom.js";
-import { state } from "./state.js";
-import { prose } from "./words.js";
+import { to } from "./dom.js";
+import { isSingle, state } from "./state.js";
 
 /**
  * @typedef {object} Alert
@@ -12,7 +11,6 @@ import { prose } from "./words.js";
  * @property {string} network
  * @property {string} subject
  * @property {string} [place]
- * @property {string[]} [details]
  */
 
 /**
@@ -30,7 +28,7 @@ const settings = (label, ...path) =>
  * @type {Record<string, (alert: Alert) => string[] | null>}
  */
 const PLACES = {
-  "cluster": () => ["What to do", "cluster"],
+  "cluster": () => [isSingle() ? "Show the node" : "Show the nodes", "cluster"],
   "names": () => null,
   "rogue-server": (a) => ["Show it", to("stranger", a.network, a.subject)],
   "max-leases": (a) => settings("Open the settings", a.network, { field: "max-leases" }),
@@ -52,20 +50,18 @@ const PLACES = {
 export const placeOf = (alert) => (alert.place ? PLACES[alert.place](alert) : null);
 
 /**
- * Returns the text of the alert without a beginning that repeats its network or its title.
+ * Returns the text of the alert without a beginning that repeats its network or its title. That
+ * may leave nothing. The node goes by its number, as in the title.
  * @param {Alert} alert
  * @returns {string}
  */
 export function textOf({ network, title, text }) {
-  const rest = network ? text.slice(network.length + 2) : text;
-  const repeats = rest.toLowerCase().startsWith(`${title.toLowerCase()}: `);
-  return repeats ? rest.slice(title.length + 2) : rest;
+  const rest = (network ? text.slice(network.length + 2) : text)
+    .replaceAll("this node", `node ${state.status.node}`);
+  const after = rest.slice(title.length);
+  const repeats = rest.toLowerCase().startsWith(title.toLowerCase()) && /^([:;] |$)/.test(after);
+  if (title.toLowerCase().startsWith(rest.toLowerCase())) {
+    return "";
+  }
+  return repeats ? after.replace(/^: /, "") : rest;
 }
-
-/**
- * Lists the consequences of the alert, such as the time at which clients lose their addresses.
- * @param {Alert} alert
- * @returns {HTMLElement | false}
- */
-export const detailsOf = ({ details = [] }) => details.length > 0
-  && h("ul", { class: "details" }, details.map((detail) => h("li", {}, prose(detail))));

@@ -1,10 +1,12 @@
 // Runs the frame: who may see the pages, which one is open, and the status every two seconds.
 
 import { at, draw, h, icon, link, to } from "./dashboard/dom.js";
+import { nodesTitle } from "./dashboard/advice.js";
 import { access, ask, learnRole, Refused, Unable } from "./dashboard/ask.js";
 import { busyWith } from "./dashboard/busy.js";
+import { localize } from "./dashboard/local_times.js";
 import { watchForSilence } from "./dashboard/silence.js";
-import { frame, keep, state, where } from "./dashboard/state.js";
+import { frame, isSingle, keep, state, where } from "./dashboard/state.js";
 import { ago, prose, sentence } from "./dashboard/words.js";
 import { resumeJob } from "./dashboard/jobs.js";
 import { openSearch } from "./dashboard/search.js";
@@ -55,11 +57,11 @@ function drawFrame() {
     h("a", { href: "#home", class: "brand" }, h("span", { class: "mark" }, Array.from({ length: 6 }, () => h("i"))), status.cluster),
     h("button", { class: "find", onclick: () => openSearch(), "aria-label": "Search", "aria-keyshortcuts": "/ Control+K" },
       icon("search"), h("span", {}, "Search"), h("kbd", {}, "/"))]);
-  drawChanged("nav", [above, badges], () => Object.entries(NAV).map(([name, words]) => h("a",
+  drawChanged("nav", [above, badges, nodesTitle()], () => Object.entries({ ...NAV, cluster: nodesTitle() }).map(([name, words]) => h("a",
     { href: `#${name}`, "aria-current": name === above && "page" }, icon(name), h("span", {}, words),
     badges[name]?.[0] > 0 && h("b", { class: "badge" }, badges[name][0], h("span", { class: "unseen" }, badges[name][1])))));
   const isFrozen = !status.verdict.may_change && ![home, cluster].includes(page.module);
-  drawChanged("frozen", isFrozen, () => isFrozen && h("section", { class: "verdict" }, h("p", {}, status.verdict.outlook, " ", link("Go to Cluster", "cluster"))));
+  drawChanged("frozen", isFrozen, () => isFrozen && h("section", { class: "verdict" }, h("p", {}, status.verdict.outlook, " ", link(`Go to ${nodesTitle()}`, "cluster"))));
   drawChanged("foot", [status.node, status.majority, access], () => [h("p", {}, `Seen by node ${status.node}`), h("p", {}, enter.signedIn())]);
 }
 
@@ -132,14 +134,14 @@ function showGone(error) {
   state.isGone = !!error;
   const others = () => (state.status?.members ?? []).filter((m) => !m.self && m.https).map(enter.continueAt);
   drawChanged("gone", words, () => words && h("section", { class: "verdict" }, h("strong", {}, words),
-    heard > 0 && h("p", {}, "You see the page as it was ", ago(heard), ". The other nodes show the same."), h("p", { class: "row" }, others())));
+    heard > 0 && h("p", {}, "You see the page as it was ", ago(heard), ".", !isSingle() && " The other nodes show the same."), h("p", { class: "row" }, others())));
 }
 
 // Asks for the status, and returns why there is none.
 async function hear(isChanged, mine) {
   try {
     if (isChanged || access.role === "none") await learnRole();
-    const status = await ask("/v1/status");
+    const status = localize(await ask("/v1/status"));
     if (mine === round || !state.status) state.status = status;
     heard = Date.now();
     return null;

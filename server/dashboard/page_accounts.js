@@ -4,7 +4,7 @@ import { access, ask, may } from "./ask.js";
 import { button, h, link } from "./dom.js";
 import { changeOwnPassword, fixedName, proposeWithPassword } from "./password_dialog.js";
 import { nameField, newPasswordField } from "./password_fields.js";
-import { state } from "./state.js";
+import { isSingle, state } from "./state.js";
 import { field, propose } from "./tell.js";
 import { ago, capital } from "./words.js";
 
@@ -80,7 +80,7 @@ function remove({ name }) {
     title: `Remove the account ${name}`,
     verb: "Remove the account",
     isGrave: true,
-    says: ["The person is signed out at every node. Tokens and accounts that they added stay."],
+    says: ["The person is signed out everywhere. Tokens and accounts that they added stay."],
     act: async () => {
       await ask(`/v1/accounts/${name}`, { method: "DELETE" });
       return { told: `The account ${name} is removed.` };
@@ -117,7 +117,7 @@ function item(account) {
 /** The way to this page, for the page of the cluster. */
 export function accountsEntry() {
   return h("p", {},
-    "People sign in at every node with a name and a password. ",
+    "People sign in with a name and a password. ",
     may("admin") && link("Manage accounts", "accounts"));
 }
 
@@ -148,7 +148,8 @@ export function render({ accounts }) {
   const lead = h("header", { class: "lead with-acts" },
     h("div", {},
       h("h1", {}, "Accounts"),
-      h("p", {}, "These people can sign in at every node, also while the others are down. ",
+      h("p", {}, "These people can sign in",
+        isSingle() ? ". " : " at every node, also while the others are down. ",
         !majority && "Changes have to wait until quorum is back.")),
     accounts && majority && button("Add an account", () => add(accounts.length === 0), "main"));
   return { title: "Accounts", content: [lead, list(accounts)] };

@@ -2,7 +2,8 @@
 
 import { button, h, link, to } from "./dom.js";
 import { ask } from "./ask.js";
-import { changed, redraw } from "./state.js";
+import { withLocalTimes } from "./local_times.js";
+import { changed, isSingle, redraw } from "./state.js";
 import { clock, day, exact } from "./words.js";
 
 const STEP = 100, MOST = 1000;
@@ -19,20 +20,25 @@ function placeOf(e) {
   return e.network ? to("networks", e.network) : "cluster";
 }
 
+// A single node elects itself at each start.
+export const withoutElections = (events) => events.filter((e) => !isSingle() || !/^(leader-changed|quorum-)/.test(e.kind));
+const textOf = (e) => (/recover/.test(e.kind) ? withLocalTimes(e.text) : e.text); // others may quote people
+
 export const eventsList = (events, time) => (events.length === 0 ? h("p", { class: "quiet" }, "Nothing has happened yet.")
   : h("ol", { class: "events" }, events.map((e) => h("li", {},
     h("i", { class: `who ${e.author ? "" : "dot"} ${e.warning ? "bad" : ""}`, "aria-hidden": "true" }, e.author?.replace(/^(token|user) /, "").charAt(0).toUpperCase()),
-    h("a", { href: `#${placeOf(e)}`, title: e.kind }, e.text), h("small", {}, time(e.at))))));
+    h("a", { href: `#${placeOf(e)}`, title: e.kind }, textOf(e)), h("small", {}, time(e.at))))));
 
 export const every = 5000;
 export const load = ({ query }) => ask(`/v1/activity?limit=${limit}${query.by === "people" ? "&by=people" : ""}`);
 
-export function render({ activity, truncated }, { query }) {
+export function render({ activity: all, truncated }, { query }) {
+  const activity = withoutElections(all);
   if (!activity.some((e) => e.at <= newest)) newest = activity[0]?.at;
   const shown = activity.filter((e) => e.at <= newest), fresh = activity.length - shown.length;
   const tab = (words, by) => h("a", { href: `#${to("activity", { by })}`, "aria-current": (query.by === "people") === !!by && "true" }, words);
   return { title: "Activity", content: [
-    h("header", { class: "lead" }, h("h1", {}, "Activity"), h("p", {}, "All nodes keep the same list, with every change and who made it. ",
+    h("header", { class: "lead" }, h("h1", {}, "Activity"), h("p", {}, isSingle() ? "This list has" : "All nodes keep the same list, with", " every change and who made it. ",
       "What a client did is on ", link("its own page", "machines"), ".")),
     h("nav", { class: "tabs", "aria-label": "Show" }, tab("Everything"), tab("Done by people", "people"),
       fresh > 0 && button(`${fresh} new`, () => { newest = null; redraw(); }, "main")),

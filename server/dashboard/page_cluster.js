@@ -1,28 +1,26 @@
 // Shows the nodes: which one leads, which answer where, and what to do when one is in trouble.
 
 import { button, h, link, nodeLink, to } from "./dom.js";
-import { detailsOf, textOf } from "./alert.js";
+import { nodesTitle } from "./advice.js";
 import { ask, may, mayChange } from "./ask.js";
 import { addNodeEntry } from "./add_node.js";
 import { accountsEntry } from "./page_accounts.js";
 import { tokensEntry } from "./page_tokens.js";
 import { backupFacts, backupList } from "./backup.js";
 import { formerFacts, formerNodes } from "./former_nodes.js";
-import { jobButton, jobButtonsOf, jobButtonsOfNode } from "./jobs.js";
+import { jobButton, jobButtonsOfNode } from "./jobs.js";
 import { locateButton } from "./locate_node.js";
 import { providerEntry } from "./page_provider.js";
+import { alertFacts, causesOf, clientsBeside, problemList } from "./problem.js";
 import { viaProvider } from "./provider.js";
 import { quorumFacts, withoutQuorum } from "./quorum.js";
 import { receiverFacts, receiverList } from "./receivers.js";
-import { state } from "./state.js";
+import { isSingle, state } from "./state.js";
 import { act, propose } from "./tell.js";
 import { trustEntry } from "./trust.js";
 import { judgementOf, lamp, verdictFacts, whoAnswers } from "./verdict.js";
 import { roundTrip, servers, witnessSection } from "./witness.js";
-import { ago, prose, sentence } from "./words.js";
-
-export const told = (alert) => sentence(textOf(alert));
-export const stepsOf = (alert) => h("ol", { class: "steps" }, alert.steps.map((step) => h("li", {}, prose(step))));
+import { ago, sentence } from "./words.js";
 
 const post = (node, verb, body = {}) => ask(`/v1/nodes/${node}:${verb}`, { method: "POST", body });
 const change = (node, verb, words, undo, body) => post(node, verb, body).then(() => ({ told: `Node ${node} ${words}.`, undo }));
@@ -40,7 +38,7 @@ const inRow = (controls) => controls.some(Boolean) && h("p", { class: "row" }, c
 function card(m) {
   const { status } = state, { node } = m, { leader } = status, judged = judgementOf(status, node), isUp = m.self || m.fresh;
   return h("li", { class: "card node" },
-    h("div", { class: "pair" }, h("h2", {}, lamp(judged.health), `Node ${node}`), node === leader && h("span", { class: "chip" }, "Leader")),
+    h("div", { class: "pair" }, h("h2", {}, lamp(judged.health), `Node ${node}`), node === leader && !isSingle() && h("span", { class: "chip" }, "Leader")),
     h("p", {}, h("b", {}, judged.text), !isUp && m.age_ms >= 0 && [", last seen ", ago(Date.now() - m.age_ms)], judged.behind && ", catching up"),
     h("p", { class: "quiet" }, m.host && `${m.host}, `, m.address, m.self ? ", this node" : isUp && m.https && [", ", nodeLink("its dashboard", m.https, viaProvider("cluster"))]),
     roundTrip(m) && h("p", { class: "quiet" }, roundTrip(m)),
@@ -52,19 +50,18 @@ function card(m) {
       ...m.self ? [jobButton("recover")] : jobButtonsOfNode(node)]));
 }
 
-const troubles = (status) => status.alerts.filter((a) => a.node || !a.network || a.place === "cluster");
+const troubles = (status) => causesOf(status.alerts).filter((a) => a.node || !a.network || a.place === "cluster");
 
 export const watch = (status) => [verdictFacts(status), status.members.map((m) => [m.host, m.address, m.https, m.refused, roundTrip(m)]),
-  troubles(status).map((a) => [a.text, a.details, a.steps]), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers),
+  alertFacts(status.alerts), status.rogue_servers.map((r) => [r.server, r.accepted_by]), status.feature_level, status.feature_level_possible, receiverFacts(status.receivers),
   backupFacts(status), quorumFacts(status), formerFacts()];
 
 export function render() {
   const { status } = state, { members, verdict, feature_level: level, feature_level_possible: possible } = status;
   const part = (words, ...content) => h("section", {}, h("h2", { class: "label" }, words), content);
-  return { title: "Cluster", content: [
-    h("header", { class: "lead" }, h("h1", {}, verdict.answering), h("p", {}, verdict.clients, " ", verdict.outlook)),
-    troubles(status).map((a) => h("section", { class: a.emergency ? "verdict grave" : "verdict" }, h("strong", {}, a.title), `${a.title}.` !== told(a) && h("p", {}, told(a)), detailsOf(a), stepsOf(a),
-      inRow(jobButtonsOf(a, a.emergency ? "white" : "")))),
+  return { title: nodesTitle(), content: [
+    h("header", { class: "lead" }, h("h1", {}, verdict.answering), h("p", {}, clientsBeside(troubles(status)), verdict.outlook)),
+    problemList(troubles(status)),
     h("ul", { class: "cards nodes" }, servers(members).map(card), formerNodes()),
     witnessSection(members, card),
     mayChange("admin") && status.invites && part("Add a node", addNodeEntry()),
@@ -76,7 +73,7 @@ export function render() {
     part("Access", accountsEntry(), providerEntry(), tokensEntry(), trustEntry()),
     part("Backups", backupList(status)),
     part("Version", h("p", { class: "row" }, `Node ${status.node} runs Leasehold ${status.version}. Feature level ${level} is active`,
-      possible > level ? [`. All nodes support level ${possible}.`, jobButton("finish-upgrade")]
-        : ", the highest that all nodes support.")),
+      possible > level ? [`. ${isSingle() ? "It supports" : "All nodes support"} level ${possible}.`, jobButton("finish-upgrade")]
+        : `, the highest that ${isSingle() ? "it supports" : "all nodes support"}.`)),
   ] };
 }

@@ -1,53 +1,34 @@
 // Shows what needs a person, the networks as pictures, who answers, and what has changed.
 
-import { button, h, icon, link } from "./dom.js";
-import { detailsOf, placeOf } from "./alert.js";
+import { h, link } from "./dom.js";
 import { ask } from "./ask.js";
 import { fullPoolsText, waitingText } from "./full.js";
-import { jobButtonsOf } from "./jobs.js";
+import { alertFacts, causesOf, clientsBeside, problemList } from "./problem.js";
 import { nobodyNotified } from "./receivers.js";
 import { state } from "./state.js";
-import { explain } from "./tell.js";
 import { undoneProblems } from "./undone.js";
 import { verdictFacts, whoAnswers } from "./verdict.js";
 import { ago, listed, plural } from "./words.js";
-import { eventsList } from "./page_activity.js";
-import { stepsOf, told } from "./page_cluster.js";
+import { eventsList, withoutElections } from "./page_activity.js";
 import { loadSummary, newToday } from "./page_machines.js";
 import { loadCards, networkCards } from "./page_networks.js";
 
 const REFUSED_LISTED = 20; // by the status
 
-// Lists the alerts, and then the machines without an address that no alert and no block explains.
+// Lists the causes of the alerts, and then the machines without an address that no alert and no block explains.
 // `waiting` are the clients without an address, with the names that people gave them.
 export function problems({ alerts, refused, verdict, undone_settings: loss }, waiting) {
   const nameOf = (r) => waiting?.find((m) => m.label && m.hw_address === r.hw_address && (m.hw_address || m.client_id === r.client_id))?.label;
   const withPools = (a) => (a.explains === "POOL_EXHAUSTED" && waiting ? { ...a, words: `${fullPoolsText(a.network, a.subject)} ${waitingText(a.network, waiting)}` } : a);
-  const known = [...alerts.map(withPools), ...undoneProblems(loss)];
+  const known = [...causesOf(alerts).map(withPools), ...undoneProblems(loss)];
   const names = verdict.refused.map((r) => nameOf(r) || r.hostname || r.hw_address || r.client_id);
   return names.length === 0 ? known : [...known, { link: ["See why", "machines?show=none"],
     title: `${refused.length < REFUSED_LISTED ? "" : "At least "}${plural(names.length, "client")} got no address`,
     words: `${listed(names.length > 4 ? [...names.slice(0, 3), "others"] : names)} asked in the last hour.` }];
 }
 
-function wordsOf(p) {
-  const other = state.status.rogue_servers.find((r) => p.place === "rogue-server" && r.network === p.network && r.server === p.subject);
-  if (!other || other.relay) return p.words ?? ((p.kind === "node-silent" && state.status.majority && state.status.verdict.outlook) || told(p));
-  return `${other.server}${other.maker ? ` (${other.maker})` : ""} ${other.n_clients ? `has taken ${plural(other.n_clients, "client")}` : "offers addresses"}. `
-    + "Unplug it, or turn off its DHCP server.";
-}
-
-function problem(p) {
-  const isGrave = p.emergency, place = !p.actions && (p.link ?? placeOf(p));
-  const kind = isGrave ? "white" : "", [job] = jobButtonsOf(p, kind);
-  const cure = p.actions ? p.actions() : place ? link(...place, `button ${kind}`) : button("What to do", () => explain(p.title, h("p", {}, told(p)), stepsOf(p)));
-  return h("li", { class: isGrave ? "grave" : p.severity }, icon(p.severity === "critical" ? "alarm" : "warning"),
-    h("div", {}, h("h2", {}, p.title), h("p", {}, wordsOf(p), p.since && [" It began ", ago(p.since), "."]), detailsOf(p)),
-    job ? h("div", { class: "row actions" }, cure, job) : cure);
-}
-
 export const every = 10000;
-export const watch = (status) => [state.isGone, problems(status).map((p) => [p.title, p.text, p.words, p.details]),
+export const watch = (status) => [state.isGone, alertFacts(status.alerts), problems(status).map((p) => [p.title, p.words]),
   verdictFacts(status), status.events?.[0], status.n_waiting, status.receivers.length, status.edited_settings, status.edited_settings_outdated];
 
 const loadWaiting = async () => (state.status.n_waiting > 0 ? (await ask("/v1/waiting?limit=1000")).machines : []);
@@ -62,14 +43,14 @@ export function render([cards, summary, recent, waiting]) {
   const missing = h("p", { class: "quiet" }, "The node cannot tell this now.");
   return { title, content: [
     h("header", { class: "lead" }, h("h1", {}, title),
-      !isGone && h("p", {}, status.verdict.clients, Number.isInteger(summary?.online) && ` ${plural(summary.online, "client is", "clients are")} online.`),
+      !isGone && h("p", {}, clientsBeside(list), Number.isInteger(summary?.online) && `${plural(summary.online, "client is", "clients are")} online.`),
       status.edited_settings && h("p", {}, `${status.edited_settings} was edited, and has not been applied.`,
         status.edited_settings_outdated && " It lacks later changes, so make yours under Settings.")),
-    h("ul", { class: "problems", "aria-label": "What needs you" }, list.map(problem)),
+    problemList(list),
     !isGone && nobodyNotified(status),
     !isGone && h("div", { class: "halves" },
       h("section", {}, label("Networks"), cards ? networkCards(cards) : missing.cloneNode(true),
-        label("Recent activity"), recent ? eventsList(recent.activity, ago) : missing, h("p", { class: "more" }, link("All activity", "activity"))),
+        label("Recent activity"), recent ? eventsList(withoutElections(recent.activity), ago) : missing, h("p", { class: "more" }, link("All activity", "activity"))),
       h("section", {}, label("Who answers"), whoAnswers(status, 6), summary && newToday(summary.fresh))),
   ] };
 }

@@ -4,10 +4,10 @@ import { ask, may, mayChange } from "./ask.js";
 import { busyWith, later } from "./busy.js";
 import { checkCard, keepTesting } from "./dns_check.js";
 import { addRecord, changeRecord, removeRecord, turnOn } from "./dns_settings.js";
-import { button, draw, h, icon, link, to } from "./dom.js";
-import { stepsOf, told } from "./page_cluster.js";
+import { button, draw, h, link, to } from "./dom.js";
+import { problemList } from "./problem.js";
 import { changed, keep, state, where } from "./state.js";
-import { act, explain, whyNot } from "./tell.js";
+import { act, whyNot } from "./tell.js";
 import { count, listed, prose, sentence } from "./words.js";
 
 /**
@@ -28,7 +28,7 @@ import { count, listed, prose, sentence } from "./words.js";
  * @typedef {{text?: string, warnings?: string[], error?: string}} Lines
  * @typedef {{names: Name[], next: ?number, more?: number}} List
  * @typedef {{search?: string, show?: string, offset?: string}} Query
- * @typedef {{place: string, severity: string, title: string}} Alert
+ * @typedef {import("./problem.js").Problem} Alert
  * @typedef {object} Data
  * @property {Zone[]} zones
  * @property {Resolver[]} resolvers
@@ -238,11 +238,6 @@ function linesCard({ resolvers, lines, resolver: value }) {
       h("p", { class: "row" }, button("Copy the lines", copy))]);
 }
 
-/** @param {Alert} a */
-const problem = (a) => h("li", { class: a.severity }, icon("warning"),
-  h("div", {}, h("h2", {}, a.title), h("p", {}, told(a))),
-  button("What to do", () => explain(a.title, h("p", {}, told(a)), stepsOf(a))));
-
 /** @param {Zone[]} zones */
 function wordsOf(zones) {
   /** @param {string[]} names */
@@ -258,7 +253,7 @@ function wordsOf(zones) {
 
 const sync = () => act(async () => {
   await ask("/v1/names/sync", { method: "POST" });
-  return { told: "The leader compares all names with the DNS server, and sends what is missing." };
+  return { told: "All names are compared with the DNS server, which gets those that it lacks." };
 });
 
 /** @param {Data} data */
@@ -280,8 +275,7 @@ export function render(data) {
           && button("Add a record", () => addRecord(answered), "main"),
         mayChange("operate") && answered.length < zones.length && button("Send them again", sync),
         may("admin") && link("Open the settings", settings, "button"))),
-    h("ul", { class: "problems", "aria-label": "What needs you" },
-      alertsOf(state.status).map(problem)),
+    problemList(alertsOf(state.status)),
     h("div", { class: "halves" },
       h("div", { class: "stack names-side" }, checkCard(), data.lines && linesCard(data)),
       listOf(data)),

@@ -83,7 +83,7 @@ function edit(stored) {
         requirePassed(await ask(`${PATH}:check`, { method: "POST", body }));
       }
       await ask(PATH, { method: "PUT", body });
-      return { told: "All nodes now offer single sign-on." };
+      return { told: "Single sign-on is offered now." };
     },
   });
 }
@@ -149,7 +149,7 @@ export function render({ provider, overridden }) {
   const lead = h("header", { class: "lead with-acts" },
     h("div", {},
       h("h1", {}, title),
-      h("p", {}, "People sign in at every node through a provider of OpenID Connect.")),
+      h("p", {}, "People sign in through a provider of OpenID Connect.")),
     provider === null && mayChange("admin") && button("Set it up", () => edit(null), "main"));
   if (provider === undefined) {
     return { title, content: [lead, h("p", {}, "Only an admin manages single sign-on.")] };

@@ -3,6 +3,7 @@
 import { ask, may, mayChange } from "./ask.js";
 import { button, h } from "./dom.js";
 import { KINDS, editReceiver } from "./receiver_form.js";
+import { isSingle } from "./state.js";
 import { propose } from "./tell.js";
 
 /** @typedef {import("./receiver_form.js").Stored} Stored */
@@ -58,13 +59,14 @@ export function render({ receivers }) {
   const lead = h("header", { class: "lead with-acts" },
     h("div", {},
       h("h1", {}, title),
-      h("p", {}, "Every node notifies them of a failure, also without quorum.")),
+      h("p", {}, isSingle() ? "The node notifies them of a failure."
+        : "Every node notifies them of a failure, also without quorum.")),
     mayChange("admin") && button("Add a receiver", () => editReceiver(null), "main"));
   if (!receivers) {
     return { title, content: [lead, h("p", {}, "Only an admin manages receivers.")] };
   }
   const list = receivers.length === 0
-    ? h("p", { class: "empty" }, "The cluster has no receivers yet.")
+    ? h("p", { class: "empty" }, "There are no receivers yet.")
     : h("ul", { class: "card tokens accounts" }, receivers.map(row));
   const note = h("p", { class: "quiet" }, "Receivers in a node's node.yaml are not listed here.");
   return { title, content: [lead, list, note] };

@@ -2,10 +2,10 @@
 
 import { button, h, link, to } from "./dom.js";
 import { ask, ifMatch, mayChange, sql } from "./ask.js";
+import { stepsList } from "./problem.js";
 import { state, where } from "./state.js";
 import { act } from "./tell.js";
 import { ago, plural } from "./words.js";
-import { stepsOf } from "./page_cluster.js";
 
 const TAG = "dhcp-server"; // of a reservation, by which all nodes accept the server
 const quoted = (text) => `'${text.replaceAll("'", "''")}'`;
@@ -21,7 +21,7 @@ async function mark(id, isAccepted) {
 }
 
 async function accept({ server, network, hw_address: card }) {
-  const told = `${server} may give out addresses beside this cluster.`;
+  const told = `${server} may give out addresses beside Leasehold.`;
   const [known] = await sql(`SELECT id FROM reservations WHERE network = ${quoted(network)} AND hw_address = ${quoted(card)}`);
   if (known) return { told, undo: await mark(known.id, true) };
   const { subnet } = await ask(`/v1/${to("networks", network, "map")}`);
@@ -52,7 +52,7 @@ export function render(machine, { rest: [network, server] }) {
         r.n_clients > r.clients.length && link("and more", "machines?show=none")),
       mayChange("operate") && h("p", { class: "row" }, r.accepted_by ? button("It does not belong here", () => act(() => reject(r)))
         : r.hw_address && button("It belongs here", () => act(() => accept(r)), "white"))),
-    h("div", { class: "halves" }, alert && h("section", { class: "card" }, h("h2", { class: "label" }, "What to do"), stepsOf(alert)),
+    h("div", { class: "halves" }, alert && h("section", { class: "card" }, h("h2", { class: "label" }, "What to do"), stepsList(alert.steps)),
       h("section", { class: "card" }, h("dl", { class: "facts" }, Object.entries(facts).map(([name, value]) => value && [h("dt", {}, name), h("dd", {}, value)])))),
   ] };
 }

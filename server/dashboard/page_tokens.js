@@ -2,7 +2,7 @@
 
 import { access, ask, may, mayChange } from "./ask.js";
 import { at, button, h, link } from "./dom.js";
-import { redraw } from "./state.js";
+import { isSingle, redraw } from "./state.js";
 import { field, propose, tell } from "./tell.js";
 import { ago, capital } from "./words.js";
 
@@ -76,7 +76,7 @@ function remove({ name }) {
     verb: "Remove the token",
     isGrave: true,
     says: [
-      "Every node refuses it, and whoever signed in with it is signed out. This cannot be undone.",
+      "It is refused at once, and whoever signed in with it is signed out. This cannot be undone.",
       isOwn && "You are signed in with this token yourself.",
     ],
     act: async () => {
@@ -151,7 +151,7 @@ function row(token) {
 /** @param {Token[]} tokens */
 function list(tokens) {
   if (tokens.length === 0) {
-    return h("p", { class: "empty" }, "The cluster has no tokens yet.");
+    return h("p", { class: "empty" }, "There are no tokens yet.");
   }
   return h("ul", { class: "card tokens" }, tokens.map(row));
 }
@@ -175,7 +175,8 @@ export function render({ tokens }) {
   const lead = h("header", { class: "lead with-acts" },
     h("div", {},
       h("h1", {}, "Tokens"),
-      h("p", {}, "Every node accepts these tokens, also while other nodes are down.")),
+      h("p", {}, isSingle() ? "Programs and people sign in with these tokens."
+        : "Every node accepts these tokens, also while other nodes are down.")),
     mayChange("admin") && button("Add a token", add, "main"));
   if (!tokens) {
     return { title: "Tokens", content: [lead, h("p", {}, "Only an admin manages tokens.")] };

@@ -55,7 +55,7 @@ export function changeOwnPassword() {
   proposeWithPassword({
     title: "Change your password",
     verb: "Change the password",
-    says: ["Your other browsers are signed out, at every node."],
+    says: ["Your other browsers are signed out."],
     fields: [fixedName(name), current.row, fresh.row],
     act: () => requestChange(name, current.input.value, fresh.input.value),
   });

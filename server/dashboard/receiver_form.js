@@ -65,12 +65,12 @@ export const KINDS = {
   },
   webhook: {
     title: "Webhook or Home Assistant",
-    main: [secretUrl("webhook", "Webhook URL", "The nodes post each message there, as JSON.")],
+    main: [secretUrl("webhook", "Webhook URL", "Leasehold posts each message there, as JSON.")],
     more: [TOKEN, ...LOGIN],
   },
   heartbeat: {
     title: "Heartbeat",
-    main: [secretUrl("heartbeat", "Ping URL", "Nodes with quorum request it once a minute.")],
+    main: [secretUrl("heartbeat", "Ping URL", "Each working node requests it once a minute.")],
     more: [],
   },
 };
@@ -105,7 +105,7 @@ async function freeName(wanted) {
   const { receivers } = await ask("/v1/receivers");
   const taken = new Set(receivers.map((r) => r.name));
   if (wanted === "heartbeat" && taken.has(wanted)) {
-    throw new Error("the cluster has a heartbeat; change that one");
+    throw new Error("there is a heartbeat already; change that one");
   }
   let name = wanted;
   for (let number = 2; taken.has(name); number++) {
@@ -147,7 +147,7 @@ export function editReceiver(stored) {
     fields: fieldsOf(stored),
     verb: VERB,
     /** @param {Record<string, any>} values */
-    act: async (values) => ({ told: `All nodes now notify ${await testAndSave(values, stored)}.` }),
+    act: async (values) => ({ told: `Alerts now go to ${await testAndSave(values, stored)}.` }),
   });
 }
 

@@ -10,7 +10,7 @@ import { forgetDraft, networkTask, origin, pairOffer, plan } from "./setup_netwo
 import {
   DASHBOARD_PATH, folded, form, openDashboard, pause, report, screen, settled, step, warning,
 } from "./setup_parts.js";
-import { state } from "./state.js";
+import { isSingle, state } from "./state.js";
 import { field } from "./tell.js";
 import { listed } from "./words.js";
 
@@ -118,7 +118,8 @@ function switchTask() {
     const isForced = force.checked && !override.hidden;
     const done = await step("start", { settings, files, charset, force: isForced });
     forgetDraft();
-    screen("Your cluster serves", "Clients appear on the dashboard as they ask for an address.",
+    screen(isSingle() ? "Your node serves" : "Your cluster serves",
+      "Clients appear on the dashboard as they ask for an address.",
       !done.whole && warning("Not all leases were taken over.",
         "The report names the others. Their clients may get a new address."),
       done.whole ? folded("Report", report(done.report)) : report(done.report),

@@ -163,7 +163,7 @@ function show(result) {
     showSuggestions(result.answers);
   }
   const source = result.suggested ? "the suggested" : "the old server's";
-  draw(origin, `The cluster starts with ${edited ? "your edited" : source} settings, and with `,
+  draw(origin, `Leasehold starts with ${edited ? "your edited" : source} settings, and with `,
     result.leases > 0 ? plural(result.leases, "old lease") : "no old leases", ".");
   origin.closest("form")?.querySelector("[role=alert]")?.replaceChildren(); // is about older ones
   text.value = result.settings;

@@ -1,6 +1,7 @@
 // Shows how the node has judged its cluster. Nothing is judged here.
 
 import { h, link, to } from "./dom.js";
+import { isSingle } from "./state.js";
 import { servers } from "./witness.js";
 import { count } from "./words.js";
 
@@ -43,7 +44,7 @@ export function whoAnswers(status, most) {
   const heading = (/** @type {any} */ { node }) => {
     const { health, state } = judgementOf(status, node);
     return h("th", { scope: "col", class: health }, `Node ${node}`,
-      h("small", {}, node === status.leader && health === "ok" ? "leads" : state));
+      h("small", {}, node === status.leader && health === "ok" && !isSingle() ? "leads" : state));
   };
   const cell = (/** @type {Judgement} */ { health, text }) =>
     h("td", { title: text }, lamp(health), h("small", { class: most && "unseen" }, text));

@@ -4,6 +4,7 @@ import { h, link, to } from "./dom.js";
 import { mayChange } from "./ask.js";
 import { blockAct, machineLink, makerOf } from "./acts.js";
 import { fullPoolsText } from "./full.js";
+import { isSingle } from "./state.js";
 import { ago, plural, prose, sentence } from "./words.js";
 
 const settings = (words, ...where) => mayChange("admin") && [words, to("settings", ...where)];
@@ -13,7 +14,7 @@ const REASONS = {
   POOL_EXHAUSTED: full, NO_AUTO_CONFIG: full, DECLINED: taken, IN_QUARANTINE: taken, LEASED_TO_OTHER: taken,
   BLOCKED: () => ["Blocked"],
   OFFERS_IGNORED: () => ["Offers do not reach it"],
-  NO_MAJORITY: () => ["No quorum", ["Show the cluster", "cluster"]],
+  NO_MAJORITY: () => [isSingle() ? "The node did not serve" : "No quorum", ["See why", "home"]],
   UNKNOWN_RELAY: (r) => [`No network has the relay ${r.relay}`, settings("Add a network", { add: 1, relay: r.family !== 6 && r.relay })],
   UNKNOWN_NETWORK: (r) => [`The settings lack ${r.network}`, settings("Add a network", { add: 1, name: r.network })],
   LIMITED: (r) => [`${r.network} has reached a limit`, settings("Change the limits", r.network, { field: "new-clients" })],

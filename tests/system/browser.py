@@ -164,6 +164,13 @@ class Browser:
         self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia",
                                     {"features": [{"name": "prefers-color-scheme", "value": scheme}]})
 
+    def picture(self, name):
+        """Saves what the window shows, if somebody wants to look at it."""
+        if PICTURES:
+            os.makedirs(PICTURES, exist_ok=True)
+            with open(os.path.join(PICTURES, f"{name}.png"), "wb") as f:
+                f.write(base64.b64decode(self.driver.execute_cdp_cmd("Page.captureScreenshot", {})["data"]))
+
     def photograph(self, name):
         """Saves the whole page as a picture, light and dark, if somebody wants to look at them."""
         for scheme in ("dark", "light") if PICTURES else ():
@@ -171,11 +178,8 @@ class Browser:
             self.in_mode(scheme)
             width, height = self.driver.execute_script("return [innerWidth, document.documentElement.scrollHeight]")
             self.resize(width, height)  # what is fixed to the foot of the window stands at that of the page
-            picture = self.driver.execute_cdp_cmd("Page.captureScreenshot", {})
+            self.picture(f"{name}-{scheme}")
             self.resize(width)
-            os.makedirs(PICTURES, exist_ok=True)
-            with open(os.path.join(PICTURES, f"{name}-{scheme}.png"), "wb") as f:
-                f.write(base64.b64decode(picture["data"]))
 
     def looks_right(self, name):
         """What is shown fits every screen, can be read in both modes, and has no element that a name has made."""
@@ -288,6 +292,14 @@ class Browser:
 
     def click(self, words):
         self.until(lambda: (found := self.named(words)) and self.hits(found[0], "click", found[0].click))
+
+    def unfold(self, *texts):
+        """Opens the details of every alert, also of those that come meanwhile, until the page has these texts."""
+        def has_all():
+            self.driver.execute_script(
+                "document.querySelectorAll('.problems details:not([open]) > summary').forEach((s) => s.click())")
+            return all(self.shows(texts))
+        self.until(has_all)
 
     def field(self, label):
         def of_label():

@@ -204,8 +204,8 @@ def test_events_are_sentences_for_a_person_and_begin_at_a_time(lab):
     assert node.ctl("events").split()[:5] == ["NUMBER", "TIME", "EVENT", "NODE", "WHAT"]
 
 
-def test_every_kind_of_alert_has_a_button_that_leads_to_its_cure(lab, page):
-    """The page gets a status with all kinds. What mends one is a place that exists, or its steps."""
+def test_every_kind_of_alert_shows_its_next_step_and_leads_to_its_cure(lab, page):
+    """The page gets a status with all kinds. The place that mends one exists."""
     rows = text_of("server/admin/status/alerts.def").split("\nALERT(")[1:]
     every = {row.split('"')[1]: row.partition('.place = "')[2].partition('"')[0] for row in rows}
     assert len(every) > 30
@@ -220,14 +220,10 @@ def test_every_kind_of_alert_has_a_button_that_leads_to_its_cure(lab, page):
           : Response.json({ ...await answer.json(), alerts: arguments[0] }));""", alerts)
     page.sees(f"{len(every)} things need you")
     cures = page.driver.execute_script("""
-        return [...document.querySelectorAll(".problems .button")].map((button) => {
-          if (button.hash) return button.hash.slice(1);
-          button.click();
-          const said = document.querySelector("dialog[open]").innerText;
-          document.querySelector("dialog[open]").close();
-          return said;
-        });""")
-    places = {kind: cure for kind, cure in zip(every, cures, strict=True) if f"Mend {kind} so." not in cure}
+        return [...document.querySelectorAll(".problems > li")]
+          .map((one) => [one.querySelector(".next").innerText, one.querySelector("a.button")?.hash.slice(1)]);""")
+    assert [step for step, _ in cures] == [f"Mend {kind} so." for kind in every]
+    places = {kind: place for kind, (_, place) in zip(every, cures) if place}
     assert set(places) == {kind for kind, place in every.items() if place not in ("", "names")}
     for place in set(places.values()):
         page.go(place)
@@ -235,11 +231,20 @@ def test_every_kind_of_alert_has_a_button_that_leads_to_its_cure(lab, page):
             forms = {"add=": "Subnet", "grow=": "Review and apply", "field=": "More settings"}
             page.sees(next((words for form, words in forms.items() if form in place), f"Mend {kind} so."))
         page.driver.execute_script("localStorage.clear()")
-    page.go("home")
-    page.press("What to do", beside="Title of node-starting.")
-    page.looks_right("steps")
-    page.keys(Keys.ESCAPE)
-    page.until(lambda: page.focus() == "What to do")
+
+
+def test_advice_names_the_button_in_place_of_a_command(page):
+    """Every command in the advice for alerts and refused clients has a button, or is known to have none."""
+    def shown(*texts):
+        return page.driver.execute_script("""return import("/dashboard/words.js").then(({ prose }) =>
+            arguments[0].map((text) => prose(text).map((part) => part.textContent ?? part).join("")))""", texts)
+    assert shown("Run `leasehold node rejoin 2`, and start it.", "Raise it: `leasehold settings edit`") == [
+        "Press \u201cRejoin node 2\u201d under Cluster, and start it.", "Raise it: open the page Settings."]
+    advice = text_of("server/admin/status/alerts.def") + text_of("server/policy/reasons.def")
+    commands = re.findall(r"`leasehold [^`\n]*`", re.sub(r"\{(node|partner|paused)\}", "2", advice))
+    left = {re.search(r"leasehold ((?:snapshot|names|settings) \w+|\w+)", text)[1]
+            for text in shown(*commands) if "leasehold" in text}
+    assert left <= {"init", "names key", "names server", "pki", "probe", "settings radvd", "snapshot rotate", "sql", "verify"}
 
 
 def test_an_administrator_pauses_a_node_and_lets_another_lead(lab, page):
@@ -263,13 +268,13 @@ def test_to_pause_the_last_node_takes_a_second_word_and_home_shows_the_way_back(
     for number in (2, 3):
         lab.nodes[1].ctl("node", "drain", str(number))
     page.go("home")
-    page.press("What to do", beside="Only node 1 is not paused")
+    page.press("Show the nodes", beside="Only node 1 is not paused")
     page.sees("1 of 3 nodes answer")
     page.press("Pause", beside="Node 1")
     page.press("Pause anyway")
     page.sees("No node answers new clients")
     page.go("home")
-    page.press("What to do", beside="No node answers in lan")
+    page.press("Show the nodes", beside="No node answers in lan")
     for number in (1, 2, 3):
         page.press("Resume", beside=f"Node {number}")
         page.sees(f"Node {number} answers again.")
@@ -324,6 +329,6 @@ def test_the_page_shows_the_way_when_its_node_is_gone(lab, page):
     page.enter(lab.nodes[2], "read")
     page.sees("Seen by node 2", "Node 1 is unreachable", "If one more fails")
     page.looks_right("home-troubled")
-    page.press("What to do", beside="Node 1 is unreachable")
-    page.sees("2 of 3 nodes answer", "leasehold node rejoin 1", "last seen")
+    page.press("Show the nodes", beside="Node 1 is unreachable")
+    page.unfold("2 of 3 nodes answer", "press \u201cRejoin node 1\u201d", "last seen")
     page.looks_right("cluster-troubled")

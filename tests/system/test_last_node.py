@@ -56,7 +56,7 @@ def test_the_last_node_tells_when_clients_lose_their_addresses_and_resolves_thei
             page.enter(last, "admin")
             for name in ("home", "cluster"):
                 page.go(name)
-                page.sees("The first client loses its address in 1", "Do not restart node 1")
+                page.unfold("The first client loses its address in 1", "Do not restart node 1")
                 assert "No quorum" in page.driver.execute_script("return document.querySelector('main .grave').innerText")
                 page.looks_right(f"no-quorum-{name}")
 

@@ -185,7 +185,7 @@ def test_the_dashboard_sets_both(lab, node):
         assert call(node, "GET", "/v1/receivers")["receivers"] == []
         node.web.answers.clear()
         browser.click("Test and save")
-        browser.sees("All nodes now notify ntfy.")
+        browser.sees("Alerts now go to ntfy.")
         browser.misses("Nobody is notified")
         assert wait_for(lambda: browser.on("#field-ntfy", lambda field: field.get_property("value")) == "")
         browser.go("receivers")

@@ -203,7 +203,7 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
         person.misses("To decide")
         person.looks_right("setup-decided")
         person.click("Start serving")
-        person.sees("Your cluster serves")
+        person.sees("Your node serves")
         assert "Not all" not in person.text() and "Edit as text" not in person.actions
     for last, address in (1, "192.168.1.10"), (2, "192.168.1.11"), (3, "192.168.1.12"):  # of a.rsc, b.rsc and leases.rsc
         assert served(office, last) == (address, "192.168.1.1", "192.168.1.1", 12 * 3600)
@@ -247,7 +247,7 @@ def test_the_page_offers_the_prefix_that_it_hears(office):
         person.misses("No other DHCP server answers")
         person.looks_right("setup-prefix")
         person.click("Start serving")
-        person.sees("Your cluster serves")
+        person.sees("Your node serves")
     assert wait_for(lambda: values(host) == ["2001:db8:5::/64"], 3 * PATIENCE_S, 0.5)
 
 

@@ -84,7 +84,7 @@ def test_the_survivor_says_whom_it_serves_and_when_that_ends():
             assert RawClient(lab, desk).obtain()
             for name in ("home", "cluster"):
                 page.go(name)
-                page.sees("No quorum: node 2 keeps serving clients", "Spare addresses left for new clients: 1 in lan")
+                page.unfold("No quorum: node 2 keeps serving clients", "Spare addresses left for new clients: 1 in lan")
                 page.looks_right(f"two-alone-{name}")
             assert not page.complaints()
         assert is_told("No quorum: node 2 keeps serving clients", "are served for now; leases last until", "do not restart")

@@ -90,11 +90,7 @@ static void put_origin(
     /* A node without quorum is the survivor, and must not be taken for the host that failed. */
     const bool is_observer = a->node == 0 || alert_kind_named(a->kind) == ALERT_IS_NO_MAJORITY;
 
-    if (host == NULL) {
-        strbuf_printf(t, "%s %lld", is_observer ? "Seen by node" : "Node", node);
-    } else {
-        strbuf_printf(t, "%s %s", is_observer ? "Seen by" : "Host", host);
-    }
+    strbuf_printf(t, "%s %s", is_observer ? "Seen by" : "About", host == NULL ? "a node" : host);
     if (a->since_ms != 0 || !e->is_inherited) {
         const bool is_again = schedule_is_open(e) ? e->has_returned : e->n_episodes > 0;
 

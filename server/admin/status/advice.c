@@ -75,7 +75,7 @@ static bool has_unique_name(const struct status *status, const struct status_mem
     return n == 1;
 }
 
-const char *advice_host(const struct status *status, struct arena *arena, long long node)
+static const char *host_of(const struct status *status, struct arena *arena, long long node)
 {
     const struct status_member *m = status_member_of(status, node);
 
@@ -90,6 +90,14 @@ const char *advice_host(const struct status *status, struct arena *arena, long l
     return NULL;
 }
 
+const char *advice_host(const struct status *status, struct arena *arena, long long node)
+{
+    const char *host = host_of(status, arena, node);
+
+    return host == NULL ? status_print(arena, "node %lld", node)
+                        : status_print(arena, "node %lld (%s)", node, host);
+}
+
 /* Only this node's path is known. */
 static const char *config_of(const struct status *status, long long node)
 {
@@ -102,10 +110,10 @@ void advice_set_values(
     const struct status *status, struct arena *arena, long long node, json_t *values)
 {
     const struct wording *w = wording_of(status_member_of(status, node));
-    const char *host = advice_host(status, arena, node);
+    const bool is_single = status->members.n == 1 && status->former_members.n == 0;
 
-    (void)json_object_set_new(
-        values, "host", host == NULL ? json_sprintf("node %lld", node) : rows_text(host));
+    (void)json_object_set_new(values, "host", rows_text(advice_host(status, arena, node)));
+    (void)json_object_set_new(values, "single", json_boolean(is_single));
     (void)json_object_set_new(values, "config", rows_text(config_of(status, node)));
     (void)json_object_set_new(values, "log", json_string(w->log));
     (void)json_object_set_new(values, "restart", json_string(w->restart));

@@ -15,8 +15,8 @@ const char *advice_host_name(struct arena *arena, const char *name);
 /* Returns the address in @endpoint, which is like "10.0.0.1:6767" or "[fd00::1]:6767", or NULL. */
 const char *advice_address(struct arena *arena, const char *endpoint);
 
-/* Returns the name of the host of @node, or its address unless that name is known and unique. NULL
- * if neither is known. */
+/* Returns "node 2 (attic)", for somebody who has to find the host. A node goes by its number
+ * everywhere. The brackets have its address unless its host name is known and unique. */
 const char *advice_host(const struct status *status, struct arena *arena, long long node);
 
 /* Adds the values that all templates about @node may use; alert_spec.h lists them. */

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/own.h"
 #include "server/admin/common/phrase.h"
 #include "server/admin/status/advice.h"
 #include "server/json/rows.h"
@@ -45,6 +46,30 @@ void alerts_set_flag(struct alerts *a, const char *key, bool flag)
     set_value(a, key, json_boolean(flag));
 }
 
+void alerts_set_span(struct alerts *a, const char *key, long long seconds)
+{
+    static const struct {
+        long long seconds;
+        const char *name;
+    } units[] = {
+        { 1,        "s"     },
+        { 60,       "min"   },
+        { 3600,     "h"     },
+        { 86400,    "days"  },
+        { 31557600, "years" },
+    };
+
+    unsigned i = 0;
+
+    while (i + 1 < ARRAY_LENGTH(units) && seconds >= 2 * units[i + 1].seconds) {
+        i++;
+    }
+
+    const long long n = (seconds + units[i].seconds / 2) / units[i].seconds;
+
+    set_value(a, key, json_sprintf("%lld %s", n, units[i].name));
+}
+
 /* Adds the expansion of @pattern to @list, unless it is NULL or expands to nothing. */
 static void add_phrase(const struct alerts *a, struct status_texts *list, const char *pattern)
 {
@@ -83,6 +108,7 @@ static void append(struct alerts *a, enum alert_severity severity, const struct 
         .explains = spec->explains,
         .emergency = spec->is_emergency,
         .intended = spec->is_intended,
+        .follows = -1,
     };
     add_phrase(a, &alert->details, spec->detail);
     for (unsigned i = 0; i < ALERT_STEPS_MAX; i++) {

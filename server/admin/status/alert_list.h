@@ -34,6 +34,9 @@ void alerts_set_number(struct alerts *a, const char *key, long long number);
 void alerts_set_text(struct alerts *a, const char *key, const char *text);
 void alerts_set_flag(struct alerts *a, const char *key, bool flag);
 
+/* The same for a duration, in a unit that suits it: "90 s", "5 min", "57 years". */
+void alerts_set_span(struct alerts *a, const char *key, long long seconds);
+
 /* Adds an alert, and forgets the values. Those with the same id, network and node are one alert in
  * Prometheus. */
 void alerts_raise(struct alerts *a, enum alert_kind kind);

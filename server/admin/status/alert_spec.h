@@ -41,8 +41,11 @@ enum {
  *
  * Advice has to fit the alert's node, or else this one: {host} names it, {log} is what to read,
  * {config} is its node.yaml, and {restart} and {reload} are what to do. The flags `systemd` and
- * `container` say how it is installed, and `invites` that nodes join by tokens. A step that needs
- * `quorum` tests that flag.
+ * `container` say how it is installed, `invites` that nodes join by tokens, and `single` that there
+ * is no other node. A step that needs `quorum` tests that flag.
+ *
+ * The dashboard names its button in place of a command (server/dashboard/advice.js). So a command
+ * follows a colon, "run" or "with". causes.c says which alerts follow from another.
  *
  * A notification has the title, the effect and the first step: at most 33 words together.
  */

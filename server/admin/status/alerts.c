@@ -128,7 +128,7 @@ static void check_cluster(struct alerts *a, const struct status *status)
         alerts_about(a, 0, NULL, NULL);
     }
     if (status->time_behind_ms > 0) {
-        alerts_set_number(a, "minutes", (status->time_behind_ms + 59999) / 60000);
+        alerts_set_span(a, "span", (status->time_behind_ms + 59999) / 60000 * 60);
         alerts_raise(a, ALERT_IS_TIMES_EARLY);
     }
     if (status->settings_version > 0) {
@@ -251,7 +251,7 @@ static void check_member(
         alerts_set_number(a, "entries", lag);
         alerts_raise(a, ALERT_IS_NODE_BEHIND);
     } else if (llabs(skew) >= REPLICA_SKEW_MS) {
-        alerts_set_number(a, "seconds", llabs(skew) / 1000);
+        alerts_set_span(a, "span", llabs(skew) / 1000);
         alerts_raise(a, ALERT_IS_CLOCK_DIFFERS);
     }
 }

@@ -1,7 +1,8 @@
 #include "server/admin/status/outage.h"
 
-#include <time.h>
+#include <string.h>
 
+#include "base/own.h"
 #include "base/strbuf.h"
 #include "server/admin/status/advice.h"
 #include "server/admin/status/pair.h"
@@ -16,6 +17,7 @@ enum {
     MINUTE_MS = 60000,
     SENTENCE_MAX = 500,
     SPARES_LISTED = 4,
+    WITH_DATE = 0, /* for advice_put_time(): a day on which no lease ends */
     /* A few milliseconds of the loop. A million leases are done before the notification is due. */
     STEP_SLOTS = 50000,
 };
@@ -223,6 +225,31 @@ void outage_collect(const struct admin_sources *sources, struct arena *arena, st
 
 /* ---- The sentence */
 
+static bool is_used_up(const struct status_spare *s)
+{
+    return s->left == 0 && s->lent > 0;
+}
+
+/* Adds a sentence if this node has given out all its spare addresses somewhere. */
+static void put_used_up(struct strbuf *t, const struct status *status)
+{
+    const char *network = NULL;
+    bool are_several = false;
+
+    for (unsigned i = 0; i < status->spares.n && status->outage.serves; i++) {
+        const struct status_spare *s = &status->spares.at[i];
+
+        if (is_used_up(s)) {
+            are_several |= network != NULL && strcmp(network, s->network) != 0;
+            network = s->network;
+        }
+    }
+    if (network != NULL) {
+        strbuf_printf(
+            t, " But new ones in %s get no address.", are_several ? "several networks" : network);
+    }
+}
+
 /* It speaks only for this node: in a partition, the others may serve everybody. */
 const char *outage_sentence(const struct status *status, struct arena *arena, struct instant now)
 {
@@ -253,7 +280,39 @@ const char *outage_sentence(const struct status *status, struct arena *arena, st
         strbuf_printf(&t, "leases last %suntil ", o->limiting_prefix == NULL ? "" : "at least ");
         advice_put_time(&t, o->first_loss_ms, now.ms);
     }
-    return status_print(arena, "%s.", buffer);
+    strbuf_printf(&t, ".");
+    put_used_up(&t, status);
+    return status_print(arena, "%s", buffer);
+}
+
+void outage_list_times(struct status *status, struct arena *arena, struct instant now)
+{
+    const struct status_outage *o = &status->outage;
+
+    const struct {
+        long long at_ms, now_ms;
+    } uses[] = {
+        { o->first_loss_ms,     now.ms    },
+        { o->first_loss_ms,     WITH_DATE },
+        { o->last_loss_ms,      WITH_DATE },
+        { o->reserved_until_ms, WITH_DATE },
+        { o->spares_until_ms,   WITH_DATE },
+    };
+    struct status_time *times = arena_array(arena, ARRAY_LENGTH(uses), sizeof *times);
+
+    status->verdict.times.at = times;
+    for (unsigned i = 0; i < ARRAY_LENGTH(uses) && times != NULL; i++) {
+        char buffer[SENTENCE_MAX];
+        struct strbuf t = strbuf_of(buffer, sizeof buffer);
+
+        if (uses[i].at_ms > 0) {
+            advice_put_time(&t, uses[i].at_ms, uses[i].now_ms);
+            times[status->verdict.times.n++] = (struct status_time){
+                .text = status_text(arena, bytes_of_text(buffer)),
+                .at_ms = uses[i].at_ms,
+            };
+        }
+    }
 }
 
 /* ---- The alert */
@@ -264,9 +323,6 @@ static void put_time(struct strbuf *t, long long at_ms, struct instant now)
 {
     bool is_past = at_ms <= now.ms;
     long long minutes = (is_past ? now.ms - at_ms : at_ms - now.ms) / MINUTE_MS;
-    const time_t seconds = (time_t)(at_ms / 1000);
-    char date[64] = "";
-    struct tm local;
 
     strbuf_printf(t, "%s", is_past ? "" : "in ");
     if (minutes == 0) {
@@ -276,10 +332,9 @@ static void put_time(struct strbuf *t, long long at_ms, struct instant now)
     } else {
         strbuf_printf(t, "%lld h %lld min", minutes / 60, minutes % 60);
     }
-    if (localtime_r(&seconds, &local) != NULL) {
-        (void)strftime(date, sizeof date, "%Y-%m-%d %H:%M %Z", &local);
-    }
-    strbuf_printf(t, "%s (%s)", is_past ? " ago" : "", date);
+    strbuf_printf(t, "%s (", is_past ? " ago" : "");
+    advice_put_time(t, at_ms, WITH_DATE);
+    strbuf_printf(t, ")");
 }
 
 static void put_losses(struct strbuf *t, const struct status_outage *o, struct instant now)
@@ -501,7 +556,7 @@ void outage_spare_alerts(struct alerts *a, const struct status *status)
     for (unsigned i = 0; i < status->spares.n && status->outage.serves; i++) {
         const struct status_spare *s = &status->spares.at[i];
 
-        if (s->left == 0 && s->lent > 0) {
+        if (is_used_up(s)) {
             alerts_about(a, status->node, s->network, s->family == 6 ? "IPv6" : "IPv4");
             set_partner(a, status);
             alerts_raise(a, ALERT_IS_SPARES_USED_UP);

@@ -53,8 +53,12 @@ void outage_tick(const struct admin_sources *sources);
 void outage_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status);
 
-/* Returns in one sentence what the lack of quorum means for clients. */
+/* Returns in brief what the lack of quorum means for clients. */
 const char *outage_sentence(const struct status *status, struct arena *arena, struct instant now);
+
+/* Lists in the verdict the times that these sentences name, so that a reader in another zone can
+ * replace them. */
+void outage_list_times(struct status *status, struct arena *arena, struct instant now);
 
 /* Adds the alert `no-majority`, with its consequences as details. @now is wall-clock time. */
 void outage_alert(struct alerts *a, const struct status *status, struct instant now);

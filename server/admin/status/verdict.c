@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "server/admin/status/backups.h"
+#include "server/admin/status/causes.h"
 #include "server/admin/status/outage.h"
 #include "server/admin/status/service.h"
 #include "server/admin/status/verdict_nodes.h"
@@ -90,9 +91,13 @@ static void list_refused(struct status *status, struct arena *arena)
 }
 
 static const char *headline_of(
-    const struct status *status, struct arena *arena, bool all_answer, bool are_served)
+    const struct status *status,
+    struct arena *arena,
+    unsigned n_causes,
+    bool all_answer,
+    bool are_served)
 {
-    const unsigned n = status->alerts.n + (status->verdict.refused.n > 0);
+    const unsigned n = n_causes + (status->verdict.refused.n > 0);
 
     if (n > 0) {
         return status_print(arena, "%u %s you", n, n == 1 ? "thing needs" : "things need");
@@ -120,7 +125,8 @@ void verdict_conclude(struct status *status, struct arena *arena, struct instant
     v->clients = clients_sentence(status, arena, now, &are_served);
     complete_effects(status, are_served);
     list_refused(status, arena);
-    v->headline = headline_of(status, arena, all_answer, are_served);
+    outage_list_times(status, arena, now);
+    v->headline = headline_of(status, arena, causes_link(status), all_answer, are_served);
 }
 
 void verdict_judge(struct status *status, struct arena *arena, struct instant now)

@@ -18,7 +18,7 @@
 
 /* `leasehold status`: the state of a node and of its cluster on one screen. */
 
-enum { WATCH_S = 2, POOLS_ON_SCREEN = 20, POOL_COLUMNS = 8 };
+enum { WATCH_S = 2, POOLS_ON_SCREEN = 20, POOL_COLUMNS = 8, ALERT_COLUMN = 10 };
 
 /* Prints an empty line and @t, and frees @t. */
 static void print_section(struct table *t)
@@ -204,7 +204,7 @@ static void print_alert_steps(const json_t *alert)
     const json_t *details = json_object_get(alert, "details");
     const json_t *steps = json_object_get(alert, "steps");
     bool is_critical = strcmp(member_text(alert, "severity"), "critical") == 0;
-    int column = printf("\n%-10s", is_critical ? "CRITICAL" : "warning") - 1;
+    int column = printf("\n%-*s", ALERT_COLUMN, is_critical ? "CRITICAL" : "warning") - 1;
     char since[TABLE_TIME_MAX];
 
     if (member_text(alert, "title")[0] != '\0') { /* older nodes send no title */
@@ -224,13 +224,32 @@ static void print_alert_steps(const json_t *alert)
     }
 }
 
-/* Prints the alerts for a terminal, each with the steps that fix it. */
-static void print_alerts_with_steps(const json_t *s)
+static void print_followers(const json_t *alerts, size_t cause)
+{
+    for (size_t i = 0; i < json_array_size(alerts); i++) {
+        const json_t *a = json_array_get(alerts, i), *follows = json_object_get(a, "follows");
+
+        if (json_is_integer(follows) && json_integer_value(follows) == (json_int_t)cause) {
+            table_print_paragraph(member_text(a, "title"), printf("%*salso: ", ALERT_COLUMN, ""));
+        }
+    }
+}
+
+/* Prints the alerts for a terminal, each with the steps that fix it. @is_brief gives only the
+ * titles of those that follow from another. */
+static void print_alerts_with_steps(const json_t *s, bool is_brief)
 {
     const json_t *alerts = json_object_get(s, "alerts");
 
     for (size_t i = 0; i < json_array_size(alerts); i++) {
-        print_alert_steps(json_array_get(alerts, i));
+        const json_t *alert = json_array_get(alerts, i);
+
+        if (!is_brief) {
+            print_alert_steps(alert);
+        } else if (!json_is_integer(json_object_get(alert, "follows"))) {
+            print_alert_steps(alert);
+            print_followers(alerts, i);
+        }
     }
     (void)putchar('\n');
 }
@@ -575,7 +594,7 @@ static int show(const struct ctl_line *line, enum table_format format)
     } else {
         print_verdict(answer.body);
         if (table_terminal_width(stdout) > 0) {
-            print_alerts_with_steps(answer.body);
+            print_alerts_with_steps(answer.body, is_brief);
             print_head(answer.body, is_brief);
         } else {
             print_head(answer.body, is_brief);

@@ -188,7 +188,7 @@ TEST(a_node_that_has_rejoined_but_is_off_counts_and_needs_no_third_host)
     lose(3);
     assert_string_equal(judge()->answering, "2 of 3 nodes answer");
     assert_int_equal(status.alerts.n, 1);
-    assert_true(advises("Start the node on garage.") && !advises("third host"));
+    assert_true(advises("Start node 3 (garage).") && !advises("third host"));
 }
 
 TEST(a_silent_witness_is_part_of_the_heading)
@@ -221,7 +221,7 @@ TEST(the_survivor_is_not_healthy_and_can_change_nothing)
     assert_string_equal(
         judge()->clients, "New clients get no address from node 1; leases last until 08:01 UTC.");
     assert_string_equal(turns[1][0].text, "only renews");
-    assert_true(advises("Bring cellar and garage back; do not restart attic."));
+    assert_true(advises("Bring node 2 (cellar) and node 3 (garage) back; do not restart node 1."));
     status.outage.serves = true;
     status.holds = (struct status_holds){
         .serve = { 2, names }
@@ -301,7 +301,7 @@ TEST(one_of_a_pair_serves_with_no_limit_and_may_restart)
     assert_string_equal(judge()->clients, "Clients are served with no time limit.");
     assert_string_equal(severity_of("no-majority"), "critical");
     assert_string_equal(severity_of("not-serving-alone"), "");
-    assert_true(advises("Bring cellar back.") && advises("also serves after a restart"));
+    assert_true(advises("Bring node 2 (cellar) back.") && advises("also serves after a restart"));
     assert_true(advises("new clients: 80 in lan.") && advises("node invite --replace 2"));
     assert_not_advised("not restart");
     assert_not_advised("Their leases end");
@@ -327,7 +327,7 @@ TEST(one_of_a_pair_names_the_limits_that_remain)
     assert_string_not_equal(turns[1][0].text, "only renews");
     status.outage.restarted = false;
     (void)judge();
-    assert_true(advises("do not restart attic"));
+    assert_true(advises("do not restart node 1"));
 }
 
 TEST(a_node_that_still_asks_for_its_partner_has_not_given_up)
@@ -352,7 +352,7 @@ TEST(each_problem_of_the_file_of_loans_has_its_alert)
     assert_string_equal(severity_of("loans-lost"), "warning");
     status.holds.loans_problem = "unwritable";
     assert_string_equal(severity_of("loans-unwritable"), "warning");
-    assert_true(advises("do not restart attic"));
+    assert_true(advises("do not restart node 1"));
     assert_not_advised("also serves after a restart");
 }
 
@@ -444,6 +444,60 @@ TEST(only_recent_and_unintended_refusals_need_attention)
     assert_string_equal(judge()->headline, "1 thing needs you");
 }
 
+/* Returns the kinds of the alerts, each with that of its cause, as in "a, b < a". */
+static const char *causes_among(const enum alert_kind *kinds, unsigned n, long long last_node)
+{
+    static struct alerts some;
+    static char text[500];
+    struct strbuf t = strbuf_of(text, sizeof text);
+
+    some = (struct alerts){ .status = &status, .arena = &arena };
+    for (unsigned i = 0; i < n; i++) {
+        alerts_about(&some, i + 1 == n ? last_node : 1, "lan", "eth0");
+        alerts_raise(&some, kinds[i]);
+    }
+    alerts_finish(&some, &status);
+    verdict_conclude(&status, &arena, now);
+    for (const struct status_alert *a = status.alerts.at; a < status.alerts.at + n; a++) {
+        strbuf_separate(&t, ", ");
+        strbuf_printf(&t, "%s", a->kind);
+        if (a->follows >= 0) {
+            strbuf_printf(&t, " < %s", status.alerts.at[a->follows].kind);
+        }
+    }
+    return text;
+}
+
+TEST(an_alert_follows_from_its_first_cause_and_only_causes_are_counted)
+{
+    static const enum alert_kind of_disk[] = { ALERT_IS_DISK_NEARLY_FULL,
+                                               ALERT_IS_NOBODY_ANSWERS,
+                                               ALERT_IS_BACKUP_FAILED };
+
+    static const enum alert_kind of_quorum[] = { ALERT_IS_NO_MAJORITY,
+                                                 ALERT_IS_NODE_SILENT,
+                                                 ALERT_IS_CLIENTS_UNHEARD };
+
+    assert_string_equal(
+        causes_among(of_disk, 3, 1),
+        "nobody-answers < disk-nearly-full, disk-nearly-full, backup-failed < disk-nearly-full");
+    assert_string_equal(status.verdict.headline, "1 thing needs you");
+    assert_string_equal(
+        causes_among(of_disk, 3, 2),
+        "nobody-answers < disk-nearly-full, disk-nearly-full, backup-failed");
+    assert_string_equal(status.verdict.headline, "2 things need you");
+    assert_string_equal(
+        causes_among(of_quorum, 3, 1),
+        "no-majority, node-silent < no-majority, clients-unheard < no-majority");
+}
+
+TEST(a_clock_that_was_never_set_differs_by_years)
+{
+    members[1].skew_ms = -1798523286000;
+    (void)judge();
+    assert_non_null(strstr(status.alerts.at[0].text, "differs by 57 years;"));
+}
+
 TEST(a_host_goes_by_its_address_unless_its_name_tells_it_apart)
 {
     assert_string_equal(advice_host_name(&arena, "attic.example.net"), "attic");
@@ -451,14 +505,18 @@ TEST(a_host_goes_by_its_address_unless_its_name_tells_it_apart)
     assert_null(advice_host_name(&arena, "3f9a1c0b77de"));
     assert_null(advice_host_name(&arena, "@all `x`"));
     members[2].host = "cellar";
-    assert_string_equal(advice_host(&status, &arena, 1), "attic");
-    assert_string_equal(advice_host(&status, &arena, 2), "10.0.0.2");
+    assert_string_equal(advice_host(&status, &arena, 1), "node 1 (attic)");
+    assert_string_equal(advice_host(&status, &arena, 2), "node 2 (10.0.0.2)");
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_sound_cluster_is_well, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            an_alert_follows_from_its_first_cause_and_only_causes_are_counted, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_clock_that_was_never_set_differs_by_years, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_failover_covers_relayed_networks, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             a_network_that_only_a_dead_node_had_is_not_served, set_up, tear_down),

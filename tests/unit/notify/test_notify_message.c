@@ -106,8 +106,8 @@ TEST(an_unreachable_node_and_its_return)
     assert_string_equal(
         n.text,
         "Clients in lan are served by node 2 in place of node 1.\n"
-        "Host attic, since 07:59 UTC.\n"
-        "Check that attic is on and connected.\n");
+        "About node 1 (attic), since 07:59 UTC.\n"
+        "Check that node 1 (attic) is on and connected.\n");
     assert_string_equal(n.link, "https://10.0.0.2:8443/");
     assert_int_equal(n.severity, NOTIFICATION_WARNING);
     assert_true(n.n_items == 1 && n.items[0].node == 1 && n.items[0].state == NOTIFICATION_FIRING);
@@ -140,8 +140,8 @@ TEST(the_loss_of_quorum_covers_the_unreachable_nodes)
     assert_string_equal(
         n.text,
         "New clients get no address from node 2.\n"
-        "Seen by 10.0.0.2, since 07:59 UTC.\n"
-        "Bring attic and garage back; do not restart 10.0.0.2.\n");
+        "Seen by node 2 (10.0.0.2), since 07:59 UTC.\n"
+        "Bring node 1 (attic) and node 3 (garage) back; do not restart node 2.\n");
     assert_int_equal(n.severity, NOTIFICATION_CRITICAL);
     assert_true(alerts.n == 3 && alerts.at[1].is_inhibited && alerts.at[2].is_inhibited);
 }
@@ -224,7 +224,7 @@ static bool is_short(struct notification n)
     const char *clients = strcasestr(n.text, "client");
     const bool is_so = n_words <= 40 && clients != NULL && clients < strchr(n.text, '\n');
 
-    assert_has(n.text, " attic, since 08:00 UTC.\n");
+    assert_has(n.text, " node 1 (attic), since 08:00 UTC.\n");
     if (!is_so) {
         print_error("%u words, or not of clients first: %s\n%s", n_words, n.title, n.text);
     }
@@ -253,7 +253,7 @@ TEST(a_cluster_that_is_being_set_up_gets_an_hour)
 {
     load("{'settings_version': 0}");
     status.members.at[0].fresh = true;
-    assert_has(next_message(3600).text, "\nSeen by 10.0.0.2, since 07:00 UTC.\n");
+    assert_has(next_message(3600).text, "\nSeen by node 2 (10.0.0.2), since 07:00 UTC.\n");
 }
 
 TEST(many_alerts_fit_one_message)
