@@ -2,11 +2,15 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
+#include <time.h>
 #include <unistd.h>
 
 enum { OVERFLOW_UID = 65534 }; /* how an unmapped user appears (user_namespaces(7)) */
+
+enum { PROC_LINE_MAX = 64 };
 
 const char *platform_kernel_problem(void)
 {
@@ -19,24 +23,47 @@ const char *platform_kernel_problem(void)
                            : "the kernel refuses getrandom(): allow it in the seccomp profile";
 }
 
-bool platform_has_unmapped_users(void)
+static bool read_first_line(const char *path, char ret_line[PROC_LINE_MAX])
 {
-    static const char all_users[] = " 4294967295\n"; /* the length of the range */
-    FILE *map = fopen("/proc/self/uid_map", "re");
-    char range[64];
+    FILE *file = fopen(path, "re");
 
-    if (map == NULL) {
+    if (file == NULL) {
         return false;
     }
 
-    const bool is_partial =
-        fgets(range, sizeof range, map) != NULL && strstr(range, all_users) == NULL;
+    const bool is_read = fgets(ret_line, PROC_LINE_MAX, file) != NULL;
 
-    (void)fclose(map);
-    return is_partial;
+    (void)fclose(file);
+    return is_read;
+}
+
+bool platform_has_unmapped_users(void)
+{
+    static const char all_users[] = " 4294967295\n"; /* the length of the range */
+    char range[PROC_LINE_MAX];
+
+    return read_first_line("/proc/self/uid_map", range) && strstr(range, all_users) == NULL;
 }
 
 bool platform_is_unmapped(uid_t owner)
 {
     return owner == OVERFLOW_UID && owner != geteuid() && platform_has_unmapped_users();
+}
+
+bool platform_is_container(void)
+{
+    char first[PROC_LINE_MAX];
+
+    return access("/.dockerenv", F_OK) == 0 || access("/run/.containerenv", F_OK) == 0 ||
+           (read_first_line("/proc/1/comm", first) && strcmp(first, "tini\n") == 0);
+}
+
+void platform_replace_unknown_time_zone(void)
+{
+    tzset();
+    /* Of the real zones that never differ from UTC, each has one of these two names. */
+    if (timezone == 0 && daylight == 0 && strcmp(tzname[0], "UTC") != 0 &&
+        strcmp(tzname[0], "GMT") != 0 && setenv("TZ", "UTC0", 1) == 0) {
+        tzset();
+    }
 }

@@ -17,4 +17,12 @@ bool platform_has_unmapped_users(void);
  * change the owner or the mode of that file. */
 bool platform_is_unmapped(uid_t owner);
 
+/* Returns whether this process is in a container: the engine has left its file, or the first
+ * process is the init of our image. */
+bool platform_is_container(void);
+
+/* Sets TZ to UTC if it names a zone whose file is missing, as in our image. The C library would
+ * print UTC under the first word of that name, such as "Europe". Call it before any thread. */
+void platform_replace_unknown_time_zone(void);
+
 #endif

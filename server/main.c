@@ -1,3 +1,4 @@
+#include "base/platform.h"
 #include "server/app/app.h"
 #include "server/app/process.h"
 #include "server/ctl/ctl.h"
@@ -7,5 +8,6 @@
 int main(int argc, char **argv)
 {
     process_set_arguments(argv);
+    platform_replace_unknown_time_zone();
     return ctl_run(argc, argv, app_serve);
 }

@@ -27,6 +27,7 @@
 #include "server/config/node_https.h"
 #include "server/config/read_file.h"
 #include "server/ctl/init/host.h"
+#include "server/exchange/report.h"
 
 enum {
     TICK_MS = LINK_REFRESH_MS,
@@ -482,6 +483,7 @@ static int open_host(struct app *a)
     config.replica.is_just_recovered = a->has_switched;
     app_auto_tls_configure(a, &config);
     a->profile.installation = installation_detect();
+    exchanges_log_renewals_at(installation_has_short_log() ? LOG_DEBUG : LOG_INFO);
     (void)gethostname(a->profile.name, sizeof a->profile.name - 1);
 
     int r = host_open(&a->host, &config, &ops, a->store);

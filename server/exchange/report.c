@@ -1,3 +1,5 @@
+#include "server/exchange/report.h"
+
 #include "server/exchange/head.h"
 
 /* The counters, the latency histograms and the log line of every exchange. */
@@ -84,12 +86,22 @@ void exchanges_count_invalid_packet(struct exchanges *x)
     x->counters.packets_invalid++;
 }
 
+static enum log_level renewal_level = LOG_INFO;
+
+void exchanges_log_renewals_at(enum log_level level)
+{
+    renewal_level = level;
+}
+
 /* Lowers unanswered messages from info to debug;
  * only those that harm a client are logged higher. */
 static enum log_level level_of(const struct decision *d)
 {
     enum log_level level = (enum log_level)reason_spec(d->reason)->level;
 
+    if (d->reason == REASON_RENEWED || d->reason == REASON_RENEWED_IN_HOLD) {
+        level = renewal_level;
+    }
     return d->verdict == VERDICT_SILENT && level == LOG_INFO ? LOG_DEBUG : level;
 }
 

@@ -5,6 +5,7 @@
 #include <linux/aio_abi.h>
 #include <linux/filter.h>
 #include <linux/if_packet.h>
+#include <linux/magic.h>
 #include <linux/rtnetlink.h>
 #include <linux/seccomp.h>
 #include <netinet/in.h>
@@ -15,6 +16,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -164,4 +166,16 @@ ssize_t sendto(int fd, const void *at, size_t n, int flags, __CONST_SOCKADDR_ARG
         }
     }
     return next_sendto(fd, at, n, flags, to, n_to);
+}
+
+/* Without ext4, every file system claims to be Btrfs. */
+int statfs(const char *path, struct statfs *about)
+{
+    __typeof__(statfs) *next = dlsym(RTLD_NEXT, "statfs");
+    const int result = next(path, about);
+
+    if (result == 0 && lacks("ext4")) {
+        about->f_type = BTRFS_SUPER_MAGIC;
+    }
+    return result;
 }

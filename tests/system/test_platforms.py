@@ -6,6 +6,7 @@ import json
 import mmap
 import os
 import re
+import shutil
 import socket
 import subprocess
 from contextlib import closing
@@ -13,7 +14,7 @@ from pathlib import Path
 
 import faults
 import pytest
-from conftest import LEASEHOLD, no_crash, offline_ca_lab
+from conftest import LEASEHOLD, ask_for_text, no_crash, offline_ca_lab
 from dhcp6 import SOLICIT, ia_na, ia_pd
 from lab import LAN, LAN6, PATIENCE_S, PEERS, Inside, wait_for
 from rawclient import ACK, DISCOVER, OFFER, RawClient
@@ -35,6 +36,11 @@ networks:
       routes: kernel
   - name: far
     ipv6: {{subnets: [{{subnet: "2001:db8:9::/64"}}]}}
+"""
+UNDER_INIT = """#!/bin/sh
+[ "$1" = serve ] || exec {program} "$@"
+exec unshare --pid --mount-proc --kill-child sh -ec 'for name in {shared}; do mount --mkdir --rbind $name {root}$name; done
+    exec chroot {root} /{first} -c "{program} $*; true"' - "$@"
 """
 
 
@@ -260,6 +266,33 @@ def test_the_check_finds_missing_rights_a_taken_port_and_a_missing_directory(nod
         assert problems(check(node)) == {"port 67": "limited"}
         done = subprocess.run([LEASEHOLD, "platform", "check", f"{data}/none"], capture_output=True, text=True)
     assert done.returncode == 1 and f"directory    failed   {data}/none: No such file or directory\n" in done.stdout
+
+
+def test_the_check_names_the_cost_of_btrfs(lab, node, data):
+    faults.set_kernel(lab, node, "ext4")
+    assert re.fullmatch("limited: .* Btrfs writes .*", check(node)["directory"])
+
+
+@pytest.mark.parametrize("first, mark, installation, is_logged", [
+    ("init", "none", "other", True), ("tini", "none", "container", False), ("init", "openwrt_release", "other", False)])
+def test_a_node_on_a_router_logs_no_renewals(lab, node, host, first, mark, installation, is_logged):
+    """A shell with the name @first is the first process, in a root that has no file of a container's engine."""
+    root, script = Path(lab.folder, "root"), Path(lab.folder, "contained")
+    (root / "etc").mkdir(parents=True)
+    (root / "etc" / mark).touch()
+    shutil.copy("/bin/sh", root / first)
+    shared = f"/usr /lib* /proc /sys /dev {node.folder} {lab.pki} {os.path.dirname(LEASEHOLD)}"
+    script.write_text(UNDER_INIT.format(program=LEASEHOLD, shared=shared, root=root, first=first))
+    script.chmod(0o755)
+    node.program = str(script)
+    lab.start(SETTINGS)
+    with closing(RawClient(lab, host)) as client:
+        assert client.obtain()  # within a second, the next request would count as a repetition
+        assert wait_for(lambda: client.rebind() and re.search('"RENEWED".* [1-9]', ask_for_text(node, "GET", "/metrics")[2]),
+                        interval=1.1)
+    assert obtain(lab, lab.add_client("b", None)) and wait_for(lambda: node.log_text().count("reason=BOUND") >= 2)
+    assert (node.status()["members"][0]["installation"], "reason=RENEWED" in node.log_text()) == (installation, is_logged)
+    node.kill()
 
 
 def test_only_the_key_of_an_unmapped_owner_may_be_world_readable(lab, node):

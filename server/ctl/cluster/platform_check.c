@@ -1,5 +1,6 @@
 #include <errno.h>
 #include <limits.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -87,6 +88,17 @@ static void check_kernel(struct report *r)
 
 /* ---- The data directory */
 
+/* Returns the drawback of a file system for a data directory, or NULL. */
+static const char *drawback_of(const char *dir, uint32_t type)
+{
+    if (disk_is_in_memory(dir)) {
+        return "it is in memory, so a reboot loses the leases";
+    }
+    return type == BTRFS_SUPER_MAGIC
+               ? "Btrfs writes about 155 kB for a renewal and ext4 10 kB, so use ext4 on flash"
+               : NULL;
+}
+
 static void check_file_system(struct report *r, const char *dir)
 {
     struct statfs about;
@@ -97,16 +109,17 @@ static void check_file_system(struct report *r, const char *dir)
     }
 
     const uint32_t type = (uint32_t)about.f_type;
-    const bool is_in_memory = disk_is_in_memory(dir);
+    const char *drawback = drawback_of(dir, type);
 
     add(r,
         "directory",
-        is_in_memory ? GRADE_LIMITED : GRADE_OK,
-        "%s, file system type 0x%x, %llu MB free%s",
+        drawback != NULL ? GRADE_LIMITED : GRADE_OK,
+        "%s, file system type 0x%x, %llu MB free%s%s",
         dir,
         type,
         (unsigned long long)about.f_bavail * (unsigned long long)about.f_frsize / MB,
-        is_in_memory ? "; it is in memory, so a reboot loses the leases" : "");
+        drawback != NULL ? "; " : "",
+        drawback != NULL ? drawback : "");
 }
 
 static void check_log(struct report *r, const char *path)

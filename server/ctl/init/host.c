@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/own.h"
+#include "base/platform.h"
 #include "proto/option/text.h"
 #include "server/io/address.h"
 
@@ -46,8 +47,6 @@ static bool is_private(const struct host_link *link)
     };
     const uint32_t network = link->subnet.network.value;
     const bool is_whole = link->subnet.length == 16;
-    const bool is_in_container =
-        access("/.dockerenv", F_OK) == 0 || access("/run/.containerenv", F_OK) == 0;
     const bool is_first = is_whole && (network == 0xac110000 || network == 0x0a580000);
     const bool is_further = (is_whole && network >> 20 == 0xac1) || network >> 16 == 0x0a59;
 
@@ -57,7 +56,7 @@ static bool is_private(const struct host_link *link)
         }
     }
     /* The first are 172.17.0.0/16 and 10.88.0.0/16; further ones lie in 172.16/12 and 10.89/16. */
-    return is_first || (is_in_container && is_further);
+    return is_first || (is_further && platform_is_container());
 }
 
 /* Reads one address of an interface. Returns false if it is unsuitable for serving clients. */
