@@ -66,12 +66,25 @@ def fetch(release: str, architecture: str, packages: list[str]) -> list[pathlib.
     return sorted(folder / line.split()[1] for line in uris.splitlines() if line.startswith("'"))
 
 
+def fetch_pinned(architecture: str, package: str) -> pathlib.Path | None:
+    """Its file, if deploy/pinned lists it."""
+    command: list[str | pathlib.Path] = [TOP / "deploy/debian-pinned", architecture, package, CACHE / "files"]
+    persist(*command)
+    path = run(*command).strip()  # shows the error
+    return pathlib.Path(path) if path else None
+
+
 def binaries(architecture: str, packages: list[str]) -> list[pathlib.Path]:
     """The .deb of each NAME or NAME/RELEASE, without its dependencies."""
     by_release: dict[str, list[str]] = {}
+    pinned = []
     for package in packages:
-        by_release.setdefault(package.partition("/")[2] or RELEASE, []).append(package)
-    return [file for release, names in by_release.items() for file in fetch(release, architecture, names)]
+        release = package.partition("/")[2]
+        if release and (file := fetch_pinned(architecture, package)):
+            pinned.append(file)
+        else:
+            by_release.setdefault(release or RELEASE, []).append(package)
+    return pinned + [file for release, names in by_release.items() for file in fetch(release, architecture, names)]
 
 
 def with_dependencies(release: str, architecture: str, packages: list[str]) -> list[pathlib.Path]:
