@@ -4,7 +4,7 @@ services:
     image: leasehold:0.6.0
     ports: ["6767:6767", "8443:8443"] # for the servers, and for the dashboard
     environment: [LEASEHOLD_JOIN, LEASEHOLD_ADDRESS] # for the first start
-    restart: unless-stopped
+    restart: always # Debian 13's Podman starts no other at boot
     cap_drop: [ALL]
     read_only: true
     tmpfs: [/run, /tmp]

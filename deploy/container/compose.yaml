@@ -4,7 +4,7 @@ services:
     image: leasehold:0.6.0
     network_mode: host # clients broadcast, and the node has the host's addresses
     environment: [LEASEHOLD_JOIN, LEASEHOLD_ADDRESS] # for the first start
-    restart: unless-stopped
+    restart: always # Debian 13's Podman starts no other at boot
     cap_drop: [ALL]
     cap_add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW]
     read_only: true

@@ -5,10 +5,11 @@ The results are in build/image:
   leasehold-VERSION-linux-ARCHITECTURE.tar.gz  the program, with files for systemd and OpenWrt, and the licences
   leasehold-VERSION-ARCHITECTURE.tar           the image, for `docker load`, `podman load` and RouterOS
   oci                                          an OCI layout, with a tag for each architecture
-  leasehold_VERSION_arm64.deb                  the Debian package of the static program
+  leasehold_VERSION_ARCHITECTURE.deb           the Debian package of the static program, except for armel
   SHA256SUMS
 
 armel is for every 32-bit ARM processor from ARMv5 on. Downloads stay in ~/.cache/leasehold/debian.
+deploy/release builds the same, and adds the other files of a release.
 """
 import argparse
 import csv
@@ -16,7 +17,6 @@ import datetime
 import functools
 import hashlib
 import json
-import os
 import pathlib
 import re
 import shutil
@@ -64,7 +64,7 @@ def add_data(debs: list[pathlib.Path], unpacked: pathlib.Path, root: pathlib.Pat
     (root / "tmp").chmod(0o1777)
     for name in ("run", "tmp"):
         (root / "var" / name).symlink_to(f"../{name}")
-    shutil.copy(TOP / "deploy/debian/copyright", root / DOC)
+    shutil.copyfile(TOP / "deploy/debian/copyright", root / DOC / "copyright")
     (root / DOC / "licences-image.gz").write_bytes(program.licences(debs, unpacked))
     (root / "etc/passwd").write_text("root:x:0:0:root:/root:/bin/sh\n")
     (root / "etc/group").write_text("root:x:0:\n")
@@ -104,23 +104,33 @@ def description(target: Target, layer: pathlib.Path) -> dict[str, object]:
     """The configuration of an OCI image."""
     environment = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin",
                    *re.findall(r"^Environment=(.+)$", (TOP / "deploy/leasehold.service").read_text(), re.M)]
-    now = datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="seconds")
-    return {"os": "linux", "architecture": target.platform[0], "variant": target.platform[1], "created": now,
-            "history": [{"created": now, "created_by": "leasehold"}],
+    date = datetime.datetime.fromtimestamp(program.EPOCH, datetime.timezone.utc).isoformat()
+    return {"os": "linux", "architecture": target.platform[0], "variant": target.platform[1], "created": date,
+            "history": [{"created": date, "created_by": "leasehold"}],
             "rootfs": {"type": "layers", "diff_ids": [f"sha256:{hashlib.sha256(layer.read_bytes()).hexdigest()}"]},
             "config": {"Entrypoint": START, "Cmd": SERVE, "Env": environment, "WorkingDir": "/etc/leasehold",
                        "Volumes": {name: {} for name in VOLUMES}}}
 
 
-def make_image(target: Target, fill: Callable[[pathlib.Path], None]) -> pathlib.Path:
+def image_file(target: Target) -> pathlib.Path:
+    return BUILD / f"leasehold-{VERSION}-{target.name}.tar"
+
+
+def results(target: Target) -> list[pathlib.Path]:
+    """The image, the archive of the program, and the package. Systems for 32-bit ARM do not take Debian's armel."""
+    package = [] if target.name == "armel" else [BUILD / f"leasehold_{VERSION}_{target.name}.deb"]
+    return [image_file(target), BUILD / f"leasehold-{VERSION}-linux-{target.name}.tar.gz", *package]
+
+
+def make_image(target: Target, fill: Callable[[pathlib.Path], None]) -> None:
     """One layer, which is not compressed, as RouterOS needs it."""
-    tag, file = f"oci:{BUILD}/oci:{target.name}", BUILD / f"leasehold-{VERSION}-{target.name}.tar"
+    tag, file = f"oci:{BUILD}/oci:{target.name}", image_file(target)
     with tempfile.TemporaryDirectory(dir=BUILD) as name:
         scratch = pathlib.Path(name)
         fill(scratch / "root")
         with tarfile.open(scratch / "layer.tar", "w") as layer:
             for entry in sorted((scratch / "root").iterdir()):
-                layer.add(entry, entry.name, filter=program.owned_by_root)
+                layer.add(entry, entry.name, filter=program.without_origin)
         (scratch / "config.json").write_text(json.dumps(description(target, scratch / "layer.tar")))
         (scratch / "manifest.json").write_text(json.dumps([{"Config": "config.json", "Layers": ["layer.tar"]}]))
         run("tar", "-cf", "image.tar", "manifest.json", "config.json", "layer.tar", cwd=scratch)
@@ -130,21 +140,33 @@ def make_image(target: Target, fill: Callable[[pathlib.Path], None]) -> pathlib.
     run("umoci", "gc", "--layout", BUILD / "oci")
     file.unlink(missing_ok=True)
     run("skopeo", "copy", "--insecure-policy", tag, f"docker-archive:{file}:leasehold:{VERSION}")
-    return file
+
+
+def write_checksums(folder: pathlib.Path, pattern: str) -> None:
+    (folder / "SHA256SUMS").write_text(run("sha256sum", *sorted(file.name for file in folder.glob(pattern)), cwd=folder))
 
 
 def make(target: Target, strict: bool, server: pathlib.Path | None) -> None:
-    BUILD.mkdir(parents=True, exist_ok=True)
     if server:
-        print(make_image(target, functools.partial(fill_debian, target, server)))
+        make_image(target, functools.partial(fill_debian, target, server))
     else:
+        _, packed, *packages = results(target)
         files = program.make(target, strict)
-        print(program.make_archive(target, files))
-        print(make_image(target, functools.partial(fill_static, target, files)))
-        if target.name == "arm64":
-            print(program.make_deb(target))
-    results = sorted(file.name for file in BUILD.glob(f"leasehold[-_]{VERSION}[-_]*"))
-    (BUILD / "SHA256SUMS").write_text(run("sha256sum", *results, cwd=BUILD))
+        program.pack(files, packed)
+        make_image(target, functools.partial(fill_static, target, files))
+        for package in packages:
+            program.make_deb(target, package)
+    write_checksums(BUILD, f"leasehold[-_]{VERSION}[-_]*")
+
+
+def add_architectures(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("architecture", nargs="*", help=f"{', '.join(TARGETS)}; all when none is given")
+
+
+def chosen(parser: argparse.ArgumentParser, names: list[str]) -> list[Target]:
+    if unknown := set(names) - set(TARGETS):
+        parser.error(f"unknown architecture {unknown.pop()}; choose from {', '.join(TARGETS)}")
+    return [target for name, target in TARGETS.items() if name in names or not names]
 
 
 def main() -> None:
@@ -154,20 +176,20 @@ def main() -> None:
     parser.add_argument("--strict", action="store_true", help="treat the compiler's warnings as errors")
     parser.add_argument("--program", type=pathlib.Path,
                         help="make only a larger image, with GNU tools and this server, which was built on Debian 12")
-    parser.add_argument("architecture", nargs="*", help=f"{', '.join(TARGETS)}; all when none is given")
+    add_architectures(parser)
     given = parser.parse_args()
-    if unknown := set(given.architecture) - set(TARGETS):
-        parser.error(f"unknown architecture {unknown.pop()}; choose from {', '.join(TARGETS)}")
+    targets = chosen(parser, given.architecture)
     if given.program and (len(given.architecture) != 1 or not given.program.is_file()):
         parser.error("--program needs an existing file, and its one architecture")
-    os.umask(0o022)
+    program.settle_environment()
     if given.packages:
         run(TOP / "deploy/install-packages", "build", "image")
-    for name in given.architecture or TARGETS:
+    for target in targets:
         if given.test:
-            print(f"{name}: {program.test(TARGETS[name], given.strict)}")
+            print(f"{target.name}: {program.test(target, given.strict)}")
         else:
-            make(TARGETS[name], given.strict, given.program)
+            make(target, given.strict, given.program)
+            print(*([image_file(target)] if given.program else results(target)), sep="\n")
 
 
 if __name__ == "__main__":

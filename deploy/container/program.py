@@ -1,5 +1,8 @@
 """Builds the static program, its unit tests, and the archive and the .deb that it comes in."""
+import email.utils
 import gzip
+import io
+import os
 import pathlib
 import re
 import shutil
@@ -11,8 +14,20 @@ from archive import TOP, run
 from sysroot import BUILD, JOBS, Target
 
 VERSION = re.findall(r"^project\(leasehold VERSION ([\d.]+)", (TOP / "CMakeLists.txt").read_text(), re.M)[0]
+CHANGES, DATE = re.findall(r"(?s)(.*?)\n -- .*?  (.*?)\n", (TOP / "deploy/debian/changelog").read_text())[0]
+EPOCH = int(email.utils.parsedate_to_datetime(DATE).timestamp())  # the time of every file that is built
 SERVICE_FILES = ("leasehold.service", "leasehold-backup.service", "leasehold-backup.timer", "leasehold.sysusers",
                  "leasehold.openwrt")
+
+
+def settle_environment() -> None:
+    """Keeps the time and the caller's settings out of the results."""
+    os.umask(0o022)
+    BUILD.mkdir(parents=True, exist_ok=True)
+    BUILD.chmod(0o755)  # or every directory that is packed would inherit the setgid bit of a shared checkout
+    os.environ.update(SOURCE_DATE_EPOCH=str(EPOCH), LC_ALL="C.UTF-8", TZ="UTC0")
+    for name in ("CFLAGS", "CPPFLAGS", "LDFLAGS", "CPATH", "C_INCLUDE_PATH", "LIBRARY_PATH", "PKG_CONFIG_PATH"):
+        os.environ.pop(name, None)
 
 
 def sources(package: pathlib.Path) -> str:
@@ -33,6 +48,12 @@ def licences(packages: list[pathlib.Path], root: pathlib.Path) -> bytes:
     for file in sorted({file.resolve() for file in common if f"common-licenses/{file.name}" in text}):
         text += f"==== {file}\n\n{file.read_text()}\n"
     return gzip.compress(text.encode(), mtime=0)
+
+
+def listed_in(text: str) -> list[str]:
+    """A line for each package in the text of licences()."""
+    found = re.findall(r"^==== Debian's (.+)\nBuilt from: (.+)", text, re.M)
+    return sorted(f"{package}, from {source}" for package, source in found)
 
 
 def configure(target: Target, strict: bool, with_tests: bool = False) -> pathlib.Path:
@@ -69,25 +90,28 @@ def make(target: Target, strict: bool) -> pathlib.Path:
     folder.mkdir()
     run(f"{target.triple}-strip", "-o", folder / "leasehold", build / "server/leasehold")
     for file in (build / "licences.gz", TOP / "deploy/debian/copyright", *(TOP / "deploy" / name for name in SERVICE_FILES)):
-        shutil.copy(file, folder)
+        shutil.copyfile(file, folder / file.name)  # its mode depends on the umask of the checkout
+    (folder / "leasehold.openwrt").chmod(0o755)
     return folder
 
 
-def owned_by_root(member: tarfile.TarInfo) -> tarfile.TarInfo:
-    member.uid, member.gid, member.uname, member.gname, member.mtime = 0, 0, "root", "root", int(member.mtime)
+def without_origin(member: tarfile.TarInfo) -> tarfile.TarInfo:
+    """A filter that leaves no trace of who has built a file, and when."""
+    member.uid, member.gid, member.uname, member.gname, member.mtime = 0, 0, "root", "root", EPOCH
     return member
 
 
-def make_archive(target: Target, folder: pathlib.Path) -> pathlib.Path:
-    name = f"leasehold-{VERSION}-linux-{target.name}"
-    with tarfile.open(BUILD / f"{name}.tar.gz", "w:gz", compresslevel=6) as tar:
-        tar.add(folder, name, filter=owned_by_root)
-    return BUILD / f"{name}.tar.gz"
+def pack(folder: pathlib.Path, file: pathlib.Path) -> None:
+    """Writes NAME.tar or NAME.tar.gz, which has the folder as NAME, in the order of its names."""
+    content = io.BytesIO()
+    with tarfile.open(fileobj=content, mode="w") as tar:
+        tar.add(folder, file.name.partition(".tar")[0], filter=without_origin)
+    file.write_bytes(gzip.compress(content.getvalue(), 6, mtime=0) if file.suffix == ".gz" else content.getvalue())
 
 
-def make_deb(target: Target) -> pathlib.Path:
+def make_deb(target: Target, file: pathlib.Path) -> None:
     """Call it after make()."""
-    build, name = BUILD / target.name / "build", f"leasehold_{VERSION}_{target.name}.deb"
+    build = BUILD / target.name / "build"
     run("cmake", "--build", build, "-j", JOBS)
     run("cpack", cwd=build)
-    return (build / name).replace(BUILD / name)
+    (build / file.name).replace(file)

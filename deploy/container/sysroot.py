@@ -89,9 +89,11 @@ def compile_source(target: Target, name: str, source: pathlib.Path, installed: p
         (source / "sysroot").symlink_to(target.root)  # the library records its flags, which must not name this machine's paths
         run("perl", "Configure", *OPTIONS[name], *flags, "--sysroot=sysroot", "-isystemsysroot/usr/include", "--prefix=/usr",
             f"--libdir=lib/{target.triple}", "--openssldir=/usr/lib/ssl", f"--cross-compile-prefix={target.triple}-", cwd=source)
-        run("make", "-j", JOBS, "install_dev", f"DESTDIR={installed}", cwd=source)
+        # It records its date too, and is kept from one release to the next.
+        run("env", "SOURCE_DATE_EPOCH=1", "make", "-j", JOBS, "install_dev", f"DESTDIR={installed}", cwd=source)
         return
     build = source.parent / "build"
+    flags.append(f"-ffile-prefix-map={source.parent}=.")
     run("env", f"CFLAGS={' '.join(flags)}", "cmake", "-G", "Ninja", "-S", source, "-B", build, *target.cmake_options(),
         *OPTIONS[name], "-DBUILD_SHARED_LIBS=OFF", "-DCMAKE_INSTALL_PREFIX=/usr", f"-DCMAKE_INSTALL_LIBDIR=lib/{target.triple}")
     run("env", f"DESTDIR={installed}", "cmake", "--build", build, "-j", JOBS, "--target", "install")

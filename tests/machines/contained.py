@@ -5,6 +5,7 @@ docker-compose reads the Compose file, and crun runs the service. A call or a ke
 """
 import json
 import os
+import shlex
 import shutil
 import subprocess
 import tarfile
@@ -79,11 +80,15 @@ class Host(Node):
             case ["compose", *options, "up", "-d"]:
                 resolved = subprocess.run(["docker-compose", *options, "config"], cwd=self.folder, env=environment,
                                           stdout=subprocess.PIPE, check=True).stdout
+                if self.is_running():
+                    self.kill()
                 self.create(**yaml.safe_load(resolved)["services"]["leasehold"])
                 self.start()
             case ["compose", "logs"]:
                 assert wait_for(self.log_text)
                 return self.log_text()
+            case ["compose", "exec", "leasehold", *command]:
+                return self.sh(shlex.join(command))
             case _:
                 raise AssertionError(f"docker {' '.join(words)}: this is not in the script of the test")
         return ""
@@ -91,7 +96,7 @@ class Host(Node):
     def create(self, image, restart, environment, volumes, network_mode=None, ports=(), **keys):
         """Takes a service of a Compose file. Its other @keys must be known to write_bundle()."""
         assert f"docker.io/library/{image}" in self.tags, f"{image} is not loaded, so an engine would ask a registry"
-        assert restart == "unless-stopped"
+        assert restart == "always"
         assert network_mode in (None, "host")
         if not network_mode:
             self.publish(ports)

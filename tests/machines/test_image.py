@@ -18,6 +18,7 @@ from office import Page
 
 OWN = {"x86_64": "amd64", "aarch64": "arm64"}[os.uname().machine]
 GUIDE = "guides/CONTAINERS.md"
+UPGRADE = ".tar\ndocker compose up"
 
 
 def blob(digest):
@@ -127,10 +128,10 @@ class DemoAfterSetUp(Demo):
 
 def test_each_block_of_the_guide_is_tried_or_needs_a_router():
     page = Page(GUIDE)
-    for tried in ("docker compose up", "compose-witness.yaml"):
+    for tried in ("docker compose up", "compose-witness.yaml", "docker compose exec", UPGRADE):
         page.block(tried)
-    page.all_used("image.py --packages",  # make() builds only one of these images
-                  "/system/device-mode", "/container/add", "/container/start", "/ip/address/add")
+    page.all_used("/system/device-mode", "/container/add", "/container/start", "/container/shell", "/container/remove",
+                  "/ip/address/add")
 
 
 def test_three_containers_tell_the_story_of_the_demo(hosts):
@@ -146,6 +147,16 @@ def test_three_containers_tell_the_story_of_the_demo(hosts):
     log = hosts.nodes[3].log_text().splitlines()
     expected = "event=setup |node 3 is no member yet|peer=1"  # its link, its join, and the kill of node 1
     assert [line for line in log if " warning " in line and not re.search(expected, line)] == []
+
+
+def test_a_new_container_takes_over_the_node_of_the_old_one(hosts):
+    host = hosts.nodes[1]
+    visitor, read_log = set_up_page(host)
+    visitor.found(read_log)
+    before = host.first()["leasehold"]
+    host.type(block(UPGRADE))
+    assert wait_for(lambda: "cluster office" in host.type(block("docker compose exec"))), host.log_text()
+    assert host.first()["leasehold"] != before
 
 
 def test_a_witness_runs_without_capabilities(hosts):

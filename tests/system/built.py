@@ -10,10 +10,11 @@ from conftest import ROOT
 sys.path.insert(0, os.path.join(ROOT, "deploy", "container"))
 
 import archive  # noqa: E402
-from program import VERSION  # noqa: E402
+import dist  # noqa: E402
+from program import EPOCH, VERSION  # noqa: E402
 from sysroot import BUILD, TARGETS  # noqa: E402
 
-__all__ = ["BUILD", "TARGETS", "VERSION", "archive"]
+__all__ = ["BUILD", "EPOCH", "TARGETS", "VERSION", "archive", "dist"]
 
 
 def result(name):

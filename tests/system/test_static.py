@@ -1,14 +1,17 @@
 """The static program and the images need nothing of their host."""
 import contextlib
 import gzip
+import io
 import os
+import re
 import shlex
 import shutil
 import subprocess
+import tarfile
 
 import https
 import pytest
-from built import BUILD, TARGETS, VERSION, result, unpack_image, unpack_program
+from built import BUILD, EPOCH, TARGETS, VERSION, archive, dist, result, unpack_image, unpack_program
 from conftest import ROOT, network, no_crash, offline_ca_lab
 from first_start import ROUTERS, Visitor, uploads
 from lab import PEERS, run, wait_for
@@ -66,9 +69,42 @@ def root(lab, tmp_path):
     return tmp_path / "root"
 
 
-def test_every_file_has_its_checksum():
-    checked = subprocess.run(["sha256sum", "-c", result("SHA256SUMS")], cwd=BUILD, check=True, capture_output=True, text=True)
-    assert checked.stdout.count(": OK") == 2 * len(TARGETS) + 1
+@pytest.fixture(scope="module")
+def release(tmp_path_factory):
+    """The last step of deploy/release."""
+    folder = tmp_path_factory.mktemp("release") / "dist"
+    dist.collect(list(TARGETS.values()), folder)
+    return folder
+
+
+def test_a_release_has_the_files_of_its_notes_and_their_checksums(release):
+    notes, libraries = ((release / name).read_text() for name in ("NOTES.txt", "LIBRARIES.txt"))
+    named = re.findall(r"`(\S+)`", " ".join(re.findall(r"^\|(.*?)\|", notes, re.M)))
+    files = {name.replace("ARCH", target) for name in named for target in TARGETS} - {f"leasehold_{VERSION}_armel.deb"}
+    assert files | {"NOTES.txt"} == set(os.listdir(release)) and "\n## Changes\n- " in notes
+    for folder, n_files in ((release, len(files)), (BUILD, len(list(BUILD.glob(f"leasehold[-_]{VERSION}*"))))):
+        assert run("env", "-C", folder, "sha256sum", "-c", "SHA256SUMS").count(": OK") == n_files
+    assert libraries.count("  libraft-dev 0.15.0") == libraries.count("  busybox ") == len(TARGETS)
+    assert "/QUICKSTART.md\n" in run("tar", "-tf", release / f"leasehold-{VERSION}-manual.tar.gz")
+
+
+def origins(data):
+    """The owners and times in a tar file and the tar files in it, none of which may name this checkout."""
+    found = set()
+    with tarfile.open(fileobj=io.BytesIO(data)) as tar:
+        for member in tar:
+            content = tar.extractfile(member).read() if member.isfile() else b""
+            assert not any(f"{path}/".encode() in content for path in (BUILD, archive.CACHE, f"{ROOT}/storage")), member.name
+            found |= origins(content) if content and member.name.endswith(".tar") else {(member.uid, member.gid, member.mtime)}
+    return found
+
+
+def test_a_release_has_no_trace_of_when_and_where_it_was_built(release):
+    """So two builds have the same checksums. skopeo gives its own files the time 0."""
+    for file in (*release.glob("*.tar*"), *release.glob("*.deb")):
+        data = subprocess.check_output(["dpkg-deb", "--fsys-tarfile", file]) if file.suffix == ".deb" else file.read_bytes()
+        assert origins(data) - {(0, 0, 0)} == {(0, 0, EPOCH)}, file.name
+        assert file.suffix != ".gz" or data[4:8] == bytes(4), f"{file.name} has a time in its header"
 
 
 @pytest.mark.parametrize("architecture, platform", [("amd64", "amd64"), ("arm64", "arm64"), ("armel", "armv5")])
@@ -84,11 +120,12 @@ def test_an_image_is_small_and_its_programs_run(architecture, platform, tmp_path
     assert all(part in licences for part in ("raft (= 0.15", "curl (= ", "glibc (= ", "GNU LESSER GENERAL PUBLIC LICENSE"))
 
 
-def test_the_package_for_arm64_has_the_program_and_its_manual(tmp_path):
-    package = str(result(f"leasehold_{VERSION}_arm64.deb"))
-    assert run("dpkg-deb", "-f", package, "Architecture", "Depends") == "Architecture: arm64\nDepends: systemd\n"
+@pytest.mark.parametrize("architecture", ["amd64", "arm64"])
+def test_a_package_has_the_program_and_its_manual(architecture, tmp_path):
+    package = str(result(f"leasehold_{VERSION}_{architecture}.deb"))
+    assert run("dpkg-deb", "-f", package, "Architecture", "Depends") == f"Architecture: {architecture}\nDepends: systemd\n"
     run("dpkg-deb", "-x", package, tmp_path)
-    assert VERSION in run(*TARGETS["arm64"].emulator, tmp_path / "usr/bin/leasehold", "--version")
+    assert VERSION in run(*TARGETS[architecture].emulator, tmp_path / "usr/bin/leasehold", "--version")
     assert b'.SS "lease list' in gzip.decompress((tmp_path / "usr/share/man/man1/leasehold.1.gz").read_bytes())
     assert (tmp_path / "usr/share/doc/leasehold/licences.gz").exists()
 
@@ -171,8 +208,10 @@ def test_the_script_for_openwrt_refuses_a_data_directory_in_memory(data, starts,
     unpack_image("amd64", tmp_path)
     shutil.copy(os.path.join(ROOT, "deploy/leasehold.openwrt"), tmp_path / "script")
     write(tmp_path / "etc/leasehold/node.yaml", f"node: 1\ndata: {data}\n")
+    (tmp_path / "run").rmdir()
     procd = "".join(f'procd_{name}() {{ echo "$@"; }}; ' for name in ("open_instance", "set_param", "close_instance"))
     mounts = "mkdir disk; touch dev/null; mount --rbind /proc proc; mount -t tmpfs tmpfs var; mount -t tmpfs sda1 disk"
     script = f"{mounts}; chroot . /bin/sh -c '{procd} . /script; start_service'"
     done = subprocess.run(["unshare", "--mount", "sh", "-ec", script], cwd=tmp_path, capture_output=True, text=True)
     assert ("command /usr/bin/leasehold serve" in done.stdout, "in memory" in done.stderr) == (starts, not starts), done
+    assert (tmp_path / "run").is_symlink() == starts

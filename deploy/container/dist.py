@@ -1,0 +1,112 @@
+#!/usr/bin/python3 -B
+"""Builds all files of a release in build/dist, which it empties first. NOTES.txt there describes them.
+
+Two builds of one commit have the same checksums if their LIBRARIES.txt are equal. docs/internals/RELEASE.md says more.
+"""
+import argparse
+import gzip
+import json
+import pathlib
+import re
+import shutil
+import tarfile
+import tempfile
+
+import archive
+import image
+import program
+from archive import TOP, run
+from program import CHANGES, VERSION
+from sysroot import BUILD, Target
+
+DIST = TOP / "build/dist"
+NAME = f"leasehold-{VERSION}"
+TOOLS = ("cmake", "lowdown", "protobuf-c-compiler", "python3", "skopeo")  # beside the compilers
+FILES = f"""\
+| file | contents |
+|---|---|
+| `leasehold_{VERSION}_ARCH.deb` | the package for Debian 12 and 13, with the manual |
+| `{NAME}-ARCH.tar` | the image for Docker, Podman and RouterOS |
+| `compose.yaml`, `compose-witness.yaml` | the Compose files for that image |
+| `{NAME}-linux-ARCH.tar.gz` | the static program, for OpenWrt and other systems |
+| `{NAME}-manual.tar.gz` | the manual, with the files for Prometheus and Grafana. Begin with `QUICKSTART.md` |
+| `{NAME}-debian12.tar` | the packages of Debian 12 that a build from source needs |
+| `LIBRARIES.txt` | the versions of the libraries in these files, and of the tools that built them |
+| `SHA256SUMS` | the checksums, for `sha256sum -c --ignore-missing SHA256SUMS` |
+
+ARCH is `amd64`, `arm64`, or `armel` for every 32-bit ARM processor. There is no package for `armel`.
+"""
+
+
+def notes() -> str:
+    """The files and the newest entry of the changelog, in Markdown."""
+    changes = "".join(f"- {' '.join(item.split())}\n" for item in re.split(r"^  \* ", CHANGES, flags=re.M)[1:])
+    return f"# Leasehold {VERSION}\n\n{FILES}\n## Changes\n{changes}"
+
+
+def libraries(target: Target) -> str:
+    """What the licence files in the finished image name, and the compiler."""
+    text = ""
+    with tarfile.open(image.image_file(target)) as outer:
+        layer_name, = json.loads(member(outer, "manifest.json"))[0]["Layers"]
+        with tarfile.open(fileobj=outer.extractfile(layer_name)) as layer:
+            for name, place in (("licences.gz", "the program"), ("licences-image.gz", "the rest of the image")):
+                found = program.listed_in(gzip.decompress(member(layer, f"{image.DOC}/{name}")).decode())
+                text += f"{target.name}, {place}:\n" + "".join(f"  {line}\n" for line in found) + "\n"
+    tools = (run(f"{target.triple}-{tool}", "--version").splitlines()[0] for tool in ("gcc", "ld"))
+    return text + f"{target.name}, built by:\n" + "".join(f"  {line}\n" for line in tools) + "\n"
+
+
+def member(tar: tarfile.TarFile, name: str) -> bytes:
+    file = tar.extractfile(name)
+    assert file, name
+    return file.read()
+
+
+def pack_manual(package: pathlib.Path, scratch: pathlib.Path, folder: pathlib.Path) -> None:
+    """For those who do not install the package."""
+    archive.unpack([package], scratch)
+    manual = scratch / image.DOC
+    shutil.copytree(scratch / "usr/share/leasehold", manual, dirs_exist_ok=True)
+    program.pack(manual, folder / f"{NAME}-manual.tar.gz")
+
+
+def pack_pinned(scratch: pathlib.Path, folder: pathlib.Path) -> None:
+    scratch.mkdir()
+    for architecture, package in re.findall(r"^(\w+) +(\S+)", (TOP / "deploy/pinned").read_text(), re.M):
+        file, = archive.binaries(architecture, [package])
+        shutil.copyfile(file, scratch / file.name)
+    program.pack(scratch, folder / f"{NAME}-debian12.tar")
+
+
+def collect(targets: list[Target], folder: pathlib.Path) -> None:
+    """Fills a new directory, from what image.py has built."""
+    folder.mkdir()
+    built = [file for target in targets for file in image.results(target)]
+    for file in (*built, *(TOP / "deploy/container").glob("compose*.yaml")):
+        shutil.copyfile(file, folder / file.name)
+    with tempfile.TemporaryDirectory(dir=BUILD) as scratch:
+        pack_pinned(pathlib.Path(scratch, "pinned"), folder)
+        if package := next((file for file in built if file.suffix == ".deb"), None):
+            pack_manual(package, pathlib.Path(scratch, "package"), folder)
+    tools = run("dpkg-query", "--show", "--showformat=  ${Package} ${Version}\n", *TOOLS)
+    (folder / "LIBRARIES.txt").write_text("".join(map(libraries, targets)) + f"other tools of the build:\n{tools}")
+    (folder / "NOTES.txt").write_text(notes())
+    image.write_checksums(folder, "*")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser("deploy/release", description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    image.add_architectures(parser)
+    targets = image.chosen(parser, parser.parse_args().architecture)
+    program.settle_environment()
+    shutil.rmtree(DIST, ignore_errors=True)
+    for target in targets:
+        print(f"{target.name}: building, which takes some minutes the first time", flush=True)
+        image.make(target, strict=True, server=None)
+    collect(targets, DIST)
+    print(f"The release is in {DIST}")
+
+
+if __name__ == "__main__":
+    main()
