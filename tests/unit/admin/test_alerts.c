@@ -109,57 +109,57 @@ TEST(each_thing_that_is_wrong_has_its_sentence)
         const char *was, *is, *alert;
     } cases[] = {
         { "'majority': true",
-         "'majority': false",                     "critical: this node has no quorum: no new client gets an address here\n" },
+         "'majority': false",                                                                         "critical: this node has no quorum: no new client gets an address here\n"             },
         { "'leader': 1",
-         "'leader': 0",                           "warning: there is no leader; one is elected within seconds\n"            },
+         "'leader': 0",                                                                               "warning: there is no leader; one is elected within seconds\n"                        },
         { "'leader': 1",
-         "'leader': 1, 'disk_nearly_full': true", "warning: the disk of this node is nearly full: this node answers no client and does not "
-         "lead; "
+         "'leader': 1, 'disk_nearly_full': true",                                                     "warning: the disk of this node is nearly full: this node answers no client and does not "
+          "lead; "
           "free "
-          "some space\n"                                                                           },
+          "some space\n"                                                                                                                   },
         { "'leader': 1",
-         "'leader': 1, 'data_in_memory': true",                 "warning: the data directory of this node is in memory, so a reboot loses its leases, "
-          "settings and keys; move it to a disk\n"                                                                              },
+         "'leader': 1, 'data_in_memory': true",                                                       "warning: the data directory of this node is in memory, so a reboot loses its leases, "
+          "settings and keys; move it to a disk\n"                                                                                           },
         { "'caught_up': true",
-         "'caught_up': false",             "warning: this node has not caught up, and leaves clients to the others\n"                                                                                               },
+         "'caught_up': false",                                                                        "warning: this node has not caught up, and leaves clients to the others\n"            },
         { "'settings_version': 3",
-         "'settings_version': 0",             "critical: there are no settings: no client is served before leasehold settings edit or "
-          "apply\n"                                                                                            },
-        { "'settings_version': 3",                  "'settings_version': 3, 'counters': {'wal_pages': 8192}",             ""},
+         "'settings_version': 0",                                                                     "critical: there are no settings: no client is served before leasehold settings edit or "
+          "apply\n"                                                                                                                                        },
+        { "'settings_version': 3",          "'settings_version': 3, 'counters': {'wal_pages': 8192}", ""                                                                                    },
         { "'settings_version': 3",
-         "'settings_version': 3, 'database_held': true, 'counters': {'wal_pages': 16384}",      "warning: the write-ahead log of this node's database has 64 MB: a program reads in a "
-          "transaction that does not end; event=database-held in the log of this node names it\n"                                   },
+         "'settings_version': 3, 'database_held': true, 'counters': {'wal_pages': 16384}",            "warning: the write-ahead log of this node's database has 64 MB: a program reads in a "
+          "transaction that does not end; event=database-held in the log of this node names it\n" },
         { "'fresh': true, 'age_ms': 100",
-         "'fresh': false, 'age_ms': 12900",      "warning: node 2 is unreachable\n"                                                                                  },
+         "'fresh': false, 'age_ms': 12900",                                                           "warning: node 2 is unreachable\n"                                                    },
         { "'fresh': true, 'age_ms': 100",
-         "'fresh': false, 'age_ms': -1",                    "warning: node 2 has been unreachable since this node started\n"                                                                                     },
+         "'fresh': false, 'age_ms': -1",                                                              "warning: node 2 has been unreachable since this node started\n"                      },
         { "'skew_ms': -30",
-         "'skew_ms': -2000",                    "warning: the clock of node 2 differs by 2 s; check the time service of both "
-          "hosts\n"                                                                                                 },
+         "'skew_ms': -2000",                                                                          "warning: the clock of node 2 differs by 2 s; check the time service of both "
+          "hosts\n"                                                                                                                                             },
         { "'skew_ms': -30",
-         "'digest_differs': true",                             "critical: node 2 has other leases than this node; see leasehold verify\n"                                                                                           },
+         "'digest_differs': true",                                                                    "critical: node 2 has other leases than this node; see leasehold verify\n"            },
         { "19990",
-         "9999",                "warning: node 2 is 10001 entries behind; check its disk and its log\n"                                                                                                             },
+         "9999",                                                                                      "warning: node 2 is 10001 entries behind; check its disk and its log\n"               },
         { "'configured': true",
-         "'configured': false",                        "warning: lan: this network of eth0 is not in the settings\n"                                                                                              },
-        { "'up': true",                  "'up': false",                        "warning: lan: the interface eth0 of this node is down\n"},
+         "'configured': false",                                                                       "warning: lan: this network of eth0 is not in the settings\n"                         },
+        { "'up': true",                     "'up': false",                                            "warning: lan: the interface eth0 of this node is down\n"                             },
         { "'up': true",
-         "'missing': true",                      "warning: lan: there is no interface eth0; see links in node.yaml\n"                                                                                                  },
+         "'missing': true",                                                                           "warning: lan: there is no interface eth0; see links in node.yaml\n"                  },
         { "'open': true",
-         "'open': false",                   "warning: lan: this node cannot listen on eth0; its log says why\n"                                                                                                    },
-        { "'serving': true",                  "'serving': false",                           "critical: lan: no node answers\n"},
+         "'open': false",                                                                             "warning: lan: this node cannot listen on eth0; its log says why\n"                   },
+        { "'serving': true",                "'serving': false",                                       "critical: lan: no node answers\n"                                                    },
         { "'hooks'",
-         "'low_subnets': ['10.0.0.0/24'], 'hooks'",                        "warning: lan: 11 of 110 addresses of 10.0.0.0/24 are free; enlarge its pools, or "
-          "shorten the lease time\n"                                                                          },
+         "'low_subnets': ['10.0.0.0/24'], 'hooks'",                                                   "warning: lan: 11 of 110 addresses of 10.0.0.0/24 are free; enlarge its pools, or "
+          "shorten the lease time\n"                                                                                                     },
         { "'free': 11",
-         "'free': 0",    "critical: lan: no address of 10.0.0.0/24 is free; enlarge its pools\n"                                                                                                        },
+         "'free': 0",                                                                                 "critical: lan: no address of 10.0.0.0/24 is free; enlarge its pools\n"               },
         { "'failing': false, 'waiting': 0",
-         "'untold': true",    "warning: node 1, which leads, passes no events on to the program of this node; write "
+         "'untold': true",                                                                            "warning: node 1, which leads, passes no events on to the program of this node; write "
           "the same "
-          "hook into node.yaml on every node\n"                                                                                                   },
+          "hook into node.yaml on every node\n"                                                                                                                   },
         { "'failing': false, 'waiting': 0",
-         "'failing': true, 'waiting': 7", "warning: the program does not accept events, and 7 wait; event=hook-failed in the log "
-          "of this node says why\n"                                                                                    },
+         "'failing': true, 'waiting': 7",                                                             "warning: the program does not accept events, and 7 wait; event=hook-failed in the log "
+          "of this node says why\n"                                                                                                                },
     };
 
     for (unsigned i = 0; i < sizeof cases / sizeof cases[0]; i++) {
