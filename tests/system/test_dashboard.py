@@ -288,7 +288,7 @@ def test_a_role_sees_only_the_buttons_that_it_may_use(lab, page, role, buttons):
     for place in ("cluster", f"stranger/lan/{SERVER}"):
         page.go(place)
         seen += page.value_of(lambda: [button.text for button in page.driver.find_elements("css selector", "#content button")])
-    assert seen == buttons
+    assert seen == ["Download the certificates", *buttons]
 
 
 def test_addresses_of_earlier_versions_lead_to_their_pages(lab, page):
