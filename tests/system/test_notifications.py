@@ -33,7 +33,7 @@ def two_nodes_are_killed():
         assert wait_for(lambda: {number for number, _ in c.requests("/ping")} == {1, 2, 3})
         c.nodes[1].kill()
         c.nodes[2].kill()
-        assert "Bring 10.77.0.1 and 10.77.0.2 back" in c.expect("No quorum", 20).text
+        assert "Bring node 1 (10.77.0.1) and node 2 (10.77.0.2) back" in c.expect("No quorum", 20).text
         assert not wait_for(lambda: len(c.requests("/ping")) > 3, 65, 0.2)
         assert c.nodes[3].stop() == 0  # it remembers what it has sent
         c.start(1, 2, 3)
