@@ -359,7 +359,8 @@ void check6_restored(const struct store *s)
         r->is_in_doubt = seen.is_in_doubt;
         seen.grants[seen.n_grants++] =
             (struct grant){ r->prefix,
-                            lease_period_is_open_spare(&r->period) ? KEPT_SPARE : r->client,
+                            lease_period_is_open(&r->period) ? kept_for(&r->period, r->client)
+                                                             : r->client,
                             0,
                             kept_end(&r->period),
                             true };
