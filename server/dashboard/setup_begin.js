@@ -51,10 +51,10 @@ const way = (title, words, show) => h("div", { class: "card way" },
 
 function showWays() {
   screen("Set up this node", "It gives out no addresses yet.", warningsOf(host.warnings),
-    way("Start a new cluster", "Only on the first node. It can take over from your old server.",
-      showNew),
+    way("Start with this node",
+      "It is your first or only one. It can take over from your old server.", showNew),
     way("Join a cluster", "Another node runs already, and gives you a token.", showJoin),
-    way("Restore a backup", "Bring back a cluster of which no node is left.", showRestore));
+    way("Restore a backup", "Bring back your settings and leases when no node is left.", showRestore));
 }
 
 export async function offerWays() {
@@ -126,11 +126,11 @@ function showNew() {
   const node = firstNode();
   const cluster = h("input", { value: host.cluster, ...VERBATIM });
   const work = () => node.begin("found", { cluster: cluster.value.trim().toLowerCase() });
-  screen("Create your account", "You sign in with it on every node of the cluster.",
-    form({ verb: "Create the cluster", doing: "The node is starting...", work, beside: back() },
+  screen("Create your account", "You sign in with it here, and on any node that you add.",
+    form({ verb: "Create the account", doing: "The node is starting...", work, beside: back() },
       node.account,
-      folded("Cluster name and address",
-        field("Name of the cluster", { name: "cluster" }, cluster), node.address)));
+      folded("Name and address",
+        field("Name of the DHCP service", { name: "cluster" }, cluster), node.address)));
   node.password.focus();
 }
 

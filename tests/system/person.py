@@ -39,10 +39,10 @@ class Person(Browser):
         self.sees("Set up this node")
 
     def create_cluster(self, pool="192.168.1.128 to 192.168.1.239"):
-        self.click("Start a new cluster")
+        self.click("Start with this node")
         self.fill("Password", PASSWORD)
         self.looks_right("setup-account")
-        self.click("Create the cluster")
+        self.click("Create the account")
         self.sees("Get ready to serve", pool)
 
     def log_in(self, password=PASSWORD):

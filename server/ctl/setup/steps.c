@@ -91,13 +91,11 @@ static int check_clock(const struct step *s)
     if (theirs_s == 0 || llabs(theirs_s - own_s) <= CLOCKS_APART_MAX_S) {
         return CTL_DONE;
     }
-    (void)instant_format((struct instant){ own_s * 1000 }, text);
     return ctl_fail(
         CTL_REFUSED,
-        "this node's clock says %.10s %.5s UTC, which differs from your browser's; next step: set "
+        "this node's clock says %s, which differs from your browser's; next step: set "
         "the wrong one, best by NTP, and try again",
-        text,
-        text + sizeof "2026-01-02");
+        instant_format((struct instant){ own_s * 1000 }, text));
 }
 
 static int read_founding(const struct step *s, struct founding *ret)
