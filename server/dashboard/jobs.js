@@ -211,6 +211,13 @@ export function jobButton(name, node = 0, kind = "") {
     && button(job.label(node), () => job.start(node), kind);
 }
 
+/** Which jobs are offered for which node. A page with their buttons is drawn anew with this. */
+export function jobFacts() {
+  const { members, former_members: former, rivals } = state.status;
+  return [...members, ...former, ...rivals, ...awaitedNodes()]
+    .map(({ node }) => Object.values(JOBS).map((job) => Boolean(job.isOffered(node))));
+}
+
 /**
  * Returns the buttons of all jobs that the user can do to a node now.
  * @param {number} node

@@ -4,7 +4,7 @@
 import { withoutCommand } from "./advice.js";
 import { placeOf, textOf } from "./alert.js";
 import { h, icon, link } from "./dom.js";
-import { jobButtonsOf } from "./jobs.js";
+import { jobButtonsOf, jobFacts } from "./jobs.js";
 import { state, where } from "./state.js";
 import { ago, listed, plural, prose, sentence } from "./words.js";
 
@@ -44,7 +44,7 @@ export const causesOf = (alerts) => [...new Set(alerts.map((a, i) => a.follows ?
  * @param {Problem[]} alerts
  */
 export const alertFacts = (alerts) =>
-  alerts.map((a) => [a.title, a.text, a.effect, a.details, a.steps]);
+  [alerts.map((a) => [a.title, a.text, a.effect, a.details, a.steps]), jobFacts()];
 
 /** @param {string[]} steps */
 export const stepsList = (steps) =>
