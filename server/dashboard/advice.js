@@ -56,6 +56,9 @@ const VERBS = {
   ":": [": press", ": open"],
 };
 
+/** Before a command that the text gives as the alternative to its button. */
+const OFFERS_BOTH = /(?<="|in the dashboard|on the page Cluster),? or (?:run |with )?$/;
+
 const PATTERNS = COMMANDS.map(([command]) => new RegExp(
   `\`?leasehold ${command}(?![\\w-])\`?(?: in the container)?`));
 
@@ -78,11 +81,18 @@ export function withButtons(text) {
     return [text];
   }
   const [, label, page] = COMMANDS[row];
-  const before = text.slice(0, found.index).replace(/(\b[Rr]un|\bwith|:)(?= $)/,
-    (verb) => VERBS[verb][label ? 0 : 1]);
+  const after = text.slice(found.index + found[0].length);
+  const head = text.slice(0, found.index);
+  if (OFFERS_BOTH.test(head)) {
+    return withButtons(head.replace(OFFERS_BOTH, "") + (after || "."));
+  }
+  // After a colon, a command may also be the subject of a clause.
+  const verbs = /^ \w/.test(after) ? /(\b[Rr]un|\bwith)(?= $)/ : /(\b[Rr]un|\bwith|:)(?= $)/;
+  const before = head.replace(/\brun (there|on [\w ]+): $/, "$1, run ")
+    .replace(verbs, (verb) => VERBS[verb][label ? 0 : 1]);
   const way = label ? `\u201c${label.replace("$1", found[1] ?? "")}\u201d under ` : "the page ";
   return [before + way, link(TITLES[page.split("?")[0]] ?? nodesTitle(), page),
-    ...withButtons(text.slice(found.index + found[0].length) || ".")];
+    ...withButtons(after || ".")];
 }
 
 /**

@@ -54,7 +54,8 @@ function showWays() {
     way("Start with this node",
       "It is your first or only one. It can take over from your old server.", showNew),
     way("Join a cluster", "Another node runs already, and gives you a token.", showJoin),
-    way("Restore a backup", "Bring back your settings and leases when no node is left.", showRestore));
+    way("Restore a backup", "Bring back your settings and leases when no node is left.",
+      showRestore));
 }
 
 export async function offerWays() {
