@@ -92,6 +92,16 @@ DELAY = """{
 const real = fetch, pause = () => new Promise((over) => setTimeout(over, Math.random() * %d / 2));
 window.fetch = (...what) => pause().then(() => real(...what)).finally(pause);
 }"""
+# The node gets the next change, but the page does not get its response.
+LOSE_RESPONSE = """
+const real = fetch;
+window.fetch = async (path, how) => {
+  const answer = await real(path, how);
+  if (how.method === "GET") return answer;
+  window.fetch = real;
+  throw new TypeError("Failed to fetch");
+};
+"""
 
 
 class Browser:
@@ -275,6 +285,12 @@ class Browser:
     def shows(self, texts):
         shown = self.driver.find_element(By.TAG_NAME, "body").text
         return [text in shown for text in texts]
+
+    def click_in_vain(self, words):
+        """The node does the job, but its response is lost."""
+        self.driver.execute_script(LOSE_RESPONSE)
+        self.click(words)
+        self.sees("This node does not answer.")
 
     def sees(self, *texts):
         self.until(lambda: all(self.shows(texts)))

@@ -11,15 +11,11 @@ from rawclient import RawClient
 REQUESTS = (("POST", "/v1/recovery", {"others_are_off": True}), ("POST", "/v1/nodes/2:rejoin", {}),
             ("POST", "/v1/nodes/3:off", {}), ("DELETE", "/v1/nodes/3", None), ("POST", "/v1/join-tokens", {"replace": "3"}),
             ("POST", "/v1/upgrade:finish", None))
-# The node gets the next change, but the page does not get its response.
-LOSE_RESPONSE = """
+SEEM_STARTING = """
 const real = fetch;
-window.fetch = async (path, how) => {
-  const answer = await real(path, how);
-  if (how.method === "GET") return answer;
-  window.fetch = real;
-  throw new TypeError("Failed to fetch");
-};
+window.isStarting = true;
+window.fetch = (path, how) => real(path, how).then(async (answer) => path !== "/v1/status" || !answer.ok || !isStarting
+  ? answer : Response.json({ ...await answer.json(), starting: true }));
 """
 
 
@@ -35,9 +31,7 @@ def do_twice(browser, label, verb, says, told, has_worked=lambda: True):
     browser.click(label)
     browser.sees(says)
     browser.looks_right(f"job-{label.split()[0].lower()}")
-    browser.driver.execute_script(LOSE_RESPONSE)
-    browser.click(verb)
-    browser.sees("This node does not answer.")
+    browser.click_in_vain(verb)
     assert wait_for(has_worked)
     browser.click(verb)
     browser.sees(told)
@@ -84,6 +78,9 @@ def meet_fenced_node(browser, desk, machine, token):
     visit(browser, link)
     browser.sees("Sign out")
     browser.go("home")
+    browser.driver.execute_script(SEEM_STARTING)  # the button follows the status, although the alert stays the same
+    browser.until(lambda: not browser.named("Recover this node"))
+    browser.driver.execute_script("isStarting = false")
     browser.click("Recover this node")
     browser.sees("This node cannot recover now", "Node 1 runs")
 

@@ -83,6 +83,9 @@ def upgrade(owner, nodes, loads):
         owner.turn_to("cluster")
         owner.click("Finish the upgrade")
         owner.sees("Clients keep their addresses")
+        owner.click_in_vain("Finish the upgrade")
+        owner.actions.pop()  # an owner needs no second try
+        assert wait_for(lambda: status(nodes[1])["feature_level"] == HIGHEST)
         owner.click("Finish the upgrade")
         owner.sees(f"Feature level {HIGHEST} is active.")
     with owner.job("letting one node serve alone", 3):
