@@ -114,9 +114,7 @@ TEST(each_thing_that_is_wrong_has_its_sentence)
          "'leader': 0",                                                                               "warning: there is no leader; one is elected within seconds\n"                        },
         { "'leader': 1",
          "'leader': 1, 'disk_nearly_full': true",                                                     "warning: the disk of this node is nearly full: this node answers no client and does not "
-          "lead; "
-          "free "
-          "some space\n"                                                                                                                   },
+          "lead; free some space\n"                                                                                                        },
         { "'leader': 1",
          "'leader': 1, 'data_in_memory': true",                                                       "warning: the data directory of this node is in memory, so a reboot loses its leases, "
           "settings and keys; move it to a disk\n"                                                                                           },
@@ -155,8 +153,7 @@ TEST(each_thing_that_is_wrong_has_its_sentence)
          "'free': 0",                                                                                 "critical: lan: no address of 10.0.0.0/24 is free; enlarge its pools\n"               },
         { "'failing': false, 'waiting': 0",
          "'untold': true",                                                                            "warning: node 1, which leads, passes no events on to the program of this node; write "
-          "the same "
-          "hook into node.yaml on every node\n"                                                                                                                   },
+          "the same hook into node.yaml on every node\n"                                                                                                          },
         { "'failing': false, 'waiting': 0",
          "'failing': true, 'waiting': 7",                                                             "warning: the program does not accept events, and 7 wait; event=hook-failed in the log "
           "of this node says why\n"                                                                                                                },
