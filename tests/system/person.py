@@ -39,10 +39,12 @@ class Person(Browser):
         self.sees("Set up this node")
 
     def create_cluster(self, pool="192.168.1.128 to 192.168.1.239"):
-        self.click("Start with this node")
+        self.sees("Restore a backup")
+        is_older = bool(self.named("Start a new cluster"))  # 0.5.0
+        self.click("Start a new cluster" if is_older else "Start with this node")
         self.fill("Password", PASSWORD)
         self.looks_right("setup-account")
-        self.click("Create the account")
+        self.click("Create the cluster" if is_older else "Create the account")
         self.sees("Get ready to serve", pool)
 
     def log_in(self, password=PASSWORD):
