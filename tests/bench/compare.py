@@ -1,15 +1,14 @@
 #!/usr/bin/python3 -B
-"""DORA per second of one node, of three nodes and of Kea, in one run and in turn.
+"""DORA per second of one, two and three nodes and of Kea, in one run and in turn.
 
 A generator stands behind a relay address on the LAN of network namespaces on this machine. The
 rate of a server is the highest rate seen with at most 1 % of the exchanges without their ACK:
 offered rates are raised by half until one fails twice, then the gap is halved. Every round asks each
-server; the table shows the medians and the ratios to Kea of the same run. Kea (Debian's, memfile,
-single-threaded, lease file written) does not wait for its disk; Leasehold acknowledges after a
-majority has. Kea is asked twice: with the sockets and the logger that Debian ships, raw ones and two
-lines for each exchange, and tuned for a relay, with UDP sockets and its log limited to errors. Leasehold
-has its defaults: all kinds of client served, a line of log for each lease, of which at most a hundred a
-second are written and the others counted.
+server; the table shows the medians and the ratios to Kea of the same run. Kea (memfile, lease file
+written) does not wait for its disk; Leasehold acknowledges after a majority has. Kea is tuned for a
+relay, with UDP sockets and its log limited to errors. Leasehold is a cluster from `setup` and `join`,
+with the settings that these write: all kinds of client served, and a line of log for each lease, of which
+at most a hundred a second are written and the others counted.
 
 The generator is dora_load (tests/bench): it sends the messages of perfdhcp at a quarter of the work, so
 that two cores are enough to find the limit of a server. With --perfdhcp it is perfdhcp, which
@@ -17,7 +16,7 @@ spins and takes more than a core for itself. Where a generator is at its end bef
 the rate is at least that (">="). With --share 30 all
 processes of a server together have 30 % of one core while its rate is looked for.
 
-The Kea of another release of Debian is asked as well, tuned, without and with threads (MT), if it is below build/kea:
+If the Kea of another release of Debian is below build/kea, that is asked instead of this system's, without and with threads (MT):
     deploy/debian-root trixie build/kea/trixie && chroot build/kea/trixie apt-get install -y kea-dhcp4-server kea-dhcp6-server
 
 Servers and generators go before whatever else the machine does (nice); the disk they share.
@@ -29,12 +28,12 @@ import growth
 import ipv6
 import pairs
 import tail
-from servers import (KEA_TUNED, KEAS, OTHER, PAIR, Buffers, Leasehold, both_builds, kea_roots, make, measuring, median, ours,
-                     parser_of, percentile)
+from servers import (OTHER, Buffers, Lab, Leasehold, both_builds, clusters, keas, make, measuring, median, ours, parser_of,
+                     percentile)
 
 
 def compare(options):
-    found = {name: [] for name in (*KEAS, *kea_roots(), *ours(options))}
+    found = {name: [] for name in (*keas(), *ours(options))}
     delays = {name: [] for name in found}
     start = dict.fromkeys(found, options.start)
     for turn in range(options.rounds):
@@ -52,19 +51,18 @@ def compare(options):
 
 
 def table(found, delays):
-    """Rates and CPU with their ratios to both Keas: above 1 where the server is the better one."""
+    """Rates and CPU with their ratios to Kea: above 1 where the server is the better one."""
     rates = {name: median(results, "rate") for name, results in found.items()}
     costs = {name: median(results, "cost") for name, results in found.items()}
-    print(f"\n{'medians':<18} {'DORA/s':>9} {'shipped':>8} {'tuned':>7}  {'CPU us/DORA':>12}"
-          f" {'shipped':>8} {'tuned':>7}   ms at 1000/s: {'p50':>6} {'p99':>6} {'p99.9':>6} {'max':>6}")
+    kea = keas()[0]
+    print(f"\n{'medians':<18} {'DORA/s':>9} {'to Kea':>7}  {'CPU us/DORA':>12} {'to Kea':>7}"
+          f"   ms at 1000/s: {'p50':>6} {'p99':>6} {'p99.9':>6} {'max':>6}")
     for name, results in found.items():
         at_least = ">=" if any(r.is_generator for r in results) else ""
-        by_rate = [rates[name] / max(rates[kea], 1) for kea in KEAS]
-        by_cost = [costs[kea] / max(costs[name], 0.1) for kea in KEAS]
         seen = sorted(delays[name])
         shown = " ".join(f"{percentile(seen, p):6.1f}" for p in (0.5, 0.99, 0.999, 1))
-        print(f"{name:<18} {at_least + format(rates[name], '.0f'):>9} {by_rate[0]:8.2f} {by_rate[1]:7.2f}"
-              f"  {costs[name]:12.1f} {by_cost[0]:8.2f} {by_cost[1]:7.2f}   {'':<13} {shown}")
+        print(f"{name:<18} {at_least + format(rates[name], '.0f'):>9} {rates[name] / max(rates[kea], 1):7.2f}"
+              f"  {costs[name]:12.1f} {costs[kea] / max(costs[name], 0.1):7.2f}   {'':<13} {shown}")
 
 
 def generators(options):
@@ -73,7 +71,7 @@ def generators(options):
     options.share = options.share or 30
     found = {}
     for _ in range(options.rounds):
-        for name in (KEA_TUNED, "one node"):
+        for name in (keas()[0], "one node"):
             server = make(name, options)
             try:
                 for generator, program in (("dora_load", options.generator), ("perfdhcp", None)):
@@ -88,12 +86,19 @@ def generators(options):
               f" {median(results, 'cost'):6.1f} us CPU, generator {median(results, 'generator'):.0f} us")
 
 
+class OfflineCa(Leasehold):
+    """Only a node.yaml by hand can do without TLS."""
+
+    def make_lab(self, program, nodes):
+        return Lab(program, nodes, tls=self.name == "with TLS")
+
+
 def tls(options):
     """What TLS between three nodes costs: CPU at one rate, with it and without it in turn."""
     found = {"with TLS": [], "without": []}
     for _ in range(options.rounds):
         for name, costs in found.items():
-            server = Leasehold(name, options, 3, tls=name == "with TLS")
+            server = OfflineCa(name, options, 3)
             try:
                 server.load(options.start, 1)
                 before = server.cpu()
@@ -112,7 +117,7 @@ def costs(options):
     """The CPU for a lease at one rate, beside that of another build. It takes a hundred rounds to tell 3 %."""
     if not options.against:
         sys.exit("--costs needs --against PROGRAM")
-    for name in options.clusters:
+    for name in clusters(options):
         with both_builds(name, options) as (other, own):
             found = pairs.costs(other, own, options.start, options.rounds)
         print(f"{name:<12} {statistics.median(found[1]):.1f} us CPU a lease at {options.start}/s,"
@@ -123,7 +128,7 @@ def peak(options):
     """The rate that is served as often as not, beside that of another build."""
     if not options.against:
         sys.exit("--peak needs --against PROGRAM")
-    for name in options.clusters:
+    for name in clusters(options):
         with make(name + OTHER, options) as other, make(name, options) as own:
             theirs, its = map(statistics.geometric_mean, pairs.peaks(other, own, options.start, options.rounds))
         print(f"{name:<12} {its:.0f} DORA/s, the other build {theirs:.0f}: {its / theirs - 1:+.1%}", flush=True)
@@ -138,8 +143,6 @@ def main():
     parser.add_argument("--seconds", type=int, default=2, help="length of a run")
     parser.add_argument("--share", type=int, default=0, metavar="PERCENT",
                         help="of one core for all processes of a server (default: no limit)")
-    parser.add_argument("--pair", dest="clusters", action="store_const", const=[PAIR], default=["one node", "three nodes"],
-                        help='--costs and --peak ask two nodes with "without-quorum: serve" instead of one and three')
     parser.set_defaults(part=compare)
     for name, part, text in (
             ("--tail", tail.compare, "the slowest answers and the CPU at 1000 DORA/s, also right after a peak"),

@@ -8,7 +8,7 @@ import time
 
 import pairs
 import tail
-from servers import LARGE_NETWORK, Leasehold, both_builds, make, median, memory_mb, percentile, take_precedence, wait_for
+from servers import LARGE_NETWORK, Leasehold, both_builds, clusters, make, median, memory_mb, percentile, take_precedence, wait_for
 
 RATE = 1500           # of --growth
 STORMS = 10           # of --grow
@@ -211,7 +211,7 @@ def beside_other(options):
     """Two builds begin without a lease and grow side by side, never restarted."""
     if not options.against:
         sys.exit("--grow needs --against PROGRAM")
-    for name in ("one node", "three nodes"):
+    for name in clusters(options):
         with both_builds(name, options, Large) as (other, own):
             report_tails(name, "the same clients", other, own, options.rounds, are_new=False)
             report_tails(name, "few leases", other, own, options.rounds)

@@ -1,7 +1,7 @@
 """DHCPv6: the parts of tests/bench/run for --ipv6, --ipv6-million and --ipv6-full.
 
 An exchange is SOLICIT, ADVERTISE, REQUEST and REPLY through one relay. It counts when the REPLY has all that the client
-wants. A relay sends to the address of one server, and to ff05::1:3 where there are three.
+wants. A relay sends to the address of one server, and to ff05::1:3 where there are several.
 """
 import contextlib
 import ipaddress
@@ -11,7 +11,7 @@ import time
 
 import pairs
 from growth import restart
-from servers import KEA_TUNED, LAN6, Kea, Leasehold, median, memory_mb, ours, tuned_keas
+from servers import LAN6, Kea, Leasehold, keas, make, median, memory_mb, ours
 
 SUBNET = f"{LAN6}::/64"
 DELEGATED = "3fff::"
@@ -25,7 +25,7 @@ COST_ROUNDS = 50
 class Ipv6:
     """What a server of IPv6 has of its own; it stands before the server's class."""
 
-    families = "6"
+    families = "46"  # the nodes reach each other by IPv4
     relay = f"{LAN6}::fa"
     slot_bits = 24  # of the pool of prefixes
 
@@ -77,22 +77,18 @@ class Kea6(Ipv6, Kea):
                 "subnet6": [{"id": 1, "subnet": SUBNET, "pools": [{"pool": f"{LAN6}:0:1::/80"}], "pd-pools": [pd_pool]}]}
 
 
-def make(name, options):
-    return Kea6(name, options, 1) if name in tuned_keas() else Leasehold6(name, options, 3 if name.startswith("three") else 1)
-
-
 def compare(options):
-    found = {(wants, name): [] for wants in WANTS for name in (*tuned_keas(), *ours(options))}
+    found = {(wants, name): [] for wants in WANTS for name in (*keas(), *ours(options))}
     for turn in range(options.rounds):
         for (wants, name), results in found.items():
-            with make(name, options) as server:
+            with Kea6(name, options, 1) if name in keas() else make(name, options, Leasehold6) as server:
                 server.words = WANTS[wants]
                 start = int(0.8 * results[-1].rate) if results else 0
                 results.append(server.best(start or options.start, options))
             print(f"round {turn + 1}  {wants:<14} {name:<18} {results[-1]}", flush=True)
     print(f"\n{'medians':<33} {'exchanges/s':>11} {'to Kea':>7}  {'CPU us':>7} {'to Kea':>7}")
     for (wants, name), results in found.items():
-        kea = found[wants, KEA_TUNED]
+        kea = found[wants, keas()[0]]
         rate, cost = median(results, "rate"), median(results, "cost")
         at_least = ">=" if any(r.is_generator for r in results) else ""
         print(f"{wants:<14} {name:<18} {at_least + format(rate, '.0f'):>11} {rate / max(median(kea, 'rate'), 1):7.2f}"

@@ -1,4 +1,6 @@
-"""The servers that a benchmark asks, each in a lab of its own with a generator beside it."""
+"""The servers that a benchmark asks, each in a lab of its own with a generator beside it.
+
+Leasehold is a cluster from `setup` and `join`, with the settings that these write, and a larger network."""
 import argparse
 import contextlib
 import json
@@ -14,10 +16,11 @@ import time
 
 from programs import SOURCE
 
-sys.path.insert(0, str(SOURCE / "deploy" / "lab"))
+sys.path[:0] = [str(SOURCE / "deploy/lab"), str(SOURCE / "tests/system")]
 
 from clients6 import unpacked  # noqa: E402
 from lab import LAN6, Lab, run, wait_for  # noqa: E402,F401
+from usual import UsualLab  # noqa: E402
 
 RELAY = "10.127.255.250"
 BROADCAST = "10.127.255.255"
@@ -26,13 +29,11 @@ LOSS = 0.01
 TRIES = 2                         # of a rate: one stall of the machine shall not end the search above it
 NEAR = 1.05                       # two rates closer than this are the same
 SETTLE_S = 61                     # in their first minute, nodes may ask each other before each offer
-KEA_SHIPPED = "Kea as shipped"
-KEA_TUNED = "Kea, tuned"
-KEAS = (KEA_SHIPPED, KEA_TUNED)
+KEA = "Kea"                       # that of this system
 KEA_ROOTS = SOURCE / "build" / "kea"  # a folder for each other release of Debian
 THREADS = ", MT"                  # ends the name of a Kea with multi-threading: a thread for each core
 OTHER = ", other"                 # ends the name of a server that runs the program of --against
-PAIR = "two nodes"
+CLUSTERS = {"one node": 1, "two nodes": 2, "three nodes": 3}
 NETWORK = f"""\
 networks:
   - name: lan
@@ -175,11 +176,11 @@ class Server:
     relay = RELAY
     words = ()  # for dora_load
 
-    def __init__(self, name, options, nodes, tls=True):
+    def __init__(self, name, options, nodes):
         self.name, self.nice = name, options.nice
         self.setting = "" if name.endswith(OTHER) else "".join(f"{line}\n" for line in options.setting)
         self.program = None if options.perfdhcp else options.generator
-        self.lab = Lab(options.against if name.endswith(OTHER) else options.leasehold, nodes, tls, families=self.families)
+        self.lab = self.make_lab(options.against if name.endswith(OTHER) else options.leasehold, nodes)
         # frames through the lab's bridges are no business of the machine's firewall
         run("ip", "netns", "exec", self.lab.switch, "sysctl", "-qw",
             "net.bridge.bridge-nf-call-iptables=0", "net.bridge.bridge-nf-call-ip6tables=0", check=False)
@@ -194,12 +195,14 @@ class Server:
             self.lab.close()
             raise
 
+    def make_lab(self, program, nodes):
+        return Lab(program, nodes, families=self.families)
+
     def join(self):
         """Gives the servers and the generator their addresses."""
         for node in self.lab.nodes.values():
             self.lab.ip(node.namespace, "address", "add", f"10.127.255.{node.number}/9",
                         "brd", "+", "dev", "lan0")
-            self.lab.ip(node.namespace, "address", "del", f"{node.address}/24", "dev", "lan0")
         self.lab.ip(self.generator, "address", "add", f"{RELAY}/9", "dev", "eth0")
         self.target = "10.127.255.1" if len(self.lab.nodes) == 1 else self.make_broadcast()
 
@@ -300,47 +303,39 @@ class Found:
 class Leasehold(Server):
     network = NETWORK
 
+    def make_lab(self, program, nodes):
+        return UsualLab(program, nodes, families=self.families)
+
     def start(self):
         self.lab.start(self.setting + self.network)
 
 
-class Pair(Leasehold):
-    network = "without-quorum: serve\nspare: 10\nheadroom: 16h\n" + NETWORK  # as the set-up writes them
-
-
 class Kea(Server):
-    """Kea with the sockets and the logger of Debian's /etc/kea/kea-dhcp4.conf, or tuned for a relay."""
-
-    # standard output is the journal's there; here it is a file, as the log of Leasehold is
-    SHIPPED_LOGGER = {"severity": "INFO", "debuglevel": 0,
-                      "output_options": [{"output": "stdout", "pattern": "%-5p %m\n"}]}
+    """Kea, tuned for a relay: it has UDP sockets, and logs only errors."""
 
     family = 4
+    sockets = "udp"
 
     def configuration(self):
         """What is of one family."""
-        tuned = {} if self.name == KEA_SHIPPED else {"dhcp-socket-type": "udp"}
-        return {"interfaces-config": {"interfaces": ["lan0"], **tuned},
-                "subnet4": [{"id": 1, "subnet": "10.0.0.0/9", "pools": [{"pool": POOL}]}]}
+        return {"interfaces-config": {"interfaces": [f"lan0/{self.target}"], "dhcp-socket-type": self.sockets},
+                "subnet4": [{"id": 1, "subnet": "10.0.0.0/9", "interface": "lan0", "pools": [{"pool": POOL}]}]}
 
-    def lease_file(self, folder):
-        return f"{folder}/kea.csv"
+    def make_data_folder(self):
+        os.mkdir(f"{self.files}/data")
 
     def start(self):
         program = f"kea-dhcp{self.family}"
         root = kea_roots().get(self.name)
         self.files = tempfile.mkdtemp(dir=root / "tmp" if root else self.lab.folder)
         folder = self.files[len(str(root or "")):]  # as Kea sees it
-        logger = dict(self.SHIPPED_LOGGER, name=program)
-        if self.name != KEA_SHIPPED:
-            logger["severity"] = "ERROR"
+        self.make_data_folder()
         configuration = {f"Dhcp{self.family}": {
-            **self.configuration(),
-            "lease-database": {"type": "memfile", "persist": True, "lfc-interval": 0,
-                               "name": self.lease_file(folder)},
+            "lease-database": {"type": "memfile", "persist": True, "lfc-interval": 0, "name": f"{folder}/data/kea.csv"},
             "multi-threading": {"enable-multi-threading": self.name.endswith(THREADS)},
             "valid-lifetime": 3600,
-            "loggers": [logger]}}
+            "loggers": [{"name": program, "severity": "ERROR", "output_options": [{"output": "stdout"}]}],
+            **self.configuration()}}
         with open(f"{self.files}/kea.json", "w") as f:
             json.dump(configuration, f)
         node = self.lab.nodes[1]
@@ -348,7 +343,7 @@ class Kea(Server):
         with open(f"{self.files}/kea.log", "wb") as log:
             node.process = self.lab.spawn(
                 node.namespace, *words, "-c", f"{folder}/kea.json", output=log,
-                environment={f"KEA_{what}_DIR": folder for what in ("PIDFILE", "LOCKFILE", "DHCP_DATA")})
+                environment={"KEA_PIDFILE_DIR": folder, "KEA_LOCKFILE_DIR": folder, "KEA_DHCP_DATA_DIR": f"{folder}/data"})
         if not wait_for(lambda: self.load(10, 1).done > 0, 15):
             raise RuntimeError(f"{program} does not answer")
 
@@ -363,8 +358,9 @@ def kea_roots():
     return {f"Kea of {root.name}{end}": root for root in roots for end in ("", THREADS)}
 
 
-def tuned_keas():
-    return [KEA_TUNED, *kea_roots()]
+def keas():
+    """Those of other releases if there are any, else that of this system. The first is the one to compare with."""
+    return list(kea_roots()) or [KEA]
 
 
 class Buffers:
@@ -388,11 +384,9 @@ class Buffers:
 
 
 def make(name, options, kind=Leasehold):
-    if name.startswith("Kea"):
+    if name.startswith(KEA):
         return Kea(name, options, 1)
-    if name.startswith(PAIR):
-        return Pair(name, options, 2)
-    return kind(name, options, 3 if name.startswith("three nodes") else 1)
+    return kind(name, options, CLUSTERS[name.removesuffix(OTHER)])
 
 
 @contextlib.contextmanager
@@ -403,9 +397,13 @@ def both_builds(name, options, kind=Leasehold):
         yield other, own
 
 
+def clusters(options):
+    return [name for name, nodes in CLUSTERS.items() if nodes in options.nodes]
+
+
 def ours(options):
     """The names of Leasehold's servers, each beside that with the program of --against."""
-    return [name + end for name in ("one node", "three nodes") for end in ["", OTHER][:1 + bool(options.against)]]
+    return [name + end for name in clusters(options) for end in ["", OTHER][:1 + bool(options.against)]]
 
 
 def parser_of(description):
@@ -414,9 +412,11 @@ def parser_of(description):
     parser.set_defaults(perfdhcp=False)
     parser.add_argument("--leasehold", default=str(SOURCE / "build/release/server/leasehold"), metavar="PROGRAM")
     parser.add_argument("--generator", default=str(SOURCE / "build/release/tests/dora_load"), help=argparse.SUPPRESS)
+    parser.add_argument("--nodes", type=int, nargs="+", choices=CLUSTERS.values(), default=CLUSTERS.values(),
+                        help="the sizes of the clusters that are measured")
     parser.add_argument("--against", metavar="PROGRAM", help="another build of leasehold, to be measured in turn")
     parser.add_argument("--setting", action="append", default=[], metavar="LINE",
-                        help='a line of settings that --against does not get, such as "without-quorum: serve"')
+                        help='a line of settings that --against does not get, such as "without-quorum: renew"')
     parser.add_argument("--nice", type=int, default=-19,
                         help="of servers and generators. Say 0 on a quiet machine, or the kernel's disk workers wait for them")
     parser.add_argument("--awake", action="store_true",

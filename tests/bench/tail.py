@@ -6,7 +6,7 @@ import statistics
 import tempfile
 import time
 
-from servers import SETTLE_S, Kea, Stolen, make, ours, percentile, tuned_keas
+from servers import SETTLE_S, Kea, Stolen, keas, make, ours, percentile
 
 RATE = 1000
 SECONDS = 4
@@ -70,7 +70,7 @@ def line(name, phase, figures):
 def compare(options):
     found = {}
     with contextlib.ExitStack() as stack:
-        servers = [stack.enter_context(make(name, options)) for name in (*ours(options), *tuned_keas())]
+        servers = [stack.enter_context(make(name, options)) for name in (*ours(options), *keas())]
         time.sleep(SETTLE_S)
         for turn in range(options.rounds):
             found.setdefault((DISK, PHASES[0]), []).append(undisturbed(measure_disk))
