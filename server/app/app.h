@@ -11,6 +11,7 @@ enum app_exit {
     APP_STOPPED = 0,
     APP_REFUSED = 1,   /* bad configuration or data directory; the reason is printed */
     APP_INTERNAL = 70, /* a system or internal error; the reason is logged */
+    APP_RESTART = 75,  /* systemd is to start it again */
     APP_REMOVED = 77,  /* removed from the cluster; systemd does not restart it */
 };
 

@@ -12,6 +12,7 @@
 #include "server/admin/setup/stage.h"
 #include "server/admin/setup/waiting.h"
 #include "server/app/app.h"
+#include "server/app/installation.h"
 #include "server/app/notify.h"
 #include "server/app/privileges.h"
 #include "server/config/node_home.h"
@@ -123,6 +124,9 @@ const char *first_start_find_config(void)
     if (path == NULL) {
         (void)unlink(NODE_FILE_SOCKET);
         _exit(APP_STOPPED);
+    }
+    if (strcmp(path, NODE_HOME_FILE) != 0 && installation_detect() == INSTALLATION_SYSTEMD) {
+        _exit(APP_RESTART); /* only a start of the unit creates node.yaml.started (started.c) */
     }
     (void)signal(SIGHUP, SIG_IGN); /* systemd allows a reload before the node handles it */
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);

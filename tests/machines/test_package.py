@@ -64,6 +64,13 @@ def test_a_package_is_installed_removed_and_purged(machine, lab):
     assert machine.sh(TRACES) == before
 
 
+def test_a_node_from_init_on_a_waiting_server_refuses_to_start_without_its_disk(machine):
+    machine.sh(f"apt-get install -y {PACKAGE}; systemctl start leasehold; leasehold init")
+    assert wait_for(lambda: "serving" in machine.sh("leasehold node list"))
+    machine.sh("mv /var/lib/leasehold /var/lib/unmounted; systemctl kill --signal KILL leasehold")
+    assert wait_for(lambda: "node.yaml.started" in machine.log()), machine.log()
+
+
 def test_the_service_of_the_timer_makes_backups_in_its_sandbox(machine):
     """Also in another directory, as BACKUP.md says. A failure is an alert, and purge leaves the snapshots to root."""
     machine.sh(f"apt-get install -y {PACKAGE}; leasehold init")

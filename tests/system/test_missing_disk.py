@@ -72,6 +72,17 @@ def test_the_unit_records_the_start_for_a_server_that_may_not(office):
     assert wait_for(lambda: serving(node) == [1])
 
 
+def test_a_waiting_server_asks_systemd_for_the_start_that_records_it(office):
+    node = host(office, 1)
+    unit = pathlib.Path(ROOT, "deploy/leasehold.service").read_text()
+    node.sh("mkdir -p /run/systemd/system /run/leasehold; leasehold init; mv /etc/leasehold/node.yaml /run;"
+            "(NOTIFY_SOCKET=/run/notify leasehold serve || echo exit=$?) >/run/server.log 2>&1 &")
+    assert wait_for(lambda: "code=" in node.log()), node.log()
+    node.sh("mv /run/node.yaml /etc/leasehold")
+    ended = wait_for(lambda: re.search(r"exit=(\d+)", node.log()))
+    assert ended and f"\nRestartForceExitStatus={ended[1]}\n" in unit and "event=started" not in node.log(), node.log()
+
+
 def test_init_forgets_the_start_of_a_former_node(office):
     node = host(office, 1)
     node.sh("touch /etc/leasehold/node.yaml.started; leasehold init; systemctl start leasehold")
