@@ -3,13 +3,13 @@ services:
   leasehold:
     image: leasehold:0.6.0
     ports: ["6767:6767", "8443:8443"] # for the servers, and for the dashboard
-    environment: [LEASEHOLD_JOIN, LEASEHOLD_ADDRESS] # for the first start
+    environment: [LEASEHOLD_JOIN, LEASEHOLD_ADDRESS, LEASEHOLD_FORGOT_PASSWORD] # as given to `up`
     restart: always # Debian 13's Podman starts no other at boot
     cap_drop: [ALL]
     read_only: true
     tmpfs: [/run, /tmp]
     volumes:
-      - ./leasehold:/etc/leasehold:ro
+      - ./leasehold:/etc/leasehold
       - data:/var/lib/leasehold
 volumes:
   data:

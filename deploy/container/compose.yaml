@@ -3,14 +3,14 @@ services:
   leasehold:
     image: leasehold:0.6.0
     network_mode: host # clients broadcast, and the node has the host's addresses
-    environment: [LEASEHOLD_JOIN, LEASEHOLD_ADDRESS] # for the first start
+    environment: [LEASEHOLD_JOIN, LEASEHOLD_ADDRESS, LEASEHOLD_FORGOT_PASSWORD] # as given to `up`
     restart: always # Debian 13's Podman starts no other at boot
     cap_drop: [ALL]
     cap_add: [NET_ADMIN, NET_BIND_SERVICE, NET_RAW]
     read_only: true
     tmpfs: [/run, /tmp]
     volumes:
-      - ./leasehold:/etc/leasehold:ro
+      - ./leasehold:/etc/leasehold
       - data:/var/lib/leasehold
 volumes:
   data:

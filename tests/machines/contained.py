@@ -135,12 +135,15 @@ class Host(Node):
             status = self.run(output).wait(60)
         assert status == 0, self.log_text()
 
-    def start(self):
+    def start_only(self):
         """Starts the container that `docker compose up` has created."""
         subprocess.run(["rm", "-rf", os.path.join(self.bundle, "state")], check=True)  # of a container that was killed
         write_bundle(self.image, self.bundle, [], **self.service)
         with open(self.log, "a") as output:
             self.process = self.run(output)
+
+    def start(self):
+        self.start_only()
         assert wait_for(lambda: self.first().get("leasehold")), self.log_text()
         self.socket = f"/proc/{self.first()['leasehold']}/root/run/leasehold/api.sock"
 

@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 
 import pytest
@@ -13,7 +14,7 @@ from conftest import LEASEHOLD, ROOT
 from contained import IMAGES, Host
 from demo import NETWORK, Demo
 from first_start import Visitor, last_link
-from lab import LAN, Lab, run, wait_for
+from lab import LAN, PATIENCE_S, Lab, run, wait_for
 from office import Page
 
 OWN = {"x86_64": "amd64", "aarch64": "arm64"}[os.uname().machine]
@@ -128,10 +129,10 @@ class DemoAfterSetUp(Demo):
 
 def test_each_block_of_the_guide_is_tried_or_needs_a_router():
     page = Page(GUIDE)
-    for tried in ("docker compose up", "compose-witness.yaml", "docker compose exec", UPGRADE):
+    for tried in ("docker compose up", "compose-witness.yaml", "docker compose exec", "LEASEHOLD_FORGOT_PASSWORD=1 docker", UPGRADE):
         page.block(tried)
     page.all_used("/system/device-mode", "/container/add", "/container/start", "/container/shell", "/container/remove",
-                  "/ip/address/add")
+                  "/container/envs/add", "/ip/address/add")
 
 
 def test_three_containers_tell_the_story_of_the_demo(hosts):
@@ -179,14 +180,21 @@ def test_a_witness_runs_without_capabilities(hosts):
         assert "CapPrm:\t0000000000000000" in f.read()
 
 
-def test_a_node_yaml_on_a_read_only_mount_needs_its_empty_file(hosts):
+def test_a_node_yaml_of_ones_own_founds_no_cluster_on_a_new_volume(hosts):
     host = hosts.nodes[1]
     host.set_up("init", "--interface", "lan0")
     host.type(block("docker compose up"))
     assert wait_for(host.is_ready), host.log_text()
-    assert host.log_text().count("event=start-unrecorded") == 1
-    pathlib.Path(host.files, "node.yaml.started").touch()
     host.kill()
-    host.start()
-    assert wait_for(host.is_ready), host.log_text()
-    assert host.log_text().count("event=start-unrecorded") == 1
+    shutil.rmtree(host.data)
+    os.mkdir(host.data)
+    host.start_only()
+    assert host.process.wait(PATIENCE_S) == 1 and "event=data-missing" in host.log_text(), host.log_text()
+
+
+def test_a_forgotten_password_needs_only_a_variable(hosts):
+    host = hosts.nodes[1]
+    visitor, read_log = set_up_page(host)
+    visitor.found(read_log)
+    host.type(block("LEASEHOLD_FORGOT_PASSWORD=1 docker"))
+    assert wait_for(lambda: "event=reset-link " in host.log_text()), host.log_text()
