@@ -87,9 +87,14 @@ def test_ones_own_account_takes_only_a_new_password_for_the_current_one(lab):
 
 def test_a_terminal_asks_twice_and_bad_input_is_refused_with_the_reason(lab):
     node = lab.nodes[1]
-    for again, code in ((PASSWORD, 1), (OTHER, 0)):
+    for again, code in ((PASSWORD, 1), (OTHER, 0)):  # in the third try
         words = ["setsid", LEASEHOLD, "account", "add", "typed", "--role", "read", "--socket", node.socket]
         with Terminal(words) as terminal:
+            terminal.answer("New password", "short")
+            terminal.shows("at least 10 characters")
+            terminal.answer("New password", OTHER)
+            terminal.answer("again", PASSWORD)
+            terminal.shows("differ")
             terminal.answer("New password", OTHER)
             terminal.answer("again", again)
             assert again not in terminal.shows(r"(?s).*(differ|added)") and terminal.ends() == code

@@ -12,19 +12,34 @@
 #include "server/json/member.h"
 #include "server/pki/password.h"
 
-/* This and the next return the password for free(), or NULL after printing an error. */
-static char *ask_password(void)
-{
-    const char *typed = getpass("New password: ");
-    char *password = strdup(typed == NULL ? "" : typed);
+enum { TRIES = 3 }; /* on a terminal */
 
-    typed = getpass("The same again: ");
-    if (password == NULL || typed == NULL || strcmp(password, typed) != 0) {
-        (void)ctl_fail(0, "the two passwords differ; nothing is changed");
+static bool is_typed_again(const char *password)
+{
+    const char *typed = getpass("The same again: ");
+
+    return typed != NULL && strcmp(password, typed) == 0;
+}
+
+/* This and the next return the password for free(), or NULL after printing an error. */
+static char *ask_password(const char *name)
+{
+    for (unsigned i = 1; i <= TRIES; i++) {
+        const char *typed = getpass("New password: ");
+        char *password = strdup(typed == NULL ? "" : typed);
+        const char *why = password == NULL ? "out of memory" : password_check(name, password);
+
+        if (why == NULL && is_typed_again(password)) {
+            return password;
+        }
         free(password);
-        return NULL;
+        (void)ctl_fail(
+            0,
+            "%s%s",
+            why != NULL ? why : "the two passwords differ",
+            i == TRIES ? "; nothing is changed" : "");
     }
-    return password;
+    return NULL;
 }
 
 static char *read_password(void)
@@ -61,7 +76,7 @@ static int send_password(
         return ctl_fail(CTL_USAGE, "%s", why);
     }
 
-    char *password = isatty(STDIN_FILENO) ? ask_password() : read_password();
+    char *password = isatty(STDIN_FILENO) ? ask_password(name) : read_password();
 
     if (password == NULL) {
         return CTL_REFUSED;
