@@ -1,4 +1,4 @@
-# Alerts on the metrics of docs/METRICS.md. What a node can say itself is in leasehold_alert; the others are known only
+# Alerts on the metrics of METRICS.md. What a node can say itself is in leasehold_alert; the others are known only
 # outside, or after a while.
 groups:
   - name: leasehold

@@ -32,7 +32,8 @@ static void print_new_zone(void)
 {
     (void)puts("# The file of a new zone needs these two lines, with the name of this server:\n"
                "#   @ 3600 SOA server.example. hostmaster.example. 1 1h 10m 1w 1m\n"
-               "#   @ 3600 NS server.example.");
+               "#   @ 3600 NS server.example.\n"
+               "# If that name is in the zone itself, add its A record too.");
 }
 
 /* Also grants TXT: the nodes delete the records of dhcpd's update style "interim". */
