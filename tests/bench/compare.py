@@ -145,7 +145,7 @@ def main():
                         help="of one core for all processes of a server (default: no limit)")
     parser.set_defaults(part=compare)
     for name, part, text in (
-            ("--tail", tail.compare, "the slowest answers and the CPU at 1000 DORA/s, also right after a peak"),
+            ("--tail", tail.compare, "the slowest answers and the CPU at 1000 DORA/s: calm, as with --awake, and after a peak"),
             ("--costs", costs, "the CPU for a lease at the rate of --start beside that of --against, in many short --rounds"),
             ("--peak", peak, "the highest rate beside that of --against, in --rounds of a second each"),
             ("--million", growth.million, "one node as its leases grow to a million"),
@@ -158,6 +158,7 @@ def main():
             ("--tls", tls, "the CPU of three nodes with TLS between them and without"),
             ("--generators", generators, "what dora_load and perfdhcp find of the same slow servers")):
         parser.add_argument(name, dest="part", action="store_const", const=part, help=f"instead: {text}")
+    parser.add_argument("--tries", type=int, default=6, help="of a measurement of --tail, while the host disturbs it")
     parser.add_argument("--leases", type=int, default=1000000)
     parser.add_argument("--fill-rate", type=int, default=10000)
     options = parser.parse_args()

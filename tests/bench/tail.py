@@ -6,17 +6,16 @@ import statistics
 import tempfile
 import time
 
-from servers import SETTLE_S, Kea, Stolen, keas, make, ours, percentile
+from servers import SETTLE_S, Kea, Stolen, awake, keas, make, ours, percentile
 
 RATE = 1000
 SECONDS = 4
 PEAK = 25000                 # clients within half a second; Kea would lose them, and gets a tenth
-PHASES = ("calm", "after a peak")
+CALM, AWAKE, AFTER_PEAK = PHASES = ("calm", "calm, awake", "after a peak")
 SHARES = (0.5, 0.99, 0.999, 1)
 DISK = "the disk alone"
 BLOCK = 4096
 STOLEN_MAX = 0.003           # of the processors' time, by the host of a virtual machine
-TRIES = 6
 
 
 def measure(server):
@@ -43,11 +42,11 @@ def measure_disk():
     return [percentile(delays, share) for share in SHARES] + [0]
 
 
-def undisturbed(way, before=lambda: None):
+def undisturbed(way, tries, before=lambda: None):
     """The figures of way(), the percentage that the host took meanwhile, and the tries. It tries again while the host
     takes too much, whatever the figures are: then the machine was not the servers' alone."""
     tried = []
-    while len(tried) < TRIES and all(share > STOLEN_MAX for share, _ in tried):
+    while len(tried) < tries and all(share > STOLEN_MAX for share, _ in tried):
         before()
         stolen = Stolen()
         figures = way()
@@ -56,11 +55,12 @@ def undisturbed(way, before=lambda: None):
     return figures + [100 * share, len(tried)]
 
 
-def measure_in(phase, server):
+def measure_in(phase, server, tries):
     def begin():
-        if phase == PHASES[1]:
+        if phase == AFTER_PEAK:
             server.storm(PEAK // 10 if isinstance(server, Kea) else PEAK, 500)
-    return undisturbed(lambda: measure(server), begin)
+    with awake() if phase == AWAKE else contextlib.nullcontext():
+        return undisturbed(lambda: measure(server), tries, begin)
 
 
 def line(name, phase, figures):
@@ -73,13 +73,13 @@ def compare(options):
         servers = [stack.enter_context(make(name, options)) for name in (*ours(options), *keas())]
         time.sleep(SETTLE_S)
         for turn in range(options.rounds):
-            found.setdefault((DISK, PHASES[0]), []).append(undisturbed(measure_disk))
+            found.setdefault((DISK, CALM), []).append(undisturbed(measure_disk, options.tries))
             for server in servers:
                 for phase in PHASES:
-                    found.setdefault((server.name, phase), []).append(measure_in(phase, server))
+                    found.setdefault((server.name, phase), []).append(measure_in(phase, server, options.tries))
                     print(f"round {turn + 1}  {line(server.name, phase, found[server.name, phase][-1])}", flush=True)
     medians = {key: [statistics.median(column) for column in zip(*rounds)] for key, rounds in found.items()}
     titles = "".join(f"{title:>8}" for title in ("p50", "p99", "p99.9", "max", "CPU us", "host %", "tries"))
     print(f"\n{'medians, ms':<32}{titles}  p99.9 by the disk's  slowest of all rounds")
     for key, figures in medians.items():
-        print(f"{line(*key, figures)}{figures[2] / medians[DISK, PHASES[0]][2]:21.1f}{max(each[3] for each in found[key]):23.1f}")
+        print(f"{line(*key, figures)}{figures[2] / medians[DISK, CALM][2]:21.1f}{max(each[3] for each in found[key]):23.1f}")
