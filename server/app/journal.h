@@ -13,7 +13,7 @@
  * PRIORITY, and the fields LEASEHOLD_EVENT, LEASEHOLD_CLIENT and LEASEHOLD_REASON. It is sent as
  * one datagram in the journal's native protocol (systemd.io/JOURNAL_NATIVE_PROTOCOL). The socket
  * never blocks: entries that the journal cannot accept are dropped and counted, and the count is
- * logged with the next accepted one (docs/internals/DECISIONS.md).
+ * logged with the next accepted one.
  */
 #define JOURNAL_PATH "/run/systemd/journal/socket"
 

@@ -15,8 +15,9 @@ import { loadCards, networkCards } from "./page_networks.js";
 
 const REFUSED_LISTED = 20; // by the status
 
-// Lists the causes of the alerts, and then the machines without an address that no alert and no block explains.
-// `waiting` are the clients without an address, with the names that people gave them.
+// Lists the causes of the alerts, and then the machines without an address that no alert and no
+// block explains. `waiting` are the clients without an address, with the names that people gave
+// them.
 export function problems({ alerts, refused, verdict, undone_settings: loss }, waiting) {
   const nameOf = (r) => waiting?.find((m) => m.label && m.hw_address === r.hw_address && (m.hw_address || m.client_id === r.client_id))?.label;
   const withPools = (a) => (a.explains === "POOL_EXHAUSTED" && waiting ? { ...a, words: `${fullPoolsText(a.network, a.subject)} ${waitingText(a.network, waiting)}` } : a);

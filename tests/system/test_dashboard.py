@@ -205,13 +205,13 @@ def test_events_are_sentences_for_a_person_and_begin_at_a_time(lab):
 
 
 def test_every_kind_of_alert_shows_its_next_step_and_leads_to_its_cure(lab, page):
-    """The page gets a status with all kinds. The place that mends one exists."""
+    """The page gets a status with all kinds. The place that fixes one exists; an earlier test has started the rogue server."""
     rows = text_of("server/admin/status/alerts.def").split("\nALERT(")[1:]
     every = {row.split('"')[1]: row.partition('.place = "')[2].partition('"')[0] for row in rows}
     assert len(every) > 30
     subjects = {"other-server": SERVER, "relay-unknown": "10.40.0.1", "network-unknown": "lan0"}
     alerts = [{"kind": kind, "severity": "warning", "node": 1, "network": "lan", "since": None, "title": f"Title of {kind}.",
-               "subject": subjects.get(kind, "192.168.77.0/24"), "text": "lan: words", "steps": [f"Mend `{kind}` so."],
+               "subject": subjects.get(kind, "192.168.77.0/24"), "text": "lan: words", "steps": [f"Fix `{kind}` so."],
                "place": place} for kind, place in every.items()]
     page.enter(lab.nodes[1], "admin")
     page.driver.execute_script("""
@@ -222,14 +222,14 @@ def test_every_kind_of_alert_shows_its_next_step_and_leads_to_its_cure(lab, page
     cures = page.driver.execute_script("""
         return [...document.querySelectorAll(".problems > li")]
           .map((one) => [one.querySelector(".next").innerText, one.querySelector("a.button")?.hash.slice(1)]);""")
-    assert [step for step, _ in cures] == [f"Mend {kind} so." for kind in every]
+    assert [step for step, _ in cures] == [f"Fix {kind} so." for kind in every]
     places = {kind: place for kind, (_, place) in zip(every, cures) if place}
     assert set(places) == {kind for kind, place in every.items() if place not in ("", "names")}
     for place in set(places.values()):
         page.go(place)
         for kind in (kind for kind in places if places[kind] == place):
             forms = {"add=": "Subnet", "grow=": "Review and apply", "field=": "More settings"}
-            page.sees(next((words for form, words in forms.items() if form in place), f"Mend {kind} so."))
+            page.sees(next((words for form, words in forms.items() if form in place), f"Fix {kind} so."))
         page.driver.execute_script("localStorage.clear()")
 
 
