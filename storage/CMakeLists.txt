@@ -97,6 +97,7 @@ add_library(store STATIC
   db/subnet6_store.c
   db/query.c
   db/query_heap.c
+  db/same_owner.c
   db/seal.c
   db/settings_store.c
   db/space.c

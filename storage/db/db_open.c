@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "storage/db/db_private.h"
 #include "storage/db/query_heap.h"
+#include "storage/db/same_owner.h"
 #include "storage/db/seal.h"
 #include "storage/disk_budget.h"
 
@@ -153,10 +154,11 @@ static int open_outcome(struct db *db, int r)
  * take a global mutex, so the event loop could block on a low-priority query thread that holds it.
  * SQLite accepts both calls only before its first use.
  */
-static void configure_memory(void)
+static void configure_sqlite(void)
 {
     (void)sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
     query_heap_install();
+    same_owner_install();
 }
 
 int db_open(struct db **ret_db, const char *path, enum db_mode mode)
@@ -169,7 +171,7 @@ int db_open(struct db **ret_db, const char *path, enum db_mode mode)
     if (r != 0) {
         return r;
     }
-    (void)pthread_once(&is_configured, configure_memory);
+    (void)pthread_once(&is_configured, configure_sqlite);
 
     struct db *db = calloc(1, sizeof *db);
 

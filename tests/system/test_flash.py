@@ -1,4 +1,5 @@
 """Renewals do not write to the database until somebody reads it, and yet no reader and no crash misses one."""
+import os
 import subprocess
 
 import pytest
@@ -63,6 +64,19 @@ def test_readers_and_a_restart_find_deferred_renewals(lab):
     node.kill()
     node.start()
     assert wait_for(node.is_ready) and wait_for(lambda: office.stored() >= office.n_renewals)
+
+
+@pytest.mark.parametrize("ask", [lambda node: node.get("/v1/machines") == 200,
+                                 lambda node: node.ctl("sql", "select count(*) from leases")], ids=["thread", "process"])
+def test_a_query_of_root_leaves_no_trace_on_the_disk(lab, ask):
+    """For a week after a visit to the dashboard, a node makes such a query every ten seconds."""
+    node = Office(lab).node
+
+    def changes_nothing():
+        before = os.stat(f"{node.database}-wal").st_ctime_ns
+        assert ask(node)
+        return os.stat(f"{node.database}-wal").st_ctime_ns == before
+    assert wait_for(lambda: all(changes_nothing() for _ in range(5)))
 
 
 def test_a_recovery_counts_the_renewals_that_are_only_in_the_log():
