@@ -28,7 +28,7 @@ POOL = "10.0.0.1-10.31.255.254"   # two million addresses
 LOSS = 0.01
 TRIES = 2                         # of a rate: one stall of the machine shall not end the search above it
 NEAR = 1.05                       # two rates closer than this are the same
-SETTLE_S = 61                     # in their first minute, nodes may ask each other before each offer
+SETTLE_S = 61                     # in their first minute, nodes may still ask each other before each offer
 KEA = "Kea"                       # that of this system
 KEA_ROOTS = SOURCE / "build" / "kea"  # a folder for each other release of Debian
 THREADS = ", MT"                  # ends the name of a Kea with multi-threading: a thread for each core
@@ -308,6 +308,16 @@ class Leasehold(Server):
 
     def start(self):
         self.lab.start(self.setting + self.network)
+        if len(self.lab.nodes) > 1:
+            self.settle()
+
+    def settle(self):
+        """For a minute after a join, nodes ask each other before each offer. Nodes that start together do not."""
+        for node in self.lab.nodes.values():
+            node.stop()
+        for node in self.lab.nodes.values():
+            node.start()
+        self.lab.wait_until_serving()
 
 
 class Kea(Server):
