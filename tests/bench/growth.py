@@ -8,7 +8,8 @@ import time
 
 import pairs
 import tail
-from servers import LARGE_NETWORK, Leasehold, both_builds, clusters, make, median, memory_mb, percentile, take_precedence, wait_for
+from servers import (LARGE_NETWORK, Leasehold, both_builds, clusters, make, median, memory_mb, percentile, take_precedence,
+                     wait_for)
 
 RATE = 1500           # of --growth
 STORMS = 10           # of --grow

@@ -19,7 +19,7 @@ from programs import SOURCE
 sys.path[:0] = [str(SOURCE / "deploy/lab"), str(SOURCE / "tests/system")]
 
 from clients6 import unpacked  # noqa: E402
-from lab import LAN6, Lab, run, wait_for  # noqa: E402,F401
+from lab import LAN, LAN6, Lab, run, wait_for  # noqa: E402,F401
 from usual import UsualLab  # noqa: E402
 
 RELAY = "10.127.255.250"
