@@ -11,7 +11,7 @@ import pytest
 from api_socket import ask, sql
 from commands import leasehold
 from conftest import LEASEHOLD, apply_settings, ask_for_text, network, rows, serving
-from lab import wait_for
+from lab import PATIENCE_S, wait_for
 from rawclient import RawClient
 from terminal import on_a_terminal
 
@@ -163,11 +163,19 @@ def test_what_an_answer_holds_and_a_question_sorts_has_a_limit(cluster):
     node = cluster.nodes[3]
     many = ("with recursive n(i) as (select 1 union all select i + 1 from n limit 50000)"
             " select i, printf('%.*c', {}, 'x') as text from n")
-    status, _, body = sql(node, many.format(1000000))
+
+    def in_time(query, is_late=lambda answer: answer[0] == 408):
+        """A query gives way to all other work, so on a busy machine its five seconds may pass before it meets another limit."""
+        answer = wait_for(lambda: not is_late(last := query()) and last, 3 * PATIENCE_S)
+        assert answer, "the query always runs out of time"
+        return answer
+
+    status, _, body = in_time(lambda: sql(node, many.format(1000000)))
     assert status == 200 and body["truncated"] and len(body["rows"]) == 16
-    told = leasehold("sql", many.format(1000000), "--limit", "100", socket_path=node.socket)
+    told = in_time(lambda: leasehold("sql", many.format(1000000), "--limit", "100", socket_path=node.socket),
+                   lambda done: "took too long" in done.stderr)
     assert told.returncode == 0 and "only 16 rows fit into an answer" in told.stderr
-    status, _, body = sql(node, many.format(20000) + " order by text, i")
+    status, _, body = in_time(lambda: sql(node, many.format(20000) + " order by text, i"))
     assert status == 413 and "more than 64 MB of memory" in body["detail"]
     assert sql(node, many.format(1) + " order by text, i limit 3")[2]["rows"] == [[1, "x"], [2, "x"], [3, "x"]]
 
