@@ -62,7 +62,7 @@ def test_a_dead_node_is_replaced_by_one_of_a_new_id(lab):
 
 
 def test_a_removed_node_stops_and_a_leader_hands_over_before(lab):
-    leader = next(i for i, n in nodes_of(lab.nodes[3]).items() if n["leader"])
+    leader = lab.nodes[3].wait_until(lambda status: status["majority"] and status["leader"])
     other = next(n for i, n in lab.nodes.items() if i != leader)
     assert "removed" in other.ctl("node", "remove", str(leader))
     gone = lab.nodes.pop(leader)

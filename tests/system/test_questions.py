@@ -6,7 +6,7 @@ import threading
 import time
 
 import pytest
-from conftest import apply_settings, ask_for_text, network, no_crash, offline_ca_lab, serving_with_offline_ca
+from conftest import apply_settings, ask_for_text, network, no_crash, offline_ca_lab
 from lab import wait_for
 from rawclient import ACK, RawClient
 from stopwatch import Stopwatch
@@ -17,7 +17,6 @@ VERSIONS = 4
 LEASES = 10000  # as many as a page can have
 READERS = 16
 ONES = "with recursive r(n) as (select 1 union all select n + 1 from r"
-cluster = serving_with_offline_ca(network())
 
 
 def settings(comment):
