@@ -44,7 +44,7 @@ def apt(release: str, architecture: str) -> list[str | pathlib.Path]:
     words: list[str | pathlib.Path] = [TOP / "deploy/debian-apt", release, architecture, state]
     mark = state / "updated"
     if not mark.exists() or abs(time.time() - mark.stat().st_mtime) > 3600:
-        update = [*words, "update", "--error-on=any"]
+        update = [*words, "update"]
         if not persist(*update):
             run(*update)  # shows the error
         mark.touch()
