@@ -161,9 +161,15 @@ static void configure_sqlite(void)
     same_owner_install();
 }
 
-int db_open(struct db **ret_db, const char *path, enum db_mode mode)
+void db_init_sqlite(void)
 {
     static pthread_once_t is_configured = PTHREAD_ONCE_INIT;
+
+    (void)pthread_once(&is_configured, configure_sqlite);
+}
+
+int db_open(struct db **ret_db, const char *path, enum db_mode mode)
+{
     bool makes = mode == DB_WRITER || mode == DB_VOLATILE_WRITER;
     int flags = mode == DB_READER ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE;
     int r = makes ? make_file(path) : 0;
@@ -171,7 +177,7 @@ int db_open(struct db **ret_db, const char *path, enum db_mode mode)
     if (r != 0) {
         return r;
     }
-    (void)pthread_once(&is_configured, configure_sqlite);
+    db_init_sqlite();
 
     struct db *db = calloc(1, sizeof *db);
 

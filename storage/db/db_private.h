@@ -21,6 +21,9 @@ struct db {
     size_t n_unflushed;         /* bytes that a throttled checkpoint has not synced yet */
 };
 
+/* Configures the library, once in each process. Must precede the opening of any connection. */
+void db_init_sqlite(void);
+
 /* Gives the database file a private copy of the VFS I/O methods, so that the caller can override
  * some. An override finds its connection with db_of_file(). Returns 0 or ERR_*. */
 int db_take_methods(struct db *db);

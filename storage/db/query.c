@@ -11,6 +11,7 @@
 #include "base/memory.h"
 #include "base/monotonic.h"
 #include "base/own.h"
+#include "storage/db/db_private.h"
 #include "storage/db/query_heap.h"
 
 enum {
@@ -403,6 +404,7 @@ int query_run(
     int r = 0;
 
     error[0] = '\0';
+    db_init_sqlite();
     query_heap_begin(memory_max);
     r = open_database(&q, path);
     if (r == 0) {

@@ -5,8 +5,6 @@
 
 #include "base/memory.h"
 #include "server/admin/sql/sql_process_ipc.h"
-#include "storage/db/query_heap.h"
-#include "storage/db/same_owner.h"
 
 /* The child process that runs one SQL statement (sql_process.h). */
 
@@ -54,8 +52,6 @@ int sql_process_main(void)
         return EXIT_FAILURE;
     }
     memcpy(&request, text, sizeof request);
-    query_heap_install();
-    same_owner_install();
     response.outcome = rows_run(
         request.database, text + sizeof request, &request.limits, ROWS_AS_ARRAYS, &response.rows);
     response.n_columns = size_of(response.rows.columns);
