@@ -28,8 +28,7 @@ import growth
 import ipv6
 import pairs
 import tail
-from servers import (OTHER, Buffers, Lab, Leasehold, both_builds, clusters, keas, make, measuring, median, ours, parser_of,
-                     percentile)
+from servers import Buffers, Lab, Leasehold, both_builds, clusters, keas, make, measuring, median, ours, parser_of, percentile
 
 
 def compare(options):
@@ -129,7 +128,7 @@ def peak(options):
     if not options.against:
         sys.exit("--peak needs --against PROGRAM")
     for name in clusters(options):
-        with make(name + OTHER, options) as other, make(name, options) as own:
+        with both_builds(name, options) as (other, own):
             theirs, its = map(statistics.geometric_mean, pairs.peaks(other, own, options.start, options.rounds))
         print(f"{name:<12} {its:.0f} DORA/s, the other build {theirs:.0f}: {its / theirs - 1:+.1%}", flush=True)
 

@@ -81,7 +81,7 @@ def compare(options):
     found = {(wants, name): [] for wants in WANTS for name in (*keas(), *ours(options))}
     for turn in range(options.rounds):
         for (wants, name), results in found.items():
-            with Kea6(name, options, 1) if name in keas() else make(name, options, Leasehold6) as server:
+            with make(name, options, Leasehold6, Kea6) as server:
                 server.words = WANTS[wants]
                 start = int(0.8 * results[-1].rate) if results else 0
                 results.append(server.best(start or options.start, options))

@@ -28,7 +28,6 @@ POOL = "10.0.0.1-10.31.255.254"   # two million addresses
 LOSS = 0.01
 TRIES = 2                         # of a rate: one stall of the machine shall not end the search above it
 NEAR = 1.05                       # two rates closer than this are the same
-SETTLE_S = 61                     # in their first minute, nodes may still ask each other before each offer
 KEA = "Kea"                       # that of this system
 KEA_ROOTS = SOURCE / "build" / "kea"  # a folder for each other release of Debian
 THREADS = ", MT"                  # ends the name of a Kea with multi-threading: a thread for each core
@@ -393,17 +392,16 @@ class Buffers:
             f.write(value)
 
 
-def make(name, options, kind=Leasehold):
+def make(name, options, kind=Leasehold, kea=Kea):
     if name.startswith(KEA):
-        return Kea(name, options, 1)
+        return kea(name, options, 1)
     return kind(name, options, CLUSTERS[name.removesuffix(OTHER)])
 
 
 @contextlib.contextmanager
 def both_builds(name, options, kind=Leasehold):
-    """The server with the program of --against and that with this build, once they have settled."""
+    """The server with the program of --against and that with this build."""
     with make(name + OTHER, options, kind) as other, make(name, options, kind) as own:
-        time.sleep(SETTLE_S if len(own.pids()) > 1 else 0)
         yield other, own
 
 

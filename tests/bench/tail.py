@@ -6,7 +6,7 @@ import statistics
 import tempfile
 import time
 
-from servers import SETTLE_S, Kea, Stolen, awake, keas, make, ours, percentile
+from servers import Kea, Stolen, awake, keas, make, ours, percentile
 
 RATE = 1000
 SECONDS = 4
@@ -71,7 +71,6 @@ def compare(options):
     found = {}
     with contextlib.ExitStack() as stack:
         servers = [stack.enter_context(make(name, options)) for name in (*ours(options), *keas())]
-        time.sleep(SETTLE_S)
         for turn in range(options.rounds):
             found.setdefault((DISK, CALM), []).append(undisturbed(measure_disk, options.tries))
             for server in servers:
