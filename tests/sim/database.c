@@ -6,13 +6,8 @@
 #include <unistd.h>
 
 #include "base/check.h"
-#include "storage/db/db.h"
-#include "storage/db/migrate.h"
 
-enum { DAMAGED_BYTES = 200, BLANK_MAX = 1 << 20 };
-
-static char blank[BLANK_MAX];
-static size_t n_blank;
+enum { DAMAGED_BYTES = 200 };
 
 static void remove_file(const char *path, const char *suffix)
 {
@@ -83,30 +78,4 @@ void database_remove_dir(const char *dir)
     }
     (void)closedir(d);
     require(rmdir(dir) == 0);
-}
-
-void database_make_blank(void)
-{
-    char dir[64], path[96];
-    struct db *db = NULL;
-
-    database_make_dir(dir, sizeof dir);
-    (void)snprintf(path, sizeof path, "%s/blank.db", dir);
-    require(db_open(&db, path, DB_VOLATILE_WRITER) == 0 && migrate(db) == 0);
-    require(db_exec(db, "PRAGMA wal_checkpoint(TRUNCATE)") == 0);
-    (void)db_free(db);
-
-    FILE *f = fopen(path, "r");
-
-    require(f != NULL);
-    n_blank = fread(blank, 1, sizeof blank, f);
-    require(fclose(f) == 0 && n_blank < sizeof blank);
-    database_remove_dir(dir);
-}
-
-void database_copy_blank(const char *path)
-{
-    FILE *f = fopen(path, "w");
-
-    require(f != NULL && fwrite(blank, 1, n_blank, f) == n_blank && fclose(f) == 0);
 }

@@ -22,9 +22,4 @@ void database_remove_dir(const char *dir);
 /* Removes the directory that the aborted process @pid has left, if any. */
 void database_forget_process(pid_t pid);
 
-/* Prepares an empty database with the schema, and writes it to @path. Building the schema at each
- * start would take a third of a short run. */
-void database_make_blank(void);
-void database_copy_blank(const char *path);
-
 #endif

@@ -2,7 +2,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "base/check.h"
 #include "replication/replica_state.h"
@@ -20,6 +19,7 @@
 #include "sim/serve.h"
 #include "sim/upgrade.h"
 #include "sim/witness.h"
+#include "support/blank_database.h"
 #include "support/failing_vfs.h"
 #include "support/older.h"
 
@@ -121,8 +121,8 @@ static void open_store(struct node *n)
     };
     bool rebuilt = false;
 
-    if (serve_is_on() && access(n->path, F_OK) != 0) {
-        database_copy_blank(n->path);
+    if (serve_is_on()) {
+        blank_database_provide(n->path);
     }
 
     int r = store_open(&n->store, &options, &rebuilt);

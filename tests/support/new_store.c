@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "support/blank_database.h"
 #include "support/files.h"
 #include "support/test.h"
 
@@ -13,6 +14,7 @@ struct store *new_store(const char *dir, const char *name)
     struct store *s = NULL;
     bool rebuilt = false;
 
+    blank_database_provide(o.path);
     assert_int_equal(store_open(&s, &o, &rebuilt), 0);
     assert_false(rebuilt);
     return s;

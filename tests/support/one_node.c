@@ -9,6 +9,7 @@
 #include "base/err.h"
 #include "proto/command_codec.h"
 #include "proto/settings_codec.h"
+#include "support/blank_database.h"
 
 enum { ENTRY_MAX = COMMAND_ENCODED_MAX + 16384 };
 
@@ -238,6 +239,7 @@ static int open_store(struct one_node *o)
         return ERR_IO;
     }
     (void)snprintf(path, sizeof path, "%s/leases.db", o->dir);
+    blank_database_provide(path);
     return store_open(&o->store, &options, &is_rebuilt);
 }
 

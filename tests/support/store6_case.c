@@ -78,15 +78,9 @@ int v6_tear_down(void **state)
 
 void v6_open_again(void)
 {
-    const struct store_options o = {
-        .path = v6_path(), .cluster = "office", .node = 1, .is_volatile = true
-    };
-    bool is_rebuilt = true;
-
     assert_true(v6.store == NULL || store_commit(v6.store) == 0);
     v6.store = store_free(v6.store);
-    assert_int_equal(store_open(&v6.store, &o, &is_rebuilt), 0);
-    assert_false(is_rebuilt);
+    v6.store = new_store(v6.dir, "leases.db");
 }
 
 const char *v6_query(const char *sql)

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "replication/dir_switch.h"
 #include "replication/offline.h"
+#include "support/blank_database.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/new_store.h"
@@ -59,6 +60,15 @@ WRAP(remove, (const char *path), (path))
 WRAP(fsync, (int fd), (fd))
 
 /* ---- what the children do */
+
+__typeof__(store_open) __real_store_open, __wrap_store_open;
+
+/* Each offline command works in a temporary database. */
+int __wrap_store_open(struct store **ret_store, const struct store_options *o, bool *ret_rebuilt)
+{
+    blank_database_provide(o->path);
+    return __real_store_open(ret_store, o, ret_rebuilt);
+}
 
 static struct offline_node node_in(const char *path)
 {

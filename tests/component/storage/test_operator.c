@@ -6,6 +6,7 @@
 #include "proto/settings_codec.h"
 #include "support/dir.h"
 #include "support/files.h"
+#include "support/new_store.h"
 #include "support/script.h"
 #include "support/sql.h"
 #include "support/test.h"
@@ -21,14 +22,8 @@ static struct arena arena; /* of encoded reservations */
 
 static void open_store(void)
 {
-    struct store_options o = {
-        .path = file_in(dir, "leases.db"), .cluster = "office", .node = 1, .is_volatile = true
-    };
-    bool rebuilt = true;
-
     store = store_free(store);
-    assert_int_equal(store_open(&store, &o, &rebuilt), 0);
-    assert_false(rebuilt);
+    store = new_store(dir, "leases.db");
 }
 
 static enum outcome apply(struct command c)
