@@ -121,15 +121,9 @@ void named_settings(void)
 
 void named_open_again(void)
 {
-    const struct store_options o = {
-        .path = named_path(), .cluster = "office", .node = 1, .is_volatile = true
-    };
-    bool is_rebuilt = true;
-
     assert_int_equal(store_commit(named.store), 0);
     named.store = store_free(named.store);
-    assert_int_equal(store_open(&named.store, &o, &is_rebuilt), 0);
-    assert_false(is_rebuilt);
+    named.store = new_store(dir, "leases.db");
 }
 
 struct command named_bind(unsigned client, uint32_t address, const char *label)

@@ -50,19 +50,6 @@ static bool tell(const struct run *r, const char *what)
 
 /* --- two histories --- */
 
-static struct store *open_again(const struct run *r, struct store *s)
-{
-    struct store_options o = {
-        .path = file_in(r->dir, "anew.db"), .cluster = "office", .node = 1, .is_volatile = true
-    };
-    bool is_rebuilt = false;
-
-    s = store_free(s);
-    assert_int_equal(store_open(&s, &o, &is_rebuilt), 0);
-    assert_false(is_rebuilt);
-    return s;
-}
-
 static void take_image(struct run *r)
 {
     struct store_pin *pin = NULL;
@@ -115,7 +102,8 @@ static bool begin_anew(struct run *r)
     }
     switch (random_below(&r->chance, 3)) {
     case 0:
-        r->anew = open_again(r, r->anew);
+        r->anew = store_free(r->anew);
+        r->anew = new_store(r->dir, "anew.db");
         break;
     case 1:
         take_image(r);

@@ -244,8 +244,6 @@ static void begin_anew(void)
                                              "SELECT * FROM leases6",
                                              "SELECT * FROM pools6",
                                              "SELECT * FROM names ORDER BY address" };
-    struct store_options o = { .cluster = "office", .node = 1, .is_volatile = true };
-    bool is_rebuilt = true;
 
     assert_int_equal(store_commit(run.anew), 0);
     for (unsigned i = 0; i < ARRAY_LENGTH(questions); i++) {
@@ -259,9 +257,7 @@ static void begin_anew(void)
         return;
     }
     run.anew = store_free(run.anew);
-    o.path = file_in(v6.dir, "anew.db");
-    assert_int_equal(store_open(&run.anew, &o, &is_rebuilt), 0);
-    assert_false(is_rebuilt);
+    run.anew = new_store(v6.dir, "anew.db");
 }
 
 /* Returns what both would choose for @who, or else @p. */

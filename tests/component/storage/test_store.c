@@ -6,6 +6,7 @@
 #include "proto/command_codec.h"
 #include "support/dir.h"
 #include "support/files.h"
+#include "support/new_store.h"
 #include "support/script.h"
 #include "support/test.h"
 
@@ -34,12 +35,8 @@ static struct store_options options(void)
 
 static void reopen(void)
 {
-    struct store_options o = options();
-    bool rebuilt = true;
-
     store = store_free(store);
-    assert_int_equal(store_open(&store, &o, &rebuilt), 0);
-    assert_false(rebuilt);
+    store = new_store(dir, "leases.db");
 }
 
 /* Applies one command as an entry of its own, at START + @s seconds. */
@@ -111,15 +108,10 @@ static struct lease row_of(uint32_t address)
 
 static int set_up(void **state)
 {
-    struct store_options o;
-    bool rebuilt = true;
-
     (void)state;
     dir_make(dir);
     next_index = next_sequence = 0;
-    o = options();
-    assert_int_equal(store_open(&store, &o, &rebuilt), 0);
-    assert_false(rebuilt);
+    store = new_store(dir, "leases.db");
     assert_int_equal(apply_at(0, put_settings(1, script_document())), OUTCOME_DONE);
     return 0;
 }
