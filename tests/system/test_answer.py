@@ -65,6 +65,7 @@ def test_a_release_that_a_stopped_node_reads_late_frees_nothing(lab):
 
 
 def test_a_node_that_wakes_does_not_grant_what_a_peer_has_refused_in_its_place(lab):
+    """The third node may grant it: it takes over if the second stalls, and a NAK is in no log."""
     first, second, _ = lab.nodes.values()
     client = RawClient(lab, lab.add_client("refused", "02:00:00:00:0a:11"))
     assert wait_for(lambda: all(node.counts_all() for node in lab.nodes.values()))
@@ -72,16 +73,18 @@ def test_a_node_that_wakes_does_not_grant_what_a_peer_has_refused_in_its_place(l
     client.send(DISCOVER)
     offer = client.receive(PATIENCE_S, (OFFER,))
     assert offer.server_id == first.address
+    bound_before = reasons(first).get(("selecting", "BOUND"))
     first.signal(signal.SIGSTOP)
     assert wait_for(lambda: not second.counts_all() and second.is_ready())
     second.ctl("block", "add", "--address", offer.yiaddr)
-    client.send(REQUEST, [(50, socket.inet_aton(offer.yiaddr)), (54, offer.options[54])])
-    assert client.receive(PATIENCE_S, (ACK, NAK)).type == NAK
+    assert wait_for(lambda: client.request(offer)).type == NAK
     second.ctl("block", "remove", "--address", offer.yiaddr)
     first.signal(signal.SIGCONT)
     assert wait_for(lambda: all(node.is_ready() and node.counts_all() for node in lab.nodes.values()))
-    assert client.receive(1, (ACK,)) is None, [reasons(node) for node in lab.nodes.values()]
-    assert ("selecting", "SERVED_MEANWHILE") in reasons(first)
+    assert wait_for(lambda: ("selecting", "SERVED_MEANWHILE") in reasons(first))
+    assert reasons(first).get(("selecting", "BOUND")) == bound_before
+    while ack := client.receive(1, (ACK,)):
+        assert ack.source != first.address
     client.close()
 
 
