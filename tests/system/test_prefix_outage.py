@@ -42,7 +42,10 @@ def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_re
         alone = survivor.status()
         assert [(p["prefix"], p["problem"]) for p in alone["named_prefixes"]] == [(HEARD, None), (TOLD, None)]
         assert stored_end < alone["outage"]["first_loss_ms"] / 1000 < time.time() + VALID_S + 5
-        assert f"IPv6 prefix {alone['outage']['limiting_prefix']} sets that limit" in survivor.ctl("status", check=False)
+        # The prefix that was repeated longer ago sets the limit, so the two take turns until the script pauses.
+        survivor.wait_until(lambda status: status["outage"]["limiting_prefix"] == "told")
+        assert wait_for(lambda: "IPv6 prefix told sets that limit" in survivor.ctl("status", check=False))
+        assert repeat_until(lambda: survivor.status()["outage"]["limiting_prefix"] == "heard")
 
         other.start()
         survivor.wait_until(lambda status: status["majority"] and all(named(survivor, n)["prefix"] for n in ("heard", "told")))
