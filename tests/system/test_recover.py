@@ -7,14 +7,14 @@ import signal
 import socket
 import time
 
-from conftest import equal_rows, no_crash, offline_ca_lab
+from conftest import ask_for_text, equal_rows, no_crash, offline_ca_lab, usual_lab
 
 import faults
 from alerts import raised
 from asker import NOERROR, ask
 from audit import let_lead
 from dns_servers import add_host
-from lab import wait_for
+from lab import PATIENCE_S, wait_for
 from leases import bound
 from names import ZONE, NamedClient, network_with_names
 from rawclient import ACK, DISCOVER, NAK, OFFER
@@ -108,6 +108,24 @@ def test_one_node_returns_from_a_power_cut_and_the_others_later():
         for client in [*clients, renewing, newcomer]:
             assert client.rebind().type == ACK
         no_crash(lab, killed=[1])
+
+
+def test_a_recovery_waits_and_is_not_refused_from_the_moment_that_the_status_says_no_quorum():
+    with usual_lab(nodes=2) as lab:
+        lab.start()
+        first, second = lab.nodes.values()
+        for _ in range(4):  # the request must come before the node's next tick, so wait_for() is too slow
+            first.signal(signal.SIGCONT)
+            assert wait_for(lambda: first.is_ready() and second.is_ready())
+            first.signal(signal.SIGSTOP)
+            deadline = time.monotonic() + PATIENCE_S
+            while second.status()["majority"]:
+                assert time.monotonic() < deadline
+            plan = json.loads(ask_for_text(second, "GET", "/v1/recovery")[2])
+            assert plan["too_early"], plan["obstacle"]
+        first.kill()
+        code, out = recover(second, "--dry-run")
+        assert code == 0, out
 
 
 def test_wrong_use_is_refused_and_changes_nothing():

@@ -132,11 +132,12 @@ static bool lacks_space(struct call *call, const struct admin_sources *sources)
                (unsigned long long)((needed - n_free) / MEGABYTE) + 1);
 }
 
+/* Also true just after quorum is lost, until the node notes that its peers are silent. */
 static bool is_too_early(const struct admin_sources *sources)
 {
     const int64_t alone_ms = replica_alone_ms(sources->replica);
 
-    return alone_ms >= 0 && alone_ms < REPLICA_ALONE_MS;
+    return alone_ms < 0 ? !replica_has_majority(sources->replica) : alone_ms < REPLICA_ALONE_MS;
 }
 
 static bool has_obstacle(struct call *call, const struct admin_sources *sources)
