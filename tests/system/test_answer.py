@@ -75,6 +75,7 @@ def test_a_node_that_wakes_does_not_grant_what_a_peer_has_refused_in_its_place(l
     assert offer.server_id == first.address
     bound_before = reasons(first).get(("selecting", "BOUND"))
     first.signal(signal.SIGSTOP)
+    second.wait_until(lambda status: status["leader"] in (2, 3))
     assert wait_for(lambda: not second.counts_all() and second.is_ready())
     second.ctl("block", "add", "--address", offer.yiaddr)
     assert wait_for(lambda: client.request(offer)).type == NAK

@@ -73,7 +73,7 @@ def lab():
             for i in range(3)]))
         node, lab.told = lab.nodes[2], []
         for line, kind, sentence in CHANGES:
-            places["follower"] = 2 if node.status()["leader"] != 2 else 1
+            places["follower"] = 2 if node.status()["leader"] != 2 else 3  # node 1 may take the lead by itself
             node.ctl(*shlex.split(line.format(**places)))
             lab.told.append((kind, "root " + sentence.format(**places)))
         yield lab

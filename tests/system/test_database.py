@@ -62,7 +62,7 @@ def test_nobody_else_can_lock_the_database_of_a_node_that_runs(lab):
     connection = sqlite3.connect(lab.nodes[1].database, timeout=0.1, isolation_level=None)
     with pytest.raises(sqlite3.OperationalError, match="locked"):
         connection.execute("begin immediate")
-    assert connection.execute("select count(*) from active_leases").fetchone() == (1,)
+    assert wait_for(lambda: connection.execute("select count(*) from active_leases").fetchall() == [(1,)])
     connection.close()
 
 

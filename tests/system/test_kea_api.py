@@ -347,8 +347,10 @@ def test_one_url_outlives_the_node_that_took_a_reservation():
         def pid():
             return shell("status-get").get("arguments", {}).get("pid")
 
-        assert wait_for(pid)
-        [holder] = [n for n in lab.nodes.values() if n.process.pid == pid()]
+        def answering():
+            return {n.process.pid: n for n in lab.nodes.values() if n.is_running()}[wait_for(pid)]
+
+        holder = answering()
         [subnet] = shell("subnet4-list")["arguments"]["subnets"]
         host = {"subnet-id": subnet["id"], "hw-address": "02:00:00:00:03:01", "ip-address": "192.168.77.201"}
         assert shell("reservation-add", {"reservation": host}, holder.address)["result"] == 0
@@ -358,8 +360,8 @@ def test_one_url_outlives_the_node_that_took_a_reservation():
         lab.spawn(real, *client_words("udhcpc", lab, real))
         assert wait_for(lambda: " 192.168.77.201/" in lab.ip(real, "address", "show", "dev", "eth0"))
         assert wait_for(lambda: shell("lease4-get", {"ip-address": "192.168.77.201"}).get("result") == 0)
-        [last, other] = sorted((n for n in lab.nodes.values() if n.is_running()), key=lambda n: n.process.pid != pid())
-        assert last.process.pid == pid()
+        last = answering()
+        [other] = set(lab.nodes.values()) - {holder, last}
 
         other.kill()
         assert wait_for(lambda: not last.is_ready())

@@ -32,6 +32,7 @@ def test_the_survivor_serves_what_is_repeated_and_nothing_changes_when_quorum_re
         assert repeat_until(lambda: sum(s["left"] for s in survivor.status()["spares"]) >= 20)
         known, new = Client6(cable), Client6(cable)
         had = {known: preferred(known.obtain())}
+        assert wait_for(lambda: survivor.sql("select count(*) from active_leases6") == [(2,)])
         other.kill()
         stored_end = time.time() + VALID_S
         assert repeat_until(lambda: time.time() > stored_end + 3)

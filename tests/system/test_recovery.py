@@ -23,8 +23,10 @@ def test_a_cluster_is_made_anew_of_one_node_that_is_left(tmp_path):
         lab.nodes[3].ctl("token", "add", "desk", "--role", "read", "--cluster")
         namespace = lab.add_client("raw", "02:00:00:00:aa:aa")
         clients = [RawClient(lab, namespace) for _ in range(10)]
-        for client in clients:
+        for client in clients[:-1]:
             assert client.obtain().type == ACK
+        assert equal_rows(lab)
+        assert clients[-1].obtain().type == ACK
         for node in lab.nodes.values():
             node.kill()
         last = lab.nodes[3]

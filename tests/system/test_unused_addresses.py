@@ -58,6 +58,7 @@ def test_after_a_power_cut_only_the_earlier_spare_addresses_wait():
     with offline_ca_lab(nodes=2) as lab:
         first, second = lab.nodes.values()
         desk = start(lab)
+        assert wait_for(lambda: len(spares(first, 2)) == SPARE)
         earlier = spares(first, 2)
         with faults.killed(lab, first, second):
             pass

@@ -95,6 +95,8 @@ def test_one_node_after_the_other_gets_the_new_program_under_load(lab):
     restart(lab, second, LEASEHOLD)
     restart(lab, third, LEASEHOLD)
     assert wait_for(lambda: levels(lab) == {1: HIGHEST, 2: HIGHEST, 3: HIGHEST})
+    for node in (second, third):
+        node.wait_until(lambda status: status["feature_level_possible"] == HIGHEST)
     assert second.status()["feature_level"] == 1
     assert "leasehold upgrade finish" in refusal(first, "lease", "release", address)
     with_id = os.path.join(lab.folder, "with-id.yaml")
