@@ -46,7 +46,8 @@ ARCH is `amd64`, `arm64`, or `armel` for every 32-bit ARM processor. There is no
 
 def notes() -> str:
     """The files and the newest entry of the changelog, in Markdown."""
-    changes = "".join(f"- {' '.join(item.split())}\n" for item in re.split(r"^  \* ", CHANGES, flags=re.M)[1:])
+    changes = re.sub(r"^  \* ", "- ", CHANGES.split("\n", 2)[2].replace("\n    ", " "), flags=re.M)
+    changes = re.sub(r"^  \[ (.*) \]$", r"### \1", changes, flags=re.M)
     return f"# Leasehold {VERSION}\n\n{FILES}\n## Changes\n{changes}"
 
 
