@@ -29,9 +29,8 @@ export function tell(words, undo = null, stays = undo) {
 
 const finish = (result) => (result?.told && tell(result.told, result.undo), changed());
 
-// A refusal names conflicting reservations by their IDs. Each becomes a link to its client.
-const linked = (text) => text.split(/(?<=[Rr]eservation )([0-9a-f]{16})\b/).flatMap((part, i) => (i % 2 ? link(part, to("machine", part)) : prose(part)));
-export const whyNot = (error) => linked(error instanceof TypeError ? "This node does not answer." : sentence(error.message));
+export const whyNot = (error) => [prose(error instanceof TypeError ? "This node does not answer." : sentence(error.message)),
+  error.problem?.reservation && [" ", link("Show the reservation", to("machine", error.problem.reservation))]];
 
 // Does it at once. `work` returns what is to be told, and how to undo it.
 export const act = (work, failure = "") => busyWith(work().catch((error) => tell([failure, whyNot(error)], null, true)).then(finish));

@@ -149,7 +149,7 @@ def test_what_does_not_fit_is_refused_with_the_reason_and_the_next_step(roles, c
     ack = obtain_everywhere(roles, client)
     assert "192.168.77.9 is reserved for 02:00:00:00:00:99 by the settings" in refused(
         roles.maker, "reservation", "add", "192.168.77.9", "--hw-address", "02:00:00:00:00:01")
-    assert "02:00:00:00:00:99 has in this subnet reserved 192.168.77.9 by the settings" in refused(
+    assert "in a subnet, and 192.168.77.9 is already reserved for 02:00:00:00:00:99 by the settings" in refused(
         roles.maker, "reservation", "add", "192.168.77.70", "--hw-address", "02:00:00:00:00:99")
     assert f"{ack.yiaddr} is held by client {client.mac.hex(':')} until" in refused(
         roles.answerer, "reservation", "add", ack.yiaddr, "--hw-address", "02:00:00:00:00:01")
@@ -241,7 +241,7 @@ def test_settings_that_do_not_go_with_a_reservation_of_a_command_are_refused(rol
     path = tmp_path / "network.yaml"
     path.write_text(roles.network.replace("192.168.77.9,", "192.168.77.80,"))
     err = refused(roles.answerer, "settings", "apply", str(path))
-    assert "made by a command, conflicts with these settings" in err
+    assert "the reservation for " in err and " conflicts with these settings" in err
     assert "192.168.77.80 is reserved for 02:00:00:00:00:99 by the settings" in err
 
 

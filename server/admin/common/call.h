@@ -99,6 +99,7 @@ struct call {
     const char *note;             /* warning in a successful response, or NULL */
     uint64_t version;             /* resulting version; 0: use the log index */
     uint64_t id;                  /* ID of the affected reservation, or 0 */
+    uint64_t obstacle;            /* ID of the reservation that causes a refusal, or 0 */
     bool has_majority;
     bool is_unauthorized; /* the token had ended, for all of the call or some of its items */
     bool is_unchanged;    /* already in the desired state: nothing was proposed */

@@ -50,15 +50,17 @@ const char *change_describe_client(const struct reservation *r, char out[CHANGE_
     return out;
 }
 
-/* Formats the origin of a reservation: its ID, or the settings if @id is 0. */
-static const char *where_is(uint64_t id, char out[64])
+/* Names a reservation by its ID if it has no IPv4 address by which to change it. */
+static const char *id_of(const struct reservation *r, uint64_t id, char out[64])
 {
-    if (id == 0) {
-        (void)snprintf(out, 64, "by the settings; change it with leasehold settings edit");
-    } else {
-        (void)snprintf(out, 64, "by reservation %016" PRIx64, id);
-    }
-    return out;
+    (void)snprintf(out, 64, " (reservation %016" PRIx64 ")", id);
+    return ip4_is_any(r->address) ? out : "";
+}
+
+static const char *where_is(const struct reservation_verdict *v, char out[64])
+{
+    return v->other_id == 0 ? " by the settings; change it there"
+                            : id_of(v->other, v->other_id, out);
 }
 
 /* Writes the message for an address or a client that already has a reservation. */
@@ -70,17 +72,17 @@ static void explain_reserved(
     char address[IP4_TEXT_MAX];
     char client_text[CHANGE_CLIENT_MAX];
     char where[64];
-    const char *what = has_address ? ip4_format(v->other->address, address) : "its options";
 
-    (void)change_describe_client(is_address ? v->other : &row->value, client_text);
     (void)snprintf(
         detail,
         CALL_DETAIL_MAX,
-        "%s %s %s %s",
-        is_address ? what : client_text,
-        is_address ? "is reserved for" : "has in this subnet reserved",
-        is_address ? client_text : what,
-        where_is(v->other_id, where));
+        "%s%s %s %sreserved for %s%s",
+        is_address ? "" : "a client can have only one reservation in a subnet, and ",
+        has_address ? ip4_format(v->other->address, address) : "a name or options",
+        has_address ? "is" : "are",
+        is_address ? "" : "already ",
+        change_describe_client(is_address ? v->other : &row->value, client_text),
+        where_is(v, where));
 }
 
 static void explain_reserved6(const struct reservation_verdict *v, char *detail)
@@ -90,24 +92,23 @@ static void explain_reserved6(const struct reservation_verdict *v, char *detail)
     char where[64];
 
     (void)change_describe_client(v->other, client_text);
-    (void)where_is(v->other_id, where);
     if (v->fault == RESERVATION_CLIENT_RESERVED) {
         (void)snprintf(
             detail,
             CALL_DETAIL_MAX,
-            "%s has a reservation for IPv6 in this network, %s",
+            "%s has a reservation for IPv6 in this network%s",
             client_text,
-            where);
+            where_is(v, where));
         return;
     }
     (void)snprintf(
         detail,
         CALL_DETAIL_MAX,
-        "%s %s reserved for %s %s",
+        "%s %s reserved for %s%s",
         prefix6_format_short(v->what6, what),
         v->what6.length == IP6_BITS ? "is" : "overlaps what is",
         client_text,
-        where);
+        where_is(v, where));
 }
 
 static void explain_leased(const struct reservation_verdict *v, char *detail)
@@ -126,7 +127,7 @@ static void explain_leased(const struct reservation_verdict *v, char *detail)
         instant_format(l->held_until, until));
 }
 
-void change_explain_verdict(
+uint64_t change_explain_verdict(
     const struct operator_reservation *row,
     const struct reservation_verdict *v,
     char detail[CALL_DETAIL_MAX])
@@ -155,8 +156,7 @@ void change_explain_verdict(
         (void)snprintf(
             detail,
             CALL_DETAIL_MAX,
-            "there are %d reservations added by command; remove some, or put them into the "
-            "settings",
+            "there are %d reservations outside the settings; remove some, or move them there",
             RESERVATIONS_MAX);
         break;
     case RESERVATION_ADDRESS_RESERVED:
@@ -166,14 +166,15 @@ void change_explain_verdict(
         } else {
             explain_reserved(row, v, detail);
         }
-        break;
+        return v->other_id;
     case RESERVATION_ADDRESS_LEASED:
         explain_leased(v, detail);
         break;
     }
+    return 0;
 }
 
-void change_explain_conflict(
+uint64_t change_explain_conflict(
     const struct network_map *fresh,
     const struct reservation_table *kept,
     char detail[CALL_DETAIL_MAX])
@@ -187,20 +188,26 @@ void change_explain_conflict(
     if (row != NULL) {
         const struct bytes name = row->value.hostname;
         char client[CHANGE_CLIENT_MAX];
-        char host[40];
+        char host[40], id[64];
 
-        change_explain_verdict(row, &verdict, why);
+        (void)change_explain_verdict(row, &verdict, why);
         (void)snprintf(
             detail,
             CALL_DETAIL_MAX,
-            "reservation %016" PRIx64 " for %s%s%.40s, made by a command, conflicts with these "
-            "settings: %.190s. Remove it or change the settings",
-            row->id,
+            "the reservation for %s%s%.40s%.31s conflicts with these settings: %.190s. Or change "
+            "or remove that reservation",
             printable(name, host, sizeof host),
             name.n > 0 ? ", " : "",
             change_describe_client(&row->value, client),
+            id_of(&row->value, row->id, id),
             why);
     }
+    return row == NULL ? 0 : row->id;
+}
+
+json_t *change_obstacle_json(uint64_t id)
+{
+    return id == 0 ? NULL : json_pack("{s:o}", "reservation", json_sprintf("%016" PRIx64, id));
 }
 
 /* --- HTTP responses --- */
@@ -329,16 +336,15 @@ static json_t *done(const struct call *call, uint64_t version)
 
 void handler_answer_refusal(struct http_answer *answer, const struct call *call)
 {
-    http_problem(
-        answer,
-        status_of(call->result.outcome),
-        detail_of(call),
-        json_pack(
-            "{s:s, s:b}",
-            "outcome",
-            outcome_name(call->result.outcome),
-            "majority",
-            call->has_majority));
+    json_t *more = json_pack(
+        "{s:s, s:b}",
+        "outcome",
+        outcome_name(call->result.outcome),
+        "majority",
+        call->has_majority);
+
+    (void)json_object_update_new(more, change_obstacle_json(call->obstacle));
+    http_problem(answer, status_of(call->result.outcome), detail_of(call), more);
 }
 
 void handler_answer_change(

@@ -128,12 +128,12 @@ static void explain(struct call *call, const struct admin_sources *sources)
     struct settings_document *document = NULL;
 
     if (call->result.outcome == OUTCOME_CONFLICT && ready != NULL) {
-        change_explain_conflict(ready, kept, call->detail);
+        call->obstacle = change_explain_conflict(ready, kept, call->detail);
     } else if (
         call->result.outcome == OUTCOME_CONFLICT &&
         settings_decode(input->document, &document) == 0 &&
         network_map_new(&map, document, 1) == 0) {
-        change_explain_conflict(map, kept, call->detail);
+        call->obstacle = change_explain_conflict(map, kept, call->detail);
     }
     map = network_map_free(map);
 }
@@ -369,8 +369,9 @@ static void answer_forecast(
         }
         http_answer_json(answer, MHD_HTTP_OK, json);
     } else if (r == FORECAST_CONFLICT) {
-        change_explain_conflict(f.map, operator_reservations(f.kept), detail);
-        http_problem(answer, MHD_HTTP_CONFLICT, detail, NULL);
+        const uint64_t id = change_explain_conflict(f.map, operator_reservations(f.kept), detail);
+
+        http_problem(answer, MHD_HTTP_CONFLICT, detail, change_obstacle_json(id));
     } else {
         http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "the database cannot be read", NULL);
     }

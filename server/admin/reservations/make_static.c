@@ -300,7 +300,7 @@ static void explain(struct call *call, const struct admin_sources *sources)
         const struct reservation_verdict verdict = reservation_verdict_now(sources, &p->drafts[i]);
 
         if (verdict.fault != RESERVATION_FITS) {
-            change_explain_verdict(&p->drafts[i], &verdict, call->detail);
+            call->obstacle = change_explain_verdict(&p->drafts[i], &verdict, call->detail);
             return;
         }
     }

@@ -145,7 +145,7 @@ static void take_verdict(void *data, unsigned row, const struct reservation_verd
         struct reservation_verdict shown = *verdict;
 
         shown.lease.held_until = wall_of(t->wall, shown.lease.held_until);
-        change_explain_verdict(&t->rows[row], &shown, detail);
+        (void)change_explain_verdict(&t->rows[row], &shown, detail);
         item->detail = bulk_sentence(&t->call->arena, "%s", detail);
     }
 }

@@ -105,7 +105,7 @@ static const struct operator_reservation *find(
 }
 
 const char reservation_is_of_settings[] =
-    "this reservation is defined in the settings; change it with leasehold settings edit";
+    "this reservation is defined in the settings; change it there";
 
 static bool encode_put(struct call *call, uint64_t id, uint64_t expected_version)
 {
@@ -271,7 +271,7 @@ static void explain_put(struct call *call, const struct admin_sources *sources)
 
     if (call->result.outcome == OUTCOME_CONFLICT || call->result.outcome == OUTCOME_INVALID) {
         verdict = reservation_verdict_now(sources, &row);
-        change_explain_verdict(&row, &verdict, call->detail);
+        call->obstacle = change_explain_verdict(&row, &verdict, call->detail);
     }
 }
 
