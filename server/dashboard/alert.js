@@ -1,4 +1,4 @@
-// Knows of an alert where it is fixed, and what its text adds to its title.
+// Knows of an alert where it is fixed.
 
 import { mayChange } from "./ask.js";
 import { to } from "./dom.js";
@@ -6,8 +6,6 @@ import { isSingle, state } from "./state.js";
 
 /**
  * @typedef {object} Alert
- * @property {string} title
- * @property {string} text
  * @property {string} network
  * @property {string} subject
  * @property {string} [place]
@@ -48,20 +46,3 @@ const PLACES = {
  * @returns {string[] | null}
  */
 export const placeOf = (alert) => (alert.place ? PLACES[alert.place](alert) : null);
-
-/**
- * Returns the text of the alert without a beginning that repeats its network or its title. That
- * may leave nothing. The node goes by its number, as in the title.
- * @param {Alert} alert
- * @returns {string}
- */
-export function textOf({ network, title, text }) {
-  const rest = (network ? text.slice(network.length + 2) : text)
-    .replaceAll("this node", `node ${state.status.node}`);
-  const after = rest.slice(title.length);
-  const repeats = rest.toLowerCase().startsWith(title.toLowerCase()) && /^([:;] |$)/.test(after);
-  if (title.toLowerCase().startsWith(rest.toLowerCase())) {
-    return "";
-  }
-  return repeats ? after.replace(/^: /, "") : rest;
-}

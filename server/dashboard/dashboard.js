@@ -141,7 +141,7 @@ function showGone(error) {
 async function hear(isChanged, mine) {
   try {
     if (isChanged || access.role === "none") await learnRole();
-    const status = localize(await ask("/v1/status"));
+    const status = localize(await ask("/v1/status?iso_times=yes"));
     if (mine === round || !state.status) state.status = status;
     heard = Date.now();
     return null;

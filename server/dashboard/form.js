@@ -64,7 +64,7 @@ function fieldOf(part, path, value, usual, write = (text, v) => [path, v]) {
       say();
     } catch (error) {
       input.className = "unwritten";
-      say(error.message.includes(" line ") ? "This is not complete." : `${error.message} Change it in the text.`);
+      say(error.cause === "syntax" ? "This is not complete." : `${error.message} Change it in the text.`);
     }
   };
   const words = part.enum?.filter((word) => typeof word === "string"), common = { id, oninput, "aria-describedby": hint.id };

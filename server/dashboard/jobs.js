@@ -225,36 +225,12 @@ export function jobFacts() {
 export const jobButtonsOfNode = (node) =>
   ["rejoin", "replace", "off", "remove"].map((name) => jobButton(name, node)).filter(Boolean);
 
-/** A node that serves alone can wait for its partner's successor. One that does not, cannot. */
-const withoutQuorum = () =>
-  (state.status.outage.serves ? ["replace", "recover"] : ["recover", "replace"]);
-
 /**
- * The jobs that end an alert, by its kind, the best first.
- * @type {Record<string, () => string[]>}
+ * Returns the first of an alert's jobs that is one of these, and that the user can do now.
+ * @param {import("./advice.js").Job[]} jobs
  */
-const JOBS_OF_ALERTS = {
-  "no-majority": withoutQuorum,
-  "not-serving-alone": withoutQuorum,
-  "spares-used-up": withoutQuorum,
-  "node-silent": () => ["replace", "off"],
-  "node-refused": () => ["rejoin"],
-  "node-not-rejoined": () => ["rejoin", "replace"],
-  "node-stands-back": () => ["rejoin", "recover"],
-  "node-fenced": () => ["recover"],
-  "times-early": () => ["finish-upgrade"],
-};
-
-/**
- * Returns the buttons for an alert, the best first.
- * @param {{ kind?: string, node?: number }} alert
- * @param {string} [kind] of the buttons
- * @returns {HTMLElement[]}
- */
-export function jobButtonsOf(alert, kind = "") {
-  const names = JOBS_OF_ALERTS[alert.kind]?.() ?? [];
-  return names.flatMap((name) => jobButton(name, lostPartner() || alert.node, kind) || []);
-}
+export const firstOffered = (jobs = []) =>
+  jobs.find(({ name, node }) => may("admin") && JOBS[name]?.isOffered(node));
 
 /** Goes on with a job once the node is back from its recovery. Call it after each status. */
 export async function resumeJob() {

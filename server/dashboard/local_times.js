@@ -1,4 +1,4 @@
-// The node writes times in its own zone, which in a container is UTC. Pages show the reader's.
+// The node writes times in UTC, as in RFC 3339. Pages show them in the reader's zone.
 
 const INSTANT = /\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
 
@@ -23,17 +23,13 @@ function local(at) {
 export const withLocalTimes = (text) => text.replace(INSTANT, local);
 
 /**
- * Replaces the times in the sentences of a status, and returns it.
+ * Replaces the times in what a status with `iso_times` says about clients, and returns it.
  * @param {any} status
  */
 export function localize(status) {
-  /** @type {Map<string, number>} */
-  const times = new Map(status.verdict.times.map((/** @type {any} */ t) => [t.text, t.at_ms]));
-  const replace = (/** @type {string} */ text) => text?.replace(
-    /(?:\d{4}-\d\d-\d\d )?\d\d:\d\d [\w+-]+/g, (at) => (times.has(at) ? local(times.get(at)) : at));
-  status.verdict.clients = replace(status.verdict.clients);
+  status.verdict.clients = withLocalTimes(status.verdict.clients);
   for (const alert of status.alerts) {
-    Object.assign(alert, { effect: replace(alert.effect), details: alert.details?.map(replace) });
+    alert.effect &&= withLocalTimes(alert.effect);
   }
   return status;
 }

@@ -26,7 +26,7 @@ const textOf = (e) => (/recover/.test(e.kind) ? withLocalTimes(e.text) : e.text)
 
 export const eventsList = (events, time) => (events.length === 0 ? h("p", { class: "quiet" }, "Nothing has happened yet.")
   : h("ol", { class: "events" }, events.map((e) => h("li", {},
-    h("i", { class: `who ${e.author ? "" : "dot"} ${e.warning ? "bad" : ""}`, "aria-hidden": "true" }, e.author?.replace(/^(token|user) /, "").charAt(0).toUpperCase()),
+    h("i", { class: `who ${e.author ? "" : "dot"} ${e.warning ? "bad" : ""}`, "aria-hidden": "true" }, e.author?.split(" ", 2).at(-1).charAt(0).toUpperCase()),
     h("a", { href: `#${placeOf(e)}`, title: e.kind }, textOf(e)), h("small", {}, time(e.at))))));
 
 export const every = 5000;

@@ -8,7 +8,7 @@ import { button, draw, h, link, to } from "./dom.js";
 import { problemList } from "./problem.js";
 import { changed, keep, state, where } from "./state.js";
 import { act, whyNot } from "./tell.js";
-import { count, listed, prose, sentence } from "./words.js";
+import { count, listed, prose, sentence, withFullStop } from "./words.js";
 
 /**
  * A row of the view `names`.
@@ -234,7 +234,7 @@ function linesCard({ resolvers, lines, resolver: value }) {
       "names. Copy the lines again when you add a node or a subnet."),
     h("p", { class: "field" }, h("label", { for: "resolver" }, "Resolver"), choice),
     lines.error ? h("p", { class: "alarm" }, lines.error) : [text,
-      lines.warnings.map((words) => h("p", { class: "alarm" }, prose(words.replace(/\.?$/, ".")))),
+      lines.warnings.map((words) => h("p", { class: "alarm" }, prose(withFullStop(words)))),
       h("p", { class: "row" }, button("Copy the lines", copy))]);
 }
 

@@ -2,7 +2,7 @@
 
 import { button, h, link, to } from "./dom.js";
 import { ask, ifMatch, mayChange, sql } from "./ask.js";
-import { stepsList } from "./problem.js";
+import { stepsList } from "./advice.js";
 import { state, where } from "./state.js";
 import { act } from "./tell.js";
 import { ago, plural } from "./words.js";
@@ -52,7 +52,7 @@ export function render(machine, { rest: [network, server] }) {
         r.n_clients > r.clients.length && link("and more", "machines?show=none")),
       mayChange("operate") && h("p", { class: "row" }, r.accepted_by ? button("It does not belong here", () => act(() => reject(r)))
         : r.hw_address && button("It belongs here", () => act(() => accept(r)), "white"))),
-    h("div", { class: "halves" }, alert && h("section", { class: "card" }, h("h2", { class: "label" }, "What to do"), stepsList(alert.steps)),
+    h("div", { class: "halves" }, alert && h("section", { class: "card" }, h("h2", { class: "label" }, "What to do"), stepsList(alert)),
       h("section", { class: "card" }, h("dl", { class: "facts" }, Object.entries(facts).map(([name, value]) => value && [h("dt", {}, name), h("dd", {}, value)])))),
   ] };
 }

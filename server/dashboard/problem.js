@@ -1,10 +1,10 @@
 // Shows one failure as one message: its cause, what it means for clients, the next step, and one
 // button. Its details, and the alerts that follow from it, are folded below.
 
-import { withoutCommand } from "./advice.js";
-import { placeOf, textOf } from "./alert.js";
+import { stepOf, stepsList } from "./advice.js";
+import { placeOf } from "./alert.js";
 import { h, icon, link } from "./dom.js";
-import { jobButtonsOf, jobFacts } from "./jobs.js";
+import { firstOffered, jobButton, jobFacts } from "./jobs.js";
 import { state, where } from "./state.js";
 import { ago, listed, plural, prose, sentence } from "./words.js";
 
@@ -14,7 +14,7 @@ import { ago, listed, plural, prose, sentence } from "./words.js";
  * @property {string} title
  * @property {string} network
  * @property {string} subject
- * @property {string} text
+ * @property {?string} [summary]
  * @property {string} [kind]
  * @property {string} [severity]
  * @property {number} [node]
@@ -24,9 +24,10 @@ import { ago, listed, plural, prose, sentence } from "./words.js";
  * @property {boolean} [emergency]
  * @property {string[]} [details]
  * @property {string[]} [steps]
+ * @property {import("./advice.js").Job[]} [jobs]
  * @property {?number} [follows]
  * @property {Problem[]} [followers]
- * @property {string} [words] in place of the finding in its text
+ * @property {string} [words] in place of its summary
  * @property {string[]} [link] the label and the target of its button
  * @property {() => HTMLElement} [actions] in place of one button
  */
@@ -44,14 +45,13 @@ export const causesOf = (alerts) => [...new Set(alerts.map((a, i) => a.follows ?
  * @param {Problem[]} alerts
  */
 export const alertFacts = (alerts) =>
-  [alerts.map((a) => [a.title, a.text, a.effect, a.details, a.steps]), jobFacts()];
+  [alerts.map((a) => [a.title, a.summary, a.effect, a.details, a.steps]), jobFacts()];
 
-/** @param {string[]} steps */
-export const stepsList = (steps) =>
-  steps.length > 0 && h("ol", { class: "steps" }, steps.map((step) => h("li", {}, prose(step))));
+/** @param {Problem} p */
+const summaryOf = (p) => (p.summary ? sentence(p.summary) : "");
 
 /**
- * Returns what was found, where the title does not tell. The advice after it is that of the steps.
+ * Returns what was found, where the title does not tell.
  * @param {Problem} p
  */
 function findingOf(p) {
@@ -60,8 +60,7 @@ function findingOf(p) {
     return silent.length > 1 ? `Nodes ${listed(silent)} are unreachable.`
       : `Node ${silent[0]} is unreachable.`;
   }
-  const [finding] = textOf(p).split("; ");
-  return finding && sentence(finding);
+  return summaryOf(p);
 }
 
 /** @param {Problem} p */
@@ -77,12 +76,26 @@ function wordsOf(p) {
   return p.words ?? ((p.kind === "node-silent" && majority && verdict.outlook) || findingOf(p));
 }
 
+/**
+ * Returns the job on a node that gets the button, unless the problem is fixed on another page.
+ * @param {Problem} p
+ */
+const jobOf = (p) => (!p.place || p.place === "cluster" ? firstOffered(p.jobs) : undefined);
+
+/**
+ * Returns the first step. It names no second way to where the button leads.
+ * @param {Problem} p
+ */
+const nextOf = (p) => stepOf(p, 0,
+  (job) => (jobOf(p) ? job === jobOf(p) : placeOf(p)?.[1].startsWith(job.page)));
+
 /** @param {Problem} p */
 function buttonOf(p) {
   const kind = p.emergency ? "white" : "";
   const [label, target] = p.link ?? placeOf(p) ?? [];
   const isElsewhere = target && target !== where().name;
-  return p.actions?.() ?? jobButtonsOf(p, kind)[0]
+  const job = jobOf(p);
+  return p.actions?.() ?? (job && jobButton(job.name, job.node, kind))
     ?? (isElsewhere && link(label, target, `button ${kind}`));
 }
 
@@ -91,11 +104,8 @@ const detailsOf = ({ details = [] }) => details.length > 0
   && h("ul", { class: "details" }, details.map((detail) => h("li", {}, prose(detail))));
 
 /** @param {Problem} p */
-const wholeTextOf = (p) => p.text && textOf(p) && sentence(textOf(p).replace(/^; /, ""));
-
-/** @param {Problem} p */
 const follower = (p) => h("section", {}, h("h3", {}, p.title),
-  wholeTextOf(p) && h("p", {}, prose(wholeTextOf(p))), detailsOf(p), stepsList(p.steps));
+  p.summary && h("p", {}, prose(summaryOf(p))), detailsOf(p), stepsList(p));
 
 /**
  * @param {Problem} p
@@ -103,13 +113,13 @@ const follower = (p) => h("section", {}, h("h3", {}, p.title),
  */
 function foldOf(p, words) {
   const { followers = [], steps = [], details = [] } = p;
-  const text = wholeTextOf(p);
+  const text = summaryOf(p);
   const isNew = text && text !== words;
   const more = followers.length > 0 ? `, and ${plural(followers.length, "related alert")}` : "";
   return (isNew || steps.length > 1 || details.length + followers.length > 0) && h("details", {},
     h("summary", { id: `details ${p.kind} ${p.node} ${p.network} ${p.subject}` }, `Details${more}`),
     isNew && h("p", {}, prose(text)), detailsOf(p),
-    steps.length > 1 && [h("h3", {}, "Further steps"), stepsList(steps.slice(1))],
+    steps.length > 1 && [h("h3", {}, "Further steps"), stepsList(p, 1)],
     followers.map(follower));
 }
 
@@ -133,7 +143,7 @@ function item(p, i, all) {
     h("div", {}, h("h2", {}, p.title),
       effect && !isSaid && h("p", { class: "meaning" }, effect),
       h("p", {}, p.since && ["It began ", ago(p.since), ". "], prose(words)),
-      p.steps && h("p", { class: "next" }, prose(withoutCommand(p.steps[0])))),
+      p.steps && h("p", { class: "next" }, nextOf(p))),
     buttonOf(p), foldOf(p, words));
 }
 

@@ -1,6 +1,5 @@
 // Puts numbers, times and lists into plain words. A time is in ms, or as the API writes it.
 
-import { withButtons } from "./advice.js";
 import { h } from "./dom.js";
 import { withLocalTimes } from "./local_times.js";
 
@@ -10,9 +9,10 @@ const STEPS = [[60, "s"], [3600, "min", 60], [86400, "h", 3600], [1209600, "days
 export const count = (n) => n.toLocaleString("en");
 export const plural = (n, one, many = `${one}s`) => `${count(n)} ${n === 1 ? one : many}`;
 export const capital = (text) => text.charAt(0).toUpperCase() + text.slice(1);
-export const sentence = (text) => `${capital(text)}${/[.!?]$/.test(text) ? "" : "."}`;
+export const withFullStop = (text) => `${text}${/[.!?]$/.test(text) ? "" : "."}`;
+export const sentence = (text) => withFullStop(capital(text));
 const withCode = (text) => text.split("`").map((part, i) => (i % 2 ? h("code", {}, part) : part));
-export const prose = (text) => withButtons(withLocalTimes(text)).flatMap((part) => (part instanceof Node ? part : withCode(part)));
+export const prose = (text) => withCode(withLocalTimes(text));
 export const listed = (items) => (items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`);
 
 export function span(ms) {

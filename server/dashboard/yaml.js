@@ -31,7 +31,7 @@ function unquote(raw) {
 // its `node`, its `start` and the place `after` its colon or dash.
 function read(text) {
   let at = text[0] === "\ufeff" ? 1 : 0, line = at;
-  const fail = () => { throw new Unsure(`The form cannot read line ${lineAt(text, at)}.`); };
+  const fail = () => { throw new Unsure(`The form cannot read line ${lineAt(text, at)}.`, { cause: "syntax" }); };
   const peek = (pattern) => (pattern.lastIndex = at, pattern.exec(text));
   const take = (pattern, found = peek(pattern)) => (at += found?.[0].length ?? 0, found);
 
@@ -159,7 +159,7 @@ function remove(text, node, item) {
 
 function replace(text, parent, { node, key, start, after }, value) {
   const gap = (node.items && !node.isFlow) || node.value === null ? " " : "", from = gap ? after : node.start;
-  if (node.items && COMMENT.test(text.slice(from, node.end))) throw new Unsure("This would take a comment away.");
+  if (node.items && COMMENT.test(text.slice(from, node.end))) throw new Unsure("This would take a comment away.", { cause: "comment" });
   if (!parent.isFlow && isTall(value) && typeof key === "string" && !node.items?.length) {
     const end = lineEnd(text, node.end);
     return splice(text, start, end, lines(key, value, parent.indent).replace("\n", () => `${text.slice(node.end, end)}\n`));
@@ -207,7 +207,7 @@ export function set(text, path, value) {
     const result = edit(text, path, value);
     if (same(parse(result).value, changed(old, path, value))) return result;
   } catch (error) {
-    if (error instanceof Unsure && error.message.includes("comment")) throw error;
+    if (error instanceof Unsure && error.cause === "comment") throw error;
   }
   throw new Unsure("The form is not sure how to write this.");
 }

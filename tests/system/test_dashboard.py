@@ -18,6 +18,11 @@ from terminal import on_a_terminal
 FILES = sorted(glob.glob(os.path.join(ROOT, "server/dashboard/*")))
 SERVER, CARD = "192.168.77.66", "00:22:72:00:66:66"
 MAC = "00:22:72:00:00:{:02x}"
+WITH_ALERTS = """
+const real = fetch;
+window.fetch = (path, how) => real(path, how).then(async (answer) => !path.includes("/status") || !answer.ok ? answer
+  : Response.json({ ...await answer.json(), alerts: arguments[0] }));
+"""
 
 
 def text_of(path):
@@ -211,13 +216,10 @@ def test_every_kind_of_alert_shows_its_next_step_and_leads_to_its_cure(lab, page
     assert len(every) > 30
     subjects = {"other-server": SERVER, "relay-unknown": "10.40.0.1", "network-unknown": "lan0"}
     alerts = [{"kind": kind, "severity": "warning", "node": 1, "network": "lan", "since": None, "title": f"Title of {kind}.",
-               "subject": subjects.get(kind, "192.168.77.0/24"), "text": "lan: words", "steps": [f"Fix `{kind}` so."],
+               "subject": subjects.get(kind, "192.168.77.0/24"), "summary": "words", "steps": [f"Fix `{kind}` so."],
                "place": place} for kind, place in every.items()]
     page.enter(lab.nodes[1], "admin")
-    page.driver.execute_script("""
-        const real = fetch;
-        window.fetch = (path, how) => real(path, how).then(async (answer) => path !== "/v1/status" || !answer.ok ? answer
-          : Response.json({ ...await answer.json(), alerts: arguments[0] }));""", alerts)
+    page.driver.execute_script(WITH_ALERTS, alerts)
     page.sees(f"{len(every)} things need you")
     cures = page.driver.execute_script("""
         return [...document.querySelectorAll(".problems > li")]
@@ -233,18 +235,16 @@ def test_every_kind_of_alert_shows_its_next_step_and_leads_to_its_cure(lab, page
         page.driver.execute_script("localStorage.clear()")
 
 
-def test_advice_names_the_button_in_place_of_a_command(page):
-    """Every command in the advice for alerts and refused clients has a button, or is known to have none."""
-    def shown(*texts):
-        return page.driver.execute_script("""return import("/dashboard/words.js").then(({ prose }) =>
-            arguments[0].map((text) => prose(text).map((part) => part.textContent ?? part).join("")))""", texts)
-    assert shown("Run `leasehold node rejoin 2`, and start it.", "Raise it: `leasehold settings edit`") == [
-        "Press \u201cRejoin node 2\u201d under Cluster, and start it.", "Raise it: open the page Settings."]
-    advice = text_of("server/admin/status/alerts.def") + text_of("server/policy/reasons.def")
-    commands = re.findall(r"`leasehold [^`\n]*`", re.sub(r"\{(node|partner|paused)\}", "2", advice))
-    left = {re.search(r"leasehold ((?:snapshot|names|settings) \w+|\w+)", text)[1]
-            for text in shown(*commands) if "leasehold" in text}
-    assert left <= {"init", "names key", "names server", "pki", "probe", "settings radvd", "snapshot rotate", "sql", "verify"}
+def test_the_job_of_a_step_gives_it_a_button_whatever_its_words(lab, page):
+    job = {"step": 1, "name": "remove", "node": 2, "text": "Dann weg damit", "label": "Remove node 2", "page": "cluster"}
+    alert = {"kind": "of-a-later-release", "severity": "warning", "title": "Neu", "summary": "eins; zwei", "jobs": [job],
+             "steps": ["Run `leasehold recover` here.", "Dann weg damit: `leasehold node remove 2`"]}
+    page.enter(lab.nodes[1], "admin")
+    page.driver.execute_script(WITH_ALERTS, [alert])
+    page.unfold("Eins; zwei.", "Run leasehold recover here.", "Dann weg damit: press \u201cRemove node 2\u201d under Cluster.")
+    page.click("Remove node 2")
+    page.sees("Remove node 2 for good?")
+    page.click("Cancel")
 
 
 def test_an_administrator_pauses_a_node_and_lets_another_lead(lab, page):

@@ -160,7 +160,7 @@ def test_the_editor_stays_when_the_status_catches_up_with_the_page(lab, browser)
         const area = document.querySelector("textarea"), real = fetch;
         const behind = async (answer) => Response.json({...await answer.json(), settings_version: 0});
         return import("/dashboard/state.js").then(async ({ frame }) => {
-          window.fetch = (path, how) => path.endsWith("/status") ? real(path, how).then(behind) : real(path, how);
+          window.fetch = (path, how) => path.includes("/status") ? real(path, how).then(behind) : real(path, how);
           await frame.refresh(true);
           window.fetch = real;
           await frame.refresh(true);

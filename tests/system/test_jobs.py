@@ -14,7 +14,7 @@ REQUESTS = (("POST", "/v1/recovery", {"others_are_off": True}), ("POST", "/v1/no
 SEEM_STARTING = """
 const real = fetch;
 window.isStarting = true;
-window.fetch = (path, how) => real(path, how).then(async (answer) => path !== "/v1/status" || !answer.ok || !isStarting
+window.fetch = (path, how) => real(path, how).then(async (answer) => !path.includes("/status") || !answer.ok || !isStarting
   ? answer : Response.json({ ...await answer.json(), starting: true }));
 """
 

@@ -132,7 +132,7 @@ def test_three_nodes_lose_one_and_then_quorum():
                               r"Bring node 2 \(\S+\) and node 3 \(\S+\) back", "Recover this node")
         end = datetime.datetime.fromtimestamp(lab.nodes[1].status()["outage"]["first_loss_ms"] / 1000, ZONE)
         assert re.search(rf"leases last until (\d+ \w+( \d+)?, )?{end:%H:%M}\.", whole) and f"{end:%H:%M})" in whole, (end, whole)
-        assert "and press \u201cRecover this node\u201d under Cluster on a server" in whole
+        assert "serve all clients alone: press \u201cRecover this node\u201d under Cluster." in whole
         no_crash(lab, killed=(2, 3))
 
 

@@ -65,6 +65,7 @@ REQUESTS = [
     ("GET", "/readyz", None, {}, 200),
     ("GET", "/metrics", None, {}, 200),
     ("GET", "/v1/status", None, {}, 200),
+    ("GET", "/v1/status?iso_times=perhaps", None, {}, 400),
     ("POST", "/v1/leases:import", import_of(), {}, 200),
     ("POST", "/v1/leases:import?dry-run=yes", import_of(address="10.9.9.9"), {}, 200),
     ("POST", "/v1/leases:import", import_of(address="10.9.9.9"), {}, 409),

@@ -97,6 +97,7 @@ static void put_origin(
         strbuf_printf(t, ", %ssince ", is_again ? "again " : "");
         advice_put_time(
             t,
+            c->status,
             a->since_ms != 0 ? a->since_ms : a->found_ms - (e->seen_ms - e->began_ms),
             a->found_ms);
     }

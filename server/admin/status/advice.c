@@ -133,13 +133,16 @@ void advice_put_list(struct strbuf *t, const struct status_texts *list)
     }
 }
 
-void advice_put_time(struct strbuf *t, long long at_ms, long long now_ms)
+void advice_put_time(
+    struct strbuf *t, const struct status *status, long long at_ms, long long now_ms)
 {
     const time_t at = (time_t)(at_ms / 1000), now = (time_t)(now_ms / 1000);
     struct tm then, today;
     char text[64] = "";
 
-    if (localtime_r(&at, &then) != NULL && localtime_r(&now, &today) != NULL) {
+    if (status->iso_times) {
+        (void)instant_format((struct instant){ at_ms }, text);
+    } else if (localtime_r(&at, &then) != NULL && localtime_r(&now, &today) != NULL) {
         const bool is_today = then.tm_year == today.tm_year && then.tm_yday == today.tm_yday;
 
         (void)strftime(text, sizeof text, is_today ? "%H:%M %Z" : "%Y-%m-%d %H:%M %Z", &then);

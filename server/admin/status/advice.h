@@ -26,7 +26,9 @@ void advice_set_values(
 /* Writes "a", "a and b" or "a, b and c". */
 void advice_put_list(struct strbuf *t, const struct status_texts *list);
 
-/* Writes the local time "03:04 CET", with the date unless that is the day of @now_ms. */
-void advice_put_time(struct strbuf *t, long long at_ms, long long now_ms);
+/* Writes the local time "03:04 CET", with the date unless that is the day of @now_ms. With
+ * status->iso_times, it writes RFC 3339, for a reader that shows times in its own zone. */
+void advice_put_time(
+    struct strbuf *t, const struct status *status, long long at_ms, long long now_ms);
 
 #endif

@@ -70,14 +70,63 @@ void alerts_set_span(struct alerts *a, const char *key, long long seconds)
     set_value(a, key, json_sprintf("%lld %s", n, units[i].name));
 }
 
-/* Adds the expansion of @pattern to @list, unless it is NULL or expands to nothing. */
-static void add_phrase(const struct alerts *a, struct status_texts *list, const char *pattern)
+/* Returns the expansion of @pattern, or NULL if it is NULL or expands to nothing. */
+static const char *expand(const struct alerts *a, const char *pattern)
 {
     char text[PHRASE_MAX];
 
-    if (pattern != NULL && phrase_write(pattern, a->values, text)[0] != '\0') {
+    if (pattern == NULL || phrase_write(pattern, a->values, text)[0] == '\0') {
+        return NULL;
+    }
+    return status_text(a->arena, bytes_of_text(text));
+}
+
+static void add_text(const struct alerts *a, struct status_texts *list, const char *text)
+{
+    if (text != NULL) {
         status_add(a->arena, list, bytes_of_text(text));
     }
+}
+
+/* The template is cut outside its sections, and before values bring their own semicolons. */
+static const char *summary_of(const struct alerts *a, const struct alert_spec *spec)
+{
+    size_t n = strcspn(spec->text, ";[");
+
+    if (spec->summary != NULL) {
+        return expand(a, spec->summary);
+    }
+    while (spec->text[n] == '[') {
+        n += strcspn(spec->text + n, "]");
+        n += strcspn(spec->text + n, ";[");
+    }
+    return expand(a, status_text(a->arena, bytes_of(spec->text, n)));
+}
+
+static void add_step(struct alerts *a, struct status_alert *alert, const struct alert_step *step)
+{
+    const char *text = expand(a, step->text);
+
+    if (text != NULL && step->job != JOB_NONE && alert->jobs.at != NULL) {
+        const struct alert_job_spec *job = alert_job_spec(step->job);
+        const long long node = json_integer_value(
+            json_object_get(a->values, step->target == NULL ? "node" : step->target));
+        char command[PHRASE_MAX];
+
+        alerts_set_number(a, "target", node);
+        (void)phrase_write(job->command, a->values, command);
+        alert->jobs.at[alert->jobs.n++] = (struct status_job){
+            .step = alert->steps.n,
+            .node = node,
+            .name = job->name,
+            .text = text,
+            .command = status_print(a->arena, "leasehold %s", command),
+            .label = expand(a, job->label),
+            .page = job->page,
+        };
+        text = status_print(a->arena, "%s: `leasehold %s`", text, command);
+    }
+    add_text(a, &alert->steps, text);
 }
 
 static void append(struct alerts *a, enum alert_severity severity, const struct alert_spec *spec)
@@ -103,22 +152,22 @@ static void append(struct alerts *a, enum alert_severity severity, const struct 
         .subject = a->subject,
         .since = a->since,
         .title = status_text(a->arena, bytes_of_text(title)),
+        .effect = expand(a, spec->effect),
+        .summary = summary_of(a, spec),
         .details = a->details,
+        .jobs.at = arena_array(a->arena, ALERT_STEPS_MAX, sizeof *alert->jobs.at),
         .place = spec->place,
         .explains = spec->explains,
         .emergency = spec->is_emergency,
         .intended = spec->is_intended,
         .follows = -1,
     };
-    add_phrase(a, &alert->details, spec->detail);
+    add_text(a, &alert->details, expand(a, spec->detail));
     for (unsigned i = 0; i < ALERT_STEPS_MAX; i++) {
-        add_phrase(a, &alert->steps, spec->steps[i]);
+        add_step(a, alert, &spec->steps[i]);
     }
     if (alert->steps.n == 0) {
-        add_phrase(a, &alert->steps, "Restore quorum first.");
-    }
-    if (spec->effect != NULL && phrase_write(spec->effect, a->values, text)[0] != '\0') {
-        alert->effect = status_text(a->arena, bytes_of_text(text));
+        add_text(a, &alert->steps, "Restore quorum first.");
     }
 }
 

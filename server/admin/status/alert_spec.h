@@ -13,7 +13,28 @@ enum alert_kind {
     ALERT_KINDS,
 };
 
-enum { ALERT_STEPS_MAX = 3 };
+enum alert_job {
+    JOB_NONE,
+
+#define JOB(name, ...) JOB_##name,
+#include "server/admin/status/jobs.def"
+#undef JOB
+    ALERT_JOBS,
+};
+
+/* A row of jobs.def. */
+struct alert_job_spec {
+    const char *name, *command, *label, *page;
+};
+
+/* STEP("text"[, JOB_NAME[, "target"]]) in alerts.def. One that expands to nothing is left out. */
+struct alert_step {
+    const char *text; /* with a job, it has no full stop: the command or the button follows */
+    enum alert_job job;
+    const char *target; /* the key of the node that the job is done to; by default "node" */
+};
+
+enum { ALERT_STEPS_MAX = 6 };
 
 /* How long an alert must last to be sent. server/admin/notifier/rules.h has the times. */
 enum alert_delay {
@@ -44,8 +65,9 @@ enum {
  * `container` say how it is installed, `invites` that nodes join by tokens, and `single` that there
  * is no other node. A step that needs `quorum` tests that flag.
  *
- * The dashboard names its button in place of a command (server/dashboard/advice.js). So a command
- * follows a colon, "run" or "with". causes.c says which alerts follow from another.
+ * A step that the dashboard can do too names its job, and not the command. Of the jobs on nodes,
+ * the first that is possible becomes the alert's button.
+ * causes.c says which alerts follow from another.
  *
  * A notification has the title, the effect and the first step: at most 33 words together.
  */
@@ -57,7 +79,7 @@ struct alert_spec {
     const char *title;
     const char *text;   /* lower case, no full stop; a metric's label, so it should rarely change */
     const char *detail; /* sentences with numbers that keep changing */
-    const char *steps[ALERT_STEPS_MAX];
+    struct alert_step steps[ALERT_STEPS_MAX];
     const char *finding, *next; /* of its entry in the status's `network_problems` */
 
     const char *effect; /* on clients; by default, the verdict says whether they are served */
@@ -71,7 +93,8 @@ struct alert_spec {
     const char *manual;  /* background, in Markdown */
 
     /* For the dashboard */
-    const char *place;    /* where it is fixed: a key of PLACES in server/dashboard/alert.js */
+    const char *summary; /* what it adds to the title; by default `text` up to its advice, at ";" */
+    const char *place;   /* where it is fixed: a key of PLACES in server/dashboard/alert.js */
     const char *explains; /* the reason code of refused clients that need no entry of their own */
 
     enum alert_delay delay;
@@ -86,6 +109,7 @@ struct alert_spec {
 };
 
 const struct alert_spec *alert_spec(enum alert_kind kind);
+const struct alert_job_spec *alert_job_spec(enum alert_job job);
 enum alert_kind alert_kind_named(const char *name); /* ALERT_IS_MORE if unknown */
 
 #endif

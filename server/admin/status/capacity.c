@@ -101,6 +101,12 @@ static void check_subnet(
         alerts_set_number(a, "held", sum->headroom_only);
     }
     holds_explain_shortage(a, status);
+    for (unsigned i = 0; i < status->unvouched.n; i++) {
+        if (holds_need_operator(&status->unvouched.at[i]) &&
+            status_lists(&status->holds.serve, sum->network)) {
+            alerts_set_number(a, "awaited", status->unvouched.at[i].node);
+        }
+    }
     if (is_full) {
         alerts_set_flag(a, "rest_withheld", sum->free > sum->spare);
         alerts_raise(a, ALERT_IS_POOL_FULL);

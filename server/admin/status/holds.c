@@ -198,9 +198,7 @@ static void explain_node(struct alerts *a, const struct status_unvouched *n)
         &t,
         "Unused addresses stay held, because node %lld may have given them out without quorum.",
         n->node);
-    if (holds_need_operator(n)) {
-        strbuf_printf(&t, " If it is switched off, run `leasehold node off %lld`.", n->node);
-    } else if (n->wait_s > 0) {
+    if (!holds_need_operator(n) && n->wait_s > 0) {
         strbuf_printf(&t, " They are free within ");
         add_wait(&t, n->wait_s);
     }

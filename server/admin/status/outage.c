@@ -287,7 +287,7 @@ static const char *forecast_sentence(
         strbuf_printf(&t, "leases have begun to run out");
     } else if (o->leases > 0) {
         strbuf_printf(&t, "leases last %suntil ", o->limiting_prefix == NULL ? "" : "at least ");
-        advice_put_time(&t, o->first_loss_ms, now.ms);
+        advice_put_time(&t, status, o->first_loss_ms, now.ms);
     }
     strbuf_printf(&t, ".");
     put_used_up(&t, status);
@@ -333,7 +333,7 @@ void outage_list_times(struct status *status, struct arena *arena, struct instan
         struct strbuf t = strbuf_of(buffer, sizeof buffer);
 
         if (uses[i].at_ms > 0) {
-            advice_put_time(&t, uses[i].at_ms, uses[i].now_ms);
+            advice_put_time(&t, status, uses[i].at_ms, uses[i].now_ms);
             times[status->verdict.times.n++] = (struct status_time){
                 .text = status_text(arena, bytes_of_text(buffer)),
                 .at_ms = uses[i].at_ms,
@@ -346,7 +346,8 @@ void outage_list_times(struct status *status, struct arena *arena, struct instan
 
 /* Writes "in 14 h 20 min (2026-01-02 03:04 CET)", or "5 min ago (...)". A notification is read
  * later, so it needs the time of day too. */
-static void put_time(struct strbuf *t, long long at_ms, struct instant now)
+static void put_time(
+    struct strbuf *t, const struct status *status, long long at_ms, struct instant now)
 {
     bool is_past = at_ms <= now.ms;
     long long minutes = (is_past ? now.ms - at_ms : at_ms - now.ms) / MINUTE_MS;
@@ -360,12 +361,13 @@ static void put_time(struct strbuf *t, long long at_ms, struct instant now)
         strbuf_printf(t, "%lld h %lld min", minutes / 60, minutes % 60);
     }
     strbuf_printf(t, "%s (", is_past ? " ago" : "");
-    advice_put_time(t, at_ms, WITH_DATE);
+    advice_put_time(t, status, at_ms, WITH_DATE);
     strbuf_printf(t, ")");
 }
 
-static void put_losses(struct strbuf *t, const struct status_outage *o, struct instant now)
+static void put_losses(struct strbuf *t, const struct status *status, struct instant now)
 {
+    const struct status_outage *o = &status->outage;
     bool has_begun = o->first_loss_ms <= now.ms;
 
     if (o->unlimited) {
@@ -376,12 +378,12 @@ static void put_losses(struct strbuf *t, const struct status_outage *o, struct i
         "The %s client %s its address ",
         o->leases == 1 ? "only" : "first",
         has_begun ? "lost" : "loses");
-    put_time(t, o->first_loss_ms, now);
+    put_time(t, status, o->first_loss_ms, now);
     if (o->leases > 1) {
         bool goes_on = has_begun && o->last_loss_ms > now.ms;
 
         strbuf_printf(t, ", and the last one %s", goes_on ? "loses it " : "");
-        put_time(t, o->last_loss_ms, now);
+        put_time(t, status, o->last_loss_ms, now);
     }
     strbuf_printf(
         t, "%s.", o->renews ? "" : ", or later if a node has renewed leases without quorum");
@@ -455,18 +457,20 @@ static void put_spares(struct strbuf *t, const struct status *status, struct ins
     strbuf_printf(t, "%s.", n < status->spares.n ? ", and those of other networks" : "");
     if (status->outage.spares_until_ms > 0) {
         strbuf_printf(t, " Their leases end ");
-        put_time(t, status->outage.spares_until_ms, now);
+        put_time(t, status, status->outage.spares_until_ms, now);
         strbuf_printf(t, " at the latest.");
     }
 }
 
-static void put_reserved(struct strbuf *t, long long until_ms, struct instant now)
+static void put_reserved(struct strbuf *t, const struct status *status, struct instant now)
 {
+    const long long until_ms = status->outage.reserved_until_ms;
+
     strbuf_printf(
         t,
         "For reserved clients that had no running lease, the service %s ",
         until_ms <= now.ms ? "ended" : "ends");
-    put_time(t, until_ms, now);
+    put_time(t, status, until_ms, now);
     strbuf_printf(t, ".");
 }
 
@@ -527,11 +531,12 @@ static void set_lost(struct alerts *a, const struct status *status)
     alerts_set_text(a, "lost", buffer);
 }
 
-/* Names the node to replace. That can wait, because this one serves without a limit. */
+/* Names the node to replace. Only a node that serves meanwhile can wait for the new box. */
 static void set_partner(struct alerts *a, const struct status *status)
 {
-    if (status->outage.unlimited && pair_partner(status) != 0) {
+    if (status->outage.serves && pair_partner(status) != 0) {
         alerts_set_number(a, "partner", pair_partner(status));
+        alerts_set_flag(a, "can_wait", status->outage.unlimited);
     }
 }
 
@@ -544,11 +549,11 @@ void outage_alert(struct alerts *a, const struct status *status, struct instant 
         put_service(&t, status);
         add_sentence(a, &t);
         if (status->outage.leases > 0) {
-            put_losses(&t, &status->outage, now);
+            put_losses(&t, status, now);
             add_sentence(a, &t);
         }
         if (status->outage.reserved_until_ms > 0) {
-            put_reserved(&t, status->outage.reserved_until_ms, now);
+            put_reserved(&t, status, now);
             add_sentence(a, &t);
         }
         if (status->outage.serves && !(is_stuck(status) && status->outage.unlimited)) {

@@ -99,7 +99,7 @@ void api_readyz(const struct http_request *request, struct http_answer *answer)
 
 /* Fetches the status, and adds the pool utilization from the database, and the verdict. */
 static struct call *fetch_full_status(
-    const struct http_request *request, struct http_answer *answer)
+    const struct http_request *request, struct http_answer *answer, bool iso_times)
 {
     certificate_refresh(); /* else a renewal clears its alert only at the next handshake */
 
@@ -110,6 +110,7 @@ static struct call *fetch_full_status(
         pools = pool_rows_get(request->pools, request->database, call->status->settings_version);
         status_read_list(&status_pool_shape, pools, &call->arena, &call->status->pools);
         call->status->pools_uncounted = pools == NULL;
+        call->status->iso_times = iso_times;
         json_decref(pools);
         rogues_recognise(request->database, &call->arena, call->status);
         verdict_judge(call->status, &call->arena, (struct instant){ (int64_t)time(NULL) * 1000 });
@@ -150,7 +151,13 @@ static void add_files(const struct http_request *request, uint64_t version, json
 
 void api_get_status(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = fetch_full_status(request, answer);
+    bool iso_times = false;
+
+    if (!handler_read_flag(request, answer, "iso_times", &iso_times)) {
+        return;
+    }
+
+    struct call *call = fetch_full_status(request, answer, iso_times);
 
     if (call != NULL) {
         json_t *status = status_json(&status_shape, call->status);
@@ -164,7 +171,7 @@ void api_get_status(const struct http_request *request, struct http_answer *answ
 
 void api_metrics(const struct http_request *request, struct http_answer *answer)
 {
-    struct call *call = fetch_full_status(request, answer);
+    struct call *call = fetch_full_status(request, answer, false);
 
     if (call != NULL) {
         answer->status = MHD_HTTP_OK;

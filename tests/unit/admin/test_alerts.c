@@ -484,7 +484,7 @@ TEST(an_alert_names_the_network_and_the_node_that_it_is_about)
         static const char *const words[] = { "text",     "kind",      "subject", "since",
                                              "title",    "details",   "steps",   "place",
                                              "explains", "emergency", "effect",  "intended",
-                                             "follows" };
+                                             "follows",  "summary",   "jobs" };
 
         for (unsigned k = 0; k < ARRAY_LENGTH(words); k++) {
             (void)json_object_del(json_array_get(alerts, i), words[k]);

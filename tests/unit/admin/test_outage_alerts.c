@@ -12,7 +12,7 @@ enum { MINUTE = 60000, HOUR = 60 * MINUTE };
 
 static const struct instant now = { 1800000000000 }; /* 2027-01-15 08:00 UTC */
 
-/* Returns kind and details of the alerts of @status, a line each. */
+/* Returns kind, details and the jobs on node 3 of the alerts of @status, a line each. */
 static const char *alert_of(struct status status)
 {
     static char lines[2000];
@@ -29,6 +29,11 @@ static const char *alert_of(struct status status)
         strbuf_printf(&t, "%s\n", a->kind);
         for (unsigned i = 0; i < a->details.n; i++) {
             strbuf_printf(&t, "%s\n", a->details.at[i]);
+        }
+        for (unsigned i = 0; i < a->jobs.n; i++) {
+            if (a->jobs.at[i].node == 3) {
+                strbuf_printf(&t, "%s\n", a->jobs.at[i].command);
+            }
         }
     }
     arena_deinit(&arena);
@@ -172,7 +177,7 @@ TEST(with_serve_a_full_pool_blames_the_missing_node_and_not_the_headroom)
     status.unvouched.n = 0;
     assert_string_equal(alert_of(status), "");
     status.unvouched.n = 1;
-    assert_non_null(strstr(alert_of(status), "without quorum. If it is switched off, run"));
+    assert_non_null(strstr(alert_of(status), "without quorum.\nleasehold node off 3\n"));
     dead.off = true;
     dead.wait_s = 1790;
     assert_non_null(strstr(alert_of(status), "without quorum. They are free within 30 min."));

@@ -421,6 +421,17 @@ TEST(advice_uses_join_tokens_where_the_cluster_has_them)
     status.invites = true;
     raise_only(ALERT_IS_NODE_SILENT);
     assert_true(advises("leasehold node invite --replace 2"));
+
+    const struct status_job *job = status.alerts.at[0].jobs.at;
+
+    assert_int_equal(status.alerts.at[0].jobs.n, 2);
+    assert_int_equal(job->node, 2);
+    assert_string_equal(job->name, "replace");
+    assert_string_equal(job->label, "Replace node 2");
+    assert_string_equal(job->text, "If its disk is lost, replace it");
+    assert_string_equal(
+        status.alerts.at[0].steps.at[job->step],
+        "If its disk is lost, replace it: `leasehold node invite --replace 2`");
     for (unsigned kind = 0; kind < ALERT_KINDS; kind++) {
         raise_only(kind);
         assert_false(
