@@ -598,8 +598,8 @@ static void move_to_class(struct search *s)
 
     if (pool == NULL || !class_set_is_empty(&pool->classes) || q->saves_room ||
         network_map_reservation_of_address(s->map, s->best.address) != NULL ||
-        (lease_table_find(s->leases, s->best.address, &l) && l.state == LEASE_BOUND &&
-         instant_before(q->now, l.expires_at))) {
+        (lease_table_find(s->leases, s->best.address, &l) &&
+         lease_period_is_running(&l.period, q->now))) {
         return;
     }
 

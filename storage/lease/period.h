@@ -101,6 +101,12 @@ static inline bool lease_period_has_ended(const struct lease_period *t)
     return t->state == LEASE_RELEASED || t->state == LEASE_EXPIRED;
 }
 
+/* Returns true if the client may use the address at @now. A row stays bound until its hold ends. */
+static inline bool lease_period_is_running(const struct lease_period *t, struct instant now)
+{
+    return t->state == LEASE_BOUND && instant_before(now, t->expires_at);
+}
+
 /* Returns true for a hold without a lease. */
 static inline bool lease_period_is_idle(const struct lease_period *t)
 {

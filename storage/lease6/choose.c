@@ -19,8 +19,7 @@ struct search {
     struct choice6 *choice;
     struct verdict6 refusal; /* LIMITED: one candidate hit a limit, so all would */
     unsigned n_avoided;      /* candidates that were skipped because a host has registered them */
-    uint8_t
-        moves_from; /* the length of a choice that only a class-restricted pool may replace; or 0 */
+    uint8_t moves_from;      /* the length of a choice that only a class's pool may replace; or 0 */
 };
 
 /* An address pool or a delegation pool, seen as consecutive slots of one prefix length. */
@@ -360,8 +359,7 @@ static void move_to_class(struct search *s)
 
     if (s->r->may_move && s->choice->source != CHOICE6_NEW && !v->is_reserved &&
         class_set_is_empty(classes_of(&v->location)) &&
-        !(v->has_old && v->old.state == LEASE_BOUND &&
-          instant_before(s->g->now, v->old.expires_at))) {
+        !(v->has_old && lease_period_is_running(&v->old.period, s->g->now))) {
         s->moves_from = s->choice->prefix.length;
         (void)(take_own(s, true, 0) || take_wanted(s) || take_of_pools(s));
     }

@@ -293,8 +293,8 @@ void apply_bind_again(const struct apply_context *a, struct result *result)
     const struct lease_client client = client_of(a, &a->c->bind);
     struct lease l;
 
-    if (lease_table_find(a->s->leases, a->c->bind.address, &l) && l.state == LEASE_BOUND &&
-        lease_is_of(&l, &client) && instant_before(a->now, l.expires_at) &&
+    if (lease_table_find(a->s->leases, a->c->bind.address, &l) &&
+        lease_period_is_running(&l.period, a->now) && lease_is_of(&l, &client) &&
         (a->level < LEVEL_OF_HANDOVER || bytes_equal(l.client_key, client.key))) {
         promise(&l, result);
         result->name = naming_label(a->s, ip_of4(l.address));

@@ -146,8 +146,7 @@ static bool has_running_lease(
         return loan->client == lender.client && loan->state != LOAN_ABANDONED;
     }
     return lease_table_find(store_leases(x->store), address, &row) && lease_is_of(&row, &client) &&
-           row.state == LEASE_BOUND &&
-           instant_before(x->proposer.cluster_time(x->proposer.data), row.expires_at);
+           lease_period_is_running(&row.period, x->proposer.cluster_time(x->proposer.data));
 }
 
 /* ---- Probing */

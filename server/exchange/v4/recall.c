@@ -72,6 +72,9 @@ static bool awaits_peer(struct exchanges *x, struct exchange4 *e)
 /* The hold of the host that the reservation has named before may be about to end. */
 static bool recall_reserved(struct exchanges *x, struct exchange4 *e)
 {
+    if (!decide_has_reservation(store_map(x->store), &e->request)) {
+        return false;
+    }
     for (unsigned i = 0; i < e->scope.n; i++) {
         const struct reservation *r =
             decide_reservation(store_map(x->store), e->scope.subnets[i], &e->request);
@@ -134,8 +137,8 @@ static bool prefers_class(
 
     return !class_set_is_empty(&e->classes) && !is_in_class_pool(x, e, chosen) &&
            network_map_reservation_of_address(store_map(x->store), chosen) == NULL &&
-           !(lease_table_find(store_leases(x->store), chosen, &row) && row.state == LEASE_BOUND &&
-             instant_before(now, row.expires_at));
+           !(lease_table_find(store_leases(x->store), chosen, &row) &&
+             lease_period_is_running(&row.period, now));
 }
 
 bool exchange4_recalls_first(struct exchanges *x, struct exchange4 *e, struct instant cluster_time)

@@ -107,9 +107,9 @@ static bool is_clients_own(const struct exchanges *x, const struct probe6 *p)
     }
     return e->requester.client.hw_source == HW_SOURCE_LINK &&
            bytes_equal(responder, bytes_of(a->sender, sizeof a->sender)) &&
-           lease6_table_find(store6_leases(x->store), p->lease, &row) && row.state == LEASE_BOUND &&
+           lease6_table_find(store6_leases(x->store), p->lease, &row) &&
            bytes_equal(row.client.duid, e->requester.client.duid) &&
-           instant_before(x->proposer.cluster_time(x->proposer.data), row.expires_at);
+           lease_period_is_running(&row.period, x->proposer.cluster_time(x->proposer.data));
 }
 
 static enum holder_state6 user_state(void *data, struct ip6 target)

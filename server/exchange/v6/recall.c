@@ -87,8 +87,8 @@ static bool recall_for_class(
 
     if (l.pool == NULL || !class_set_is_empty(&l.pool->classes) ||
         network6_reservation_of(store_map(x->store), chosen) != NULL ||
-        (lease6_table_find(store6_leases(x->store), chosen, &row) && row.state == LEASE_BOUND &&
-         instant_before(now, row.expires_at))) {
+        (lease6_table_find(store6_leases(x->store), chosen, &row) &&
+         lease_period_is_running(&row.period, now))) {
         return false;
     }
     return recall_own(x, e, l.subnet->prefix, true) ||

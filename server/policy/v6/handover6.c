@@ -65,8 +65,8 @@ static struct ip6 address_of_router(const struct decide6_facts *f, const struct 
     struct lease6 l;
 
     while (lease6_table_next_of_duid(f->context.leases, holder->client.duid, &cursor, &l)) {
-        if (lease6_kind_of(l.prefix) == LEASE6_ADDRESS && l.state == LEASE_BOUND &&
-            instant_before(f->context.now, l.expires_at) &&
+        if (lease6_kind_of(l.prefix) == LEASE6_ADDRESS &&
+            lease_period_is_running(&l.period, f->context.now) &&
             ip6_equal(l.next_hop, holder->next_hop) &&
             lease6_network(f->context.map, &l) == f->requester->network &&
             !is_in_message(f->requester, &l)) {
