@@ -32,7 +32,7 @@ CHANGES = [
     ("lease revoke {held}", "lease-revoked", "revoked the lease of {held} for desk."),
     ("lease import json {folder}/leases.json", "leases-imported", "imported 3 leases from leases.json."),
     ("lease release {imported}", "lease-released", "released the lease of {imported} for 02:00:00:00:01:01."),
-    ("node drain 3", "node-drained", "drained node 3."),
+    ("node drain 3", "node-drained", "paused node 3."),
     ("node resume 3", "node-resumed", "resumed node 3."),
     ("node add 4 10.77.0.4:6767 --standby", "node-added", "added node 4 at 10.77.0.4:6767 as a stand-by."),
     ("node remove 4", "node-removed", "removed node 4, a stand-by at 10.77.0.4:6767."),
@@ -117,7 +117,7 @@ def test_the_page_activity_shows_removals_and_a_change_in_the_browser_has_the_na
         browser.go("activity")
         browser.press("Done by people")
         browser.misses("became the leader")
-        browser.sees("token admin drained node 3.", *(text for kind, text in lab.told if "removed" in kind or "blocked" in kind))
+        browser.sees("token admin paused node 3.", *(text for kind, text in lab.told if "removed" in kind or "blocked" in kind))
         browser.looks_right("audit")
         assert not browser.complaints()
     node.ctl("node", "resume", "3")

@@ -71,7 +71,7 @@ def test_it_is_gone_from_all_lists_as_soon_as_it_has_an_address(lab, namespace):
     lab.nodes[1].ctl("block", "add", "--hw-address", colons(client.mac))
     client.send(DISCOVER)
     assert client.receive(1) is None
-    everywhere(lab, colons(client.mac), "remove the block")
+    everywhere(lab, colons(client.mac), "unblock it")
     lab.nodes[1].ctl("block", "remove", "--hw-address", colons(client.mac))
     assert client.obtain().yiaddr == "192.168.77.9"
     client.close()

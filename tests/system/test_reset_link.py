@@ -51,7 +51,7 @@ def test_each_number_gives_one_link_and_a_job_that_is_cut_off_takes_the_next(lab
     assert ask(node, "PUT", "/v1/accounts/ada", body=json.dumps({"password": OTHER}), headers=browser)[0] == 200
     assert offer_of(node, next(sources), name="ada", password=PASSWORD)[0] == 401
     assert session(node, name="ada", password=OTHER)
-    assert node.sql("select author from events where kind = 'password-changed'") == [("reset link at 127.0.0.1",)]
+    assert node.sql("select author from events where kind = 'password-changed'") == [("owner of the reset link at 127.0.0.1",)]
     assert wait_for(lambda: node.sql("select 1 from events where kind = 'reset-link-created'"))
     assert code not in str(node.sql("select * from events")) + json.dumps(node.status())
 

@@ -120,7 +120,7 @@ def test_a_person_sees_the_numbers_of_raft_only_on_request(lab):
     said = at_terminal(node, "status")[0]
     assert re.search(r"NODE +ADDRESS +STATE +VERDICT\S*\n *1 .* this node +[a-z]", said)
     head = said.partition("POOL")[0].replace(node.folder, "")
-    assert not re.search(r"(?i)\b(term|index|digest|cluster|quorum|majority)\b", head)
+    assert not re.search(r"(?i)\b(term|index|digest|cluster|quorum|majority|rows|level)\b", head)
 
 
 def test_the_help_fits_the_terminal():

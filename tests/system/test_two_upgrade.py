@@ -155,7 +155,7 @@ def test_three_nodes_of_an_older_version_change_nothing_until_the_key_is_set(tmp
         (tmp_path / "serve.yaml").write_text(SERVE)
         for how in ("--dry-run", "--yes"):
             told = refusal(last, "settings", "apply", str(tmp_path / "serve.yaml"), how)
-            assert "leasehold upgrade finish; or leave out: without-quorum, spare" in told
+            assert "leasehold upgrade finish`; or leave out: without-quorum, spare" in told
         (tmp_path / "dnsmasq.conf").write_text("dhcp-range=192.168.77.100,192.168.77.200,255.255.255.0\n")
         assert "without-quorum" not in last.ctl("import", "dnsmasq", str(tmp_path / "dnsmasq.conf"))
         last.ctl("upgrade", "finish")

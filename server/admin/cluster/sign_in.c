@@ -364,7 +364,7 @@ bool sign_in_log_reset_link(struct sessions *sessions, const char *site)
 {
     const struct grant grant = {
         .role = ROLE_ADMIN,
-        .author = "reset link",
+        .author = "owner of the reset link",
         .ends = { moment_now().monotonic_ms + RESET_LINK_MS, INT64_MAX },
     };
     char code[TOKEN_CODE_MAX];

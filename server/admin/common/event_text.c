@@ -133,6 +133,18 @@ static json_t *list_changes(json_t *values)
     return rows_text(text);
 }
 
+/* Returns what people call the row of the cluster's secrets that an event is about. */
+static json_t *secret_of(const json_t *values)
+{
+    const char *type = member_text(values, "type");
+
+    if (strcmp(type, "roster") == 0) {
+        return json_string("list of trusted nodes");
+    }
+    return json_sprintf(
+        "%s %s", strcmp(type, "tsig-key") == 0 ? "TSIG key" : type, member_text(values, "name"));
+}
+
 /* Adds the keys that the templates of the audit log use. */
 static void add_audit_words(json_t *all)
 {
@@ -152,6 +164,11 @@ static void add_audit_words(json_t *all)
         (void)json_object_set_new(all, "plural", json_string("s"));
     }
     (void)json_object_set_new(all, "changes", list_changes(all));
+    (void)json_object_set_new(all, "secret", secret_of(all));
+    (void)json_object_set_new(
+        all, "invitation", json_boolean(strcmp(member_text(all, "type"), "join-token") == 0));
+    (void)json_object_set_new(
+        all, "standby", json_boolean(strcmp(member_text(all, "role"), "stand-by") == 0));
 }
 
 json_t *event_sentence(const json_t *values)

@@ -28,13 +28,16 @@ void feature_level_explain(struct call *call, const struct admin_sources *source
     char next[CALL_DETAIL_MAX / 2];
 
     if (possible >= level) {
-        (void)snprintf(next, sizeof next, "every node can apply it: leasehold upgrade finish");
+        (void)snprintf(
+            next,
+            sizeof next,
+            "finish the upgrade first, in the dashboard or with `leasehold upgrade finish`");
     } else if (possible == 0) {
         (void)snprintf(
             next,
             sizeof next,
-            "node %u has not reported which level it can apply: start it, or leasehold node remove "
-            "%u",
+            "node %u has not reported which level it can apply: start it, or remove it (`leasehold "
+            "node remove %u`)",
             node,
             node);
     } else {

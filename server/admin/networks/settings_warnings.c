@@ -294,9 +294,9 @@ static bool check_reservations(struct review *r)
         add(r,
             "reservations-unmatched",
             json_sprintf(
-                "reservations made by commands that match nobody with match-client-id: no: %u "
-                "(%s); next step: leasehold reservation set ADDRESS --client-id '' --hw-address "
-                "...",
+                "reservations outside the settings that match nobody with match-client-id: no: %u "
+                "(%s); next step: give each a MAC address in place of its client id, on its "
+                "client's page or with `leasehold reservation set`",
                 a.unmatched.n,
                 unmatched));
     }
@@ -304,10 +304,9 @@ static bool check_reservations(struct review *r)
         add(r,
             "reservations-without-subnet",
             json_sprintf(
-                "reservations made by commands that have no subnet in these settings: %u (%s); "
-                "next step: keep their subnet beside the new one until you have moved them "
-                "(leasehold reservation set ADDRESS --address NEW; without an address: set ID "
-                "--subnet NEW), or remove them",
+                "reservations outside the settings that would have no subnet: %u (%s); next step: "
+                "remove them, or keep their subnet beside the new one until you have moved each, "
+                "on its client's page or with `leasehold reservation set`",
                 a.orphaned.n,
                 orphaned));
     }

@@ -79,7 +79,8 @@ static json_t *run_child(const struct setup_step *step, FILE *output, FILE *erro
     char author[VARIABLE_MAX];
     char why[PROGRAM_WHY_MAX];
     char *const environment[] = { name, author, NULL };
-    struct deputy deputy = { .author = step->author };
+    char on_behalf[VARIABLE_MAX]; /* a step does more than the person has pressed */
+    struct deputy deputy = { .author = on_behalf };
     const struct program_run run = {
         .path = "/proc/self/exe",
         .argument = SETUP_STEP_ARGUMENT,
@@ -99,6 +100,7 @@ static json_t *run_child(const struct setup_step *step, FILE *output, FILE *erro
 
     (void)snprintf(name, sizeof name, SETUP_STEP_NAME "=%.32s", step->name);
     (void)snprintf(author, sizeof author, SETUP_STEP_AUTHOR "=%s", step->author);
+    (void)snprintf(on_behalf, sizeof on_behalf, "set-up by %s", step->author);
 
     const int outcome = program_run(&run, why);
 

@@ -32,11 +32,14 @@ static void print_section(struct table *t)
 
 /* Prints the feature level, and a reminder if an upgrade can be finished. Until it is, nodes can be
  * downgraded and new features are off. */
-static void print_level(const json_t *s)
+static void print_level(const json_t *s, bool is_brief)
 {
     long long level = member_number(s, "feature_level");
     long long possible = member_number(s, "feature_level_possible");
 
+    if (is_brief && possible <= level) {
+        return;
+    }
     (void)printf("feature level %lld", level);
     if (possible > level) {
         (void)printf(
@@ -102,8 +105,8 @@ static void print_head(const json_t *s, bool is_brief)
             member_number(s, "applied_index"),
             member_number(s, "commit_index"),
             member_text(s, "digest"));
+        (void)printf("%lld lease rows, ", member_number(s, "lease_rows"));
     }
-    (void)printf("%lld lease rows, ", member_number(s, "lease_rows"));
     if (member_number(s, "settings_version") == 0) {
         (void)printf(
             member_is_true(s, "settings_coming") ? "no settings yet\n"
@@ -111,12 +114,15 @@ static void print_head(const json_t *s, bool is_brief)
     } else {
         (void)printf("settings %lld\n", member_number(s, "settings_version"));
     }
-    print_level(s);
+    print_level(s, is_brief);
     print_config(s);
     if (member_is_true(s, "ipv6")) {
+        (void)printf("IPv6: ");
+        if (!is_brief) {
+            (void)printf("%lld lease rows, ", member_number(s, "lease6_rows"));
+        }
         (void)printf(
-            "IPv6: %lld lease rows, server DUID %s\n",
-            member_number(s, "lease6_rows"),
+            "server DUID %s\n",
             member_text(s, "server_duid")[0] == '\0' ? "not generated yet"
                                                      : member_text(s, "server_duid"));
     }

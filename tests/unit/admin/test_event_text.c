@@ -70,6 +70,20 @@ TEST(a_change_names_its_subject_by_whatever_it_has)
     assert_string_equal(said("leases-imported", "author=\"ops\" count=1"), "ops imported 1 lease.");
 }
 
+TEST(changes_of_the_cluster_have_the_words_of_the_dashboard)
+{
+    assert_string_equal(
+        said("secret-set", "type=join-token name=a0"),
+        "Somebody made or changed an invitation for a new node.");
+    assert_string_equal(
+        said("secret-removed", "type=tsig-key name=k"), "Somebody removed the TSIG key k.");
+    assert_string_equal(
+        said("node-added", "peer=3 endpoint=a:1 role=voter"), "Somebody added node 3 at a:1.");
+    assert_string_equal(
+        said("node-added", "peer=3 endpoint=a:1 role=voter former-role=stand-by"),
+        "Somebody added node 3 at a:1 as a full member.");
+}
+
 TEST(words_of_a_person_get_their_letters_back_and_stay_words)
 {
     assert_string_equal(
@@ -100,6 +114,7 @@ int main(void)
         cmocka_unit_test(a_kind_of_a_newer_version_is_told_as_it_is),
         cmocka_unit_test(a_change_names_its_subject_by_whatever_it_has),
         cmocka_unit_test(a_part_without_its_value_is_left_out),
+        cmocka_unit_test(changes_of_the_cluster_have_the_words_of_the_dashboard),
         cmocka_unit_test(words_of_a_person_get_their_letters_back_and_stay_words),
         cmocka_unit_test(fields_that_were_cut_are_read_as_far_as_they_go),
         cmocka_unit_test(a_long_value_is_cut),
