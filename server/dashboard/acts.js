@@ -5,11 +5,12 @@ import { ask, ifMatch, mayChange } from "./ask.js";
 import { state } from "./state.js";
 import { dynamicLeases, leasedOf, makeStatic } from "./static.js";
 import { act, field, propose } from "./tell.js";
+import { naming, verbatim } from "./verbatim.js";
 import { exact } from "./words.js";
 
 export const nameOf = (m) => m.name ?? m.id;
 export const commentOf = (m) => m.reservations.find((r) => r.comment && r.comment !== nameOf(m))?.comment;
-export const machineLink = (m) => link(nameOf(m), to("machine", m.id));
+export const machineLink = (m) => link(verbatim(nameOf(m)), to("machine", m.id));
 export const makerOf = (m) => m.vendor ?? (/^.[26ae]:/.test(m.hw_address) ? "private MAC" : "");
 export const addressOf = (m) => m.address ?? m.addresses6[0] ?? m.prefixes[0] ?? m.reservations.find((r) => r.reserved6)?.reserved6.split(" ")[0];
 export const stateOf = (m) => (m.waiting ? "No address" : m.online ? "Online" : m.seen_at ? "Not seen recently" : "Never seen");
@@ -41,9 +42,9 @@ const pathOf = (list, { kind, value }) => `${list}/${kind}/${encodeURIComponent(
 export function rename(m) {
   const put = (mark, label = "") => send("PUT", pathOf("labels", mark), { label });
   const others = marksOf(m).filter((mark) => !m.labels.some((l) => l.value === mark.value));
-  propose({ title: `Rename ${nameOf(m)}`, verb: "Rename", says: ["The name is for people. Leave it empty to go back to the host name."],
+  propose({ title: naming`Rename ${nameOf(m)}`, verb: "Rename", says: ["The name is for people. Leave it empty to go back to the host name."],
     fields: [field("Name", { name: "label", value: m.name ?? "", maxlength: 255 })],
-    act: async ({ label }) => ({ told: label ? `${nameOf(m)} is called ${label} now.` : `${nameOf(m)} has its host name again.`,
+    act: async ({ label }) => ({ told: label ? naming`${nameOf(m)} is called ${label} now.` : naming`${nameOf(m)} has its host name again.`,
       undo: await each([...m.labels, ...label ? others : []], async (mark) => (await put(mark, label), () => put(mark, mark.label))) }) });
 }
 
@@ -51,19 +52,19 @@ export function rename(m) {
 
 const putBlock = (b) => send("PUT", pathOf("blocks", b), filled({ comment: b.comment }));
 const dropBlock = (b) => send("DELETE", pathOf("blocks", b));
-const block = async (name, blocks, more = "") => ({ told: `${name} is blocked.${more}`,
+const block = async (name, blocks, more = "") => ({ told: [naming`${name} is blocked.`, more],
   undo: await each(blocks, async (b) => (await putBlock(b), () => dropBlock(b))) });
 
 export function unblock(name, blocks) {
   const wide = blocks.find((b) => b.kind === "hw-prefix");
-  const work = async () => ({ told: `${name} is unblocked.`, undo: await each(blocks, async (b) => (await dropBlock(b), () => putBlock(b))) });
+  const work = async () => ({ told: naming`${name} is unblocked.`, undo: await each(blocks, async (b) => (await dropBlock(b), () => putBlock(b))) });
   if (!wide) act(work);
-  else propose({ title: `Unblock ${name}`, verb: "Unblock", says: [`This unblocks every client whose MAC begins with ${wide.value}.`], act: work });
+  else propose({ title: naming`Unblock ${name}`, verb: "Unblock", says: [`This unblocks every client whose MAC begins with ${wide.value}.`], act: work });
 }
 
 export const KINDS = { "hw-address": "MAC", "hw-prefix": "MACs that begin with", "client-id": "Client id, in hex", address: "Address" };
 
-export const askToBlock = (m) => propose({ title: `Block ${m ? nameOf(m) : "a client or an address"}`, verb: "Block",
+export const askToBlock = (m) => propose({ title: m ? naming`Block ${nameOf(m)}` : "Block a client or an address", verb: "Block",
   says: ["A blocked client gets no address in any network. Nobody gets a blocked address."],
   fields: [!m && [field("What", { name: "kind" }, h("select", {}, Object.entries(KINDS).map(([value, words]) => h("option", { value }, words)))),
     field("Which", { name: "value", required: true })], field("Why?", { name: "comment", maxlength: 255 })],
@@ -116,14 +117,14 @@ function unfixOne(m, r) {
   return change(r, r.hostname && m.seen_at && !isCopy && { address: "", address6: "", prefixes: "", ...noDuid });
 }
 
-const unfix = async (m) => ({ told: `${nameOf(m)} may get another address from now on.`, undo: await each(fixedByHand(m), (r) => unfixOne(m, r)) });
+const unfix = async (m) => ({ told: naming`${nameOf(m)} may get another address from now on.`, undo: await each(fixedByHand(m), (r) => unfixOne(m, r)) });
 
 // Gives the name by a reservation for each card, so that the leases have it too.
 function giveHostName(m, cards) {
-  propose({ title: `Give ${nameOf(m)} a host name`, verb: "Give the name",
+  propose({ title: naming`Give ${nameOf(m)} a host name`, verb: "Give the name",
     says: ["Its leases have this name from their next renewal on. Two clients with one host name are shown as one."],
     fields: [field("Host name", { name: "hostname", required: true, value: byHand(m)[0]?.hostname ?? m.names[0] ?? "" })],
-    act: async (words) => ({ told: `Its host name is ${words.hostname} now.`, undo: await each([...byHand(m), ...cards],
+    act: async (words) => ({ told: naming`Its host name is ${words.hostname} now.`, undo: await each([...byHand(m), ...cards],
       (one) => (one.id ? change(one, words) : add({ subnet: one.subnet, "hw-address": one.hw_address, ...words }))) }) });
 }
 

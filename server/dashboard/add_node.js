@@ -1,7 +1,7 @@
 // "Add a node": shows the line with which a new node joins, and follows the join to its end.
 
 import { ask } from "./ask.js";
-import { at, button, h } from "./dom.js";
+import { at, button, draw, h } from "./dom.js";
 import { changed } from "./state.js";
 import { act, explain } from "./tell.js";
 
@@ -44,8 +44,9 @@ async function follow(name, progress, offer) {
   const answer = await ask("/v1/join-tokens").catch(() => null);
   const token = answer?.join_tokens.find((one) => one.name === name);
   const words = answer && progressOf(token);
-  if (words && words !== progress.textContent) {
-    progress.textContent = words;
+  if (words && words !== progress.dataset.words) {
+    progress.dataset.words = words;
+    draw(progress, words);
     offer.hidden = token?.state === "joined";
     changed();
   }
@@ -58,9 +59,9 @@ function copyButton(line) {
     getSelection()?.selectAllChildren(line);
     try {
       await navigator.clipboard.writeText(line.textContent ?? "");
-      copier.textContent = "Copied";
+      draw(copier, "Copied");
     } catch {
-      copier.textContent = "Press Ctrl-C";
+      draw(copier, "Press Ctrl-C");
     }
   });
   return copier;

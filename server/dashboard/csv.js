@@ -1,9 +1,9 @@
 // Saves a list as a file for a spreadsheet.
 
-import { button, h } from "./dom.js";
+import { h } from "./dom.js";
 import { ask } from "./ask.js";
 import { state } from "./state.js";
-import { act, tell } from "./tell.js";
+import { tell } from "./tell.js";
 import { count } from "./words.js";
 
 const COLUMNS = {
@@ -37,7 +37,7 @@ function withReservation(m) {
 // Clients are paged by offset, so in the order of their last contact, one that renews meanwhile would be missed.
 const PAGED_ORDER = { sort: "address" };
 
-export const save = (words, list, query) => button(words, () => act(async () => {
+export const save = async (list, query) => {
   const columns = (COLUMNS[list] + (state.status.ipv6 ? OF_IPV6[list] : "") + LAST[list]).split(" "), lines = [`${columns}\r\n`];
   for (let n = 0, page = {}; page;) {
     const answer = await ask(`/v1/${list}?${new URLSearchParams({ ...query, ...page, limit: list === "leases" ? 10000 : 1000 })}`), rows = answer[list];
@@ -51,4 +51,4 @@ export const save = (words, list, query) => button(words, () => act(async () => 
     tell(`Saving ${count(n)} of ${count(answer.total)}.`);
   }
   return download(`${list}.csv`, lines);
-}));
+};

@@ -7,6 +7,7 @@ import { busyWith } from "./dashboard/busy.js";
 import { localize } from "./dashboard/local_times.js";
 import { watchForSilence } from "./dashboard/silence.js";
 import { frame, isSingle, keep, state, where } from "./dashboard/state.js";
+import { learnNames } from "./dashboard/verbatim.js";
 import { ago, prose, sentence } from "./dashboard/words.js";
 import { resumeJob } from "./dashboard/jobs.js";
 import { openSearch } from "./dashboard/search.js";
@@ -49,10 +50,14 @@ function drawChanged(id, facts, content) {
   if (drawn[id] !== (drawn[id] = JSON.stringify(facts))) draw(at(id), content());
 }
 
+function drawTitle(title) {
+  if (drawn.title !== title) document.title = drawn.title = title;
+}
+
 function drawFrame() {
   const { status } = state, above = ABOVE[page.name] ?? page.name;
   const badges = { home: [home.problems(status).length, " need you"], machines: [machines.waitingCount(status), " without an address"] };
-  document.title = `${badges.home[0] ? `(${badges.home[0]}) ` : ""}${page.title ?? ""}, ${status.cluster}`;
+  drawTitle(`${badges.home[0] ? `(${badges.home[0]}) ` : ""}${page.title ?? ""}, ${status.cluster}`);
   drawChanged("bar", status.cluster, () => [
     h("a", { href: "#home", class: "brand" }, h("span", { class: "mark" }, Array.from({ length: 6 }, () => h("i"))), status.cluster),
     h("button", { class: "find", onclick: () => openSearch(), "aria-label": "Search", "aria-keyshortcuts": "/ Control+K" },
@@ -80,7 +85,7 @@ function redraw() {
     page.title = title;
     return h("div", { class: `page ${page.name}` }, content);
   });
-  if (page.module === enter) document.title = page.title;
+  if (page.module === enter) drawTitle(page.title);
   else drawFrame();
   if (tab) [...document.querySelectorAll(".tabs a")].find((a) => a.hash === tab.hash)?.focus();
   const focus = document.activeElement;
@@ -143,6 +148,7 @@ async function hear(isChanged, mine) {
     if (isChanged || access.role === "none") await learnRole();
     const status = localize(await ask("/v1/status?iso_times=yes"));
     if (mine === round || !state.status) state.status = status;
+    learnNames(status);
     heard = Date.now();
     return null;
   } catch (error) {

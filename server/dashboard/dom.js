@@ -1,5 +1,8 @@
 // Makes elements. Text gets into the page as text alone: names come from clients and strangers.
 
+import { replaceKeepingTranslation } from "./translation.js";
+import { markWhole, marked } from "./verbatim.js";
+
 const SVG = "http://www.w3.org/2000/svg";
 const PROPERTIES = new Set(["value", "checked", "open", "selected", "disabled"]);
 const TARGET = /^(#|blob:|https:\/\/[\d.]+:\d+\/)/; // a page, a file that it made, or another node
@@ -7,7 +10,7 @@ const isThere = (value) => value !== null && value !== undefined && value !== fa
 const flat = (content) => content.flat(Infinity).filter((c) => isThere(c) && c !== "");
 
 function fill(element, properties, content) {
-  element.append(...flat(content)); // first, because a select takes no value that it lacks
+  element.append(...marked(element, flat(content))); // first, because a select takes no value that it lacks
   for (const [name, value] of Object.entries(properties ?? {})) {
     if (!isThere(value) || (name === "href" && !TARGET.test(value))) continue;
     if (name.startsWith("on")) element.addEventListener(name.slice(2), value);
@@ -15,6 +18,7 @@ function fill(element, properties, content) {
     else if (PROPERTIES.has(name)) element[name] = value;
     else element.setAttribute(name, value === true ? "" : value);
   }
+  markWhole(element);
   return element;
 }
 
@@ -40,10 +44,10 @@ export function draw(place, ...content) {
   const all = (kinds = "button, a, input, select, textarea, summary") => [...place.querySelectorAll(kinds)];
   const name = (e) => e.id || e.getAttribute("aria-label") || e.textContent;
   const focus = document.activeElement, index = all().indexOf(focus);
-  const twins = () => all(focus.tagName).filter((e) => name(e) === name(focus));
+  const focused = index >= 0 && name(focus), twins = () => all(focus.tagName).filter((e) => name(e) === focused);
   const twin = index < 0 ? 0 : twins().indexOf(focus), { selectionStart, selectionEnd } = focus ?? {};
   const opened = all("details[open] > summary").map(name);
-  place.replaceChildren(...flat(content.map((c) => (typeof c === "function" ? c() : c))));
+  replaceKeepingTranslation(place, marked(place, flat(content.map((c) => (typeof c === "function" ? c() : c)))));
   for (const summary of all("summary")) summary.parentNode.open ||= opened.includes(name(summary));
   if (index < 0) return;
   const same = place.contains(focus) ? focus : twins()[twin] ?? [all()[index]].find((e) => e?.tagName === focus.tagName);

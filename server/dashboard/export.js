@@ -1,8 +1,13 @@
-// Exports the reservations as a CSV file that import.js reads back without loss.
+// Offers the CSV files of the page Clients. import.js reads that of reservations back without loss.
 
 import { ask } from "./ask.js";
-import { download } from "./csv.js";
-import { act } from "./tell.js";
+import { download, save } from "./csv.js";
+import { at, button, h } from "./dom.js";
+import { state } from "./state.js";
+import { act, explain } from "./tell.js";
+import { count } from "./words.js";
+
+const CLIENTS_MAX = 20000; // each page of that file walks all leases
 
 /** @returns {Promise<{told: string}>} */
 async function saveAll() {
@@ -16,4 +21,30 @@ async function saveAll() {
   return download("reservations.csv", pages);
 }
 
-export const exportReservations = () => act(saveAll);
+/**
+ * @param {string} label
+ * @param {string} purpose
+ * @param {() => Promise<unknown>} work
+ */
+function choice(label, purpose, work) {
+  const start = () => {
+    /** @type {HTMLDialogElement} */ (at("ask")).close();
+    act(work);
+  };
+  return h("div", {}, button(label, start), h("p", { class: "quiet" }, purpose));
+}
+
+/**
+ * @param {{search: string}} filter of the list
+ * @param {number} total its clients
+ */
+export function askToExport(filter, total) {
+  const { search } = filter;
+  const leases = { ...search && { search }, ...state.status.ipv6 && { family: "all" } };
+  explain("Export a CSV file",
+    total > CLIENTS_MAX ? h("p", {}, `To export this list, narrow it to ${count(CLIENTS_MAX)}.`)
+      : choice("This list", "A row for each of its clients.", () => save("machines", filter)),
+    choice("All reservations", "With all their fields, for a later import.", saveAll),
+    choice("Leases", `A row for each lease${search && " that the search finds"}, with its times.`,
+      () => save("leases", leases)));
+}

@@ -5,6 +5,7 @@ import { button, draw, h, typedIn } from "./dom.js";
 import { draft, tryOut } from "./draft.js";
 import { follows, offerToFollow } from "./prefixes.js";
 import { act, field, propose } from "./tell.js";
+import { verbatim } from "./verbatim.js";
 import { capital, count, prose } from "./words.js";
 import { isMap, parse, set, valueAt, written } from "./yaml.js";
 
@@ -195,7 +196,7 @@ export function itemsOf(schema, path, usual) {
     const words = filter?.trim().toLowerCase();
     const found = [...items.entries()].filter(([, item]) => !words || JSON.stringify(item).toLowerCase().includes(words));
     const last = found.length > SHOWN ? found.slice(-1) : []; // which is the one that was just added
-    draw(place, found.slice(0, SHOWN - last.length).concat(last).map(([i, item]) => fold(nameOf(item) || capital(nounOf(schema)), [...path, i],
+    draw(place, found.slice(0, SHOWN - last.length).concat(last).map(([i, item]) => fold(verbatim(nameOf(item)) || capital(nounOf(schema)), [...path, i],
       () => [fieldsOf(schema, [...path, i], usual), remover(schema, [...path, i])])),
       last.length > 0 && h("small", {}, `${SHOWN} of ${count(found.length)} are shown.`));
   };
@@ -214,7 +215,7 @@ function partsOf(schema, path, usual) {
     const here = [...path, key], value = values[key], isOften = part["x-often"];
     if (!path.length && isOften && part.items) continue; // networks and classes have tabs
     if (key === "options") {
-      often.push(optionsOf(part, here, value, usual.options, /network|pool/.test(whose) ? whose : ""));
+      often.push(optionsOf(part, here, value, usual.options, ["networks", "pools"].includes(path.at(-2)) ? whose : ""));
       (isInline ? more : adds).push(optionAdder(part, here, isInline ? whose.replace("of", "for") : ""));
     } else if (key === "ipv6") {
       if (value) parts.six = h("div", { class: "form part" }, h("h2", {}, part.title),

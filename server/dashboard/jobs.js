@@ -183,14 +183,14 @@ const finishUpgrade = {
     title: "Finish the upgrade",
     says: [
       "Clients keep their addresses, and are served throughout.",
-      `When feature level ${state.status.feature_level_possible} is active, older versions cannot `
-        + "join any more. This cannot be undone.",
+      "This turns on the functions of the new version. Afterwards, no node can go back to an "
+        + "older one.",
     ],
     verb: "Finish the upgrade",
     isGrave: true,
     async act() {
-      const { version } = await ask("/v1/upgrade:finish", { method: "POST" });
-      return { told: `Feature level ${version} is active.` };
+      await ask("/v1/upgrade:finish", { method: "POST" });
+      return { told: "The upgrade is finished." };
     },
   }),
 };

@@ -3,7 +3,7 @@
 
 import { machineLink, nameOf } from "./acts.js";
 import { ask, mayChange } from "./ask.js";
-import { button, h, link, to } from "./dom.js";
+import { button, draw, h, link, to } from "./dom.js";
 import { LETTERS, picture, shadeOf, STATES } from "./map.js";
 import { namedPrefixesOf } from "./prefixes.js";
 import { changed, keep, where } from "./state.js";
@@ -111,14 +111,14 @@ function groupOf({ kind, title, total, dots }) {
     title: `${name}, ${has}`,
     "aria-label": `${name}, ${has}`,
     onfocus: () => focusOn(i),
-    onblur: () => caption.replaceChildren(),
+    onblur: () => draw(caption),
   }));
   /** @param {number} at */
   function focusOn(at) {
     links.forEach((dot, i) => {
       dot.tabIndex = i === at ? 0 : -1;
     });
-    caption.replaceChildren(links[at].title);
+    draw(caption, links[at].title);
   }
   return total > 0 && h("div", { class: "family" },
     h("div", { class: "family-head" }, h("h3", {}, title), caption, h("small", {}, count(total))),

@@ -6,6 +6,7 @@ import { changeOwnPassword, fixedName, proposeWithPassword } from "./password_di
 import { nameField, newPasswordField } from "./password_fields.js";
 import { isSingle, state } from "./state.js";
 import { field, propose } from "./tell.js";
+import { naming } from "./verbatim.js";
 import { ago, capital } from "./words.js";
 
 /**
@@ -40,7 +41,7 @@ function add(isFirst) {
     act: async ({ username, role }) => {
       const body = { name: username.toLowerCase(), role, password: password.input.value };
       await ask("/v1/accounts", { method: "POST", body });
-      return { told: `The account ${body.name} is added.` };
+      return { told: naming`The account ${body.name} is added.` };
     },
   });
 }
@@ -54,7 +55,7 @@ function changeRole({ name, role }) {
     fields: [roleField(role)],
     act: async (/** @type {{ role: string }} */ body) => {
       await ask(`/v1/accounts/${name}`, { method: "PUT", body });
-      return { told: `The account ${name} has the role ${body.role}.` };
+      return { told: naming`The account ${name} has the role ${body.role}.` };
     },
   });
 }
@@ -69,7 +70,7 @@ function resetPassword({ name }) {
     fields: [fixedName(name), row],
     act: async () => {
       await ask(`/v1/accounts/${name}`, { method: "PUT", body: { password: input.value } });
-      return { told: `The account ${name} has a new password.` };
+      return { told: naming`The account ${name} has a new password.` };
     },
   });
 }
@@ -77,13 +78,13 @@ function resetPassword({ name }) {
 /** @param {Account} account */
 function remove({ name }) {
   propose({
-    title: `Remove the account ${name}`,
+    title: naming`Remove the account ${name}`,
     verb: "Remove the account",
     isGrave: true,
     says: ["The person is signed out everywhere. Tokens and accounts that they added stay."],
     act: async () => {
       await ask(`/v1/accounts/${name}`, { method: "DELETE" });
-      return { told: `The account ${name} is removed.` };
+      return { told: naming`The account ${name} is removed.` };
     },
   });
 }
@@ -107,10 +108,10 @@ function item(account) {
   return h("li", {},
     h("div", {},
       h("p", { class: "row" },
-        h("b", {}, account.name),
+        h("b", { translate: "no" }, account.name),
         h("span", { class: "chip" }, capital(account.role)),
         account.name === access.account && h("span", { class: "chip" }, "You")),
-      h("p", { class: "quiet" }, "Changed ", ago(account.put_at), ` by ${account.author}.`)),
+      h("p", { class: "quiet" }, "Changed ", ago(account.put_at), naming` by ${account.author}.`)),
     state.status.majority && h("p", { class: "row" }, actions(account)));
 }
 

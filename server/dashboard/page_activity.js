@@ -4,6 +4,7 @@ import { button, h, link, to } from "./dom.js";
 import { ask } from "./ask.js";
 import { withLocalTimes } from "./local_times.js";
 import { changed, isSingle, redraw } from "./state.js";
+import { withNames } from "./verbatim.js";
 import { clock, day, exact } from "./words.js";
 
 const STEP = 100, MOST = 1000;
@@ -22,12 +23,12 @@ function placeOf(e) {
 
 // A single node elects itself at each start.
 export const withoutElections = (events) => events.filter((e) => !isSingle() || !/^(leader-changed|quorum-)/.test(e.kind));
-const textOf = (e) => (/recover/.test(e.kind) ? withLocalTimes(e.text) : e.text); // others may quote people
+const textOf = (e) => (/recover|restored/.test(e.kind) ? withLocalTimes(e.text) : e.text); // others may quote people
 
 export const eventsList = (events, time) => (events.length === 0 ? h("p", { class: "quiet" }, "Nothing has happened yet.")
   : h("ol", { class: "events" }, events.map((e) => h("li", {},
-    h("i", { class: `who ${e.author ? "" : "dot"} ${e.warning ? "bad" : ""}`, "aria-hidden": "true" }, e.author?.split(" ", 2).at(-1).charAt(0).toUpperCase()),
-    h("a", { href: `#${placeOf(e)}`, title: e.kind }, textOf(e)), h("small", {}, time(e.at))))));
+    h("i", { class: `who ${e.author ? "" : "dot"} ${e.warning ? "bad" : ""}`, "aria-hidden": "true", translate: "no" }, e.author?.split(" ").find((word) => !["token", "user"].includes(word))?.charAt(0).toUpperCase()),
+    h("a", { href: `#${placeOf(e)}`, title: e.kind }, withNames(textOf(e), ...e.names)), h("small", {}, time(e.at))))));
 
 export const every = 5000;
 export const load = ({ query }) => ask(`/v1/activity?limit=${limit}${query.by === "people" ? "&by=people" : ""}`);

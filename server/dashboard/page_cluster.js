@@ -72,8 +72,7 @@ export function render() {
     part(`Notifications from node ${status.node}`, receiverList(status)),
     part("Access", accountsEntry(), providerEntry(), tokensEntry(), trustEntry()),
     part("Backups", backupList(status)),
-    part("Version", h("p", { class: "row" }, `Node ${status.node} runs Leasehold ${status.version}. Feature level ${level} is active`,
-      possible > level ? [`. ${isSingle() ? "It supports" : "All nodes support"} level ${possible}.`, jobButton("finish-upgrade")]
-        : `, the highest that ${isSingle() ? "it supports" : "all nodes support"}.`)),
+    part("Version", h("p", { class: "row" }, `Node ${status.node} runs Leasehold ${status.version}.`,
+      possible > level && [" Its new functions are off until you finish the upgrade.", jobButton("finish-upgrade")])),
   ] };
 }

@@ -9,6 +9,7 @@ import { changeOwnPassword } from "./password_dialog.js";
 import { recoveryNote } from "./recovery.js";
 import { signInForm } from "./sign_in_form.js";
 import { act, tell } from "./tell.js";
+import { naming } from "./verbatim.js";
 import { exact, sentence } from "./words.js";
 
 const MAY = { read: "look at everything", operate: "change clients, but no settings", admin: "change everything" };
@@ -35,6 +36,7 @@ export async function arrive() {
   if (name !== "enter") return;
   keep(query.to === "accounts" ? "accounts" : "home");
   if (query.code && !(await signIn({ code: query.code }))) tell(refusal.textContent); // for who is signed in already
+  else if (query.code && query.to === "accounts") tell("The link has signed you in. Now give your account a new password.");
 }
 
 const signOut = () => act(async () => {
@@ -44,7 +46,7 @@ const signOut = () => act(async () => {
 });
 
 export const signedIn = () => access.by === "session"
-  && [h("span", { title: `Until ${exact(access.ends_at)}` }, `Signed in as ${access.name} (${access.role}). `), button("Sign out", signOut, "plain"),
+  && [h("span", { title: `Until ${exact(access.ends_at)}` }, naming`Signed in as ${access.name} (${access.role}). `), button("Sign out", signOut, "plain"),
     access.account && state.status.majority && [" ", button("Change password", changeOwnPassword, "plain")]];
 
 export const continueAt = (member) => nodeLink(`Continue at node ${member.node}`, member.https, viaProvider(location.hash.slice(1)));

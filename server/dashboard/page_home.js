@@ -23,7 +23,7 @@ export function problems({ alerts, refused, verdict, undone_settings: loss }, wa
   const withPools = (a) => (a.explains === "POOL_EXHAUSTED" && waiting ? { ...a, words: `${fullPoolsText(a.network, a.subject)} ${waitingText(a.network, waiting)}` } : a);
   const known = [...causesOf(alerts).map(withPools), ...undoneProblems(loss)];
   const names = verdict.refused.map((r) => nameOf(r) || r.hostname || r.hw_address || r.client_id);
-  return names.length === 0 ? known : [...known, { link: ["See why", "machines?show=none"],
+  return names.length === 0 ? known : [...known, { names, link: ["See why", "machines?show=none"],
     title: `${refused.length < REFUSED_LISTED ? "" : "At least "}${plural(names.length, "client")} got no address`,
     words: `${listed(names.length > 4 ? [...names.slice(0, 3), "others"] : names)} asked in the last hour.` }];
 }

@@ -8,6 +8,7 @@ import { picture } from "./map.js";
 import { chips } from "./page_machines.js";
 import { leasedOf } from "./static.js";
 import { blockedBy, code, reasonOf } from "./waiting.js";
+import { verbatim } from "./verbatim.js";
 import { ago, clock, day, exact, plural, prose, sentence } from "./words.js";
 
 export const every = 10000;
@@ -23,7 +24,8 @@ function truth(m) {
     other && h("p", { class: "row" }, link("Show the server", to("stranger", other.network, other.server), "button white")));
   if (m.blocked) return verdict("", "It gets no address.", m.blocks.map((b) => h("p", {}, blockedBy(b), ", ", ago(b.put_at), b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")));
   if (!r) return null;
-  if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.", h("p", {}, "It gets an address when it asks again."));
+  if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.",
+    h("p", {}, "Unless you have unblocked it since, a class in ", link("the settings", to("settings", { part: "classes" })), " blocks it, and it still gets no address."));
   const { title, words, cure } = reasonOf(r);
   return verdict("", `It ${m.waiting ? "asks for an address and gets" : "asked for an address and got"} none. ${title}.`, words, cure && h("p", { class: "row" }, cure));
 }
@@ -75,14 +77,14 @@ const addressLink = (address) => (address.includes(":") ? address : link(address
 const lines = (texts) => texts.length > 0 && texts.map((text) => h("div", {}, text));
 
 const leaseRow = (l, m) => h("li", { class: "stack" }, facts({ Lease: [addressLink(leasedOf(l)), `, ${l.state}`], Ends: when(l.expires_at), "Held until": when(l.held_until),
-  Subnet: l.subnet ?? "none of the settings", "Client id": mono(l.client_id), IAID: l.iaid?.toString(), "Next hop": l.next_hop, Relay: l.relay, Switch: l.remote_id, "Vendor class": l.vendor_class, "User class": l.user_class }),
+  Subnet: l.subnet ?? "none of the settings", "Client id": mono(l.client_id), IAID: l.iaid?.toString(), "Next hop": l.next_hop, Relay: l.relay, Switch: verbatim(l.remote_id), "Vendor class": verbatim(l.vendor_class), "User class": verbatim(l.user_class) }),
 h("p", { class: "row" }, leaseActs(l, m)));
 
 export function render(data) {
   const { machine: m, story, asked_for: options } = data, cards = Object.keys(m.cards), leases = [...m.leases, ...m.leases6],
     given = m.reservations.find((r) => r.hostname)?.hostname;
   return { title: nameOf(m), content: [
-    h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, nameOf(m)), h("p", { class: "row" },
+    h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, verbatim(nameOf(m))), h("p", { class: "row" },
       h("span", {}, lamp(m), " ", m.seen_at ? [m.refused ? "Asked " : m.online ? "Online, seen " : "Last seen ", ago(m.seen_at)] : m.first_seen_at ? "Not seen recently" : "Never seen"), chips(m))),
     h("p", { class: "row" }, machineActs(m))),
     truth(m),
@@ -91,11 +93,11 @@ export function render(data) {
         h("section", { class: "card" }, facts({ Address: m.address ? addressLink(m.address) : !m.addresses6.length && !m.registrations.length && "none", IPv6: lines(m.addresses6), Prefix: lines(m.prefixes),
           Registered: lines(m.registrations.map((r) => r.address)),
           Network: m.network && link(m.network, to("networks", m.network)),
-          "DNS name": mono([...leases, ...m.registrations].find((l) => l.dns_name)?.dns_name), Port: m.port, MAC: mono(cards.join(" ") || m.hw_address), DUID: lines(m.duids.map(mono)), Vendor: m.maker ?? makerOf(m),
-          "Host name": given !== m.name && given,
-          "Sends host name": m.names.filter((name) => name !== m.name).join(", "), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
+          "DNS name": mono([...leases, ...m.registrations].find((l) => l.dns_name)?.dns_name), Port: verbatim(m.port), MAC: mono(cards.join(" ") || m.hw_address), DUID: lines(m.duids.map(mono)), Vendor: verbatim(m.maker) ?? makerOf(m),
+          "Host name": given !== m.name && verbatim(given),
+          "Sends host name": verbatim(m.names.filter((name) => name !== m.name).join(", ")), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
         reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, reservedOf(r) ? `Reserved: ${reservedOf(r)}` : "Reserved without an address"),
-          h("small", {}, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.interface_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
+          h("small", { translate: "no" }, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.interface_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
         leases.length > 0 && week(data),
         h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, leases.map((l) => leaseRow(l, m)),
           options.length > 0 && h("li", {}, facts({ "Requested options": options.map((o) => `${o.name} (${o.code})`).join(", ") }))), h("p", { class: "row more" }, moreActs(m))))),

@@ -3,16 +3,16 @@
 import { button, h, link, to } from "./dom.js";
 import { ask, mayChange, sql } from "./ask.js";
 import { later } from "./busy.js";
-import { changed, keep, state, where } from "./state.js";
+import { changed, keep, where } from "./state.js";
 import { addressOf, askToBlock, blockAct, commentOf, KINDS, lamp, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
-import { save } from "./csv.js";
-import { exportReservations } from "./export.js";
+import { askToExport } from "./export.js";
 import { askToImport } from "./import.js";
 import { leasedOf, staticChip } from "./static.js";
 import { blockedBy, waitingList } from "./waiting.js";
+import { verbatim } from "./verbatim.js";
 import { ago, count, plural } from "./words.js";
 
-const PAGE = 100, SAVED_MOST = 20000; // each page of a file walks all leases
+const PAGE = 100;
 const TABS = { "": "All", online: "Online", new: "New today", static: "Static", blocked: "Blocked", none: "No address" };
 const COLUMNS = { name: "Client", mac: "MAC address", maker: "Vendor", address: "Address", network: "Network", port: "Port", ends: "Lease ends", seen: "Seen" };
 
@@ -55,10 +55,10 @@ function leaseEnd(m) {
 }
 
 // The columns that are hidden while no row of the page has a value.
-const OPTIONAL = { mac: (m) => m.hw_address, maker: makerOf, network: (m) => m.network && link(m.network, to("networks", m.network)), port: (m) => m.port, ends: leaseEnd };
+const OPTIONAL = { mac: (m) => m.hw_address, maker: (m) => verbatim(m.vendor) ?? makerOf(m), network: (m) => m.network && link(m.network, to("networks", m.network)), port: (m) => verbatim(m.port), ends: leaseEnd };
 
 function cell(key, m, show) {
-  if (key === "name") return h("td", { class: key }, lamp(m), machineLink(m), chips(m), commentOf(m) && h("small", {}, commentOf(m)),
+  if (key === "name") return h("td", { class: key }, lamp(m), machineLink(m), chips(m), commentOf(m) && h("small", {}, verbatim(commentOf(m))),
     show === "blocked" && m.blocks[0] && h("small", {}, blockedBy(m.blocks[0])));
   if (key === "address") return h("td", { class: m.address || !addressOf(m) ? "address" : "address six" }, addressOf(m) ?? h("span", { class: m.waiting ? "alarm" : "quiet" }, "none"),
     [m.addresses6[0] ?? m.registrations?.[0]?.address, m.prefixes[0]].map((more) => more && more !== addressOf(m) && h("small", {}, more)));
@@ -94,8 +94,7 @@ export function render(data) {
     h("header", { class: "lead with-acts" }, h("div", {}, h("h1", {}, isNone && total ? "Why do they get no address?" : "Clients"),
       isNone && h("p", {}, total ? `${plural(total, "client")} asked in the last hour, and got none.` : `No client${search && " like that"} has been refused an address in the last hour.`)),
     !isNone && h("p", { class: "row" }, mayChange("operate") && [show !== "blocked" && [button("Reserve an address", () => reserve()), button("Import reservations", askToImport)], show === "blocked" && button("Add a block", () => askToBlock())],
-      counts.static > 0 && show !== "blocked" && button("Export reservations", exportReservations),
-      total <= SAVED_MOST && save("Save as CSV", "machines", filter), !show && save("Save the leases", "leases", { ...search && { search }, ...state.status.ipv6 && { family: "all" } }))),
+      button("Export", () => askToExport(filter, total)))),
     h("nav", { class: "tabs", "aria-label": "Show" }, Object.entries(TABS).map(tab)),
     (!isNone || search || total > 20) && h("p", { class: "row", role: "search" }, narrow, more > 0 && button(`${count(more)} new`, changed),
       show === "static" && link("Only those never seen", to("machines", { show: "unseen", search }))),

@@ -171,7 +171,8 @@ function byName(names) {
 function row(rows) {
   const [first] = rows;
   const isRecord = first.source === "record";
-  const name = [h("b", {}, first.name), h("span", { class: "quiet" }, `.${first.zone}`)];
+  const name = h("span", { translate: "no" },
+    h("b", {}, first.name), h("span", { class: "quiet" }, `.${first.zone}`));
   const acts = isRecord && mayChange("admin") && h("span", { class: "row" },
     button("Change", () => act(() => changeRecord(first))),
     button("Remove", () => removeRecord(first)));

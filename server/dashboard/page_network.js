@@ -9,6 +9,8 @@ import { ipv6Of, loadIpv6 } from "./network6.js";
 import { askList, strip } from "./page_networks.js";
 import { go, keep, state } from "./state.js";
 import { useOf } from "./use.js";
+import { verbatim } from "./verbatim.js";
+import { setAsideText } from "./full.js";
 import { ago, capital, count, exact, listed, plural, span } from "./words.js";
 
 const WHAT = { router: "The router.", server: "A server that the settings name.", relay: "A relay, or a node's host.",
@@ -54,7 +56,7 @@ function about(cell, { first, last, size }) {
   return [h("p", { class: "address" }, cell.address),
     h("p", { class: "row" }, h("i", { class: `swatch is-${cell.state}` }),
       h("span", {}, cell.state === "quiet" ? "Leased" : STATES[cell.state], name && cell.renewed_at && [", seen ", ago(cell.renewed_at)])),
-    name && [h("h3", {}, link(name, machine)), h("p", { class: "quiet" }, [cell.vendor, cell.hw_address].filter((text) => text && text !== name).join(", "))],
+    name && [h("h3", {}, link(verbatim(name), machine)), h("p", { class: "quiet" }, [cell.vendor, cell.hw_address].filter((text) => text && text !== name).join(", "))],
     words && h("p", { class: cell.state === "stranger" ? "alarm" : "quiet" }, words), cell.comment && h("p", {}, h("q", {}, cell.comment)),
     cell.what === "record" && h("p", {}, link("Show the record", to("names", { show: "records", search: cell.address }))),
     h("p", { class: "row" }, !edge && addressActs(cell.address, cell.state === "held" ? "quarantined" : cell.state))];
@@ -122,7 +124,7 @@ function rangesOf(map) {
     const own = [p.classes.length && `only for ${listed(p.classes)}`, p.lease_s !== map.lease_s && `lease ${leaseOf(p.lease_s)}`,
       ...p.options.map((o) => `${optionName(o)} ${o.values.join(", ")}`)].filter(Boolean).join("; ");
     return h("li", {}, h("span", {}, link(p.first, to("address", p.first)), ` to ${p.last}`), strip(p.size - p.free, p.size),
-      h("small", {}, `${count(p.used)} of ${count(p.size)} used, ${count(p.free)} free`, reserved > 0 && `; ${count(reserved)} more reserved`),
+      h("small", {}, `${count(p.used)} of ${count(p.size)} used, ${count(p.free)} free`, setAsideText(p), reserved > 0 && `; ${count(reserved)} more reserved`),
       own && h("small", {}, capital(own)));
   }), map.n_pools > map.pools.length && h("li", {}, `and ${count(map.n_pools - map.pools.length)} more`)));
 }

@@ -5,6 +5,7 @@ import { ask, mayChange } from "./ask.js";
 import { askMap, cellsOf, picture } from "./map.js";
 import { endedAsFree } from "./recallable.js";
 import { changed, keep } from "./state.js";
+import { setAsideText } from "./full.js";
 import { count, plural } from "./words.js";
 
 const CARDS = 12, STRIPS = 100;
@@ -30,7 +31,7 @@ export async function loadCards(most) {
 
 export const networkCards = (networks) => h("div", { class: "cards" }, networks.map((n) => h("a", { class: "card network", href: `#${to("networks", n.network)}` },
   h("span", { class: "pair" }, h("b", {}, n.network), h("small", {}, subnets(n))), n.map && picture(cellsOf(n.map)),
-  h("span", { class: "pair" }, h("small", {}, [n.size > 0 && `${count(n.used)} in use`,
+  h("span", { class: "pair" }, h("small", {}, [n.size > 0 && `${count(n.used)} in use${setAsideText(n)}`,
     n.ipv6 && `${plural(n.ipv6.used, "lease")} of IPv6`].filter(Boolean).join(", ")), room(n)))));
 
 export const every = 10000;

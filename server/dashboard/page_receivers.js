@@ -40,7 +40,7 @@ function row(receiver) {
   }, verb);
   return h("li", {},
     h("div", {},
-      h("b", {}, name),
+      h("b", { translate: "no" }, name),
       h("p", { class: "quiet" }, `${facts.filter(Boolean).join(", ")}. Set by ${author}.`)),
     mayChange("admin") && h("p", { class: "row" },
       KINDS[kind] && action("Change", editReceiver), action("Remove", remove)));

@@ -12,6 +12,7 @@ import { servingAlone, servingWithoutQuorum } from "./quorum.js";
 import { effectOf, review, warningsOf } from "./review.js";
 import { changed, go, keep, redraw, state, where } from "./state.js";
 import { act, explain, tell, whyNot } from "./tell.js";
+import { naming } from "./verbatim.js";
 import { ago, listed, plural, prose, sentence } from "./words.js";
 import { isMap, parse, pathAt, Unsure } from "./yaml.js";
 
@@ -37,14 +38,14 @@ const attempt = (work) => async () => {
     act(() => Promise.reject(error));
   }
 };
-const byWhom = (v) => [v.author && `by ${v.author}, `, ago(v.applied_at)];
+const byWhom = (v) => [v.author && naming`by ${v.author}, `, ago(v.applied_at)];
 
 function versionsOf(versions, live) {
   const source = async (v) => (await ask(`/v1/settings/versions/${v.version}`)).source;
   const compare = async (v) => explain(`From version ${v.version} to version ${live.version}`,
     h("div", { class: "review stack" }, diffOf(withLf(await source(v)), withLf(live.source))));
   return versions.length > 0 && h("section", {}, h("h2", { class: "label" }, "Earlier versions"), h("ul", { class: "plain-list first" }, versions.map((v) => h("li", { class: "pair" },
-    h("span", {}, h("b", {}, v.version), ` ${v.comment ?? ""} `, h("small", {}, byWhom(v))),
+    h("span", {}, h("b", {}, v.version), naming` ${v.comment ?? ""} `, h("small", {}, byWhom(v))),
     v.in_force ? h("small", {}, "current") : h("span", { class: "row adds" }, button("Compare", attempt(() => compare(v)), "plain"),
       mayChange("admin") && button("Go back to it", attempt(async () => review(await source(v), { title: `Back to version ${v.version}` })), "plain"))))));
 }
@@ -144,7 +145,7 @@ export function render({ live, versions }, { rest: [name], query }) {
 
   function showBar() {
     if (!isDraft()) {
-      return draw(bar, h("p", { class: "quiet" }, live.version ? [`Version ${live.version}, `, byWhom(live), ". ", h("i", {}, live.comment)]
+      return draw(bar, h("p", { class: "quiet" }, live.version ? [`Version ${live.version}, `, byWhom(live), ". ", h("i", { translate: "no" }, live.comment)]
         : "There are no settings yet: no client gets an address."));
     }
     const n = changesIn(draft.base, draft.text).reduce((sum, c) => sum + Math.max(c.to - c.from, c.lines.length), 0);

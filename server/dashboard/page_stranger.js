@@ -5,6 +5,7 @@ import { ask, ifMatch, mayChange, sql } from "./ask.js";
 import { stepsList } from "./advice.js";
 import { state, where } from "./state.js";
 import { act } from "./tell.js";
+import { verbatim } from "./verbatim.js";
 import { ago, plural } from "./words.js";
 
 const TAG = "dhcp-server"; // of a reservation, by which all nodes accept the server
@@ -38,7 +39,7 @@ export const load = () => serverOf(state.status)?.hw_address && ask(`/v1/${to("m
 
 export function render(machine, { rest: [network, server] }) {
   const r = serverOf(state.status), title = machine?.name ?? server ?? "Rogue DHCP server";
-  const head = (words) => h("header", { class: "lead" }, h("h1", {}, title), h("p", {}, words));
+  const head = (words) => h("header", { class: "lead" }, h("h1", {}, verbatim(machine?.name) ?? title), h("p", {}, words));
   if (!r) return { title, content: head(["No such DHCP server answers now. ", link("Go to Home", "home")]) };
   const alert = state.status.alerts.find((a) => a.place === "rogue-server" && a.network === network && a.subject === server);
   const facts = { Network: link(network, to("networks", network)), Server: server, "Answers from": r.address !== server && r.address, Relay: r.relay, Port: machine?.port,
@@ -47,8 +48,8 @@ export function render(machine, { rest: [network, server] }) {
     h("section", { class: r.accepted_by ? "card stack" : "verdict grave" },
       h("strong", {}, r.accepted_by ? "This DHCP server belongs here." : "This is a rogue DHCP server."),
       h("p", {}, r.n_clients ? `It has taken ${plural(r.n_clients, "client")}.` : "It answers clients, and has taken none so far.",
-        machine?.port && [" It is plugged in at ", h("b", {}, machine.port), "."]),
-      h("p", { class: "row" }, r.clients.map((c) => link(c.hostname || c.hw_address || c.client_id, to("machine", c.hw_address || c.client_id))),
+        machine?.port && [" It is plugged in at ", h("b", { translate: "no" }, machine.port), "."]),
+      h("p", { class: "row" }, r.clients.map((c) => link(verbatim(c.hostname || c.hw_address || c.client_id), to("machine", c.hw_address || c.client_id))),
         r.n_clients > r.clients.length && link("and more", "machines?show=none")),
       mayChange("operate") && h("p", { class: "row" }, r.accepted_by ? button("It does not belong here", () => act(() => reject(r)))
         : r.hw_address && button("It belongs here", () => act(() => accept(r)), "white"))),

@@ -4,6 +4,7 @@ import { access, ask, may, mayChange } from "./ask.js";
 import { at, button, h, link } from "./dom.js";
 import { isSingle, redraw } from "./state.js";
 import { field, propose, tell } from "./tell.js";
+import { naming } from "./verbatim.js";
 import { ago, capital } from "./words.js";
 
 /**
@@ -116,7 +117,7 @@ function secret() {
     queueMicrotask(() => copier.focus()); // when it is in the page
   }
   return h("section", { class: "verdict secret", "aria-label": "The new token" },
-    h("strong", {}, `This is the token ${name}. You see it only now.`),
+    h("strong", {}, naming`This is the token ${name}. You see it only now.`),
     h("code", { id: "secret" }, token),
     h("p", {}, "A program sends it as a bearer token. A person can enter it as a password."),
     h("p", { class: "row" }, copier, button("Done", forget)));
@@ -135,11 +136,12 @@ function row(token) {
   return h("li", {},
     h("div", {},
       h("p", { class: "row" },
-        h("b", {}, token.name),
+        h("b", { translate: "no" }, token.name),
         h("span", { class: "chip" }, capital(token.role)),
         token.expired > 0 && h("span", { class: "chip bad" }, "Expired")),
       h("p", { class: "quiet" },
-        end(token), ". Added ", ago(token.put_at), token.author && ` by ${token.author}`, ".")),
+        end(token), ". Added ", ago(token.put_at),
+        token.author && naming` by ${token.author}`, ".")),
     mayChange("admin") && h("button", {
       type: "button",
       class: "button",

@@ -13,7 +13,7 @@ addEventListener("close", () => {
 /**
  * Like propose(), but the page keeps no password once the dialog has closed.
  * @param {{ title: string, verb: string, says: string[], fields: HTMLElement[],
- *   act: (values: Record<string, string>) => Promise<{ told: string }> }} dialog
+ *   act: (values: Record<string, string>) => Promise<{ told: string | Node }> }} dialog
  */
 export function proposeWithPassword(dialog) {
   propose(dialog);

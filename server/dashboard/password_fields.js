@@ -1,6 +1,6 @@
 // The fields for a name and a password, in the shape that password managers know.
 
-import { button, h } from "./dom.js";
+import { button, draw, h } from "./dom.js";
 
 const CHARACTERS_MIN = 10;
 const VERBATIM = { autocapitalize: "none", autocorrect: "off", spellcheck: "false" };
@@ -51,7 +51,7 @@ export function newPasswordField(label = "Password") {
   const toggle = button("Show", () => {
     const isHidden = input.type === "password";
     input.type = isHidden ? "text" : "password";
-    toggle.textContent = isHidden ? "Hide" : "Show";
+    draw(toggle, isHidden ? "Hide" : "Show");
   });
   return labelled(label, input,
     h("span", { class: "new-password" }, input, toggle),

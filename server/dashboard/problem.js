@@ -6,6 +6,7 @@ import { placeOf } from "./alert.js";
 import { h, icon, link } from "./dom.js";
 import { firstOffered, jobButton, jobFacts } from "./jobs.js";
 import { state, where } from "./state.js";
+import { withNames } from "./verbatim.js";
 import { ago, listed, plural, prose, sentence } from "./words.js";
 
 /**
@@ -28,6 +29,7 @@ import { ago, listed, plural, prose, sentence } from "./words.js";
  * @property {?number} [follows]
  * @property {Problem[]} [followers]
  * @property {string} [words] in place of its summary
+ * @property {string[]} [names] of the clients in those words
  * @property {string[]} [link] the label and the target of its button
  * @property {() => HTMLElement} [actions] in place of one button
  */
@@ -142,7 +144,8 @@ function item(p, i, all) {
     icon(severity === "critical" ? "alarm" : "warning"),
     h("div", {}, h("h2", {}, p.title),
       effect && !isSaid && h("p", { class: "meaning" }, effect),
-      h("p", {}, p.since && ["It began ", ago(p.since), ". "], prose(words)),
+      h("p", {}, p.since && ["It began ", ago(p.since), ". "],
+        p.names ? withNames(words, ...p.names) : prose(words)),
       p.steps && h("p", { class: "next" }, nextOf(p))),
     buttonOf(p), foldOf(p, words));
 }

@@ -1,7 +1,7 @@
 // Signs in through the identity provider: the button, the way there, and the way back.
 
 import { access, ask } from "./ask.js";
-import { button, h, to } from "./dom.js";
+import { button, draw, h, to } from "./dom.js";
 import { keep, where } from "./state.js";
 import { tell } from "./tell.js";
 
@@ -91,9 +91,9 @@ export function providerDoor(refuse) {
       return;
     }
     isAsking = true;
-    door.textContent = `Waiting for ${offer.provider}`;
+    draw(door, `Waiting for ${offer.provider}`);
     await depart(location.hash.slice(1), (url) => location.assign(url)).catch(refuse);
-    door.textContent = words;
+    draw(door, words);
     isAsking = false;
   }, "main provider");
   return [door, h("p", { class: "or" }, "or")];

@@ -52,7 +52,7 @@ function row(r) {
     : "No success since the node started";
   return h("li", {},
     h("div", { class: "pair" },
-      h("b", {}, h("i", { class: `lamp ${lampOf(r)}` }), r.receiver),
+      h("b", { translate: "no" }, h("i", { class: `lamp ${lampOf(r)}` }), r.receiver),
       h("span", { class: "quiet" }, success)),
     r.error && h("p", { class: "refusal" }, sentence(`error: ${r.error}`)));
 }

@@ -20,7 +20,7 @@ export const effectOf = (forecast) => listed(FATES.filter(([fate]) => forecast[f
   .map(([fate, one, many]) => plural(forecast[fate], `client ${one}`, `clients ${many}`))) || "No client loses its address";
 
 export const namesOf = (hits, total) => [hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
-  h("b", {}, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`];
+  h("b", { translate: "no" }, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`];
 
 // The warnings of the node, in its answer to a dry run or in a refusal.
 export const warningsOf = (answer) => (answer?.warnings ?? []).map((w) => h("p", { class: "alarm" }, sentence(w.text)));

@@ -7,6 +7,7 @@ import { go } from "./state.js";
 import { addressOf, commentOf, makerOf, nameOf, reserve, stateOf } from "./acts.js";
 import { addressCells, STATES } from "./map.js";
 import { reasonOf } from "./waiting.js";
+import { verbatim } from "./verbatim.js";
 import { count, plural, sentence } from "./words.js";
 
 const RECORDS_MAX = 8;
@@ -26,11 +27,11 @@ async function find(text) {
   const { total, machines, networks, address } = await ask(`/v1/search?${new URLSearchParams({ text })}`), kind = plural(total, "client");
   const { names } = await ask(`/v1/names?${new URLSearchParams({ search: text, records: "yes", limit: RECORDS_MAX })}`).catch(() => ({ names: [] }));
   return [address && machines[0]?.address !== text && ofAddress(address),
-    machines.map((m) => ({ kind, title: nameOf(m), side: addressOf(m) ?? "no address", hash: to("machine", m.id),
+    machines.map((m) => ({ kind, title: verbatim(nameOf(m)), side: addressOf(m) ?? "no address", hash: to("machine", m.id),
       words: [m.blocked ? "Blocked" : m.waiting ? reasonOf(m.refused).title : stateOf(m), commentOf(m), makerOf(m), m.network, m.port].filter(Boolean).join(" \u00b7 "),
       state: m.blocked || m.waiting ? "blocked" : m.static ? "fixed" : m.online ? "used" : addressOf(m) ? "quiet" : "free" })),
     total > machines.length && { kind, title: `Show all ${count(total)}`, hash: to("machines", { search: text }) },
-    networks.map((n) => ({ kind: "Networks", title: n.name, side: n.subnet, hash: to("networks", n.name) })),
+    networks.map((n) => ({ kind: "Networks", title: verbatim(n.name), side: n.subnet, hash: to("networks", n.name) })),
     names.map((n) => ({ kind: "DNS records", title: `${n.name}.${n.zone}`, side: n.address ?? n.target, hash: to("names", { show: "records", search: n.name }) })),
     pages].flat().filter(Boolean);
 }

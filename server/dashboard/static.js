@@ -3,6 +3,7 @@
 import { ask, ifMatch } from "./ask.js";
 import { h } from "./dom.js";
 import { state } from "./state.js";
+import { verbatim } from "./verbatim.js";
 import { listed } from "./words.js";
 
 /**
@@ -156,7 +157,7 @@ export async function makeStatic(client, only) {
     await reserveOneByOne(addresses, written);
   }
   return {
-    told: `${m.name ?? m.id} keeps ${listed(addresses)} permanently.`,
+    told: [verbatim(m.name ?? m.id), ` keeps ${listed(addresses)} permanently.`],
     undo: () => restore(written),
   };
 }

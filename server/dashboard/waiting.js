@@ -5,6 +5,7 @@ import { mayChange } from "./ask.js";
 import { blockAct, machineLink, makerOf } from "./acts.js";
 import { fullPoolsText } from "./full.js";
 import { isSingle } from "./state.js";
+import { naming } from "./verbatim.js";
 import { ago, plural, prose, sentence } from "./words.js";
 
 const settings = (words, ...where) => mayChange("admin") && [words, to("settings", ...where)];
@@ -28,12 +29,12 @@ export function reasonOf(r) {
 }
 
 export const code = (reason) => h("abbr", { class: "code", title: "Its name in the log and in REASONS.md" }, reason);
-export const blockedBy = (b) => `Blocked by ${b.author ?? "somebody"}${b.comment ? `: \u201c${b.comment}\u201d` : ""}`;
+export const blockedBy = (b) => [b.author ? naming`Blocked by ${b.author}` : "Blocked by somebody", b.comment && naming`: \u201c${b.comment}\u201d`];
 
 function row(m) {
   const { reason, count, first_at: since, at } = m.refused, isBlock = reason === "BLOCKED";
   return h("li", { class: "pair" },
-    h("span", {}, machineLink(m), " ", h("small", {}, [makerOf(m), m.port, isBlock && m.blocks[0] && blockedBy(m.blocks[0])].filter(Boolean).join(", "))),
+    h("span", {}, machineLink(m), " ", h("small", {}, [makerOf(m), m.port, isBlock && m.blocks[0] && blockedBy(m.blocks[0])].filter(Boolean).map((part, i) => [i > 0 && ", ", part]))),
     h("small", { class: "row" }, h("span", {}, count > 1 ? [`asked ${plural(count, "time")}, first `, ago(since)] : ["asked ", ago(at)]), isBlock && blockAct(m)));
 }
 

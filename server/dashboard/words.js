@@ -1,6 +1,6 @@
 // Puts numbers, times and lists into plain words. A time is in ms, or as the API writes it.
 
-import { h } from "./dom.js";
+import { draw, h } from "./dom.js";
 import { withLocalTimes } from "./local_times.js";
 
 const STEPS = [[60, "s"], [3600, "min", 60], [86400, "h", 3600], [1209600, "days", 86400], [7776000, "weeks", 604800],
@@ -30,7 +30,7 @@ export function relative(at) {
 
 export const exact = (at) => new Date(at).toLocaleString([], { dateStyle: "medium", timeStyle: "long" });
 export const clock = (at) => new Date(at).toLocaleTimeString([], { hour: "2-digit", minute: "2-digit", hourCycle: "h23" });
-export const ago = (at) => h("time", { datetime: new Date(at).toISOString(), title: exact(at), "data-at": +new Date(at) }, relative(at));
+export const ago = (at) => h("time", { datetime: new Date(at).toISOString(), title: exact(at), "data-at": +new Date(at), "data-words": relative(at) }, relative(at));
 
 export function day(at) {
   const days = Math.round((new Date().setHours(0, 0, 0, 0) - new Date(at).setHours(0, 0, 0, 0)) / 86400000);
@@ -41,5 +41,5 @@ export function day(at) {
 // Lets the times on the page grow older.
 setInterval(() => document.querySelectorAll("time[data-at]").forEach((t) => {
   const words = relative(Number(t.dataset.at));
-  if (t.textContent !== words) t.textContent = words;
+  if (t.dataset.words !== words) draw(t, t.dataset.words = words);
 }), 5000);

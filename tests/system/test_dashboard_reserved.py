@@ -117,7 +117,8 @@ def test_reservations_survive_the_export_and_the_import(lab, page):
     lab.node.ctl("reservation", "add", "--subnet", "192.168.77.0/24", "--circuit-id", "port7", "--hostname", "desk")
     before = lab.node.ctl("reservation", "export", "--format", "csv")
     page.go("machines")
-    page.click("Export reservations")
+    page.click("Export")
+    page.click("All reservations")
     import_anew(lab, page, page.saved("reservations.csv"))
     assert lab.node.ctl("reservation", "export", "--format", "csv") == before
 
@@ -126,7 +127,8 @@ def test_the_saved_list_of_clients_has_the_reserved_address_and_the_comment(lab,
     lab.node.ctl("lease", "label", lab.leased, "Big printer")
     page.go("machines?show=static&search=printer")
     page.sees("Big printer", "1 to 1 of 1 client")
-    page.click("Save as CSV")
+    page.click("Export")
+    page.click("This list")
     import_anew(lab, page, page.saved("machines.csv"))
     assert [(r["address"], r["hostname"], r["comment"]) for r in added(lab)] == [("192.168.77.9", "printer", "Printer upstairs")]
 

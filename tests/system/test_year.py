@@ -87,7 +87,7 @@ def upgrade(owner, nodes, loads):
         owner.actions.pop()  # an owner needs no second try
         assert wait_for(lambda: status(nodes[1])["feature_level"] == HIGHEST)
         owner.click("Finish the upgrade")
-        owner.sees(f"Feature level {HIGHEST} is active.")
+        owner.sees("The upgrade is finished.")
     with owner.job("letting one node serve alone", 3):
         for words in ("Let one node serve alone", "Review and apply", "Apply"):
             owner.click(words)

@@ -163,6 +163,26 @@ static bool is_warning(const json_t *kind)
     return false;
 }
 
+/* Returns what people or clients have named in an event, which a translation must keep. */
+static json_t *names_in(const json_t *values)
+{
+    static const char *const keys[] = { "author",          "name",          "hostname",
+                                        "label",           "comment",       "vendor",
+                                        "network",         "account",       "token",
+                                        "interface",       "former-name",   "former-label",
+                                        "former-hostname", "former-comment" };
+    json_t *names = json_array();
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
+        json_t *value = json_object_get(values, keys[i]);
+
+        if (json_string_length(value) > 0) {
+            (void)json_array_append(names, value);
+        }
+    }
+    return names;
+}
+
 /* Returns the API entry for @values, after adding the client's name and vendor to them. */
 static json_t *entry_of(json_t *values, const json_t *names)
 {
@@ -185,6 +205,7 @@ static json_t *entry_of(json_t *values, const json_t *names)
         (void)json_object_set(entry, keys[i], json_string_length(value) > 0 ? value : json_null());
     }
     (void)json_object_set_new(entry, "text", event_sentence(values));
+    (void)json_object_set_new(entry, "names", names_in(values));
     (void)json_object_set_new(
         entry, "warning", json_boolean(is_warning(json_object_get(values, "kind"))));
     return entry;

@@ -16,6 +16,11 @@ const MATCHES_OF_SENTENCES = [
   `BinaryExpression[operator=/==/][right.value=${WORDS}]`,
 ].map((selector) => ({ selector, message: "Do not match a sentence: let the node send a field." }));
 
+const WRITES_OF_TEXT = {
+  selector: "AssignmentExpression[left.property.name=/^(textContent|innerText)$/]",
+  message: "Use draw(), which knows what the browser has translated.",
+};
+
 export default [
   js.configs.recommended,
   {
@@ -26,7 +31,7 @@ export default [
       "max-lines-per-function": ["error", { max: 60 }],
       "max-statements-per-line": "error",
       "no-nested-ternary": "error",
-      "no-restricted-syntax": ["error", ...MATCHES_OF_SENTENCES],
+      "no-restricted-syntax": ["error", ...MATCHES_OF_SENTENCES, WRITES_OF_TEXT],
       "no-sequences": ["error", { allowInParentheses: false }],
       "no-undef": "off", // tsc knows the globals of a browser
       "no-var": "error",
