@@ -86,6 +86,7 @@ add_library(store STATIC
   db/cache_size.c
   db/checkpoint.c
   db/checkpointer.c
+  db/cipher.c
   db/db.c
   db/db_open.c
   db/event_store.c

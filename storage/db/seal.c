@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <openssl/evp.h>
+#include <openssl/crypto.h>
 #include <openssl/rand.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,19 +11,11 @@
 #include <unistd.h>
 
 #include "base/file.h"
+#include "storage/db/cipher.h"
 
-/* A sealed value is a random nonce, the tag of AES-256-GCM, and the ciphertext. The text is padded
- * with PAD_MARK and zeroes (ISO/IEC 7816-4), so that the length of a password does not show. */
-enum {
-    KEY_SIZE = 32,
-    NONCE_SIZE = 12,
-    TAG_SIZE = 16,
-    HEAD_SIZE = NONCE_SIZE + TAG_SIZE,
-    PAD_TO = 256,
-    PAD_MARK = 0x80,
-};
+enum { KEY_SIZE = CIPHER_KEY_SIZE };
 
-enum direction { DECRYPT = 0, ENCRYPT = 1 }; /* as for EVP_CipherInit_ex() */
+enum direction { DECRYPT, ENCRYPT };
 
 static void fail(sqlite3_context *context, int code, const char *why)
 {
@@ -75,93 +67,43 @@ static bool get_key(sqlite3_context *context, enum direction direction, uint8_t 
     return error == 0;
 }
 
-/* Converts the @n bytes after the head of @value in place. Returns false with the error in
- * @context. */
-static bool convert(sqlite3_context *context, enum direction direction, uint8_t *value, int n)
+static void convert(sqlite3_context *context, enum direction direction, sqlite3_value *argument)
 {
     uint8_t key[KEY_SIZE];
+    uint8_t *result = NULL;
+    size_t n = 0;
 
     if (!get_key(context, direction, key)) {
-        return false;
+        return;
     }
 
-    EVP_CIPHER_CTX *c = EVP_CIPHER_CTX_new();
-    uint8_t *tag = value + NONCE_SIZE;
-    uint8_t *text = value + HEAD_SIZE;
-    int n_out = 0;
-    const bool has_run =
-        c != NULL && (direction == DECRYPT || RAND_bytes(value, NONCE_SIZE) == 1) &&
-        EVP_CipherInit_ex(c, EVP_aes_256_gcm(), NULL, key, value, (int)direction) == 1 &&
-        EVP_CipherUpdate(c, text, &n_out, text, n) == 1 &&
-        (direction == ENCRYPT || EVP_CIPHER_CTX_ctrl(c, EVP_CTRL_GCM_SET_TAG, TAG_SIZE, tag) == 1);
-    const bool is_done =
-        has_run && EVP_CipherFinal_ex(c, text + n_out, &n_out) == 1 &&
-        (direction == DECRYPT || EVP_CIPHER_CTX_ctrl(c, EVP_CTRL_GCM_GET_TAG, TAG_SIZE, tag) == 1);
+    const void *at = sqlite3_value_blob(argument);
+    const struct bytes value = bytes_of(at, at == NULL ? 0 : (size_t)sqlite3_value_bytes(argument));
+    const struct cipher cipher = { .key = key };
+    const int r = (direction == ENCRYPT ? cipher_seal : cipher_unseal)(cipher, value, &result, &n);
 
-    EVP_CIPHER_CTX_free(c);
     OPENSSL_cleanse(key, sizeof key);
-    if (!has_run) {
-        sqlite3_result_error_nomem(context);
-    } else if (!is_done) {
+    if (r == 0) {
+        sqlite3_result_blob64(context, result, n, free);
+    } else if (r == CIPHER_REFUSED) {
         fail(context, SQLITE_CORRUPT, "it does not fit a row");
+    } else {
+        sqlite3_result_error_nomem(context);
     }
-    return is_done;
 }
 
 static void seal(sqlite3_context *context, int n_arguments, sqlite3_value **arguments)
 {
     (void)n_arguments;
-    if (sqlite3_value_type(arguments[0]) != SQLITE_BLOB) {
-        return; /* NULL */
-    }
-
-    const void *text = sqlite3_value_blob(arguments[0]);
-    const int n = sqlite3_value_bytes(arguments[0]);
-    const int padded = (n / PAD_TO + 1) * PAD_TO;
-    uint8_t *value = calloc(1, HEAD_SIZE + (size_t)padded);
-
-    if (value == NULL) {
-        sqlite3_result_error_nomem(context);
-        return;
-    }
-    if (n > 0) {
-        memcpy(value + HEAD_SIZE, text, (size_t)n);
-    }
-    value[HEAD_SIZE + n] = PAD_MARK;
-    if (convert(context, ENCRYPT, value, padded)) {
-        sqlite3_result_blob(context, value, HEAD_SIZE + padded, free);
-    } else {
-        free(value);
+    if (sqlite3_value_type(arguments[0]) == SQLITE_BLOB) { /* else the result is NULL */
+        convert(context, ENCRYPT, arguments[0]);
     }
 }
 
 static void unseal(sqlite3_context *context, int n_arguments, sqlite3_value **arguments)
 {
-    const void *sealed = sqlite3_value_blob(arguments[0]);
-    int n = sqlite3_value_bytes(arguments[0]) - HEAD_SIZE;
-
     (void)n_arguments;
-    if (n < PAD_TO) {
-        sqlite3_result_error_code(context, SQLITE_CORRUPT);
-        return;
-    }
-
-    uint8_t *value = malloc(HEAD_SIZE + (size_t)n);
-
-    if (value == NULL) {
-        sqlite3_result_error_nomem(context);
-        return;
-    }
-    memcpy(value, sealed, HEAD_SIZE + (size_t)n);
-    if (!convert(context, DECRYPT, value, n)) {
-        free(value);
-        return;
-    }
-    do {
-        n--;
-    } while (n > 0 && value[HEAD_SIZE + n] != PAD_MARK);
-    memmove(value, value + HEAD_SIZE, (size_t)n);
-    sqlite3_result_blob(context, value, n, free);
+    convert(context, DECRYPT, arguments[0]);
 }
 
 int seal_register(sqlite3 *sqlite)
