@@ -18,7 +18,7 @@
 #include "replication/raft/dir.h"
 #include "replication/stopped_file.h"
 #include "storage/state/recluster.h"
-#include "storage/store_tokens.h"
+#include "storage/store_backup.h"
 
 static const char scratch_name[] = "recovery.db";
 

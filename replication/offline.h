@@ -29,7 +29,7 @@ enum offline_outcome {
 
 /*
  * Makes a backup of all that the node has stored: its database and its whole log, including entries
- * not known to be committed. Like every backup, it has no cluster tokens. Locks the data directory
+ * not known to be committed. Like every backup, it shows no secrets. Locks the data directory
  * meanwhile, and leaves it unchanged except for a temporary database. The caller owns the image.
  * Returns 0, ERR_* or OFFLINE_REFUSED.
  */

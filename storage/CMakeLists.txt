@@ -117,6 +117,7 @@ add_library(store STATIC
   state/apply_wall.c
   state/audit.c
   state/audit_fields.c
+  state/backup_secrets.c
   state/deferral.c
   state/digest.c
   state/forecast.c
@@ -126,7 +127,9 @@ add_library(store STATIC
   state/hold_plan.c
   state/hold_pool.c
   state/hold_row.c
+  state/image_check.c
   state/image_read.c
+  state/image_tables.c
   state/image_write.c
   state/import_times.c
   state/levels.c

@@ -8,7 +8,7 @@
  * removes. The store does not interpret them.
  *
  * The log and Raft's snapshots carry them as they are. The database has the hidden part encrypted
- * (db/seal.h), the digest does not cover that part, and a backup has no record at all.
+ * (db/seal.h), the digest does not cover that part, and a backup has no readable record.
  */
 enum { SECRETS_MAX = 1024 };
 

@@ -20,7 +20,6 @@ struct cluster_token {
 };
 
 struct store;
-struct store_pin;
 
 /* Returns whether there is a token with @hash that has not expired at the cluster time @now, or
  * an account with this account_token(). */
@@ -32,11 +31,5 @@ typedef void store_token_listener(void *data, const struct cluster_token *tokens
 /* Calls @listener now, and whenever the tokens change, before the entry or snapshot counts as
  * applied. A store has one listener; NULL removes it. */
 void store_watch_tokens(struct store *s, store_token_listener *listener, void *data);
-
-/*
- * Like store_pin_build(), but leaves the tokens out of the image and its digest. So a backup
- * reveals no hash, and restoring it cannot bring back a token that has been removed since.
- */
-int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret_n);
 
 #endif

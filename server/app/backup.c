@@ -12,7 +12,7 @@
 #include "storage/disk_free.h"
 #include "storage/store_deferral.h"
 #include "storage/store_space.h"
-#include "storage/store_tokens.h"
+#include "storage/store_backup.h"
 
 /* Has a worker make the daily backup. Follows its record and that of `leasehold snapshot rotate`,
  * for the status and for the other nodes. */

@@ -2,6 +2,7 @@
 
 #include <sqlite3.h>
 #include <stddef.h>
+#include <string.h>
 
 #include "base/check.h"
 #include "base/err.h"
@@ -299,6 +300,29 @@ struct instant db_column_instant(struct db *db, enum db_statement s, int at)
         return INSTANT_NEVER;
     }
     return (struct instant){ ms };
+}
+
+struct db_declaration db_column_declaration(struct db *db, enum db_statement s, int at)
+{
+    const char *table = sqlite3_column_table_name(db->statements[s], at);
+    const char *column = sqlite3_column_origin_name(db->statements[s], at);
+    const char *type = NULL;
+    int is_required = 0;
+
+    if (table != NULL && column != NULL) {
+        (void)sqlite3_table_column_metadata(
+            db->sqlite, NULL, table, column, &type, NULL, &is_required, NULL, NULL);
+    }
+    if (type == NULL) {
+        return (struct db_declaration){ .type = DB_NULL };
+    }
+
+    const enum db_type of_bytes = strcmp(type, "TEXT") == 0 ? DB_TEXT : DB_BLOB;
+
+    return (struct db_declaration){
+        .type = strcmp(type, "INTEGER") == 0 ? DB_INTEGER : of_bytes,
+        .is_required = is_required != 0,
+    };
 }
 
 int db_parameter_count(struct db *db, enum db_statement s)

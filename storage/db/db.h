@@ -33,6 +33,7 @@ enum db_mode {
     DB_VOLATILE_WRITER, /* the same without fsync, and with automatic checkpoints */
     DB_READER,          /* an existing file, read-only */
     DB_CHECKPOINTER,
+    DB_MEMORY, /* an empty one without a file */
 };
 
 enum db_open_outcome {
@@ -159,6 +160,14 @@ int db_column_count(struct db *db, enum db_statement s);
 int64_t db_column_integer(struct db *db, enum db_statement s, int at);
 struct bytes db_column_bytes(struct db *db, enum db_statement s, int at);
 struct instant db_column_instant(struct db *db, enum db_statement s, int at);
+
+/* What the schema says of a column of a SELECT. */
+struct db_declaration {
+    enum db_type type; /* DB_NULL: it is an expression */
+    bool is_required;  /* NOT NULL */
+};
+
+struct db_declaration db_column_declaration(struct db *db, enum db_statement s, int at);
 
 int db_parameter_count(struct db *db, enum db_statement s);
 

@@ -126,6 +126,8 @@ static int begin(struct db *db, const char *path, enum db_mode mode)
         return begin_writing(db, path, mode);
     case DB_READER:
         return db_exec(db, "PRAGMA query_only = ON;");
+    case DB_MEMORY:
+        return db_exec(db, "PRAGMA temp_store = MEMORY;");
     case DB_CHECKPOINTER:
         return db_exec(db, "PRAGMA wal_autocheckpoint = 0; PRAGMA synchronous = NORMAL;");
     }
@@ -185,7 +187,8 @@ int db_open(struct db **ret_db, const char *path, enum db_mode mode)
         return ERR_NOMEM;
     }
 
-    int code = sqlite3_open_v2(path, &db->sqlite, flags | SQLITE_OPEN_NOMUTEX, NULL);
+    int code = sqlite3_open_v2(
+        mode == DB_MEMORY ? ":memory:" : path, &db->sqlite, flags | SQLITE_OPEN_NOMUTEX, NULL);
 
     code = code == SQLITE_OK ? seal_register(db->sqlite) : code;
     r = code == SQLITE_OK ? begin(db, path, mode) : db_failed(db, code, "open");

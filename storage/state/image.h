@@ -7,6 +7,7 @@
 #include "base/hash.h"
 #include "base/instant.h"
 #include "storage/db/db.h"
+#include "storage/store_backup.h"
 
 /*
  * The file format of a snapshot ("image"): a header, the rows in one zstd frame, and a checksum.
@@ -16,6 +17,10 @@
  * An integer is stored as the difference to the previous integer in the row; the first one as the
  * difference to the first of the previous row. That makes most of them small and repetitive. Reader
  * and writer both stream, and need memory only for the compressed image and one row.
+ *
+ * The sealed part of a backup is a skippable frame (RFC 8878 3.1.2) after the rows: the salt, and
+ * then, encrypted, the header for all rows and a second zstd frame. Its tag covers all before it.
+ * Unsealing puts that header and both frames together.
  */
 struct image_header {
     unsigned level;       /* feature level */
@@ -36,6 +41,11 @@ struct image_writer *image_writer_free(struct image_writer *w);
  * 0 or ERR_NOMEM. */
 int image_writer_row(
     struct image_writer *w, uint8_t table, struct db *db, enum db_statement s, unsigned n_later);
+
+/* Has all further rows sealed with @key, which must outlive @w. @whole is the header that counts
+ * them too. Returns 0 or ERR_NOMEM. */
+int image_writer_begin_sealed(
+    struct image_writer *w, const struct image_header *whole, const struct backup_key *key);
 
 /* Finishes the image. The caller frees *@ret_image. Returns 0 or ERR_NOMEM. */
 int image_writer_done(struct image_writer *w, uint8_t **ret_image, size_t *ret_n);
@@ -58,8 +68,25 @@ int image_reader_next(struct image_reader *r, uint8_t *ret_table);
 
 size_t image_reader_row_size(const struct image_reader *r); /* in bytes, uncompressed */
 
-/* Binds the values of the current row to the parameters of @s, whose number must match. The last
- * @n_later may be missing, and are then NULL. Returns 0 or IMAGE_MALFORMED. */
-int image_reader_bind(struct image_reader *r, struct db *db, enum db_statement s, unsigned n_later);
+enum { IMAGE_VALUES_MAX = 48 };
+
+struct image_row {
+    unsigned n;
+
+    struct image_value {
+        enum db_type type;
+        int64_t integer;    /* 0 for another type */
+        struct bytes bytes; /* empty for another type; valid until the next row */
+    } at[IMAGE_VALUES_MAX];
+};
+
+/* Decodes the current row. Its integers are right only if all earlier rows were decoded too.
+ * Returns 0 or IMAGE_MALFORMED. */
+int image_reader_decode(struct image_reader *r, struct image_row *ret_row);
+
+/* Binds @row to the parameters of @s, whose number must match. The last @n_later may be missing,
+ * and are then NULL. Returns 0 or IMAGE_MALFORMED. */
+int image_row_bind(
+    const struct image_row *row, struct db *db, enum db_statement s, unsigned n_later);
 
 #endif

@@ -16,7 +16,9 @@ enum {
     IMAGE_FORMAT = 2,
     IMAGE_HEADER_MAX = 8 + 2 + 2 + 2 + CLUSTER_NAME_MAX + 7 * 8,
     IMAGE_CHECKSUM = 8,
-    IMAGE_ROW_HEADER = 5,   /* table number, length of what follows */
+    IMAGE_SEALED_MAGIC = 0x502a4d18, /* of zstd's first kind of skippable frame */
+    IMAGE_SEALED_HEADER = 8,         /* that, and a little-endian length */
+    IMAGE_ROW_HEADER = 5,            /* table number, length of what follows */
     IMAGE_VALUE_HEADER = 9, /* the longest header of a value: kind and length, or a whole integer */
     IMAGE_ROW_MAX = SETTINGS_MAX + 4096,
     IMAGE_KIND_SHIFT = 6, /* a value's first octet: two bits of kind, six bits of length */

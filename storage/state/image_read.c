@@ -5,6 +5,8 @@
 
 #include "base/err.h"
 #include "base/reader.h"
+#include "base/writer.h"
+#include "storage/db/cipher.h"
 #include "storage/state/image_form.h"
 #include "storage/state/levels.h"
 
@@ -20,7 +22,7 @@ struct image_reader {
     ZSTD_inBuffer in;
     uint8_t *buffer; /* decompressed and not read yet: [at, end) */
     size_t at, end, size;
-    bool has_ended; /* the zstd frame */
+    bool has_ended; /* the last zstd frame */
     struct bytes row;
     uint64_t first_integer; /* of the previous row */
 };
@@ -143,7 +145,7 @@ static int fill(struct image_reader *r, size_t n)
             return IMAGE_MALFORMED; /* not zstd, or cut off */
         }
         r->end = out.pos;
-        r->has_ended = left == 0;
+        r->has_ended = left == 0 && r->in.pos == r->in.size;
     }
     return err;
 }
@@ -156,7 +158,7 @@ int image_reader_next(struct image_reader *r, uint8_t *ret_table)
         return err;
     }
     if (r->at == r->end && r->has_ended) {
-        return r->in.pos == r->in.size ? IMAGE_END : IMAGE_MALFORMED;
+        return IMAGE_END;
     }
 
     struct reader header = reader_of(bytes_of(r->buffer + r->at, r->end - r->at));
@@ -195,59 +197,161 @@ static uint64_t read_integer(struct reader *from, unsigned n)
     return value >> 1 ^ ((value & 1) != 0 ? UINT64_MAX : 0);
 }
 
-/* Binds the next value to parameter @at. Returns false if it is malformed. */
-static bool bind_value(
-    struct reader *from,
-    struct image_integers *integers,
-    struct db *db,
-    enum db_statement s,
-    int at)
+/* Returns false if the next value is malformed. */
+static bool read_value(
+    struct reader *from, struct image_integers *integers, struct image_value *ret)
 {
     uint8_t first = reader_u8(from);
     uint32_t n = first & IMAGE_LONG;
     enum image_kind kind = (enum image_kind)(first >> IMAGE_KIND_SHIFT);
 
+    *ret = (struct image_value){ .type = DB_NULL };
     switch (kind) {
     case IMAGE_NULL:
-        db_bind_null(db, s, at);
         return n == 0;
-    case IMAGE_INTEGER: {
-        uint64_t value = 0;
-
-        if (n > 8) {
-            return false;
-        }
-        value = image_base(integers) + read_integer(from, n);
-        image_remember(integers, value);
-        db_bind_integer(db, s, at, (int64_t)value);
-        return true;
-    }
+    case IMAGE_INTEGER:
+        ret->type = DB_INTEGER;
+        ret->integer = (int64_t)(image_base(integers) + read_integer(from, n));
+        image_remember(integers, (uint64_t)ret->integer);
+        return n <= 8;
     case IMAGE_BLOB:
-        db_bind_blob(db, s, at, reader_take(from, n == IMAGE_LONG ? reader_u32(from) : n));
-        return true;
     case IMAGE_TEXT:
-        db_bind_text(db, s, at, reader_take(from, n == IMAGE_LONG ? reader_u32(from) : n));
+        ret->type = kind == IMAGE_BLOB ? DB_BLOB : DB_TEXT;
+        ret->bytes = reader_take(from, n == IMAGE_LONG ? reader_u32(from) : n);
         return true;
     }
     return false;
 }
 
-int image_reader_bind(struct image_reader *r, struct db *db, enum db_statement s, unsigned n_later)
+int image_reader_decode(struct image_reader *r, struct image_row *ret_row)
 {
     struct reader from = reader_of(r->row);
     struct image_integers integers = { .row_before = r->first_integer };
-    int n = db_parameter_count(db, s);
 
-    for (int i = 1; i <= n; i++) {
-        if (i > n - (int)n_later && from.rest.n == 0) {
-            db_bind_null(db, s, i);
-        } else if (!bind_value(&from, &integers, db, s, i)) {
+    for (ret_row->n = 0; from.rest.n > 0; ret_row->n++) {
+        if (ret_row->n == IMAGE_VALUES_MAX ||
+            !read_value(&from, &integers, &ret_row->at[ret_row->n]) || from.overrun) {
             return IMAGE_MALFORMED;
         }
     }
-    if (from.overrun || from.rest.n > 0) {
-        return IMAGE_MALFORMED;
-    }
     r->first_integer = integers.first;
     return 0;
+}
+
+int image_row_bind(
+    const struct image_row *row, struct db *db, enum db_statement s, unsigned n_later)
+{
+    const unsigned n = (unsigned)db_parameter_count(db, s);
+
+    if (row->n > n || row->n + n_later < n) {
+        return IMAGE_MALFORMED;
+    }
+    for (unsigned i = 0; i < n; i++) {
+        const int at = (int)i + 1;
+
+        switch (i < row->n ? row->at[i].type : DB_NULL) {
+        case DB_NULL:
+            db_bind_null(db, s, at);
+            break;
+        case DB_INTEGER:
+            db_bind_integer(db, s, at, row->at[i].integer);
+            break;
+        case DB_BLOB:
+            db_bind_blob(db, s, at, row->at[i].bytes);
+            break;
+        case DB_TEXT:
+            db_bind_text(db, s, at, row->at[i].bytes);
+            break;
+        }
+    }
+    return 0;
+}
+
+/* ---- The sealed part */
+
+struct parts {
+    size_t n_header;
+    struct bytes rows, salt, sealed;
+};
+
+/* Returns false if @image has no sealed part. */
+static bool split(struct bytes image, struct parts *ret)
+{
+    struct image_header header;
+    struct bytes frames = { 0 };
+
+    if (image.n < IMAGE_CHECKSUM ||
+        read_header(bytes_slice(image, 0, image.n - IMAGE_CHECKSUM), &header, &frames) != 0) {
+        return false;
+    }
+
+    struct reader from = reader_of(frames);
+    const size_t n_rows = ZSTD_findFrameCompressedSize(frames.at, frames.n);
+
+    if (ZSTD_isError(n_rows)) {
+        return false;
+    }
+    ret->n_header = image.n - IMAGE_CHECKSUM - frames.n;
+    ret->rows = reader_take(&from, n_rows);
+    if (reader_u32(&from) != IMAGE_SEALED_MAGIC) {
+        return false;
+    }
+    (void)reader_u32(&from); /* its length: it is the last frame */
+    ret->salt = reader_take(&from, BACKUP_SALT_SIZE);
+    ret->sealed = from.rest;
+    return !from.overrun;
+}
+
+bool store_backup_is_sealed(struct bytes image, struct backup_key *ret_key)
+{
+    struct parts parts;
+
+    if (!split(image, &parts)) {
+        return false;
+    }
+    memcpy(ret_key->salt, parts.salt.at, sizeof ret_key->salt);
+    return true;
+}
+
+static int join(const struct parts *parts, struct bytes text, uint8_t **ret_image, size_t *ret_n)
+{
+    if (text.n < parts->n_header) {
+        return ERR_CORRUPT;
+    }
+
+    const size_t n = text.n + parts->rows.n + IMAGE_CHECKSUM;
+    uint8_t *image = malloc(n);
+
+    if (image == NULL) {
+        return ERR_NOMEM;
+    }
+
+    struct writer to = writer_of(image, n);
+
+    writer_bytes(&to, bytes_of(text.at, parts->n_header));
+    writer_bytes(&to, parts->rows);
+    writer_bytes(&to, bytes_slice(text, parts->n_header, text.n - parts->n_header));
+    writer_u64(&to, hash64(bytes_of(image, to.n), 0));
+    *ret_image = image;
+    *ret_n = n;
+    return 0;
+}
+
+int store_backup_unseal(
+    struct bytes image, const struct backup_key *key, uint8_t **ret_image, size_t *ret_n)
+{
+    struct parts parts;
+    uint8_t *text = NULL;
+    size_t n = 0;
+
+    if (!split(image, &parts)) {
+        return ERR_CORRUPT;
+    }
+
+    const struct cipher cipher = { key->key, bytes_of(image.at, parts.n_header + parts.rows.n) };
+    int r = cipher_unseal(cipher, parts.sealed, &text, &n);
+
+    r = r == 0 ? join(&parts, bytes_of(text, n), ret_image, ret_n) : r;
+    free(text);
+    return r == CIPHER_REFUSED ? STORE_WRONG_KEY : r;
 }

@@ -1,3 +1,4 @@
+#include <byteswap.h>
 #include <stdlib.h>
 #include <string.h>
 #include <zstd.h>
@@ -6,6 +7,7 @@
 #include "base/err.h"
 #include "base/writer.h"
 #include "proto/level.h"
+#include "storage/db/cipher.h"
 #include "storage/state/image_form.h"
 
 /* Streaming writer of the snapshot format (image.h). */
@@ -21,7 +23,9 @@ struct image_writer {
     size_t n_out, size_out;
     uint8_t *row;
     size_t size_row;
-    uint64_t first_integer; /* of the previous row */
+    uint64_t first_integer;       /* of the previous row */
+    const struct backup_key *key; /* seals the output from `n_open` on; or NULL */
+    size_t n_open;
 };
 
 struct image_writer *image_writer_free(struct image_writer *w)
@@ -63,7 +67,7 @@ static int write_header(struct image_writer *w, const struct image_header *h)
         return r;
     }
 
-    struct writer to = writer_of(w->out, IMAGE_HEADER_MAX);
+    struct writer to = writer_of(w->out + w->n_out, IMAGE_HEADER_MAX);
 
     writer_bytes(&to, bytes_of_text(IMAGE_MAGIC));
     writer_u16(&to, IMAGE_FORMAT);
@@ -80,7 +84,7 @@ static int write_header(struct image_writer *w, const struct image_header *h)
         writer_u64(&to, (uint64_t)h->wall_offset_ms);
     }
     ensure(!to.overrun);
-    w->n_out = to.n;
+    w->n_out += to.n;
     return 0;
 }
 
@@ -225,10 +229,48 @@ int image_writer_row(
     return compress(w, bytes_of(w->row, IMAGE_ROW_HEADER + columns.n), ZSTD_e_continue);
 }
 
+int image_writer_begin_sealed(
+    struct image_writer *w, const struct image_header *whole, const struct backup_key *key)
+{
+    const int r = compress(w, (struct bytes){ .n = 0 }, ZSTD_e_end);
+
+    w->key = key;
+    w->n_open = w->n_out;
+    return r == 0 ? write_header(w, whole) : r;
+}
+
+static int seal(struct image_writer *w)
+{
+    _Static_assert(sizeof w->key->key == CIPHER_KEY_SIZE, "it is the key of the cipher");
+
+    const struct cipher cipher = { w->key->key, bytes_of(w->out, w->n_open) };
+    uint8_t *sealed = NULL;
+    size_t n = 0;
+    int r = cipher_seal(cipher, bytes_of(w->out + w->n_open, w->n_out - w->n_open), &sealed, &n);
+    const size_t n_frame = IMAGE_SEALED_HEADER + BACKUP_SALT_SIZE + n;
+
+    w->n_out = w->n_open;
+    r = r == 0 ? reserve_out(w, n_frame) : r;
+    if (r == 0) {
+        struct writer to = writer_of(w->out + w->n_out, n_frame);
+
+        writer_u32(&to, IMAGE_SEALED_MAGIC);
+        writer_u32(&to, bswap_32((uint32_t)(BACKUP_SALT_SIZE + n)));
+        writer_bytes(&to, bytes_of(w->key->salt, BACKUP_SALT_SIZE));
+        writer_bytes(&to, bytes_of(sealed, n));
+        w->n_out += to.n;
+    }
+    free(sealed);
+    return r;
+}
+
 int image_writer_done(struct image_writer *w, uint8_t **ret_image, size_t *ret_n)
 {
     int r = compress(w, (struct bytes){ .n = 0 }, ZSTD_e_end);
 
+    if (r == 0 && w->key != NULL) {
+        r = seal(w);
+    }
     if (r == 0) {
         r = reserve_out(w, IMAGE_CHECKSUM);
     }

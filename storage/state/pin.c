@@ -156,6 +156,30 @@ static int check_rows(struct store_pin *p, struct store_problems *f)
     return r;
 }
 
+/* No digest covers the lease history, and on a connection that only reads, integrity_check skips
+ * the CHECK of its reasons. */
+static int check_history(struct store_pin *p, struct store_problems *f)
+{
+    enum { REASON_COLUMN = 12 };
+
+    struct db *db = p->state->db;
+    int r = 0;
+
+    while ((r = db_step(db, STATEMENT_HISTORY_SELECT)) == DB_ROW) {
+        const struct bytes reason = db_column_bytes(db, STATEMENT_HISTORY_SELECT, REASON_COLUMN);
+        bool is_known = false;
+
+        priority_yield();
+        for (int end = BINDING_RELEASED; !is_known && end <= BINDING_REVOKED; end++) {
+            is_known = bytes_equal(reason, bytes_of_text(binding_end_name((enum binding_end)end)));
+        }
+        if (!is_known) {
+            found(f, "a row of the lease history is damaged");
+        }
+    }
+    return r;
+}
+
 int store_pin_check(struct store_pin *p, struct store_problems *ret_findings)
 {
     struct store_problems f = { .n = 0 };
@@ -163,6 +187,9 @@ int store_pin_check(struct store_pin *p, struct store_problems *ret_findings)
 
     if (r == 0) {
         r = check_rows(p, &f);
+    }
+    if (r == 0) {
+        r = check_history(p, &f);
     }
     if (r < 0 && db_is_damaged(p->state->db)) {
         found(&f, "SQLite cannot read it");

@@ -168,10 +168,13 @@ void state_clear_secrets(struct store *s)
     s->secrets = (struct store_secrets){ .watches = s->secrets.watches };
 }
 
-struct digest state_digest_without_secrets(const struct store *s, struct digest digest)
+struct digest state_digest_without_secrets(
+    const struct store *s, struct digest digest, bool (*stays)(struct bytes kind))
 {
     for (unsigned i = 0; i < s->secrets.n; i++) {
-        rows_digest(&digest, DIGEST_SUBTRACT, ROWS_SECRET, &s->secrets.at[i].row);
+        if (stays == NULL || !stays(s->secrets.at[i].row.kind)) {
+            rows_digest(&digest, DIGEST_SUBTRACT, ROWS_SECRET, &s->secrets.at[i].row);
+        }
     }
     return digest;
 }

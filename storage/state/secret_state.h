@@ -32,8 +32,10 @@ void state_clear_secrets(struct store *s);
 /* Calls the watchers. */
 void state_announce_secrets(const struct store *s);
 
-/* Returns @digest without the share of the secrets. */
-struct digest state_digest_without_secrets(const struct store *s, struct digest digest);
+/* Returns @digest without the share of the secrets, except the kinds for which @stays, which may be
+ * NULL. */
+struct digest state_digest_without_secrets(
+    const struct store *s, struct digest digest, bool (*stays)(struct bytes kind));
 
 /* Returns whether the state shows that a repeated ChangeSecrets was done. */
 bool apply_secrets_are_in_force(const struct apply_context *a);

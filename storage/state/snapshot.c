@@ -7,9 +7,9 @@
 #include "base/own.h"
 #include "base/priority.h"
 #include "base/reader.h"
-#include "storage/db/lease_store.h"
 #include "storage/db/set_aside.h"
-#include "storage/state/image.h"
+#include "storage/state/backup_secrets.h"
+#include "storage/state/image_tables.h"
 #include "storage/state/pin.h"
 #include "storage/state/space.h"
 #include "storage/store_space.h"
@@ -17,69 +17,48 @@
 /* Raft snapshots: builds an image of the whole replicated state, and restores the state from
  * one. */
 
-/*
- * The tables of a snapshot that are not in db/rows.def. Table numbers start at 1, and are part of
- * the format. Columns added after the first release come last and are omitted when NULL, so that
- * the first release can read any state that it could have written itself.
- */
-struct image_table {
-    struct row_statements of;
-    unsigned n_later; /* number of such columns */
+enum { UNREADABLE_MAX = 16 }; /* rows; a page that cannot be read exceeds any number */
+
+/* A snapshot for Raft has all rows. A backup has tokens and secrets only in its sealed part. */
+enum purpose { FOR_RAFT, FOR_BACKUP };
+
+struct writing {
+    struct store_pin *pin;
+    enum purpose purpose;
+    struct image_writer *to;
+    struct digest_events events;
 };
 
-static const struct image_table large[] = {
-#define TABLE(number, name, put, n_later) \
-    {                                     \
-        { (number),                       \
-         STATEMENT_##name##_SELECT,      \
-         STATEMENT_##name##_##put,       \
-         STATEMENT_##name##_CLEAR },     \
-        (n_later)                         \
-}
-    TABLE(1, SETTING, PUT, 0),
-    TABLE(4, LEASE, INSERT, LEASE_LATER),
-    TABLE(5, HISTORY, PUT, LEASE6_COLUMNS),
-    TABLE(8, VERSION, PUT, 2),
-    TABLE(9, EVENT, PUT, 1 + LEASE6_COLUMNS + 1),
-    TABLE(10, HOOK, PUT, 0),
-    TABLE(17, EVENT_DIGEST, PUT, 0),
-#undef TABLE
-};
-
-/* Finds the table with this snapshot number. Returns false if there is none. */
-static bool find_table(unsigned number, struct image_table *ret_table)
+/* Steps to the row after the first *@n_read, and past rows of history that SQLite cannot decode. */
+static int next_row(struct store_pin *p, const struct image_table *t, int64_t *n_read)
 {
-    for (unsigned i = 0; i < ARRAY_LENGTH(large); i++) {
-        if (large[i].of.number == number) {
-            *ret_table = large[i];
-            return true;
-        }
+    struct db *db = p->state->db;
+    int r = db_step(db, t->of.select);
+
+    for (++*n_read; r == ERR_CORRUPT && image_table_is_history(t) && p->n_damaged < UNREADABLE_MAX;
+         ++*n_read) {
+        p->n_damaged++;
+        db_bind_integer(db, t->of.select, 1, *n_read);
+        r = db_step(db, t->of.select);
     }
-    for (unsigned i = 0; i < ROW_TABLES; i++) {
-        *ret_table = (struct image_table){ .of = rows_statements((enum row_table)i) };
-        if (ret_table->of.number == number) {
-            ret_table->n_later = rows_count_later((enum row_table)i);
-            return true;
-        }
-    }
-    return false;
+    return r;
 }
 
-static int write_table(struct store *state, const struct image_table *t, struct image_writer *w)
+static int write_table(struct writing *w, const struct image_table *t)
 {
+    const enum db_statement q = t->of.select;
+    const bool chooses = w->purpose == FOR_BACKUP && q == STATEMENT_SECRET_SELECT;
+    struct store *state = w->pin->state;
+    int64_t n_read = 0;
     int r = 0;
 
-    while ((r = db_step(state->db, t->of.select)) == DB_ROW) {
-        struct lease l;
-
+    while ((r = next_row(w->pin, t, &n_read)) == DB_ROW) {
         priority_yield();
-        r = image_writer_row(w, t->of.number, state->db, t->of.select, t->n_later);
-        if (r == 0 && t->of.select == STATEMENT_LEASE_SELECT) {
-            if (!lease_store_read(state->db, t->of.select, &l)) {
-                return STATE_DAMAGED;
-            }
-            digest_lease(&state->meta.digest, DIGEST_ADD, &l);
+        if (chooses && !backup_secrets_include(db_column_bytes(state->db, q, 0))) {
+            continue;
         }
+        r = image_writer_row(w->to, t->of.number, state->db, q, t->n_later);
+        r = r == 0 ? image_table_count(t, state, &w->events) : r;
         if (r != 0) {
             return r;
         }
@@ -87,68 +66,102 @@ static int write_table(struct store *state, const struct image_table *t, struct 
     return r;
 }
 
-/* A snapshot for Raft has all rows. A backup leaves the cluster, and has no tokens or secrets. */
-enum purpose { FOR_RAFT, FOR_BACKUP };
-
-static bool is_in_backup(const struct image_table *t)
+static bool is_sealed(const struct writing *w, const struct image_table *t)
 {
-    return t->of.select != STATEMENT_TOKEN_SELECT && t->of.select != STATEMENT_SECRET_SELECT;
+    return w->purpose == FOR_BACKUP &&
+           (t->of.select == STATEMENT_TOKEN_SELECT || t->of.select == STATEMENT_SECRET_SELECT);
 }
 
-static struct digest digest_of_backup(const struct store_pin *p)
-{
-    return state_digest_without_secrets(p->state, state_digest_without_tokens(p->state, p->stored));
-}
-
-/* Writes every table, and checks the rows against the digest. */
-static int write_tables(struct store_pin *p, enum purpose purpose, struct image_writer *w)
+static int write_tables(struct writing *w, bool of_sealed_part)
 {
     struct image_table t;
     int r = 0;
 
-    for (unsigned number = 1; r == 0 && find_table(number, &t); number++) {
-        if (purpose == FOR_RAFT || is_in_backup(&t)) {
-            r = write_table(p->state, &t, w);
-        }
+    for (unsigned number = 1; r == 0 && image_table_find(number, &t); number++) {
+        r = is_sealed(w, &t) == of_sealed_part ? write_table(w, &t) : 0;
     }
-    return r == 0 && !digest_equal(p->state->meta.digest, p->stored) ? STATE_DAMAGED : r;
+    return r;
+}
+
+/* Writes every table, and checks the rows against the digest. */
+static int write_parts(struct writing *w)
+{
+    const struct store *s = w->pin->state;
+    const struct digest stored = w->pin->stored;
+    const struct backup_key *key = NULL;
+    struct image_header header = {
+        .level = levels_in_force(&s->levels),
+        .cluster = bytes_of_text(s->meta.cluster),
+        .cluster_id = s->meta.cluster_id,
+        .applied_index = s->meta.applied_index,
+        .term = s->meta.term,
+        .cluster_time = s->meta.cluster_time,
+        .wall_offset_ms = wall_offset(&s->wall),
+        .digest = stored,
+    };
+
+    if (w->purpose == FOR_BACKUP) {
+        key = backup_secrets_key(s);
+        header.digest =
+            state_digest_without_secrets(s, state_digest_without_tokens(s, stored), NULL);
+    }
+
+    int r = image_writer_new(&w->to, &header);
+
+    r = r == 0 ? write_tables(w, false) : r;
+    if (r == 0 && key != NULL) {
+        header.digest = state_digest_without_secrets(s, stored, backup_secrets_include);
+        r = image_writer_begin_sealed(w->to, &header, key);
+        r = r == 0 ? write_tables(w, true) : r;
+    }
+    return r == 0 && !digest_equal(image_tables_digest(s, &w->events), stored) ? STATE_DAMAGED : r;
 }
 
 static int write_image(
     struct store_pin *p, enum purpose purpose, uint8_t **ret_image, size_t *ret_n)
 {
-    const struct meta *meta = &p->state->meta;
-    struct image_writer *w = NULL;
+    struct writing w = { .pin = p, .purpose = purpose };
     int r = pin_read_head(p);
 
-    if (r == 0) {
-        struct image_header header = {
-            .level = levels_in_force(&p->state->levels),
-            .cluster = bytes_of_text(meta->cluster),
-            .cluster_id = meta->cluster_id,
-            .applied_index = meta->applied_index,
-            .term = meta->term,
-            .cluster_time = meta->cluster_time,
-            .wall_offset_ms = wall_offset(&p->state->wall),
-            .digest = purpose == FOR_RAFT ? p->stored : digest_of_backup(p),
-        };
-
-        r = image_writer_new(&w, &header);
-    }
-    if (r == 0) {
-        r = write_tables(p, purpose, w);
-    }
-    if (r == 0) {
-        r = image_writer_done(w, ret_image, ret_n);
-    }
-    (void)image_writer_free(w);
+    r = r == 0 ? write_parts(&w) : r;
+    r = r == 0 ? image_writer_done(w.to, ret_image, ret_n) : r;
+    (void)image_writer_free(w.to);
     return r;
+}
+
+/* Checks a new backup, without the memory and the read transaction of its pin. */
+static int check_backup(struct store_pin *p, struct bytes image)
+{
+    unsigned n_damaged = 0;
+    int r = db_rollback(p->state->db);
+
+    r = r == 0 ? state_clear(p->state) : r;
+    r = r == 0 ? store_backup_check(image, &n_damaged) : r;
+    p->n_damaged += n_damaged;
+    return r == ERR_CORRUPT ? STATE_DAMAGED : r;
+}
+
+static void log_damaged(unsigned n)
+{
+    log_warning(
+        "snapshot-mended", "rows=%u reason=\"they are damaged; at most history is lost\"", n);
 }
 
 static int build(struct store_pin *p, enum purpose purpose, uint8_t **ret_image, size_t *ret_n)
 {
     int r = write_image(p, purpose, ret_image, ret_n);
 
+    if (r == 0 && purpose == FOR_BACKUP) {
+        r = check_backup(p, bytes_of(*ret_image, *ret_n));
+        if (r != 0) {
+            free(*ret_image);
+            *ret_image = NULL;
+        }
+    }
+    if (r == 0 && p->n_damaged > 0) {
+        log_damaged(p->n_damaged);
+        (void)set_aside_mark(p->state->path, "some rows are damaged");
+    }
     if (r > 0) { /* manual edits and corruption must not spread to other nodes */
         log_error("snapshot-refused", "why=rows-differ-from-digest");
         (void)set_aside_mark(p->state->path, "the rows differ from their digest");
@@ -167,25 +180,24 @@ int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret
     return build(p, FOR_BACKUP, ret_image, ret_n);
 }
 
+unsigned store_pin_count_damaged(const struct store_pin *p)
+{
+    return p->n_damaged;
+}
+
 /* Writes the rows, in several transactions if the disk has no room for a WAL with all of them.
  * Returns 0, ERR_*, or a positive outcome of image.h for a bad image. */
 static int read_rows(struct store *s, struct image_reader *from)
 {
     uint64_t piece_max = space_piece_bytes(s);
     uint64_t piece = 0;
-    uint8_t number = 0;
+    struct image_table t;
+    struct image_row row;
+    unsigned n_damaged = 0;
     int r = 0;
 
-    while ((r = image_reader_next(from, &number)) == 0) {
-        struct image_table t;
-
-        if (!find_table(number, &t)) {
-            return IMAGE_MALFORMED;
-        }
-        r = image_reader_bind(from, s->db, t.of.put, t.n_later);
-        if (r == 0) {
-            r = db_run(s->db, t.of.put);
-        }
+    while ((r = image_table_next(from, &t, &row)) == 0) {
+        r = image_table_put(&t, s->db, &row, &n_damaged);
         piece += image_reader_row_size(from);
         if (r == 0 && piece >= piece_max) {
             r = space_next_piece(s);
@@ -195,6 +207,9 @@ static int read_rows(struct store *s, struct image_reader *from)
         if (r != 0) {
             return r;
         }
+    }
+    if (n_damaged > 0) {
+        log_damaged(n_damaged);
     }
     return r == IMAGE_END ? 0 : r;
 }
@@ -206,7 +221,7 @@ static int clear_rows(struct store *s)
     struct image_table t;
     int r = 0;
 
-    for (unsigned number = 1; r == 0 && find_table(number, &t); number++) {
+    for (unsigned number = 1; r == 0 && image_table_find(number, &t); number++) {
         r = db_run(s->db, t.of.clear);
     }
     return r == 0 ? db_run(s->db, STATEMENT_META_CLEAR) : r;
@@ -281,7 +296,7 @@ static uint64_t size_in_database(uint8_t number, size_t row_size)
     enum { ROW_OVERHEAD = 32 }; /* whole integers, the cell's header, and an entry of an index */
     struct image_table t;
 
-    if (find_table(number, &t) && t.of.select == STATEMENT_HISTORY_SELECT) {
+    if (image_table_find(number, &t) && t.of.select == STATEMENT_HISTORY_SELECT) {
         return row_size;
     }
     return row_size + row_size / 8 + ROW_OVERHEAD;

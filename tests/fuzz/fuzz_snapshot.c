@@ -6,6 +6,7 @@
 #include "fuzz.h"
 #include "proto/level.h"
 #include "storage/store.h"
+#include "storage/store_backup.h"
 #include "support/dir.h"
 #include "support/files.h"
 
@@ -63,6 +64,19 @@ static void make_again(void)
     free(image);
 }
 
+static void open_as_backup(struct bytes image)
+{
+    struct backup_key key = { .key = { 0 } };
+    uint8_t *whole = NULL;
+    size_t n = 0;
+    unsigned n_damaged = 0;
+
+    (void)store_backup_check(image, &n_damaged);
+    if (store_backup_is_sealed(image, &key)) {
+        ensure(store_backup_unseal(image, &key, &whole, &n) == STORE_WRONG_KEY);
+    }
+}
+
 static size_t put_whole(uint8_t *out, const uint8_t *data, size_t n)
 {
     if (n > 0) {
@@ -109,6 +123,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     n = (data[0] == WHOLE_IMAGE ? put_whole : put_rows)(image, data + 1, size - 1);
     checksum = writer_of(image + n, 8);
     writer_u64(&checksum, hash64(bytes_of(image, n), 0));
+    open_as_backup(bytes_of(image, n + 8));
     if (store == NULL) {
         start_anew();
     }

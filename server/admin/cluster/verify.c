@@ -3,6 +3,7 @@
 #include "base/err.h"
 #include "server/admin/status/routes.h"
 #include "storage/store.h"
+#include "storage/store_backup.h"
 
 /*
  * POST /v1/verify and GET /v1/snapshot: the consistency check and the backup of the database.

@@ -17,6 +17,7 @@ enum {
     URL_SIZE = 8192,
     CONNECT_TIMEOUT_S = 5,
     ANSWER_TIMEOUT_S = 30,
+    FILE_TIMEOUT_S = 600, /* a node restores a backup on trial before it sends it */
     TOKEN_HEADER_MAX = sizeof "Bearer " + SECRET_TEXT_MAX,
 };
 
@@ -162,7 +163,8 @@ static CURLcode perform(
     (void)curl_easy_setopt(curl, CURLOPT_PROXY, "");
     (void)curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->route->method);
     (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_TIMEOUT_S);
-    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)ANSWER_TIMEOUT_S);
+    (void)curl_easy_setopt(
+        curl, CURLOPT_TIMEOUT, (long)(request->wants_bytes ? FILE_TIMEOUT_S : ANSWER_TIMEOUT_S));
     (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, ret_text);

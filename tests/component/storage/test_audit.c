@@ -4,6 +4,7 @@
 #include "proto/settings_codec.h"
 #include "storage/state/recluster.h"
 #include "storage/state/state.h"
+#include "storage/store_backup.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/new_store.h"

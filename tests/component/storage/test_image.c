@@ -96,7 +96,11 @@ TEST(a_row_that_is_too_long_or_cut_short_is_refused)
 static int bind_forged(uint32_t n, unsigned kind, unsigned length)
 {
     assert_int_equal(read_forged(n, n, (uint8_t)(kind << IMAGE_KIND_SHIFT | length)), 0);
-    return image_reader_bind(reader, store->db, STATEMENT_META_INSERT, 0);
+
+    struct image_row row;
+    const int r = image_reader_decode(reader, &row);
+
+    return r == 0 ? image_row_bind(&row, store->db, STATEMENT_META_INSERT, 0) : r;
 }
 
 TEST(a_malformed_value_or_a_wrong_number_of_values_is_refused)

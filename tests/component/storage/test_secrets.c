@@ -4,8 +4,8 @@
 #include <unistd.h>
 
 #include "base/own.h"
+#include "storage/store_backup.h"
 #include "storage/store_secrets.h"
-#include "storage/store_tokens.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/new_store.h"
@@ -264,6 +264,69 @@ TEST(a_backup_has_none)
     (void)store_free(restored);
 }
 
+static const struct backup_key key = { "a salt", "a key" };
+
+static uint8_t *sealed_backup(size_t *ret_n)
+{
+    const struct secret_change passphrase = { .kind = bytes_of_text(BACKUP_KEY_KIND),
+                                              .name = bytes_of_text(BACKUP_KEY_NAME),
+                                              .hidden = bytes_of(&key, sizeof key) };
+    struct secret_change of_nodes = put("b", "y");
+    struct store_pin *pin = NULL;
+    uint8_t *image = NULL;
+
+    of_nodes.kind = bytes_of_text("roster");
+    assert_int_equal(CHANGE(put("a", "x"), of_nodes, passphrase), OUTCOME_DONE);
+    assert_int_equal(store_pin_new(store, &pin), 0);
+    assert_int_equal(store_pin_build_backup(pin, &image, ret_n), 0);
+    (void)store_pin_free(pin);
+    return image;
+}
+
+TEST(a_sealed_backup_has_those_of_operators_and_only_for_its_key)
+{
+    struct store *without = new_store(dir, "without.db"), *with = new_store(dir, "with.db");
+    struct backup_key wrong = { .key = "a kez" };
+    size_t n = 0, n_whole = 0;
+    uint8_t *image = sealed_backup(&n), *whole = NULL;
+
+    assert_int_equal(store_restore(without, bytes_of(image, n)), 0);
+    assert_string_equal(hidden_of(without, "a"), "(none)");
+    assert_true(store_backup_is_sealed(bytes_of(image, n), &wrong));
+    assert_memory_equal(wrong.salt, key.salt, sizeof key.salt);
+    assert_int_equal(
+        store_backup_unseal(bytes_of(image, n), &wrong, &whole, &n_whole), STORE_WRONG_KEY);
+    assert_int_equal(store_backup_unseal(bytes_of(image, n), &key, &whole, &n_whole), 0);
+    assert_int_equal(store_restore(with, bytes_of(whole, n_whole)), 0);
+    assert_string_equal(hidden_of(with, "a"), "x");
+    assert_non_null(store_secret(with, BACKUP_KEY_KIND, BACKUP_KEY_NAME));
+    assert_null(store_secret(with, "roster", "b"));
+    free(image);
+    free(whole);
+    (void)store_free(with);
+    (void)store_free(without);
+}
+
+TEST(a_backup_that_was_changed_or_cut_does_not_open)
+{
+    size_t n = 0, n_whole = 0;
+    uint8_t *image = sealed_backup(&n), *whole = NULL;
+    unsigned n_opened = 0;
+
+    for (size_t i = 0; i < n; i++) {
+        assert_int_not_equal(store_backup_unseal(bytes_of(image, i), &key, &whole, &n_whole), 0);
+        image[i] ^= 1;
+        if (store_backup_unseal(bytes_of(image, n), &key, &whole, &n_whole) == 0) {
+            n_opened++;
+            free(whole);
+        }
+        image[i] ^= 1;
+    }
+    assert_int_equal(
+        n_opened, 4 + sizeof key.salt + 8); /* with the frame's length and the checksum */
+    free(image);
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -277,6 +340,8 @@ int main(void)
         T(a_lost_key_or_a_changed_value_rebuilds_the_database),
         T(a_snapshot_carries_them_to_a_node_with_another_key),
         T(a_backup_has_none),
+        T(a_sealed_backup_has_those_of_operators_and_only_for_its_key),
+        T(a_backup_that_was_changed_or_cut_does_not_open),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,129 @@
+#include "base/err.h"
+#include "base/priority.h"
+#include "storage/db/migrate.h"
+#include "storage/state/image_tables.h"
+#include "storage/state/registrations.h"
+
+/*
+ * The trial restore of a backup, into a database in memory. The first pass loads the small tables.
+ * The second inserts the large ones piece by piece, adds each piece to the digest, and deletes it.
+ */
+enum { PIECE_BYTES = 256 * 1024 };
+
+struct trial {
+    struct store *s;
+    struct digest_events events;
+    unsigned n_damaged;
+};
+
+static bool is_large(const struct image_table *t)
+{
+    const enum db_statement q = t->of.select;
+
+    return image_table_is_history(t) || q == STATEMENT_LEASE_SELECT ||
+           q == STATEMENT_LEASE6_SELECT || q == STATEMENT_REGISTRATION_SELECT ||
+           q == STATEMENT_DNS_RECORD_SELECT || q == STATEMENT_VERSION_SELECT;
+}
+
+static int count_row(struct trial *trial, const struct image_table *t)
+{
+    const enum db_statement q = t->of.select;
+    struct store *s = trial->s;
+
+    if (q == STATEMENT_VERSION_SELECT) {
+        const struct setting_row row = settings_store_read_version(s->db);
+
+        state_remember_version(s, &row);
+        return 0;
+    }
+    if (q == STATEMENT_LEASE6_SELECT) {
+        return state_count_lease6(s, ROWS_LEASE6);
+    }
+    if (q == STATEMENT_REGISTRATION_SELECT) {
+        return registrations_count(s, ROWS_REGISTRATION);
+    }
+    return q == STATEMENT_DNS_RECORD_SELECT ? names_count_row(s)
+                                            : image_table_count(t, s, &trial->events);
+}
+
+static int end_piece(struct trial *trial, const struct image_table *t)
+{
+    struct db *db = trial->s->db;
+    int r = 0;
+
+    while ((r = db_step(db, t->of.select)) == DB_ROW) {
+        if (count_row(trial, t) != 0) {
+            return ERR_CORRUPT;
+        }
+    }
+    return r == 0 ? db_run(db, t->of.clear) : r;
+}
+
+static int end_pieces(struct trial *trial)
+{
+    struct image_table t;
+    int r = 0;
+
+    for (unsigned number = 1; r == 0 && image_table_find(number, &t); number++) {
+        r = is_large(&t) ? end_piece(trial, &t) : 0;
+    }
+    return r;
+}
+
+static int pass(struct trial *trial, struct bytes image, bool of_large, struct image_header *ret)
+{
+    struct image_reader *from = NULL;
+    struct image_table t;
+    struct image_row row;
+    size_t piece = 0;
+    int r = image_reader_new(&from, image, ret);
+
+    while (r == 0 && (r = image_table_next(from, &t, &row)) == 0) {
+        priority_yield();
+        if (t.of.select == STATEMENT_SECRET_SELECT) {
+            r = IMAGE_MALFORMED; /* no backup shows one, and inserting it would create a key file */
+        } else if (is_large(&t) == of_large) {
+            r = image_table_put(&t, trial->s->db, &row, &trial->n_damaged);
+            piece += image_reader_row_size(from);
+        }
+        if (r == 0 && piece >= PIECE_BYTES) {
+            r = end_pieces(trial);
+            piece = 0;
+        }
+    }
+    (void)image_reader_free(from);
+    return r == IMAGE_END ? end_pieces(trial) : r;
+}
+
+static int run(struct trial *trial, struct bytes image)
+{
+    struct store *s = trial->s;
+    struct image_header header = { .level = 0 };
+    struct digest unused;
+    int r = db_open(&s->db, s->path, DB_MEMORY);
+
+    r = r == 0 ? migrate(s->db) : r;
+    r = r == 0 ? db_prepare(s->db) : r;
+    r = r == 0 ? db_run(s->db, STATEMENT_BEGIN) : r;
+    r = r == 0 ? state_claim(s, "trial", 1) : r;
+    r = r == 0 ? pass(trial, image, false, &header) : r;
+    s->meta.cluster_id = header.cluster_id;
+    r = r == 0 ? state_put_meta(s) : r;
+    r = r == 0 ? state_load_head(s, &unused) : r;
+    r = r == 0 ? pass(trial, image, true, &header) : r;
+    if (r == 0 && !digest_equal(image_tables_digest(s, &trial->events), header.digest)) {
+        return ERR_CORRUPT;
+    }
+    return r > 0 ? ERR_CORRUPT : r;
+}
+
+int store_backup_check(struct bytes image, unsigned *ret_n_damaged)
+{
+    struct trial trial = { .s = NULL };
+    int r = state_new(&trial.s, "", true);
+
+    r = r == 0 ? run(&trial, image) : r;
+    (void)store_free(trial.s);
+    *ret_n_damaged = trial.n_damaged;
+    return r;
+}

@@ -1,0 +1,64 @@
+#ifndef STORAGE_STORE_BACKUP_H
+#define STORAGE_STORE_BACKUP_H
+
+#include <stdbool.h>
+
+#include "base/bytes.h"
+
+/*
+ * Backups: snapshots that leave the cluster, and therefore have no readable token or secret.
+ *
+ * If the cluster keeps a backup key, a backup has a sealed part with the tokens and with the
+ * secrets that operators have set. It is a valid snapshot without that part, which readers skip.
+ */
+#define BACKUP_KEY_KIND "backup"
+#define BACKUP_KEY_NAME "passphrase"
+
+enum { BACKUP_SALT_SIZE = 16, BACKUP_KEY_SIZE = 32 };
+
+/* The hidden part of that secret. */
+struct backup_key {
+    uint8_t salt[BACKUP_SALT_SIZE]; /* each backup shows it */
+    uint8_t key[BACKUP_KEY_SIZE];   /* derived from that and the passphrase */
+};
+
+struct store_pin;
+
+/* Like store_pin_build(). It returns only a backup that has passed store_backup_check(), and
+ * otherwise ERR_CORRUPT. After any damage, the next start rebuilds the database. */
+int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret_n);
+
+/* Returns how many damaged rows that has met. */
+unsigned store_pin_count_damaged(const struct store_pin *p);
+
+/*
+ * Restores @image on trial, and counts the rows that a restore has to mend or to leave out. It
+ * writes no file, and its memory does not grow with leases, names or history. Tokens and secrets
+ * must still be sealed. Returns 0, ERR_CORRUPT if it cannot be restored, or another ERR_*.
+ */
+int store_backup_check(struct bytes image, unsigned *ret_n_damaged);
+
+/* Returns whether @image has a sealed part, and then sets the salt of @ret_key. */
+bool store_backup_is_sealed(struct bytes image, struct backup_key *ret_key);
+
+enum store_unseal_outcome {
+    STORE_WRONG_KEY = 1, /* or somebody has changed the backup */
+};
+
+/* Makes a snapshot with all rows of the sealed @image, which the caller frees. The same file always
+ * gives the same bytes. Returns 0, ERR_* or STORE_WRONG_KEY. */
+int store_backup_unseal(
+    struct bytes image, const struct backup_key *key, uint8_t **ret_image, size_t *ret_n);
+
+/* A secret (store_secrets.h), or a cluster token, whose kind is "token". */
+struct backup_item {
+    struct bytes kind, name, shown;
+    unsigned token_role;
+};
+
+typedef void backup_item_visitor(void *data, const struct backup_item *item);
+
+/* Calls @visit for those that are readable in @image. Returns 0 or ERR_*. */
+int store_backup_visit(struct bytes image, backup_item_visitor *visit, void *data);
+
+#endif
