@@ -6,13 +6,14 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "replication/dir_file.h"
+#include "replication/peer/turn_clock.h"
 #include "server/app/installation.h"
 #include "server/app/state.h"
 #include "storage/disk_budget.h"
 #include "storage/disk_free.h"
+#include "storage/store_backup.h"
 #include "storage/store_deferral.h"
 #include "storage/store_space.h"
-#include "storage/store_backup.h"
 
 /* Has a worker make the daily backup. Follows its record and that of `leasehold snapshot rotate`,
  * for the status and for the other nodes. */
@@ -26,6 +27,21 @@ static uint64_t now_ms(void)
 
 /* ---- The worker */
 
+static const char *why_unreadable(int r)
+{
+    if (r == STORE_PIN_DAMAGED || r == ERR_CORRUPT) {
+        return "the database is damaged; restart the node, which rebuilds it";
+    }
+    return r == ERR_NOMEM ? "there is too little memory" : "the database cannot be read";
+}
+
+static struct instant time_of_name(const struct rotation *rotation)
+{
+    const struct instant now = { (int64_t)now_ms() };
+
+    return turn_clock_has_time_server(NULL) ? now : daily_after_newest(rotation, now);
+}
+
 static void make(struct app *a, char ret_error[BACKUP_ERROR_MAX])
 {
     struct app_backup *b = &a->backup;
@@ -37,22 +53,17 @@ static void make(struct app *a, char ret_error[BACKUP_ERROR_MAX])
     int r = store_pin_open(a->database, &pin);
 
     r = r == 0 ? store_pin_build_backup(pin, &image, &n) : r;
+    b->job.n_damaged_rows = r == 0 ? store_pin_count_damaged(pin) : 0;
+    b->job.n_damaged_files = 0;
     (void)store_pin_free(pin);
     if (r != 0) {
-        (void)snprintf(
-            ret_error,
-            BACKUP_ERROR_MAX,
-            r == ERR_NOMEM ? "there is too little memory" : "the database cannot be read");
+        (void)snprintf(ret_error, BACKUP_ERROR_MAX, "%s", why_unreadable(r));
         return;
     }
     b->job.room.free = disk_free_bytes(node_text(c->data));
     b->job.room.reserve += n; /* for the log's next snapshot */
-    daily_save(
-        &rotation,
-        bytes_of(image, n),
-        (struct instant){ (int64_t)now_ms() },
-        &b->job.room,
-        ret_error);
+    b->job.n_damaged_files =
+        daily_save(&rotation, bytes_of(image, n), time_of_name(&rotation), &b->job.room, ret_error);
     free(image);
 }
 
@@ -87,6 +98,7 @@ static void after_job(uv_work_t *work, int status)
 {
     struct app *a = work->data;
     struct app_backup *b = &a->backup;
+    const uint32_t node = a->file->value.node;
 
     (void)status;
     b->is_working = false;
@@ -95,19 +107,32 @@ static void after_job(uv_work_t *work, int status)
     if (b->job.record.error[0] != '\0') {
         log_warning("backup-failed", "reason=\"%s\"", b->job.record.error);
         b->retry_at = instant_add_ms(app_monotonic(a), DAILY_RETRY_MS);
+    } else {
+        b->saved_up_ms = app_monotonic(a).ms - b->started_at.ms;
+    }
+    if (b->job.n_damaged_rows > 0) {
+        event_raise(EVENT_ROWS_DAMAGED, "node=%u count=%u", node, b->job.n_damaged_rows);
+    }
+    if (b->job.n_damaged_files > 0) {
+        event_raise(EVENT_BACKUP_DAMAGED, "node=%u count=%u", node, b->job.n_damaged_files);
     }
 }
 
-/* A node that has not caught up may have a part of an old state. */
+/* A node does not save an old state while it may soon have a newer one. One that stays alone has
+ * the only copy, so it goes on. */
 static bool is_due(struct app *a)
 {
-    const struct app_backup *b = &a->backup;
+    struct app_backup *b = &a->backup;
     const struct replica *r = host_replica(a->host);
     const struct instant now = app_monotonic(a);
+    const struct daily_clock clock = { now_ms(), now.ms - b->started_at.ms, b->saved_up_ms };
+    const bool is_current = replica_has_majority(r) && replica_is_caught_up(r);
+    const bool stays_alone =
+        !replica_has_majority(r) && (b->was_current || clock.up_ms >= DAILY_FIRST_MS);
 
+    b->was_current = b->was_current || is_current;
     return !instant_before(now, b->retry_at) && a->settings_version > 0 &&
-           replica_has_majority(r) && replica_is_caught_up(r) &&
-           daily_is_due(&b->daily.record, now_ms(), now.ms - b->started_at.ms);
+           (is_current || stays_alone) && daily_is_due(&b->daily.record, clock);
 }
 
 static void begin_job(struct app *a)

@@ -65,14 +65,17 @@ struct app_backup {
     struct instant started_at, next_look, retry_at; /* monotonic */
     char dir[PATH_MAX];                             /* of the daily ones */
     struct followed_record daily, timer;
-    uint64_t saved_ms; /* of the last success of either */
-    const char *error; /* why the last one of either failed; NULL if none did */
+    uint64_t saved_ms;   /* of the last success of either */
+    const char *error;   /* why the last one of either failed; NULL if none did */
+    int64_t saved_up_ms; /* as in struct daily_clock */
+    bool was_current;    /* the node has caught up with a quorum since its start */
     bool is_due, is_working;
     uv_work_t work;
 
     struct { /* the worker's */
         struct backup_record record;
         struct daily_room room;
+        unsigned n_damaged_rows, n_damaged_files;
     } job;
 };
 

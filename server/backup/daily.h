@@ -20,12 +20,23 @@ enum {
     DAILY_RETRY_MS = 20 * 60 * 1000, /* below BACKUP_RUN_MS: one interruption raises no alert */
 };
 
+/* What a node knows of the time. Its wall clock may start from the same date at each boot. */
+struct daily_clock {
+    uint64_t now_ms;     /* wall time */
+    int64_t up_ms;       /* since the node's start */
+    int64_t saved_up_ms; /* `up_ms` of the last backup; 0: it has made none since its start */
+};
+
 /*
- * Returns whether a backup is due at the wall time @now_ms, on a node that has run for @up_ms.
- * Without an earlier one, or with a clock that is behind it, the node waits DAILY_FIRST_MS:
- * by then it has leases, and a router has set its clock. Pure.
+ * Returns whether a backup is due. Without an earlier one, or with a clock that dates the start
+ * before it, the node waits DAILY_FIRST_MS: by then it has leases, and most routers have set their
+ * clock. Pure.
  */
-bool daily_is_due(const struct backup_record *record, uint64_t now_ms, int64_t up_ms);
+bool daily_is_due(const struct backup_record *record, struct daily_clock clock);
+
+/* Returns @now, or the second after the newest backup if that is later. The names decide which
+ * backups stay, so a clock that was reset must not put new ones first. */
+struct instant daily_after_newest(const struct rotation *r, struct instant now);
 
 /* In bytes. */
 struct daily_room {
@@ -34,9 +45,9 @@ struct daily_room {
     uint64_t reserve; /* what must stay free for the node to serve */
 };
 
-/* Saves @image if there is room, and only then deletes the backups beyond the limits; the newest
- * always stays. Writes why it has failed, or "". */
-void daily_save(
+/* Saves @image if there is room, and only then deletes the backups that are damaged or beyond the
+ * limits. Writes why it has failed, or "". Returns the number of damaged ones. */
+unsigned daily_save(
     const struct rotation *r,
     struct bytes image,
     struct instant now,

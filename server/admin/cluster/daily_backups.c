@@ -105,9 +105,13 @@ void api_get_backup(const struct http_request *request, struct http_answer *answ
     }
     if (d.error == ENOENT) {
         http_problem(answer, MHD_HTTP_NOT_FOUND, "this node has no backup of that name", NULL);
-    } else if (d.error > 0 || (d.error == 0 && d.n == 0)) {
+    } else if (d.error > 0 || (d.error == 0 && !store_image_is_whole(bytes_of(d.image, d.n)))) {
         free(d.image);
-        http_problem(answer, MHD_HTTP_INTERNAL_SERVER_ERROR, "this backup cannot be read", NULL);
+        http_problem(
+            answer,
+            MHD_HTTP_INTERNAL_SERVER_ERROR,
+            "this backup is damaged, or cannot be read; take another one",
+            NULL);
     } else if (d.error == 0) {
         answer->status = MHD_HTTP_OK;
         answer->type = "application/octet-stream";
