@@ -71,6 +71,8 @@ int home_clear(void)
     static const char *const remains[] = {
         NODE_HOME_DATA "/raft",
         NODE_HOME_DATA "/identity",
+        NODE_HOME_DATA "/identity.new",
+        NODE_HOME_DATA "/first-account.new",
         NODE_HOME_DATA "/lock",
         NODE_HOME_DRAFT, /* last: it marks the others as incomplete */
     };
