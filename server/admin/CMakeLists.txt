@@ -45,6 +45,7 @@ add_library(admin STATIC
   routes.c
   cluster/account_keeper.c
   cluster/accounts.c
+  cluster/backup_passphrase.c
   cluster/daily_backups.c
   cluster/join_tokens.c
   cluster/locate.c

@@ -75,7 +75,9 @@ add_library(ctl STATIC
   cluster/shared_section.c
   cluster/sign_in.c
   cluster/snapshot.c
+  cluster/password_input.c
   cluster/snapshot_rotate.c
+  cluster/snapshot_secrets.c
   cluster/sql.c
   cluster/status.c
   cluster/token.c

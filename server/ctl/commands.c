@@ -428,11 +428,28 @@ const struct ctl_command ctl_commands[] = {
         .run = ctl_snapshot_rotate,
     },
     {
+        .name = "snapshot passphrase set",
+        .text = "let backups keep accounts, tokens and other secrets, sealed",
+        .more = "It asks for the passphrase, or reads one line from standard input. All nodes then "
+                "seal their backups by themselves, and only a restore needs it. Keep it outside "
+                "the cluster: nobody can read it back. Earlier backups do not change.",
+        .options = OPTIONS(API, OPT(JSON)),
+        .run = ctl_snapshot_passphrase,
+    },
+    {
+        .name = "snapshot passphrase remove",
+        .request = REQUEST(remove_backup_passphrase),
+        .done = "removed",
+        .more = "Earlier backups keep theirs, under their passphrase.",
+        .options = OPTIONS(API, OPT(JSON)),
+    },
+    {
         .name = "snapshot inspect",
         .arguments = "FILE",
         .text = "check a snapshot, and show which cluster it belongs to",
-        .more = "Also shows up to which log entry it goes.",
-        .options = OPTIONS(OPT(JSON)),
+        .more = "It restores the file on trial, in memory. It also shows up to which log entry it "
+                "goes, and whether it has sealed secrets. With --passphrase-file, it lists them.",
+        .options = OPTIONS(OPT(PASSPHRASE_FILE), OPT(JSON)),
         .run = ctl_snapshot_inspect,
     },
     {
@@ -443,13 +460,15 @@ const struct ctl_command ctl_commands[] = {
                 "remaining nodes, and run it on a host without a node. That becomes node 1, at its "
                 "main address or at --address, and starts. It refuses while another DHCP server "
                 "answers, unless you add --force. Then add the others with node invite.\n\n"
+                "Accounts, tokens and other secrets come back with the passphrase of the backup. A "
+                "terminal asks for it; otherwise add --passphrase-file.\n\n"
                 "With an offline CA, restore the same FILE on every member of the new cluster, and "
                 "start them. --config names the member's node.yaml, and this the directory, which "
                 "must be missing or empty. Nodes of the old cluster cannot join the new one. If "
                 "you run the command as root, the new files get the same owner as the directory.\n\n"
                 "The new cluster keeps the server DUID, so IPv6 clients go on renewing. For a "
                 "copy that runs beside the original, add --new-identity on every member.",
-        .options = OPTIONS(OPT(CONFIG), OPT(ADDRESS), OPT(FORCE), OPT(NEW_IDENTITY), OPT(JSON)),
+        .options = OPTIONS(OPT(CONFIG), OPT(ADDRESS), OPT(FORCE), OPT(NEW_IDENTITY), OPT(PASSPHRASE_FILE), OPT(JSON)),
         .run = ctl_snapshot_restore,
     },
     {

@@ -9,9 +9,14 @@
 #include "base/err.h"
 #include "base/utf8.h"
 #include "proto/command.h"
+#include "storage/store_backup.h"
 
 /* One of the equally strong settings that OWASP recommends, with little memory for routers. */
 enum { MEMORY_KIB = 12 * 1024, PASSES = 3, LANES = 1, SALT_SIZE = 16, TAG_SIZE = 32 };
+
+/* Nothing limits the guesses at a stolen backup, so each costs what a host of 128 MB can spare.
+ * These are part of the format of backups. */
+enum { KEY_MEMORY_KIB = 32 * 1024, KEY_PASSES = 4, KEY_LANES = 1 };
 
 _Static_assert(
     CLUSTER_TOKEN_NAME_MAX == 40 && PASSWORD_CHARACTERS_MIN == 10 && PASSWORD_BYTES_MAX == 256,
@@ -91,4 +96,31 @@ int password_verify(const char *hash, const char *password)
         return ERR_NOMEM;
     }
     return r == ARGON2_OK ? 0 : PASSWORD_WRONG;
+}
+
+const char *password_check_passphrase(const char *passphrase)
+{
+    return password_check("", passphrase) == NULL
+               ? NULL
+               : "a passphrase is one line of at least 10 characters and at most 256 bytes, and no "
+                 "token; five random words make a good one";
+}
+
+bool password_derive_key(const char *passphrase, struct backup_key *key)
+{
+    (void)pthread_mutex_lock(&turn);
+
+    int r = argon2id_hash_raw(
+        KEY_PASSES,
+        KEY_MEMORY_KIB,
+        KEY_LANES,
+        passphrase,
+        strlen(passphrase),
+        key->salt,
+        sizeof key->salt,
+        key->key,
+        sizeof key->key);
+
+    (void)pthread_mutex_unlock(&turn);
+    return r == ARGON2_OK;
 }

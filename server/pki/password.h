@@ -3,8 +3,11 @@
 
 #include <stdbool.h>
 
+struct backup_key;
+
 /*
- * The passwords of accounts: the rules for new ones, and their Argon2id hashes (RFC 9106).
+ * The passwords of accounts, and the passphrase of backups: the rules for new ones, and their
+ * Argon2id hashes (RFC 9106).
  *
  * A hash takes tens of milliseconds, so never compute one on the event loop. Threads take turns,
  * and the process needs the memory of only one.
@@ -27,5 +30,11 @@ bool password_hash(const char *password, char ret_hash[PASSWORD_HASH_MAX]);
 /* Returns 0, PASSWORD_WRONG or ERR_NOMEM. For an unknown account, @hash is NULL: every password is
  * then wrong, after the same work. */
 int password_verify(const char *hash, const char *password);
+
+/* Returns NULL if backups may get this passphrase, or else the reason. */
+const char *password_check_passphrase(const char *passphrase);
+
+/* Derives @key from its salt and @passphrase. Returns false when out of memory. */
+bool password_derive_key(const char *passphrase, struct backup_key *key);
 
 #endif

@@ -8,6 +8,7 @@ import ssl
 from lab import PATIENCE_S, Inside, wait_for
 
 PASSWORD = "seven green herons"
+PASSPHRASE = "пять серых цапель у реки"
 EXPORT = """\
 # 2025-05-20 12:00:00 by RouterOS 7.18.2
 /ip pool

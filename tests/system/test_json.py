@@ -83,6 +83,8 @@ COMMANDS = [
     ("sign-in set issuer=https://127.0.0.1:9 client-id=x secret-file={folder}/hosts.csv roles.read=staff", {"index"}),
     ("sign-in show", {"provider", "overridden"}),
     ("sign-in remove", {"index"}),
+    ("snapshot passphrase set", {"index"}),
+    ("snapshot passphrase remove", {"index"}),
     ("snapshot save {folder}/backup", {"cluster", "index", "digest", "bytes"}),
     ("snapshot rotate {folder} --config {config}", {"file", "bytes", "deleted"}),
     ("snapshot inspect {folder}/backup", {"cluster_id", "feature_level", "term"}),
@@ -128,7 +130,7 @@ cluster = serving_with_offline_ca(network())
 
 
 def run(*words, socket=""):
-    typed = "a password\n" if words[0] == "account" else ""
+    typed = "a password\n" if words[0] == "account" or "passphrase" in words else ""
     return subprocess.run([LEASEHOLD, *words], input=typed, capture_output=True, text=True,
                           env={**os.environ, "LEASEHOLD_SOCKET": socket, "VISUAL": "true"})
 

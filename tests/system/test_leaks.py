@@ -1,6 +1,7 @@
 """A node gets a secret of every kind and uses them. Then everything that it shows, sends or leaves readable is searched."""
 import base64
 import contextlib
+import ctypes
 import json
 import pathlib
 import shutil
@@ -18,7 +19,7 @@ from sign_in import Visitor
 from stored import rows_of
 
 PASSWORD, RECEIVER_PASSWORD, PATH = "nine herons by the weir", "pa55-Wd07nRc4", "p4th-Ty63bKs1"
-TSIG = "dHNpZy1XZDA3blJjNC1UeTYz"
+TSIG, PASSPHRASE = "dHNpZy1XZDA3blJjNC1UeTYz", "five cranes over the marsh"
 RECEIVERS = {"phone": PHONE, "chat": {"slack": f"{WEB}/{PATH}"}, "heartbeat": {"heartbeat": f"{WEB}/{PATH}"},
              "desk": {"webhook": f"{WEB}/{PATH}", "user": "dhcp", "password": RECEIVER_PASSWORD}}
 
@@ -59,13 +60,14 @@ def node():
         for name, keys in RECEIVERS.items():
             call(one, "PUT", f"/v1/receivers/{name}", keys)
         call(one, "POST", "/v1/names/keys", {"text": f"key updater {{ algorithm hmac-sha256; secret {TSIG}; }};"})
+        call(one, "PUT", "/v1/snapshot/passphrase", {"passphrase": PASSPHRASE})
         set_provider(one, provider)
         assert Visitor(one).sign_in(provider).status == 200
         assert Visitor(one).post("/v1/session", {"name": "desk", "password": PASSWORD}).status == 200
         assert wait_for(lambda: any(r.path == "/hook" and b"provider" in r.body for r in web.requests))
         one.tested, one.web = call(one, "POST", "/v1/notify:test"), web
         one.stored = [*unsealed(one), *map(str.encode, (TOPIC, TOKEN, SECRET, RECEIVER_PASSWORD, PATH, TSIG))]
-        one.secrets = [*one.stored, *map(str.encode, (PASSWORD, invited, key))]
+        one.secrets = [*one.stored, *map(str.encode, (PASSWORD, PASSPHRASE, invited, key))]
         yield one
         provider.stop()
         no_crash(lab)
@@ -80,7 +82,7 @@ def found(node, content):
 
 def test_only_files_of_the_servers_user_have_them(node):
     files = [f for f in pathlib.Path(node.folder, "data").rglob("*") if f.is_file() and f.suffix != ".new"]
-    assert len(node.stored) == 8 and any(s.startswith(b"$argon2id$") for s in node.stored)
+    assert len(node.stored) == 9 and any(s.startswith(b"$argon2id$") for s in node.stored)
     assert found(node, b"".join(f.read_bytes() for f in files if f.parent.name == "raft")) == node.stored
     assert not [f for f in files if f.stat().st_mode & 0o077 and found(node, f.read_bytes())]
 
@@ -112,7 +114,17 @@ def test_no_command_shows_one(node, command):
 def test_no_backup_has_one(node, tmp_path):
     node.ctl("snapshot", "save", str(tmp_path / "backup"))
     rows = rows_of((tmp_path / "backup").read_bytes())
-    assert b"secret-set" in rows and not found(node, rows)
+    assert b"secret-set" in rows and not found(node, rows + (tmp_path / "backup").read_bytes())
+
+
+def test_the_key_of_backups_is_derived_as_in_every_release(node):
+    def derived(salt):
+        key, size = ctypes.create_string_buffer(32), ctypes.c_size_t
+        assert ctypes.CDLL("libargon2.so.1").argon2id_hash_raw(
+            4, 32 * 1024, 1, PASSPHRASE.encode(), size(len(PASSPHRASE)), salt, size(len(salt)), key, size(len(key))) == 0
+        return key.raw
+
+    assert any(len(value) == 48 and value[16:] == derived(value[:16]) for value in node.stored)
 
 
 def test_no_error_hook_or_log_has_one(node):

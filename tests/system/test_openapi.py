@@ -34,6 +34,7 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              *((name, "409") for name in ("putReceiver", "removeReceiver", "putProvider", "removeProvider")),  # a low level
              ("putReceiver", "412"), ("putProvider", "412"),  # two changes at once: component.secrets
              ("addDnsKeys", "409"), ("removeDnsKey", "409"),  # a low level
+             ("setBackupPassphrase", "409"), ("removeBackupPassphrase", "409"),  # likewise
              ("syncNames", "409"),  # a cluster below the feature level of names
              ("rejoinNode", "200")}  # one that waits outside: test_safety
 SELDOM = {"408", "429", "500", "503", "504"}  # a slow, stopped or damaged node; 429: test_https
@@ -162,6 +163,9 @@ REQUESTS = [
     ("POST", "/kea/4", {"command": "lease4-get-all"}, {"Content-Type": "application/json"}, 200),
     ("POST", "/kea/6", {"command": "config-set"}, {"Content-Type": "application/json"}, 200),
     ("GET", "/v1/snapshot", None, {}, 200),
+    ("PUT", "/v1/snapshot/passphrase", {"passphrase": "ten letters"}, {}, 200),
+    ("PUT", "/v1/snapshot/passphrase", {}, {}, 400),
+    *(("DELETE", f"/v1/snapshot/passphrase{query}", None, {}, status) for query, status in (("?x", 400), ("", 200), ("", 404))),
     ("GET", "/v1/backups", None, {}, 200),
     ("GET", "/v1/backups/backup", None, {}, 404),
     ("POST", "/v1/verify", None, {}, 200),

@@ -34,6 +34,8 @@
 #include "server/policy/failover/placement.h"
 #include "storage/disk_free.h"
 #include "storage/state/lineage.h"
+#include "storage/store_backup.h"
+#include "storage/store_secrets.h"
 
 enum { REFUSED_SHOWN = 20 };
 
@@ -612,6 +614,8 @@ struct status *status_collect(const struct admin_sources *sources, struct arena 
     if (sources->backup_error != NULL && *sources->backup_error != NULL) {
         l.status->backup_error = status_print(arena, "%s", *sources->backup_error);
     }
+    l.status->backups_sealed =
+        store_secret(sources->store, BACKUP_KEY_KIND, BACKUP_KEY_NAME) != NULL;
     receivers_collect(sources, arena, l.status);
     dns_port_collect(sources, arena, l.status);
     dns_status_collect(sources, arena, l.status);

@@ -19,10 +19,12 @@
 #include "server/config/read_file.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/cluster/as_owner.h"
+#include "server/ctl/cluster/snapshot_secrets.h"
 #include "server/ctl/output/duration.h"
 #include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 #include "storage/state/recluster.h"
+#include "storage/store_backup.h"
 
 /* `leasehold snapshot`: backup and restore of the whole cluster state as one file. */
 
@@ -95,13 +97,14 @@ static json_t *json_hex64(uint64_t value)
     return json_sprintf("%016llx", (unsigned long long)value);
 }
 
-static int print_head(const struct ctl_line *line, const struct store_image *head, size_t n)
+static int print_head(const struct ctl_line *line, const struct ctl_snapshot *s, size_t n)
 {
+    const struct store_image *head = &s->head;
     char at[INSTANT_TEXT_MAX];
     char digest[DIGEST_TEXT_MAX];
 
     if (ctl_wants_json(line)) {
-        return ctl_print_json(json_pack(
+        json_t *o = json_pack(
             "{s:s, s:o, s:I, s:I, s:I, s:s, s:s, s:I}",
             "cluster",
             head->cluster,
@@ -118,7 +121,9 @@ static int print_head(const struct ctl_line *line, const struct store_image *hea
             "digest",
             digest_format(head->digest, digest),
             "bytes",
-            (json_int_t)n));
+            (json_int_t)n);
+
+        return ctl_print_json(snapshot_secrets_describe(s, o));
     }
     (void)printf(
         "cluster %s, id %016llx, feature level %u\nindex %llu, term %llu, cluster time %s\ndigest "
@@ -131,6 +136,7 @@ static int print_head(const struct ctl_line *line, const struct store_image *hea
         instant_format(head->shown_time, at),
         digest_format(head->digest, digest),
         n);
+    snapshot_secrets_print(s);
     return CTL_DONE;
 }
 
@@ -164,16 +170,16 @@ static int read_image(
 
 /* --- the commands --- */
 
-static int save_bytes(const struct ctl_line *line, const char *at, size_t n)
+static int save_bytes(const struct ctl_line *line, char *at, size_t n)
 {
-    struct store_image head = { .applied_index = 0 };
+    struct ctl_snapshot s = { .image = (uint8_t *)at, .n = n };
 
-    if (store_image_read(bytes_of(at, n), &head) != 0) {
+    if (store_image_read(bytes_of(at, n), &s.head) != 0) {
         return ctl_fail(CTL_REFUSED, "what the node sent is not a complete snapshot: try again");
     }
     int exit = write_file(line->arguments[0], line->values[CTL_OPTION_FORCE] != NULL, at, n);
 
-    return exit == CTL_DONE ? print_head(line, &head, n) : exit;
+    return exit == CTL_DONE ? print_head(line, &s, n) : exit;
 }
 
 static int save_from_node(const struct ctl_line *line)
@@ -222,7 +228,7 @@ static int save_from_dir(const struct ctl_line *line)
     int exit = image_of(&node, &image, &n);
 
     if (exit == CTL_DONE) {
-        exit = save_bytes(line, (const char *)image, n);
+        exit = save_bytes(line, (char *)image, n);
     }
     free(image);
     return exit;
@@ -235,15 +241,20 @@ int ctl_snapshot_save(const struct ctl_line *line)
 
 int ctl_snapshot_inspect(const struct ctl_line *line)
 {
-    struct store_image head = { .applied_index = 0 };
-    uint8_t *image = NULL;
-    size_t n = 0;
-    int exit = read_image(line->arguments[0], &image, &n, &head);
+    const char *path = line->arguments[0];
+    struct ctl_snapshot s = { .image = NULL };
+    int exit = read_image(path, &s.image, &s.n, &s.head);
+    const size_t n = s.n;
+    const int r = exit == CTL_DONE ? store_backup_check(bytes_of(s.image, n), &s.n_damaged) : 0;
 
-    if (exit == CTL_DONE) {
-        exit = print_head(line, &head, n);
-        free(image);
+    if (r != 0) {
+        const char *why = r == ERR_CORRUPT ? "its rows are damaged: take another one" : err_str(r);
+
+        exit = ctl_fail(CTL_REFUSED, "%s: %s", path, why);
     }
+    exit = exit == CTL_DONE ? snapshot_secrets_open(&s, line, false) : exit;
+    exit = exit == CTL_DONE ? print_head(line, &s, n) : exit;
+    free(s.image);
     return exit;
 }
 
@@ -255,8 +266,6 @@ static void print_age(const char *saved_at, long long age_s)
     (void)printf("the backup is of %s, %s old\n", saved_at, ctl_format_duration(age_s, age));
     (void)printf(
         "its running leases are held for at least one lease time from the new cluster's start\n"
-        "a backup has no secrets: add accounts, tokens, receivers, TSIG keys and single sign-on "
-        "again\n"
         "missing may be: leases, reservations, blocks and settings from after the backup\n"
         "an address or a prefix of such a lease can go to a second client; in IPv4, "
         "conflict-detection prevents that if the first one answers\n");
@@ -265,15 +274,16 @@ static void print_age(const char *saved_at, long long age_s)
 static int print_restored(
     const struct ctl_line *line,
     const struct offline_node *node,
-    const struct store_image *head,
+    const struct ctl_snapshot *s,
     uint64_t cluster_id)
 {
+    const struct store_image *head = &s->head;
     const struct seconds age = instant_seconds_until(node->wall, head->shown_time);
     char saved_at[INSTANT_TEXT_MAX];
 
     (void)instant_format(head->shown_time, saved_at);
     if (ctl_wants_json(line)) {
-        return ctl_print_json(json_pack(
+        json_t *o = json_pack(
             "{s:s, s:I, s:o, s:I, s:s, s:I}",
             "folder",
             node->dir,
@@ -286,7 +296,9 @@ static int print_restored(
             "saved_at",
             saved_at,
             "age_s",
-            (json_int_t)age.value));
+            (json_int_t)age.value);
+
+        return ctl_print_json(snapshot_secrets_describe(s, o));
     }
     (void)printf(
         "%s is that of node %u of a new cluster, id %016llx, with %u members\n",
@@ -295,6 +307,7 @@ static int print_restored(
         (unsigned long long)cluster_id,
         node->n_members);
     print_age(saved_at, age.value);
+    snapshot_secrets_print(s);
     (void)puts(
         line->values[CTL_OPTION_CONFIG] == NULL
             ? "next: add the other nodes with leasehold node invite"
@@ -321,7 +334,7 @@ static int restore_image(
             node->dir);
     }
     return line == NULL ? CTL_DONE
-                        : print_restored(line, node, &s->head, recluster_id(image, node->identity));
+                        : print_restored(line, node, s, recluster_id(image, node->identity));
 }
 
 int ctl_read_snapshot(const char *path, struct ctl_snapshot *ret_snapshot)
@@ -336,6 +349,8 @@ int ctl_read_snapshot(const char *path, struct ctl_snapshot *ret_snapshot)
         free(s.image);
         return ctl_fail(CTL_REFUSED, "%s is of a cluster that was not formed yet", path);
     }
+    (void)store_backup_check(
+        bytes_of(s.image, s.n), &s.n_damaged); /* the restore has the last word */
     *ret_snapshot = s;
     return CTL_DONE;
 }

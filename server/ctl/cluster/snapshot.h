@@ -12,6 +12,8 @@ struct ctl_snapshot {
     uint8_t *image; /* the caller frees it */
     size_t n;
     struct store_image head;
+    unsigned n_damaged; /* rows that a restore mends or leaves out */
+    bool is_unsealed;   /* the image has the secrets of the backup (snapshot_secrets.h) */
 };
 
 /* Both print any error, and return the exit code. */

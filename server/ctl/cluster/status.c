@@ -5,6 +5,7 @@
 #include "base/own.h"
 #include "base/strbuf.h"
 #include "server/ctl/api/node_client.h"
+#include "server/ctl/cluster/snapshot_secrets.h"
 #include "server/ctl/common/command.h"
 #include "server/ctl/common/pause.h"
 #include "server/ctl/output/event_text.h"
@@ -607,6 +608,7 @@ static int show(const struct ctl_line *line, enum table_format format)
             print_alerts(answer.body);
         }
         ctl_print_file_notes(answer.body);
+        snapshot_secrets_advise(answer.body);
         print_members(answer.body, is_brief);
         if (member_is_true(answer.body, "is_witness")) {
             (void)puts("\nThis node is a witness: it stores the leases and votes, but answers no "

@@ -83,6 +83,7 @@ enum ctl_exit {
     X(INTERFACE, "interface", 0, "NAME", "interface in the network to serve, on every node")              \
     X(NODES, "nodes", 0, "ADDRESSES", "addresses of 1, 3 or 5 hosts, separated by commas")             \
     X(CLUSTER_NAME, "cluster-name", 0, "NAME", "name of the new cluster (default office)")                \
+    X(PASSPHRASE_FILE, "passphrase-file", 0, "FILE", "file with the passphrase of the backup")            \
     X(PASSWORD_FILE, "password-file", 0, "FILE", "file with the password of the account admin")           \
     X(POOL, "pool", 0, "RANGE", "addresses to give out, 10.0.0.100-10.0.0.200")                           \
     X(ROUTER, "router", 0, "ADDRESS", "router of the clients, or none")                                   \
@@ -230,6 +231,7 @@ int ctl_join(const struct ctl_line *line);
 int ctl_events(const struct ctl_line *line);
 int ctl_who(const struct ctl_line *line);
 int ctl_snapshot_save(const struct ctl_line *line);
+int ctl_snapshot_passphrase(const struct ctl_line *line);
 int ctl_snapshot_rotate(const struct ctl_line *line);
 int ctl_snapshot_inspect(const struct ctl_line *line);
 int ctl_snapshot_restore(const struct ctl_line *line);

@@ -67,12 +67,29 @@ int founding_restore_snapshot(const struct founding *f, const struct ctl_snapsho
     return publish_draft();
 }
 
+/* The accounts of a backup take the place of a first one. */
+static int choose_account(struct founding *f, const struct ctl_snapshot *backup)
+{
+    if (snapshot_secrets_have_account(backup)) {
+        f->user = NULL;
+    } else if (f->passphrase != NULL && f->user != NULL && f->password[0] == '\0') {
+        return ctl_fail(CTL_REFUSED, "this backup has no accounts; next step: choose a password");
+    }
+    return CTL_DONE;
+}
+
 int founding_restore(const struct founding *f, const char *backup)
 {
     struct ctl_snapshot snapshot = { .image = NULL };
+    struct founding chosen = *f;
     int exit = ctl_read_snapshot(backup, &snapshot);
 
-    exit = exit == CTL_DONE ? founding_restore_snapshot(f, &snapshot) : exit;
+    exit = exit == CTL_DONE ? snapshot_secrets_unseal(&snapshot, f->passphrase) : exit;
+    exit = exit == CTL_DONE ? choose_account(&chosen, &snapshot) : exit;
+    exit = exit == CTL_DONE ? founding_restore_snapshot(&chosen, &snapshot) : exit;
+    if (exit == CTL_DONE) {
+        (void)snapshot_secrets_describe(&snapshot, f->result);
+    }
     free(snapshot.image);
     return exit;
 }

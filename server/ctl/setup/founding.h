@@ -2,7 +2,7 @@
 #define SERVER_CTL_SETUP_FOUNDING_H
 
 #include "base/ip4.h"
-#include "server/ctl/cluster/snapshot.h"
+#include "server/ctl/cluster/snapshot_secrets.h"
 
 /* Makes this host the first node of a cluster. The functions print any error, and return the exit
  * code. node.yaml comes last, so whatever is cut off can be repeated. */
@@ -13,6 +13,8 @@ struct founding {
     uint16_t web_port;
     const char *user, *password; /* the first account; NULL: none */
     const struct ctl_line *line; /* of `snapshot restore`; NULL: of the page */
+    const char *passphrase;      /* for founding_restore(); NULL: none */
+    json_t *result;              /* likewise: gets what has come back, and what is missing */
 };
 
 /* A cluster without settings, which serves no client yet. */

@@ -1,6 +1,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "server/ctl/cluster/snapshot_secrets.h"
 #include "server/ctl/init/home.h"
 #include "server/ctl/init/host.h"
 #include "server/ctl/setup/founding.h"
@@ -29,6 +30,7 @@ static int restore_as_first_node(const struct ctl_line *line)
     /* Before it becomes the server's user, who may not be able to read the file. */
     exit = exit == CTL_DONE ? ctl_read_snapshot(line->arguments[0], &snapshot) : exit;
     exit = exit == CTL_DONE ? home_check_unused() : exit;
+    exit = exit == CTL_DONE ? snapshot_secrets_open(&snapshot, line, true) : exit;
     if (exit == CTL_DONE && line->values[CTL_OPTION_FORCE] == NULL) {
         exit = switch_over_check_alone(NULL);
     }
@@ -56,6 +58,7 @@ int ctl_snapshot_restore(const struct ctl_line *line)
 
     int exit = ctl_read_snapshot(line->arguments[0], &s);
 
+    exit = exit == CTL_DONE ? snapshot_secrets_open(&s, line, true) : exit;
     exit = exit == CTL_DONE ? ctl_restore_snapshot(&s, config, line) : exit;
     free(s.image);
     return exit;

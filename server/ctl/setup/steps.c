@@ -107,6 +107,8 @@ static int read_founding(const struct step *s, struct founding *ret)
         .web_port = home_web_port(),
         .user = text_of(s, "name", ""),
         .password = text_of(s, "password", ""),
+        .passphrase = text_of(s, "passphrase", NULL),
+        .result = s->result,
     };
     (void)ip4_parse(text_of(s, "address", ""), &ret->address);
     for (unsigned i = host_links(links); i > 0; i--) {
