@@ -1,6 +1,7 @@
 // Lists the nodes' scheduled backups, and downloads a backup of the cluster.
 
 import { may, Refused, Unable } from "./ask.js";
+import { passphraseRow } from "./backup_passphrase.js";
 import { button, h, link } from "./dom.js";
 import { act, tell } from "./tell.js";
 import { ago, prose, sentence } from "./words.js";
@@ -22,6 +23,8 @@ const KEPT_MS = 60000; // the browser needs the file's URL until it has begun to
  * @property {string} cluster
  * @property {Member[]} members
  * @property {string | null} backup_error of this node
+ * @property {boolean} backups_sealed
+ * @property {boolean} majority
  * @property {{backups: string | null}} verdict
  */
 
@@ -95,7 +98,8 @@ function row(m, error) {
  * @param {Status} status
  */
 export function backupFacts(status) {
-  return [status.backup_error, status.members.map((m) => [m.backup_saved_ms, m.backup_failed])];
+  return [status.backup_error, status.backups_sealed,
+    status.members.map((m) => [m.backup_saved_ms, m.backup_failed])];
 }
 
 /** @param {Status} status */
@@ -105,6 +109,7 @@ export function backupList(status) {
     : h("ul", { class: "card receivers" }, status.members.map((m) => row(m, status.backup_error)));
   return [
     scheduled,
+    passphraseRow(status),
     may("admin") && h("p", { class: "row" },
       link("Show the daily backups", "backups", "button"),
       button("Download a backup", () => downloadNew(status.cluster)),

@@ -59,8 +59,8 @@ export function render({ backups }) {
       + "lost with that disk, so download one now and then, and keep it private."));
   const restore = h("section", {},
     h("h2", { class: "label" }, "Restore a backup"),
-    h("p", {}, "Leases and settings go back to that day. Accounts, tokens and receivers have to "
-      + "be added again, and clients get no answer in between."),
+    h("p", {}, "Leases and settings go back to that day. Accounts, tokens and receivers come "
+      + "back if the backup has a passphrase. Clients get no answer in between."),
     h("ol", { class: "steps" }, RESTORE_STEPS.map((step) => h("li", {}, step))));
   return { title: "Daily backups", content: [lead, list(backups), restore] };
 }

@@ -2,6 +2,7 @@
 
 import { h, link } from "./dom.js";
 import { ask } from "./ask.js";
+import { lacksPassphrase, passphraseRow } from "./backup_passphrase.js";
 import { fullPoolsText, waitingText } from "./full.js";
 import { alertFacts, causesOf, clientsBeside, problemList } from "./problem.js";
 import { nobodyNotified } from "./receivers.js";
@@ -30,7 +31,8 @@ export function problems({ alerts, refused, verdict, undone_settings: loss }, wa
 
 export const every = 10000;
 export const watch = (status) => [state.isGone, alertFacts(status.alerts), problems(status).map((p) => [p.title, p.words]),
-  verdictFacts(status), status.events?.[0], status.n_waiting, status.receivers.length, status.edited_settings, status.edited_settings_outdated];
+  verdictFacts(status), status.events?.[0], status.n_waiting, status.receivers.length, status.edited_settings, status.edited_settings_outdated,
+  lacksPassphrase(status)];
 
 const loadWaiting = async () => (state.status.n_waiting > 0 ? (await ask("/v1/waiting?limit=1000")).machines : []);
 
@@ -49,6 +51,7 @@ export function render([cards, summary, recent, waiting]) {
         status.edited_settings_outdated && " It lacks later changes, so make yours under Settings.")),
     problemList(list),
     !isGone && nobodyNotified(status),
+    !isGone && lacksPassphrase(status) && passphraseRow(status),
     !isGone && h("div", { class: "halves" },
       h("section", {}, label("Networks"), cards ? networkCards(cards) : missing.cloneNode(true),
         label("Recent activity"), recent ? eventsList(withoutElections(recent.activity), ago) : missing, h("p", { class: "more" }, link("All activity", "activity"))),

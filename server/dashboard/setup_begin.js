@@ -6,6 +6,7 @@ import { nameField, newPasswordField } from "./password_fields.js";
 import {
   folded, form, openDashboard, pause, readUpload, screen, step, VERBATIM, warning, warningsOf,
 } from "./setup_parts.js";
+import { showRestored } from "./setup_restored.js";
 import { changed } from "./state.js";
 import { field } from "./tell.js";
 
@@ -81,10 +82,10 @@ async function awaitNode(isReady) {
 }
 
 /** @param {string} address */
-function showMoved(address) {
+function signInAt(address) {
   const url = `https://${address}:${location.port}`;
-  screen("The node is set up", ["Sign in at ", nodeLink(url, url) ?? url,
-    ". If it does not answer there, its log says why."]);
+  return ["Sign in at ", nodeLink(url, url) ?? url,
+    ". If it does not answer there, its log says why."];
 }
 
 /** @param {string} address */
@@ -96,6 +97,7 @@ const leaseWarning = (address) => host.links.some((link) => link.address === add
 function firstNode() {
   const name = nameField("admin");
   const password = newPasswordField();
+  const account = h("div", { class: "stack" }, name.row, password.row);
   const caution = h("div", { class: "stack" });
   const address = h("select", {}, host.links.map((link) => h("option",
     { value: link.address, selected: link.address === location.hostname },
@@ -103,22 +105,30 @@ function firstNode() {
   address.onchange = () => draw(caution, leaseWarning(address.value));
   address.onchange();
 
-  /** @type {(how: string, more: object) => Promise<void>} */
+  /**
+   * Returns the result of the step, and where to sign in if that is not here.
+   * @type {(how: string, more: object) => Promise<{ result: any, elsewhere?: unknown }>}
+   */
   const begin = async (how, more) => {
     const body = { name: name.input.value.trim().toLowerCase(), password: password.input.value };
     const moves = address.value !== location.hostname
       && host.links.some((link) => link.address === location.hostname);
-    await step(how, { ...body, ...more, address: address.value, now_ms: Date.now() });
+    const order = { ...body, ...more, address: address.value, now_ms: Date.now() };
+    const result = await step(how, order);
     if (moves || !(await awaitNode((door) => door.accounts))) {
-      showMoved(address.value);
-      return;
+      return { result, elsewhere: signInAt(address.value) };
     }
-    await ask("/v1/session", { method: "POST", body }).finally(changed);
+    if (body.password) { // if this fails, the next page asks for it
+      await ask("/v1/session", { method: "POST", body }).catch(() => null);
+    }
+    return { result };
   };
   return {
     begin,
     password: password.input,
-    account: [name.row, password.row, caution],
+    account: [account, caution],
+    /** @param {boolean} isAsked */
+    askForAccount: (isAsked) => draw(account, isAsked && [name.row, password.row]),
     address: field("Address of this node", { name: "address" }, address),
   };
 }
@@ -126,7 +136,11 @@ function firstNode() {
 function showNew() {
   const node = firstNode();
   const cluster = h("input", { value: host.cluster, ...VERBATIM });
-  const work = () => node.begin("found", { cluster: cluster.value.trim().toLowerCase() });
+  const work = async () => {
+    const name = cluster.value.trim().toLowerCase();
+    const { elsewhere } = await node.begin("found", { cluster: name });
+    return elsewhere ? screen("The node is set up", elsewhere) : changed();
+  };
   screen("Create your account", "You sign in with it here, and on any node that you add.",
     form({ verb: "Create the account", doing: "The node is starting...", work, beside: back() },
       node.account,
@@ -139,14 +153,26 @@ function showRestore() {
   const node = firstNode();
   const file = h("input", { type: "file", required: true });
   const force = h("input", { type: "checkbox" });
-  const work = async () =>
-    node.begin("restore", { files: [await readUpload(file.files[0])], force: force.checked });
+  const passphrase = h("input", { type: "password", autocomplete: "off" });
+  passphrase.oninput = () => node.askForAccount(passphrase.value === "");
+  const work = async () => {
+    const files = [await readUpload(file.files[0])];
+    const order = { files, force: force.checked, passphrase: passphrase.value };
+    const { result, elsewhere } = await node.begin("restore", order).catch((error) => {
+      if (error.message.includes("has no accounts")) {
+        node.askForAccount(true);
+      }
+      throw error;
+    });
+    showRestored(result, elsewhere ?? button("Open the dashboard", openDashboard, "main"));
+  };
   const doing = "Looking for other DHCP servers, then restoring...";
   screen("Restore a backup",
-    "A backup has the settings and leases, but no passwords. Choose a new one here. Afterwards, "
-      + "add notifications and the other nodes again.",
+    "Settings and leases come back. With the backup's passphrase, so do accounts, tokens and "
+      + "notifications. Without it, choose a new password here.",
     form({ verb: "Restore and serve", doing, work, beside: back() },
-      field("Backup file", { name: "backup" }, file), node.account,
+      field("Backup file", { name: "backup" }, file),
+      field("Passphrase, if it has one", { name: "passphrase" }, passphrase), node.account,
       warning("This node serves at once.", "All nodes of the old cluster must stay off. It looks "
         + "for other servers first, but not for DHCPv6, and not behind relays."),
       folded("More options", node.address,

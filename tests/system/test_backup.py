@@ -3,12 +3,14 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import time
 
 import pytest
 from browser import Browser
 from conftest import LEASEHOLD, ROOT, network, no_crash, offline_ca_lab
+from first_start import PASSPHRASE
 from https import ask, offer
 from lab import wait_for
 from office import Office, Page, machine, printed
@@ -53,6 +55,7 @@ def test_an_admin_downloads_a_backup_that_can_be_restored(lab, browser, tmp_path
     browser.enter(node, "operate", "cluster")
     browser.sees("The first one has yet to be made")
     assert not browser.named("Download a backup") and not browser.named("Show the daily backups")
+    assert not browser.named("Set a passphrase")
     browser.enter(node, "admin", "cluster")
     browser.press("Download a backup")
     name = browser.until(lambda: re.search(r"(lab-\d{8}T\d{6}Z\.snapshot) is saved", browser.text()))[1]
@@ -135,8 +138,12 @@ def test_a_node_makes_a_daily_backup_by_itself_also_after_one_was_cut_off(lab, b
     folder = pathlib.Path(node.folder, "data/backups")
     folder.mkdir()
     old = [f"lab-node1-2020010{day}T030000Z.snapshot" for day in range(9, 0, -1)]
-    for name in (*old, ".lab-node1.new", "notes.txt"):
+    for name in old:
+        shutil.copy(f"{ROOT}/tests/released/0.6.0/backup", folder / name)
+    rotten = old.pop(1)
+    for name in (rotten, ".lab-node1.new", "notes.txt"):
         (folder / name).write_text("old")
+    assert ask(node, "GET", f"/v1/backups/{rotten}", node.tokens["admin"])[0] == 500
     rotate(node, tmp_path / "missing", status=1)
     (folder / "backup").write_text(f"1 {int(time.time() - 25 * 60) * 1000} \n")
     assert wait_for(lambda: (folder / "backup").read_text().endswith(" 0 \n"))
@@ -147,6 +154,7 @@ def test_a_node_makes_a_daily_backup_by_itself_also_after_one_was_cut_off(lab, b
     saved_ms = int((folder / "backup").read_text().split()[0])
     lab.nodes[2].wait_until(lambda status: saved_ms in [m["backup_saved_ms"] for m in status["members"] if m["node"] == 1])
     assert "missing" in "".join(failures(node))  # that of the timer stays
+    assert wait_for(lambda: node.sql("select fields from events where kind = 'backup-damaged'")) == [("node=1 count=1",)]
 
     for path in ("/v1/backups", f"/v1/backups/{new}"):
         assert [ask(node, "GET", path, node.tokens[role])[0] for role in ("read", "operate")] == [403, 403]
@@ -160,6 +168,25 @@ def test_a_node_makes_a_daily_backup_by_itself_also_after_one_was_cut_off(lab, b
     saved = pathlib.Path(lab.folder, new)
     assert wait_for(lambda: saved.exists() and saved.read_bytes() == (folder / new).read_bytes())
     subprocess.run([LEASEHOLD, "snapshot", "inspect", saved], check=True)
+
+
+def test_the_home_page_asks_for_a_passphrase_until_there_is_one(lab, browser, tmp_path):
+    rotate(lab.nodes[2], tmp_path)
+    browser.enter(lab.nodes[1], "admin")
+    browser.press("Set a passphrase")
+    browser.field("Passphrase").send_keys(PASSPHRASE)
+    browser.field("The same again").send_keys(PASSPHRASE[:-1])
+    browser.click("Set the passphrase")
+    browser.sees("The two passphrases differ")
+    browser.looks_right("backup-passphrase")
+    browser.field("The same again").send_keys(PASSPHRASE[-1])
+    browser.click("Set the passphrase")
+    browser.misses("Backups lack accounts")
+    lab.nodes[3].wait_until(lambda status: status["backups_sealed"])
+    browser.go("cluster")
+    browser.click("Remove the passphrase")
+    browser.click("Remove")
+    browser.sees("Backups lack accounts")
 
 
 def test_a_daily_backup_that_fails_raises_the_alert(lab):

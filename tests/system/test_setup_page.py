@@ -259,8 +259,13 @@ def test_a_backup_is_restored(office):
         person.follow_link(second)
         person.click("Restore a backup")
         person.fill("Backup file", f"{office.folder}/backup")
+        person.fill("Passphrase, if it has one", PASSWORD)
+        person.click("Restore and serve")
+        person.sees("This backup has no accounts")
         person.fill("Password", PASSWORD)
         person.looks_right("setup-restore")
         person.click("Restore and serve")
+        person.sees("This backup was made without a passphrase", "not restored")
+        person.click("Open the dashboard")
         person.sees("Signed in as")
     assert address_of(office, 7) == "192.168.1.77"

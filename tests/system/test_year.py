@@ -10,13 +10,14 @@ import re
 import socket
 
 from conftest import LEASEHOLD
-from first_start import PASSWORD, reset_link
+from first_start import PASSPHRASE, PASSWORD, Visitor, reset_link
 from joining import KILL, START, WIPE, assert_cluster, status
 from lab import PATIENCE_S, wait_for
 from load import all_go_on, asking
 from office import Office
 from person import Person
 from rawclient import ACK, RawClient
+from receiver_servers import TOKEN, TOPIC, WEB, WebServer
 from versions import HIGHEST, OLDER
 from witness_site import site
 
@@ -138,6 +139,31 @@ def reset_password(owner, machine, nodes):
         owner.sees("Signed in as user admin")
 
 
+def add_secrets(owner, machine):
+    """Returns the router's token."""
+    with owner.job("a passphrase for backups", 5):
+        owner.turn_to("cluster")
+        owner.click("Set a passphrase")
+        owner.fill("Passphrase", PASSPHRASE)
+        owner.fill("The same again", PASSPHRASE)
+        owner.click("Set the passphrase")
+        owner.sees("The passphrase is set")
+    machine.sh(f"echo {TOKEN} | leasehold notify add phone ntfy={WEB}/{TOPIC} token-file=-")
+    return machine.sh("leasehold token add router --role prefix --cluster").strip()
+
+
+def assert_secrets_work(owner, first, second, token):
+    """The settings follow no prefix, which only a valid token learns."""
+    for address in ("192.168.1.5", "192.168.1.3"):
+        router = Visitor(owner.namespace, address)
+        assert [router.ask("PUT", "/v1/prefixes/isp", {"prefix": "2001:db8::/56"}, Authorization=f"Bearer {one}")[0]
+                for one in (token, token[:-1])] == [404, 401]
+    with contextlib.closing(WebServer(first.namespace, 8080)) as phone:
+        second.sh(KILL)
+        alert, *_ = wait_for(lambda: [r for r in phone.requests if b"ode 2" in r.body], 4 * PATIENCE_S)
+        assert alert.headers["Authorization"] == f"Bearer {TOKEN}"
+
+
 def pass_a_day(machine):
     """Moves the node's record of its last backup into the past, and then the backup that it makes. Returns its name."""
     folder = pathlib.Path(machine.path("/var/lib/leasehold/backups"))
@@ -159,7 +185,7 @@ def start_over(client):
 
 
 def restore(owner, first, second, backup, latecomer):
-    with owner.job("a restore, with the second node", 16):
+    with owner.job("a restore, with the second node", 20):
         owner.turn_to("cluster")
         owner.click("Show the daily backups")
         owner.click("Download")
@@ -173,8 +199,16 @@ def restore(owner, first, second, backup, latecomer):
         owner.follow_link(first)
         owner.click("Restore a backup")
         owner.fill("Backup file", str(path))
-        owner.fill("Password", PASSWORD)
+        owner.fill("Passphrase, if it has one", PASSPHRASE[:-1])
         owner.click("Restore and serve")
+        owner.sees("This passphrase does not open the backup")
+        del owner.actions[-2:]  # an owner needs no second try
+        owner.fill("Passphrase, if it has one", PASSPHRASE[-1])
+        owner.click("Restore and serve")
+        owner.sees("The backup is restored", "admin (admin)", "router (prefix)", "phone")
+        owner.looks_right("setup-restored")
+        owner.click("Open the dashboard")
+        owner.log_in(NEW_PASSWORD)
         owner.sees("Sign out")
         start_over(latecomer)  # before a pair may take its address for a spare one
         owner.turn_to("cluster")
@@ -207,9 +241,12 @@ def test_the_first_year():
                 assert all_go_on(loads)
                 reset_password(owner, first, nodes)
                 assert all_go_on(loads)
+            token = add_secrets(owner, first)
             backup = pass_a_day(first)
             assert latecomer.obtain().type == ACK  # the backup lacks its lease
             restore(owner, first, second, backup, latecomer)
             assert_cluster({1: first, 2: second})
             assert_kept([sleeper, newcomer, latecomer, *(load.client for load in loads)])
-            assert not [line for line in owner.complaints() if "status of 503" not in line]  # while a node starts
+            expected = "status of 503|setup/restore.*status of 422"  # while a node starts; the wrong passphrase
+            assert not [line for line in owner.complaints() if not re.search(expected, line)]
+            assert_secrets_work(owner, first, second, token)
