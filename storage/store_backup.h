@@ -32,7 +32,7 @@ int store_pin_build_backup(struct store_pin *p, uint8_t **ret_image, size_t *ret
 unsigned store_pin_count_damaged(const struct store_pin *p);
 
 /*
- * Restores @image on trial, and counts the rows that a restore has to mend or to leave out. It
+ * Restores @image on trial, and counts the rows that a restore has to repair or to leave out. It
  * writes no file, and its memory does not grow with leases, names or history. Tokens and secrets
  * must still be sealed. Returns 0, ERR_CORRUPT if it cannot be restored, or another ERR_*.
  */

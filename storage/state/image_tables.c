@@ -77,7 +77,7 @@ static bool has_bytes(enum db_type type)
 
 /* Undoes the damage that no digest notices. In SQLite's file, one bit tells a text from a blob, and
  * 0 from NULL; and nothing reads the key of a table with one row. */
-static void mend(const struct image_table *t, struct db *db, struct image_row *row)
+static void repair(const struct image_table *t, struct db *db, struct image_row *row)
 {
     for (unsigned i = 0; i < row->n; i++) {
         const struct db_declaration column = db_column_declaration(db, t->of.select, (int)i);
@@ -109,7 +109,7 @@ int image_table_put(
     if (r != ERR_CORRUPT || db_is_damaged(db) || ++*n_damaged > DAMAGED_MAX) {
         return r;
     }
-    mend(t, db, row);
+    repair(t, db, row);
     r = put(t, db, row);
     return r == ERR_CORRUPT && !db_is_damaged(db) && image_table_is_history(t) ? 0 : r;
 }

@@ -27,8 +27,8 @@ int image_table_next(
 bool image_table_is_history(const struct image_table *t);
 
 /*
- * Inserts @row. If the schema refuses it, it is counted in *@n_damaged, and mended; a row of
- * history that cannot be mended is left out. The caller must compare the digest afterwards. Returns
+ * Inserts @row. If the schema refuses it, it is counted in *@n_damaged, and repaired; a row of
+ * history that is beyond repair is left out. The caller must compare the digest afterwards. Returns
  * 0, ERR_* or IMAGE_MALFORMED.
  */
 int image_table_put(

@@ -10,7 +10,7 @@ struct store_pin {
     uint64_t index;      /* applied index at the time of the pin */
     struct digest stored;
     bool has_head;      /* pin_read_head() has run */
-    unsigned n_damaged; /* rows that its image lacks, or that a restore must mend */
+    unsigned n_damaged; /* rows that its image lacks, or that a restore must repair */
 };
 
 /* Loads everything except the leases, unless already done. Returns 0, ERR_* or a

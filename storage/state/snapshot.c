@@ -144,7 +144,7 @@ static int check_backup(struct store_pin *p, struct bytes image)
 static void log_damaged(unsigned n)
 {
     log_warning(
-        "snapshot-mended", "rows=%u reason=\"they are damaged; at most history is lost\"", n);
+        "snapshot-repaired", "rows=%u reason=\"they are damaged; at most history is lost\"", n);
 }
 
 static int build(struct store_pin *p, enum purpose purpose, uint8_t **ret_image, size_t *ret_n)

@@ -149,7 +149,7 @@ def test_a_bad_row_stops_no_backup_no_recovery_and_no_join_and_a_lone_node_backs
         assert wait_for(lambda: outgrow_the_log(first), 3 * PATIENCE_S)
         second = join(host(office, 2), first)
         assert_cluster({1: first, 2: second})
-        assert "event=snapshot-mended rows=1" in second.log() and address in second.sh("leasehold lease list")
+        assert "event=snapshot-repaired rows=1" in second.log() and address in second.sh("leasehold lease list")
 
         second.sh(KILL)
         assert wait_for(lambda: not first.status()["majority"])

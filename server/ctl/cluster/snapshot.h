@@ -12,7 +12,7 @@ struct ctl_snapshot {
     uint8_t *image; /* the caller frees it */
     size_t n;
     struct store_image head;
-    unsigned n_damaged; /* rows that a restore mends or leaves out */
+    unsigned n_damaged; /* rows that a restore repairs or leaves out */
     bool is_unsealed;   /* the image has the secrets of the backup (snapshot_secrets.h) */
 };
 

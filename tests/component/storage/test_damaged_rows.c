@@ -232,7 +232,7 @@ TEST(after_any_flip_an_image_is_refused_or_can_be_restored)
     char *pages = strdup(sql_text(
         file_in(dir, "sound.db"),
         "SELECT '(' || pageno || ')' FROM dbstat WHERE name NOT IN ('sqlite_schema', 'meta')"));
-    unsigned n_refused = 0, n_mended = 0;
+    unsigned n_refused = 0, n_repaired = 0;
 
     assert_non_null(pages);
     for (uint64_t seed = 0, i = 0; i < n_flips; seed++) {
@@ -247,13 +247,13 @@ TEST(after_any_flip_an_image_is_refused_or_can_be_restored)
                 (void)copy(store_pin_build); /* which has no trial */
             }
             n_refused += n == REFUSED;
-            n_mended += n > 0;
+            n_repaired += n > 0;
             i++;
         }
     }
     free(pages);
-    print_message("%u flips: %u refused, %u with a damaged row\n", n_flips, n_refused, n_mended);
-    assert_true(n_mended > 0 && n_refused > 0 && n_refused < n_flips / 2);
+    print_message("%u flips: %u refused, %u with a damaged row\n", n_flips, n_refused, n_repaired);
+    assert_true(n_repaired > 0 && n_refused > 0 && n_refused < n_flips / 2);
 }
 
 int main(int argc, char **argv)
