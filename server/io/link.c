@@ -74,6 +74,8 @@ void link_read_interface(int fd, const char name[IFNAMSIZ], struct link_state *r
                         : LINK_MTU_DEFAULT;
     if (ioctl(fd, SIOCGIFHWADDR, &request) == 0) {
         ret_link->is_ethernet = request.ifr_hwaddr.sa_family == ARPHRD_ETHER;
+        ret_link->is_tunnel = (flags & (IFF_BROADCAST | IFF_LOOPBACK)) == 0 &&
+                              request.ifr_hwaddr.sa_family != ARPHRD_PPP;
         memcpy(ret_link->mac, request.ifr_hwaddr.sa_data, sizeof ret_link->mac);
     }
     ret_link->is_bridge_port = is_bridge_port(ret_link->name);
@@ -249,6 +251,7 @@ static struct interface_address interface_address_of(const struct link_state *li
         .index = link->index,
         .is_up = link->is_up,
         .is_segment = link->is_segment && !link->is_bridge_port,
+        .is_tunnel = link->is_tunnel,
         .length = length,
     };
 

@@ -28,6 +28,7 @@ struct link_state {
     bool is_ethernet;    /* `mac` is valid */
     bool is_bridge_port; /* the bridge receives all of its traffic */
     bool is_segment;     /* supports broadcast and ARP */
+    bool is_tunnel;      /* without broadcast; not the loopback, nor PPP, which is often the WAN */
     uint8_t mac[6];
     unsigned n_addresses;      /* the primary one first */
     unsigned n_host_addresses; /* of these, the trailing /32 addresses, as VRRP adds them */

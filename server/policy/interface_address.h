@@ -15,6 +15,7 @@ struct interface_address {
     unsigned index;  /* the interface index */
     bool is_up;      /* administratively up, and with a carrier */
     bool is_segment; /* receives broadcasts: not a loopback, tunnel, dummy or bridge port */
+    bool is_tunnel;  /* such as WireGuard, tun or GRE, but not PPP */
     bool is_leased;  /* the address has a lifetime, as one from a DHCP client has */
     struct ip4 address;
     uint8_t length;      /* prefix length */

@@ -2,17 +2,22 @@
 
 Node 3 has a list of links, and goes by it alone.
 """
+import fcntl
 import json
 import os
+import select
+import struct
 import subprocess
+import types
 
 import pytest
 from api_socket import get
 from conftest import LEASEHOLD, apply_settings, ask_for_text, no_crash, offline_ca_lab
-from lab import wait_for
-from rawclient import ACK, RawClient
+from lab import Inside, wait_for
+from rawclient import ACK, DISCOVER, OFFER, RawClient, Reply
 from relayed import FAR, add_relays, dora
 
+TUNSETIFF, IFF_TUN, IFF_NO_PI = 0x400454CA, 0x1, 0x1000
 LAN = """\
 networks:
   - name: lan
@@ -137,3 +142,24 @@ def test_loopback_makes_no_link_and_a_second_network_on_an_interface_is_told(lab
     assert wait_for(lambda: "node 2 has 10.6.0.2 on lan0, which `links: auto` cannot use" in advice().get("n6", "")
                     and "node 1 has 10.7.0.1 on lo" in advice().get("n7", "")), advice()
     assert has_links(first, lan="lan0") and has_links(second, lan="lan0")
+
+
+def test_a_relay_behind_a_tunnel_is_answered_once_the_settings_have_its_subnet(lab):
+    node, client = lab.nodes[1], RawClient(lab, lab.guest)
+    client.close()
+    with Inside(node.namespace):
+        tunnel = open("/dev/net/tun", "r+b", buffering=0)
+    client.socket = types.SimpleNamespace(send=lambda frame: tunnel.write(frame[14:]))
+
+    def is_offered():
+        client.send(DISCOVER, giaddr="10.9.0.1", source="10.9.0.1", to="10.5.0.1", ports=(67, 67))
+        packet = select.select([tunnel], [], [], 1)[0] and tunnel.read(2048)
+        return packet and packet[0] == 0x45 and packet[9] == 17 and Reply(packet[28:], None, None, None).type == OFFER
+    with tunnel:
+        fcntl.ioctl(tunnel, TUNSETIFF, struct.pack("16sH", b"tun0", IFF_TUN | IFF_NO_PI))
+        for words in ("address add 10.5.0.1/32 dev tun0", "link set tun0 up", "route add 10.9.0.0/24 dev tun0"):
+            lab.ip(node.namespace, *words.split())
+        apply_settings(lab, LAN + "  - {name: vpn, subnets: [{subnet: 10.5.0.0/24}]}\n")
+        assert has_links(node, lan="lan0", vpn="tun0") and wait_for(is_offered)
+        apply_settings(lab, LAN)
+        assert has_links(node, lan="lan0")

@@ -23,6 +23,13 @@ bool auto_links_counts(const struct network_map *map, const struct interface_add
             !ip4_equal(network->service_address, a->address));
 }
 
+/* A tunnel has no clients of its own, but relays may be behind it. */
+static bool can_serve(const struct network_map *map, const struct candidate *c)
+{
+    return c->address->is_tunnel ? !placement_gives_addresses(c->network)
+                                 : auto_links_counts(map, c->address);
+}
+
 const struct auto_link *auto_links_find(const struct auto_links *links, struct bytes network)
 {
     for (unsigned i = 0; i < links->n; i++) {
@@ -63,6 +70,7 @@ static uint64_t rank_of(
     uint64_t rank = (uint64_t)(c->network - network_map_settings(map)->networks);
 
     rank += c->is_ipv6 ? SETTINGS_NETWORKS_MAX : 0; /* IPv6 never displaces an IPv4 link */
+    rank += c->address->is_tunnel ? 2 * SETTINGS_NETWORKS_MAX : 0;
     rank = rank << 1 | !c->address->is_up;
     rank = rank << 1 | is_new;
     rank = rank << 1 | c->address->is_leased;
@@ -88,8 +96,8 @@ void auto_links_choose(
     for (unsigned i = 0; i < addresses->n; i++) {
         struct candidate c = { .address = &addresses->at[i] };
 
-        if (auto_links_counts(map, c.address) &&
-            network_map_subnet_of(map, c.address->address, &c.network) != NULL) {
+        if (network_map_subnet_of(map, c.address->address, &c.network) != NULL &&
+            can_serve(map, &c)) {
             c.rank = rank_of(map, before, &c);
             candidates[n++] = c;
         }

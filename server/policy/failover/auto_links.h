@@ -11,6 +11,7 @@
  * A network gets an interface that has an address in it. As in node.yaml, an interface serves one
  * network, and a network has one interface.
  * - IPv6 addresses count only for the networks and interfaces that IPv4 leaves unassigned.
+ * - A tunnel comes last, and counts only for a network without pools and reservations.
  * - Of two networks on one interface, the first in the settings is served, so all nodes agree.
  * - Of two interfaces in one network, the preference is: up, already serving it, with a static
  *   address, with the lower index.

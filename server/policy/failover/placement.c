@@ -57,3 +57,13 @@ const struct network *placement_fitting6(const struct network_map *map, struct i
 
     return n != NULL && !ip6_equal(n->ipv6.service_address, address) ? n : NULL;
 }
+
+bool placement_gives_addresses(const struct network *network)
+{
+    for (unsigned i = 0; i < network->n_subnets; i++) {
+        if (network->subnets[i].n_pools > 0 || network->subnets[i].n_reservations > 0) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -34,4 +34,7 @@ const struct network *placement_fitting(
  * or if it is a service address. */
 const struct network *placement_fitting6(const struct network_map *map, struct ip6 address);
 
+/* Returns whether @network has IPv4 pools or reservations. If not, it only leads to relays. */
+bool placement_gives_addresses(const struct network *network);
+
 #endif

@@ -15,6 +15,7 @@
     { .interface = "eth" #number, .index = (number) + 1, .address = { value }, __VA_ARGS__ }
 #define UP     .is_up = true, .is_segment = true, .length = 24
 #define DOWN   .is_segment = true, .length = 24
+#define TUNNEL .is_up = true, .is_tunnel = true, .length = 32
 #define LEASED UP, .is_leased = true
 
 static struct lan lan;
@@ -105,6 +106,20 @@ TEST(only_an_address_of_its_own_on_a_segment_makes_a_link)
     }
 }
 
+TEST(a_tunnel_makes_a_link_only_to_a_network_without_addresses)
+{
+    check(&(struct example){ NULL, NULL, { AT(0, IN_GUESTS, TUNNEL) }, "" });
+    lan.subnets[2].n_pools = 0;
+    (void)network_map_free(map);
+    map = lan_map(&lan);
+    check(&(struct example){ NULL, NULL, { AT(0, IN_GUESTS, TUNNEL) }, "guests:eth0 " });
+    check(&(struct example){ NULL, NULL, { AT(0, ELSEWHERE, TUNNEL) }, "" });
+    check(&(struct example){
+        NULL, NULL, { AT(0, IN_GUESTS, TUNNEL), AT(1, IN_GUESTS, DOWN) },
+          "guests:eth1 "
+    });
+}
+
 TEST(a_link_stays_until_its_network_goes_or_its_interface_is_needed)
 {
     /* clang-format off */
@@ -127,6 +142,7 @@ int main(void)
         cmocka_unit_test(each_network_gets_one_interface_and_each_interface_one_network),
         cmocka_unit_test(only_an_address_of_its_own_on_a_segment_makes_a_link),
         cmocka_unit_test(a_link_stays_until_its_network_goes_or_its_interface_is_needed),
+        cmocka_unit_test(a_tunnel_makes_a_link_only_to_a_network_without_addresses),
     };
 
     return cmocka_run_group_tests_name("auto_links", tests, setup, teardown);
