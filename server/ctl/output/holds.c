@@ -49,8 +49,10 @@ static void print_renew(const json_t *status, size_t n_renew, size_t n_serve)
 static void print_pair(const json_t *holds)
 {
     if (is_pair(holds, "suggested")) {
-        (void)puts("to serve alone with no time limit, also after a power cut, set "
-                   "pair-serves-alone: yes; in return, " SETTINGS_PAIR_PRICE);
+        table_print_paragraph(
+            "to serve alone with no time limit, also after a power cut, set "
+            "pair-serves-alone: yes; in return, " SETTINGS_PAIR_PRICE,
+            0);
     } else if (is_pair(holds, "idle")) {
         (void)printf(
             "pair-serves-alone: has no effect %s\n",

@@ -9,6 +9,7 @@
 #include <wchar.h>
 
 #include "base/array.h"
+#include "base/ip.h"
 #include "base/own.h"
 #include "base/printable.h"
 #include "base/utf8.h"
@@ -19,12 +20,14 @@ enum {
     GAP = 2,       /* between columns */
     NARROWEST = 8, /* a column is not narrowed below this */
     WIDTH_DEFAULT = 80,
+    MAC_LENGTH = 17,
     LETTER_MAX = 8, /* a UTF-8 character, or "\\xff", and a NUL */
 };
 
 struct table {
     const char *const *names;
     unsigned n_columns;
+    bool wraps_last;
     size_t n_rows;
     size_t capacity; /* of `cells` */
 
@@ -166,7 +169,7 @@ void table_print_paragraph(const char *text, int column)
     for (char *rest = plain; rest != NULL;) {
         const char *word = strsep(&rest, " ");
 
-        if (at > column && at + 1 + (int)strlen(word) > width) {
+        if (width > 0 && at > column && at + 1 + (int)strlen(word) > width) {
             at = printf("\n%*s", column, "") - 1;
         }
         at += printf("%s%s", at > column ? " " : "", word);
@@ -276,6 +279,11 @@ void table_offer_last(struct table *t, enum table_format format)
 
 /* --- aligned tables --- */
 
+void table_wrap_last(struct table *t)
+{
+    t->wraps_last = true;
+}
+
 static const struct cell *cell_at(const struct table *t, size_t row, unsigned column)
 {
     return &t->cells[row * t->n_columns + column];
@@ -327,9 +335,35 @@ static void measure(const struct table *t, unsigned *widths)
     }
 }
 
-/* Narrows the widest column until the table fits or no column can shrink. Times are never
- * truncated: without the time zone they would be misread. */
-static void fit(const struct table *t, unsigned *widths, unsigned width)
+/* Also true of a prefix, a range, and an address with a port. */
+static bool is_address(const char *text)
+{
+    const char *at = text + (text[0] == '[');
+    char first[IP_TEXT_MAX];
+    struct ip address;
+
+    (void)snprintf(
+        first, sizeof first, "%.*s", (int)strcspn(at, strchr(at, '.') == NULL ? "]/-" : ":/-"), at);
+    return ip_parse(first, &address) ||
+           (strlen(text) == MAC_LENGTH && strspn(text, "0123456789abcdef:") == MAC_LENGTH);
+}
+
+/* Returns a bit for each of the first 64 columns that has IP or MAC addresses. */
+static uint64_t address_columns(const struct table *t)
+{
+    uint64_t columns = 0;
+
+    for (unsigned c = 0; c < t->n_columns && c < 64; c++) {
+        for (size_t r = 0; r < t->n_rows && (columns >> c & 1) == 0; r++) {
+            columns |= (uint64_t)is_address(cell_at(t, r, c)->text) << c;
+        }
+    }
+    return columns;
+}
+
+/* Narrows the widest column that is not @kept, until the table fits or none can shrink. Times are
+ * never truncated: without the time zone they would be misread. */
+static void fit(const struct table *t, unsigned *widths, unsigned width, uint64_t kept)
 {
     unsigned n = t->n_columns;
     unsigned sum = n == 0 ? 0 : (n - 1) * GAP;
@@ -342,8 +376,9 @@ static void fit(const struct table *t, unsigned *widths, unsigned width)
 
         for (unsigned c = 0; c < n; c++) {
             bool is_wider = widest == n || widths[c] > widths[widest];
+            bool is_kept = c < 64 && (kept >> c & 1) != 0;
 
-            widest = is_wider && !is_of_times(t->names[c]) ? c : widest;
+            widest = is_wider && !is_kept && !is_of_times(t->names[c]) ? c : widest;
         }
         if (widest == n || widths[widest] <= NARROWEST) {
             return;
@@ -370,6 +405,24 @@ static void print_cell(FILE *to, const char *text, unsigned width, bool is_last)
     }
 }
 
+/* Prints the last cell of a row, which begins at @column. A word is never cut. */
+static void print_wrapped(FILE *to, const char *text, unsigned column, unsigned width)
+{
+    unsigned taken = 0;
+
+    for (size_t n = 0; text[n = fitting(text, width, &taken)] != '\0';) {
+        const char *space = memrchr(text, ' ', n + 1);
+
+        space = space == NULL ? strchr(text, ' ') : space;
+        if (space == NULL) {
+            break;
+        }
+        (void)fprintf(to, "%.*s\n%*s", (int)(space - text), text, (int)column, "");
+        text = space + 1;
+    }
+    (void)fputs(text, to);
+}
+
 void table_print(const struct table *t, FILE *to, unsigned width)
 {
     unsigned *widths = calloc(t->n_columns + 1, sizeof *widths);
@@ -383,15 +436,20 @@ void table_print(const struct table *t, FILE *to, unsigned width)
         localise(t);
     }
     measure(t, widths);
-    fit(t, widths, width);
+    fit(t, widths, width, width == 0 ? 0 : address_columns(t));
+    fit(t, widths, width, 0);
     (void)fputs(has_colour ? "\033[1m" : "", to);
     for (unsigned c = 0; c < t->n_columns; c++) {
         print_cell(to, t->names[c], widths[c], c + 1 == t->n_columns);
     }
     (void)fputs(has_colour ? "\033[0m\n" : "\n", to);
     for (size_t r = 0; r < t->n_rows; r++) {
-        for (unsigned c = 0; c < t->n_columns; c++) {
-            print_cell(to, cell_at(t, r, c)->text, widths[c], c + 1 == t->n_columns);
+        for (unsigned c = 0, column = 0; c < t->n_columns; column += widths[c++] + GAP) {
+            if (t->wraps_last && c + 1 == t->n_columns) {
+                print_wrapped(to, cell_at(t, r, c)->text, column, widths[c]);
+            } else {
+                print_cell(to, cell_at(t, r, c)->text, widths[c], c + 1 == t->n_columns);
+            }
         }
         (void)fputc('\n', to);
     }

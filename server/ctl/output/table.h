@@ -69,4 +69,7 @@ struct ctl_line;
 bool table_format_of(const struct ctl_line *line, enum table_format *ret_format);
 
 /* Reads --format and --json. Returns false after printing an error. */
+/* Continues the last column on further lines, where it would be cut. */
+void table_wrap_last(struct table *t);
+
 #endif

@@ -88,6 +88,30 @@ TEST(a_narrow_terminal_cuts_the_widest_column)
     t = table_free(t);
 }
 
+TEST(addresses_are_cut_last_and_a_wrapped_column_never)
+{
+    static const char *const addresses[] = { "192.168.100.20/24",
+                                             "[2001:db8::1]:547",
+                                             "02:00:00:00:00:01" };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(addresses); i++) {
+        struct table *t = table_new(names, 2);
+        json_t *const row[] = { json_string(addresses[i]), json_string("one two three") };
+
+        assert_true(table_add(t, row));
+        table_wrap_last(t);
+
+        char *text = printed(t, 27);
+
+        assert_non_null(strstr(text, addresses[i]));
+        assert_non_null(strstr(text, "  one two\n                   three\n"));
+        free(text);
+        json_decref(row[0]);
+        json_decref(row[1]);
+        (void)table_free(t);
+    }
+}
+
 TEST(csv_quotes_what_needs_it)
 {
     struct table *t = two_rows();
@@ -164,6 +188,7 @@ TEST(what_a_spreadsheet_would_take_for_a_formula_is_text_in_csv_and_a_number_is_
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(addresses_are_cut_last_and_a_wrapped_column_never),
         cmocka_unit_test(columns_are_aligned_and_control_bytes_escaped),
         cmocka_unit_test(letters_that_a_sentence_quotes_are_letters_again),
         cmocka_unit_test(a_narrow_terminal_cuts_the_widest_column),
