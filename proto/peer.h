@@ -32,6 +32,7 @@ enum {
     GOSSIP_NOTIFY_MAX = 3328, /* bytes: 256 marks of notifications */
     MAC_SIZE = 6,             /* of an Ethernet address */
     CLAIMS_MAX = 64,          /* one bit each in a uint64_t */
+    PATH_REPORTS_MAX = 32,    /* in one status */
     FINDINGS_MAX = 16,        /* in one status */
     FINDING_HARDWARE_SIZE = 1 + HW_ADDRESS_MAX,
     FINDING_NAME_MAX = 64,
@@ -62,6 +63,9 @@ enum finding_kind {
     FINDING_UNLINKED,     /* an interface is in a configured network that no node serves */
     FINDING_LEASED,       /* an interface of a link got its own address by DHCP */
 };
+
+/* What clients have shown about a node. These numbers are sent to peers. */
+enum evidence_grade { GRADE_UNKNOWN, GRADE_GOOD, GRADE_DOUBTFUL, GRADE_BAD };
 
 #include "proto/peer.def"
 

@@ -191,6 +191,8 @@ add_library(admin STATIC
   status/network_problems.c
   status/outage.c
   status/pair.c
+  status/path_alerts.c
+  status/path_faults.c
   status/pool_rows.c
   status/prefixes.c
   status/receivers.c
@@ -205,6 +207,9 @@ add_library(admin STATIC
   status/status_json.c
   status/storage.c
   status/verdict.c
+  status/verdict_clients.c
+  status/verdict_networks.c
+  status/verdict_outlook.c
   status/verdict_nodes.c)
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin

@@ -1,3 +1,4 @@
+#include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -15,9 +16,11 @@
  *
  * Each node gossips the addresses that its host has in the configured networks, on any interface.
  * The file `addresses` in the data directory stores them, in case a node is down while the others
- * start. Each line has a node number and an IP or MAC address.
+ * start. Each line has a node number and an IP or MAC address, or "host" and the name by which
+ * alerts then call that node.
  */
 static const char file_name[] = "addresses";
+static const char host_word[] = "host ";
 
 static void keep(const struct app *a, const struct node_addresses *m)
 {
@@ -98,6 +101,14 @@ void app_addresses_gossip_fill(struct app *a, struct gossip *ret_gossip)
     ret_gossip->macs = bytes_of(own->macs, (size_t)own->n_macs * MAC_SIZE);
 }
 
+static void set_name(struct node_addresses *m, struct bytes name)
+{
+    memset(m->name, 0, sizeof m->name);
+    for (size_t i = 0; i < name.n && i + 1 < sizeof m->name && !iscntrl(name.at[i]); i++) {
+        m->name[i] = (char)name.at[i];
+    }
+}
+
 void app_addresses_gossip_received(struct app *a, uint32_t node, const struct gossip *gossip)
 {
     struct node_addresses m = { .node = node,
@@ -116,6 +127,7 @@ void app_addresses_gossip_received(struct app *a, uint32_t node, const struct go
     if (m.n_macs > 0) {
         memcpy(m.macs, gossip->macs.at, m.n_macs * sizeof *m.macs);
     }
+    set_name(&m, gossip->host_name);
     keep(a, &m);
     known = addresses_of_node(&a->peer_addresses, node);
     a->has_new_addresses = a->has_new_addresses || memcmp(known, &m, sizeof m) != 0;
@@ -125,8 +137,8 @@ void app_addresses_gossip_received(struct app *a, uint32_t node, const struct go
 /* ---- The file */
 
 enum {
-    LINE_SIZE = 12 + IP6_TEXT_MAX + 1, /* node number, space, any kind of address, newline */
-    LINES_MAX = MEMBERS_MAX * (2 * GOSSIP_ADDRESSES_MAX + GOSSIP_MACS_MAX),
+    LINE_SIZE = 12 + sizeof host_word + GOSSIP_HOST_NAME_MAX, /* any address is shorter */
+    LINES_MAX = MEMBERS_MAX * (2 * GOSSIP_ADDRESSES_MAX + GOSSIP_MACS_MAX + 1),
 };
 
 static size_t print_line(char *out, uint32_t node, const char *address)
@@ -149,6 +161,9 @@ static size_t print_addresses(char *out, const struct node_addresses *m)
         struct bytes mac = bytes_of(m->macs[i], MAC_SIZE);
 
         n += print_line(out + n, m->node, bytes_format_hex(mac, ':', text, sizeof text));
+    }
+    if (m->name[0] != '\0') {
+        n += (size_t)snprintf(out + n, LINE_SIZE + 1, "%u %s%s\n", m->node, host_word, m->name);
     }
     return n;
 }
@@ -201,8 +216,9 @@ static void parse_address(void *data, uint32_t node, const char *rest)
     bool is_ipv6 = ip6_parse(value, &address6);
     bool is_mac =
         !is_ipv4 && !is_ipv6 && text_parse_hex(value, &mac) && writer_done(&mac).n == MAC_SIZE;
+    bool is_name = strncmp(value, host_word, strlen(host_word)) == 0;
 
-    if (!is_ipv4 && !is_ipv6 && !is_mac) {
+    if (!is_ipv4 && !is_ipv6 && !is_mac && !is_name) {
         return;
     }
     m = addresses_of_node(&a->peer_addresses, node);
@@ -213,6 +229,8 @@ static void parse_address(void *data, uint32_t node, const char *rest)
         m->at6[m->n6++] = address6;
     } else if (is_mac && m->n_macs < GOSSIP_MACS_MAX) {
         memcpy(m->macs[m->n_macs++], octets, MAC_SIZE);
+    } else if (is_name) {
+        set_name(m, bytes_of_text(value + strlen(host_word)));
     }
 }
 

@@ -313,6 +313,7 @@ static void on_tick(uv_timer_t *timer)
     app_addresses_tick(a);
     app_conflicts_tick(a);
     app_networks_tick(a);
+    app_evidence_tick(a);
     app_settings_tick(a);
     app_backup_tick(a);
     app_auto_tls_tick(a);
@@ -419,6 +420,7 @@ static int open_udp(struct app *a)
         .is_for_all = app_link_is_for_all,
         .is_ipv6_only = app_link_is_ipv6_only,
         .has_route = app_link_has_route,
+        .blocked = app_evidence_blocked,
     };
 
     for (unsigned i = 0; i < c->n_links; i++) {
@@ -580,6 +582,7 @@ static int open_admin(struct app *a)
         .named_prefixes = a->named_prefixes,
         .leasequery = a->leasequery,
         .forecast = &a->forecast,
+        .peer_addresses = &a->peer_addresses,
         .backup_error = &a->backup.error,
         .settings_are_coming = &a->first.is_coming,
         .recovery = &a->recovery,

@@ -114,6 +114,7 @@ void app_ipv6_tick(struct app *a)
     const struct udp6_ops ops = {
         .data = a,
         .receive = receive,
+        .blocked = app_evidence_blocked,
         .monotonic = app_monotonic,
         .wall = app_wall,
         .read_clocks = app_read_clocks,

@@ -26,6 +26,7 @@
 #include "server/io/watch.h"
 #include "server/notify/schedule/board.h"
 #include "server/policy/monitor/conflict.h"
+#include "server/policy/peer_addresses.h"
 
 /* The state of the server process, private to the files of server/app. */
 
@@ -37,22 +38,6 @@ struct first_settings {
     uint8_t *text;
     size_t n_text;
     struct proposal proposal;
-};
-
-/* The IP addresses that a node's host has in the configured networks, and its MAC addresses. */
-struct node_addresses {
-    uint32_t node; /* 0: none */
-    unsigned n;
-    struct ip4 at[GOSSIP_ADDRESSES_MAX];
-    unsigned n6;
-    struct ip6 at6[GOSSIP_ADDRESSES_MAX];
-    unsigned n_macs; /* 0: unknown */
-    uint8_t macs[GOSSIP_MACS_MAX][MAC_SIZE];
-};
-
-struct peer_addresses {
-    unsigned next; /* the entry to evict next */
-    struct node_addresses at[MEMBERS_MAX];
 };
 
 struct followed_record {
@@ -150,6 +135,8 @@ struct app {
     struct kept_name *link_names;
     struct event_latch misplaced[NETWORKS_MAX]; /* by link */
     struct instant networks_checked_at;
+    struct instant routes_due_at; /* the next round of route lookups for relays */
+    unsigned next_path;           /* in that round */
     struct service_ops service_ops, service_ops6;
     struct service services[NETWORKS_MAX], services6[NETWORKS_MAX]; /* by link */
     uv_timer_t service_timer;
@@ -289,6 +276,10 @@ void app_spare_probe_tick(struct app *a);
 
 /* networks.c: findings about how the interfaces match the networks */
 void app_networks_tick(struct app *a);
+
+/* evidence.c: what the firewall blocks, and the routes to relays. */
+tap_blocked app_evidence_blocked;
+void app_evidence_tick(struct app *a);
 
 /* routers.c: kernel routes for delegated prefixes, leasequery and Router Advertisements */
 int app_routers_open(struct app *a); /* 0 or an app_exit */

@@ -6,7 +6,7 @@ import { lacksPassphrase, passphraseRow } from "./backup_passphrase.js";
 import { fullPoolsText, waitingText } from "./full.js";
 import { alertFacts, causesOf, clientsBeside, problemList } from "./problem.js";
 import { nobodyNotified } from "./receivers.js";
-import { state } from "./state.js";
+import { isSingle, state } from "./state.js";
 import { undoneProblems } from "./undone.js";
 import { verdictFacts, whoAnswers } from "./verdict.js";
 import { ago, listed, plural } from "./words.js";
@@ -42,7 +42,8 @@ export const load = () => (state.isGone ? []
 
 export function render([cards, summary, recent, waiting]) {
   const { status, isGone } = state, list = problems(status, waiting), label = (words) => h("h2", { class: "label" }, words);
-  const title = isGone ? "This node is unreachable" : list.length ? `${plural(list.length, "thing needs", "things need")} you` : status.verdict.headline;
+  const hasUndone = status.majority && undoneProblems(status.undone_settings).length > 0; // only the browser knows
+  const title = isGone ? "This node is unreachable" : hasUndone ? `${plural(list.length, "thing needs", "things need")} you` : status.verdict.headline;
   const missing = h("p", { class: "quiet" }, "The node cannot tell this now.");
   return { title, content: [
     h("header", { class: "lead" }, h("h1", {}, title),
@@ -55,6 +56,7 @@ export function render([cards, summary, recent, waiting]) {
     !isGone && h("div", { class: "halves" },
       h("section", {}, label("Networks"), cards ? networkCards(cards) : missing.cloneNode(true),
         label("Recent activity"), recent ? eventsList(withoutElections(recent.activity), ago) : missing, h("p", { class: "more" }, link("All activity", "activity"))),
-      h("section", {}, label("Who answers"), whoAnswers(status, 6), summary && newToday(summary.fresh))),
+      h("section", {}, label("Who answers"), whoAnswers(status, 6),
+        status.majority && !isSingle() && h("p", { class: "more" }, status.verdict.outlook), summary && newToday(summary.fresh))),
   ] };
 }

@@ -59,8 +59,8 @@ const summaryOf = (p) => (p.summary ? sentence(p.summary) : "");
 function findingOf(p) {
   const silent = p.followers?.filter((a) => a.kind === "node-silent").map((a) => `${a.node}`) ?? [];
   if (silent.length > 0) {
-    return silent.length > 1 ? `Nodes ${listed(silent)} are unreachable.`
-      : `Node ${silent[0]} is unreachable.`;
+    const nodes = silent.length > 1 ? `Nodes ${listed(silent)} are` : `Node ${silent[0]} is`;
+    return `${nodes} unreachable. No quorum, so changes wait.`;
   }
   return summaryOf(p);
 }

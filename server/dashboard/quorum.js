@@ -20,6 +20,7 @@ const LISTED = 6;
  *   pair: string | null, long_headroom: boolean}} holds
  * @property {{role: string}[]} members
  * @property {{network: string, family: number, left: number}[]} spares
+ * @property {{network: string, nodes: {misses_clients: boolean}[]}[]} service
  * @property {Unvouched[]} unvouched
  */
 
@@ -94,12 +95,14 @@ export const quorumFacts = ({ holds, spares, unvouched }) =>
   [holds, spares, holds.closed > 0 && unvouched];
 
 /** @param {Status} status */
-export function withoutQuorum({ node, feature_level: level, holds, spares, unvouched }) {
+export function withoutQuorum({ node, feature_level: level, holds, spares, unvouched, service }) {
+  const missed = service.filter((s) => s.nodes.some((n) => n.misses_clients)).map((s) => s.network);
+  const served = holds.serve.filter((network) => !missed.includes(network));
   const left = spares.map((s) =>
     `${count(s.left)} in ${s.network}${s.family === 6 ? " (IPv6)" : ""}`);
   return h("div", { class: "stack" },
-    holds.serve.length > 0 && h("p", {},
-      `In ${some(holds.serve)}, a server that is left alone serves known and reserved clients, `,
+    served.length > 0 && h("p", {},
+      `In ${some(served)}, a server that is left alone serves known and reserved clients, `,
       holds.pair === "on" ? "with no time limit, also after a power cut. "
         : `within a headroom of ${span(holds.headroom_s * 1000)}. `,
       "In return, some unused addresses stay held while a server is unreachable."),

@@ -6,7 +6,8 @@ import { servers } from "./witness.js";
 import { count } from "./words.js";
 
 /**
- * @typedef {{node: number, health: string, text: string, state?: string}} Judgement
+ * @typedef {{node: number, health: string, text: string, state?: string,
+ *   serves?: string}} Judgement
  * @typedef {{network: string, relayed: boolean, nodes: Judgement[]}} Service
  * @typedef {object} Status the part of GET /v1/status that is shown here
  * @property {number} leader
@@ -17,7 +18,9 @@ import { count } from "./words.js";
  */
 
 /** @type {Record<string, string>} */
-const LAMPS = { ok: "", idle: "paused", warning: "limited", critical: "silent" };
+const LAMPS = {
+  ok: "", untried: "untried", idle: "paused", warning: "limited", critical: "silent",
+};
 
 /** @param {string} health */
 export const lamp = (health) => h("i", { class: `lamp ${LAMPS[health]}` });
@@ -46,8 +49,9 @@ export function whoAnswers(status, most) {
     return h("th", { scope: "col", class: health }, `Node ${node}`,
       h("small", {}, node === status.leader && health === "ok" && !isSingle() ? "leads" : state));
   };
-  const cell = (/** @type {Judgement} */ { health, text }) =>
-    h("td", { title: text }, lamp(health), h("small", { class: most && "unseen" }, text));
+  const cell = (/** @type {Judgement} */ { health, serves, text }) =>
+    h("td", { title: text }, lamp(health === "ok" && serves !== "yes" ? "untried" : health),
+      h("small", { class: most && "unseen" }, text));
   const row = (/** @type {Service} */ { network, relayed, nodes }) => h("tr", {},
     h("th", { scope: "row" },
       link(network, to("networks", network)), relayed && h("small", {}, "by relay")),

@@ -159,16 +159,8 @@ void exchanges_gossip_fill(const struct exchanges *x, struct gossip *ret_gossip)
 void exchanges_describe(const struct exchanges *x, struct network_status *network);
 void exchanges_gossip_received(struct exchanges *x, uint32_t node, const struct gossip *gossip);
 
-/* A node that misses the messages of a relay, as reported by event=clients-unheard. */
-struct missed_relay {
-    uint32_t node;
-    struct bytes network; /* may be empty; valid until the next tick */
-    struct ip relay;
-};
-
-/* Iterates over those nodes; start with *@cursor = 0. Returns false at the end. */
-bool exchanges_next_missed_relay(
-    const struct exchanges *x, unsigned *cursor, struct missed_relay *ret_missed);
+/* Returns what the nodes have heard and answered (server/policy/monitor/evidence.h). */
+struct evidence *exchanges_evidence(struct exchanges *x);
 
 /* Answers a peer that wants to offer an address. Returns true if this node keeps the address for a
  * client of its own, false if the peer may have it. */

@@ -9,6 +9,7 @@
 #include "server/policy/failover/observed.h"
 #include "server/policy/failover/order.h"
 #include "server/policy/failover/reachability.h"
+#include "server/policy/monitor/evidence.h"
 #include "server/policy/monitor/findings.h"
 #include "server/policy/monitor/rogue.h"
 #include "server/policy/v4/decide.h"
@@ -25,6 +26,7 @@
  *   backlog.c       priority queues of messages under overload
  *   deferred.c      failover: messages left to another node, kept in case it has failed
  *   reachability.c  which other nodes receive the same client messages
+ *   evidence.c      what each node has heard and answered, for the verdict
  *   admission.c     rate limits for unknown clients
  *   openings.c      the classes of a DISCOVER or SOLICIT, for later messages that say less
  *   failover.c      reports when this node answers as a backup for a preferred one
@@ -46,6 +48,7 @@ enum {
 struct exchange_ingress {
     uint64_t source;     /* the relay or the link: see reachability_source() */
     uint64_t path;       /* distinguishes copies that each need a reply */
+    struct ip relay;     /* giaddr, or the sender of a Relay-forward; or IP_NONE */
     bool is_relayed;     /* `source` is a relay */
     bool names_link;     /* it names the client's link, so relay-only nodes serve it too */
     bool is_to_one_node; /* sent to the service address, which only one node has */
@@ -155,6 +158,7 @@ struct exchanges {
     struct store *store;
     struct proposer_ops proposer;
     struct exchange_ops ops;
+    uint32_t self; /* the id of this node; 0 before the first tick */
 #define MEMORY(type, name, arguments) struct type *name;
 #include "server/exchange/memory.def"
 #undef MEMORY
@@ -308,11 +312,20 @@ void exchange_serving(
  */
 void exchange_serving_cached(struct exchanges *x, struct exchange_head *h);
 
-/* Remembers the address of the DHCPv6 relay of @h, to name it if a node misses its messages. */
-void exchange_note_relay6(struct exchanges *x, const struct exchange_head *h);
-
 /* Works out which nodes miss client traffic, and raises event=clients-unheard and clients-heard. */
 void exchange_reachability_tick(struct exchanges *x, struct instant now);
+
+/* ---- evidence.c */
+
+/* Call for a new message that all nodes should get. @mark is needed only for DHCPv4. */
+void exchange_note_heard(struct exchanges *x, const struct exchange_head *h, uint32_t mark);
+
+/* Call after an offer that the client should accept, and after granting a request for one. */
+void exchange_note_answered(struct exchanges *x, const struct exchange_head *h);
+
+/* Once a second: grades the peers on the paths that had traffic, and drops removed networks. */
+void exchange_evidence_tick(
+    struct exchanges *x, const struct serving_view *members, struct instant now);
 
 /* ---- exchange.c: dating a message */
 

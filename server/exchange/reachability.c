@@ -79,6 +79,7 @@ void exchanges_gossip_fill(const struct exchanges *x, struct gossip *ret_gossip)
         *ret_gossip = (struct gossip){ .sampling = 0 };
     }
     findings_gossip_fill(x->findings, x->ops.monotonic(x->ops.data), ret_gossip);
+    evidence_gossip_fill(x->evidence, ret_gossip);
     ret_gossip->has_loans = lending_is_recording(x->lending);
 }
 
@@ -89,6 +90,11 @@ void exchanges_gossip_received(struct exchanges *x, uint32_t node, const struct 
     reachability_gossip_received(x->reachability, node, gossip, now);
     for (unsigned i = 0; i < gossip->n_findings; i++) {
         findings_gossip_received(x->findings, node, &gossip->findings[i], now);
+    }
+    for (unsigned i = 0; i < gossip->n_paths; i++) {
+        if (network_map_by_name(store_map(x->store), gossip->paths[i].network) != NULL) {
+            evidence_gossip_received(x->evidence, &gossip->paths[i]);
+        }
     }
 }
 
@@ -102,7 +108,7 @@ void exchanges_describe(const struct exchanges *x, struct network_status *networ
 
 /* ---- Events about nodes that miss the clients on a link or behind a relay */
 
-enum { REPORTED_MAX = 64, AGAIN_MS = 1000, RELAYS6_MAX = 256 };
+enum { REPORTED_MAX = 64, AGAIN_MS = 1000 };
 
 struct unreachable_node {
     char network[NETWORK_NAME_MAX];
@@ -112,18 +118,10 @@ struct unreachable_node {
     struct event_latch latch;
 };
 
-/* Maps the hash by which reachability knows a DHCPv6 relay back to its address. */
-struct relay6 {
-    uint64_t source; /* 0: none */
-    struct ip6 address;
-    char network[NETWORK_NAME_MAX];
-};
-
 struct unreachable_nodes {
     struct instant checked_at;
     unsigned n;
     struct unreachable_node at[REPORTED_MAX];
-    struct relay6 relays6[RELAYS6_MAX]; /* by hash; a collision overwrites */
 };
 
 DEFINE_BLOCK(unreachable_nodes);
@@ -160,64 +158,20 @@ static void check_network(struct exchanges *x, bool is_ipv6, struct bytes networ
     }
 }
 
-/* With a service address, relays may send to that alone, and only its holder receives them. */
-static bool has_service_address(const struct settings *s)
+/* Only the nodes that receive a relay report those that do not. */
+static void check_relay(
+    struct exchanges *x, const struct path *p, const struct serving_view *members)
 {
-    for (unsigned i = 0; i < s->n_networks; i++) {
-        if (!ip4_is_any(s->networks[i].service_address)) {
-            return true;
-        }
-    }
-    return false;
-}
+    char text[IP_TEXT_MAX];
 
-/* Finds nodes that a DHCPv4 relay does not reach: a relay that forwards to only one node loses
- * service when that node is down. The relay's address may be outside all networks. */
-static void check_relays(struct exchanges *x)
-{
-    const struct network *network = NULL;
-    struct ip4 relay = IP4_ANY;
-    unsigned cursor = 0;
+    for (unsigned i = 0; i < members->n && p->key.relay.n > 0 && p->source != 0; i++) {
+        const struct serving_node *n = &members->nodes[i];
 
-    while (reachability_next_relay(x->reachability, &cursor, &relay)) {
-        char text[IP4_TEXT_MAX];
-        uint32_t nodes[MEMBERS_MAX];
-        unsigned n = reachability_list_unreachable(x->reachability, relay.value, nodes);
-        bool is_inside = network_map_subnet_of(store_map(x->store), relay, &network) != NULL;
-
-        for (unsigned i = 0; i < n; i++) {
+        if (!n->is_self && serving_is_server(n) &&
+            seen_is_fault(evidence_seen(x->evidence, p, n->node))) {
             mark_unreachable(
-                x->unreachable_nodes,
-                is_inside ? network->name : bytes_of("", 0),
-                ip4_format(relay, text),
-                nodes[i]);
+                x->unreachable_nodes, p->key.network, ip_format(p->key.relay, text), n->node);
         }
-    }
-}
-
-void exchange_note_relay6(struct exchanges *x, const struct exchange_head *h)
-{
-    struct relay6 *r = &x->unreachable_nodes->relays6[h->ingress.source % RELAYS6_MAX];
-
-    if (r->source != h->ingress.source) {
-        *r = (struct relay6){ .source = h->ingress.source, .address = h->arrival.source6 };
-        memcpy(r->network, h->network->name.at, h->network->name.n);
-    }
-}
-
-static void check_relay6(struct exchanges *x, const struct relay6 *r)
-{
-    char text[IP6_TEXT_MAX];
-    uint32_t nodes[MEMBERS_MAX];
-    unsigned n =
-        r->source == 0 ? 0 : reachability_list_unreachable(x->reachability, r->source, nodes);
-
-    for (unsigned i = 0; i < n; i++) {
-        mark_unreachable(
-            x->unreachable_nodes,
-            bytes_of_text(r->network),
-            ip6_format(r->address, text),
-            nodes[i]);
     }
 }
 
@@ -225,39 +179,27 @@ static void raise_event(const struct unreachable_node *n)
 {
     event_raise(
         n->latch.is_on ? EVENT_CLIENTS_UNHEARD : EVENT_CLIENTS_HEARD,
-        "peer=%u%s%s%s%s",
+        "peer=%u network=%s%s%s",
         n->node,
-        n->network[0] != '\0' ? " network=" : "",
         n->network,
         n->relay[0] != '\0' ? " relay=" : "",
         n->relay);
-}
-
-bool exchanges_next_missed_relay(
-    const struct exchanges *x, unsigned *cursor, struct missed_relay *ret_missed)
-{
-    while (*cursor < x->unreachable_nodes->n) {
-        const struct unreachable_node *n = &x->unreachable_nodes->at[(*cursor)++];
-
-        *ret_missed =
-            (struct missed_relay){ .node = n->node, .network = bytes_of_text(n->network) };
-        if (n->latch.is_on && ip_parse(n->relay, &ret_missed->relay)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 void exchange_reachability_tick(struct exchanges *x, struct instant now)
 {
     const struct settings *s = network_map_settings(store_map(x->store));
     struct unreachable_nodes *d = x->unreachable_nodes;
+    struct serving_view members;
 
     reachability_tick(x->reachability, now);
+    evidence_tick(x->evidence, x->proposer.cluster_time(x->proposer.data), now);
     if (instant_before(now, instant_add_ms(d->checked_at, AGAIN_MS))) {
         return;
     }
     d->checked_at = now;
+    exchange_network_serving(x, false, bytes_of_text(""), &members);
+    exchange_evidence_tick(x, &members, now);
     for (unsigned i = 0; i < d->n; i++) {
         d->at[i].is_unreachable = false;
     }
@@ -267,11 +209,8 @@ void exchange_reachability_tick(struct exchanges *x, struct instant now)
             check_network(x, true, s->networks[i].name);
         }
     }
-    for (unsigned i = 0; x->v6 != NULL && i < RELAYS6_MAX; i++) {
-        check_relay6(x, &d->relays6[i]);
-    }
-    if (!has_service_address(s)) {
-        check_relays(x);
+    for (unsigned i = 0; evidence_at(x->evidence, i) != NULL; i++) {
+        check_relay(x, evidence_at(x->evidence, i), &members);
     }
     for (unsigned i = 0; i < d->n;) {
         struct unreachable_node *n = &d->at[i];

@@ -360,6 +360,20 @@ bool addresses_has_route(struct addresses *a, unsigned index, struct ip4 address
     return find_route(a, index, address).is_there;
 }
 
+bool addresses_reaches6(struct addresses *a, struct ip6 address)
+{
+    _Alignas(struct nlmsghdr) uint8_t buffer[REQUEST_MAX];
+    struct nlmsghdr *h = mnl_nlmsg_put_header(buffer);
+    struct rtmsg *m = mnl_nlmsg_put_extra_header(h, sizeof *m);
+
+    h->nlmsg_type = RTM_GETROUTE;
+    h->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
+    m->rtm_family = AF_INET6;
+    m->rtm_dst_len = IP6_BITS;
+    mnl_attr_put(h, RTA_DST, IP6_SIZE, address.octets);
+    return transact(a, h, NULL, NULL) == 0;
+}
+
 struct listing6 {
     struct own_address6 *list;
     unsigned n, capacity;

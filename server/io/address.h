@@ -63,6 +63,9 @@ bool addresses_is_on_link(struct addresses *a, unsigned index, struct ip4 addres
  * any). */
 bool addresses_has_route(struct addresses *a, unsigned index, struct ip4 address);
 
+/* Returns whether the kernel would send to @address, which may be this host's own. */
+bool addresses_reaches6(struct addresses *a, struct ip6 address);
+
 /* An IPv6 address that this host can use as a source. */
 struct own_address6 {
     char interface[IFNAMSIZ];

@@ -4,39 +4,57 @@
 #include <uv.h>
 
 #include "base/instant.h"
+#include "base/ip.h"
 
 /*
- * Detects a firewall that blocks DHCP: client broadcasts reach the interface, but not our socket.
- * Private to server/io.
+ * Detects a firewall that blocks DHCP: requests reach the interface, but not our socket.
  *
- * A packet filter or the kernel's reverse path filter drops them silently. So a packet socket
- * counts the broadcasts before any filter, without copying them, and the count is compared with
- * what we read.
+ * A packet filter or the kernel's reverse path filter drops them silently. So a packet socket takes
+ * a sample of the requests before any filter, which is compared with what we read. Those of relays
+ * and of clients on the link are compared apart, because a rule often blocks only one kind.
  */
 enum {
     TAP_MISSED_MIN = 3,
-    TAP_LASTING_MS = 10000, /* since the first missed broadcast */
+    TAP_LASTING_MS = 10000, /* since the first missed request */
+};
+
+struct tap_request {
+    bool is_ipv6;
+    struct ip relay;       /* IP_NONE: from a client on the link */
+    struct ip link;        /* giaddr or link-address */
+    struct ip destination; /* on a router, it may be another host */
+};
+
+/* Takes a request that was blocked on @link. */
+typedef void tap_blocked(void *data, unsigned link, const struct tap_request *request);
+
+struct tap_count {
+    bool has_read; /* since the last tap_check() */
+    unsigned n_missed;
+    struct instant since;
+    bool is_filtered; /* no request gets through */
 };
 
 /* Zero-initialise all but `fd`. */
 struct tap {
     int fd; /* -1: closed, and nothing is detected */
-    /* Broadcasts that we have read since the last tap_check(); the owner counts them. */
-    unsigned n_read;
-    unsigned n_missed;
-    struct instant since;
-    bool is_filtered; /* no broadcast gets through */
+    bool is_ipv6;
+    struct tap_count direct, relayed;
 };
 
-void tap_open(struct tap *t, uv_loop_t *loop, unsigned index); /* on interface @index */
+void tap_open(struct tap *t, uv_loop_t *loop, unsigned index, bool is_ipv6); /* on an interface */
 void tap_close(struct tap *t, uv_loop_t *loop);
 
 /* Closes the packet socket @fd on a worker thread, because the kernel waits for all CPUs to do
  * so. */
 void tap_close_socket(int fd, uv_loop_t *loop);
 
-/* Compares the counts since the last call. Returns whether `is_filtered` has changed. */
-bool tap_check(struct tap *t, struct instant now);
+/* Call for each datagram that the link's socket has received. */
+void tap_note_read(struct tap *t, struct bytes message, bool was_broadcast);
+
+/* Compares the requests since the last call, and passes on the blocked ones. @blocked may be
+ * NULL. */
+void tap_check(struct tap *t, struct instant now, tap_blocked *blocked, void *data, unsigned link);
 
 /* Spares the kernel a copy of each outgoing frame for the packet socket @fd. Linux before 4.20
  * cannot, so the socket's filter must drop them too. Returns false with errno set on an error. */

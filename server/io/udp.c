@@ -12,7 +12,6 @@
 #include "server/io/link_monitor.h"
 #include "server/io/link_socket.h"
 #include "server/io/raw.h"
-#include "server/io/tap.h"
 
 struct link {
     struct udp *udp;
@@ -84,7 +83,7 @@ static int open_socket(struct link *l)
     if (l->socket.reader == NULL) {
         return ERR_NOMEM;
     }
-    tap_open(&l->tap, l->udp->loop, l->state.index);
+    tap_open(&l->tap, l->udp->loop, l->state.index, false);
     return 0;
 }
 
@@ -181,11 +180,13 @@ static void log_problem(struct link *l, const char *problem, bool was_open)
 static void check_firewall(struct link *l)
 {
     struct udp *u = l->udp;
+    const bool was_filtered = l->tap.direct.is_filtered;
 
-    if (!tap_check(&l->tap, u->ops.monotonic(u->ops.data)) || l->relays_only) {
+    tap_check(&l->tap, u->ops.monotonic(u->ops.data), u->ops.blocked, u->ops.data, l->number);
+    if (l->tap.direct.is_filtered == was_filtered || l->relays_only) {
         return;
     }
-    if (l->tap.is_filtered) {
+    if (l->tap.direct.is_filtered) {
         log_warning(
             "link-filtered",
             "interface=%s network=%s reason=\"client traffic reaches the interface, and not this "
@@ -291,7 +292,7 @@ static void take(void *owner, const struct udp_datagram *d, struct instant recei
     struct udp *u = l->udp;
 
     u->sockets.counters.received++;
-    l->tap.n_read += d->was_broadcast;
+    tap_note_read(&l->tap, d->bytes, d->was_broadcast);
     if (d->is_truncated) {
         u->sockets.counters.dropped_long++;
         return;
@@ -566,7 +567,7 @@ struct udp_link_status udp_link_status(const struct udp *u, unsigned link)
     return (struct udp_link_status){
         .is_up = l->state.is_up,
         .is_open = l->socket.reader != NULL,
-        .is_filtered = l->tap.is_filtered,
+        .is_filtered = l->tap.direct.is_filtered,
         .relays_only = l->relays_only,
         .local = l->local,
         .n_others = l->n_locals == 0 ? 0 : l->n_locals - 1,

@@ -6,6 +6,7 @@
 #include "proto/dhcp/route.h"
 #include "proto/peer.h"
 #include "server/io/link.h"
+#include "server/io/tap.h"
 #include "server/policy/arrival.h"
 
 /*
@@ -26,6 +27,7 @@ struct udp_link {
 struct udp_ops {
     void *data;
     void (*receive)(void *data, const struct arrival *arrival, struct bytes datagram);
+    tap_blocked *blocked; /* may be NULL */
     struct instant (*monotonic)(void *data);
     struct instant (*wall)(void *data);
     void (*read_clocks)(void *data); /* refreshes the cached values of both clocks */

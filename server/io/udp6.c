@@ -23,6 +23,7 @@ struct link6 {
     struct link_socket socket;
     int fd;                          /* of the socket */
     struct source_macs *source_macs; /* NULL: closed, or not Ethernet */
+    struct tap tap;                  /* open with the socket of an interface */
     const char *problem;             /* why it cannot be opened, or NULL; logged once */
     struct instant problem_since;
 };
@@ -59,6 +60,7 @@ static void reset_link(struct udp6 *u, unsigned number)
         .udp = u,
         .number = number,
         .relays_only = is_other,
+        .tap.fd = -1,
         .socket = { .all = &u->sockets, .interface = is_other ? "others" : l->config.interface },
     };
 }
@@ -67,6 +69,7 @@ static void reset_link(struct udp6 *u, unsigned number)
 static void close_link(struct link6 *l, const char *why)
 {
     if (link_socket_close(&l->socket, why)) {
+        tap_close(&l->tap, l->udp->loop);
         l->source_macs = source_macs_free(l->source_macs, l->udp->loop);
     }
 }
@@ -99,6 +102,7 @@ static void open_link(struct link6 *l)
     char address[IP6_TEXT_MAX];
 
     if (link_socket_check_open(&l->socket, open_sockets(l)) && l->number != UDP6_NO_LINK) {
+        tap_open(&l->tap, l->udp->loop, l->state.index, true);
         link_socket_log_open(&l->socket, l->config.network, ip6_format(l->local, address));
     }
 }
@@ -209,6 +213,8 @@ void udp6_refresh(struct udp6 *u)
     for (struct link6 *l = u->links; l < elsewhere; l++) {
         if (l->config.interface[0] != '\0') {
             refresh_link(l);
+            tap_check(
+                &l->tap, u->ops.monotonic(u->ops.data), u->ops.blocked, u->ops.data, l->number);
         }
     }
     if (!u->listens_elsewhere) {
@@ -269,6 +275,7 @@ static void take(void *owner, const struct udp_datagram *d, struct instant recei
         return;
     }
     u->sockets.counters.received++;
+    tap_note_read(&l->tap, d->bytes, d->was_broadcast);
     if (d->is_truncated) {
         u->sockets.counters.dropped_long++;
         return;

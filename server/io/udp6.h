@@ -22,6 +22,7 @@ enum { UDP6_NO_LINK = NETWORKS_MAX };
 struct udp6_ops {
     void *data;
     void (*receive)(void *data, const struct arrival *arrival, struct bytes datagram);
+    tap_blocked *blocked; /* may be NULL */
     struct instant (*monotonic)(void *data);
     struct instant (*wall)(void *data);
     void (*read_clocks)(void *data); /* refreshes the cached values of both clocks */

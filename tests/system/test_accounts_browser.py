@@ -83,7 +83,7 @@ def test_an_admin_manages_a_colleague_who_changes_the_password(cluster, browser)
 
 def test_with_two_nodes_dead_the_link_of_the_message_leads_by_password_to_who_is_served(cluster, browser):
     def messages():
-        return [m for m in cluster.messages() if m.node == 3 and "No quorum" in m.title]
+        return [m for m in cluster.messages() if m.node == 3 and "Nodes 1 and 2 are unreachable" in m.title]
     client = RawClient(cluster.lab, cluster.lab.add_client("desk", "02:00:00:00:01:00"))
     assert client.obtain() and equal_rows(cluster.lab)
     client.close()

@@ -101,9 +101,9 @@ def test_home_leads_from_an_empty_cluster_to_its_first_network(lab, page):
     page.field("Subnet")
     page.go("home")
     apply_settings(lab, network(pool="192.168.77.100-192.168.77.102"))
-    page.sees("All is well", "Clients in lan are served.", "applied version 1 of the settings")
-    page.until(lambda: page.driver.title == "All is well, lab")
-    assert wait_for(lambda: re.match(r"Clients in lan are served\. 1 node may fail.* All is well cluster", shown(node, "status")))
+    page.sees("All is well so far", "No request from lan has been seen yet.", "applied version 1 of the settings")
+    page.until(lambda: page.driver.title == "All is well so far, lab")
+    assert wait_for(lambda: re.match(r"No request from lan .* 1 node may fail.* All is well so far", shown(node, "status")))
 
 
 def test_home_leads_from_a_full_pool_to_a_larger_one(lab, page):

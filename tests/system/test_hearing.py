@@ -112,7 +112,7 @@ def test_a_relay_that_asks_from_a_loopback_and_knows_one_node_is_told(lab, names
         client.new_transaction()
         client.send(DISCOVER, [link], giaddr=loopback, source=RELAYS[0], ports=(67, 67),
                     to=lab.nodes[3].address, to_mac=node_mac(lab, 3))
-        return f"peer=1 relay={loopback}" in lab.nodes[1].ctl("events")
+        return f"peer=1 network=lan relay={loopback}" in lab.nodes[1].ctl("events")
     assert wait_for(is_told)
     client.close()
 

@@ -296,7 +296,7 @@ def test_nodes_without_ipv4_are_ready_and_status_names_a_relay_that_knows_one_of
         with Cable(made, made.add_client("desk", "02:00:00:00:ee:01")) as cable:
             relay = Relay6(cable, "2001:db8:77::fe")
             relay.servers = [node.address6]
-            told = f"the relay {relay.address} sends to node 1, and not to node 2"
+            told = f"the relay {relay.address} does not reach node 2"
             assert wait_for(lambda: Client6(cable, via=relay).obtain() and told in node.ctl("status")), node.ctl("status")
         no_crash(made)
 

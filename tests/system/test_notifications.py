@@ -17,6 +17,7 @@ from rawclient import RawClient
 
 def one_node_is_killed():
     with cluster_with(ONE_RECEIVER) as c:
+        assert RawClient(c.lab, c.lab.add_client("desk", None)).obtain()
         c.nodes[1].kill()
         message = c.expect("Node 1 is unreachable", 180)
         example = Page("guides/NOTIFICATIONS.md").block("office: Node 1 is unreachable")
@@ -33,7 +34,8 @@ def two_nodes_are_killed():
         assert wait_for(lambda: {number for number, _ in c.requests("/ping")} == {1, 2, 3})
         c.nodes[1].kill()
         c.nodes[2].kill()
-        assert "Bring node 1 (10.77.0.1) and node 2 (10.77.0.2) back" in c.expect("No quorum", 20).text
+        message = c.expect("Nodes 1 and 2 are unreachable", 20)
+        assert "Bring node 1 (10.77.0.1) and node 2 (10.77.0.2) back" in message.text
         assert not wait_for(lambda: len(c.requests("/ping")) > 3, 65, 0.2)
         assert c.nodes[3].stop() == 0  # it remembers what it has sent
         c.start(1, 2, 3)
@@ -44,8 +46,9 @@ def two_nodes_are_killed():
 
 def the_nodes_are_partitioned():
     with cluster_with(ONE_RECEIVER) as c:
+        assert RawClient(c.lab, c.lab.add_client("desk", None)).obtain()
         c.lab.ip(c.lab.switch, "link", "set", c.nodes[1].ports["peers"], "nomaster")
-        assert "New clients get no address from node 1" in c.expect("No quorum", 60).text
+        assert "New clients get no address from node 1" in c.expect("Nodes 2 and 3 are unreachable", 60).text
         assert "served by node 2 in place of node 1." in c.expect("Node 1 is unreachable", 180).text
         c.lab.ip(c.lab.switch, "link", "set", c.nodes[1].ports["peers"], "master", "peers")
         c.expect("Quorum is back", 120)

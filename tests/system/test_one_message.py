@@ -54,7 +54,7 @@ def shows_one(page, name, title, meaning, step, button):
     page.resize(*PHONE)
     page.go("home")
     page.until(is_shown)
-    page.sees("1 thing needs you")
+    page.until(lambda: page.text_of("main h1") == (title.partition(":")[0] if ":" in title else "1 thing needs you"))
     page.picture(f"phone-{name}")
     assert not page.driver.execute_script(HIDDEN, ["h2", ".meaning", ".next", "summary", *[".button"] * bool(button)])
     page.on(".problems summary", lambda summary: summary.click())
@@ -94,6 +94,8 @@ def test_a_pair_has_a_full_disk_and_then_a_dead_router():
         node, desk = lab.nodes[1], lab.add_client("desk", "02:00:00:00:ee:01")
         for joined in lab.nodes.values():
             assert not re.findall("warning event=peer-refuse.*", joined.log_text())
+        with client(lab, desk, 255) as first:
+            assert first.obtain()
         with phone_at(lab) as page:
             with filled(data):
                 shows_one(page, "disk", "The disk of node 1 is nearly full", "Clients in lan are served", "Free some space", None)
@@ -101,7 +103,7 @@ def test_a_pair_has_a_full_disk_and_then_a_dead_router():
 
             prepare(lab, 1)
             lab.nodes[2].kill()
-            title, step = "No quorum: node 1 keeps serving clients", r"Bring node 2 \(\S+\) back\.$"
+            title, step = "Node 2 is down: node 1 keeps serving clients", r"Bring node 2 \(\S+\) back\.$"
             shows_one(page, "router", title, r"Clients are served with no time limit\.$", step, "Replace node 2")
             page.sees("Node 2 is unreachable.")
             for number in range(spares_of(node)):
@@ -127,7 +129,7 @@ def test_three_nodes_lose_one_and_then_quorum():
                       r"Check that node 3 \(\S+\) is on", "Replace node 3")
             lab.nodes[2].kill()
             lab.nodes[1].wait_until(lambda status: status["outage"]["leases"] > 0)
-            whole = shows_one(page, "quorum", "No quorum: node 1 keeps serving clients",
+            whole = shows_one(page, "quorum", "Nodes 2 and 3 are unreachable: node 1 keeps serving clients",
                               "Clients are served for now; leases last until",
                               r"Bring node 2 \(\S+\) and node 3 \(\S+\) back", "Recover this node")
         end = datetime.datetime.fromtimestamp(lab.nodes[1].status()["outage"]["first_loss_ms"] / 1000, ZONE)

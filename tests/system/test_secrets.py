@@ -65,7 +65,7 @@ def test_a_node_that_was_away_uses_them_alone_after_a_restart_and_a_recovery():
         for node in (one, two, last):
             node.kill()
         last.start()
-        alert = wait_for(lambda: messages(last, "No quorum"), 4 * PATIENCE_S)[0]
+        alert = wait_for(lambda: messages(last, "are unreachable"), 4 * PATIENCE_S)[0]
         assert alert.headers["Authorization"] == f"Bearer {TOKEN}" and json.loads(alert.body)["click"].startswith(last.url)
         assert Visitor(last).sign_in(lab.provider).said["role"] == "operate"
         assert "no quorum" in call(last, "DELETE", "/v1/receivers/phone", status=503)["detail"]

@@ -11,6 +11,7 @@ from browser import Browser
 from conftest import LEASEHOLD, apply_settings, ask_for_text, network, no_crash, offline_ca_lab
 from https import offer
 from lab import wait_for
+from rawclient import RawClient
 from recovery import recover
 
 BRANCH = "  - {name: branch, subnets: [{subnet: 10.9.0.0/24}]}\n"
@@ -34,6 +35,7 @@ def lab():
         made.nodes[3].program = str(script)
         made.start(network())
         apply_settings(made, network() + BRANCH)
+        assert RawClient(made, made.add_client("desk", None)).obtain()
         yield made
         no_crash(made, killed=(2, 3))
 
@@ -82,8 +84,8 @@ def test_paused_nodes_are_shown_everywhere_but_pass_the_check(lab, page):
 def test_the_page_the_alert_and_the_command_have_one_sentence_for_a_dead_node(lab, page):
     node, sentence = lab.nodes[1], "Clients in lan and branch are served by nodes 1 and 3 in place of node 2."
     lab.nodes[2].kill()
-    page.unfold(sentence, "Node 2 is unreachable", "Clients behind a relay")
-    assert says(node, rf"\A{sentence}", "Clients behind a relay", "^2 .* silent$")
+    page.unfold(sentence, "Node 2 is unreachable")
+    assert says(node, rf"\A{sentence}", "^2 .* silent$")
     node.wait_until(lambda status: [a["effect"] for a in status.get("alerts", [])] == [sentence])
     lab.nodes[2].start()
     page.sees("All is well")

@@ -17,6 +17,7 @@ struct ddns;
 struct destination_list;
 struct notify_board;
 struct outage_forecast;
+struct peer_addresses;
 
 /* What the API and the server process share about `leasehold recover`. */
 struct admin_recovery {
@@ -35,7 +36,8 @@ struct admin_sources {
     struct replica *replica;
     const struct host *host;
     struct mesh *mesh;
-    const struct joining *joining; /* NULL without `tls: auto` */
+    const struct joining *joining;               /* NULL without `tls: auto` */
+    const struct peer_addresses *peer_addresses; /* may be NULL */
     struct udp *udp;
     struct udp6 *const *udp6; /* may be NULL; *udp6 is NULL while DHCPv6 is off */
     struct exchanges *exchanges;

@@ -63,7 +63,7 @@ const char *advice_address(struct arena *arena, const char *endpoint)
                            : bytes_of(endpoint, strcspn(endpoint, ":")));
 }
 
-static bool has_unique_name(const struct status *status, const struct status_member *m)
+bool advice_has_unique_name(const struct status *status, const struct status_member *m)
 {
     unsigned n = 0;
 
@@ -80,7 +80,7 @@ static const char *host_of(const struct status *status, struct arena *arena, lon
     const struct status_member *m = status_member_of(status, node);
 
     if (m != NULL) {
-        return has_unique_name(status, m) ? m->host : advice_address(arena, m->address);
+        return advice_has_unique_name(status, m) ? m->host : advice_address(arena, m->address);
     }
     for (unsigned i = 0; i < status->former_members.n; i++) {
         if (status->former_members.at[i].node == node) {

@@ -31,4 +31,7 @@ void advice_put_list(struct strbuf *t, const struct status_texts *list);
 void advice_put_time(
     struct strbuf *t, const struct status *status, long long at_ms, long long now_ms);
 
+/* Returns whether the host of @m has a name, and no other member has the same. */
+bool advice_has_unique_name(const struct status *status, const struct status_member *m);
+
 #endif

@@ -17,6 +17,7 @@
 #include "server/admin/status/link_alerts.h"
 #include "server/admin/status/outage.h"
 #include "server/admin/status/pair.h"
+#include "server/admin/status/path_alerts.h"
 #include "server/admin/status/receivers.h"
 #include "server/admin/status/routers.h"
 #include "server/admin/status/status6.h"
@@ -194,16 +195,6 @@ static void set_closed_holds(struct alerts *a, const struct status *status, long
     }
 }
 
-static bool has_relays(const struct status *status)
-{
-    for (unsigned i = 0; i < status->service.n; i++) {
-        if (status->service.at[i].relayed && !status->service.at[i].awaits_relay) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A stalled member keeps that alert during brief outages, so that it does not flap. */
 static void check_silent(struct alerts *a, const struct status *status, struct instant now)
 {
@@ -220,7 +211,6 @@ static void check_silent(struct alerts *a, const struct status *status, struct i
             a, "witness", member->witness && verdict_is_voter(member) && status->majority);
         alerts_set_flag(a, "spare", verdict_spare_voters(status) > 0);
         alerts_set_flag(a, "joining", verdict_is_joining(member));
-        alerts_set_flag(a, "relays", !member->witness && has_relays(status));
         set_closed_holds(a, status, member->node);
         alerts_raise(a, ALERT_IS_NODE_SILENT);
     }
@@ -356,10 +346,36 @@ static void check_rogue(struct alerts *a, const struct status_rogue *rogue)
     alerts_raise(a, ALERT_IS_OTHER_SERVER);
 }
 
+/* Names the addresses to which a relay can send: those of the servers on this node's first link. */
+static void set_servers(struct alerts *a, const struct status *status)
+{
+    struct status_texts addresses = { .n = 0 };
+    char buffer[ALERT_TEXT_MAX];
+    struct strbuf t = strbuf_of(buffer, sizeof buffer);
+
+    for (unsigned i = 0; status->networks.n > 0 && i < status->networks.at[0].nodes.n; i++) {
+        const struct status_server *s = &status->networks.at[0].nodes.at[i];
+        const struct status_member *m = status_member_of(status, s->node);
+
+        if (m == NULL || m->witness) {
+            continue;
+        }
+        if (s->address == NULL || strcmp(s->address, "0.0.0.0") == 0) {
+            return; /* a partial list would mislead */
+        }
+        status_add(a->arena, &addresses, bytes_of_text(s->address));
+    }
+    advice_put_list(&t, &addresses);
+    alerts_set_text(a, "servers", addresses.n == 0 ? NULL : buffer);
+}
+
 static void check_problem(struct alerts *a, const struct status_problem *problem)
 {
     alerts_about(a, 0, problem->network, problem->address);
     a->since = problem->since;
+    if (alert_kind_named(problem->kind) == ALERT_IS_NO_LINK) {
+        set_servers(a, a->status);
+    }
     alerts_set_flag(a, "critical", strcmp(problem->severity, "critical") == 0);
     alerts_set_text(a, "finding", problem->text);
     alerts_set_text(a, "next", problem->next);
@@ -544,6 +560,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     dns_port_alerts(a, status);
     routers_alerts(a, status);
     check_relays(a, status);
+    path_alerts(a, status);
     capacity_alerts(a, status); /* late, because these can exceed ALERTS_MAX */
     status_v6_alerts(a, status);
 }

@@ -44,7 +44,21 @@ static const struct rule {
     FOLLOWS(NOBODY_ANSWERS, NO_MAJORITY, ANYWHERE),
     FOLLOWS(NOBODY_ANSWERS, DISK_NEARLY_FULL, ANYWHERE),
     FOLLOWS(NOBODY_ANSWERS, DISK_HANGS, ANYWHERE),
+    FOLLOWS(NOBODY_ANSWERS, REQUESTS_BLOCKED, SAME_NETWORK),
+    FOLLOWS(NOBODY_ANSWERS, RELAY_UNHEARD, SAME_NETWORK),
+    FOLLOWS(NOBODY_ANSWERS, CLIENTS_UNHEARD, SAME_NETWORK),
     FOLLOWS(CLIENTS_UNHEARD, LINK_FILTERED, SAME_NODE),
+    FOLLOWS(CLIENTS_UNHEARD, LINK_DOWN, SAME_NODE),
+    FOLLOWS(CLIENTS_UNHEARD, NO_INTERFACE, SAME_NODE),
+    FOLLOWS(CLIENTS_UNHEARD, LINK_CLOSED, SAME_NODE),
+    FOLLOWS(RELAY_UNHEARD, LINK_DOWN, SAME_NODE),
+    FOLLOWS(REQUESTS_BLOCKED, LINK_FILTERED, SAME_NODE),
+
+    /* One mistake often affects all networks of a node. The first alert stands for the others. */
+    FOLLOWS(RELAY_UNHEARD, RELAY_UNHEARD, SAME_NODE),
+    FOLLOWS(RELAY_UNROUTED, RELAY_UNROUTED, SAME_NODE),
+    FOLLOWS(REQUESTS_BLOCKED, REQUESTS_BLOCKED, SAME_NODE),
+    FOLLOWS(REPLIES_LOST, REPLIES_LOST, SAME_NODE),
 #undef FOLLOWS
 };
 
@@ -69,7 +83,7 @@ static long long cause_of(const struct status *status, const struct status_alert
             const struct status_alert *a = &status->alerts.at[i];
 
             if (strcmp(a->kind, alert_spec(r->cause)->kind) == 0 &&
-                is_in_scope(r->scope, a, effect)) {
+                (r->cause != kind || a < effect) && is_in_scope(r->scope, a, effect)) {
                 return i;
             }
         }

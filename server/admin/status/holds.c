@@ -8,7 +8,7 @@
 
 enum { NIGHT_S = 8 * 3600 };
 
-static bool has_pools(const struct network *n, bool is_ipv6)
+bool holds_has_pools(const struct network *n, bool is_ipv6)
 {
     for (unsigned i = 0; i < (is_ipv6 ? n->ipv6.n_subnets : n->n_subnets); i++) {
         if ((is_ipv6 ? n->ipv6.subnets[i].n_pools : n->subnets[i].n_pools) > 0) {
@@ -79,7 +79,7 @@ static void collect_spares(
         const struct network *n = &settings->networks[i / 2];
         const bool is_ipv6 = i % 2 == 1;
 
-        if (n->spare == 0 || !has_pools(n, is_ipv6)) {
+        if (n->spare == 0 || !holds_has_pools(n, is_ipv6)) {
             continue;
         }
 

@@ -19,4 +19,7 @@ bool holds_need_operator(const struct status_unvouched *n);
 /* Adds to the next alert, about a full pool in its network, for which nodes closed holds wait. */
 void holds_explain_shortage(struct alerts *a, const struct status *status);
 
+/* Returns whether @n has pools of addresses in that family, and so can have spare ones. */
+bool holds_has_pools(const struct network *n, bool is_ipv6);
+
 #endif

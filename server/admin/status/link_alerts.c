@@ -24,28 +24,6 @@ static bool has_nobody6(const struct status_network *network)
     return true;
 }
 
-static void alert_no_client_traffic(
-    struct alerts *a, long long node, const char *network, bool is_ipv6)
-{
-    alerts_about(a, node, network, NULL);
-    alerts_set_flag(a, "ipv6", is_ipv6);
-    alerts_raise(a, ALERT_IS_CLIENTS_UNHEARD);
-}
-
-static void check_reachability(struct alerts *a, const struct status_network *network)
-{
-    for (unsigned i = 0; i < network->nodes.n; i++) {
-        if (network->nodes.at[i].deaf) {
-            alert_no_client_traffic(a, network->nodes.at[i].node, network->network, false);
-        }
-    }
-    for (unsigned i = 0; i < network->nodes6.n; i++) {
-        if (network->nodes6.at[i].deaf) {
-            alert_no_client_traffic(a, network->nodes6.at[i].node, network->network, true);
-        }
-    }
-}
-
 static void check_v4(struct alerts *a, const struct status_network *network, bool links_auto)
 {
     if (!network->open) {
@@ -97,7 +75,6 @@ void link_alerts(
         return;
     }
     check_link(a, network, status);
-    check_reachability(a, network);
     alerts_about(a, 0, network->network, NULL);
     if (!status->majority || status->starting) {
         return;

@@ -12,7 +12,6 @@
 enum {
     FOUND_MAX = 64,
     UNLINKED_SHOWN = 8,
-    UNLINKED_ROWS = 1000, /* leases scanned for a relay, in a network without a link */
 };
 
 struct problem {
@@ -169,78 +168,31 @@ static unsigned find_leased(
 
 /* --- a network without a link --- */
 
-static void mark(const struct admin_sources *sources, bool *marks, struct bytes name)
+/* Returns false if a member has not reported its links yet. */
+static bool are_links_known(const struct status *status)
 {
-    const struct network_map *map = store_map(sources->store);
-    const struct network *network = network_map_by_name(map, name);
-
-    if (network != NULL) {
-        marks[network - network_map_settings(map)->networks] = true;
-    }
-}
-
-/* Marks the networks to which some node has a link, or from which a relayed request was refused.
- * Returns false if a member has not reported its links yet. */
-static bool mark_linked(const struct admin_sources *sources, bool *marks)
-{
-    struct replica_peer peers[MEMBERS_MAX];
-    unsigned n = replica_peers(sources->replica, peers);
-    unsigned refused = 0;
-    struct found f;
-
-    for (unsigned i = 0; i < n; i++) {
-        struct bytes network;
-        unsigned cursor = 0;
-
-        if (!peers[i].is_self && peers[i].age_ms < 0) {
+    for (unsigned i = 0; i < status->members.n; i++) {
+        if (!status->members.at[i].self && status->members.at[i].age_ms < 0) {
             return false;
-        }
-        while (replica_next_link(sources->replica, peers[i].node, &cursor, &network)) {
-            mark(sources, marks, network);
-        }
-    }
-    while (next_found(sources, &refused, FINDING_REFUSED, &f)) {
-        if (!ip4_is_any(f.finding.relay)) {
-            mark(sources, marks, f.finding.network);
         }
     }
     return true;
 }
 
-static bool gives_addresses(const struct network *network)
+/* Marks the networks from which a relayed request was refused. */
+static void mark_refused(const struct admin_sources *sources, bool *marks)
 {
-    for (unsigned i = 0; i < network->n_subnets; i++) {
-        if (network->subnets[i].n_pools > 0 || network->subnets[i].n_reservations > 0) {
-            return true;
+    const struct network_map *map = store_map(sources->store);
+    unsigned cursor = 0;
+    struct found f;
+
+    while (next_found(sources, &cursor, FINDING_REFUSED, &f)) {
+        const struct network *network = network_map_by_name(map, f.finding.network);
+
+        if (network != NULL && !ip4_is_any(f.finding.relay)) {
+            marks[network - network_map_settings(map)->networks] = true;
         }
     }
-    return false;
-}
-
-static bool has_relayed_lease(const struct admin_sources *sources, const struct network *network)
-{
-    unsigned n = 0;
-
-    for (unsigned i = 0; i < network->n_subnets; i++) {
-        struct ip4_prefix subnet = network->subnets[i].prefix;
-        uint64_t cursor = subnet.network.value;
-        struct lease row;
-
-        while (n < UNLINKED_ROWS && lease_table_next(store_leases(sources->store), &cursor, &row) &&
-               ip4_prefix_contains(subnet, row.address)) {
-            if (!ip4_is_any(row.relay)) {
-                return true;
-            }
-            n += !lease_period_is_spare(&row.period);
-        }
-    }
-    return false;
-}
-
-bool network_problems_awaits_relay(
-    const struct admin_sources *sources, const struct network *network)
-{
-    return gives_addresses(network) && !has_relayed_lease(sources, network);
 }
 
 /* Returns a node's report of an interface in @network, or else a finding with only that name. */
@@ -258,18 +210,24 @@ static struct found find_interface(const struct admin_sources *sources, struct b
 }
 
 static unsigned find_unlinked(
-    const struct admin_sources *sources, struct problem list[FOUND_MAX], unsigned n)
+    const struct admin_sources *sources,
+    const struct status *status,
+    struct problem list[FOUND_MAX],
+    unsigned n)
 {
     const struct settings *s = network_map_settings(store_map(sources->store));
-    bool *is_linked = calloc(s->n_networks + 1u, sizeof *is_linked);
-    bool is_known = is_linked != NULL && mark_linked(sources, is_linked);
+    bool *is_refused = calloc(s->n_networks + 1u, sizeof *is_refused);
+    bool is_known = is_refused != NULL && are_links_known(status);
     struct problem *last = NULL;
     unsigned n_unlinked = 0;
 
-    for (unsigned i = 0; i < s->n_networks && is_known; i++) {
+    if (is_known) {
+        mark_refused(sources, is_refused);
+    }
+    for (unsigned i = 0; i < status->service.n && is_known; i++) {
         const struct network *network = &s->networks[i];
 
-        if (is_linked[i] || !network_problems_awaits_relay(sources, network)) {
+        if (is_refused[i] || !status->service.at[i].awaits_relay) {
             continue;
         }
         if (n_unlinked++ < UNLINKED_SHOWN && n < FOUND_MAX) {
@@ -281,7 +239,7 @@ static unsigned find_unlinked(
     if (n_unlinked > UNLINKED_SHOWN && last != NULL) {
         last->n_more = n_unlinked - UNLINKED_SHOWN;
     }
-    free(is_linked);
+    free(is_refused);
     return n;
 }
 
@@ -292,7 +250,7 @@ void network_problems_collect(
     unsigned n = find_conflicts(sources, list);
 
     n = find_leased(sources, list, n);
-    n = find_unlinked(sources, list, n);
+    n = find_unlinked(sources, status, list, n);
     status->network_problems.at = arena_array(arena, FOUND_MAX, sizeof(struct status_problem));
     for (unsigned i = 0; i < n && status->network_problems.at != NULL; i++) {
         status->network_problems.at[status->network_problems.n++] =

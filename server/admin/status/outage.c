@@ -242,7 +242,7 @@ static bool is_used_up(const struct status_spare *s)
     return s->left == 0 && s->lent > 0;
 }
 
-/* Adds a sentence if this node has given out all its spare addresses somewhere. */
+/* Adds a sentence if this node has no spare address left somewhere. */
 static void put_used_up(struct strbuf *t, const struct status *status)
 {
     const char *network = NULL;
@@ -256,6 +256,14 @@ static void put_used_up(struct strbuf *t, const struct status *status)
             network = s->network;
         }
     }
+    for (unsigned i = 0; i < status->service.n && status->outage.serves; i++) {
+        const struct status_service *s = &status->service.at[i];
+
+        if (s->without_quorum && s->lacks_spares) {
+            are_several |= network != NULL && strcmp(network, s->network) != 0;
+            network = s->network;
+        }
+    }
     if (network != NULL) {
         strbuf_printf(
             t, " But new ones in %s get no address.", are_several ? "several networks" : network);
@@ -263,7 +271,7 @@ static void put_used_up(struct strbuf *t, const struct status *status)
 }
 
 static const char *forecast_sentence(
-    const struct status *status, struct arena *arena, struct instant now)
+    const struct status *status, struct arena *arena, bool has_gap, struct instant now)
 {
     const struct status_outage *o = &status->outage;
     char buffer[SENTENCE_MAX];
@@ -273,7 +281,9 @@ static const char *forecast_sentence(
         strbuf_printf(
             &t,
             "%s are served %s",
-            status->holds.renew.n > 0 ? "Some clients" : "Clients",
+            status->holds.renew.n > 0 ? "Some clients"
+            : has_gap                 ? "Others"
+                                      : "Clients",
             o->unlimited ? "with no time limit" : "for now");
     } else {
         strbuf_printf(
@@ -295,7 +305,8 @@ static const char *forecast_sentence(
 }
 
 /* It speaks only for this node: in a partition, the others may serve everybody. */
-const char *outage_sentence(const struct status *status, struct arena *arena, struct instant now)
+const char *outage_sentence(
+    const struct status *status, struct arena *arena, bool has_gap, struct instant now)
 {
     const struct status_outage *o = &status->outage;
 
@@ -309,7 +320,7 @@ const char *outage_sentence(const struct status *status, struct arena *arena, st
             o->serves ? "Known clients are served, but new ones" : "Most clients",
             status->node);
     }
-    return forecast_sentence(status, arena, now);
+    return forecast_sentence(status, arena, has_gap, now);
 }
 
 void outage_list_times(struct status *status, struct arena *arena, struct instant now)
@@ -512,6 +523,33 @@ static void add_sentence(struct alerts *a, struct strbuf *t)
     *t = strbuf_of(t->at, t->size);
 }
 
+/* If several are missing, this node is more likely cut off itself. */
+const char *outage_news(const struct status *status, struct arena *arena)
+{
+    struct status_texts ids = { .n = 0 }, names = { .n = 0 };
+    char buffer[SENTENCE_MAX];
+    struct strbuf t = strbuf_of(buffer, sizeof buffer);
+
+    for (unsigned i = 0; i < status->members.n; i++) {
+        const struct status_member *m = &status->members.at[i];
+
+        if (verdict_is_voter(m) && !m->self && !m->fresh) {
+            verdict_add_node(arena, &ids, m->node);
+            if (advice_has_unique_name(status, m)) {
+                status_add(arena, &names, bytes_of_text(m->host));
+            }
+        }
+    }
+    if (ids.n == 0) {
+        return "No quorum";
+    }
+    if (names.n < ids.n) {
+        strbuf_printf(&t, "%s ", ids.n == 1 ? "Node" : "Nodes");
+    }
+    advice_put_list(&t, names.n < ids.n ? &ids : &names);
+    return status_print(arena, "%s %s", buffer, ids.n == 1 ? "is down" : "are unreachable");
+}
+
 /* Names the hosts of the voters that are unreachable. */
 static void set_lost(struct alerts *a, const struct status *status)
 {
@@ -575,6 +613,7 @@ void outage_alert(struct alerts *a, const struct status *status, struct instant 
         }
     }
     set_lost(a, status);
+    alerts_set_text(a, "news", outage_news(status, a->arena));
     set_partner(a, status);
     alerts_set_flag(a, "keep_running", must_keep_running(status));
     alerts_set_flag(a, "unlimited", status->outage.unlimited);

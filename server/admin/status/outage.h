@@ -54,8 +54,10 @@ void outage_tick(const struct admin_sources *sources);
 void outage_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status);
 
-/* Returns in brief what the lack of quorum means for clients. */
-const char *outage_sentence(const struct status *status, struct arena *arena, struct instant now);
+/* Returns in brief what the lack of quorum means for clients.
+ * With @has_gap, it follows a sentence about clients that get nothing. */
+const char *outage_sentence(
+    const struct status *status, struct arena *arena, bool has_gap, struct instant now);
 
 /* Lists in the verdict the times that these sentences name, so that a reader in another zone can
  * replace them. */
@@ -66,5 +68,8 @@ void outage_alert(struct alerts *a, const struct status *status, struct instant 
 
 /* Adds an alert for each network in which this node has lent all its spare addresses. */
 void outage_spare_alerts(struct alerts *a, const struct status *status);
+
+/* Returns why there is no quorum, such as "gw-a is down". */
+const char *outage_news(const struct status *status, struct arena *arena);
 
 #endif

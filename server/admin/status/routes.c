@@ -9,6 +9,7 @@
 #include "server/admin/status/metrics.h"
 #include "server/admin/status/pool_rows.h"
 #include "server/admin/status/rogues.h"
+#include "server/admin/status/service.h"
 #include "server/admin/status/verdict.h"
 
 static bool collect(struct call *call, const struct admin_sources *sources)
@@ -160,6 +161,8 @@ void api_get_status(const struct http_request *request, struct http_answer *answ
     struct call *call = fetch_full_status(request, answer, iso_times);
 
     if (call != NULL) {
+        service_shorten(call->status, &call->arena);
+
         json_t *status = status_json(&status_shape, call->status);
 
         add_events(request, status);

@@ -1,39 +1,186 @@
 #include "server/admin/status/service.h"
 
-#include <limits.h>
+#include <string.h>
 
-#include "server/admin/common/phrase.h"
-#include "server/admin/status/advice.h"
-#include "server/admin/status/network_problems.h"
+#include "server/admin/status/holds.h"
+#include "server/admin/status/path_faults.h"
 #include "server/admin/status/served.h"
 #include "server/admin/status/verdict_nodes.h"
 #include "server/policy/failover/order.h"
+#include "server/policy/failover/placement.h"
+#include "storage/store6.h"
+#include "storage/store_holds.h"
 
-enum { NETWORKS_NAMED = 3 };
+enum { ROWS_SCANNED = 1000 }; /* for a lease, in a network without evidence */
 
-/* ---- Facts */
+static const char *const seen_words[SEEN_KINDS] = {
+    [SEEN_ANSWERED] = "answered",         [SEEN_HEARD] = "heard",
+    [SEEN_NOTHING] = "nothing",           [SEEN_MISSED_ONE] = "missed-one",
+    [SEEN_IGNORED_ONCE] = "ignored-once", [SEEN_NO_ROUTE] = "no-route",
+    [SEEN_REPLIES_LOST] = "replies-lost", [SEEN_MISSED] = "missed",
+    [SEEN_BLOCKED] = "blocked",
+};
 
-static void collect_family(
-    const struct admin_sources *sources,
-    const struct network *network,
-    enum serving_family family,
-    struct status_service *s)
+const char *service_seen_word(enum seen seen)
 {
-    const bool is_main = family == SERVING_IPV4 || !s->ipv4;
-    struct serving_view view = { .n = 0 };
+    return seen_words[seen];
+}
 
-    served_view(sources, network, family, &view);
-    for (const struct serving_node *n = view.nodes; n < view.nodes + view.n; n++) {
-        for (struct status_turn *t = s->nodes.at; t < s->nodes.at + s->nodes.n; t++) {
-            if (t->node == n->node) {
-                *(family == SERVING_IPV4 ? &t->ipv4 : &t->ipv6) = n->is_serving;
-                t->relays_only |= n->relays_only;
-                t->misses_clients |= n->is_unreachable;
-                t->holds_service_address |= is_main && n->holds_service;
+enum seen service_seen(const char *word)
+{
+    for (enum seen seen = 0; seen < SEEN_KINDS && word != NULL; seen++) {
+        if (strcmp(word, seen_words[seen]) == 0) {
+            return seen;
+        }
+    }
+    return SEEN_ANSWERED;
+}
+
+/* One family of a network. */
+struct scan {
+    const struct admin_sources *sources;
+    struct arena *arena;
+    struct status *status;
+    const struct network *network;
+    bool is_ipv6;
+    unsigned n_paths;
+    const struct path *paths[EVIDENCE_PATHS_OF_NETWORK];
+};
+
+/* ---- Leases, which show that clients came before all nodes were restarted */
+
+static bool has_lease4(const struct store *s, const struct network *network, bool is_relayed)
+{
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < network->n_subnets; i++) {
+        struct ip4_prefix subnet = network->subnets[i].prefix;
+        uint64_t cursor = subnet.network.value;
+        struct lease row;
+
+        while (n < ROWS_SCANNED && lease_table_next(store_leases(s), &cursor, &row) &&
+               ip4_prefix_contains(subnet, row.address)) {
+            if (is_relayed ? !ip4_is_any(row.relay) : row.state == LEASE_BOUND) {
+                return true;
+            }
+            n += !lease_period_is_spare(&row.period);
+        }
+    }
+    return false;
+}
+
+static bool has_lease6(const struct store *s, const struct network6 *n)
+{
+    for (unsigned i = 0; i < n->n_subnets + n->n_delegations; i++) {
+        const struct prefix6 p =
+            i < n->n_subnets ? n->subnets[i].prefix : n->delegations[i - n->n_subnets].prefix;
+
+        if (lease6_table_count_use(store6_leases(s), prefix6_range(p), LEASE_USE_CLIENT) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- Each node */
+
+static bool gives_leases(const struct network *n, bool is_ipv6)
+{
+    return is_ipv6 ? holds_has_pools(n, true) || n->ipv6.n_delegations + n->ipv6.n_reservations > 0
+                   : placement_gives_addresses(n);
+}
+
+static struct serving_node place_in(const struct serving_view *view, long long node)
+{
+    for (unsigned i = 0; i < view->n; i++) {
+        if (view->nodes[i].node == node) {
+            return view->nodes[i];
+        }
+    }
+    return (struct serving_node){ .node = 0 };
+}
+
+/* A network is one segment, so the best of its paths counts. */
+static enum seen collect_paths(
+    const struct scan *c, const struct serving_node *n, struct status_turn *t)
+{
+    const struct evidence *e = exchanges_evidence(c->sources->exchanges);
+    const struct path link = {
+        .key = { .network = c->network->name, .is_ipv6 = c->is_ipv6 }
+    };
+    enum seen best = SEEN_NOTHING, on_link = SEEN_NOTHING;
+    bool has_fault = false;
+
+    for (unsigned i = 0; i < c->n_paths; i++) {
+        const enum seen seen = evidence_seen(e, c->paths[i], (uint32_t)t->node);
+
+        if (c->paths[i]->key.relay.n == 0) {
+            on_link = t->linked && !n->relays_only ? seen : SEEN_NOTHING;
+        } else if (seen != SEEN_NOTHING) {
+            best = best == SEEN_NOTHING || seen < best ? seen : best;
+            has_fault |= seen_is_fault(seen);
+            if (seen >= SEEN_NO_ROUTE) {
+                path_faults_add(c->sources, c->arena, c->status, c->paths[i], t->node, seen);
             }
         }
     }
+    t->by_relay |= best < SEEN_NOTHING;
+    if (has_fault && best < SEEN_NOTHING) { /* the other relay may fail together with a node */
+        best = SEEN_MISSED_ONE;
+    }
+    /* On a split link each node hears its half. Nodes before 0.7.0 report only in this way. */
+    if (n->is_unreachable && !seen_is_fault(on_link)) {
+        on_link = SEEN_MISSED;
+    }
+    if (seen_is_fault(on_link)) {
+        path_faults_add(c->sources, c->arena, c->status, &link, t->node, on_link);
+    }
+    return best == SEEN_NOTHING || (on_link != SEEN_NOTHING && on_link < best) ? on_link : best;
 }
+
+/* Spare addresses matter only without quorum, or one failure before. */
+static bool lacks_spares(const struct scan *c, long long node)
+{
+    const struct status_member *m = status_member_of(c->status, node);
+    struct spare_walk w = { .network = c->network, .node = (uint32_t)node, .is_ipv6 = c->is_ipv6 };
+
+    return c->status->members.n > 1 && verdict_spare_voters(c->status) <= 0 &&
+           verdict_is_voter(m) && (m->self || m->fresh) &&
+           holds_has_pools(c->network, c->is_ipv6) && !store_next_spare(c->sources->store, &w);
+}
+
+static void collect_family(struct scan *c, struct status_service *s)
+{
+    const bool is_expected = gives_leases(c->network, c->is_ipv6);
+    const struct store *store = c->sources->store;
+    struct serving_view view;
+
+    view.n = 0;
+    if (!s->relayed) {
+        served_view(c->sources, c->network, c->is_ipv6 ? SERVING_IPV6 : SERVING_IPV4, &view);
+    }
+    c->n_paths = evidence_paths_of(
+        exchanges_evidence(c->sources->exchanges), c->network->name, c->is_ipv6, c->paths);
+    for (struct status_turn *t = s->nodes.at; t < s->nodes.at + s->nodes.n; t++) {
+        const struct serving_node n = place_in(&view, t->node);
+        const enum seen seen = collect_paths(c, &n, t);
+
+        *(c->is_ipv6 ? &t->ipv6 : &t->ipv4) = n.is_serving;
+        *(c->is_ipv6 ? &t->seen6 : &t->seen) =
+            is_expected || s->transit || seen > SEEN_NOTHING ? seen_words[seen] : NULL;
+        t->relays_only |= n.relays_only;
+        t->misses_clients |= seen_is_fault(seen);
+        t->holds_service_address |= (!c->is_ipv6 || !s->ipv4) && n.holds_service;
+        s->lacks_spares = s->lacks_spares || lacks_spares(c, t->node);
+    }
+    if (is_expected && c->n_paths == 0 && c->is_ipv6) {
+        s->unused6 = !has_lease6(store, &c->network->ipv6);
+    } else if (is_expected && c->n_paths == 0) {
+        s->unused = !has_lease4(store, c->network, s->relayed);
+    }
+}
+
+/* ---- Each network */
 
 static struct status_service service_of(
     const struct status *status, struct arena *arena, const struct network *network)
@@ -43,6 +190,8 @@ static struct status_service service_of(
         .network = status_text(arena, network->name),
         .ipv4 = served_has(network, SERVING_IPV4),
         .ipv6 = served_has(network, SERVING_IPV6),
+        .transit = !gives_leases(network, false) && !gives_leases(network, true),
+        .relayed = true,
         .collapse = network->collapse,
         .service_address = status_address(arena, network->service_address),
         .nodes.at = arena_array(arena, status->members.n + 1, sizeof *s.nodes.at),
@@ -61,267 +210,58 @@ static struct status_service service_of(
                 .linked = status_lists(&m->links, s.network),
                 .threshold_ms = order_threshold(network, (uint32_t)m->node),
             };
+            s.relayed &= !s.nodes.at[s.nodes.n - 1].linked;
         }
     }
     return s;
 }
 
-/* Marks the networks to which some member has a link. Returns at least their number. */
-static unsigned mark_linked(const struct network_map *map, const struct status *status, bool *marks)
-{
-    unsigned n = 0;
-
-    for (unsigned i = 0; i < status->members.n; i++) {
-        const struct status_texts *links = &status->members.at[i].links;
-
-        for (unsigned k = 0; k < links->n; k++, n++) {
-            const struct network *network = network_map_by_name(map, bytes_of_text(links->at[k]));
-
-            if (network != NULL) {
-                marks[network - network_map_settings(map)->networks] = true;
-            }
-        }
-    }
-    return n;
-}
-
 void service_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status)
 {
-    const struct network_map *map = store_map(sources->store);
-    const struct settings *settings = network_map_settings(map);
-    bool *is_linked = arena_array(arena, settings->n_networks + 1u, sizeof *is_linked);
-    const unsigned n_linked = arena->is_exhausted ? 0 : mark_linked(map, status, is_linked);
-    unsigned n_relayed = 0;
+    const struct settings *settings = network_map_settings(store_map(sources->store));
+    struct scan c = { .sources = sources, .arena = arena, .status = status };
 
-    status->service.at =
-        arena_array(arena, n_linked + SERVICE_RELAYED_MAX, sizeof *status->service.at);
+    status->service.at = arena_array(arena, settings->n_networks + 1u, sizeof *status->service.at);
     for (unsigned i = 0; i < settings->n_networks && !arena->is_exhausted; i++) {
-        const struct network *network = &settings->networks[i];
+        struct status_service s = service_of(status, arena, &settings->networks[i]);
 
-        if (!is_linked[i] && n_relayed++ >= SERVICE_RELAYED_MAX) {
-            status->service_unlisted++;
-            continue;
-        }
-
-        struct status_service s = service_of(status, arena, network);
-
-        s.relayed = !is_linked[i];
-        s.awaits_relay = s.relayed && network_problems_awaits_relay(sources, network);
-        for (enum serving_family f = 0; f < SERVING_FAMILIES && !s.relayed && s.nodes.n > 0; f++) {
-            if (served_has(network, f)) {
-                collect_family(sources, network, f, &s);
+        c.network = &settings->networks[i];
+        for (enum serving_family f = 0; f < SERVING_FAMILIES && !arena->is_exhausted; f++) {
+            c.is_ipv6 = f == SERVING_IPV6;
+            if (served_has(c.network, f)) {
+                collect_family(&c, &s);
             }
         }
+        s.awaits_relay = s.relayed && s.unused;
         status->service.at[status->service.n++] = s;
     }
 }
 
-/* ---- Each node in each network */
-
-static bool has_open_link(const struct status *status, const char *network)
+static bool has_problem(const struct status_service *s)
 {
-    for (unsigned i = 0; i < status->networks.n; i++) {
-        const struct status_network *n = &status->networks.at[i];
-
-        if (bytes_equal(bytes_of_text(n->network), bytes_of_text(network))) {
-            return n->up && (n->open || n->open6);
-        }
-    }
-    return false;
-}
-
-/* Returns whether this node, which has no quorum, still hears the clients of @s as @t. */
-static bool is_alone_there(
-    const struct status *status, const struct status_service *s, const struct status_turn *t)
-{
-    return t->node == status->node && status->outage.renews &&
-           (!status->outage.restarted || status_lists(&status->holds.serve, s->network)) &&
-           (s->relayed || has_open_link(status, s->network));
-}
-
-static bool answers(
-    const struct status *status, const struct status_service *s, const struct status_turn *t)
-{
-    if (is_alone_there(status, s, t)) {
-        return status->outage.serves && status_lists(&status->holds.serve, s->network);
-    }
-    return s->relayed ? verdict_node_of(status, t->node)->answers
-                      : t->ipv4 || t->ipv6 || t->relays_only;
-}
-
-/* Returns the lowest delay threshold of the nodes that answer, or LLONG_MAX if there is none. */
-static long long lowest_threshold(const struct status_service *s)
-{
-    long long ms = LLONG_MAX;
+    bool has_one = s->servers == 0;
 
     for (unsigned i = 0; i < s->nodes.n; i++) {
-        const struct status_turn *t = &s->nodes.at[i];
-
-        ms = t->answers && t->threshold_ms < ms ? t->threshold_ms : ms;
+        has_one |= s->nodes.at[i].misses_clients || s->nodes.at[i].doubtful;
     }
-    return ms;
+    return has_one;
 }
 
-static const char *delay_text(
-    struct arena *arena, const struct status_service *s, const struct status_turn *t)
+void service_shorten(struct status *status, struct arena *arena)
 {
-    const long long ms = t->threshold_ms - (s->collapse ? lowest_threshold(s) : 0);
-    char buffer[PHRASE_MAX];
-    struct strbuf text = strbuf_of(buffer, sizeof buffer);
+    const unsigned n_all = status->service.n;
+    struct status_service *list = arena_array(arena, n_all + 1, sizeof *list);
+    unsigned n = 0, n_relayed = 0;
 
-    if (ms > 0) {
-        strbuf_printf(&text, "after %g s", (double)ms / 1000);
-    } else {
-        strbuf_printf(&text, "at once");
-    }
-    if (t->holds_service_address && s->service_address != NULL) {
-        strbuf_printf(&text, " with %s", s->service_address);
-    }
-    return status_text(arena, bytes_of_text(buffer));
-}
+    for (unsigned i = 0; i < 2 * n_all && list != NULL; i++) {
+        const struct status_service *s = &status->service.at[i % n_all];
 
-static void say(struct status_turn *t, const char *health, const char *text)
-{
-    t->health = health;
-    t->text = text;
-}
-
-static void judge_turn(
-    const struct status *status,
-    struct arena *arena,
-    const struct status_service *s,
-    struct status_turn *t)
-{
-    const struct status_node *node = verdict_node_of(status, t->node);
-
-    if (is_alone_there(status, s, t)) {
-        say(t, HEALTH_WARNING, t->answers ? "without quorum" : "only renews");
-    } else if (node->absent) {
-        say(t, node->health, node->state);
-    } else if (!t->answers) {
-        say(t,
-            t->misses_clients ? HEALTH_CRITICAL : HEALTH_IDLE,
-            t->misses_clients ? "no client traffic" : "does not answer");
-    } else if (s->awaits_relay) {
-        say(t, HEALTH_IDLE, "no relay yet");
-    } else if (!s->relayed && !t->ipv4 && !t->ipv6) {
-        say(t, HEALTH_IDLE, "relays only");
-    } else if (s->ipv4 && s->ipv6 && t->ipv4 != t->ipv6) {
-        say(t, HEALTH_WARNING, t->ipv4 ? "IPv4 only" : "IPv6 only");
-    } else {
-        say(t, HEALTH_OK, delay_text(arena, s, t));
-    }
-}
-
-void service_judge(struct status *status, struct arena *arena)
-{
-    for (unsigned i = 0; i < status->service.n; i++) {
-        const struct status_service *s = &status->service.at[i];
-
-        for (unsigned k = 0; k < s->nodes.n; k++) {
-            s->nodes.at[k].answers = answers(status, s, &s->nodes.at[k]);
-        }
-        for (unsigned k = 0; k < s->nodes.n; k++) {
-            judge_turn(status, arena, s, &s->nodes.at[k]);
+        if (has_problem(s) == (i < n_all) && (!s->relayed || n_relayed++ < SERVICE_RELAYED_MAX)) {
+            list[n++] = *s;
         }
     }
-}
-
-/* ---- The sentence */
-
-/* Returns whether @t would answer first in @s, if its node were there. */
-static bool is_replaced(
-    const struct status *status, const struct status_service *s, const struct status_turn *t)
-{
-    return (t->linked || s->relayed) && t->threshold_ms <= lowest_threshold(s) &&
-           verdict_node_of(status, t->node)->absent &&
-           verdict_is_voter(status_member_of(status, t->node));
-}
-
-static bool stands_in(
-    const struct status *status, const struct status_service *s, const struct status_turn *t)
-{
-    bool is_needed = false;
-
-    for (unsigned i = 0; i < s->nodes.n; i++) {
-        is_needed = is_needed || is_replaced(status, s, &s->nodes.at[i]);
-    }
-    return is_needed && t->answers && t->threshold_ms == lowest_threshold(s);
-}
-
-typedef bool turn_test(
-    const struct status *status, const struct status_service *s, const struct status_turn *t);
-
-/* Lists the nodes that pass @test in some network. */
-static struct status_texts nodes_that(
-    const struct status *status, struct arena *arena, turn_test *test)
-{
-    struct status_texts nodes = { .n = 0 };
-
-    for (unsigned m = 0; m < status->members.n; m++) {
-        const long long node = status->members.at[m].node;
-        bool passes = false;
-
-        for (unsigned i = 0; i < status->service.n && !passes; i++) {
-            const struct status_service *s = &status->service.at[i];
-
-            for (unsigned k = 0; k < s->nodes.n && !s->awaits_relay; k++) {
-                passes |= s->nodes.at[k].node == node && test(status, s, &s->nodes.at[k]);
-            }
-        }
-        if (passes) {
-            verdict_add_node(arena, &nodes, node);
-        }
-    }
-    return nodes;
-}
-
-static void put_failover(struct strbuf *t, const struct status *status, struct arena *arena)
-{
-    const struct status_texts standing_in = nodes_that(status, arena, stands_in);
-    const struct status_texts replaced = nodes_that(status, arena, is_replaced);
-
-    if (standing_in.n > 0) {
-        strbuf_printf(t, " by ");
-        verdict_put_nodes(t, &standing_in);
-        strbuf_printf(t, " in place of ");
-        verdict_put_nodes(t, &replaced);
-    }
-}
-
-const char *service_sentence(const struct status *status, struct arena *arena, bool *ret_is_whole)
-{
-    struct status_texts served = { .n = 0 }, unserved = { .n = 0 };
-    char buffer[PHRASE_MAX];
-    struct strbuf t = strbuf_of(buffer, sizeof buffer);
-    bool has_relays = false;
-
-    for (unsigned i = 0; i < status->service.n; i++) {
-        const struct status_service *s = &status->service.at[i];
-        const bool is_served = lowest_threshold(s) < LLONG_MAX;
-
-        if (!s->awaits_relay) {
-            status_add(arena, is_served ? &served : &unserved, bytes_of_text(s->network));
-            has_relays |= s->relayed;
-        }
-    }
-    *ret_is_whole = unserved.n == 0 && served.n > 0;
-    if (served.n == 0) {
-        return "No client gets an address.";
-    }
-    if (unserved.n > NETWORKS_NAMED) {
-        return status_print(arena, "Clients in %u networks get no address.", unserved.n);
-    }
-    if (unserved.n == 0 && served.n > NETWORKS_NAMED) {
-        strbuf_printf(&t, "Clients%s", has_relays ? ", also behind relays," : "");
-    } else {
-        strbuf_printf(&t, "Clients in ");
-        advice_put_list(&t, unserved.n > 0 ? &unserved : &served);
-    }
-    strbuf_printf(&t, "%s", unserved.n > 0 ? " get no address" : " are served");
-    if (unserved.n == 0) {
-        put_failover(&t, status, arena);
-    }
-    return status_print(arena, "%s.", buffer);
+    status->service.at = list;
+    status->service.n = n;
+    status->service_unlisted = n_all - n;
 }

@@ -2,20 +2,24 @@
 #define SERVER_ADMIN_STATUS_SERVICE_H
 
 #include "server/admin/status/status.h"
+#include "server/policy/monitor/evidence.h"
 
-/* Who answers in each network, also in those that only other nodes or relays reach. */
+/* The facts about each server in each network, also in those that only other nodes or relays
+ * reach. verdict_networks.h judges them. */
 
 enum { SERVICE_RELAYED_MAX = 64 }; /* further networks without a link are only counted */
 
-/* Fills in the facts of `service`. @status must already have its members. Loop thread only. */
+/* Fills in `path_faults`, `relays_unheard`, and the facts of `service`, which has the networks in
+ * the order of the settings. @status must already have its members. Loop thread only. */
 void service_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status);
 
-/* Judges each node in each network. @status must already have `verdict.nodes`. Pure. */
-void service_judge(struct status *status, struct arena *arena);
+/* Read and write a member `seen`. It is NULL for a family that needs no proof. */
+enum seen service_seen(const char *word);
+const char *service_seen_word(enum seen seen);
 
-/* Returns a sentence that says which clients a cluster with quorum serves, and which nodes stand
- * in for others. Sets *@ret_is_whole unless some network has no node. After service_judge(). */
-const char *service_sentence(const struct status *status, struct arena *arena, bool *ret_is_whole);
+/* After the verdict: moves the networks with a problem to the front, and drops the relayed ones
+ * beyond SERVICE_RELAYED_MAX. */
+void service_shorten(struct status *status, struct arena *arena);
 
 #endif

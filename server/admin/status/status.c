@@ -32,6 +32,7 @@
 #include "server/policy/decision.h"
 #include "server/policy/failover/order.h"
 #include "server/policy/failover/placement.h"
+#include "server/policy/peer_addresses.h"
 #include "storage/disk_free.h"
 #include "storage/state/lineage.h"
 #include "storage/store_backup.h"
@@ -124,6 +125,7 @@ static struct status_texts links_of(const struct collector *l, uint32_t node)
 static struct status_member member_of(
     const struct collector *l, const struct replica_peer *p, const struct served_member *served)
 {
+    const struct node_addresses *kept = peer_addresses_of(l->sources->peer_addresses, p->node);
     bool is_refusal = false;
     const char *trouble = mesh_diagnosis(l->sources->mesh, p->node, &is_refusal);
 
@@ -149,7 +151,8 @@ static struct status_member member_of(
         .backup_saved_ms = (int64_t)p->backup_saved_ms,
         .backup_failed = p->backup_failed,
         .backup_timer = p->profile.has_backup_timer,
-        .host = advice_host_name(l->arena, p->profile.name),
+        .host = advice_host_name(
+            l->arena, p->age_ms < 0 && kept != NULL ? kept->name : p->profile.name),
         .installation = advice_installation_name(p->profile.installation),
         .https = https_url(l, p),
         .links = links_of(l, p->node),

@@ -7,10 +7,7 @@
 #include "storage/settings/network6.h"
 #include "storage/store6.h"
 
-enum {
-    PASSED_MAX = 256, /* limit of reserved or blocked slots skipped in one pool */
-    MISSED_RELAYS_SHOWN = 32,
-};
+enum { PASSED_MAX = 256 }; /* limit of reserved or blocked slots skipped in one pool */
 
 struct fill {
     long long size, used, free, recallable;
@@ -249,26 +246,6 @@ static void collect_leases(const struct store *s, struct arena *arena, struct st
     }
 }
 
-static void collect_relays(const struct exchanges *x, struct arena *arena, struct status *status)
-{
-    struct status_unheard *list = arena_array(arena, MISSED_RELAYS_SHOWN, sizeof *list);
-    char text[IP_TEXT_MAX];
-    unsigned cursor = 0;
-    struct missed_relay one;
-
-    status->relays_unheard.at = list;
-    while (list != NULL && status->relays_unheard.n < MISSED_RELAYS_SHOWN &&
-           exchanges_next_missed_relay(x, &cursor, &one)) {
-        if (ip_is6(one.relay)) {
-            list[status->relays_unheard.n++] = (struct status_unheard){
-                .node = one.node,
-                .network = one.network.n == 0 ? NULL : status_text(arena, one.network),
-                .relay = status_text(arena, bytes_of_text(ip_format(one.relay, text))),
-            };
-        }
-    }
-}
-
 void status_v6_collect(
     const struct admin_sources *sources, struct arena *arena, struct status *status)
 {
@@ -282,7 +259,6 @@ void status_v6_collect(
         status->server_duid =
             duid.n == 0 ? NULL : status_text(arena, bytes_of_text(duid_format(duid, text)));
         collect_leases(s, arena, status);
-        collect_relays(sources->exchanges, arena, status);
         status_v6_collect_pools(sources, arena, status);
     }
 }
@@ -365,13 +341,6 @@ void status_v6_alerts(struct alerts *a, const struct status *status)
 {
     const struct status_pool6 *pools = status->pools6.at;
 
-    for (unsigned i = 0; i < status->relays_unheard.n; i++) {
-        const struct status_unheard *one = &status->relays_unheard.at[i];
-
-        alerts_about(a, one->node, one->network, one->relay);
-        alerts_set_number(a, "reporter", status->node);
-        alerts_raise(a, ALERT_IS_RELAY_UNHEARD);
-    }
     for (unsigned first = 0, end = 1; end <= status->pools6.n; end++) {
         if (end == status->pools6.n || !are_together(&pools[first], &pools[end])) {
             check_pool_usage(a, status, &pools[first], end - first);

@@ -41,8 +41,7 @@ struct use6 {
 
 struct use6 status_v6_use(const struct admin_sources *sources, const struct network *network);
 
-/* Adds alerts for relays that do not forward to every node, and for full or nearly full pools. Any
- * thread. */
+/* Adds alerts for full or nearly full pools. Any thread. */
 void status_v6_alerts(struct alerts *a, const struct status *status);
 
 #endif

@@ -5,8 +5,10 @@
 #include "server/admin/status/backups.h"
 #include "server/admin/status/causes.h"
 #include "server/admin/status/outage.h"
-#include "server/admin/status/service.h"
+#include "server/admin/status/verdict_clients.h"
+#include "server/admin/status/verdict_networks.h"
 #include "server/admin/status/verdict_nodes.h"
+#include "server/admin/status/verdict_outlook.h"
 #include "server/config/values.h"
 
 enum { REFUSED_MS = 3600000 }; /* for how long a refused client needs attention */
@@ -21,29 +23,28 @@ static bool is_critical(const struct status_alert *a)
     return is_same(a->severity, HEALTH_CRITICAL);
 }
 
-/* Returns what the state means for clients. Sets *@ret_are_served if that is nothing. */
-static const char *clients_sentence(
-    const struct status *status, struct arena *arena, struct instant now, bool *ret_are_served)
+static struct clients_verdict judge_clients(
+    const struct status *status, struct arena *arena, struct instant now)
 {
-    if (status->fenced || status->stands_back) {
-        return status_print(arena, "Clients get no address from node %lld.", status->node);
-    }
-    if (status->starting) {
-        return status_print(arena, "Clients get no address from node %lld yet.", status->node);
-    }
-    if (!status->majority) {
-        return outage_sentence(status, arena, now);
+    const bool is_replaced = status->fenced || status->stands_back;
+
+    if (is_replaced || status->starting) {
+        return (struct clients_verdict){ .sentence = status_print(
+                                             arena,
+                                             "Clients get no address from node %lld%s.",
+                                             status->node,
+                                             is_replaced ? "" : " yet") };
     }
 
-    const char *sentence = service_sentence(status, arena, ret_are_served);
+    struct clients_verdict c = verdict_clients(status, arena, now);
 
-    for (unsigned i = 0; i < status->alerts.n && *ret_are_served; i++) {
+    for (unsigned i = 0; i < status->alerts.n && c.are_served; i++) {
         if (is_critical(&status->alerts.at[i]) && status->alerts.at[i].effect != NULL) {
-            sentence = status->alerts.at[i].effect;
-            *ret_are_served = false;
+            c.sentence = status->alerts.at[i].effect;
+            c.are_served = false;
         }
     }
-    return sentence;
+    return c;
 }
 
 /* The effects of warnings, like "New clients still get addresses", take quorum for granted. */
@@ -90,47 +91,71 @@ static void list_refused(struct status *status, struct arena *arena)
     }
 }
 
-static const char *headline_of(
-    const struct status *status,
-    struct arena *arena,
-    unsigned n_causes,
-    bool all_answer,
-    bool are_served)
+static bool has_doubt(const struct status *status)
 {
-    const unsigned n = n_causes + (status->verdict.refused.n > 0);
+    for (unsigned i = 0; i < status->service.n; i++) {
+        for (unsigned k = 0; k < status->service.at[i].nodes.n; k++) {
+            if (status->service.at[i].nodes.at[k].doubtful) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
 
-    if (n > 0) {
-        return status_print(arena, "%u %s you", n, n == 1 ? "thing needs" : "things need");
+/* Returns the headline if something needs a person, or else NULL. */
+static const char *news_of(struct status *status, struct arena *arena)
+{
+    const unsigned n = causes_link(status) + (status->verdict.refused.n > 0);
+
+    for (unsigned i = 0; i < status->alerts.n; i++) {
+        if (is_same(status->alerts.at[i].kind, alert_spec(ALERT_IS_NO_MAJORITY)->kind)) {
+            return outage_news(status, arena);
+        }
     }
-    if (!all_answer) {
-        return status->verdict.answering;
-    }
-    return are_served ? "All is well" : "Some clients are not served";
+    return n == 0 ? NULL
+                  : status_print(arena, "%u %s you", n, n == 1 ? "thing needs" : "things need");
+}
+
+void verdict_prepare(struct status *status, struct arena *arena)
+{
+    status->verdict = (struct status_verdict){
+        .may_change = status->majority && !status->fenced && !status->stands_back,
+        .backups = backups_advice(status),
+    };
+    verdict_judge_nodes(status, arena);
+    verdict_judge_networks(status, arena);
 }
 
 void verdict_conclude(struct status *status, struct arena *arena, struct instant now)
 {
     struct status_verdict *v = &status->verdict;
-    bool are_served = false;
 
-    *v = (struct status_verdict){
-        .severity = status->alerts.n == 0 ? HEALTH_OK : status->alerts.at[0].severity,
-        .may_change = status->majority && !status->fenced && !status->stands_back,
-        .backups = backups_advice(status),
-    };
+    verdict_sum_networks(status);
 
-    const bool all_answer = verdict_judge_nodes(status, arena);
+    const bool all_answer = verdict_sum_nodes(status, arena);
+    const bool depends_on_one = verdict_outlook(status, arena);
+    const struct clients_verdict clients = judge_clients(status, arena, now);
 
-    service_judge(status, arena);
-    v->clients = clients_sentence(status, arena, now, &are_served);
-    complete_effects(status, are_served);
+    v->severity = status->alerts.n == 0 ? HEALTH_OK : status->alerts.at[0].severity;
+    v->clients = clients.sentence;
+    complete_effects(status, clients.are_served);
     list_refused(status, arena);
     outage_list_times(status, arena, now);
-    v->headline = headline_of(status, arena, causes_link(status), all_answer, are_served);
+
+    const char *news = news_of(status, arena);
+
+    v->headline = news != NULL                             ? news
+                  : !all_answer                            ? v->answering
+                  : !clients.are_served                    ? "Some clients are not served"
+                  : depends_on_one                         ? "Some clients depend on one node"
+                  : !clients.are_seen || has_doubt(status) ? "All is well so far"
+                                                           : "All is well";
 }
 
 void verdict_judge(struct status *status, struct arena *arena, struct instant now)
 {
+    verdict_prepare(status, arena);
     alerts_find(status, arena, now);
     verdict_conclude(status, arena, now);
 }

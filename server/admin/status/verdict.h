@@ -12,7 +12,8 @@
  * time. */
 void verdict_judge(struct status *status, struct arena *arena, struct instant now);
 
-/* The part of that which follows the alerts. It gives an effect to each that has none. */
+/* The parts of that before and after the alerts. The second gives each alert an effect. */
+void verdict_prepare(struct status *status, struct arena *arena);
 void verdict_conclude(struct status *status, struct arena *arena, struct instant now);
 
 #endif

@@ -5,8 +5,6 @@
 
 #include "server/admin/common/phrase.h"
 #include "server/admin/status/advice.h"
-#include "server/admin/status/holds.h"
-#include "server/admin/status/pair.h"
 
 enum { LAG_SHOWN = 100 }; /* log entries; a few are always on their way */
 
@@ -108,24 +106,38 @@ static struct status_node without_quorum(const struct status *status, const stru
     return n;
 }
 
-static struct status_node of_server(
-    const struct status *status, struct arena *arena, const struct status_member *m)
+static const struct status_turn *turn_of(const struct status_service *s, long long node)
 {
-    struct status_node n = present(HEALTH_WARNING, "not serving", "Answers no new client");
+    static const struct status_turn none;
 
-    if (m->majority && status->settings_version > 0 && m->links.n > m->unserved.n) {
-        const unsigned n_served = m->links.n - m->unserved.n;
-
-        n.answers = true;
-        n.state = "ready";
-        n.health = m->unserved.n == 0 ? HEALTH_OK : HEALTH_WARNING;
-        n.text = status_print(arena, "Answers on %u link%s", n_served, n_served == 1 ? "" : "s");
+    for (unsigned i = 0; i < s->nodes.n; i++) {
+        if (s->nodes.at[i].node == node) {
+            return &s->nodes.at[i];
+        }
     }
-    return n;
+    return &none;
 }
 
-static struct status_node state_of(
-    const struct status *status, struct arena *arena, const struct status_member *m)
+static struct status_node not_serving(void)
+{
+    return present(HEALTH_WARNING, "not serving", "Answers no new client");
+}
+
+/* A link that fails some clients may still serve the other family, or relays. */
+static struct status_node of_server(const struct status *status, const struct status_member *m)
+{
+    struct status_node n = present(HEALTH_OK, "ready", "Answers clients");
+
+    n.answers = m->links.n > m->unserved.n;
+    for (unsigned i = 0; i < status->service.n && !n.answers; i++) {
+        const struct status_turn *t = turn_of(&status->service.at[i], m->node);
+
+        n.answers = t->linked && (t->ipv4 || t->ipv6 || t->misses_clients);
+    }
+    return n.answers && m->majority && status->settings_version > 0 ? n : not_serving();
+}
+
+static struct status_node state_of(const struct status *status, const struct status_member *m)
 {
     if (!is_up(m)) {
         return absent(HEALTH_CRITICAL, "silent", m->age_ms < 0 ? "Never reached" : "Unreachable");
@@ -150,13 +162,12 @@ static struct status_node state_of(
         return absent(HEALTH_IDLE, m->role, verdict_is_joining(m) ? "Joining" : "Keeps a copy");
     }
     return m->witness ? present(HEALTH_OK, "ready", "Stores and votes. Answers no clients.")
-                      : of_server(status, arena, m);
+                      : of_server(status, m);
 }
 
-static struct status_node judge(
-    const struct status *status, struct arena *arena, const struct status_member *m)
+static struct status_node judge(const struct status *status, const struct status_member *m)
 {
-    struct status_node n = state_of(status, arena, m);
+    struct status_node n = state_of(status, m);
     const bool may_change = status->verdict.may_change;
 
     n.node = m->node;
@@ -167,13 +178,43 @@ static struct status_node judge(
     return n;
 }
 
+/* Says in how many of its networks a ready server answers. */
+static void sum_node(const struct status *status, struct arena *arena, struct status_node *n)
+{
+    unsigned n_all = 0, n_whole = 0, n_partly = 0;
+
+    for (unsigned i = 0; i < status->service.n; i++) {
+        const struct status_service *s = &status->service.at[i];
+        const struct status_turn *t = turn_of(s, n->node);
+
+        if (t->linked || t->by_relay || (s->relayed && !s->awaits_relay)) {
+            n_all++;
+            n_partly += t->answers;
+            n_whole += t->answers4 == s->ipv4 && t->answers6 == s->ipv6;
+        }
+    }
+    if (n_whole == n_all) {
+        return;
+    }
+    n->health = HEALTH_WARNING;
+    n->answers = n_partly > 0;
+    n->state = n->answers ? "partly ready" : not_serving().state;
+    if (n_partly > n_whole) {
+        n->text = "Answers only some clients";
+    } else if (n->answers) {
+        n->text = status_print(arena, "Answers in %u of %u networks", n_whole, n_all);
+    } else {
+        n->text = not_serving().text;
+    }
+}
+
 /* ---- All nodes */
 
 struct counts {
-    unsigned n_voters, n_answering;
+    unsigned n_answering;
     unsigned n_servers; /* that are meant to answer, also those that have yet to return */
     bool has_others;    /* witnesses or standbys */
-    struct status_texts silent_others;
+    struct status_texts silent_others, partly;
 };
 
 static const char *answering_text(struct arena *arena, const struct counts *t)
@@ -188,6 +229,11 @@ static const char *answering_text(struct arena *arena, const struct counts *t)
     if (t->n_answering < t->n_servers) {
         return status_print(arena, "%u of %u %ss answer", t->n_answering, t->n_servers, noun);
     }
+    if (t->partly.n > 0) {
+        strbuf_printf(&text, "Some clients get no answer from ");
+        verdict_put_nodes(&text, &t->partly);
+        return status_text(arena, bytes_of_text(buffer));
+    }
     strbuf_printf(&text, t->n_servers > 1 ? "All %ss answer" : "The %s answers", noun);
     if (t->silent_others.n > 0) {
         strbuf_printf(&text, ", but ");
@@ -197,52 +243,32 @@ static const char *answering_text(struct arena *arena, const struct counts *t)
     return status_text(arena, bytes_of_text(buffer));
 }
 
-static const char *outlook_text(
-    const struct status *status, struct arena *arena, const struct counts *t)
-{
-    const int n_voters = verdict_spare_voters(status), n_servers = (int)t->n_answering - 1;
-    const int n = n_voters < n_servers ? n_voters : n_servers;
-
-    if (!status->verdict.may_change) {
-        return "Nothing can be changed here without quorum.";
-    }
-    if (t->n_answering == 0) {
-        return NULL;
-    }
-    if (t->n_voters == 1) {
-        return "One node works alone. If it fails, nobody gets an address.";
-    }
-    if (t->n_answering == 1) {
-        return "One server is left to answer clients. If it fails, nobody gets an address.";
-    }
-    if (n > 0) {
-        return status_print(
-            arena,
-            "%d node%s may fail, and the others still give out addresses.",
-            n,
-            n == 1 ? "" : "s");
-    }
-    if (holds_serve_everywhere(status) && pair_is_on(status)) {
-        return "If one node fails, the other serves with no time limit, and changes wait.";
-    }
-    return holds_serve_everywhere(status)
-               ? "After the next failure, clients are still served for a limited time."
-               : "If one more fails, new clients get no address.";
-}
-
-bool verdict_judge_nodes(struct status *status, struct arena *arena)
+void verdict_judge_nodes(struct status *status, struct arena *arena)
 {
     struct status_verdict *v = &status->verdict;
-    struct counts t = { .n_servers = status->former_members.n };
 
     v->nodes.at = arena_array(arena, status->members.n + 1, sizeof *v->nodes.at);
     v->nodes.n = v->nodes.at == NULL ? 0 : status->members.n;
     for (unsigned i = 0; i < v->nodes.n; i++) {
+        v->nodes.at[i] = judge(status, &status->members.at[i]);
+    }
+}
+
+bool verdict_sum_nodes(struct status *status, struct arena *arena)
+{
+    struct status_verdict *v = &status->verdict;
+    struct counts t = { .n_servers = status->former_members.n };
+
+    for (unsigned i = 0; i < v->nodes.n; i++) {
         const struct status_member *m = &status->members.at[i];
         const bool is_server = !m->witness && (verdict_is_voter(m) || verdict_is_joining(m));
 
-        v->nodes.at[i] = judge(status, arena, m);
-        t.n_voters += verdict_is_voter(m);
+        if (v->nodes.at[i].answers && status->majority) {
+            sum_node(status, arena, &v->nodes.at[i]);
+            if (strcmp(v->nodes.at[i].health, HEALTH_OK) != 0) {
+                verdict_add_node(arena, &t.partly, m->node);
+            }
+        }
         t.n_answering += v->nodes.at[i].answers;
         t.n_servers += is_server;
         t.has_others |= !is_server;
@@ -251,6 +277,5 @@ bool verdict_judge_nodes(struct status *status, struct arena *arena)
         }
     }
     v->answering = answering_text(arena, &t);
-    v->outlook = outlook_text(status, arena, &t);
-    return t.n_answering == t.n_servers && t.silent_others.n == 0;
+    return t.n_answering == t.n_servers && t.silent_others.n + t.partly.n == 0;
 }

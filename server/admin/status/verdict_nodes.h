@@ -4,16 +4,19 @@
 #include "base/strbuf.h"
 #include "server/admin/status/status.h"
 
-/* The part of the verdict about nodes: their states, and what the next failure would cost. Pure. */
+/* The part of the verdict about nodes. Pure. */
 
 #define HEALTH_OK       "ok"
 #define HEALTH_IDLE     "idle" /* it does not answer, and need not */
 #define HEALTH_WARNING  "warning"
 #define HEALTH_CRITICAL "critical"
 
-/* Fills in `nodes`, `answering` and `outlook` of the verdict, which must have `may_change`. Returns
- * whether all servers answer, and no member is away. */
-bool verdict_judge_nodes(struct status *status, struct arena *arena);
+/* Fills in `nodes` of the verdict, which must have `may_change`, by the nodes' own states. */
+void verdict_judge_nodes(struct status *status, struct arena *arena);
+
+/* Completes them by the judged networks, and fills in `answering`. Returns whether all servers
+ * answer in all their networks, and no member is away. */
+bool verdict_sum_nodes(struct status *status, struct arena *arena);
 
 /* Returns the judgement of @node; an empty one if there is none. */
 const struct status_node *verdict_node_of(const struct status *status, long long node);

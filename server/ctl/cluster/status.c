@@ -19,13 +19,14 @@
 
 /* `leasehold status`: the state of a node and of its cluster on one screen. */
 
-enum { WATCH_S = 2, POOLS_ON_SCREEN = 20, POOL_COLUMNS = 8, ALERT_COLUMN = 10 };
+enum { WATCH_S = 2, POOLS_ON_SCREEN = 20, POOL_COLUMNS = 8, ALERT_COLUMN = 10, ANSWERS_MAX = 1000 };
 
 /* Prints an empty line and @t, and frees @t. */
 static void print_section(struct table *t)
 {
     if (t != NULL) {
         (void)putchar('\n');
+        table_wrap_last(t);
         table_print(t, stdout, table_terminal_width(stdout));
     }
     (void)table_free(t);
@@ -359,9 +360,10 @@ static void put_answering(struct strbuf *list, const json_t *service)
  * their delays, and the holder of the service address. */
 static json_t *answering(const json_t *s, const json_t *network, bool is_v6)
 {
+    const json_t *judged = find_same(json_object_get(s, "service"), "network", network);
     const char *service =
         json_string_value(json_object_get(network, is_v6 ? "service_address6" : "service_address"));
-    char text[200];
+    char text[ANSWERS_MAX];
     struct strbuf list = strbuf_of(text, sizeof text);
     size_t i = 0;
     json_t *n = NULL;
@@ -370,8 +372,12 @@ static json_t *answering(const json_t *s, const json_t *network, bool is_v6)
     {
         long long ms = member_number(n, "effective_ms");
         bool is_for_relays = member_is_true(n, "relays_only");
+        const json_t *answers =
+            json_object_get(/* nodes before 0.7.0 do not send it */
+                            find_same(json_object_get(judged, "nodes"), "node", n),
+                            is_v6 ? "answers6" : "answers4");
 
-        if (!member_is_true(n, "serving") && !is_for_relays) {
+        if (json_is_false(answers) || (!member_is_true(n, "serving") && !is_for_relays)) {
             continue;
         }
         strbuf_separate(&list, ", ");
@@ -385,7 +391,7 @@ static json_t *answering(const json_t *s, const json_t *network, bool is_v6)
         }
     }
     if (text[0] == '\0' && !member_is_true(s, "majority")) {
-        put_answering(&list, find_same(json_object_get(s, "service"), "network", network));
+        put_answering(&list, judged);
     }
     if (text[0] == '\0') { /* a node that has just started waits a moment for its peers */
         return json_string(member_is_true(network, "early") ? "nobody yet" : "nobody");
@@ -428,7 +434,7 @@ static void add_v6(struct table *t, const json_t *s, const json_t *network)
 
 static void add_relayed(struct table *t, const json_t *network)
 {
-    char text[200];
+    char text[ANSWERS_MAX];
     struct strbuf list = strbuf_of(text, sizeof text);
 
     put_answering(&list, network);
@@ -507,12 +513,13 @@ static void add_pool(struct table *t, const json_t *pool)
 /* A terminal gets only the fullest pools if there are many. A pipe gets all. */
 static void print_pools(const json_t *s)
 {
-    static const char *const names[POOL_COLUMNS] = { "POOL",          "",           "SIZE",
-                                                     "USED",          "RESERVED",   "FREE",
-                                                     "FREE AS SPARE", "BEING FREED" };
+    const bool is_terminal = table_terminal_width(stdout) > 0;
+    const char *spare = is_terminal ? "SPARE" : "FREE AS SPARE";
+    const char *closed = is_terminal ? "FREEING" : "BEING FREED";
+    const char *const names[] = { "POOL", "", "SIZE", "USED", "RESERVED", "FREE", spare, closed };
     const json_t *pools = json_object_get(s, "pools");
     size_t n = json_array_size(pools);
-    bool is_long = n > POOLS_ON_SCREEN && table_terminal_width(stdout) > 0;
+    bool is_long = n > POOLS_ON_SCREEN && is_terminal;
     size_t n_shown = is_long ? POOLS_ON_SCREEN : n;
     bool has_spares = json_array_size(json_object_get(s, "spares")) > 0;
     bool has_closed = member_number(json_object_get(s, "holds"), "closed") > 0;

@@ -254,6 +254,14 @@ static bool is_for_the_fastest(const struct exchange4 *e)
            !request_is_probe(&e->request) && !is_v6_only(e);
 }
 
+static void note_answer(struct exchanges *x, const struct exchange4 *e)
+{
+    if (e->head.decision.verdict == VERDICT_OFFER ? !request_is_pxe(&e->request)
+                                                  : e->request.kind == REQUEST_SELECTING) {
+        exchange_note_answered(x, &e->head);
+    }
+}
+
 void exchange4_report(struct exchanges *x, const struct exchange4 *e)
 {
     const struct request *q = &e->request;
@@ -265,6 +273,7 @@ void exchange4_report(struct exchanges *x, const struct exchange4 *e)
         note_refusal(x, e, e->head.decision.reason);
         if (is_for_the_fastest(e)) {
             exchange_note_failover(x, &e->head);
+            note_answer(x, e);
         }
     }
     if (exchange_is_logged(x, &e->head, &suppressed)) {

@@ -195,9 +195,11 @@ static bool is_service_address(const struct exchanges *x, struct ip4 address)
 static struct exchange_ingress ingress_of(const struct exchanges *x, const struct exchange4 *e)
 {
     bool is_relayed = !ip4_is_any(e->request.relay);
+    const uint64_t source = reachability_source(e->head.arrival.network, e->request.relay);
 
     return (struct exchange_ingress){
-        .source = reachability_source(e->head.arrival.network, e->request.relay),
+        .source = is_relayed ? reachability_behind(source, e->head.network->name) : source,
+        .relay = is_relayed ? ip_of4(e->request.relay) : IP_NONE,
         .path = exchange4_path_of(&e->request),
         .is_relayed = is_relayed,
         .names_link = !ip4_is_any(e->request.link),

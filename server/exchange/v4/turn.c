@@ -53,6 +53,9 @@ static void note_reachability(struct exchanges *x, const struct exchange4 *e)
         uint32_t mark = reachability_mark(q->client, q->message->header.xid, q->secs);
 
         reachability_note(x->reachability, h->ingress.source, mark, h->now);
+        if (request_is_starting(q)) { /* some relays pass a renewal to its server alone */
+            exchange_note_heard(x, h, mark);
+        }
     }
 }
 

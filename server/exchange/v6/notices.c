@@ -266,6 +266,10 @@ void exchange6_report(struct exchanges *x, const struct exchange6 *e)
     if (verdict == VERDICT_OFFER || verdict == VERDICT_PROPOSE_BIND) {
         exchange_note_failover(x, &e->head);
     }
+    if ((verdict == VERDICT_OFFER || e->kind == REQUEST6_REQUEST) &&
+        exchange_is_answered(&e->head) && lease_of(e).length > 0) {
+        exchange_note_answered(x, &e->head);
+    }
     if (exchange_is_logged(x, &e->head, &suppressed)) {
         log_exchange(e, suppressed);
     }

@@ -281,7 +281,9 @@ static void derive_keys(const struct exchanges *x, struct exchange6 *e)
     h->ingress.source = h->ingress.is_relayed ? reachability_relay6(h->arrival.source6)
                                               : reachability_link6(h->arrival.network);
     h->ingress.path = hash64(ip6_bytes(&h->arrival.source6), seed + h->arrival.interface);
+    h->ingress.relay = h->ingress.is_relayed ? ip_of6(h->arrival.source6) : IP_NONE;
     if (h->ingress.is_relayed) {
+        h->ingress.source = reachability_behind(h->ingress.source, h->network->name);
         h->ingress.path = relay_chain_path(&e->message.relay_chain, h->ingress.path);
         h->ingress.is_to_one_node =
             is_service_address(network_map_settings(store_map(x->store)), h->arrival.destination6);

@@ -92,9 +92,6 @@ static void note_reachability(struct exchanges *x, const struct exchange6 *e)
          * seem to receive both. */
         reachability_note(
             x->reachability, h->ingress.source, mark ^ (uint32_t)h->ingress.source, h->now);
-        if (h->ingress.is_relayed) {
-            exchange_note_relay6(x, h);
-        }
     }
 }
 
@@ -203,6 +200,7 @@ bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instan
     exchange_serving(x, &h->arrival, &h->ingress, &h->view);
     if (is_new) {
         note_reachability(x, e);
+        exchange_note_heard(x, h, 0);
         note_order(x, e);
     } else if (is_served(x, e)) {
         exchange6_silence(e, REASON_SERVED_MEANWHILE);

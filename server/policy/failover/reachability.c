@@ -37,8 +37,8 @@ struct peer {
 struct missing {
     unsigned n;
     bool is_unreachable;
-    bool receives; /* `receives`, `misses`: about a relay's last evaluated message */
-    bool misses;
+    bool receives; /* it has received one; of a relay, the last evaluated one */
+    bool misses;   /* it lacks the last evaluated message of a relay */
     struct instant since;
 };
 
@@ -91,6 +91,11 @@ uint64_t reachability_link6(struct bytes network)
 uint64_t reachability_relay6(struct ip6 relay)
 {
     return hash64(ip6_bytes(&relay), RELAY6) >> 1 | link_bit >> 1;
+}
+
+uint64_t reachability_behind(uint64_t relay, struct bytes network)
+{
+    return relay ^ hash64(network, 0) >> 34 << 32; /* marks of DHCPv6 include the lower half */
 }
 
 uint32_t reachability_mark(struct bytes client, uint32_t xid, uint16_t secs)
@@ -206,16 +211,10 @@ void reachability_gossip_received(
     h->peers[index].gossip_at = now;
     for (unsigned i = 0; i < h->n; i++) {
         struct message *m = &h->messages[i];
-        struct source *s = &h->sources[slot_of(m->source)];
 
-        if (!names(gossip, m->mark)) {
-            continue;
-        }
-        m->received_by |= (uint16_t)(1u << index);
-        if (is_relay(m->source)) {
+        if (names(gossip, m->mark)) {
+            m->received_by |= (uint16_t)(1u << index);
             take_slot(h, m->source)->by[index] = (struct missing){ .receives = true };
-        } else if (s->key == m->source) {
-            s->by[index] = (struct missing){ .n = 0 };
         }
     }
 }
@@ -333,17 +332,24 @@ unsigned reachability_list_unreachable(
     return n;
 }
 
-bool reachability_next_relay(const struct reachability *h, unsigned *cursor, struct ip4 *ret_relay)
+static enum evidence_grade grade_of(const struct missing *m)
 {
-    while (*cursor < h->n_taken) {
-        uint64_t key = h->sources[h->taken[(*cursor)++]].key;
+    return m->is_unreachable          ? GRADE_BAD
+           : m->n > 1                 ? GRADE_DOUBTFUL
+           : m->receives && m->n == 0 ? GRADE_GOOD
+                                      : GRADE_UNKNOWN;
+}
 
-        if (is_relay(key) && key <= UINT32_MAX) {
-            *ret_relay = ip4_of((uint32_t)key);
-            return true;
-        }
+struct reachability_grades reachability_grades(
+    const struct reachability *h, uint64_t source, uint32_t node)
+{
+    const struct source *s = &h->sources[slot_of(source)];
+    const unsigned i = find_peer(h, node);
+
+    if (i == MEMBERS_MAX || s->key != source) {
+        return (struct reachability_grades){ GRADE_UNKNOWN, GRADE_UNKNOWN };
     }
-    return false;
+    return (struct reachability_grades){ grade_of(&s->by[i]), grade_of(&s->left[i]) };
 }
 
 /* Returns the state of @node for the relay @source, or NULL if nothing is known. */

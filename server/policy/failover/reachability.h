@@ -46,6 +46,10 @@ uint64_t reachability_source(struct bytes network, struct ip4 relay);
 uint64_t reachability_link6(struct bytes network);
 uint64_t reachability_relay6(struct ip6 relay);
 
+/* Returns the source for the clients of @network alone behind the source @relay. A relay may use
+ * one address for all its networks, but have a list of servers for each. */
+uint64_t reachability_behind(uint64_t relay, struct bytes network);
+
 /* Returns the fingerprint of a client message, which is the same on every node. */
 uint32_t reachability_mark(struct bytes client, uint32_t xid, uint16_t secs);
 
@@ -74,8 +78,14 @@ bool reachability_is_unreachable(const struct reachability *h, uint64_t source, 
 unsigned reachability_list_unreachable(
     const struct reachability *h, uint64_t source, uint32_t nodes[MEMBERS_MAX]);
 
-/* Iterates over the known DHCPv4 relays; start with *@cursor = 0. Returns false at the end. */
-bool reachability_next_relay(const struct reachability *h, unsigned *cursor, struct ip4 *ret_relay);
+/* Returns how the traffic between @node and the clients of @source fares in each direction. Two
+ * misses in a row are doubtful. A reply is never graded as good: only its sender knows that. */
+struct reachability_grades {
+    enum evidence_grade requests, replies;
+};
+
+struct reachability_grades reachability_grades(
+    const struct reachability *h, uint64_t source, uint32_t node);
 
 /*
  * Removes from @view the peers that are unreachable for the relay @source or missed its last

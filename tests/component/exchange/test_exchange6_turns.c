@@ -1,3 +1,4 @@
+#include "server/policy/monitor/evidence.h"
 #include "support/exchange_case.h"
 #include "support/site6.h"
 #include "support/test.h"
@@ -137,8 +138,7 @@ static unsigned wait_with_an_unreachable_peer(int64_t ms)
 
 TEST(a_relay_that_names_this_node_alone_is_served_and_told_of)
 {
-    struct missed_relay unheard;
-    unsigned cursor = 0;
+    const struct evidence *e = exchanges_evidence(node.exchanges);
     char relay[IP_TEXT_MAX];
 
     serve_behind_a_peer();
@@ -149,9 +149,9 @@ TEST(a_relay_that_names_this_node_alone_is_served_and_told_of)
             site6_send(&node, MSG6(SOLICIT, client, .na = "", .link = "fd00:1::1")), 1);
         (void)wait_with_an_unreachable_peer(3000);
     }
-    assert_true(exchanges_next_missed_relay(node.exchanges, &cursor, &unheard));
-    assert_int_equal(unheard.node, 2);
-    assert_string_equal(ip_format(unheard.relay, relay), "fd00::fe");
+    assert_non_null(evidence_at(e, 0));
+    assert_int_equal(evidence_seen(e, evidence_at(e, 0), 2), SEEN_MISSED);
+    assert_string_equal(ip_format(evidence_at(e, 0)->key.relay, relay), "fd00::fe");
 }
 
 TEST(a_node_may_be_unreachable_in_one_family_alone)

@@ -436,7 +436,8 @@ TEST(a_relay_that_the_settings_do_not_know_is_told_once_for_all_behind_it_while_
 TEST(a_node_that_does_not_hear_the_clients_is_told_with_the_next_step)
 {
     assert_non_null(strstr(
-        alerts_with("'serving': true", "'serving': true}, {'node': 2, 'deaf': true"),
+        alerts_with(
+            "'hooks'", "'path_faults': [{'node': 2, 'network': 'lan', 'seen': 'missed'}], 'hooks'"),
         "warning: lan: node 2 receives no traffic from clients that other nodes reach, or its "
         "replies do not arrive, "
         "so no node waits for it; check its switch port, VLAN, firewalls and DHCP snooping\n"));
@@ -516,7 +517,8 @@ TEST(every_kind_has_a_title_and_a_cure)
         assert_true(status.alerts.at[0].title[0] != '\0' && status.alerts.at[0].steps.n > 0);
         assert_int_equal(
             status.alerts.at[0].intended,
-            kind == ALERT_IS_HEADROOM_SHORT || kind == ALERT_IS_NO_FAILOVER);
+            kind == ALERT_IS_HEADROOM_SHORT || kind == ALERT_IS_NO_FAILOVER ||
+                kind == ALERT_IS_RELAY_UNROUTED);
         json_decref(alerts);
     }
     arena_deinit(&arena);
@@ -606,8 +608,11 @@ TEST(each_family_of_a_network_has_its_own_alerts)
         "critical: lan: no node answers IPv6 clients\n"
         "warning: lan: this node cannot listen for IPv6 on eth0; its log says why\n");
     assert_non_null(strstr(
-        alerts_with("'hooks'", "'relays_unheard': [{'node': 3, 'relay': 'fd00::1'}], 'hooks'"),
-        "warning: the relay fd00::1 sends to node 1, and not to node 3: "));
+        alerts_with(
+            "'hooks'",
+            "'path_faults': [{'node': 3, 'network': 'lan', 'seen': 'missed', "
+            "'relay': 'fd00::1'}], 'hooks'"),
+        "warning: lan: the relay fd00::1 does not reach node 3, "));
 }
 
 TEST(pools_of_ipv6_are_full_when_those_that_stand_in_for_them_are)

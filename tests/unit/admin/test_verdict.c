@@ -7,6 +7,7 @@
 #include "server/admin/status/advice.h"
 #include "server/admin/status/alert_list.h"
 #include "server/admin/status/pair.h"
+#include "server/admin/status/service.h"
 #include "server/admin/status/verdict.h"
 #include "support/test.h"
 
@@ -16,6 +17,9 @@ static const char *names[] = { "lan", "branch" };
 static struct status_member members[3];
 static struct status_turn turns[2][3];
 static struct status_service service[2];
+static struct status_network open_link = {
+    .network = "lan", .configured = true, .up = true, .open = true
+};
 static struct status status;
 static struct arena arena;
 
@@ -140,7 +144,6 @@ TEST(a_failover_covers_relayed_networks)
     assert_string_equal(
         judge()->clients, "Clients in lan and branch are served by node 1 in place of node 2.");
     assert_string_equal(status.alerts.at[0].effect, status.verdict.clients);
-    assert_true(advises("behind a relay"));
     assert_string_equal(turns[1][0].text, "at once");
     assert_string_equal(turns[1][1].health, "critical");
     assert_string_equal(turns[1][2].text, "after 2 s");
@@ -223,6 +226,8 @@ TEST(the_survivor_is_not_healthy_and_can_change_nothing)
     assert_string_equal(turns[1][0].text, "only renews");
     assert_true(advises("Bring node 2 (cellar) and node 3 (garage) back; do not restart node 1."));
     status.outage.serves = true;
+    status.networks.at = &open_link;
+    status.networks.n = 1;
     status.holds = (struct status_holds){
         .serve = { 2, names }
     };
@@ -262,6 +267,8 @@ static void start_alone(void)
     };
     status.spares.at = &spares;
     status.spares.n = 1;
+    status.networks.at = &open_link;
+    status.networks.n = 1;
 }
 
 /* Returns the severity of the alert @kind, or "". */
@@ -310,6 +317,80 @@ TEST(one_of_a_pair_serves_with_no_limit_and_may_restart)
     (void)judge();
     assert_true(advises("leasehold recover"));
     assert_not_advised("node invite");
+}
+
+TEST(failover_is_promised_only_as_far_as_it_was_seen)
+{
+    static const char *const cases[][4] = {
+        { "answered",   "All is well",             "yes",          "and changes wait."     },
+        { "heard",      "All is well",             "not seen yet", "every node in branch." },
+        { "nothing",    "All is well",             "not seen yet", "every node in branch." },
+        { "missed-one", "All is well so far",      "not seen yet", "every node in branch." },
+        { "missed",
+         "Some clients get no answer from node 2", "no",
+         "If node 1 fails, clients in branch get"                                          },
+    };
+
+    make_pair();
+    for (unsigned i = 0; i < ARRAY_LENGTH(cases); i++) {
+        turns[1][1].seen = cases[i][0];
+        assert_string_equal(judge()->headline, cases[i][1]);
+        assert_string_equal(status.verdict.failover, cases[i][2]);
+        assert_non_null(strstr(status.verdict.outlook, cases[i][3]));
+    }
+    assert_string_equal(status.verdict.nodes.at[1].text, "Answers in 1 of 2 networks");
+    turns[1][1].seen = "answered";
+    service[0].lacks_spares = true;
+    assert_non_null(strstr(judge()->outlook, "But new clients in lan may find no spare address."));
+    turns[0][1] = (struct status_turn){ .node = 2 };
+    assert_string_equal(judge()->headline, "Some clients depend on one node");
+}
+
+TEST(each_family_needs_its_own_evidence)
+{
+    service[1].ipv6 = service[1].unused6 = true;
+    assert_string_equal(judge()->headline, "All is well so far");
+    assert_non_null(strstr(status.verdict.clients, "No IPv6 request from branch has been seen"));
+    turns[1][0].seen6 = turns[1][1].seen6 = turns[1][2].seen6 = "blocked";
+    assert_string_equal(judge()->clients, "Clients in branch get no IPv6 address.");
+    assert_string_equal(severity_of("nobody-answers"), "critical");
+}
+
+TEST(the_last_node_names_the_dead_one_and_the_relays_that_miss_it)
+{
+    start_alone();
+    turns[1][0].seen = "missed";
+    assert_string_equal(judge()->headline, "cellar is down");
+    assert_string_equal(status.alerts.at[0].title, "cellar is down: node 1 keeps serving clients");
+    assert_string_equal(
+        status.alerts.at[0].effect,
+        "Clients in branch get no address from node 1. Others are served with no time limit.");
+    turns[1][0].seen = "nothing";
+    members[1].host = NULL;
+    assert_string_equal(judge()->headline, "Node 2 is down");
+    assert_non_null(strstr(status.verdict.clients, "Failover has not been seen yet for branch."));
+}
+
+TEST(a_fault_in_the_last_of_many_networks_is_listed_first)
+{
+    static struct status_service many[1000];
+    static struct status_turn faulty[] = {
+        { .node = 1 },
+        { .node = 2, .seen = "missed", .misses_clients = true }
+    };
+
+    make_pair();
+    for (unsigned i = 0; i < ARRAY_LENGTH(many); i++) {
+        many[i] = service[1];
+    }
+    many[999].network = "last";
+    many[999].nodes.at = faulty;
+    status.service.at = many;
+    status.service.n = ARRAY_LENGTH(many);
+    assert_string_equal(judge()->outlook, "If node 1 fails, clients in last get no address.");
+    service_shorten(&status, &arena);
+    assert_string_equal(status.service.at[0].network, "last");
+    assert_int_equal(status.service_unlisted, 1000 - SERVICE_RELAYED_MAX);
 }
 
 TEST(one_of_a_pair_names_the_limits_that_remain)
@@ -390,6 +471,7 @@ TEST(an_unstored_prefix_says_what_it_means_and_what_is_possible)
     assert_true(advises("leasehold prefix set") && !advises("Restore quorum"));
     status.majority = false;
     raise_only(ALERT_IS_PREFIX_UNSTORED);
+    verdict_prepare(&status, &arena);
     verdict_conclude(&status, &arena, now);
     assert_true(advises("Restore quorum"));
     assert_string_equal(status.alerts.at[0].effect, "Clients keep their outdated IPv6 addresses.");
@@ -476,6 +558,7 @@ static const char *causes_among(const enum alert_kind *kinds, unsigned n, long l
         alerts_raise(&some, kinds[i]);
     }
     alerts_finish(&some, &status);
+    verdict_prepare(&status, &arena);
     verdict_conclude(&status, &arena, now);
     for (const struct status_alert *a = status.alerts.at; a < status.alerts.at + n; a++) {
         strbuf_separate(&t, ", ");
@@ -531,6 +614,13 @@ TEST(a_host_goes_by_its_address_unless_its_name_tells_it_apart)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(
+            failover_is_promised_only_as_far_as_it_was_seen, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(each_family_needs_its_own_evidence, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            the_last_node_names_the_dead_one_and_the_relays_that_miss_it, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_fault_in_the_last_of_many_networks_is_listed_first, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_sound_cluster_is_well, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             an_alert_follows_from_its_first_cause_and_only_causes_are_counted, set_up, tear_down),

@@ -19,7 +19,7 @@ static const char base[] =
     "  {'node': 2, 'role': 'voter', 'address': '10.0.0.2:6767', 'self': true, 'fresh': true,"
     "   'receivers_digest': 'a'},"
     "  {'node': 3, 'role': 'voter', 'fresh': true, 'receivers_digest': 'a', 'host': 'garage'}],"
-    " 'service': [{'network': 'lan', 'nodes': [{'node': 1, 'linked': true},"
+    " 'service': [{'network': 'lan', 'ipv4': true, 'nodes': [{'node': 1, 'linked': true},"
     "  {'node': 2, 'ipv4': true}, {'node': 3, 'ipv4': true, 'threshold_ms': 2000}]}],"
     " 'networks': [{'network': 'lan', 'interface': 'eth0', 'configured': true, 'up': true,"
     "  'open': true, 'ipv4': true, 'nodes': [{'node': 1}, {'node': 2, 'serving': true},"
@@ -136,7 +136,7 @@ TEST(the_loss_of_quorum_covers_the_unreachable_nodes)
 
     struct notification n = next_message(10);
 
-    assert_string_equal(n.title, "office: No quorum");
+    assert_string_equal(n.title, "office: attic and garage are unreachable");
     assert_string_equal(
         n.text,
         "New clients get no address from node 2.\n"
@@ -211,6 +211,7 @@ static struct notification message_of_kind(enum alert_kind kind)
     alerts_set_flag(&one, "serves", status.outage.serves);
     alerts_raise(&one, kind);
     alerts_finish(&one, &status);
+    verdict_prepare(&status, &arena);
     verdict_conclude(&status, &arena, now);
     notify_convert(&status, &status.alerts.at[0], now, &entry.alert);
     batch.n = 1;

@@ -198,20 +198,24 @@ TEST(of_what_is_sent_to_one_node_only_those_count_that_hear_the_relay_all_the_sa
     assert_true(!view.nodes[0].is_serving && view.nodes[2].is_serving);
 }
 
-/* Of thousands of clients a second, each node reports the same few, so one that receives all counts
- * as reachable. */
-TEST(the_relays_that_were_heard_are_known)
+TEST(two_misses_are_a_doubt_and_three_a_fault)
 {
-    unsigned cursor = 0;
-    struct ip4 found;
+    static const enum evidence_grade grades[] = { GRADE_UNKNOWN, GRADE_DOUBTFUL, GRADE_BAD };
 
-    hear_some(link, 1);
-    hear_some(relay, 1);
-    assert_true(reachability_next_relay(reachability, &cursor, &found));
-    assert_int_equal(found.value, 0x0a010001);
-    assert_false(reachability_next_relay(reachability, &cursor, &found));
+    const uint64_t lan = reachability_behind(relay, bytes_of_text("lan"));
+    const uint64_t guests = reachability_behind(relay, bytes_of_text("guests"));
+
+    assert_int_equal((uint32_t)lan, (uint32_t)relay);
+    for (unsigned i = 0; i < 3; i++) {
+        hear_some(lan, 1);
+        assert_int_equal(reachability_grades(reachability, lan, UNREACHED).requests, grades[i]);
+        assert_int_equal(reachability_grades(reachability, lan, OTHER).requests, GRADE_GOOD);
+    }
+    assert_int_equal(reachability_grades(reachability, guests, UNREACHED).requests, GRADE_UNKNOWN);
 }
 
+/* Of thousands of clients a second, each node reports the same few, so one that receives all counts
+ * as reachable. */
 TEST(under_load_a_few_marks_tell)
 {
     struct gossip all;
@@ -251,7 +255,7 @@ int main(void)
         CASE(a_node_that_is_silent_is_not_judged),
         CASE(a_node_that_a_relay_does_not_reach_does_not_serve_its_clients),
         CASE(of_what_is_sent_to_one_node_only_those_count_that_hear_the_relay_all_the_same),
-        CASE(the_relays_that_were_heard_are_known),
+        CASE(two_misses_are_a_doubt_and_three_a_fault),
         CASE(under_load_a_few_marks_tell),
     };
 

@@ -1,0 +1,196 @@
+#include "server/policy/monitor/evidence.h"
+#include "support/test.h"
+
+/* The evidence of nodes 1 and 2. `path` is that of a relay on node 1. */
+static struct evidence *first, *second;
+static struct path *path;
+static struct instant now;
+
+static struct path *relay_at(struct evidence *e, uint32_t number)
+{
+    return evidence_path(
+        e, &(struct path_key){ bytes_of_text("lan"), false, ip_of4(ip4_of(number)) });
+}
+
+static void tell(struct evidence *from, struct evidence *to)
+{
+    struct gossip gossip;
+
+    evidence_tick(from, now, now);
+    evidence_gossip_fill(from, &gossip);
+    for (unsigned i = 0; i < gossip.n_paths; i++) {
+        evidence_gossip_received(to, &gossip.paths[i]);
+    }
+}
+
+static void pass(int64_t ms)
+{
+    now.ms += ms;
+    tell(first, second);
+    tell(second, first);
+}
+
+static int set_up(void **state)
+{
+    (void)state;
+    assert_int_equal(evidence_new(&first), 0);
+    assert_int_equal(evidence_new(&second), 0);
+    pass(1000000);
+    path = relay_at(first, 1);
+    evidence_heard(first, path, 1, false);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    first = evidence_free(first);
+    second = evidence_free(second);
+    return 0;
+}
+
+static enum seen agreed(uint32_t node)
+{
+    pass(1000);
+    assert_int_equal(
+        evidence_seen(first, path, node), evidence_seen(second, relay_at(second, 1), node));
+    return evidence_seen(first, path, node);
+}
+
+static void offer(uint64_t client, unsigned n, int64_t gap_ms)
+{
+    for (unsigned i = 0; i < n; i++) {
+        pass(gap_ms);
+        evidence_offered(first, path, 1, client);
+    }
+}
+
+static void serve(uint64_t client, unsigned n_offers)
+{
+    offer(client, n_offers, 1000);
+    evidence_granted(first, path, 1, client);
+}
+
+static unsigned count_paths(void)
+{
+    const struct path *paths[EVIDENCE_PATHS_OF_NETWORK];
+
+    return evidence_paths_of(first, bytes_of_text("lan"), false, paths);
+}
+
+TEST(a_quiet_week_and_a_restart_change_nothing)
+{
+    assert_int_equal(agreed(1), SEEN_HEARD);
+    assert_int_equal(agreed(2), SEEN_NOTHING);
+    serve(1, 1);
+    evidence_note(first, path, 2, ASPECT_REQUESTS, GRADE_BAD);
+    pass(7 * 86400000LL);
+    second = evidence_free(second);
+    assert_int_equal(evidence_new(&second), 0);
+    assert_int_equal(agreed(1), SEEN_ANSWERED);
+    assert_int_equal(agreed(2), SEEN_MISSED);
+    assert_int_equal(count_paths(), 1);
+}
+
+TEST(only_a_request_ends_a_fault_even_if_the_clock_is_behind)
+{
+    evidence_note(first, path, 2, ASPECT_REQUESTS, GRADE_BAD);
+    evidence_note(first, path, 2, ASPECT_REQUESTS, GRADE_DOUBTFUL);
+    assert_int_equal(agreed(2), SEEN_MISSED);
+    evidence_note(second, relay_at(second, 1), 2, ASPECT_FIREWALL, GRADE_BAD);
+    assert_int_equal(agreed(2), SEEN_BLOCKED);
+    evidence_tick(second, (struct instant){ 1 }, now);
+    evidence_heard(second, relay_at(second, 1), 2, false);
+    assert_int_equal(agreed(2), SEEN_HEARD);
+}
+
+TEST(a_relay_misses_nobody_while_it_sends_to_a_virtual_ip)
+{
+    evidence_note(first, path, 3, ASPECT_REQUESTS, GRADE_BAD);
+    evidence_heard(first, path, 1, true);
+    assert_int_equal(agreed(3), SEEN_NOTHING);
+    evidence_note(second, relay_at(second, 1), 3, ASPECT_REQUESTS, GRADE_BAD);
+    assert_int_equal(agreed(3), SEEN_NOTHING);
+    pass(EVIDENCE_SHARED_MS);
+    evidence_note(first, path, 3, ASPECT_REQUESTS, GRADE_BAD);
+    assert_int_equal(agreed(3), SEEN_MISSED);
+}
+
+TEST(replies_are_lost_only_if_several_clients_keep_asking)
+{
+    offer(1, 9, 60000); /* a monitor */
+    offer(2, 9, 1);     /* copies */
+    assert_int_equal(agreed(1), SEEN_HEARD);
+    offer(3, 30, 4000);
+    offer(4, 3, 4000);
+    assert_int_equal(agreed(1), SEEN_IGNORED_ONCE);
+    for (unsigned client = 5; client < 5 + EVIDENCE_CLIENTS; client++) {
+        offer(client, 3, 4000);
+        assert_int_equal(agreed(1), SEEN_REPLIES_LOST);
+    }
+    serve(99, 1);
+    assert_int_equal(agreed(1), SEEN_ANSWERED);
+    offer(3, 3, 4000);
+    assert_int_equal(agreed(1), SEEN_IGNORED_ONCE);
+    pass(EVIDENCE_LOST_MS);
+    assert_int_equal(agreed(1), SEEN_HEARD);
+}
+
+TEST(clients_that_ask_twice_prove_nothing_and_then_raise_a_doubt)
+{
+    serve(1, 1);
+    for (unsigned i = 1; i <= EVIDENCE_IGNORING_CLIENTS; i++) {
+        serve(i, 2);
+        assert_int_equal(agreed(1), i < EVIDENCE_IGNORING_CLIENTS ? SEEN_HEARD : SEEN_IGNORED_ONCE);
+    }
+}
+
+TEST(a_reply_that_arrives_without_a_route_needs_none)
+{
+    serve(1, 1);
+    pass(1000);
+    evidence_note(first, path, 1, ASPECT_ROUTE, GRADE_BAD);
+    assert_int_equal(agreed(1), SEEN_ANSWERED);
+    evidence_note(first, path, 1, ASPECT_ROUTE, GRADE_GOOD);
+    evidence_note(first, path, 1, ASPECT_ROUTE, GRADE_BAD);
+    assert_int_equal(agreed(1), SEEN_NO_ROUTE);
+    serve(2, 1);
+    assert_int_equal(agreed(1), SEEN_ANSWERED);
+}
+
+TEST(relays_are_limited_and_give_way_when_they_are_retired)
+{
+    for (uint32_t i = 2; i < EVIDENCE_PATHS_OF_NETWORK; i++) {
+        evidence_heard(first, relay_at(first, i), 1, false);
+    }
+    assert_null(relay_at(first, 100));
+    pass(EVIDENCE_RETIRED_MS + 1);
+    evidence_heard(first, relay_at(first, 100), 1, false);
+    assert_int_equal(count_paths(), 1);
+    while (evidence_at(first, 0) != NULL) {
+        evidence_forget(first, 0);
+    }
+    assert_int_equal(count_paths(), 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(
+            a_quiet_week_and_a_restart_change_nothing, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            only_a_request_ends_a_fault_even_if_the_clock_is_behind, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_relay_misses_nobody_while_it_sends_to_a_virtual_ip, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            replies_are_lost_only_if_several_clients_keep_asking, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            clients_that_ask_twice_prove_nothing_and_then_raise_a_doubt, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_reply_that_arrives_without_a_route_needs_none, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            relays_are_limited_and_give_way_when_they_are_retired, set_up, tear_down),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
