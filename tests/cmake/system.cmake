@@ -46,13 +46,14 @@ system_test(upgrade SHORT)
 system_test(released)
 system_test(identity6)
 system_test(two_upgrade)
+system_test(evidence TIMEOUT 900)
 system_test(join TIMEOUT 600)
 system_test(join_adopt)
 system_test(join_page)
 system_test(replace TIMEOUT 600)
 system_test(jobs TIMEOUT 600)
 system_test(year TIMEOUT 900)
-set_property(TEST system.upgrade system.released system.identity6 system.two_upgrade system.join_adopt system.year
+set_property(TEST system.upgrade system.released system.identity6 system.two_upgrade system.evidence system.join_adopt system.year
   APPEND PROPERTY ENVIRONMENT "LEASEHOLD_OLDER=$<TARGET_FILE:leasehold-older>")
 system_test(debian RELEASE TIMEOUT 900)
 set_property(TEST system.debian PROPERTY COST 1000) # begins first: it waits for the network most of the time
