@@ -304,7 +304,7 @@ static bool check_reservations(struct review *r)
         add(r,
             "reservations-without-subnet",
             json_sprintf(
-                "reservations outside the settings that would have no subnet: %u (%s); next step: "
+                "reservations that would have no subnet in these settings: %u (%s); next step: "
                 "remove them, or keep their subnet beside the new one until you have moved each, "
                 "on its client's page or with `leasehold reservation set`",
                 a.orphaned.n,
