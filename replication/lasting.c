@@ -156,7 +156,7 @@ static bool has_open_link(const struct replica *r)
 }
 
 /* The partner would tell this node that it was replaced, removed or rolled back. It is probably
- * within reach no sooner than the clients are. */
+ * within reach no sooner than the clients are; exchange_awaits_partner() waits for those too. */
 static void ask_partner(struct replica *r, struct instant now)
 {
     struct lasting *l = &r->lasting;

@@ -51,6 +51,8 @@ static void describe_self(const struct replica *r, struct serving_view *ret_view
     ret_view->knows_holds = r->clock.has_own && is_server;
     ret_view->is_signed_on = is_server && vouching_is_signed_on(r) && may_lend(r);
     ret_view->is_lasting = ret_view->is_signed_on && r->vouching.is_lasting;
+    ret_view->has_started_alone =
+        ret_view->is_lasting && !r->clock.has_own && !ret_view->has_majority;
     ret_view->has_kept_loans = !r->is_rolled_back;
     ret_view->lasting_run = r->vouching.is_lasting ? r->vouching.id : 0;
     ret_view->proven_index = r->proven.index;

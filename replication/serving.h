@@ -39,12 +39,13 @@ static inline bool serving_is_server(const struct serving_node *n)
 
 struct serving_view {
     uint32_t self;
-    bool has_majority;   /* this node may offer and bind: it has quorum and has caught up */
-    bool is_early;       /* just started: some members may not have reported yet */
-    bool has_share;      /* may offer addresses of its share without a claim (claim.c) */
-    bool knows_holds;    /* without quorum, may renew within holds renewed from `since` on */
-    bool is_signed_on;   /* without quorum, may use marked holds (storage/lease/run.h) */
-    bool is_lasting;     /* so may lasting holds, even if it does not know the holds' times */
+    bool has_majority;      /* this node may offer and bind: it has quorum and has caught up */
+    bool is_early;          /* just started: some members may not have reported yet */
+    bool has_share;         /* may offer addresses of its share without a claim (claim.c) */
+    bool knows_holds;       /* without quorum, may renew within holds renewed from `since` on */
+    bool is_signed_on;      /* without quorum, may use marked holds (storage/lease/run.h) */
+    bool is_lasting;        /* so may lasting holds, even if it does not know the holds' times */
+    bool has_started_alone; /* as such a run, and no peer has told it yet whether it was replaced */
     bool has_kept_loans; /* the loans of its last process are real: its disk was not rolled back */
     bool is_losing_quorum;        /* it may count a majority that cannot store anything now */
     struct instant since, latest; /* cluster time; `latest` is its upper bound now */

@@ -51,6 +51,7 @@ add_library(exchange STATIC
   exchange/v4/relays.c
   exchange/v4/reply.c
   exchange/v4/rogue.c
+  exchange/v4/roll_call.c
   exchange/v4/turn.c
   exchange/v6/decide.c
   exchange/v6/handle.c

@@ -55,6 +55,7 @@ add_library(admin STATIC
   cluster/receivers.c
   cluster/shared_section.c
   cluster/recovery.c
+  cluster/roll_call.c
   cluster/sign_in.c
   cluster/sign_in_password.c
   cluster/sign_in_provider.c

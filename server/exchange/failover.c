@@ -115,3 +115,16 @@ void exchange_failovers_tick(struct exchanges *x, struct instant now)
         }
     }
 }
+
+bool exchange_awaits_partner(struct exchanges *x, struct exchange_head *h)
+{
+    if (x->first_heard_at.ms == 0) {
+        x->first_heard_at = h->now;
+    }
+    if (!h->view.has_started_alone || h->turn.reason != REASON_NONE ||
+        h->now.ms - x->first_heard_at.ms >= REPLICA_ALONE_MS) {
+        return false;
+    }
+    exchange_retry_soon(x, h);
+    return true;
+}

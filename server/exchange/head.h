@@ -4,6 +4,7 @@
 #include "base/log.h"
 #include "server/exchange/exchange.h"
 #include "server/exchange/new_clients.h"
+#include "server/exchange/roll_call.h"
 #include "server/policy/admission.h"
 #include "server/policy/client_table.h"
 #include "server/policy/failover/observed.h"
@@ -166,7 +167,8 @@ struct exchanges {
     struct exchange_counters counters;
     struct log_limit limits[LOG_DEBUG + 1];
     uint8_t reply[EXCHANGE_REPLY_MAX];
-    struct exchanges6 *v6; /* NULL until the first DHCPv6 message */
+    struct exchanges6 *v6;         /* NULL until the first DHCPv6 message */
+    struct instant first_heard_at; /* see exchange_awaits_partner(); 0: no client yet */
 
     /* IPv4 */
     struct exchange4 *current;
@@ -179,6 +181,9 @@ struct exchanges {
     struct quarantine quarantines[QUARANTINES_MAX];
     struct log_limit rogue_limit, rogue_probe_limit, clone_limit, handover_limit, ignored_limit;
     struct cached_view cached_view;
+    struct sign_of_life signs[MEMBERS_MAX];
+    unsigned n_signs;         /* ever */
+    struct instant called_at; /* when this node last answered a roll call */
 };
 
 /* ---- waiting.c */
@@ -400,6 +405,10 @@ bool exchange_was_in_class(
     const struct exchanges *x, struct instant renewed_at, enum on_move on_move);
 
 /* ---- failover.c */
+
+/* Defers @h, and returns true, if this node has started alone and has only just begun to hear
+ * clients. A switch port can have a carrier long before it forwards, as with spanning tree. */
+bool exchange_awaits_partner(struct exchanges *x, struct exchange_head *h);
 
 int failovers_new(struct failovers **ret_failovers);
 struct failovers *failovers_free(struct failovers *s);

@@ -448,8 +448,10 @@ void udp_send(
 
     const struct link *l = &u->links[arrival->link];
     bool is_routed = route->kind == ROUTE_RELAY || route->kind == ROUTE_UNICAST;
+    /* A probe is a raw frame, and also leaves by a link that has only IPv6. */
+    bool is_open = route->kind == ROUTE_ROGUE_PROBE ? l->state.is_up : l->socket.reader != NULL;
 
-    if (l->socket.reader == NULL || !bytes_equal(l->config.network, arrival->network)) {
+    if (!is_open || !bytes_equal(l->config.network, arrival->network)) {
         count_failure(u, l, "the link is closed");
         return;
     }

@@ -225,16 +225,17 @@ def test_a_killed_recovery_loses_nothing_and_a_running_majority_is_fenced():
         address = client.get().yiaddr
         assert equal_rows(lab)
         with faults.cut_off(lab, survivor, ["peers"]):
-            assert wait_for(lambda: recover(survivor, "--dry-run")[0] == 0)
-            running = lab.spawn(survivor.namespace, *command(survivor, "--yes"))
-            assert wait_for(lambda: "event=recovering" in survivor.log_text(), interval=0.001)
-            survivor.kill()
-            running.kill()
-            survivor.start()
-            assert wait_for(survivor.status)
-            if not kept(survivor):
-                code, out = recover(survivor, "--yes", "--json")
-                assert code == 0 and [n["node"] for n in json.loads(out)["absent"]] == [1, 2], out
+            with faults.cut_off(lab, survivor, ["lan"]):
+                assert wait_for(lambda: recover(survivor, "--dry-run")[0] == 0)
+                running = lab.spawn(survivor.namespace, *command(survivor, "--yes"))
+                assert wait_for(lambda: "event=recovering" in survivor.log_text(), interval=0.001)
+                survivor.kill()
+                running.kill()
+                survivor.start()
+                assert wait_for(survivor.status)
+                if not kept(survivor):
+                    code, out = recover(survivor, "--yes", "--json")
+                    assert code == 0 and [n["node"] for n in json.loads(out)["absent"]] == [1, 2], out
             assert wait_for(survivor.is_ready) and wait_for(lambda: bound(survivor) == {address})
             assert all(node.is_ready() for node in others)
             newcomer = NamedClient(lab, client.namespace)

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/pasted.h"
 #include "replication/rivals.h"
+#include "server/admin/cluster/roll_call.h"
 #include "server/admin/status/routes.h"
 #include "server/admin/status/served.h"
 #include "server/config/values.h"
@@ -447,6 +448,10 @@ static bool prepare_off(struct call *call, const struct admin_sources *sources)
         explain_off(call, sources);
         return false;
     }
+    if (roll_call_objects(call, sources, c->node, *(const struct instant *)call->input)) {
+        call->result.outcome = OUTCOME_CONFLICT;
+        return false;
+    }
     c->run = store_run(sources->store, c->node).id;
     return true;
 }
@@ -456,12 +461,16 @@ void api_declare_node_off(const struct http_request *request, struct http_answer
     static const struct call_task task = { prepare_off, explain_off };
     struct set_run_command c = { .is_off = true };
     struct call *call = read_node(request, answer, &c.node) ? call_new(CALL_PROPOSE) : NULL;
+    struct instant *called_at = call == NULL ? NULL : arena_alloc(&call->arena, sizeof *called_at);
 
-    if (call != NULL) {
-        call->task = &task;
-        call->command = (struct command){ .kind = COMMAND_SET_RUN, .set_run = c };
-        handler_answer_change(request, answer, call);
+    if (called_at == NULL || !roll_call_run(request, c.node, called_at, answer)) {
+        (void)call_free(call);
+        return;
     }
+    call->input = called_at;
+    call->task = &task;
+    call->command = (struct command){ .kind = COMMAND_SET_RUN, .set_run = c };
+    handler_answer_change(request, answer, call);
 }
 
 /* --- leadership --- */

@@ -9,7 +9,7 @@
 #include "replication/dir_switch.h"
 #include "replication/peer/mesh.h"
 #include "replication/rivals.h"
-#include "server/admin/common/loop_read.h"
+#include "server/admin/cluster/roll_call.h"
 #include "storage/disk_free.h"
 #include "storage/settings/network6.h"
 #include "storage/state/recluster.h"
@@ -19,6 +19,12 @@
 enum {
     MEGABYTE = 1000 * 1000,
     SCRATCH_WAL = 6 * MEGABYTE, /* of the temporary database that the recovery builds */
+};
+
+struct recovery_input {
+    bool is_wanted;
+    char author[HTTP_AUTHOR_MAX];
+    struct instant called_at; /* the beginning of its roll call */
 };
 
 /* ---- Obstacles; each function returns true if it has written one to call->detail */
@@ -80,6 +86,7 @@ static bool is_refused(struct call *call, const struct admin_sources *sources, u
 
 static bool has_better_peer(struct call *call, const struct admin_sources *sources)
 {
+    const struct recovery_input *input = call->input;
     struct replica_peer peers[MEMBERS_MAX];
     const unsigned n = replica_peers(sources->replica, peers);
     const uint32_t rival = replica_fence_memory(sources->replica)->rival.node;
@@ -98,7 +105,8 @@ static bool has_better_peer(struct call *call, const struct admin_sources *sourc
         if (p->is_fresh && p->stored_index > own_index) {
             return object(call, "node %u runs, and has newer leases; recover that one", p->node);
         }
-        if (!p->is_fresh && is_refused(call, sources, p->node)) {
+        if (!p->is_fresh && (is_refused(call, sources, p->node) ||
+                             roll_call_objects(call, sources, p->node, input->called_at))) {
             return true;
         }
     }
@@ -215,11 +223,6 @@ static json_t *describe_next(const struct admin_sources *sources)
     return describe(&next, NULL, store_cluster_time(s));
 }
 
-struct recovery_input {
-    bool is_wanted;
-    char author[HTTP_AUTHOR_MAX];
-};
-
 static bool read_state(struct call *call, const struct admin_sources *sources)
 {
     const struct store *s = sources->store;
@@ -270,6 +273,9 @@ static void answer_state(
     struct recovery_input input = { .is_wanted = is_wanted };
 
     (void)http_author(request, input.author);
+    if (!roll_call_run(request, 0, &input.called_at, answer)) {
+        return;
+    }
 
     struct call *call = handler_read(request, &task, &input, sizeof input, answer);
 

@@ -27,6 +27,7 @@
  *   pools.c    pool utilisation, and rate limits for unknown clients
  *   relays.c   addresses of relays and nodes, which are excluded from allocation
  *   rogue.c    rogue server detection
+ *   roll_call.c  signs of life from nodes that their peers cannot reach
  */
 
 /* The DHCPv4 exchange being handled. Points into the datagram, the settings and itself. */
@@ -338,5 +339,21 @@ void exchange4_note_choice(struct exchanges *x, const struct exchange4 *e);
 
 /* Probes known rogue servers, and raises events when they appear and disappear. */
 void exchange4_rogues_tick(struct exchanges *x, struct instant now);
+
+/* Broadcasts a DISCOVER with this chaddr and xid, for which no member makes an offer. */
+void exchange4_send_probe(
+    struct exchanges *x, const struct arrival *on, const uint8_t *chaddr, uint32_t xid);
+
+/* Returns when this node last saw a DISCOVER of the client of @e, or 0. */
+struct instant exchange4_discovered_at(const struct exchanges *x, const struct exchange4 *e);
+
+/* ---- roll_call.c */
+
+/* Answers @m if it calls this node, and notes it if it is the answer of another. */
+void exchange4_hear_roll_call(
+    struct exchanges *x, const struct arrival *arrival, const struct message *m);
+
+/* Checks whether the REQUEST @e selects a member that does not seem to serve. */
+void exchange4_note_selected_peer(struct exchanges *x, const struct exchange4 *e);
 
 #endif

@@ -54,7 +54,7 @@ static enum reason reason_of_request(int outcome)
 }
 
 /* Returns REASON_NONE, or why the datagram is not a request to be answered. */
-static enum reason parse(const struct exchanges *x, struct exchange4 *e)
+static enum reason parse(struct exchanges *x, struct exchange4 *e)
 {
     const struct arrival *arrival = &e->head.arrival;
     struct request_origin origin = {
@@ -78,8 +78,11 @@ static enum reason parse(const struct exchanges *x, struct exchange4 *e)
     }
     e->has_request = true;
     e->head.key.client = e->request.client;
-    return request_is_rogue_probe(&e->request, store_cluster_id(x->store)) ? REASON_SEARCH
-                                                                           : REASON_NONE;
+    if (request_is_rogue_probe(&e->request, store_cluster_id(x->store))) {
+        exchange4_hear_roll_call(x, arrival, &e->message);
+        return REASON_SEARCH;
+    }
+    return REASON_NONE;
 }
 
 /* ---- Finding the network */

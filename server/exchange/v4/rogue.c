@@ -120,6 +120,7 @@ void exchanges_check_reply(
     if (datagram.n > 0 && datagram.at[0] != MESSAGE_BOOTREPLY) {
         if (is_parsed) { /* else it is counted when it comes by the UDP socket */
             exchange4_note_repeater(x, m, from);
+            exchange4_hear_roll_call(x, arrival, m);
         }
         return;
     }
@@ -140,18 +141,25 @@ void exchanges_check_reply(
     }
 }
 
+struct instant exchange4_discovered_at(const struct exchanges *x, const struct exchange4 *e)
+{
+    const struct client_trace *trace = client_trace_find(x->traces, e->request.client);
+
+    for (unsigned i = 0; trace != NULL && i < trace->n_messages; i++) {
+        if (trace->messages[i].kind == REQUEST_DISCOVER) {
+            return trace->messages[i].at;
+        }
+    }
+    return (struct instant){ 0 };
+}
+
 /* Returns whether the client has recently sent a DISCOVER here, or names a server in this network.
  * Some clients start by naming the server of their last lease, which may have been elsewhere. */
 static bool is_local_server(const struct exchanges *x, const struct exchange4 *e)
 {
-    const struct client_trace *trace = client_trace_find(x->traces, e->request.client);
-    bool has_discovered = false;
+    const struct instant at = exchange4_discovered_at(x, e);
 
-    for (unsigned i = 0; trace != NULL && i < trace->n_messages; i++) {
-        has_discovered |= trace->messages[i].kind == REQUEST_DISCOVER &&
-                          e->head.now.ms - trace->messages[i].at.ms < SELECTION_MS;
-    }
-    return has_discovered ||
+    return (at.ms != 0 && e->head.now.ms - at.ms < SELECTION_MS) ||
            scope_subnet_of(&e->scope, store_map(x->store), e->request.server_id) != NULL;
 }
 
@@ -214,19 +222,20 @@ static bool may_probe(const struct exchanges *x)
     return store_lowest_level(x->store, &node) >= PROBE_LEVEL;
 }
 
-static void send_probe(struct exchanges *x, const struct arrival *from)
+void exchange4_send_probe(
+    struct exchanges *x, const struct arrival *on, const uint8_t *chaddr, uint32_t xid)
 {
     const struct route route = { .kind = ROUTE_ROGUE_PROBE,
                                  .address = IP4_BROADCAST,
                                  .port = MESSAGE_PORT_SERVER };
     uint8_t id[REQUEST_ROGUE_PROBE_ID_SIZE];
-    struct discover d = { .xid = PROBE_XID,
+    struct discover d = { .xid = xid,
                           .client_id = request_rogue_probe_id(store_cluster_id(x->store), id) };
     struct writer w = writer_of(x->reply, sizeof x->reply);
 
-    memcpy(d.mac, mac, sizeof mac);
+    memcpy(d.mac, chaddr, sizeof d.mac);
     discover_write(&w, &d);
-    x->ops.send(x->ops.data, from, &route, writer_done(&w));
+    x->ops.send(x->ops.data, on, &route, writer_done(&w));
 }
 
 /* Sends one probe, which serves for all rogue servers on the link. */
@@ -241,7 +250,7 @@ static void probe_link(struct exchanges *x, const struct arrival *arrival, struc
         }
     }
     if (may_probe(x) && log_limit_pass(&x->rogue_probe_limit, now.ms, &suppressed)) {
-        send_probe(x, arrival);
+        exchange4_send_probe(x, arrival, mac, PROBE_XID);
     }
 }
 

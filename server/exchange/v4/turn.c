@@ -289,11 +289,13 @@ static enum reason decide_turn(
     if (kind == REQUEST_SELECTING) {
         note_choice(x, e, &facts);
         exchange4_note_choice(x, e);
+        exchange4_note_selected_peer(x, e);
     }
     if (verdict.forgets_offer) {
         offers_remove(x->offers, e->head.key);
     }
-    return verdict.turn.reason;
+    e->waits = exchange_awaits_partner(x, &e->head);
+    return e->head.turn.reason;
 }
 
 /* Fast path under load: returns true if another node answers first, without any lookup of the

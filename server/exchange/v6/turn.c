@@ -213,6 +213,10 @@ bool exchange6_take_turn(struct exchanges *x, struct exchange6 *e, struct instan
     h->turn = verdict.turn;
     h->again_ms = verdict.again_ms;
     e->is_overdue = verdict.is_overdue;
+    if (exchange_awaits_partner(x, h)) {
+        e->waits = true;
+        return false;
+    }
     if (h->turn.reason != REASON_NONE) {
         exchange6_count_for_peer(x, e, cluster_time);
         exchange6_silence(e, h->turn.reason);
