@@ -244,7 +244,8 @@ static int make_image(
     int r = open_scratch(node, &s);
 
     if (r == 0) {
-        r = recluster(s, image, node->identity);
+        r = recluster(
+            s, image, node->identity, node->n_members == 1 ? node->wall : (struct instant){ 0 });
     }
     if (r == 0 && node->identity == RECLUSTER_NEW_IDENTITY &&
         network_map_settings(store_map(s))->server_duid.n > 0) {

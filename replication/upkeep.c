@@ -249,7 +249,7 @@ void upkeep_status_received(struct replica *r, unsigned member, const struct pee
  * would wait for them for ever: vote for nobody, and take all members for stalled. */
 static void forget_foreign_status(struct replica *r)
 {
-    if (!r->upkeep.may_have_foreign_status || store_lineage(r->store)->n_recoveries == 0) {
+    if (!r->upkeep.may_have_foreign_status || lineage_last(store_lineage(r->store)) == NULL) {
         return;
     }
     r->upkeep.may_have_foreign_status = false;

@@ -149,6 +149,7 @@ add_library(store STATIC
   state/recall.c
   state/recluster.c
   state/replaced.c
+  state/restored_spares.c
   state/rows.c
   state/secret_state.c
   state/snapshot.c

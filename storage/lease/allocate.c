@@ -4,6 +4,9 @@
 #include "storage/lease/hand_over.h"
 #include "storage/lease/hold.h"
 
+/* Which remembered rows a search takes. */
+enum reuse { REUSE_OLDEST, REUSE_NEWEST_SPARE, REUSE_NEWEST };
+
 /* State of a search through the pools of the candidate subnets, 64 addresses at a time. */
 struct search {
     const struct network_map *map;
@@ -18,6 +21,7 @@ struct search {
     bool met_edges;              /* such an address was skipped */
     /* mask per rank, for a block that starts at a multiple of n_ranks */
     uint64_t shares[ALLOCATE_RANKS_MAX];
+    enum reuse reuse;
     unsigned n_offered;
     unsigned n_samples;
     bool found;
@@ -306,6 +310,17 @@ static uint64_t share_of(const struct search *s, struct ip4 block)
     return s->shares[(s->request->rank + n - block.value % n) % n];
 }
 
+/* Spare addresses that the old cluster had freed itself were next in its order. */
+static bool visit_reversed(struct search *s, const struct lease *l, const struct subnet *subnet)
+{
+    if ((!lease_period_is_spare(&l->period) || hold_was_orphan(&l->period)) &&
+        (!s->found || instant_before(s->best_ended, l->held_until))) {
+        s->best_ended = l->held_until;
+        (void)take(s, l->address, subnet);
+    }
+    return ++s->n_samples >= ALLOCATE_SAMPLES_REVERSED;
+}
+
 /* Considers one candidate address. Returns true to stop the search. */
 static bool visit(struct search *s, struct ip4 a, const struct subnet *subnet)
 {
@@ -318,6 +333,9 @@ static bool visit(struct search *s, struct ip4 a, const struct subnet *subnet)
         return take(s, a, subnet);
     }
     ensure(lease_table_find(s->leases, a, &l));
+    if (s->reuse != REUSE_OLDEST) {
+        return visit_reversed(s, &l, subnet);
+    }
     if (lease_period_is_spare(&l.period) && !hold_key_is_of_client(l.client_key) &&
         !hold_was_returned(&l.period)) {
         return take(s, a, subnet);
@@ -355,7 +373,8 @@ static bool visit_word(
     struct ip4 block = ip4_of(p->block.value + word * 64);
     struct lease_block rows = lease_table_block(s->leases, block);
     uint64_t wanted = s->source == ALLOCATE_NEW ? ~rows.used : rows.remembered;
-    uint64_t bits = p->usable[word] & wanted & mask;
+    uint64_t bits =
+        p->usable[word] & wanted & (s->reuse == REUSE_NEWEST_SPARE ? mask & rows.stock : mask);
     uint64_t edges = 0;
 
     if (bits == 0) { /* common in a full pool; avoids the divisions below */
@@ -497,8 +516,44 @@ static bool search_for(struct search *s, enum allocate_source source)
     return s->found;
 }
 
+/* Returns whether the pools of this pass have more remembered leases than never-used addresses. */
+static bool is_mostly_remembered(const struct search *s)
+{
+    const struct pool_map *pools[POOLS_MAX];
+    int64_t excess = 0;
+
+    for (unsigned i = 0; i < s->request->n_subnets; i++) {
+        for (unsigned n = list_pools(s, s->request->subnets[i], pools); n > 0; n--) {
+            const struct pool_map *p = pools[n - 1];
+
+            for (uint32_t w = 0; w < p->n_words; w++) {
+                const struct lease_block rows =
+                    lease_table_block(s->leases, ip4_of(p->block.value + w * 64));
+
+                excess += __builtin_popcountll(p->usable[w] & rows.remembered) -
+                          __builtin_popcountll(p->usable[w] & ~rows.used);
+            }
+        }
+    }
+    return excess > 0;
+}
+
+static bool search_reversed(struct search *s)
+{
+    s->reuse = REUSE_NEWEST_SPARE;
+    if (!search_for(s, ALLOCATE_RECYCLED) && is_mostly_remembered(s)) {
+        s->reuse = REUSE_NEWEST;
+        (void)search_for(s, ALLOCATE_RECYCLED);
+    }
+    s->reuse = REUSE_OLDEST;
+    return s->found;
+}
+
 static bool search_both(struct search *s)
 {
+    if (s->request->is_just_restored && search_reversed(s)) {
+        return true;
+    }
     return s->request->saves_room ? search_for(s, ALLOCATE_RECYCLED) || search_for(s, ALLOCATE_NEW)
                                   : search_for(s, ALLOCATE_NEW) || search_for(s, ALLOCATE_RECYCLED);
 }

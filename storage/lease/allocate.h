@@ -26,6 +26,10 @@
  * LRU in a pool with no more than that. (A global list by age would mostly contain leases of other
  * subnets.)
  *
+ * After a restore, the old cluster has gone on in that order, so it is reversed: first its spare
+ * addresses, and then the leases that ended last. Those stay their clients' while never-used
+ * addresses outnumber them, since a hash then rarely hits a lost lease.
+ *
  * A node's share is the addresses with address % n_ranks == rank. This splits even a pool of ten
  * addresses evenly, and is a simple mask for each word of 64 addresses. Pure: the same arguments
  * give the same address.
@@ -33,6 +37,7 @@
 enum {
     ALLOCATE_RANKS_MAX = 64,
     ALLOCATE_SAMPLES = 64,
+    ALLOCATE_SAMPLES_REVERSED = 1024,
     ALLOCATE_OFFERED_MAX = 4096, /* most offered addresses that one search skips */
     ALLOCATE_ROWS_MAX = 256,     /* most lease rows of one client that are examined */
 };
@@ -54,6 +59,7 @@ struct allocate_request {
     bool (*is_usurped)(void *data, struct ip4 address);
     /* may choose a lease that the host has under another MAC address or client identifier */
     bool may_take_over;
+    bool is_just_restored;
     bool saves_room; /* prefer remembered leases to never-used addresses, even to a wanted one */
     /* Returns true if a declined address of @subnet can be probed. NULL means never. */
     bool (*can_probe_declined)(void *data, const struct subnet *subnet);

@@ -29,15 +29,17 @@ bool hand_over_is_to_new_id(
            !bytes_equal(row->client_key, client->key) && lease_is_of(row, client);
 }
 
+/* The row of a DECLINE has the client that declined, with its lease or the server it named. */
+bool hand_over_is_of_probe(const struct lease *row)
+{
+    return row->state == LEASE_DECLINED && !lease_period_is_marked(&row->period) &&
+           ip4_is_any(row->server_id) && instant_equal(row->started_at, row->expires_at);
+}
+
 bool hand_over_is_to_host_found(const struct lease *row, const struct lease_client *client)
 {
-    /* The row of a DECLINE has the client that declined, with its lease or the server it named. */
-    const bool is_of_probe = row->state == LEASE_DECLINED &&
-                             !lease_period_is_marked(&row->period) && ip4_is_any(row->server_id) &&
-                             instant_equal(row->started_at, row->expires_at);
-
-    return client->level >= LEVEL_OF_FOUND_ITSELF && is_of_probe && row->hw_address.n > 0 &&
-           lease_is_of(row, client);
+    return client->level >= LEVEL_OF_FOUND_ITSELF && hand_over_is_of_probe(row) &&
+           row->hw_address.n > 0 && lease_is_of(row, client);
 }
 
 static struct instant last_change(const struct lease *row)

@@ -48,4 +48,7 @@ struct instant hand_over_probe_time(const struct lease *row);
 /* Returns true if the address was neither renewed nor declined since the probe at @probed_at. */
 bool hand_over_is_due(const struct lease *row, struct instant probed_at);
 
+/* Returns true if @row is a quarantine because a host has answered a probe. */
+bool hand_over_is_of_probe(const struct lease *row);
+
 #endif

@@ -101,6 +101,12 @@ bool hold_is_lent_by(const struct lease_period *t, uint32_t node, struct instant
 /* Returns whether @t is a spare address of a cluster that this one has replaced. */
 bool hold_is_orphan(const struct lease_period *t);
 
+/* Returns whether @t was such an address, and is free now. */
+static inline bool hold_was_orphan(const struct lease_period *t)
+{
+    return t->hold == HOLD_SPARE && t->node == 0 && !hold_was_returned(t);
+}
+
 /* Returns whether @t is a spare address that a Bind of @origin may give to a client. */
 bool hold_spare_admits(
     const struct lease_period *t,

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "base/reader.h"
 #include "base/writer.h"
+#include "storage/lease/hold.h"
 
 /* The state of one allocation. */
 struct search {
@@ -270,6 +271,49 @@ static bool take_free(struct search *s, const struct pool_view *p, enum tree_row
            take_next(s, p, (struct ip6_range){ p->range.first, first.address }, which);
 }
 
+/* Returns whether @p is known to have more ended leases than never-used slots. */
+static bool is_mostly_remembered(const struct search *s, const struct pool_view *p)
+{
+    const uint64_t size =
+        p->length == IP6_BITS ? ip6_range_size(p->range) : prefix6_slot_count(p->home, p->length);
+    struct lease6_walk walk = { .range = p->range, .which = TREE_ALL };
+    uint64_t n_rows = 0, n_ended = 0;
+    struct lease6 l;
+
+    for (; n_rows < CHOICE6_SAMPLES && lease6_table_next(s->g->leases, &walk, &l); n_rows++) {
+        n_ended += lease_period_is_remembered(&l.period);
+    }
+    return n_rows + n_ended > size;
+}
+
+/* Takes the free row of @p that has ended last, of the old cluster's spare addresses or else of
+ * its leases. */
+static bool take_newest(struct search *s, const struct pool_view *p, bool is_spare)
+{
+    struct lease6_walk walk = { .range = p->range, .which = TREE_ALL };
+    struct instant newest = { INT64_MIN };
+    uint64_t cursor = 0;
+    struct lease6 l;
+
+    for (unsigned i = 0; i < CHOICE6_SAMPLES &&
+                         (is_spare ? lease6_table_next_spare(s->g->leases, p->range, &cursor, &l)
+                                   : lease6_table_next(s->g->leases, &walk, &l));
+         i++) {
+        if ((is_spare ? hold_was_orphan(&l.period) : !lease_period_is_spare(&l.period)) &&
+            lease_period_is_remembered(&l.period) && instant_before(newest, l.held_until) &&
+            take(s, l.prefix, CHOICE6_NEW)) {
+            newest = l.held_until;
+        }
+    }
+    return newest.ms != INT64_MIN;
+}
+
+static bool take_reversed(struct search *s, const struct pool_view *p)
+{
+    return s->r->is_just_restored &&
+           (take_newest(s, p, true) || (is_mostly_remembered(s, p) && take_newest(s, p, false)));
+}
+
 enum { RANK_NONE = INT_MAX };
 
 /* Returns the rank of a pool for this client. Lower is better. */
@@ -302,7 +346,7 @@ static bool take_of_rank(struct search *s, int rank, enum tree_rows which)
     for (unsigned i = 0; i < count_pools(&s->r->ia) && !is_limited(s); i++) {
         const struct pool_view p = pool_at(&s->r->ia, i);
 
-        if (rank_of(s, &p) == rank && take_free(s, &p, which)) {
+        if (rank_of(s, &p) == rank && (take_reversed(s, &p) || take_free(s, &p, which))) {
             return true;
         }
     }

@@ -20,6 +20,9 @@
  * With `may_move`, class-restricted pools also go before a choice of steps 2 to 4 in an
  * unrestricted pool, unless that lease is running, or fits the length hint better.
  *
+ * After a restore, step 5 begins with what the old cluster would have given last, as in IPv4
+ * (storage/lease/allocate.h).
+ *
  * A lease that another IA holds is chosen only if `may_take_over` agrees. An address that a host
  * has registered is the last resort: anyone can register one, so that must not exhaust a pool.
  *
@@ -31,6 +34,7 @@ enum {
     CHOICE6_HASHES = 4,
     /* most unusable (reserved, blocked, excluded) slots skipped in a pool */
     CHOICE6_PASSED_MAX = 65536,
+    CHOICE6_SAMPLES = 1024,     /* most rows of a pool that are compared after a restore */
     CHOICE6_AVOIDED_MAX = 1024, /* most registered addresses skipped in one choice */
 };
 
@@ -43,6 +47,7 @@ struct choice6_request {
     uint8_t hint;           /* separate prefix length hint; 0: the length of `wanted` */
     uint8_t length_to_beat; /* accept only lengths nearer to the hint than this; 0: any */
     bool may_move;          /* to the pool of a class */
+    bool is_just_restored;
     /* Returns true for a candidate that must be skipped, in any of the steps. May be NULL. */
     bool (*is_kept)(void *data, struct prefix6 p);
     /*

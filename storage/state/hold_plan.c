@@ -54,9 +54,10 @@ static bool add(struct hold_plan *plan, struct ip_prefix at, struct tended_hold 
 /* A free address may have a client that is yet to be imported or, after a recovery, to renew. */
 static bool may_take_spares(const struct store *s, const struct hold_plan *plan)
 {
+    const struct lineage_recovery *last = lineage_last(&s->lineage);
     struct instant recovered_at;
 
-    return (!lineage_is_in_doubt(s, &recovered_at) || lineage_last(&s->lineage)->is_complete) &&
+    return (!lineage_is_in_doubt(s, &recovered_at) || (last != NULL && last->is_complete)) &&
            plan->now.ms - s->import_waits_at.ms >= IMPORT_MS;
 }
 

@@ -9,17 +9,34 @@ const struct lineage *store_lineage(const struct store *s)
     return &s->lineage;
 }
 
+static const struct lineage_recovery *last_row(const struct lineage *l)
+{
+    static const struct lineage_recovery none = { .number = 0 };
+
+    return l->n_recoveries == 0 ? &none : &l->recoveries[l->n_recoveries - 1];
+}
+
 const struct lineage_recovery *lineage_last(const struct lineage *l)
 {
-    return l->n_recoveries == 0 ? NULL : &l->recoveries[l->n_recoveries - 1];
+    return last_row(l)->number == 0 ? NULL : last_row(l);
+}
+
+struct instant lineage_doubt_end(const struct lineage *l)
+{
+    return last_row(l)->probes_until;
 }
 
 bool lineage_is_in_doubt(const struct store *s, struct instant *ret_since)
 {
-    const struct lineage_recovery *last = lineage_last(&s->lineage);
+    *ret_since = last_row(&s->lineage)->since;
+    return instant_before(s->meta.cluster_time, lineage_doubt_end(&s->lineage));
+}
 
-    *ret_since = last == NULL ? (struct instant){ 0 } : last->since;
-    return last != NULL && instant_before(s->meta.cluster_time, last->probes_until);
+bool lineage_is_just_restored(const struct store *s)
+{
+    struct instant since;
+
+    return lineage_is_in_doubt(s, &since) && lineage_last(&s->lineage) == NULL;
 }
 
 const struct former_node *lineage_node(const struct lineage *l, uint32_t node)

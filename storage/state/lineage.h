@@ -6,10 +6,12 @@
 
 /*
  * The lineage of a cluster: the clusters that it has replaced by `leasehold recover`, and their
- * members. It is replicated state that only a recovery writes (recluster.h).
+ * members. It is replicated state that only a recovery or restore writes (recluster.h).
  *
  * The "window" of a recovery is the time from the survivor's last log entry to the recovery. The
  * other nodes may have granted leases in it that the new cluster lacks.
+ *
+ * A restore leaves a single row for its time of doubt, with number 0 and the cluster's own id.
  */
 struct lineage_recovery {
     uint32_t number; /* from 1 */
@@ -41,9 +43,15 @@ const struct lineage *store_lineage(const struct store *s);
 /* Returns the latest recovery, or NULL. */
 const struct lineage_recovery *lineage_last(const struct lineage *l);
 
-/* Returns whether leases from the window of a recovery may still be running. Sets *@ret_since to
- * the cluster time of the last recovery, or 0. */
+/* Returns the cluster time by which all leases that a recovery or restore has lost are over. */
+struct instant lineage_doubt_end(const struct lineage *l);
+
+/* Returns whether such leases may still be running. Sets *@ret_since to the cluster time of the
+ * last recovery or restore, or 0. */
 bool lineage_is_in_doubt(const struct store *s, struct instant *ret_since);
+
+/* Returns whether that is so because of a restore. */
+bool lineage_is_just_restored(const struct store *s);
 
 /* Returns the former member @node, or NULL. */
 const struct former_node *lineage_node(const struct lineage *l, uint32_t node);

@@ -96,7 +96,7 @@ static void allow_network6(struct longest *l, const struct network6 *network)
     }
 }
 
-struct seconds longest_hold_of_all(const struct network_map *m)
+static struct longest longest_of_all(const struct network_map *m)
 {
     /* The lost nodes may have known a value for a subnet that has none here. */
     const struct settings *settings = network_map_written(m);
@@ -109,5 +109,17 @@ struct seconds longest_hold_of_all(const struct network_map *m)
     for (unsigned i = 0; i < settings->n_classes; i++) {
         allow(&l, &settings->classes[i].times);
     }
+    return l;
+}
+
+struct seconds longest_hold_of_all(const struct network_map *m)
+{
+    const struct longest l = longest_of_all(m);
+
     return lease_hold_time(l.lease, l.headroom);
+}
+
+struct seconds longest_lease_of_all(const struct network_map *m)
+{
+    return lease_hold_time(longest_of_all(m).lease, (struct seconds){ 0 });
 }

@@ -18,7 +18,8 @@ struct seconds longest_hold_of6(const struct network_map *m, struct prefix6 pref
 struct seconds longest_lease_of(const struct network_map *m, struct ip4 address);
 struct seconds longest_lease_of6(const struct network_map *m, struct prefix6 prefix);
 
-/* Returns the longest hold of any lease in either family, with classes and BOOTP. */
+/* Return both for any lease in either family, with classes and BOOTP. */
 struct seconds longest_hold_of_all(const struct network_map *m);
+struct seconds longest_lease_of_all(const struct network_map *m);
 
 #endif

@@ -117,7 +117,7 @@ static void consider(
     struct choice *best)
 {
     if (!is_hold_without_lease(hold_row_period(row), q->now) &&
-        !(q->wish.chosen.length > 0 && is_free_and_unused(row))) {
+        !(q->wish.chosen.length > 0 && is_free_and_unused(row) && !lineage_is_just_restored(s))) {
         return;
     }
 

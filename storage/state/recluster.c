@@ -10,6 +10,7 @@
 #include "storage/state/audit_fields.h"
 #include "storage/state/image.h"
 #include "storage/state/longest_hold.h"
+#include "storage/state/restored_spares.h"
 #include "storage/state/state.h"
 
 int store_image_read(struct bytes image, struct store_image *ret_image)
@@ -49,7 +50,7 @@ uint64_t recluster_id(struct bytes image, enum recluster_identity identity)
 {
     /* Increment this when recluster() produces different rows, so that nodes which restored
      * differently refuse each other. */
-    enum { RULES = 3 };
+    enum { RULES = 4 };
 
     return hash64(image, RULES << 8 | identity) | 1;
 }
@@ -79,6 +80,20 @@ static int forget_nodes(struct store *s, uint64_t id)
     return r;
 }
 
+static int record(struct store *s, enum event_kind kind, const char *fields)
+{
+    const int r = state_put_event(
+        s,
+        &(struct event_row){
+            .at = s->meta.cluster_time,
+            .kind = bytes_of_text(event_name(kind)),
+            .fields = bytes_of_text(fields),
+        });
+
+    state_close_entry(s); /* adds the event to the digest */
+    return r;
+}
+
 /*
  * Begins a new series of event numbers (event_store.h), in the block of series that is @n_blocks
  * after the present one. The new cluster id @id selects the series, so that two successors of one
@@ -93,24 +108,13 @@ static int begin_series(struct store *s, uint64_t id, unsigned n_blocks)
 
     (void)snprintf(fields, sizeof fields, "previous=%llu", (unsigned long long)s->events.last);
     s->events.last = (block * BLOCK + id / 2 % BLOCK) * EVENT_SERIES; /* an id is odd */
-
-    const int r = state_put_event(
-        s,
-        &(struct event_row){
-            .at = s->meta.cluster_time,
-            .kind = bytes_of_text(event_name(EVENT_NUMBERS_SKIPPED)),
-            .fields = bytes_of_text(fields),
-        });
-
-    state_close_entry(s); /* adds the event to the digest */
-    return r;
+    return record(s, EVENT_NUMBERS_SKIPPED, fields);
 }
 
 /* ---- Holds */
 
 /* What is known about the leases that the old cluster has given since the last entry. */
 struct window {
-    bool is_of_backup;   /* only active leases count as renewed, for their last lease time */
     bool has_only_loans; /* nothing was committed */
     uint32_t idle_node;  /* has lent no spare address; 0: there is no such node */
     uint32_t kept_node;  /* goes on with its lasting run; likewise */
@@ -206,9 +210,7 @@ static int cover_renewals4(struct store *s, struct window w, struct instant now)
         }
 
         struct lease row = old;
-        const struct seconds hold =
-            w.is_of_backup ? hold_as_last(&old.period, now)
-                           : hold_at_most(&old.period, longest_hold_of(s->map, old.address));
+        const struct seconds hold = hold_at_most(&old.period, longest_hold_of(s->map, old.address));
         const bool is_longer = cover_renewal(&row.period, hold, now);
 
         if (lease_period_is_marked(&row.period)) {
@@ -236,9 +238,7 @@ static int cover_renewals6(struct store *s, struct window w, struct instant now)
 
         struct lease6 row = old;
         const struct step6 step = { &old, &row, BINDING_CONTINUES };
-        const struct seconds hold =
-            w.is_of_backup ? hold_as_last(&old.period, now)
-                           : hold_at_most(&old.period, longest_hold_of6(s->map, old.prefix));
+        const struct seconds hold = hold_at_most(&old.period, longest_hold_of6(s->map, old.prefix));
         const bool is_longer = cover_renewal(&row.period, hold, now);
 
         if (lease_period_is_marked(&row.period)) {
@@ -252,31 +252,79 @@ static int cover_renewals6(struct store *s, struct window w, struct instant now)
     return r;
 }
 
-/* The time since the last entry does not count as an outage, because the old cluster kept serving
- * clients. */
-static int keep_leases(struct store *s, struct window w)
-{
-    int r = state_forget_outages(s);
+/* ---- What a restore and a recovery share */
 
-    r = r == 0 ? cover_renewals4(s, w, s->meta.cluster_time) : r;
-    return r == 0 ? cover_renewals6(s, w, s->meta.cluster_time) : r;
+/*
+ * Moves on to the next millisecond of cluster time, and has that shown as @wall unless this would
+ * go back. Like a step of the clocks that NTP has not confirmed, it shortens no lease.
+ */
+static int skip_to(struct store *s, struct instant wall)
+{
+    const struct instant now = instant_add_ms(s->meta.cluster_time, 1);
+    const struct wall_period period = { .since = now, .offset_ms = wall.ms - now.ms };
+
+    s->meta.cluster_time = now;
+    return period.offset_ms > wall_offset(&s->wall) ? state_begin_wall(s, &period) : 0;
+}
+
+/* Allows for what the old cluster may have given in @w. That time does not count as an outage. */
+static int succeed(struct store *s, struct window w, const struct lineage *lineage)
+{
+    const struct instant now = s->meta.cluster_time;
+    int r = state_raise_level(s, LEVEL_OF_RECOVERY, s->meta.applied_index, now);
+
+    r = r == 0 ? state_forget_outages(s) : r;
+    r = r == 0 ? cover_renewals4(s, w, now) : r;
+    r = r == 0 ? cover_renewals6(s, w, now) : r;
+    return r == 0 ? state_put_lineage(s, lineage) : r;
 }
 
 /* ---- Restoring a backup */
 
-int recluster(struct store *s, struct bytes image, enum recluster_identity identity)
+/* A backup may be restored beside the original, so its lineage names no other cluster or node. */
+static struct lineage lineage_of_restore(const struct store *s, uint64_t id)
+{
+    const struct instant now = s->meta.cluster_time;
+    struct lineage l = { .n_recoveries = 1 };
+
+    l.recoveries[0] = (struct lineage_recovery){
+        .replaced_id = id,
+        .since = now,
+        .probes_until = instant_add_seconds(now, longest_lease_of_all(s->map)),
+    };
+    return l;
+}
+
+static int record_restore(struct store *s, struct instant saved)
+{
+    char fields[sizeof "saved=" + INSTANT_TEXT_MAX], time[INSTANT_TEXT_MAX];
+
+    (void)snprintf(fields, sizeof fields, "saved=%s", instant_format(saved, time));
+    return record(s, EVENT_CLUSTER_RESTORED, fields);
+}
+
+int recluster(
+    struct store *s, struct bytes image, enum recluster_identity identity, struct instant wall)
 {
     const uint64_t id = recluster_id(image, identity);
     int r = store_restore(s, image);
 
-    r = r == 0 ? state_begin(s) : r;
+    if (r != 0) {
+        return r;
+    }
+
+    const struct instant saved = wall_of(&s->wall, s->meta.cluster_time);
+    const struct lineage lineage = lineage_of_restore(s, id);
+
+    r = state_begin(s);
     if (r == 0 && identity == RECLUSTER_NEW_IDENTITY) {
         r = state_put_identity(s, &(struct identity6){ .version = 0 });
     }
-    r = r == 0 ? keep_leases(s, (struct window){ .is_of_backup = true }) : r;
-    /* A backup may be restored beside the original, whose former members it must leave alone. */
-    r = r == 0 ? state_put_lineage(s, &(struct lineage){ .n_recoveries = 0 }) : r;
+    r = r == 0 && wall.ms != 0 ? skip_to(s, wall) : r;
+    r = r == 0 ? restored_spares_free(s) : r;
+    r = r == 0 ? succeed(s, (struct window){ .has_only_loans = false }, &lineage) : r;
     r = r == 0 ? begin_series(s, id, 1) : r;
+    r = r == 0 ? record_restore(s, saved) : r;
     r = r == 0 ? forget_nodes(s, id) : r;
     return r == 0 ? store_commit(s) : r;
 }
@@ -328,6 +376,7 @@ void recluster_plan(
     const struct store *s, uint32_t survivor, struct instant wall, struct lineage *ret_lineage)
 {
     const struct lineage_recovery *last = lineage_last(&s->lineage);
+    const unsigned n_earlier = last == NULL ? 0 : s->lineage.n_recoveries;
     const struct instant now = s->meta.cluster_time;
     const struct instant from = wall_of(&s->wall, now);
     struct lineage_recovery next = {
@@ -341,28 +390,13 @@ void recluster_plan(
     };
     struct lineage l = { .n_recoveries = 0 };
 
-    for (unsigned i = s->lineage.n_recoveries == RECOVERIES_MAX; i < s->lineage.n_recoveries; i++) {
+    for (unsigned i = n_earlier == RECOVERIES_MAX; i < n_earlier; i++) {
         l.recoveries[l.n_recoveries++] = s->lineage.recoveries[i];
     }
-    if (last != NULL) {
-        next.probes_until = instant_max(next.probes_until, last->probes_until);
-    }
+    next.probes_until = instant_max(next.probes_until, lineage_doubt_end(&s->lineage));
     l.recoveries[l.n_recoveries++] = next;
     list_formers(s, &l);
     *ret_lineage = l;
-}
-
-/*
- * Moves on to the next millisecond of cluster time, and has that shown as @wall unless this would
- * go back. Like a step of the clocks that NTP has not confirmed, it shortens no lease.
- */
-static int skip_to(struct store *s, struct instant wall)
-{
-    const struct instant now = instant_add_ms(s->meta.cluster_time, 1);
-    const struct wall_period period = { .since = now, .offset_ms = wall.ms - now.ms };
-
-    s->meta.cluster_time = now;
-    return period.offset_ms > wall_offset(&s->wall) ? state_begin_wall(s, &period) : 0;
 }
 
 /* Cluster time has stood still since the last entry, which may be long before the failure. Gives
@@ -464,13 +498,9 @@ int recluster_survivor(struct store *s, const struct recluster_survivor *survivo
     require(s->meta.cluster_id != 0);
     recluster_plan(s, survivor->node, survivor->wall, &lineage);
     lineage.recoveries[lineage.n_recoveries - 1].is_complete =
-        window.has_only_loans && run.is_lasting;
+        window.has_only_loans && run.is_lasting && !lineage_is_just_restored(s);
     r = r == 0 && survivor->alone_ms > 0 ? skip_outage(s, survivor) : r;
-    if (r == 0) {
-        r = state_raise_level(s, LEVEL_OF_RECOVERY, s->meta.applied_index, s->meta.cluster_time);
-    }
-    r = r == 0 ? keep_leases(s, window) : r;
-    r = r == 0 ? state_put_lineage(s, &lineage) : r;
+    r = r == 0 ? succeed(s, window, &lineage) : r;
     r = r == 0 ? begin_series(s, id, survivor->has_rival ? 2 : 1) : r;
     r = r == 0 && survivor->alone_ms > 0 ? record_outage(s, survivor) : r;
     r = r == 0 && survivor->author.n > 0 ? record_request(s, survivor) : r;

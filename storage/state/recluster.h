@@ -15,9 +15,9 @@
  * detection windows. The cluster gets a new id, so that no old node can join, and a new series
  * of event numbers.
  *
- * The old cluster may have renewed any lease after the snapshot. So the age of the snapshot does
- * not count as an outage, and each active lease is held for at least its lease time after the
- * restore.
+ * The old cluster may have renewed or granted any lease since. So that time does not count as an
+ * outage, each lease is held for as long as the settings let it be renewed, and the leases are in
+ * doubt (lineage.h). That needs feature level 5, to which an older cluster is raised.
  */
 enum store_image_outcome {
     STORE_IMAGE_MALFORMED = 1, /* not a snapshot, truncated or corrupt */
@@ -45,8 +45,10 @@ enum recluster_identity {
 /* Returns the id of the cluster restored from @image. All its nodes compute the same id. */
 uint64_t recluster_id(struct bytes image, enum recluster_identity identity);
 
-/* Fills an empty store with @image, as a new cluster of the same name. Returns 0 or ERR_*. */
-int recluster(struct store *s, struct bytes image, enum recluster_identity identity);
+/* Fills an empty store with @image, as a new cluster of the same name that begins at @wall. With 0,
+ * it begins at the image's time, and all nodes get the same rows. Returns 0 or ERR_*. */
+int recluster(
+    struct store *s, struct bytes image, enum recluster_identity identity, struct instant wall);
 
 /* The node that replaces its cluster by `leasehold recover`. */
 struct recluster_survivor {
@@ -64,11 +66,8 @@ struct recluster_survivor {
 void recluster_plan(
     const struct store *s, uint32_t survivor, struct instant wall, struct lineage *ret_lineage);
 
-/*
- * Turns @s, which must have a cluster id, into a new cluster that replaces the old one. Unlike a
- * restore, it holds each lease for as long as the settings let the other nodes renew it, and
- * records the lineage. That needs feature level 5, which it raises. Returns 0 or ERR_*.
- */
+/* Turns @s, which must have a cluster id, into a new cluster that replaces and fences the old one.
+ * Returns 0 or ERR_*. */
 int recluster_survivor(struct store *s, const struct recluster_survivor *survivor);
 
 #endif

@@ -20,14 +20,14 @@ as_older_program(leasehold-sim)
 foreach(function clock_latest event_store_put getrandom guard_new headroom_is_sure lease_is_held lease_is_of name_table_of_name names_add named_dirs_are_applied named_dirs_lack origin_admit rollback_get_owed pending_resolve
     leadership_is_urgent leadership_prefers levels_at levels_has levels_lowest status_confirms store_apply store_level subnet_pool_of transition_release upkeep_stamp wall_clocks_consensus
     former_holds_inherit4 former_holds_inherit6 replaced_follow store_has
-    state_forget_outages lease_hold_time wall_passed_at_most
+    state_forget_outages wall_passed_at_most
     doubt_is_usurped doubt_needs_probe doubt6_next_probe fence_judge longest_hold_of
     hold_lease_max hold_close hold_carry hold_row_facts hold_promise_is_over apply_tend_holds hold_tend state_hold_passed former_holds_add4
     headroom_serves headroom_lease vouching_fill_status run_may_vouch run_vouched apply_set_run run_wait
     hold_is_lent_by in_hold_decide in_hold6_decide hold_is_orphan hold_spare_admits loans_keep_from loans_rotate apply_bind
     apply_bind6 apply_release6 renumber6_lifetimes
     exchange_lend exchange_count run_quiet_at store_find_recall store_plan_pools store_waits_for_away apply_carry
-    hold_kept_time hold_spares_max lease_period_is_held exchange_send loans_decode replica_serving proven_apply lasting_has_asked rollback_status_received lender_owns
+    hold_kept_time hold_spares_max lease_period_is_held exchange_send loans_decode replica_serving proven_apply lasting_has_asked exchange_awaits_partner rollback_status_received lender_owns
     exchange4_join exchange4_resume
     exchange6_holder_state rules6_next_of_ia lease6_is_held network6_reservation_of transition6_bind transition6_may_end)
   target_link_options(leasehold-sim PRIVATE LINKER:--wrap=${function})
@@ -133,7 +133,6 @@ caught(holder-unseen "a name has two" --names)
 caught(removal-lost "that no row knows|that the cluster had written" --names)
 caught(outage-twice "imported lease [0-9]+ has ended" --recovery)
 caught(backup-aged "has expired, and client" --recovery)
-caught(renewal-lost "has expired, and client" --recovery)
 caught(hold-as-last "has expired, and client" --successor)
 caught(window-outage "has expired, and client" --successor)
 caught(doubt-unprobed "address [0-9.]+ twice" --successor)

@@ -8,14 +8,13 @@
 #include "sim/check6.h"
 #include "sim/database.h"
 #include "sim/imports.h"
-#include "sim/lan6.h"
+#include "sim/lan.h"
 #include "sim/log_matching.h"
 #include "sim/machine.h"
 #include "sim/members.h"
 #include "sim/node_parts.h"
 #include "sim/records.h"
 #include "storage/state/recluster.h"
-#include "storage/store6.h"
 #include "support/older.h"
 
 static uint8_t *image;
@@ -38,44 +37,9 @@ void backup_take(struct node *n)
     imports_back_up();
 }
 
-/* Returns true if the restored lease @t protects a client that uses it until @until. A renewal
- * after the backup is protected if it was no longer than the last one in the backup. */
-static bool covers(
-    const struct world *w, const struct store *s, const struct lease_period *t, int64_t until)
+bool backup_is_pending(void)
 {
-    return t->state == LEASE_BOUND && lease_period_is_held(t, store_cluster_time(s)) &&
-           until <= w->queue.now + (t->expires_at.ms - t->renewed_at.ms);
-}
-
-static void forget_lost_leases(struct world *w, const struct store *s)
-{
-    unsigned cursor = 0;
-    struct belief b;
-    struct lease l;
-
-    while (lan_next_belief(w->lan, &cursor, &b)) {
-        if (!lease_table_find(store_leases(s), b.address, &l) ||
-            !bytes_equal(l.client_key, b.client_key) || !covers(w, s, &l.period, b.until)) {
-            lan_forget(w->lan, b.client);
-        }
-    }
-}
-
-static void forget_lost_leases6(struct world *w, const struct store *s, struct sim_client6 *c)
-{
-    const struct duid duid = client6_duid(c->number, c->stage);
-    struct lease6 l;
-
-    for (struct client6_ia *ia = c->ias; ia < c->ias + c->n_ias; ia++) {
-        for (struct belief6 *b = ia->leases; b < ia->leases + ia->n; b++) {
-            if (b->until > w->queue.now &&
-                (!lease6_table_find(store6_leases(s), b->prefix, &l) || l.iaid != ia->iaid ||
-                 !bytes_equal(l.client.duid, duid_bytes(&duid)) ||
-                 !covers(w, s, &l.period, b->until))) {
-                b->until = w->queue.now;
-            }
-        }
-    }
+    return image != NULL;
 }
 
 static void begin_checks_anew(struct world *w, const struct store *s)
@@ -115,21 +79,23 @@ static void scratch_close(struct scratch *t)
     free(t->image);
 }
 
-void backup_restore(struct world *w)
+void backup_restore(struct world *w, void (*inspect)(struct world *w, const struct store *s))
 {
     struct scratch t = { .store = NULL };
 
     scratch_open(w, &t);
-    require(recluster(t.store, bytes_of(image, n_image), RECLUSTER_SAME_IDENTITY) == 0);
+    require(
+        recluster(
+            t.store, bytes_of(image, n_image), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }) ==
+        0);
     build_image(t.store, &t.image, &t.n_image);
     for (unsigned i = 1; i <= w->n_nodes; i++) {
         node_restore(w->nodes[i], bytes_of(t.image, t.n_image), NODE_WITH_ALL);
     }
     imports_restore();
-    forget_lost_leases(w, t.store);
-    for (unsigned i = 1; i <= LAN6_CLIENTS && check6_is_on(); i++) {
-        forget_lost_leases6(w, t.store, lan6_client(i));
-    }
+    inspect(w, t.store);
+    lan_note_disputes(w, 1, t.store);
+    w->has_lost_leases = true;
     begin_checks_anew(w, t.store);
     scratch_close(&t);
     free(image);
@@ -176,6 +142,7 @@ void backup_recover(
     build_image(t.store, &t.image, &t.n_image);
     node_restore(n, bytes_of(t.image, t.n_image), NODE_ALONE);
     n->dir.loans.incarnation = survivor.lasting_run == 0 ? 0 : node_incarnation(n);
+    w->has_lost_leases = true;
     w->successor_id = store_cluster_id(t.store);
     inspect(w, t.store);
     lan_note_disputes(w, number, t.store);

@@ -10,10 +10,13 @@ void backup_take(struct node *n);
 
 /*
  * Gives each node the data directory that `leasehold snapshot restore` makes. All must be down. The
- * Raft log and the checks start afresh. Clients forget the leases that the backup lacks, since
- * nothing can protect those; they keep all others.
+ * Raft log and the checks start afresh. Shows the new cluster to @inspect. Clients keep the leases
+ * that it lacks.
  */
-void backup_restore(struct world *w);
+void backup_restore(struct world *w, void (*inspect)(struct world *w, const struct store *s));
+
+/* Returns whether a backup was taken that is yet to be restored. */
+bool backup_is_pending(void);
 
 /* Does `leasehold recover` on node @number, which is down, and shows the new cluster to @inspect.
  * IPv4 clients keep the leases that it lacks. */

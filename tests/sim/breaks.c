@@ -355,14 +355,3 @@ int __wrap_state_forget_outages(struct store *s)
                ? 0
                : __real_state_forget_outages(s);
 }
-
-struct seconds __real_lease_hold_time(struct seconds lease, struct seconds headroom);
-struct seconds __wrap_lease_hold_time(struct seconds lease, struct seconds headroom);
-
-/* Owner 0 means a restore, which runs outside any node. */
-struct seconds __wrap_lease_hold_time(struct seconds lease, struct seconds headroom)
-{
-    const bool is_lost = is_broken(BREAK_RENEWAL_LOST) && heap_owner() == 0;
-
-    return is_lost ? (struct seconds){ 0 } : __real_lease_hold_time(lease, headroom);
-}

@@ -78,6 +78,13 @@ bool __wrap_lasting_has_asked(const struct replica *r)
            (is_broken(BREAK_PARTNER_UNASKED) && r->vouching.is_lasting);
 }
 
+WRAP(exchange_awaits_partner);
+
+bool __wrap_exchange_awaits_partner(struct exchanges *x, struct exchange_head *h)
+{
+    return !is_broken(BREAK_PARTNER_UNASKED) && __real_exchange_awaits_partner(x, h);
+}
+
 WRAP(rollback_status_received);
 
 void __wrap_rollback_status_received(struct replica *r, uint32_t node, const struct peer_status *s)

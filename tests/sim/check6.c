@@ -525,7 +525,7 @@ void check6_reply_ia(
 static bool is_beyond_probes(
     const struct belief6 *lost, unsigned client, const struct belief6 *given)
 {
-    return world->has_fences && !is_held_for(row_of(lost->prefix), client) &&
+    return world->has_lost_leases && !is_held_for(row_of(lost->prefix), client) &&
            !ip6_equal(lost->prefix.address, given->prefix.address);
 }
 

@@ -410,7 +410,7 @@ static bool has_lost_to_twin(const struct client *c)
  * answers the probe for its own INIT-REBOOT. */
 static bool is_taken_for_usurper(const struct client *c)
 {
-    return c->world->successor_id != 0 && c->hides_mac && c->state == REBOOTING &&
+    return c->world->has_lost_leases && c->hides_mac && c->state == REBOOTING &&
            client_answers(c, c->address);
 }
 

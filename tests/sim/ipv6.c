@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/own.h"
 #include "proto/settings_codec.h"
+#include "sim/backup.h"
 #include "sim/check6.h"
 #include "sim/lan.h"
 #include "sim/lan6.h"
@@ -206,7 +207,7 @@ static void change(struct node *n)
     wanted.length = (uint8_t)random_between(&chance, 55, 57);
     wanted.lease_s = world->lease_s * (random_chance(&chance, 300) ? 1 : 2);
     /* A recovery does not cover a lease time that was raised in its window (PROTOCOL.md). */
-    if (successor_may_miss_entries()) {
+    if (successor_may_miss_entries() || backup_is_pending()) {
         const struct settings *now = network_map_settings(store_map(node_store(n)));
 
         wanted.lease_s = now->networks[0].ipv6.times.valid.default_.value;

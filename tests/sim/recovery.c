@@ -1,10 +1,12 @@
 #include "sim/recovery.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/own.h"
 #include "sim/backup.h"
 #include "sim/breaks.h"
+#include "sim/check.h"
 #include "sim/imports.h"
 #include "sim/lan.h"
 #include "sim/machine.h"
@@ -25,17 +27,18 @@ static struct world *world; /* NULL: another scenario is running */
 static struct random chance;
 static bool has_time_servers;
 static int64_t last_act_at;
-static unsigned n_outages, n_restores, n_renames;
+static unsigned n_outages, n_restores, n_renames, n_lost;
+static int64_t lost_until[CHECK_ADDRESSES]; /* the end of a lease that a backup has lacked */
 
 static int64_t between(int64_t least, int64_t most)
 {
     return random_between(&chance, least, most);
 }
 
-/* These planted bugs show when an old backup of aged leases is restored, and nobody can renew. */
+/* This planted bug shows when an old backup of aged leases is restored, and nobody can renew. */
 static bool needs_restore(void)
 {
-    return is_broken(BREAK_BACKUP_AGED) || is_broken(BREAK_RENEWAL_LOST);
+    return is_broken(BREAK_BACKUP_AGED);
 }
 
 static struct node *any_node(const struct world *w)
@@ -126,11 +129,26 @@ static void cut_clients(struct world *w, unsigned is_cut, unsigned unused)
     }
 }
 
+static void note_lost_leases(struct world *w, const struct store *s)
+{
+    unsigned cursor = 0;
+    struct belief b;
+    struct lease l;
+
+    while (lan_next_belief(w->lan, &cursor, &b)) {
+        if (!lease_table_find(store_leases(s), b.address, &l) || l.state != LEASE_BOUND ||
+            !bytes_equal(l.client_key, b.client_key)) {
+            lost_until[check_index_of(b.address)] = b.until;
+            n_lost++;
+        }
+    }
+}
+
 static void restore_backup(struct world *w, unsigned a, unsigned b)
 {
     (void)a;
     (void)b;
-    backup_restore(w);
+    backup_restore(w, note_lost_leases);
 }
 
 /* Clients may be unable to renew for a while, and then rely on their last ACK. */
@@ -231,7 +249,8 @@ void recovery_check_entry(const struct store *s)
     }
     imports_check(s);
     while (lan_next_belief(world->lan, &cursor, &b)) {
-        if (lease_table_find(store_leases(s), b.address, &l) && l.state == LEASE_EXPIRED &&
+        if (b.until != lost_until[check_index_of(b.address)] &&
+            lease_table_find(store_leases(s), b.address, &l) && l.state == LEASE_EXPIRED &&
             !(lease_period_is_spare(&l.period) && lease_period_is_marked(&l.period))) {
             world_fail(
                 world,
@@ -249,9 +268,10 @@ void recovery_begin(struct world *w)
     chance = random_of(w->seed ^ UINT64_C(0x7265636f76657279));
     has_time_servers =
         random_chance(&chance, 750) || needs_restore() || is_broken(BREAK_OUTAGE_TWICE);
-    n_outages = n_restores = n_renames = 0;
+    n_outages = n_restores = n_renames = n_lost = 0;
+    memset(lost_until, 0, sizeof lost_until);
     w->lease_s *= SCALE;
-    w->lease_max_s *= SCALE;
+    w->lease_max_s = needs_restore() ? w->lease_s : w->lease_max_s * SCALE;
     w->run_ms = RUN_MS;
     last_act_at = w->queue.now + RUN_MS - LONGEST_MS;
     for (unsigned i = 1; i <= w->n_nodes; i++) {
@@ -265,11 +285,13 @@ void recovery_report(void)
 {
     if (world != NULL) {
         (void)printf(
-            "seed %llu: %s time servers, %u outages, %u restores, %u renames, %u imported leases\n",
+            "seed %llu: %s time servers, %u outages, %u restores, %u lost leases in use, "
+            "%u renames, %u imported leases\n",
             (unsigned long long)world->seed,
             has_time_servers ? "with" : "without",
             n_outages,
             n_restores,
+            n_lost,
             n_renames,
             imports_count());
     }

@@ -9,7 +9,7 @@
  *
  * Leases last for minutes, because only an outage of more than a minute counts against them. Most
  * seeds have NTP, which may be late after a power cut. No lease may expire while its client uses
- * it, except one that a restored backup lacks.
+ * it, except one that a restored backup lacks. Its client goes on using that, and nobody else may.
  */
 
 /* Call before the nodes start. */

@@ -104,6 +104,7 @@ struct world {
     bool has_buffers;
     bool was_removed_selected; /* a client requested the offer of a removed node (members.h) */
     bool has_fences;           /* a recovery may replace the cluster (successor.h) */
+    bool has_lost_leases;      /* there was a recovery or a restore */
     uint64_t successor_id;     /* of the cluster that the last recovery made; 0: none */
     bool
         is_replaced[SIM_NODES_MAX + 1]; /* its log is of such a cluster: unchecked; [0]: backup.c */

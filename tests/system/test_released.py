@@ -19,7 +19,6 @@ from rawclient import DISCOVER, OFFER, RawClient
 from versions import OLDER, restart
 
 WEEK = 7 * 86400
-FLOOR_LEASE_MAX_MS = 2 * 3600 * 1000  # in the subnet that has spare addresses
 KNOWN = "02:00:00:00:01:00"  # a client that has a lease
 HOLDS = "select address, held_until_ms from lease"
 COUNTS = ("pools", "pool_use", "held_address")  # of leases, which new clients change
@@ -106,9 +105,9 @@ def test_one_node_alone_takes_up_the_backup_of_all(release):
         stored.bring_back(lab, os.path.join(release, "cluster.tar.xz"))
         node = lab.nodes[1]
         before, held = stored.views(node), dict(node.sql(HOLDS))
-        if "spare_addresses" in before:  # they are freed when any lease that the old cluster gave has ended
+        if "spare_addresses" in before:  # a restore frees them
             for (spare,) in node.sql("select address_n from spare_addresses"):
-                held[spare] = min(held[spare], lab.stored_at_ms + FLOOR_LEASE_MAX_MS)
+                held[spare] = 0
         address = node.sql(f"select address from leases where hw_address = '{KNOWN}'")[0][0]
         shutil.rmtree(os.path.join(node.folder, "data"))
         node.configure([1], "")

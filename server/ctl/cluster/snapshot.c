@@ -267,8 +267,8 @@ static void print_age(const char *saved_at, long long age_s)
     (void)printf(
         "its running leases are held for at least one lease time from the new cluster's start\n"
         "missing may be: leases, reservations, blocks and settings from after the backup\n"
-        "an address or a prefix of such a lease can go to a second client; in IPv4, "
-        "conflict-detection prevents that if the first one answers\n");
+        "a client keeps such a lease when it renews; until then, a second client can get the "
+        "address if the first one answers no probe\n");
 }
 
 static int print_restored(

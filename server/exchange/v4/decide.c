@@ -229,6 +229,7 @@ void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant c
         .lacks_room = access == ROOM_FOR_NOBODY ||
                       (access == ROOM_FOR_PREFERRED && exchange4_is_flooded(x, e)),
         .is_in_doubt = is_in_doubt,
+        .is_just_restored = is_in_doubt && lineage_is_just_restored(x->store),
         .recovered_at = recovered_at,
         .classes = e->classes,
         .probed_stamp = exchange4_probed_stamp(x, e, e->request.address),

@@ -290,9 +290,9 @@ struct instant exchange4_vouched_until(const struct exchanges *x, const struct e
     if (e->grant.takes_over) {
         return exchange4_probed_stamp(x, e, e->grant.address);
     }
-    /* No handover: the holder with the other identifier is the client itself,
-     * so no probe is needed. */
-    return e->grant.has_new_id ? exchange4_row_stamp(x, e->grant.address) : (struct instant){ 0 };
+    /* No handover: the host at the address is the client itself, so no probe is needed. */
+    return e->grant.has_new_id || e->grant.was_pinged ? exchange4_row_stamp(x, e->grant.address)
+                                                      : (struct instant){ 0 };
 }
 
 static bool is_held(const struct exchanges *x, struct ip4 address)

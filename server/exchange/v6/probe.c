@@ -127,6 +127,7 @@ static enum holder_state6 user_state(void *data, struct ip6 target)
 void exchange6_add_doubt(struct exchanges *x, struct decide6_facts *f)
 {
     f->is_in_doubt = lineage_is_in_doubt(x->store, &f->recovered_at);
+    f->is_just_restored = f->is_in_doubt && lineage_is_just_restored(x->store);
     f->address_key = bytes_of(store6_identity(x->store)->address_key, ADDRESS_KEY_SIZE);
     f->user_state = user_state;
     f->data = x;

@@ -55,7 +55,8 @@ struct address_status address_status_of(const struct decide_facts *f, struct ip4
     s.subnet = scope_subnet_of(f->scope, f->map, address);
     s.pool = s.subnet == NULL ? NULL : subnet_pool_of(s.subnet, address);
     s.has_row = lease_table_find(f->leases, address, &s.row);
-    s.has_found_client = s.has_row && hand_over_is_to_host_found(&s.row, &client);
+    s.has_found_client = s.has_row && (hand_over_is_to_host_found(&s.row, &client) ||
+                                       doubt_has_pinged_client(f, &s.row));
     s.is_adopted = s.has_row && (kind == REQUEST_RENEWING || kind == REQUEST_REBINDING) &&
                    hold_is_orphan(&s.row.period);
     s.is_awaited =

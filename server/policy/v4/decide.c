@@ -143,6 +143,7 @@ static struct grant grant_of(const struct decide_facts *f, const struct address_
             s->may_take_over && (lease_period_is_idle(&s->row.period) || !pick_has_other(f)),
         .is_adopted = s->is_adopted,
         .holder_relay = s->may_take_over ? s->row.relay : IP4_ANY,
+        .was_pinged = s->has_found_client && s->row.hw_address.n == 0,
         .was_declined = s->is_held && s->row.state == LEASE_DECLINED,
     };
 }
@@ -325,7 +326,7 @@ static bool has_claim(const struct decide_facts *f, const struct address_status 
 static bool is_promised(const struct decide_facts *f, const struct address_status *s)
 {
     return !s->is_held && !s->is_reserved_for_client && !s->has_found_client &&
-           pick_is_kept(f, s->address, KEPT_BY_NEW_OFFER);
+           !doubt_is_renewal(f) && pick_is_kept(f, s->address, KEPT_BY_NEW_OFFER);
 }
 
 /* DHCPREQUEST in INIT-REBOOT state (RFC 2131 4.3.2). */

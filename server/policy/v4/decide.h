@@ -45,6 +45,7 @@ struct decide_facts {
     bool saves_room;             /* addresses that have a row are preferred (storage/room.h) */
     bool lacks_room;             /* and the client gets no other, unless it is reserved */
     bool is_in_doubt;            /* clients may have leases that a recovery has lost (doubt.h) */
+    bool is_just_restored;       /* that is because of a restore */
     struct instant recovered_at; /* cluster time of that recovery */
     struct class_set classes;    /* the client's classes */
     /* The last-change stamp that the lease row of the requested address had when a probe found the
@@ -71,6 +72,7 @@ struct grant {
     bool is_in_doubt;        /* a client of the replaced cluster may have it: probe it first */
     bool is_adopted;         /* a spare address that a replaced cluster has lent to the client */
     bool was_declined;       /* the address is in quarantine, and must be probed first */
+    bool was_pinged;         /* it is in quarantine for the client's own answer to a ping */
     bool is_last_resort;     /* a handover without an alternative, or of an ended lease */
     struct ip4 holder_relay; /* the relay of the lease that is taken over */
 };

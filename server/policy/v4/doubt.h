@@ -4,7 +4,7 @@
 #include "server/policy/v4/address_status.h"
 
 /*
- * DHCPv4 after `leasehold recover`, while the leases are in doubt: the lost nodes may have given
+ * DHCPv4 after a recovery or restore, while leases are in doubt: the lost nodes may have given
  * any address to a client that this cluster does not know. Pure.
  *
  * Until all such leases have ended, an address is probed before a client gets it, whatever
@@ -17,5 +17,11 @@ bool doubt_needs_probe(const struct decide_facts *f, const struct address_status
 
 /* Returns whether such a probe has found another host at @address. */
 bool doubt_is_usurped(const struct decide_facts *f, struct ip4 address);
+
+/* Returns whether the client renews a lease that may be lost, which goes before any offer. */
+bool doubt_is_renewal(const struct decide_facts *f);
+
+/* Returns whether @row is a quarantine for an answer to a ping, which such a client has given. */
+bool doubt_has_pinged_client(const struct decide_facts *f, const struct lease *row);
 
 #endif

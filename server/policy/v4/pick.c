@@ -81,6 +81,7 @@ static void prepare_call(const struct decide_facts *f, struct allocator_call *re
         .classes = f->classes,
         .wanted = wanted_of(f),
         .now = f->now,
+        .is_just_restored = f->is_just_restored,
         .saves_room = f->saves_room,
         .rank = f->share.rank,
         .n_ranks = f->share.n,

@@ -57,6 +57,7 @@ struct decide6_facts {
     bool lacks_room;             /* for a new row of this client (storage/room.h) */
     bool has_lost_lease;         /* the client has tried to RENEW a lease that was handed over */
     bool is_in_doubt;            /* after a recovery, hosts may have leases that the log lacks */
+    bool is_just_restored;       /* that is because of a restore */
     struct instant recovered_at; /* cluster time */
     /* Returns the result of probing for a host at @target, other than the client (doubt6.h). */
     enum holder_state6 (*user_state)(void *data, struct ip6 target);

@@ -4,7 +4,7 @@
 #include "server/policy/v6/decide6.h"
 
 /*
- * DHCPv6 after `leasehold recover`, while the leases are in doubt: the lost nodes may have given
+ * DHCPv6 after a recovery or restore, while leases are in doubt: the lost nodes may have given
  * any address or prefix to a client that this cluster does not know. Pure.
  *
  * Until all such leases have ended, one is probed before a client gets it, even if the client seems

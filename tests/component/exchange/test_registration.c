@@ -482,7 +482,8 @@ TEST(a_registration_outlasts_a_backup_and_a_recovery)
     struct lease6 row;
 
     assert_int_equal(store_open(&to, &options, &is_rebuilt), 0);
-    assert_int_equal(recluster(to, bytes_of(image, n), RECLUSTER_SAME_IDENTITY), 0);
+    assert_int_equal(
+        recluster(to, bytes_of(image, n), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }), 0);
     free(image);
     assert_int_equal(recluster_survivor(to, &(struct recluster_survivor){ .node = 1 }), 0);
     assert_int_equal(lease6_table_count(store6_registered(to)), 1);

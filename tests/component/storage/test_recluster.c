@@ -138,12 +138,12 @@ TEST(the_new_cluster_keeps_what_was_promised_and_no_node)
                                         "SELECT * FROM setting_version",
                                         "SELECT * FROM kept_reservation",
                                         "SELECT * FROM block",
-                                        "SELECT * FROM event WHERE kind != 'numbers-skipped'",
+                                        "SELECT * FROM event WHERE sequence < 1e11",
                                         "SELECT applied_index, cluster_time_ms FROM meta" };
     struct store *to = new_store(dir, "to.db");
     struct store_image head;
 
-    assert_int_equal(recluster(to, whole(), RECLUSTER_SAME_IDENTITY), 0);
+    assert_int_equal(recluster(to, whole(), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }), 0);
     assert_int_equal(store_image_read(whole(), &head), 0);
     assert_true(store_cluster_id(to) == recluster_id(whole(), RECLUSTER_SAME_IDENTITY));
     assert_true(store_cluster_id(to) != head.cluster_id);
@@ -171,8 +171,8 @@ TEST(every_node_makes_the_same_cluster_of_one_image)
     struct store *one = new_store(dir, "one.db");
     struct store *two = new_store(dir, "two.db");
 
-    assert_int_equal(recluster(one, whole(), RECLUSTER_SAME_IDENTITY), 0);
-    assert_int_equal(recluster(two, whole(), RECLUSTER_SAME_IDENTITY), 0);
+    assert_int_equal(recluster(one, whole(), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }), 0);
+    assert_int_equal(recluster(two, whole(), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }), 0);
     assert_true(digest_equal(store_digest(one), store_digest(two)));
     assert_true(store_cluster_id(one) == store_cluster_id(two));
     one = store_free(one);
@@ -271,7 +271,8 @@ TEST(no_event_number_of_a_replaced_cluster_is_used_again)
     struct store *later = new_store(dir, "later.db");
     const struct recluster_survivor fenced = { .node = 3, .has_rival = true };
 
-    assert_int_equal(recluster(restored, whole(), RECLUSTER_SAME_IDENTITY), 0);
+    assert_int_equal(
+        recluster(restored, whole(), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }), 0);
     assert_int_equal(store_restore(later, whole()), 0);
     assert_int_equal(recluster_survivor(later, &fenced), 0);
     s = store_free(s);
@@ -320,7 +321,7 @@ TEST(a_restored_backup_of_a_recovered_cluster_replaces_nothing)
     assert_int_equal(store_pin_new(s, &pin), 0);
     assert_int_equal(store_pin_build(pin, &image, &n_image), 0);
     pin = store_pin_free(pin);
-    assert_int_equal(recluster(copy, whole(), RECLUSTER_SAME_IDENTITY), 0);
+    assert_int_equal(recluster(copy, whole(), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }), 0);
     assert_null(lineage_last(store_lineage(copy)));
     assert_int_equal(store_lineage(copy)->n_nodes, 0);
     s = store_free(s);

@@ -277,8 +277,10 @@ TEST(a_cluster_made_anew_keeps_the_leases_and_unless_it_is_a_copy_the_identity)
     assert_int_equal(store_pin_new(v6.store, &pin), 0);
     assert_int_equal(store_pin_build(pin, &image, &n), 0);
     pin = store_pin_free(pin);
-    assert_int_equal(recluster(same, bytes_of(image, n), RECLUSTER_SAME_IDENTITY), 0);
-    assert_int_equal(recluster(copy, bytes_of(image, n), RECLUSTER_NEW_IDENTITY), 0);
+    assert_int_equal(
+        recluster(same, bytes_of(image, n), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }), 0);
+    assert_int_equal(
+        recluster(copy, bytes_of(image, n), RECLUSTER_NEW_IDENTITY, (struct instant){ 0 }), 0);
     free(image);
     assert_true(bytes_equal(store6_server_duid(same), store6_server_duid(v6.store)));
     assert_false(store6_lacks_identity(same));

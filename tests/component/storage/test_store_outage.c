@@ -212,6 +212,8 @@ TEST(an_import_keeps_the_start_of_a_lease_where_no_outage_follows_it)
         v6_query("SELECT expires_at_ms - started_at_ms FROM addresses"), "1000000;1000000");
 }
 
+enum { LONGEST_HOLD_S = 5413 }; /* that the default lease time and headroom allow */
+
 /* Goes on with a new cluster that is made of a snapshot of this one. */
 static void restore(void)
 {
@@ -225,7 +227,8 @@ static void restore(void)
     (void)store_pin_free(pin);
     (void)store_free(v6.store);
     v6.store = new_store(v6.dir, "restored.db");
-    assert_int_equal(recluster(v6.store, bytes_of(image, n), RECLUSTER_SAME_IDENTITY), 0);
+    assert_int_equal(
+        recluster(v6.store, bytes_of(image, n), RECLUSTER_SAME_IDENTITY, (struct instant){ 0 }), 0);
     free(image);
 }
 
@@ -235,7 +238,7 @@ TEST(the_age_of_a_backup_is_no_outage)
     step_wall(WALL_SYNCED, 0);
     restore();
     step_wall(WALL_SYNCED_AGAIN, DAY_S);
-    expect_end_in(HOLD_S);
+    expect_end_in(LONGEST_HOLD_S);
 }
 
 TEST(a_restored_lease_is_held_for_a_renewal_that_the_backup_lacks)
@@ -244,7 +247,7 @@ TEST(a_restored_lease_is_held_for_a_renewal_that_the_backup_lacks)
     v6.now = instant_add_ms(v6.now, (HOLD_S - 100) * INT64_C(1000));
     step_wall(WALL_SYNCED, 0);
     restore();
-    expect_end_in(LEASE_S + 10);
+    expect_end_in(LONGEST_HOLD_S);
 }
 
 TEST(an_outage_before_the_backup_does_not_shorten_that)
@@ -252,7 +255,7 @@ TEST(an_outage_before_the_backup_does_not_shorten_that)
     bind_both();
     have_outage(HOLD_S - 100);
     restore();
-    expect_end_in(HOLD_S);
+    expect_end_in(LONGEST_HOLD_S);
 }
 
 TEST(an_outage_of_the_new_cluster_counts)
@@ -260,7 +263,7 @@ TEST(an_outage_of_the_new_cluster_counts)
     bind_both();
     restore();
     have_outage(500);
-    expect_end_in(HOLD_S - 500);
+    expect_end_in(LONGEST_HOLD_S - 500);
 }
 
 /* Makes node 1 the survivor of a cluster whose clients may request leases of up to @max. */

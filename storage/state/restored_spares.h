@@ -1,0 +1,17 @@
+#ifndef STORAGE_STATE_RESTORED_SPARES_H
+#define STORAGE_STATE_RESTORED_SPARES_H
+
+/*
+ * Frees the spare addresses of a restored backup. The old cluster gave out all other free addresses
+ * before them, so they are the least likely to have a client that the backup lacks.
+ *
+ * A node's stock shrinks from both ends: loans and recalls take its lowest addresses, and the
+ * leader trims the highest. So `held_until` is a little later towards the middle, and the
+ * allocators take the latest first (hold_was_orphan()).
+ */
+struct store;
+
+/* Returns 0 or ERR_*. */
+int restored_spares_free(struct store *s);
+
+#endif
