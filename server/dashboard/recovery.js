@@ -62,8 +62,9 @@ async function loadPlan() {
 function consequences({ next, kept, stands_back: standsBack, raises_level: raises, ipv6 }) {
   const others = listed(next?.absent.map((m) => `node ${m.node} at ${m.address}`) ?? []);
   const losses = [
-    next && `What other nodes have stored without this one since ${exact(next.window_from)} is `
-      + `lost. For ${span(next.probes_s * 1000)}, addresses are probed before a client gets them.`,
+    next && "Nothing is lost, unless another node went on working without this one after "
+      + `${exact(next.window_from)}. For ${span(next.probes_s * 1000)}, this node checks that an `
+      + "address is unused before a client gets it.",
     next && ipv6 && "A delegated prefix is protected only if its router answers or has renewed it.",
     kept && "It starts from the data that it had when it was replaced. All later changes are lost.",
     standsBack && "Whatever the other cluster has stored is lost.",

@@ -108,7 +108,8 @@ def test_after_the_recovery_of_a_pair_the_rest_waits_an_hour():
             return first.is_ready()
         assert wait_for(lambda: not first.is_ready()) and wait_for(recovers, 2 * PATIENCE_S, 1)
         serve(lab, desk, POOL - SPARE)
-        assert f"before the recovery: {SPARE}. The first is free within 6" in why_full(lab, desk, first)
+        said = why_full(lab, desk, first)
+        assert f"recovery or restore: {SPARE}. The first is free within 6" in said and '"steps": ["Wait ' in said
 
 
 def test_no_client_gets_the_address_of_a_router_that_fails_with_its_node():

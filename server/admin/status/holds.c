@@ -214,9 +214,13 @@ static void explain_former(struct alerts *a, const struct status_former_hold *f)
         &t,
         "Unused addresses stay held, because they may have been given out %s: %lld. The first is "
         "free within ",
-        f->recovered ? "before the recovery" : "without quorum, or before a restore",
+        f->recovered ? "before the recovery or restore" : "without quorum",
         f->addresses);
     add_wait(&t, f->wait_s);
+    if (f->recovered) {
+        alerts_set_number(a, "kept", f->addresses);
+        alerts_set_span(a, "wait", f->wait_s);
+    }
     status_add(a->arena, &a->details, bytes_of_text(buffer));
 }
 

@@ -183,8 +183,7 @@ TEST(with_serve_a_full_pool_blames_the_missing_node_and_not_the_headroom)
     assert_non_null(strstr(alert_of(status), "without quorum. They are free within 30 min."));
     status.former_holds.at = &(struct status_former_hold){ lan, 55, 43000, true };
     status.former_holds.n = 1;
-    assert_non_null(
-        strstr(alert_of(status), "before the recovery: 55. The first is free within 12 h."));
+    assert_non_null(strstr(alert_of(status), "or restore: 55. The first is free within 12 h."));
 }
 
 int main(void)
