@@ -7,13 +7,13 @@ import datetime
 import os
 import pathlib
 import re
-import socket
 
 from conftest import LEASEHOLD
 from first_start import PASSPHRASE, PASSWORD, Visitor, reset_link
 from joining import KILL, START, WIPE, assert_cluster, status
 from lab import PATIENCE_S, wait_for
 from load import all_go_on, asking
+from newer_clients import NewerClients
 from office import Office
 from person import Person
 from rawclient import ACK, RawClient
@@ -176,15 +176,7 @@ def pass_a_day(machine):
     return made.rename(folder / re.sub(r"\d{8}T", f"{yesterday:%Y%m%d}T", made.name)).name
 
 
-def start_over(client):
-    """As a client does whose lease the cluster does not know: it asks for the address that it had."""
-    had = client.address
-    client.extra = [(50, socket.inet_aton(had))]
-    assert client.obtain().yiaddr == had
-    client.extra = ()
-
-
-def restore(owner, first, second, backup, latecomer):
+def restore(owner, first, second, backup):
     with owner.job("a restore, with the second node", 20):
         owner.turn_to("cluster")
         owner.click("Show the daily backups")
@@ -210,7 +202,8 @@ def restore(owner, first, second, backup, latecomer):
         owner.click("Open the dashboard")
         owner.log_in(NEW_PASSWORD)
         owner.sees("Sign out")
-        start_over(latecomer)  # before a pair may take its address for a spare one
+        owner.sees("was restored. Changes after that time are missing.")
+        assert "Enlarge the pools" not in owner.text()
         owner.turn_to("cluster")
         owner.click("Add a server")
         owner.let_join(second, 2)
@@ -227,7 +220,8 @@ def test_the_first_year():
     with Office() as office:
         first, second = site(office)
         cable = office.lab.add_client("desk", "02:00:00:00:aa:04")
-        sleeper, newcomer, latecomer = (RawClient(office.lab, cable) for _ in range(3))
+        sleeper, newcomer = (RawClient(office.lab, cable) for _ in range(2))
+        latecomers = NewerClients(office.lab, "192.168.1.9")
         with Owner(office) as owner:
             set_up(owner, first, second)
             assert sleeper.obtain().type == ACK  # and asks no more until the restore
@@ -243,10 +237,11 @@ def test_the_first_year():
                 assert all_go_on(loads)
             token = add_secrets(owner, first)
             backup = pass_a_day(first)
-            assert latecomer.obtain().type == ACK  # the backup lacks its lease
-            restore(owner, first, second, backup, latecomer)
+            latecomers.come_after_the_backup()  # two fifths of the pool are still held for the dead router
+            restore(owner, first, second, backup)
             assert_cluster({1: first, 2: second})
-            assert_kept([sleeper, newcomer, latecomer, *(load.client for load in loads)])
+            print(f"new clients waited at most {latecomers.assert_kept_after_the_restore():.2f} s")
+            assert_kept([sleeper, newcomer, *(load.client for load in loads)])
             expected = "status of 503|setup/restore.*status of 422"  # while a node starts; the wrong passphrase
             assert not [line for line in owner.complaints() if not re.search(expected, line)]
             assert_secrets_work(owner, first, second, token)
