@@ -28,6 +28,9 @@ export async function ask(path, { method = "GET", body, headers = {}, signal, pa
     headers: { "Content-Type": "application/json", ...headers }, // which no other site can send
     cache: "no-store",
     signal: signal && AbortSignal.any ? AbortSignal.any([signal, patience]) : patience,
+  }).catch((error) => {
+    if (!patience.aborted || method === "GET" || path === "/v1/sql") throw error;
+    throw new Error("No result came in time. A change may still take effect: check before you try again.");
   });
   // A proxy refuses a large upload with a page of its own. Its other errors mean that the node is away.
   const said = await answer.json().catch((error) => {

@@ -4,6 +4,8 @@ import { ask, ifMatch, may } from "./ask.js";
 import { merge, withEndsOf, withLf } from "./diff.js";
 import { state } from "./state.js";
 
+const APPLY_PATIENCE_MS = 15 * 60 * 1000; // a busy node serves its clients first
+
 // Holds `text`, made of `base`. `seen` is an earlier base, until the changes of others are read.
 export const draft = { text: "", base: "", seen: null, collisions: [], live: null, isKept: true };
 
@@ -39,7 +41,7 @@ export function meet(live, winner) {
 }
 
 export const put = (body, query, version) => ask(`/v1/settings?${new URLSearchParams(query)}`,
-  { method: "PUT", body, headers: { "Content-Type": "application/yaml", ...(version >= 0 ? ifMatch(version) : { "If-Match": "*" }) } });
+  { method: "PUT", body, patienceMs: APPLY_PATIENCE_MS, headers: { "Content-Type": "application/yaml", ...(version >= 0 ? ifMatch(version) : { "If-Match": "*" }) } });
 export const asFile = (text) => withEndsOf(draft.live.source, text);
 export const tryOut = (text) => put(text, { "dry-run": "yes" });
 

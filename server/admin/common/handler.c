@@ -10,10 +10,14 @@
 static const struct query_limits some_rows = { .rows = ROWS_MAX, .ms = ROWS_SQL_MS };
 static const struct query_limits many_rows = { .rows = ROWS_MAX, .ms = ROWS_LEASES_MS };
 
-static void refuse_call(struct http_answer *answer, int outcome)
+static void refuse_call(struct http_answer *answer, int outcome, bool is_change)
 {
     if (outcome == CALL_TIMEOUT) {
-        http_problem(answer, MHD_HTTP_GATEWAY_TIMEOUT, "the node did not answer in time", NULL);
+        http_problemf(
+            answer,
+            MHD_HTTP_GATEWAY_TIMEOUT,
+            "the node did not answer in time%s",
+            is_change ? "; the change may still take effect: check before you try again" : "");
     } else {
         http_problemf(
             answer,
@@ -55,7 +59,9 @@ struct call *handler_call(
         return call_free(call_take);
     }
 
-    if (call_take->kind == CALL_PROPOSE || call_take->kind == CALL_BULK) {
+    const bool is_change = call_take->kind == CALL_PROPOSE || call_take->kind == CALL_BULK;
+
+    if (is_change) {
         _Static_assert(sizeof call_take->author == HTTP_AUTHOR_MAX, "an author fits");
         (void)http_author(request, call_take->author);
     }
@@ -63,7 +69,7 @@ struct call *handler_call(
     int r = call_make(request->calls, call_take, wait_ms);
 
     if (r != 0) {
-        refuse_call(answer, r);
+        refuse_call(answer, r, is_change);
         return call_free(call_take);
     }
     if (call_take->is_unauthorized) {

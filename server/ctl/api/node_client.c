@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/monotonic.h"
 #include "base/own.h"
 #include "base/strbuf.h"
 #include "server/ctl/output/table.h"
@@ -17,7 +18,10 @@ enum {
     URL_SIZE = 8192,
     CONNECT_TIMEOUT_S = 5,
     ANSWER_TIMEOUT_S = 30,
-    FILE_TIMEOUT_S = 600, /* a node restores a backup on trial before it sends it */
+    /* Some take far longer, and are awaited as long as the node answers other requests. */
+    LONG_TIMEOUT_S = 15 * 60,
+    PROBE_AFTER_MS = 15000,
+    PROBE_TIMEOUT_S = 15,
     TOKEN_HEADER_MAX = sizeof "Bearer " + SECRET_TEXT_MAX,
 };
 
@@ -143,9 +147,61 @@ static void set_destination(CURL *curl, const struct node_request *request, cons
     }
 }
 
-static CURLcode perform(
-    const struct node_request *request, const char *token, struct text *ret_text, long *ret_status)
+/* One request and what came of it. */
+struct transfer {
+    const struct node_request *request;
+    const char *token;
+    long timeout_s;
+    int64_t probe_at_ms;
+    bool is_sent, is_slow;
+    long status;
+    struct text text;
+};
+
+static bool is_change(const struct node_request *request)
 {
+    return strcmp(request->route->method, "GET") != 0 && request->route != REQUEST(sql) &&
+           request->route != REQUEST(check_settings);
+}
+
+/* A node restores a backup on trial before it sends it. */
+static bool may_take_long(const struct node_request *request)
+{
+    return is_change(request) || request->wants_bytes;
+}
+
+static CURLcode perform(struct transfer *t);
+
+/* Tells a busy node from one that hangs or is gone, by a second request. Nonzero gives up. */
+static int on_progress(
+    void *user, curl_off_t to_get, curl_off_t got, curl_off_t to_send, curl_off_t sent)
+{
+    struct transfer *t = user;
+    const struct node_request health = { .socket = t->request->socket, .route = REQUEST(healthz) };
+    struct transfer probe = { .request = &health, .token = t->token, .timeout_s = PROBE_TIMEOUT_S };
+
+    (void)to_get;
+    (void)to_send;
+    (void)sent;
+    if (got > 0 || monotonic_ms() < t->probe_at_ms) {
+        return 0;
+    }
+
+    const bool is_alive = perform(&probe) == CURLE_OK;
+
+    free(probe.text.at);
+    if (is_alive && !t->is_slow && !t->request->is_quiet) {
+        (void)ctl_fail(0, "the node is still working on it");
+    }
+    t->is_slow = true;
+    t->probe_at_ms = monotonic_ms() + PROBE_AFTER_MS;
+    return !is_alive;
+}
+
+static CURLcode perform(struct transfer *t)
+{
+    const struct node_request *request = t->request;
+    long n_sent = 0;
     char url[URL_SIZE];
 
     if (!make_url(request, url)) {
@@ -153,7 +209,7 @@ static CURLcode perform(
     }
 
     CURL *curl = curl_easy_init();
-    struct curl_slist *headers = headers_of(request, token);
+    struct curl_slist *headers = headers_of(request, t->token);
 
     if (curl == NULL) {
         curl_slist_free_all(headers);
@@ -163,12 +219,17 @@ static CURLcode perform(
     (void)curl_easy_setopt(curl, CURLOPT_PROXY, "");
     (void)curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, request->route->method);
     (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, (long)CONNECT_TIMEOUT_S);
-    (void)curl_easy_setopt(
-        curl, CURLOPT_TIMEOUT, (long)(request->wants_bytes ? FILE_TIMEOUT_S : ANSWER_TIMEOUT_S));
+    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, t->timeout_s);
     (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_data);
-    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, ret_text);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, &t->text);
     (void)curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+    if (may_take_long(request)) {
+        t->probe_at_ms = monotonic_ms() + PROBE_AFTER_MS;
+        (void)curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, on_progress);
+        (void)curl_easy_setopt(curl, CURLOPT_XFERINFODATA, t);
+        (void)curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+    }
     if (request->body.n > 0) {
         (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE, (long)request->body.n);
         (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDS, request->body.at);
@@ -176,7 +237,9 @@ static CURLcode perform(
 
     CURLcode r = curl_easy_perform(curl);
 
-    (void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, ret_status);
+    (void)curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &t->status);
+    (void)curl_easy_getinfo(curl, CURLINFO_REQUEST_SIZE, &n_sent);
+    t->is_sent = n_sent > 0;
     curl_easy_cleanup(curl);
     curl_slist_free_all(headers);
     return r;
@@ -229,18 +292,49 @@ static int refuse(const struct node_response *answer, const char *file)
     return is_minority ? CTL_NO_MAJORITY : CTL_REFUSED;
 }
 
+static int fail_unanswered(const struct transfer *t, CURLcode r)
+{
+    const struct node_request *request = t->request;
+
+    if (t->is_sent && is_change(request)) {
+        return ctl_fail(
+            CTL_UNREACHABLE,
+            "the request was sent to %s, but no result came: %s; a change may have taken effect, "
+            "so check before you try again",
+            request->socket,
+            r == CURLE_ABORTED_BY_CALLBACK ? "the node has stopped answering"
+                                           : curl_easy_strerror(r));
+    }
+    return node_is_url(request->socket)
+               ? ctl_fail(
+                     CTL_UNREACHABLE,
+                     "no node answers on %s: %s; is api: https of its node.yaml set, and does "
+                     "--ca have the certificate of who signed its own?",
+                     request->socket,
+                     curl_easy_strerror(r))
+               : ctl_fail(
+                     CTL_UNREACHABLE,
+                     "no node answers on %s: %s; is it running, and are you in the group "
+                     "leasehold?",
+                     request->socket,
+                     curl_easy_strerror(r));
+}
+
 int node_call(
     const struct node_request *request, const char *file, struct node_response *ret_answer)
 {
-    struct text text = { .n = 0 };
-    struct node_response answer = { .status = 0 };
     char token[TOKEN_HEADER_MAX] = "";
-    CURLcode r = CURLE_OK;
+    struct transfer t = { .request = request,
+                          .token = token,
+                          .timeout_s = may_take_long(request) ? LONG_TIMEOUT_S : ANSWER_TIMEOUT_S };
 
     if (node_is_url(request->socket) && !read_token(token, sizeof token)) {
         return CTL_USAGE;
     }
-    r = perform(request, token, &text, &answer.status);
+
+    const CURLcode r = perform(&t);
+    const struct text text = t.text;
+    struct node_response answer = { .status = t.status };
     bool is_raw = request->wants_bytes && answer.status == 200;
 
     if (r == CURLE_OK && text.n > 0 && !is_raw) {
@@ -254,22 +348,7 @@ int node_call(
     }
     if (r != CURLE_OK) {
         node_response_deinit(&answer);
-        if (request->is_quiet) {
-            return CTL_UNREACHABLE;
-        }
-        return node_is_url(request->socket)
-                   ? ctl_fail(
-                         CTL_UNREACHABLE,
-                         "no node answers on %s: %s; is api: https of its node.yaml set, and does "
-                         "--ca have the certificate of who signed its own?",
-                         request->socket,
-                         curl_easy_strerror(r))
-                   : ctl_fail(
-                         CTL_UNREACHABLE,
-                         "no node answers on %s: %s; is it running, and are you in the group "
-                         "leasehold?",
-                         request->socket,
-                         curl_easy_strerror(r));
+        return request->is_quiet ? CTL_UNREACHABLE : fail_unanswered(&t, r);
     }
     answer.is_missing = request->may_be_missing && answer.status == 404;
     answer.is_busy = request->may_be_busy && answer.status == 503;
