@@ -10,6 +10,9 @@
  */
 char *printable(struct bytes b, char *out, size_t size);
 
+/* The same for what an operator has typed: visible characters of UTF-8 are kept too. */
+char *printable_utf8(struct bytes b, char *out, size_t size);
+
 /* Returns true if @b is empty or all printable ASCII. */
 bool is_printable(struct bytes b);
 

@@ -240,7 +240,7 @@ static bool find_class(struct walk *w, const yaml_node_t *value, unsigned *ret_i
         w,
         value,
         "there is no class \"%s\"%s%s%s",
-        printable(bytes_of_text(name), quoted, sizeof quoted),
+        printable_utf8(bytes_of_text(name), quoted, sizeof quoted),
         nearest.best == NULL ? "" : "; did you mean \"",
         nearest.best == NULL ? "" : nearest.best,
         nearest.best == NULL ? "" : "\"?");
@@ -357,7 +357,7 @@ static const struct condition_key *find_key(struct condition *c, const yaml_node
             c->w,
             node,
             "a condition has no key \"%s\"%s%s%s",
-            printable(bytes_of_text(name), quoted, sizeof quoted),
+            printable_utf8(bytes_of_text(name), quoted, sizeof quoted),
             nearest.best == NULL ? "" : "; did you mean \"",
             nearest.best == NULL ? "" : nearest.best,
             nearest.best == NULL ? "" : "\"?");

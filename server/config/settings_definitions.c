@@ -330,7 +330,7 @@ void settings_no_option(
             w,
             key,
             "\"%s\" is an IPv6 option; write it inside \"ipv6\", or in a match under \"option6\"",
-            printable(bytes_of_text(name), quoted, sizeof quoted));
+            printable_utf8(bytes_of_text(name), quoted, sizeof quoted));
         return;
     }
     for (const struct option_spec *o = next_row(container, NULL); o != NULL;
@@ -349,7 +349,7 @@ void settings_no_option(
         container == 0         ? "option"
         : container == IN_IPV6 ? "IPv6 option"
                                : "sub-option",
-        printable(bytes_of_text(name), quoted, sizeof quoted),
+        printable_utf8(bytes_of_text(name), quoted, sizeof quoted),
         nearest.best != NULL       ? "did you mean \""
         : container % IN_IPV6 == 0 ? "expected a name, or option-N for code N"
                                    : "expected a name, or sub-option-N for code N",

@@ -43,7 +43,7 @@ static void add_not(
         w,
         node,
         "\"%s\" is not %s; expected %s%s",
-        printable(scalar_bytes(node), quoted, sizeof quoted),
+        printable_utf8(scalar_bytes(node), quoted, sizeof quoted),
         what,
         expected,
         cause);
@@ -71,7 +71,7 @@ static void add_remark(struct config_problems *list, const yaml_node_t *node, co
         list,
         yaml_position(node->start_mark),
         "\"%s\" %s",
-        printable(scalar_bytes(node), quoted, sizeof quoted),
+        printable_utf8(scalar_bytes(node), quoted, sizeof quoted),
         remark);
 }
 
@@ -319,7 +319,7 @@ static void unknown_key(
         key,
         "%s has no key \"%s\"%s%s%s",
         s->what,
-        printable(bytes_of_text(name), quoted, sizeof quoted),
+        printable_utf8(bytes_of_text(name), quoted, sizeof quoted),
         nearest.best == NULL ? "" : "; did you mean \"",
         nearest.best == NULL ? "" : nearest.best,
         nearest.best == NULL ? "" : "\"?");
