@@ -413,10 +413,14 @@ static void check_class_networks(struct checker *l)
             if (t->kind == TERM_NETWORK && network_map_by_name(l->map, t->value) == NULL) {
                 problem_add(
                     &l->found,
-                    "this class names the network %.*s, and there is none of this name%s",
+                    "%s in the network %.*s, but no network has this name; if you renamed it, do "
+                    "so in the class %.*s too",
+                    s->classes[i].is_blocked ? "a block has no effect: it is for clients"
+                                             : "a class looks for clients",
                     (int)t->value.n,
                     (const char *)t->value.at,
-                    s->classes[i].is_blocked ? ", so it blocks nobody there" : "");
+                    (int)s->classes[i].name.n,
+                    (const char *)s->classes[i].name.at);
             }
         }
     }
@@ -457,6 +461,7 @@ static int check_all(struct checker *l, const struct settings_file *file, bool w
     if (r == 0) {
         l->map = map;
         make_client(l);
+        subnet_notes_collect_useless(&l->found, network_map_settings(map));
         check_options(l);
         check_classes(l);
         check_subnets(l);

@@ -1,6 +1,9 @@
 #include "server/config/subnet_notes.h"
 
+#include "base/own.h"
+#include "base/reader.h"
 #include "proto/dhcp/option.h"
+#include "proto/dhcp6/option.h"
 #include "server/config/settings_options.h"
 
 /* A subnet with its outer scopes. */
@@ -31,7 +34,7 @@ static void check_subnet(struct problem_list *found, const struct served *s)
     bool has_router = mentions(s, OPTION_ROUTERS) || mentions(s, OPTION_CLASSLESS_ROUTES);
     bool has_dns = mentions(s, OPTION_DOMAIN_NAME_SERVERS);
     const char *missing =
-        "router and no DNS server: set the options routers and domain-name-servers";
+        "gateway and no DNS server: set the options routers and domain-name-servers";
 
     if (s->subnet->n_pools == 0 || (has_router && has_dns)) {
         return;
@@ -39,7 +42,7 @@ static void check_subnet(struct problem_list *found, const struct served *s)
     if (has_router) {
         missing = "DNS server: set the option domain-name-servers";
     } else if (has_dns) {
-        missing = "router: set the option routers";
+        missing = "gateway: set the option routers";
     }
     problem_add(
         found,
@@ -62,4 +65,182 @@ void subnet_notes_collect(struct problem_list *found, const struct settings *s)
         }
     }
     found->here = problem_nowhere();
+}
+
+/* --- gateways outside the subnet --- */
+
+/* Returns the value of option @code for a client whose pool or reservation has @own. */
+static struct bytes value_of(const struct served *s, struct option_list own, uint16_t code)
+{
+    const struct option_list scopes[] = {
+        own, s->subnet->options, s->network->options, s->settings->options
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(scopes); i++) {
+        const struct option_value *option = settings_option_in(scopes[i], code);
+
+        if (option != NULL) {
+            return option->value;
+        }
+    }
+    return bytes_of(NULL, 0);
+}
+
+/* Returns a gateway of such a client that is not on its link, or IP4_ANY. The option subnet-mask
+ * can widen the link. */
+static struct ip4 stray_gateway(const struct served *s, struct option_list own)
+{
+    struct reader masks = reader_of(value_of(s, own, OPTION_SUBNET_MASK));
+    const uint32_t usual = ip4_prefix_mask(s->subnet->prefix).value;
+    const uint32_t mask = masks.rest.n > 0 ? reader_u32(&masks) : usual;
+
+    for (struct reader r = reader_of(value_of(s, own, OPTION_ROUTERS)); r.rest.n >= sizeof mask;) {
+        const struct ip4 gateway = ip4_of(reader_u32(&r));
+
+        if (mask < usual ? ((gateway.value ^ s->subnet->prefix.network.value) & mask) != 0
+                         : !subnet_has_host(s->subnet, gateway)) {
+            return gateway;
+        }
+    }
+    return IP4_ANY;
+}
+
+/* Returns the first in the subnet. If a pool or reservation sets it, that goes into @at. */
+static struct ip4 find_stray_gateway(const struct served *s, struct settings_problem *at)
+{
+    const unsigned n_pools = s->subnet->n_pools;
+
+    for (unsigned i = 0; i < n_pools + s->subnet->n_reservations; i++) {
+        const struct option_list own = i < n_pools ? s->subnet->pools[i].options
+                                                   : s->subnet->reservations[i - n_pools].options;
+        const bool is_own = settings_option_in(own, OPTION_ROUTERS) != NULL;
+        const struct ip4 gateway = stray_gateway(s, own);
+
+        if (!ip4_is_any(gateway)) {
+            at->pool = is_own && i < n_pools ? (int)i : -1;
+            at->reservation = is_own && i >= n_pools ? (int)(i - n_pools) : -1;
+            return gateway;
+        }
+    }
+    return IP4_ANY;
+}
+
+bool subnet_notes_reach_gateway(
+    const struct settings *s, const struct network *network, const struct subnet *subnet)
+{
+    struct settings_problem at;
+
+    return ip4_is_any(find_stray_gateway(&(struct served){ s, network, subnet }, &at));
+}
+
+static void check_gateway(struct problem_list *found, const struct served *s)
+{
+    const struct ip4 gateway = find_stray_gateway(s, &found->here);
+
+    if (!ip4_is_any(gateway)) {
+        problem_add(
+            found,
+            "the gateway %s is not a host of the subnet %s/%u, so its clients cannot reach it",
+            address_text_of(gateway).text,
+            address_text_of(s->subnet->prefix.network).text,
+            (unsigned)s->subnet->prefix.length);
+    }
+    found->here.pool = found->here.reservation = -1;
+}
+
+/* --- options that inner scopes override everywhere --- */
+
+struct reach {
+    const struct option_value *option;
+    bool is_sent, is_overridden;
+};
+
+/* Takes in clients for whom @inner and then @outer come before the option's own scope. */
+static void visit(struct reach *r, struct option_list inner, struct option_list outer)
+{
+    const struct option_value *own = settings_option_in(inner, r->option->code);
+
+    own = own != NULL ? own : settings_option_in(outer, r->option->code);
+    if (own == NULL || bytes_equal(own->value, r->option->value)) {
+        r->is_sent = true;
+    } else {
+        r->is_overridden = true;
+    }
+}
+
+static void visit_network(struct reach *r, const struct network *n)
+{
+    for (unsigned i = 0; i < n->n_subnets; i++) {
+        if (n->subnets[i].n_pools + n->subnets[i].n_reservations > 0) {
+            visit(r, n->subnets[i].options, n->options);
+        }
+    }
+}
+
+static void visit_network6(struct reach *r, const struct network6 *n)
+{
+    for (unsigned i = 0; i < n->n_subnets; i++) {
+        visit(r, n->subnets[i].options, n->options);
+    }
+    for (unsigned i = 0; i < n->n_delegations; i++) {
+        visit(r, n->delegations[i].options, n->options);
+    }
+    if (n->is_on && n->n_subnets == 0) {
+        visit(r, n->options, n->options);
+    }
+}
+
+/* Checks the @options that the @n @networks inherit. */
+static void check_reach(
+    struct problem_list *found,
+    struct option_list options,
+    const struct network *networks,
+    unsigned n,
+    bool is_ipv6)
+{
+    for (unsigned i = 0; i < options.n; i++) {
+        const uint16_t code = options.at[i].code;
+        const struct option_spec *spec = is_ipv6 ? option6_spec(code) : option_spec(code);
+        struct reach r = { .option = &options.at[i], .is_sent = options.at[i].withheld };
+
+        for (unsigned k = 0; k < n && !r.is_sent; k++) {
+            if (is_ipv6) {
+                visit_network6(&r, &networks[k].ipv6);
+            } else {
+                visit_network(&r, &networks[k]);
+            }
+        }
+        if (r.is_overridden && !r.is_sent) {
+            found->here.option = is_ipv6 ? -1 : (int)i;
+            problem_add(
+                found,
+                "no client gets the %s that you set for %s: change it there",
+                spec == NULL ? "IPv6 option" : spec->name,
+                found->here.network < 0
+                    ? "all networks, because each network or subnet has its own value"
+                    : "this network, because each of its subnets has its own value");
+        }
+    }
+    found->here.option = -1;
+}
+
+void subnet_notes_collect_useless(struct problem_list *found, const struct settings *s)
+{
+    found->here = problem_nowhere();
+    check_reach(found, s->options, s->networks, s->n_networks, false);
+    check_reach(found, s->options6, s->networks, s->n_networks, true);
+    for (unsigned i = 0; i < s->n_networks; i++) {
+        const struct network *network = &s->networks[i];
+
+        found->here.network = (int)i;
+        check_reach(found, network->options, network, 1, false);
+        found->here.is_in_ipv6 = true;
+        check_reach(found, network->ipv6.options, network, 1, true);
+        found->here.is_in_ipv6 = false;
+        for (unsigned k = 0; k < network->n_subnets; k++) {
+            found->here.subnet = (int)k;
+            check_gateway(found, &(struct served){ s, network, &network->subnets[k] });
+        }
+        found->here = problem_nowhere();
+    }
 }

@@ -5,10 +5,18 @@
 #include "storage/settings/problem_list.h"
 
 /*
- * Warns of each IPv4 subnet with a pool whose clients get no router or no DNS server. An option
+ * Warns of each IPv4 subnet with a pool whose clients get no gateway or no DNS server. An option
  * that is withheld (`send: no`), or that a pool or a class sets, shows that the operator has
  * thought of it. IPv6 clients may learn both from router advertisements.
  */
 void subnet_notes_collect(struct problem_list *found, const struct settings *s);
+
+/* Warns of gateways that are outside their clients' subnet, and of options that reach no client,
+ * because each subnet has its own. */
+void subnet_notes_collect_useless(struct problem_list *found, const struct settings *s);
+
+/* Returns false if the subnet, or a pool or reservation of it, has such a gateway. */
+bool subnet_notes_reach_gateway(
+    const struct settings *s, const struct network *network, const struct subnet *subnet);
 
 #endif

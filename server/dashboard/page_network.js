@@ -16,7 +16,7 @@ import { ago, capital, count, exact, listed, plural, span } from "./words.js";
 const WHAT = { router: "The router.", server: "A server that the settings name.", relay: "A relay, or a node's host.",
   record: "A DNS record points to it. Keep it out of the pools, or a client may get it.",
   service: "The service address (virtual IP). The node that answers first has it.", blocked: "Nobody gets it.", reserved: "Reserved. Its client has no lease now." };
-const OPTIONS = { 3: "Router", 6: "DNS", 15: "Domain", 42: "Time" };
+const OPTIONS = { 3: "Gateway", 6: "DNS", 15: "Domain", 42: "Time" };
 
 let opened = null;
 const poolsOfSix = () => state.status.pools6.filter((p) => p.network === opened);

@@ -115,7 +115,7 @@ def test_a_network_may_be_renamed_and_the_dry_run_knows_it(lab):
     with open(path, "w") as f:
         f.write(renamed)
     done = subprocess.run([LEASEHOLD, "settings", "apply", path, "--socket", first.socket], capture_output=True, text=True)
-    assert done.returncode == 0 and all("get no router" in line for line in done.stderr.splitlines()), done.stderr
+    assert done.returncode == 0 and all("get no gateway" in line for line in done.stderr.splitlines()), done.stderr
     assert has_links(first, lan="lan0", visitors="vlan20") and has_links(second, lan="lan0", visitors="guests1")
     lease_of_a_guest(lab)
 

@@ -231,7 +231,7 @@ def test_a_new_network_is_offered_what_the_others_have_and_a_gap_is_named(lab, b
     assert "ntp" not in values
     browser.looks_right("add-network")
     browser.press("Add to the draft")
-    browser.sees("Clients of 10.10.0.0/22 get no router and no DNS server")
+    browser.sees("Clients of 10.10.0.0/22 get no gateway and no DNS server")
     assert "Clients of 10.40.0.0/24" not in browser.text()
     for words in ("Review and apply", "Apply"):
         browser.press(words)

@@ -192,7 +192,10 @@ TEST(a_class_that_names_a_network_which_is_not_there_is_told)
                                "- {name: others, match: {not: {network: [lan, office]}}}\n";
 
     assert_int_equal(look_at(text), 1);
-    assert_note(0, "f:7:3: this class names the network office, and there is none of this name");
+    assert_note(
+        0,
+        "f:7:3: a class looks for clients in the network office, but no network has this name; if "
+        "you renamed it, do so in the class others too");
 }
 
 /* RFC 3442: a client that takes classless routes gets its default route only from them. */
@@ -338,7 +341,42 @@ TEST(a_subnet_whose_new_clients_get_no_router_or_dns_server_is_told)
         "f:4:5: clients of 10.0.0.0/24 get no DNS server: set the option domain-name-servers; the "
         "value {send: no} says that they need none");
     assert_int_equal(look_at_all("networks:\n" POOL), 1);
-    assert_non_null(strstr(notes.list[0].text, "get no router and no DNS server"));
+    assert_non_null(strstr(notes.list[0].text, "get no gateway and no DNS server"));
+}
+
+TEST(a_gateway_outside_its_subnet_is_told)
+{
+    assert_int_equal(look_at("options: {routers: [10.0.0.1, 10.0.1.1]}\nnetworks:\n" POOL), 1);
+    assert_note(
+        0,
+        "f:5:5: the gateway 10.0.1.1 is not a host of the subnet 10.0.0.0/24, so its clients "
+        "cannot reach it");
+    assert_int_equal(look_at("networks:\n" POOL "    options: {routers: 10.0.0.255}\n"), 1);
+    assert_int_equal(
+        look_at("networks:\n" POOL
+                "    reservations:\n    - {client-id: '0102', options: {routers: 10.0.1.1}}\n"),
+        1);
+    assert_int_equal(notes.list[0].at.line, 7);
+    assert_int_equal(look_at("options: {routers: 10.0.1.1}\nnetworks:\n" SUBNET), 0);
+    assert_int_equal(
+        look_at("networks:\n" POOL "    options: {routers: 10.0.1.1, subnet-mask: 255.255.0.0}\n"),
+        0);
+}
+
+TEST(an_option_that_reaches_no_client_is_told)
+{
+#define OWN  "networks:\n" POOL "    options: {domain-name: own}\n"
+#define OWN6 "  ipv6: {subnets: [{subnet: 'fd00::/64', options: {dns-servers: 'fd01::1'}}]}\n"
+    assert_int_equal(look_at("options: {domain-name: all}\n" OWN), 1);
+    assert_non_null(strstr(notes.list[0].text, "the domain-name that you set for all networks"));
+    assert_int_equal(look_at(OWN "  options: {domain-name: all}\n"), 1);
+    assert_int_equal(notes.list[0].at.line, 7);
+    assert_int_equal(look_at("options6: {dns-servers: 'fd01::2'}\n" OWN OWN6), 1);
+    assert_int_equal(look_at("options6: {dns-servers: 'fd01::1'}\n" OWN OWN6), 0);
+    assert_int_equal(
+        look_at("options: {domain-name: all}\n" OWN
+                "  - {subnet: 10.1.0.0/24, pools: [{range: 10.1.0.9-10.1.0.20}]}\n"),
+        0);
 }
 
 int main(void)
@@ -353,6 +391,8 @@ int main(void)
         cmocka_unit_test(a_class_that_names_a_network_which_is_not_there_is_told),
         cmocka_unit_test(routes_that_take_away_the_default_route_are_told),
         cmocka_unit_test(a_subnet_whose_new_clients_get_no_router_or_dns_server_is_told),
+        cmocka_unit_test(a_gateway_outside_its_subnet_is_told),
+        cmocka_unit_test(an_option_that_reaches_no_client_is_told),
         cmocka_unit_test(a_boot_file_without_a_server_is_told),
         cmocka_unit_test(many_names_are_shortened_and_many_notes_are_counted),
         cmocka_unit_test(a_zone_that_others_have_and_a_server_on_loopback_are_told),
