@@ -15,6 +15,7 @@ add_subdirectory(oidc)
 add_subdirectory(outbound)
 add_subdirectory(pki)
 add_subdirectory(policy)
+add_subdirectory(review)
 add_subdirectory(routes)
 add_subdirectory(static)
 

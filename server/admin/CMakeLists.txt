@@ -215,4 +215,4 @@ add_library(admin STATIC
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
   PUBLIC base io path_values
-  PRIVATE flags api_formats backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
+  PRIVATE flags api_formats backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)

@@ -18,6 +18,7 @@ add_library(ctl STATIC
   output/pools6.c
   output/prefix_values.c
   output/refused.c
+  output/review_text.c
   output/table.c
   api/added_reservations.c
   api/change.c
@@ -100,15 +101,16 @@ add_library(ctl STATIC
   init/init_witness.c
   init/join.c
   init/join_request.c
-  setup/clients.c
   setup/drain.c
   setup/founding.c
   setup/old_files.c
   setup/question.c
+  setup/question_delay.c
   setup/question_options.c
   setup/question_pools.c
   setup/restore.c
   setup/review.c
+  setup/review_notes.c
   setup/review_terminal.c
   setup/self.c
   setup/setup.c
@@ -123,4 +125,4 @@ add_library(ctl STATIC
   help.c
   serve.c)
 target_compile_definitions(ctl PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats backup config dhcp dhcp6 dns forwarding import io outbound path_values pki policy replication json schema store update PkgConfig::CURL PkgConfig::JANSSON)
+target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats backup config dhcp dhcp6 dns forwarding import io outbound path_values pki policy replication review json schema store update PkgConfig::CURL PkgConfig::JANSSON)

@@ -4,11 +4,10 @@
 import { ask } from "./ask.js";
 import { withEndsOf, withLf } from "./diff.js";
 import { h } from "./dom.js";
-import { put, tryOut } from "./draft.js";
+import { put } from "./draft.js";
 import { listOf } from "./form.js";
 import { review, undo } from "./review.js";
 import { act, field, propose } from "./tell.js";
-import { prose, sentence } from "./words.js";
 import { isMap, parse, set, Unsure, valueAt } from "./yaml.js";
 
 /**
@@ -57,12 +56,7 @@ export async function turnOn(zone) {
   });
   const title = "Turn DNS names on";
   const comment = `turn DNS names on, in ${zone}`;
-  /** @type {{notes: {line: number, text: string}[]}} */
-  const forecast = await tryOut(source);
-  const lines = withLf(source).split("\n");
-  const warnings = forecast.notes.filter((note) => lines[note.line - 1]?.includes(zone))
-    .map((note) => prose(sentence(note.text)));
-  await review(source, { title, live, comment, forecast, warnings, done: undefined });
+  await review(source, { title, live, comment, forecast: undefined, done: undefined });
 }
 
 /**

@@ -2,12 +2,13 @@
 
 import { toNumber, toRange, toSubnet, toText } from "./address.js";
 import { diffOf, withLf } from "./diff.js";
-import { h } from "./dom.js";
+import { at, h } from "./dom.js";
 import { draft, put, tryOut } from "./draft.js";
 import { listOf } from "./form.js";
+import { caveatOf, getsOf, isRisky } from "./gets.js";
 import { askMap, blankCells, cellsOf, picture, withPools } from "./map.js";
 import { ASKS, field, propose } from "./tell.js";
-import { count, listed, plural, sentence } from "./words.js";
+import { count, listed, plural, prose, sentence } from "./words.js";
 import { parse, same } from "./yaml.js";
 
 const MAPS_MAX = 4, NAMES_MAX = 6;
@@ -17,13 +18,16 @@ const FATES = [["dropped", "loses its network", "lose their network"], ["refused
   ["by_class", "may lose its address, depending on its classes", "may lose their address, depending on their classes"]];
 
 export const effectOf = (forecast) => listed(FATES.filter(([fate]) => forecast[fate] > 0)
-  .map(([fate, one, many]) => plural(forecast[fate], `client ${one}`, `clients ${many}`))) || "No client loses its address";
+  .map(([fate, one, many]) => plural(forecast[fate], `client ${one}`, `clients ${many}`))) || `No client loses its address${caveatOf(forecast)}`;
 
 export const namesOf = (hits, total) => [hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
   h("b", { translate: "no" }, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`];
 
 // The warnings of the node, in its answer to a dry run or in a refusal.
 export const warningsOf = (answer) => (answer?.warnings ?? []).map((w) => h("p", { class: "alarm" }, sentence(w.text)));
+
+const notesOf = ({ notes }) => notes.length > 0 && h("div", { class: "many", tabindex: 0, role: "group", "aria-label": "Warnings" },
+  notes.map(({ line, text }) => h("p", { class: "alarm" }, prose(sentence(text)), line > 0 && h("small", {}, ` Line ${line}`))));
 
 export const overlap = (a, b) => a.first <= b.last && b.first <= a.last;
 
@@ -93,14 +97,14 @@ export async function review(body, { title, done, live = draft.live, comment = "
   const total = FATES.reduce((n, [fate]) => n + forecast[fate], 0);
   propose({
     title: (title ? `${title}: ` : "") + effectOf(forecast),
-    says: [...warnings.map((words) => h("p", { class: "alarm" }, words)), ...warningsOf(forecast), forecast.rebinds > 0 && h("p", { class: "alarm" },
+    says: [...warnings.map((words) => h("p", { class: "alarm" }, words)), ...warningsOf(forecast), notesOf(forecast), forecast.rebinds > 0 && h("p", { class: "alarm" },
       `The server DUID changes: ${plural(forecast.rebinds, "IPv6 lease")} cannot be renewed until the clients rebind.`),
     total > 0 && h("p", {}, namesOf(hits, total),
     !maps ? "." : forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
-    fields: [h("div", { class: "review stack" }, maps, diffOf(before, after)),
+    fields: [h("div", { class: "review stack" }, getsOf(forecast), maps, diffOf(before, after)),
       field("Why?", { name: "comment", value: comment, maxlength: 255, autofocus: true, placeholder: "so that others understand it later" })],
     verb: "Apply",
-    isGrave: forecast.misplaced.length + forecast.dropped + forecast.refused + forecast.moves > 0,
+    isGrave: isRisky(forecast) || forecast.misplaced.length + forecast.dropped + forecast.refused + forecast.moves > 0,
     async act({ comment: why }) {
       try {
         const made = await put(body, why && { comment: why }, version);
@@ -108,9 +112,11 @@ export async function review(body, { title, done, live = draft.live, comment = "
         return { told: `Version ${made.version} is active.${made.lagging.length ? ` Node ${listed(made.lagging)} gets it later.` : ""}`,
           undo: version > 0 && (() => undo(live, { source: body, version: made.version })) };
       } catch (error) {
+        if (error instanceof TypeError) throw new Error("No result came from this node. The settings may be active nevertheless: check the version before you apply them again.");
         if (error.status !== 412) throw error;
         return { told: "Nothing is applied: somebody else changed the settings meanwhile. Look at them, and apply again." };
       }
     },
   });
+  at("ask").scrollTop = 0; // the focus is at the foot, and the warnings are at the top
 }

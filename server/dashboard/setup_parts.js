@@ -5,11 +5,10 @@ import { ask, Refused } from "./ask.js";
 import { busyWith } from "./busy.js";
 import { changed } from "./state.js";
 import { whyNot } from "./tell.js";
-import { plural, sentence } from "./words.js";
+import { sentence } from "./words.js";
 
 const STEP_PATIENCE_MS = 310000;
 const UPLOAD_MAX_MB = 20;
-const WARNINGS_SHOWN = 6;
 
 /** @typedef {{ name: string, content: string }} Upload its content is in base64 */
 
@@ -57,11 +56,8 @@ export const folded = (title, ...content) =>
   h("details", {}, h("summary", {}, title), h("div", { class: "stack" }, content));
 
 /** @param {{ title: string, text: string }[]} warnings of a step */
-export function warningsOf(warnings) {
-  const all = warnings.map(({ title, text }) => warning(title, sentence(text)));
-  const rest = all.splice(WARNINGS_SHOWN);
-  return [all, rest.length > 0 && folded(plural(rest.length, "more warning"), rest)];
-}
+export const warningsOf = (warnings) =>
+  warnings.map(({ title, text }) => warning(title, sentence(text)));
 
 /**
  * What a step has printed.

@@ -1,25 +1,15 @@
 // Draws the node's review of the first settings: what clients will get, and what must be decided.
 
-import { button, h, icon } from "./dom.js";
+import { button, h } from "./dom.js";
+import { changesOf, cardsOf } from "./gets.js";
 import { folded, VERBATIM, warningsOf } from "./setup_parts.js";
 import { field } from "./tell.js";
 import { plural, sentence } from "./words.js";
 
-const SHOWN = 12; // subnets, and likewise questions
+const SHOWN = 12; // questions
 const CHOICES_SHOWN = 3;
 
 /**
- * @typedef {object} Subnet IPv6 has no gateway and no DNS servers here
- * @property {string} network
- * @property {string} subnet
- * @property {boolean} ready
- * @property {string[]} pools
- * @property {string[]} [excluded]
- * @property {number} [reservations]
- * @property {string} [gateway]
- * @property {string} [dns]
- * @property {string} [lease_time]
- *
  * @typedef {object} Question
  * @property {string} id
  * @property {string} title
@@ -41,24 +31,6 @@ const CHOICES_SHOWN = 3;
 
 /** @param {Question} q */
 export const isOpen = (q) => q.answer === undefined;
-
-/** @type {(label: string, value?: string) => unknown} */
-const fact = (label, value) => value !== undefined
-  && [h("dt", {}, label), h("dd", { class: !value && "none" }, value || "none")];
-
-/** @param {Subnet} s */
-function subnetCard(s) {
-  const pools = s.pools.map((pool) => h("div", {}, pool));
-  return h("div", { class: `gets ${s.ready ? "ready" : "lacking"}` },
-    h("p", { class: "settled" }, icon(s.ready ? "good" : "warning"),
-      h("span", {}, h("b", {}, s.network), " ", h("span", { class: "quiet" }, s.subnet))),
-    h("dl", { class: "facts" },
-      h("dt", {}, "Addresses"),
-      h("dd", {}, pools.length > 0 ? pools : h("div", {}, "No pool"),
-        s.excluded?.length > 0 && h("div", {}, `except ${s.excluded.join(", ")}`),
-        s.reservations > 0 && h("div", {}, `and ${plural(s.reservations, "reservation")}`)),
-      fact("Gateway", s.gateway), fact("DNS", s.dns), fact("Lease time", s.lease_time)));
-}
 
 /** @type {(q: Question, replies: Replies) => unknown} */
 function textField(q, { given, answer }) {
@@ -110,17 +82,26 @@ function decisions(questions, replies) {
 }
 
 /**
- * @param {{ subnets?: Subnet[], questions: Question[], warnings: any[] }} review
+ * @typedef {object} Review
+ * @property {import("./gets.js").Subnet[]} [subnets]
+ * @property {boolean} has_losses
+ * @property {(import("./gets.js").Changes & { name: string })[]} routers
+ * @property {Question[]} questions
+ * @property {{ title: string, text: string }[]} warnings
+ */
+
+/**
+ * @param {Review} review
  * @param {Replies} replies
  * @param {unknown} more what else clients get
  */
-export function reviewOf({ subnets = [], questions, warnings }, replies, more) {
+export function reviewOf(review, replies, more) {
+  const { subnets = [], questions, routers, warnings } = review;
   return [
     subnets.length > 0 && h("h3", {}, "What clients will get"),
-    subnets.slice(0, SHOWN).map(subnetCard),
-    subnets.length > SHOWN
-      && folded(plural(subnets.length - SHOWN, "more subnet"),
-        subnets.slice(SHOWN).map(subnetCard)),
-    more, decisions(questions, replies),
-    warnings.length > 0 && h("h3", {}, "Check before you start"), warningsOf(warnings)];
+    review.has_losses && h("p", {}, "Not everything was imported. Read the warnings below."),
+    cardsOf(subnets), more, decisions(questions, replies),
+    warnings.length > 0 && h("h3", {}, "Check before you start"), warningsOf(warnings),
+    routers.map((router) =>
+      [h("h3", {}, `What changes for the clients of ${router.name}`), changesOf(router)])];
 }

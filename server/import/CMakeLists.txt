@@ -6,6 +6,7 @@ add_library(import STATIC
   compare/answer.c
   compare/client.c
   compare/compare.c
+  compare/ipv6.c
   compare/rows.c
   dhcpd/access.c
   dhcpd/class.c
@@ -29,6 +30,7 @@ add_library(import STATIC
   dnsmasq/known.c
   dnsmasq/leases.c
   dnsmasq/match.c
+  dnsmasq/netmask.c
   dnsmasq/options.c
   dnsmasq/options6.c
   dnsmasq/range.c
@@ -90,6 +92,7 @@ add_library(import STATIC
   kea/scope.c
   kea/text.c
   kea/vendor.c
+  plan/boot.c
   plan/classes.c
   plan/decode.c
   plan/define.c

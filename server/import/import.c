@@ -152,6 +152,7 @@ static void note_recoded(struct plan *p, const char *charset)
         charset,
         (int)n,
         text);
+    plan_set_minor(p);
     plan_advise(p, "--charset says otherwise%s", charset_choice_others(&choice, others));
 }
 
@@ -179,6 +180,7 @@ static void finalize_ipv4(struct plan *p, const struct import_options *options)
     plan_finalize_precedence(p);
     plan_finalize_withheld(p);
     plan_finalize_classes(p);
+    plan_note_boot_files(p);
     plan_finalize_dns(p, options->why_no_names);
 }
 

@@ -36,6 +36,8 @@ struct import_options {
     const char *name;                        /* of the first file; may be NULL */
     struct plan_piece *pieces;               /* of the texts that consist of several files */
     const struct plan_name *server_duids;    /* from the old server's lease files */
+    const struct ip4_prefix *own_subnets;    /* of the host that replaces the old server */
+    unsigned n_own_subnets;
 };
 
 /* The further files that go with a configuration, besides lease files and tables. */

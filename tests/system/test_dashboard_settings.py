@@ -106,11 +106,11 @@ def in_page(browser, script, *arguments):
 def test_an_empty_cluster_gets_its_first_network_by_one_form(lab, browser):
     browser.sees("There are no settings yet")
     browser.press("Add a network")
-    browser.type("Name", "Lan!")
+    browser.type("Name", "Камеры")
     browser.type("Subnet", "192.168.77.0/24")
-    browser.type("Router", "192.168.77.254")
+    browser.type("Gateway", "192.168.77.254")
     browser.press("Add to the draft")
-    browser.sees("is not a name")
+    browser.sees('"Камеры" is not a name')
     browser.looks_right("settings-add")
     browser.type("Name", "lan")
     browser.keys(Keys.ENTER)
@@ -151,6 +151,22 @@ def test_the_draft_and_its_review_show_the_warnings_of_the_node(lab, browser):
     browser.click("Review and apply")
     browser.sees("Why?")
     assert "No client is served on lan0" in browser.text_of("dialog[open]")
+    browser.keys(Keys.ESCAPE)
+
+
+def test_the_review_shows_what_clients_will_get(lab, browser):
+    before = OFFICE + "classes: [{name: gone, block: yes, match: {network: guest, hw-address-prefix: '02:00:00:00:00:09'}}]\n"
+    begin(lab, browser, before)
+    browser.write(before.replace("77.254", "78.254").replace("name: guest", "name: visitors").replace("8h", "9h")
+                  .replace("/24}]", "/24}, {subnet: 10.8.0.0/24}]"))
+    browser.click("Review and apply")
+    browser.sees("Why?")
+    shown = browser.text_of("dialog[open]")
+    for words in ("may do harm", "The gateway 192.168.78.254 is not", "192.168.77.254 → 192.168.78.254", "8h → 9h",
+                  "02:00:00:00:00:09 (class gone)", "blocked → served", "No pool"):
+        assert words in shown
+    assert browser.on("dialog[open]", lambda dialog: [dialog.get_property("scrollTop")]) == [0]
+    browser.looks_right("settings-harm")
     browser.keys(Keys.ESCAPE)
 
 
@@ -531,6 +547,6 @@ def test_other_roles_read_the_settings_and_see_no_draft(lab, browser, role):
     apply_settings(lab, OFFICE)
     browser.enter(lab.nodes[1], role, "settings/lan?grow=1")
     browser.sees("Only an administrator can change them", "Compare")
-    browser.type("Router", "10.0.0.1")
+    browser.type("Gateway", "10.0.0.1")
     assert draft(browser) == OFFICE
     assert not any(browser.named(words) for words in ("Add a network", "Add a pool", "Review and apply", "Go back to it"))

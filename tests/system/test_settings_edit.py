@@ -100,7 +100,8 @@ def test_a_script_applies_an_outdated_file_and_is_warned(lab, node, file):
     file.write_text(NAMES + FIRST)
     shown = run("apply", file, "--dry-run")
     assert shown.returncode == 0 and f"version {clicked[0]}, " in shown.stdout and "-   - name: guest\n" in shown.stdout
-    assert "home.arpa" not in shown.stdout
+    undone, _, effect = shown.stdout.partition("nothing is changed")
+    assert "home.arpa" not in undone and "Domain: none -> home.arpa" in effect
     refused = run("apply", file, "--strict")
     assert refused.returncode == 1 and "would undo" in refused.stderr and in_force(node) == clicked
     done = run("apply", file)

@@ -1,9 +1,12 @@
 """The node warns of settings that do not fit the cluster, whoever sends them."""
+import contextlib
 import json
+import socket
+import subprocess
 
 import pytest
 from commands import ctl
-from conftest import ask_for_text, offline_ca_lab
+from conftest import LEASEHOLD, ask_for_text, offline_ca_lab
 from openapi import check
 
 SETTINGS = """\
@@ -52,3 +55,45 @@ def test_a_refusal_names_the_reservations_that_lose_their_subnet(node):
     for path in "/v1/settings?dry-run=yes", "/v1/settings":
         [warning] = send(node, "PUT", path, SETTINGS.replace("10.9.", "10.8."), 409)["warnings"]
         assert warning["kind"] == "reservations-without-subnet" and "1 (10.9.0.9)" in warning["text"]
+
+
+def test_the_dry_run_shows_what_clients_will_get(node, tmp_path):
+    text = SETTINGS.replace("[10.9.0.1]", "[10.7.0.1]") + "  - {name: new, subnets: [{subnet: 10.6.0.0/24}]}\n"
+    answer = send(node, "PUT", "/v1/settings?dry-run=yes", text)
+    assert [(c["has"], c["risky"]) for c in answer["changes"]] == [("10.7.0.1", True)] and answer["changes_are_all"]
+    assert [s["subnet"] for s in answer["subnets"]] == ["10.6.0.0/24"]
+    (tmp_path / "new.yaml").write_text(text)
+    out = node.ctl("settings", "apply", str(tmp_path / "new.yaml"), "--dry-run")
+    assert "warning: far (10.9.0.0/24): Gateway: 10.9.0.1 -> 10.7.0.1" in out and "Clients of new" in out
+
+
+def test_a_slow_apply_is_awaited_while_the_node_responds(tmp_path):
+    """Three commands run at once, against stand-ins for a node that is slow, that hangs, and that dies."""
+    (tmp_path / "new.yaml").write_text(SETTINGS)
+    with contextlib.ExitStack() as stack:
+        def accept(listener, start, end):
+            connection, request = stack.enter_context(listener.accept()[0]), b""
+            while not request.endswith(end):
+                request += connection.recv(4096) or pytest.fail(f"cut off: {request}")
+            assert request.startswith(start)
+            return connection
+
+        def begin(name):
+            listener = stack.enter_context(socket.create_server(str(tmp_path / name), family=socket.AF_UNIX))
+            listener.settimeout(60)
+            command = stack.enter_context(subprocess.Popen(
+                [LEASEHOLD, "settings", "apply", "new.yaml", "--yes", "--socket", name],
+                cwd=tmp_path, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+            stack.callback(command.kill)
+            return command, listener, accept(listener, b"PUT /v1/settings", SETTINGS.encode())
+
+        def reply(connection, body):
+            connection.sendall(f"HTTP/1.1 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        (slow, listener, pending), (hung, _, _), (dead, _, lost) = map(begin, ("slow", "hung", "dead"))
+        lost.close()
+        for _ in range(3):  # longer than a query may take
+            reply(accept(listener, b"GET /healthz", b"\r\n\r\n"), "{}")
+        reply(pending, '{"version": 7, "warnings": []}')
+        assert "settings 7 are active" in slow.communicate()[0] and slow.returncode == 0
+        for command in hung, dead:
+            assert "may have taken effect" in command.communicate()[0] and command.returncode == 3

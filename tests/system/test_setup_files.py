@@ -120,6 +120,7 @@ def test_a_note_has_the_line_of_the_file_that_it_is_about(tmp_path):
     ("half", "/ip pool".encode("utf-16")[:-1], "half: it begins like UTF-16"),
     ("pihole.toml", "# Pi-hole\n[dns]\n  upstreams = []\n", "use /etc/pihole/dnsmasq.conf instead"),
     ("letter", "\nDear all,\n", 'letter:2: no configuration or lease file of a known DHCP server begins with "Dear all,"'),
+    ("note", "Позвонить".encode("cp1251"), 'begins with "Позвонить"'),
     ("bare.csv", "192.168.1.41;02:00:00:00:00:41\n", "begin it with a row like address,mac,hostname"),
     ("two.csv", "ip,mac,MAC address\n", "could both be the hw-address"),
     ("kea.conf", '{"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/24"}]}}',
@@ -207,11 +208,11 @@ def test_a_block_outlasts_a_new_name_of_its_network_or_a_warning_says_so(tmp_pat
     settings = convert(tmp_path, "rsc", {"a.rsc": export + guests})[0]
     (tmp_path / "network.yaml").write_text(settings.replace("name: dhcp1", "name: lan"))
     done = subprocess.run([LEASEHOLD, "settings", "check", "network.yaml"], cwd=tmp_path, capture_output=True, text=True)
-    assert "the network dhcp1, and there is none of this name, so it blocks nobody there" in done.stdout + done.stderr
+    assert "a block has no effect: it is for clients in the network dhcp1" in done.stdout + done.stderr
 
 
 def test_a_bridge_that_filters_dhcp_is_reported_if_a_server_is_on_it(tmp_path):
     bridges = "/interface bridge\nadd dhcp-snooping=yes name=main vlan-filtering=yes\nadd dhcp-snooping=yes name=other\n"
     vlan = "/interface vlan\nadd interface=main name=bridge vlan-id=7\n"
     report = convert(tmp_path, "rsc", {"a.rsc": bridges + vlan + ROUTERS["a.rsc"]})[1]
-    assert re.findall(r"the bridge (\w+) has ([\w-]+)", report) == [("main", "dhcp-snooping"), ("main", "vlan-filtering")]
+    assert re.findall(r'(\S+) is on for the bridge "(\w+)"', report) == [("dhcp-snooping", "main"), ("vlan-filtering", "main")]

@@ -176,7 +176,8 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
         person.sees("What clients will get", "Cannot use notes.txt", "Which of these reads right?",
                     "a.rsc, line 3; b.rsc, line 3", "snoop",
                     "The gateway of lan (192.168.1.0/24) is one router's own address, 192.168.1.251",
-                    "Clients of guest (192.168.20.0/24) get no DNS server", "Leases last only 10 min")
+                    "Clients of guest (192.168.20.0/24) get no DNS server", "Leases last only 10 min",
+                    "b.rsc is a backup", "What changes for the clients of b.rsc")
         assert "guest" in person.text_of(".gets.lacking") and "lan" in person.text_of(".gets.ready")
         person.looks_right("setup-questions")
         person.click("Start serving")
@@ -193,7 +194,7 @@ def test_the_questions_lead_from_two_exports_to_served_clients(office):
         person.sees("Expected addresses that clients can reach")
         person.looks_right("setup-mistake")
         person.answer("dns-192.168.20.0/24", "9.9.9.9")
-        person.click("Use all 6 suggestions")
+        person.click("Use all 7 suggestions")
         person.sees("you must wipe a node that you have replaced")
         assert person.field("Let one of two servers serve alone").is_selected()
         person.field("Let one of two servers serve alone").click()

@@ -2,6 +2,7 @@
 import contextlib
 import os
 import pty
+import socket
 import subprocess
 
 import pytest
@@ -9,6 +10,7 @@ from first_start import VRRP_ROUTERS, Visitor, uploads
 from lab import PATIENCE_S, wait_for
 from named_prefixes import Radvd
 from office import Machine, Office, machine, refused
+from rawclient import DISCOVER, RawClient
 
 PI_HOLE = "dhcp-range=192.168.1.100,192.168.1.199,24h\ndhcp-option=option:router,192.168.1.1\n"
 DNSMASQ = "dhcp-range=192.168.1.100,192.168.1.199,24h\ndhcp-range=192.168.20.100,192.168.20.199,5m\n"
@@ -70,7 +72,7 @@ def test_the_review_says_that_a_renamed_network_unblocks_its_clients(office):
                 "networks: [{name: NAME, subnets: [{subnet: 192.168.1.0/24}]}]\n")
     assert review(page, settings=settings.replace("NAME", "dhcp1"))["warnings"] == []
     (warning,) = review(page, settings=settings.replace("NAME", "lan"))["warnings"]
-    assert warning["title"] == "The settings, line 1" and "it blocks nobody there" in warning["text"]
+    assert warning["title"] == "The settings, line 1" and "a block has no effect" in warning["text"]
 
 
 def test_two_routers_are_asked_about_their_pools_and_their_own_addresses(office):
@@ -94,6 +96,54 @@ def test_two_routers_are_asked_about_their_pools_and_their_own_addresses(office)
     assert "Only b.rsc serves 192.168.30.0/24" in [warning["title"] for warning in review(page, more)["warnings"]]
 
 
+def test_no_subnet_is_ready_while_a_part_of_the_files_is_left_out(office):
+    host = machine(office, 1, "192.168.1.2")
+    page = founded(host)
+    whole = "dhcp-range=192.168.1.100,192.168.1.199,255.255.255.0,1d\ndhcp-option=3,192.168.1.1\ndhcp-option=6,192.168.1.1\n"
+
+    def shown(text):
+        reviewed = review(page, {"dnsmasq.conf": text})
+        return reviewed["subnets"][0]["ready"], [f"{w['title']}: {w['text']}" for w in reviewed["warnings"]]
+    assert shown(whole + "dhcp-host=02:00:00:00:00:01,ignore\n") == (True, [])
+    for line in "dhcp-hostsfile=/etc/static", "dhcp-script=/bin/tell", "leasequery":
+        ready, (warning,) = shown(f"{whole}{line}\n")
+        assert not ready and f"line 4: Not imported: {line}" in warning
+    ready, (warning,) = shown(whole.replace("3,192.168.1.1", "3,192.168.2.1"))
+    assert not ready and "the gateway 192.168.2.1" in warning
+    _, warnings = shown(whole + "".join(f"dhcp-host=02:00:00:00:00:{n},10.0.0.{n}\n" for n in range(10, 50)))
+    assert len(warnings) == 4 and warnings[3].startswith("37 more")
+
+    host.sh("ip address add 10.4.6.2/21 dev eth0")
+    assert "10.4.0.0/21, as on this node's interface" in shown("dhcp-range=10.4.6.100,10.4.6.199\n")[1][0]
+
+
+def test_the_main_router_answers_first_and_the_backup_waits(office):
+    main, backup = machine(office, 1, "192.168.1.2"), machine(office, 2, "192.168.1.3")
+    page = founded(main)
+    question = "delay-threshold b.rsc"
+    assert column(review(page, EXPORTS, answers={question: "b"}), "error")[question]
+    assert "delay-threshold" not in review(page, EXPORTS, answers={question: "none"})["settings"]
+    both = {**EXPORTS, "a.rsc": EXPORTS["a.rsc"].replace(b"name=guest\n", b"name=guest delay-threshold=9s\n")}
+    assert review(page, both, answers={"delay-threshold a.rsc": "1"})["settings"].count("{node: 1, value: 9s}") == 1
+
+    backup.sh(main.sh("leasehold node invite"))
+    patient = {**EXPORTS, "b.rsc": EXPORTS["b.rsc"].replace(b"=5s", b"=4m")}  # so that only `secs` can reach it
+    settings = review(page, patient, answers=column(review(page, patient), "suggestion"))["settings"]
+    page.step("start", settings=settings, files=uploads(patient), force=True)
+    cable = office.lab.add_client("raw", None, "lan")
+
+    def offers(number, secs=0):
+        with contextlib.closing(RawClient(office.lab, cable, mac=bytes([2, 0, 0, 0, 7, number]))) as client:
+            client.send(DISCOVER, secs=secs, broadcast=True)
+            return {socket.inet_ntoa(offer.options[54]) for offer in iter(lambda: client.receive(1), None)}
+    assert wait_for(lambda: offers(0, secs=240) == {"192.168.1.2", "192.168.1.3"}, 3 * PATIENCE_S)
+    assert wait_for(lambda: offers(0) == {"192.168.1.2"})
+    for number in range(1, 9):
+        assert wait_for(lambda: offers(number, secs=239)) == {"192.168.1.2"}
+    main.sh("kill -9 $(cat /run/server.pid)")
+    assert wait_for(lambda: offers(9), 3 * PATIENCE_S) == {"192.168.1.3"}
+
+
 def test_the_command_reports_and_asks_the_same(office):
     first, second = machine(office, 1, "192.168.1.2"), machine(office, 2, "192.168.1.3")
     first.write("pihole.conf", PI_HOLE)
@@ -109,8 +159,8 @@ def test_the_command_reports_and_asks_the_same(office):
             f.write(content)
     second.write("password", "seven green herons\n")
     terminal, inner = pty.openpty()
-    # The encoding; the pair; gateway, DNS and pool of each network, with one mistake; the lease time
-    os.write(terminal, b"\n" + b"perhaps\n\n" + b"\n\n\n" + b"\nnowhere\n9.9.9.9\nnone\n" + b"1d\n")
+    # The encoding; the pair; gateway, DNS and pool of each network, with one mistake; the lease time; the node that waits
+    os.write(terminal, b"\n" + b"perhaps\n\n" + b"\n\n\n" + b"\nnowhere\n9.9.9.9\nnone\n" + b"1d\n\n")
     command = second.words(f"leasehold setup {' '.join(EXPORTS)} --force --notify no --password-file password")
     setup = subprocess.Popen(command, stdin=inner, stdout=inner, stderr=inner)
     office.lab.processes.append(setup)
@@ -123,7 +173,7 @@ def test_the_command_reports_and_asks_the_same(office):
     assert b"you must wipe a node" in shown and b"expected yes or no" in shown, shown
     settings = second.sh("leasehold settings show")
     for part in ("routers: [192.168.1.1]", "routers: [192.168.20.1]", "[9.9.9.9]", "192.168.1.150-", "lease-time: 1d",
-                 "Бухгалтерия", "pair-serves-alone: yes"):
+                 "Бухгалтерия", "pair-serves-alone: yes", "{node: 2, value: 5s}"):
         assert part in settings, settings
     assert "192.168.20.150" not in settings
 

@@ -15,6 +15,7 @@
 #include "server/admin/networks/settings_warnings.h"
 #include "server/config/settings_notes.h"
 #include "server/config/values.h"
+#include "server/review/changes.h"
 #include "storage/state/forecast.h"
 
 /* /v1/settings: reads the current and earlier versions of the settings, and applies a new
@@ -364,6 +365,7 @@ static void answer_forecast(
         json_t *misplaced = link_forecast_misplaced(&links, f.map);
         json_t *json = forecast_json(&f, misplaced);
 
+        (void)json_object_update_new(json, changes_of_settings(f.kept, f.map));
         if (origin->outdated.undoes != NULL) {
             (void)json_object_set(json, "undoes", origin->outdated.undoes);
         }

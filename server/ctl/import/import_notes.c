@@ -186,7 +186,7 @@ void import_notes_print(const struct plan *p, const char *path, bool has_advice)
         p->n_notes[PLAN_LEFT_OUT],
         p->n_notes[PLAN_PROBLEM]);
     if (p->n_notes[PLAN_UNRELATED] > 0) {
-        (void)fprintf(stderr, ", of no use to clients: %u", p->n_notes[PLAN_UNRELATED]);
+        (void)fprintf(stderr, ", without effect on DHCP: %u", p->n_notes[PLAN_UNRELATED]);
     }
     (void)fprintf(stderr, "\n");
 }

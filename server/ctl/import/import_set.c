@@ -127,12 +127,18 @@ static int read_all(
     return exit;
 }
 
-int import_set_read(const struct ctl_line *line, struct import_set *set)
+int import_set_read(
+    const struct ctl_line *line,
+    const struct ip4_prefix *own_subnets,
+    unsigned n,
+    struct import_set *set)
 {
     bool map_used[CTL_WHERE_MAX];
     struct import_options options;
     const int exit = read_all(line, true, set, map_used, &options);
 
+    options.own_subnets = own_subnets;
+    options.n_own_subnets = n;
     return exit == CTL_DONE ? import_all(set, NULL, &options) : exit;
 }
 
@@ -164,6 +170,12 @@ static void note_file(struct plan *p, const struct import_file *file)
     } else if (file->role == IMPORT_ROUTER) {
         plan_note(p, PLAN_CHANGED, 0, "a second router: only its static leases are taken");
         plan_advise(p, "leasehold import compare shows what its clients get otherwise");
+        for (const struct plan_network *n = file->router->networks; n != NULL; n = n->next) {
+            if (n->delay != NULL) {
+                plan_note(p, PLAN_CHANGED, n->line, "no node waits as this router did");
+                plan_advise(p, "write delay-threshold: [{node: N, value: %s}]", n->delay);
+            }
+        }
     }
 }
 

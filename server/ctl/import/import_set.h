@@ -8,8 +8,13 @@
  * print any error, and return the exit code. */
 
 /* Fills in @set, whose names are paths. Applies --map, --charset and --names of @line. A file that
- * cannot be read gets a refusal. Call import_set_deinit() in either case. */
-int import_set_read(const struct ctl_line *line, struct import_set *set);
+ * cannot be read gets a refusal. Call import_set_deinit() in either case.
+ * The @n @own_subnets of this host supply netmasks that the files lack. */
+int import_set_read(
+    const struct ctl_line *line,
+    const struct ip4_prefix *own_subnets,
+    unsigned n,
+    struct import_set *set);
 
 /*
  * The same for `import` and `import compare`, whose @format is given. It fails if a file cannot be

@@ -14,6 +14,7 @@
 #include "base/platform.h"
 #include "proto/option/text.h"
 #include "server/io/address.h"
+#include "server/review/clients.h"
 
 #define PROC_NET        "/proc/self/net" /* the systemd unit hides /proc/net */
 #define RESOLV_CONF     "/etc/resolv.conf"
@@ -217,23 +218,6 @@ static FILE *open_resolvers(void)
     return fopen(has_stub && access(BEHIND_STUB, R_OK) == 0 ? BEHIND_STUB : RESOLV_CONF, "re");
 }
 
-bool host_is_local_resolver(struct ip4 address)
-{
-    static const struct ip4_prefix local[] = {
-        { { 0x00000000 }, 8  }, /* this host */
-        { { 0x7f000000 }, 8  }, /* loopback */
-        { { 0xa9fe0000 }, 16 }, /* link-local, as Podman's pasta and node-local caches use it */
-        { { 0x64646464 }, 32 }, /* 100.100.100.100, Tailscale's stub */
-    };
-
-    for (unsigned i = 0; i < ARRAY_LENGTH(local); i++) {
-        if (ip4_prefix_contains(local[i], address)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool is_on_private_link(struct ip4 address)
 {
     struct host_link links[HOST_LINKS_MAX];
@@ -254,7 +238,7 @@ unsigned host_resolvers(struct ip4 out[HOST_RESOLVERS_MAX])
 
     while (next_resolver(file, address)) {
         n += n < HOST_RESOLVERS_MAX && ip4_parse(address, &out[n]) &&
-             !host_is_local_resolver(out[n]) && !is_on_private_link(out[n]);
+             !clients_is_local_resolver(out[n]) && !is_on_private_link(out[n]);
     }
     return n;
 }

@@ -37,9 +37,6 @@ struct ip4 host_main_address(void);
 /* Returns 0 if this host can listen there, or an errno: EADDRNOTAVAIL if it lacks the address. */
 int host_try_listening(struct ip4 address, uint16_t port);
 
-/* Returns whether @address means something else on each host, as a loopback address does. */
-bool host_is_local_resolver(struct ip4 address);
-
 /* List this host's resolvers that clients could use too. For the stub of systemd-resolved, they
  * are the servers that it asks. Return their number. */
 unsigned host_resolvers(struct ip4 out[HOST_RESOLVERS_MAX]);

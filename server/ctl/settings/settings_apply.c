@@ -7,6 +7,7 @@
 #include "server/config/settings_notes.h"
 #include "server/ctl/api/listing.h"
 #include "server/ctl/output/json_out.h"
+#include "server/ctl/output/review_text.h"
 #include "server/ctl/settings/settings.h"
 #include "server/ctl/settings/settings_outdated.h"
 #include "server/json/member.h"
@@ -182,14 +183,17 @@ static bool print_review(const json_t *forecast, const char *file)
     long long n_hit = member_number(forecast, "moves") + member_number(forecast, "refused") +
                       member_number(forecast, "dropped") + member_number(forecast, "rebinds");
     bool is_cut_off = json_array_size(json_object_get(forecast, "misplaced")) > 0;
+    bool is_risky =
+        member_is_true(json_array_get(json_object_get(forecast, "changes"), 0), "risky");
     bool is_outdated = ctl_print_undone(forecast, file);
 
     if (is_cut_off ||
         n_hit + member_number(forecast, "until_boot") + member_number(forecast, "by_class") > 0) {
         print_forecast(forecast, "");
     }
+    review_text_print(forecast);
     ctl_print_judgement(forecast);
-    return n_hit > UNCONFIRMED_CLIENTS_MAX || is_cut_off || is_outdated;
+    return n_hit > UNCONFIRMED_CLIENTS_MAX || is_cut_off || is_risky || is_outdated;
 }
 
 /*
@@ -244,6 +248,7 @@ static int print_answer(
     } else if (line->values[CTL_OPTION_DRY_RUN] != NULL) {
         (void)ctl_print_undone(answer, file);
         print_forecast(answer, "nothing is changed; ");
+        review_text_print(answer);
     } else {
         print_applied(answer);
     }

@@ -4,16 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "server/ctl/api/settings_text.h"
 #include "server/ctl/dns/names_key.h"
 #include "server/ctl/import/import_file.h"
 #include "server/ctl/import/import_keys.h"
 #include "server/ctl/import/import_notes.h"
 #include "server/ctl/import/import_set.h"
+#include "server/ctl/init/host.h"
 #include "server/ctl/lease/lease_import.h"
 #include "server/ctl/output/table.h"
 #include "server/ctl/reservation/reservation_import.h"
-#include "server/import/compare/compare.h"
 
 /* Each import takes what it can. */
 static const struct ctl_line partial = { .values[CTL_OPTION_PARTIAL] = "" };
@@ -21,8 +20,16 @@ static const struct ctl_line partial = { .values[CTL_OPTION_PARTIAL] = "" };
 int old_files_recognise(struct old_files *f)
 {
     const struct ctl_line line = { .values[CTL_OPTION_CHARSET] = f->charset };
+    struct host_link links[HOST_LINKS_MAX];
+    struct ip4_prefix own[HOST_LINKS_MAX] = { { .length = 0 } };
+    unsigned n = 0;
 
-    return import_set_read(&line, &f->set);
+    for (unsigned i = host_links(links); i > 0; i--) {
+        if (!links[i - 1].is_private) {
+            own[n++] = links[i - 1].subnet;
+        }
+    }
+    return import_set_read(&line, own, n, &f->set);
 }
 
 void old_files_deinit(struct old_files *f)
@@ -70,43 +77,8 @@ void old_files_report(const struct old_files *f)
         if (f->set.at[i].plan != NULL) {
             import_notes_print_all(f->set.at[i].plan, f->set.at[i].name, false);
         }
-    }
-}
-
-static void compare(const struct import_file *file, const struct settings_file *settings)
-{
-    struct plan *p = file->router;
-    struct compare_result result = { .rows = NULL };
-
-    if (compare_settings(p, settings->encoded, &result) != 0) {
-        (void)ctl_fail(0, "%s could not be compared with the settings", file->name);
-        return;
-    }
-    import_notes_print_losses(p, file->name, false);
-    (void)ctl_fail(0, "%s: adds only its static leases; differences: %u", file->name, result.n);
-    for (const struct compare_row *d = result.rows; d != NULL; d = d->next) {
-        table_print_error(
-            "",
-            plan_text(
-                p,
-                "%s, %s: had %s %s, the settings give %s",
-                d->subnet,
-                d->clients,
-                d->what,
-                d->had,
-                d->has));
-    }
-}
-
-void old_files_compare(const struct old_files *f, const char *settings)
-{
-    for (unsigned i = 0; i < f->set.n; i++) {
-        CLEANUP(settings_file_freep) struct settings_file *parsed = NULL;
-        const struct import_file *file = &f->set.at[i];
-
-        if (file->router != NULL && file->router->networks != NULL &&
-            ctl_parse_settings(bytes_of_text(settings), "network.yaml", &parsed) == CTL_DONE) {
-            compare(file, parsed);
+        if (f->set.at[i].router != NULL) {
+            import_notes_print_losses(f->set.at[i].router, f->set.at[i].name, false);
         }
     }
 }

@@ -25,9 +25,6 @@ int old_files_convert(const struct old_files *f, bool pair_serves_alone, char **
 /* Prints the notes of all files. No text names a flag. */
 void old_files_report(const struct old_files *f);
 
-/* Reports what the clients of a second router would get otherwise with @settings. */
-void old_files_compare(const struct old_files *f, const char *settings);
-
 /* Stores the TSIG keys that the converted settings name in this host's cluster. */
 int old_files_store_keys(const struct old_files *f);
 

@@ -193,4 +193,5 @@ void question_all(struct asking *a)
     for_each_subnet(a, NULL, find_main, &s);
     for_each_subnet(a, s.own != NULL ? s.own : s.first, ask_about_subnet, NULL);
     ask_lease_time(a);
+    question_delays(a);
 }

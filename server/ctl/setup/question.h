@@ -5,8 +5,8 @@
 
 #include "proto/peer.h"
 #include "server/config/yaml_edit.h"
-#include "server/ctl/setup/clients.h"
 #include "server/import/files/import_files.h"
+#include "server/review/clients.h"
 
 /*
  * The questions of the review: what the old server's files leave open, or what must change in a
@@ -37,6 +37,9 @@ enum { QUESTION_PATH_MAX = 96, QUESTION_VALUE_MAX = 1024 };
 void question_gateway(struct asking *a);
 void question_dns(struct asking *a);
 void question_pools(struct asking *a);
+
+/* Adds a question for each router that had a delay-threshold, and takes their answers. */
+void question_delays(struct asking *a);
 
 /* Fills in a->questions for all subnets. */
 void question_all(struct asking *a);

@@ -10,11 +10,11 @@
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/output/table.h"
 #include "server/ctl/setup/question.h"
+#include "server/ctl/setup/review_notes.h"
 #include "server/ctl/setup/switch_over.h"
 #include "server/json/member.h"
+#include "server/review/changes.h"
 #include "storage/disk_free.h"
-
-enum { PLACES_TEXT_MAX = 80 }; /* the report has further ones */
 
 /* --- warnings --- */
 
@@ -66,70 +66,6 @@ static void warn_of_links(json_t *warnings, const struct settings *s)
     }
 }
 
-static json_t *place_of(const char *file, json_int_t line)
-{
-    return line > 0 ? json_sprintf("%s, line %lld", file, line) : json_string(file);
-}
-
-/* Returns true if @note must be settled before the switch-over. */
-static bool needs_decision(const struct plan_note *note)
-{
-    return note->kind == PLAN_PROBLEM ||
-           (note->is_urgent && (note->kind == PLAN_LEFT_OUT || note->kind == PLAN_CHANGED));
-}
-
-/* A question stands for each note about a missing gateway or DNS server. */
-static bool is_asked_for(const struct plan_note *note)
-{
-    return note->missing[0] == OPTION_ROUTERS || note->missing[0] == OPTION_DOMAIN_NAME_SERVERS;
-}
-
-/* Appends the place of @note to the member of @places that is named by its text. */
-static void add_place(json_t *places, const struct plan_note *note, const char *file)
-{
-    char *text = table_sentence(note->text);
-    const char *key = text == NULL ? "" : text;
-    const char *before = member_text(places, key);
-    json_t *place = place_of(note->file == NULL ? file : note->file, note->line);
-
-    if (place != NULL && strlen(before) <= PLACES_TEXT_MAX) {
-        (void)json_object_set_new(
-            places,
-            key,
-            json_sprintf(
-                "%s%s%s", before, before[0] == '\0' ? "" : "; ", json_string_value(place)));
-    }
-    json_decref(place);
-    free(text);
-}
-
-static void add_places(json_t *places, const struct plan *p, const char *file)
-{
-    for (const struct plan_note *n = p == NULL ? NULL : p->notes; n != NULL; n = n->next) {
-        if (needs_decision(n) && !is_asked_for(n)) {
-            add_place(places, n, file);
-        }
-    }
-}
-
-/* Two routers often have the same note, which is then one warning with both places. */
-static void warn_of_notes(json_t *warnings, const struct import_set *set)
-{
-    json_t *places = json_object(); /* by text */
-    const char *text = NULL;
-    json_t *place = NULL;
-
-    add_places(places, set->plan, set->name);
-    for (unsigned i = 0; i < set->n; i++) {
-        add_places(places, set->at[i].plan, set->at[i].name);
-    }
-    json_object_foreach(places, text, place)
-    {
-        warn(warnings, json_incref(place), text);
-    }
-    json_decref(places);
-}
-
 /* The warnings of `settings check`, such as for a blocking class whose network was renamed. */
 static void warn_of_settings(json_t *warnings, const struct settings_file *file, const char *text)
 {
@@ -141,7 +77,10 @@ static void warn_of_settings(json_t *warnings, const struct settings_file *file,
         const struct config_problem *note = problems_at(notes, i);
         char *sentence = table_sentence(note->text);
 
-        warn(warnings, place_of("The settings", note->at.line), sentence == NULL ? "" : sentence);
+        warn(
+            warnings,
+            review_notes_place("The settings", note->at.line),
+            sentence == NULL ? "" : sentence);
         free(sentence);
     }
     free(notes);
@@ -182,7 +121,7 @@ static void warn_of_router(
 
 static void ask_about_refused(json_t *questions, const struct import_file *file)
 {
-    json_t *place = place_of(file->name, file->refusal_line);
+    json_t *place = review_notes_place(file->name, file->refusal_line);
     char *cause = table_sentence(file->refusal);
 
     (void)json_array_append_new(
@@ -258,7 +197,10 @@ static void review_files(json_t *result, const struct old_files *files)
         }
     }
     (void)json_array_append_new(questions, review_charset(files));
-    warn_of_notes(json_object_get(result, "warnings"), &files->set);
+    (void)json_object_set_new(
+        result,
+        "has_losses",
+        json_boolean(review_notes_add(json_object_get(result, "warnings"), &files->set)));
     (void)json_object_set_new(result, "files", list);
     (void)json_object_set_new(result, "leases", json_integer(n_leases));
 }
@@ -300,6 +242,35 @@ static char *ask(const struct review *r, const struct settings *settings, json_t
     return yaml_edit_end(a.edit);
 }
 
+/* What was left out of the files may have belonged to any subnet. */
+static json_t *describe(const struct settings *s, bool has_losses)
+{
+    json_t *subnets = clients_describe(s, NULL);
+
+    for (size_t i = 0; has_losses && i < json_array_size(subnets); i++) {
+        (void)json_object_set_new(json_array_get(subnets, i), "ready", json_false());
+    }
+    return subnets;
+}
+
+static void compare_router(
+    json_t *routers, const struct import_file *file, const struct settings_file *settings)
+{
+    if (file->router->networks == NULL) {
+        return;
+    }
+
+    json_t *changes = changes_of_import(file->router, settings->encoded);
+
+    if (changes == NULL) {
+        (void)ctl_fail(0, "%s could not be compared with the settings", file->name);
+    } else if (json_array_size(json_object_get(changes, "changes")) > 0) {
+        (void)json_object_set_new(changes, "name", json_string(file->name));
+        (void)json_array_append(routers, changes);
+    }
+    json_decref(changes);
+}
+
 static void review_settings(json_t *result, const struct review *r)
 {
     CLEANUP(settings_file_freep) struct settings_file *before = parse(r->settings);
@@ -313,12 +284,14 @@ static void review_settings(json_t *result, const struct review *r)
 
     (void)json_object_set_new(result, "settings", json_string(text == NULL ? r->settings : text));
     if (text != NULL && final != NULL) {
-        (void)json_object_set_new(result, "subnets", clients_describe(&final->value));
+        (void)json_object_set_new(
+            result, "subnets", describe(&final->value, member_is_true(result, "has_losses")));
         warn_of_links(warnings, &final->value);
         warn_of_settings(warnings, final, text);
         for (const struct import_file *f = set->at; f < set->at + set->n; f++) {
             if (f->role == IMPORT_ROUTER) {
                 warn_of_router(warnings, f, &final->value);
+                compare_router(json_object_get(result, "routers"), f, final);
             }
         }
     }
@@ -327,7 +300,8 @@ static void review_settings(json_t *result, const struct review *r)
 
 json_t *review_make(const struct review *r)
 {
-    json_t *result = json_pack("{s:[], s:o}", "questions", "warnings", review_host());
+    json_t *result =
+        json_pack("{s:[], s:[], s:o}", "questions", "routers", "warnings", review_host());
 
     review_files(result, r->files);
     review_settings(result, r);

@@ -17,7 +17,9 @@ struct review {
 /*
  * Returns an object with
  * - `settings`: the text with the answers;
- * - `subnets`: what their clients get (clients.h), each `ready` unless it lacks a gateway or DNS;
+ * - `subnets`: what their clients get (server/review/clients.h);
+ * - `has_losses`, if a part of the files was left out. No subnet is `ready` then;
+ * - `routers`: the `name` of each second router, and the changes for its clients;
  * - `questions` (question.h). That for the encoding has `choices`, and a refused `file` no field;
  * - `warnings`, each with `title` and `text`;
  * - `files`, each with its `name` and `what` it is; and the number of their `leases`.

@@ -1,31 +1,12 @@
 #include "server/ctl/setup/review_terminal.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "server/ctl/init/init_answers.h"
-#include "server/ctl/output/table.h"
+#include "server/ctl/output/review_text.h"
 #include "server/json/member.h"
-
-enum { LINE_TEXT_MAX = 2048 };
-
-/* Prints a line that may have text from the files. */
-__attribute__((format(printf, 1, 2))) static void say(const char *format, ...)
-{
-    char line[LINE_TEXT_MAX];
-    va_list arguments;
-
-    va_start(arguments, format);
-    (void)vsnprintf(line, sizeof line, format, arguments);
-    va_end(arguments);
-
-    char *escaped = table_text(line);
-
-    (void)puts(escaped == NULL ? "" : escaped);
-    free(escaped);
-}
 
 static int fail_unanswered(void)
 {
@@ -34,57 +15,29 @@ static int fail_unanswered(void)
 
 /* --- the report --- */
 
-static void print_list(const char *label, const json_t *list)
-{
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        say("  %-13s %s", i == 0 ? label : "", json_string_value(json_array_get(list, i)));
-    }
-}
-
-static void print_subnet(const json_t *subnet)
-{
-    static const char *const facts[][2] = {
-        { "gateway",    "gateway"     },
-        { "dns",        "DNS servers" },
-        { "lease_time", "lease time"  },
-    };
-
-    say("Clients of %s (%s) get", member_text(subnet, "network"), member_text(subnet, "subnet"));
-    print_list("addresses", json_object_get(subnet, "pools"));
-    print_list("except", json_object_get(subnet, "excluded"));
-    if (member_number(subnet, "reservations") > 0) {
-        say("  %-13s %lld", "reservations", member_number(subnet, "reservations"));
-    }
-    for (unsigned i = 0; i < ARRAY_LENGTH(facts); i++) {
-        const char *text = json_string_value(json_object_get(subnet, facts[i][0]));
-
-        if (text != NULL) {
-            say("  %-13s %s", facts[i][1], text[0] == '\0' ? "none" : text);
-        }
-    }
-}
-
 static void print_question(const char *prefix, const json_t *q)
 {
     const json_t *choices = json_object_get(q, "choices");
 
-    say("%s%s", prefix, member_text(q, "title"));
-    say("  %s", member_text(q, "text"));
+    review_text_line("%s%s", prefix, member_text(q, "title"));
+    review_text_line("  %s", member_text(q, "text"));
     for (size_t i = 0; i < json_array_size(choices); i++) {
         const json_t *choice = json_array_get(choices, i);
 
-        say("  %-13s %s", member_text(choice, "value"), member_text(choice, "sample"));
+        review_text_line("  %-13s %s", member_text(choice, "value"), member_text(choice, "sample"));
     }
 }
 
 static void print_review(const json_t *review)
 {
-    const json_t *subnets = json_object_get(review, "subnets");
+    const json_t *routers = json_object_get(review, "routers");
     const json_t *questions = json_object_get(review, "questions");
     const json_t *warnings = json_object_get(review, "warnings");
 
-    for (size_t i = 0; i < json_array_size(subnets); i++) {
-        print_subnet(json_array_get(subnets, i));
+    review_text_print(review);
+    for (size_t i = 0; i < json_array_size(routers); i++) {
+        review_text_line("Compared with %s:", member_text(json_array_get(routers, i), "name"));
+        review_text_print(json_array_get(routers, i));
     }
     for (size_t i = 0; i < json_array_size(questions); i++) {
         const json_t *q = json_array_get(questions, i);
@@ -93,7 +46,7 @@ static void print_review(const json_t *review)
             print_question(member_is_true(q, "needed") ? "warning: " : "not decided: ", q);
         }
         if (json_object_get(q, "answer") == NULL && member_text(q, "suggestion")[0] != '\0') {
-            say("  suggestion: %s", member_text(q, "suggestion"));
+            review_text_line("  suggestion: %s", member_text(q, "suggestion"));
         }
     }
     for (size_t i = 0; i < json_array_size(warnings); i++) {
@@ -193,7 +146,7 @@ static int get_answer(
         if (error == NULL) {
             print_question("", q);
         } else {
-            say("%s", error);
+            review_text_line("%s", error);
         }
         if (!init_prompt(member_text(q, "label"), member_text(q, "suggestion"), typed)) {
             return fail_unanswered();
@@ -252,7 +205,6 @@ int review_terminal_run(
         exit = ctl_fail(CTL_REFUSED, "this makes no settings; nothing was written");
     }
     if (exit == CTL_DONE) {
-        old_files_compare(files, *ret_settings);
         print_review(review);
     }
     json_decref(review);

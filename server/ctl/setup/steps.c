@@ -221,9 +221,6 @@ static int review(struct step *s)
         list_answers(json_object_get(s->result, "questions"), answers);
         put(s, "suggested", json_boolean(s->files.set.main == NULL && edited == NULL));
     }
-    if (json_object_get(s->result, "subnets") != NULL) {
-        old_files_compare(&s->files, member_text(s->result, "settings"));
-    }
     put(s, "answers", answers);
     free(made);
     return exit;

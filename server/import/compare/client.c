@@ -248,7 +248,7 @@ struct compare_client *compare_unknown_client(struct plan *p)
 {
     const struct draft d = { .plan = p, .hardware = unknown_mac };
 
-    return make(&d, "others");
+    return make(&d, COMPARE_OTHERS);
 }
 
 /* --- clients of classes --- */
@@ -281,8 +281,28 @@ static void add_once(struct compare_client **list, struct compare_client *client
     }
 }
 
-void compare_add_classes(
-    struct plan *p, const struct network_map *map, const char *suffix, struct compare_client **list)
+/* A class that blocks one client is better known by that client's MAC address. */
+static const char *member_name(
+    const struct draft *d, const struct client_class *c, const char *suffix)
+{
+    const struct bytes mac = hardware_address(&d->hardware);
+    const char *name = plan_text(d->plan, "class %.*s", (int)c->name.n, (const char *)c->name.at);
+    char hex[3 * HARDWARE_ADDRESS_MAX + 1];
+
+    for (const struct class_term *t = c->terms; c->is_blocked && t < c->terms + c->n_terms; t++) {
+        if (t->kind == TERM_HARDWARE && t->number == 8 * mac.n && bytes_equal(t->value, mac)) {
+            return plan_text(d->plan, "%s (%s)", bytes_format_hex(mac, ':', hex, sizeof hex), name);
+        }
+    }
+    return plan_text(d->plan, "%s%s", name, suffix);
+}
+
+bool compare_add_classes(
+    struct plan *p,
+    const struct network_map *map,
+    const char *suffix,
+    unsigned max,
+    struct compare_client **list)
 {
     const struct settings *settings = network_map_settings(map);
 
@@ -295,14 +315,17 @@ void compare_add_classes(
             };
             struct compare_client *client = NULL;
 
+            if (max-- == 0) {
+                return false;
+            }
             satisfy_class(&d, c);
-            client = make(
-                &d, plan_text(p, "class %.*s%s", (int)c->name.n, (const char *)c->name.at, suffix));
+            client = make(&d, member_name(&d, c, suffix));
             if (client != NULL) {
                 add_once(list, client);
             }
         }
     }
+    return true;
 }
 
 /* --- clients of reservations --- */
@@ -316,14 +339,17 @@ static void set_identifier(struct draft *d, uint8_t code, bool is_of_relay, stru
     }
 }
 
-static const char *name_of(struct plan *p, const struct reservation *r)
+const char *compare_name_of(struct plan *p, const struct reservation *r)
 {
     char hex[3 * UINT8_MAX + 1];
-    struct bytes identifier = r->hw_address.n > 0   ? r->hw_address
-                              : r->client_id.n > 0  ? r->client_id
-                              : r->duid.n > 0       ? r->duid
-                              : r->circuit_id.n > 0 ? r->circuit_id
-                                                    : r->remote_id;
+    struct bytes identifier = r->hw_address.n > 0      ? r->hw_address
+                              : r->client_id.n > 0     ? r->client_id
+                              : r->duid.n > 0          ? r->duid
+                              : r->circuit_id.n > 0    ? r->circuit_id
+                              : r->remote_id.n > 0     ? r->remote_id
+                              : r->interface_id.n > 0  ? r->interface_id
+                              : r->subscriber_id.n > 0 ? r->subscriber_id
+                                                       : r->relay_id;
 
     return plan_text(p, "%s", bytes_format_hex(identifier, ':', hex, sizeof hex));
 }
@@ -344,5 +370,5 @@ struct compare_client *compare_reserved(struct plan *p, const struct reservation
     }
     set_identifier(&d, AGENT_INFO_CIRCUIT_ID, true, r->circuit_id);
     set_identifier(&d, AGENT_INFO_REMOTE_ID, true, r->remote_id);
-    return make(&d, name_of(p, r));
+    return make(&d, compare_name_of(p, r));
 }

@@ -1,5 +1,6 @@
 #include "server/import/compare/compare.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,11 +8,22 @@
 #include "base/err.h"
 #include "server/config/settings_file.h"
 #include "server/import/compare/parts.h"
-#include "server/import/plan/option_items.h"
+#include "server/import/export/parts.h"
+
+/* The bounds of compare_maps(). A unit of work is a pair of replies under simple settings. */
+enum {
+    WORK_MAX = 50000,
+    TERMS_PER_UNIT = 64,
+    POOLS_PER_UNIT = 4,
+    MEMBERS_TRIED = 500,
+    ROWS_KEPT = 5000
+};
 
 struct compare {
     struct plan *plan;
-    struct network_map *old, *new;  /* of the two servers */
+    const struct network_map *old, *new;
+    int64_t work_left;              /* without any, only one client is tried in each subnet */
+    unsigned n_terms;               /* of all classes */
     struct compare_client *clients; /* the clients tried in every subnet */
     struct compare_rows rows;
     bool is_lost[OPTION_END + 1];  /* options that could not be imported */
@@ -24,39 +36,7 @@ struct pair {
     const struct subnet *old, *new;
 };
 
-static void add_if_different(struct compare *c, const char *what, const char *had, const char *has)
-{
-    if (had == NULL || has == NULL ? had != has : strcmp(had, has) != 0) {
-        compare_rows_add(&c->rows, what, had, has);
-    }
-}
-
-/* --- times and boot fields --- */
-
-static const char *timer_text(struct plan *p, struct lease_moment m)
-{
-    return m.time.value > 0 ? plan_duration(p, m.time.value)
-           : m.permille > 0 ? plan_text(p, "%u.%u%%", m.permille / 10, m.permille % 10)
-                            : NULL;
-}
-
-static void compare_times(
-    struct compare *c, const struct lease_times *had, const struct lease_times *has)
-{
-    struct plan *p = c->plan;
-
-    add_if_different(
-        c,
-        "lease-time",
-        plan_duration(p, had->default_.value),
-        plan_duration(p, has->default_.value));
-    add_if_different(
-        c, "lease-time min", plan_duration(p, had->min.value), plan_duration(p, has->min.value));
-    add_if_different(
-        c, "lease-time max", plan_duration(p, had->max.value), plan_duration(p, has->max.value));
-    add_if_different(c, "renew-time", timer_text(p, had->renew), timer_text(p, has->renew));
-    add_if_different(c, "rebind-time", timer_text(p, had->rebind), timer_text(p, has->rebind));
-}
+/* --- boot fields --- */
 
 static const char *address_text(struct plan *p, struct ip4 address)
 {
@@ -73,31 +53,24 @@ static const char *name_text(struct plan *p, struct bytes name)
 static void compare_boot(
     struct compare *c, const struct boot_settings *had, const struct boot_settings *has)
 {
-    struct plan *p = c->plan;
+    struct plan *p = c->rows.scratch;
 
     if (ip4_is_any(had->next_server) && !ip4_is_any(has->next_server) &&
         c->is_lost[PLAN_MISSING_NEXT_SERVER]) {
         c->is_found[PLAN_MISSING_NEXT_SERVER] = true;
     } else {
-        add_if_different(
-            c, "next-server", address_text(p, had->next_server), address_text(p, has->next_server));
+        compare_texts(
+            &c->rows,
+            "next-server",
+            address_text(p, had->next_server),
+            address_text(p, has->next_server));
     }
-    add_if_different(c, "boot-file", name_text(p, had->file), name_text(p, has->file));
-    add_if_different(
-        c, "server-name", name_text(p, had->server_name), name_text(p, has->server_name));
+    compare_texts(&c->rows, "boot-file", name_text(p, had->file), name_text(p, has->file));
+    compare_texts(
+        &c->rows, "server-name", name_text(p, had->server_name), name_text(p, has->server_name));
 }
 
 /* --- options --- */
-
-static const char *value_text(struct plan *p, const struct reply_option *o)
-{
-    return o == NULL ? NULL
-                     : plan_text(
-                           p,
-                           "%s%s",
-                           option_items_joined(p, option_spec(o->code), o->value),
-                           o->is_forced ? " (to all)" : "");
-}
 
 static void compare_options(struct compare *c, const struct choice *had, const struct choice *has)
 {
@@ -108,116 +81,155 @@ static void compare_options(struct compare *c, const struct choice *had, const s
         if (old == NULL && new == NULL) {
             continue;
         }
-        if (old != NULL && new != NULL &&
-            old->is_forced == new->is_forced &&bytes_equal(old->value, new->value)) {
-            continue;
-        }
         if (old == NULL && c->is_lost[code]) {
             c->is_found[code] = true; /* the user has added what could not be imported */
             continue;
         }
-        compare_rows_add(
-            &c->rows,
-            option_spec((uint8_t)code)->name,
-            value_text(c->plan, old),
-            value_text(c->plan, new));
+        compare_option(&c->rows, option_spec((uint8_t)code), old, new);
     }
 }
 
 /* --- clients --- */
 
+/* Returns an address of @pool that is not excluded; without a pool, none. */
+static struct ip4 address_in(const struct pool *pool)
+{
+    struct ip4_range parts[EXCLUDES_MAX + 1];
+
+    return pool != NULL && export_ranges(pool, parts) > 0 ? parts[0].first : IP4_ANY;
+}
+
+/* Returns the first pool of @s that overlaps @pool, which is of the other side; or NULL. */
+static const struct pool *pool_like(const struct subnet *s, const struct pool *pool)
+{
+    for (unsigned i = 0; pool != NULL && i < s->n_pools; i++) {
+        if (s->pools[i].range.first.value <= pool->range.last.value &&
+            pool->range.first.value <= s->pools[i].range.last.value) {
+            return &s->pools[i];
+        }
+    }
+    return NULL;
+}
+
+static const struct pool *first_pool(const struct subnet *s)
+{
+    return s->n_pools == 0 ? NULL : s->pools;
+}
+
+/* Returns the address that a client of @pool has in @s, where the pool may have moved. */
+static struct ip4 address_for(const struct subnet *s, const struct pool *pool)
+{
+    const struct pool *like = pool_like(s, pool);
+
+    return address_in(like != NULL ? like : first_pool(s));
+}
+
 static void compare_replies(
     struct compare *c,
     const struct pair *pair,
     const struct compare_client *client,
-    struct ip4 address)
+    const struct pool *pool)
 {
     struct compare_answer had;
     struct compare_answer has;
 
-    c->rows.is_unknown_client = client == c->clients;
+    c->work_left -=
+        1 + c->n_terms / TERMS_PER_UNIT +
+        (pair->old->n_pools + pair->new->n_pools + pair->new_network->n_subnets) / POOLS_PER_UNIT;
     compare_compute_reply(
-        c->plan,
+        c->rows.scratch,
         c->old,
-        &(struct compare_location){ pair->old_network, pair->old, address },
+        &(struct compare_location){ pair->old_network, pair->old, address_for(pair->old, pool) },
         client,
         &had);
     compare_compute_reply(
-        c->plan,
+        c->rows.scratch,
         c->new,
-        &(struct compare_location){ pair->new_network, pair->new, address },
+        &(struct compare_location){ pair->new_network, pair->new, address_for(pair->new, pool) },
         client,
         &has);
     if (had.is_refused || has.is_refused) {
-        add_if_different(
-            c, "answered", had.is_refused ? "no" : "yes", has.is_refused ? "no" : "yes");
+        compare_texts(
+            &c->rows, "answered", had.is_refused ? "no" : "yes", has.is_refused ? "no" : "yes");
         return;
     }
-    add_if_different(
-        c,
+    compare_texts(
+        &c->rows,
         "addresses",
         had.addresses[0] == '\0' ? NULL : had.addresses,
         has.addresses[0] == '\0' ? NULL : has.addresses);
-    compare_times(c, &had.times, &has.times);
+    compare_times(&c->rows, &had.times, &has.times);
     compare_boot(c, &had.choice.boot, &has.choice.boot);
     compare_options(c, &had.choice, &has.choice);
 }
 
-/* Returns an address of @pool that is not excluded. */
-static struct ip4 address_in(const struct subnet *s, const struct pool *pool)
+static bool may_go_on(struct compare *c)
 {
-    uint64_t at = pool->range.first.value;
-
-    while (at < pool->range.last.value && subnet_pool_of(s, ip4_of((uint32_t)at)) != pool) {
-        at++;
-    }
-    return ip4_of((uint32_t)at);
+    c->rows.result->is_partial |= c->work_left <= 0;
+    return c->work_left > 0;
 }
 
-/* Compares the replies for the first pool, and for each pool with its own options on either
- * side. */
-static void compare_pools(
-    struct compare *c, const struct pair *pair, const struct compare_client *client)
+static bool has_values(const struct pool *p)
+{
+    return p != NULL && (p->options.n > 0 || p->times.default_.value > 0 || p->boot.file.n > 0 ||
+                         p->boot.server_name.n > 0 || !ip4_is_any(p->boot.next_server));
+}
+
+static void compare_pool(
+    struct compare *c,
+    const struct pair *pair,
+    const struct compare_client *client,
+    const struct pool *pool)
 {
     char first[IP4_TEXT_MAX];
     char last[IP4_TEXT_MAX];
 
-    if (pair->old->n_pools == 0) {
-        compare_replies(c, pair, client, IP4_ANY);
-    }
-    for (unsigned i = 0; i < pair->old->n_pools; i++) {
-        const struct pool *pool = &pair->old->pools[i];
-        struct ip4 address = address_in(pair->old, pool);
-        const struct pool *new = subnet_pool_of(pair->new, address);
+    c->rows.clients = plan_text(
+        c->rows.scratch,
+        "%s in %s-%s",
+        client->name,
+        ip4_format(pool->range.first, first),
+        ip4_format(pool->range.last, last));
+    c->rows.pool = pool;
+    compare_replies(c, pair, client, pool);
+    c->rows.pool = NULL;
+    compare_rows_next(&c->rows);
+}
 
-        c->rows.clients = client->name;
-        if (i > 0 && pool->options.n == 0 && (new == NULL || new->options.n == 0)) {
-            continue;
+/* Compares the replies for the first pool, and for each pool with its own values on either side. */
+static void compare_pools(
+    struct compare *c, const struct pair *pair, const struct compare_client *client)
+{
+    c->rows.clients = client->name;
+    compare_replies(c, pair, client, first_pool(pair->old));
+    compare_rows_next(&c->rows);
+    for (unsigned i = 1; i < pair->old->n_pools && may_go_on(c); i++) {
+        const struct pool *pool = &pair->old->pools[i];
+
+        if (has_values(pool) || has_values(pool_like(pair->new, pool))) {
+            compare_pool(c, pair, client, pool);
         }
-        if (i > 0) {
-            c->rows.clients = plan_text(
-                c->plan,
-                "%s in %s-%s",
-                client->name,
-                ip4_format(pool->range.first, first),
-                ip4_format(pool->range.last, last));
+    }
+    for (unsigned i = 0; i < pair->new->n_pools; i++) {
+        const struct pool *pool = &pair->new->pools[i];
+
+        if (has_values(pool) && may_go_on(c) &&
+            pool_like(pair->new, pool_like(pair->old, pool)) != pool) {
+            compare_pool(c, pair, client, pool);
         }
-        compare_replies(c, pair, client, address);
     }
 }
 
 static void compare_reservations(struct compare *c, const struct pair *pair, const struct subnet *s)
 {
-    struct ip4 address =
-        pair->old->n_pools == 0 ? IP4_ANY : address_in(pair->old, &pair->old->pools[0]);
-
-    for (unsigned i = 0; i < s->n_reservations; i++) {
-        struct compare_client *client = compare_reserved(c->plan, &s->reservations[i]);
+    for (unsigned i = 0; i < s->n_reservations && may_go_on(c); i++) {
+        struct compare_client *client = compare_reserved(c->rows.scratch, &s->reservations[i]);
 
         if (client != NULL) {
             c->rows.clients = client->name;
-            compare_replies(c, pair, client, address);
+            compare_replies(c, pair, client, first_pool(pair->old));
         }
+        compare_rows_next(&c->rows);
     }
 }
 
@@ -248,21 +260,28 @@ static void compare_params(struct compare *c, const struct network *had, const s
     static const char *const authoritative[] = { "no", "yes", "after-2s", "after-10s" };
     static const char *const yes[] = { "no", "yes" };
 
-    add_if_different(
-        c, "authoritative", authoritative[had->authoritative], authoritative[has->authoritative]);
-    add_if_different(
-        c, "server-identifier", identifier_text(c->plan, had), identifier_text(c->plan, has));
-    add_if_different(
-        c, "match-client-id", yes[!had->ignores_client_id], yes[!has->ignores_client_id]);
-    add_if_different(c, "echo-client-id", yes[had->echo_client_id], yes[has->echo_client_id]);
-    add_if_different(c, "always-broadcast", yes[had->always_broadcast], yes[has->always_broadcast]);
-    add_if_different(c, "rapid-commit", yes[had->rapid_commit], yes[has->rapid_commit]);
-    add_if_different(c, "bootp", bootp_text(had), bootp_text(has));
-    add_if_different(
-        c,
+    compare_texts(
+        &c->rows,
+        "authoritative",
+        authoritative[had->authoritative],
+        authoritative[has->authoritative]);
+    compare_texts(
+        &c->rows,
+        "server-identifier",
+        identifier_text(c->rows.scratch, had),
+        identifier_text(c->rows.scratch, has));
+    compare_texts(
+        &c->rows, "match-client-id", yes[!had->ignores_client_id], yes[!has->ignores_client_id]);
+    compare_texts(&c->rows, "echo-client-id", yes[had->echo_client_id], yes[has->echo_client_id]);
+    compare_texts(
+        &c->rows, "always-broadcast", yes[had->always_broadcast], yes[has->always_broadcast]);
+    compare_texts(&c->rows, "rapid-commit", yes[had->rapid_commit], yes[has->rapid_commit]);
+    compare_texts(&c->rows, "bootp", bootp_text(had), bootp_text(has));
+    compare_texts(
+        &c->rows,
         "bootp-lease-time",
-        plan_duration(c->plan, had->bootp_lease.value),
-        plan_duration(c->plan, has->bootp_lease.value));
+        plan_duration(c->rows.scratch, had->bootp_lease.value),
+        plan_duration(c->rows.scratch, has->bootp_lease.value));
 }
 
 /* --- subnets --- */
@@ -288,40 +307,87 @@ static void compare_subnet(struct compare *c, const struct network *network, con
     struct pair pair = { .old_network = network, .old = s };
 
     pair.new = same_subnet(c->new, s, &pair.new_network);
-    compare_rows_in(&c->rows, subnet_name(c->plan, s));
-    c->rows.clients = c->clients->name;
-    c->rows.is_unknown_client = true;
+    compare_rows_in(
+        &c->rows,
+        (pair.new == NULL ? network : pair.new_network)->name,
+        subnet_name(c->rows.scratch, s));
     if (pair.new == NULL) {
         compare_rows_add(&c->rows, "the subnet", "served", NULL);
         return;
     }
     compare_params(c, pair.old_network, pair.new_network);
-    for (const struct compare_client *client = c->clients; client != NULL; client = client->next) {
-        c->rows.clients = client->name;
+    compare_pools(c, &pair, c->clients);
+    for (const struct compare_client *client = c->clients->next; client != NULL && may_go_on(c);
+         client = client->next) {
+        struct compare_entry *of_all = c->rows.of_subnet;
+
         compare_pools(c, &pair, client);
+        c->rows.of_subnet = of_all;
     }
+    c->rows.is_general = false;
     compare_reservations(c, &pair, pair.old);
     compare_reservations(c, &pair, pair.new);
 }
 
-static void compare_all(struct compare *c)
+/* Returns whether @a and @b have one encoding; false if that is not known. */
+static bool are_equal(const struct settings *a, const struct settings *b)
+{
+    uint8_t *encoded[2] = { NULL, NULL };
+    size_t n[2] = { 0, 0 };
+    const bool is_equal = settings_encode(a, &encoded[0], &n[0]) == 0 &&
+                          settings_encode(b, &encoded[1], &n[1]) == 0 &&
+                          bytes_equal(bytes_of(encoded[0], n[0]), bytes_of(encoded[1], n[1]));
+
+    free(encoded[0]);
+    free(encoded[1]);
+    return is_equal;
+}
+
+static bool have_equal_globals(const struct compare *c)
+{
+    struct settings old = *network_map_settings(c->old);
+    struct settings new = *network_map_settings(c->new);
+
+    old.n_networks = new.n_networks = 0;
+    return are_equal(&old, &new);
+}
+
+static bool is_unchanged(const struct compare *c, const struct network *n)
+{
+    const struct settings old = { .n_networks = 1, .networks = n };
+    const struct settings new = { .n_networks = 1,
+                                  .networks = network_map_by_name(c->new, n->name) };
+
+    return new.networks != NULL &&are_equal(&old, &new);
+}
+
+/* Most changes touch few networks, and the work is saved for these. */
+static void compare_old_subnets(struct compare *c)
 {
     const struct settings *old = network_map_settings(c->old);
-    const struct settings *new = network_map_settings(c->new);
-    const struct network *network = NULL;
+    const bool may_skip = have_equal_globals(c);
 
     for (unsigned i = 0; i < old->n_networks; i++) {
+        if (may_skip && is_unchanged(c, &old->networks[i])) {
+            continue;
+        }
         for (unsigned k = 0; k < old->networks[i].n_subnets; k++) {
             compare_subnet(c, &old->networks[i], &old->networks[i].subnets[k]);
         }
     }
+}
+
+static void list_new_subnets(struct compare *c)
+{
+    const struct settings *new = network_map_settings(c->new);
+    const struct network *network = NULL;
+
     for (unsigned i = 0; i < new->n_networks; i++) {
         for (unsigned k = 0; k < new->networks[i].n_subnets; k++) {
             const struct subnet *s = &new->networks[i].subnets[k];
 
             if (same_subnet(c->old, s, &network) == NULL) {
-                compare_rows_in(&c->rows, subnet_name(c->plan, s));
-                c->rows.clients = c->clients->name;
+                compare_rows_in(&c->rows, new->networks[i].name, subnet_name(c->rows.scratch, s));
                 compare_rows_add(&c->rows, "the subnet", NULL, "served");
             }
         }
@@ -363,27 +429,7 @@ static void resolve_notes(struct compare *c)
 
 /* --- both sides --- */
 
-/* Encodes the plan as settings. The bytes live in the plan's arena. */
-static int encode_old(struct plan *old, struct bytes *ret_encoded)
-{
-    struct config_problems *problems = calloc(1, sizeof *problems);
-    char *yaml = plan_to_yaml(old);
-    struct settings_file *file = NULL;
-    int r = ERR_NOMEM;
-
-    if (problems != NULL && yaml != NULL) {
-        r = settings_file_parse(bytes_of_text(yaml), problems, &file);
-    }
-    if (r == 0) {
-        *ret_encoded = arena_copy(&old->arena, file->encoded);
-    }
-    (void)settings_file_free(file);
-    free(yaml);
-    free(problems);
-    return r;
-}
-
-static int map_of(struct bytes encoded, struct network_map **ret_map)
+int compare_map_of(struct bytes encoded, struct network_map **ret_map)
 {
     struct settings_document *document = NULL;
 
@@ -392,37 +438,89 @@ static int map_of(struct bytes encoded, struct network_map **ret_map)
                                                     : network_map_new(ret_map, document, 1);
 }
 
-static int prepare(struct compare *c, struct bytes encoded, struct compare_result *result)
+int compare_map_of_plan(struct plan *p, struct network_map **ret_map)
 {
-    struct bytes old = { 0 };
-    int r = encode_old(c->plan, &old);
+    struct config_problems *problems = calloc(1, sizeof *problems);
+    char *yaml = plan_to_yaml(p);
+    struct settings_file *file = NULL;
+    int r = ERR_NOMEM;
 
-    r = r != 0 ? r : map_of(old, &c->old);
-    r = r != 0 ? r : map_of(encoded, &c->new);
-    r = r != 0 ? r : compare_rows_init(&c->rows, c->plan, result);
-    c->clients = r != 0 ? NULL : compare_unknown_client(c->plan);
-    return r == 0 && c->clients == NULL ? ERR_NOMEM : r;
+    if (problems != NULL && yaml != NULL) {
+        r = settings_file_parse(bytes_of_text(yaml), problems, &file);
+    }
+    if (r == 0) {
+        r = compare_map_of(file->encoded, ret_map);
+    }
+    (void)settings_file_free(file);
+    free(yaml);
+    free(problems);
+    return r;
+}
+
+static unsigned count_terms(const struct network_map *map)
+{
+    const struct settings *s = network_map_settings(map);
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < s->n_classes; i++) {
+        n += s->classes[i].n_terms;
+    }
+    return n;
+}
+
+/* Makes the table, and the clients: up to @max for the classes of each side. */
+static int begin(struct compare *c, const char *suffix, unsigned max, struct compare_result *result)
+{
+    c->clients = compare_unknown_client(c->plan);
+    if (c->clients == NULL || compare_rows_init(&c->rows, c->plan, result) != 0) {
+        return ERR_NOMEM;
+    }
+    result->is_partial |= !compare_add_classes(c->plan, c->old, "", max, &c->clients);
+    result->is_partial |= !compare_add_classes(c->plan, c->new, suffix, max, &c->clients);
+    c->n_terms = count_terms(c->old) + count_terms(c->new);
+    mark_lost(c);
+    return 0;
+}
+
+static int end(struct compare *c)
+{
+    compare_rows_next(&c->rows);
+    c->rows.scratch = plan_free(c->rows.scratch);
+    return plan_is_exhausted(c->plan) ? ERR_NOMEM : 0;
 }
 
 int compare_settings(struct plan *old, struct bytes encoded, struct compare_result *ret_result)
 {
-    struct compare *c = calloc(1, sizeof *c);
-    int r = ERR_NOMEM;
+    struct network_map *had = NULL;
+    struct network_map *has = NULL;
+    const bool has_maps = compare_map_of_plan(old, &had) == 0 && compare_map_of(encoded, &has) == 0;
+    struct compare c = { .plan = old, .old = had, .new = has, .work_left = INT64_MAX };
+    int r = has_maps ? begin(&c, " as it is here", UINT_MAX, ret_result) : ERR_NOMEM;
 
-    if (c == NULL) {
-        return r;
-    }
-    c->plan = old;
-    r = prepare(c, encoded, ret_result);
     if (r == 0) {
-        compare_add_classes(old, c->old, "", &c->clients);
-        compare_add_classes(old, c->new, " as it is here", &c->clients);
-        mark_lost(c);
-        compare_all(c);
-        resolve_notes(c);
+        compare_old_subnets(&c);
+        list_new_subnets(&c);
+        resolve_notes(&c);
+        r = end(&c);
     }
-    c->old = network_map_free(c->old);
-    c->new = network_map_free(c->new);
-    free(c);
-    return r != 0 || plan_is_exhausted(old) ? ERR_NOMEM : 0;
+    (void)network_map_free(had);
+    (void)network_map_free(has);
+    return r;
+}
+
+int compare_maps(
+    struct plan *p,
+    const struct network_map *old,
+    const struct network_map *new,
+    struct compare_result *ret_result)
+{
+    struct compare c = { .plan = p, .old = old, .new = new, .work_left = WORK_MAX };
+
+    if (begin(&c, " (new members)", MEMBERS_TRIED, ret_result) != 0) {
+        return ERR_NOMEM;
+    }
+    c.rows.max = ROWS_KEPT;
+    compare_old_subnets(&c);
+    compare_ipv6(&c.rows, old, new);
+    return end(&c);
 }

@@ -26,15 +26,20 @@ struct compare_client {
 struct compare_client *compare_unknown_client(struct plan *p);
 
 /* Appends to *@list clients for each class of @map, one per alternative of its condition. Skips a
- * client that sends the same as one in the list. @suffix is appended to their names. */
-void compare_add_classes(
+ * client that sends the same as one in the list. @suffix is appended to their names. Returns
+ * false if it has stopped after @max clients. */
+bool compare_add_classes(
     struct plan *p,
     const struct network_map *map,
     const char *suffix,
+    unsigned max,
     struct compare_client **list);
 
 /* Returns the client that the reservation @r matches, or NULL when out of memory. */
 struct compare_client *compare_reserved(struct plan *p, const struct reservation *r);
+
+/* Returns the identifier by which the rows name the client of @r. */
+const char *compare_name_of(struct plan *p, const struct reservation *r);
 
 /* --- replies --- */
 
@@ -66,21 +71,44 @@ void compare_compute_reply(
 /* Collects differences. The same difference in several subnets is one row. */
 struct compare_rows {
     struct plan *plan;
+    struct plan *scratch; /* for what is needed only until compare_rows_next() */
+    unsigned max;         /* further rows make the result partial */
     struct compare_result *result;
     struct compare_entry *last;
     struct compare_entry **buckets;
-    struct compare_entry *of_subnet; /* the unknown client's rows in this subnet */
-    const char *subnet, *clients;    /* the comparison in progress */
-    bool is_unknown_client;
+    struct compare_entry *of_subnet;        /* the general rows in this subnet */
+    const char *network, *subnet, *clients; /* the comparison in progress */
+    const struct pool *pool;                /* to which it is limited; or NULL */
+    bool is_general; /* its rows are not repeated for the clients and pools that follow */
 };
 
+/* Returns 0 or ERR_NOMEM. The caller frees rows->scratch. */
 int compare_rows_init(struct compare_rows *rows, struct plan *p, struct compare_result *result);
 
 /* Starts a subnet. The unknown client must be compared first. */
-void compare_rows_in(struct compare_rows *rows, const char *subnet);
+void compare_rows_in(struct compare_rows *rows, struct bytes network, const char *subnet);
 
-/* Records a difference, unless the unknown client has the same one. A NULL value means not sent. */
+/* Empties rows->scratch. */
+void compare_rows_next(struct compare_rows *rows);
+
+/* Records a difference, unless a general row has it. A NULL value means not sent. */
 void compare_rows_add(
     struct compare_rows *rows, const char *what, const char *had, const char *has);
+
+/* Record what differs between two values. */
+void compare_texts(struct compare_rows *rows, const char *what, const char *had, const char *has);
+void compare_times(
+    struct compare_rows *rows, const struct lease_times *had, const struct lease_times *has);
+void compare_moments(
+    struct compare_rows *rows, const char *what, struct lease_moment had, struct lease_moment has);
+void compare_option(
+    struct compare_rows *rows,
+    const struct option_spec *spec,
+    const struct reply_option *had,
+    const struct reply_option *has);
+
+/* Records the differences in DHCPv6. */
+void compare_ipv6(
+    struct compare_rows *rows, const struct network_map *old, const struct network_map *new);
 
 #endif

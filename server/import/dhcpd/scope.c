@@ -308,12 +308,13 @@ static void take(struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcp
 {
     if (dhcpd_is(s, 0, "option") || dhcpd_is(s, 0, "supersede")) {
         dhcpd_take_option(in, s, scope);
-    } else if (plan_is_ipv6(in->plan) && dhcpd_is(s, 0, "allow") && dhcpd_is(s, 1, "leasequery")) {
+    } else if (dhcpd_is(s, 0, "allow") && dhcpd_is(s, 1, "leasequery")) {
         plan_note(
             in->plan,
             PLAN_LEFT_OUT,
             s->line,
-            "allow leasequery: no relay may query here until leasequery names the relays");
+            "allow leasequery: %s",
+            plan_is_ipv6(in->plan) ? plan_lost_leasequery6 : plan_lost_leasequery4);
     } else if (dhcpd_is(s, 1, "=") && strncmp(s->words[0], "ddns-", 5) != 0) {
         plan_note(
             in->plan,
@@ -368,6 +369,9 @@ static const struct plan_unread unread_keys[] = {
      "they were told the name that DNS has for their address; write a hostname into the "
       "reservations that need one" },
     { "ignore bootp", of_network },
+    { "ldap-server",
+     "the hosts and subnets in LDAP are missing here; import the file that ldap-debug-file "
+      "names" },
     { "lease",
      "their number is not limited here; write limits: leases-per-circuit into the network where "
       "it counts the clients behind a port" },
@@ -440,6 +444,15 @@ static void take_events(struct dhcpd_statement *s, const char *subject)
     }
 }
 
+static bool runs_script(struct dhcpd_statement *s)
+{
+    while (s != NULL && strncmp(s->words[0], "execute", strlen("execute")) != 0 &&
+           !runs_script(s->inside)) {
+        s = s->next;
+    }
+    return s != NULL;
+}
+
 void dhcpd_note_block(
     struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *scope)
 {
@@ -448,6 +461,14 @@ void dhcpd_note_block(
 
     if (dhcpd_is(s, 0, "on")) {
         take_events(s->inside, scope->subject);
+        if (s->inside != NULL && !runs_script(s->inside)) { /* a script has its own note */
+            plan_note(
+                in->plan,
+                PLAN_LEFT_OUT,
+                s->line,
+                "on %s: its statements do not run here; let a hook do their work (HOOKS.md)",
+                dhcpd_word(s, 1));
+        }
         return;
     }
     for (unsigned i = 0; i < ARRAY_LENGTH(quiet); i++) {

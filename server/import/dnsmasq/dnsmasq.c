@@ -131,6 +131,7 @@ static void note_missing(
         lacks_router && lacks_dns ? "routers and domain-name-servers"
         : lacks_router            ? "routers"
                                   : "domain-name-servers");
+    plan_set_minor(in->plan);
     if (lacks_router) {
         plan_set_missing_option(in->plan, OPTION_ROUTERS);
     }
@@ -308,6 +309,7 @@ static const struct plan_unread unread_keys[] = {
     { "shared-network",      "write both subnets into one network"                             },
     { "dhcp-script",         plan_lost_script                                                  },
     { "dhcp-luascript",      plan_lost_script                                                  },
+    { "leasequery",          plan_lost_leasequery4                                             },
     { "dhcp-generate-names", "clients that send no name have none in DNS here"                 },
     /* these affect no client, or match our behavior */
     { "dhcp-client-update",  NULL                                                              },

@@ -30,6 +30,7 @@ static void ignore(struct dnsmasq_import *in, const struct dnsmasq_host *h, unsi
             line,
             "a host that is ignored: the class %s blocks it",
             c->name);
+        plan_set_minor(in->plan);
     }
     if (c != NULL && h->when == NULL) {
         plan_advise(
@@ -119,6 +120,7 @@ void dnsmasq_take_host(struct dnsmasq_import *in, const struct dnsmasq_line *l)
             l->line,
             "a host that is known by its identifier: dnsmasq ignores client identifiers "
             "(dhcp-ignore-clid), so no client matched this host, and none does here");
+        plan_set_minor(in->plan);
     } else if (dnsmasq_is_one_client(&h) && h.when == NULL) {
         reserve(in, &h);
         plan_note(in->plan, PLAN_TAKEN, l->line, "a host");
@@ -202,5 +204,6 @@ void dnsmasq_take_shared_host(struct dnsmasq_import *in, const struct dnsmasq_li
             "address it can have a reservation",
             h.made.hostname,
             c->name);
+        plan_set_minor(in->plan);
     }
 }

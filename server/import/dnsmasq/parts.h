@@ -308,4 +308,13 @@ void dnsmasq_take_hosts6(struct dnsmasq_import *in);
 struct bytes dnsmasq_octets(
     struct dnsmasq_import *in, const struct dnsmasq_line *l, unsigned first);
 
+/* --- netmask.c --- */
+
+/* Returns the subnet of @address with the netmask @mask. */
+struct ip4_prefix dnsmasq_masked(struct ip4 address, struct ip4 mask);
+
+/* Returns the subnet of a range without a netmask, which sets @tag or NULL. Reports the guess. */
+struct ip4_prefix dnsmasq_guess_subnet(
+    struct dnsmasq_import *in, struct ip4_range range, const char *tag, unsigned line);
+
 #endif

@@ -5,7 +5,7 @@
 
 /* Imports the IPv4 dhcp-range lines as networks, subnets and pools. */
 
-enum { ASSUMED_LENGTH = 24, TIME_MIN_S = 120 };
+enum { TIME_MIN_S = 120 };
 
 /* A parsed dhcp-range. */
 struct range {
@@ -53,35 +53,6 @@ bool dnsmasq_lease_time(struct dnsmasq_import *in, const char *item, const char 
     return true;
 }
 
-static uint8_t length_of(struct ip4 mask)
-{
-    struct ip4_prefix prefix = { .length = 0 };
-
-    while (prefix.length < 32 && !ip4_equal(ip4_prefix_mask(prefix), mask)) {
-        prefix.length++;
-    }
-    return prefix.length;
-}
-
-static struct ip4_prefix prefix_around(struct ip4 address, uint8_t length)
-{
-    struct ip4_prefix prefix = { .length = length };
-
-    prefix.network = ip4_of(address.value & ip4_prefix_mask(prefix).value);
-    return prefix;
-}
-
-/* Returns the smallest subnet, /24 or larger, that contains the whole range. */
-static struct ip4_prefix assumed_prefix(struct ip4_range range)
-{
-    struct ip4_prefix prefix = prefix_around(range.first, ASSUMED_LENGTH);
-
-    while (prefix.length > 1 && !ip4_prefix_contains(prefix, range.last)) {
-        prefix = prefix_around(range.first, (uint8_t)(prefix.length - 1));
-    }
-    return prefix;
-}
-
 /* Parses FIRST, LAST or a mode, and optionally netmask, broadcast address and lease time. Returns
  * false for any other form. */
 static bool read_range(
@@ -102,7 +73,7 @@ static bool read_range(
         r->addresses = (struct ip4_range){ r->addresses.last, r->addresses.first };
     }
     if (first + 2 < l->n && ip4_parse(l->items[first + 2].text, &mask)) {
-        r->prefix = prefix_around(r->addresses.first, length_of(mask));
+        r->prefix = dnsmasq_masked(r->addresses.first, mask);
         (void)(first + 3 < l->n && ip4_parse(l->items[first + 3].text, &r->broadcast));
     }
     for (unsigned i = first + 2; i < l->n; i++) {
@@ -128,7 +99,6 @@ static struct plan_subnet *subnet_of(
     const struct dnsmasq_line *l,
     struct plan_network **ret_network)
 {
-    struct ip4_prefix prefix = r->prefix.length == 0 ? assumed_prefix(r->addresses) : r->prefix;
     struct plan_subnet *subnet = plan_subnet_of(in->plan, r->addresses.first);
     char address[IP4_TEXT_MAX];
     const char *by_address = NULL;
@@ -139,14 +109,10 @@ static struct plan_subnet *subnet_of(
             return subnet;
         }
     }
-    if (r->prefix.length == 0) {
-        plan_note(
-            in->plan,
-            PLAN_CHANGED,
-            l->line,
-            "the range names no netmask: /%u is assumed; write that of the interface",
-            prefix.length);
-    }
+
+    const struct ip4_prefix prefix =
+        r->prefix.length > 0 ? r->prefix : dnsmasq_guess_subnet(in, r->addresses, r->tag, l->line);
+
     by_address = plan_text(in->plan, "%s", ip4_format(prefix.network, address));
     *ret_network = import_network(
         in->plan,
@@ -377,6 +343,7 @@ void dnsmasq_order_ranges(struct dnsmasq_import *in)
                 "%s, which matches every client, keeps this order",
                 plan_line_name(in->plan, first->line),
                 c->name);
+            plan_set_minor(in->plan);
         }
     }
 }

@@ -301,6 +301,7 @@ bool dnsmasq_condition(
             "network",
             what,
             needs->text);
+        plan_set_minor(in->plan);
     } else if (state == DNSMASQ_TAG_NEVER) {
         note_tags(
             in,

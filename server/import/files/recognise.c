@@ -209,5 +209,8 @@ bool recognise_delay(struct bytes text)
     while (i < text.n && strchr("\\\r\n ", text.at[i]) != NULL) { /* the line may be continued */
         i++;
     }
+    while (i < text.n && (text.at[i] == '0' || text.at[i] == ':')) { /* as in 00:00:05 */
+        i++;
+    }
     return i < text.n && text.at[i] >= '1' && text.at[i] <= '9';
 }

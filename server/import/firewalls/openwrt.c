@@ -279,6 +279,14 @@ static void take_server(struct openwrt_import *in, struct tree *s)
     put_common(in, s);
 }
 
+/* The script that OpenWrt ships only passes the names of clients to dnsmasq. */
+static bool has_own_trigger(struct tree *odhcpd)
+{
+    const char *script = tree_text(odhcpd, "leasetrigger");
+
+    return script != NULL && strcmp(script, "/usr/sbin/odhcpd-update") != 0;
+}
+
 /* --- static DNS records --- */
 
 /* Returns @name, qualified with the domain of the first dnsmasq instance if it has no dot. */
@@ -343,6 +351,7 @@ static void take_section(struct openwrt_import *in, struct tree *s)
             s->line,
             "config %s is skipped: its instance of dnsmasq is disabled",
             s->name);
+        plan_set_minor(in->plan);
         s->is_reported = true;
         in->plan->has_silent = true;
     } else if (tree_is(s, "dhcp")) {
@@ -367,6 +376,9 @@ static void take_section(struct openwrt_import *in, struct tree *s)
             tree_text(s, "server_addr") == NULL ? "" : tree_text(s, "server_addr"));
     } else if (tree_is(s, "boot6")) {
         plan_note(in->plan, PLAN_LEFT_OUT, s->line, "boot6: write boot-file-url under ipv6");
+        s->is_reported = true;
+    } else if (tree_is(s, "odhcpd") && has_own_trigger(s)) {
+        plan_note(in->plan, PLAN_LEFT_OUT, s->line, "leasetrigger: %s", plan_lost_script);
         s->is_reported = true;
     } else if (!take_match(in, s) && !take_record(in, s)) {
         plan_note(in->plan, PLAN_UNRELATED, s->line, "%s", s->name);

@@ -105,6 +105,14 @@ static bool read_address(
     return true;
 }
 
+static bool names_mask(struct tree *interface)
+{
+    const char *address = tree_text(interface, "ipaddr");
+
+    return tree_text(interface, "netmask") != NULL ||
+           (address != NULL && strchr(address, '/') != NULL);
+}
+
 bool openwrt_subnet_of(struct tree *interface, struct ip4 *ret_address, struct ip4 *ret_mask)
 {
     return read_address(interface, NULL, ret_address, ret_mask);
@@ -267,6 +275,14 @@ void openwrt_take_dhcp(struct openwrt_import *in, struct tree *s)
         return;
     }
     (void)inner_put(&in->lines, s->line, "listen-address=%s", ip4_format(address, text));
+    if (tree_text(s, "netmask") == NULL && !names_mask(interface)) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            s->line,
+            "the interface %s names no netmask, so its subnet is taken to be a /24",
+            name);
+    }
     put_range(in, s, address, mask);
     if (in->is_odhcpd) {
         put_servers(in, s, tag_of(s));

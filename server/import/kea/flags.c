@@ -25,8 +25,8 @@ static void spread_in_subnet(const struct plan_subnet *s, const struct plan_scop
     }
 }
 
-/* Moves the withheld options out of @from, and returns them. */
-static struct plan_option *withheld_of(struct plan_option **from)
+/* Moves the withheld options out of @from, @with_file also option 67, and returns them. */
+static struct plan_option *take_overriding(struct plan_option **from, bool with_file)
 {
     struct plan_option *list = NULL;
     struct plan_option **end = &list;
@@ -34,7 +34,7 @@ static struct plan_option *withheld_of(struct plan_option **from)
     while (*from != NULL) {
         struct plan_option *o = *from;
 
-        if (o->is_withheld) {
+        if (o->is_withheld || (with_file && o->code == OPTION_BOOT_FILE_NAME)) {
             *from = o->next;
             o->next = NULL;
             *end = o;
@@ -51,22 +51,26 @@ static bool has_boot(const struct plan_scope *s)
     return s->boot.next_server != NULL || s->boot.boot_file != NULL || s->boot.server_name != NULL;
 }
 
-/* Like has_boot(), but option 67 counts too. */
-static bool gives_boot(const struct plan_scope *s)
+static bool has_file_option(const struct plan_scope *s)
 {
-    return has_boot(s) || plan_option_of(s, OPTION_BOOT_FILE_NAME) != NULL;
+    return plan_option_of(s, OPTION_BOOT_FILE_NAME) != NULL;
 }
 
-/* Returns true if a network or subnet sets boot fields or option 67. */
-static bool sets_boot(const struct plan *p)
+/* Returns true if @test holds for a network, subnet or pool. */
+static bool any_scope(const struct plan *p, bool (*test)(const struct plan_scope *s))
 {
     for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
-        if (gives_boot(&n->scope)) {
+        if (test(&n->scope)) {
             return true;
         }
         for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
-            if (gives_boot(&s->scope)) {
+            if (test(&s->scope)) {
                 return true;
+            }
+            for (const struct plan_pool *pool = s->pools; pool != NULL; pool = pool->next) {
+                if (test(&pool->scope)) {
+                    return true;
+                }
             }
         }
     }
@@ -74,19 +78,19 @@ static bool sets_boot(const struct plan *p)
 }
 
 /* In Kea, networks override the options of a class, but not its boot fields or never-send options.
- * A class with both kinds is split in two. */
-static void split_class(struct plan *p, struct plan_class *c, bool is_boot_set)
+ * Nor do their boot fields override its option 67. A class with both kinds is split in two. */
+static void split_class(struct plan *p, struct plan_class *c, bool has_fields, bool has_option)
 {
     struct plan_class *first = c;
-    struct plan_option *withheld = withheld_of(&c->scope.options);
+    struct plan_option *options = take_overriding(&c->scope.options, has_fields && !has_option);
     struct plan_boot boot = { .next_server = NULL };
 
-    if (is_boot_set) {
+    if (has_fields || has_option) {
         boot = c->scope.boot;
         c->scope.boot = (struct plan_boot){ .next_server = NULL };
     }
     if (c->scope.options != NULL || has_boot(&c->scope)) {
-        const struct plan_scope overriding = { .boot = boot, .options = withheld };
+        const struct plan_scope overriding = { .boot = boot, .options = options };
 
         if (plan_is_empty(&overriding)) {
             return;
@@ -100,12 +104,13 @@ static void split_class(struct plan *p, struct plan_class *c, bool is_boot_set)
     first->match = first == c ? c->match : match_value(p, "class", c->name);
     first->behind = NULL;
     first->scope.boot = boot;
-    first->scope.options = withheld;
+    first->scope.options = options;
 }
 
 void kea_spread_flags(struct plan *p)
 {
-    bool is_boot_set = !plan_is_ipv6(p) && sets_boot(p);
+    const bool has_fields = any_scope(p, has_boot);
+    const bool has_option = !plan_is_ipv6(p) && any_scope(p, has_file_option);
 
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
         spread(n->scope.options, &p->global);
@@ -119,6 +124,6 @@ void kea_spread_flags(struct plan *p)
     }
     for (struct plan_class *c = p->classes; c != NULL; c = c->next) {
         spread(c->scope.options, &p->global);
-        split_class(p, c, is_boot_set);
+        split_class(p, c, has_fields, has_option);
     }
 }

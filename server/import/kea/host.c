@@ -290,6 +290,7 @@ static bool is_found(
             "so Kea gave it to no client, and no client gets it here",
             o->subject,
             outer);
+        plan_set_minor(in->plan);
         return false;
     }
     return true;

@@ -233,6 +233,7 @@ static const char *take_id(struct kea_import *in, struct tree *o)
             o->line,
             "the id %s is that of an earlier subnet: this one gets another in Kea's API",
             text);
+        plan_set_minor(in->plan);
         return NULL;
     }
     if (in->options->without_kea_ids && in->subnet_ids.n == 0) {

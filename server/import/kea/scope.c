@@ -28,19 +28,20 @@ bool kea_has_hook(struct tree *dhcp4, const char *part)
     return hook != NULL;
 }
 
-/* Reports a hook library. Most only serve operators, and affect no client. */
+/* Reports a hook library. Those without a text do what the nodes do by themselves. */
 static void note_hook(struct kea_import *in, struct tree *hook)
 {
-    static const struct plan_unread known[] = {
+    const char *leasequery = plan_is_ipv6(in->plan) ? plan_lost_leasequery6 : plan_lost_leasequery4;
+    const struct plan_unread known[] = {
         { "run_script",  plan_lost_script                                                       },
         { "_ha.",        NULL                                                                   },
         { "_cmds",       NULL                                                                   },
-        { "legal_log",   NULL                                                                   },
+        { "legal_log",   "the lease history (SQL.md) tells who had an address instead"          },
         { "perfmon",     NULL                                                                   },
-        { "_rbac.",      NULL                                                                   },
-        { "lease_query", NULL                                                                   },
-        { "ddns_tuning", NULL                                                                   },
-        { "gss_tsig",    NULL                                                                   },
+        { "_rbac.",      "give each user a token with a role instead (API.md)"                  },
+        { "lease_query", leasequery                                                             },
+        { "ddns_tuning", "a client has the name of its reservation here, else its own"          },
+        { "gss_tsig",    "the nodes sign DNS updates only with TSIG keys (NAMES.md)"            },
         { "mysql",       NULL                                                                   },
         { "pgsql",       NULL                                                                   },
         { "host_cache",  NULL                                                                   },

@@ -277,6 +277,7 @@ static void note_key(struct plan *p, const struct plan_dns *dns, const char *key
             key->line,
             "the secret of the key %s is not in the settings, but a secret of the cluster",
             key->name);
+        plan_set_minor(p);
         if (keys_file == NULL) {
             plan_advise(p, "with --output, the import writes it to a file beside them");
         } else {
@@ -327,6 +328,7 @@ void plan_note_dns_steps(struct plan *p, const char *keys_file)
     }
     if (reported.n > 0) {
         plan_note(p, PLAN_CHANGED, 0, "DNS names need feature level %d", LEVEL_OF_NAMES);
+        plan_set_minor(p);
         plan_advise(p, "for a cluster below it, import with --names no");
     }
 }

@@ -128,6 +128,7 @@ static bool replace_with_class(
         "(match-client-id: no): the class %s knows it; with its hw-address it can have a "
         "reservation",
         c->name);
+    plan_set_minor(p);
     return true;
 }
 

@@ -358,6 +358,7 @@ static void divide_wide(struct plan *p, struct plan_network *n)
                 wide->line,
                 "no subnet is left for the id %s: its prefixes have another in Kea's API",
                 wide->kea_id);
+            plan_set_minor(p);
         }
         while (*at != NULL) {
             at = &(*at)->next;

@@ -75,6 +75,7 @@ static void join_only_ones(struct plan *p)
         v6->line,
         "each family has one network, so both are the network %s here",
         n->name);
+    plan_set_minor(p->ipv6);
     plan_advise(p, "if they are on different links, give each a name with --map");
 }
 

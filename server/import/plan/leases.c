@@ -108,6 +108,7 @@ static void finalize_name(struct plan *p, struct plan_lease *l)
             "the host name \"%s\" of %s: names have only letters, digits, '-', '_' and '.' here",
             l->hostname,
             plan_lease_address(l, address));
+        plan_set_minor(p);
         l->hostname = NULL;
     }
 }
@@ -151,6 +152,7 @@ void plan_finalize_leases(struct plan *p)
             0,
             "%u addresses of no client: free ones, or such in quarantine",
             n_no_lease);
+        plan_set_minor(p);
     }
     free(all);
 }

@@ -100,6 +100,7 @@ void plan_finalize_names(struct plan *p)
         if (strcmp(plan_name(p, theirs), n->name) != 0) {
             plan_note(
                 p, PLAN_CHANGED, n->line, "the network \"%s\" is called %s here", theirs, n->name);
+            plan_set_minor(p);
             plan_advise(p, "--map \"%s=NAME\" calls it otherwise", by);
         }
     }
@@ -211,6 +212,7 @@ static struct ip4_range hosts_of(
             "a range goes up to the edge of its subnet, which no client can have: it is %s-%s here",
             ip4_format(hosts.first, first_text),
             ip4_format(hosts.last, last_text));
+        plan_set_minor(p);
     }
     return hosts;
 }

@@ -180,10 +180,10 @@ void plan_advise(struct plan *p, const char *format, ...)
     }
 }
 
-void plan_set_urgent(struct plan *p)
+void plan_set_minor(struct plan *p)
 {
     if (main_plan(p)->latest_note != NULL) {
-        main_plan(p)->latest_note->is_urgent = true;
+        main_plan(p)->latest_note->is_minor = true;
     }
 }
 
@@ -192,6 +192,9 @@ const char plan_lost_names[] =
     "(NAMES.md)";
 const char plan_lost_script[] = "the old server ran this script for each lease, and Leasehold does "
                                 "not: let a hook do its work (HOOKS.md)";
+const char plan_lost_leasequery4[] = "the nodes answer no leasequery in IPv4, so a relay that "
+                                     "restarts learns of a client only when that renews";
+const char plan_lost_leasequery6[] = "no relay may query here until leasequery names the relays";
 
 enum { QUOTED_MAX = 80 }; /* characters of the file quoted in a note */
 

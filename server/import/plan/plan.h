@@ -48,7 +48,7 @@ struct plan_note {
     const char *text;
     const char *advice;       /* for the command line, where flags can be named; or NULL */
     const char *static_lease; /* the one that it is about, as in plan.static_leases; or NULL */
-    bool is_urgent;           /* must be settled before the cutover */
+    bool is_minor;            /* see plan_set_minor() */
     uint16_t missing[PLAN_MISSING_MAX]; /* codes of the options not imported; 0: none */
 };
 
@@ -208,6 +208,7 @@ struct plan_network {
     const char *theirs;    /* its name in references within the file; or NULL */
     const char *map_by;    /* the key for --map */
     const char *interface; /* interface of the old server; or NULL */
+    const char *delay;     /* its delay-threshold there, for the set-up to offer; or NULL */
     bool is_mapped;
     bool tests_known; /* a pool depends on whether the client is known (has a reservation) */
     bool is_reported; /* a note already explains why it serves no client */
@@ -343,8 +344,9 @@ __attribute__((format(printf, 4, 5))) void plan_note(
 /* Adds to the last note what a user of the command line can do about it. */
 __attribute__((format(printf, 2, 3))) void plan_advise(struct plan *p, const char *format, ...);
 
-/* Marks the last note as one that must be settled before the cutover. */
-void plan_set_urgent(struct plan *p);
+/* Marks the last note as one for the report alone: clients get what they got, or the set-up asks
+ * about it. The set-up warns of all others. */
+void plan_set_minor(struct plan *p);
 
 /* Says that @file begins at the line @first of the current text, behind all earlier pieces. */
 void plan_add_piece(struct plan *p, unsigned first, const char *file);
@@ -365,8 +367,9 @@ struct plan_unread {
     const char *text;
 };
 
-/* Note texts for two common features that are not imported: DDNS and lease scripts. */
+/* Note texts for common features that are not imported: DDNS, lease scripts and leasequery. */
 extern const char plan_lost_names[], plan_lost_script[];
+extern const char plan_lost_leasequery4[], plan_lost_leasequery6[];
 
 /* Returns true for a value that means off or default, like "", "0", "no" or "none". */
 bool plan_is_off_value(const char *value);
@@ -544,6 +547,9 @@ void plan_finalize_classes(struct plan *p);
 
 /* Clears `behind` of each class that sets no option that a pool, subnet or network sets too. */
 void plan_finalize_precedence(struct plan *p);
+
+/* Reports clients that got one boot file in the header, and another as option 67. */
+void plan_note_boot_files(struct plan *p);
 
 /* Removes references to classes that no longer exist, and the pools left without any class. */
 void plan_prune_classes(struct plan *p);

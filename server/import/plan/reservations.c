@@ -58,6 +58,7 @@ static void copy_to_all_subnets(
             r->line,
             "a host without an address: it is in each of the %u subnets",
             n);
+        plan_set_minor(p);
     }
 }
 
@@ -258,6 +259,7 @@ static bool join_macs(struct plan *p, struct host_entry *other, const struct hos
         "one at a time gets it",
         ip4_format(other->r->address, address),
         plan_line_name(p, first->r->line));
+    plan_set_minor(p);
     return true;
 }
 

@@ -204,6 +204,7 @@ static void join(struct plan *p, struct plan_reservation *first, const struct pl
         r->line,
         "a host: %s is for the same client in the same network; the two become one reservation",
         plan_line_name(p, first->line));
+    plan_set_minor(p);
 }
 
 /* Drops the addresses or prefixes of @list that an earlier host has reserved. */

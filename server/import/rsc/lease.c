@@ -126,10 +126,17 @@ static void note_block(
         in->plan,
         class == NULL ? PLAN_LEFT_OUT : PLAN_CHANGED,
         c->line,
-        "a blocked client%s",
-        class == NULL ? ""
-        : is_local    ? ": a class blocks it where its server was"
-                      : ": a class blocks it");
+        "the client %s %s",
+        hw == NULL ? "of this lease" : hw,
+        class == NULL ? "is no longer blocked"
+                      : plan_text(
+                            in->plan,
+                            "stays blocked%s: the settings have it under classes, as %s",
+                            is_local ? " in its network" : "",
+                            class->name));
+    if (class != NULL) {
+        plan_set_minor(in->plan);
+    }
     plan_advise(
         in->plan,
         class == NULL ? "next step, when the rest is applied: leasehold block add --hw-address %s"

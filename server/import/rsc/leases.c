@@ -42,6 +42,8 @@ static void note_entry(
         in->number,
         plan_printable(in->plan, bytes_slice(field(entry, "address"), 0, 40)),
         why);
+    plan_set_minor(in->plan);
+    plan_set_minor(in->plan);
 }
 
 static const char *hostname_of(struct json_leases *in, const json_t *entry, const char *key)

@@ -67,6 +67,7 @@ static void fill_in_dns(
         made == NULL ? "here none are sent; write domain-name-servers"
                      : "which are written as they are in /ip dns: ",
         servers);
+    plan_set_minor(in->plan);
     plan_set_missing_option(in->plan, OPTION_DOMAIN_NAME_SERVERS);
 }
 
@@ -133,6 +134,7 @@ static void fill_in_ntp(
             c->line,
             "no ntp-server: RouterOS hands out its own then, which are written as they are in "
             "/system ntp client");
+        plan_set_minor(in->plan);
     }
 }
 

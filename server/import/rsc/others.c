@@ -142,7 +142,6 @@ static bool is_new(struct rsc_import *in, const struct rsc_record *lease)
             "a static lease of %s: %s has this address for another client, and wins",
             address,
             plan_line_name(in->plan, rival->command.line));
-        plan_set_urgent(in->plan);
     }
     return rival == NULL;
 }

@@ -282,11 +282,10 @@ static void note_bridge(struct rsc_import *in, const struct rsc_command *c)
                 in->plan,
                 PLAN_CHANGED,
                 c->line,
-                "the bridge %s has %s=yes: %s",
-                name,
+                "%s is on for the bridge \"%s\": %s",
                 filters[i].key,
+                name,
                 filters[i].text);
-            plan_set_urgent(in->plan);
         }
     }
 }

@@ -86,21 +86,31 @@ static void note_relay(
     }
 }
 
-static void note_server(struct rsc_import *in, const struct rsc_command *c)
+/* The settings name the node that waits, which only the operator knows. */
+static void take_delay(
+    struct rsc_import *in, const struct rsc_command *c, struct plan_network *network)
 {
-    const char *threshold = rsc_text(in, c, "delay-threshold");
-    const char *radius = rsc_text(in, c, "use-radius");
+    const char *text = rsc_text(in, c, "delay-threshold");
+    const char *delay =
+        text == NULL || plan_is_off_value(text) ? NULL : rsc_duration(in, c, "delay-threshold");
 
-    if (threshold != NULL && strcmp(threshold, "none") != 0) {
+    if (delay != NULL && !plan_is_off_value(delay)) {
+        network->delay = delay;
         plan_note(
             in->plan,
             PLAN_LEFT_OUT,
             c->line,
-            "delay-threshold=%s belongs to one router, and here each node has its own: write "
-            "delay-threshold: [{node: N, value: %s}]",
-            threshold,
-            threshold);
+            "delay-threshold=%s applies only if you name the node that waits",
+            delay);
+        plan_advise(in->plan, "write delay-threshold: [{node: N, value: %s}]", delay);
+        plan_set_minor(in->plan);
     }
+}
+
+static void note_server(struct rsc_import *in, const struct rsc_command *c)
+{
+    const char *radius = rsc_text(in, c, "use-radius");
+
     if (radius != NULL && strcmp(radius, "yes") == 0) {
         plan_note(
             in->plan,
@@ -251,6 +261,7 @@ static void note_identifier(struct rsc_import *in, const struct rsc_command *c, 
             "%s=%s would send renewals to the router: the nodes name themselves instead",
             key,
             id);
+        plan_set_minor(in->plan);
     }
 }
 
@@ -273,9 +284,8 @@ void rsc_note_probes(struct rsc_import *in)
             in->plan,
             PLAN_CHANGED,
             0,
-            "conflict-detection: yes checks each address before it is offered, as RouterOS does: "
-            "let the firewall pass pings from the nodes to relayed subnets, or remove the key "
-            "there");
+            "the nodes ping an address before they offer it, as RouterOS does: let the firewall "
+            "pass their pings to relayed subnets, or remove conflict-detection there");
     }
 }
 
@@ -330,6 +340,7 @@ static void take_server(
         rsc_take_pool(in, network, pool, c->line, NULL);
     }
     note_relay(in, c, network);
+    take_delay(in, c, network);
     note_server(in, c);
     note_identifier(in, c, "src-address");
     note_identifier(in, c, "server-address");

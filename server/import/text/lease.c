@@ -132,5 +132,6 @@ void lease_note_not_leased(struct plan *p, unsigned n)
             0,
             "%u lines of temporary addresses (IA_TA), or of such that clients have only registered",
             n);
+        plan_set_minor(p);
     }
 }

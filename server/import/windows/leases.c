@@ -210,6 +210,7 @@ int leases_windows(struct plan *p, struct bytes text, const struct import_option
             "%u leases end at a time without a zone: each is held for 12 hours more, so that none "
             "ends too early wherever the server is",
             in.n_without_zone);
+        plan_set_minor(p);
     }
     plan_finalize_leases(p);
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;

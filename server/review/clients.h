@@ -1,9 +1,9 @@
-#ifndef SERVER_CTL_SETUP_CLIENTS_H
-#define SERVER_CTL_SETUP_CLIENTS_H
+#ifndef SERVER_REVIEW_CLIENTS_H
+#define SERVER_REVIEW_CLIENTS_H
 
 #include <jansson.h>
 
-#include "proto/settings.h"
+#include "storage/settings/network.h"
 
 /* What settings give a client that is in no class and has no reservation. Pure. */
 
@@ -32,8 +32,14 @@ struct clients_addresses clients_get(const struct clients *c, uint16_t code);
 /* Returns whether some clients get no usable value of @code, although nobody has withheld it. */
 bool clients_lack(const struct clients *c, uint16_t code);
 
-/* Returns an object for each subnet of @s, of both families. */
-json_t *clients_describe(const struct settings *s);
+/* Returns whether @address means something else on each host, as a loopback address does. */
+bool clients_is_local_resolver(struct ip4 address);
+
+/*
+ * Returns an object for each subnet and delegation pool of @s, except those of @known, which may be
+ * NULL. One is `ready` if it has addresses to give, in IPv4 with a usable gateway and DNS server.
+ */
+json_t *clients_describe(const struct settings *s, const struct network_map *known);
 
 /* Returns @a as a text with commas. */
 json_t *clients_format(const struct clients_addresses *a);

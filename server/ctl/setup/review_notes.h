@@ -1,0 +1,16 @@
+#ifndef SERVER_CTL_SETUP_REVIEW_NOTES_H
+#define SERVER_CTL_SETUP_REVIEW_NOTES_H
+
+#include <jansson.h>
+
+#include "server/import/files/import_files.h"
+
+/* Turns the notes of an import into warnings of the set-up. */
+
+/* Appends all but the minor ones to @warnings, the worst first. Returns true if any is a loss. */
+bool review_notes_add(json_t *warnings, const struct import_set *set);
+
+/* Returns "a.rsc, line 3", or the file alone for line 0. */
+json_t *review_notes_place(const char *file, json_int_t line);
+
+#endif
