@@ -220,7 +220,7 @@ def test_every_kind_of_alert_shows_its_next_step_and_leads_to_its_cure(lab, page
                "place": place} for kind, place in every.items()]
     page.enter(lab.nodes[1], "admin")
     page.driver.execute_script(WITH_ALERTS, alerts)
-    page.sees(f"{len(every)} things need you")
+    page.sees(alerts[-1]["title"])
     cures = page.driver.execute_script("""
         return [...document.querySelectorAll(".problems > li")]
           .map((one) => [one.querySelector(".next").innerText, one.querySelector("a.button")?.hash.slice(1)]);""")
