@@ -2,6 +2,7 @@
 
 import { h } from "./dom.js";
 import { screen, warning } from "./setup_parts.js";
+import { verbatim } from "./verbatim.js";
 import { plural } from "./words.js";
 
 /**
@@ -22,11 +23,11 @@ const KINDS = {
   "sign-in": "Single sign-on",
 };
 
-/** @type {(restored: Restored, kind: string) => string} */
+/** @type {(restored: Restored, kind: string) => unknown} */
 function namesOf({ secrets, missing }, kind) {
   const names = secrets.filter((secret) => secret.kind === kind)
     .map(({ name, role }) => (role ? `${name} (${role})` : name));
-  return names.join(", ") || (missing.includes(kind) ? "not restored" : "none");
+  return verbatim(names.join(", ")) || (missing.includes(kind) ? "not restored" : "none");
 }
 
 /** @param {Restored} restored */
