@@ -44,9 +44,10 @@ def daily_backup(data):
 
 def history(n, reason):
     """SQL that adds rows to the lease history."""
-    return (f"pragma ignore_check_constraints = on; with recursive n(i) as (select 1 union all select i + 1 from n where i < {n}) "
-            "insert into lease_history (address, client_key, hw_type, hw_address, node, started_at_ms, renewed_at_ms, ended_at_ms, "
-            f"reason) select i, zeroblob(250), 1, zeroblob(6), 1, 1, 1, 2, '{reason}' from n")
+    return ("pragma ignore_check_constraints = on;"
+            f"with recursive n(i) as (select 1 union all select i + 1 from n where i < {n}) "
+            "insert into lease_history (address, client_key, hw_type, hw_address, node, started_at_ms, renewed_at_ms, "
+            f"ended_at_ms, reason) select i, zeroblob(250), 1, zeroblob(6), 1, 1, 1, 2, '{reason}' from n")
 
 
 def outgrow_the_log(machine):
@@ -131,7 +132,8 @@ def test_a_restore_that_is_cut_off_can_be_repeated():
         for n_blocks in (0, 8, 80):  # the kernel ends it when a file grows beyond that
             assert node.try_(f"ulimit -c 0; ulimit -f {n_blocks}; {restore}") != 0
             assert not os.path.exists(node.path(f"{HOME}/node.yaml"))
-        node.sh(f"cd {DATA}; test -e recovery.db; install -d -o leasehold raft; touch identity.new first-account.new")  # cut later
+        # What later cuts leave:
+        node.sh(f"cd {DATA}; test -e recovery.db; install -d -o leasehold raft; touch identity.new first-account.new")
         with Terminal(node.words(restore)) as terminal:
             terminal.answer("Passphrase of the backup", PASSPHRASE)
             terminal.shows("token router, with the role prefix")
