@@ -92,7 +92,7 @@ static void print_wrapped(const char *text, int indent)
 /* Prints @term, and its explanation @text from @column on, or further right after a long term. */
 static void print_entry(const char *term, const char *text, int column)
 {
-    print_wrapped(text, printf("  %-*s ", column - 3, term));
+    print_wrapped(text, printf("  %-*s  ", column - 4, term));
 }
 
 /* --- one command --- */
