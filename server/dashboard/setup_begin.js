@@ -128,7 +128,9 @@ function firstNode() {
     password: password.input,
     account: [account, caution],
     /** @param {boolean} isAsked */
-    askForAccount: (isAsked) => draw(account, isAsked && [name.row, password.row]),
+    askForAccount: (isAsked) => draw(account, isAsked && [
+      !password.input.required && h("p", {}, "Only if the backup has no accounts:"),
+      name.row, password.row]),
     address: field("Address of this node", { name: "address" }, address),
   };
 }
@@ -154,14 +156,15 @@ function showRestore() {
   const file = h("input", { type: "file", required: true });
   const force = h("input", { type: "checkbox" });
   const passphrase = h("input", { type: "password", autocomplete: "off" });
-  passphrase.oninput = () => node.askForAccount(passphrase.value === "");
+  passphrase.oninput = () => {
+    node.password.required = passphrase.value === "";
+    node.askForAccount(node.password.required);
+  };
   const work = async () => {
     const files = [await readUpload(file.files[0])];
     const order = { files, force: force.checked, passphrase: passphrase.value };
     const { result, elsewhere } = await node.begin("restore", order).catch((error) => {
-      if (error.message.includes("has no accounts")) {
-        node.askForAccount(true);
-      }
+      node.askForAccount(true); // the backup may have none
       throw error;
     });
     showRestored(result, elsewhere ?? button("Open the dashboard", openDashboard, "main"));
