@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/err.h"
+#include "replication/raft/error.h"
 #include "replication/replica_state.h"
 #include "replication/rivals.h"
 #include "storage/store_deferral.h"
@@ -103,23 +104,13 @@ static void set_defaults(struct replica_config *c)
     set_default(&c->snapshot_trailing, SNAPSHOT_TRAILING);
 }
 
-/* Recognises libraft's errors for a wrong checksum, a bad snapshot header and a truncated file. For
- * a read error of the disk, libraft gives the errno instead. */
-static bool is_damage(const struct replica *r, int rv)
-{
-    return rv == RAFT_CORRUPT || rv == RAFT_MALFORMED ||
-           (rv == RAFT_IOERR && strstr(raft_errmsg(raft_of(r)), "short read") != NULL);
-}
-
 static int raft_failed(struct replica *r, const char *what, int rv)
 {
-    bool is_damaged = is_damage(r, rv);
     const char *reason = raft_errmsg(&r->raft); /* may be empty */
+    const bool is_damaged = raft_error_is_damage(rv, reason);
     const char *next = is_damaged ? "its log is damaged; the next lines say what the node does"
                        : rv == RAFT_IOERR
-                           ? "the data on the disk cannot be read: check the disk and start again; "
-                             "with a new disk: an empty data directory, join: yes in node.yaml, "
-                             "and on a member: leasehold node rejoin"
+                           ? "the data on the disk cannot be read: check the disk and start again"
                            : "see the reason";
 
     log_error(
@@ -309,6 +300,16 @@ static void wait_to_join(struct replica *r)
         r->config.node);
 }
 
+/* An open segment does not say where it begins, so libraft renumbers its entries if the segment
+ * before it is missing. A batch then names an applied index that is not before its own. */
+static bool lacks_entries(struct replica *r)
+{
+    const uint64_t last = raft_last_index(&r->raft);
+
+    return (!r->config.rejoins && last < store_applied_index(r->store)) ||
+           (last > 0 && proven_by(r, last) >= last);
+}
+
 int replica_start(struct replica *r, bool is_pristine)
 {
     int rv = is_pristine && !r->config.joins && !replica_stands_back(r) ? bootstrap(r) : 0;
@@ -333,6 +334,9 @@ int replica_start(struct replica *r, bool is_pristine)
     if (rv != 0) {
         return raft_failed(r, "start", rv);
     }
+    if (lacks_entries(r)) {
+        return log_lost(r);
+    }
     r->upkeep.starting_until = instant_add_ms(replica_now(r), STARTING_MS);
     if (r->config.joins && !replica_has_log(r)) {
         wait_to_join(r);
@@ -341,9 +345,7 @@ int replica_start(struct replica *r, bool is_pristine)
     lasting_start(r);
     membership_follow(r);
     named_dirs_read(r);
-    return r->config.rejoins || raft_last_index(&r->raft) >= store_applied_index(r->store)
-               ? 0
-               : log_lost(r);
+    return 0;
 }
 
 static void on_closed(struct raft *raft)

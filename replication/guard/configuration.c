@@ -131,6 +131,16 @@ static void adopt(struct guard *g, const struct raft_configuration *c, raft_inde
     g->configuration.before = g->configuration.newest;
 }
 
+static void free_loaded(struct raft_entry *entries, size_t n)
+{
+    for (size_t i = 0; i < n; i++) {
+        if (i + 1 == n || entries[i + 1].batch != entries[i].batch) {
+            raft_free(entries[i].batch);
+        }
+    }
+    raft_free(entries);
+}
+
 /* NOLINTNEXTLINE(readability-function-size): the signature is libraft's */
 int guard_load(
     struct raft_io *io,
@@ -146,6 +156,11 @@ int guard_load(
 
     if (r != 0) {
         return r;
+    }
+    /* The snapshot or the first segment is missing. libraft would abort, at every start. */
+    if (*snapshot == NULL && *n_entries > 0 && (*entries)[0].type != RAFT_CHANGE) {
+        free_loaded(*entries, *n_entries);
+        return RAFT_CORRUPT;
     }
     if (*snapshot != NULL) {
         adopt(g, &(*snapshot)->configuration, (*snapshot)->configuration_index);

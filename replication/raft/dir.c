@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "replication/raft/disk.h"
+#include "replication/raft/error.h"
 
 /* A raft_io without a struct raft: only its disk functions are used. */
 struct dir {
@@ -33,7 +34,9 @@ static int no_send(
 static int failed(const struct dir *f, const char *path, int r)
 {
     log_error("raft-folder", "path=%s reason=\"%s\"", path, f->io->errmsg);
-    return r == RAFT_NOMEM ? ERR_NOMEM : r == RAFT_CORRUPT ? ERR_CORRUPT : ERR_IO;
+    return r == RAFT_NOMEM                          ? ERR_NOMEM
+           : raft_error_is_damage(r, f->io->errmsg) ? ERR_CORRUPT
+                                                    : ERR_IO;
 }
 
 static int open_dir(struct dir *f, const char *path)

@@ -110,59 +110,56 @@ static enum raft_segment_state classify_batch(
     return RAFT_SEGMENT_WHOLE;
 }
 
+/* Returns whether an intact batch begins at or after @at. Batches begin at multiples of 8. */
+static bool has_batch_from(struct bytes used, uint64_t size, size_t at)
+{
+    uint64_t length = 0;
+
+    for (; length == 0 && at + BATCH_HEAD + ENTRY_HEAD <= used.n; at += 8) {
+        const uint64_t n = little(used.at + at + 8, 8);
+
+        if (n > 0 && n <= ENTRIES_MAX && are_heads(used, at + BATCH_HEAD, n)) {
+            (void)classify_batch(used, size, at, &length);
+        }
+    }
+    return length > 0;
+}
+
 enum raft_segment_state raft_segment_classify(struct bytes used, uint64_t size)
 {
     enum raft_segment_state state = RAFT_SEGMENT_WHOLE;
     uint64_t at = FILE_HEAD, length = 1;
 
     if (is_zero(bytes_slice(used, 0, SECTOR))) {
-        return is_zero(used) ? RAFT_SEGMENT_UNUSED : RAFT_SEGMENT_TORN;
+        state = is_zero(used) ? RAFT_SEGMENT_UNUSED : RAFT_SEGMENT_TORN;
     }
     while (at < size && length > 0 && state == RAFT_SEGMENT_WHOLE) {
         state = classify_batch(used, size, (size_t)at, &length);
         at += length;
     }
-    return state;
+    return state == RAFT_SEGMENT_TORN && has_batch_from(used, size, (size_t)at)
+               ? RAFT_SEGMENT_DAMAGED
+               : state;
 }
 
-/* Reads up to the first PIECE of zeros, which is past the written data or within the last write.
- * Avoids mmap(), with which an unreadable sector would kill the process without a log message. */
-static size_t read_used(int fd, uint8_t *to, size_t size)
-{
-    size_t n = 0;
-    ssize_t got = 1;
-
-    while (n < size && got > 0) {
-        got = pread(fd, to + n, size - n < PIECE ? size - n : PIECE, (off_t)n);
-        if (got > 0 && is_zero(bytes_of(to + n, (size_t)got))) {
-            return n;
-        }
-        n += got > 0 ? (size_t)got : 0;
-    }
-    return got < 0 ? 0 : n;
-}
-
-/* Returns whether only zeros follow from @at on. Skips holes in the file. */
-static bool is_zero_from(int fd, off_t at)
+/* Returns the end of the last PIECE that has more than zeros, or -1 for an error. Skips the parts
+ * of the file that were never written. */
+static off_t find_end(int fd)
 {
     uint8_t piece[PIECE];
-    off_t written = lseek(fd, at, SEEK_DATA);
+    off_t end = 0;
+    off_t at = lseek(fd, 0, SEEK_DATA);
 
-    while (written >= 0) {
-        ssize_t got = pread(fd, piece, sizeof piece, written);
+    while (at >= 0) {
+        const ssize_t got = pread(fd, piece, sizeof piece, at);
 
-        if (got <= 0 || !is_zero(bytes_of(piece, (size_t)got))) {
-            return false;
+        if (got <= 0) {
+            return -1;
         }
-        written = lseek(fd, written + got, SEEK_DATA);
+        end = is_zero(bytes_of(piece, (size_t)got)) ? end : at + got;
+        at = lseek(fd, at + got, SEEK_DATA);
     }
-    return errno == ENXIO;
-}
-
-/* Truncates the zeros after the @n used bytes, except one PIECE. Returns whether it did. */
-static bool cut_zeros(int fd, size_t n, size_t size)
-{
-    return n + PIECE < size && is_zero_from(fd, (off_t)n) && ftruncate(fd, (off_t)(n + PIECE)) == 0;
+    return errno == ENXIO ? end : -1;
 }
 
 enum raft_segment_state raft_segment_inspect(const char *path)
@@ -171,14 +168,15 @@ enum raft_segment_state raft_segment_inspect(const char *path)
     struct stat st = { .st_size = 0 };
     int fd = open(path, O_RDWR | O_CLOEXEC);
     size_t size = fd >= 0 && fstat(fd, &st) == 0 ? (size_t)st.st_size : 0;
-    uint8_t *content = size > 0 ? malloc(size) : NULL;
+    const off_t n = size > 0 ? find_end(fd) : -1;
+    uint8_t *content = n >= 0 ? malloc((size_t)n + 1) : NULL;
 
-    if (content != NULL) {
-        size_t n = read_used(fd, content, size);
-
-        state = raft_segment_classify(bytes_of(content, n), size);
-        if (state == RAFT_SEGMENT_UNUSED || state == RAFT_SEGMENT_WHOLE) {
-            (void)cut_zeros(fd, n, size);
+    /* With mmap(), an unreadable sector would kill the process without a log message. */
+    if (content != NULL && pread(fd, content, (size_t)n, 0) == n) {
+        state = raft_segment_classify(bytes_of(content, (size_t)n), size);
+        if ((state == RAFT_SEGMENT_UNUSED || state == RAFT_SEGMENT_WHOLE) &&
+            (size_t)n + PIECE < size) {
+            (void)!ftruncate(fd, n + PIECE);
         }
     }
     free(content);

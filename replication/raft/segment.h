@@ -10,7 +10,8 @@
  * write that a crash interrupted. So after a flipped bit it drops acknowledged entries. The two
  * cases can be told apart: raft_uv fills these files with zeros before use, and a disk writes a
  * sector atomically. So a torn write leaves a sector of zeros within the batch. A batch with a
- * wrong checksum but no such sector was corrupted later.
+ * wrong checksum but no such sector was corrupted later. So was one that an intact batch follows:
+ * that may have been acknowledged.
  */
 enum raft_segment_state {
     RAFT_SEGMENT_UNUSED,  /* empty, or unreadable, which libraft reports */

@@ -179,10 +179,14 @@ static int write_metadata(const char *dir, const struct metadata *m)
     return close(fd) == 0 && is_written ? 0 : failed(path, "write");
 }
 
-/* Returns whether the metadata are at least as new as the record; raft_uv writes them first. */
+/* Returns whether the metadata are at least as new as the record; raft_uv writes them first. Terms
+ * are timestamps, so one that is centuries ahead is a flipped bit, which would spread to all. */
 static bool is_good(const struct metadata *m, const struct vote_record *r)
 {
-    return m->term > r->term || (m->term == r->term && (m->vote == r->vote || r->vote == 0));
+    if (m->term > r->term) {
+        return m->term - r->term < UINT64_C(1) << 44;
+    }
+    return m->term == r->term && (m->vote == r->vote || r->vote == 0);
 }
 
 /* Finds the metadata that raft_uv would use: the newer of the two that can be read. */

@@ -302,6 +302,25 @@ static void put_segment(const char *name, const uint8_t *content)
     assert_int_equal(close(fd), 0);
 }
 
+TEST(a_hole_with_an_intact_batch_behind_it_is_a_damage)
+{
+    static uint8_t holed[SEGMENT];
+
+    for (size_t at = 0; at + SECTOR <= ends[N_BATCHES - 1]; at += SECTOR) {
+        memcpy(holed, file, SEGMENT);
+        memset(holed + at, 0, SECTOR);
+        assert_int_equal(judge(holed), RAFT_SEGMENT_DAMAGED);
+    }
+    put_segment("open-9", file);
+
+    const int fd = open(file_in(dir, "open-9"), O_WRONLY | O_CLOEXEC);
+
+    assert_int_equal(pwrite(fd, file, SEGMENT, (off_t)4 * SEGMENT), SEGMENT); /* a long hole */
+    assert_int_equal(close(fd), 0);
+    assert_int_equal(raft_segment_inspect(file_in(dir, "open-9")), RAFT_SEGMENT_DAMAGED);
+    assert_int_equal(unlink(file_in(dir, "open-9")), 0);
+}
+
 /* Returns the result of opening the directory with these two segments added. */
 static int open_with(const uint8_t *eighth, const uint8_t *ninth)
 {
@@ -437,6 +456,7 @@ int main(void)
         cmocka_unit_test(segments_follow_their_size_up_and_down_and_none_outgrows_its_file),
         cmocka_unit_test(any_bytes_instead_of_a_segment_are_checked_safely),
         cmocka_unit_test(the_checksum_is_that_of_libraft),
+        cmocka_unit_test(a_hole_with_an_intact_batch_behind_it_is_a_damage),
     };
 
     return cmocka_run_group_tests(tests, write_segment, remove_segment);

@@ -149,6 +149,14 @@ TEST(a_term_is_not_forgotten_with_the_newer_file)
     assert_metadata("metadata1", 5, 6, 0);
 }
 
+TEST(a_term_that_is_centuries_ahead_is_put_right)
+{
+    put_metadata(4, 5 | UINT64_C(1) << 63, 2);
+    write_record(5, 2);
+    assert_true(repair());
+    assert_metadata("metadata1", 5, 5, 2);
+}
+
 TEST(a_vote_that_has_changed_is_put_right)
 {
     put_metadata(3, 5, 1);
@@ -184,6 +192,7 @@ int main(void)
         CASE(metadata_that_are_ahead_of_the_record_stay_as_they_are),
         CASE(a_vote_is_not_forgotten_with_the_newer_file),
         CASE(a_term_is_not_forgotten_with_the_newer_file),
+        CASE(a_term_that_is_centuries_ahead_is_put_right),
         CASE(a_vote_that_has_changed_is_put_right),
         CASE(a_file_that_cannot_be_read_is_made_anew),
 #undef CASE

@@ -1,0 +1,16 @@
+#ifndef REPLICATION_RAFT_ERROR_H
+#define REPLICATION_RAFT_ERROR_H
+
+#include <raft.h>
+#include <stdbool.h>
+#include <string.h>
+
+/* Recognises libraft's errors for a wrong checksum, a bad snapshot header and a truncated file. For
+ * a read error of the disk, its @message has the errno instead. */
+static inline bool raft_error_is_damage(int error, const char *message)
+{
+    return error == RAFT_CORRUPT || error == RAFT_MALFORMED ||
+           (error == RAFT_IOERR && strstr(message, "short read") != NULL);
+}
+
+#endif
