@@ -10,7 +10,8 @@
  * changes (thesis 4.1), each once the previous one is committed and a majority of the resulting
  * voters is reachable. A new node starts as a standby, and becomes a voter when it has caught up
  * (4.2.1). A leader that is to be removed transfers the leadership first. A node that lost its log
- * is removed, and added again with the new incarnation of its data directory.
+ * is removed, and added again with the new incarnation of its data directory. One of a pair stays a
+ * voter meanwhile.
  */
 enum {
     MEMBERSHIP_AGAIN_MS = 250,
@@ -82,9 +83,7 @@ static void notify_members(struct replica *r)
     }
 }
 
-const char replica_was_removed[] =
-    "this node was removed from the cluster: switch it off, or empty its data directory, and add "
-    "it as a new node, with a new id";
+const char replica_was_removed[] = "this node was removed from the cluster";
 
 void replica_end_removed(struct replica *r)
 {
@@ -276,7 +275,9 @@ static void propose_rejoin(struct replica *r, uint32_t node, uint64_t incarnatio
                         .former = former },
     };
 
-    if (proposer_add(r, &r->membership.rejoin, &c, UPKEEP_TIMEOUT_MS) == 0) {
+    if (store_rejoins(r->store, node) != incarnation &&
+        !proposal_is_pending(&r->membership.rejoin) && replica_has_majority(r) &&
+        proposer_add(r, &r->membership.rejoin, &c, UPKEEP_TIMEOUT_MS) == 0) {
         event_raise(EVENT_NODE_REJOINS, "peer=%u", node);
     }
 }
@@ -292,11 +293,21 @@ void replica_other_dir(struct replica *r, const struct peer_hello *hello)
     r->membership.refused[i] = (struct refused_dir){ .incarnation = hello->incarnation,
                                                      .known = known,
                                                      .at = replica_now(r) };
-    if ((peer_hello_replaces(hello, known) ||
-         (hello->cluster_id == 0 && rivals_is_dismissed(r, hello->node))) &&
-        store_rejoins(r->store, hello->node) != hello->incarnation &&
-        !proposal_is_pending(&r->membership.rejoin) && replica_has_majority(r)) {
+    named_dirs_accept_partner(r, hello);
+    if (named_dirs_accepted(r, hello->node) != hello->incarnation &&
+        (peer_hello_replaces(hello, known) ||
+         (hello->cluster_id == 0 && rivals_is_dismissed(r, hello->node)))) {
         propose_rejoin(r, hello->node, hello->incarnation, known);
+    }
+}
+
+static void record_partner(struct replica *r)
+{
+    const struct accepted_dir *m = &r->membership.accepted;
+
+    if (m->node != 0 && named_dirs_accepted(r, m->node) != 0 && replica_is_caught_up(r) &&
+        store_role(r->store, m->node) != STORE_REMOVED) {
+        propose_rejoin(r, m->node, m->incarnation, m->known);
     }
 }
 
@@ -314,7 +325,8 @@ uint64_t replica_refused_dir(const struct replica *r, uint32_t node)
 /*
  * Readmits a node with its new data directory. The configuration without the node is committed, so
  * every future leader knows it and nobody counts its vote. The new directory, which has
- * acknowledged nothing, may therefore use the node id.
+ * acknowledged nothing, may therefore use the node id. In a pair it has the whole log instead, or
+ * its request could not have been committed.
  */
 static void readmit(struct replica *r, const struct store_member *m)
 {
@@ -366,7 +378,8 @@ static int take_step(struct replica *r, const struct store_member *m)
     struct raft_change *request = &r->membership.request;
     int role = raft_role(r, m->node);
 
-    if (role < 0 && m->role != STORE_REMOVED && m->rejoins != 0) {
+    if (m->role != STORE_REMOVED && m->rejoins != 0 &&
+        (role < 0 || m->rejoins == named_dirs_accepted(r, m->node))) {
         readmit(r, m);
         return -1;
     }
@@ -404,6 +417,7 @@ void membership_tick(struct replica *r, struct instant now)
     struct store_member m;
     unsigned cursor = 0;
 
+    record_partner(r);
     if (!is_settled(r) || instant_before(now, r->membership.not_before)) {
         return;
     }

@@ -52,11 +52,26 @@ static uint64_t named_dir(const struct replica *r, uint32_t node)
     return store_incarnation(r->store, node);
 }
 
+static void note_change(struct replica *r, const struct change_node_command *c)
+{
+    const struct raft_configuration *all = &r->raft.configuration;
+
+    for (unsigned i = 0; i < all->n; i++) {
+        if (all->servers[i].id == c->node && c->change != NODE_CHANGE_DRAIN &&
+            c->change != NODE_CHANGE_RESUME) {
+            r->membership.named.changed |= 1U << i;
+        }
+    }
+}
+
 /* Records the data directory that @c names. The first to register under a node id owns it. */
 static void read_command(struct replica *r, const struct command *c, uint64_t index)
 {
     if (c->kind == COMMAND_RAISE_LEVEL && c->raise_level.level > level_highest()) {
         r->membership.named.is_newer = true;
+    }
+    if (c->kind == COMMAND_CHANGE_NODE) {
+        note_change(r, &c->change_node);
     }
     if (c->kind == COMMAND_CHANGE_NODE && c->change_node.change == NODE_CHANGE_READMIT) {
         remember(r, (struct named_dir){ c->change_node.node, c->change_node.incarnation, index });
@@ -137,11 +152,61 @@ bool named_dirs_lack(void *data)
     return !names_voters(r, named_dir);
 }
 
+/*
+ * Returns whether this node has every committed entry, because it and @partner are the only voters.
+ * Other voters would need a command first, which this node would have stored.
+ */
+static bool is_in_every_majority(struct replica *r, uint32_t partner)
+{
+    const struct raft_configuration *c = &r->raft.configuration;
+    uint32_t voters[MEMBERS_MAX];
+    uint64_t index = 0;
+
+    r->membership.named.read_index = 0; /* the commands may have been applied since the last scan */
+    named_dirs_read(r);
+    if (replica_voters(r, voters, &index) != 2 || !replica_is_named(r) ||
+        (index > replica_applied_index(r) && index > proven_by(r, raft_last_index(&r->raft)))) {
+        return false;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        const uint32_t node = (uint32_t)c->servers[i].id;
+        const enum store_role wanted = store_role(r->store, node);
+        const bool is_own = node == r->config.node;
+        const bool stays = (r->membership.named.changed >> i & 1) == 0 &&
+                           store_rejoins(r->store, node) == 0 &&
+                           is_own == (wanted == STORE_FIRST || wanted == STORE_VOTER);
+
+        if (node != partner && (!stays || is_own != (c->servers[i].role == RAFT_VOTER))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A pair has no quorum to remove the node first, and needs none: no election and no commit succeeds
+ * without this node, which remembers all that the other has forgotten. */
+void named_dirs_accept_partner(struct replica *r, const struct peer_hello *hello)
+{
+    if (hello->former_incarnation != 0 && is_in_every_majority(r, hello->node) &&
+        peer_hello_replaces(hello, named_dir(r, hello->node))) {
+        r->membership.accepted =
+            (struct accepted_dir){ hello->node, hello->incarnation, named_dir(r, hello->node) };
+    }
+}
+
+uint64_t named_dirs_accepted(const struct replica *r, uint32_t node)
+{
+    const struct accepted_dir *m = &r->membership.accepted;
+
+    return m->node == node && m->known == named_dir(r, node) ? m->incarnation : 0;
+}
+
 uint64_t replica_known_dir(struct replica *r, uint32_t node)
 {
     bool is_forming = !r->membership.is_formed && r->raft.configuration.n > 0 && named_dirs_lack(r);
+    const uint64_t accepted = named_dirs_accepted(r, node);
 
-    return is_forming ? 0 : named_dir(r, node);
+    return is_forming ? 0 : accepted != 0 ? accepted : named_dir(r, node);
 }
 
 bool replica_is_named(const struct replica *r)

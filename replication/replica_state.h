@@ -157,7 +157,15 @@ struct named_dirs {
     uint64_t read_index, read_term; /* the last entry of the log when it was scanned */
     unsigned n;
     struct named_dir at[MEMBERS_MAX];
-    bool is_newer; /* the log raises the feature level beyond what this version supports */
+    bool is_newer;    /* the log raises the feature level beyond what this version supports */
+    uint32_t changed; /* a bit for each server of the configuration that a command would change */
+};
+
+/* The new data directory of the only other voter, which has lost its log (named_dirs.c). */
+struct accepted_dir {
+    uint32_t node; /* 0: none */
+    uint64_t incarnation;
+    uint64_t known; /* the recorded one at that time; if it changes, this is obsolete */
 };
 
 /* State of membership changes (membership.c). */
@@ -169,6 +177,7 @@ struct membership {
     struct proposal rejoin, readmit;
     struct refused_dir refused[MEMBERS_MAX]; /* by index in the status table */
     struct named_dirs named;
+    struct accepted_dir accepted;
     bool is_formed; /* bootstrap is over: applied entries record every voter's data directory */
 };
 
@@ -422,6 +431,12 @@ bool named_dirs_are_applied(const struct replica *r);
 /* Implements guard_options.is_forming. Returns whether the log, including unapplied entries, lacks
  * the data directory of some voter. */
 bool named_dirs_lack(void *data);
+
+/* Accepts the new data directory of a peer that has lost its log, if it is the only other voter. */
+void named_dirs_accept_partner(struct replica *r, const struct peer_hello *hello);
+
+/* Returns that directory of @node, until the log records it; otherwise 0. */
+uint64_t named_dirs_accepted(const struct replica *r, uint32_t node);
 
 /* rollback.c: detects that this node's disk has lost acknowledged entries */
 void rollback_begin(struct replica *r); /* call before raft_start() */

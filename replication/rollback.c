@@ -233,6 +233,13 @@ static struct reached owed_now(const struct replica *r)
     if (instant_before(replica_now(r), r->reports_due) &&
         (n_others == 0 || n_reported < n_others)) {
         owed.committed = owed.committed_term = UINT64_MAX; /* not known yet */
+    } else if (n_others == 0 && r->config.rejoins && !replica_is_named(r)) {
+        /* It is fetching its lost log, and has only got to a time when it was the only voter. */
+        const struct reached now = on_disk(r);
+
+        reached_add(
+            &owed,
+            &(struct reached){ .committed = now.index + 1, .committed_term = now.index_term });
     } else if (
         n_others == 0 &&
         !instant_before(replica_now(r), instant_add_ms(r->reports_due, timeout_ms))) {

@@ -19,8 +19,8 @@ unsigned losses_count(void)
 }
 
 /* Returns true if the leader's committed configuration has enough voters for a quorum without
- * one. */
-static bool can_be_healed(const struct world *w)
+ * one. A pair repairs a lost log too. */
+static bool can_be_healed(const struct world *w, bool is_disk)
 {
     uint32_t voters[MEMBERS_MAX];
     uint64_t index;
@@ -29,7 +29,7 @@ static bool can_be_healed(const struct world *w)
         const struct replica *r = node_replica(w->nodes[i]);
 
         if (r != NULL && replica_is_leader(r) && replica_has_majority(r)) {
-            return replica_voters(r, voters, &index) >= VOTERS_MIN &&
+            return replica_voters(r, voters, &index) >= (is_disk ? VOTERS_MIN : 2) &&
                    index <= replica_commit_index(r);
         }
     }
@@ -58,7 +58,7 @@ static void lose(struct world *w, unsigned number)
     if (w->is_retired[number] || members_is_removed(number)) {
         return;
     }
-    if (!is_first && (!members_are_settled(w) || !can_be_healed(w))) {
+    if (!is_first && (!members_are_settled(w) || !can_be_healed(w, is_disk))) {
         return;
     }
     is_first = false;
@@ -161,9 +161,8 @@ static void hold_up(struct world *w, unsigned number)
 void losses_begin(struct world *w)
 {
     chance = random_of(w->seed ^ UINT64_C(0x6c6f73736573));
-    is_over =
-        (random_below(&chance, 6) < 4 && !is_broken(BREAK_ANY_DIR)) || w->n_first < VOTERS_MIN;
-    is_first = true;
+    is_over = (random_below(&chance, 6) < 4 && !is_broken(BREAK_ANY_DIR)) || w->n_first < 2;
+    is_first = w->n_first >= VOTERS_MIN;
     n_losses = 0;
     if (is_over) {
         return;

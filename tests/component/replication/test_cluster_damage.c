@@ -517,6 +517,49 @@ TEST(rule_73_a_node_that_reads_of_its_own_removal_goes_on_to_read)
     cluster_assert_equal(&cluster);
 }
 
+/* It may lack what the third has committed with the lost log. */
+TEST(one_of_three_voters_does_not_take_the_vote_of_a_node_that_has_lost_its_log)
+{
+    cluster_stop(&cluster, 0);
+    assert_true(cluster_run_until(&cluster, HEALED_MS, is_led, NULL));
+    bind_some(8);
+    cluster_stop(&cluster, 1);
+    cluster_stop(&cluster, VICTIM);
+    flip_last_segment();
+    assert_int_equal(cluster_start_apart(&cluster, VICTIM, HEALED_MS), CLUSTER_CORRUPT);
+    cluster_start(&cluster, 0);
+    cluster_start(&cluster, VICTIM);
+    assert_false(cluster_run_until(&cluster, 4000, is_led, NULL));
+    assert_true(replica_refused_dir(cluster.nodes[0].replica, VICTIM + 1) != 0);
+}
+
+/* libraft gives the entries of the open segment the numbers of those that are missing. */
+TEST(a_missing_segment_before_the_open_one_is_noticed_without_the_database)
+{
+    char older[DIR_PATH_MAX * 2];
+
+    copy_of(VICTIM, older);
+    cluster_start(&cluster, VICTIM);
+    cluster_assert_serving(&cluster);
+    live(1);
+    cluster_stop(&cluster, VICTIM);
+    (void)open_last_segment();
+    remove_last_segment();
+    bring_back_database(VICTIM, older);
+    assert_int_equal(cluster_start_apart(&cluster, VICTIM, HEALED_MS), CLUSTER_CORRUPT);
+}
+
+TEST(an_open_segment_that_is_left_alone_is_no_log)
+{
+    live(1);
+    cluster_stop(&cluster, VICTIM);
+    (void)open_last_segment();
+    while (file_count(file_in(cluster.nodes[VICTIM].dir, "raft"), "0000") > 0) {
+        remove_first_segment();
+    }
+    assert_int_equal(cluster_start_apart(&cluster, VICTIM, HEALED_MS), CLUSTER_CORRUPT);
+}
+
 static int fresh(void **state)
 {
     n_clients = 0;
@@ -570,6 +613,9 @@ int main(void)
         CASE(
             rule_73_a_replaced_directory_gets_no_vote_from_a_node_that_has_yet_to_apply_that_it_is_replaced,
             formed),
+        CASE(one_of_three_voters_does_not_take_the_vote_of_a_node_that_has_lost_its_log, formed),
+        CASE(a_missing_segment_before_the_open_one_is_noticed_without_the_database, formed),
+        CASE(an_open_segment_that_is_left_alone_is_no_log, formed),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
