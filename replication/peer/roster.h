@@ -25,6 +25,7 @@ struct roster {
     uint32_t last;   /* 0: some member's key is still missing, and the former CA counts too */
     unsigned n;
     struct roster_key at[ROSTER_MAX];
+    bool is_copy; /* it is from a file without a checksum, so it proves no removal */
 };
 
 static inline bool roster_is_complete(const struct roster *r)

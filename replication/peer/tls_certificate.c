@@ -97,8 +97,12 @@ static int look_up(const struct roster *roster, const char *cluster, const X509 
     if (roster_has(roster, key)) {
         return X509_V_OK;
     }
-    return key.node <= roster->last ? X509_V_ERR_CERT_REVOKED
-                                    : X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT;
+    if (key.node > roster->last) {
+        return X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT;
+    }
+    /* A node that is told of a revocation stops for good. */
+    return roster->is_copy || roster_find(roster, key.node) != NULL ? X509_V_ERR_CERT_UNTRUSTED
+                                                                    : X509_V_ERR_CERT_REVOKED;
 }
 
 int tls_certificate_verify(

@@ -5,8 +5,8 @@
 /* After a recovery, the log's roster may be older than this node's, and counts all the same. */
 static bool follow_log(struct joining *j, const struct roster *stored)
 {
-    if (roster_equal(stored, &j->roster) ||
-        (stored->serial <= j->roster.serial && !joining_is_ready(j))) {
+    if ((roster_equal(stored, &j->roster) && !j->roster.is_copy) ||
+        (stored->serial < j->roster.serial && !joining_is_ready(j))) {
         return false;
     }
     j->roster = *stored;

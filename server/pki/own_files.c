@@ -2,12 +2,15 @@
 
 #include <errno.h>
 #include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509v3.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 
 #include "base/file.h"
+#include "base/log.h"
 #include "replication/peer/tls_certificate.h"
 #include "server/config/read_file.h"
 #include "server/pki/make.h"
@@ -68,20 +71,27 @@ int own_files_make_key(const char *dir, const char *name)
     return error;
 }
 
-static int make_pair(const char *dir, const struct subject *subject)
+static int sign_own_key(const char *dir, EVP_PKEY *key, const struct subject *subject)
 {
     const struct validity validity =
         own_files_validity((struct instant){ (int64_t)time(NULL) * 1000 });
-    const struct signer self = { .key = make_key() };
-    X509 *x = self.key == NULL ? NULL : make_certificate(&self, self.key, subject, &validity);
+    X509 *x = make_certificate(&(struct signer){ .key = key }, key, subject, &validity);
     char path[PATH_MAX];
-    int error =
-        x == NULL ? ENOMEM : pem_write_key(own_files_path(dir, OWN_FILE_KEY, path), self.key);
+    const int error =
+        x == NULL ? ENOMEM : pem_write_certificate(own_files_path(dir, OWN_FILE_CHAIN, path), x);
 
-    error =
-        error == 0 ? pem_write_certificate(own_files_path(dir, OWN_FILE_CHAIN, path), x) : error;
     X509_free(x);
-    EVP_PKEY_free(self.key);
+    return error;
+}
+
+static int make_pair(const char *dir, const struct subject *subject)
+{
+    EVP_PKEY *key = make_key();
+    char path[PATH_MAX];
+    int error = key == NULL ? ENOMEM : pem_write_key(own_files_path(dir, OWN_FILE_KEY, path), key);
+
+    error = error == 0 ? sign_own_key(dir, key, subject) : error;
+    EVP_PKEY_free(key);
     return error;
 }
 
@@ -184,6 +194,75 @@ char *own_files_admit(
     pair_deinit(&own);
     return pem;
 }
+
+/* ---- Repairing */
+
+bool own_files_is_damage(int error)
+{
+    return error == ENOENT || error == EINVAL || error == EBADMSG;
+}
+
+void own_files_set_aside(const char *dir, const char *name)
+{
+    char path[PATH_MAX], kept[PATH_MAX + sizeof ".damaged"];
+
+    (void)snprintf(kept, sizeof kept, "%s.damaged", own_files_path(dir, name, path));
+    if (rename(path, kept) == 0) {
+        log_warning("file-damaged", "kept=%s next=\"check the disk; the file is made anew\"", kept);
+    }
+}
+
+/* The signature of a former CA cannot be checked, because its file may be gone. */
+static bool is_signed(const struct pair *p)
+{
+    const X509 *signer = sk_X509_value(p->chain, 1);
+
+    return signer == NULL || is_self_signed(p) ||
+           X509_verify(p->signer.certificate, X509_get0_pubkey(signer)) == 1;
+}
+
+/* Returns 0 if TLS can use the node's certificate with its key, or else an errno. */
+static int check_chain(const char *dir, const struct subject *subject)
+{
+    char path[PATH_MAX], reason[TLS_REASON_MAX];
+    struct pair p;
+    uint32_t node = 0;
+    int error = pair_read(&p, dir, OWN_FILE_KEY, OWN_FILE_CHAIN) ? 0 : errno;
+    SSL_CTX *tls = error == 0 ? SSL_CTX_new(TLS_method()) : NULL;
+
+    if (tls != NULL &&
+        (SSL_CTX_use_certificate_chain_file(tls, own_files_path(dir, OWN_FILE_CHAIN, path)) != 1 ||
+         X509_check_private_key(p.signer.certificate, p.signer.key) != 1 || !is_signed(&p) ||
+         X509_check_purpose(p.signer.certificate, X509_PURPOSE_SSL_SERVER, 0) != 1 ||
+         tls_certificate_node(p.signer.certificate, subject->cluster, &node, reason) != 0 ||
+         node != subject->node)) {
+        error = EINVAL;
+    }
+    SSL_CTX_free(tls);
+    pair_deinit(&p);
+    return error;
+}
+
+int own_files_repair(const char *dir, const char *cluster, uint32_t node, bool may_change_key)
+{
+    const struct subject subject = { .cluster = cluster, .node = node };
+    char path[PATH_MAX];
+    EVP_PKEY *key = pem_read_sound_key(own_files_path(dir, OWN_FILE_KEY, path));
+    int error = key == NULL ? errno : check_chain(dir, &subject);
+
+    if (own_files_is_damage(error) && key != NULL) {
+        own_files_set_aside(dir, OWN_FILE_CHAIN);
+        error = sign_own_key(dir, key, &subject);
+    } else if (own_files_is_damage(error) && may_change_key) {
+        own_files_set_aside(dir, OWN_FILE_KEY);
+        error = make_pair(dir, &subject);
+    }
+    EVP_PKEY_free(key);
+    ERR_clear_error();
+    return error;
+}
+
+/* ---- Renewing */
 
 /* A certificate that another has signed stays behind the new one, as the proof of the admission. */
 static int renew_if_due(

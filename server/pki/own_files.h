@@ -42,6 +42,16 @@ int own_files_read_roster(const char *dir, struct roster *ret_roster);
 int own_files_write_roster(const char *dir, const struct roster *roster);
 int own_files_write_chain(const char *dir, const char *pem);
 
+/* Returns whether the errno @error is about a file's content, and not about access to it. */
+bool own_files_is_damage(int error);
+
+/* Renames a file to NAME.damaged, if it exists, and logs that. */
+void own_files_set_aside(const char *dir, const char *name);
+
+/* Makes a damaged certificate of the node anew: the members go by its key. Only @may_change_key
+ * does the same to the key, which then no other member knows. */
+int own_files_repair(const char *dir, const char *cluster, uint32_t node, bool may_change_key);
+
 /* Signs the key of @guest for @node. Returns its malloc()ed chain in PEM, or NULL. */
 char *own_files_admit(
     const char *dir,

@@ -104,6 +104,23 @@ EVP_PKEY *pem_read_key(const char *path)
     return key;
 }
 
+EVP_PKEY *pem_read_sound_key(const char *path)
+{
+    EVP_PKEY *key = pem_read_key(path);
+    EVP_PKEY_CTX *context = key == NULL ? NULL : EVP_PKEY_CTX_new(key, NULL);
+
+    if (context == NULL) {
+        return key;
+    }
+    if (EVP_PKEY_pairwise_check(context) != 1) {
+        EVP_PKEY_free(key);
+        key = NULL;
+    }
+    EVP_PKEY_CTX_free(context);
+    errno = EINVAL;
+    return key;
+}
+
 X509 *pem_read_certificate(const char *path)
 {
     FILE *f = open_file(path);

@@ -17,6 +17,9 @@ EVP_PKEY *pem_read_key(const char *path);
 X509 *pem_read_certificate(const char *path);
 X509_CRL *pem_read_crl(const char *path);
 
+/* Also refuses a key whose private and public parts do not match, as after a flipped bit. */
+EVP_PKEY *pem_read_sound_key(const char *path);
+
 /* Reads the first @max certificates of a file. */
 STACK_OF(X509) * pem_read_chain(const char *path, int max);
 

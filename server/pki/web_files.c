@@ -88,16 +88,6 @@ static int issue(const char *dir, const struct subject *subject, struct instant 
     return error;
 }
 
-int web_files_make(const char *dir, struct ip4 address, struct ip4 service_address)
-{
-    const struct subject subject = { .address = address, .service_address = service_address };
-    const int error = exists(dir, WEB_FILE_CA_CERTIFICATE) ? 0 : make_ca(dir);
-
-    return error != 0 || exists(dir, WEB_FILE_CERTIFICATE)
-               ? error
-               : issue(dir, &subject, (struct instant){ (int64_t)time(NULL) * 1000 });
-}
-
 static bool is_made_here(const X509 *certificate)
 {
     char name[sizeof MAKE_WEB_NAME + 1] = "";
@@ -106,6 +96,67 @@ static bool is_made_here(const X509 *certificate)
         X509_get_subject_name(certificate), NID_commonName, name, sizeof name);
     return strcmp(name, MAKE_WEB_NAME) == 0;
 }
+
+/* ---- Damaged files */
+
+/* Returns whether the first of @chain is signed by itself, or by a CA that follows it intact. */
+static bool is_signed(const STACK_OF(X509) * chain)
+{
+    X509 *top = sk_X509_value(chain, sk_X509_num(chain) - 1);
+
+    return X509_verify(sk_X509_value(chain, 0), X509_get0_pubkey(top)) == 1 &&
+           X509_verify(top, X509_get0_pubkey(top)) == 1;
+}
+
+/* Sets aside what is damaged of a certificate and its key; nothing, if one cannot be opened. */
+static void check_pair(const char *dir, const char *name, const char *key_name)
+{
+    char path[PATH_MAX];
+    STACK_OF(X509) *chain = pem_read_chain(own_files_path(dir, name, path), 2);
+    const bool is_open = chain != NULL || own_files_is_damage(errno);
+    EVP_PKEY *key = pem_read_sound_key(own_files_path(dir, key_name, path));
+
+    if (is_open && key == NULL && own_files_is_damage(errno)) {
+        own_files_set_aside(dir, name);
+        own_files_set_aside(dir, key_name);
+    } else if (
+        is_open && key != NULL &&
+        (chain == NULL || X509_check_private_key(sk_X509_value(chain, 0), key) != 1 ||
+         !is_signed(chain))) {
+        own_files_set_aside(dir, name);
+    }
+    EVP_PKEY_free(key);
+    sk_X509_pop_free(chain, X509_free);
+    ERR_clear_error();
+}
+
+static bool is_of_operator(const char *dir)
+{
+    char path[PATH_MAX];
+    X509 *x = pem_read_certificate(own_files_path(dir, WEB_FILE_CERTIFICATE, path));
+    const bool is_foreign = x != NULL && !is_made_here(x);
+
+    X509_free(x);
+    return is_foreign;
+}
+
+int web_files_make(const char *dir, struct ip4 address, struct ip4 service_address)
+{
+    const struct subject subject = { .address = address, .service_address = service_address };
+
+    check_pair(dir, WEB_FILE_CA_CERTIFICATE, WEB_FILE_CA_KEY);
+    if (!is_of_operator(dir)) {
+        check_pair(dir, WEB_FILE_CERTIFICATE, WEB_FILE_KEY);
+    }
+
+    const int error = exists(dir, WEB_FILE_CA_CERTIFICATE) ? 0 : make_ca(dir);
+
+    return error != 0 || exists(dir, WEB_FILE_CERTIFICATE)
+               ? error
+               : issue(dir, &subject, (struct instant){ (int64_t)time(NULL) * 1000 });
+}
+
+/* ---- Renewals */
 
 static bool lacks(const X509 *certificate, struct ip4 address)
 {
@@ -116,8 +167,9 @@ static bool lacks(const X509 *certificate, struct ip4 address)
 static bool is_outdated(X509 *certificate, const X509 *ca, const struct subject *s)
 {
     return X509_verify(certificate, X509_get0_pubkey(certificate)) != 1 &&
-           (X509_verify(certificate, X509_get0_pubkey(ca)) != 1 || lacks(certificate, s->address) ||
-            lacks(certificate, s->service_address));
+           (X509_verify(certificate, X509_get0_pubkey(ca)) != 1 ||
+            X509_NAME_cmp(X509_get_issuer_name(certificate), X509_get_subject_name(ca)) != 0 ||
+            lacks(certificate, s->address) || lacks(certificate, s->service_address));
 }
 
 int web_files_move(const char *dir, struct ip4 address, struct ip4 service_address)

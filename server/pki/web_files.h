@@ -18,7 +18,8 @@
 #define WEB_FILE_CA_KEY         "web-ca.key"
 #define WEB_FILE_CA_CERTIFICATE "web-ca.pem"
 
-/* Creates those of the files that @dir lacks. The addresses may be IP4_ANY. */
+/* Creates those of the files in @dir that are missing or damaged, but leaves a certificate of the
+ * operator and its key alone. The addresses may be IP4_ANY. */
 int web_files_make(const char *dir, struct ip4 address, struct ip4 service_address);
 
 /*

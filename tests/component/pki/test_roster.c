@@ -57,7 +57,7 @@ static void a_peer_is_listed_or_admitted_by_a_listed_one(void **state)
         { "renewed",           OK,      { { 3, 3, 3 }, { 3, 3, 1 }, { 1, 1, 1 } } },
         { "by a newer one",    OK,      { { 4, 4, 3 }, { 3, 3, 1 }, { 1, 1, 1 } } },
         { "removed",           REMOVED, { { 2, 2, 1 }, { 1, 1, 1 } }              },
-        { "as a member",       REMOVED, { { 1, 2, 2 }, { 2, 2, 1 }, { 1, 1, 1 } } },
+        { "as a member",       UNKNOWN, { { 1, 2, 2 }, { 2, 2, 1 }, { 1, 1, 1 } } },
         { "by a removed one",  UNKNOWN, { { 3, 5, 2 }, { 2, 2, 1 }, { 1, 1, 1 } } },
         { "by nobody",         UNKNOWN, { { 3, 3, 3 } }                           },
         { "by a false member", UNKNOWN, { { 3, 3, 5 }, { 1, 5, 5 } }              },
@@ -87,6 +87,8 @@ static void a_peer_is_listed_or_admitted_by_a_listed_one(void **state)
         endless[i] = (struct link){ 3, 3, 3 };
     }
     assert_int_equal(verify(&roster, "office", endless), UNKNOWN);
+    roster.is_copy = true; /* which may have lost a line */
+    assert_int_equal(verify(&roster, "office", cases[4].chain), UNKNOWN);
     X509_free(first);
     for (unsigned i = 0; i < N_KEYS; i++) {
         EVP_PKEY_free(keys[i]);

@@ -10,6 +10,7 @@
 #include "server/pki/web_files.h"
 #include "support/dir.h"
 #include "support/files.h"
+#include "support/log_files.h"
 #include "support/test.h"
 
 /* A node's HTTPS certificate below its web CA, and the form of all self-signed certificates. */
@@ -121,6 +122,29 @@ TEST(a_lost_ca_is_made_again_but_a_lost_key_of_it_is_an_error)
     assert_true(is_accepted("192.168.1.2", 0));
 }
 
+TEST(a_damaged_file_is_made_anew)
+{
+    static const char *const names[] = {
+        WEB_FILE_KEY, WEB_FILE_CERTIFICATE, WEB_FILE_CA_KEY, WEB_FILE_CA_CERTIFICATE
+    };
+
+    for (unsigned i = 0; i < 4; i++) {
+        file_flip(file_in(dir, names[i]), 100); /* of a key, the private part */
+        assert_int_equal(web_files_make(dir, address, IP4_ANY), 0);
+        (void)renews(address, IP4_ANY, 0);
+        assert_true(is_accepted("192.168.1.2", 0));
+    }
+    assert_int_equal(file_count(dir, "web"), 8); /* each with the damaged one */
+}
+
+TEST(a_certificate_of_the_operator_stays_without_its_key)
+{
+    put_self_signed(&(struct subject){ .cluster = "other", .node = 1 });
+    file_cut(file_in(dir, WEB_FILE_KEY), 0);
+    assert_int_equal(web_files_make(dir, address, IP4_ANY), 0);
+    assert_int_equal(file_count(dir, "web"), 4);
+}
+
 static bool has_extension(const char *name, int nid)
 {
     X509 *x = pem_read_certificate(file_in(dir, name));
@@ -158,6 +182,8 @@ int main(void)
         CASE(a_certificate_of_the_operator_is_left_alone),
         CASE(a_lost_ca_is_made_again_but_a_lost_key_of_it_is_an_error),
         CASE(no_self_signed_certificate_has_an_authority_key_identifier),
+        CASE(a_damaged_file_is_made_anew),
+        CASE(a_certificate_of_the_operator_stays_without_its_key),
     };
 
     return cmocka_run_group_tests_name("web_files", tests, NULL, NULL);
