@@ -28,6 +28,7 @@ add_library(replication STATIC
   notices.c
   offline.c
   stopped_file.c
+  stored_members.c
   rivals.c
   rollback.c
   pending.c

@@ -163,15 +163,14 @@ static int kept_path(const char *dir, char path[PATH_MAX])
     return path_of(dir, name, path);
 }
 
-static int keep_old(const char *dir, const char *next, const char *old)
+int dir_switch_keep(const char *dir, const char *parent, const char *old)
 {
     char kept[PATH_MAX];
-    int r = move_files(dir, old);
+    int r = kept_path(dir, kept);
 
-    r = r == 0 ? kept_path(dir, kept) : r;
     r = r == 0 ? move(old, kept) : r;
     r = r == 0 ? sync_dir(dir) : r;
-    r = r == 0 ? sync_dir(next) : r;
+    r = r == 0 ? sync_dir(parent) : r;
     if (r == 0) {
         log_warning("files-kept", "path=%s next=\"remove it when you no longer need it\"", kept);
     }
@@ -184,7 +183,8 @@ static int finish(const char *dir, const char *next)
     int r = path_of(next, old_name, old);
 
     if (r == 0 && access(old, F_OK) == 0) {
-        r = keep_old(dir, next, old);
+        r = move_files(dir, old);
+        r = r == 0 ? dir_switch_keep(dir, next, old) : r;
     } else if (r == 0 && errno != ENOENT) {
         r = failed("open", old);
     }

@@ -28,9 +28,7 @@ const char *identity_outcome_text(int outcome)
     case IDENTITY_NEWER_FORMAT:
         return "the data directory was written by a newer version: install that version again";
     case IDENTITY_UNREADABLE:
-        return "the file `identity` in the data directory is damaged: restore it from a copy, or "
-               "empty the directory, set join: yes in node.yaml, start this node, and on a member: "
-               "leasehold node rejoin";
+        return "the file `identity` in the data directory is damaged or missing";
     case IDENTITY_IN_USE:
         return "another process uses the data directory: stop that one first";
     case IDENTITY_NOT_WRITABLE:
@@ -119,7 +117,7 @@ int identity_parse(struct bytes text, struct identity *ret_identity)
         !take_number(&text, "formed", 10, 1, &formed) ||
         !take_number(&text, "former", 16, UINT64_MAX, &id.former) ||
         !take_number(&text, "clearing", 10, 2, &clearing) || text.n != 0 || node == 0 ||
-        id.incarnation == 0) {
+        id.incarnation == 0 || (clearing > 0 && id.former == 0)) {
         return IDENTITY_UNREADABLE;
     }
     id.node = (uint32_t)node;
@@ -188,6 +186,14 @@ static int read_file(const char *dir, struct identity *ret_identity, bool *ret_f
     (void)fclose(f);
     *ret_found = true;
     return identity_parse(bytes_of(text, n), ret_identity);
+}
+
+int identity_read(const char *dir, struct identity *ret_identity)
+{
+    bool found = false;
+    const int r = read_file(dir, ret_identity, &found);
+
+    return r == 0 && !found ? IDENTITY_UNREADABLE : r;
 }
 
 static int write_file(const char *dir, const struct identity *id)
@@ -272,7 +278,7 @@ int identity_open(struct identity *ret_identity, const struct identity_options *
     if (r != 0) {
         return r;
     }
-    r = open_locked(&id, options);
+    r = options->ignores_file ? make(options, &id) : open_locked(&id, options);
     if (r != 0) {
         (void)close(lock);
         return r;

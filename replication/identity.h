@@ -39,7 +39,7 @@ enum identity_outcome {
     IDENTITY_NO_SPACE = 7,
 };
 
-/* Returns a message for the operator that explains an identity_outcome and how to fix it. */
+/* Returns a message that explains an identity_outcome, with the fix if every node has the same. */
 const char *identity_outcome_text(int outcome);
 
 /*
@@ -54,10 +54,14 @@ struct identity_options {
     uint32_t node;
     struct instant wall;
     uint64_t last_boot; /* last boot id in the database; 0: none */
+    bool ignores_file;  /* only lock the directory, and make up an identity that is not saved */
 };
 
 int identity_open(struct identity *ret_identity, const struct identity_options *options);
 void identity_close(struct identity *id);
+
+/* Only reads the file, without the lock. Returns 0, ERR_* or an identity_outcome. */
+int identity_read(const char *dir, struct identity *ret_identity);
 
 /* Records that the directory now has a Raft log. Returns 0 or ERR_IO. */
 int identity_set_formed(struct identity *id, const char *dir);

@@ -11,6 +11,7 @@
 
 #include "base/err.h"
 #include "base/log.h"
+#include "replication/data_dir.h"
 #include "replication/dir_file.h"
 #include "replication/dir_switch.h"
 #include "replication/identity.h"
@@ -154,7 +155,7 @@ static int save(const struct offline_node *node, struct store *s)
         r = raft_dir_read(path, &reader);
     }
     if (r == ERR_CORRUPT) {
-        if (!is_alone(node, s)) {
+        if (!is_alone(node, s) && !node->is_damaged) {
             return refuse_log(node);
         }
         log_warning("recovery", "log=unusable next=\"its database is used alone\"");
@@ -169,14 +170,19 @@ static int save(const struct offline_node *node, struct store *s)
     return r == 0 ? store_commit(s) : r;
 }
 
+/* With a made-up identity, a recovery does not take the node for one that has every entry. */
 static int lock(const struct offline_node *node, struct identity *id)
 {
+    struct identity found;
     const struct identity_options options = {
-        .dir = node->dir, .cluster = node->cluster, .node = node->node, .wall = node->wall
+        .dir = node->dir,
+        .cluster = node->cluster,
+        .node = node->node,
+        .wall = node->wall,
+        .ignores_file = node->is_damaged || identity_read(node->dir, &found) == IDENTITY_UNREADABLE,
     };
-    char path[PATH_MAX];
 
-    if (!dir_path(node->dir, "identity", path) || access(path, R_OK) != 0) {
+    if (data_dir_is_new(node->dir)) {
         return refuse(node, "it is not the data directory of a node, or cannot be read");
     }
     int r = identity_open(id, &options);
@@ -330,7 +336,8 @@ int offline_restore(const struct offline_node *node, struct bytes image)
 static bool is_fenced(
     const struct offline_node *node, const struct identity *id, uint64_t *ret_left)
 {
-    return !id->is_formed && id->former == 0 && dir_switch_is_fenced(node->dir, ret_left);
+    return !id->is_new && !id->is_formed && id->former == 0 &&
+           dir_switch_is_fenced(node->dir, ret_left);
 }
 
 /* Loads all that the node has stored. A fenced node has only the files that it has kept. */

@@ -423,6 +423,9 @@ bool replica_has_removed(const struct replica *r, uint32_t node);
 /* The fatal error of a node that was removed, which no restart can fix. */
 extern const char replica_was_removed[];
 
+/* Likewise, if the log has another incarnation of this node. */
+extern const char replica_has_other_dir[];
+
 /* Ends the process because this node was removed from the cluster. */
 void replica_end_removed(struct replica *r) __attribute__((__noreturn__));
 

@@ -372,22 +372,14 @@ static void name_leases(struct replica *r)
     }
 }
 
-static void identity_used_twice(struct replica *r) __attribute__((__noreturn__));
-
-static void identity_used_twice(struct replica *r)
-{
-    replica_fatal(
-        r,
-        "another data directory is already known under this node's id: give this node an id of its "
-        "own, or restore the first directory; a node that lost its disk may not vote again");
-}
+const char replica_has_other_dir[] = "another data directory is already known under this node's id";
 
 static void node_done(struct proposal *p, const struct result *result)
 {
     struct replica *r = p->data;
 
     if (result->outcome == OUTCOME_CONFLICT) {
-        identity_used_twice(r);
+        replica_fatal(r, replica_has_other_dir);
     }
 }
 
@@ -452,7 +444,7 @@ static void register_node(struct replica *r)
     }
     if (known != 0 && known != r->config.incarnation) {
         if (r->membership.is_formed && !r->config.rejoins) {
-            identity_used_twice(r);
+            replica_fatal(r, replica_has_other_dir);
         }
         return; /* the leader removes this node, and readmits it with its new data directory */
     }

@@ -107,11 +107,7 @@ static int check_node(
     /* A removed node is admitted while it is still in the Raft configuration, because its vote may
      * be needed. */
     if (known->is_removed && !known->is_member) {
-        (void)refuse(
-            refusal,
-            "node %u was removed from the cluster: empty its data directory, and add it as a new "
-            "node, with a new id",
-            h->node);
+        (void)refuse(refusal, "node %u was removed from the cluster", h->node);
         return HANDSHAKE_REMOVED;
     }
     if (!known->is_member && h->members_index <= self->members_index) {
@@ -156,17 +152,9 @@ static int refuse_other_dir(
 {
     if (peer_hello_replaces(h, known->incarnation)) {
         (void)refuse(
-            refusal,
-            "node %u has lost its log: the cluster removes it, and then adds it again",
-            h->node);
+            refusal, "node %u has lost its log, and gets it again from the cluster", h->node);
     } else {
-        (void)refuse(
-            refusal,
-            "node %u has joined with another data directory: restore that one; or empty this one, "
-            "write join: yes into node.yaml, start the node, and run on a member: leasehold node "
-            "rejoin %u",
-            h->node,
-            h->node);
+        (void)refuse(refusal, "node %u has joined with another data directory", h->node);
     }
     return HANDSHAKE_OTHER_DIR;
 }

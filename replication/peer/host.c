@@ -5,12 +5,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "base/err.h"
 #include "base/event.h"
 #include "base/log.h"
 #include "replication/data_dir.h"
+#include "replication/dir_file.h"
 #include "replication/guard/guard.h"
 #include "replication/peer/free_space.h"
 #include "replication/peer/host_fence.h"
@@ -24,6 +26,7 @@
 #include "replication/raft/disk.h"
 #include "replication/rivals.h"
 #include "replication/stopped_file.h"
+#include "replication/stored_members.h"
 #include "storage/disk_budget.h"
 
 struct host {
@@ -247,6 +250,8 @@ static void peer_changed(void *data, uint32_t node, bool is_up)
     replica_peer_changed(((struct host *)data)->replica, node, is_up);
 }
 
+const char host_not_admitted[] = "a member of the cluster refuses this node";
+
 /*
  * Handles a peer's refusal of this node. If the log does not record this node, it exits, so that
  * the operator learns why. Otherwise it keeps running unless it was removed, because the peer may
@@ -269,7 +274,7 @@ static void refused(void *data, uint32_t node, const struct peer_refusal *refusa
         "peer=%u reason=\"%s\" next=\"check node, data and the cluster's name in node.yaml\"",
         node,
         log_reason(refusal->reason, text, sizeof text));
-    h->ops.fatal(h->ops.data, "a member of the cluster refuses this node");
+    h->ops.fatal(h->ops.data, host_not_admitted);
 }
 
 static struct fence fence(void *data)
@@ -567,48 +572,39 @@ static void on_slow(uv_timer_t *timer)
 
 /* ---- Opening the data directory and the Raft log */
 
-static int refuse(const struct host *h, const char *reason)
+static int refuse(const struct host *h, enum host_outcome outcome, const char *reason)
 {
     log_error("data-folder", "path=%s reason=\"%s\"", h->config.dir, reason);
-    return HOST_REFUSED;
+    return (int)outcome;
 }
 
-/* Drops the members of node.yaml that a recovery has left behind. */
-static void drop_absent_members(struct host *h)
+static int refuse_identity(const struct host *h, int outcome)
 {
-    struct replica_config *c = &h->config.replica;
+    const bool is_bad = outcome != IDENTITY_IN_USE && outcome != IDENTITY_NOT_WRITABLE &&
+                        outcome != IDENTITY_NO_SPACE;
 
-    for (unsigned i = c->n_members; i > 0; i--) {
-        const struct former_node *f = lineage_node(store_lineage(h->store), c->members[i - 1].id);
-
-        if (f != NULL && f->node != c->node && lineage_is_absent(h->store, f)) {
-            c->members[i - 1] = c->members[--c->n_members];
-        }
-    }
+    return refuse(h, is_bad ? HOST_BAD_IDENTITY : HOST_REFUSED, identity_outcome_text(outcome));
 }
 
-/* Takes the member list from the database: the log is lost, and node.yaml may be outdated. */
-static void load_members(struct host *h)
+/* Takes back the new file, or the next start would use the log under another incarnation. */
+static int refuse_log_without_identity(const struct host *h)
 {
-    struct replica_config *c = &h->config.replica;
-    struct store_member m;
-    unsigned cursor = 0;
+    char path[PATH_MAX];
 
-    drop_absent_members(h);
-    while (store_next_member(h->store, &cursor, &m)) {
-        unsigned i = 0;
-
-        while (i < c->n_members && c->members[i].id != m.node) {
-            i++;
-        }
-        if (m.role == STORE_REMOVED && i < c->n_members && m.node != c->node) {
-            c->members[i] = c->members[--c->n_members];
-        } else if (m.role != STORE_REMOVED && i < MEMBERS_MAX) {
-            c->members[i] = (struct replica_member){ .id = m.node };
-            memcpy(c->members[i].address, m.address, sizeof m.address);
-            c->n_members = i == c->n_members ? i + 1 : c->n_members;
-        }
+    if (dir_path(h->config.dir, "identity", path)) {
+        (void)unlink(path);
     }
+    return refuse_identity(h, IDENTITY_UNREADABLE);
+}
+
+/* The file has no checksum. But the incarnation of another directory is random, and would differ
+ * from the recorded one in more than a hexadecimal digit. */
+static bool is_incarnation_damaged(struct host *h)
+{
+    const uint64_t known = replica_known_dir(h->replica, h->identity.node);
+
+    return h->identity.former == 0 && known != 0 && known != h->identity.incarnation &&
+           __builtin_popcountll(known ^ h->identity.incarnation) <= 4;
 }
 
 /* Returns what host_open() does. */
@@ -625,7 +621,7 @@ static int open_identity(struct host *h)
     int r = data_dir_open(&h->identity, &options);
 
     if (r > 0) {
-        return refuse(h, identity_outcome_text(r));
+        return refuse_identity(h, r);
     }
     if (r < 0) {
         log_error("data-folder", "path=%s reason=\"%s\"", h->config.dir, err_str(r));
@@ -647,7 +643,7 @@ static int open_identity(struct host *h)
     if (h->identity.former != 0) {
         h->config.replica.rejoins = true;
         h->config.replica.joins = h->config.replica.joins || !h->identity.is_formed;
-        load_members(h);
+        stored_members_load(&h->config.replica, h->store);
     }
     return 0;
 }
@@ -655,12 +651,10 @@ static int open_identity(struct host *h)
 /* Moves aside a log that lacks acknowledged entries. Returns an error as host_open() does. */
 static int set_log_aside(struct host *h)
 {
-    load_members(h);
+    stored_members_load(&h->config.replica, h->store);
     if (h->config.replica.n_members < 2) {
         return refuse(
-            h,
-            "its log is damaged, and there is no other node that has it: restore a backup "
-            "(leasehold snapshot restore), or what `leasehold snapshot save` still finds here");
+            h, HOST_BAD_LOG, "its log is damaged, and there is no other node that has it");
     }
 
     int r = data_dir_set_log_aside(&h->identity, h->config.dir);
@@ -681,11 +675,11 @@ static int open_disk(struct host *h)
     int r = snprintf(dir, sizeof dir, "%s/raft", h->config.dir);
 
     if (r >= (int)sizeof dir) {
-        return refuse(h, "its path is too long");
+        return refuse(h, HOST_REFUSED, "its path is too long");
     }
     r = raft_disk_new(&h->disk, &options);
-    if (r == RAFT_DISK_DAMAGED && !h->identity.is_new) {
-        return set_log_aside(h);
+    if (r == RAFT_DISK_DAMAGED) {
+        return h->identity.is_new ? refuse_log_without_identity(h) : set_log_aside(h);
     }
     if (r != 0) {
         return r > 0 ? HOST_REFUSED : r;
@@ -695,7 +689,7 @@ static int open_disk(struct host *h)
         return set_log_aside(h);
     }
     if (h->identity.is_new && !raft_disk_is_pristine(h->disk)) {
-        return refuse(h, "it holds a log but no file `identity`: restore that file");
+        return refuse_log_without_identity(h);
     }
     return 0;
 }
@@ -847,6 +841,9 @@ static int start(struct host *h)
     r = replica_start(h->replica, is_pristine);
     if (r == ERR_CORRUPT) {
         return set_log_aside(h);
+    }
+    if (r == 0 && is_incarnation_damaged(h)) {
+        return refuse_identity(h, IDENTITY_UNREADABLE);
     }
     r = r == 0 ? record_log(h) : r;
     check_clock(h);

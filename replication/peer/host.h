@@ -55,12 +55,18 @@ struct host_ops {
 
 enum host_outcome {
     HOST_REFUSED = 1, /* unusable data directory or certificate; logged with the fix */
+    /* These are logged without a fix, which depends on the kind of node. */
+    HOST_BAD_IDENTITY, /* the file `identity` is damaged, missing, or not that of this node */
+    HOST_BAD_LOG,      /* the log is damaged, and no other node has it */
 };
+
+/* The fatal error of a node that a member refuses, and that its own log does not record. */
+extern const char host_not_admitted[];
 
 /*
  * Opens the data directory, bootstraps the cluster if the directory is new, starts Raft and listens
- * for peers. @store is borrowed. Returns 0, HOST_REFUSED (nothing is left to free), or ERR_*
- * (logged; the process must exit).
+ * for peers. @store is borrowed. Returns 0, a host_outcome or ERR_*. A failure is logged, and the
+ * process must then end.
  */
 int host_open(
     struct host **ret_host,

@@ -207,6 +207,7 @@ add_library(admin STATIC
   status/status6.c
   status/status_json.c
   status/storage.c
+  status/unstarted.c
   status/verdict.c
   status/verdict_clients.c
   status/verdict_networks.c

@@ -48,10 +48,11 @@ struct admin {
     struct instant next_sweep; /* monotonic */
 };
 
-/* Starts the HTTP server on the unix socket. Returns 0 or an errno. */
-static int serve(struct admin *a, const struct admin_sources *sources)
+static struct http_options options_of(struct admin *a)
 {
-    struct http_options options = {
+    const struct admin_sources *sources = &a->sources;
+
+    return (struct http_options){
         .listen_fd_take = -1,
         .calls = a->calls,
         .database = sources->database,
@@ -64,17 +65,25 @@ static int serve(struct admin *a, const struct admin_sources *sources)
         .https = &sources->config->https,
         .node = sources->config->node,
     };
+}
+
+const char *admin_serve_socket(struct admin *a)
+{
+    struct http_options options = options_of(a);
 
     a->address.sun_family = AF_UNIX;
     (void)snprintf(
-        a->address.sun_path, sizeof a->address.sun_path, "%s", node_text(sources->config->socket));
+        a->address.sun_path,
+        sizeof a->address.sun_path,
+        "%s",
+        node_text(a->sources.config->socket));
 
     int error = listen_on(&a->address, &options.listen_fd_take);
 
     if (error == 0 && http_new(&a->http, &options) != 0) {
         error = EIO;
     }
-    return error;
+    return error == 0 ? NULL : strerror(error);
 }
 
 /* --- HTTPS --- */
@@ -89,64 +98,56 @@ static void tell_time(struct tokens *tokens, const struct store *store)
     tokens_set_time(tokens, wall_of(store_wall(store), store_cluster_time(store)));
 }
 
-/* Logs the error and returns false on failure. */
-static bool serve_at(
-    struct ip4 address, uint16_t port, struct http_options *options, struct http **ret_https)
+/* HTTPS requires authentication. Returns 0 or ERR_NOMEM. */
+static int init_tokens(struct admin *a)
 {
-    char text[IP4_TEXT_MAX];
-    int error = listen_on_address(address, port, &options->listen_fd_take);
-
-    if (error == 0 && http_new(ret_https, options) != 0) {
-        error = EIO;
+    if (tokens_new(&a->tokens, node_text(a->sources.config->https.tokens)) != 0 ||
+        account_keeper_new(&a->accounts, &a->sources, a->tokens) != 0) {
+        return ERR_NOMEM;
     }
-    if (error != 0) {
-        log_error(
-            "no-https",
-            "address=%s:%u reason=\"%s\"",
-            ip4_format(address, text),
-            port,
-            strerror(error));
-    }
-    return error == 0;
+    store_watch_tokens(a->sources.store, on_tokens, a->tokens);
+    tell_time(a->tokens, a->sources.store);
+    return 0;
 }
 
-/* Starts the HTTPS server, which requires authentication. Logs the error and returns false on
- * failure. */
-static bool serve_https(struct admin *a, const struct admin_sources *sources)
+/* Starts *@https, unless it runs. Returns 0 or an errno. */
+static int serve_at(struct admin *a, struct ip4 address, uint16_t port, struct http **https)
 {
-    const struct node_https *config = &sources->config->https;
-    struct http_options options = {
-        .listen_fd_take = -1,
-        .calls = a->calls,
-        .database = sources->database,
-        .gate = &a->gate,
-        .pools = a->pools,
-        .leases = a->leases,
-        .sql_process = { "/proc/self/exe", a->stop_fd },
-        .sessions = a->sessions,
-        .oidc = a->oidc,
-        .https = &sources->config->https,
-        .node = sources->config->node,
-        .has_tls = true
-    };
+    struct http_options options = options_of(a);
+
+    if (*https != NULL) {
+        return 0;
+    }
+    options.has_tls = true;
+    options.tokens = a->tokens;
+
+    const int error = listen_on_address(address, port, &options.listen_fd_take);
+
+    return error == 0 && http_new(https, &options) != 0 ? EIO : error;
+}
+
+const char *admin_serve_https(struct admin *a)
+{
+    const struct node_https *config = &a->sources.config->https;
     struct ip4 address = IP4_ANY;
     uint16_t port = 0;
 
-    if (!node_https_parse(node_text(config->address), &address, &port) ||
-        certificate_open(node_text(config->certificate), node_text(config->key)) != 0 ||
-        tokens_new(&a->tokens, node_text(config->tokens)) != 0 ||
-        account_keeper_new(&a->accounts, &a->sources, a->tokens) != 0) {
-        return false;
+    if (config->address.n == 0) {
+        return NULL;
     }
-    store_watch_tokens(sources->store, on_tokens, a->tokens);
-    tell_time(a->tokens, sources->store);
-    options.tokens = a->tokens;
+    if (certificate_open(node_text(config->certificate), node_text(config->key)) != 0) {
+        return "its certificate or key cannot be used";
+    }
 
-    bool needs_second = !ip4_is_any(config->service_address) && !ip4_is_any(address) &&
-                        !ip4_equal(config->service_address, address);
+    int error = node_https_parse(node_text(config->address), &address, &port)
+                    ? serve_at(a, address, port, &a->https)
+                    : EINVAL;
 
-    return serve_at(address, port, &options, &a->https) &&
-           (!needs_second || serve_at(config->service_address, port, &options, &a->service_https));
+    if (error == 0 && !ip4_is_any(config->service_address) && !ip4_is_any(address) &&
+        !ip4_equal(config->service_address, address)) {
+        error = serve_at(a, config->service_address, port, &a->service_https);
+    }
+    return error == 0 ? NULL : strerror(error);
 }
 
 static int init_gates(struct admin *a)
@@ -196,7 +197,6 @@ static int start_notifier(struct admin *a)
 int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sources *sources)
 {
     struct admin *a = calloc(1, sizeof *a);
-    int error = 0;
 
     if (a == NULL || init_gates(a) != 0) {
         free(a);
@@ -215,25 +215,14 @@ int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sour
         free(a);
         return ERR_NOMEM;
     }
-    error = pool_rows_new(&a->pools, a->leases) == 0 && init_sign_in(a, sources->config) == 0
-                ? serve(a, sources)
-                : ENOMEM;
-    if (error != 0) {
-        log_error("no-api", "socket=%s reason=\"%s\"", a->address.sun_path, strerror(error));
+    if (pool_rows_new(&a->pools, a->leases) != 0 || init_sign_in(a, sources->config) != 0 ||
+        (sources->config->https.address.n > 0 && init_tokens(a) != 0)) {
         (void)admin_free(a);
-        return ADMIN_NO_SOCKET;
-    }
-    if (sources->config->https.address.n > 0 && !serve_https(a, sources)) {
-        (void)admin_free(a);
-        return ADMIN_NO_SOCKET;
+        return ERR_NOMEM;
     }
     a->destinations.local = &sources->config->notify;
     a->destinations.board = sources->board;
     destinations_follow(&a->destinations, sources->store);
-    if (start_notifier(a) != 0) {
-        (void)admin_free(a);
-        return ERR_NOMEM;
-    }
     *ret_admin = a;
     return 0;
 }

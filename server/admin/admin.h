@@ -17,12 +17,13 @@
  */
 struct admin;
 
-enum admin_outcome {
-    ADMIN_NO_SOCKET = 1, /* a listener cannot be set up; the cause is logged */
-};
-
-/* Starts the listeners and their threads. Returns 0, ERR_NOMEM or ADMIN_NO_SOCKET. */
+/* Returns 0 or ERR_NOMEM. */
 int admin_new(struct admin **ret_admin, uv_loop_t *loop, const struct admin_sources *sources);
+
+/* Each starts a listener and its threads. It returns NULL; or why it has failed, and can then be
+ * called again. */
+const char *admin_serve_socket(struct admin *a);
+const char *admin_serve_https(struct admin *a);
 
 /* Drops clients that now have a lease from the list of refused clients. Call it periodically on the
  * loop thread. */

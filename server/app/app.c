@@ -29,6 +29,7 @@
 #include "server/ctl/init/host.h"
 #include "server/exchange/report.h"
 #include "storage/db/query.h"
+#include "storage/db/set_aside.h"
 
 enum {
     TICK_MS = LINK_REFRESH_MS,
@@ -61,14 +62,6 @@ struct instant app_wall(void *data)
 void app_read_clocks(void *data)
 {
     turn_clock_read(&((struct app *)data)->clock);
-}
-
-static void fatal(void *data, const char *reason) __attribute__((__noreturn__));
-
-static void fatal(void *data, const char *reason)
-{
-    (void)data; /* the reason has been logged */
-    _exit(strcmp(reason, replica_was_removed) == 0 ? APP_REMOVED : APP_INTERNAL);
 }
 
 static void restart(void *data) __attribute__((__noreturn__));
@@ -322,6 +315,7 @@ static void on_tick(uv_timer_t *timer)
     nameserver_tick(a->nameserver);
     ddns_tick(a->ddns);
     admin_tick(a->admin);
+    app_side_services_tick(a);
     exchanges_tick(a->exchanges);
     name_transfer_tick(a->name_transfer);
     app_spare_probe_tick(a);
@@ -379,6 +373,17 @@ static int refuse_store(const char *path, int outcome)
     return outcome > 0 ? APP_REFUSED : APP_INTERNAL;
 }
 
+/* If the identity agrees with node.yaml, the database is wrong, and the log rebuilds it. */
+static bool is_database_damaged(const struct node_config *c, int outcome)
+{
+    struct identity id;
+
+    return (outcome == STORE_OTHER_CLUSTER || outcome == STORE_NOT_A_DATABASE ||
+            outcome == ERR_CORRUPT) &&
+           identity_read(node_text(c->data), &id) == 0 && id.is_formed && id.node == c->node &&
+           strcmp(id.cluster, node_text(c->cluster)) == 0;
+}
+
 static int open_store(struct app *a)
 {
     const struct node_config *c = &a->file->value;
@@ -397,7 +402,11 @@ static int open_store(struct app *a)
 
     int r = store_open(&a->store, &options, &a->is_rebuilt);
 
+    if (is_database_damaged(c, r) && set_aside_mark(a->database, store_open_reason(r)) == 0) {
+        r = store_open(&a->store, &options, &a->is_rebuilt);
+    }
     if (r != 0) {
+        a->trouble = r == STORE_OTHER_CLUSTER ? TROUBLE_NODE_FILE : TROUBLE_NONE;
         return refuse_store(a->database, r);
     }
     a->settings_version = network_map_version(store_map(a->store));
@@ -470,7 +479,7 @@ static int open_host(struct app *a)
         .gossip_fill = gossip_fill,
         .gossip_received = gossip_received,
         .denies_claim = denies_claim,
-        .fatal = fatal,
+        .fatal = app_fatal,
         .flush = flush,
         .restart = restart,
     };
@@ -491,7 +500,10 @@ static int open_host(struct app *a)
 
     int r = host_open(&a->host, &config, &ops, a->store);
 
-    return r == 0 ? 0 : r == HOST_REFUSED || r == ERR_CONFIG ? APP_REFUSED : APP_INTERNAL;
+    a->trouble = r == HOST_BAD_IDENTITY ? TROUBLE_IDENTITY
+                 : r == HOST_BAD_LOG    ? TROUBLE_LOG
+                                        : TROUBLE_NONE;
+    return r == 0 ? 0 : r > 0 || r == ERR_CONFIG ? APP_REFUSED : APP_INTERNAL;
 }
 
 static bool is_ready(void *data)
@@ -548,14 +560,13 @@ static int open_hooks(struct app *a)
     return hooks_new(&a->hooks, &config) == 0 ? 0 : APP_INTERNAL;
 }
 
-static int open_watch(struct app *a)
+const char *app_watch_servers(struct app *a)
 {
     const struct watch_ops ops = { .data = a,
                                    .received = on_server_reply,
                                    .dropped = app_count_invalid_packet };
-    int r = app_is_witness(a) ? 0 : watch_new(&a->watch, &a->loop, &ops);
 
-    return r == 0 ? 0 : r == ERR_IO ? APP_REFUSED : APP_INTERNAL;
+    return app_is_witness(a) || watch_new(&a->watch, &a->loop, &ops) == 0 ? NULL : strerror(errno);
 }
 
 static int open_admin(struct app *a)
@@ -590,10 +601,11 @@ static int open_admin(struct app *a)
     };
 
     query_keep_connection(a->database); /* before open_host(), it would prevent store_compact() */
-
-    int r = admin_new(&a->admin, &a->loop, &sources);
-
-    return r == 0 ? 0 : r == ADMIN_NO_SOCKET ? APP_REFUSED : APP_INTERNAL;
+    if (admin_new(&a->admin, &a->loop, &sources) != 0) {
+        log_error("no-api", "reason=\"%s\"", err_str(ERR_NOMEM));
+        return APP_INTERNAL;
+    }
+    return 0;
 }
 
 /* Until this step a signal simply ends the process, which loses nothing. */
@@ -636,13 +648,13 @@ static int build(struct app *a)
         open_hooks,
         app_ddns_open,
         app_exchanges_open,
-        open_watch,
         app_nameserver_open,
         app_routers_open,
         app_service_open,
         app_name_transfer_open,
         app_backup_open,
         open_admin,
+        app_side_services_open,
         start_loop,
         app_reset_link_open,
     };
@@ -667,12 +679,20 @@ int app_serve(const char *config_path)
     if (journal_is_stderr() && !journal_begin(JOURNAL_PATH)) {
         log_warning("no-journal", "path=%s next=\"the log is on standard error\"", JOURNAL_PATH);
     }
-    a.config_path = config_path != NULL ? config_path : first_start_find_config();
+    a.config_path = first_start_find_config(config_path);
+    if (a.config_path == NULL) {
+        return APP_REFUSED;
+    }
+    a.is_of_setup = config_path == NULL && strcmp(a.config_path, NODE_HOME_FILE) == 0;
 
-    int exit = a.config_path == NULL ? APP_REFUSED : app_read_config(&a, &a.file);
+    int exit = app_read_config(&a, &a.file);
 
+    a.trouble = exit == APP_REFUSED ? TROUBLE_NODE_FILE : TROUBLE_NONE;
     exit = exit == 0 ? check_kernel() : exit;
     exit = exit == 0 ? build(&a) : exit;
+    if (a.trouble != TROUBLE_NONE) {
+        app_cannot_serve(&a);
+    }
     if (exit != 0) {
         return exit;
     }

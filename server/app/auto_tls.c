@@ -35,6 +35,7 @@ struct app_auto_tls {
     int64_t trust_until_ms;            /* the end of the HTTPS certificate when that was read */
     struct instant renew_at, retry_at; /* monotonic */
     bool is_unsaved, is_working;
+    bool lacks_web; /* the worker's while it runs */
     uv_work_t work;
 
     struct { /* the worker's */
@@ -46,16 +47,15 @@ struct app_auto_tls {
     } job;
 };
 
-static int refuse(const struct app_auto_tls *t, const char *name, int error)
+static int refuse(struct app *a, const char *name, int error)
 {
     log_error(
         "certificates",
-        "file=%s/%s reason=\"%s\" next=\"restore it, or replace this node: leasehold node invite "
-        "--replace %u\"",
-        t->dir,
+        "file=%s/%s reason=\"%s\"",
+        a->auto_tls->dir,
         name,
-        strerror(error),
-        t->joining.own.node);
+        own_files_is_damage(error) ? "it is damaged or missing" : strerror(error));
+    a->trouble = own_files_is_damage(error) ? TROUBLE_KEY : TROUBLE_NONE;
     return APP_REFUSED;
 }
 
@@ -64,21 +64,39 @@ static const char *path_if_there(const char *dir, const char *name, char path[PA
     return access(own_files_path(dir, name, path), F_OK) == 0 ? path : NULL;
 }
 
-/* A node that still has the certificates of a CA begins with an empty roster. */
-static int read_files(struct app_auto_tls *t)
+/* The file counts only if it is newer than the database's roster. Returns 0 or an errno. */
+static int read_roster(struct app_auto_tls *t)
 {
     struct joining *j = &t->joining;
     struct roster stored;
-    int error = own_files_read_fingerprint(t->dir, &j->own.fingerprint);
+    const int error = own_files_read_roster(t->dir, &j->roster);
+
+    j->roster.is_copy = true;
+    if (!join_roster_read(j->store, &stored) || stored.serial < j->roster.serial) {
+        return error;
+    }
+    t->is_unsaved = !roster_equal(&stored, &j->roster);
+    j->roster = stored;
+    return 0;
+}
+
+/* A node that still has the certificates of a CA begins with an empty roster. */
+static int read_files(struct app *a)
+{
+    struct app_auto_tls *t = a->auto_tls;
+    struct joining *j = &t->joining;
+    const int roster_error = read_roster(t);
+    const bool is_alone = j->roster.n == 1 && j->roster.at[0].node == j->own.node;
+    int error = roster_is_complete(&j->roster)
+                    ? own_files_repair(t->dir, node_text(j->config->cluster), j->own.node, is_alone)
+                    : 0;
 
     if (error != 0) {
-        return refuse(t, OWN_FILE_CHAIN, error);
+        return refuse(a, OWN_FILE_KEY, error);
     }
-    error = own_files_read_roster(t->dir, &j->roster);
-    if (join_roster_read(j->store, &stored) && stored.serial > j->roster.serial) {
-        j->roster = stored;
-        t->is_unsaved = true;
-        error = 0;
+    error = own_files_read_fingerprint(t->dir, &j->own.fingerprint);
+    if (error != 0) {
+        return refuse(a, OWN_FILE_CHAIN, error);
     }
     t->tls.roster = &j->roster;
     t->tls.certificate = own_files_path(t->dir, OWN_FILE_CHAIN, t->chain);
@@ -87,8 +105,9 @@ static int read_files(struct app_auto_tls *t)
         t->tls.ca = path_if_there(t->dir, OWN_FILE_CA, t->ca);
         t->tls.crl = path_if_there(t->dir, OWN_FILE_CRL, t->crl);
     }
-    return error == 0 || (error == ENOENT && t->tls.ca != NULL) ? 0
-                                                                : refuse(t, OWN_FILE_ROSTER, error);
+    return roster_error == 0 || (roster_error == ENOENT && t->tls.ca != NULL)
+               ? 0
+               : refuse(a, OWN_FILE_ROSTER, roster_error);
 }
 
 /* Returns the address at which programs reach the node's HTTPS; IP4_ANY if it has only a name. */
@@ -104,20 +123,15 @@ static struct ip4 find_web_address(const struct node_config *c)
     return address;
 }
 
-static int make_web_if_used(struct app_auto_tls *t, const struct node_config *c, bool has_moved)
+/* After a failure the node runs without HTTPS, and the worker tries again. */
+static void make_web(struct app_auto_tls *t, const struct node_config *c, bool has_moved)
 {
-    if (!trust_has_web_ca(c)) {
-        return 0;
-    }
     t->web_address = find_web_address(c);
-
-    const int error = web_files_make(t->dir, t->web_address, c->https.service_address);
-
+    t->lacks_web = web_files_make(t->dir, t->web_address, c->https.service_address) != 0;
     /* Now, because a browser would refuse another certificate later. A renewal tries again. */
-    if (error == 0 && has_moved) {
+    if (!t->lacks_web && has_moved) {
         (void)web_files_move(t->dir, t->web_address, c->https.service_address);
     }
-    return error == 0 ? 0 : refuse(t, WEB_FILE_CERTIFICATE, error);
 }
 
 int app_auto_tls_open(struct app *a)
@@ -140,9 +154,12 @@ int app_auto_tls_open(struct app *a)
     a->auto_tls = t;
     a->joining = &t->joining;
 
-    const int exit = read_files(t);
+    const int exit = read_files(a);
 
-    return exit == 0 ? make_web_if_used(t, c, app_has_moved(a)) : exit;
+    if (exit == 0 && trust_has_web_ca(c)) {
+        make_web(t, c, app_has_moved(a));
+    }
+    return exit;
 }
 
 void app_auto_tls_configure(struct app *a, struct host_config *config)
@@ -189,6 +206,11 @@ static void run_job(uv_work_t *work)
 
     t->job.has_renewed = false;
     t->job.error = t->job.saves ? own_files_write_roster(t->dir, &t->job.roster) : 0;
+    if (t->job.error == 0 && t->lacks_web) {
+        t->job.error =
+            web_files_make(t->dir, t->web_address, t->joining.config->https.service_address);
+        t->lacks_web = t->job.error != 0;
+    }
     if (t->job.error == 0 && t->job.renews) {
         t->job.error = renew(t);
     }
@@ -246,7 +268,8 @@ void app_auto_tls_tick(struct app *a)
     t->job.renews = !instant_before(app_monotonic(a), t->renew_at) &&
                     joining_is_ready(a->joining) && roster_is_complete(&a->joining->roster);
     t->job.saves = t->is_unsaved;
-    if (t->job.saves || t->job.renews || t->trust_until_ms != certificate_until_ms()) {
+    if (t->job.saves || t->job.renews || t->lacks_web ||
+        t->trust_until_ms != certificate_until_ms()) {
         t->trust_until_ms = certificate_until_ms();
         t->job.roster = a->joining->roster;
         t->job.now = joining_now(a->joining);

@@ -2,6 +2,8 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/signalfd.h>
 #include <sys/stat.h>
@@ -15,9 +17,13 @@
 #include "server/app/installation.h"
 #include "server/app/notify.h"
 #include "server/app/privileges.h"
+#include "server/app/process.h"
 #include "server/config/node_home.h"
+#include "server/config/node_https.h"
 #include "server/ctl/init/host.h"
 #include "server/ctl/init/init_web.h"
+#include "server/ctl/setup/former_files.h"
+#include "server/pki/own_files.h"
 
 enum {
     POLL_MS = 250,
@@ -25,6 +31,42 @@ enum {
     JOIN_AGAIN_MIN_MS = 5000,
     JOIN_AGAIN_MAX_MS = 5 * 60 * 1000,
 };
+
+/* Its value is "TROUBLE", or "TROUBLE,HTTPS" for a page. No file has it, so that every start
+ * tries to serve first. */
+#define TROUBLE_VARIABLE "LEASEHOLD_CANNOT_SERVE"
+
+enum { VARIABLE_MAX = 128 };
+
+void first_start_again(enum trouble trouble, const char *https)
+{
+    char variable[VARIABLE_MAX];
+
+    (void)snprintf(
+        variable,
+        sizeof variable,
+        TROUBLE_VARIABLE "=%s%s%s",
+        trouble_name(trouble),
+        https == NULL ? "" : ",",
+        https == NULL ? "" : https);
+    process_restart(variable);
+}
+
+/* Returns false if there is trouble, but no page for it. */
+static bool take_trouble(struct setup_page *ret_page)
+{
+    const char *given = getenv(TROUBLE_VARIABLE);
+    char value[VARIABLE_MAX];
+    char *https = value;
+
+    (void)snprintf(value, sizeof value, "%s", given == NULL ? "" : given);
+    (void)unsetenv(TROUBLE_VARIABLE);
+    *ret_page = (struct setup_page){ .trouble = trouble_of(strsep(&https, ",")) };
+    if (https != NULL) {
+        (void)node_https_parse(https, &ret_page->listen, &ret_page->port);
+    }
+    return https != NULL || ret_page->trouble == TROUBLE_NONE;
+}
 
 static bool make_dir(const char *path)
 {
@@ -41,7 +83,7 @@ static bool prepare_home(void)
         log_error(
             "no-setup",
             "reason=\"" NODE_HOME_DATA " has the data of a node, but there is no node.yaml\" "
-            "next=\"put that back, or empty the directory to set up a new node\"");
+            "next=\"put that back, or move the directory away to set up a new node\"");
         return false;
     }
     return make_dir(NODE_HOME_DATA) && make_dir(NODE_HOME_DIR);
@@ -113,13 +155,41 @@ static const char *wait_for_config(struct ip4 address, const sigset_t *signals)
     return rest(signals, SETTLE_MS) ? path : NULL;
 }
 
-const char *first_start_find_config(void)
+/* A token in the environment is not tried: only the owner gives up a node's data. Returns NULL if
+ * the server is to stop. */
+static const char *wait_for_way_out(struct setup_page page, const sigset_t *signals)
 {
+    setup_offer_code();
+    notify_ready();
+    while (setup_has_trouble() || setup_is_busy()) {
+        page.address = ip4_is_any(page.listen) ? follow_host(page.address) : page.address;
+        if (!rest(signals, POLL_MS)) {
+            return NULL;
+        }
+    }
+    return rest(signals, SETTLE_MS) ? NODE_HOME_FILE : NULL;
+}
+
+static const char *find_file(void)
+{
+    former_files_settle();
+
     const char *path = node_home_find();
+    const bool has_lost_it =
+        path == NULL && node_home_has_data() && access(NODE_HOME_DIR "/" OWN_FILE_KEY, F_OK) == 0;
+
+    return has_lost_it ? NODE_HOME_FILE : path;
+}
+
+const char *first_start_find_config(const char *given)
+{
+    struct setup_page page;
+    const bool has_page = take_trouble(&page);
+    const char *path = given != NULL ? given : find_file();
     sigset_t signals;
     sigset_t before;
 
-    if (path != NULL || !prepare_home()) {
+    if (page.trouble == TROUBLE_NONE && (path != NULL || !prepare_home())) {
         return path;
     }
     privileges_limit(NULL);
@@ -128,14 +198,21 @@ const char *first_start_find_config(void)
     (void)sigaddset(&signals, SIGINT);
     (void)sigaddset(&signals, SIGHUP);
     (void)pthread_sigmask(SIG_BLOCK, &signals, &before);
+    while (!has_page) {
+        if (!rest(&signals, SETTLE_MS)) {
+            _exit(APP_STOPPED);
+        }
+    }
+    page.address = ip4_is_any(page.listen) ? host_main_address() : page.listen;
+    page.port = page.port == 0 ? init_web_free_port() : page.port;
 
-    const struct ip4 address = host_main_address();
-    struct setup_waiting *waiting = setup_waiting_new(address, init_web_free_port());
+    struct setup_waiting *waiting = setup_waiting_new(&page);
 
     if (waiting == NULL) {
         return NULL;
     }
-    path = wait_for_config(address, &signals);
+    path = page.trouble == TROUBLE_NONE ? wait_for_config(page.address, &signals)
+                                        : wait_for_way_out(page, &signals);
     (void)setup_waiting_free(waiting);
     if (path == NULL) {
         (void)unlink(NODE_FILE_SOCKET);

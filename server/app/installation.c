@@ -28,6 +28,11 @@ enum installation installation_detect(void)
 
 bool installation_has_short_log(void)
 {
+    return installation_always_restarts();
+}
+
+bool installation_always_restarts(void)
+{
     return installation_detect() == INSTALLATION_CONTAINER || exists("/etc/openwrt_release");
 }
 

@@ -10,6 +10,9 @@ enum installation installation_detect(void);
 /* Returns whether the log may be a router's, which keeps only its last thousand lines or so. */
 bool installation_has_short_log(void);
 
+/* Returns whether the server is started again whatever its exit code, as by an engine or procd. */
+bool installation_always_restarts(void);
+
 /* Returns whether the systemd timer of the daily backups is enabled. */
 bool installation_has_backup_timer(void);
 

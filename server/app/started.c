@@ -31,6 +31,15 @@ int app_started_check(struct app *a)
     const struct node_config *c = &a->file->value;
     char path[PATH_MAX];
 
+    if (a->is_of_setup && !data_dir_is_new(NODE_HOME_DATA) && data_dir_is_new(node_text(c->data))) {
+        log_error(
+            "data-missing",
+            "path=%s reason=\"node.yaml names this directory, but the data is in " NODE_HOME_DATA
+            "\"",
+            node_text(c->data));
+        a->trouble = TROUBLE_NODE_FILE;
+        return APP_REFUSED;
+    }
     if (!find_path(a, path) || access(path, F_OK) != 0 || !data_dir_is_new(node_text(c->data))) {
         return 0;
     }

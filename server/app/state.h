@@ -14,6 +14,7 @@
 #include "server/app/service.h"
 #include "server/backup/daily.h"
 #include "server/config/settings_file.h"
+#include "server/config/trouble.h"
 #include "server/dns/answer/nameserver.h"
 #include "server/dns/name_transfer.h"
 #include "server/dns/update/ddns.h"
@@ -88,8 +89,17 @@ struct spare_probe {
     uint8_t n_given_back[512]; /* by a hash of the host that has answered */
 };
 
+enum { APP_SIDE_SERVICES = 3 };
+
+struct side_services {
+    bool runs[APP_SIDE_SERVICES];
+    struct instant retry_at; /* monotonic */
+};
+
 struct app {
     const char *config_path;
+    bool is_of_setup;     /* nobody has named that file, and it is the one in the home */
+    enum trouble trouble; /* set by the step of the start that fails */
     struct node_file *file;
     struct own_address own_address;
     struct peer_https https; /* as advertised */
@@ -123,6 +133,7 @@ struct app {
     struct name_transfer *name_transfer;
     struct spare_probe spare_probe;
     struct admin *admin;
+    struct side_services side;
     struct app_routers *routers;
     struct routes *routes;
     struct advertisements *advertisements;
@@ -178,6 +189,17 @@ int app_read_config(const struct app *a, struct node_file **ret_file);
 
 /* Hands over to the other nodes as for SIGTERM, and then starts the program again. */
 void app_restart(struct app *a);
+
+/* Starts rogue server detection. Returns NULL, or why it has failed. */
+const char *app_watch_servers(struct app *a);
+
+/* cannot_serve.c: logs the next step for a->trouble. Returns only if the process is to exit. */
+void app_cannot_serve(struct app *a);
+void app_fatal(void *data, const char *reason) __attribute__((__noreturn__)); /* host_ops.fatal */
+
+/* side_services.c: the parts that DHCP does not need */
+int app_side_services_open(struct app *a); /* returns 0 */
+void app_side_services_tick(struct app *a);
 
 /* own_address.c: follows the host to another address */
 int app_own_address_open(

@@ -10,6 +10,7 @@ add_library(config STATIC
   names_notes.c
   node_file.c
   node_home.c
+  trouble.c
   node_hook.c
   node_https.c
   node_notify.c

@@ -102,6 +102,7 @@ add_library(ctl STATIC
   init/join.c
   init/join_request.c
   setup/drain.c
+  setup/former_files.c
   setup/founding.c
   setup/old_files.c
   setup/question.c
@@ -118,6 +119,7 @@ add_library(ctl STATIC
   setup/steps.c
   setup/switch_over.c
   setup/uploads.c
+  setup/way_out.c
   commands.c
   completion.c
   ctl.c

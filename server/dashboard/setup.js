@@ -31,9 +31,9 @@ async function follow() {
 }
 
 async function goOn() {
-  const { stage, admitted } = await ask("/v1/setup");
+  const { stage, admitted, stopped } = await ask("/v1/setup");
   if (stage === "waiting") {
-    return admitted ? turnTo("ways", offerWays) : turnTo("code", askForCode);
+    return admitted ? turnTo("ways", offerWays) : turnTo("code", () => askForCode(stopped));
   }
   if (stage === "done") {
     return shown !== "tasks" && openDashboard(); // the last task has a screen of its own

@@ -1,12 +1,13 @@
 // The screens of a waiting server: its code, and the three ways to become a node.
 
-import { button, draw, h, icon, nodeLink } from "./dom.js";
+import { button, draw, h, nodeLink } from "./dom.js";
 import { ask } from "./ask.js";
 import { nameField, newPasswordField } from "./password_fields.js";
 import {
-  folded, form, openDashboard, pause, readUpload, screen, step, VERBATIM, warning, warningsOf,
+  folded, form, openDashboard, pause, readUpload, screen, step, VERBATIM, warning, warningsOf, way,
 } from "./setup_parts.js";
 import { showRestored } from "./setup_restored.js";
+import { backupChoice, showTrouble } from "./setup_trouble.js";
 import { changed } from "./state.js";
 import { field } from "./tell.js";
 
@@ -20,12 +21,13 @@ const LOGS = {
 
 /**
  * @type {{ cluster: string, warnings: { title: string, text: string }[],
- *   links: { interface: string, address: string, leased: boolean }[] }}
+ *   links: { interface: string, address: string, leased: boolean }[],
+ *   trouble?: import("./setup_trouble.js").Trouble }}
  */
 let host = { cluster: "", warnings: [], links: [] };
 
 /** A code in the link is taken out of the address, so that no history keeps it. */
-export function askForCode() {
+export function askForCode(isStopped = false) {
   const value = new URLSearchParams(location.hash.slice(1)).get("code");
   const input = h("input", { value, required: true, autocomplete: "off", ...VERBATIM });
   const work = async () => {
@@ -35,7 +37,8 @@ export function askForCode() {
   const door = form({ verb: "Continue", doing: "", work },
     field("Set-up code", { name: "code", placeholder: "XXXX-XXXX-XXXX" }, input));
   history.replaceState(null, "", "/");
-  screen("Welcome to Leasehold", "To show that this node is yours, enter the code from its log.",
+  screen(isStopped ? "This node cannot serve" : "Welcome to Leasehold",
+    "To show that this node is yours, enter the code from its log.",
     door,
     h("h2", { class: "label" }, "Look for the last line with code="),
     h("dl", { class: "facts" }, Object.entries(LOGS).map(([where, command]) =>
@@ -46,11 +49,13 @@ export function askForCode() {
   }
 }
 
-/** @type {(title: string, words: string, show: () => void) => HTMLElement} */
-const way = (title, words, show) => h("div", { class: "card way" },
-  h("button", { onclick: show }, title), h("p", { class: "quiet" }, words), icon("next"));
-
 function showWays() {
+  if (host.trouble) {
+    const own = host.links.find((link) => link.address === location.hostname) ?? host.links[0];
+    const show = { join: showJoin, restore: showRestore, found: showNew };
+    showTrouble(host.trouble, own?.address ?? "", show);
+    return;
+  }
   screen("Set up this node", "It gives out no addresses yet.", warningsOf(host.warnings),
     way("Start with this node",
       "It is your first or only one. It can take over from your old server.", showNew),
@@ -155,14 +160,16 @@ function showRestore() {
   const node = firstNode();
   const file = h("input", { type: "file", required: true });
   const force = h("input", { type: "checkbox" });
+  const backup = backupChoice(host.trouble, field("Backup file", { name: "backup" }, file));
   const passphrase = h("input", { type: "password", autocomplete: "off" });
   passphrase.oninput = () => {
     node.password.required = passphrase.value === "";
     node.askForAccount(node.password.required);
   };
   const work = async () => {
-    const files = [await readUpload(file.files[0])];
-    const order = { files, force: force.checked, passphrase: passphrase.value };
+    const daily = backup.daily();
+    const files = daily ? [] : [await readUpload(file.files[0])];
+    const order = { files, daily, force: force.checked, passphrase: passphrase.value };
     const { result, elsewhere } = await node.begin("restore", order).catch((error) => {
       node.askForAccount(true); // the backup may have none
       throw error;
@@ -174,7 +181,7 @@ function showRestore() {
     "Settings and leases come back. With the backup's passphrase, so do accounts, tokens and "
       + "notifications. Without it, choose a new password here.",
     form({ verb: "Restore and serve", doing, work, beside: back() },
-      field("Backup file", { name: "backup" }, file),
+      backup.rows,
       field("Passphrase, if it has one", { name: "passphrase" }, passphrase), node.account,
       warning("This node serves at once.", "All nodes of the old cluster must stay off. It looks "
         + "for other servers first, but not for DHCPv6, and not behind relays."),

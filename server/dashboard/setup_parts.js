@@ -51,6 +51,10 @@ export const settled = (words) => h("p", { class: "settled" }, icon("good"), h("
 export const warning = (title, words) =>
   h("div", { class: "verdict" }, h("strong", {}, title), h("p", {}, words));
 
+/** @type {(title: string, words: string, show: () => void) => HTMLElement} */
+export const way = (title, words, show) => h("div", { class: "card way" },
+  h("button", { onclick: show }, title), h("p", { class: "quiet" }, words), icon("next"));
+
 /** @type {(title: string, ...content: unknown[]) => HTMLElement} */
 export const folded = (title, ...content) =>
   h("details", {}, h("summary", {}, title), h("div", { class: "stack" }, content));

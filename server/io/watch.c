@@ -11,10 +11,8 @@
 #include <unistd.h>
 
 #include "base/err.h"
-#include "base/log.h"
 #include "base/own.h"
 #include "server/io/poll_again.h"
-#include "server/io/raw.h"
 
 enum {
     READS_PER_TURN = 64,
@@ -121,10 +119,11 @@ int watch_new(struct watch **ret_watch, uv_loop_t *loop, const struct watch_ops 
     w->ops = *ops;
     w->poll.data = w;
     if (!open_socket(&w->fd) || uv_poll_init(loop, &w->poll, w->fd) != 0) {
-        log_error(
-            "no-watch-socket", "reason=\"%s\" next=\"%s\"", strerror(errno), raw_advice(errno));
+        const int error = errno;
+
         (void)close(w->fd);
         free(w);
+        errno = error;
         return ERR_IO;
     }
     (void)uv_poll_start(&w->poll, UV_READABLE, on_readable);

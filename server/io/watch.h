@@ -29,7 +29,7 @@ struct watch_ops {
     void (*dropped)(void *data); /* a reply that is no whole UDP datagram */
 };
 
-/* Copies @ops. Returns 0, ERR_NOMEM or ERR_IO (logged; CAP_NET_RAW is missing). */
+/* Copies @ops. Returns 0, or ERR_NOMEM or ERR_IO with errno set. */
 int watch_new(struct watch **ret_watch, uv_loop_t *loop, const struct watch_ops *ops);
 
 #endif

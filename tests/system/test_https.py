@@ -242,15 +242,13 @@ def test_a_new_certificate_is_shown_from_the_next_connection_on(node):
     assert f"leasehold_https_certificate_end_seconds {end}.000" in ask(node, "GET", "/metrics", token)[2]
 
 
-def test_a_node_without_its_certificate_does_not_start(node):
-    config = os.path.join(node.folder, "node.yaml")
-    text = open(config).read()
-    broken = os.path.join(node.folder, "broken.yaml")
-    open(broken, "w").write(text.replace(node.pem, node.tokens_file).replace(
-        f"{node.folder}/data", f"{node.folder}/other").replace(":6767", ":6868").replace(
-        node.socket, node.socket + "2").replace(f":{PORT}", ":8444"))
-    os.makedirs(os.path.join(node.folder, "other"))
-    done = subprocess.run(["ip", "netns", "exec", node.namespace, LEASEHOLD, "serve", "--config",
-                           broken], capture_output=True, text=True, timeout=20)
-    assert done.returncode == 1 and "event=https-certificate" in done.stderr, done.stderr
-    assert f'file={node.tokens_file} reason="it has no certificate in PEM format"' in done.stderr
+def test_a_node_without_its_certificate_serves_and_takes_it_later(node):
+    certificate = open(node.pem).read()
+    node.stop()
+    open(node.pem, "w").write("damaged")
+    node.start()
+    node.wait_until(lambda status: status["majority"] and "part-unstarted" in [alert["kind"] for alert in status["alerts"]])
+    assert f'file={node.pem} reason="it has no certificate in PEM format"' in node.log_text()
+    open(node.pem, "w").write(certificate)
+    assert wait_for(lambda: "event=part-started" in node.log_text())
+    assert shown_certificate(node) == certificate

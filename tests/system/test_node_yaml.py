@@ -48,13 +48,12 @@ def test_the_error_of_a_file_names_the_one_that_it_hides(office, text):
         assert "hides" not in refused(node, f"mv {HIDING} other.yaml; {SERVE} --config other.yaml")
 
 
-@pytest.mark.parametrize("name", ["node.key", "node.pem"])
-def test_the_advice_for_a_damaged_key_or_certificate_needs_no_ca(office, name):
+def test_the_advice_for_a_damaged_key_needs_no_ca(office):
     with stopped(office, 3) as node:
-        before = len(node.log())
-        node.sh(f"cp {HOME}/{name} kept; echo damaged >{HOME}/{name}; systemctl start leasehold 2>/dev/null")
-        assert "leasehold node invite --replace" in node.log()[before:] and "pki" not in node.log()[before:]
-        node.sh(f"cat kept >{HOME}/{name}")
+        node.sh(f"cp {HOME}/node.key kept; echo damaged >{HOME}/node.key")
+        said = node.sh(f"{SERVE} --config {NODE_YAML} 2>&1", status=1)
+        assert "leasehold node invite --replace 3" in said and "pki" not in said
+        node.sh(f"cat kept >{HOME}/node.key")
 
 
 def test_commands_for_the_other_kind_of_node_point_to_tokens(office):

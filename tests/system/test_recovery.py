@@ -3,6 +3,7 @@ import os
 import shutil
 import subprocess
 
+import pytest
 from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab, rows
 from lab import wait_for
 from rawclient import ACK, RawClient
@@ -73,7 +74,12 @@ def damage_log(node):
         f.write(bytes([octet ^ 1]))
 
 
-def test_the_only_node_of_a_cluster_comes_back_by_its_database_when_its_log_is_damaged(tmp_path):
+def damage_identity(node):
+    os.truncate(os.path.join(node.folder, "data", "identity"), 20)
+
+
+@pytest.mark.parametrize("damage, cause", [(damage_log, "there is no other node that has it"), (damage_identity, "`identity`")])
+def test_the_only_node_of_a_cluster_comes_back_by_its_database(tmp_path, damage, cause):
     file = str(tmp_path / "last")
     with offline_ca_lab(nodes=1) as lab:
         lab.start(network())
@@ -81,10 +87,10 @@ def test_the_only_node_of_a_cluster_comes_back_by_its_database_when_its_log_is_d
         given = RawClient(lab, lab.add_client("raw", "02:00:00:00:aa:aa")).obtain().yiaddr
         assert wait_for(lambda: rows(node))
         node.kill()
-        damage_log(node)
+        damage(node)
         node.start()
-        assert wait_for(lambda: not node.is_running())
-        assert "there is no other node that has it" in node.log_text() and "snapshot save" in node.log_text()
+        assert wait_for(lambda: not node.is_running()) and node.process.returncode == 1
+        assert cause in node.log_text() and "snapshot save" in node.log_text() and "join: yes" not in node.log_text()
         code, out = snapshot("save", file, "--config", config(node))
         assert code == 0, out
         shutil.rmtree(os.path.join(node.folder, "data"))

@@ -140,7 +140,7 @@ def test_each_mistake_and_interruption_can_be_tried_again(office):
     assert visitor.step("start", settings=settings, files=uploads({"b.json": ROUTERS["b.json"]}))["whole"]
     assert address_of(office, 11) == "192.168.1.199" and visitor.ask("GET", "/v1/setup")[1]["stage"] == "done"
 
-    host.sh(f"systemctl stop leasehold; rm {HOME}/node.yaml")
+    host.sh(f"systemctl stop leasehold; rm -r {HOME}")
     assert "has the data of a node" in refused(host, "timeout 30 leasehold serve")
     assert "has a node already" in refused(host, "leasehold setup")
 

@@ -270,3 +270,37 @@ def test_a_backup_is_restored(office):
         person.click("Open the dashboard")
         person.sees("Signed in as")
     assert address_of(office, 7) == "192.168.1.77"
+
+
+def test_a_node_that_cannot_serve_goes_on_with_its_database_or_a_daily_backup(office):
+    [host] = started(site(office)[:1])
+    data = "/var/lib/leasehold"
+
+    def damage(command):
+        host.sh(f"{KILL}; cd {data}; {command}; rm /run/server.log; {START}")
+        person.driver.get("about:blank")
+        person.driver.get(last_link(host.log)[0])
+    Visitor(f"{office.lab.prefix}router", "192.168.1.2").found(host.log).serve()
+    host.sh("leasehold reservation add 192.168.1.77 --hw-address 02:00:00:00:00:07;"
+            f"install -d -o leasehold {data}/backups; echo '1 0 ' >{data}/backups/backup")
+    assert wait_for(lambda: "event=backup-saved" in host.log())
+    with Person(office) as person:
+        damage("rm -r raft")
+        person.sees("This node cannot serve", "Its log of leases is damaged")
+        person.looks_right("setup-trouble")
+        person.click("Go on with its own database")
+        person.looks_right("setup-trouble-database")
+        person.click("Recover and serve")
+        person.sees("Password")
+        person.log_in()
+        person.sees("Signed in as")
+
+        damage("rm -r raft leases.db*")
+        person.sees("The newest one on this node")
+        person.click("Restore a backup")
+        person.fill("Password", PASSWORD)
+        person.looks_right("setup-trouble-backup")
+        person.click("Restore and serve")
+        assert wait_for(lambda: host.status().get("majority"), 2 * PATIENCE_S), person.text()
+    assert address_of(office, 7) == "192.168.1.77"
+    host.sh(f"ls {data}/backups/*.snapshot {data}/replaced-*/identity")

@@ -145,6 +145,8 @@ int certificate_open(const char *certificate, const char *key)
 
     int r = refresh();
 
+    r = r == 0 && current.pems[CHAIN].text == NULL ? CERTIFICATE_UNFIT
+                                                   : r; /* as at the last call */
     (void)pthread_mutex_unlock(&current.lock);
     return r;
 }

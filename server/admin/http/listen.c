@@ -76,14 +76,11 @@ int listen_on(const struct sockaddr_un *address, int *ret_fd)
         return error != 0 ? error : errno;
     }
 
-    /* The umask prevents connections between bind() and chmod(). */
-    mode_t before = umask(0177);
-    bool is_bound = bind(fd, (const struct sockaddr *)address, sizeof *address) == 0;
-
-    error = errno;
-    (void)umask(before);
-    if (!is_bound || listen(fd, BACKLOG) != 0) {
-        error = is_bound ? errno : error;
+    /* The file takes this mode, which prevents connections between bind() and chmod(). */
+    (void)fchmod(fd, 0600);
+    if (bind(fd, (const struct sockaddr *)address, sizeof *address) != 0 ||
+        listen(fd, BACKLOG) != 0) {
+        error = errno;
         (void)close(fd);
         return error;
     }

@@ -16,6 +16,7 @@
 enum stage { DONE, WAITING, RUNNING };
 
 static atomic_int stage;
+static _Atomic enum trouble trouble;
 static atomic_bool had_visitor;
 static _Atomic uint64_t settings_version;
 static atomic_int n_steps; /* that run */
@@ -26,10 +27,11 @@ static struct setup_codes codes;
 static char logged_code[SETUP_CODE_TEXT_MAX];
 static struct ip4 page_address;
 
-void setup_begin_waiting(struct ip4 address, uint16_t port)
+void setup_begin_waiting(const struct setup_page *page)
 {
-    page_address = address;
-    page_port = port;
+    page_address = page->address;
+    page_port = page->port;
+    trouble = page->trouble;
     stage = WAITING;
 }
 
@@ -58,6 +60,11 @@ bool setup_is_open(void)
 bool setup_had_visitor(void)
 {
     return had_visitor;
+}
+
+bool setup_has_trouble(void)
+{
+    return trouble != TROUBLE_NONE;
 }
 
 bool setup_is_busy(void)
@@ -116,6 +123,9 @@ void api_get_setup(const struct http_request *request, struct http_answer *answe
 
     if (is_waiting) {
         (void)json_object_set_new(o, "port", json_integer(page_port));
+    }
+    if (setup_has_trouble()) {
+        (void)json_object_set_new(o, "stopped", json_true());
     }
     if (is_waiting && request->role != ROLE_ADMIN) {
         setup_offer_code(); /* somebody is about to look for one */
@@ -183,6 +193,7 @@ void api_run_setup_step(const struct http_request *request, struct http_answer *
         .author = http_author(request, author),
         .input = request->body,
         .stop_fd = request->sql_process->stop_fd,
+        .trouble = trouble,
     };
 
     if (!setup_is_open()) {
@@ -194,6 +205,9 @@ void api_run_setup_step(const struct http_request *request, struct http_answer *
     json_t *result = setup_step_run(&step);
     const char *detail = json_string_value(json_object_get(result, "detail"));
 
+    if (json_is_true(json_object_get(result, SETUP_STEP_STARTS))) {
+        trouble = TROUBLE_NONE;
+    }
     n_steps--;
     if (detail != NULL) {
         http_problem(answer, MHD_HTTP_UNPROCESSABLE_CONTENT, detail, result);

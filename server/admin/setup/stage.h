@@ -5,6 +5,7 @@
 #include <stdint.h>
 
 #include "base/ip4.h"
+#include "server/config/trouble.h"
 
 /*
  * How far this process is with its set-up, and the routes /v1/setup. Thread-safe. The state is
@@ -12,10 +13,17 @@
  *
  * A *waiting* server has no node.yaml, and admits whoever has the code from its log. Then it
  * becomes a node without settings, which serves no client, until an admin switches over.
+ * A node that cannot serve waits in the same way.
  */
 
-/* Begin and end the waiting, with the page at @address and @port. */
-void setup_begin_waiting(struct ip4 address, uint16_t port);
+struct setup_page {
+    struct ip4 address; /* which the log and the certificate name */
+    struct ip4 listen;
+    uint16_t port;
+    enum trouble trouble;
+};
+
+void setup_begin_waiting(const struct setup_page *page);
 void setup_end_waiting(void);
 
 /* Gives the page another address, and logs its link again if one was logged before. */
@@ -32,6 +40,9 @@ bool setup_is_open(void);
 
 /* Returns whether a browser has entered the set-up page of this process. */
 bool setup_had_visitor(void);
+
+/* Returns whether the node cannot serve, and no step has taken a way out yet. */
+bool setup_has_trouble(void);
 
 /* Returns whether a step of the page runs. */
 bool setup_is_busy(void);

@@ -77,8 +77,9 @@ static json_t *run_child(const struct setup_step *step, FILE *output, FILE *erro
 {
     char name[VARIABLE_MAX];
     char author[VARIABLE_MAX];
+    char trouble[VARIABLE_MAX];
     char why[PROGRAM_WHY_MAX];
-    char *const environment[] = { name, author, NULL };
+    char *const environment[] = { name, author, trouble, NULL };
     char on_behalf[VARIABLE_MAX]; /* a step does more than the person has pressed */
     struct deputy deputy = { .author = on_behalf };
     const struct program_run run = {
@@ -101,6 +102,7 @@ static json_t *run_child(const struct setup_step *step, FILE *output, FILE *erro
     (void)snprintf(name, sizeof name, SETUP_STEP_NAME "=%.32s", step->name);
     (void)snprintf(author, sizeof author, SETUP_STEP_AUTHOR "=%s", step->author);
     (void)snprintf(on_behalf, sizeof on_behalf, "set-up by %s", step->author);
+    (void)snprintf(trouble, sizeof trouble, SETUP_STEP_TROUBLE "=%s", trouble_name(step->trouble));
 
     const int outcome = program_run(&run, why);
 

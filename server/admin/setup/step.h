@@ -4,6 +4,7 @@
 #include <jansson.h>
 
 #include "base/bytes.h"
+#include "server/config/trouble.h"
 
 /*
  * Runs a step of the set-up page in a child process, which is the command line (ctl/setup/steps.c).
@@ -14,11 +15,14 @@
 #define SETUP_STEP_ARGUMENT "setup-step"
 #define SETUP_STEP_NAME     "LEASEHOLD_STEP" /* variables of its environment */
 #define SETUP_STEP_AUTHOR   "LEASEHOLD_AUTHOR"
+#define SETUP_STEP_TROUBLE  "LEASEHOLD_TROUBLE"
+#define SETUP_STEP_STARTS   "starts" /* true in a result: the node is to try another start */
 
 struct setup_step {
     const char *name, *author;
     struct bytes input;
     int stop_fd; /* ends the child when it becomes readable; or -1 */
+    enum trouble trouble;
 };
 
 /* Returns the step's result, with the lines of standard error in `report`; or NULL when out of

@@ -29,8 +29,12 @@ static void refuse(const struct http_request *request, struct http_answer *answe
     http_problemf(
         answer,
         MHD_HTTP_SERVICE_UNAVAILABLE,
-        "this node is not set up yet; next step: open the link in its log, or run leasehold setup "
-        "or leasehold join");
+        "%s",
+        setup_has_trouble()
+            ? "this node cannot serve; next step: read why in its log, and open the link there"
+            : "this node is not set up yet; next step: open the link in its log, or run leasehold "
+              "setup "
+              "or leasehold join");
 }
 
 /* Every other handler needs a node. */
@@ -53,7 +57,7 @@ static bool check(const char *what, int error)
     return error == 0;
 }
 
-static bool serve(struct setup_waiting *w, struct ip4 address, uint16_t port)
+static bool serve(struct setup_waiting *w, const struct setup_page *at)
 {
     static const struct node_https no_proxies;
     const struct sockaddr_un path = { .sun_family = AF_UNIX, .sun_path = NODE_FILE_SOCKET };
@@ -68,15 +72,15 @@ static bool serve(struct setup_waiting *w, struct ip4 address, uint16_t port)
 
     page.tokens = w->tokens;
     page.has_tls = true;
-    return check(NODE_HOME_DIR, web_files_make(NODE_HOME_DIR, address, IP4_ANY)) &&
+    return check(NODE_HOME_DIR, web_files_make(NODE_HOME_DIR, at->address, IP4_ANY)) &&
            certificate_open(NODE_HOME_WEB_CERTIFICATE, NODE_HOME_WEB_KEY) == 0 &&
-           check("HTTPS", listen_on_address(IP4_ANY, port, &page.listen_fd_take)) &&
+           check("HTTPS", listen_on_address(at->listen, at->port, &page.listen_fd_take)) &&
            check("HTTPS", http_new(&w->https, &page)) &&
            check(NODE_FILE_SOCKET, listen_on(&path, &local.listen_fd_take)) &&
            check(NODE_FILE_SOCKET, http_new(&w->http, &local));
 }
 
-struct setup_waiting *setup_waiting_new(struct ip4 address, uint16_t port)
+struct setup_waiting *setup_waiting_new(const struct setup_page *at)
 {
     struct setup_waiting *w = calloc(1, sizeof *w);
 
@@ -86,11 +90,15 @@ struct setup_waiting *setup_waiting_new(struct ip4 address, uint16_t port)
         return NULL;
     }
     w->stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    setup_begin_waiting(address, port);
-    setup_waiting_move(address); /* an earlier start may have made the certificate */
+    setup_begin_waiting(at);
+    setup_waiting_move(at->address); /* an earlier start may have made the certificate */
     return check("start", sessions_new(&w->sessions)) &&
-                   check("start", tokens_new(&w->tokens, NODE_HOME_TOKENS)) &&
-                   serve(w, address, port)
+                   check(
+                       "start",
+                       tokens_new(
+                           &w->tokens,
+                           at->trouble == TROUBLE_NONE ? NODE_HOME_TOKENS : "/dev/null")) &&
+                   serve(w, at)
                ? w
                : setup_waiting_free(w);
 }
@@ -107,7 +115,7 @@ bool setup_waiting_join(const char *token, const char *address, int stop_fd)
     json_t *order = json_pack("{s:s, s:s*}", "token", token, "address", address);
     char *text = json_dumps(order, 0);
     const struct setup_step step = {
-        "join", "", bytes_of_text(text == NULL ? "{}" : text), stop_fd
+        "join", "", bytes_of_text(text == NULL ? "{}" : text), stop_fd, TROUBLE_NONE
     };
     json_t *result = setup_step_run(&step);
     const char *detail =

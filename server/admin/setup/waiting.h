@@ -4,15 +4,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/ip4.h"
+#include "server/admin/setup/stage.h"
 
-/* The HTTP servers of the set-up mode: the page over HTTPS on all addresses, and the unix socket,
- * which tells commands that the node waits. */
+/* The HTTP servers of the set-up mode: the page over HTTPS, and the unix socket, which tells
+ * commands that the node waits. */
 
 struct setup_waiting;
 
-/* Starts both. The log and the certificate name @address. Returns NULL after logging why not. */
-struct setup_waiting *setup_waiting_new(struct ip4 address, uint16_t port);
+/* Starts both. Returns NULL after logging why not. */
+struct setup_waiting *setup_waiting_new(const struct setup_page *at);
 
 /* Makes the log and the certificate name @address from now on. */
 void setup_waiting_move(struct ip4 address);

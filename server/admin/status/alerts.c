@@ -22,6 +22,7 @@
 #include "server/admin/status/routers.h"
 #include "server/admin/status/status6.h"
 #include "server/admin/status/storage.h"
+#include "server/admin/status/unstarted.h"
 #include "server/admin/status/verdict_nodes.h"
 
 enum { RELAY_MS = 3600000 }; /* a relay's alert lasts this long after its last message */
@@ -558,6 +559,7 @@ static void check_all(struct alerts *a, const struct status *status, struct inst
     backups_alerts(a, status);
     dns_status_alert(a, status);
     dns_port_alerts(a, status);
+    unstarted_alerts(a, status);
     routers_alerts(a, status);
     check_relays(a, status);
     path_alerts(a, status);

@@ -26,6 +26,7 @@
 #include "server/admin/status/service.h"
 #include "server/admin/status/status6.h"
 #include "server/admin/status/storage.h"
+#include "server/admin/status/unstarted.h"
 #include "server/config/node_home.h"
 #include "server/io/udp6.h"
 #include "server/join/joining.h"
@@ -621,6 +622,7 @@ struct status *status_collect(const struct admin_sources *sources, struct arena 
         store_secret(sources->store, BACKUP_KEY_KIND, BACKUP_KEY_NAME) != NULL;
     receivers_collect(sources, arena, l.status);
     dns_port_collect(sources, arena, l.status);
+    unstarted_collect(sources, arena, l.status);
     dns_status_collect(sources, arena, l.status);
     routers_collect(sources, arena, l.status);
     status_v6_collect(sources, arena, l.status);

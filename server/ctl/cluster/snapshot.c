@@ -57,7 +57,7 @@ struct node_file *ctl_read_node_file(const char *path)
     return file;
 }
 
-static struct offline_node node_of(
+struct offline_node ctl_offline_node(
     const struct node_file *file, struct replica_member members[MEMBERS_MAX])
 {
     const struct node_config *c = &file->value;
@@ -224,7 +224,7 @@ static int save_from_dir(const struct ctl_line *line)
     if (file == NULL) {
         return CTL_REFUSED;
     }
-    const struct offline_node node = node_of(file, members);
+    const struct offline_node node = ctl_offline_node(file, members);
     int exit = image_of(&node, &image, &n);
 
     if (exit == CTL_DONE) {
@@ -365,7 +365,7 @@ int ctl_restore_snapshot(
         return CTL_REFUSED;
     }
 
-    struct offline_node node = node_of(file, members);
+    struct offline_node node = ctl_offline_node(file, members);
 
     if (line != NULL && line->values[CTL_OPTION_NEW_IDENTITY] != NULL) {
         node.identity = RECLUSTER_NEW_IDENTITY;

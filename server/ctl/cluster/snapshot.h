@@ -1,12 +1,17 @@
 #ifndef SERVER_CTL_CLUSTER_SNAPSHOT_H
 #define SERVER_CTL_CLUSTER_SNAPSHOT_H
 
+#include "replication/offline.h"
 #include "server/config/node_file.h"
 #include "server/ctl/common/command.h"
 #include "storage/state/recluster.h"
 
 /* Reads the node.yaml at @path. Returns NULL after printing an error. */
 struct node_file *ctl_read_node_file(const char *path);
+
+/* Returns the stopped node of @file, which borrows that and @members. */
+struct offline_node ctl_offline_node(
+    const struct node_file *file, struct replica_member members[MEMBERS_MAX]);
 
 struct ctl_snapshot {
     uint8_t *image; /* the caller frees it */

@@ -126,6 +126,23 @@ int join_found(
                : exit;
 }
 
+int join_write_again(
+    const struct join_place *place, const char *cluster, uint32_t node, bool is_witness)
+{
+    char endpoint[MEMBER_ADDRESS_MAX];
+    const int exit = read_endpoint(place->address, endpoint);
+    const struct node_member self = { node, bytes_of_text(endpoint) };
+    const struct node_config c = {
+        .node = node,
+        .cluster = bytes_of_text(cluster),
+        .n_members = 1,
+        .members = &self,
+        .links_are_auto = !is_witness,
+    };
+
+    return exit == CTL_DONE ? write_node(c, endpoint, place->web_port, "node.yaml") : exit;
+}
+
 static int write_joining(const json_t *answer, const char *endpoint, uint16_t web_port)
 {
     const json_t *listed = json_object_get(answer, "members");

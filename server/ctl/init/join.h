@@ -1,6 +1,7 @@
 #ifndef SERVER_CTL_INIT_JOIN_H
 #define SERVER_CTL_INIT_JOIN_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/ip4.h"
@@ -19,6 +20,10 @@ struct join_place {
 
 /* Shows the token in @text to its cluster, which adds the node once it runs. Blocks. */
 int join_cluster(const struct join_place *place, const char *text);
+
+/* Writes only the node.yaml of a member that has lost it. Its log has the other members. */
+int join_write_again(
+    const struct join_place *place, const char *cluster, uint32_t node, bool is_witness);
 
 /* For node 1 of a new cluster. @file is the name of its node.yaml; NULL: that one. */
 int join_found(

@@ -12,15 +12,18 @@
 #include "base/memory.h"
 #include "proto/level.h"
 #include "server/admin/setup/step.h"
+#include "server/backup/daily.h"
 #include "server/ctl/import/import_file.h"
 #include "server/ctl/init/home.h"
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/join.h"
+#include "server/ctl/setup/former_files.h"
 #include "server/ctl/setup/founding.h"
 #include "server/ctl/setup/review.h"
 #include "server/ctl/setup/switch_over.h"
 #include "server/ctl/setup/uploads.h"
+#include "server/ctl/setup/way_out.h"
 #include "server/json/member.h"
 
 enum { CLOCKS_APART_MAX_S = 10 * 60, COMMENT_TEXT_MAX = 96 };
@@ -29,6 +32,7 @@ struct step {
     const json_t *order;
     json_t *result;
     struct old_files files;
+    enum trouble trouble;
 };
 
 /* Returns a member of the order, or @otherwise if it is missing or empty. */
@@ -78,6 +82,9 @@ static int describe_host(struct step *s)
     put(s, "links", list);
     put(s, "warnings", review_host());
     put(s, "cluster", json_string(INIT_CLUSTER));
+    if (s->trouble != TROUBLE_NONE) {
+        put(s, "trouble", way_out_describe(s->trouble));
+    }
     return CTL_DONE;
 }
 
@@ -148,6 +155,71 @@ static int join(struct step *s)
     const int exit = home_clear();
 
     return exit == CTL_DONE ? join_cluster(&place, text_of(s, "token", "")) : exit;
+}
+
+/* --- on a node that cannot serve --- */
+
+static int start_again(struct step *s)
+{
+    put(s, SETUP_STEP_STARTS, json_true());
+    return CTL_DONE;
+}
+
+static int resume(struct step *s)
+{
+    const struct join_place place = { .address = text_of(s, "address", ""),
+                                      .web_port = home_web_port() };
+    int exit = CTL_DONE;
+
+    if (s->trouble == TROUBLE_NONE || s->trouble == TROUBLE_REMOVED) {
+        return ctl_fail(
+            CTL_REFUSED, "this node has no damage to repair; next step: reload the page");
+    }
+    if (s->trouble == TROUBLE_NODE_FILE) {
+        exit = way_out_write_file(&place, member_is_true(s->order, "witness"));
+    } else {
+        exit = way_out_check_peers();
+        exit = exit == CTL_DONE && !is_forced(s) ? switch_over_check_alone(NULL) : exit;
+        exit = exit == CTL_DONE ? way_out_recover(ctl_getenv(SETUP_STEP_AUTHOR)) : exit;
+    }
+    return exit == CTL_DONE ? start_again(s) : exit;
+}
+
+/* Lets the daily backup that the order names stand for an upload. */
+static int choose_daily(struct step *s)
+{
+    static char path[PATH_MAX];
+    const char *name = text_of(s, "daily", NULL);
+
+    if (name == NULL) {
+        return CTL_DONE;
+    }
+    if (strchr(name, '/') != NULL || s->files.set.n > 0) {
+        return ctl_fail(CTL_USAGE, "choose one backup file");
+    }
+    (void)snprintf(path, sizeof path, FORMER_FILES_DIR "/" DAILY_DIR "/%s", name);
+    s->files.set.at[s->files.set.n++].name = path;
+    return CTL_DONE;
+}
+
+/* Runs a step that makes a new node. Only a restored one goes on with the daily backups. */
+static int replace_node(int (*run)(struct step *s), struct step *s)
+{
+    int exit = run == restore ? way_out_check_peers() : CTL_DONE;
+
+    exit = exit == CTL_DONE ? choose_daily(s) : exit;
+    if (exit != CTL_DONE) {
+        return exit;
+    }
+
+    const int error = former_files_put_aside();
+
+    exit = error == 0 ? run(s) : ctl_fail(CTL_REFUSED, NODE_HOME_DATA ": %s", strerror(error));
+    if (exit == CTL_DONE && run == restore) {
+        (void)rename(FORMER_FILES_DIR "/" DAILY_DIR, NODE_HOME_DATA "/" DAILY_DIR);
+    }
+    former_files_settle();
+    return exit == CTL_DONE ? start_again(s) : exit;
 }
 
 /* --- on a node without settings --- */
@@ -262,11 +334,16 @@ static int run_alone(int (*run)(struct step *s), struct step *s)
         return ctl_fail(CTL_REFUSED, NODE_HOME_DIR ": %s", strerror(errno));
     }
     (void)flock(lock, LOCK_EX);
+    former_files_settle(); /* those of a step that was killed */
 
+    const bool replaces =
+        s->trouble != TROUBLE_NONE && (run == found || run == restore || run == join);
     int exit = uploads_store(json_object_get(s->order, "files"), &s->files);
 
     s->files.charset = text_of(s, "charset", NULL);
-    exit = exit == CTL_DONE ? run(s) : exit;
+    if (exit == CTL_DONE) {
+        exit = replaces ? replace_node(run, s) : run(s);
+    }
     old_files_deinit(&s->files);
     uploads_remove();
     (void)close(lock);
@@ -284,6 +361,8 @@ static int run_named(const char *name, struct step *s)
         { "found",   found,         true  },
         { "restore", restore,       true  },
         { "join",    join,          true  },
+        { "resume",  resume,        true  },
+        { "again",   start_again,   true  },
         { "review",  review,        true  },
         { "probe",   probe,         false },
         { "start",   start,         true  },
@@ -309,7 +388,11 @@ int setup_steps_main(void)
     memory_mark_expendable();
 
     json_t *order = json_loadf(stdin, 0, NULL);
-    struct step s = { .order = order, .result = json_object() };
+    struct step s = {
+        .order = order,
+        .result = json_object(),
+        .trouble = trouble_of(ctl_getenv(SETUP_STEP_TROUBLE)),
+    };
     const int exit = json_is_object(order) ? run_named(ctl_getenv(SETUP_STEP_NAME), &s)
                                            : ctl_fail(CTL_USAGE, "expected a JSON object");
 

@@ -28,7 +28,7 @@ static int done(void **state)
 
 static int open_at(struct identity *id, const char *cluster, uint32_t node, int64_t wall)
 {
-    struct identity_options o = { dir, cluster, node, { wall }, 0 };
+    struct identity_options o = { dir, cluster, node, { wall }, 0, false };
 
     return identity_open(id, &o);
 }
@@ -66,7 +66,7 @@ TEST(a_directory_keeps_its_incarnation_and_its_boot_ids_grow)
 
 TEST(a_start_is_later_than_what_the_database_has_of_this_node)
 {
-    const struct identity_options o = { dir, "office", 1, { 500 }, 8000 };
+    const struct identity_options o = { dir, "office", 1, { 500 }, 8000, false };
     struct identity id;
 
     assert_int_equal(identity_open(&id, &o), 0);

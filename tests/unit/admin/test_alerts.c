@@ -118,6 +118,8 @@ TEST(each_thing_that_is_wrong_has_its_sentence)
         { "'leader': 1",
          "'leader': 1, 'data_in_memory': true",                                                       "warning: the data directory of this node is in memory, so a reboot loses its leases, "
           "settings and keys; move it to a disk\n"                                                                                           },
+        { "'leader': 1",
+         "'leader': 1, 'unstarted': [{'node': 2, 'part': 'HTTPS', 'reason': 'no port'}]",             "warning: node 2 runs without HTTPS: no port\n"                                       },
         { "'caught_up': true",
          "'caught_up': false",                                                                        "warning: this node has not caught up, and leaves clients to the others\n"            },
         { "'settings_version': 3",

@@ -179,7 +179,7 @@ TEST(another_data_directory_says_whether_it_has_lost_the_known_log)
     }
     hello.former_incarnation = 23;
     assert_int_equal(handshake_check(&self, &known, &hello, refusal), HANDSHAKE_OTHER_DIR);
-    assert_non_null(strstr(refusal, "leasehold node rejoin 2"));
+    assert_non_null(strstr(refusal, "another data directory"));
     known.incarnation = 25;
     assert_accepted();
 }

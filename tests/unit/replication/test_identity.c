@@ -46,19 +46,21 @@ static const struct {
     const char *text;
     int expected;
 } files[] = {
-    { "format=2\nwhatever",                                                             IDENTITY_NEWER_FORMAT },
-    { "format=0\n",                                                                     IDENTITY_UNREADABLE   },
-    { "format=one\n",                                                                   IDENTITY_UNREADABLE   },
-    { "format=1\ncluster=a\nnode=0\nincarnation=1\nboot=1\nformed=0\n" REST,            IDENTITY_UNREADABLE   },
-    { "format=1\ncluster=a\nnode=1\nincarnation=0\nboot=1\nformed=0\n" REST,            IDENTITY_UNREADABLE   },
-    { "format=1\ncluster=a\nnode=-1\nincarnation=1\nboot=1\nformed=0\n" REST,           IDENTITY_UNREADABLE   },
+    { "format=2\nwhatever",                                                                   IDENTITY_NEWER_FORMAT },
+    { "format=0\n",                                                                           IDENTITY_UNREADABLE   },
+    { "format=1\ncluster=a\nnode=1\nincarnation=1\nboot=1\nformed=1\nformer=0\nclearing=2\n",
+     IDENTITY_UNREADABLE                                                                                            },
+    { "format=one\n",                                                                         IDENTITY_UNREADABLE   },
+    { "format=1\ncluster=a\nnode=0\nincarnation=1\nboot=1\nformed=0\n" REST,                  IDENTITY_UNREADABLE   },
+    { "format=1\ncluster=a\nnode=1\nincarnation=0\nboot=1\nformed=0\n" REST,                  IDENTITY_UNREADABLE   },
+    { "format=1\ncluster=a\nnode=-1\nincarnation=1\nboot=1\nformed=0\n" REST,                 IDENTITY_UNREADABLE   },
     { "format=1\ncluster=a\nnode=4294967296\nincarnation=1\nboot=1\nformed=0\n" REST,
-     IDENTITY_UNREADABLE                                                                                      },
-    { "format=1\ncluster=a\nnode=1\nincarnation=1\nboot=1\nformed=2\n" REST,            IDENTITY_UNREADABLE   },
-    { "format=1\ncluster=a\nnode=1\nincarnation=1\nboot=1\nformed=0\n",                 IDENTITY_UNREADABLE   },
+     IDENTITY_UNREADABLE                                                                                            },
+    { "format=1\ncluster=a\nnode=1\nincarnation=1\nboot=1\nformed=2\n" REST,                  IDENTITY_UNREADABLE   },
+    { "format=1\ncluster=a\nnode=1\nincarnation=1\nboot=1\nformed=0\n",                       IDENTITY_UNREADABLE   },
     { "format=1\ncluster=a\nnode=1\nincarnation=1\nboot=1\nformed=0\n" REST "more=1\n",
-     IDENTITY_UNREADABLE                                                                                      },
-    { "format=1\ncluster=a\nnode=1\nincarnation=1\nboot=1\nformed=0\n" REST,            0                     },
+     IDENTITY_UNREADABLE                                                                                            },
+    { "format=1\ncluster=a\nnode=1\nincarnation=1\nboot=1\nformed=0\n" REST,                  0                     },
 };
 
 TEST(only_what_we_write_is_read)
@@ -71,10 +73,11 @@ TEST(only_what_we_write_is_read)
     }
 }
 
-TEST(every_outcome_has_a_sentence_with_the_next_step)
+TEST(every_outcome_has_a_sentence_with_the_step_that_fits_all_nodes)
 {
     for (int outcome = IDENTITY_OTHER_CLUSTER; outcome <= IDENTITY_NO_SPACE; outcome++) {
-        assert_non_null(strchr(identity_outcome_text(outcome), ':'));
+        assert_int_equal(
+            strchr(identity_outcome_text(outcome), ':') == NULL, outcome == IDENTITY_UNREADABLE);
     }
 }
 
@@ -84,7 +87,7 @@ int main(void)
         cmocka_unit_test(what_is_written_is_read),
         cmocka_unit_test(a_file_cut_anywhere_is_unreadable),
         cmocka_unit_test(only_what_we_write_is_read),
-        cmocka_unit_test(every_outcome_has_a_sentence_with_the_next_step),
+        cmocka_unit_test(every_outcome_has_a_sentence_with_the_step_that_fits_all_nodes),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,101 @@
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/log.h"
+#include "replication/stored_members.h"
+#include "server/app/first_start.h"
+#include "server/app/installation.h"
+#include "server/app/state.h"
+#include "server/config/node_home.h"
+
+/* What a node does when it cannot serve. The lower layers log the cause. This file knows the kind
+ * of node, so it adds the next step, or turns to the set-up page. No step deletes anything. */
+
+enum { STEP_MAX = 256 };
+
+static bool has_peers(const struct app *a)
+{
+    struct replica_config c = { .node = a->file->value.node,
+                                .n_members = a->file->value.n_members };
+
+    app_list_members(a, c.members);
+    stored_members_load(&c, a->store);
+    return c.n_members > 1;
+}
+
+/* Returns the commands that bring the node back. */
+static const char *find_step(const struct app *a, char out[STEP_MAX])
+{
+    if (a->trouble == TROUBLE_NODE_FILE) {
+        return "correct that file, and restart the node";
+    }
+    if (a->trouble == TROUBLE_REMOVED) {
+        return "switch it off; or stop it, move its data directory away, and add it as a new node";
+    }
+    if (!has_peers(a)) {
+        return "keep its data directory, which is the only copy. Stop the node, run leasehold "
+               "snapshot save FILE --config with its node.yaml, move the directory away, and run "
+               "leasehold snapshot restore FILE";
+    }
+    (void)snprintf(
+        out,
+        STEP_MAX,
+        "if this node has lost its data and another one runs, stop this one, move its data "
+        "directory away, %s %u",
+        a->file->value.tls.is_auto
+            ? "and run on that one: leasehold node invite --replace"
+            : "set join: yes in node.yaml, start it, and run on that one: leasehold node rejoin",
+        a->file->value.node);
+    return out;
+}
+
+/* The page's steps write only to the home. An operator who has turned HTTPS off gets no page. */
+static bool has_page(const struct app *a)
+{
+    return a->is_of_setup && (a->trouble == TROUBLE_NODE_FILE ||
+                              (strcmp(node_text(a->file->value.data), NODE_HOME_DATA) == 0 &&
+                               a->file->value.https.address.n > 0));
+}
+
+void app_cannot_serve(struct app *a)
+{
+    char step[STEP_MAX];
+    const bool ends = a->trouble == TROUBLE_REMOVED && !installation_always_restarts();
+    const bool shows_page = has_page(a) && !ends;
+
+    if (a->trouble == TROUBLE_NODE_FILE && !shows_page) {
+        return; /* its errors have said it all */
+    }
+    log_error(
+        "cannot-serve",
+        "reason=\"%s\" next=\"%s%s\"",
+        trouble_text(a->trouble),
+        shows_page ? "open the link below. Or, in a shell: " : "",
+        find_step(a, step));
+    if (!shows_page && (ends || a->trouble != TROUBLE_REMOVED)) {
+        return;
+    }
+    if (a->admin != NULL) {
+        app_service_stop(a); /* no later start removes its service addresses */
+    }
+    first_start_again(
+        a->trouble,
+        !shows_page       ? NULL
+        : a->file == NULL ? ""
+                          : node_text(a->file->value.https.address));
+}
+
+void app_fatal(void *data, const char *reason)
+{
+    struct app *a = data;
+    char step[STEP_MAX];
+
+    if (reason == replica_was_removed || reason == replica_has_other_dir) {
+        a->trouble = reason == replica_was_removed ? TROUBLE_REMOVED : TROUBLE_IDENTITY;
+        app_cannot_serve(a);
+    } else if (reason == host_not_admitted && has_peers(a)) {
+        log_error("cannot-serve", "reason=\"%s\" next=\"%s\"", reason, find_step(a, step));
+    }
+    _exit(reason == replica_was_removed ? APP_REMOVED : APP_INTERNAL);
+}

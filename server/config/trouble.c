@@ -1,0 +1,43 @@
+#include "server/config/trouble.h"
+
+#include <string.h>
+
+#include "base/own.h"
+
+static const char *const names[] = {
+    [TROUBLE_NONE] = "",
+    [TROUBLE_NODE_FILE] = "node-file",
+    [TROUBLE_IDENTITY] = "identity",
+    [TROUBLE_KEY] = "key",
+    [TROUBLE_LOG] = "log",
+    [TROUBLE_REMOVED] = "removed",
+};
+
+static const char *const texts[] = {
+    [TROUBLE_NONE] = "",
+    [TROUBLE_NODE_FILE] = "its node.yaml is missing, has errors, or does not fit its data",
+    [TROUBLE_IDENTITY] = "the file with its identity is damaged, missing, or not its own",
+    [TROUBLE_KEY] = "its key, or its list of the members' keys, is damaged or missing",
+    [TROUBLE_LOG] = "its log of leases is damaged, and it knows no other node with a copy",
+    [TROUBLE_REMOVED] = "it was removed from its cluster",
+};
+
+const char *trouble_name(enum trouble t)
+{
+    return names[t];
+}
+
+enum trouble trouble_of(const char *name)
+{
+    for (unsigned i = 0; name != NULL && i < ARRAY_LENGTH(names); i++) {
+        if (strcmp(names[i], name) == 0) {
+            return (enum trouble)i;
+        }
+    }
+    return TROUBLE_NONE;
+}
+
+const char *trouble_text(enum trouble t)
+{
+    return texts[t];
+}

@@ -1,0 +1,22 @@
+#ifndef SERVER_CONFIG_TROUBLE_H
+#define SERVER_CONFIG_TROUBLE_H
+
+/* Why a node cannot serve, if no restart will change that. */
+
+enum trouble {
+    TROUBLE_NONE,
+    TROUBLE_NODE_FILE,
+    TROUBLE_IDENTITY,
+    TROUBLE_KEY,
+    TROUBLE_LOG,
+    TROUBLE_REMOVED,
+};
+
+/* A word for the environment and the set-up page, and back. NULL and unknown words are none. */
+const char *trouble_name(enum trouble t);
+enum trouble trouble_of(const char *name);
+
+/* A sentence for the log and that page. */
+const char *trouble_text(enum trouble t);
+
+#endif
