@@ -1,0 +1,226 @@
+#!/usr/bin/python3 -B
+"""Damages each file of a data directory in turn, on one, two and three nodes, and prints what came of it.
+
+A trial kills a node, flips a bit of one file, zeroes a page of it, cuts it or deletes it, and starts the node again. With
+a sound peer, clients must be served throughout, and only a lost identity, key or node.yaml may need the owner. A single
+node must serve or show the set-up page, whose way with its own database is then taken. No lease may be lost.
+"""
+import argparse
+import collections
+import contextlib
+import pathlib
+import random
+import sqlite3
+import sys
+from concurrent.futures import ProcessPoolExecutor
+
+from conftest import LEASEHOLD
+from first_start import Visitor, last_link
+from lab import LAN, PATIENCE_S, wait_for
+from rawclient import ACK, REQUEST, RawClient
+from usual import UsualLab
+
+PAGE = 4096
+HARMS = ("flip", "zero", "cut", "delete")
+NEED_OWNER = ("identity", "config/node.key", "config/node.yaml")
+FAMILIES = ("raft/open-*", "raft/0*", "raft/snapshot-*.meta", "raft/snapshot-*", "raft/metadata?", "backups/*.snapshot")
+STARTS_MAX = 4
+# The spare addresses of a run that has lost its log stay held for an hour, so many trials need a large pool.
+SUBNET = "192.168.64.0/18"
+SETTINGS = f"""\
+networks:
+  - name: lan
+    lease-time: {{default: 2h}}
+    subnets: [{{subnet: {SUBNET}, pools: [{{range: 192.168.80.1-192.168.127.254}}]}}]
+"""
+
+
+def harm(path, how, rng):
+    """Spares the zeros at the end of a file, most of which were never written."""
+    content = bytearray(path.read_bytes())
+    at = rng.randrange(max(len(content.rstrip(b"\0")), 1))
+    page = slice(at - at % PAGE, at - at % PAGE + PAGE)
+    if how == "delete":
+        return path.unlink()
+    if how == "flip" and content:
+        content[at] ^= 1 << rng.randrange(8)
+    if how == "zero":
+        content[page] = bytes(len(content[page]))
+    return path.write_bytes(content[:at] if how == "cut" else content)
+
+
+def data(node):
+    return pathlib.Path(node.folder, "data")
+
+
+def files(node):
+    """The node's files by their kind, without what it has set aside, and without segments that it has yet to use."""
+    kinds = collections.defaultdict(list)
+    for path in sorted(data(node).rglob("*")):
+        name = path.relative_to(data(node))
+        if path.is_file() and "damaged" not in str(name) and "replaced-" not in str(name):
+            kinds[next((family for family in FAMILIES if name.match(family)), str(name))].append(path)
+    kinds["raft/open-*"] = [path for path in kinds["raft/open-*"] if any(path.read_bytes()[:8])]
+    return kinds
+
+
+def make_daily_backup(node):
+    (data(node) / "backups").mkdir(exist_ok=True)
+    (data(node) / "backups/backup").write_text("1 0 \n")  # the last one was long ago
+    assert wait_for(lambda: list(data(node).glob("backups/*.snapshot")))
+
+
+def could_serve_alone(node):
+    """A node gets at most three sets of spare addresses within the hour for which the lost ones stay held."""
+    return (data(node) / "loans").exists() and (node.has_spares() or node.log_text().count("event=loans-lost") >= 3)
+
+
+class Site(UsualLab):
+    """A cluster that has leases, snapshots and daily backups, and lives through many trials."""
+
+    def begin(self):
+        self.desk, self.given = self.add_client("desk", None), {}
+        self.ip(self.desk, "address", "add", f"{LAN}.250/24", "dev", "eth0")
+        for node in self.nodes.values():
+            self.ip(node.namespace, "route", "add", SUBNET, "dev", "lan0")
+        self.start(SETTINGS)
+        self.serve_new_client()
+
+    def make(self):
+        self.begin()
+        self.fill_log()
+        for node in self.nodes.values():
+            make_daily_backup(node)
+
+    def fill_log(self):
+        """Renews a lease with long options until the nodes take a snapshot."""
+        with contextlib.closing(RawClient(self, self.desk)) as client:
+            self.given[client.mac] = client.obtain().yiaddr
+            client.extra = [(60, b"v" * 250), (77, b"u" * 250), (12, b"h" * 250)]
+            for _ in range(200):
+                for _ in range(100):
+                    client.new_transaction()
+                    client.send(REQUEST, ciaddr=client.address, source=client.address)
+                    assert client.receive(PATIENCE_S)
+                if all(list(data(node).glob("raft/snapshot-*")) for node in self.nodes.values()):
+                    return
+        raise AssertionError("no snapshot was taken")
+
+    def serve_new_client(self):
+        with contextlib.closing(RawClient(self, self.desk)) as client:
+            ack = client.obtain()
+        assert ack, "a new client is not served"
+        assert ack.yiaddr not in self.given.values(), f"{ack.yiaddr} was given twice"
+        self.given[client.mac] = ack.yiaddr
+
+    def serve_known_client(self):
+        mac, address = next(iter(self.given.items()))
+        with contextlib.closing(RawClient(self, self.desk, mac)) as client:
+            client.address = address
+            answer = client.rebind()
+        assert answer and answer.type == ACK, "a known client is not served"
+
+    def has_leases(self, node):
+        with contextlib.suppress(sqlite3.Error):  # while the database is rebuilt
+            stored = set(node.sql("select hw_address, address from active_leases"))
+            return stored >= {(mac.hex(":"), address) for mac, address in self.given.items()}
+
+    def is_whole(self):
+        """All vote with their whole logs and have every lease, and each of a pair could serve alone."""
+        nodes = self.nodes.values()
+        return all(node.is_ready() and f"former={0:016}" in (data(node) / "identity").read_text() for node in nodes) and all(
+            self.has_leases(node) and node.counts_all() and (len(nodes) != 2 or could_serve_alone(node)) for node in nodes)
+
+    def supervise(self, node):
+        """Starts a node whenever it ends. Returns "page", "serves", or None if it does neither."""
+        peers, starts = [other for other in self.nodes.values() if other is not node], 0
+        before = len(node.log_text())
+
+        def look():
+            nonlocal starts
+            if not node.is_running() and starts < STARTS_MAX:
+                starts += 1
+                node.start()
+            assert all(peer.is_running() for peer in peers), "a sound node has ended"
+            if peers:
+                self.serve_known_client()
+            return "page" if "event=setup " in node.log_text()[before:] else self.is_whole() and "serves"
+        return wait_for(look, 3 * PATIENCE_S, 0.3) or None
+
+    def enter(self, node):
+        """The owner behind the link in the node's log."""
+        link, code = last_link(node.log_text)
+        owner = Visitor(self.desk, node.address, int(link.split(":")[2].split("/")[0]))
+        owner.enter(code)
+        return owner
+
+    def trial(self, node, kind, how, rng):
+        """Returns "serves", "page" or "owner". Fails if the cluster does not come through."""
+        if not files(node)[kind]:  # a start closes a segment
+            node.kill()
+            assert self.supervise(node) == "serves"
+        self.serve_new_client()
+        assert wait_for(lambda: self.has_leases(node) and files(node)[kind]), "the node lacks a lease, or such a file"
+        node.kill()
+        path = rng.choice(files(node)[kind])
+        kept = path.read_bytes()
+        harm(path, how, rng)
+        outcome = self.supervise(node)
+        is_single = len(self.nodes) == 1
+        assert outcome == "serves" or (outcome if is_single else kind in NEED_OWNER), f"the outcome is {outcome}"
+        if outcome == "page" and (is_single or kind == "config/node.yaml"):
+            self.enter(node).step("resume", address=node.address, force=True)
+        elif outcome != "serves" or kind == "config/node.yaml":  # the next trial needs the file as it was
+            node.kill()
+            path.write_bytes(kept)
+            path.chmod(0o600)
+        elif kind.startswith("backups/") or not path.exists() and kind in ("places", "keys", "addresses"):
+            path.write_bytes(kept)
+        assert self.supervise(node) == "serves", "the node does not come back"
+        assert Visitor(self.desk, node.address).ask("GET", "/")[0] == 200, "it has no dashboard"
+        return outcome or "owner"
+
+
+def run_share(program, n_nodes, seed, share, n_shares):
+    """Returns the outcome of each of its trials. A failed one gets a new cluster."""
+    outcomes, plan = [], None
+    while plan != []:
+        with Site(program, nodes=n_nodes) as site:
+            site.make()
+            if plan is None:
+                plan = [(kind, how) for kind in sorted(files(site.nodes[1])) for how in HARMS][share::n_shares]
+            while plan:
+                kind, how = plan.pop()
+                rng = random.Random(f"{seed} {n_nodes} {kind} {how}")
+                node = site.nodes[rng.randint(1, n_nodes)]
+                try:
+                    outcomes.append((kind, n_nodes, site.trial(node, kind, how, rng)))
+                except AssertionError as error:
+                    said = [line for line in node.log_text().splitlines() if " info " not in line][-8:]
+                    print(f"{how} {kind} on node {node.number} of {n_nodes}: {error}", *said, sep="\n", flush=True)
+                    outcomes.append((kind, n_nodes, "FAILED"))
+                    break
+    return outcomes
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--leasehold", default=LEASEHOLD)
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--nodes", type=int, nargs="+", default=[1, 2, 3], help="the sizes of the clusters")
+    parser.add_argument("--shares", type=int, default=2, help="clusters of each size, side by side")
+    options = parser.parse_args()
+    with ProcessPoolExecutor(len(options.nodes) * options.shares) as pool:
+        jobs = [pool.submit(run_share, options.leasehold, n, options.seed, share, options.shares)
+                for n in options.nodes for share in range(options.shares)]
+        outcomes = [outcome for job in jobs for outcome in job.result()]
+    for kind in sorted({outcome[0] for outcome in outcomes}):
+        cells = [collections.Counter(outcome[2] for outcome in outcomes if outcome[:2] == (kind, n)) for n in options.nodes]
+        print(f"{kind:22}", *(f"{', '.join(f'{n} {word}' for word, n in sorted(cell.items())):22}" for cell in cells))
+    n_failed = sum(outcome[2] == "FAILED" for outcome in outcomes)
+    print(f"seed {options.seed}: {len(outcomes)} trials, {n_failed} failed")
+    return int(n_failed > 0)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,111 @@
+"""A node with a damaged file repairs itself, or shows the ways out. `tests/soak damage` has all trials, and this a sample."""
+import json
+import random
+import socket
+
+import pytest
+from conftest import LEASEHOLD
+from damage import Site, data
+from first_start import Visitor
+from lab import PATIENCE_S, Inside, run, wait_for
+
+
+@pytest.fixture(scope="module")
+def sites():
+    """Makes the cluster of each size once."""
+    made = {}
+
+    def site(n):
+        if n not in made:
+            made[n] = Site(LEASEHOLD, nodes=n)
+            made[n].make()
+        return made[n]
+    yield site
+    for one in made.values():
+        one.close()
+
+
+@pytest.mark.parametrize("n, number, kind, how, outcome", [
+    (1, 1, "config/web.key", "zero", "serves"),
+    (1, 1, "config/node.key", "flip", "serves"),
+    (1, 1, "leases.db", "zero", "serves"),
+    (1, 1, "raft/snapshot-*", "flip", "page"),
+    (1, 1, "identity", "delete", "page"),
+    (2, 2, "config/roster", "flip", "serves"),
+    (2, 2, "config/node.pem", "cut", "serves"),
+    (2, 1, "raft/open-*", "flip", "serves"),
+    (2, 2, "raft/snapshot-*", "cut", "serves"),
+    (2, 2, "config/node.yaml", "delete", "page"),
+])
+def test_a_trial(sites, n, number, kind, how, outcome):
+    site = sites(n)
+    assert site.trial(site.nodes[number], kind, how, random.Random(1)) == outcome
+
+
+def test_a_node_serves_while_its_dashboard_cannot_start_and_its_partner_says_so(sites):
+    site = sites(2)
+    node, partner = site.nodes.values()
+
+    def told(status):
+        return [alert["text"] for alert in status["alerts"] if alert["kind"] == "part-unstarted"]
+    node.kill()
+    with Inside(node.namespace), socket.create_server((node.address, 8443)):
+        assert site.supervise(node) == "serves"
+        assert partner.wait_until(told) == ["node 1 runs without HTTPS: Address already in use"]
+    assert wait_for(lambda: Visitor(site.desk, node.address).ask("GET", "/")[0] == 200)
+    partner.wait_until(lambda status: not told(status), 2 * PATIENCE_S)
+
+
+def contents(folder):
+    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def test_a_member_without_its_key_cannot_oust_its_partner_and_joins_without_losing_a_file():
+    with Site(LEASEHOLD, nodes=2) as site:
+        site.begin()
+        partner, node = site.nodes.values()
+        token = run(LEASEHOLD, "token", "add", "old", "--role", "admin", "--tokens", node.tokens_file).strip()
+        node.kill()
+        (data(node) / "config/node.key").unlink()
+        assert site.supervise(node) == "page"
+        assert "0.0.0.0:8443" not in site.run_in(node.namespace, "ss", "-ltn")
+        stranger = Visitor(site.desk, node.address)
+        assert stranger.ask("POST", "/v1/setup/host", {}, Authorization=f"Bearer {token}")[0] == 401
+
+        owner, before = site.enter(node), contents(data(node))
+        assert "node 1 still runs" in owner.refusal("resume", force=True)
+        assert "node 1 still runs" in owner.refusal("restore", **owner.account(force=True))
+        assert "no join token" in owner.refusal("join", token="wrong")
+        assert contents(data(node)) == before
+
+        owner.step("join", token=json.loads(partner.ctl("node", "invite", "--replace", "2", "--yes", "--json"))["token"])
+        assert wait_for(lambda: node.is_ready() and site.has_leases(node), 3 * PATIENCE_S), node.log_text()[-3000:]
+        [kept] = data(node).glob("replaced-*")
+        assert contents(kept) == {name: content for name, content in before.items() if not name.startswith("config/web")}
+
+
+def test_a_way_out_that_is_cut_off_leaves_the_node_as_it_was(sites):
+    site = sites(1)
+    node = site.nodes[1]
+    node.kill()
+    (data(node) / "config/former/config").mkdir(parents=True)
+    for name in ("config/node.yaml", "config/node.key", "raft"):
+        (data(node) / name).rename(data(node) / "config/former" / name)
+    assert site.supervise(node) == "serves"
+
+
+def test_a_removed_container_shows_the_page_and_can_join_again():
+    with Site(LEASEHOLD, nodes=2) as site:
+        site.begin()
+        first, node = site.nodes.values()
+        node.stop()
+        node.program = "unshare"  # as the first process of a container
+        with open(node.log, "ab") as log:
+            node.process = node.spawn("--pid", "--fork", "--mount-proc", "--kill-child", LEASEHOLD, "serve", output=log)
+        assert wait_for(site.is_whole, 2 * PATIENCE_S)
+        first.ctl("node", "remove", "2")
+        owner = site.enter(node)
+        assert owner.step("host")["trouble"]["kind"] == "removed"
+        assert "no damage" in owner.refusal("resume", force=True)
+        owner.step("join", token=json.loads(first.ctl("node", "invite", "--json"))["token"])
+        node.wait_until(lambda status: status["node"] == 3 and status["majority"], 2 * PATIENCE_S)
