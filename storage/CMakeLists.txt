@@ -96,6 +96,7 @@ add_library(store STATIC
   db/migrate.c
   db/oplock.c
   db/subnet6_store.c
+  db/overlay.c
   db/query.c
   db/query_heap.c
   db/same_owner.c

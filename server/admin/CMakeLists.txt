@@ -119,6 +119,8 @@ add_library(admin STATIC
   leases/lease_import.c
   leases/lease_names.c
   leases/lease_routes.c
+  leases/lent.c
+  leases/lent_overlay.c
   leases/list.c
   leases/no_lease.c
   leases/one_lease.c

@@ -12,7 +12,6 @@ import { act, tell } from "./tell.js";
 import { naming } from "./verbatim.js";
 import { exact, sentence } from "./words.js";
 
-const MAY = { read: "look at everything", operate: "change clients, but no settings", admin: "change everything" };
 const refusal = h("p", { class: "refusal", role: "alert" });
 
 const refuse = (error) => draw(refusal, error instanceof Refused || error instanceof Unable ? sentence(error.message) : "This node does not answer.");
@@ -21,7 +20,7 @@ async function signIn(body, path = "/v1/session") {
   try {
     const { name, role } = await busyWith(ask(path, { method: "POST", body }));
     draw(refusal);
-    tell(`You are signed in as ${name}. You may ${MAY[role]}.`);
+    tell(`You are signed in as ${name}. Your role is ${role}.`);
     return true;
   } catch (error) {
     refuse(error);

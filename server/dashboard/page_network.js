@@ -3,6 +3,7 @@
 import { button, draw, h, link, to } from "./dom.js";
 import { addressActs, reserve } from "./acts.js";
 import { toNumber, toSubnet, toText } from "./address.js";
+import { roomAlone, sparesAlone } from "./alone.js";
 import { mayChange } from "./ask.js";
 import { addressCells, askMap, blockCells, grid, legend, picture, STATES } from "./map.js";
 import { ipv6Of, loadIpv6 } from "./network6.js";
@@ -25,7 +26,7 @@ addEventListener("hashchange", () => { walked = null; });
 
 export const every = 10000;
 export const watch = (status) => [status.settings_version, status.pools?.filter((p) => p.network === opened).map((p) => p.free), poolsOfSix().map((p) => p.used),
-  status.named_prefixes];
+  status.named_prefixes, sparesAlone(opened)];
 
 // Finds a network without IPv4, which has no map, in the list.
 export async function load({ rest: [name = "-"], query: { from, family, offset } }) {
@@ -47,6 +48,7 @@ function wordsOf(cell) {
   if (cell.state === "closed") return "It is free when every server has confirmed that it does not give it out.";
   if (cell.what === "node") return `Node ${cell.node}.`;
   if (cell.state === "out") return "Outside the range that new clients get.";
+  if (cell.state === "free" && !state.status.majority) return "A new client can get it when the other nodes are back.";
   return cell.state === "free" ? "The next new client may get it." : !cell.renewed_at && WHAT[cell.what];
 }
 
@@ -153,7 +155,7 @@ export function render(map, { name, query }) {
   const level = name === "address" ? null : map.blocks.find((b) => b.size === Number(query.size)) ?? map.blocks[0];
   const { inside, outside } = map.next_free, next = outside ?? inside;
   return { title: map.network, content: [
-    headOf(map, `${map.subnet}. `, map.size ? `${count(map.free)} of ${count(map.size)} addresses are free for new clients.` : "New clients get no address here."),
+    headOf(map, `${map.subnet}. `, map.size ? roomAlone(map.network) ?? `${count(map.free)} of ${count(map.size)} addresses are free for new clients.` : "New clients get no address here."),
     familiesOf(map), tabsOf(map, level), level ? blocksOf(map, level) : addressesOf(map, name === "address"),
     h("div", { class: "below-map" }, map.size > 0 && h("section", { class: "card" }, useOf(map)),
       h("section", { class: "card" }, h("h2", {}, "For a static address"), next && h("p", { class: "address" }, link(next, to("address", next))),

@@ -6,6 +6,7 @@ import { askMap, cellsOf, picture } from "./map.js";
 import { endedAsFree } from "./recallable.js";
 import { changed, keep } from "./state.js";
 import { setAsideText } from "./full.js";
+import { sparesAlone } from "./alone.js";
 import { count, plural } from "./words.js";
 
 const CARDS = 12, STRIPS = 100;
@@ -19,6 +20,7 @@ const withMaps = (networks) => Promise.all(networks.map(async (n) => {
 const subnets = (n) => (n.subnet ?? n.ipv6?.subnets[0] ?? "no subnet") + (n.n_subnets > 1 ? ` and ${count(n.n_subnets - 1)} more` : "") + (n.subnet && n.ipv6 ? ", IPv6" : "");
 const room = (n) => ((n.size && !n.free) || n.ipv6?.full ? h("strong", { class: "alarm" }, n.free ? "IPv6 is full" : "Full")
   : n.size === 0 ? h("small", {}, n.ipv6 && !n.subnet ? "IPv6 only" : "no range for new clients")
+  : sparesAlone(n.network) !== null ? h("small", {}, h("b", {}, count(sparesAlone(n.network))), " for new clients while alone")
   : h("small", {}, h("b", {}, count(n.free)), ` of ${count(n.size)} free`));
 
 export const strip = (used, size) => h("span", { class: `strip ${size && used >= size ? "full" : ""}`, vars: { part: `${100 * used / (size || 1)}%` } });

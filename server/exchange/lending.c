@@ -172,6 +172,21 @@ unsigned exchanges_n_unrecorded(const struct exchanges *x)
     return loans_count(x->lending->loans);
 }
 
+const struct loans *exchanges_loans(const struct exchanges *x)
+{
+    return x->lending->loans;
+}
+
+/* The API shows a loan in the place of its row, of which it keeps a copy. */
+static void touch_row(const struct exchanges *x, struct ip_prefix at)
+{
+    if (ip_is6(at.network)) {
+        lease6_table_touch(store6_leases(x->store), prefix6_of(ip_as6(at.network), at.length));
+    } else {
+        lease_table_touch(store_leases(x->store), ip_as4(at.network));
+    }
+}
+
 bool exchanges_may_lend_unsaved(const struct exchanges *x)
 {
     return loan_saver_has(x->saver, x->lending->partial_in);
@@ -275,6 +290,7 @@ int exchange_inherit_loans(struct exchanges *x)
         struct loan *loan = loans_rotate(l->loans);
 
         loan->saved_in = 1;
+        loan->started_at = loan->renewed_at = exchanges_now(x);
         note_marked(x, &loan->is_marked, end_of(loan), loan->is_spare);
     }
     if (loans_are_partial(l->loans)) {
@@ -324,6 +340,25 @@ static bool stays_unsaved(const struct exchanges *x, const struct given *given, 
             (loan != NULL && loan->saved_in != 0 && !loan_saver_has(x->saver, loan->saved_in)));
 }
 
+/* Lets the API show that the client of @h is served, by the lease that @loan is about to become. */
+static void show_served(
+    struct exchanges *x, const struct exchange_head *h, struct loan *loan, uint64_t client)
+{
+    const struct finding refusal = { .kind = FINDING_REFUSED,
+                                     .network = h->network->name,
+                                     .client_key = h->key.client };
+
+    loan->renewed_at = exchanges_now(x);
+    if (loan->bind == NULL || loan->client != client) {
+        loan->started_at = loan->renewed_at;
+    }
+    touch_row(x, loan->at);
+    findings_withdraw(x->findings, 0, &refusal);
+    for (unsigned i = 0; i < h->view.n; i++) {
+        findings_withdraw(x->findings, h->view.nodes[i].node, &refusal);
+    }
+}
+
 enum reason exchange_lend(
     struct exchanges *x, struct exchange_head *h, const struct lender *lender, struct command *bind)
 {
@@ -350,6 +385,7 @@ enum reason exchange_lend(
         free(encoded);
         return REASON_OVERLOADED;
     }
+    show_served(x, h, loan, lender->client);
     loan->until = loan->bind == NULL ? until : instant_max(loan->until, until);
     free(loan->bind);
     loan->bind = encoded;
@@ -385,6 +421,7 @@ void exchange_end_loan(
     if (loan != NULL && loan->client == lender->client && loan->state == LOAN_UNRECORDED) {
         loan->state = LOAN_ABANDONED;
         loan->is_declined = is_declined;
+        touch_row(x, at);
     }
 }
 
@@ -403,6 +440,7 @@ static void on_result(struct proposal *p, const struct result *result)
     loan->index = result->index > loan->index ? result->index : loan->index;
     if (!loan->is_uncertain && !loan->is_outdated) {
         loan->state = result->outcome == OUTCOME_DONE ? LOAN_RECORDED : LOAN_ABANDONED;
+        touch_row(record->all, loan->at);
     }
     if (!loan->is_uncertain) {
         visit(record->all, VISITS_NEXT);
@@ -533,6 +571,7 @@ static void forget(struct exchanges *x, struct loan *loan, struct instant now)
         loan_saver_want_later(x->saver, now);
     }
     unmark(x, &loan->is_marked, now);
+    touch_row(x, loan->at);
     loans_remove(x->lending->loans, loan);
 }
 

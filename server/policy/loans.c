@@ -100,6 +100,14 @@ unsigned loans_count(const struct loans *t)
     return t->n;
 }
 
+const struct loan *loans_next(const struct loans *t, const struct loan *l)
+{
+    if (l == NULL) {
+        return t->ring;
+    }
+    return l->next == t->ring ? NULL : l->next;
+}
+
 struct loan *loans_rotate(struct loans *t)
 {
     struct loan *l = t->ring;

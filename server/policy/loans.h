@@ -27,7 +27,8 @@ struct loan {
     struct ip_prefix at;
     uint64_t client; /* a hash of its key, and in IPv6 of the IAID */
     struct loan_tags tags;
-    struct instant until; /* monotonic: the end of the client's lease */
+    struct instant until;                  /* monotonic: the end of the client's lease */
+    struct instant started_at, renewed_at; /* monotonic, and not before this process began */
     enum loan_state state;
     uint64_t index;
     bool is_spare;
@@ -54,6 +55,9 @@ struct loan *loans_find(const struct loans *t, struct ip_prefix at); /* or NULL 
 struct loan *loans_get(struct loans *t, struct ip_prefix at);
 void loans_remove(struct loans *t, struct loan *l);
 unsigned loans_count(const struct loans *t);
+
+/* Returns the loan after @l, or the first if that is NULL. Returns NULL at the end. */
+const struct loan *loans_next(const struct loans *t, const struct loan *l);
 
 /* Returns each loan in turn, again and again. There must be one. */
 struct loan *loans_rotate(struct loans *t);

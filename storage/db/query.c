@@ -13,6 +13,7 @@
 #include "base/monotonic.h"
 #include "base/own.h"
 #include "storage/db/db_private.h"
+#include "storage/db/overlay.h"
 #include "storage/db/query_heap.h"
 
 enum {
@@ -56,6 +57,7 @@ struct query {
     struct connection *c;
     sqlite3_stmt *statement;
     const struct query_sink *sink;
+    const char *overlay;
     int64_t deadline_ms;
     char *hex; /* buffer for the blobs of a row */
     char *error;
@@ -189,6 +191,9 @@ static int open_database(struct query *q, const char *path)
     code = sqlite3_exec(q->c->sqlite, "PRAGMA temp_store = MEMORY", NULL, NULL, NULL);
     code = code == SQLITE_OK ? find_secrets(q) : code;
     code = code == SQLITE_OK ? choose_modules(q) : code;
+    if (code == SQLITE_OK && q->overlay != NULL) {
+        code = overlay_apply(q->c->sqlite, q->overlay);
+    }
     if (code != SQLITE_OK) {
         return failed(q, code);
     }
@@ -516,14 +521,17 @@ int query_run(
     char error[QUERY_ERROR_MAX])
 {
     struct connection own = { .sqlite = NULL };
-    struct query q = { .sink = sink, .deadline_ms = monotonic_ms() + limits->ms, .error = error };
+    struct query q = { .sink = sink,
+                       .overlay = limits->overlay,
+                       .deadline_ms = monotonic_ms() + limits->ms,
+                       .error = error };
     const unsigned memory_max = memory_limit(QUERY_MEMORY_MAX, MEMORY_FOR_QUERY);
     int r = 0;
 
     error[0] = '\0';
     db_init_sqlite();
     query_heap_begin(memory_max);
-    if (lock_shared(path)) {
+    if (q.overlay == NULL && lock_shared(path)) {
         q.c = &shared.connection;
         r = run(&q, path, sql, limits->rows);
         (void)pthread_mutex_unlock(&shared.lock);

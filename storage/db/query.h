@@ -16,6 +16,7 @@ enum { QUERY_MEMORY_MAX = 64 * 1024 * 1024 }; /* counting a million leases by no
 struct query_limits {
     uint32_t rows;
     uint32_t ms;
+    const char *overlay; /* rows that it sees instead of stored ones (overlay.h), or NULL */
 };
 
 /* One cell of a result row. `text` is NULL for SQL NULL. `is_number` marks an INTEGER or REAL. */

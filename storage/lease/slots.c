@@ -71,7 +71,7 @@ void slots_give_back(struct slots *s, uint32_t number)
     s->first_free = number;
 }
 
-void slots_mark(struct slots *s, uint32_t number)
+void slots_mark(const struct slots *s, uint32_t number)
 {
     s->marks[(number - 1) / 64] |= UINT64_C(1) << (number - 1) % 64;
 }

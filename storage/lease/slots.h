@@ -38,7 +38,7 @@ static inline void *slots_at(const struct slots *s, uint32_t number, size_t size
     return s->slabs[(number - 1) / SLAB_SLOTS] + (number - 1) % SLAB_SLOTS * size;
 }
 
-void slots_mark(struct slots *s, uint32_t number);
+void slots_mark(const struct slots *s, uint32_t number);
 void slots_mark_all(const struct slots *s);
 
 /* Clears the mark of the first marked slot after @after. Returns its number, or 0 if there is

@@ -277,6 +277,15 @@ uint64_t lease_table_generation(const struct lease_table *t)
     return t->generation;
 }
 
+void lease_table_touch(const struct lease_table *t, struct ip4 address)
+{
+    const uint32_t number = find(t, address);
+
+    if (number != 0) {
+        slots_mark(&t->rows, number);
+    }
+}
+
 void lease_table_change_all(const struct lease_table *t)
 {
     slots_mark_all(&t->rows);

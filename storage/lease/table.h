@@ -67,6 +67,9 @@ bool lease_table_next_change(
 uint64_t lease_table_generation(const struct lease_table *t);
 void lease_table_change_all(const struct lease_table *t);
 
+/* Makes lease_table_next_change() return the row of @address again, if there is one. */
+void lease_table_touch(const struct lease_table *t, struct ip4 address);
+
 /* Counts the addresses that this client has put into quarantine and that still are at @now, up to
  * @max. */
 unsigned lease_table_count_quarantined(

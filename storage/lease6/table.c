@@ -619,6 +619,15 @@ bool lease6_table_next_change(
     return true;
 }
 
+void lease6_table_touch(const struct lease6_table *t, struct prefix6 p)
+{
+    const uint32_t number = find(t, p);
+
+    if (number != 0) {
+        slots_mark(&t->rows, number);
+    }
+}
+
 void lease6_table_change_all(const struct lease6_table *t)
 {
     slots_mark_all(&t->rows);

@@ -133,6 +133,7 @@ uint64_t lease6_table_slots(const struct lease6_table *t);
 bool lease6_table_next_change(
     const struct lease6_table *t, uint64_t *cursor, struct lease6 *ret_lease);
 void lease6_table_change_all(const struct lease6_table *t);
+void lease6_table_touch(const struct lease6_table *t, struct prefix6 p); /* one row, if it exists */
 
 /* Returns a counter, from 1, that increases when the table is cleared, as for a snapshot. A
  * consumer of changes must then start over. */

@@ -97,7 +97,7 @@ def test_every_place_has_the_same_counts():
             assert wait_for(lambda: not node.is_ready())
             client = RawClient(lab, site.namespace)
             assert client.obtain()
-            assert f"has given it to {client.mac.hex(':')}" in said_of(node, client.address)
+            assert get(node, f"/v1/leases/{client.address}")["hw_address"] == client.mac.hex(":")
             cells = get(node, "/v1/networks/lan/map?details=yes")["addresses"]
             assert [cell["address"] for cell in cells if cell.get("what") == "lent"] == [client.address]
 

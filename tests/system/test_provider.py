@@ -83,7 +83,7 @@ def test_a_person_without_a_role_is_told_so(lab, browser):
 def test_a_reader_comes_back_to_the_page_and_can_change_nothing(lab, browser):
     node = lab.nodes[1]
     sign_in(browser, node, "staff1", "machines?show=blocked")
-    browser.sees("Signed in as staff1 (read)", "You may look at everything")
+    browser.sees("Signed in as staff1 (read)", "Your role is read")
     assert browser.driver.current_url == f"{node.url}#machines?show=blocked"
     assert browser.driver.execute_script("return document.cookie + sessionStorage.length") == "0"
     assert block(browser) == 403

@@ -1,12 +1,12 @@
+#include <stdlib.h>
+
 #include "server/admin/common/handler.h"
+#include "server/admin/leases/lent_overlay.h"
 
 /* POST /v1/sql: runs a read-only SQL statement of an operator. */
 
 static int run_in_process(
-    const struct http_request *request,
-    const char *sql,
-    const struct query_limits *limits,
-    struct rows *ret_rows)
+    const struct http_request *request, const char *sql, uint32_t n_rows, struct rows *ret_rows)
 {
     handler_wait_for_database(request);
     if (query_gate_enter(request->gate) != 0) {
@@ -14,8 +14,11 @@ static int run_in_process(
         return ROWS_BUSY;
     }
 
-    int r = sql_process_run(request->sql_process, request->database, sql, limits, ret_rows);
+    char *overlay = lent_overlay(request);
+    const struct query_limits limits = { .rows = n_rows, .ms = ROWS_SQL_MS, .overlay = overlay };
+    int r = sql_process_run(request->sql_process, request->database, sql, &limits, ret_rows);
 
+    free(overlay);
     query_gate_leave(request->gate);
     return r;
 }
@@ -42,8 +45,7 @@ void api_sql(const struct http_request *request, struct http_answer *answer)
         return;
     }
 
-    const struct query_limits limits = { .rows = (uint32_t)n, .ms = ROWS_SQL_MS };
-    int r = run_in_process(request, sql, &limits, &rows);
+    int r = run_in_process(request, sql, (uint32_t)n, &rows);
 
     json_decref(body);
     if (r != 0) {

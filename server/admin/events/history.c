@@ -6,6 +6,7 @@
 #include "server/admin/common/handler.h"
 #include "server/admin/events/history_sql.h"
 #include "server/admin/leases/dns_names.h"
+#include "server/admin/leases/lent_overlay.h"
 #include "server/admin/machines/machines.h"
 #include "server/admin/status/refused.h"
 #include "server/config/values.h"
@@ -138,6 +139,23 @@ struct history_rows {
     bool is_truncated;
 };
 
+/* Like handler_run_gated(). The gate also keeps many overlays from being in memory at once. */
+static int run_query(
+    const struct http_request *request, const char *sql, uint32_t limit, struct rows *ret_rows)
+{
+    if (query_gate_enter(request->gate) != 0) {
+        return ROWS_BUSY;
+    }
+
+    char *overlay = lent_overlay(request);
+    const struct query_limits limits = { .rows = limit, .ms = ROWS_LEASES_MS, .overlay = overlay };
+    const int r = rows_run(request->database, sql, &limits, ROWS_AS_OBJECTS, ret_rows);
+
+    free(overlay);
+    query_gate_leave(request->gate);
+    return r;
+}
+
 /* Queries the view of @family into @t. Returns false, with @answer filled in, on failure. */
 static bool query_view(
     const struct http_request *request,
@@ -146,11 +164,9 @@ static bool query_view(
     enum lease_family family,
     struct history_rows *t)
 {
-    const struct query_limits limits = { .rows = t->limit, .ms = ROWS_LEASES_MS };
     char *sql = history_sql(w, family);
     struct rows rows = { .n = 0 };
-    int r =
-        sql == NULL ? ERR_NOMEM : handler_run_gated(request, sql, &limits, ROWS_AS_OBJECTS, &rows);
+    int r = sql == NULL ? ERR_NOMEM : run_query(request, sql, t->limit, &rows);
 
     if (r == 0) {
         json_decref(t->rows[family]);

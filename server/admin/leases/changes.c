@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "server/admin/leases/lent.h"
 #include "storage/store6.h"
 
 #define CURSOR_OF_V6         (UINT64_C(1) << 32) /* IPv6 slots are visited after all IPv4 slots */
@@ -80,7 +81,11 @@ static struct lease copy_of(struct arena *a, const struct lease *l)
 }
 
 /* @first is the cursor of the first slot of @table. */
-static void take_changes6(struct call *call, const struct lease6_table *table, uint64_t first)
+static void take_changes6(
+    struct call *call,
+    const struct admin_sources *sources,
+    const struct lease6_table *table,
+    uint64_t first)
 {
     struct lease_changes *c = call->input;
     uint64_t cursor = c->cursor < first ? 0 : c->cursor - first;
@@ -94,6 +99,9 @@ static void take_changes6(struct call *call, const struct lease6_table *table, u
         }
         if (c->v6 == NULL) {
             return;
+        }
+        if (first == CURSOR_OF_V6) {
+            (void)lent_show6(sources, &row);
         }
         lease_of_v6(&row, line, &l, &c->v6[c->n - c->n4]);
         c->v6[c->n - c->n4].network = arena_copy(&call->arena, row.network);
@@ -128,15 +136,16 @@ static bool take_changes(struct call *call, const struct admin_sources *sources)
     }
     while (c->cursor < CURSOR_OF_V6 && c->n < LEASE_CHANGES_MAX &&
            lease_table_next_change(table, &c->cursor, &l)) {
+        (void)lent_show(sources, &l);
         c->slots[c->n] = (uint32_t)c->cursor - 1;
         c->leases[c->n++] = copy_of(&call->arena, &l);
     }
     c->n4 = c->n;
     if (c->n < LEASE_CHANGES_MAX && c->cursor < CURSOR_OF_REGISTERED) {
-        take_changes6(call, table6, CURSOR_OF_V6);
+        take_changes6(call, sources, table6, CURSOR_OF_V6);
     }
     if (c->n < LEASE_CHANGES_MAX) {
-        take_changes6(call, store6_registered(sources->store), CURSOR_OF_REGISTERED);
+        take_changes6(call, sources, store6_registered(sources->store), CURSOR_OF_REGISTERED);
     }
     c->cursor = c->n < LEASE_CHANGES_MAX ? LEASE_CHANGES_OVER : c->cursor;
     return false; /* there is nothing to propose */

@@ -3,18 +3,6 @@
 #include "base/strbuf.h"
 #include "storage/store6.h"
 
-static void put_loan(struct strbuf *t, const struct command *c)
-{
-    const bool is_v4 = c->kind == COMMAND_BIND;
-    const struct bytes mac = is_v4 ? c->bind.hw_address : c->bind6.client.hw_address;
-    char text[3 * HW_ADDRESS_MAX + 1];
-
-    strbuf_printf(
-        t,
-        "this node has given it to %s without quorum, and stores the lease when quorum is back",
-        mac.n > 0 ? bytes_format_hex(mac, ':', text, sizeof text) : "a client");
-}
-
 static void put_hold(struct strbuf *t, const struct lease_period *hold)
 {
     switch (lease_use_of(hold)) {
@@ -50,8 +38,6 @@ void no_lease_explain(
     size_t size)
 {
     const bool is_v6 = lease_address_is_v6(address);
-    const struct ip_prefix at =
-        is_v6 ? ip_prefix_of6(address->v6) : ip_prefix_of_host4(address->v4);
     struct lease6 row6;
     struct lease row;
     const bool has_row = is_v6
@@ -59,12 +45,9 @@ void no_lease_explain(
                              : lease_table_find(store_leases(sources->store), address->v4, &row);
     const struct lease_period *hold = is_v6 ? &row6.period : &row.period;
     struct strbuf t = strbuf_of(out, size);
-    struct command loan;
 
     if (!has_row || !lease_period_is_spare(hold)) {
         strbuf_printf(&t, "%s", otherwise);
-    } else if (exchanges_find_loan(sources->exchanges, at, &loan)) {
-        put_loan(&t, &loan);
     } else {
         put_hold(&t, hold);
     }

@@ -5,7 +5,7 @@
 #include "server/admin/leases/address.h"
 
 /*
- * Says what holds an address or prefix that has a row without a client: a loan of this node, a
+ * Says what holds an address or prefix that has a row without a client: a
  * spare address or a vacant hold. Loop thread only.
  *
  * Writes the sentence into @out, or @otherwise if @address has no such row.

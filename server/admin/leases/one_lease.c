@@ -4,6 +4,7 @@
 
 #include "server/admin/common/loop_read.h"
 #include "server/admin/leases/dns_names.h"
+#include "server/admin/leases/lent.h"
 #include "server/admin/leases/no_lease.h"
 #include "server/admin/leases/oui.h"
 #include "storage/settings/network6.h"
@@ -73,6 +74,22 @@ static bool find_label(
     return s != NULL;
 }
 
+static bool find_lent(
+    const struct admin_sources *sources, const struct lease_address *address, struct one_lease *ret)
+{
+    struct lease6 row;
+
+    if (!lease_address_is_v6(address)) {
+        return one_lease_find_row(sources->store, address, ret) && lent_show(sources, &ret->lease);
+    }
+    if (!lease6_table_find(store6_leases(sources->store), address->v6, &row) ||
+        !lent_show6(sources, &row)) {
+        return false;
+    }
+    lease_of_v6(&row, ret->line, &ret->lease, &ret->v6);
+    return true;
+}
+
 static bool look_up(struct call *call, const struct admin_sources *sources)
 {
     const struct lease_address *address = call->input;
@@ -81,7 +98,7 @@ static bool look_up(struct call *call, const struct admin_sources *sources)
     struct subnet_label label;
     struct one_lease one;
 
-    if (!one_lease_find(sources->store, address, &one)) {
+    if (!find_lent(sources, address, &one) && !one_lease_find(sources->store, address, &one)) {
         no_lease_explain(
             sources,
             address,

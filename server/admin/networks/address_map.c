@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "server/admin/leases/lent.h"
 #include "server/admin/status/refused.h"
 #include "storage/lease/use.h"
 #include "storage/settings/names.h"
@@ -116,7 +117,7 @@ bool address_map_has_record(const struct address_map *m, struct ip4 address)
 bool address_map_holder(const struct address_map *m, struct ip4 address, struct lease *ret_lease)
 {
     return lease_table_find(store_leases(m->sources->store), address, ret_lease) &&
-           lease_is_held(ret_lease, m->now);
+           (lent_show(m->sources, ret_lease) || lease_is_held(ret_lease, m->now));
 }
 
 bool address_map_is_online(const struct lease *l, struct instant now)

@@ -1,6 +1,7 @@
 #include <stdio.h>
 
 #include "server/admin/common/loop_read.h"
+#include "server/admin/leases/lent.h"
 #include "server/admin/networks/address_map.h"
 #include "server/admin/status/status6.h"
 #include "storage/settings/network6.h"
@@ -15,13 +16,45 @@ enum {
     ADDRESSES_MAX = 65536, /* the map of a larger address pool would look empty */
 };
 
+/* A loan that the stored rows count as free. */
+struct lent {
+    const struct lent *next;
+    struct ip6 address;
+};
+
 struct drawing {
+    const struct lent *lent; /* in the network */
+    const struct admin_sources *sources;
     const struct store *store;
     struct instant now; /* cluster time */
     const char *network;
     json_t *pools;
     unsigned n[LEASE6_KINDS]; /* pools so far, including those that are not shown */
 };
+
+static void list_lent(struct drawing *d, struct arena *arena, const struct network *n)
+{
+    for (struct lent_walk w = { .loan = NULL }; lent_next_free(d->sources, &w);) {
+        const bool is_here =
+            w.is_ipv6 && network6_locate(store_map(d->store), w.row6.prefix).network == n;
+        struct lent *one = is_here ? arena_alloc(arena, sizeof *one) : NULL;
+
+        if (one != NULL) {
+            *one = (struct lent){ d->lent, w.row6.prefix.address };
+            d->lent = one;
+        }
+    }
+}
+
+static uint32_t count_lent(const struct drawing *d, struct ip6_range range)
+{
+    uint32_t n = 0;
+
+    for (const struct lent *one = d->lent; one != NULL; one = one->next) {
+        n += ip6_range_contains(range, one->address);
+    }
+    return n;
+}
 
 static bool is_excluded(const struct slots6 *pool, struct ip6_range range)
 {
@@ -43,6 +76,9 @@ static enum address_state state_of_slot(
     bool is_held = lease6_table_next(store6_leases(d->store), &walk, &l);
     bool is_address = slot.length == IP6_BITS;
 
+    if (is_held) {
+        (void)lent_show6(d->sources, &l);
+    }
     if (is_held && l.state == LEASE_DECLINED) {
         return ADDRESS_QUARANTINED;
     }
@@ -107,7 +143,8 @@ static void add_cells(
     }
     for (unsigned i = 0; i <= (n_slots - 1) >> bits; i++) {
         const struct ip6_range cell = cell_at(pool, first, bits);
-        uint32_t n_used = lease6_table_count_use(store6_leases(d->store), cell, LEASE_USE_CLIENT);
+        uint32_t n_used = lease6_table_count_use(store6_leases(d->store), cell, LEASE_USE_CLIENT) +
+                          count_lent(d, cell);
 
         cells[i] = (char)(bits == 0 ? state_of_slot(d, pool, prefix6_of(first, pool->length))
                                     : state_of_block(d, pool, cell, pool->length - bits, n_used));
@@ -125,11 +162,14 @@ static void draw_pool(void *data, const struct slots6 *pool, const struct status
     bool is_address = pool->length == IP6_BITS;
     uint64_t n_slots = is_address ? ip6_range_size(pool->range) : pool->size;
     struct status_pool6 row = *use;
+    const uint32_t n_lent = count_lent(d, pool->range);
 
     if (d->n[is_address ? LEASE6_ADDRESS : LEASE6_PREFIX]++ >= POOLS_SHOWN) {
         return;
     }
     row.network = d->network;
+    row.used += n_lent;
+    row.free -= n_lent < row.free ? n_lent : row.free;
 
     json_t *json = status_json(&status_pool6_shape, &row);
 
@@ -165,11 +205,13 @@ static bool read_map(struct call *call, const struct admin_sources *sources)
         return false;
     }
 
-    struct drawing d = { .store = sources->store,
+    struct drawing d = { .sources = sources,
+                         .store = sources->store,
                          .now = replica_cluster_time(sources->replica),
                          .network = name,
                          .pools = json_array() };
 
+    list_lent(&d, &call->arena, n);
     status_v6_visit_pools(sources, &call->arena, &n->ipv6, draw_pool, &d);
     call->json = json_pack(
         "{s:s, s:o, s:o, s:I, s:I}",

@@ -3,6 +3,7 @@
 #include "base/reader.h"
 #include "server/admin/common/loop_read.h"
 #include "server/admin/leases/columns.h"
+#include "server/admin/leases/lent.h"
 #include "server/admin/leases/oui.h"
 #include "server/admin/networks/address_map.h"
 #include "server/admin/networks/subnet_options.h"
@@ -155,7 +156,7 @@ static struct detail detail_of(
     const struct reservation *r = network_map_reservation_of_address(map, address);
     const struct block *block = block_table_of_address(network_map_blocks(map), address);
     struct detail d = { .address = address };
-    struct command loan;
+    struct lease stored;
 
     d.has_lease =
         address_map_holder(m, address, &d.lease) && !lease_period_is_idle(&d.lease.period);
@@ -176,10 +177,9 @@ static struct detail detail_of(
             .hw_address = r == NULL ? (struct bytes){ 0 } : arena_copy(arena, r->hw_address),
         };
     }
-    if (!d.has_lease &&
-        exchanges_find_loan(m->sources->exchanges, ip_prefix_of_host4(address), &loan)) {
+    if (d.has_lease && lease_table_find(store_leases(m->sources->store), address, &stored) &&
+        lease_period_is_idle(&stored.period)) {
         d.what = "lent";
-        d.lease.hw_address = arena_copy(arena, loan.bind.hw_address);
     }
     d.label =
         arena_copy(arena, store_label(m->sources->store, d.lease.client_key, d.lease.hw_address));
@@ -227,6 +227,12 @@ static void add_use(json_t *json, const struct admin_sources *sources, const str
         uint64_t recallable = exchanges_recallable4(sources->exchanges, &pools[i], 1).used;
 
         pool_figures_add(&use, store_map(store), store_leases(store), &pools[i], 1);
+        for (struct lent_walk w = { .loan = NULL }; use.free > 0 && lent_next_free(sources, &w);) {
+            if (!w.is_ipv6 && ip4_range_contains(pools[i].range, w.row.address)) {
+                use.used++;
+                use.free--;
+            }
+        }
         recallable = recallable < use.used ? recallable : use.used;
         all_recallable += recallable;
         all.size += use.size;

@@ -2,10 +2,12 @@
 #include <string.h>
 
 #include "server/admin/common/loop_read.h"
+#include "server/admin/leases/lent.h"
 #include "server/admin/status/status6.h"
 #include "server/config/values.h"
 #include "server/exchange/holds.h"
 #include "server/policy/admission.h"
+#include "storage/settings/network6.h"
 
 /* GET /v1/networks: the configured networks, with their pool utilization. */
 
@@ -47,6 +49,33 @@ static void collect_v6(
     }
 }
 
+static void count_lent(const struct admin_sources *sources, struct list *list)
+{
+    const struct network_map *map = store_map(sources->store);
+
+    for (struct lent_walk w = { .loan = NULL }; list->at != NULL && lent_next_free(sources, &w);) {
+        const struct network *network = NULL;
+
+        if (w.is_ipv6) {
+            network = network6_locate(map, w.row6.prefix).network;
+        } else {
+            (void)network_map_subnet_of(map, w.row.address, &network);
+        }
+        if (network == NULL) {
+            continue;
+        }
+
+        struct listed *l = &list->at[network - network_map_settings(map)->networks];
+
+        if (w.is_ipv6) {
+            l->use6.used++;
+        } else if (l->use.free > 0) {
+            l->use.used++;
+            l->use.free--;
+        }
+    }
+}
+
 /* Runs on the loop thread. It costs as much as the pool count that the loop does every second. */
 static bool collect_networks(struct call *call, const struct admin_sources *sources)
 {
@@ -75,6 +104,7 @@ static bool collect_networks(struct call *call, const struct admin_sources *sour
             collect_v6(&call->arena, sources, network, l);
         }
     }
+    count_lent(sources, list);
     return false;
 }
 

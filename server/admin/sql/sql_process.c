@@ -91,7 +91,9 @@ int sql_process_run(
     const struct query_limits *limits,
     struct rows *ret_rows)
 {
-    size_t n = strlen(sql) + 1;
+    const size_t n_sql = strlen(sql) + 1;
+    const size_t n_overlay = limits->overlay == NULL ? 0 : strlen(limits->overlay) + 1;
+    const size_t n = n_sql + n_overlay;
     struct sql_process_request *request = NULL;
     int r = ERR_NOMEM;
 
@@ -103,7 +105,12 @@ int sql_process_run(
     if (request != NULL) {
         request->limits = *limits;
         (void)snprintf(request->database, sizeof request->database, "%s", database);
-        memcpy(request + 1, sql, n);
+        request->n_sql = n_sql;
+        request->n_overlay = n_overlay;
+        memcpy(request + 1, sql, n_sql);
+        if (limits->overlay != NULL) {
+            memcpy((char *)(request + 1) + n_sql, limits->overlay, n_overlay);
+        }
         r = run_child(config, bytes_of(request, sizeof *request + n), limits->ms, ret_rows);
     }
     free(request);

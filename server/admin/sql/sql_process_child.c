@@ -3,12 +3,11 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include "base/err.h"
 #include "base/memory.h"
 #include "server/admin/sql/sql_process_ipc.h"
 
 /* The child process that runs one SQL statement (sql_process.h). */
-
-enum { REQUEST_MAX = sizeof(struct sql_process_request) + 64 * 1024 };
 
 static bool write_all(const void *data, size_t n)
 {
@@ -39,21 +38,39 @@ static size_t size_of(const char *text)
     return text == NULL ? 0 : strlen(text) + 1;
 }
 
+/* Returns the next @size bytes of the input as a new string, or NULL if they are missing. */
+static char *read_text(size_t size)
+{
+    char *text = size == 0 ? NULL : malloc(size);
+
+    if (text != NULL && read_all(text, size) == size && text[size - 1] == '\0') {
+        return text;
+    }
+    free(text);
+    return NULL;
+}
+
 int sql_process_main(void)
 {
-    static char text[REQUEST_MAX + 1];
     struct sql_process_request request;
-    struct sql_process_response response = { .outcome = 0 };
-    size_t n = read_all(text, REQUEST_MAX);
+    struct sql_process_response response = { .outcome = ERR_NOMEM };
 
     (void)prctl(PR_SET_NAME, "question");
     memory_mark_expendable();
-    if (n <= sizeof request) {
+    if (read_all((char *)&request, sizeof request) != sizeof request) {
         return EXIT_FAILURE;
     }
-    memcpy(&request, text, sizeof request);
-    response.outcome = rows_run(
-        request.database, text + sizeof request, &request.limits, ROWS_AS_ARRAYS, &response.rows);
+
+    char *sql = read_text(request.n_sql);
+    char *overlay = read_text(request.n_overlay);
+
+    request.limits.overlay = overlay;
+    if (sql != NULL && (overlay != NULL || request.n_overlay == 0)) {
+        response.outcome =
+            rows_run(request.database, sql, &request.limits, ROWS_AS_ARRAYS, &response.rows);
+    }
+    free(sql);
+    free(overlay);
     response.n_columns = size_of(response.rows.columns);
     response.n_list = size_of(response.rows.list);
 

@@ -7,9 +7,10 @@
 
 /* The messages between the server and its SQL child process. Both are the same binary, so raw
  * structs are sent. */
-struct sql_process_request { /* followed by the NUL-terminated statement */
+struct sql_process_request { /* followed by the statement and the overlay, each NUL-terminated */
     char database[PATH_MAX];
-    struct query_limits limits;
+    struct query_limits limits; /* its pointer is not valid in the child */
+    size_t n_sql, n_overlay;
 };
 
 struct sql_process_response { /* followed by rows.columns and rows.list, each NUL-terminated */

@@ -7,6 +7,7 @@
 #include "server/admin/common/call.h"
 #include "server/admin/common/handler.h"
 #include "server/admin/leases/columns.h"
+#include "server/admin/leases/lent.h"
 #include "storage/store6.h"
 
 enum {
@@ -170,8 +171,7 @@ void refused_collect(
     const struct admin_sources *sources, struct arena *arena, struct refused_list *ret_list)
 {
     const struct findings *findings = exchanges_findings(sources->exchanges);
-    struct instant wall =
-        wall_of(store_wall(sources->store), replica_cluster_time(sources->replica));
+    struct instant wall = wall_of(store_wall(sources->store), lent_now(sources));
     struct instant now = exchanges_now(sources->exchanges);
     unsigned cursor = 0;
     struct found f;

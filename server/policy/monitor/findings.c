@@ -277,3 +277,11 @@ void findings_forget(struct findings *f, unsigned cursor)
 {
     f->heads[cursor - 1].hash = 0;
 }
+
+void findings_withdraw(struct findings *f, uint32_t node, const struct finding *one)
+{
+    const uint64_t hash = hash_of(f, node, one);
+    struct head *h = &f->heads[slot_of(f, hash, (struct instant){ 0 })];
+
+    h->hash = h->hash == hash ? 0 : h->hash;
+}

@@ -59,6 +59,9 @@ bool findings_next(
 /* Removes the finding that findings_next() has just returned with @cursor. */
 void findings_forget(struct findings *f, unsigned cursor);
 
+/* Removes what @node (0: this one) has found about the subject of @one. */
+void findings_withdraw(struct findings *f, uint32_t node, const struct finding *one);
+
 DEFINE_FREEP(findings);
 
 #endif

@@ -59,7 +59,7 @@ static const struct query_sink sink = { .columns = take_columns, .row = take_row
 
 static int ask(const char *sql, uint32_t rows, uint32_t ms)
 {
-    struct query_limits limits = { rows, ms };
+    struct query_limits limits = { .rows = rows, .ms = ms };
 
     answer[0] = '\0';
     return query_run(file_in(dir, "leases.db"), sql, &limits, &sink, error);
@@ -433,7 +433,7 @@ TEST(a_row_that_does_not_fit_ends_the_answer)
 
 TEST(a_missing_database_is_an_error)
 {
-    struct query_limits limits = { 1, 1000 };
+    struct query_limits limits = { .rows = 1, .ms = 1000 };
 
     assert_int_equal(query_run(file_in(dir, "none.db"), "SELECT 1", &limits, &sink, error), ERR_IO);
 }
@@ -525,7 +525,7 @@ TEST(a_slow_query_holds_up_no_other)
 {
     int outcome = -1;
     const struct query_sink slow = { &outcome, take_columns, wait_for_another_query };
-    const struct query_limits limits = { 1, 60000 };
+    const struct query_limits limits = { .rows = 1, .ms = 60000 };
 
     three_leases();
     assert_int_equal(query_run(database, "SELECT 1", &limits, &slow, error), 0);

@@ -1,0 +1,27 @@
+// Says how many new clients a node without quorum can serve: it has only its spare addresses.
+
+import { state } from "./state.js";
+import { plural } from "./words.js";
+
+/**
+ * @param {string} network
+ * @returns {number | null} this node's unused IPv4 spare addresses there; null with quorum
+ */
+export function sparesAlone(network) {
+  /** @type {{majority: boolean, spares: {network: string, family: number, left: number}[]}} */
+  const { majority, spares } = state.status;
+  return majority ? null : spares.find((s) => s.network === network && s.family === 4)?.left ?? 0;
+}
+
+/**
+ * @param {string} network
+ * @returns {string | null} null with quorum
+ */
+export function roomAlone(network) {
+  const left = sparesAlone(network);
+  if (left === null) {
+    return null;
+  }
+  const addresses = left === 0 ? "no address" : plural(left, "address", "addresses");
+  return `While this node is alone, it has ${addresses} for new clients.`;
+}
