@@ -1,4 +1,7 @@
 #include <errno.h>
+#include <ifaddrs.h>
+#include <net/if_arp.h>
+#include <netpacket/packet.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -13,9 +16,10 @@
  * Lets a node from the set-up follow its host to another address.
  *
  * While the host lacks the address of node.yaml, the node takes its successor: an address of the
- * same interface, or else of the same subnet. It takes no other, because that may be a router's
- * WAN address while its LAN is still down. node.yaml stays as it is, and an operator's own is
- * taken literally. The peers learn the address from the node's Hello.
+ * same interface. Any other may be a router's WAN address while its LAN is down, even in the same
+ * subnet. Only a host with a single interface follows within the subnet when that gets a new name.
+ * node.yaml stays as it is, and an operator's own is taken literally. The peers learn the address
+ * from the node's Hello.
  */
 
 static const char interface_file[] = "interface";
@@ -25,6 +29,25 @@ enum { LOOK_MS = 1000, SETTLE_MS = 5000 };
 static bool is_here(struct ip4 address)
 {
     return host_try_listening(address, 0) != EADDRNOTAVAIL;
+}
+
+/* Returns whether the host has no Ethernet interface but @name, with or without an address. */
+static bool is_only_interface(const char *name)
+{
+    struct ifaddrs *all = NULL;
+    bool is_only = true;
+
+    if (getifaddrs(&all) != 0) {
+        return false;
+    }
+    for (const struct ifaddrs *i = all; i != NULL && is_only; i = i->ifa_next) {
+        const struct sockaddr_ll *link = (const void *)i->ifa_addr;
+
+        is_only = link == NULL || link->sll_family != AF_PACKET ||
+                  link->sll_hatype != ARPHRD_ETHER || strcmp(i->ifa_name, name) == 0;
+    }
+    freeifaddrs(all);
+    return is_only;
 }
 
 /* A DHCP client without a lease may take a link-local address (RFC 3927). */
@@ -37,10 +60,11 @@ static struct ip4 find_successor(const struct own_address *o)
     int best_rank = 0;
 
     for (const struct host_link *l = links; l < links + n; l++) {
-        const int rank = 2 * (strcmp(l->interface, o->interface) == 0) +
-                         ip4_prefix_contains(l->subnet, o->configured);
+        const bool is_own = strcmp(l->interface, o->interface) == 0;
+        const int rank = 2 * is_own + ip4_prefix_contains(l->subnet, o->configured);
 
-        if (rank > best_rank && !ip4_prefix_contains(link_local, l->address)) {
+        if (rank > best_rank && !ip4_prefix_contains(link_local, l->address) &&
+            (is_own || is_only_interface(l->interface))) {
             best = l->address;
             best_rank = rank;
         }
@@ -67,7 +91,7 @@ static void read_interface(const char *dir, char ret_name[IF_NAMESIZE])
     }
 }
 
-/* Without the file, as on a full disk, the node still follows within its subnet. */
+/* Without the file, as on a full disk, a host with one interface still follows in its subnet. */
 static void note_interface(struct own_address *o, const char *dir)
 {
     struct host_link links[HOST_LINKS_MAX];

@@ -107,13 +107,31 @@ def test_a_new_node_joins_the_moved_ones_and_restarts_for_a_move_only_with_quoru
 
 
 def test_a_node_waits_for_its_own_interface_and_takes_no_other(lab):
-    """As on a router whose WAN comes up before its LAN."""
+    """As on a router whose WAN comes up before its LAN, behind a modem that uses the same subnet."""
     node = lab.nodes[1]
     node.stop()
     lab.ip(node.namespace, "-4", "address", "flush", "dev", "lan0")
     lab.ip(node.namespace, "address", "add", "169.254.7.7/16", "dev", "lan0")
     lab.add_bridge("wan")
     lab.plug(node.namespace, "wan0", "wan", "203.0.113.2/24")
+    lab.ip(node.namespace, "address", "add", f"{LAN}.64/24", "dev", "wan0")
     node.start()
     own = node.wait_until(lambda status: [m for m in status["members"] if m["self"]])[0]
     assert own["https"] == f"https://{LAN}.1:8443"
+
+
+def test_a_node_follows_a_renamed_interface_only_if_it_has_no_other(lab):
+    node = lab.nodes[2]
+
+    def address_after_restart():
+        node.stop()
+        node.start()
+        return node.wait_until(lambda status: [m for m in status["members"] if m["self"]])[0]["https"]
+    lab.add_bridge("modem")
+    lab.plug(node.namespace, "eth9", "modem", f"{LAN}.65/24")
+    lab.ip(node.namespace, "-4", "address", "flush", "dev", "lan0")
+    lab.ip(node.namespace, "link", "set", "lan0", "down")
+    lab.ip(node.namespace, "link", "set", "lan0", "name", "port0")
+    assert address_after_restart() == f"https://{LAN}.2:8443"
+    lab.ip(node.namespace, "link", "del", "port0")
+    assert address_after_restart() == f"https://{LAN}.65:8443"
