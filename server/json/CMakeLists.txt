@@ -3,4 +3,8 @@ pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson)
 
 add_library(json STATIC rows.c)
 target_include_directories(json PUBLIC ${PROJECT_SOURCE_DIR})
-target_link_libraries(json PUBLIC store base PRIVATE flags PkgConfig::JANSSON)
+target_link_libraries(json PUBLIC bounded store base PRIVATE flags PkgConfig::JANSSON)
+
+# Parses JSON from outside, within a budget of memory.
+add_library(bounded STATIC bounded.c)
+target_link_libraries(bounded PUBLIC base PkgConfig::JANSSON PRIVATE flags)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "server/json/bounded.h"
 #include "server/json/member.h"
 
 enum {
@@ -140,7 +141,7 @@ static json_t *decode_part(const char *part)
         return NULL;
     }
 
-    json_t *value = json_loadb((const char *)text, n, JSON_REJECT_DUPLICATES, NULL);
+    json_t *value = bounded_load(bytes_of(text, n), JSON_REJECT_DUPLICATES, BOUNDED_MESSAGE, NULL);
 
     free(text);
     return value;

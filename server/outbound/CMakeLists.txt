@@ -16,4 +16,4 @@ target_include_directories(outbound PUBLIC ${PROJECT_SOURCE_DIR})
 target_compile_definitions(outbound PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(outbound
   PUBLIC base PkgConfig::JANSSON
-  PRIVATE flags config PkgConfig::CURL Threads::Threads)
+  PRIVATE flags bounded config PkgConfig::CURL Threads::Threads)

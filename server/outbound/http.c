@@ -6,6 +6,7 @@
 
 #include "base/monotonic.h"
 #include "server/config/url.h"
+#include "server/json/bounded.h"
 #include "server/outbound/explanation.h"
 #include "server/outbound/own_network.h"
 #include "server/outbound/secret.h"
@@ -283,7 +284,8 @@ static struct outbound_result perform(struct session *s, const struct curl_slist
     s->has_requested = n_requested > 0;
     (void)curl_easy_getinfo(s->curl, CURLINFO_RESPONSE_CODE, &reply->status);
     reply->date = date < 0 ? 0 : date;
-    reply->json = json_loadb(reply->body, reply->n, JSON_REJECT_DUPLICATES, NULL);
+    reply->json = bounded_load(
+        bytes_of(reply->body, reply->n), JSON_REJECT_DUPLICATES, BOUNDED_MESSAGE, NULL);
 
     struct outbound_result result = result_of(s, code);
 

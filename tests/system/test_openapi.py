@@ -217,6 +217,7 @@ REQUESTS = [
     ("POST", "/v1/reservations:import?dry-run=yes", "ip,mac,room\n192.168.77.31,02:00:00:00:00:31\nx\n",
      {"Content-Type": "text/csv"}, 200),
     ("POST", "/v1/reservations:import", {"reservations": []}, {}, 400),
+    ("POST", "/v1/reservations:import", {"reservations": [{}] * 130000}, {}, 413),
     ("GET", "/v1/reservations", None, {}, 200),
     ("GET", "/v1/reservations?seen=yes", None, {}, 200),
     ("GET", "/v1/reservations?seen=x", None, {}, 400),

@@ -24,6 +24,7 @@
 #include "server/admin/http/kea_http.h"
 #include "server/admin/http/plain_http.h"
 #include "server/admin/http/source.h"
+#include "server/json/bounded.h"
 
 struct http {
     struct MHD_Daemon *daemon;
@@ -234,12 +235,16 @@ const char *http_unknown_argument(
 json_t *http_json_body(const struct http_request *request, struct http_answer *answer)
 {
     json_error_t error;
-    const char *text = request->body.n == 0 ? "" : (const char *)request->body.at;
-    json_t *body = json_loadb(text, request->body.n, 0, &error);
+    const unsigned most = request->needed == ROLE_READ ? 4 * BOUNDED_MESSAGE : BOUNDED_BODY;
+    json_t *body =
+        bounded_load(request->body, 0, memory_limit(most, MEMORY_FOR_REQUEST_BODY), &error);
     char cause[JSON_ERROR_TEXT_LENGTH];
     char detail[2 * JSON_ERROR_TEXT_LENGTH];
 
-    if (body == NULL) {
+    if (body == NULL && error.line == 0) {
+        http_problemf(
+            answer, MHD_HTTP_CONTENT_TOO_LARGE, "the body has %s; send less at a time", error.text);
+    } else if (body == NULL) {
         (void)snprintf(
             detail,
             sizeof detail,

@@ -131,7 +131,7 @@ __attribute__((format(printf, 3, 4))) void http_problemf(
     struct http_answer *answer, unsigned status, const char *format, ...);
 
 /* Parses the body as JSON. Returns a new value, or NULL with 400 and the error's position in
- * @answer. */
+ * @answer; 413 if it has too many values. */
 json_t *http_json_body(const struct http_request *request, struct http_answer *answer);
 
 /* Stands between a server and the handlers of its routes. */

@@ -10,6 +10,7 @@
 #include "base/printable.h"
 #include "proto/identifier.h"
 #include "proto/option/text.h"
+#include "server/json/bounded.h"
 
 enum { HEADING_MAX = 64, QUOTED_MAX = 64 };
 
@@ -321,7 +322,8 @@ static json_t *take_identifier(json_t *fields, const struct reservation_column *
 
 static json_t *take_json(json_t *fields, const char *key, const char *text)
 {
-    json_t *value = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+    json_t *value =
+        bounded_load(bytes_of_text(text), JSON_REJECT_DUPLICATES, BOUNDED_MESSAGE, NULL);
 
     if (value == NULL) {
         return json_string("expected a JSON object like {\"routers\": [\"10.0.0.1\"]}");

@@ -24,6 +24,7 @@
 #include "server/ctl/setup/switch_over.h"
 #include "server/ctl/setup/uploads.h"
 #include "server/ctl/setup/way_out.h"
+#include "server/json/bounded.h"
 #include "server/json/member.h"
 
 enum { CLOCKS_APART_MAX_S = 10 * 60, COMMENT_TEXT_MAX = 96 };
@@ -376,6 +377,19 @@ static int run_named(const char *name, struct step *s)
     return ctl_fail(CTL_USAGE, "the set-up has no such step");
 }
 
+/* Returns NULL if the input is no JSON, which has no NUL. */
+static json_t *read_order(void)
+{
+    const unsigned budget = memory_limit(BOUNDED_BODY, MEMORY_FOR_REQUEST_BODY);
+    char *text = NULL;
+    size_t size = 0;
+    const ssize_t n = getdelim(&text, &size, '\0', stdin);
+    json_t *order = n > 0 ? bounded_load(bytes_of(text, (size_t)n), 0, budget, NULL) : NULL;
+
+    free(text);
+    return order;
+}
+
 int setup_steps_main(void)
 {
     /* Whatever else is printed belongs to the report. */
@@ -387,7 +401,7 @@ int setup_steps_main(void)
     setlinebuf(stdout);
     memory_mark_expendable();
 
-    json_t *order = json_loadf(stdin, 0, NULL);
+    json_t *order = read_order();
     struct step s = {
         .order = order,
         .result = json_object(),

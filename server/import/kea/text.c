@@ -3,6 +3,7 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "base/memory.h"
 #include "base/utf8.h"
 
 enum { DEPTH_MAX = 64 };
@@ -14,6 +15,7 @@ struct reading {
     size_t at;
     unsigned line;
     unsigned depth;
+    uint64_t n_values;
     bool is_bad;
 };
 
@@ -159,6 +161,9 @@ static void read_value(struct reading *r, struct tree *outer, const char *name, 
     struct tree *n = tree_add(r->plan, outer, name, "", line);
     int c = peek(r);
 
+    if (++r->n_values > memory_size() / 4 / sizeof *n) {
+        fail(r, "no more values than fit this host's memory");
+    }
     if (n == NULL || skip_include(r)) {
         return;
     }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/err.h"
+#include "base/memory.h"
 #include "base/own.h"
 #include "base/utf8.h"
 #include "proto/command.h"
@@ -10,6 +11,7 @@
 #include "proto/dhcp6/duid.h"
 #include "server/import/rsc/parts.h"
 #include "server/import/text/lease.h"
+#include "server/json/bounded.h"
 
 /*
  * Reads leases in JSON: the response of RouterOS to GET /rest/ip/dhcp-server/lease, in which all
@@ -341,11 +343,13 @@ static int read_list(
     text = utf8_is_valid(text) ? text : decoded(in, text);
 
     /* Some clients end their host name with a NUL. */
-    json_t *root = json_loadb((const char *)text.at, text.n, JSON_ALLOW_NUL, &error);
+    json_t *root = bounded_load(text, JSON_ALLOW_NUL, memory_size() / 2, &error);
     size_t i = 0;
     json_t *entry = NULL;
 
-    if (root == NULL) {
+    if (root == NULL && error.line == 0) {
+        plan_note(in->plan, PLAN_PROBLEM, 0, "it has %s: split it", error.text);
+    } else if (root == NULL) {
         plan_note(
             in->plan,
             PLAN_PROBLEM,
