@@ -11,6 +11,7 @@
 #include "storage/store6.h"
 #include "storage/store_ended.h"
 #include "storage/store_names.h"
+#include "storage/store_tokens.h"
 
 /* The replica's periodic work: status messages, timeouts of proposals, timestamps of entries, lease
  * expiry, registering this node in the log, and tracking the leader. */
@@ -407,16 +408,17 @@ static void propose_node(struct replica *r)
 }
 
 /*
- * Returns whether an entry is due only for its timestamp: so that a prefix ends, so that the SQL
- * views show that a lease has expired, or because the only voter stops. With an old log, its next
- * start would wait for members that a restored disk image may have forgotten (rollback.c).
+ * Returns whether an entry is due only for its timestamp: so that a prefix or a token ends, so that
+ * the SQL views show that a lease has expired, or because the only voter stops. With an old log,
+ * its next start would wait for members that a restored disk image may have forgotten (rollback.c).
  */
 static bool needs_recent_entry(const struct replica *r)
 {
     const struct status_table *t = &r->status;
     const bool is_last_entry = t->members[t->self].is_stopping && status_count_voters(t) == 1;
 
-    if (replica_is_ready_leader(r) && store6_has_due_prefix(r->store, upkeep_stamp(r))) {
+    if (replica_is_ready_leader(r) && (store6_has_due_prefix(r->store, upkeep_stamp(r)) ||
+                                       store_has_due_token(r->store, upkeep_stamp(r)))) {
         return true;
     }
     return replica_is_ready_leader(r) && (is_last_entry || store_hides_expiry(r->store)) &&

@@ -25,6 +25,10 @@ struct store;
  * an account with this account_token(). */
 bool store_accepts_token(const struct store *s, struct bytes hash, struct instant now);
 
+/* Returns whether a token has expired between the last log entry and @now. Without another entry,
+ * a start with wrong clocks would not know that. */
+bool store_has_due_token(const struct store *s, struct instant now);
+
 /* Gets all @n tokens, which are valid only during the call. */
 typedef void store_token_listener(void *data, const struct cluster_token *tokens, unsigned n);
 

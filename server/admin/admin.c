@@ -93,9 +93,12 @@ static void on_tokens(void *data, const struct cluster_token *tokens, unsigned n
     tokens_set_cluster(data, tokens, n);
 }
 
-static void tell_time(struct tokens *tokens, const struct store *store)
+static void tell_time(struct tokens *tokens, const struct admin_sources *sources)
 {
-    tokens_set_time(tokens, wall_of(store_wall(store), store_cluster_time(store)));
+    const struct instant now =
+        instant_max(store_cluster_time(sources->store), replica_cluster_time(sources->replica));
+
+    tokens_set_time(tokens, store_wall(sources->store), now);
 }
 
 /* HTTPS requires authentication. Returns 0 or ERR_NOMEM. */
@@ -106,7 +109,7 @@ static int init_tokens(struct admin *a)
         return ERR_NOMEM;
     }
     store_watch_tokens(a->sources.store, on_tokens, a->tokens);
-    tell_time(a->tokens, a->sources.store);
+    tell_time(a->tokens, &a->sources);
     return 0;
 }
 
@@ -255,7 +258,7 @@ void admin_tick(struct admin *a)
     struct instant now = exchanges_now(a->sources.exchanges);
 
     if (a->tokens != NULL) {
-        tell_time(a->tokens, a->sources.store);
+        tell_time(a->tokens, &a->sources);
         account_keeper_tick(a->accounts);
     }
     (void)start_notifier(a); /* the next tick tries again */

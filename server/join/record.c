@@ -5,6 +5,7 @@
 
 #include "base/reader.h"
 #include "base/writer.h"
+#include "storage/store.h"
 
 static const char token_kind[] = "join-token", roster_kind[] = "roster", roster_name[] = "members";
 
@@ -37,7 +38,7 @@ static void read_text(struct reader *from, char *out, size_t size)
 }
 
 /* Ignores what a later version has appended. */
-static bool decode(const struct cluster_secret *row, struct join_record *r)
+static bool decode(const struct store *s, const struct cluster_secret *row, struct join_record *r)
 {
     if (row == NULL || row->hidden.n != sizeof r->hash || row->name.n != sizeof r->name - 1) {
         return false;
@@ -48,7 +49,8 @@ static bool decode(const struct cluster_secret *row, struct join_record *r)
     memcpy(r->name, row->name.at, sizeof r->name);
     memcpy(r->hash, row->hidden.at, sizeof r->hash);
     r->version = row->version;
-    r->expires_at.ms = (int64_t)reader_u64(&from);
+    r->expires_at =
+        wall_deadline(store_wall(s), row->put_at, (struct instant){ (int64_t)reader_u64(&from) });
     r->is_witness = reader_u8(&from) != 0;
     r->is_done = reader_u8(&from) != 0;
     r->is_withdrawn = reader_u8(&from) != 0;
@@ -109,7 +111,7 @@ struct secret_change join_record_removal(const struct join_record *r)
 
 bool join_record_find(const struct store *s, const char *name, struct join_record *ret_record)
 {
-    return decode(store_secret(s, token_kind, name), ret_record);
+    return decode(s, store_secret(s, token_kind, name), ret_record);
 }
 
 bool join_record_next(const struct store *s, unsigned *cursor, struct join_record *ret_record)
@@ -118,7 +120,7 @@ bool join_record_next(const struct store *s, unsigned *cursor, struct join_recor
 
     do {
         row = store_next_secret(s, token_kind, cursor);
-    } while (row != NULL && !decode(row, ret_record));
+    } while (row != NULL && !decode(s, row, ret_record));
     return row != NULL;
 }
 

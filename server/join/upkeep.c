@@ -45,12 +45,16 @@ static bool is_expected(const struct joining *j, uint32_t node)
 
 static void lead(struct joining *j, struct roster *next)
 {
+    const struct instant logged = wall_of(store_wall(j->store), store_cluster_time(j->store));
     struct join_record r;
     unsigned cursor = 0;
 
     while (join_record_next(j->store, &cursor, &r)) {
         if (r.key.node != 0 && !r.is_done) {
             settle(j, &r);
+        }
+        if (join_record_state(&r, joining_now(j)) != join_record_state(&r, logged)) {
+            joining_store(j, &r, NULL); /* so that a start with wrong clocks finds it expired */
         }
     }
     for (unsigned i = next->n; i > 0; i--) {

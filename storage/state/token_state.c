@@ -33,13 +33,34 @@ const struct cluster_token *state_token(const struct store *s, struct bytes name
     return NULL;
 }
 
+static bool is_valid_at(const struct store *s, const struct cluster_token *t, struct instant now)
+{
+    return t->expires_at.ms == 0 || instant_before(
+                                        wall_of(&s->wall, now),
+                                        store_has(s, FEATURE_EXPIRY_LASTS)
+                                            ? wall_deadline(&s->wall, t->put_at, t->expires_at)
+                                            : t->expires_at);
+}
+
+bool store_has_due_token(const struct store *s, struct instant now)
+{
+    for (unsigned i = 0; i < s->tokens.n; i++) {
+        const struct cluster_token *t = &s->tokens.at[i];
+
+        if (!is_valid_at(s, t, now) && is_valid_at(s, t, s->meta.cluster_time)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool store_accepts_token(const struct store *s, struct bytes hash, struct instant now)
 {
     for (unsigned i = 0; i < s->tokens.n; i++) {
         const struct cluster_token *t = &s->tokens.at[i];
 
         if (bytes_equal(bytes_of(t->hash, sizeof t->hash), hash)) {
-            return t->expires_at.ms == 0 || instant_before(wall_of(&s->wall, now), t->expires_at);
+            return is_valid_at(s, t, now);
         }
     }
     return state_accepts_account(s, hash);

@@ -36,6 +36,16 @@ struct instant wall_to_cluster(const struct wall *w, struct instant wall)
     return wall;
 }
 
+struct instant wall_deadline(const struct wall *w, struct instant since, struct instant end)
+{
+    int64_t furthest_ms = wall_of(w, since).ms - since.ms;
+
+    for (unsigned i = w->n; i > 0 && instant_before(since, w->at[i - 1].since); i--) {
+        furthest_ms = w->at[i - 1].offset_ms > furthest_ms ? w->at[i - 1].offset_ms : furthest_ms;
+    }
+    return instant_max(instant_add_ms(end, wall_offset(w) - furthest_ms), (struct instant){ 0 });
+}
+
 int64_t wall_passed(const struct wall *w, struct instant renewed_at)
 {
     int64_t passed = 0;

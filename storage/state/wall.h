@@ -33,6 +33,12 @@ int64_t wall_offset(const struct wall *w); /* of the current period */
 struct instant wall_of(const struct wall *w, struct instant t);
 struct instant wall_to_cluster(const struct wall *w, struct instant wall);
 
+/*
+ * Returns the wall time @end, which was set at the cluster time @since, less what the clocks have
+ * been set back from their furthest since then. So no step revives or prolongs what ends at @end.
+ */
+struct instant wall_deadline(const struct wall *w, struct instant since, struct instant end);
+
 /* Returns the total outage time in ms since @renewed_at. A lease ends that much earlier. */
 int64_t wall_passed(const struct wall *w, struct instant renewed_at);
 

@@ -6,11 +6,12 @@ import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import faults
 import pytest
 from audit import let_lead
 from browser import Browser
 from commands import leasehold
-from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab
+from conftest import LEASEHOLD, equal_rows, network, no_crash, offline_ca_lab, usual_lab
 from https import JSON, ROLES, ask, offer
 from lab import wait_for
 from members import start_again
@@ -93,6 +94,34 @@ def test_an_expired_token_and_its_sessions_are_refused_on_every_node(lab):
         status, _, text = ask(node, "GET", "/v1/access", token, source="127.0.2.2")
         assert status == 401 and "has expired" in text
     assert "expired" in node.ctl("token", "list", "--cluster").splitlines()[1].split()
+
+
+def test_what_has_expired_stays_so_when_all_clocks_say_1970():
+    with usual_lab(nodes=1) as lab:
+        lab.start()
+        node = lab.nodes[1]
+        lasting = add(node, "lasting", "admin", "--for", "1d")
+
+        def joins():
+            return sorted(t["state"] for t in json.loads(ask(node, "GET", "/v1/join-tokens", lasting)[2])["join_tokens"])
+
+        def is_logged(expiry):
+            return wait_for(lambda: node.sql("select cluster_time from cluster")[0][0] >= expiry)
+        for lifetime in ("1d", "4s"):
+            made = json.loads(ask(node, "POST", "/v1/join-tokens", lasting, json.dumps({"for": lifetime}), headers=JSON)[2])
+        assert is_logged(made["expires_at"])
+        brief = add(node, "brief", "admin", "--for", "3s")
+        assert is_logged(node.sql("select min(expires_at) from tokens")[0][0])
+        node.kill()
+        faults.make_skewable(lab, node)
+        faults.set_skew(node, -1000 * int(time.time() - 60))
+        node.start()
+        node.wait_until(lambda status: status["majority"] and status["cluster_time"].startswith("1970"), 90)
+        assert wait_for(lambda: node.sql("select cluster_time < '1971' from cluster") == [(1,)])
+        assert joins() == ["expired", "open"]
+        listed = json.loads(ask(node, "GET", "/v1/tokens", lasting)[2])["tokens"]
+        assert [t["name"] for t in listed if t["expired"]] == ["brief"]
+        assert ask(node, "GET", "/v1/access", brief)[0] == 401
 
 
 def test_bad_input_is_refused_with_the_reason(lab):

@@ -1,7 +1,6 @@
 #include "server/admin/http/tokens.h"
 
 #include <pthread.h>
-#include <stdatomic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -31,9 +30,10 @@ struct token_list {
 /* This node's copy of the cluster tokens. It has a lock of its own, because the event loop writes
  * it, and must not wait for a thread that reads the token file. */
 struct replicated {
-    pthread_mutex_t lock; /* guards both lists; taken last */
+    pthread_mutex_t lock; /* guards the rest; taken last */
     struct token_list tokens, accounts;
-    _Atomic int64_t cluster_ms; /* wall time by the log */
+    struct wall wall;
+    struct instant now; /* cluster time */
 };
 
 struct tokens {
@@ -114,20 +114,25 @@ bool tokens_has_accounts(struct tokens *t)
     return has;
 }
 
-void tokens_set_time(struct tokens *t, struct instant wall)
+void tokens_set_time(struct tokens *t, const struct wall *wall, struct instant now)
 {
-    atomic_store(&t->cluster.cluster_ms, wall.ms);
+    (void)pthread_mutex_lock(&t->cluster.lock);
+    memcpy(t->cluster.wall.at, wall->at, wall->n * sizeof *wall->at);
+    t->cluster.wall.n = wall->n;
+    t->cluster.now = now;
+    (void)pthread_mutex_unlock(&t->cluster.lock);
 }
 
-/* Returns the later of the two clocks, so that a node whose clock is behind revives no token. */
-static struct instant later_clock(struct replicated *r)
+/* Either clock suffices, so that one which is behind revives no token. */
+static bool has_expired(const struct replicated *r, const struct cluster_token *t)
 {
     struct timespec own = { 0 };
 
     (void)clock_gettime(CLOCK_REALTIME, &own);
-    return instant_max(
-        (struct instant){ (int64_t)own.tv_sec * 1000 + own.tv_nsec / 1000000 },
-        (struct instant){ atomic_load(&r->cluster_ms) });
+    return t->expires_at.ms != 0 &&
+           ((int64_t)own.tv_sec * 1000 + own.tv_nsec / 1000000 >= t->expires_at.ms ||
+            !instant_before(
+                wall_of(&r->wall, r->now), wall_deadline(&r->wall, t->put_at, t->expires_at)));
 }
 
 /* Compares all tokens, so that the timing does not reveal which one matched. */
@@ -150,11 +155,14 @@ static int find_in_cluster(
     (void)pthread_mutex_lock(&r->lock);
     search(&r->tokens, hash, &found);
     search(&r->accounts, hash, &found);
+
+    const bool is_expired = has_expired(r, &found);
+
     (void)pthread_mutex_unlock(&r->lock);
     if (found.role == ROLE_NONE) {
         return TOKENS_UNKNOWN;
     }
-    if (found.expires_at.ms != 0 && !instant_before(later_clock(r), found.expires_at)) {
+    if (is_expired) {
         return TOKENS_EXPIRED;
     }
     ret_identity->role = (enum role)found.role;

@@ -3,6 +3,7 @@
 
 #include "base/ip4.h"
 #include "server/config/token_file.h"
+#include "storage/state/wall.h"
 #include "storage/store_tokens.h"
 
 /*
@@ -42,10 +43,10 @@ struct token_ref {
 int tokens_new(struct tokens **ret_tokens, const char *path); /* 0 or ERR_NOMEM; @path is copied */
 struct tokens *tokens_free(struct tokens *t);
 
-/* Replace the cluster tokens by a copy of @tokens, and set the wall time of the log. A token has
+/* Replace the cluster tokens by a copy of @tokens, and set the time of the cluster. A token has
  * expired when either that or this node's clock says so. Neither waits for the token file. */
 void tokens_set_cluster(struct tokens *t, const struct cluster_token *tokens, unsigned n);
-void tokens_set_time(struct tokens *t, struct instant wall);
+void tokens_set_time(struct tokens *t, const struct wall *wall, struct instant now);
 
 /* Replaces the accounts. To sessions and changes, each is a cluster token whose hash is its
  * account_token(). */

@@ -439,12 +439,14 @@ SELECT
     CAST(t.name AS TEXT) AS name,
     CASE t.role WHEN 1 THEN 'read' WHEN 2 THEN 'operate' WHEN 4 THEN 'prefix' ELSE 'admin' END AS role,
     strftime('%Y-%m-%dT%H:%M:%fZ', nullif(t.expires_at_ms, 0) / 1000.0, 'unixepoch') AS expires_at,
-    t.expires_at_ms BETWEEN 1 AND (julianday('now') - 2440587.5) * 86400000 AS expired,
+    t.expires_at_ms BETWEEN 1 AND max((julianday('now') - 2440587.5) * 86400000, -- or the furthest that the clocks were since
+        (SELECT cluster_time_ms FROM meta) + (SELECT max(offset_ms) FROM (
+            SELECT t.put_at_wall - t.put_at_ms AS offset_ms UNION ALL SELECT offset_ms FROM wall WHERE since_ms > t.put_at_ms))) AS expired,
     CAST(t.author AS TEXT) AS author,
     strftime('%Y-%m-%dT%H:%M:%fZ', t.put_at_wall / 1000.0, 'unixepoch') AS put_at,
     nullif(t.expires_at_ms, 0) AS expires_at_ms,
     t.put_at_wall AS put_at_ms
-FROM (SELECT name, role, expires_at_ms, author,
+FROM (SELECT name, role, expires_at_ms, author, put_at_ms,
     put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall FROM token) AS t;
 
 -- Every node that ever joined, or was added.

@@ -126,6 +126,7 @@ TEST(a_flood_of_addresses_forgets_the_oldest_and_nothing_else)
 
 TEST(a_cluster_token_needs_no_file_and_expires_by_either_clock)
 {
+    static const struct wall none;
     const struct instant far = { INT64_C(200000000000000) }; /* in the year 8307 */
     struct cluster_token desk = { .name = "desk", .role = ROLE_OPERATE, .expires_at = far };
 
@@ -137,10 +138,10 @@ TEST(a_cluster_token_needs_no_file_and_expires_by_either_clock)
     const struct token_ref ref = tokens_ref(tokens, "Bearer lht_desk");
 
     assert_int_equal(tokens_role(&ref), ROLE_OPERATE);
-    tokens_set_time(tokens, far);
+    tokens_set_time(tokens, &none, far);
     assert_int_equal(check("Bearer lht_desk", here, 0), TOKENS_EXPIRED);
     assert_int_equal(tokens_role(&ref), ROLE_NONE);
-    tokens_set_time(tokens, (struct instant){ 0 });
+    tokens_set_time(tokens, &none, (struct instant){ 0 });
     desk.expires_at.ms = 1;
     tokens_set_cluster(tokens, &desk, 1);
     assert_int_equal(check("Bearer lht_desk", here, 0), TOKENS_EXPIRED);

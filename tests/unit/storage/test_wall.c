@@ -56,9 +56,29 @@ TEST(an_outage_counts_for_leases_of_before_it)
     assert_ptr_equal(wall_last_confirmed(&wall), &wall.at[2]);
 }
 
+TEST(clocks_that_go_back_take_a_deadline_with_them)
+{
+    static const struct wall back = {
+        .n = 2,
+        .at = { { .since = { 1000 }, .offset_ms = 500 },
+               { .since = { 2000 }, .offset_ms = -1500 } },
+    };
+    static const struct wall only_back = { .n = 1,
+                                           .at = { { .since = { 2000 }, .offset_ms = -1500 } } };
+    const struct instant early = { 10 }, end = { 9000 };
+
+    assert_int_equal(wall_deadline(&wall, early, end).ms, 9000);
+    assert_int_equal(wall_deadline(&only_back, early, end).ms, 7500);
+    assert_int_equal(wall_deadline(&back, early, end).ms, 7000);
+    assert_int_equal(wall_deadline(&back, (struct instant){ 1999 }, end).ms, 7000);
+    assert_int_equal(wall_deadline(&back, (struct instant){ 2000 }, end).ms, 9000);
+    assert_int_equal(wall_deadline(&back, early, (struct instant){ 20 }).ms, 0);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(clocks_that_go_back_take_a_deadline_with_them),
         cmocka_unit_test(a_time_is_shown_as_people_read_it_then),
         cmocka_unit_test(what_is_shown_leads_back),
         cmocka_unit_test(an_outage_counts_for_leases_of_before_it),
