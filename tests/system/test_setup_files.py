@@ -114,6 +114,27 @@ def test_a_note_has_the_line_of_the_file_that_it_is_about(tmp_path):
     assert "192.168.1.100" in settings and "b:11: left out: the file a:" in report
 
 
+@pytest.mark.parametrize(("kind", "main", "include"), [
+    ("dhcpd", "subnet 10.0.0.0 netmask 255.0.0.0 { range 10.0.0.5 10.0.0.9; }\n%s", 'include "%s";\n'),
+    ("dnsmasq", "dhcp-range=10.0.0.5,10.0.0.9,255.0.0.0\n%s", "conf-file=%s\n"),
+    ("kea", '{"Dhcp4": {"subnet4": [{"subnet": "10.0.0.0/8", "pools": [{"pool": "10.0.0.5-10.0.0.9"}]}]\n%s}}',
+     '<?include "%s"?>\n'),
+], ids=["dhcpd", "dnsmasq", "kea"])
+def test_includes_may_repeat_a_file_but_not_multiply(page, tmp_path, kind, main, include):
+    def nested(depth):
+        return {"main": main % (include % 0), str(depth): "# the end\n"} | {
+            str(n): "# padding\n" * 900 + 3 * (include % (n + 1)) for n in range(depth)}
+    settings, report = convert(tmp_path, kind, nested(3))
+    assert "10.0.0.5" in settings and "left out: the file" not in report
+    assert "its includes repeat more than" in str(page.ask("POST", "/v1/setup/review", {"files": uploads(nested(10))}))
+
+
+def test_tags_that_multiply_are_left_out(tmp_path):
+    tags = "".join(f"tag-if=set:t{n + 1},tag:t{n}\n" * 12 for n in range(8))
+    text = f"dhcp-range=10.0.0.5,10.0.0.9,255.0.0.0\ndhcp-vendorclass=set:t0,x\n{tags}dhcp-option=tag:t8,3,10.0.0.1\n"
+    assert "tags:99: left out" in convert(tmp_path, "dnsmasq", {"tags": text})[1]
+
+
 @pytest.mark.parametrize(("name", "content", "cause"), [
     ("router.backup", b"\x88\xac\xa1\xb1" + bytes(range(256)), "router.backup: it is not a text file"),
     ("cut.json", ROUTERS["a.json"].replace(", ", ",\n")[:-9], "cut.json:8: expected a JSON array of leases"),

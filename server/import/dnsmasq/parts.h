@@ -90,6 +90,7 @@ struct dnsmasq_import {
     const struct import_options *options;
     const struct dnsmasq_line *lines;
     struct name_index keys; /* the first line of each key */
+    unsigned n_nested_ifs;  /* tag-if lines that were expanded within others */
     struct dnsmasq_pool *pools;
     struct dnsmasq_range6 *ranges6;
     struct name_index networks6;        /* by prefix, and by interface or tag */

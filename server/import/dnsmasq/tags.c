@@ -5,7 +5,11 @@
 /* Converts dnsmasq's tags to class conditions, and finds the scopes for values that require
  * tags. */
 
-enum { DEPTH_MAX = 8, ALTERNATIVES_MAX = 60 };
+enum {
+    DEPTH_MAX = 8,
+    ALTERNATIVES_MAX = 60,
+    NESTED_IFS = 10000, /* in a file: lines that test each other's tags multiply */
+};
 
 /* The context in which a tag is tested. */
 struct tag_context {
@@ -140,6 +144,10 @@ static enum dnsmasq_tag add_if(
     struct plan_node *condition = NULL;
     enum dnsmasq_tag state = DNSMASQ_TAG_EXPRESSIBLE;
 
+    if (context.depth > 0 && in->n_nested_ifs == NESTED_IFS) {
+        return DNSMASQ_TAG_INEXPRESSIBLE;
+    }
+    in->n_nested_ifs += context.depth > 0;
     for (unsigned i = 0; i < l->n; i++) {
         dnsmasq_add_needs(in, &(struct dnsmasq_line){ .n = 1, .items = &l->items[i] }, &needs);
     }

@@ -19,6 +19,7 @@ struct sorting {
     struct import_set *set;
     const struct import_format *given;
     struct import_options options;
+    size_t repeatable; /* see struct includes; for all attempts together */
     struct entry at[IMPORT_FILES_MAX];
     unsigned by_name[IMPORT_FILES_MAX]; /* the indexes of the files */
 };
@@ -232,6 +233,28 @@ static unsigned list_text(const struct sorting *s, unsigned main, unsigned files
     return n;
 }
 
+/* Makes a plan that has only the reason. No included file is tried in the place of the whole. */
+static int refuse_repeats(struct sorting *s, const struct includes *in, struct plan **ret)
+{
+    const int r = plan_new(ret);
+
+    for (unsigned i = 0; i < s->set->n; i++) {
+        if (in->is_named[i]) {
+            s->at[i].is_tried = true;
+            s->set->at[i].role = IMPORT_PART;
+        }
+    }
+    if (r == 0) {
+        plan_note(
+            *ret,
+            PLAN_PROBLEM,
+            0,
+            "its includes repeat more than %d bytes: include each file only once",
+            INCLUDES_REPEATED_MAX);
+    }
+    return r;
+}
+
 /* Reads the file @main with its further files, and marks these in @in. */
 static int read_with_further(
     struct sorting *s, unsigned main, struct includes *in, struct plan **ret)
@@ -257,7 +280,8 @@ static int read_with_further(
     options.name = s->set->at[main].name;
     options.pieces = in->pieces;
     options.server_duids = takes & IMPORT_TAKES_DUID ? server_duids(s) : NULL;
-    return import_plan(in->format, text, &options, ret);
+    s->repeatable = in->repeatable;
+    return in->is_cut ? refuse_repeats(s, in, ret) : import_plan(in->format, text, &options, ret);
 }
 
 static void mark_parts(struct sorting *s, const struct includes *in)
@@ -279,7 +303,7 @@ static int choose_main(struct sorting *s)
     for (unsigned i = next_candidate(s); i < set->n; i = next_candidate(s)) {
         require(s->at[i].format != NULL);
 
-        struct includes in = { .set = set, .format = s->at[i].format };
+        struct includes in = { .set = set, .format = s->at[i].format, .repeatable = s->repeatable };
         struct plan *p = NULL;
         const int r = read_with_further(s, i, &in, &p);
 
@@ -481,7 +505,9 @@ int import_files(
     const struct import_format *format,
     const struct import_options *options)
 {
-    struct sorting s = { .set = set, .given = format, .options = *options };
+    struct sorting s = {
+        .set = set, .given = format, .options = *options, .repeatable = INCLUDES_REPEATED_MAX
+    };
     const int r = sort(&s);
 
     for (unsigned i = 0; i < set->n; i++) {

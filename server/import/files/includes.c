@@ -102,6 +102,18 @@ static unsigned file_at(const struct joining *j, struct bytes path)
     return found;
 }
 
+static bool may_include(struct includes *in, unsigned index)
+{
+    const size_t n = in->is_read[index] ? in->set->at[index].text.n : 0;
+
+    if (n > in->repeatable) {
+        in->is_cut = true;
+        return false;
+    }
+    in->repeatable -= n;
+    return true;
+}
+
 static void put_line(struct joining *j, struct bytes line)
 {
     if (line.n > 0) {
@@ -135,7 +147,8 @@ static void put_file(struct joining *j, unsigned index)
     begin_piece(j, file, 1);
     while (lease_line(&lines, &line)) {
         for (unsigned other = 0; j->in->format->find_include(line, &include) &&
-                                 (other = file_at(j, include.path)) < set->n;) {
+                                 (other = file_at(j, include.path)) < set->n &&
+                                 may_include(j->in, other);) {
             j->n_includes++;
             j->in->is_named[other] = true;
             put_line(j, bytes_slice(line, 0, include.from));

@@ -8,13 +8,18 @@
  * path on the old server, so a file of the set matches by its base name. A directive without such a
  * file stays in the text, and its reader reports it.
  */
-enum { INCLUDES_MAX = 1024 };
+enum {
+    INCLUDES_MAX = 1024,
+    INCLUDES_REPEATED_MAX = 1024 * 1024, /* bytes; files that include each other twice multiply */
+};
 
 struct includes {
     struct import_set *set; /* its arena gets the text and the pieces */
     const struct import_format *format;
-    struct plan_piece *pieces;       /* of all texts so far */
-    bool is_read[IMPORT_FILES_MAX];  /* a text has this file */
+    size_t repeatable;              /* the bytes that files may still add by being included again */
+    bool is_cut;                    /* a directive has stayed because of that */
+    struct plan_piece *pieces;      /* of all texts so far */
+    bool is_read[IMPORT_FILES_MAX]; /* a text has this file */
     bool is_named[IMPORT_FILES_MAX]; /* a directive names it */
 };
 

@@ -20,7 +20,11 @@ enum {
     MORE_MAX = 10000
 }; /* problems per round; each round parses the whole text */
 
+/* After the first rounds, another begins only while all have parsed less than this. */
+enum { FIRST_ROUNDS = 8, ROUNDS_BYTES = 16 * 1024 * 1024 };
+
 struct validation {
+    uint64_t n_parsed;
     struct plan *plan;
     unsigned n_refused;
     struct plan *of;                        /* the plan with the problem: main or IPv6 */
@@ -525,6 +529,7 @@ static int validate_once(struct validation *validation, struct config_problems *
         yaml == NULL ? ERR_NOMEM : settings_file_parse(bytes_of_text(yaml), problems, &settings);
 
     settings = settings_file_free(settings);
+    validation->n_parsed += yaml == NULL ? 0 : strlen(yaml);
     validation->n_refused = 0;
     validation->list = NULL;
     if (r == SETTINGS_FILE_INVALID) {
@@ -549,6 +554,9 @@ int plan_validate(struct plan *p)
         problems->n_more = MORE_MAX;
     }
     for (unsigned i = 0; r > 0 && i < ROUNDS_MAX; i++) {
+        if (i >= FIRST_ROUNDS && validation.n_parsed >= ROUNDS_BYTES) {
+            break;
+        }
         r = validate_once(&validation, problems);
     }
     free(more);
