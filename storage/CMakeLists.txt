@@ -142,6 +142,7 @@ add_library(store STATIC
   state/naming.c
   state/node_state.c
   state/oldest.c
+  state/operator_data.c
   state/origins.c
   state/pin.c
   state/prefix_state.c

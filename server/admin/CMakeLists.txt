@@ -172,6 +172,10 @@ add_library(admin STATIC
   reservations/reservation_task.c
   reservations/reservation_walk.c
   reservations/reservations.c
+  revert/apply.c
+  revert/plan.c
+  revert/routes.c
+  revert/show.c
   setup/code.c
   setup/stage.c
   setup/step.c

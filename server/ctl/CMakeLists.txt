@@ -77,6 +77,7 @@ add_library(ctl STATIC
   cluster/sign_in.c
   cluster/snapshot.c
   cluster/password_input.c
+  cluster/snapshot_revert.c
   cluster/snapshot_rotate.c
   cluster/snapshot_secrets.c
   cluster/sql.c

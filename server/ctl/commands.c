@@ -444,6 +444,16 @@ const struct ctl_command ctl_commands[] = {
         .options = OPTIONS(API, OPT(JSON)),
     },
     {
+        .name = "snapshot revert",
+        .arguments = "FILE",
+        .text = "go back to the settings, reservations, blocks and labels of a snapshot",
+        .more = "Use it to undo a mistake. The cluster keeps running, and leases stay. It shows "
+                "what would come back, change and be removed, and asks; a script needs --yes. If "
+                "it is cut off, run it again. It exits with 1 if something could not come back.",
+        .options = OPTIONS(API, OPT(DRY_RUN), OPT(YES), OPT(JSON)),
+        .run = ctl_snapshot_revert,
+    },
+    {
         .name = "snapshot inspect",
         .arguments = "FILE",
         .text = "check a snapshot, and show which cluster it belongs to",

@@ -3,6 +3,7 @@
 import { ask, may } from "./ask.js";
 import { download } from "./backup.js";
 import { h } from "./dom.js";
+import { revertButton, revertSection } from "./revert.js";
 import { ago, count, exact } from "./words.js";
 
 /**
@@ -32,12 +33,12 @@ function item({ name, saved_at: at, bytes }) {
     h("div", {},
       h("p", {}, h("b", {}, exact(at))),
       h("p", { class: "quiet" }, "Made ", ago(at), `, ${count(Math.ceil(bytes / 1000))} kB.`)),
-    h("button", {
+    h("p", { class: "row" }, revertButton(name), h("button", {
       type: "button",
       class: "button",
       "aria-label": `Download: ${name}`,
       onclick: () => download(`/v1/backups/${name}`, name),
-    }, "Download"));
+    }, "Download")));
 }
 
 /** @param {Backup[] | null} backups */
@@ -48,7 +49,7 @@ function list(backups) {
   if (backups.length === 0) {
     return h("p", { class: "empty" }, "The first one is made when this node has run for an hour.");
   }
-  return h("ul", { class: "card tokens" }, backups.map(item));
+  return h("ul", { class: "card tokens accounts" }, backups.map(item));
 }
 
 /** @param {{ backups: Backup[] | null }} data null without the role admin */
@@ -62,5 +63,5 @@ export function render({ backups }) {
     h("p", {}, "Leases and settings go back to that day. Accounts, tokens and receivers come "
       + "back if the backup has a passphrase. Clients get no answer in between."),
     h("ol", { class: "steps" }, RESTORE_STEPS.map((step) => h("li", {}, step))));
-  return { title: "Daily backups", content: [lead, list(backups), restore] };
+  return { title: "Daily backups", content: [lead, list(backups), revertSection(), restore] };
 }

@@ -90,12 +90,12 @@ export async function undo(earlier, live) {
 }
 
 // Asks whether to apply the file `body` in place of `live`, and calls `done` when it is in force.
-export async function review(body, { title, done, live = draft.live, comment = "", forecast, warnings = [] }) {
+export async function review(body, { title, done, live = draft.live, comment = "", forecast, warnings = [], show = propose }) {
   forecast ??= await tryOut(body);
   const { source, version } = live, { hits } = forecast;
   const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast);
   const total = FATES.reduce((n, [fate]) => n + forecast[fate], 0);
-  propose({
+  show({
     title: (title ? `${title}: ` : "") + effectOf(forecast),
     says: [...warnings.map((words) => h("p", { class: "alarm" }, words)), ...warningsOf(forecast), notesOf(forecast), forecast.rebinds > 0 && h("p", { class: "alarm" },
       `The server DUID changes: ${plural(forecast.rebinds, "IPv6 lease")} cannot be renewed until the clients rebind.`),

@@ -310,7 +310,19 @@ struct reservation_verdict reservation_validate(
         reservation_table_count(operator_reservations(map)) >= RESERVATIONS_MAX) {
         v.fault = RESERVATION_TOO_MANY;
     }
-    if (v.fault == RESERVATION_FITS && lease_table_find(leases, row->value.address, &v.lease) &&
+    return v.fault == RESERVATION_FITS ? reservation_check_leases(context, leases, row, level) : v;
+}
+
+struct reservation_verdict reservation_check_leases(
+    const struct lease6_context *context,
+    const struct lease_table *leases,
+    const struct operator_reservation *row,
+    unsigned level)
+{
+    const struct network_map *map = context->map;
+    struct reservation_verdict v = { .fault = RESERVATION_FITS };
+
+    if (lease_table_find(leases, row->value.address, &v.lease) &&
         is_obstacle(&v.lease.period, context->now) && !is_of_client(&v.lease, &row->value, level) &&
         !(level >= LEVEL_OF_HOST_REPLACED && hand_over_is_possible(map, &v.lease, context->now))) {
         v.fault = RESERVATION_ADDRESS_LEASED;

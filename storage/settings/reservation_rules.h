@@ -40,6 +40,13 @@ struct reservation_verdict reservation_validate(
     const struct operator_reservation *row,
     unsigned level);
 
+/* The last step of that: checks only whether another client holds what @row reserves. */
+struct reservation_verdict reservation_check_leases(
+    const struct lease6_context *context,
+    const struct lease_table *leases,
+    const struct operator_reservation *row,
+    unsigned level);
+
 /* Returns true if @row is compatible with @map, which holds new settings and no operators'
  * reservations yet. Ignores leases. */
 bool reservation_is_compatible(

@@ -14,6 +14,7 @@
 struct reading {
     struct forecast *f;
     struct db *db;
+    const struct network_map *rows; /* see struct forecast_change */
     struct forecast_context context;
     forecast_evaluator *evaluate;
     void *data;
@@ -227,23 +228,49 @@ static int resolve(const struct reading *r, struct network_map **map)
     return rv;
 }
 
+static int copy_rows(struct network_map *to, const struct network_map *from)
+{
+    const struct operator_reservation *row = NULL;
+    const struct block *b = NULL;
+    int r = 0;
+
+    for (unsigned at = 0;
+         r == 0 && (row = reservation_table_next(operator_reservations(from), &at)) != NULL;) {
+        r = network_map_put_reservation(to, row);
+    }
+    for (unsigned at = 0;
+         r == 0 && (b = block_table_next(network_map_blocks(from), &at)) != NULL;) {
+        r = network_map_put_block(to, b);
+    }
+    return r;
+}
+
+static int adopt_rows(struct forecast *f)
+{
+    struct reservation_verdict verdict;
+    unsigned cursor = 0;
+
+    if (reservation_first_conflict(f->map, operator_reservations(f->kept), &cursor, &verdict) !=
+        NULL) {
+        return FORECAST_CONFLICT;
+    }
+    network_map_adopt(f->map, f->kept);
+    return 0;
+}
+
 /* Reads everything in one transaction, for a consistent view. */
 static int read_all(struct reading *r)
 {
     struct forecast *f = r->f;
-    struct reservation_verdict verdict;
-    unsigned cursor = 0;
     int rv = db_exec(r->db, "BEGIN");
 
     if (rv == 0) {
         rv = read_head(r);
     }
-    if (rv == 0 && reservation_first_conflict(
-                       f->map, operator_reservations(f->kept), &cursor, &verdict) != NULL) {
-        return FORECAST_CONFLICT;
+    if (rv == 0) {
+        rv = r->rows == NULL ? adopt_rows(f) : copy_rows(f->map, r->rows);
     }
     if (rv == 0) {
-        network_map_adopt(f->map, f->kept);
         rv = resolve(r, &f->map);
         rv = rv == 0 ? resolve(r, &f->kept) : rv;
     }
@@ -270,12 +297,26 @@ int forecast_run(
     void *data,
     struct forecast *ret_forecast)
 {
-    struct reading reading = { .f = ret_forecast, .evaluate = evaluate, .data = data };
+    const struct forecast_change change = { .document = document };
+
+    return forecast_run_change(database, change, evaluate, data, ret_forecast);
+}
+
+int forecast_run_change(
+    const char *database,
+    struct forecast_change change,
+    forecast_evaluator *evaluate,
+    void *data,
+    struct forecast *ret_forecast)
+{
+    struct reading reading = {
+        .f = ret_forecast, .rows = change.rows, .evaluate = evaluate, .data = data
+    };
     int r = 0;
 
     *ret_forecast = (struct forecast){ .map = NULL };
     arena_init(&ret_forecast->arena);
-    r = settings_store_map(document, 1, &ret_forecast->map);
+    r = settings_store_map(change.document, 1, &ret_forecast->map);
     if (r == 0) {
         r = lease_table_new(&ret_forecast->leases);
     }

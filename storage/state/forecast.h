@@ -73,6 +73,21 @@ int forecast_run(
     forecast_evaluator *evaluate,
     void *data,
     struct forecast *ret_forecast);
+
+struct forecast_change {
+    struct bytes document;
+    /* If not NULL, its operators' reservations and blocks replace the stored ones. They must fit
+     * the document. */
+    const struct network_map *rows;
+};
+
+/* Like forecast_run(). */
+int forecast_run_change(
+    const char *database,
+    struct forecast_change change,
+    forecast_evaluator *evaluate,
+    void *data,
+    struct forecast *ret_forecast);
 void forecast_deinit(struct forecast *f);
 
 #endif

@@ -87,6 +87,7 @@ COMMANDS = [
     ("snapshot passphrase remove", {"index"}),
     ("snapshot save {folder}/backup", {"cluster", "index", "digest", "bytes"}),
     ("snapshot rotate {folder} --config {config}", {"file", "bytes", "deleted"}),
+    ("snapshot revert {folder}/backup --yes", {"saved_at", "counts", "changes", "review"}),
     ("snapshot inspect {folder}/backup", {"cluster_id", "feature_level", "term"}),
     ("snapshot restore {folder}/backup --config {folder}/node.yaml", {"folder", "cluster_id", "members", "saved_at", "age_s"}),
     ("settings check {folder}/other.yaml", {"problems", "count", "notes"}),

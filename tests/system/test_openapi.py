@@ -16,6 +16,9 @@ ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("runSetupStep", "200"), ("runSetupStep", "422"),
              ("declareNodeOff", "200"),  # a dead node: test_two_nodes
              ("locateNode", "200"),  # likewise: test_moving
+             *((name, status) for name in ("revertToSnapshot", "revertToBackup") for status in ("200", "412")),  # test_revert
+             ("revertToSnapshot", "409"), ("revertToBackup", "409"),  # two at once, or an unfinished upgrade
+             ("revertToSnapshot", "413"), ("revertToBackup", "422"),  # too little memory; a backup without settings
              ("getBackup", "200"),  # test_backup
              *(("addJoinToken", status) for status in ("200", "404", "422")),  # a node with `tls: auto`: test_join
              ("withdrawJoinToken", "200"), ("withdrawJoinToken", "409"),
@@ -166,6 +169,9 @@ REQUESTS = [
     ("PUT", "/v1/snapshot/passphrase", {"passphrase": "ten letters"}, {}, 200),
     ("PUT", "/v1/snapshot/passphrase", {}, {}, 400),
     *(("DELETE", f"/v1/snapshot/passphrase{query}", None, {}, status) for query, status in (("?x", 400), ("", 200), ("", 404))),
+    *(("POST", f"/v1/{name}:revert?all=yes", None, {}, 400) for name in ("snapshot", "backups/backup")),
+    ("POST", "/v1/snapshot:revert", "no backup", {}, 422),
+    ("POST", "/v1/backups/backup:revert", None, {}, 404),
     ("GET", "/v1/backups", None, {}, 200),
     ("GET", "/v1/backups/backup", None, {}, 404),
     ("POST", "/v1/verify", None, {}, 200),

@@ -330,7 +330,9 @@ static void sign_import(const struct calls *c, struct call *call)
     unsigned n = 0;
 
     for (unsigned i = 0; i < call->n_items; i++) {
-        if (call->items[i].is_wanted) {
+        if (call->signs_each) {
+            (void)sign(c, call, &call->items[i].command);
+        } else if (call->items[i].is_wanted) {
             first = first == NULL ? &call->items[i].command : first;
             n++;
         }

@@ -82,6 +82,7 @@ struct call {
     struct call_item *items; /* CALL_BULK; in the arena */
     unsigned n_items, n_unanswered;
     uint64_t repeat_until; /* loop time */
+    bool signs_each;       /* CALL_BULK: it is no import, so the audit log gets every item */
     bool is_prompt; /* CALL_BULK: finish on commit, without waiting for the nodes to apply it */
 
     struct status *status; /* result of status_call_new(); in the arena */

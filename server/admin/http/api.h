@@ -11,6 +11,7 @@ enum {
     API_SQL_MAX = 64 * 1024,
     API_CHANGE_MAX = 16 * 1024,       /* body of one reservation or block */
     API_SETUP_MAX = 32 * 1024 * 1024, /* the uploads of the set-up page, in base64 */
+    API_BACKUP_MAX = 256 * 1024 * 1024,
     API_IMPORT_MAX = 512 * 1024,
     API_RESERVATIONS_MAX = 4 * 1024 * 1024, /* body of a reservation import */
     API_KEA_MAX = 256 * 1024,               /* a command of Kea's API, which may list all subnets */

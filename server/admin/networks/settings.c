@@ -92,6 +92,7 @@ void api_get_settings_version(const struct http_request *request, struct http_an
 struct origin {
     char file[OUTDATED_NAME_MAX]; /* empty: an edit of the current version */
     struct outdated outdated;
+    const struct network_map *rows; /* that come with them from a backup, or NULL */
 };
 
 struct settings_input {
@@ -176,9 +177,7 @@ static struct call *settings_call(
     return call->arena.is_exhausted ? call_free(call) : call;
 }
 
-/* Parses the body. Returns NULL with 422 in @answer if it has errors, or when out of memory. */
-static struct settings_file *read_settings(
-    const struct http_request *request, struct http_answer *answer)
+struct settings_file *settings_read(const struct http_request *request, struct http_answer *answer)
 {
     struct config_problems *problems = calloc(1, sizeof *problems);
     struct settings_file *settings = NULL;
@@ -257,7 +256,7 @@ void api_check_settings(const struct http_request *request, struct http_answer *
         return;
     }
 
-    struct settings_file *settings = read_settings(request, answer);
+    struct settings_file *settings = settings_read(request, answer);
     json_t *judgement = settings == NULL ? NULL : judge(request, answer, settings);
 
     if (judgement != NULL) {
@@ -359,7 +358,8 @@ static void answer_forecast(
         return;
     }
 
-    int r = forecast_run(request->database, settings->encoded, link_forecast_impact, &links, &f);
+    const struct forecast_change change = { settings->encoded, origin->rows };
+    int r = forecast_run_change(request->database, change, link_forecast_impact, &links, &f);
 
     if (r == 0) {
         json_t *misplaced = link_forecast_misplaced(&links, f.map);
@@ -390,6 +390,39 @@ static bool comment_is_good(const struct http_request *request, struct http_answ
     }
     http_problem(answer, MHD_HTTP_BAD_REQUEST, "comment: expected " VALUES_NOTE_EXPECTED, NULL);
     return false;
+}
+
+void settings_review(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct network_map *rows)
+{
+    const struct origin origin = { .rows = rows };
+    json_t *judgement = comment_is_good(request, answer) ? judge(request, answer, settings) : NULL;
+
+    if (judgement != NULL && settings_level_allows(request, answer, settings)) {
+        answer_forecast(request, answer, settings, &origin);
+    }
+    add_judgement(answer, judgement);
+    json_decref(judgement);
+}
+
+void settings_replace(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    uint64_t version,
+    const char *comment)
+{
+    static const struct origin edit = { .file = "" };
+    struct call *call = settings_call(request, settings, version, &edit);
+    struct settings_input *input = call == NULL ? NULL : call->input;
+
+    if (input != NULL && input->command.comment.n == 0) {
+        input->command.comment = arena_copy(&call->arena, bytes_of_text(comment));
+    }
+    handler_answer_change(request, answer, call);
 }
 
 /* --- settings that an older version has stored --- */
@@ -472,22 +505,20 @@ static uint64_t version_of(const json_t *row)
 
 void settings_reapply(const struct http_request *request)
 {
-    static const struct origin edit = { .file = "" };
     json_t *row = find_in_force(request);
     struct http_request again = *request;
     struct http_answer answer = { .status = MHD_HTTP_OK };
     struct settings_file *settings = NULL;
 
     again.body = source_of(row);
-    settings = again.body.n == 0 ? NULL : read_settings(&again, &answer);
+    settings = again.body.n == 0 ? NULL : settings_read(&again, &answer);
     if (settings != NULL && is_stored_otherwise(request, &settings->value)) {
-        struct call *call = settings_call(&again, settings, version_of(row), &edit);
-
-        if (call != NULL) {
-            ((struct settings_input *)call->input)->command.comment =
-                bytes_of_text("upgrade: a single lease time is also the maximum");
-        }
-        handler_answer_change(&again, &answer, call);
+        settings_replace(
+            &again,
+            &answer,
+            settings,
+            version_of(row),
+            "upgrade: a single lease time is also the maximum");
     }
     if (answer.status != MHD_HTTP_OK) {
         log_warning(
@@ -586,7 +617,7 @@ void api_put_settings(const struct http_request *request, struct http_answer *an
     if (handler_read_flag(request, answer, "dry-run", &is_dry_run) &&
         handler_read_flag(request, answer, "strict", &is_strict) &&
         handler_read_if_match(request, answer, &version) && comment_is_good(request, answer)) {
-        settings = read_settings(request, answer);
+        settings = settings_read(request, answer);
     }
 
     json_t *judgement = settings == NULL ? NULL : judge(request, answer, settings);

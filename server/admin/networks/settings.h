@@ -7,4 +7,25 @@
  * the version that stored it. Logs a failure. */
 void settings_reapply(const struct http_request *request);
 
+/* The steps of PUT /v1/settings, for a @request whose body is the text of the settings. */
+struct settings_file;
+
+/* Returns NULL with 422 in @answer if the text has errors, or when out of memory. */
+struct settings_file *settings_read(const struct http_request *request, struct http_answer *answer);
+
+/* Answers like a dry run, as if the operators' reservations and blocks were those of @rows. */
+void settings_review(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    const struct network_map *rows);
+
+/* Replaces @version. @comment counts if the request has none. */
+void settings_replace(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    uint64_t version,
+    const char *comment);
+
 #endif

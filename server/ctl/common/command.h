@@ -233,6 +233,7 @@ int ctl_who(const struct ctl_line *line);
 int ctl_snapshot_save(const struct ctl_line *line);
 int ctl_snapshot_passphrase(const struct ctl_line *line);
 int ctl_snapshot_rotate(const struct ctl_line *line);
+int ctl_snapshot_revert(const struct ctl_line *line);
 int ctl_snapshot_inspect(const struct ctl_line *line);
 int ctl_snapshot_restore(const struct ctl_line *line);
 int ctl_recover(const struct ctl_line *line);

@@ -28,6 +28,13 @@ int ctl_put_settings(const struct ctl_line *line, const struct settings_put *put
  * Reads the reply from @answers. EOF means no. */
 bool ctl_confirm(FILE *answers, const char *question, bool by_default);
 
+/* Prints a dry run of @file: the effect on clients, and the changes undone. Returns true if that
+ * needs confirmation. */
+bool ctl_print_review(const json_t *forecast, const char *file);
+
+/* Prints the lines in which @text differs from the active settings, or an error. */
+void ctl_print_difference(const struct ctl_line *line, const char *text, const char *label);
+
 /* Prints the warnings in a node's @answer on settings, or that the node is too old to give any. */
 void ctl_print_judgement(const json_t *answer);
 

@@ -177,8 +177,7 @@ static bool is_refused_as_outdated(const struct ctl_line *line, const json_t *an
     return line->values[CTL_OPTION_STRICT] != NULL && json_object_get(answer, "undoes") != NULL;
 }
 
-/* Prints the effect on clients, and the changes undone. Returns true if that needs confirmation. */
-static bool print_review(const json_t *forecast, const char *file)
+bool ctl_print_review(const json_t *forecast, const char *file)
 {
     long long n_hit = member_number(forecast, "moves") + member_number(forecast, "refused") +
                       member_number(forecast, "dropped") + member_number(forecast, "rebinds");
@@ -220,7 +219,7 @@ static int review_interactively(
         return exit;
     }
 
-    bool needs_confirmation = print_review(answer.body, put->name);
+    bool needs_confirmation = ctl_print_review(answer.body, put->name);
     bool is_refused = is_refused_as_outdated(line, answer.body);
 
     node_response_deinit(&answer);

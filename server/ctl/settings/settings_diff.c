@@ -10,6 +10,7 @@
 #include "server/ctl/api/settings_text.h"
 #include "server/ctl/common/spawn.h"
 #include "server/ctl/output/json_out.h"
+#include "server/ctl/settings/settings.h"
 
 /* `leasehold settings diff`: runs diff(1) on two texts, which it passes as memory files. */
 
@@ -154,6 +155,20 @@ static int diff_with(const struct ctl_line *line, const char *what, struct side 
     }
     free(other.text);
     return exit;
+}
+
+void ctl_print_difference(const struct ctl_line *line, const char *text, const char *label)
+{
+    struct side active = { .n = 0 }, other = { .text = strdup(text), .n = strlen(text) };
+    uint64_t version = 0;
+
+    (void)snprintf(other.label, sizeof other.label, "%.290s", label);
+    (void)fflush(stdout);
+    if (other.text != NULL && take_version(line, NULL, &active, &version) == CTL_DONE) {
+        (void)compare(line, &active, &other);
+    }
+    free(other.text);
+    free(active.text);
 }
 
 static int print_first(const struct ctl_line *line, const struct side *active)
