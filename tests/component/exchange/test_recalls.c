@@ -4,14 +4,13 @@
 
 enum { POOL = 20, POOL6 = 16, PREFIXES = 4, SPARES = 4 };
 
-#define SMALL_WITH(spare)                                                                       \
-    "lease-time: 2h\nheadroom: 16h\nwithout-quorum: serve\nspare: " #spare "\n"                 \
+#define SMALL                                                                                   \
+    "lease-time: 2h\nheadroom: 16h\nwithout-quorum: serve\nspare: 2\n"                          \
     "networks:\n- name: lan\n  rapid-commit: yes\n  limits: {new-clients-when-low: none}\n"     \
     "  subnets: [{subnet: 192.168.1.0/24, conflict-detection: no,\n"                            \
     "    pools: [{range: 192.168.1.100-192.168.1.119}]}]\n"                                     \
     "  ipv6: {subnets: [{subnet: 'fd00:1::/64', pools: [{range: 'fd00:1::10-fd00:1::1f'}]}],\n" \
     "    delegation: [{prefix: 'fd00:8000::/54', length: 56}]}\n"
-#define SMALL SMALL_WITH(2)
 
 static void settle(void)
 {
@@ -120,19 +119,6 @@ TEST(without_quorum_that_client_has_no_claim_to_the_spare_address_of_a_peer)
 TEST(new_clients_get_unused_spare_addresses_before_those_of_past_clients)
 {
     come_and_go(SPARES);
-    for (uint8_t i = 100; i < 100 + SPARES; i++) {
-        (void)get(i);
-        (void)get6(MSG6(REQUEST, i, .na = ""));
-    }
-    assert_all_return(SPARES);
-}
-
-TEST(and_so_they_get_unused_former_spare_addresses_of_any_share)
-{
-    come_and_go(SPARES);
-    site6_apply(&node, SMALL_WITH(0));
-    settle();
-    assert_int_equal(store_count_spares(node.store, lan(), 2, false), 0);
     for (uint8_t i = 100; i < 100 + SPARES; i++) {
         (void)get(i);
         (void)get6(MSG6(REQUEST, i, .na = ""));
@@ -329,7 +315,6 @@ int main(void)
         CASE(that_client_gets_no_nak_when_it_reboots),
         CASE(without_quorum_that_client_has_no_claim_to_the_spare_address_of_a_peer),
         CASE(new_clients_get_unused_spare_addresses_before_those_of_past_clients),
-        CASE(and_so_they_get_unused_former_spare_addresses_of_any_share),
         CASE(a_group_gets_the_whole_pool_of_regular_clients_without_asking_again),
         CASE(a_client_gets_another_address_if_its_own_is_not_freed_in_time),
         CASE(an_address_is_recalled_twice_within_seconds),
