@@ -193,17 +193,22 @@ TEST(the_address_key_is_not_for_who_may_only_ask_sql)
 
     assert_int_equal(
         query_run(
-            v6_path(), "SELECT * FROM identity", &(struct query_limits){ 10, 60000 }, &sink, error),
+            v6_path(),
+            "SELECT * FROM identity",
+            &(struct query_limits){ 10, 60000, NULL },
+            &sink,
+            error),
         0);
     assert_int_equal(n, 3); /* of four */
     for (unsigned i = 0; i < sizeof joins / sizeof *joins; i++) {
         assert_int_equal(
-            query_run(v6_path(), joins[i], &(struct query_limits){ 10, 60000 }, &sink, error),
+            query_run(v6_path(), joins[i], &(struct query_limits){ 10, 60000, NULL }, &sink, error),
             QUERY_REFUSED);
     }
     for (unsigned i = 0; i < sizeof innocent / sizeof *innocent; i++) {
         assert_int_equal(
-            query_run(v6_path(), innocent[i], &(struct query_limits){ 10, 60000 }, &sink, error),
+            query_run(
+                v6_path(), innocent[i], &(struct query_limits){ 10, 60000, NULL }, &sink, error),
             0);
     }
 }
