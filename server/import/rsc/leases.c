@@ -44,8 +44,6 @@ static void note_entry(
         in->number,
         plan_printable(in->plan, bytes_slice(field(entry, "address"), 0, 40)),
         why);
-    plan_set_minor(in->plan);
-    plan_set_minor(in->plan);
 }
 
 static const char *hostname_of(struct json_leases *in, const json_t *entry, const char *key)
@@ -178,6 +176,7 @@ static void take_rest(struct json_leases *in, const json_t *entry)
         note_static(in, entry);
     } else if (!lease_is(field(entry, "status"), "bound")) {
         note_entry(in, PLAN_LEFT_OUT, entry, "not bound");
+        plan_set_minor(in->plan);
     } else if (
         !expect(in, has_time, entry, "expires-after", "a duration like 9m30s") ||
         !(is_binding ? read_binding(in, entry, &l, &v6)
@@ -281,6 +280,7 @@ static void take_own(struct json_leases *in, const json_t *entry)
 
     if (lease_is(state, "declined") || lease_is(state, "revoked")) {
         note_entry(in, PLAN_LEFT_OUT, entry, "declined or revoked");
+        plan_set_minor(in->plan);
         return;
     }
     l.is_released = lease_is(state, "expired") || lease_is(state, "released");

@@ -464,9 +464,18 @@ TEST(a_static_lease_of_routeros_keeps_the_address_that_it_has_from_a_pool)
     assert_string_equal(leases(), "10.0.0.8 02:00:00:00:00:08 - 0 1700003600 held -");
 }
 
+TEST(a_lost_static_lease_is_no_minor_note)
+{
+    read_file("rest", "[{\"address\":\"10.0.0.8\",\"dynamic\":\"false\"}]");
+    assert_false(plan->notes->is_minor);
+    read_file("rest", "[{\"address\":\"10.0.0.8\",\"dynamic\":\"true\",\"status\":\"offered\"}]");
+    assert_true(plan->notes->is_minor);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_teardown(a_lost_static_lease_is_no_minor_note, tear_down),
         cmocka_unit_test_teardown(
             a_lease_file_of_kea_counts_its_last_line_of_an_address, tear_down),
         cmocka_unit_test_teardown(columns_of_kea_may_stand_in_any_order, tear_down),
