@@ -155,7 +155,7 @@ def test_the_button_goes_on_after_the_sign_in(office):
         browser.until(lambda: browser.text_of("#join-line") != line)
         third = host(office, 3)
         third.sh(browser.text_of("#join-line"))
-        browser.sees("Node 3 has joined.", "Wipe the disk of node 2")
+        browser.sees("Node 3 has joined.", "Wipe the disk of node 2", "enter the new node's number")
         assert not browser.complaints()
     assert recoveries(first) == 1
     assert_ready({1: first, 3: third})
