@@ -45,8 +45,6 @@ void exchange_note_heard(struct exchanges *x, const struct exchange_head *h, uin
 {
     const struct arrival *a = &h->arrival;
     const bool is_unicast = h->ingress.is_relayed && !a->was_broadcast;
-    /* A further address of the host may be one that VRRP moves. */
-    const bool may_move = is_unicast && !a->is_ipv6 && !ip4_equal(a->destination, a->local);
     struct path *p = path_of(x, h);
 
     if (p == NULL) {
@@ -57,7 +55,7 @@ void exchange_note_heard(struct exchanges *x, const struct exchange_head *h, uin
     }
     p->source = h->ingress.source;
     p->received_at = h->now;
-    evidence_heard(x->evidence, p, x->self, h->ingress.is_to_one_node || may_move);
+    evidence_heard(x->evidence, p, x->self, h->ingress.is_to_one_node);
     p->has_own_marks = needs_own_marks(x, p);
     if (p->has_own_marks) {
         reachability_note(x->reachability, source_of_marks(p), mark ^ (uint32_t)p->source, h->now);

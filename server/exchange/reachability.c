@@ -158,6 +158,17 @@ static void check_network(struct exchanges *x, bool is_ipv6, struct bytes networ
     }
 }
 
+/* Lost replies count only if the clients have then taken the offers of this node. */
+static bool is_cut_off(const struct exchanges *x, const struct path *p, uint32_t node)
+{
+    const enum seen seen = evidence_seen(x->evidence, p, node);
+
+    if (seen == SEEN_REPLIES_LOST) {
+        return reachability_is_unreachable(x->reachability, p->source, node);
+    }
+    return seen_is_fault(seen) && !evidence_needs_no_relay(x->evidence, p, node);
+}
+
 /* Only the nodes that receive a relay report those that do not. */
 static void check_relay(
     struct exchanges *x, const struct path *p, const struct serving_view *members)
@@ -167,8 +178,7 @@ static void check_relay(
     for (unsigned i = 0; i < members->n && p->key.relay.n > 0 && p->source != 0; i++) {
         const struct serving_node *n = &members->nodes[i];
 
-        if (!n->is_self && serving_is_server(n) &&
-            seen_is_fault(evidence_seen(x->evidence, p, n->node))) {
+        if (!n->is_self && serving_is_server(n) && is_cut_off(x, p, n->node)) {
             mark_unreachable(
                 x->unreachable_nodes, p->key.network, ip_format(p->key.relay, text), n->node);
         }

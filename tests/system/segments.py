@@ -12,6 +12,8 @@ class RelayedClient(RawClient):
         self.segment = segment
 
     def send(self, kind, options=(), secs=0):
+        if not self.segment.is_relayed:
+            super().send(kind, options, secs=secs)
         for relay, servers in self.segment.relays.items():
             for server in servers:
                 super().send(kind, options, secs=secs, giaddr=relay, source=relay, ports=(67, 67), to=server,
@@ -26,6 +28,7 @@ class Segment:
         form, self.length = ("10.{}.0.", 24) if family == 4 else ("2001:db8:{}::", 64)
         self.near, self.far = form.format(number), form.format(number + 100 * is_relayed)
         self.router, self.port = f"{self.near}254", 67 if family == 4 else 547
+        self.is_relayed = is_relayed
         self.keys, self.size, self.service_address = "", 150, None
         lab.add_bridge(self.interface)
         self.namespace = lab.add_client(self.interface, None, self.interface)
@@ -62,7 +65,7 @@ class Segment:
             return f"  - {{name: {name}, {inner if self.family == 4 else f'ipv6: {{{inner}}}'}}}\n"
         own = network(self.name + self.keys, "", self.far, f'{{range: "{self.far}100-{self.far}{99 + self.size}"}}')
         shared = f'service-address: "{self.service_address}", ' * bool(self.service_address)
-        return own + network(f"to-{self.name}", shared, self.near, "") * bool(self.relays)
+        return own + network(f"to-{self.name}", shared, self.near, "") * self.is_relayed
 
     def follow_service_address(self):
         for n, node in self.lab.nodes.items():
@@ -84,7 +87,9 @@ class Segment:
         if self.service_address:
             self.follow_service_address()
         if self.family == 6:
-            reply = Client6(self.cable, via=self if self.relays else None).obtain(seconds=seconds)
+            if self.relays and not self.is_relayed:
+                Client6(self.cable, via=self).obtain(seconds=1)
+            reply = Client6(self.cable, via=self if self.is_relayed else None).obtain(seconds=seconds)
             return bool(reply and reply.addresses)
         with contextlib.closing(RelayedClient(self) if self.relays else RawClient(self.lab, self.namespace)) as client:
             return bool(client.obtain(seconds))

@@ -74,6 +74,18 @@ def send_to_service_address(s):
     s.relays = {f"{s.far}1": [s.service_address]}
 
 
+def send_to_second_address(s):
+    address = f"{s.near}11"
+    s.lab.ip(s.lab.nodes[1].namespace, "address", "add", f"{address}/{s.length}", "dev", s.interface)
+    s.macs[address] = s.macs[f"{s.near}1"]
+    s.relays = {f"{s.far}1": [address]}
+
+
+def relay_beside_the_link(s):
+    """Node 2 hears the clients only directly."""
+    s.relays = {s.router: [f"{s.near}1"]}
+
+
 def add_relay(s):
     s.relays[f"{s.far}2"] = list(s.macs)
 
@@ -90,17 +102,19 @@ ROWS = [
     Row("standby", True, nothing, ({UNSEEN}, None), None, ["one"], stand_by, True),
     Row("firewall", False, block_requests, ({NO}, "requests-blocked"), ({NO}, "nobody-answers")),
     Row("firewall-relay", True, block_requests, ({NO}, "requests-blocked"), ({NO}, "nobody-answers")),
-    Row("firewall-out", True, block_replies, ({NO, UNSEEN}, ...), ({NO}, "replies-lost")),
+    Row("firewall-out", True, block_replies, ({NO, UNSEEN}, ...), ({UNSEEN}, "replies-lost")),
     Row("firewall-out-standby", True, block_replies, ({UNSEEN}, None), None, ["one"], stand_by),
-    Row("snooping", False, snoop, ({NO, UNSEEN}, ...), ({NO}, "replies-lost")),
+    Row("snooping", False, snoop, ({NO, UNSEEN}, ...), ({UNSEEN}, "replies-lost")),
     Row("relay-list", True, leave_out, ({NO}, "relay-unheard"), ({UNSEEN}, ...), ["both"]),
+    Row("second-address", True, nothing, ({NO}, "relay-unheard"), None, ["one"], send_to_second_address),
+    Row("link-and-relay", False, nothing, ({YES}, None), None, (), relay_beside_the_link, True),
     Row("one-of-two-relays", True, leave_out, ({UNSEEN}, "relay-unheard"), None, (), add_relay, True),
     Row("vlan", False, leave_vlan, ({NO}, "clients-unheard"), ({UNSEEN}, None), ["both"]),
     Row("vlan-relay", True, leave_vlan, ({NO}, "relay-unheard"), ({UNSEEN}, ...), ["both"]),
     Row("cable", False, unplug, ({NO}, ...), ({NO}, "nobody-answers")),
-    Row("no-route", True, remove_route, ({NO, UNSEEN}, ...), ({NO}, "replies-lost")),
+    Row("no-route", True, remove_route, ({NO, UNSEEN}, ...), ({UNSEEN}, "replies-lost")),
     Row("no-route-standby", True, remove_route, ({UNSEEN}, "relay-unrouted"), None, ["one"], stand_by),
-    Row("wrong-gateway", True, misroute, ({NO, UNSEEN}, ...), ({NO}, "replies-lost")),
+    Row("wrong-gateway", True, misroute, ({NO, UNSEEN}, ...), ({UNSEEN}, "replies-lost")),
     Row("no-spares", False, nothing, ({NO}, None), None, ["one"], keep_no_spares),
     Row("full-pool", False, nothing, None, ({NO}, "pool-full"), ["both"], shrink_pool),
 ]
@@ -198,6 +212,7 @@ def test_faults_of_a_network(family, scope):
                 assert (alert["node"], alert["subject"]) == (2, f"{s.far}1") and f"Add {s.near}2 " in alert["steps"][0]
                 assert verdict["outlook"].startswith("If node 1 fails, clients in ")
                 assert 'leasehold_network_servers{network="relay-list"} 1' in ask_for_text(lab.nodes[2], "GET", "/metrics")[2]
+        assert "peer=2 network=link-and-relay" not in lab.nodes[1].log_text()
         assert "get no address from node 2" in kill_the_first(lab)["verdict"]["clients"]
         holds_on_the_wire(lab, segments, {name for name, row in rows.items() if row.takes_over})
         no_crash(lab, killed=(1,))

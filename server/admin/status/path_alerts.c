@@ -36,13 +36,12 @@ static void check_fault(
     }
 }
 
-/* Lost replies do not count: a few broken clients look the same. */
 static bool is_cut_off(const struct status_service *s, enum serving_family family)
 {
     bool is_unheard = false;
 
     for (unsigned i = 0; i < s->nodes.n && !verdict_is_answered(s, family); i++) {
-        is_unheard |= service_seen(verdict_seen(&s->nodes.at[i], family)) >= SEEN_MISSED;
+        is_unheard |= seen_is_fault(service_seen(verdict_seen(&s->nodes.at[i], family)));
     }
     return is_unheard;
 }

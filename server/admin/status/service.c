@@ -109,16 +109,19 @@ static enum seen collect_paths(
         .key = { .network = c->network->name, .is_ipv6 = c->is_ipv6 }
     };
     enum seen best = SEEN_NOTHING, on_link = SEEN_NOTHING;
+    const bool is_direct = t->linked && !n->relays_only;
     bool has_fault = false;
 
     for (unsigned i = 0; i < c->n_paths; i++) {
         const enum seen seen = evidence_seen(e, c->paths[i], (uint32_t)t->node);
 
         if (c->paths[i]->key.relay.n == 0) {
-            on_link = t->linked && !n->relays_only ? seen : SEEN_NOTHING;
-        } else if (seen != SEEN_NOTHING) {
+            on_link = is_direct ? seen : SEEN_NOTHING;
+        } else if (
+            seen != SEEN_NOTHING &&
+            !(is_direct && evidence_needs_no_relay(e, c->paths[i], (uint32_t)t->node))) {
             best = best == SEEN_NOTHING || seen < best ? seen : best;
-            has_fault |= seen_is_fault(seen);
+            has_fault |= seen >= SEEN_REPLIES_LOST;
             if (seen >= SEEN_NO_ROUTE) {
                 path_faults_add(c->sources, c->arena, c->status, c->paths[i], t->node, seen);
             }
@@ -132,7 +135,7 @@ static enum seen collect_paths(
     if (n->is_unreachable && !seen_is_fault(on_link)) {
         on_link = SEEN_MISSED;
     }
-    if (seen_is_fault(on_link)) {
+    if (on_link >= SEEN_REPLIES_LOST) {
         path_faults_add(c->sources, c->arena, c->status, &link, t->node, on_link);
     }
     return best == SEEN_NOTHING || (on_link != SEEN_NOTHING && on_link < best) ? on_link : best;

@@ -82,7 +82,7 @@ static void put_failover(struct strbuf *t, const struct status *status, struct a
 
 /* ---- Which networks are served */
 
-enum state { SERVED, UNSEEN, UNSURE, UNSERVED, STATES };
+enum state { SERVED, UNSEEN, UNSURE, IGNORED, UNSERVED, STATES };
 
 /* The networks that have a family in one state. */
 struct group {
@@ -96,16 +96,21 @@ struct group {
 static enum state state_of(
     const struct status *status, const struct status_service *s, enum serving_family family)
 {
-    bool is_heard = false, is_one_absent = false;
+    bool is_heard = false, is_one_absent = false, is_ignored = false, is_accepted = false;
 
     for (const struct status_turn *t = s->nodes.at; t < s->nodes.at + s->nodes.n; t++) {
         const enum seen seen = service_seen(verdict_seen(t, family));
 
         is_heard |= t->answers && (seen < SEEN_NOTHING || seen == SEEN_IGNORED_ONCE);
+        is_ignored |= t->answers && seen == SEEN_REPLIES_LOST;
+        is_accepted |= t->answers && seen == SEEN_ANSWERED;
         is_one_absent |= !t->answers && verdict_is_voter(status_member_of(status, t->node));
     }
     if (!verdict_is_answered(s, family)) {
         return UNSERVED;
+    }
+    if (is_ignored && !is_accepted) {
+        return IGNORED;
     }
     if (s->relayed && !s->transit && is_one_absent && !is_heard) {
         return UNSURE;
@@ -170,7 +175,8 @@ static void put_served(
 
 static unsigned count_answered(const struct group groups[STATES])
 {
-    return groups[SERVED].networks.n + groups[UNSEEN].networks.n + groups[UNSURE].networks.n;
+    return groups[SERVED].networks.n + groups[UNSEEN].networks.n + groups[UNSURE].networks.n +
+           groups[IGNORED].networks.n;
 }
 
 static void put_groups(
@@ -196,6 +202,12 @@ static void put_groups(
 
         strbuf_separate(t, " ");
         strbuf_printf(t, "%s", forecast == NULL ? "" : forecast);
+    }
+    if (groups[IGNORED].networks.n > 0) {
+        strbuf_separate(t, " ");
+        strbuf_printf(t, "Several %sclients in ", family_of(&groups[IGNORED]));
+        verdict_put_networks(t, &groups[IGNORED].networks);
+        strbuf_printf(t, " have accepted no offer.");
     }
     if (has_unseen) {
         put_unseen(t, &groups[UNSEEN]);

@@ -11,8 +11,8 @@
 static const char *const seen_texts[SEEN_KINDS] = {
     [SEEN_HEARD] = "no answer seen yet",        [SEEN_NOTHING] = "not seen yet",
     [SEEN_MISSED_ONE] = "missed some requests", [SEEN_IGNORED_ONCE] = "offers were ignored",
-    [SEEN_NO_ROUTE] = "no route to the relay",  [SEEN_REPLIES_LOST] = "replies are lost",
-    [SEEN_MISSED] = "hears no client",          [SEEN_BLOCKED] = "blocked by a firewall",
+    [SEEN_NO_ROUTE] = "no route to the relay",  [SEEN_REPLIES_LOST] = "replies may be lost",
+    [SEEN_MISSED] = "cut off from clients",     [SEEN_BLOCKED] = "blocked by a firewall",
 };
 
 static const char known_only[] = "known clients only";

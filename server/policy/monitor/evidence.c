@@ -304,6 +304,24 @@ enum seen evidence_seen(const struct evidence *e, const struct path *p, uint32_t
     return SEEN_NOTHING;
 }
 
+bool evidence_needs_no_relay(const struct evidence *e, const struct path *p, uint32_t node)
+{
+    const enum seen by_relay = evidence_seen(e, p, node);
+    struct entry *t = e->buckets[bucket_of(p->key.network, p->key.is_ipv6)];
+
+    if (by_relay != SEEN_MISSED && by_relay != SEEN_MISSED_ONE) {
+        return false;
+    }
+    for (; (t = next_of(t, p->key.network, p->key.is_ipv6)) != NULL; t = t->next) {
+        if (t->path.key.relay.n == 0) {
+            const enum seen on_link = evidence_seen(e, &t->path, node);
+
+            return on_link != SEEN_NOTHING && !seen_is_fault(on_link);
+        }
+    }
+    return false;
+}
+
 /* ---- Offers: a client that keeps asking has not got them */
 
 static bool is_ignoring(const struct offered *o)

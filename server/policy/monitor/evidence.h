@@ -24,7 +24,7 @@ enum {
     EVIDENCE_SHARED_MS = 60000,     /* until a relay no longer counts as sending to a virtual IP */
     EVIDENCE_LOST_MS = 900000,      /* lost replies expire, since a standby cannot disprove them */
     EVIDENCE_IGNORED_OFFERS = 3,    /* after this many, a client counts as not getting them */
-    EVIDENCE_IGNORING_CLIENTS = 3,  /* this many such clients in a row show that replies are lost */
+    EVIDENCE_IGNORING_CLIENTS = 3,  /* this many such clients in a row suggest lost replies */
     EVIDENCE_CLIENTS = 8,           /* whose offers are followed at a time, on each path */
 };
 
@@ -38,15 +38,15 @@ enum seen {
     SEEN_MISSED_ONE, /* the doubts begin here */
     SEEN_IGNORED_ONCE,
     SEEN_NO_ROUTE,     /* a router that answers ARP for the relay makes up for that */
-    SEEN_REPLIES_LOST, /* the faults begin here */
-    SEEN_MISSED,
+    SEEN_REPLIES_LOST, /* a few broken clients look the same */
+    SEEN_MISSED,       /* the faults begin here */
     SEEN_BLOCKED,
     SEEN_KINDS,
 };
 
 static inline bool seen_is_fault(enum seen s)
 {
-    return s >= SEEN_REPLIES_LOST;
+    return s >= SEEN_MISSED;
 }
 
 struct path_key {
@@ -102,6 +102,9 @@ void evidence_note(
     enum evidence_grade grade);
 
 enum seen evidence_seen(const struct evidence *e, const struct path *p, uint32_t node);
+
+/* Returns whether the relay @p misses @node, which hears the same clients on their link. */
+bool evidence_needs_no_relay(const struct evidence *e, const struct path *p, uint32_t node);
 
 /* Sets the clock, and selects the paths for the next status messages: those that have changed, and
  * others in rotation. @now is monotonic. */

@@ -346,6 +346,22 @@ TEST(failover_is_promised_only_as_far_as_it_was_seen)
     assert_string_equal(judge()->headline, "Some clients depend on one node");
 }
 
+TEST(ignored_offers_withdraw_green_but_prove_no_failure)
+{
+    static struct status_path_fault fault = {
+        .node = 2, .family = 4, .network = "lan", .seen = "replies-lost"
+    };
+
+    status.service.n = status.path_faults.n = 1;
+    status.path_faults.at = &fault;
+    turns[0][0].seen = turns[0][1].seen = turns[0][2].seen = fault.seen;
+    assert_string_equal(judge()->clients, "Several clients in lan have accepted no offer.");
+    assert_string_equal(status.verdict.failover, "not seen yet");
+    assert_string_equal(turns[0][1].health, "warning");
+    assert_int_equal(status.alerts.n, 1);
+    assert_true(status.alerts.at[0].intended);
+}
+
 TEST(each_family_needs_its_own_evidence)
 {
     service[1].ipv6 = service[1].unused6 = true;
@@ -616,6 +632,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(
             failover_is_promised_only_as_far_as_it_was_seen, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            ignored_offers_withdraw_green_but_prove_no_failure, set_up, tear_down),
         cmocka_unit_test_setup_teardown(each_family_needs_its_own_evidence, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             the_last_node_names_the_dead_one_and_the_relays_that_miss_it, set_up, tear_down),
