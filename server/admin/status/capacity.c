@@ -77,6 +77,31 @@ void capacity_collect(
 
 /* --- alerts --- */
 
+bool capacity_has_other_subnet(const struct status *status, const char *network, const char *subnet)
+{
+    bool is_ipv4 = false, has_ipv4 = false, is_ipv6 = false, has_ipv6 = false;
+
+    for (unsigned i = 0; i < status->pools.n; i++) {
+        const struct status_pool *p = &status->pools.at[i];
+
+        if (strcmp(p->subnet, subnet) == 0) {
+            is_ipv4 = true;
+        } else if (strcmp(p->network, network) == 0) {
+            has_ipv4 |= p->free > 0 && !status_lists(&status->exhausted_subnets, p->subnet);
+        }
+    }
+    for (unsigned i = 0; i < status->pools6.n; i++) {
+        const struct status_pool6 *p = &status->pools6.at[i];
+
+        if (p->length == IP6_BITS && strcmp(p->subnet, subnet) == 0) {
+            is_ipv6 = true;
+        } else if (p->length == IP6_BITS && strcmp(p->network, network) == 0) {
+            has_ipv6 |= p->free > p->spare && !p->for_classes;
+        }
+    }
+    return (is_ipv4 && has_ipv4) || (is_ipv6 && has_ipv6);
+}
+
 /* Checks the utilization of an IPv4 subnet. @sum has the totals of its pools. */
 static void check_subnet(
     struct alerts *a, const struct status *status, const struct status_pool *sum)
@@ -109,6 +134,7 @@ static void check_subnet(
     }
     if (is_full) {
         alerts_set_flag(a, "rest_withheld", sum->free > sum->spare);
+        alerts_set_flag(a, "partly", capacity_has_other_subnet(status, sum->network, sum->subnet));
         alerts_raise(a, ALERT_IS_POOL_FULL);
     } else {
         alerts_raise(a, is_by_headroom ? ALERT_IS_POOL_HELD : ALERT_IS_POOL_NEARLY_FULL);

@@ -12,4 +12,8 @@ void capacity_collect(
 /* Any thread. */
 void capacity_alerts(struct alerts *a, const struct status *status);
 
+/* Returns whether @network has free addresses of the same family outside its full @subnet. */
+bool capacity_has_other_subnet(
+    const struct status *status, const char *network, const char *subnet);
+
 #endif

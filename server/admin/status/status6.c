@@ -1,5 +1,6 @@
 #include "server/admin/status/status6.h"
 
+#include "server/admin/status/capacity.h"
 #include "server/admin/status/holds.h"
 #include "server/exchange/holds.h"
 #include "server/policy/admission.h"
@@ -294,6 +295,8 @@ static void alert_pool_usage(struct alerts *a, const struct status *status, cons
         alerts_set_flag(a, "prefixes", is_prefix);
         alerts_set_flag(a, "rest_for_classes", n_free >= 1);
         holds_explain_shortage(a, status);
+        alerts_set_flag(
+            a, "partly", capacity_has_other_subnet(status, pool->network, pool->subnet));
         alerts_raise(a, ALERT_IS_POOL_FULL);
     } else if (is_low(sum)) {
         alerts_set_flag(a, "prefixes", is_prefix);

@@ -103,6 +103,34 @@ static bool has_doubt(const struct status *status)
     return false;
 }
 
+static bool keeps_spares(const struct status *status, const char *network)
+{
+    for (unsigned i = 0; i < status->spares.n; i++) {
+        if (is_same(status->spares.at[i].network, network)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns the headline while all nodes serve. Spare addresses that the settings ask for are
+ * missing for a moment after a start, which is no news. */
+static const char *calm_headline(const struct status *status, bool are_seen)
+{
+    const bool is_pair = verdict_count_voters(status) == 2;
+    bool is_sure = are_seen && !has_doubt(status);
+
+    for (unsigned i = 0; i < status->service.n && is_pair; i++) {
+        const struct status_service *s = &status->service.at[i];
+
+        if (s->without_quorum && s->lacks_spares && !keeps_spares(status, s->network)) {
+            return "New clients depend on both nodes";
+        }
+        is_sure &= !s->lacks_spares;
+    }
+    return is_sure ? "All is well" : "All is well so far";
+}
+
 /* Returns the headline if something needs a person, or else NULL. */
 static const char *news_of(struct status *status, struct arena *arena)
 {
@@ -145,12 +173,11 @@ void verdict_conclude(struct status *status, struct arena *arena, struct instant
 
     const char *news = news_of(status, arena);
 
-    v->headline = news != NULL                             ? news
-                  : !all_answer                            ? v->answering
-                  : !clients.are_served                    ? "Some clients are not served"
-                  : depends_on_one                         ? "Some clients depend on one node"
-                  : !clients.are_seen || has_doubt(status) ? "All is well so far"
-                                                           : "All is well";
+    v->headline = news != NULL          ? news
+                  : !all_answer         ? v->answering
+                  : !clients.are_served ? "Some clients are not served"
+                  : depends_on_one      ? "Some clients depend on one node"
+                                        : calm_headline(status, clients.are_seen);
 }
 
 void verdict_judge(struct status *status, struct arena *arena, struct instant now)

@@ -5,6 +5,7 @@
 
 #include "server/admin/common/phrase.h"
 #include "server/admin/status/alert_spec.h"
+#include "server/admin/status/capacity.h"
 #include "server/admin/status/service.h"
 #include "server/admin/status/verdict_nodes.h"
 
@@ -196,14 +197,19 @@ void verdict_judge_networks(struct status *status, struct arena *arena)
 
 /* ---- The sums */
 
-static void mark_full(struct status *status, const char *network)
+/* With @is_partly, another subnet has addresses, although perhaps not for every class. */
+static void mark_full(struct status *status, const char *network, bool is_partly)
 {
     for (unsigned i = 0; i < status->service.n; i++) {
         const struct status_service *s = &status->service.at[i];
 
         for (unsigned k = 0; k < s->nodes.n && strcmp(s->network, network) == 0; k++) {
-            if (s->nodes.at[k].answers && !s->nodes.at[k].misses_clients) {
-                say(&s->nodes.at[k], ANSWER_NO, HEALTH_WARNING, known_only);
+            struct status_turn *t = &s->nodes.at[k];
+
+            if (is_partly && strcmp(t->health, HEALTH_OK) == 0) {
+                say(t, t->serves, HEALTH_WARNING, "a subnet is full");
+            } else if (!is_partly && t->answers && !t->misses_clients) {
+                say(t, ANSWER_NO, HEALTH_WARNING, known_only);
             }
         }
     }
@@ -212,11 +218,14 @@ static void mark_full(struct status *status, const char *network)
 void verdict_sum_networks(struct status *status)
 {
     for (unsigned i = 0; i < status->alerts.n; i++) {
-        const enum alert_kind kind = alert_kind_named(status->alerts.at[i].kind);
+        const struct status_alert *a = &status->alerts.at[i];
+        const enum alert_kind kind = alert_kind_named(a->kind);
 
-        if (kind == ALERT_IS_POOL_FULL || kind == ALERT_IS_MAX_LEASES_REACHED ||
-            kind == ALERT_IS_SPARES_USED_UP) {
-            mark_full(status, status->alerts.at[i].network);
+        if (kind == ALERT_IS_POOL_FULL) {
+            mark_full(
+                status, a->network, capacity_has_other_subnet(status, a->network, a->subject));
+        } else if (kind == ALERT_IS_MAX_LEASES_REACHED || kind == ALERT_IS_SPARES_USED_UP) {
+            mark_full(status, a->network, false);
         }
     }
     for (unsigned i = 0; i < status->service.n; i++) {

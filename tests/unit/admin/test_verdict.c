@@ -362,6 +362,37 @@ TEST(ignored_offers_withdraw_green_but_prove_no_failure)
     assert_true(status.alerts.at[0].intended);
 }
 
+TEST(a_pair_without_spare_addresses_is_not_all_well)
+{
+    static struct status_spare awaited = { .network = "lan", .family = 4 };
+
+    make_pair();
+    service[0].lacks_spares = true;
+    assert_string_equal(judge()->headline, "New clients depend on both nodes");
+    assert_int_equal(status.alerts.n, 0);
+    status.spares.at = &awaited;
+    status.spares.n = 1;
+    assert_string_equal(judge()->headline, "All is well so far");
+}
+
+TEST(a_network_is_served_until_its_last_subnet_is_full)
+{
+    static struct status_pool pools[] = {
+        { .network = "lan",    .subnet = "10.0.0.0/24", .size = 9, .free = 0 },
+        { .network = "lan",    .subnet = "10.0.1.0/24", .size = 9, .free = 9 },
+        { .network = "branch", .subnet = "10.0.2.0/24", .size = 9, .free = 9 },
+    };
+
+    status.pools.at = pools;
+    status.pools.n = ARRAY_LENGTH(pools);
+    assert_non_null(strstr(judge()->clients, "get no address of 10.0.0.0/24;"));
+    assert_string_equal(status.alerts.at[0].title, "A subnet of lan is full");
+    assert_int_equal(service[0].servers, 3);
+    pools[1].free = 0;
+    assert_non_null(strstr(judge()->clients, "get no address;"));
+    assert_int_equal(service[0].servers, 0);
+}
+
 TEST(each_family_needs_its_own_evidence)
 {
     service[1].ipv6 = service[1].unused6 = true;
@@ -634,6 +665,10 @@ int main(void)
             failover_is_promised_only_as_far_as_it_was_seen, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             ignored_offers_withdraw_green_but_prove_no_failure, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_pair_without_spare_addresses_is_not_all_well, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_network_is_served_until_its_last_subnet_is_full, set_up, tear_down),
         cmocka_unit_test_setup_teardown(each_family_needs_its_own_evidence, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             the_last_node_names_the_dead_one_and_the_relays_that_miss_it, set_up, tear_down),
