@@ -28,7 +28,7 @@ static bool has_peers(const struct app *a)
 static const char *find_step(const struct app *a, char out[STEP_MAX])
 {
     if (a->trouble == TROUBLE_NODE_FILE) {
-        return "correct that file, and restart the node";
+        return "mount any disk that it names, or correct that file, and restart the node";
     }
     if (a->trouble == TROUBLE_REMOVED) {
         return "switch it off; or stop it, move its data directory away, and add it as a new node";
@@ -53,9 +53,12 @@ static const char *find_step(const struct app *a, char out[STEP_MAX])
 /* The page's steps write only to the home. An operator who has turned HTTPS off gets no page. */
 static bool has_page(const struct app *a)
 {
-    return a->is_of_setup && (a->trouble == TROUBLE_NODE_FILE ||
-                              (strcmp(node_text(a->file->value.data), NODE_HOME_DATA) == 0 &&
-                               a->file->value.https.address.n > 0));
+    if (a->file == NULL) {
+        return a->is_of_setup;
+    }
+    return a->is_of_setup && a->file->value.https.address.n > 0 &&
+           (a->trouble == TROUBLE_NODE_FILE ||
+            strcmp(node_text(a->file->value.data), NODE_HOME_DATA) == 0);
 }
 
 void app_cannot_serve(struct app *a)

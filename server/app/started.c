@@ -34,8 +34,9 @@ int app_started_check(struct app *a)
     if (a->is_of_setup && !data_dir_is_new(NODE_HOME_DATA) && data_dir_is_new(node_text(c->data))) {
         log_error(
             "data-missing",
-            "path=%s reason=\"node.yaml names this directory, but the data is in " NODE_HOME_DATA
-            "\"",
+            "path=%s reason=\"node.yaml names this directory, which is missing or empty\" "
+            "next=\"mount its disk, or correct node.yaml. " NODE_HOME_DATA
+            " has data too, which may be an old copy\"",
             node_text(c->data));
         a->trouble = TROUBLE_NODE_FILE;
         return APP_REFUSED;
