@@ -167,6 +167,7 @@ add_library(store STATIC
   room.c
   disk_free.c
   store.c
+  store_members.c
   store_reason.c
   store6.c
   ${CMAKE_CURRENT_BINARY_DIR}/schema.c)

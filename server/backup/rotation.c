@@ -91,6 +91,30 @@ int rotation_visit(const struct rotation *r, rotation_visitor *visit, void *data
     return error;
 }
 
+unsigned rotation_adopt(const struct rotation *r)
+{
+    struct dirent **entries = NULL;
+    const int n = scandir(r->dir, &entries, NULL, newest_first);
+    char pattern[ROTATION_NAME_MAX + sizeof STAMP], from[PATH_MAX], to[PATH_MAX];
+    unsigned n_adopted = 0;
+
+    (void)snprintf(pattern, sizeof pattern, "%s-node+([0-9])-" STAMP ".snapshot", r->cluster);
+    for (int i = 0; i < n; i++) {
+        const char *name = entries[i]->d_name;
+        const char *stamp = strrchr(name, '-');
+
+        if (stamp != NULL && fnmatch(pattern, name, FNM_EXTMATCH) == 0 &&
+            dir_path(r->dir, name, from) &&
+            snprintf(to, sizeof to, "%s/%s-node%u%s", r->dir, r->cluster, r->node, stamp) <
+                PATH_MAX) {
+            n_adopted += rename(from, to) == 0;
+        }
+        free(entries[i]);
+    }
+    free(entries);
+    return n_adopted;
+}
+
 struct pruning {
     const char *saved;
     struct rotation_limit left;

@@ -38,6 +38,9 @@ typedef void rotation_visitor(void *data, const struct rotation_file *file);
 /* Calls @visit for each of the node's snapshots, the newest first. Returns 0 or an errno. */
 int rotation_visit(const struct rotation *r, rotation_visitor *visit, void *data);
 
+/* Renames the snapshots of all nodes of the cluster to be this node's, and returns their number. */
+unsigned rotation_adopt(const struct rotation *r);
+
 struct rotation_limit {
     unsigned n_files;
     uint64_t n_bytes; /* of all of them */

@@ -105,6 +105,7 @@ add_library(ctl STATIC
   setup/drain.c
   setup/former_files.c
   setup/founding.c
+  setup/known_peers.c
   setup/old_files.c
   setup/question.c
   setup/question_delay.c

@@ -33,6 +33,12 @@ async function startBy(name, order = {}) {
   openDashboard();
 }
 
+/** @param {HTMLElement} box */
+function forceOption(box) {
+  return folded("More options",
+    field("Recover although another DHCP server answers", { name: "force" }, box));
+}
+
 /** @type {(trouble: Trouble, back: HTMLElement) => void} */
 function showRecovery(trouble, back) {
   const force = h("input", { type: "checkbox" });
@@ -44,21 +50,23 @@ function showRecovery(trouble, back) {
     form({ verb: "Recover and serve", doing, work, beside: back },
       trouble.has_peers && warning("Do this only if no other node is left.",
         "This node becomes a new cluster. The nodes of the old one must stay off."),
-      folded("More options",
-        field("Recover although another DHCP server answers", { name: "force" }, force))));
+      forceOption(force)));
 }
 
 /** @type {(trouble: Trouble, back: HTMLElement, own: string) => void} */
 function showNodeFile(trouble, back, own) {
   const address = h("input", { value: own, required: true, ...VERBATIM });
   const witness = h("input", { type: "checkbox" });
-  const work = () => startBy("resume", { address: address.value.trim(), witness: witness.checked });
+  const force = h("input", { type: "checkbox" });
+  const work = () => startBy("resume",
+    { address: address.value.trim(), witness: witness.checked, force: force.checked });
   screen("Go on with its own database",
     "The node gets a new node.yaml, and keeps all its data. What you have added to that file by "
       + "hand, such as a hook, must be added again.",
     form({ verb: "Write the file and start", doing: "The node is starting...", work, beside: back },
       field("Address of this node", { name: "address" }, address),
-      trouble.has_peers && field("It is a witness", { name: "witness" }, witness)));
+      trouble.has_peers ? field("It is a witness", { name: "witness" }, witness)
+        : forceOption(force)));
 }
 
 /**
@@ -103,6 +111,8 @@ export function showTrouble(trouble, address, show) {
       ? "On another node, open Cluster and replace this one. That gives you a token."
       : "Another node runs already, and gives you a token.", show.join);
   screen("This node cannot serve", sentence(trouble.cause),
+    lacksFile && warning("If you have moved its data to another disk, mount that disk first.",
+      "Then restart the node. The ways below know only the old copy in /var/lib/leasehold."),
     trouble.has_peers && !lacksFile ? [join, own, restore] : [own, restore, join],
     h("p", { class: "quiet" }, "Each way keeps the old files on the node's disk."),
     folded("Other ways",

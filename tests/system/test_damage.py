@@ -1,11 +1,12 @@
 """A node with a damaged file repairs itself, or shows the ways out. `tests/soak damage` has all trials, and this a sample."""
 import json
 import random
+import re
 import socket
 
 import pytest
 from conftest import LEASEHOLD
-from damage import Site, data
+from damage import Site, data, make_daily_backup
 from first_start import Visitor
 from lab import PATIENCE_S, Inside, run, wait_for
 
@@ -34,8 +35,8 @@ def sites():
     (2, 2, "config/roster", "flip", "serves"),
     (2, 2, "config/node.pem", "cut", "serves"),
     (2, 1, "raft/open-*", "flip", "serves"),
-    (2, 2, "raft/snapshot-*", "cut", "serves"),
     (2, 2, "config/node.yaml", "delete", "page"),
+    (2, 2, "raft/snapshot-*", "cut", "serves"),  # with the node.yaml that the page has written
 ])
 def test_a_trial(sites, n, number, kind, how, outcome):
     site = sites(n)
@@ -57,7 +58,9 @@ def test_a_node_serves_while_its_dashboard_cannot_start_and_its_partner_says_so(
 
 
 def contents(folder):
-    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+    """Without the index of the WAL, which any reader rewrites."""
+    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*")
+            if path.is_file() and path.name != "leases.db-shm"}
 
 
 def test_a_member_without_its_key_cannot_oust_its_partner_and_joins_without_losing_a_file():
@@ -67,6 +70,7 @@ def test_a_member_without_its_key_cannot_oust_its_partner_and_joins_without_losi
         token = run(LEASEHOLD, "token", "add", "old", "--role", "admin", "--tokens", node.tokens_file).strip()
         node.kill()
         (data(node) / "config/node.key").unlink()
+        (data(node) / "places").unlink(missing_ok=True)  # it lacks a peer behind NAT
         assert site.supervise(node) == "page"
         assert "0.0.0.0:8443" not in site.run_in(node.namespace, "ss", "-ltn")
         stranger = Visitor(site.desk, node.address)
@@ -78,10 +82,59 @@ def test_a_member_without_its_key_cannot_oust_its_partner_and_joins_without_losi
         assert "no join token" in owner.refusal("join", token="wrong")
         assert contents(data(node)) == before
 
-        owner.step("join", token=json.loads(partner.ctl("node", "invite", "--replace", "2", "--yes", "--json"))["token"])
+        token = json.loads(partner.ctl("node", "invite", "--replace", "2", "--yes", "--json"))["token"]
+        assert "another program listens" in owner.refusal("join", token=token, address=f"{node.address}:8443")  # once admitted
+        assert contents(data(node)).keys() - before.keys() == {"config/next.key"}
+        owner.step("join", token=token)
         assert wait_for(lambda: node.is_ready() and site.has_leases(node), 3 * PATIENCE_S), node.log_text()[-3000:]
         [kept] = data(node).glob("replaced-*")
         assert contents(kept) == {name: content for name, content in before.items() if not name.startswith("config/web")}
+
+
+def test_the_last_of_a_pair_keeps_its_loans_without_its_key_and_its_backups_as_node_1():
+    with Site(LEASEHOLD, nodes=2) as site:
+        site.begin()
+        partner, node = site.nodes.values()
+        make_daily_backup(node)
+        assert wait_for(site.is_whole, 2 * PATIENCE_S)
+        partner.kill()
+        node.wait_until(lambda status: not status["majority"])
+        site.serve_new_client()
+
+        def lose(name):
+            node.kill()
+            (data(node) / name).unlink()
+            before = len(node.log_text())
+            node.start()
+            assert wait_for(lambda: "event=setup " in node.log_text()[before:])
+            return site.enter(node)
+        lose("config/node.key").step("resume", force=True)
+        assert wait_for(lambda: node.is_ready() and site.has_leases(node), 2 * PATIENCE_S)
+
+        owner = lose("identity")
+        daily = owner.step("host")["trouble"]["backups"][0]["name"]
+        owner.step("restore", **owner.account(force=True, daily=daily))
+        assert (data(node) / "backups" / daily.replace("-node2-", "-node1-")).exists()
+
+
+def test_a_single_node_whose_disk_is_not_mounted_doubts_the_copy_in_its_home(sites):
+    site = sites(1)
+    node = site.nodes[1]
+    node.kill()
+    file, before = data(node) / "config/node.yaml", len(node.log_text())
+    moved = re.sub(r"(?m)^data: .*", "data: /run/leasehold/unmounted", file.read_text())
+    file.write_text(re.sub(r"(?m)^api:.*\n( .*\n)*", "", moved))
+    node.start()
+    assert node.process.wait(PATIENCE_S) == 1, "without HTTPS there is no page"
+    assert "mount its disk" in node.log_text()[before:]
+
+    file.write_text(moved)
+    assert site.supervise(node) == "page"
+    owner = site.enter(node)
+    assert "expected an address" in owner.refusal("resume", address="?", force=True) and file.read_text() == moved
+    owner.step("resume", address=node.address, force=True)
+    assert site.supervise(node) == "serves"
+    assert "event=cluster-recovered" in node.log_text()[before:]
 
 
 def test_a_way_out_that_is_cut_off_leaves_the_node_as_it_was(sites):

@@ -301,6 +301,13 @@ def test_a_node_that_cannot_serve_goes_on_with_its_database_or_a_daily_backup(of
         person.fill("Password", PASSWORD)
         person.looks_right("setup-trouble-backup")
         person.click("Restore and serve")
+        person.click("Open the dashboard")
+        person.sees("Signed in as")
+
+        damage("rm config/node.yaml")
+        person.sees("mount that disk first")
+        person.click("Go on with its own database")
+        person.click("Write the file and start")
         assert wait_for(lambda: host.status().get("majority"), 2 * PATIENCE_S), person.text()
     assert address_of(office, 7) == "192.168.1.77"
     host.sh(f"ls {data}/backups/*.snapshot {data}/replaced-*/identity")

@@ -127,20 +127,17 @@ int join_found(
 }
 
 int join_write_again(
-    const struct join_place *place, const char *cluster, uint32_t node, bool is_witness)
+    const struct join_place *place, const struct node_config *known, const char *file)
 {
     char endpoint[MEMBER_ADDRESS_MAX];
     const int exit = read_endpoint(place->address, endpoint);
-    const struct node_member self = { node, bytes_of_text(endpoint) };
-    const struct node_config c = {
-        .node = node,
-        .cluster = bytes_of_text(cluster),
-        .n_members = 1,
-        .members = &self,
-        .links_are_auto = !is_witness,
-    };
+    struct node_member members[MEMBERS_MAX];
+    struct node_config c = *known;
 
-    return exit == CTL_DONE ? write_node(c, endpoint, place->web_port, "node.yaml") : exit;
+    memcpy(members, known->members, known->n_members * sizeof members[0]);
+    members[c.n_members++] = (struct node_member){ c.node, bytes_of_text(endpoint) };
+    c.members = members;
+    return exit == CTL_DONE ? write_node(c, endpoint, place->web_port, file) : exit;
 }
 
 static int write_joining(const json_t *answer, const char *endpoint, uint16_t web_port)

@@ -21,9 +21,11 @@ struct join_place {
 /* Shows the token in @text to its cluster, which adds the node once it runs. Blocks. */
 int join_cluster(const struct join_place *place, const char *text);
 
-/* Writes only the node.yaml of a member that has lost it. Its log has the other members. */
+struct node_config;
+
+/* Writes only the node.yaml of a member that has lost it, as @file. @known lists just its peers. */
 int join_write_again(
-    const struct join_place *place, const char *cluster, uint32_t node, bool is_witness);
+    const struct join_place *place, const struct node_config *known, const char *file);
 
 /* For node 1 of a new cluster. @file is the name of its node.yaml; NULL: that one. */
 int join_found(

@@ -168,21 +168,21 @@ static int start_again(struct step *s)
 
 static int resume(struct step *s)
 {
-    const struct join_place place = { .address = text_of(s, "address", ""),
-                                      .web_port = home_web_port() };
-    int exit = CTL_DONE;
+    const struct way_out way = {
+        .trouble = s->trouble,
+        .author = ctl_getenv(SETUP_STEP_AUTHOR),
+        .is_forced = is_forced(s),
+        .place = { .address = text_of(s, "address", ""), .web_port = home_web_port() },
+        .is_witness = member_is_true(s->order, "witness"),
+    };
 
     if (s->trouble == TROUBLE_NONE || s->trouble == TROUBLE_REMOVED) {
         return ctl_fail(
             CTL_REFUSED, "this node has no damage to repair; next step: reload the page");
     }
-    if (s->trouble == TROUBLE_NODE_FILE) {
-        exit = way_out_write_file(&place, member_is_true(s->order, "witness"));
-    } else {
-        exit = way_out_check_peers();
-        exit = exit == CTL_DONE && !is_forced(s) ? switch_over_check_alone(NULL) : exit;
-        exit = exit == CTL_DONE ? way_out_recover(ctl_getenv(SETUP_STEP_AUTHOR)) : exit;
-    }
+
+    const int exit = way_out_resume(&way);
+
     return exit == CTL_DONE ? start_again(s) : exit;
 }
 
@@ -206,7 +206,7 @@ static int choose_daily(struct step *s)
 /* Runs a step that makes a new node. Only a restored one goes on with the daily backups. */
 static int replace_node(int (*run)(struct step *s), struct step *s)
 {
-    int exit = run == restore ? way_out_check_peers() : CTL_DONE;
+    int exit = run == restore ? way_out_check_peers(s->trouble) : CTL_DONE;
 
     exit = exit == CTL_DONE ? choose_daily(s) : exit;
     if (exit != CTL_DONE) {
@@ -217,7 +217,7 @@ static int replace_node(int (*run)(struct step *s), struct step *s)
 
     exit = error == 0 ? run(s) : ctl_fail(CTL_REFUSED, NODE_HOME_DATA ": %s", strerror(error));
     if (exit == CTL_DONE && run == restore) {
-        (void)rename(FORMER_FILES_DIR "/" DAILY_DIR, NODE_HOME_DATA "/" DAILY_DIR);
+        way_out_keep_backups();
     }
     former_files_settle();
     return exit == CTL_DONE ? start_again(s) : exit;

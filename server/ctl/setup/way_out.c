@@ -1,19 +1,27 @@
 #include "server/ctl/setup/way_out.h"
 
+#include <errno.h>
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/file.h"
+#include "replication/dir_switch.h"
 #include "replication/identity.h"
 #include "replication/offline.h"
-#include "replication/peer/places_file.h"
 #include "server/backup/daily.h"
 #include "server/config/node_home.h"
 #include "server/config/values.h"
 #include "server/ctl/cluster/snapshot.h"
+#include "server/ctl/setup/former_files.h"
+#include "server/ctl/setup/known_peers.h"
+#include "server/ctl/setup/switch_over.h"
 #include "server/pki/own_files.h"
+
+#define NEXT_NAME "next.yaml"
+#define NEXT_FILE NODE_HOME_DIR "/" NEXT_NAME
 
 enum { CONNECT_S = 3 };
 
@@ -36,6 +44,17 @@ static bool find_names(enum trouble trouble, struct identity *ret_names)
     return file != NULL;
 }
 
+static void find_peers(enum trouble trouble, struct known_peers *ret_peers)
+{
+    CLEANUP(node_file_freep) struct node_file *file = NULL;
+    struct identity names;
+
+    if (trouble != TROUBLE_NODE_FILE) {
+        file = ctl_read_node_file(NODE_HOME_FILE);
+    }
+    known_peers_read(find_names(trouble, &names) ? names.node : 0, file, ret_peers);
+}
+
 static void list_backup(void *data, const struct rotation_file *file)
 {
     (void)json_array_append_new(
@@ -47,9 +66,9 @@ json_t *way_out_describe(enum trouble trouble)
 {
     json_t *backups = json_array();
     struct identity names;
-    struct roster roster;
-    const bool has_peers = own_files_read_roster(NODE_HOME_DIR, &roster) != 0 || roster.n > 1;
+    struct known_peers peers;
 
+    find_peers(trouble, &peers);
     if (find_names(trouble, &names)) {
         const struct rotation daily = { .dir = NODE_HOME_DATA "/" DAILY_DIR,
                                         .cluster = names.cluster,
@@ -64,7 +83,7 @@ json_t *way_out_describe(enum trouble trouble)
         "cause",
         trouble_text(trouble),
         "has_peers",
-        has_peers || trouble == TROUBLE_REMOVED,
+        !peers.is_alone || trouble == TROUBLE_REMOVED,
         "backups",
         backups);
 }
@@ -94,11 +113,11 @@ static bool listens(const char *endpoint)
     return is_there;
 }
 
-int way_out_check_peers(void)
+int way_out_check_peers(enum trouble trouble)
 {
-    struct mesh_addresses peers = { .n = 0 };
+    struct known_peers peers;
 
-    places_file_read(NODE_HOME_DATA, &peers);
+    find_peers(trouble, &peers);
     for (unsigned i = 0; i < peers.n; i++) {
         if (listens(peers.at[i].address)) {
             return ctl_fail(
@@ -120,17 +139,6 @@ static int refuse_data(void)
         "this node cannot go on with its own data; next step: restore a backup, or join a cluster");
 }
 
-int way_out_write_file(const struct join_place *place, bool is_witness)
-{
-    struct identity names;
-
-    if (!find_names(TROUBLE_NODE_FILE, &names)) {
-        return refuse_data();
-    }
-    own_files_set_aside(NODE_HOME_DIR, "node.yaml");
-    return join_write_again(place, names.cluster, names.node, is_witness);
-}
-
 /* The only member of a cluster can take a new key. The log's roster then replaces the file. */
 static int repair_keys(const struct offline_node *node)
 {
@@ -142,9 +150,17 @@ static int repair_keys(const struct offline_node *node)
                : own_files_write_roster(NODE_HOME_DIR, &roster);
 }
 
-int way_out_recover(const char *author)
+static int check_alone(const struct way_out *w)
 {
-    CLEANUP(node_file_freep) struct node_file *file = ctl_read_node_file(NODE_HOME_FILE);
+    const int exit = way_out_check_peers(w->trouble);
+
+    return exit == CTL_DONE && !w->is_forced ? switch_over_check_alone(NULL) : exit;
+}
+
+/* Does what `leasehold recover` does, with whatever is left of the database and the log. */
+static int recover(const struct way_out *w, const char *path)
+{
+    CLEANUP(node_file_freep) struct node_file *file = ctl_read_node_file(path);
     struct replica_member members[MEMBERS_MAX];
 
     if (file == NULL) {
@@ -153,13 +169,96 @@ int way_out_recover(const char *author)
 
     struct offline_node node = ctl_offline_node(file, members);
 
-    node.author = bytes_of_text(author == NULL ? "" : author);
+    node.author = bytes_of_text(w->author == NULL ? "" : w->author);
+
+    /* With only its key lost, a node keeps its identity, and so the leases that it gave alone. */
+    const bool is_done = w->trouble == TROUBLE_KEY && offline_replace(&node) == 0;
+
     node.is_damaged = true;
-    if (offline_replace(&node) != 0) {
+    if (!is_done && offline_replace(&node) != 0) {
         return refuse_data();
     }
 
     const int error = repair_keys(&node);
 
     return error == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, NODE_HOME_DIR ": %s", strerror(error));
+}
+
+static int write_next_file(const struct way_out *w, const struct known_peers *peers)
+{
+    struct node_member members[MEMBERS_MAX - 1];
+    struct node_config c = { .members = members, .links_are_auto = !w->is_witness };
+    struct identity names;
+
+    if (!find_names(w->trouble, &names)) {
+        return refuse_data();
+    }
+    c.node = names.node;
+    c.cluster = bytes_of_text(names.cluster);
+    c.joins = names.node != 1 || !peers->is_alone;
+    for (unsigned i = 0; !peers->is_alone && i < peers->n; i++) {
+        unsigned k = 0;
+
+        while (k < c.n_members && members[k].id != peers->at[i].id) {
+            k++;
+        }
+        if (k == c.n_members && k < ARRAY_LENGTH(members)) {
+            members[c.n_members++] =
+                (struct node_member){ peers->at[i].id, bytes_of_text(peers->at[i].address) };
+        }
+    }
+    return join_write_again(&w->place, &c, NEXT_NAME);
+}
+
+/* The old file may have named another directory, of which the home has only an old copy. Peers
+ * bring that up to date. A single node recovers, and only then gets the file that lets it start. */
+static int replace_file(const struct way_out *w)
+{
+    struct known_peers peers;
+    bool has_switched = false;
+
+    if (dir_switch_finish(NODE_HOME_DATA, &has_switched) != 0) { /* an attempt was cut off */
+        return refuse_data();
+    }
+    find_peers(w->trouble, &peers);
+
+    int exit = peers.is_alone ? check_alone(w) : CTL_DONE;
+
+    exit = exit == CTL_DONE ? write_next_file(w, &peers) : exit;
+    exit = exit == CTL_DONE && peers.is_alone ? recover(w, NEXT_FILE) : exit;
+    if (exit != CTL_DONE) {
+        (void)unlink(NEXT_FILE);
+        return exit;
+    }
+    own_files_set_aside(NODE_HOME_DIR, "node.yaml");
+
+    const int error = rename(NEXT_FILE, NODE_HOME_FILE) == 0 ? file_sync_dir(NODE_HOME_DIR) : errno;
+
+    return error == 0 ? CTL_DONE : ctl_fail(CTL_REFUSED, NODE_HOME_FILE ": %s", strerror(error));
+}
+
+int way_out_resume(const struct way_out *w)
+{
+    if (w->trouble == TROUBLE_NODE_FILE) {
+        return replace_file(w);
+    }
+
+    const int exit = check_alone(w);
+
+    return exit == CTL_DONE ? recover(w, NODE_HOME_FILE) : exit;
+}
+
+void way_out_keep_backups(void)
+{
+    struct identity names;
+
+    if (identity_read(NODE_HOME_DATA, &names) != 0) {
+        return;
+    }
+
+    const struct rotation daily = { FORMER_FILES_DIR "/" DAILY_DIR, names.cluster, names.node };
+
+    if (rotation_adopt(&daily) > 0) {
+        (void)rename(daily.dir, NODE_HOME_DATA "/" DAILY_DIR);
+    }
 }

@@ -13,12 +13,20 @@
 json_t *way_out_describe(enum trouble trouble);
 
 /* Refuses while another member of the node's cluster listens. */
-int way_out_check_peers(void);
+int way_out_check_peers(enum trouble trouble);
 
-/* Writes a new node.yaml, and keeps the old one beside it. The node stays the same member. */
-int way_out_write_file(const struct join_place *place, bool is_witness);
+struct way_out {
+    enum trouble trouble;
+    const char *author;      /* may be NULL */
+    bool is_forced;          /* recover although a DHCP server answers */
+    struct join_place place; /* for a new node.yaml */
+    bool is_witness;         /* likewise */
+};
 
-/* Does what `leasehold recover` does, with whatever is left of the database and the log. */
-int way_out_recover(const char *author);
+/* Recovers the node. A wrong node.yaml is written anew, which is all that one with peers needs. */
+int way_out_resume(const struct way_out *w);
+
+/* Gives a restored node the daily backups among the former files, if they are of its cluster. */
+void way_out_keep_backups(void);
 
 #endif
