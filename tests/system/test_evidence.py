@@ -3,6 +3,7 @@ one would be if node 1 died. Then node 1 is killed. Without a fault, it raises n
 import collections
 import contextlib
 import os
+import time
 
 import faults
 import pytest
@@ -86,6 +87,13 @@ def relay_beside_the_link(s):
     s.relays = {s.router: [f"{s.near}1"]}
 
 
+def keep_asking(s, _):
+    """Missed requests count only when they span five seconds."""
+    for _ in range(9):
+        assert s.serves(PATIENCE_S)
+        time.sleep(1)
+
+
 def add_relay(s):
     s.relays[f"{s.far}2"] = list(s.macs)
 
@@ -107,7 +115,7 @@ ROWS = [
     Row("snooping", False, snoop, ({NO, UNSEEN}, ...), ({UNSEEN}, "replies-lost")),
     Row("relay-list", True, leave_out, ({NO}, "relay-unheard"), ({UNSEEN}, ...), ["both"]),
     Row("second-address", True, nothing, ({NO}, "relay-unheard"), None, ["one"], send_to_second_address),
-    Row("link-and-relay", False, nothing, ({YES}, None), None, (), relay_beside_the_link, True),
+    Row("link-and-relay", False, keep_asking, ({YES}, None), None, (), relay_beside_the_link, True),
     Row("one-of-two-relays", True, leave_out, ({UNSEEN}, "relay-unheard"), None, (), add_relay, True),
     Row("vlan", False, leave_vlan, ({NO}, "clients-unheard"), ({UNSEEN}, None), ["both"]),
     Row("vlan-relay", True, leave_vlan, ({NO}, "relay-unheard"), ({UNSEEN}, ...), ["both"]),
@@ -206,7 +214,7 @@ def test_faults_of_a_network(family, scope):
             verdict = status["verdict"]
             assert verdict["failover"] == NO and "well" not in verdict["headline"]
             assert ("are served" in verdict["clients"]) == (scope == "one"), verdict
-            assert all(row.takes_over or takeover(status, name) != YES for name, row in rows.items())
+            assert not [name for name, row in rows.items() if not row.takes_over and takeover(status, name) == YES]
             for s in (s for s in segments if scope == "one" and s.name == "relay-list"):
                 alert = alerts_of(status, s.name)["relay-unheard"]
                 assert (alert["node"], alert["subject"]) == (2, f"{s.far}1") and f"Add {s.near}2 " in alert["steps"][0]
