@@ -74,6 +74,15 @@ void exchange_note_answered(struct exchanges *x, const struct exchange_head *h)
     }
 }
 
+void exchange_note_passed_over(struct exchanges *x, const struct exchange_head *h)
+{
+    struct path *p = path_of(x, h);
+
+    if (p != NULL) {
+        evidence_passed_over(p, hash64(h->key.client, 0));
+    }
+}
+
 static void note_peer(struct exchanges *x, struct path *p, uint32_t node)
 {
     const struct reachability_grades g = {

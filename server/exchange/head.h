@@ -328,6 +328,9 @@ void exchange_note_heard(struct exchanges *x, const struct exchange_head *h, uin
 /* Call after an offer that the client should accept, and after granting a request for one. */
 void exchange_note_answered(struct exchanges *x, const struct exchange_head *h);
 
+/* Records that the client has selected the offer of another server. */
+void exchange_note_passed_over(struct exchanges *x, const struct exchange_head *h);
+
 /* Once a second: grades the peers on the paths that had traffic, and drops removed networks. */
 void exchange_evidence_tick(
     struct exchanges *x, const struct serving_view *members, struct instant now);

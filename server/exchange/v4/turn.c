@@ -292,6 +292,7 @@ static enum reason decide_turn(
         exchange4_note_selected_peer(x, e);
     }
     if (verdict.forgets_offer) {
+        exchange_note_passed_over(x, &e->head);
         offers_remove(x->offers, e->head.key);
     }
     e->waits = exchange_awaits_partner(x, &e->head);

@@ -376,6 +376,17 @@ void evidence_offered(const struct evidence *e, struct path *p, uint32_t node, u
     }
 }
 
+void evidence_passed_over(struct path *p, uint64_t client)
+{
+    struct entry *t = (struct entry *)p;
+
+    for (struct offered *o = t->offered; o < t->offered + EVIDENCE_CLIENTS; o++) {
+        if (o->client == (uint32_t)client && !is_ignoring(o)) {
+            o->n = 0;
+        }
+    }
+}
+
 /* The nodes may share their server identifier. So a client that had to ask twice may have taken the
  * offer of another node, and proves nothing. */
 void evidence_granted(const struct evidence *e, struct path *p, uint32_t node, uint64_t client)

@@ -93,6 +93,9 @@ void evidence_heard(const struct evidence *e, struct path *p, uint32_t node, boo
 void evidence_offered(const struct evidence *e, struct path *p, uint32_t node, uint64_t client);
 void evidence_granted(const struct evidence *e, struct path *p, uint32_t node, uint64_t client);
 
+/* Records that @client has selected another server, whose request this node may yet take over. */
+void evidence_passed_over(struct path *p, uint64_t client);
+
 /* Records any other observation. A doubt does not replace a fault. */
 void evidence_note(
     const struct evidence *e,

@@ -4,6 +4,7 @@
 #include "base/event.h"
 #include "base/log.h"
 #include "server/exchange/exchange.h"
+#include "server/policy/monitor/evidence.h"
 #include "support/exchange_case.h"
 #include "support/test.h"
 
@@ -208,6 +209,28 @@ static struct client_message be_served_by_node_2(void)
     c.bind.hold.value = 900;
     assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
     return msg;
+}
+
+static enum seen seen_after_selecting(uint8_t client, struct ip4 server)
+{
+    const struct evidence *e = exchanges_evidence(node.exchanges);
+    const struct client_message discover = { .type = MESSAGE_DISCOVER, .client = client };
+
+    assert_int_equal(client_send(&node, discover), 1);
+
+    const struct ip4 address = client_last_reply(&node)->header.yiaddr;
+
+    (void)client_send(&node, client_selecting(client, address, server));
+    one_node_commit(&node);
+    client_assert_reply(&node, MESSAGE_ACK, address);
+    return evidence_seen(e, evidence_at(e, 0), 1);
+}
+
+TEST(a_request_that_a_node_takes_over_does_not_show_that_its_own_offers_arrive)
+{
+    exchanges_tick(node.exchanges);
+    assert_int_equal(seen_after_selecting(1, id2), SEEN_HEARD);
+    assert_int_equal(seen_after_selecting(2, id1), SEEN_ANSWERED);
 }
 
 TEST(rule_33_a_lease_that_a_peer_commits_ends_the_watch)
@@ -428,6 +451,7 @@ int main(void)
         CASE(what_was_left_to_a_peer_is_forgotten_after_five_seconds),
         CASE(what_a_peer_served_before_it_was_gone_is_not_served_again),
         CASE(what_was_left_to_a_peer_is_forgotten_when_the_client_has_a_new_wish),
+        CASE(a_request_that_a_node_takes_over_does_not_show_that_its_own_offers_arrive),
         CASE(rule_33_a_lease_that_a_peer_commits_ends_the_watch),
         CASE(rule_44_a_client_that_sends_no_secs_is_served_when_it_has_waited),
         CASE(a_server_is_not_the_backup_of_a_witness_or_a_former_member),
