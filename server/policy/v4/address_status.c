@@ -45,6 +45,16 @@ static bool is_holder_itself(const struct decide_facts *f, const struct lease *r
     return kind == REQUEST_RENEWING || kind == REQUEST_REBINDING || ip4_is_any(row->server_id);
 }
 
+/* Spare addresses that a backup shows as closed went to the next clients. So after a restore, one
+ * that wakes has them too, unless another host answers the probe. */
+static bool may_adopt(const struct decide_facts *f)
+{
+    const enum request_kind kind = f->request->kind;
+
+    return kind == REQUEST_RENEWING || kind == REQUEST_REBINDING ||
+           (kind == REQUEST_INIT_REBOOT && f->is_just_restored);
+}
+
 struct address_status address_status_of(const struct decide_facts *f, struct ip4 address)
 {
     const enum request_kind kind = f->request->kind;
@@ -57,8 +67,7 @@ struct address_status address_status_of(const struct decide_facts *f, struct ip4
     s.has_row = lease_table_find(f->leases, address, &s.row);
     s.has_found_client = s.has_row && (hand_over_is_to_host_found(&s.row, &client) ||
                                        doubt_has_pinged_client(f, &s.row));
-    s.is_adopted = s.has_row && (kind == REQUEST_RENEWING || kind == REQUEST_REBINDING) &&
-                   hold_is_orphan(&s.row.period);
+    s.is_adopted = s.has_row && may_adopt(f) && hold_is_orphan(&s.row.period);
     s.is_awaited =
         s.has_row &&
         hold_awaits(

@@ -137,6 +137,25 @@ TEST(a_lost_lease_is_adopted_although_its_address_is_on_offer)
     assert_true(site6_is_bound(&node, "fd00:1::77") && site6_is_bound(&node, "fd00:8000::/56"));
 }
 
+TEST(a_client_that_wakes_keeps_a_spare_address_that_the_old_cluster_was_freeing)
+{
+    site6_apply(&node, POOLS("without-quorum: serve\nspare: 5"));
+    for (unsigned i = 0; i < 3; i++) {
+        (void)tend(ALL_VOUCH);
+    }
+
+    const struct ip4 address = ip_as4(third_spare(2, false));
+
+    site6_apply(&node, POOLS("without-quorum: serve\nspare: 0"));
+    (void)tend(FIRST_VOUCHES);
+    assert_true(lease_period_is_closed(&machine_row(address)->period));
+    restore();
+    assert_int_equal(reboot(1, address), 0);
+    answer_no_probe();
+    one_node_commit(&node);
+    client_assert_reply(&node, MESSAGE_ACK, address);
+}
+
 TEST(a_lost_lease_is_adopted_although_its_client_has_answered_a_ping)
 {
     const struct client_message relayed = { .type = MESSAGE_DISCOVER,
@@ -192,6 +211,7 @@ int main(void)
         CASE(in_a_well_used_pool_it_begins_with_the_lease_that_ended_last),
         CASE(in_a_nearly_unused_pool_it_leaves_ended_leases_to_their_clients),
         CASE(a_lost_lease_is_adopted_although_its_address_is_on_offer),
+        CASE(a_client_that_wakes_keeps_a_spare_address_that_the_old_cluster_was_freeing),
         CASE(a_lost_lease_is_adopted_although_its_client_has_answered_a_ping),
         CASE(the_doubt_of_a_restore_lasts_a_lease_time_and_is_no_recovery),
         CASE(after_a_lone_start_the_first_clients_wait_for_the_partner),
