@@ -190,6 +190,21 @@ static void visit_network6(struct reach *r, const struct network6 *n)
     }
 }
 
+static bool is_always_overridden(
+    const struct option_value *option, const struct network *networks, unsigned n, bool is_ipv6)
+{
+    struct reach r = { .option = option, .is_sent = option->withheld };
+
+    for (unsigned i = 0; i < n && !r.is_sent; i++) {
+        if (is_ipv6) {
+            visit_network6(&r, &networks[i].ipv6);
+        } else {
+            visit_network(&r, &networks[i]);
+        }
+    }
+    return r.is_overridden && !r.is_sent;
+}
+
 /* Checks the @options that the @n @networks inherit. */
 static void check_reach(
     struct problem_list *found,
@@ -201,16 +216,8 @@ static void check_reach(
     for (unsigned i = 0; i < options.n; i++) {
         const uint16_t code = options.at[i].code;
         const struct option_spec *spec = is_ipv6 ? option6_spec(code) : option_spec(code);
-        struct reach r = { .option = &options.at[i], .is_sent = options.at[i].withheld };
 
-        for (unsigned k = 0; k < n && !r.is_sent; k++) {
-            if (is_ipv6) {
-                visit_network6(&r, &networks[k].ipv6);
-            } else {
-                visit_network(&r, &networks[k]);
-            }
-        }
-        if (r.is_overridden && !r.is_sent) {
+        if (is_always_overridden(&options.at[i], networks, n, is_ipv6)) {
             found->here.option = is_ipv6 ? -1 : (int)i;
             problem_add(
                 found,

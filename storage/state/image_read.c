@@ -248,8 +248,9 @@ int image_row_bind(
     }
     for (unsigned i = 0; i < n; i++) {
         const int at = (int)i + 1;
+        const enum db_type type = i < row->n ? row->at[i].type : DB_NULL;
 
-        switch (i < row->n ? row->at[i].type : DB_NULL) {
+        switch (type) {
         case DB_NULL:
             db_bind_null(db, s, at);
             break;

@@ -92,11 +92,10 @@ void path_faults_add(
     const struct admin_sources *sources,
     struct arena *arena,
     struct status *status,
-    const struct path *p,
-    long long node,
-    enum seen seen)
+    struct path_fault fault)
 {
-    const struct status_member *m = status_member_of(status, node);
+    const struct status_member *m = status_member_of(status, fault.node);
+    const struct path *p = fault.path;
 
     if (!verdict_is_voter(m) || !(m->self || m->fresh) ||
         status->path_faults.n == PATH_FAULTS_MAX) {
@@ -113,17 +112,17 @@ void path_faults_add(
     }
 
     const struct status_path_fault f = {
-        .node = node,
+        .node = fault.node,
         .family = p->key.is_ipv6 ? 6 : 4,
         .network = status_text(arena, p->key.network),
         .relay = text_of(arena, p->key.relay),
-        .seen = service_seen_word(seen),
+        .seen = service_seen_word(fault.seen),
         .address = text_of(arena, address_near(sources, arena, m, p->destination)),
     };
 
     status->path_faults.at[status->path_faults.n++] = f;
-    if (f.relay != NULL && seen >= SEEN_MISSED) {
+    if (f.relay != NULL && fault.seen >= SEEN_MISSED) {
         status->relays_unheard.at[status->relays_unheard.n++] =
-            (struct status_unheard){ node, f.network, f.relay };
+            (struct status_unheard){ f.node, f.network, f.relay };
     }
 }

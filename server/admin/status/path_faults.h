@@ -6,14 +6,18 @@
 
 enum { PATH_FAULTS_MAX = 32 };
 
-/* Lists in `path_faults` and `relays_unheard` what was @seen of @node on @p, with the address of
- * that node to which a relay should send. Loop thread only. */
+struct path_fault {
+    const struct path *path;
+    long long node;
+    enum seen seen;
+};
+
+/* Lists @fault in `path_faults` and `relays_unheard`, with the address of its node to which a relay
+ * should send. Loop thread only. */
 void path_faults_add(
     const struct admin_sources *sources,
     struct arena *arena,
     struct status *status,
-    const struct path *p,
-    long long node,
-    enum seen seen);
+    struct path_fault fault);
 
 #endif

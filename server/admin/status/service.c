@@ -100,6 +100,33 @@ static struct serving_node place_in(const struct serving_view *view, long long n
     return (struct serving_node){ .node = 0 };
 }
 
+/* Returns the best that was seen of the node of @t through a relay. */
+static enum seen collect_relays(const struct scan *c, bool is_direct, struct status_turn *t)
+{
+    const struct evidence *e = exchanges_evidence(c->sources->exchanges);
+    enum seen best = SEEN_NOTHING;
+    bool has_fault = false;
+
+    for (unsigned i = 0; i < c->n_paths; i++) {
+        const struct path *p = c->paths[i];
+        const enum seen seen = evidence_seen(e, p, (uint32_t)t->node);
+
+        if (p->key.relay.n == 0 || seen == SEEN_NOTHING ||
+            (is_direct && evidence_needs_no_relay(e, p, (uint32_t)t->node))) {
+            continue;
+        }
+        best = best == SEEN_NOTHING || seen < best ? seen : best;
+        has_fault |= seen >= SEEN_REPLIES_LOST;
+        if (seen >= SEEN_NO_ROUTE) {
+            path_faults_add(
+                c->sources, c->arena, c->status, (struct path_fault){ p, t->node, seen });
+        }
+    }
+    t->by_relay |= best < SEEN_NOTHING;
+    /* The other relay may fail together with a node. */
+    return has_fault && best < SEEN_NOTHING ? SEEN_MISSED_ONE : best;
+}
+
 /* A network is one segment, so the best of its paths counts. */
 static enum seen collect_paths(
     const struct scan *c, const struct serving_node *n, struct status_turn *t)
@@ -108,35 +135,22 @@ static enum seen collect_paths(
     const struct path link = {
         .key = { .network = c->network->name, .is_ipv6 = c->is_ipv6 }
     };
-    enum seen best = SEEN_NOTHING, on_link = SEEN_NOTHING;
     const bool is_direct = t->linked && !n->relays_only;
-    bool has_fault = false;
+    const enum seen best = collect_relays(c, is_direct, t);
+    enum seen on_link = SEEN_NOTHING;
 
-    for (unsigned i = 0; i < c->n_paths; i++) {
-        const enum seen seen = evidence_seen(e, c->paths[i], (uint32_t)t->node);
-
+    for (unsigned i = 0; is_direct && i < c->n_paths; i++) {
         if (c->paths[i]->key.relay.n == 0) {
-            on_link = is_direct ? seen : SEEN_NOTHING;
-        } else if (
-            seen != SEEN_NOTHING &&
-            !(is_direct && evidence_needs_no_relay(e, c->paths[i], (uint32_t)t->node))) {
-            best = best == SEEN_NOTHING || seen < best ? seen : best;
-            has_fault |= seen >= SEEN_REPLIES_LOST;
-            if (seen >= SEEN_NO_ROUTE) {
-                path_faults_add(c->sources, c->arena, c->status, c->paths[i], t->node, seen);
-            }
+            on_link = evidence_seen(e, c->paths[i], (uint32_t)t->node);
         }
-    }
-    t->by_relay |= best < SEEN_NOTHING;
-    if (has_fault && best < SEEN_NOTHING) { /* the other relay may fail together with a node */
-        best = SEEN_MISSED_ONE;
     }
     /* On a split link each node hears its half. Nodes before 0.7.0 report only in this way. */
     if (n->is_unreachable && !seen_is_fault(on_link)) {
         on_link = SEEN_MISSED;
     }
     if (on_link >= SEEN_REPLIES_LOST) {
-        path_faults_add(c->sources, c->arena, c->status, &link, t->node, on_link);
+        path_faults_add(
+            c->sources, c->arena, c->status, (struct path_fault){ &link, t->node, on_link });
     }
     return best == SEEN_NOTHING || (on_link != SEEN_NOTHING && on_link < best) ? on_link : best;
 }

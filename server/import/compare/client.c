@@ -342,16 +342,14 @@ static void set_identifier(struct draft *d, uint8_t code, bool is_of_relay, stru
 const char *compare_name_of(struct plan *p, const struct reservation *r)
 {
     char hex[3 * UINT8_MAX + 1];
-    struct bytes identifier = r->hw_address.n > 0      ? r->hw_address
-                              : r->client_id.n > 0     ? r->client_id
-                              : r->duid.n > 0          ? r->duid
-                              : r->circuit_id.n > 0    ? r->circuit_id
-                              : r->remote_id.n > 0     ? r->remote_id
-                              : r->interface_id.n > 0  ? r->interface_id
-                              : r->subscriber_id.n > 0 ? r->subscriber_id
-                                                       : r->relay_id;
+    const struct bytes ids[] = { r->hw_address, r->client_id,    r->duid,          r->circuit_id,
+                                 r->remote_id,  r->interface_id, r->subscriber_id, r->relay_id };
+    unsigned i = 0;
 
-    return plan_text(p, "%s", bytes_format_hex(identifier, ':', hex, sizeof hex));
+    while (ids[i].n == 0 && i + 1 < ARRAY_LENGTH(ids)) {
+        i++;
+    }
+    return plan_text(p, "%s", bytes_format_hex(ids[i], ':', hex, sizeof hex));
 }
 
 struct compare_client *compare_reserved(struct plan *p, const struct reservation *r)

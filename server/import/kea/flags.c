@@ -59,22 +59,18 @@ static bool has_file_option(const struct plan_scope *s)
 /* Returns true if @test holds for a network, subnet or pool. */
 static bool any_scope(const struct plan *p, bool (*test)(const struct plan_scope *s))
 {
-    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
-        if (test(&n->scope)) {
-            return true;
-        }
+    bool holds = false;
+
+    for (const struct plan_network *n = p->networks; n != NULL && !holds; n = n->next) {
+        holds = test(&n->scope);
         for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
-            if (test(&s->scope)) {
-                return true;
-            }
+            holds |= test(&s->scope);
             for (const struct plan_pool *pool = s->pools; pool != NULL; pool = pool->next) {
-                if (test(&pool->scope)) {
-                    return true;
-                }
+                holds |= test(&pool->scope);
             }
         }
     }
-    return false;
+    return holds;
 }
 
 /* In Kea, networks override the options of a class, but not its boot fields or never-send options.

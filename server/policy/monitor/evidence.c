@@ -280,16 +280,23 @@ void evidence_heard(const struct evidence *e, struct path *p, uint32_t node, boo
 static enum seen seen_of(const struct evidence *e, const struct path_node *n)
 {
     const enum evidence_grade requests = grade_of(n->requests), replies = grade_of_replies(e, n);
+    const bool holds[SEEN_KINDS] = {
+        [SEEN_ANSWERED] = true,
+        [SEEN_HEARD] = replies != GRADE_GOOD,
+        [SEEN_NOTHING] = requests == GRADE_UNKNOWN,
+        [SEEN_MISSED_ONE] = requests == GRADE_DOUBTFUL,
+        [SEEN_IGNORED_ONCE] = replies == GRADE_DOUBTFUL && requests != GRADE_DOUBTFUL,
+        [SEEN_NO_ROUTE] = lacks_route(n),
+        [SEEN_REPLIES_LOST] = replies == GRADE_BAD,
+        [SEEN_MISSED] = requests == GRADE_BAD,
+        [SEEN_BLOCKED] = grade_of(n->firewall) == GRADE_BAD,
+    };
+    enum seen worst = SEEN_BLOCKED;
 
-    return grade_of(n->firewall) == GRADE_BAD ? SEEN_BLOCKED
-           : requests == GRADE_BAD            ? SEEN_MISSED
-           : replies == GRADE_BAD             ? SEEN_REPLIES_LOST
-           : lacks_route(n)                   ? SEEN_NO_ROUTE
-           : requests == GRADE_DOUBTFUL       ? SEEN_MISSED_ONE
-           : replies == GRADE_DOUBTFUL        ? SEEN_IGNORED_ONCE
-           : requests == GRADE_UNKNOWN        ? SEEN_NOTHING
-           : replies == GRADE_GOOD            ? SEEN_ANSWERED
-                                              : SEEN_HEARD;
+    while (!holds[worst]) {
+        worst--;
+    }
+    return worst;
 }
 
 enum seen evidence_seen(const struct evidence *e, const struct path *p, uint32_t node)
