@@ -75,9 +75,9 @@ export function marked(element, content) {
   return runs.map((run) => (run instanceof Node ? run : withNames(run)));
 }
 
-/** @param {Element} element is marked as a whole, if it holds no prose or cannot mark a part */
+/** @param {HTMLElement} element is marked whole, if it holds no prose or cannot mark a part */
 export function markWhole(element) {
   if (element.matches(TAGS) || (element.matches("option") && ADDRESS.test(element.textContent))) {
-    element.setAttribute("translate", "no");
+    element.translate = false;
   }
 }

@@ -222,8 +222,8 @@ def test_what_cannot_be_kept_is_refused_by_name(node, change, named):
 
 
 def test_a_reservation_of_the_settings_stays(node):
-    assert "settings edit" in ask(node, "reservation-del", {"subnet-id": 7, "ip-address": "192.168.77.8"}, 1)
-    assert "settings edit" in ask(node, "reservation-update", {"reservation": GOOD | {"hw-address": "02:00:00:00:00:99"}}, 1)
+    assert "in the settings" in ask(node, "reservation-del", {"subnet-id": 7, "ip-address": "192.168.77.8"}, 1)
+    assert "the settings" in ask(node, "reservation-update", {"reservation": GOOD | {"hw-address": "02:00:00:00:00:99"}}, 1)
 
 
 def test_an_identifier_of_several_reservations_changes_none(node):
@@ -287,7 +287,7 @@ def test_bad_requests_get_keas_form_of_an_error(node):
     cookie = post(node, json.dumps({"token": node.tokens["admin"]}), JSON, "/v1/session")[1]["Set-Cookie"].split(";")[0]
     for body, headers, status, named in (
             ("", good, 200, "not valid JSON"), (add[:-1], good, 200, "not valid JSON"),
-            ("[" * 100000, good, 200, "not valid JSON"),
+            ("[" * 3000, good, 200, "not valid JSON"), ("[" * 100000, good, 200, "too many"),
             ("[]", good, 200, "'command'"), ("{}", good, 200, "'command'"), ('{"command": 1}', good, 200, "'command'"),
             ('{"command": "config-get", "arguments": []}', good, 200, "'arguments'"),
             ('{"command": "config-get", "service": ["d2"]}', good, 200, "'service'"),

@@ -1,5 +1,6 @@
 """What an operator gets wrong, and what a machine does wrong: a clear sentence, and nothing lost."""
 import os
+import pathlib
 import shutil
 import sqlite3
 import subprocess
@@ -149,18 +150,25 @@ def test_a_database_of_a_level_that_is_not_known_is_left_alone(lab):
     assert wait_for(node.is_ready, 20), node.log_text()[-2000:]
 
 
-def test_a_database_of_another_cluster_is_refused(lab):
+def test_a_database_of_another_cluster_is_set_aside_and_its_data_directory_refused(lab):
+    def rename_in_the_database():
+        node.stop()
+        connection = sqlite3.connect(node.database)
+        connection.execute("update meta set cluster = 'elsewhere'")
+        connection.commit()
+        connection.close()
+
     start(lab)
     node = lab.nodes[2]
-    node.stop()
-    foreign = os.path.join(lab.folder, "foreign")
-    shutil.copytree(os.path.join(node.folder, "data"), foreign)
-    connection = sqlite3.connect(node.database)
-    connection.execute("update meta set cluster = 'elsewhere'")
-    connection.commit()
-    connection.close()
+    data = pathlib.Path(node.database).parent
+    rename_in_the_database()
     node.start()
-    ends_with(node, "cluster")
+    assert wait_for(node.is_ready) and node.sql("select cluster from meta") == [("lab",)]
+    assert any(b"elsewhere" in kept.read_bytes() for kept in data.glob("leases.db.damaged-*"))
+    rename_in_the_database()
+    (data / "identity").write_text((data / "identity").read_text().replace("cluster=lab", "cluster=elsewhere"))
+    node.start()
+    ends_with(node, "another cluster")
 
 
 def test_a_damaged_database_is_rebuilt_without_a_hand(lab):

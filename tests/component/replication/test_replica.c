@@ -134,6 +134,7 @@ TEST(a_node_that_gets_a_lineage_owes_no_entries_of_the_replaced_cluster)
     upkeep_turn(r);
     assert_int_equal(owed_index(), FAR_INDEX);
     r->store->lineage.n_recoveries = 1;
+    r->store->lineage.recoveries[0].number = 1;
     upkeep_turn(r);
     hear((struct peer_status){
         .reached = { .committed = 5, .committed_term = 2 }

@@ -520,7 +520,7 @@ TEST(every_kind_has_a_title_and_a_cure)
         assert_int_equal(
             status.alerts.at[0].intended,
             kind == ALERT_IS_HEADROOM_SHORT || kind == ALERT_IS_NO_FAILOVER ||
-                kind == ALERT_IS_RELAY_UNROUTED);
+                kind == ALERT_IS_RELAY_UNROUTED || kind == ALERT_IS_REPLIES_LOST);
         json_decref(alerts);
     }
     arena_deinit(&arena);
