@@ -9,7 +9,7 @@ from conftest import ROOT
 from first_start import Visitor
 from joining import HOME, NODE_YAML, assert_cluster, found, host, is_renewed, join
 from kea_shell import kea_shell, signed_in
-from lab import PATIENCE_S, wait_for
+from lab import PATIENCE_S, UNPACKED, wait_for
 from office import Office, Page
 
 CURL = "curl -sSf --noproxy '*' -o /dev/null"
@@ -70,7 +70,7 @@ def test_prometheus_scrapes_every_node(office):
     recipe = re.sub(r"targets: \[.*?\]", 'targets: ["192.168.1.2:8443", "192.168.1.3:8443"]', page.block("scrape_configs"))
     desk.write("/etc/prometheus/prometheus.yml", "global: {scrape_interval: 2s}\n" + recipe)
     prometheus = office.lab.spawn(desk.namespace, *desk.words(
-        "exec prometheus --config.file /etc/prometheus/prometheus.yml --storage.tsdb.path /run/series "
+        f"exec {UNPACKED}/bin/prometheus --config.file /etc/prometheus/prometheus.yml --storage.tsdb.path /run/series "
         "--web.listen-address 127.0.0.1:9090 2>/run/server.log"))
     query = "curl -s --noproxy '*' http://127.0.0.1:9090/api/v1/query?query=leasehold_up || true"
     assert wait_for(lambda: desk.sh(query).count('"instance"') == 2, 4 * PATIENCE_S, 0.5), desk.log()
