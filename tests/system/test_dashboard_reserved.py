@@ -147,9 +147,8 @@ def test_a_name_with_a_blank_is_imported(lab, page):
 def test_a_refused_rollback_names_the_client_and_links_to_it(lab, page):
     apply(lab, SETTINGS + FAR)
     lab.node.ctl("reservation", "add", "10.9.0.5", "--hw-address", "02:00:00:00:60:09", "--hostname", "sensor")
-    [sensor] = [r for r in added(lab) if r["hostname"] == "sensor"]
     page.go("settings")
     page.press("Go back to it")
     page.sees("for sensor, 02:00:00:00:60:09")
-    page.click(sensor["id"])
+    page.click("Show the reservation")
     page.until(lambda: "sensor" in page.text_of("h1"))

@@ -234,7 +234,7 @@ def test_the_page_offers_the_prefix_that_it_hears(office):
         person.follow_link(host)
         person.create_cluster()
         person.driver.get("https://192.168.1.2:8443/dashboard/dashboard.html")
-        person.sees("before the set-up is finished")
+        person.sees("Go back to the set-up page, and click Start serving.")
         assert "leasehold settings" not in person.text() + host.log() + host.sh("leasehold status")
         assert wait_for(is_offered) and follows()
         person.choose("Serve this prefix by DHCPv6, and follow it", "No")
