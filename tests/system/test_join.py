@@ -254,8 +254,8 @@ def test_a_dead_node_is_replaced_and_locked_out(office):
     old = host(office, 9)  # it is even recovered, which with a trusted key would stop the others
     old.sh(f"mv old-disk /var/lib/leasehold; sed -i s/192.168.1.3:/192.168.1.10:/ {HOME}/node.yaml")
     old.sh(f"ip route add blackhole 192.168.1.0/29; {START}")
-    old.sh("nft 'table ip deaf { chain c { type filter hook input priority 0; udp dport 67-68 drop; }; }'")
-    old.sh("leasehold recover --yes; nft delete table deaf; ip route del blackhole 192.168.1.0/29")
+    old.sh("nft 'table netdev deaf { chain c { type filter hook ingress device eth0 priority 0; udp dport 67-68 drop; }; }'")
+    old.sh("leasehold recover --yes; nft delete table netdev deaf; ip route del blackhole 192.168.1.0/29")
     assert wait_for(lambda: "was removed from the cluster" in old.log()), old.log()[-3000:]
     assert "certificate revoked" in old.log()
     assert_cluster(nodes)
