@@ -82,6 +82,7 @@ def test_a_member_without_its_key_cannot_oust_its_partner_and_joins_without_losi
         assert "no join token" in owner.refusal("join", token="wrong")
         assert contents(data(node)) == before
 
+        partner.wait_until(lambda status: not status["majority"] and not status["members"][1]["fresh"])
         token = json.loads(partner.ctl("node", "invite", "--replace", "2", "--yes", "--json"))["token"]
         assert "another program listens" in owner.refusal("join", token=token, address=f"{node.address}:8443")  # once admitted
         assert contents(data(node)).keys() - before.keys() == {"config/next.key"}
