@@ -73,8 +73,8 @@ def test_a_member_without_its_key_cannot_oust_its_partner_and_joins_without_losi
         (data(node) / "places").unlink(missing_ok=True)  # it lacks a peer behind NAT
         assert site.supervise(node) == "page"
         assert "0.0.0.0:8443" not in site.run_in(node.namespace, "ss", "-ltn")
-        stranger = Visitor(site.desk, node.address)
-        assert stranger.ask("POST", "/v1/setup/host", {}, Authorization=f"Bearer {token}")[0] == 401
+        visitor = Visitor(site.desk, node.address)
+        assert visitor.ask("POST", "/v1/setup/host", {}, Authorization=f"Bearer {token}")[0] == 401
 
         owner, before = site.enter(node), contents(data(node))
         assert "node 1 still runs" in owner.refusal("resume", force=True)
