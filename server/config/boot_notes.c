@@ -24,6 +24,19 @@ static bool names_file(struct option_list options, const struct boot_settings *b
     return is_plain_name(boot->file) || (option != NULL && is_plain_name(option->value));
 }
 
+static bool find_in_reservations(
+    struct problem_list *f, const struct reservation *list, unsigned n, scope_test *test)
+{
+    for (unsigned i = 0; i < n; i++) {
+        f->here.reservation = (int)i;
+        if (test(list[i].options, &list[i].boot)) {
+            return true;
+        }
+    }
+    f->here.reservation = -1;
+    return false;
+}
+
 static bool find_in_subnet(struct problem_list *f, const struct subnet *s, scope_test *test)
 {
     if (test(s->options, &s->boot)) {
@@ -36,14 +49,7 @@ static bool find_in_subnet(struct problem_list *f, const struct subnet *s, scope
         }
     }
     f->here.pool = -1;
-    for (unsigned i = 0; i < s->n_reservations; i++) {
-        f->here.reservation = (int)i;
-        if (test(s->reservations[i].options, &s->reservations[i].boot)) {
-            return true;
-        }
-    }
-    f->here.reservation = -1;
-    return false;
+    return find_in_reservations(f, s->reservations, s->n_reservations, test);
 }
 
 static bool find_in_network(struct problem_list *f, const struct network *n, scope_test *test)
@@ -75,6 +81,9 @@ static bool find(struct problem_list *f, const struct settings *s, scope_test *t
         }
     }
     f->here.client_class = -1;
+    if (find_in_reservations(f, s->reservations, s->n_reservations, test)) {
+        return true;
+    }
     for (unsigned i = 0; i < s->n_networks; i++) {
         f->here.network = (int)i;
         if (find_in_network(f, &s->networks[i], test)) {

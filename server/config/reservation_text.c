@@ -18,9 +18,11 @@ static int read_single(struct walk *w, yaml_node_t *root, void *data)
 {
     struct single_reservation *r = data;
     bool is_alone = is_ipv6_alone(w, root);
+    bool is_global =
+        !is_alone && walk_find(w, root, "address") == NULL && walk_find(w, root, "subnet") == NULL;
     struct settings_definitions definitions = {
-        .has_ipv6 =
-            walk_find(w, root, "address6") != NULL || walk_find(w, root, "prefixes") != NULL,
+        .has_ipv6 = walk_find(w, root, "address6") != NULL ||
+                    walk_find(w, root, "prefixes") != NULL || is_global,
     };
 
     w->context = &definitions;

@@ -62,6 +62,8 @@ static struct settings settings_of(
         .networks = networks,
         .n_classes = record->n_classes,
         .classes = record->classes,
+        .n_reservations = record->n_reservations,
+        .reservations = record->reservations,
         .records = {
             .events = record->events.keep,
             .event_age = record->events.age,

@@ -10,7 +10,7 @@ static const struct option_list *options_of(
         return &value->classes[p->client_class].options;
     }
     if (p->network < 0) {
-        return &value->options;
+        return p->reservation < 0 ? &value->options : &value->reservations[p->reservation].options;
     }
 
     const struct network *n = &value->networks[p->network];

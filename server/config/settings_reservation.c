@@ -40,12 +40,20 @@ static bool has_any(struct walk *w, yaml_node_t *node, const char *const *keys)
     return *keys != NULL;
 }
 
+static void finish_for_both(struct walk *w, yaml_node_t *node, struct reservation *r)
+{
+    finish_macs(w, node, r);
+    if (r->n_addresses6 + r->n_prefixes + r->options6.n > 0 ||
+        settings_has_ipv6_only_option(w, node)) {
+        settings_add_shared_options(w, node, &r->options6);
+    }
+}
+
 static void finish_reservation(struct walk *w, yaml_node_t *node, void *record)
 {
     static const char *const marks[] = {
         "hw-address", "client-id", "duid", "circuit-id", "remote-id", NULL,
     };
-    struct reservation *r = record;
 
     if (!has_any(w, node, marks)) {
         walk_problem(
@@ -54,11 +62,27 @@ static void finish_reservation(struct walk *w, yaml_node_t *node, void *record)
             "a reservation needs at least one of the keys \"hw-address\", \"client-id\", "
             "\"duid\", \"circuit-id\" and \"remote-id\"");
     }
-    finish_macs(w, node, r);
-    if (r->n_addresses6 + r->n_prefixes + r->options6.n > 0 ||
-        settings_has_ipv6_only_option(w, node)) {
-        settings_add_shared_options(w, node, &r->options6);
+    finish_for_both(w, node, record);
+}
+
+static void finish_global(struct walk *w, yaml_node_t *node, void *record)
+{
+    static const char *const marks[] = {
+        "hw-address",   "client-id",     "duid",     "circuit-id", "remote-id",
+        "interface-id", "subscriber-id", "relay-id", NULL,
+    };
+    struct reservation *r = record;
+
+    if (!has_any(w, node, marks)) {
+        walk_problem(
+            w,
+            node,
+            "a reservation needs at least one of the keys \"hw-address\", \"client-id\", "
+            "\"duid\", \"circuit-id\", \"remote-id\", \"interface-id\", \"subscriber-id\" and "
+            "\"relay-id\"");
     }
+    r->is_global = true;
+    finish_for_both(w, node, r);
 }
 
 static void finish_reservation6(struct walk *w, yaml_node_t *node, void *record)
@@ -88,11 +112,13 @@ static WALK_READER(read_relay_id)
 }
 
 static const char for_all_ias[] = "a reservation counts for any IAID; leave the key out";
+static const char not_global[] =
+    "a global reservation has no address or prefix; move it to its subnet or network";
 
 /* clang-format off */
 #define AT(member) offsetof(struct reservation, member)
 
-#define COMMON_FIELDS                                             \
+#define CLIENT_FIELDS                                             \
     { .name = "hw-address", .read = settings_read_hw_address },   \
     { .name = "hw-type", .read = settings_read_hw_type,           \
       .offset = AT(hw_type) },                                    \
@@ -105,7 +131,9 @@ static const char for_all_ias[] = "a reservation counts for any IAID; leave the 
       .offset = AT(subscriber_id) },                              \
     { .name = "relay-id", .read = read_relay_id,                  \
       .offset = AT(relay_id) },                                   \
-    { .name = "iaid", .detail = for_all_ias },                    \
+    { .name = "iaid", .detail = for_all_ias }
+
+#define ADDRESS6_FIELDS                                           \
     { .name = "address6", .read = settings_read_one_or_many,          \
       .offset = AT(addresses6),                                   \
       .count = AT(n_addresses6),                                  \
@@ -113,7 +141,9 @@ static const char for_all_ias[] = "a reservation counts for any IAID; leave the 
     { .name = "prefixes", .read = settings_read_one_or_many,          \
       .offset = AT(prefixes),                                     \
       .count = AT(n_prefixes),                                    \
-      .detail = &settings_prefixes6 },                            \
+      .detail = &settings_prefixes6 }
+
+#define HOST_FIELDS                                               \
     { .name = "hostname", .read = settings_read_hostname,         \
       .offset = AT(hostname) },                                   \
     { .name = "classes", .read = settings_read_tags,              \
@@ -123,18 +153,26 @@ static const char for_all_ias[] = "a reservation counts for any IAID; leave the 
     { .name = "tags", .read = settings_read_tags,                 \
       .offset = AT(tags) }
 
-#define BOTH_FIELDS                                               \
-    COMMON_FIELDS,                                                \
+#define COMMON_FIELDS CLIENT_FIELDS, ADDRESS6_FIELDS, HOST_FIELDS
+
+#define CLIENT4_FIELDS                                            \
     { .name = "client-id", .read = settings_read_client_id },     \
     { .name = "circuit-id", .read = settings_read_agent_id,       \
-      .offset = AT(circuit_id) },                                 \
-    { .name = "address", .read = walk_read_address,               \
-      .offset = AT(address) },                                    \
+      .offset = AT(circuit_id) }
+
+#define OPTION_FIELDS                                             \
     { .name = "options", .read = settings_read_shared_options,    \
       .offset = AT(options) },                                    \
     { .name = "options6", .read = settings_read_options6,         \
       .offset = AT(options6) },                                   \
     BOOT_FIELDS(struct reservation, boot)
+
+#define BOTH_FIELDS                                               \
+    COMMON_FIELDS,                                                \
+    CLIENT4_FIELDS,                                               \
+    { .name = "address", .read = walk_read_address,               \
+      .offset = AT(address) },                                    \
+    OPTION_FIELDS
 
 #define IPV6_FIELDS                                               \
     COMMON_FIELDS,                                                \
@@ -147,6 +185,16 @@ static const char for_all_ias[] = "a reservation counts for any IAID; leave the 
 
 static const struct field reservation_fields[] = { BOTH_FIELDS };
 static const struct field reservation6_fields[] = { IPV6_FIELDS };
+
+static const struct field global_fields[] = {
+    CLIENT_FIELDS,
+    HOST_FIELDS,
+    CLIENT4_FIELDS,
+    OPTION_FIELDS,
+    { .name = "address", .detail = not_global },
+    { .name = "address6", .detail = not_global },
+    { .name = "prefixes", .detail = not_global },
+};
 
 static const struct field single_fields[] = {
     BOTH_FIELDS,
@@ -168,6 +216,10 @@ static void finish_single(struct walk *w, yaml_node_t *node, void *record)
     const struct single_reservation *r = record;
     bool has_subnet = walk_find(w, node, "subnet") != NULL;
 
+    if (!has_subnet && walk_find(w, node, "address") == NULL) {
+        finish_global(w, node, record);
+        return;
+    }
     finish_reservation(w, node, record);
     if (ip4_is_any(r->value.address) != has_subnet) {
         walk_problem(
@@ -202,6 +254,15 @@ const struct schema settings_reservation_schema = {
     .n_max = RESERVATIONS_MAX,
     .defaults = &defaults,
     .finish = finish_reservation,
+};
+
+const struct schema settings_global_reservation_schema = {
+    .what = "a global reservation",
+    SCHEMA_FIELDS(global_fields),
+    .size = sizeof(struct reservation),
+    .n_max = RESERVATIONS_MAX,
+    .defaults = &defaults,
+    .finish = finish_global,
 };
 
 const struct schema settings_reservation6_schema = {

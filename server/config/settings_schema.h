@@ -43,6 +43,8 @@ struct settings_record {
     struct network_record *networks;
     unsigned n_classes;
     struct client_class *classes;
+    unsigned n_reservations;
+    struct reservation *reservations;
     struct kept_record events, history;
     struct names_settings names;
     struct option_list options6;

@@ -202,7 +202,8 @@ const struct ctl_command ctl_commands[] = {
         .text = "reserve an address for a client, on every node",
         .more = "The client must match all identifiers that you give: --hw-address, "
                 "--client-id, --duid, --circuit-id, --remote-id. Without an address, --subnet "
-                "says where the client gets its host name and options. When the command "
+                "says where the client gets its host name and options; without that too, it "
+                "gets them in every network. When the command "
                 "returns, every node knows the reservation; if a serving node has not confirmed "
                 "this within three seconds, the command names it.\n\n"
                 "With --address6 or --prefix the reservation is for IPv6 too, or without an IPv4 "

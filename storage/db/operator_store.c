@@ -168,7 +168,7 @@ static int file_id(struct reservation_location at, const struct reservation *r, 
     essence.classes = (struct bytes){ .n = 0 };
     essence.boot = (struct boot_settings){ .next_server = IP4_ANY };
     essence.options = essence.options6 = (struct option_list){ .n = 0 };
-    essence.network = at.subnet == NULL ? at.network->name : r->network;
+    essence.network = at.subnet == NULL && at.network != NULL ? at.network->name : r->network;
     arena_init_small(&arena, 2048);
     rv = reservation_encode(&essence, &arena, &encoded);
     if (rv == 0) {
@@ -209,7 +209,8 @@ int operator_store_derive(
 {
     const struct reservation_location at = { operator_reservation_network(map, row),
                                              operator_reservation_subnet(map, row) };
-    bool is_located = at.subnet != NULL || (at.network != NULL && row->value.network.n > 0);
+    bool is_located = row->value.is_global || at.subnet != NULL ||
+                      (at.network != NULL && row->value.network.n > 0);
     int r = operator_store_underive(db, row->id);
 
     return r == 0 && is_located ? derive(db, at, &row->value, row, "command") : r;

@@ -355,7 +355,7 @@ static int clear_some(struct derivation *d, struct db *db, unsigned *budget)
     return r == 0 && n > 0 ? db_run(db, q) : r;
 }
 
-/* Returns the next reservation of the settings, or NULL after the last. */
+/* Returns the next reservation of the settings, or NULL after the last. The global ones come last. */
 static const struct reservation *next_of_file(
     struct derivation *d, const struct settings *all, struct reservation_location *ret_location)
 {
@@ -378,7 +378,8 @@ static const struct reservation *next_of_file(
             return &ret_location->subnet->reservations[d->reservation++];
         }
     }
-    return NULL;
+    *ret_location = (struct reservation_location){ NULL, NULL };
+    return d->reservation < all->n_reservations ? &all->reservations[d->reservation++] : NULL;
 }
 
 static int put_some(

@@ -22,19 +22,22 @@ struct owned_name owned_name_of(const struct names_settings *names, const struct
 
     if (names != NULL && r != NULL) {
         name.zone = names->zone;
+        name.is_global = r->is_global;
         name.n = name_label(r->hostname, names->zone, name.label).n;
     }
     return name;
 }
 
+/* @network is NULL for a global reservation, whose name has no zone. */
 static struct owned_name owned_name_in(
     const struct network_map *m, const struct network *network, const struct reservation *r)
 {
-    const struct names_settings *names = network_map_names(m, network);
+    static const struct names_settings of_all = { .is_off = false };
+    const struct names_settings *names = network == NULL ? &of_all : network_map_names(m, network);
     struct owned_name name = owned_name_of(names, r);
     struct ip6 a;
 
-    if (name.n == 0 || names->without_reservations) {
+    if (network == NULL || name.n == 0 || names->without_reservations) {
         return name;
     }
     if (!ip4_is_any(r->address)) {
@@ -53,10 +56,13 @@ struct owned_name owned_name_of_row(
     const struct network_map *m, const struct operator_reservation *row)
 {
     bool counts = row != NULL && network_map_has_names(m) &&
-                  (row->value.network.n > 0 || operator_reservation_subnet(m, row) != NULL);
+                  (row->value.is_global || row->value.network.n > 0 ||
+                   operator_reservation_subnet(m, row) != NULL);
     const struct network *network = counts ? operator_reservation_network(m, row) : NULL;
 
-    return network == NULL ? owned_name_of(NULL, NULL) : owned_name_in(m, network, &row->value);
+    return network != NULL || (counts && row->value.is_global)
+               ? owned_name_in(m, network, &row->value)
+               : owned_name_of(NULL, NULL);
 }
 
 struct bytes owned_name_label(const struct owned_name *name)
@@ -195,7 +201,7 @@ static int add_all(struct name_owners *o, const struct network_map *m)
     const struct names_settings *names = NULL;
     const struct operator_reservation *row = NULL;
     unsigned cursor = 0;
-    int r = 0;
+    int r = add_list(o, m, NULL, all->reservations, all->n_reservations);
 
     for (unsigned i = 0; r == 0 && i < all->n_networks; i++) {
         r = add_network(o, m, &all->networks[i]);
@@ -249,7 +255,8 @@ struct name_owners *name_owners_free(struct name_owners *o)
 
 bool name_owners_have(const struct name_owners *o, struct bytes zone, struct bytes label)
 {
-    return o != NULL && tally_count(&o->names, tag_of(zone, label)) > 0;
+    return o != NULL && (tally_count(&o->names, tag_of(zone, label)) > 0 ||
+                         tally_count(&o->names, tag_of(bytes_of(NULL, 0), label)) > 0);
 }
 
 bool name_owners_next(const struct name_owners *o, uint64_t *from, struct ip4 *ret_address)

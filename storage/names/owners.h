@@ -15,7 +15,8 @@ struct name_owners;
 /* The DNS name of a reservation. `zone` borrows from the settings. */
 struct owned_name {
     struct bytes zone;
-    size_t n; /* length of the label; 0: no name */
+    bool is_global; /* of a global reservation, which owns the label in every zone */
+    size_t n;       /* length of the label; 0: no name */
     uint8_t label[NAME_LABEL_MAX];
     unsigned n_addresses; /* that are published even without a lease */
     struct ip addresses[NAME_ADDRESSES_MAX];

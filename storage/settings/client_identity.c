@@ -44,7 +44,8 @@ struct client_identity client_identity_of(
 bool reservation_has_ipv6(const struct reservation *r)
 {
     return r->n_addresses6 > 0 || r->n_prefixes > 0 || r->options6.n > 0 || r->network.n > 0 ||
-           r->interface_id.n > 0 || r->subscriber_id.n > 0 || r->relay_id.n > 0;
+           r->interface_id.n > 0 || r->subscriber_id.n > 0 || r->relay_id.n > 0 ||
+           (r->is_global && r->duid.n > 0 && r->hw_address.n > 0);
 }
 
 struct client_identity client_identity_of_reservation(const struct reservation *r)

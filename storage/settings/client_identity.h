@@ -54,7 +54,8 @@ struct client_identity client_identity6_of(
 struct bytes client_key_of_mac(
     uint8_t hw_type, struct bytes hw_address, uint8_t buffer[1 + HW_ADDRESS_MAX]);
 
-/* Returns true if @r has any IPv6-specific field. */
+/* Returns true if @r has any IPv6-specific field. In a global reservation, a DUID beside a MAC
+ * address is one. */
 bool reservation_has_ipv6(const struct reservation *r);
 
 /*

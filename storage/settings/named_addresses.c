@@ -150,6 +150,9 @@ static void add_all(struct finding *f, const struct settings *s)
     for (unsigned i = 0; i < s->n_classes; i++) {
         add_scope(f, s->classes[i].options, &s->classes[i].boot);
     }
+    for (unsigned i = 0; i < s->n_reservations; i++) {
+        add_scope(f, s->reservations[i].options, &s->reservations[i].boot);
+    }
     for (unsigned i = 0; i < s->n_networks; i++) {
         const struct network *n = &s->networks[i];
 

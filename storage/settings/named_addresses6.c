@@ -80,6 +80,7 @@ static void add_network(struct finding6 *f, const struct network6 *n)
 static void add_all(struct finding6 *f, const struct settings *s)
 {
     add_options(f, s->options6);
+    add_reservations(f, s->reservations, s->n_reservations);
     for (unsigned i = 0; i < s->n_classes; i++) {
         add_options(f, s->classes[i].options6);
     }

@@ -17,7 +17,8 @@
  */
 struct network_map;
 
-/* An error in the settings, and its location. An index is -1 where it does not apply. */
+/* An error in the settings, and its location. An index is -1 where it does not apply. A reservation
+ * without a network is a global one. */
 struct settings_problem {
     int network, subnet, pool, reservation, client_class, option;
     bool is_in_names; /* in the network's `names`, or in the global ones */
@@ -97,20 +98,27 @@ struct pool_map {
 const struct pool_map *network_map_pools(
     const struct network_map *m, const struct subnet *s, unsigned *ret_n);
 
-/* Returns the reservation of a client in @s, or NULL. If several match, the one with the strongest
- * identifiers wins (storage/settings/client_identity.h). It may have no address. */
+/* Returns the reservation of a client in @s, else its global one, else NULL. If several match, the
+ * one with the strongest identifiers wins (storage/settings/client_identity.h). It may have no
+ * address. */
 const struct reservation *network_map_reservation_of_client(
     const struct network_map *m, const struct subnet *s, const struct client_identity *client);
 
-/* Returns true if the client has a reservation in any subnet. The cost does not depend on the
- * number of subnets, so call this before searching each of them: most clients have none. */
+/* Returns the global reservation of a DHCPv4 client, or NULL. */
+const struct reservation *network_map_global_reservation(
+    const struct network_map *m, const struct client_identity *client);
+
+/* Returns true if the client has a reservation in any subnet, or a global one. The cost does not
+ * depend on the number of subnets, so call this before searching each of them: most clients have
+ * none. */
 bool network_map_has_reservation(const struct network_map *m, const struct client_identity *client);
 
 /* Returns the reservation of address @a, or NULL. */
 const struct reservation *network_map_reservation_of_address(
     const struct network_map *m, struct ip4 a);
 
-/* Returns the reservation in @s that specifies exactly the identifiers of @client, or NULL. */
+/* Returns the reservation in @s that specifies exactly the identifiers of @client, or NULL. If @s
+ * is NULL, and only then, it is a global one. */
 const struct reservation *network_map_reservation_like(
     const struct network_map *m, const struct subnet *s, const struct client_identity *client);
 

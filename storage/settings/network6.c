@@ -282,8 +282,8 @@ int network6_fill(struct network_map *m)
         n_links += n->n_links;
         n_interfaces += n->n_interface_ids;
     }
-    if (!t->is_on) {
-        return 0;
+    if (!t->is_on) { /* global reservations must not clash when IPv6 is turned on */
+        return reservation6_index_of_settings(&t->reservations, s);
     }
     t->locations.at = arena_array(&m->arena, n_locations, sizeof *t->locations.at);
     t->by_id = arena_array(&m->arena, n_locations, sizeof *t->by_id);

@@ -89,7 +89,8 @@ bool network6_is_named(const struct network_map *m, struct ip6 a);
  * Returns the reservation in @n of a DHCPv6 client (client_identity6_of()), or NULL. It may come
  * from the settings or from an operator, and be IPv6-only or dual-stack. If there is none, falls
  * back to an IPv4 reservation for the DUID or the MAC address (also as a client identifier), which
- * supplies a host name and classes.
+ * supplies a host name and classes. At each of the two steps, one of @n wins over a global one.
+ * With @n NULL, returns the client's global reservation.
  */
 const struct reservation *network6_reservation_of_client(
     const struct network_map *m, const struct network *n, const struct client_identity *client);
@@ -99,7 +100,8 @@ const struct reservation *network6_reservation_of_client(
 const struct reservation *network6_reservation_of(const struct network_map *m, struct prefix6 p);
 
 /* Return a reservation other than @but that conflicts with a new one, or NULL: one that overlaps
- * @p, or one that specifies exactly the identifiers of @client. */
+ * @p, or one that specifies exactly the identifiers of @client. If @n is NULL, and only then, that
+ * is a global one. */
 const struct reservation *network6_other_reservation_of(
     const struct network_map *m, struct prefix6 p, const struct reservation *but);
 const struct reservation *network6_reservation_like(

@@ -29,15 +29,21 @@ const struct network *operator_reservation_network(
 
 static const struct network *network_of(const struct network_map *m, const struct reserved6 *r)
 {
-    return r->network != NULL ? r->network
-                              : operator_reservation_network(m, reservation_row_of(r->value));
+    return r->is_of_settings ? r->network
+                             : operator_reservation_network(m, reservation_row_of(r->value));
+}
+
+/* Returns whether @r is a reservation of @n, or for NULL a global one. */
+static bool is_in(const struct network_map *m, const struct reserved6 *r, const struct network *n)
+{
+    return n == NULL ? r->value->is_global : network_of(m, r) == n;
 }
 
 /* New settings can merge two networks. Of two matching operators' reservations, the older wins. */
 static const struct reservation *first_of(const struct reservation *a, const struct reserved6 *b)
 {
     bool is_b = a == NULL ||
-                (b->network == NULL &&
+                (!b->is_of_settings &&
                  reservation_row_is_before(reservation_row_of(b->value), reservation_row_of(a)));
 
     return is_b ? b->value : a;
@@ -54,10 +60,10 @@ static const struct reservation *find_octets(
 
     for (unsigned i = 0; i < N_INDEXES && found == NULL; i++) {
         const struct reserved6 *r = NULL;
-        struct reserved6_walk walk = { .network = n };
+        struct reserved6_walk walk = { .network = n, .is_global = n == NULL };
 
         while ((r = reservation6_index_of_client(index_of(m, i), client, set, &walk)) != NULL) {
-            found = r->value != but && network_of(m, r) == n ? first_of(found, r) : found;
+            found = r->value != but && is_in(m, r, n) ? first_of(found, r) : found;
         }
     }
     return found;
@@ -89,18 +95,22 @@ static const struct reservation *find_in_ipv4(
         },
     };
 
-    if (n->n_subnets == 0 || !network_map_has_reservation(m, &machine)) {
+    if (!network_map_has_reservation(m, &machine)) {
         return NULL;
     }
-    for (unsigned i = 0; i < n->n_subnets && r == NULL; i++) {
+    /* Skip a reservation with an IPv6 part: its IPv6 identifiers did not match. */
+    for (unsigned i = 0; n != NULL && i < n->n_subnets; i++) {
         r = network_map_reservation_of_client(m, &n->subnets[i], &machine);
-        /* Skip a reservation with an IPv6 part: its IPv6 identifiers did not match. */
-        r = r != NULL && reservation_has_ipv6(r) ? NULL : r;
+        if (r != NULL && !r->is_global && !reservation_has_ipv6(r)) {
+            return r;
+        }
     }
-    return r;
+    r = network_map_global_reservation(m, &machine);
+    return r != NULL && reservation_has_ipv6(r) ? NULL : r;
 }
 
-const struct reservation *network6_reservation_of_client(
+/* Finds the reservation for IPv6 with the strongest identifiers in @n, or for NULL a global one. */
+static const struct reservation *find_strongest(
     const struct network_map *m, const struct network *n, const struct client_identity *client)
 {
     const struct reservation *r = NULL;
@@ -115,7 +125,22 @@ const struct reservation *network6_reservation_of_client(
             r = find_octets(m, n, &readings[i], set, NULL);
         }
     }
-    return r != NULL ? r : find_in_ipv4(m, n, client);
+    return r;
+}
+
+const struct reservation *network6_reservation_of_client(
+    const struct network_map *m, const struct network *n, const struct client_identity *client)
+{
+    const struct reservation *r = n == NULL ? NULL : find_strongest(m, n, client);
+    const bool has_global = network_map_has_global(m);
+
+    if (r == NULL && has_global) {
+        r = find_strongest(m, NULL, client);
+    }
+    if (r == NULL && (has_global || (n != NULL && n->n_subnets > 0))) {
+        r = find_in_ipv4(m, n, client);
+    }
+    return r;
 }
 
 /* Finds the reservation of @written, an address or host suffix; only in @n, unless that is NULL. */

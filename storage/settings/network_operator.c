@@ -20,10 +20,11 @@ static const struct reservation *find_octets(
     const struct client_identity *client,
     unsigned set)
 {
+    const struct ip4_prefix scope = reservation_scope(s);
     const struct reservation *r =
-        reservation_index_of_client(&m->reservations, s->prefix.network.value, client, set);
+        reservation_index_of_client(&m->reservations, scope.network.value, client, set);
     const struct operator_reservation *kept =
-        r == NULL ? reservation_table_of_client(m->kept, s->prefix, client, set) : NULL;
+        r == NULL ? reservation_table_of_client(m->kept, scope, client, set) : NULL;
 
     return kept == NULL ? r : &kept->value;
 }
@@ -48,7 +49,7 @@ static bool has(const struct network_map *m, const struct client_identity *clien
            reservation_table_has_client(m->kept, client, set);
 }
 
-const struct reservation *network_map_reservation_of_client(
+static const struct reservation *find_strongest(
     const struct network_map *m, const struct subnet *s, const struct client_identity *client)
 {
     const struct reservation *r = NULL;
@@ -58,6 +59,25 @@ const struct reservation *network_map_reservation_of_client(
         r = find(m, s, client, set);
     }
     return r;
+}
+
+bool network_map_has_global(const struct network_map *m)
+{
+    return network_map_settings(m)->n_reservations + reservation_table_count_global(m->kept) > 0;
+}
+
+const struct reservation *network_map_global_reservation(
+    const struct network_map *m, const struct client_identity *client)
+{
+    return network_map_has_global(m) ? find_strongest(m, NULL, client) : NULL;
+}
+
+const struct reservation *network_map_reservation_of_client(
+    const struct network_map *m, const struct subnet *s, const struct client_identity *client)
+{
+    const struct reservation *r = find_strongest(m, s, client);
+
+    return r != NULL ? r : network_map_global_reservation(m, client);
 }
 
 bool network_map_has_reservation(const struct network_map *m, const struct client_identity *client)

@@ -34,7 +34,7 @@ struct interface_entry {
     const struct network *network;
 };
 
-/* All zero where no network has IPv6. */
+/* All zero where no network has IPv6, except for global reservations. */
 struct map6 {
     bool is_on;
     struct prefix_locations locations; /* subnets and delegation pools */
@@ -68,6 +68,9 @@ struct network_map {
 
 /* Returns the entry of the subnet that contains @a, or NULL. */
 const struct subnet_entry *network_entry_of(const struct network_map *m, struct ip4 a);
+
+/* Returns true if there is any global reservation. */
+bool network_map_has_global(const struct network_map *m);
 
 /* Clears the addresses of the operators' reservations and blocks in the pool bitmaps. */
 void network_map_refresh_pools(struct network_map *m);

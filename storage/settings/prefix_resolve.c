@@ -252,6 +252,7 @@ int prefix_resolve(
     }
     resolve_options(r, &s.options6);
     RESOLVE(s.classes, s.n_classes, resolve_class);
+    RESOLVE(s.reservations, s.n_reservations, resolve_reservation);
     RESOLVE(s.networks, s.n_networks, resolve_network);
     RESOLVE(s.requestors, s.n_requestors, resolve_acl_entry);
     RESOLVE(s.names.records, s.names.n_records, resolve_record);

@@ -83,12 +83,15 @@ void reservation6_check(
     const struct network *n,
     const struct reservation *r)
 {
-    if (!n->ipv6.is_on) {
+    if (n != NULL && !n->ipv6.is_on) {
         problem_add(f, "the reservation is for IPv6, but its network has no key \"ipv6\"");
         return;
     }
     check_identifiers(f, r);
     settings_check_options6(f, r->options6);
+    if (n == NULL) {
+        return; /* settings_check_reservation() refuses addresses and prefixes */
+    }
     for (unsigned i = 0; i < r->n_addresses6; i++) {
         check_address(f, &n->ipv6, r->addresses6[i]);
     }
@@ -108,6 +111,9 @@ void reservation6_check_alone(struct problem_list *f, const struct reservation *
         !ip4_is_any(r->boot.next_server) || r->boot.file.n + r->boot.server_name.n > 0) {
         problem_add(f, "a reservation for IPv6 alone has nothing of IPv4");
     }
+    if (r->is_global) {
+        problem_add(f, "a global reservation has no network");
+    }
     settings_check_reservation_rest(f, r);
 }
 
@@ -119,7 +125,7 @@ struct reservation6_clash reservation6_clash_of(
 {
     struct reservation6_clash c = { .other = NULL };
     struct prefix6 reserved[RESERVATION6_LIST_MAX];
-    unsigned n_reserved = reservation6_list(n, r, reserved);
+    unsigned n_reserved = n == NULL ? 0 : reservation6_list(n, r, reserved);
 
     for (unsigned i = 0; i < n_reserved && c.other == NULL; i++) {
         c.what = reserved[i];
@@ -165,7 +171,9 @@ static void check_one(
     struct reservation6_clash c = f->n == n_before ? reservation6_clash_of(m, n, r, r)
                                                    : (struct reservation6_clash){ .other = NULL };
 
-    if (c.other != NULL && c.what.length == 0) {
+    if (c.other != NULL && n == NULL) {
+        problem_add(f, "the client has another global reservation for IPv6");
+    } else if (c.other != NULL && c.what.length == 0) {
         problem_add(f, "the client has another reservation for IPv6 in the network");
     } else if (c.other != NULL && c.what.length == IP6_BITS) {
         problem_add(f, "%s is reserved twice", prefix_text_of(c.what).text);
@@ -197,6 +205,17 @@ static void check_network(struct problem_list *f, const struct network_map *m, u
     }
 }
 
+static void check_global(struct problem_list *f, const struct network_map *m)
+{
+    f->here = problem_nowhere();
+    for (unsigned i = 0; i < f->settings->n_reservations && !f->is_out_of_memory; i++) {
+        f->here.reservation = (int)i;
+        if (reservation_has_ipv6(&f->settings->reservations[i])) {
+            check_one(f, m, NULL, &f->settings->reservations[i]);
+        }
+    }
+}
+
 /* Builds the IPv6 part of a temporary map, so that settings and commands share one set of rules. */
 void settings_check_reservations6(struct problem_list *f)
 {
@@ -210,6 +229,7 @@ void settings_check_reservations6(struct problem_list *f)
     for (unsigned i = 0; i < f->settings->n_networks && !f->is_out_of_memory; i++) {
         check_network(f, &m, i);
     }
+    check_global(f, &m);
     (void)reservation6_index_free(m.ipv6.reservations);
     arena_deinit(&m.arena);
 }

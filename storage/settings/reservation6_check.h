@@ -6,7 +6,8 @@
 
 /* Validation of the IPv6 part of a reservation, whether from the settings or from an operator. */
 
-/* Checks the IPv6 fields of @r, a reservation in @n, without regard to other reservations. */
+/* Checks the IPv6 fields of @r, a reservation in @n, without regard to other reservations. Here
+ * and below, @n is NULL for a global one. */
 void reservation6_check(
     struct problem_list *f,
     const struct network_map *m,

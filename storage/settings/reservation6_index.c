@@ -113,13 +113,13 @@ static bool add_keys(struct reservation6_index *x, struct reserved6 of, uint32_t
     for (unsigned i = 0; i < n_keys(r); i++) {
         struct key key = key_of(x, r, i);
 
-        if (of.network != NULL && is_crowded(x, key, of)) {
+        if (of.is_of_settings && is_crowded(x, key, of)) {
             continue;
         }
         if (scoped_index_add(key.index, key.tag, row) != 0) {
             /* No rollback is needed for the index of the settings, which is discarded on
              * failure. */
-            remove_keys(x, r, of.network == NULL ? i : 0, row);
+            remove_keys(x, r, of.is_of_settings ? 0 : i, row);
             return false;
         }
         x->n_of_set[key.set]++;
@@ -261,12 +261,12 @@ static bool add_network(struct reservation6_index **x, const struct network *n)
             const struct reservation *r = &n->subnets[i].reservations[k];
 
             is_done = !reservation_has_ipv6(r) ||
-                      reservation6_index_add(x, (struct reserved6){ r, n, scope }) != 0;
+                      reservation6_index_add(x, (struct reserved6){ r, n, scope, true }) != 0;
         }
     }
     for (unsigned i = 0; is_done && i < n->ipv6.n_reservations; i++) {
         is_done = reservation6_index_add(
-                      x, (struct reserved6){ &n->ipv6.reservations[i], n, scope }) != 0;
+                      x, (struct reserved6){ &n->ipv6.reservations[i], n, scope, true }) != 0;
     }
     return is_done;
 }
@@ -275,6 +275,14 @@ int reservation6_index_of_settings(struct reservation6_index **x, const struct s
 {
     for (unsigned i = 0; i < s->n_networks; i++) {
         if (s->networks[i].ipv6.is_on && !add_network(x, &s->networks[i])) {
+            return ERR_NOMEM;
+        }
+    }
+    for (unsigned i = 0; i < s->n_reservations; i++) {
+        const struct reservation *r = &s->reservations[i];
+
+        if (reservation_has_ipv6(r) &&
+            reservation6_index_add(x, (struct reserved6){ r, NULL, 0, true }) == 0) {
             return ERR_NOMEM;
         }
     }
@@ -305,7 +313,7 @@ static uint32_t next_row(const struct scoped_index *index, uint32_t tag, struct 
         w->all = scoped_index_find(index, tag);
         w->n_scopes = 1;
         if (n == NULL || w->all.n <= n->n_subnets + 1) { /* a linear scan is cheaper */
-            w->rest = w->all;
+            w->rest = w->is_global ? scoped_rows_within(w->all, 0, 0) : w->all;
             w->all.n = 0;
         } else {
             w->rest = scoped_rows_within(

@@ -14,16 +14,19 @@ struct reservation6_index;
 
 struct reserved6 {
     const struct reservation *value;
-    const struct network *network; /* NULL for an operator's: it depends on the settings */
-    uint32_t
-        scope; /* reservation6_scope() of the network's name, or an IPv4 address in the network */
+    /* NULL for a global one, and for an operator's, whose network depends on the settings. */
+    const struct network *network;
+    /* reservation6_scope() of the network's name, or an IPv4 address in the network; 0: global */
+    uint32_t scope;
+    bool is_of_settings;
 };
 
 uint32_t reservation6_scope(struct bytes network_name);
 
-/* An iterator over the reservations with one key. Set `network`, and zero the rest. */
+/* An iterator over the reservations with one key. Set `network` or `is_global`, and zero the rest. */
 struct reserved6_walk {
     const struct network *network; /* skips most entries of other networks; NULL: skips none */
+    bool is_global;                /* skips most entries that are not global */
     unsigned n_scopes;             /* scopes started so far */
     struct scoped_rows all, rest;
 };

@@ -6,7 +6,8 @@
 #include "proto/dhcp/client_id.h"
 #include "storage/settings/problem_list.h"
 
-/* Validation of reservations: their fields, and duplicates within an IPv4 subnet. */
+/* Validation of reservations: their fields, and duplicates within an IPv4 subnet or among the
+ * global ones. */
 
 enum {
     AGENT_INFO_VALUE_MAX = AGENT_INFO_MAX - 2, /* less the code and length of one sub-option */
@@ -127,18 +128,30 @@ void settings_check_reservation_rest(struct problem_list *f, const struct reserv
     check_classes(f, r);
 }
 
+static void check_global(struct problem_list *f, const struct reservation *r)
+{
+    if (!r->is_global || !ip4_is_any(r->address) || r->n_addresses6 + r->n_prefixes > 0 ||
+        r->network.n > 0) {
+        problem_add(f, "expected a global reservation, which has no address, prefix or network");
+    }
+}
+
 void settings_check_reservation(
     struct problem_list *f, const struct subnet *s, const struct reservation *r)
 {
     struct client_identity client = client_identity_of_reservation(r);
 
-    if (!ip4_is_any(r->address) && !subnet_has_host(s, r->address)) {
+    if (s == NULL) {
+        check_global(f, r);
+    } else if (r->is_global) {
+        problem_add(f, "a global reservation has no subnet");
+    } else if (!ip4_is_any(r->address) && !subnet_has_host(s, r->address)) {
         problem_add(
             f,
             "reserved %s: expected a host address of the subnet",
             address_text_of(r->address).text);
     }
-    if (client_identity_set(&client) == 0) {
+    if (client_identity_set(&client) == 0 && !(s == NULL && reservation_has_ipv6(r))) {
         problem_add(
             f,
             "the reservation names no client: expected a MAC address, client id, DUID, circuit id "
@@ -204,7 +217,9 @@ static void add_second_client(
     if (!ip4_is_any(other->address)) {
         (void)snprintf(has, sizeof has, ", %s", address_text_of(other->address).text);
     }
-    if (ip4_is_any(r->address)) {
+    if (r->is_global) {
+        problem_add(f, "the client has another global reservation");
+    } else if (ip4_is_any(r->address)) {
         problem_add(f, "the client has another reservation in the subnet%s", has);
     } else {
         problem_add(
@@ -260,7 +275,7 @@ static bool may_be_twice(struct problem_list *f, const struct reserved_mac *all,
 }
 
 static void check_twice(
-    struct problem_list *f, const struct subnet *s, struct reserved_mac *sorted, size_t n)
+    struct problem_list *f, const struct reservation *list, struct reserved_mac *sorted, size_t n)
 {
     qsort(sorted, n, sizeof *sorted, sort_by_address);
     for (size_t i = 1; i < n; i++) {
@@ -268,7 +283,7 @@ static void check_twice(
         const struct reservation *before = sorted[i - 1].reservation;
 
         if (!ip4_is_any(r->address) && r != before && compare_addresses(before, r) == 0) {
-            f->here.reservation = (int)(r - s->reservations);
+            f->here.reservation = (int)(r - list);
             problem_add(
                 f,
                 "%s is reserved twice; for several MAC addresses of one client: hw-address: [A, B]",
@@ -278,7 +293,7 @@ static void check_twice(
     qsort(sorted, n, sizeof *sorted, sort_by_client);
     for (size_t i = 1; i < n; i++) {
         if (compare_clients(&sorted[i - 1], &sorted[i]) == 0) {
-            f->here.reservation = (int)(sorted[i].reservation - s->reservations);
+            f->here.reservation = (int)(sorted[i].reservation - list);
             add_second_client(f, sorted[i].reservation, sorted[i - 1].reservation);
         }
     }
@@ -286,11 +301,13 @@ static void check_twice(
 
 void settings_check_reservations(struct problem_list *f, const struct subnet *s)
 {
+    const struct reservation *list = s == NULL ? f->settings->reservations : s->reservations;
+    const unsigned n_list = s == NULL ? f->settings->n_reservations : s->n_reservations;
     struct reserved_mac *sorted = NULL;
     size_t n = 0;
 
-    for (unsigned i = 0; i < s->n_reservations; i++) {
-        n += 1u + s->reservations[i].n_other_macs;
+    for (unsigned i = 0; i < n_list; i++) {
+        n += 1u + list[i].n_other_macs;
     }
     sorted = calloc(n + 1, sizeof *sorted);
     if (sorted == NULL) {
@@ -298,17 +315,19 @@ void settings_check_reservations(struct problem_list *f, const struct subnet *s)
         return;
     }
     n = 0;
-    for (unsigned i = 0; i < s->n_reservations; i++) {
-        const struct reservation *r = &s->reservations[i];
+    for (unsigned i = 0; i < n_list; i++) {
+        const struct reservation *r = &list[i];
+        const struct client_identity client = client_identity_of_reservation(r);
 
-        for (unsigned mac = 0; mac <= r->n_other_macs; mac++) {
+        /* A global reservation may have only identifiers of DHCPv6. */
+        for (unsigned mac = 0; client_identity_set(&client) != 0 && mac <= r->n_other_macs; mac++) {
             sorted[n++] = (struct reserved_mac){ r, mac };
         }
         f->here.reservation = (int)i;
         settings_check_reservation(f, s, r);
     }
     if (may_be_twice(f, sorted, n)) {
-        check_twice(f, s, sorted, n);
+        check_twice(f, list, sorted, n);
     }
     f->here.reservation = -1;
     free(sorted);

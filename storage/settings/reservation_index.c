@@ -117,6 +117,9 @@ static size_t count(const struct settings *s)
 {
     size_t n = 0;
 
+    for (unsigned i = 0; i < s->n_reservations; i++) {
+        n += 1u + s->reservations[i].n_other_macs;
+    }
     for (unsigned i = 0; i < s->n_networks; i++) {
         for (unsigned k = 0; k < s->networks[i].n_subnets; k++) {
             const struct subnet *subnet = &s->networks[i].subnets[k];
@@ -139,6 +142,9 @@ int reservation_index_init(
     index.by_address = arena_array(arena, n, sizeof *index.by_address);
     if (arena->is_exhausted) {
         return ERR_NOMEM;
+    }
+    for (unsigned i = 0; i < s->n_reservations; i++) {
+        add(&index, 0, &s->reservations[i]);
     }
     for (unsigned i = 0; i < s->n_networks; i++) {
         for (unsigned k = 0; k < s->networks[i].n_subnets; k++) {

@@ -11,9 +11,9 @@
  * reservations takes 18 steps for each combination of identifiers in use.
  */
 struct reservation_entry {
-    uint64_t key; /* the address in the index by address; a hash in the index by client */
-    uint32_t subnet_id;
-    unsigned mac; /* index among the reservation's MAC addresses */
+    uint64_t key;       /* the address in the index by address; a hash in the index by client */
+    uint32_t subnet_id; /* 0: global */
+    unsigned mac;       /* index among the reservation's MAC addresses */
     const struct reservation *reservation;
 };
 
@@ -29,7 +29,7 @@ struct reservation_index {
 int reservation_index_init(
     struct reservation_index *ret_index, struct arena *arena, const struct settings *s);
 
-/* Returns true if any subnet has a reservation for exactly the identifiers of @client in @set. */
+/* Returns true if there is any reservation for exactly the identifiers of @client in @set. */
 bool reservation_index_has_client(
     const struct reservation_index *index, const struct client_identity *client, unsigned set);
 

@@ -69,7 +69,8 @@ static void check_conflicts(
     }
     v->other = network_map_reservation_like(map, subnet, &client);
     v->other_id = operator_id_of(
-        reservation_table_of_client(kept, subnet->prefix, &client, client_identity_set(&client)),
+        reservation_table_of_client(
+            kept, reservation_scope(subnet), &client, client_identity_set(&client)),
         v->other);
     if (v->other != NULL && v->other_id != row->id) {
         v->fault = RESERVATION_CLIENT_RESERVED;
@@ -83,7 +84,9 @@ static void validate_ipv4(
 {
     const struct subnet *subnet = operator_reservation_subnet(map, row);
 
-    if (subnet == NULL || ip4_is_any(row->value.address) != (row->subnet_id != 0)) {
+    if (row->value.is_global
+            ? row->subnet_id != 0
+            : subnet == NULL || ip4_is_any(row->value.address) != (row->subnet_id != 0)) {
         v->fault = RESERVATION_NO_SUBNET;
     } else if (
         !reservation_check(network_map_settings(map), subnet, &row->value, v->text) ||
@@ -126,7 +129,7 @@ static void check_ipv6(
     const struct reservation *r = &row->value;
     const struct network *n = operator_reservation_network(map, row);
 
-    if (n == NULL) {
+    if (n == NULL && !r->is_global) {
         problem_add(
             f,
             "there is no network %.*s",
@@ -212,7 +215,7 @@ static void check_against_settings(
     struct reservation_verdict *v)
 {
     *v = (struct reservation_verdict){ .fault = RESERVATION_FITS };
-    if (row->value.network.n == 0) {
+    if (row->value.network.n == 0 || row->value.is_global) {
         validate_ipv4(map, row, v);
     }
     if (v->fault == RESERVATION_FITS && is_in_value(map, &row->value, v->text)) {

@@ -26,7 +26,7 @@ struct row {
 
 struct reservation_table {
     uint64_t changes;
-    unsigned n, n_rows;
+    unsigned n, n_global, n_rows;
     size_t capacity;
     uint32_t first_free; /* row number, from 1; 0: none */
     struct row **rows;   /* row number - 1 */
@@ -48,7 +48,7 @@ static uint32_t tag_of(const struct operator_reservation *row, unsigned index)
                                                             : row->value.address.value;
 }
 
-/* Returns an address in the IPv4 subnet of @row. */
+/* Returns an address in the IPv4 subnet of @row, or 0 if it has none. */
 static uint32_t locator_of(const struct operator_reservation *row)
 {
     return row->subnet_id == 0 ? row->value.address.value : row->subnet_id;
@@ -87,6 +87,11 @@ struct reservation_table *reservation_table_free(struct reservation_table *t)
 unsigned reservation_table_count(const struct reservation_table *t)
 {
     return t->n;
+}
+
+unsigned reservation_table_count_global(const struct reservation_table *t)
+{
+    return t->n_global;
 }
 
 uint64_t reservation_table_changes(const struct reservation_table *t)
@@ -134,6 +139,9 @@ const struct operator_reservation *reservation_table_of_address(
 
 static bool is_in(const struct operator_reservation *row, struct ip4_prefix prefix)
 {
+    if (ip4_is_any(prefix.network)) {
+        return row->value.is_global;
+    }
     return row->subnet_id == 0 ? ip4_prefix_contains(prefix, row->value.address)
                                : row->subnet_id == prefix.network.value;
 }
@@ -349,6 +357,7 @@ int reservation_table_put(struct reservation_table *t, const struct operator_res
         row_index_add(&t->indexes[i], tag_of(&fresh.public, i), number);
     }
     t->n_of_set[set_of(&fresh.public)]++;
+    t->n_global += fresh.public.value.is_global;
     t->n++;
     t->changes++;
     return 0;
@@ -373,6 +382,7 @@ void reservation_table_remove(struct reservation_table *t, uint64_t id)
         reservation6_index_remove(t->index6, row->number6);
     }
     t->n_of_set[set_of(&row->public)]--;
+    t->n_global -= row->public.value.is_global;
     arena_deinit(&row->arena);
     *row = (struct row){ .next_free = t->first_free };
     t->first_free = number;

@@ -20,7 +20,7 @@ struct operator_reservation {
     uint64_t version; /* index of the log entry that last wrote it */
     struct instant put_at;
     struct bytes author;
-    uint32_t subnet_id;       /* only for a reservation without an address; else 0 */
+    uint32_t subnet_id;       /* only for one without an address that is not global; else 0 */
     struct bytes encoded;     /* reservation_encode() */
     struct reservation value; /* `encoded`, decoded */
 };
@@ -28,6 +28,7 @@ struct operator_reservation {
 int reservation_table_new(struct reservation_table **ret_table);
 struct reservation_table *reservation_table_free(struct reservation_table *t);
 unsigned reservation_table_count(const struct reservation_table *t);
+unsigned reservation_table_count_global(const struct reservation_table *t);
 
 /* Returns a counter that increases with every insertion and removal. */
 uint64_t reservation_table_changes(const struct reservation_table *t);
@@ -37,7 +38,14 @@ const struct operator_reservation *reservation_table_find(
 const struct operator_reservation *reservation_table_of_address(
     const struct reservation_table *t, struct ip4 address);
 
-/* Returns the reservation in the subnet @prefix for exactly the identifiers of @client in @set, or
+/* Returns the prefix under which the reservations of @s are indexed. For NULL, that of the global
+ * ones: 0.0.0.0/32, which is in no subnet. */
+static inline struct ip4_prefix reservation_scope(const struct subnet *s)
+{
+    return s == NULL ? (struct ip4_prefix){ IP4_ANY, 32 } : s->prefix;
+}
+
+/* Returns the reservation in the scope @prefix for exactly the identifiers of @client in @set, or
  * NULL. If new settings have merged two subnets, several may match; the oldest wins. */
 const struct operator_reservation *reservation_table_of_client(
     const struct reservation_table *t,
@@ -45,7 +53,7 @@ const struct operator_reservation *reservation_table_of_client(
     const struct client_identity *client,
     unsigned set);
 
-/* Returns true if any subnet has a reservation for exactly the identifiers of @client in @set. */
+/* Returns true if any scope has a reservation for exactly the identifiers of @client in @set. */
 bool reservation_table_has_client(
     const struct reservation_table *t, const struct client_identity *client, unsigned set);
 

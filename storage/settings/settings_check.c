@@ -186,7 +186,7 @@ static bool totals_are_good(
     struct problem_list *f, const struct settings *s, unsigned *ret_n_subnets)
 {
     uint64_t n_subnets = 0;
-    uint64_t n_reservations = 0;
+    uint64_t n_reservations = s->n_reservations;
 
     if (s->n_networks > SETTINGS_NETWORKS_MAX) {
         problem_add(f, "%u networks: expected at most %d", s->n_networks, SETTINGS_NETWORKS_MAX);
@@ -226,6 +226,9 @@ int settings_check(
     settings_check_classes(&f);
     f.here = problem_nowhere();
     if (totals_are_good(&f, s, &n_subnets)) {
+        if (s->n_reservations > 0) {
+            settings_check_reservations(&f, NULL);
+        }
         for (unsigned i = 0; i < s->n_networks; i++) {
             n_addresses += check_network(&f, s, i);
         }

@@ -73,6 +73,9 @@ static bool moves_a_reservation(const struct network_map *old, const struct netw
         const struct subnet *from = operator_reservation_subnet(old, row);
         const struct subnet *to = operator_reservation_subnet(new, row);
 
+        if (row->value.is_global) {
+            continue;
+        }
         if (from == NULL || to == NULL || from->prefix.network.value != to->prefix.network.value ||
             row->value.n_addresses6 > 0) {
             return true;

@@ -369,6 +369,20 @@ bool name_candidate_may_silence(const struct name_candidate *c, const struct nam
                : row->source == NAME_OF_CLIENT && c->row.source == NAME_OF_CLIENT;
 }
 
+/* Returns whether the name that @row has by its lease @l follows the host from network to network.
+ * Reservations of one name in several subnets describe a host that is in all of them. */
+static bool is_roaming(
+    const struct name_candidate *c, const struct name_row *row, const struct name_lease *l)
+{
+    if (row->source == NAME_OF_CLIENT || c->row.source == NAME_OF_CLIENT) {
+        return row->source == c->row.source;
+    }
+
+    const struct reservation *r = name_lease_reservation(c->s, l, l->address, true);
+
+    return c->reserved.is_global || (r != NULL && r->is_global);
+}
+
 bool name_candidate_doubts(
     const struct name_candidate *c, const struct name_row *row, const struct pending_probe *bind)
 {
@@ -380,8 +394,7 @@ bool name_candidate_doubts(
         !name_lease_find(c->s, ip_of_bytes(row->address), &l)) {
         return false;
     }
-    if (row->source == NAME_OF_CLIENT && c->row.source == NAME_OF_CLIENT &&
-        name_leases_are_apart(c->s, &c->lease, &l)) {
+    if (is_roaming(c, row, &l) && name_leases_are_apart(c->s, &c->lease, &l)) {
         return true;
     }
     return store_has(c->s, FEATURE_SILENT_LISTED) &&

@@ -143,7 +143,7 @@ static const struct reservation *find_reservation(
         r = network_map_reservation_of_client(
             s->map, network_map_subnet_of(s->map, ip_as4(address), NULL), &who);
     }
-    if (r != NULL || (!ip_is6(address) && !ip_is6(l->address))) {
+    if ((r != NULL && !r->is_global) || (!ip_is6(address) && !ip_is6(l->address))) {
         return r;
     }
     if (!ip_is6(l->address)) {

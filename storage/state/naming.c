@@ -567,18 +567,14 @@ struct packed_label naming_label(const struct store *s, struct ip address)
     return has_name ? label_pack(row.label) : (struct packed_label){ .n = 0 };
 }
 
-/* Updates the addresses of @name, and all addresses that currently have this name. */
-static int follow_name(const struct apply_context *a, const struct owned_name *name)
+/* Updates all addresses that currently have @label in @zone. */
+static int follow_holders(const struct apply_context *a, struct bytes zone, struct bytes label)
 {
     struct name_row rows[NAME_ADDRESSES_MAX];
     struct ip addresses[NAME_ADDRESSES_MAX];
-    unsigned n = 0;
+    const unsigned n = name_table_of_name(a->s->names.table, zone, label, rows);
     int r = 0;
 
-    for (unsigned i = 0; r == 0 && i < name->n_addresses; i++) {
-        r = naming_follow(a, name->addresses[i], NULL);
-    }
-    n = name_table_of_name(a->s->names.table, name->zone, owned_name_label(name), rows);
     for (unsigned i = 0; i < n; i++) {
         addresses[i] = ip_of_bytes(rows[i].address);
     }
@@ -586,6 +582,23 @@ static int follow_name(const struct apply_context *a, const struct owned_name *n
         r = naming_follow(a, addresses[i], NULL);
     }
     return r;
+}
+
+/* Updates the addresses of @name, and all addresses that currently have this name. */
+static int follow_name(const struct apply_context *a, const struct owned_name *name)
+{
+    const struct settings *settings = network_map_settings(a->s->map);
+    const struct names_settings *names = NULL;
+    unsigned cursor = 0;
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < name->n_addresses; i++) {
+        r = naming_follow(a, name->addresses[i], NULL);
+    }
+    while (r == 0 && name->is_global && (names = settings_next_names(settings, &cursor)) != NULL) {
+        r = follow_holders(a, names->zone, owned_name_label(name));
+    }
+    return r != 0 || name->is_global ? r : follow_holders(a, name->zone, owned_name_label(name));
 }
 
 int naming_follow_reservation(

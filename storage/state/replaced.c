@@ -72,12 +72,14 @@ int replaced_watch_settings(const struct apply_context *a, struct replaced *list
     return r;
 }
 
-/* A host that has got another reservation is still in service, and may only be asleep. */
+/* A host that has got another reservation is still in service, and may only be asleep. A global
+ * one is no sign of that: the host may have had it all along. */
 static int follow(const struct apply_context *a, const struct hold_row *old)
 {
     const struct hold_place place = hold_place_of(a->s, hold_row_at(old));
-    const bool is_replaced =
-        place.reservation != NULL && hold_row_reservation(a->s, old, &place) == NULL;
+    const struct reservation *own =
+        place.reservation == NULL ? NULL : hold_row_reservation(a->s, old, &place);
+    const bool is_replaced = place.reservation != NULL && (own == NULL || own->is_global);
     struct hold_row row = *old;
 
     if (is_replaced == hold_is_replaced(hold_row_period(old), a->now)) {

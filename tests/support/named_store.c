@@ -71,7 +71,11 @@ int named_tear_down(void **state)
 void named_settings(void)
 {
     struct network networks[2] = { script_settings()->networks[0], script_settings()->networks[1] };
-    const struct settings all = { .n_networks = 2, .networks = networks, .names = named.names };
+    const struct settings all = { .n_networks = 2,
+                                  .networks = networks,
+                                  .names = named.names,
+                                  .n_reservations = named.n_global,
+                                  .reservations = named.global };
     struct command c = { .kind = COMMAND_PUT_SETTINGS };
     struct subnet subnets[2];
     struct pool pools[2];
@@ -109,6 +113,7 @@ void named_settings(void)
             };
         }
     }
+    networks[1].names.zone = named.wifi_zone;
     subnets[0].n_reservations = named.n_reservations;
     subnets[0].reservations = named.reservations;
     assert_int_equal(settings_encode(&all, &document, &n), 0);

@@ -21,6 +21,9 @@ struct named_store {
     bool has_ipv6;
     unsigned n_reservations;
     const struct reservation *reservations; /* of the first network */
+    unsigned n_global;
+    const struct reservation *global;
+    struct bytes wifi_zone; /* of the second network; empty: that of `names` */
 };
 
 extern struct named_store named;

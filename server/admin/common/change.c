@@ -77,7 +77,9 @@ static void explain_reserved(
         detail,
         CALL_DETAIL_MAX,
         "%s%s %s %sreserved for %s%s",
-        is_address ? "" : "a client can have only one reservation in a subnet, and ",
+        is_address            ? ""
+        : v->other->is_global ? "a client can have only one global reservation, and "
+                              : "a client can have only one reservation in a subnet, and ",
         has_address ? ip4_format(v->other->address, address) : "a name or options",
         has_address ? "is" : "are",
         is_address ? "" : "already ",
@@ -96,8 +98,9 @@ static void explain_reserved6(const struct reservation_verdict *v, char *detail)
         (void)snprintf(
             detail,
             CALL_DETAIL_MAX,
-            "%s has a reservation for IPv6 in this network%s",
+            "%s has a reservation for IPv6 in %s network%s",
             client_text,
+            v->other->is_global ? "every" : "this",
             where_is(v, where));
         return;
     }

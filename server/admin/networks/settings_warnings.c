@@ -263,7 +263,7 @@ static void check_reservation(void *data, const struct reservation_copy *copy)
     const struct network *network = NULL;
     const struct subnet *subnet = network_map_subnet_of(a->map, address, &network);
 
-    if (r->is_ipv6_alone) {
+    if (r->is_ipv6_alone || r->value.is_global) {
         return;
     }
     if (subnet == NULL || (is_by_subnet && !ip4_equal(subnet->prefix.network, address))) {

@@ -191,7 +191,7 @@ json_t *reservation_to_json(const struct single_reservation *single)
     set_address(&w, "address", r->address);
     if (single->is_ipv6_alone) {
         set_text(&w, "network", r->network);
-    } else if (ip4_is_any(r->address)) { /* otherwise the address implies the subnet */
+    } else if (ip4_is_any(r->address) && !r->is_global) { /* an address implies the subnet */
         set(&w, "subnet", json_string(ip4_prefix_format(single->subnet, subnet)));
     }
     set_identifiers(&w, r);

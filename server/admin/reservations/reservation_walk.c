@@ -18,7 +18,9 @@ struct placed_reservation reservation_place(
 
 struct single_reservation reservation_single(const struct placed_reservation *p)
 {
-    struct single_reservation single = { .value = *p->value, .is_ipv6_alone = p->subnet == NULL };
+    struct single_reservation single = { .value = *p->value,
+                                         .is_ipv6_alone =
+                                             p->subnet == NULL && !p->value->is_global };
 
     if (p->subnet != NULL) {
         single.subnet = p->subnet->prefix;
@@ -36,13 +38,17 @@ struct walker {
     bool goes_on;
 };
 
-/* Walks the reservations of @subnet, or for NULL the IPv6-only ones of @n. */
-static void walk_list(struct walker *w, const struct network *n, const struct subnet *subnet)
+/* Walks the @count reservations of @list, which belong to @n and @subnet. */
+static void walk_list(
+    struct walker *w,
+    const struct network *n,
+    const struct subnet *subnet,
+    const struct reservation *list,
+    unsigned count)
 {
-    const struct reservation *list = subnet != NULL ? subnet->reservations : n->ipv6.reservations;
     uint32_t first = w->n_passed;
 
-    w->n_passed += subnet != NULL ? subnet->n_reservations : n->ipv6.n_reservations;
+    w->n_passed += count;
     while (w->goes_on && w->cursor->from < w->n_passed) {
         const struct placed_reservation p = { &list[w->cursor->from++ - first], n, subnet, NULL };
 
@@ -56,10 +62,12 @@ static void walk_settings(struct walker *w, const struct settings *settings)
         const struct network *n = &settings->networks[i];
 
         for (unsigned k = 0; k < n->n_subnets; k++) {
-            walk_list(w, n, &n->subnets[k]);
+            walk_list(
+                w, n, &n->subnets[k], n->subnets[k].reservations, n->subnets[k].n_reservations);
         }
-        walk_list(w, n, NULL);
+        walk_list(w, n, NULL, n->ipv6.reservations, n->ipv6.n_reservations);
     }
+    walk_list(w, NULL, NULL, settings->reservations, settings->n_reservations);
 }
 
 static void walk_commands(struct walker *w, const struct network_map *map)

@@ -24,8 +24,8 @@ struct reservation_cursor {
 /* A reservation in a network map, which owns all of it. */
 struct placed_reservation {
     const struct reservation *value;
-    const struct network *network;
-    const struct subnet *subnet;            /* NULL: for IPv6 only */
+    const struct network *network;          /* NULL: global */
+    const struct subnet *subnet;            /* NULL: global, or for IPv6 only */
     const struct operator_reservation *row; /* NULL: it is in the settings */
 };
 

@@ -18,7 +18,7 @@ static void print_summary(const struct settings *s, const char *path)
     unsigned n_subnets = 0;
     unsigned n_subnets6 = 0;
     unsigned n_delegations = 0;
-    unsigned n_reservations = 0;
+    unsigned n_reservations = s->n_reservations;
     uint64_t n_addresses = 0;
 
     for (unsigned i = 0; i < s->n_networks; i++) {

@@ -100,22 +100,33 @@ bool client_is_displaced(const struct decide_facts *f, struct ip4 address)
     return is_displaced;
 }
 
-/* Sets whether the client has a reservation, and the classes that its reservations assign. */
+static void add_reservation(
+    const struct network_map *map, const struct reservation *r, struct classify_facts *facts)
+{
+    if (r != NULL) {
+        facts->is_known = true;
+        classify_add_given(network_map_settings(map), r, &facts->given);
+    }
+}
+
+/* Sets whether the client has a reservation, and the classes that its reservations assign. The
+ * global one counts beside those of the subnets, and also if the client is displaced from them. */
 static void add_reservations(
     const struct network_map *map,
     const struct scope *scope,
     const struct request *request,
     struct classify_facts *facts)
 {
+    const struct client_identity client = decide_identity(request);
     const struct reservation *r = NULL;
     unsigned i = 0;
 
-    if (!decide_has_reservation(map, request)) {
+    if (!network_map_has_reservation(map, &client)) {
         return;
     }
-    while ((r = next_reservation(map, scope, request, &i)) != NULL) {
-        facts->is_known = true;
-        classify_add_given(network_map_settings(map), r, &facts->given);
+    add_reservation(map, network_map_global_reservation(map, &client), facts);
+    while (!request->is_displaced && (r = next_reservation(map, scope, request, &i)) != NULL) {
+        add_reservation(map, r->is_global ? NULL : r, facts);
     }
 }
 

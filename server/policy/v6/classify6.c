@@ -126,11 +126,14 @@ struct class_set classify6_client(
         .is_omitted = is_omitted,
         .message = client,
         .network = client->network->name,
-        .is_known = client->reservation != NULL,
+        .is_known = client->reservation != NULL || client->global != NULL,
     };
 
     if (client->reservation != NULL) {
         classify_add_given(settings, client->reservation, &facts.given);
+    }
+    if (client->global != NULL) {
+        classify_add_given(settings, client->global, &facts.given);
     }
     return classify_client(settings, &facts);
 }

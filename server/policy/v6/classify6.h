@@ -15,6 +15,7 @@ struct client6_facts {
     struct hardware hardware; /* n == 0: unknown */
     const struct network *network;
     const struct reservation *reservation; /* the client's in that network, or NULL */
+    const struct reservation *global;      /* the global one that it overrides, or NULL */
     const struct class_set *earlier;       /* see classify_facts; may be NULL */
 };
 

@@ -142,8 +142,8 @@ FROM (
 CREATE VIEW reservations AS
 SELECT
     (r.address >> 24) || '.' || (r.address >> 16 & 255) || '.' || (r.address >> 8 & 255) || '.' || (r.address & 255) AS address, -- NULL: none
-    coalesce(r.network6, n.name) AS network,
-    (r.subnet_id >> 24) || '.' || (r.subnet_id >> 16 & 255) || '.' || (r.subnet_id >> 8 & 255) || '.' || (r.subnet_id & 255) || '/' || s.prefix_length AS subnet, -- NULL when it has left the settings
+    coalesce(r.network6, n.name) AS network, -- NULL: global
+    (r.subnet_id >> 24) || '.' || (r.subnet_id >> 16 & 255) || '.' || (r.subnet_id >> 8 & 255) || '.' || (r.subnet_id & 255) || '/' || s.prefix_length AS subnet, -- NULL: global, or only for IPv6
     nullif(rtrim(
         substr(r.hw_hex, 1, 2) || ':' || substr(r.hw_hex, 3, 2) || ':' || substr(r.hw_hex, 5, 2) || ':' || substr(r.hw_hex, 7, 2)
         || ':' || substr(r.hw_hex, 9, 2) || ':' || substr(r.hw_hex, 11, 2) || ':' || substr(r.hw_hex, 13, 2) || ':' || substr(r.hw_hex, 15, 2)
@@ -174,7 +174,7 @@ SELECT
     CAST(r.classes AS TEXT) AS classes, -- names, with a space between
     r.put_at_wall AS put_at_ms,
     r.address AS address_n,
-    iif(r.network6 IS NOT NULL, 'ipv6', iif(coalesce(r.address6, r.prefixes, r.options6) IS NULL, 'ipv4', 'both')) AS families,
+    iif(r.network6 IS NOT NULL, 'ipv6', iif(r.subnet_id AND coalesce(r.address6, r.prefixes, r.options6) IS NULL, 'ipv4', 'both')) AS families,
     r.address6, -- as it is written, perhaps ::10; several have a space between
     r.prefixes,
     r.reserved6, -- the whole addresses in all subnets, and the prefixes

@@ -157,6 +157,13 @@ TEST(a_host_whose_reservation_has_moved_is_not_replaced)
     assert_int_equal(start_new(reserved, RESERVED6, NULL), 0);
 }
 
+TEST(a_host_with_a_global_reservation_is_replaced_like_any_other)
+{
+    start_old();
+    site6_apply(&node, FOR_NEW(SERVE "\nreservations: [{hw-address: '02:00:00:00:00:aa'}]"));
+    assert_int_equal(start_new(reserved, RESERVED6, NULL), 2);
+}
+
 TEST(a_new_host_that_was_connected_first_leaves_its_pool_address)
 {
     const struct ip4 interim = obtain(NEW);
@@ -237,6 +244,7 @@ int main(void)
         CASE(without_marks_the_handover_waits_for_every_server),
         CASE(a_command_replaces_a_reserved_host_but_no_other_client),
         CASE(a_host_whose_reservation_has_moved_is_not_replaced),
+        CASE(a_host_with_a_global_reservation_is_replaced_like_any_other),
         CASE(a_new_host_that_was_connected_first_leaves_its_pool_address),
         CASE(a_released_lease_leaves_no_hold_that_the_new_host_waits_for),
         CASE(a_standing_hold_within_a_former_one_is_handed_over),
