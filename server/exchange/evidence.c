@@ -28,12 +28,10 @@ static struct path *path_of(const struct exchanges *x, const struct exchange_hea
  * that misses a node makes it depend on another relay. So where a network has several paths, each
  * copy gets a second mark, under a source of its own.
  */
-static bool needs_own_marks(const struct exchanges *x, const struct path *p)
+static bool needs_own_marks(const struct exchanges *x, const struct path *p, unsigned n_paths)
 {
-    const struct path *paths[EVIDENCE_PATHS_OF_NETWORK];
-
-    return !p->key.is_ipv6 && p->key.relay.n > 0 && store_level(x->store) >= LEVEL_OF_RELAY_MARKS &&
-           evidence_paths_of(x->evidence, p->key.network, false, paths) > 1;
+    return n_paths > 1 && !p->key.is_ipv6 && p->key.relay.n > 0 &&
+           store_level(x->store) >= LEVEL_OF_RELAY_MARKS;
 }
 
 static uint64_t source_of_marks(const struct path *p)
@@ -55,8 +53,11 @@ void exchange_note_heard(struct exchanges *x, const struct exchange_head *h, uin
     }
     p->source = h->ingress.source;
     p->received_at = h->now;
-    evidence_heard(x->evidence, p, x->self, h->ingress.is_to_one_node);
-    p->has_own_marks = needs_own_marks(x, p);
+
+    const unsigned n_paths = evidence_heard(
+        x->evidence, p, x->self, hash64(h->key.client, 0), h->ingress.is_to_one_node);
+
+    p->has_own_marks = needs_own_marks(x, p, n_paths);
     if (p->has_own_marks) {
         reachability_note(x->reachability, source_of_marks(p), mark ^ (uint32_t)p->source, h->now);
     }

@@ -87,9 +87,10 @@ class Segment:
         if self.service_address:
             self.follow_service_address()
         if self.family == 6:
+            client = Client6(self.cable, via=self if self.is_relayed else None)
             if self.relays and not self.is_relayed:
-                Client6(self.cable, via=self).obtain(seconds=1)
-            reply = Client6(self.cable, via=self if self.is_relayed else None).obtain(seconds=seconds)
+                Client6(self.cable, client.duid, client.mac, via=self).obtain(seconds=1)
+            reply = client.obtain(seconds=seconds)
             return bool(reply and reply.addresses)
         with contextlib.closing(RelayedClient(self) if self.relays else RawClient(self.lab, self.namespace)) as client:
             return bool(client.obtain(seconds))

@@ -27,6 +27,8 @@ struct entry {
     struct path path;
     struct entry *next; /* in its bucket */
     bool has_changed;
+    bool is_beside_link;               /* a client of this relay was also heard on the link */
+    uint64_t client;                   /* of its last request */
     struct instant used_at, shared_at; /* of its last request; of the last one to a virtual IP */
     char network[NETWORK_NAME_MAX];
     unsigned n_nodes;
@@ -257,12 +259,28 @@ void evidence_note(
     }
 }
 
-void evidence_heard(const struct evidence *e, struct path *p, uint32_t node, bool is_shared)
+/* The copies of a request arrive one after the other, in either order. */
+static void compare_clients(struct entry *one, struct entry *other)
+{
+    const bool is_relay = one->path.key.relay.n > 0;
+    struct entry *relay = is_relay ? one : other;
+
+    if (is_relay != (other->path.key.relay.n > 0) && one->client == other->client &&
+        !relay->is_beside_link) {
+        relay->is_beside_link = relay->has_changed = true;
+    }
+}
+
+unsigned evidence_heard(
+    const struct evidence *e, struct path *p, uint32_t node, uint64_t client, bool is_shared)
 {
     struct entry *t = (struct entry *)p;
     struct path_node *own = records_of(t, node);
+    struct entry *other = e->buckets[bucket_of(p->key.network, p->key.is_ipv6)];
+    unsigned n_paths = 0;
 
     t->used_at = e->now;
+    t->client = client;
     change(t, &own->requests, GRADE_GOOD, e->now);
     change(t, &own->firewall, GRADE_GOOD, e->now);
     if (is_shared &&
@@ -275,6 +293,11 @@ void evidence_heard(const struct evidence *e, struct path *p, uint32_t node, boo
             rewrite(t, &n->requests, GRADE_UNKNOWN, e->now);
         }
     }
+    for (; (other = next_of(other, p->key.network, p->key.is_ipv6)) != NULL; other = other->next) {
+        n_paths += !is_retired(other, e->now);
+        compare_clients(t, other);
+    }
+    return n_paths;
 }
 
 static enum seen seen_of(const struct evidence *e, const struct path_node *n)
@@ -316,7 +339,8 @@ bool evidence_needs_no_relay(const struct evidence *e, const struct path *p, uin
     const enum seen by_relay = evidence_seen(e, p, node);
     struct entry *t = e->buckets[bucket_of(p->key.network, p->key.is_ipv6)];
 
-    if (by_relay != SEEN_MISSED && by_relay != SEEN_MISSED_ONE) {
+    if (!((const struct entry *)p)->is_beside_link ||
+        (by_relay != SEEN_MISSED && by_relay != SEEN_MISSED_ONE)) {
         return false;
     }
     for (; (t = next_of(t, p->key.network, p->key.is_ipv6)) != NULL; t = t->next) {
@@ -436,6 +460,7 @@ static void add_report(struct evidence *e, struct entry *t)
         .shared_at = t->shared_at,
         .n_nodes = t->n_nodes,
         .nodes = t->nodes,
+        .is_beside_link = t->is_beside_link,
     };
 }
 
@@ -482,6 +507,7 @@ void evidence_gossip_received(struct evidence *e, const struct path_report *repo
     }
     t->used_at = instant_max(t->used_at, report->used_at);
     t->shared_at = instant_max(t->shared_at, report->shared_at);
+    t->is_beside_link |= report->is_beside_link;
     for (unsigned i = 0; i < report->n_nodes; i++) {
         const struct path_node theirs = report->nodes[i];
         struct path_node *n = records_of(t, theirs.node);

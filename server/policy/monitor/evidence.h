@@ -84,12 +84,14 @@ unsigned evidence_paths_of(
     bool is_ipv6,
     const struct path *ret_paths[EVIDENCE_PATHS_OF_NETWORK]);
 
-/* Records that @node has received a request. @is_shared: it went to an address that moves between
- * the nodes, so the others need not get it. */
-void evidence_heard(const struct evidence *e, struct path *p, uint32_t node, bool is_shared);
+/* Records that @node has received a request of the client with the hash @client. @is_shared: it
+ * went to an address that moves between the nodes, so the others need not get it. Returns the
+ * number of the network's paths that are not retired. */
+unsigned evidence_heard(
+    const struct evidence *e, struct path *p, uint32_t node, uint64_t client, bool is_shared);
 
-/* Record that @node has sent an offer to the client with the hash @client, and that it has granted
- * the request which followed. */
+/* Record that @node has sent an offer to @client, and that it has granted the request which
+ * followed. */
 void evidence_offered(const struct evidence *e, struct path *p, uint32_t node, uint64_t client);
 void evidence_granted(const struct evidence *e, struct path *p, uint32_t node, uint64_t client);
 
@@ -106,7 +108,8 @@ void evidence_note(
 
 enum seen evidence_seen(const struct evidence *e, const struct path *p, uint32_t node);
 
-/* Returns whether the relay @p misses @node, which hears the same clients on their link. */
+/* Returns whether the relay @p misses @node, which hears the same clients on their link. Other
+ * clients on the link prove nothing: a Wi-Fi controller may relay its own, and not bridge them. */
 bool evidence_needs_no_relay(const struct evidence *e, const struct path *p, uint32_t node);
 
 /* Sets the clock, and selects the paths for the next status messages: those that have changed, and

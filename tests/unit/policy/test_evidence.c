@@ -37,7 +37,7 @@ static int set_up(void **state)
     assert_int_equal(evidence_new(&second), 0);
     pass(1000000);
     path = relay_at(first, 1);
-    evidence_heard(first, path, 1, false);
+    evidence_heard(first, path, 1, 1, false);
     return 0;
 }
 
@@ -100,20 +100,39 @@ TEST(only_a_request_ends_a_fault_even_if_the_clock_is_behind)
     evidence_note(second, relay_at(second, 1), 2, ASPECT_FIREWALL, GRADE_BAD);
     assert_int_equal(agreed(2), SEEN_BLOCKED);
     evidence_tick(second, (struct instant){ 1 }, now);
-    evidence_heard(second, relay_at(second, 1), 2, false);
+    evidence_heard(second, relay_at(second, 1), 2, 1, false);
     assert_int_equal(agreed(2), SEEN_HEARD);
 }
 
 TEST(a_relay_misses_nobody_while_it_sends_to_a_virtual_ip)
 {
     evidence_note(first, path, 3, ASPECT_REQUESTS, GRADE_BAD);
-    evidence_heard(first, path, 1, true);
+    evidence_heard(first, path, 1, 1, true);
     assert_int_equal(agreed(3), SEEN_NOTHING);
     evidence_note(second, relay_at(second, 1), 3, ASPECT_REQUESTS, GRADE_BAD);
     assert_int_equal(agreed(3), SEEN_NOTHING);
     pass(EVIDENCE_SHARED_MS);
     evidence_note(first, path, 3, ASPECT_REQUESTS, GRADE_BAD);
     assert_int_equal(agreed(3), SEEN_MISSED);
+}
+
+TEST(a_relay_may_miss_a_node_only_if_its_own_clients_are_heard_on_the_link)
+{
+    const struct path_key on_link = { .network = bytes_of_text("lan") };
+    struct path *link = evidence_path(first, &on_link);
+
+    evidence_heard(second, evidence_path(second, &on_link), 2, 2, false);
+    evidence_heard(first, link, 1, 2, false);
+    evidence_heard(first, relay_at(first, 2), 1, 1, false);
+    evidence_note(first, path, 2, ASPECT_REQUESTS, GRADE_BAD);
+    evidence_note(first, path, 3, ASPECT_REQUESTS, GRADE_BAD);
+    assert_int_equal(agreed(2), SEEN_MISSED);
+    assert_false(evidence_needs_no_relay(first, path, 2));
+    evidence_heard(first, link, 1, 1, false);
+    assert_int_equal(agreed(2), SEEN_MISSED);
+    assert_true(evidence_needs_no_relay(first, path, 2));
+    assert_true(evidence_needs_no_relay(second, relay_at(second, 1), 2));
+    assert_false(evidence_needs_no_relay(first, path, 3));
 }
 
 TEST(replies_are_lost_only_if_several_clients_keep_asking)
@@ -161,11 +180,11 @@ TEST(a_reply_that_arrives_without_a_route_needs_none)
 TEST(relays_are_limited_and_give_way_when_they_are_retired)
 {
     for (uint32_t i = 2; i < EVIDENCE_PATHS_OF_NETWORK; i++) {
-        evidence_heard(first, relay_at(first, i), 1, false);
+        evidence_heard(first, relay_at(first, i), 1, 1, false);
     }
     assert_null(relay_at(first, 100));
     pass(EVIDENCE_RETIRED_MS + 1);
-    evidence_heard(first, relay_at(first, 100), 1, false);
+    evidence_heard(first, relay_at(first, 100), 1, 1, false);
     assert_int_equal(count_paths(), 1);
     while (evidence_at(first, 0) != NULL) {
         evidence_forget(first, 0);
@@ -182,6 +201,10 @@ int main(void)
             only_a_request_ends_a_fault_even_if_the_clock_is_behind, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             a_relay_misses_nobody_while_it_sends_to_a_virtual_ip, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_relay_may_miss_a_node_only_if_its_own_clients_are_heard_on_the_link,
+            set_up,
+            tear_down),
         cmocka_unit_test_setup_teardown(
             replies_are_lost_only_if_several_clients_keep_asking, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
