@@ -32,6 +32,7 @@ add_library(lease STATIC
   names/row.c
   names/table.c
   settings/block_table.c
+  settings/class_blocks.c
   settings/class_check.c
   settings/kea_id.c
   settings/client_identity.c

@@ -12,6 +12,7 @@
 #include "base/own.h"
 #include "storage/db/migrate.h"
 #include "storage/db/set_aside.h"
+#include "storage/db/settings_store.h"
 #include "storage/disk_budget.h"
 #include "storage/disk_free.h"
 #include "storage/state/name_choice.h"
@@ -192,6 +193,9 @@ static int open_once(struct store **ret_store, const struct store_options *optio
     }
     if (r == 0) {
         r = load_database(s, options);
+    }
+    if (r == 0) {
+        r = settings_store_add_blocks(s->db, network_map_settings(s->map));
     }
     if (r == 0) {
         *ret_store = s;

@@ -123,12 +123,14 @@ add_library(admin STATIC
   leases/lent_overlay.c
   leases/list.c
   leases/no_lease.c
+  leases/noted_clients.c
   leases/one_lease.c
   leases/oui.c
   leases/vendor_name.c
   leases/pool_count.c
   leases/search.c
   leases/search_term.c
+  leases/search_words.c
   leases/selector.c
   machines/annotations.c
   machines/choose.c

@@ -382,7 +382,8 @@ int ctl_run(int argc, char **argv, int (*serve)(const char *config_path))
     struct ctl_line line = { .serve = serve };
     int words = 0;
 
-    (void)setlocale(LC_CTYPE, "C.UTF-8"); /* tables measure UTF-8 text */
+    (void)setlocale(
+        LC_CTYPE, "C.UTF-8"); /* tables measure UTF-8 text, and searches fold its case */
     if (argc < 2) {
         help_print_overview(stderr);
         return CTL_USAGE;

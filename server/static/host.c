@@ -4,8 +4,10 @@
 #include <openssl/crypto.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unicase.h>
 #include <unistd.h>
 #include <uniwidth.h>
+#include <wchar.h>
 
 #include "base/own.h"
 #include "server/static/charset.h"
@@ -20,6 +22,7 @@ void *__wrap_dlopen(const char *file, int mode);
 iconv_t __wrap_iconv_open(const char *to, const char *from);
 size_t __wrap_iconv(iconv_t charset, char **in, size_t *n_in, char **out, size_t *n_out);
 int __wrap_iconv_close(iconv_t charset);
+wint_t __wrap_towlower(wint_t letter);
 int __wrap_wcwidth(wchar_t letter);
 const char *__wrap_X509_get_default_cert_file(void);
 
@@ -77,7 +80,12 @@ int __wrap_iconv_close(iconv_t charset)
     return 0;
 }
 
-/* glibc has the widths in the files of a locale. */
+/* glibc has the cases and widths of letters in the files of a locale. */
+wint_t __wrap_towlower(wint_t letter)
+{
+    return uc_tolower(letter);
+}
+
 int __wrap_wcwidth(wchar_t letter)
 {
     return uc_width((ucs4_t)letter, "UTF-8");

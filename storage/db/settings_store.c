@@ -8,6 +8,7 @@
 #include "base/own.h"
 #include "storage/db/operator_store.h"
 #include "storage/db/subnet6_store.h"
+#include "storage/settings/class_blocks.h"
 #include "storage/settings/names.h"
 
 static int put_version(struct db *db, const struct setting_row *row)
@@ -268,12 +269,41 @@ static int put_records(struct db *db, const struct settings *all)
     return r;
 }
 
+static int put_blocks(struct db *db, const struct settings *all)
+{
+    enum db_statement s = STATEMENT_CLASS_BLOCK_PUT;
+    int r = 0;
+
+    for (struct class_block b = { 0 }; r == 0 && class_blocks_next(all, &b);) {
+        db_bind_text(db, s, 1, bytes_of_text(block_kind_name(b.subject.kind)));
+        db_bind_blob(db, s, 2, b.subject.value);
+        db_bind_optional(db, s, 3, all->classes[b.class].comment);
+        db_bind_text(db, s, 4, all->classes[b.class].name);
+        db_bind_text(db, s, 5, b.network);
+        r = db_run(db, s);
+    }
+    return r;
+}
+
+int settings_store_add_blocks(struct db *db, const struct settings *all)
+{
+    int64_t has_rows = 0;
+    int r = db_query_integer(db, "SELECT EXISTS (SELECT * FROM class_block)", &has_rows);
+
+    if (r != 0 || has_rows || !class_blocks_next(all, &(struct class_block){ 0 })) {
+        return r;
+    }
+    r = db_exec(db, "BEGIN IMMEDIATE");
+    r = r == 0 ? put_blocks(db, all) : r;
+    return r == 0 ? db_exec(db, "COMMIT") : r;
+}
+
 static int clear(struct db *db)
 {
     static const enum db_statement all[] = {
         STATEMENT_NETWORK_CLEAR, STATEMENT_SUBNET_CLEAR,      STATEMENT_POOL_CLEAR,
         STATEMENT_EXCLUDE_CLEAR, STATEMENT_NAME_RECORD_CLEAR, STATEMENT_SUBNET6_CLEAR,
-        STATEMENT_POOL6_CLEAR,   STATEMENT_EXCLUDE6_CLEAR,
+        STATEMENT_POOL6_CLEAR,   STATEMENT_EXCLUDE6_CLEAR,    STATEMENT_CLASS_BLOCK_CLEAR,
     };
 
     int r = 0;
@@ -302,6 +332,7 @@ static int put_map(struct db *db, const struct network_map *map)
         }
         r = r == 0 ? subnet6_store_put(db, &n->ipv6, d.network_id) : r;
     }
+    r = r == 0 ? put_blocks(db, all) : r;
     return r == 0 ? put_records(db, all) : r;
 }
 

@@ -40,6 +40,9 @@ enum settings_store_outcome {
     SETTINGS_STORE_INVALID = 1, /* cannot be decoded, or fails settings_check() */
 };
 
+/* Derives the table `class_block` if a migration has left it empty. Returns 0 or ERR_*. */
+int settings_store_add_blocks(struct db *db, const struct settings *all);
+
 /* Decodes and validates @document, and builds its network map. The result is the same on every
  * node. Returns 0, ERR_* or SETTINGS_STORE_INVALID. */
 int settings_store_map(struct bytes document, uint64_t version, struct network_map **ret_map);

@@ -110,7 +110,7 @@ add address=nonsense
 19 problem: the network has no address/length
 11 problem: the lease has no mac-address or client-id that can be read: it is skipped
 12 left out: a lease: 192.168.77.10 is in no network of the file's servers, so its client gets another address
-15 changed: the client 02:00:00:00:00:04 stays blocked in its network: the settings have it under classes, as blocked-15; leasehold block add --hw-address 02:00:00:00:00:04 blocks it everywhere
+15 changed: the client 02:00:00:00:00:04 stays blocked in its network
 0 changed: the nodes ping an address before they offer it, as RouterOS does: let the firewall pass their pings to relayed subnets, or remove conflict-detection there
 14 changed: a host: 192.168.5.11 is reserved in line 13 too: one reservation has the MAC addresses of both, and one at a time gets it
 --- made
@@ -370,7 +370,7 @@ add address=10.7.0.224/27 dns-server=10.7.0.1 gateway=10.7.0.1 netmask=24
 add address=10.8.0.0/25 dns-none=yes gateway=10.8.0.1 netmask=24
 add address=10.8.0.128/25 dns-none=yes gateway=10.8.0.2 netmask=24
 --- told
-12 changed: the client 02:00:00:00:00:01 stays blocked in its network: the settings have it under classes, as blocked-12; leasehold block add --hw-address 02:00:00:00:00:01 blocks it everywhere
+12 changed: the client 02:00:00:00:00:01 stays blocked in its network
 0 changed: the nodes ping an address before they offer it, as RouterOS does: let the firewall pass their pings to relayed subnets, or remove conflict-detection there
 --- made
 networks:

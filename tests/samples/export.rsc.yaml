@@ -27,5 +27,6 @@ classes:
 - name: blocked-39
   match: {hw-address-prefix: "02:00:00:00:00:29"}
   block: yes
+  comment: "tablet (blocked)"
 - name: lease-7h
   lease-time: 7h

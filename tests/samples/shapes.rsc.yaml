@@ -32,6 +32,7 @@ classes:
 - name: blocked-22
   match: {hw-address-prefix: "02:00:00:00:00:29"}
   block: yes
+  comment: "tablet (blocked)"
 - name: lease-1h
   lease-time: 1h
 - name: lease-7h

@@ -205,6 +205,29 @@ def test_who_takes_a_word_for_a_part_only_when_no_machine_is_called_so(lab, give
     assert who("192.168.77.10") == who("nobody") == who("esk-1", "--at", "2020-01-01T00:00:00Z") == set()
 
 
+def test_one_search_finds_comments_and_labels_as_people_type_them(lab, given):
+    node, absent = lab.nodes[1], "02:00:00:00:0f:01"
+
+    def found(text):
+        quoted = urllib.parse.quote(text)
+        return [{row["hw_address"] for row in rows} for rows in (
+            ask(lab, f"search?text={quoted}")["machines"], ask(lab, f"leases?search={quoted}")["leases"],
+            json.loads(node.ctl("who", text, "--json")))]
+    node.ctl("reservation", "add", given[PRINTER], "--hw-address", PRINTER, "--comment", "Принтер, приёмная")
+    node.ctl("reservation", "add", "192.168.77.30", "--hw-address", absent, "--comment", "Принтер на складе")
+    ask(lab, f"labels/hw-address/{PHONE}", method="PUT", body={"label": "Телефон Анны"})
+    try:
+        assert found("ПРИЕМНАЯ принт") == [{PRINTER}] * 3
+        assert found("анны") == [{PHONE}] * 3
+        assert found("Сканер") == [set()] * 3
+        said = node.ctl("who", "принтер")
+        assert given[PRINTER] in said and "reserved 192.168.77.30" in said and "Принтер на складе" in said
+    finally:
+        ask(lab, f"labels/hw-address/{PHONE}", method="PUT", body={"label": ""})
+        for address in (given[PRINTER], "192.168.77.30"):
+            node.ctl("reservation", "remove", address)
+
+
 # --- the pages ---
 
 @pytest.fixture

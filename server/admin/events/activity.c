@@ -49,7 +49,7 @@ static const char statement[] =
     "  ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
     " UNION ALL SELECT put_at, 'blocked', NULL, NULL, author, comment, NULL,"
     " iif(kind = 'address', value, NULL), NULL, iif(kind = 'hw-address', value, NULL), NULL, value,"
-    " NULL FROM blocks" NEWEST("block", "1")
+    " NULL FROM blocks" NEWEST("block", "1") " AND origin = 'command'"
     " UNION ALL SELECT put_at, 'labelled', NULL, NULL, author, NULL, label, NULL, NULL,"
     " iif(kind = 'hw-address', value, NULL), NULL, value, NULL FROM labels" NEWEST("label", "1")
     " UNION ALL SELECT put_at, 'reserved', NULL, NULL, author, comment, NULL, address, network,"

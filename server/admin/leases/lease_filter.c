@@ -95,8 +95,8 @@ static bool is_rank(const char *value)
 
 static bool is_search_term(const char *value)
 {
-    return (is_text(value) || is_identifier(value) || is_address(value)) &&
-           strlen(value) < LEASE_FILTER_SEARCH_MAX;
+    return value[0] != '\0' && strlen(value) < LEASE_FILTER_SEARCH_MAX &&
+           (is_text(value) || is_identifier(value) || is_address(value) || values_is_note(value));
 }
 
 /* The validator and the column of each key, in the order of lease_filter_keys. */
@@ -138,37 +138,37 @@ static const struct {
 
 #define OR_PART " (* stands for anything)"
 const struct lease_filter_key lease_filter_keys[] = {
-    { "address",       LEASE_ADDRESS_EXPECTED OR_PART                                  },
-    { "network",       "the name of a network" OR_PART                                 },
-    { "state",         "bound, released, expired, declined or revoked" OR_PART         },
-    { "hw-address",    "a MAC address like 02:00:00:00:00:01" OR_PART                  },
-    { "client-id",     "a client identifier in hex" OR_PART                            },
-    { "hostname",      "a host name" OR_PART                                           },
-    { "node",          "the number of a node" OR_PART                                  },
-    { "subnet",        "a subnet like 192.168.1.0/24" OR_PART                          },
-    { "hw-type",       "the number of a hardware type" OR_PART                         },
-    { "started-at",    "a time as the rows have it, like 2026-01-02*"                  },
-    { "renewed-at",    "a time as the rows have it, like 2026-01-02*"                  },
-    { "expires-at",    "a time as the rows have it, like 2026-01-02*"                  },
-    { "held-until",    "a time as the rows have it, like 2026-01-02*"                  },
-    { "server-id",     "an IPv4 address" OR_PART                                       },
-    { "relay",         "an address" OR_PART                                            },
-    { "circuit-id",    "a text as the rows have it" OR_PART                            },
-    { "remote-id",     "a text as the rows have it" OR_PART                            },
-    { "vendor-class",  "a text as the rows have it" OR_PART                            },
-    { "user-class",    "a text as the rows have it" OR_PART                            },
-    { "dns-name",      "a whole DNS name" OR_PART                                      },
-    { "duid",          "a DUID in hex" OR_PART                                         },
-    { "iaid",          "a number" OR_PART                                              },
-    { "kind",          "address or prefix"                                             },
-    { "prefix-length", "a number" OR_PART                                              },
-    { "interface-id",  "a text as the rows have it" OR_PART                            },
-    { "family",        "4, 6 or all"                                                   },
-    { "search",        "part of an address, MAC address, host name, network or state"  },
-    { "sort",          "the name of a column, with - before it to begin with the last" },
-    { "limit",         "a number from 1 to 10000"                                      },
-    { "after",         "what \"next\" of an answer says"                               },
-    { NULL,            NULL                                                            },
+    { "address",       LEASE_ADDRESS_EXPECTED OR_PART                                     },
+    { "network",       "the name of a network" OR_PART                                    },
+    { "state",         "bound, released, expired, declined or revoked" OR_PART            },
+    { "hw-address",    "a MAC address like 02:00:00:00:00:01" OR_PART                     },
+    { "client-id",     "a client identifier in hex" OR_PART                               },
+    { "hostname",      "a host name" OR_PART                                              },
+    { "node",          "the number of a node" OR_PART                                     },
+    { "subnet",        "a subnet like 192.168.1.0/24" OR_PART                             },
+    { "hw-type",       "the number of a hardware type" OR_PART                            },
+    { "started-at",    "a time as the rows have it, like 2026-01-02*"                     },
+    { "renewed-at",    "a time as the rows have it, like 2026-01-02*"                     },
+    { "expires-at",    "a time as the rows have it, like 2026-01-02*"                     },
+    { "held-until",    "a time as the rows have it, like 2026-01-02*"                     },
+    { "server-id",     "an IPv4 address" OR_PART                                          },
+    { "relay",         "an address" OR_PART                                               },
+    { "circuit-id",    "a text as the rows have it" OR_PART                               },
+    { "remote-id",     "a text as the rows have it" OR_PART                               },
+    { "vendor-class",  "a text as the rows have it" OR_PART                               },
+    { "user-class",    "a text as the rows have it" OR_PART                               },
+    { "dns-name",      "a whole DNS name" OR_PART                                         },
+    { "duid",          "a DUID in hex" OR_PART                                            },
+    { "iaid",          "a number" OR_PART                                                 },
+    { "kind",          "address or prefix"                                                },
+    { "prefix-length", "a number" OR_PART                                                 },
+    { "interface-id",  "a text as the rows have it" OR_PART                               },
+    { "family",        "4, 6 or all"                                                      },
+    { "search",        "part of an address, MAC address, name, comment, network or state" },
+    { "sort",          "the name of a column, with - before it to begin with the last"    },
+    { "limit",         "a number from 1 to 10000"                                         },
+    { "after",         "what \"next\" of an answer says"                                  },
+    { NULL,            NULL                                                               },
 };
 
 _Static_assert(ARRAY_LENGTH(checks) + 1 == ARRAY_LENGTH(lease_filter_keys), "a check for each key");

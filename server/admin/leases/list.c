@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "server/admin/leases/dns_names.h"
+#include "server/admin/leases/noted_clients.h"
 #include "server/admin/leases/oui.h"
 #include "server/admin/leases/search.h"
 
@@ -128,13 +129,18 @@ static char *page_text(
     return text;
 }
 
+struct beside {
+    struct lease_names names;
+    struct block_table *noted;
+};
+
 /* Searches and serializes the page under the cache's lock. Returns NULL with @answer filled in, or
  * when out of memory. */
 static char *search_page(
     const struct http_request *request,
     struct http_answer *answer,
     const struct lease_list *l,
-    const struct lease_names *lease_names)
+    const struct beside *beside)
 {
     struct lease_page page;
     char *text = NULL;
@@ -144,7 +150,7 @@ static char *search_page(
         handler_query_error(answer, ROWS_BUSY, NULL);
         return NULL;
     }
-    if (lease_search(request->leases, &l->filter, lease_names, &page) == 0) {
+    if (lease_search(request->leases, &l->filter, &beside->names, beside->noted, &page) == 0) {
         json_t *dns_names = dns_names_of(request, answer, &page);
 
         text = dns_names == NULL ? NULL : page_text(l, &page, dns_names);
@@ -155,19 +161,31 @@ static char *search_page(
     return text;
 }
 
-static int read_names(
+/* Reads what @f needs besides the leases. */
+static int read_beside(
     const struct http_request *request,
-    const char *beginning,
-    struct lease_names *ret,
+    const struct lease_filter *f,
+    struct beside *ret_beside,
     char error[QUERY_ERROR_MAX])
 {
+    const bool has_all_names = lease_filter_reads(f, LEASE_COLUMN_DNS_NAME);
+    char name[TEXT_HOST_NAME_MAX];
+    int r = 0;
+
+    if (!has_all_names && f->search[0] == '\0') {
+        return 0;
+    }
     handler_wait_for_database(request);
     if (query_gate_enter(request->gate) != 0) {
         return ROWS_BUSY;
     }
-
-    int r = lease_names_read(ret, request->database, beginning, error);
-
+    if (has_all_names || lease_names_is_wanted_by(f->search, name)) {
+        r = lease_names_read(
+            &ret_beside->names, request->database, has_all_names ? NULL : name, error);
+    }
+    if (r == 0 && f->search[0] != '\0') {
+        r = noted_clients_read(&ret_beside->noted, request->database, f->search, error);
+    }
     query_gate_leave(request->gate);
     return r;
 }
@@ -175,22 +193,18 @@ static int read_names(
 void lease_list_answer(
     const struct http_request *request, struct http_answer *answer, const struct lease_list *l)
 {
-    struct lease_names lease_names = { .n = 0 };
+    struct beside beside = { .noted = NULL };
     char error[QUERY_ERROR_MAX] = "";
-    char name[TEXT_HOST_NAME_MAX];
-    int r = lease_filter_reads(&l->filter, LEASE_COLUMN_DNS_NAME)
-                ? read_names(request, NULL, &lease_names, error)
-            : lease_names_is_wanted_by(l->filter.search, name)
-                ? read_names(request, name, &lease_names, error)
-                : 0;
-    char *text = r == 0 ? search_page(request, answer, l, &lease_names) : NULL;
+    int r = read_beside(request, &l->filter, &beside, error);
+    char *text = r == 0 ? search_page(request, answer, l, &beside) : NULL;
 
     if (r != 0) {
         handler_query_error(answer, r, error);
     } else if (text != NULL) {
         http_answer_text(answer, text);
     }
-    lease_names_deinit(&lease_names);
+    lease_names_deinit(&beside.names);
+    (void)block_table_free(beside.noted);
 }
 
 void api_list_leases(const struct http_request *request, struct http_answer *answer)

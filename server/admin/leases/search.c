@@ -9,6 +9,7 @@
 /* The state of one search. */
 struct search {
     const struct lease_filter *filter;
+    const struct block_table *noted; /* NULL if it is empty */
     const struct lease_names *lease_names;
     struct search_term term;
     struct instant now;
@@ -82,6 +83,15 @@ static bool meets(
             cell_meets(c, cell_of(s, LEASE_COLUMN_DNS_NAME, of)));
 }
 
+static bool is_noted(const struct block_table *noted, const struct candidate *c)
+{
+    const struct lease *l = c->lease;
+
+    return c->v6 != NULL ? block_table_of_client6(noted, l->client_key, l->hw_address) != NULL
+                         : block_table_of_client(noted, l->client_key, l->hw_address) != NULL ||
+                               block_table_of_address(noted, l->address) != NULL;
+}
+
 static bool is_wanted(const struct search *s, const struct candidate *c)
 {
     const struct lease *l = c->lease;
@@ -97,7 +107,8 @@ static bool is_wanted(const struct search *s, const struct candidate *c)
     return s->term.n == 0 ||
            (c->v6 == NULL ? search_term_matches_lease(&s->term, l, c->subnet)
                           : search_term_matches_lease6(&s->term, l, c->v6, c->subnet)) ||
-           search_term_is_in(&s->term, bytes_of_text(lease_state_name(l->state)));
+           search_term_is_in(&s->term, bytes_of_text(lease_state_name(l->state))) ||
+           (s->noted != NULL && is_noted(s->noted, c));
 }
 
 /* --- sorting --- */
@@ -208,10 +219,12 @@ int lease_search(
     const struct lease_cache *cache,
     const struct lease_filter *f,
     const struct lease_names *lease_names,
+    const struct block_table *noted,
     struct lease_page *ret_page)
 {
     struct search s = { .filter = f,
                         .lease_names = lease_names,
+                        .noted = noted != NULL && block_table_count(noted) > 0 ? noted : NULL,
                         .now = lease_cache_time(cache),
                         .limit = f->limit == 0 ? LEASE_FILTER_LIMIT_DEFAULT : f->limit };
 

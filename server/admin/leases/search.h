@@ -4,6 +4,7 @@
 #include "server/admin/leases/cache.h"
 #include "server/admin/leases/lease_names.h"
 #include "server/admin/leases/search_term.h"
+#include "storage/settings/block_table.h"
 
 /*
  * Finds one sorted page of the leases that match a filter, in the lease cache.
@@ -25,11 +26,13 @@ struct found_lease {
 };
 
 /* Searches @cache, which the caller has entered. @lease_names is required if @f uses `dns_name`.
- * Returns 0 or ERR_NOMEM. */
+ * The leases of @noted (noted_clients.h), which may be NULL, match the search term too. Returns 0
+ * or ERR_NOMEM. */
 int lease_search(
     const struct lease_cache *cache,
     const struct lease_filter *f,
     const struct lease_names *lease_names,
+    const struct block_table *noted,
     struct lease_page *ret_page);
 void lease_page_deinit(struct lease_page *p);
 

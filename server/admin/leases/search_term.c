@@ -71,7 +71,8 @@ static bool has(const char *text, size_t n, const char *part, size_t n_part)
 
 bool search_term_is_in(const struct search_term *p, struct bytes text)
 {
-    return has((const char *)text.at, text.n, p->text, p->n);
+    return p->is_ascii ? has((const char *)text.at, text.n, p->text, p->n)
+                       : search_words_are_in(&p->words, text);
 }
 
 bool search_term_is(const struct search_term *p, struct bytes octets)
@@ -385,7 +386,9 @@ static void write_text(const char *typed, struct search_term *p)
         (void)snprintf(p->text, sizeof p->text, "%s", typed);
     }
     p->n = strlen(p->text);
+    p->is_ascii = true;
     for (size_t i = 0; i < p->n; i++) {
+        p->is_ascii &= (uint8_t)p->text[i] < 0x80;
         p->text[i] = ascii_lower(p->text[i]);
     }
 }
@@ -395,6 +398,7 @@ void search_term_init(const char *typed, struct search_term *ret)
     const char *text = ret->text;
 
     write_text(typed, ret);
+    search_words_init(typed, &ret->words);
     (void)identifier_parse_any(typed, &ret->whole);
     ret->may_be_address = strspn(text, "0123456789.") == ret->n && !has_long_group(text);
     ret->may_be_hardware = strspn(ret->text, "0123456789abcdef:-. ") == ret->n &&

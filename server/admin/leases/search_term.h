@@ -3,6 +3,7 @@
 
 #include "server/admin/leases/lease_filter.h"
 #include "server/admin/leases/lease_names.h"
+#include "server/admin/leases/search_words.h"
 
 /* Free-text search in leases: a term of less than LEASE_FILTER_SEARCH_MAX octets, preprocessed to
  * be matched against many leases. Free it with search_term_deinit(). */
@@ -10,7 +11,8 @@ struct search_term {
     char text[LEASE_FILTER_SEARCH_MAX];         /* in lower case */
     char hardware[2 * LEASE_FILTER_SEARCH_MAX]; /* normalized as part of a MAC address */
     size_t n, n_hardware;
-    bool may_be_address, may_be_hardware, has_colons;
+    struct search_words words;
+    bool is_ascii, may_be_address, may_be_hardware, has_colons;
     uint8_t pieces_of[256]; /* by value of an IPv4 octet: a bit for each piece that it matches */
     bool begins[256];       /* by value of the first octet: it starts with the first piece */
     struct ip4 address;     /* the term as an IPv4 address, or IP4_ANY */

@@ -22,18 +22,24 @@ enum {
     IS_COMMENT,
     IS_NETWORK, /* for a block or a label: its author */
     IS_PORT,
-    IS_V6, /* reserved addresses and prefixes, separated by spaces */
+    IS_VERSION, /* of a block; 0 for one of the settings */
+    IS_V6,      /* reserved addresses and prefixes, separated by spaces */
     PARTS,
     CLIENT_BITS = 1 << 20,
 };
 
-#define OF_SUBJECT(kind, table)                                                 \
-    "SELECT " kind ", put_at_ms, NULL, iif(kind = 'hw-address', value, NULL), " \
-    "iif(kind = 'client-id', value, NULL), iif(kind = 'duid', value, NULL), "   \
-    "iif(kind = 'hw-prefix', value, NULL), NULL, "                              \
-    "CAST(comment AS TEXT), CAST(author AS TEXT), NULL, NULL FROM " table       \
+#define OF_SUBJECT(kind, table)                                                    \
+    "SELECT " kind ", put_at_ms, NULL, iif(kind = 'hw-address', value, NULL), "    \
+    "iif(kind = 'client-id', value, NULL), iif(kind = 'duid', value, NULL), "      \
+    "iif(kind = 'hw-prefix', value, NULL), NULL, "                                 \
+    "CAST(comment AS TEXT), CAST(author AS TEXT), NULL, version, NULL FROM " table \
     " WHERE kind NOT LIKE 'address%'"
 #define OF_BLOCKS OF_SUBJECT("1", "block")
+#define OF_CLASSES                                                               \
+    OF_SUBJECT(                                                                  \
+        "1",                                                                     \
+        "(SELECT c.*, 0 AS version, applied_at_ms AS put_at_ms, NULL AS author " \
+        "FROM class_block AS c, setting)")
 #define OF_LABELS OF_SUBJECT("2", "label")
 
 /*
@@ -44,9 +50,10 @@ enum {
 static const char sql[] =
     "SELECT * FROM (SELECT 0, r.id, r.address, r.hw_address, r.client_id, r.duid, NULL, "
     "CAST(r.hostname AS TEXT), CAST(r.comment AS TEXT), coalesce(r.network6, n.name), "
-    "coalesce(r.circuit_id, r.interface_id), r.reserved6 FROM reservation AS r "
+    "coalesce(r.circuit_id, r.interface_id), NULL, r.reserved6 FROM reservation AS r "
     "LEFT JOIN subnet AS s ON s.id = r.subnet_id LEFT JOIN network AS n ON n.id = s.network_id "
-    "ORDER BY r.address LIMIT -1) UNION ALL " OF_BLOCKS " UNION ALL " OF_LABELS;
+    "ORDER BY r.address LIMIT -1) UNION ALL " OF_CLASSES " UNION ALL " OF_BLOCKS
+    " UNION ALL " OF_LABELS;
 
 struct reading {
     struct scan *scan;
@@ -137,6 +144,7 @@ static struct block block_of(
                    : annotation->mac.n > 0
                        ? (struct block_subject){ BLOCK_HW_ADDRESS, annotation->mac }
                        : (struct block_subject){ BLOCK_CLIENT_ID, annotation->client },
+        .version = strtoull(parts[IS_VERSION], NULL, 10),
         .put_at = { strtoll(parts[IS_ID], NULL, 10) },
         .comment = keep_text(s, parts[IS_COMMENT]),
         .author = keep_text(s, parts[IS_NETWORK]),
@@ -149,7 +157,7 @@ static bool matches_term(
     return p->n > 0 &&
            (search_term_is_in(p, annotation->name) || search_term_is_in(p, annotation->network) ||
             search_term_is_in(p, annotation->port) || search_term_is_in_mac(p, annotation->mac) ||
-            search_term_is_in(p, bytes_of_text(parts[IS_COMMENT])) ||
+            search_words_are_in(&p->words, bytes_of_text(parts[IS_COMMENT])) ||
             search_term_is_in(p, bytes_of_text(parts[IS_CLIENT])) ||
             search_term_is_in_duid(p, annotation->duid) || search_term_is(p, annotation->client) ||
             search_term_is(p, annotation->port) ||

@@ -33,7 +33,7 @@ struct annotation {
     uint64_t id;                    /* this and the next three: reservations only */
     struct ip4 address;
     struct bytes network, port;
-    const struct block *block; /* blocks and labels only */
+    const struct block *block; /* blocks and labels only; one of the settings has version 0 */
 };
 
 /* Data that few machines have, kept out of struct machine to save memory. */

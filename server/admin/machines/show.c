@@ -127,7 +127,7 @@ static void add_once(json_t *shown, const char *name, json_t *value_take)
     json_decref(value_take);
 }
 
-static json_t *block_json(const struct scan *s, const struct block *b, const char *text_name)
+static json_t *subject_json(const struct scan *s, const struct block *b, const char *text_name)
 {
     bool is_client = b->subject.kind == BLOCK_CLIENT_ID || b->subject.kind == BLOCK_DUID;
 
@@ -145,12 +145,20 @@ static json_t *block_json(const struct scan *s, const struct block *b, const cha
         time_json(wall_of(lease_cache_wall(s->cache), b->put_at).ms));
 }
 
+static json_t *block_json(const struct scan *s, const struct block *b)
+{
+    json_t *shown = subject_json(s, b, "comment");
+
+    (void)json_object_set_new(shown, "origin", json_string(b->version == 0 ? "file" : "command"));
+    return shown;
+}
+
 static void add_prefix_block(const struct scan *s, json_t *shown, struct bytes mac)
 {
     const struct block *b = block_table_of_client(s->prefixes, bytes_of(NULL, 0), mac);
 
     if (b != NULL) {
-        add_once(shown, "blocks", block_json(s, b, "comment"));
+        add_once(shown, "blocks", block_json(s, b));
     }
 }
 
@@ -307,9 +315,9 @@ static json_t *show_annotations(struct scan *s)
             (void)snprintf(id, sizeof id, "%016llx", (unsigned long long)annotation->id);
             (void)json_object_set(owners, id, shown);
         } else if (annotation->kind == ANNOTATION_BLOCK) {
-            add_once(shown, "blocks", block_json(s, annotation->block, "comment"));
+            add_once(shown, "blocks", block_json(s, annotation->block));
         } else {
-            add_once(shown, "labels", block_json(s, annotation->block, "label"));
+            add_once(shown, "labels", subject_json(s, annotation->block, "label"));
         }
     }
     return owners;

@@ -112,14 +112,20 @@ static bool is_empty(const struct node_response *answer)
            0;
 }
 
-/* Sends @query quietly. Returns true if there are rows; then the caller releases the response. */
-static bool finds(const struct ctl_line *line, const char *query, struct node_response *ret_answer)
+/* Sends @query quietly. Returns true if it is answered; then the caller releases the response. */
+static bool asks(const struct ctl_line *line, const char *query, struct node_response *ret_answer)
 {
     const struct node_request request = {
         .socket = ctl_socket(line), .route = REQUEST(list_history), .query = query, .is_quiet = true
     };
 
-    if (node_call(&request, NULL, ret_answer) != CTL_DONE) {
+    return node_call(&request, NULL, ret_answer) == CTL_DONE;
+}
+
+/* The same, but true only if there are rows. */
+static bool finds(const struct ctl_line *line, const char *query, struct node_response *ret_answer)
+{
+    if (!asks(line, query, ret_answer)) {
         return false;
     }
     if (is_empty(ret_answer)) {
@@ -129,19 +135,28 @@ static bool finds(const struct ctl_line *line, const char *query, struct node_re
     return true;
 }
 
-/* Searches for the argument as a substring, but only if no client ever had exactly this name,
- * whatever the other options select: "desk-1" must not find "desk-10". */
-static bool finds_part(
-    const struct ctl_line *line, const char *at, struct node_response *ret_answer)
+/* Returns true if some client ever had exactly the name in the argument, whatever the other options
+ * select. Only otherwise is it searched for: "desk-1" must not find "desk-10". */
+static bool is_exact(const struct ctl_line *line)
 {
     char query[WHO_QUERY_MAX] = "limit=1";
+    struct node_response answer;
 
-    if (url_add_parameter(query, sizeof query, "who", line->arguments[0]) &&
-        finds(line, query, ret_answer)) {
-        node_response_deinit(ret_answer);
+    if (!url_add_parameter(query, sizeof query, "who", line->arguments[0]) ||
+        !finds(line, query, &answer)) {
         return false;
     }
-    return make_query(line, "search", at, query) && finds(line, query, ret_answer);
+    node_response_deinit(&answer);
+    return true;
+}
+
+/* Returns false if the node cannot search. Otherwise the caller releases the
+ * response, which may be empty. */
+static bool searches(const struct ctl_line *line, const char *at, struct node_response *ret_answer)
+{
+    char query[WHO_QUERY_MAX];
+
+    return make_query(line, "search", at, query) && asks(line, query, ret_answer);
 }
 
 /* Prints the refused clients. With JSON or CSV they go to standard error, apart from the leases. */
@@ -247,6 +262,58 @@ static void print_client(const struct ctl_line *line, const char *id)
     node_response_deinit(&answer);
 }
 
+static size_t count(const json_t *machine, const char *list)
+{
+    return json_array_size(json_object_get(machine, list));
+}
+
+static void print_unleased(const json_t *m)
+{
+    const json_t *reservations = json_object_get(m, "reservations");
+
+    print_fact("machine", json_object_get(m, "name"));
+    print_fact("client", json_object_get(m, "id"));
+    (void)printf("%-8s none\n", "lease");
+    print_reserved(reservations);
+    for (size_t i = 0; i < json_array_size(reservations); i++) {
+        print_fact("comment", json_object_get(json_array_get(reservations, i), "comment"));
+    }
+    for (size_t i = 0; i < count(m, "blocks"); i++) {
+        const json_t *why =
+            json_object_get(json_array_get(json_object_get(m, "blocks"), i), "comment");
+
+        (void)printf("%-8s yes\n", "blocked");
+        print_fact("comment", why);
+    }
+}
+
+/* Prints the clients that @text finds by a reservation, block or label, and that have no lease. */
+static void print_found(const struct ctl_line *line, const char *text, bool is_after_more)
+{
+    char query[WHO_QUERY_MAX] = "";
+    const struct node_request request = { .socket = ctl_socket(line),
+                                          .route = REQUEST(list_machines),
+                                          .query = query,
+                                          .is_quiet = true };
+    struct node_response answer;
+
+    if (!url_add_parameter(query, sizeof query, "search", text) ||
+        node_call(&request, NULL, &answer) != CTL_DONE) {
+        return;
+    }
+    for (size_t i = 0; i < count(answer.body, "machines"); i++) {
+        const json_t *m = json_array_get(json_object_get(answer.body, "machines"), i);
+
+        if (count(m, "leases") + count(m, "leases6") == 0 &&
+            count(m, "reservations") + count(m, "blocks") + count(m, "labels") > 0) {
+            (void)fputs(is_after_more ? "\n" : "", stdout);
+            print_unleased(m);
+            is_after_more = true;
+        }
+    }
+    node_response_deinit(&answer);
+}
+
 static void print_answer(
     const struct ctl_line *line, const struct node_response *answer, enum table_format format)
 {
@@ -301,14 +368,18 @@ int ctl_who(const struct ctl_line *line)
         return ctl_fail(CTL_USAGE, "the command line is too long");
     }
 
-    int exit = may_be_part && (finds(line, query, &answer) || finds_part(line, at, &answer))
-                   ? CTL_DONE
-                   : node_call(&request, NULL, &answer);
+    const bool is_found = may_be_part && finds(line, query, &answer);
+    const bool is_searched =
+        may_be_part && !is_found && !is_exact(line) && searches(line, at, &answer);
+    const int exit = is_found || is_searched ? CTL_DONE : node_call(&request, NULL, &answer);
 
     if (exit != CTL_DONE) {
         return exit;
     }
     print_answer(line, &answer, format);
+    if (is_searched && format == TABLE_HUMAN && at == NULL) {
+        print_found(line, line->arguments[0], !is_empty(&answer));
+    }
     node_response_deinit(&answer);
     return CTL_DONE;
 }

@@ -145,6 +145,7 @@ static void block(
     if (c != NULL) {
         c->match = match_host(in, host);
         c->is_blocked = c->match != NULL;
+        c->comment = host->comment != NULL ? host->comment : host->hostname;
     }
 }
 

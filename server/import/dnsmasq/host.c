@@ -32,12 +32,6 @@ static void ignore(struct dnsmasq_import *in, const struct dnsmasq_host *h, unsi
             c->name);
         plan_set_minor(in->plan);
     }
-    if (c != NULL && h->when == NULL) {
-        plan_advise(
-            in->plan,
-            "leasehold block add --hw-address %s does the same without a class",
-            h->n_macs == 0 ? "ADDRESS" : h->macs[0]);
-    }
 }
 
 /* --- hosts that become reservations --- */

@@ -184,6 +184,7 @@ struct plan_class {
     unsigned line;
     const struct plan_node *match; /* NULL: membership by reservation only */
     bool is_blocked;               /* its clients get no reply */
+    const char *comment;
     const char *behind; /* the scope that overrides it: "pool", "subnet" or "network"; NULL: none */
     bool is_named;      /* named by a reservation or pool */
     bool is_referenced; /* needed by a pool or class: kept even if empty */

@@ -377,6 +377,7 @@ static void write_classes_of(struct yaml_out *y, const struct plan *p)
         yaml_out_pair(y, "name", c->name);
         write_match(y, c->match);
         yaml_out_pair(y, "block", c->is_blocked ? "yes" : NULL);
+        yaml_out_pair(y, "comment", c->comment);
         yaml_out_pair(y, "behind", c->behind);
         write_times(y, &c->scope);
         write_boot(y, &c->scope.boot);

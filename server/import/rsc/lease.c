@@ -115,6 +115,19 @@ static void match_by_port(
                 : "its MAC address and client-id are dropped");
 }
 
+static const char *comment_of(struct rsc_import *in, const struct rsc_command *c)
+{
+    const struct bytes *value = rsc_value(c, "comment");
+    const char *comment = rsc_text(in, c, "comment");
+
+    if (value != NULL && value->n > 0) { /* keep a valid comment byte for byte */
+        const char *whole = plan_text(in->plan, "%.*s", (int)value->n, (const char *)value->at);
+
+        comment = strlen(whole) == value->n && values_is_note(whole) ? whole : comment;
+    }
+    return comment != NULL && comment[0] != '\0' ? comment : NULL;
+}
+
 static void note_block(
     struct rsc_import *in,
     const struct rsc_command *c,
@@ -129,20 +142,16 @@ static void note_block(
         "the client %s %s",
         hw == NULL ? "of this lease" : hw,
         class == NULL ? "is no longer blocked"
-                      : plan_text(
-                            in->plan,
-                            "stays blocked%s: the settings have it under classes, as %s",
-                            is_local ? " in its network" : "",
-                            class->name));
+        : is_local    ? "stays blocked in its network"
+                      : "stays blocked");
     if (class != NULL) {
         plan_set_minor(in->plan);
+    } else {
+        plan_advise(
+            in->plan,
+            "next step, when the rest is applied: leasehold block add --hw-address %s",
+            hw == NULL ? "ADDRESS" : hw);
     }
-    plan_advise(
-        in->plan,
-        class == NULL ? "next step, when the rest is applied: leasehold block add --hw-address %s"
-        : is_local    ? "leasehold block add --hw-address %s blocks it everywhere"
-                      : "leasehold block add --hw-address %s does the same without a class",
-        hw == NULL ? "ADDRESS" : hw);
 }
 
 /* Imports block-access as a blocking class. If only reservations are imported, it is reported
@@ -171,6 +180,7 @@ static void block(struct rsc_import *in, const struct rsc_command *c)
 
     if (class != NULL) {
         class->is_blocked = true;
+        class->comment = comment_of(in, c);
         both[0] = match_value(in->plan, "hw-address-prefix", hw);
         both[1] = network == NULL ? NULL : match_network(in->plan, network);
         class->match = match_join(in->plan, "all", both, both[1] == NULL ? 1 : 2);
@@ -198,19 +208,6 @@ static bool is_left_out(struct rsc_import *in, const struct rsc_command *c)
         return true;
     }
     return false;
-}
-
-static const char *comment_of(struct rsc_import *in, const struct rsc_command *c)
-{
-    const struct bytes *value = rsc_value(c, "comment");
-    const char *comment = rsc_text(in, c, "comment");
-
-    if (value != NULL && value->n > 0) { /* keep a valid comment byte for byte */
-        const char *whole = plan_text(in->plan, "%.*s", (int)value->n, (const char *)value->at);
-
-        comment = strlen(whole) == value->n && values_is_note(whole) ? whole : comment;
-    }
-    return comment != NULL && comment[0] != '\0' ? comment : NULL;
 }
 
 /* Returns the network that --map assigns to the lease's server, or NULL. */

@@ -211,7 +211,10 @@ SELECT
     CAST(b.author AS TEXT) AS author,
     strftime('%Y-%m-%dT%H:%M:%fZ', b.put_at_wall / 1000.0, 'unixepoch') AS put_at,
     b.version, -- log index of its last change
-    b.put_at_wall AS put_at_ms
+    b.put_at_wall AS put_at_ms,
+    iif(b.class IS NULL, 'command', 'file') AS origin,
+    b.class,
+    b.network
 FROM (
     SELECT *, lower(hex(value)) AS hex,
         put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall,
@@ -226,7 +229,9 @@ FROM (
         replace(replace(replace(lower(printf(':%.4s:%.4s:%.4s:%.4s:%.4s:%.4s:%.4s:%.4s:', hex(value), substr(hex(value), 5),
             substr(hex(value), 9), substr(hex(value), 13), substr(hex(value), 17), substr(hex(value), 21), substr(hex(value), 25),
             substr(hex(value), 29))), ':0', ':'), ':0', ':'), ':0', ':') AS words
-    FROM block
+    FROM (SELECT *, NULL AS class, NULL AS network FROM block
+        UNION ALL
+        SELECT c.kind, c.value, s.applied_index, s.applied_at_ms, c.comment, NULL, c.class, c.network FROM class_block AS c, setting AS s)
 ) AS b;
 
 -- Operators' labels of clients, by client identifier or hardware address.

@@ -1,3 +1,4 @@
+#include <locale.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -17,6 +18,33 @@ static bool is_in_mac(const char *text)
 
     search_term_deinit(&part);
     return is_in;
+}
+
+static bool is_in_note(const char *typed, const char *note)
+{
+    struct search_words words;
+
+    search_words_init(typed, &words);
+    return search_words_are_in(&words, bytes_of_text(note));
+}
+
+TEST(a_note_is_found_by_its_words_in_any_order_script_and_case)
+{
+    struct search_term term;
+
+    assert_non_null(setlocale(LC_CTYPE, "C.UTF-8"));
+    assert_true(is_in_note("принтер", "ПРИНТЕР в бухгалтерии"));
+    assert_true(is_in_note(" Бухгалтер\u00a0 принт ", "Принтер в бухгалтерии"));
+    assert_false(is_in_note("принтер склад", "Принтер в бухгалтерии"));
+    assert_true(is_in_note("приемная", "Приёмная") && is_in_note("ПРИЁМНАЯ", "приемная"));
+    assert_true(is_in_note("ΕΚΤΥΠΩΤΉΣ", "εκτυπωτής") && is_in_note("YAZICI", "yazıcı"));
+    assert_true(is_in_note("BÜRO room", "Room 3, Büro") && is_in_note("打印", "三楼打印机"));
+    assert_true(is_in_note("a", "\xd0 a"));
+    assert_false(is_in_note(" ", "a b") || is_in_note("a", ""));
+    search_term_init("НОУТБУК", &term);
+    assert_true(search_term_is_in(&term, bytes_of_text("Ноутбук-Анны")));
+    assert_false(search_term_is_in(&term, bytes_of_text("notebook")));
+    search_term_deinit(&term);
 }
 
 TEST(every_part_of_a_mac_is_found_in_every_notation)
@@ -166,6 +194,7 @@ TEST(a_duid_is_found_by_six_digits_or_more_wherever_they_begin)
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_note_is_found_by_its_words_in_any_order_script_and_case),
         cmocka_unit_test(every_part_of_a_mac_is_found_in_every_notation),
         cmocka_unit_test(a_part_is_found_at_each_position_of_a_text_of_any_length),
         cmocka_unit_test(what_is_no_part_of_a_mac_is_not_found),

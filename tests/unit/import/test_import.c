@@ -107,7 +107,7 @@ TEST(exports_of_every_shape_are_read)
 
     assert_made("rsc", "shapes.rsc", "shapes.rsc.yaml");
     assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 20, "rate-limit=1000M/1000M"));
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 22, "block add --hw-address 02:00:00:00:00:29"));
+    assert_true(plan_case_has(plan, PLAN_CHANGED, 22, "02:00:00:00:00:29 stays blocked"));
     assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 25, "vendor-note=hand-made"));
     assert_false(plan_case_has(plan, PLAN_LEFT_OUT, 23, ""));
     plan = plan_free(plan);

@@ -1,0 +1,86 @@
+#include "server/config/settings_file.h"
+#include "support/named_store.h"
+#include "support/sql.h"
+#include "support/test.h"
+
+/* Which classes of the settings the view `blocks` shows. */
+
+#define NETWORKS "networks: [{name: lan, subnets: [{subnet: 10.1.0.0/16}]}]\n"
+
+static void put(const char *text, uint64_t version)
+{
+    static struct config_problems problems;
+    struct command c = { .kind = COMMAND_PUT_SETTINGS, .put_settings.version = version };
+    struct settings_file *file = NULL;
+
+    assert_int_equal(settings_file_parse(bytes_of_text(text), &problems, &file), 0);
+    settings_file_put(file, bytes_of_text(text), &c.put_settings);
+    assert_int_equal(named_apply(c).outcome, OUTCOME_DONE);
+    (void)settings_file_free(file);
+}
+
+static const char *blocks(void)
+{
+    return named_query(
+        "SELECT kind, value, comment, origin, class, network FROM blocks ORDER BY class, value");
+}
+
+TEST(a_blocking_class_that_only_lists_clients_is_their_block)
+{
+    put(NETWORKS
+        "classes:\n"
+        "- {name: a, block: yes, comment: Планшет,"
+        "   match: {hw-address-prefix: '02:00:00:00:00:01'}}\n"
+        "- {name: b, block: yes,"
+        "   match: {all: [{hw-address-prefix: ['02:01', '02:00:00:00:00:02']},"
+        "                 {network: lan}]}}\n"
+        "- {name: c, block: yes,"
+        "   match: {any: [{duid: 0x00030001aa}, {option: {dhcp-client-identifier: 0x0102}}]}}\n",
+        1);
+    assert_string_equal(
+        blocks(),
+        "hw-address|02:00:00:00:00:01|Планшет|file|a|NULL;"
+        "hw-address|02:00:00:00:00:02|NULL|file|b|lan;hw-prefix|02:01|NULL|file|b|lan;"
+        "duid|00030001aa|NULL|file|c|NULL;client-id|0102|NULL|file|c|NULL");
+    put(NETWORKS, 2);
+    assert_string_equal(blocks(), "");
+}
+
+TEST(other_classes_are_no_blocks)
+{
+    put(NETWORKS
+        "classes:\n"
+        "- {name: a, match: {hw-address-prefix: '02:00:00:00:00:01'}}\n"
+        "- {name: b, block: yes, match: {not: {hw-address-prefix: '02:00:00:00:00:02'}}}\n"
+        "- {name: c, block: yes, match: {hw-address-prefix: '02:01', known: no}}\n"
+        "- {name: d, block: yes, match: {duid: {starts-with: 0x0003}}}\n"
+        "- {name: e, block: yes, match: {option: {dhcp-client-identifier: {contains: 0x01}}}}\n"
+        "- {name: f, block: yes, match: {hw-address-prefix: '02:10/12'}}\n"
+        "- {name: g, block: yes, match: {any: [{duid: 0x000301}, {network: lan}]}}\n"
+        "- {name: h, block: yes}\n",
+        1);
+    assert_string_equal(blocks(), "");
+}
+
+TEST(a_migrated_database_gets_its_blocks_once)
+{
+    put(NETWORKS "classes: [{name: a, block: yes, match: {hw-address-prefix: '02:01'}}]", 1);
+    named_open_again();
+    assert_string_equal(blocks(), "hw-prefix|02:01|NULL|file|a|NULL");
+    sql_write(named_path(), "DELETE FROM class_block");
+    named_open_again();
+    assert_string_equal(blocks(), "hw-prefix|02:01|NULL|file|a|NULL");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(
+            a_blocking_class_that_only_lists_clients_is_their_block, named_set_up, named_tear_down),
+        cmocka_unit_test_setup_teardown(other_classes_are_no_blocks, named_set_up, named_tear_down),
+        cmocka_unit_test_setup_teardown(
+            a_migrated_database_gets_its_blocks_once, named_set_up, named_tear_down),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
