@@ -243,14 +243,16 @@ static void check_pools(struct checker *l, const struct test_client *test_client
 }
 
 static void check_reservations(
-    struct checker *l, const struct test_client *test_client, size_t excess)
+    struct checker *l,
+    const struct test_client *test_client,
+    size_t excess,
+    const struct reservation *list,
+    unsigned n)
 {
-    const struct subnet *s = test_client->subnet;
-
-    for (unsigned i = 0; i < s->n_reservations; i++) {
+    for (unsigned i = 0; i < n; i++) {
         struct test_client g = *test_client;
 
-        g.reservation = &s->reservations[i];
+        g.reservation = &list[i];
         g.address = g.reservation->address;
         classify_add_given(network_map_settings(l->map), g.reservation, &g.classes);
         if (excess_of(l, &g) > excess) {
@@ -283,7 +285,7 @@ static void check_subnet(struct checker *l, struct test_client *g, size_t excess
         warn_missed(l, whose, g->subnet->options);
     }
     check_pools(l, g, own);
-    check_reservations(l, g, own);
+    check_reservations(l, g, own, g->subnet->reservations, g->subnet->n_reservations);
 }
 
 /* Checks each scope together with its outer scopes, and warns if it increases the excess. */
@@ -325,14 +327,19 @@ static void check_options(struct checker *l)
     l->found.here.network = -1;
 }
 
-/* Checks each class in the subnet with the longest options, since its clients may be anywhere. */
-static void check_classes(struct checker *l)
+/* Checks each global reservation and each class in the subnet with the longest options, since their
+ * clients may be anywhere. */
+static void check_everywhere(struct checker *l)
 {
     const struct settings *s = network_map_settings(l->map);
     struct test_client g = { .network = l->network, .subnet = l->subnet };
     size_t excess = l->subnet == NULL ? 0 : excess_of(l, &g);
 
-    for (unsigned i = 0; i < s->n_classes && l->subnet != NULL; i++) {
+    if (l->subnet == NULL) {
+        return;
+    }
+    check_reservations(l, &g, excess, s->reservations, s->n_reservations);
+    for (unsigned i = 0; i < s->n_classes; i++) {
         const struct client_class *c = &s->classes[i];
         char whose[20 + CLASS_NAME_MAX];
 
@@ -463,7 +470,7 @@ static int check_all(struct checker *l, const struct settings_file *file, bool w
         make_client(l);
         subnet_notes_collect_useless(&l->found, network_map_settings(map));
         check_options(l);
-        check_classes(l);
+        check_everywhere(l);
         check_subnets(l);
         check_class_networks(l);
         boot_notes_collect(&l->found, network_map_settings(map));

@@ -43,9 +43,10 @@ static const struct operator_reservation *counterpart(
     const struct client_identity client = client_identity_of_reservation(&row->value);
     const struct operator_reservation *same = reservation_table_find(all, row->id);
     const struct operator_reservation *const others[] = {
-        subnet == NULL ? NULL
-                       : reservation_table_of_client(
-                             all, subnet->prefix, &client, client_identity_set(&client)),
+        subnet == NULL && !row->value.is_global
+            ? NULL
+            : reservation_table_of_client(
+                  all, reservation_scope(subnet), &client, client_identity_set(&client)),
         ip4_is_any(row->value.address) ? NULL
                                        : reservation_table_of_address(all, row->value.address),
     };

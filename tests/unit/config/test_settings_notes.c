@@ -90,6 +90,9 @@ TEST(options_that_are_too_long_are_told_with_their_scope_and_by_how_much)
         { "networks:\n" SUBNET "    reservations:\n    - hw-address: 02:00:00:00:00:01\n"
           "      options: {vendor-encapsulated-options: \"0x@\"}\n",                            "f:7:46",
          "this reservation"                                                                                                                 },
+        { "reservations:\n- hw-address: 02:00:00:00:00:01\n"
+          "  options: {vendor-encapsulated-options: \"0x@\"}\nnetworks:\n" SUBNET,
+         "f:3:42",                                                                                                 "this reservation"       },
         { "classes:\n- name: phones\n  match: {vendor-class: phone}\n"
           "  options: {vendor-encapsulated-options: \"0x@\"}\nnetworks:\n" SUBNET,
          "f:4:42",                                                                                                 "the class phones"       },
