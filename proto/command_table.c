@@ -4,6 +4,7 @@
 #include "proto/command.pb-c.h"
 #include "proto/level.h"
 #include "proto/peer.h"
+#include "proto/reservation_changes.h"
 
 /* --- constraints across members --- */
 
@@ -18,7 +19,8 @@ static bool put_settings_is_valid(const void *record)
 {
     const struct put_settings_command *c = record;
 
-    return c->document.n + c->source.n + c->packed.n <= PUT_SETTINGS_MAX;
+    return c->document.n + c->source.n + c->packed.n + c->changes.n <= PUT_SETTINGS_MAX &&
+           changed_reservations_are_valid(c->changes);
 }
 
 static bool put_reservations_is_valid(const void *record)
@@ -32,7 +34,7 @@ static bool put_reservations_is_valid(const void *record)
             }
         }
     }
-    return true;
+    return (c->n_items == 0) != (c->changes.n == 0) && changed_reservations_are_valid(c->changes);
 }
 
 static bool add_reservations_is_valid(const void *record)

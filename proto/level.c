@@ -1,6 +1,7 @@
 #include "proto/level.h"
 
 #include "proto/command_table.h"
+#include "proto/reservation_changes.h"
 #include "proto/settings_table.h"
 
 #define FEATURE(id, level, text) \
@@ -38,9 +39,22 @@ static unsigned level_of_rows(struct bytes rows)
     return highest;
 }
 
+/* Returns the level of @changes, or @highest if that is more. */
+static unsigned level_of_changes(struct bytes changes, unsigned highest)
+{
+    struct changed_reservation change;
+
+    while (changed_reservation_next(&changes, &change)) {
+        unsigned level = wire_encoded_level(&reservation_message, change.value.encoded);
+
+        highest = level > highest ? level : highest;
+    }
+    return highest;
+}
+
 static unsigned level_of_items(const struct put_reservations_command *c)
 {
-    unsigned highest = 0;
+    unsigned highest = level_of_changes(c->changes, 0);
 
     for (unsigned i = 0; i < c->n_items; i++) {
         unsigned level = wire_encoded_level(&reservation_message, c->items[i].reservation);
@@ -58,9 +72,12 @@ unsigned command_carried_level(const struct command *c)
     if (c->kind == COMMAND_ADD_RESERVATIONS) {
         return level_of_rows(c->add_reservations.rows);
     }
-    return c->kind == COMMAND_PUT_SETTINGS
-               ? wire_encoded_level(&settings_message, c->put_settings.document)
-           : c->kind == COMMAND_PUT_RESERVATION
+    if (c->kind == COMMAND_PUT_SETTINGS) {
+        return level_of_changes(
+            c->put_settings.changes,
+            wire_encoded_level(&settings_message, c->put_settings.document));
+    }
+    return c->kind == COMMAND_PUT_RESERVATION
                ? wire_encoded_level(&reservation_message, c->put_reservation.reservation)
                : 0;
 }

@@ -56,6 +56,7 @@ add_library(lease STATIC
   settings/reservation6_index.c
   settings/scoped_index.c
   settings/reservation_check.c
+  settings/reservation_id.c
   settings/reservation_index.c
   settings/reservation_batch.c
   settings/reservation_rules.c
@@ -115,6 +116,7 @@ add_library(store STATIC
   state/apply_level.c
   state/apply_names.c
   state/apply_operator.c
+  state/row_changes.c
   state/apply_prefix.c
   state/apply_wall.c
   state/audit.c

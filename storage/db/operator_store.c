@@ -4,11 +4,11 @@
 #include <stdlib.h>
 
 #include "base/err.h"
-#include "base/hash.h"
 #include "base/own.h"
 #include "proto/command.h"
 #include "proto/settings_codec.h"
 #include "storage/settings/network6.h"
+#include "storage/settings/reservation_id.h"
 
 /* Formats the options as a JSON object that is also valid in a settings file. Values are written in
  * hex, which is exact for every option type. *@ret_text is NULL if there are no options. */
@@ -156,28 +156,6 @@ static int derive(
     return rv;
 }
 
-/* Derives a stable id for a reservation in the settings, from its identifiers and addresses. */
-static int file_id(struct reservation_location at, const struct reservation *r, uint64_t *ret_id)
-{
-    struct reservation essence = *r;
-    struct bytes encoded;
-    struct arena arena;
-    int rv = 0;
-
-    essence.hostname = essence.comment = essence.tags = (struct bytes){ .n = 0 };
-    essence.classes = (struct bytes){ .n = 0 };
-    essence.boot = (struct boot_settings){ .next_server = IP4_ANY };
-    essence.options = essence.options6 = (struct option_list){ .n = 0 };
-    essence.network = at.subnet == NULL && at.network != NULL ? at.network->name : r->network;
-    arena_init_small(&arena, 2048);
-    rv = reservation_encode(&essence, &arena, &encoded);
-    if (rv == 0) {
-        *ret_id = (hash64(encoded, 0) & INT64_MAX) | 1;
-    }
-    arena_deinit(&arena);
-    return rv;
-}
-
 int operator_store_derive_file(
     struct db *db,
     struct reservation_location at,
@@ -185,7 +163,7 @@ int operator_store_derive_file(
     const struct operator_reservation *settings)
 {
     struct operator_reservation about = *settings;
-    int rv = file_id(at, r, &about.id);
+    int rv = reservation_settings_id(at.network, at.subnet, r, &about.id);
 
     for (unsigned mac = 0; rv == 0 && mac <= r->n_other_macs; mac++) {
         struct client_identity of_mac = client_identity_of_mac(r, mac);

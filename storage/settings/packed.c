@@ -23,10 +23,10 @@ int packed_make(struct put_settings_command *c, uint8_t **ret_memory)
     size_t n_packed = 0;
 
     *ret_memory = NULL;
-    if (n <= PUT_SETTINGS_MAX) {
+    if (n + c->changes.n <= PUT_SETTINGS_MAX) {
         return 0;
     }
-    if (n > SETTINGS_MAX) {
+    if (n > SETTINGS_MAX || c->changes.n > PUT_SETTINGS_MAX) {
         return PACKED_TOO_LARGE;
     }
     plain = malloc(n);
@@ -38,7 +38,7 @@ int packed_make(struct put_settings_command *c, uint8_t **ret_memory)
     }
     memcpy(plain, c->document.at, c->document.n);
     memcpy(plain + c->document.n, c->source.at, c->source.n);
-    n_packed = ZSTD_compress(packed, PUT_SETTINGS_MAX, plain, n, LEVEL);
+    n_packed = ZSTD_compress(packed, PUT_SETTINGS_MAX - c->changes.n, plain, n, LEVEL);
     free(plain);
     if (ZSTD_isError(n_packed)) { /* usually: the output does not fit */
         free(packed);

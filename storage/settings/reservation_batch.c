@@ -1,10 +1,131 @@
 #include "storage/settings/reservation_batch.h"
 
 #include "base/check.h"
+#include "base/err.h"
+#include "storage/settings/network_state.h"
 
-static bool has_row(const struct network_map *map, const struct operator_reservation *row)
+/* What a trial has done for one row of the batch. */
+struct step {
+    struct operator_reservation *former; /* it has taken this out, or NULL */
+    bool is_put;
+};
+
+struct trial {
+    const struct reservation_batch *batch;
+    struct reservation_table *table; /* changed directly, so the bitmaps of the pools stay */
+    struct step *steps;
+    struct arena arena;
+};
+
+int reservation_row_copy(
+    const struct operator_reservation *row,
+    struct arena *arena,
+    struct operator_reservation *ret_copy)
 {
-    return reservation_table_find(operator_reservations(map), row->id) != NULL;
+    *ret_copy = *row;
+    ret_copy->author = arena_copy(arena, row->author);
+    ret_copy->encoded = arena_copy(arena, row->encoded);
+    if (arena->is_exhausted ||
+        reservation_decode(ret_copy->encoded, arena, &ret_copy->value) != 0) {
+        return ERR_NOMEM;
+    }
+    return 0;
+}
+
+static bool has_versions(const struct trial *t)
+{
+    for (unsigned i = 0; i < t->batch->n; i++) {
+        const struct operator_reservation *row = &t->batch->rows[i];
+        const struct operator_reservation *old = reservation_table_find(t->table, row->id);
+
+        if (row->version != (old == NULL ? 0 : old->version)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static int take_out(struct trial *t, unsigned i)
+{
+    const uint64_t id = t->batch->rows[i].id;
+    const struct operator_reservation *old = reservation_table_find(t->table, id);
+    struct operator_reservation *copy = arena_alloc(&t->arena, sizeof *copy);
+
+    if (old == NULL) {
+        return RESERVATION_BATCH_STALE;
+    }
+    if (copy == NULL || reservation_row_copy(old, &t->arena, copy) != 0) {
+        return ERR_NOMEM;
+    }
+    t->steps[i].former = copy;
+    reservation_table_remove(t->table, id);
+    return 0;
+}
+
+static int put_in(struct trial *t, const struct network_map *map, unsigned i)
+{
+    const struct operator_reservation *row = &t->batch->rows[i];
+    struct reservation_verdict verdict;
+
+    if (reservation_table_find(t->table, row->id) != NULL) {
+        return RESERVATION_BATCH_STALE;
+    }
+    if (reservation_is_compatible(map, row, &verdict) &&
+        reservation_table_count(t->table) >= RESERVATIONS_MAX) {
+        verdict.fault = RESERVATION_TOO_MANY;
+    }
+    if (verdict.fault != RESERVATION_FITS) {
+        t->batch->on_verdict(t->batch->data, i, &verdict);
+        return 0;
+    }
+
+    const int r = reservation_table_put(t->table, row);
+
+    t->steps[i].is_put = r == 0;
+    return r;
+}
+
+static int run(struct trial *t, const struct network_map *map)
+{
+    const struct reservation_batch *b = t->batch;
+    struct network_map next;
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < b->n; i++) {
+        r = b->rows[i].version == 0 ? 0 : take_out(t, i);
+    }
+    if (r == 0 && b->settings != NULL) {
+        struct reservation_verdict verdict;
+        unsigned cursor = 0;
+
+        if (reservation_first_conflict(b->settings, t->table, &cursor, &verdict) != NULL) {
+            b->on_verdict(b->data, b->n, &verdict);
+        }
+        next = *b->settings; /* it borrows all that it has */
+        next.kept = t->table;
+        next.prefixes = map->prefixes;
+        map = &next;
+    }
+    for (unsigned i = 0; r == 0 && i < b->n; i++) {
+        r = b->rows[i].encoded.n == 0 ? 0 : put_in(t, map, i);
+    }
+    return r;
+}
+
+/* In reverse order, so that each row gets its place in the table again. */
+static int undo(const struct trial *t)
+{
+    int r = 0;
+
+    for (unsigned i = t->batch->n; i-- > 0;) {
+        if (t->steps[i].is_put) {
+            reservation_table_remove(t->table, t->batch->rows[i].id);
+        }
+    }
+    for (unsigned i = t->batch->n; r == 0 && i-- > 0;) {
+        r = t->steps[i].former == NULL ? 0 : reservation_table_put(t->table, t->steps[i].former);
+    }
+    return r;
 }
 
 int reservation_batch_try(
@@ -14,28 +135,48 @@ int reservation_batch_try(
     const struct lease_table *leases,
     unsigned level)
 {
-    int r = 0;
+    struct trial t = { .batch = batch, .table = map->kept };
 
     require(context->map == map);
-    for (unsigned i = 0; i < batch->n; i++) {
-        if (has_row(map, &batch->rows[i])) {
-            return RESERVATION_BATCH_ID_TAKEN;
-        }
+    if (!has_versions(&t)) {
+        return RESERVATION_BATCH_STALE;
     }
-    for (unsigned i = 0; i < batch->n && r == 0; i++) {
-        const struct operator_reservation *row = &batch->rows[i];
-        const struct reservation_verdict verdict =
-            reservation_validate(context, leases, row, level);
+    arena_init(&t.arena);
+    t.steps = arena_array(&t.arena, batch->n + 1, sizeof *t.steps);
 
-        batch->on_verdict(batch->data, i, &verdict);
-        if (verdict.fault == RESERVATION_FITS) {
-            r = network_map_put_reservation(map, row);
+    int r = t.steps == NULL ? ERR_NOMEM : run(&t, map);
+
+    /* A table that has lost rows must not be used, and the log has them. */
+    ensure(t.steps == NULL || undo(&t) == 0);
+
+    /* A host may hold an address by the reservation that it has now, so leases are checked
+     * against the present state. */
+    for (unsigned i = 0; r == 0 && i < batch->n; i++) {
+        const struct reservation_verdict verdict =
+            t.steps[i].is_put ? reservation_check_leases(context, leases, &batch->rows[i], level)
+                              : (struct reservation_verdict){ .fault = RESERVATION_FITS };
+
+        if (verdict.fault != RESERVATION_FITS) {
+            batch->on_verdict(batch->data, i, &verdict);
         }
     }
-    for (unsigned i = batch->n; i-- > 0;) {
-        if (has_row(map, &batch->rows[i])) {
-            network_map_remove_reservation(map, batch->rows[i].id);
-        }
-    }
+    arena_deinit(&t.arena);
     return r;
+}
+
+enum outcome reservation_outcome(enum reservation_fault fault)
+{
+    switch (fault) {
+    case RESERVATION_FITS:
+        return OUTCOME_DONE;
+    case RESERVATION_NO_SUBNET:
+    case RESERVATION_UNSOUND:
+    case RESERVATION_TOO_MANY:
+        return OUTCOME_INVALID;
+    case RESERVATION_ADDRESS_RESERVED:
+    case RESERVATION_CLIENT_RESERVED:
+    case RESERVATION_ADDRESS_LEASED:
+        break;
+    }
+    return OUTCOME_CONFLICT;
 }

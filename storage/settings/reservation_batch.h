@@ -4,30 +4,44 @@
 #include "storage/settings/reservation_rules.h"
 
 /*
- * Validates a batch of new reservations that are to be added atomically.
+ * Validates changes of several reservations that are to be made atomically, by the state after the
+ * last of them.
  *
- * Each valid reservation is added to the map temporarily, so the rules for a single reservation
- * also find conflicts within the batch. Afterwards the map is restored.
+ * The former rows are taken out of the table, and each valid new one is put in, so the rules for a
+ * single reservation also find conflicts within the batch. Afterwards the table is restored.
  */
 struct reservation_batch {
-    const struct operator_reservation *rows; /* with distinct ids */
+    /* `version` is that of the row to be replaced, or 0. If `encoded` is empty, that is removed. */
+    const struct operator_reservation *rows;
     unsigned n;
 
-    /* Called with each verdict, in row order. Pointers in it are valid only during the call. */
+    /* Called for each row that is refused, and with @row = n if one outside the batch does not fit
+     * `settings`. Pointers in @verdict are valid only during the call. */
     void (*on_verdict)(void *data, unsigned row, const struct reservation_verdict *verdict);
     void *data;
+
+    const struct network_map *settings; /* that come into force with the rows, or NULL */
 };
 
 enum reservation_batch_outcome {
-    RESERVATION_BATCH_ID_TAKEN = 1, /* one of the ids exists already; nothing is checked */
+    RESERVATION_BATCH_STALE = 1, /* a version is not the current one, or an id occurs twice */
 };
 
-/* @map must be the map of @context. Returns 0, ERR_NOMEM or RESERVATION_BATCH_ID_TAKEN. */
+/* @map must be the map of @context. Returns 0, ERR_NOMEM or RESERVATION_BATCH_STALE. */
 int reservation_batch_try(
     const struct reservation_batch *batch,
     struct network_map *map,
     const struct lease6_context *context,
     const struct lease_table *leases,
     unsigned level);
+
+/* Copies @row into @arena. Returns 0 or ERR_NOMEM. */
+int reservation_row_copy(
+    const struct operator_reservation *row,
+    struct arena *arena,
+    struct operator_reservation *ret_copy);
+
+/* Returns the outcome of a command whose reservation has @fault. */
+enum outcome reservation_outcome(enum reservation_fault fault);
 
 #endif

@@ -13,6 +13,7 @@
 #include "storage/state/prefix_state.h"
 #include "storage/state/ready.h"
 #include "storage/state/replaced.h"
+#include "storage/state/row_changes.h"
 
 /*
  * Applies Raft log entries to the replicated state.
@@ -43,23 +44,35 @@ static int record_settings(const struct apply_context *a, const struct put_setti
 static int map_settings(
     const struct apply_context *a,
     struct ready_settings *ready,
+    const struct row_changes *changes,
     struct network_map **ret_map,
     struct result *result)
 {
     const struct put_settings_command *p = &a->c->put_settings;
-    bool has_conflict = false;
-    int r = 0;
+    struct reservation_batch batch = changes->batch;
+    struct network_map *built = NULL;
+    int r = ready != NULL ? 0 : settings_store_map(p->document, p->version, &built);
 
-    if (ready != NULL) {
-        has_conflict = ready_settings_conflict(ready, operator_reservations(a->s->map));
-        *ret_map = has_conflict ? NULL : ready_settings_take(ready, p->version);
-    } else {
-        r = settings_store_map(p->document, p->version, ret_map);
-        has_conflict = r == 0 && apply_has_conflict(a, *ret_map);
-        *ret_map = has_conflict ? network_map_free(*ret_map) : *ret_map;
+    if (r != 0) {
+        result->outcome = OUTCOME_INVALID;
+        return r < 0 ? r : 0;
     }
-    result->outcome = r != 0 ? OUTCOME_INVALID : has_conflict ? OUTCOME_CONFLICT : OUTCOME_DONE;
-    return r < 0 ? r : 0;
+    if (batch.n > 0) {
+        batch.settings = ready != NULL ? ready_settings_map(ready) : built;
+        r = row_changes_try(a, batch, result);
+    } else {
+        const bool has_conflict =
+            ready != NULL ? ready_settings_conflict(ready, operator_reservations(a->s->map))
+                          : apply_has_conflict(a, built);
+
+        result->outcome = has_conflict ? OUTCOME_CONFLICT : OUTCOME_DONE;
+    }
+    if (r == 0 && result->outcome == OUTCOME_DONE) {
+        *ret_map = ready != NULL ? ready_settings_take(ready, p->version) : built;
+    } else {
+        (void)network_map_free(built);
+    }
+    return r;
 }
 
 /* Returns true if the new settings put an operator's reservation into another subnet or none, or
@@ -119,19 +132,29 @@ static int apply_whole(
         .file = p->file,
         .undone_since = p->undone_since,
     };
-    int r = 0;
+    struct row_changes changes;
 
     if (p->version != a->s->setting.version + 1) {
         result->outcome = OUTCOME_STALE;
         return 0;
     }
-    r = map_settings(a, ready, &map, result);
-    if (map == NULL) {
-        return r;
+
+    int r = row_changes_init(&changes, a, p->changes, result);
+
+    if (r == 0 && result->outcome == OUTCOME_DONE) {
+        r = map_settings(a, ready, &changes, &map, result);
     }
-    r = make_current(a, &row, map);
-    r = r == 0 ? record_settings(a, p) : r;
-    return r == 0 ? naming_follow_settings(a) : r;
+    r = map != NULL ? row_changes_take_out(&changes, a) : r;
+    if (map != NULL && r == 0) {
+        r = make_current(a, &row, map);
+        r = r == 0 ? record_settings(a, p) : r;
+        r = r == 0 ? row_changes_put_in(&changes, a) : r;
+        r = r == 0 ? naming_follow_settings(a) : r;
+    } else {
+        (void)network_map_free(map);
+    }
+    row_changes_deinit(&changes);
+    return r;
 }
 
 /* Reconstructs the result of a command that was already applied, so that a proposal which is
@@ -225,7 +248,7 @@ static int apply_audited(
 }
 
 /* If the trial accepts all items, each is applied and audited as a command of its own. */
-int apply_put_reservations(const struct apply_context *a, struct result *result)
+static int apply_items(const struct apply_context *a, struct result *result)
 {
     const struct put_reservations_command *c = &a->c->put_reservations;
     struct command item = *a->c;
@@ -239,6 +262,13 @@ int apply_put_reservations(const struct apply_context *a, struct result *result)
         r = apply_audited(&of_item, apply_put_reservation, result);
     }
     return r;
+}
+
+int apply_put_reservations(const struct apply_context *a, struct result *result)
+{
+    const struct bytes changes = a->c->put_reservations.changes;
+
+    return changes.n > 0 ? row_changes_apply(a, changes, result) : apply_items(a, result);
 }
 
 static int apply_command(const struct apply_context *a, struct result *result)

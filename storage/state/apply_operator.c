@@ -10,6 +10,7 @@
 #include "storage/state/apply_event.h"
 #include "storage/state/naming.h"
 #include "storage/state/replaced.h"
+#include "storage/state/row_changes.h"
 #include "storage/store6.h"
 
 /* Applies the commands of operators: reservations, the deny list, their names for clients (labels),
@@ -25,23 +26,6 @@ static const struct block *find_block(
     const struct apply_context *a, const struct block_subject *subject)
 {
     return block_table_find(network_map_blocks(a->s->map), subject);
-}
-
-static enum outcome outcome_of(enum reservation_fault fault)
-{
-    switch (fault) {
-    case RESERVATION_FITS:
-        return OUTCOME_DONE;
-    case RESERVATION_NO_SUBNET:
-    case RESERVATION_UNSOUND:
-    case RESERVATION_TOO_MANY:
-        return OUTCOME_INVALID;
-    case RESERVATION_ADDRESS_RESERVED:
-    case RESERVATION_CLIENT_RESERVED:
-    case RESERVATION_ADDRESS_LEASED:
-        break;
-    }
-    return OUTCOME_CONFLICT;
 }
 
 static int store_row(const struct apply_context *a, const struct operator_reservation *row)
@@ -86,7 +70,8 @@ static int judge_put(
 
     result->outcome =
         r != 0 ? OUTCOME_INVALID
-               : outcome_of(reservation_validate(&context, a->s->leases, ret_row, a->level).fault);
+               : reservation_outcome(
+                     reservation_validate(&context, a->s->leases, ret_row, a->level).fault);
     return r < 0 ? r : 0;
 }
 
@@ -117,14 +102,8 @@ static int put_on_trial(
     const struct operator_reservation *old = find_reservation(a, row->id);
 
     ret_former->id = 0;
-    if (old != NULL) {
-        *ret_former = *old;
-        ret_former->author = arena_copy(arena, old->author);
-        ret_former->encoded = arena_copy(arena, old->encoded);
-        if (arena->is_exhausted ||
-            reservation_decode(ret_former->encoded, arena, &ret_former->value) != 0) {
-            return ERR_NOMEM;
-        }
+    if (old != NULL && reservation_row_copy(old, arena, ret_former) != 0) {
+        return ERR_NOMEM;
     }
     return network_map_put_reservation(a->s->map, row);
 }
@@ -158,17 +137,6 @@ int apply_try_reservations(const struct apply_context *a, struct result *result)
     return r;
 }
 
-/* Keeps the outcome of the first row that is refused. */
-static void keep_first_refusal(void *data, unsigned row, const struct reservation_verdict *verdict)
-{
-    struct result *result = data;
-
-    (void)row;
-    if (result->outcome == OUTCOME_DONE) {
-        result->outcome = outcome_of(verdict->fault);
-    }
-}
-
 /* Decodes the rows into @arena. Returns 0, ERR_NOMEM, or the outcome of reservation_decode(). */
 static int decode_added(
     const struct apply_context *a, struct arena *arena, struct reservation_batch *ret_batch)
@@ -191,7 +159,6 @@ static int decode_added(
     rest = c->rows;
     for (unsigned i = 0; r == 0 && added_reservation_next(&rest, &added); i++) {
         rows[i] = (struct operator_reservation){ .id = c->first_id + i,
-                                                 .version = a->index,
                                                  .put_at = a->now,
                                                  .author = c->author,
                                                  .subnet_id = added.subnet_id,
@@ -203,22 +170,15 @@ static int decode_added(
 }
 
 static int add_all(
-    const struct apply_context *a, struct reservation_batch *b, struct result *result)
+    const struct apply_context *a, const struct reservation_batch *b, struct result *result)
 {
-    const struct lease6_context context = store6_context(a->s, a->now);
+    int r = row_changes_try(a, *b, result);
 
-    b->on_verdict = keep_first_refusal;
-    b->data = result;
-    result->outcome = OUTCOME_DONE;
-
-    int r = reservation_batch_try(b, a->s->map, &context, a->s->leases, a->level);
-
-    if (r == RESERVATION_BATCH_ID_TAKEN) {
-        result->outcome = OUTCOME_STALE;
-        return 0;
-    }
     for (unsigned i = 0; r == 0 && result->outcome == OUTCOME_DONE && i < b->n; i++) {
-        r = store_row(a, &b->rows[i]);
+        struct operator_reservation row = b->rows[i];
+
+        row.version = a->index;
+        r = store_row(a, &row);
     }
     return r;
 }
@@ -586,7 +546,7 @@ static bool are_put(const struct apply_context *a, const struct put_reservations
             return false;
         }
     }
-    return true;
+    return row_changes_are_in_force(a, c->changes);
 }
 
 static bool is_changed(const struct apply_context *a, const struct change_node_command *c)
@@ -668,6 +628,7 @@ bool apply_is_in_force(const struct apply_context *a)
            (kind == COMMAND_CHANGE_NODE && is_changed(a, &c->change_node)) ||
            (kind == COMMAND_SET_RUN && c->set_run.is_off &&
             store_run(a->s, c->set_run.node).id == 0) ||
-           (kind == COMMAND_PUT_SETTINGS && settings_store_is(&a->s->setting, &c->put_settings)) ||
+           (kind == COMMAND_PUT_SETTINGS && settings_store_is(&a->s->setting, &c->put_settings) &&
+            row_changes_are_in_force(a, c->put_settings.changes)) ||
            (kind == COMMAND_RAISE_LEVEL && levels_in_force(&a->s->levels) >= c->raise_level.level);
 }

@@ -349,18 +349,23 @@ static int describe(struct audit_event *e, const struct apply_context *a)
     return c->kind == COMMAND_PUT_RESERVATION ? describe_put_reservation(e, a) : 0;
 }
 
-int audit_event_new(struct audit_event **ret_event, const struct apply_context *a)
+/* Returns an event that has only its author, or NULL when out of memory. */
+static struct audit_event *begin_event(const struct apply_context *a)
 {
     struct audit_event *e = malloc(sizeof *e);
 
-    if (e == NULL) {
-        return ERR_NOMEM;
+    if (e != NULL) {
+        e->kind = EVENT_COUNT;
+        e->fields = strbuf_of(e->buffer, sizeof e->buffer);
+        audit_add_text(&e->fields, "author", a->c->author);
     }
-    e->kind = EVENT_COUNT;
-    e->fields = strbuf_of(e->buffer, sizeof e->buffer);
-    audit_add_text(&e->fields, "author", a->c->author);
+    return e;
+}
 
-    int r = describe(e, a);
+int audit_event_new(struct audit_event **ret_event, const struct apply_context *a)
+{
+    struct audit_event *e = begin_event(a);
+    int r = e == NULL ? ERR_NOMEM : describe(e, a);
 
     *ret_event = r == 0 ? e : audit_event_free(e);
     return r;
@@ -375,10 +380,36 @@ struct audit_event *audit_event_free(struct audit_event *e)
 int audit_event_record(
     const struct audit_event *e, const struct apply_context *a, enum outcome outcome)
 {
-    /* The other rows of an import may be accepted although its first is refused. */
-    bool has_changed = outcome == OUTCOME_DONE || a->c->n_imported > 1;
+    /* The other commands of an import may be accepted although its first is refused. */
+    bool is_whole = a->c->kind == COMMAND_PUT_RESERVATIONS || a->c->kind == COMMAND_PUT_SETTINGS;
+    bool has_changed = outcome == OUTCOME_DONE || (a->c->n_imported > 1 && !is_whole);
 
     return e->kind == EVENT_COUNT || !has_changed
                ? 0
                : apply_record_change(a, event_name(e->kind), e->buffer + 1); /* after the space */
+}
+
+int audit_record_reservation(
+    const struct apply_context *a,
+    const struct operator_reservation *row,
+    const struct operator_reservation *former)
+{
+    if (a->c->author.n == 0 || (former == NULL && a->c->n_imported > 0)) {
+        return 0;
+    }
+
+    struct audit_event *e = begin_event(a);
+
+    if (e == NULL) {
+        return ERR_NOMEM;
+    }
+    e->kind = row == NULL      ? EVENT_RESERVATION_REMOVED
+              : former == NULL ? EVENT_RESERVED
+                               : EVENT_RESERVATION_CHANGED;
+    add_reservation(e, a, row == NULL ? former : row, row == NULL ? NULL : former);
+
+    int r = audit_event_record(e, a, OUTCOME_DONE);
+
+    (void)audit_event_free(e);
+    return r;
 }

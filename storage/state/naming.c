@@ -601,13 +601,25 @@ static int follow_name(const struct apply_context *a, const struct owned_name *n
     return r != 0 || name->is_global ? r : follow_holders(a, name->zone, owned_name_label(name));
 }
 
+int naming_change_owner(
+    const struct apply_context *a, const struct owned_name *old, const struct owned_name *new)
+{
+    name_owners_remove(a->s->names.owners, old);
+    return name_owners_add(a->s->names.owners, new);
+}
+
+int naming_follow_owner(
+    const struct apply_context *a, const struct owned_name *old, const struct owned_name *new)
+{
+    const int r = old->n > 0 ? follow_name(a, old) : 0;
+
+    return r == 0 && new->n > 0 ? follow_name(a, new) : r;
+}
+
 int naming_follow_reservation(
     const struct apply_context *a, const struct owned_name *old, const struct owned_name *new)
 {
-    int r = 0;
+    const int r = naming_change_owner(a, old, new);
 
-    name_owners_remove(a->s->names.owners, old);
-    r = name_owners_add(a->s->names.owners, new);
-    r = r == 0 && old->n > 0 ? follow_name(a, old) : r;
-    return r == 0 && new->n > 0 ? follow_name(a, new) : r;
+    return r == 0 ? naming_follow_owner(a, old, new) : r;
 }

@@ -34,6 +34,12 @@ struct packed_label naming_label(const struct store *s, struct ip address);
 int naming_follow_reservation(
     const struct apply_context *a, const struct owned_name *old, const struct owned_name *new);
 
+/* The two steps of that. If several reservations change at once, each step is taken for all. */
+int naming_change_owner(
+    const struct apply_context *a, const struct owned_name *old, const struct owned_name *new);
+int naming_follow_owner(
+    const struct apply_context *a, const struct owned_name *old, const struct owned_name *new);
+
 /* Replaces the name row of an address by @row, which must not borrow from the name table. */
 int naming_put(const struct apply_context *a, const struct name_row *row);
 

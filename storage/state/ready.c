@@ -113,6 +113,11 @@ void ready_settings_lend(const struct ready_settings *ready, struct put_settings
     }
 }
 
+const struct network_map *ready_settings_map(const struct ready_settings *ready)
+{
+    return ready->map;
+}
+
 struct network_map *ready_settings_take(struct ready_settings *ready, uint64_t version)
 {
     struct network_map *map = ready->map;

@@ -15,6 +15,8 @@ struct ready_settings *ready_settings_of(
  * owns. */
 void ready_settings_lend(const struct ready_settings *ready, struct put_settings_command *command);
 
+const struct network_map *ready_settings_map(const struct ready_settings *ready);
+
 /* Transfers the network map to the caller, and sets its version. */
 struct network_map *ready_settings_take(struct ready_settings *ready, uint64_t version);
 

@@ -180,7 +180,7 @@ static bool validate(struct call *call, const struct admin_sources *sources)
         }
     }
 
-    const struct reservation_batch batch = { t.rows, t.n, take_verdict, &t };
+    const struct reservation_batch batch = { t.rows, t.n, take_verdict, &t, NULL };
     struct instant now = replica_cluster_time(sources->replica);
 
     return !call->arena.is_exhausted && store_try_reservations(sources->store, &batch, now) == 0;

@@ -25,7 +25,7 @@ static struct command put(const struct put_reservation_command *items, unsigned 
     return (struct command){
         .kind = COMMAND_PUT_RESERVATIONS,
         .author = bytes_of_text("root"),
-        .put_reservations = { n, items }
+        .put_reservations = { .n_items = n, .items = items }
     };
 }
 

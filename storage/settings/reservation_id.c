@@ -1,0 +1,33 @@
+#include "storage/settings/reservation_id.h"
+
+#include "base/hash.h"
+#include "proto/settings_codec.h"
+
+int reservation_settings_id(
+    const struct network *network,
+    const struct subnet *subnet,
+    const struct reservation *r,
+    uint64_t *ret_id)
+{
+    /* Without an address, a client can have the same reservation in several subnets. */
+    const bool needs_subnet = subnet != NULL && ip4_is_any(r->address);
+    struct reservation essence = *r;
+    struct bytes encoded;
+    struct arena arena;
+
+    essence.hostname = essence.comment = essence.tags = (struct bytes){ .n = 0 };
+    essence.classes = (struct bytes){ .n = 0 };
+    essence.boot = (struct boot_settings){ .next_server = IP4_ANY };
+    essence.options = essence.options6 = (struct option_list){ .n = 0 };
+    essence.network = subnet == NULL && network != NULL ? network->name : r->network;
+    arena_init_small(&arena, 2048);
+
+    const int rv = reservation_encode(&essence, &arena, &encoded);
+
+    if (rv == 0) {
+        *ret_id =
+            (hash64(encoded, needs_subnet ? subnet->prefix.network.value : 0) & INT64_MAX) | 1;
+    }
+    arena_deinit(&arena);
+    return rv;
+}

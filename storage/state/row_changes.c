@@ -1,0 +1,217 @@
+#include "storage/state/row_changes.h"
+
+#include <stdlib.h>
+
+#include "base/err.h"
+#include "proto/reservation_changes.h"
+#include "storage/state/audit.h"
+#include "storage/state/naming.h"
+#include "storage/store6.h"
+
+static const struct operator_reservation *find(const struct apply_context *a, uint64_t id)
+{
+    return reservation_table_find(operator_reservations(a->s->map), id);
+}
+
+static const struct operator_reservation *or_null(const struct operator_reservation *row)
+{
+    return row->encoded.n == 0 ? NULL : row;
+}
+
+/* --- decoding --- */
+
+/* The order in which changes are kept. A table reuses the place that it has freed last, so a
+ * changed row keeps its place if it is taken out last and put in first. */
+enum rank { RANK_CHANGED, RANK_ADDED_OR_REMOVED, RANK_IN_SETTINGS, RANKS };
+
+static enum rank rank_of(const struct changed_reservation *change)
+{
+    return change->is_in_settings                                         ? RANK_IN_SETTINGS
+           : change->expected_version != 0 && change->value.encoded.n > 0 ? RANK_CHANGED
+                                                                          : RANK_ADDED_OR_REMOVED;
+}
+
+/* Returns like reservation_decode(). */
+static int decode(
+    struct added_reservation value, struct arena *arena, struct operator_reservation *row)
+{
+    row->subnet_id = value.subnet_id;
+    row->encoded = value.encoded;
+    return value.encoded.n == 0 ? 0 : reservation_decode(value.encoded, arena, &row->value);
+}
+
+static int add(
+    struct row_changes *c, const struct apply_context *a, const struct changed_reservation *change)
+{
+    struct operator_reservation *row = &c->rows[c->n];
+    struct operator_reservation *former = &c->former[c->n];
+
+    c->n++;
+    c->batch.n += !change->is_in_settings;
+    row->id = former->id = change->id;
+    row->version = change->expected_version;
+    row->put_at = a->now;
+    row->author = a->c->author;
+
+    const int r = decode(change->value, &c->arena, row);
+
+    return r == 0 ? decode(change->former, &c->arena, former) : r;
+}
+
+int row_changes_init(
+    struct row_changes *c,
+    const struct apply_context *a,
+    struct bytes changes,
+    struct result *result)
+{
+    struct changed_reservation change;
+    unsigned n = 0;
+
+    *c = (struct row_changes){ .n = 0 };
+    arena_init(&c->arena);
+    for (struct bytes rest = changes; changed_reservation_next(&rest, &change);) {
+        n++;
+    }
+    if (n > 0) {
+        c->batch.rows = c->rows = arena_array(&c->arena, n, sizeof *c->rows);
+        c->former = arena_array(&c->arena, n, sizeof *c->former);
+    }
+
+    int r = n > 0 && (c->rows == NULL || c->former == NULL) ? ERR_NOMEM : 0;
+
+    for (enum rank rank = RANK_CHANGED; rank < RANKS && n > 0; rank++) {
+        for (struct bytes rest = changes; r == 0 && changed_reservation_next(&rest, &change);) {
+            r = rank_of(&change) == rank ? add(c, a, &change) : 0;
+        }
+    }
+    result->outcome = r == 0 ? OUTCOME_DONE : OUTCOME_INVALID;
+    return r < 0 ? r : 0;
+}
+
+void row_changes_deinit(struct row_changes *c)
+{
+    free(c->hosts.at);
+    arena_deinit(&c->arena);
+}
+
+/* --- the trial --- */
+
+struct refusal {
+    unsigned n_rows;
+    enum outcome outcome;
+};
+
+static void keep_first(void *data, unsigned row, const struct reservation_verdict *verdict)
+{
+    struct refusal *first = data;
+
+    if (first->outcome == OUTCOME_DONE) {
+        first->outcome =
+            row == first->n_rows ? OUTCOME_CONFLICT : reservation_outcome(verdict->fault);
+    }
+}
+
+int row_changes_try(
+    const struct apply_context *a, struct reservation_batch batch, struct result *result)
+{
+    const struct lease6_context context = store6_context(a->s, a->now);
+    struct refusal first = { batch.n, OUTCOME_DONE };
+
+    batch.on_verdict = keep_first;
+    batch.data = &first;
+
+    const int r = reservation_batch_try(&batch, a->s->map, &context, a->s->leases, a->level);
+
+    result->outcome = r == RESERVATION_BATCH_STALE ? OUTCOME_STALE : first.outcome;
+    return r < 0 ? r : 0;
+}
+
+/* --- the change --- */
+
+int row_changes_take_out(struct row_changes *c, const struct apply_context *a)
+{
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < c->n; i++) {
+        if (c->rows[i].version != 0) {
+            r = reservation_row_copy(find(a, c->rows[i].id), &c->arena, &c->former[i]);
+            r = r == 0 ? replaced_watch_row(a, &c->former[i], &c->hosts) : r;
+        }
+        if (r == 0 && c->rows[i].encoded.n == 0) { /* while the settings still have its network */
+            r = audit_record_reservation(a, NULL, &c->former[i]);
+        }
+    }
+    for (unsigned i = c->batch.n; r == 0 && i-- > 0;) {
+        r = c->rows[i].version == 0 ? 0 : state_delete_reservation(a->s, c->rows[i].id);
+    }
+    return r;
+}
+
+int row_changes_put_in(const struct row_changes *c, const struct apply_context *a)
+{
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < c->n; i++) {
+        struct operator_reservation row = c->rows[i];
+
+        row.version = a->index;
+        if (row.encoded.n > 0) {
+            r = i < c->batch.n ? state_put_reservation(a->s, &row) : 0;
+            r = r == 0 ? audit_record_reservation(a, &row, or_null(&c->former[i])) : r;
+        }
+    }
+    return r == 0 ? replaced_follow(a, &c->hosts) : r;
+}
+
+typedef int naming_step(
+    const struct apply_context *a, const struct owned_name *old, const struct owned_name *new);
+
+static int step_names(const struct row_changes *c, const struct apply_context *a, naming_step *step)
+{
+    int r = 0;
+
+    for (unsigned i = 0; r == 0 && i < c->n; i++) {
+        const struct owned_name old = owned_name_of_row(a->s->map, or_null(&c->former[i]));
+        const struct owned_name new = owned_name_of_row(a->s->map, or_null(&c->rows[i]));
+
+        r = step(a, &old, &new);
+    }
+    return r;
+}
+
+int row_changes_apply(const struct apply_context *a, struct bytes changes, struct result *result)
+{
+    struct row_changes c;
+    int r = row_changes_init(&c, a, changes, result);
+
+    if (c.n != c.batch.n) {
+        result->outcome = OUTCOME_INVALID;
+    }
+    if (r == 0 && result->outcome == OUTCOME_DONE) {
+        r = row_changes_try(a, c.batch, result);
+    }
+    if (r == 0 && result->outcome == OUTCOME_DONE) {
+        r = row_changes_take_out(&c, a);
+        r = r == 0 ? row_changes_put_in(&c, a) : r;
+        r = r == 0 ? step_names(&c, a, naming_change_owner) : r;
+        r = r == 0 ? step_names(&c, a, naming_follow_owner) : r;
+    }
+    row_changes_deinit(&c);
+    return r;
+}
+
+bool row_changes_are_in_force(const struct apply_context *a, struct bytes changes)
+{
+    struct changed_reservation c;
+    bool is_so = true;
+
+    while (is_so && changed_reservation_next(&changes, &c)) {
+        const struct operator_reservation *row = find(a, c.id);
+
+        is_so = c.is_in_settings || (row == NULL ? c.value.encoded.n == 0
+                                                 : bytes_equal(row->encoded, c.value.encoded) &&
+                                                       row->subnet_id == c.value.subnet_id &&
+                                                       row->version > c.expected_version);
+    }
+    return is_so;
+}
