@@ -43,8 +43,10 @@ add_library(config STATIC
   walk_read.c
   yaml_edit.c
   yaml_error.c
+  yaml_json.c
   yaml_out.c
   yaml_pairs.c
   yaml_path.c
+  yaml_splice.c
   yaml_text.c)
 target_link_libraries(config PUBLIC base identifier PRIVATE flags codec dhcp dhcp6 lease policy PkgConfig::YAML PkgConfig::CRYPTO PkgConfig::CURL)

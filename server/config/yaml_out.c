@@ -1,5 +1,6 @@
 #include "server/config/yaml_out.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <yaml.h>
@@ -54,6 +55,16 @@ struct yaml_out *yaml_out_new(void)
     yaml_emitter_set_width(&y->emitter, LINE_WIDTH);
     emit(y, &event, yaml_stream_start_event_initialize(&event, YAML_UTF8_ENCODING));
     emit(y, &event, yaml_document_start_event_initialize(&event, NULL, NULL, NULL, 1));
+    return y;
+}
+
+struct yaml_out *yaml_out_new_unwrapped(void)
+{
+    struct yaml_out *y = yaml_out_new();
+
+    if (y != NULL) {
+        yaml_emitter_set_width(&y->emitter, INT_MAX);
+    }
     return y;
 }
 

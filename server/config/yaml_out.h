@@ -17,6 +17,9 @@ enum yaml_out_style {
 };
 
 struct yaml_out *yaml_out_new(void); /* NULL when out of memory */
+
+/* Like yaml_out_new(), for a document that is not broken into lines of limited length. */
+struct yaml_out *yaml_out_new_unwrapped(void);
 struct yaml_out *yaml_out_free(struct yaml_out *y);
 
 void yaml_out_map(struct yaml_out *y, enum yaml_out_style style);

@@ -1,0 +1,44 @@
+#ifndef CONFIG_YAML_SPLICE_H
+#define CONFIG_YAML_SPLICE_H
+
+#include <stdbool.h>
+
+#include "base/bytes.h"
+
+/*
+ * Edits a YAML text that a person has written. All that is not edited stays byte for byte, with its
+ * comments and layout, in block style and in flow style. The time is linear in the length of the
+ * text, apart from sorting the edits.
+ *
+ * A node is a number, and 0 is none. Lookups always see the text as it was given. Each entry can be
+ * edited once, and nothing inside an entry that is replaced or removed. New values are YAML in flow
+ * style on one line, like "{a: [1, 2]}". A failure is remembered, and reported by
+ * yaml_splice_end(). The caller should parse the result.
+ */
+struct yaml_splice;
+
+enum { YAML_SPLICE_ROOT = 1 };
+
+/* Returns NULL if yaml_text_load() refuses @text, as it does with aliases, or when out of
+ * memory. */
+struct yaml_splice *yaml_splice_new(struct bytes text);
+
+/* These return 0 if there is no such entry, also if the first node is of another kind. */
+int yaml_splice_find(const struct yaml_splice *s, int mapping, const char *key);
+int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i);
+unsigned yaml_splice_length(const struct yaml_splice *s, int list);
+
+/* Gives @key the value @yaml, and adds the key if it is missing. NULL removes it, if it is there. */
+void yaml_splice_set(struct yaml_splice *s, int mapping, const char *key, const char *yaml);
+
+/* Replaces item @i by @yaml. NULL removes it, with the comments on its lines. */
+void yaml_splice_replace(struct yaml_splice *s, int list, unsigned i, const char *yaml);
+
+/* Appends @n items to the list of @key, which is added if it is missing. Once for each list. */
+void yaml_splice_append(
+    struct yaml_splice *s, int mapping, const char *key, const char *const *items, size_t n);
+
+/* Frees @s. Returns the malloc()ed text, or NULL when anything failed. */
+char *yaml_splice_end(struct yaml_splice *s);
+
+#endif
