@@ -164,6 +164,8 @@ add_library(admin STATIC
   notifier/rules.c
   notifier/saved.c
   reservations/blocks.c
+  reservations/change_calls.c
+  reservations/change_set.c
   reservations/make_static.c
   reservations/reservation_export.c
   reservations/reservation_import.c
@@ -173,7 +175,9 @@ add_library(admin STATIC
   reservations/reservation_stored.c
   reservations/reservation_task.c
   reservations/reservation_walk.c
+  reservations/reservation_yaml.c
   reservations/reservations.c
+  reservations/written_reservations.c
   revert/apply.c
   revert/plan.c
   revert/routes.c

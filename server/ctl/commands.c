@@ -17,7 +17,8 @@
     API, OPT(JSON), OPT(SUBNET), OPT(HW_ADDRESS), OPT(HW_TYPE), OPT(CLIENT_ID), OPT(DUID),   \
         OPT(CIRCUIT_ID), OPT(REMOTE_ID), OPT(HOSTNAME), OPT(OPTION), OPT(NEXT_SERVER),       \
         OPT(BOOT_FILE), OPT(SERVER_NAME), OPT(CLASS), OPT(COMMENT), OPT(TAG), OPT(ADDRESS6), \
-        OPT(PREFIX), OPT(INTERFACE_ID), OPT(SUBSCRIBER_ID), OPT(RELAY_ID), OPT(NETWORK)
+        OPT(PREFIX), OPT(INTERFACE_ID), OPT(SUBSCRIBER_ID), OPT(RELAY_ID), OPT(NETWORK),     \
+        OPT(EDIT_SETTINGS)
 #define BLOCK_OPTIONS \
     API, OPT(JSON), OPT(CLIENT_ID), OPT(HW_ADDRESS), OPT(HW_PREFIX), OPT(ADDRESS), OPT(DUID)
 
@@ -216,11 +217,12 @@ const struct ctl_command ctl_commands[] = {
         .name = "reservation set",
         .arguments = "ADDRESS|ID",
         .request = REQUEST(put_reservation),
-        .text = "change a reservation that was added by command",
+        .text = "change a reservation",
         .more = "What you do not give stays as it is; an empty value removes it. New tags "
                 "replace all old ones. --address moves the reservation. If somebody else "
-                "changes it at the same time, one of the two changes is refused. Change the "
-                "reservations of the settings in their file.",
+                "changes it at the same time, one of the two changes is refused.\n\n"
+                "A reservation of the settings is changed in their text, as a new version. If "
+                "they are kept in a file, change it there, or add --edit-settings.",
         .options = OPTIONS(RESERVATION_OPTIONS, OPT(ADDRESS)),
         .run = ctl_reservation_set,
     },
@@ -229,8 +231,9 @@ const struct ctl_command ctl_commands[] = {
         .arguments = "ADDRESS|ID",
         .request = REQUEST(delete_reservation),
         .done = "removed reservation",
-        .more = "The client keeps the address until its lease ends.",
-        .options = OPTIONS(API, OPT(JSON)),
+        .more = "The client keeps the address until its lease ends. For a reservation of the "
+                "settings, see reservation set.",
+        .options = OPTIONS(API, OPT(JSON), OPT(EDIT_SETTINGS)),
     },
     {
         .name = "block list",

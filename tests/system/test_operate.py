@@ -160,9 +160,9 @@ def test_what_does_not_fit_is_refused_with_the_reason_and_the_next_step(roles, c
     assert 'did you mean "domain-name"' in refused(
         roles.answerer, "reservation", "add", "192.168.77.71", "--hw-address",
         "02:00:00:00:00:01", "--option", "domain-nam=x")
-    assert "this reservation is defined in the settings" in refused(
+    assert "this is defined in the settings, which are kept in a file" in refused(
         roles.answerer, "reservation", "remove", "192.168.77.9")
-    assert "no command has made" in refused(
+    assert "there is no such reservation" in refused(
         roles.answerer, "reservation", "remove", "192.168.77.72")
     assert 'no key "hw-adress"; did you mean "hw-address"?' in refused(roles.maker, "lease", "list", "--where", "hw-adress=x")
     assert 'no key "mac"; there is: address, ' in refused(roles.maker, "lease", "list", "--where", "mac=x")

@@ -47,6 +47,7 @@ static void call_destroy(struct call *call)
 {
     arena_deinit(&call->arena);
     json_decref(call->json);
+    (void)network_map_free(call->map);
     free(call);
 }
 

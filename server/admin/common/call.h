@@ -85,6 +85,8 @@ struct call {
     bool signs_each;       /* CALL_BULK: it is no import, so the audit log gets every item */
     bool is_prompt; /* CALL_BULK: finish on commit, without waiting for the nodes to apply it */
 
+    struct network_map *map; /* more input of the task, which is freed with the call; or NULL */
+
     struct status *status; /* result of status_call_new(); in the arena */
     json_t *json;          /* result of a CALL_READ, or extra response fields of a change */
 

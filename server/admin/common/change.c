@@ -59,8 +59,7 @@ static const char *id_of(const struct reservation *r, uint64_t id, char out[64])
 
 static const char *where_is(const struct reservation_verdict *v, char out[64])
 {
-    return v->other_id == 0 ? " by the settings; change it there"
-                            : id_of(v->other, v->other_id, out);
+    return v->other_id == 0 ? " by the settings" : id_of(v->other, v->other_id, out);
 }
 
 /* Writes the message for an address or a client that already has a reservation. */
@@ -197,8 +196,8 @@ uint64_t change_explain_conflict(
         (void)snprintf(
             detail,
             CALL_DETAIL_MAX,
-            "the reservation for %s%s%.40s%.31s conflicts with these settings: %.190s. Or change "
-            "or remove that reservation",
+            "the reservation for %s%s%.40s%.31s conflicts with these settings: %.190s. Change "
+            "the settings, or change or remove that reservation",
             printable(name, host, sizeof host),
             name.n > 0 ? ", " : "",
             change_describe_client(&row->value, client),
@@ -299,7 +298,7 @@ static const char *detail_of(const struct call *call)
     return outcome_text(call->result.outcome);
 }
 
-static json_t *done(const struct call *call, uint64_t version)
+json_t *change_done_json(const struct call *call, uint64_t version)
 {
     char instant[INSTANT_TEXT_MAX];
     json_t *lagging = json_array();
@@ -353,11 +352,16 @@ void handler_answer_refusal(struct http_answer *answer, const struct call *call)
 void handler_answer_change(
     const struct http_request *request, struct http_answer *answer, struct call *call_take)
 {
-    struct call *call = handler_call(request, call_take, CALL_WAIT_MS, answer);
+    handler_answer_result(answer, handler_call(request, call_take, CALL_WAIT_MS, answer));
+}
+
+void handler_answer_result(struct http_answer *answer, struct call *call_take)
+{
+    struct call *call = call_take;
 
     if (call != NULL && call->result.outcome == OUTCOME_DONE) {
         answer->etag = call->version != 0 ? call->version : call->result.index;
-        http_answer_json(answer, MHD_HTTP_OK, done(call, answer->etag));
+        http_answer_json(answer, MHD_HTTP_OK, change_done_json(call, answer->etag));
     } else if (call != NULL) {
         handler_answer_refusal(answer, call);
     }

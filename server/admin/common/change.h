@@ -31,4 +31,7 @@ uint64_t change_explain_conflict(
 /* Returns the member of an error response that names the reservation @id, or NULL if that is 0. */
 json_t *change_obstacle_json(uint64_t id);
 
+/* Returns the response to @call, which has succeeded, and made @version. */
+json_t *change_done_json(const struct call *call, uint64_t version);
+
 #endif

@@ -65,6 +65,9 @@ void handler_query_error(struct http_answer *answer, int outcome, const char *er
 void handler_answer_change(
     const struct http_request *request, struct http_answer *answer, struct call *call_take);
 
+/* The second half of that, for a @call_take that handler_call() has returned. */
+void handler_answer_result(struct http_answer *answer, struct call *call_take);
+
 /* Answers with the outcome of @call, which is not OUTCOME_DONE. */
 void handler_answer_refusal(struct http_answer *answer, const struct call *call);
 

@@ -15,7 +15,7 @@ enum {
     API_IMPORT_MAX = 512 * 1024,
     API_RESERVATIONS_MAX = 4 * 1024 * 1024, /* body of a reservation import */
     API_KEA_MAX = 256 * 1024,               /* a command of Kea's API, which may list all subnets */
-    API_ARGUMENTS_MAX = 3,
+    API_ARGUMENTS_MAX = 6,
     API_MEMBERS_MAX = 4,
 };
 

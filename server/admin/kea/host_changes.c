@@ -278,7 +278,8 @@ static bool find_stored(
             "several reservations match; see them with `leasehold reservation list`, and change "
             "one by its id");
     }
-    return s.host.id != 0 || kea_say(c, KEA_ERROR, "%s", reservation_is_of_settings);
+    return s.host.id != 0 ||
+           kea_say(c, KEA_ERROR, "this reservation is defined in the settings; change it there");
 }
 
 static struct kea_host_query query_of(const struct reservation *r, uint32_t subnet_id)

@@ -1,9 +1,11 @@
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "server/admin/common/change.h"
 #include "server/admin/leases/address.h"
+#include "server/admin/reservations/change_set.h"
 #include "server/admin/reservations/reservation_json.h"
 #include "server/admin/reservations/reservation_task.h"
 #include "server/admin/reservations/reservation_walk.h"
@@ -14,8 +16,8 @@
 /*
  * make-static: reserves leased addresses and prefixes for their clients, in one log command.
  *
- * Each lease goes into the draft of a reservation: a new one, or a copy of the one that a command
- * has added for its client.
+ * Each lease goes into the draft of a reservation: a new one, or a copy of the one that its
+ * client has. If that is in the settings, a change set applies the drafts.
  */
 enum { STATIC_LEASES_MAX = 64 };
 
@@ -26,9 +28,12 @@ struct static_plan {
     struct lease_address leases[STATIC_LEASES_MAX];
     enum match_by by;
     struct bytes comment, author;
+    bool may_edit_settings, edits_settings;
+    uint64_t settings_version; /* in which the drafts are complete, for a change set; else 0 */
 
     unsigned n_drafts;
     struct operator_reservation drafts[STATIC_LEASES_MAX]; /* with the version to replace, or 0 */
+    struct placed_reservation former[STATIC_LEASES_MAX];   /* while prepare() runs; or all NULL */
     struct put_reservation_command items[PUT_RESERVATIONS_MAX];
 };
 
@@ -42,27 +47,30 @@ static bool refuse_beyond(struct call *call, enum outcome outcome, unsigned max,
     return false;
 }
 
-/* Returns the draft of @row, or for NULL that of a new reservation. */
-static struct operator_reservation *draft_of(
-    struct call *call, const struct operator_reservation *row)
+/* Returns the draft of @own, or for no value that of a new reservation. */
+static struct operator_reservation *draft_of(struct call *call, struct placed_reservation own)
 {
     struct static_plan *p = call->input;
+    struct bytes encoded;
 
-    for (unsigned i = 0; row != NULL && i < p->n_drafts; i++) {
-        if (p->drafts[i].id == row->id) {
+    for (unsigned i = 0; own.value != NULL && i < p->n_drafts; i++) {
+        if (p->former[i].value == own.value) {
             return &p->drafts[i];
         }
     }
+    p->former[p->n_drafts] = own;
 
     struct operator_reservation *d = &p->drafts[p->n_drafts++];
 
-    d->id = row == NULL ? reservation_new_id() : row->id;
-    if (row != NULL) {
-        struct bytes encoded = arena_copy(&call->arena, row->encoded);
+    d->id = own.value == NULL ? reservation_new_id() : reservation_view_id(&own);
+    if (own.value != NULL) {
+        const struct single_reservation single = reservation_single(&own);
 
-        d->version = row->version;
-        d->subnet_id = row->subnet_id;
-        if (reservation_decode(encoded, &call->arena, &d->value) != 0) {
+        d->version = own.row == NULL ? 0 : own.row->version;
+        d->subnet_id = ip4_is_any(single.value.address) ? single.subnet.network.value : 0;
+        p->edits_settings = p->edits_settings || own.row == NULL;
+        if (reservation_encode(&single.value, &call->arena, &encoded) != 0 ||
+            reservation_decode(encoded, &call->arena, &d->value) != 0) {
             call->arena.is_exhausted = true;
         }
     }
@@ -70,27 +78,71 @@ static struct operator_reservation *draft_of(
     return d;
 }
 
-/* Returns the added reservation that gives the client of @l only a host name or options, or NULL.
- * One that names just a switch port is not the client's own. */
-static const struct operator_reservation *find_addressless(
-    const struct store *store, const struct lease *l)
+/* Returns the place of @own, whose row is @row; or no value if the plan may not change it. */
+static struct placed_reservation place_of(
+    const struct static_plan *p,
+    const struct network_map *map,
+    const struct reservation *own,
+    const struct operator_reservation *row)
+{
+    if (own->is_global || (row == NULL && !p->may_edit_settings)) {
+        return (struct placed_reservation){ .value = NULL };
+    }
+    return row != NULL ? reservation_place(map, row) : reservation_place_in_settings(map, own);
+}
+
+/* A new reservation hides the global one of its client, except for the classes. So @r gets the rest
+ * of @global that is for its family. */
+static void inherit(struct call *call, struct reservation *r, const struct reservation *global)
+{
+    struct reservation copy;
+    struct bytes encoded;
+
+    if (reservation_encode(global, &call->arena, &encoded) != 0 ||
+        reservation_decode(encoded, &call->arena, &copy) != 0) {
+        call->arena.is_exhausted = true;
+        return;
+    }
+    r->hostname = copy.hostname;
+    if (r->network.n > 0) {
+        r->options6 = copy.options6;
+    } else {
+        r->options = copy.options;
+        r->boot = copy.boot;
+    }
+}
+
+static const struct reservation *reservation_of(const struct store *store, const struct lease *l)
 {
     const struct network_map *map = store_map(store);
     const struct subnet *subnet = network_map_subnet_of(map, l->address, NULL);
     const struct client_identity client = client_identity_of(
         l->client_key, l->hw_type, l->hw_address, l->agent_info, store_level(store));
-    const struct reservation *own =
-        subnet == NULL ? NULL : network_map_reservation_of_client(map, subnet, &client);
 
-    if (own == NULL || !ip4_is_any(own->address) ||
+    return subnet == NULL ? NULL : network_map_reservation_of_client(map, subnet, &client);
+}
+
+/* Returns the place of @own if it gives the client of @address only a host name or options. One
+ * that names just a switch port is not the client's own. */
+static struct placed_reservation find_addressless(
+    const struct static_plan *p,
+    const struct network_map *map,
+    struct ip4 address,
+    const struct reservation *own)
+{
+    if (p->by != BY_DEFAULT || own == NULL || !ip4_is_any(own->address) ||
         own->hw_address.n + own->client_id.n + own->duid.n == 0) {
-        return NULL;
+        return (struct placed_reservation){ .value = NULL };
     }
 
     const struct client_identity named = client_identity_of_reservation(own);
+    const struct operator_reservation *row = reservation_table_of_client(
+        operator_reservations(map),
+        network_map_subnet_of(map, address, NULL)->prefix,
+        &named,
+        client_identity_set(&named));
 
-    return reservation_table_of_client(
-        operator_reservations(map), subnet->prefix, &named, client_identity_set(&named));
+    return place_of(p, map, own, row);
 }
 
 static bool plan4(struct call *call, const struct admin_sources *sources, struct ip4 address)
@@ -103,19 +155,23 @@ static bool plan4(struct call *call, const struct admin_sources *sources, struct
         return reservation_refuse(call, OUTCOME_UNKNOWN, "no client holds this address");
     }
 
-    const struct operator_reservation *row =
-        p->by == BY_DEFAULT ? find_addressless(sources->store, &l) : NULL;
-    struct operator_reservation *d = draft_of(call, row);
+    const struct reservation *own = reservation_of(sources->store, &l);
+    const struct placed_reservation former =
+        find_addressless(p, store_map(sources->store), address, own);
+    struct operator_reservation *d = draft_of(call, former);
 
     if (!ip4_is_any(d->value.address)) {
         return reservation_refuse(
             call, OUTCOME_CONFLICT, "a client has one reserved address in a subnet");
     }
-    if (row == NULL && l.hw_address.n > 0 && p->by != BY_CLIENT_ID) {
+    if (former.value == NULL && l.hw_address.n > 0 && p->by != BY_CLIENT_ID) {
         d->value.hw_type = l.hw_type;
         d->value.hw_address = arena_copy(&call->arena, l.hw_address);
-    } else if (row == NULL) {
+    } else if (former.value == NULL) {
         d->value.client_id = arena_copy(&call->arena, l.client_key);
+    }
+    if (own != NULL && own->is_global) {
+        inherit(call, &d->value, own);
     }
     d->value.address = address;
     d->subnet_id = 0;
@@ -132,11 +188,13 @@ static struct reservation *draft6_of(
     struct static_plan *p = call->input;
     const struct client_identity identity = client6_identity(client);
     const struct reservation *own = rules6_reservation_of(map, network, client);
-    const struct operator_reservation *row =
-        own == NULL ? NULL : reservation_table_row6(operator_reservations(map), own);
+    struct placed_reservation former = { .value = NULL };
 
-    if (row != NULL) {
-        return &draft_of(call, row)->value;
+    if (own != NULL && reservation_has_ipv6(own)) {
+        former = place_of(p, map, own, reservation_table_row6(operator_reservations(map), own));
+    }
+    if (former.value != NULL) {
+        return &draft_of(call, former)->value;
     }
     for (unsigned i = 0; i < p->n_drafts; i++) {
         struct reservation *begun = &p->drafts[i].value;
@@ -147,7 +205,7 @@ static struct reservation *draft6_of(
         }
     }
 
-    struct reservation *r = &draft_of(call, NULL)->value;
+    struct reservation *r = &draft_of(call, former)->value;
 
     r->network = arena_copy(&call->arena, network->name);
     if (client->hw_source > HW_SOURCE_DUID && p->by != BY_CLIENT_ID) {
@@ -156,7 +214,9 @@ static struct reservation *draft6_of(
     } else {
         r->duid = arena_copy(&call->arena, client->duid);
     }
-    if (own != NULL) { /* else the new reservation would hide these from DHCPv6 */
+    if (own != NULL && own->is_global) {
+        inherit(call, r, own);
+    } else if (own != NULL) { /* else the new reservation would hide these from DHCPv6 */
         r->hostname = arena_copy(&call->arena, own->hostname);
         r->classes = arena_copy(&call->arena, own->classes);
     }
@@ -238,14 +298,12 @@ static bool plan_all(struct call *call, const struct admin_sources *sources)
 
 /* Returns the id and the present value of a reservation, from which a caller can undo the
  * change. */
-static json_t *undo_json(const struct network_map *map, uint64_t id)
+static json_t *undo_json(const struct placed_reservation *former, uint64_t id)
 {
-    const struct operator_reservation *row = reservation_table_find(operator_reservations(map), id);
     json_t *before = json_null();
 
-    if (row != NULL) {
-        const struct placed_reservation placed = reservation_place(map, row);
-        const struct single_reservation single = reservation_single(&placed);
+    if (former->value != NULL) {
+        const struct single_reservation single = reservation_single(former);
 
         before = reservation_to_json(&single);
     }
@@ -262,7 +320,7 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
     call->json = json_pack("{s:[]}", "reservations");
     for (unsigned i = 0; i < p->n_drafts; i++) {
         struct operator_reservation *d = &p->drafts[i];
-        json_t *undo = undo_json(store_map(sources->store), d->id);
+        json_t *undo = undo_json(&p->former[i], d->id);
 
         if (json_array_append_new(json_object_get(call->json, "reservations"), undo) != 0 ||
             call->arena.is_exhausted ||
@@ -276,6 +334,10 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
         p->items[i] = (struct put_reservation_command){
             d->id, d->version, d->encoded, p->author, d->subnet_id
         };
+    }
+    if (p->edits_settings) {
+        p->settings_version = network_map_version(store_map(sources->store));
+        return false;
     }
     if (p->n_drafts == 1) { /* this works at every feature level */
         call->id = p->items[0].id;
@@ -336,6 +398,93 @@ static bool read_leases(const json_t *texts, struct static_plan *p)
     return p->n_leases > 0;
 }
 
+/* Applies the drafts of @call, some of which are of the settings. */
+static void answer_by_change_set(
+    const struct http_request *request, struct http_answer *answer, struct call *call)
+{
+    const struct static_plan *p = call->input;
+    json_t *undo = json_object_get(call->json, "reservations");
+    struct single_reservation values[PUT_RESERVATIONS_MAX];
+    struct reservation_change changes[PUT_RESERVATIONS_MAX];
+    struct change_set set = { .changes = changes,
+                              .n = p->n_drafts,
+                              .settings_version = p->settings_version,
+                              .arena = &call->arena };
+
+    for (unsigned i = 0; i < set.n; i++) {
+        const struct operator_reservation *d = &p->drafts[i];
+
+        values[i] = (struct single_reservation){ .value = d->value,
+                                                 .subnet.network = ip4_of(d->subnet_id),
+                                                 .is_ipv6_alone = d->value.network.n > 0 };
+        changes[i] = (struct reservation_change){ .id = p->former[i].value == NULL ? 0 : d->id,
+                                                  .version = d->version,
+                                                  .value = &values[i] };
+    }
+
+    json_t *result = change_set_run_whole(request, answer, &set);
+
+    for (unsigned i = 0; result != NULL && i < set.n; i++) {
+        json_t *id = json_sprintf("%016" PRIx64, changes[i].new_id);
+
+        if (set.n == 1) {
+            (void)json_object_set(result, "id", id);
+        }
+        (void)json_object_set_new(json_array_get(undo, i), "id", id);
+    }
+    (void)json_object_update(result, call->json);
+    change_set_answer(answer, result);
+}
+
+/* Returns true if the answer is that of a change set. */
+static bool answer_plan(
+    const struct http_request *request, struct http_answer *answer, const struct static_plan *plan)
+{
+    static const struct call_task task = { prepare, explain };
+    struct call *call = call_new(CALL_PROPOSE);
+    struct static_plan *p = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *p);
+    char author[HTTP_AUTHOR_MAX];
+
+    if (p == NULL) {
+        (void)call_free(call);
+        return false;
+    }
+    *p = *plan;
+    p->comment = arena_copy(&call->arena, p->comment);
+    p->author = arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
+    call->task = &task;
+    call->input = p;
+    call = handler_call(request, call, CALL_WAIT_MS, answer);
+    if (call == NULL || p->settings_version == 0) {
+        handler_answer_result(answer, call);
+        return false;
+    }
+    answer_by_change_set(request, answer, call);
+    (void)call_free(call);
+    return true;
+}
+
+/* A caller who may not edit the settings can still add a reservation by another identifier. */
+static void answer_either_way(
+    const struct http_request *request, struct http_answer *answer, struct static_plan *plan)
+{
+    struct http_answer second = { .status = 0 };
+
+    plan->may_edit_settings = true;
+    if (!answer_plan(request, answer, plan) ||
+        (answer->status != MHD_HTTP_FORBIDDEN && answer->status != MHD_HTTP_CONFLICT)) {
+        return;
+    }
+    plan->may_edit_settings = false;
+    (void)answer_plan(request, &second, plan);
+    if (second.status == MHD_HTTP_CONFLICT) {
+        free(second.body);
+    } else {
+        free(answer->body);
+        *answer = second;
+    }
+}
+
 /* @options has `by` and `comment`, or is NULL. @expected is the error for invalid @addresses. */
 static void make_static(
     const struct http_request *request,
@@ -344,12 +493,9 @@ static void make_static(
     const json_t *options,
     const char *expected)
 {
-    static const struct call_task task = { prepare, explain };
     const char *by = json_string_value(json_object_get(options, "by"));
     const char *comment = json_string_value(json_object_get(options, "comment"));
-    struct call *call = call_new(CALL_PROPOSE);
-    struct static_plan *p = call == NULL ? NULL : arena_array(&call->arena, 1, sizeof *p);
-    char author[HTTP_AUTHOR_MAX];
+    struct static_plan *p = calloc(1, sizeof *p);
 
     if (p == NULL) {
         /* out of memory */
@@ -367,14 +513,10 @@ static void make_static(
         p->by = by == NULL                     ? BY_DEFAULT
                 : strcmp(by, "client-id") == 0 ? BY_CLIENT_ID
                                                : BY_HW_ADDRESS;
-        p->comment = arena_copy(&call->arena, bytes_of_text(comment == NULL ? "" : comment));
-        p->author = arena_copy(&call->arena, bytes_of_text(http_author(request, author)));
-        call->task = &task;
-        call->input = p;
-        handler_answer_change(request, answer, call);
-        return;
+        p->comment = bytes_of_text(comment == NULL ? "" : comment);
+        answer_either_way(request, answer, p);
     }
-    (void)call_free(call);
+    free(p);
 }
 
 void api_make_static(const struct http_request *request, struct http_answer *answer)

@@ -30,7 +30,8 @@ struct wanted {
 static struct placed_reservation find_in_settings(
     const struct network_map *map, const struct wanted *w)
 {
-    struct reservation like = { .hw_type = w->hw_type };
+    struct reservation like = { .hw_type = w->hw_type,
+                                .is_global = ip4_is_any(w->subnet) && w->network6[0] == '\0' };
     struct bytes *const marks[MARKS] = {
         &like.hw_address, &like.client_id,    &like.duid,          &like.circuit_id,
         &like.remote_id,  &like.interface_id, &like.subscriber_id, &like.relay_id,
@@ -48,7 +49,13 @@ static struct placed_reservation find_in_settings(
 
     struct placed_reservation p = { .network = network };
 
-    if (network != NULL) {
+    if (like.is_global) {
+        const struct client_identity client6 = client_identity6_of_reservation(&like, 0);
+
+        p.value = client_identity_set(&client) != 0
+                      ? network_map_reservation_like(map, NULL, &client)
+                      : network6_reservation_like(map, NULL, &client6, NULL);
+    } else if (network != NULL) {
         p.value = network6_reservation_like(map, network, &client, NULL);
     } else if (subnet != NULL) {
         p.value = network_map_reservation_like(map, subnet, &client);

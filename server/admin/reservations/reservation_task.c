@@ -8,6 +8,7 @@
 
 #include "server/admin/common/change.h"
 #include "server/admin/leases/address.h"
+#include "server/admin/reservations/reservation_walk.h"
 #include "server/config/settings_notes.h"
 #include "server/exchange/holds.h"
 #include "storage/settings/network6.h"
@@ -76,36 +77,34 @@ static const struct reservation *find_v6(const struct network_map *map, struct p
     return r != NULL && (v6.length == IP6_BITS || reservation_has_prefix(r, v6)) ? r : NULL;
 }
 
-/* Returns the API reservation that @input names, or NULL. Sets *@ret_is_of_settings if the settings
- * define it instead. */
+/* Returns the row that @input names, or NULL. If it names the address of a reservation of the
+ * settings, sets input->settings_id. */
 static const struct operator_reservation *find(
-    const struct reservation_input *input,
-    const struct admin_sources *sources,
-    bool *ret_is_of_settings)
+    struct reservation_input *input, const struct admin_sources *sources)
 {
     const struct network_map *map = store_map(sources->store);
     const struct reservation_table *kept = operator_reservations(map);
+    const struct reservation_name *name = &input->name;
 
-    if (input->name.v6.length > 0) {
-        const struct reservation *r = find_v6(map, input->name.v6);
-        const struct operator_reservation *of_r =
-            r == NULL ? NULL : reservation_table_row6(kept, r);
-
-        *ret_is_of_settings = r != NULL && of_r == NULL;
-        return of_r;
+    if (name->id != 0) {
+        return reservation_table_find(kept, name->id);
     }
 
+    const struct reservation *r = name->v6.length > 0
+                                      ? find_v6(map, name->v6)
+                                      : network_map_reservation_of_address(map, name->address);
     const struct operator_reservation *row =
-        input->name.id != 0 ? reservation_table_find(kept, input->name.id)
-                            : reservation_table_of_address(kept, input->name.address);
+        r == NULL             ? NULL
+        : name->v6.length > 0 ? reservation_table_row6(kept, r)
+                              : reservation_table_of_address(kept, name->address);
 
-    *ret_is_of_settings = row == NULL && input->name.id == 0 &&
-                          network_map_reservation_of_address(map, input->name.address) != NULL;
+    if (r != NULL && row == NULL) {
+        const struct placed_reservation p = reservation_place_in_settings(map, r);
+
+        input->settings_id = reservation_view_id(&p);
+    }
     return row;
 }
-
-const char reservation_is_of_settings[] =
-    "this reservation is defined in the settings; change it there";
 
 static bool encode_put(struct call *call, uint64_t id, uint64_t expected_version)
 {
@@ -188,13 +187,9 @@ static bool waits_for_node(const struct admin_sources *sources, const struct res
 static bool prepare_put(struct call *call, const struct admin_sources *sources)
 {
     struct reservation_input *input = call->input;
-    bool is_of_settings = false;
-    const struct operator_reservation *row = find(input, sources, &is_of_settings);
+    const struct operator_reservation *row = find(input, sources);
     uint64_t version = row == NULL ? 0 : row->version;
 
-    if (is_of_settings) {
-        return reservation_refuse(call, OUTCOME_CONFLICT, reservation_is_of_settings);
-    }
     if (input->name.id == 0 && row == NULL) {
         return reservation_refuse(call, OUTCOME_UNKNOWN, "no reservation has this address");
     }
@@ -226,15 +221,10 @@ static bool prepare_put(struct call *call, const struct admin_sources *sources)
 static bool prepare_delete(struct call *call, const struct admin_sources *sources)
 {
     struct reservation_input *input = call->input;
-    bool is_of_settings = false;
-    const struct operator_reservation *row = find(input, sources, &is_of_settings);
+    const struct operator_reservation *row = find(input, sources);
 
-    if (is_of_settings) {
-        return reservation_refuse(call, OUTCOME_CONFLICT, reservation_is_of_settings);
-    }
     if (row == NULL) {
-        return reservation_refuse(
-            call, OUTCOME_UNKNOWN, "no command has made a reservation of this id or address");
+        return reservation_refuse(call, OUTCOME_UNKNOWN, "there is no such reservation");
     }
     call->id = row->id;
     call->command = (struct command){

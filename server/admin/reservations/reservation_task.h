@@ -26,10 +26,9 @@ struct reservation_input {
     uint32_t subnet_id;        /* for a reservation without an address */
     bool is_ipv6_alone;
     struct bytes author;
+    /* The task has not found a row, but this reservation of the settings; else 0. */
+    uint64_t settings_id;
 };
-
-/* The error for a change of a reservation that the settings define. */
-extern const char reservation_is_of_settings[];
 
 extern const struct call_task reservation_put_task;
 extern const struct call_task reservation_delete_task;

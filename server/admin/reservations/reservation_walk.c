@@ -2,6 +2,7 @@
 
 #include "server/admin/common/loop_read.h"
 #include "storage/settings/network6.h"
+#include "storage/settings/reservation_id.h"
 
 /* --- on the loop thread --- */
 
@@ -28,6 +29,16 @@ struct single_reservation reservation_single(const struct placed_reservation *p)
         single.value.network = p->network->name;
     }
     return single;
+}
+
+uint64_t reservation_view_id(const struct placed_reservation *p)
+{
+    uint64_t id = 0;
+
+    if (p->row != NULL) {
+        return p->row->id;
+    }
+    return reservation_settings_id(p->network, p->subnet, p->value, &id) == 0 ? id : 0;
 }
 
 struct walker {
@@ -102,6 +113,25 @@ void reservations_walk(
     }
 }
 
+static bool keep_place(void *data, const struct placed_reservation *p)
+{
+    struct placed_reservation *wanted = data;
+
+    if (p->value == wanted->value) {
+        *wanted = *p;
+    }
+    return p->value != wanted->value;
+}
+
+struct placed_reservation reservation_place_in_settings(
+    const struct network_map *map, const struct reservation *value)
+{
+    struct placed_reservation p = { .value = value };
+
+    reservations_walk(map, &(struct reservation_cursor){ .from = 0 }, keep_place, &p);
+    return p;
+}
+
 /* --- copies for an HTTP thread --- */
 
 enum { COPIES_PER_CALL = 256 }; /* so that clients do not wait for the loop */
@@ -112,7 +142,7 @@ struct copies {
     size_t n, max;
 
     struct {
-        uint64_t id;
+        uint64_t id, view_id, version;
         struct ip4_prefix subnet;
         bool is_ipv6_alone;
         struct bytes encoded;
@@ -126,6 +156,8 @@ static bool copy_one(void *data, const struct placed_reservation *p)
     const struct single_reservation single = reservation_single(p);
 
     c->at[c->n].id = p->row == NULL ? 0 : p->row->id;
+    c->at[c->n].view_id = reservation_view_id(p);
+    c->at[c->n].version = p->row == NULL ? 0 : p->row->version;
     c->at[c->n].subnet = single.subnet;
     c->at[c->n].is_ipv6_alone = single.is_ipv6_alone;
     if (reservation_encode(&single.value, &call->arena, &c->at[c->n].encoded) != 0) {
@@ -153,6 +185,8 @@ static bool visit_copies(const struct reservation_scan *scan, const struct copie
     for (size_t i = 0; i < c->n && is_good; i++) {
         struct reservation_copy r = {
             .id = c->at[i].id,
+            .view_id = c->at[i].view_id,
+            .version = c->at[i].version,
             .single = { .subnet = c->at[i].subnet, .is_ipv6_alone = c->at[i].is_ipv6_alone },
             .encoded = c->at[i].encoded,
         };

@@ -35,6 +35,13 @@ struct placed_reservation reservation_place(
 /* Returns @p in the form that names its own subnet or network. It borrows from the map. */
 struct single_reservation reservation_single(const struct placed_reservation *p);
 
+/* Returns the id of @p in the view `reservations`, or 0 when out of memory. */
+uint64_t reservation_view_id(const struct placed_reservation *p);
+
+/* Returns the place of @value, which is a reservation of the settings in @map. */
+struct placed_reservation reservation_place_in_settings(
+    const struct network_map *map, const struct reservation *value);
+
 /* Calls @visit for the reservations from @cursor on, until it returns false, and advances @cursor
  * beyond the last one visited. */
 void reservations_walk(
@@ -46,7 +53,9 @@ void reservations_walk(
 /* --- on an HTTP thread --- */
 
 struct reservation_copy {
-    uint64_t id; /* 0: it is in the settings */
+    uint64_t id;      /* 0: it is in the settings */
+    uint64_t view_id; /* as in the view `reservations` */
+    uint64_t version; /* likewise, but 0 in the settings: the scan has their version */
     struct single_reservation single;
     struct bytes encoded; /* of single.value */
 };

@@ -8,11 +8,12 @@
 #include "server/admin/common/handler.h"
 #include "server/admin/leases/cache.h"
 #include "server/admin/leases/oui.h"
+#include "server/admin/reservations/change_set.h"
 #include "server/admin/reservations/reservation_json.h"
 #include "server/admin/reservations/reservation_task.h"
 
-/* The handlers of /v1/reservations. Only reservations that were added through
- * the API can be changed here. */
+/* The handlers of /v1/reservations. A change of one row works at every feature level, so only that
+ * of the settings is made by a change set. */
 
 /* Adds `seen_at` and the vendor to the page. Its JSON tree is many times larger than the text, so
  * it is built under the cache's lock, for one request at a time. */
@@ -172,6 +173,75 @@ static bool read_body(
     return rv == 0;
 }
 
+/* Answers @call_take by an edit of the settings: of their reservation @id, or for 0 a new one. */
+static void answer_in_settings(
+    const struct http_request *request,
+    struct http_answer *answer,
+    struct call *call_take,
+    uint64_t id)
+{
+    const struct reservation_input *input = call_take->input;
+    const struct single_reservation value = { .value = input->value,
+                                              .subnet.network = ip4_of(input->subnet_id),
+                                              .is_ipv6_alone = input->is_ipv6_alone };
+    struct reservation_change change = {
+        .id = id,
+        /* With If-None-Match it must not exist, and no reservation has the highest version. */
+        .version = input->expected_version == UINT64_MAX || id == 0 ? 0
+                   : input->expected_version == 0                   ? UINT64_MAX
+                                                                    : input->expected_version,
+        .value = call_take->task == &reservation_delete_task ? NULL : &value,
+    };
+    struct change_set set = { .changes = &change, .n = 1, .arena = &call_take->arena };
+    json_t *result = change_set_run_whole(request, answer, &set);
+
+    (void)json_object_set_new(result, "id", json_sprintf("%016" PRIx64, change.new_id));
+    if (call_take->note != NULL) {
+        (void)json_object_set_new(result, "note", json_string(call_take->note));
+    }
+    change_set_answer(answer, result);
+    (void)call_free(call_take);
+}
+
+static bool is_id_of_settings(const struct http_request *request, uint64_t id)
+{
+    struct http_answer none = { .status = 0 };
+    char sql[128];
+
+    (void)snprintf(
+        sql,
+        sizeof sql,
+        "SELECT 1 FROM reservation WHERE id = %" PRIu64 " AND origin = 'file' LIMIT 1",
+        id);
+
+    json_t *row = handler_find_row(request, &none, sql, "");
+    const bool is_there = row != NULL;
+
+    json_decref(row);
+    free(none.body);
+    return is_there;
+}
+
+/* Changes or removes the reservation that the input of @call_take names, of either owner. */
+static void answer_change(
+    const struct http_request *request, struct http_answer *answer, struct call *call_take)
+{
+    const struct reservation_input *input = call_take->input;
+
+    if (input->name.id != 0 && is_id_of_settings(request, input->name.id)) {
+        answer_in_settings(request, answer, call_take, input->name.id);
+        return;
+    }
+
+    struct call *call = handler_call(request, call_take, CALL_WAIT_MS, answer);
+
+    if (call != NULL && input->settings_id != 0) {
+        answer_in_settings(request, answer, call, input->settings_id);
+    } else {
+        handler_answer_result(answer, call);
+    }
+}
+
 void api_add_reservation(const struct http_request *request, struct http_answer *answer)
 {
     struct call *call = reservation_call_new(request, &reservation_put_task);
@@ -183,9 +253,11 @@ void api_add_reservation(const struct http_request *request, struct http_answer 
     input->name.id = reservation_new_id();
     if (!read_body(request, answer, call, input)) {
         (void)call_free(call);
-        return;
+    } else if (input->value.n_other_macs > 0) {
+        answer_in_settings(request, answer, call, 0);
+    } else {
+        handler_answer_change(request, answer, call);
     }
-    handler_answer_change(request, answer, call);
 }
 
 /* Returns true for "If-None-Match: *": the reservation must not exist yet (RFC 9110 13.1.2). */
@@ -211,7 +283,7 @@ void api_put_reservation(const struct http_request *request, struct http_answer 
         return;
     }
     input->expected_version = wants_new(request) ? 0 : input->expected_version;
-    handler_answer_change(request, answer, call);
+    answer_change(request, answer, call);
 }
 
 void api_delete_reservation(const struct http_request *request, struct http_answer *answer)
@@ -227,5 +299,5 @@ void api_delete_reservation(const struct http_request *request, struct http_answ
         (void)call_free(call);
         return;
     }
-    handler_answer_change(request, answer, call);
+    answer_change(request, answer, call);
 }

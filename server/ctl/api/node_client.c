@@ -387,6 +387,10 @@ int ctl_send(
         return CTL_REFUSED;
     }
     whole.socket = ctl_socket(line);
+    if (line->values[CTL_OPTION_EDIT_SETTINGS] != NULL && request->query == NULL &&
+        strcmp(request->route->method, "GET") != 0) {
+        whole.query = "edit-settings=yes";
+    }
     if (text != NULL) {
         whole.body = bytes_of_text(text);
         whole.type = "application/json";

@@ -57,6 +57,7 @@ enum ctl_exit {
     X(COMMENT, "comment", 0, "TEXT", "a note for people")                                                 \
     X(TAG, "tag", 0, "NAME", "a word to find the reservation by; repeatable")                             \
     X(BY, "by", 0, "MARK", "match by hw-address (default) or client-id")                                  \
+    X(EDIT_SETTINGS, "edit-settings", 0, NULL, "edit the settings although they are kept in a file")      \
     X(DRY_RUN, "dry-run", 0, NULL, "change nothing; show what would happen to the clients")               \
     X(PARTIAL, "partial", 0, NULL, "continue if some parts are refused")                                  \
     X(STRICT, "strict", 0, NULL, "fail if the file contains a line that cannot be read")                  \

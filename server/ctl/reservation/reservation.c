@@ -6,6 +6,7 @@
 #include "base/own.h"
 #include "proto/dhcp/option.h"
 #include "proto/dhcp6/option.h"
+#include "server/config/yaml_json.h"
 #include "server/ctl/api/change.h"
 #include "server/ctl/api/listing.h"
 
@@ -115,16 +116,12 @@ static void set(json_t *body, const char *key, const char *value)
     }
 }
 
-/* Parses "[a, b]" as a list, and anything else as a single value. */
-static json_t *option_value(const char *text)
+/* Splits "[a, b]" at its commas. It also takes items that YAML wants in quotes, like fd00::. */
+static json_t *split_list(const char *text)
 {
     size_t n = strlen(text);
-    json_t *list = NULL;
+    json_t *list = json_array();
 
-    if (n < 2 || text[0] != '[' || text[n - 1] != ']') {
-        return json_string(text);
-    }
-    list = json_array();
     for (const char *at = text + 1; at < text + n - 1;) {
         size_t length = strcspn(at, ",]");
         size_t skipped = strspn(at, " ");
@@ -137,6 +134,55 @@ static json_t *option_value(const char *text)
     return list;
 }
 
+static bool has_only_texts(const json_t *list)
+{
+    bool has = json_is_array(list);
+
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        has = has && json_is_string(json_array_get(list, i));
+    }
+    return has;
+}
+
+/* Only some mappings are meant as such: a text may begin with a brace too. */
+static bool is_mapping_of(const char *name, const json_t *value)
+{
+    const struct option_spec *spec = option_by_name(name);
+    struct option_spec v6;
+
+    spec = spec == NULL && option6_by_name(name, &v6) ? &v6 : spec;
+    return json_object_get(value, "value") != NULL || json_object_get(value, "send") != NULL ||
+           (json_is_object(value) && spec != NULL &&
+            (spec->type == OPTION_TYPE_SUB_OPTIONS || spec->type == OPTION_TYPE_S46));
+}
+
+/* Reads a list or a mapping as the settings do, and anything else as a single value. */
+static json_t *option_value(const char *name, const char *text)
+{
+    const bool is_list = text[0] == '[' && text[strlen(text) - 1] == ']';
+    char *json = is_list || text[0] == '{' ? yaml_as_json(text) : NULL;
+    json_t *value = json == NULL ? NULL : json_loads(json, JSON_REJECT_DUPLICATES, NULL);
+
+    free(json);
+    if (has_only_texts(value) || is_mapping_of(name, value)) {
+        return value;
+    }
+    json_decref(value);
+    return is_list ? split_list(text) : json_string(text);
+}
+
+/* Returns true if the value of an option has an IPv6 address. */
+static bool has_colon(const json_t *value)
+{
+    if (json_is_object(value)) {
+        value = json_object_get(value, "value");
+    }
+    if (json_is_array(value)) {
+        value = json_array_get(value, 0);
+    }
+    return json_is_string(value) && strchr(json_string_value(value), ':') != NULL;
+}
+
 static void drop_code(json_t *options, unsigned code)
 {
     char key[sizeof "option-65535"];
@@ -145,16 +191,17 @@ static void drop_code(json_t *options, unsigned code)
     (void)json_object_del(options, key);
 }
 
-/* Removes the old value of the DHCP option @name. The node returns stored options by code. */
-static void drop_former(json_t *body, const char *name, const char *value, bool is_ipv6_alone)
+/* Removes the old value of the DHCP option @name, which gets @value, or for NULL none. The node
+ * returns stored options by code. */
+static void drop_former(json_t *body, const char *name, const json_t *value, bool is_ipv6_alone)
 {
     const struct option_spec *v4 = is_ipv6_alone ? NULL : option_by_name(name);
     struct option_spec v6;
     /* If both families have the name, the value's addresses decide; a search list is for both. */
     bool has_v6 = option6_by_name(name, &v6) &&
                   (v4 == NULL || strncmp(name, "option-", strlen("option-")) != 0);
-    bool is_for_both = value[0] == '\0' || (has_v6 && v6.code == OPTION6_DOMAIN_SEARCH);
-    bool is_for_v6 = has_v6 && (v4 == NULL || strchr(value, ':') != NULL);
+    bool is_for_both = value == NULL || (has_v6 && v6.code == OPTION6_DOMAIN_SEARCH);
+    bool is_for_v6 = has_v6 && (v4 == NULL || has_colon(value));
 
     if (v4 != NULL && (is_for_both || !is_for_v6)) {
         drop_code(json_object_get(body, "options"), v4->code);
@@ -177,7 +224,10 @@ static bool set_option(json_t *body, const char *text)
     }
     memcpy(name, text, (size_t)(equals - text));
     name[equals - text] = '\0';
-    drop_former(body, name, equals + 1, json_object_get(body, "network") != NULL);
+
+    json_t *value = equals[1] == '\0' ? NULL : option_value(name, equals + 1);
+
+    drop_former(body, name, value, json_object_get(body, "network") != NULL);
     if (options == NULL) {
         options = json_object();
         (void)json_object_set_new(body, "options", options);
@@ -185,7 +235,7 @@ static bool set_option(json_t *body, const char *text)
     if (equals[1] == '\0') {
         (void)json_object_del(options, name);
     } else {
-        (void)json_object_set_new(options, name, option_value(equals + 1));
+        (void)json_object_set_new(options, name, value);
     }
     return true;
 }
