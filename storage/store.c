@@ -155,6 +155,20 @@ int state_claim(struct store *s, const char *cluster, uint32_t node)
     return db_run(s->db, STATEMENT_META_INSERT);
 }
 
+static int update_derived(struct store *s)
+{
+    bool is_outdated = false;
+    int r = derivation_is_outdated(s->db, network_map_settings(s->map), &is_outdated);
+
+    if (r != 0 || !is_outdated) {
+        return r;
+    }
+    r = db_exec(s->db, "BEGIN IMMEDIATE");
+    r = r == 0 ? derivation_begin(&s->derivation, s->db, s->map, &s->setting, false) : r;
+    r = r == 0 ? state_derive(s) : r;
+    return r == 0 ? db_exec(s->db, "COMMIT") : r;
+}
+
 static int load_database(struct store *s, const struct store_options *options)
 {
     int r = state_load(s);
@@ -195,7 +209,7 @@ static int open_once(struct store **ret_store, const struct store_options *optio
         r = load_database(s, options);
     }
     if (r == 0) {
-        r = settings_store_add_blocks(s->db, network_map_settings(s->map));
+        r = update_derived(s);
     }
     if (r == 0) {
         *ret_store = s;

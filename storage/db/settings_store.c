@@ -1,6 +1,8 @@
 #include "storage/db/settings_store.h"
 
 #include <arpa/inet.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,6 +12,7 @@
 #include "storage/db/subnet6_store.h"
 #include "storage/settings/class_blocks.h"
 #include "storage/settings/names.h"
+#include "storage/settings/reservation_id.h"
 
 static int put_version(struct db *db, const struct setting_row *row)
 {
@@ -285,19 +288,6 @@ static int put_blocks(struct db *db, const struct settings *all)
     return r;
 }
 
-int settings_store_add_blocks(struct db *db, const struct settings *all)
-{
-    int64_t has_rows = 0;
-    int r = db_query_integer(db, "SELECT EXISTS (SELECT * FROM class_block)", &has_rows);
-
-    if (r != 0 || has_rows || !class_blocks_next(all, &(struct class_block){ 0 })) {
-        return r;
-    }
-    r = db_exec(db, "BEGIN IMMEDIATE");
-    r = r == 0 ? put_blocks(db, all) : r;
-    return r == 0 ? db_exec(db, "COMMIT") : r;
-}
-
 static int clear(struct db *db)
 {
     static const enum db_statement all[] = {
@@ -440,4 +430,41 @@ int derivation_step(struct derivation *d, struct db *db, const struct network_ma
     int r = d->cleared < d->last ? clear_some(d, db, &budget) : 0;
 
     return r == 0 && budget > 0 ? put_some(d, db, map, budget) : r;
+}
+
+/* Sets *@ret_id to that of the first reservation in a subnet that has no address, or to 0. */
+static int find_addressless(const struct settings *all, uint64_t *ret_id)
+{
+    struct derivation d = { .network = 0 };
+    struct reservation_location at;
+    const struct reservation *r = NULL;
+
+    *ret_id = 0;
+    while ((r = next_of_file(&d, all, &at)) != NULL) {
+        if (at.subnet != NULL && ip4_is_any(r->address)) {
+            return reservation_settings_id(at.network, at.subnet, r, ret_id);
+        }
+    }
+    return 0;
+}
+
+int derivation_is_outdated(struct db *db, const struct settings *all, bool *ret_is_outdated)
+{
+    const bool has_blocks = class_blocks_next(all, &(struct class_block){ 0 });
+    int64_t is_outdated = 0;
+    uint64_t id = 0;
+    char sql[192];
+    int r = find_addressless(all, &id);
+
+    (void)snprintf(
+        sql,
+        sizeof sql,
+        "SELECT %d AND NOT EXISTS (SELECT * FROM class_block) OR "
+        "%d AND NOT EXISTS (SELECT * FROM reservation WHERE id = %" PRIu64 ")",
+        has_blocks,
+        id != 0,
+        id);
+    r = r == 0 ? db_query_integer(db, sql, &is_outdated) : r;
+    *ret_is_outdated = is_outdated != 0;
+    return r;
 }

@@ -40,9 +40,6 @@ enum settings_store_outcome {
     SETTINGS_STORE_INVALID = 1, /* cannot be decoded, or fails settings_check() */
 };
 
-/* Derives the table `class_block` if a migration has left it empty. Returns 0 or ERR_*. */
-int settings_store_add_blocks(struct db *db, const struct settings *all);
-
 /* Decodes and validates @document, and builds its network map. The result is the same on every
  * node. Returns 0, ERR_* or SETTINGS_STORE_INVALID. */
 int settings_store_map(struct bytes document, uint64_t version, struct network_map **ret_map);
@@ -79,5 +76,9 @@ int derivation_begin(
 
 /* Processes about DERIVATION_STEP more rows. @map must be the same. Returns 0 or ERR_*. */
 int derivation_step(struct derivation *d, struct db *db, const struct network_map *map);
+
+/* Finds out whether a version before 0.7 has derived the tables from @all. They then lack its
+ * blocks, and a reservation without an address has one id in all subnets. Returns 0 or ERR_*. */
+int derivation_is_outdated(struct db *db, const struct settings *all, bool *ret_is_outdated);
 
 #endif
