@@ -146,8 +146,7 @@ int reservation_batch_try(
 
     int r = t.steps == NULL ? ERR_NOMEM : run(&t, map);
 
-    /* A table that has lost rows must not be used, and the log has them. */
-    ensure(t.steps == NULL || undo(&t) == 0);
+    r = t.steps != NULL && undo(&t) != 0 ? RESERVATION_BATCH_LOST : r;
 
     /* A host may hold an address by the reservation that it has now, so leases are checked
      * against the present state. */

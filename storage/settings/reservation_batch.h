@@ -25,9 +25,10 @@ struct reservation_batch {
 
 enum reservation_batch_outcome {
     RESERVATION_BATCH_STALE = 1, /* a version is not the current one, or an id occurs twice */
+    RESERVATION_BATCH_LOST = 2,  /* no memory to put rows back: the map must not be used again */
 };
 
-/* @map must be the map of @context. Returns 0, ERR_NOMEM or RESERVATION_BATCH_STALE. */
+/* @map must be the map of @context. Returns 0, ERR_NOMEM or a reservation_batch_outcome. */
 int reservation_batch_try(
     const struct reservation_batch *batch,
     struct network_map *map,

@@ -206,8 +206,10 @@ int store_try_reservations(
     struct store *s, const struct reservation_batch *batch, struct instant now)
 {
     const struct lease6_context context = store6_context(s, now);
+    const int r = reservation_batch_try(batch, s->map, &context, s->leases, store_level(s));
 
-    return reservation_batch_try(batch, s->map, &context, s->leases, store_level(s));
+    ensure(r != RESERVATION_BATCH_LOST); /* the node must stop, and the database has the rows */
+    return r;
 }
 
 /* A lease of the address is not affected: it runs until its promise and hold end. */

@@ -123,7 +123,7 @@ int row_changes_try(
     const int r = reservation_batch_try(&batch, a->s->map, &context, a->s->leases, a->level);
 
     result->outcome = r == RESERVATION_BATCH_STALE ? OUTCOME_STALE : first.outcome;
-    return r < 0 ? r : 0;
+    return r < 0 || r == RESERVATION_BATCH_LOST ? ERR_NOMEM : 0;
 }
 
 /* --- the change --- */

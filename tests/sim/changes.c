@@ -30,11 +30,22 @@ void changes_add_secrets(void)
 void changes_sign(const struct store *s, struct command *c)
 {
     static const enum command_kind of_operators[] = {
-        COMMAND_PUT_SETTINGS,  COMMAND_PUT_RESERVATION, COMMAND_DELETE_RESERVATION,
-        COMMAND_BLOCK,         COMMAND_UNBLOCK,         COMMAND_LABEL,
-        COMMAND_REVOKE_LEASE,  COMMAND_REVOKE_LEASE6,   COMMAND_IMPORT_LEASE,
-        COMMAND_IMPORT_LEASE6, COMMAND_CHANGE_NODE,     COMMAND_TAKE_NAME,
-        COMMAND_ADD_TOKEN,     COMMAND_REMOVE_TOKEN,    COMMAND_CHANGE_SECRETS,
+        COMMAND_PUT_SETTINGS,
+        COMMAND_PUT_RESERVATION,
+        COMMAND_DELETE_RESERVATION,
+        COMMAND_BLOCK,
+        COMMAND_UNBLOCK,
+        COMMAND_LABEL,
+        COMMAND_REVOKE_LEASE,
+        COMMAND_REVOKE_LEASE6,
+        COMMAND_IMPORT_LEASE,
+        COMMAND_IMPORT_LEASE6,
+        COMMAND_CHANGE_NODE,
+        COMMAND_TAKE_NAME,
+        COMMAND_ADD_TOKEN,
+        COMMAND_REMOVE_TOKEN,
+        COMMAND_CHANGE_SECRETS,
+        COMMAND_PUT_RESERVATIONS,
     };
 
     for (unsigned i = 0; is_on && i < ARRAY_LENGTH(of_operators); i++) {

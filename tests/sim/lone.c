@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "proto/reservation_changes.h"
 #include "sim/breaks.h"
 #include "sim/check.h"
 #include "sim/reserved_alone.h"
@@ -82,6 +83,32 @@ static void unreserve(struct world *w, struct node *n, unsigned id)
                            .delete_reservation = { .id = id } });
 }
 
+/* The host of @id gets the address of @other, whose host gets that of @id or loses its own. */
+static void swap(struct world *w, struct node *n, unsigned id, unsigned other)
+{
+    const bool is_removed = random_chance(&chance, 300);
+    uint8_t buffer[256];
+    struct writer changes = writer_of(buffer, sizeof buffer);
+    struct arena arena;
+
+    arena_init(&arena);
+    world_trace(w, "the operator swaps the reservations %u and %u", id, other);
+    for (unsigned i = 0; i < 2; i++) {
+        const struct operator_reservation *row = find(n, i == 0 ? other : id);
+        struct reservation r = find(n, i == 0 ? id : other)->value;
+        struct changed_reservation c = { .id = row->id, .expected_version = row->version };
+
+        r.address = row->value.address;
+        require((i == 1 && is_removed) || reservation_encode(&r, &arena, &c.value.encoded) == 0);
+        changed_reservation_write(&changes, &c);
+    }
+    node_propose(
+        n,
+        &(struct command){ .kind = COMMAND_PUT_RESERVATIONS,
+                           .put_reservations.changes = writer_done(&changes) });
+    arena_deinit(&arena);
+}
+
 /* With the planted bug, the operator keeps its rule: no reservation is replaced, and an address is
  * reserved anew only when no member has had its reservation for longer than a short lease. */
 static void tend(struct world *w, struct node *n, unsigned id)
@@ -97,7 +124,15 @@ static void tend(struct world *w, struct node *n, unsigned id)
     } else if (random_chance(&chance, MOVE_PER_MILLE)) {
         counts.moves++;
         counts.moves_meanwhile += !is_calm(w);
-        (waits || random_chance(&chance, 500) ? unreserve : reserve)(w, n, id);
+
+        const unsigned other = id % N_RESERVED + 1;
+
+        if (!waits && find(n, other) != NULL && store_has(node_store(n), FEATURE_CHANGE_SETS) &&
+            random_chance(&chance, 300)) {
+            swap(w, n, id, other);
+        } else {
+            (waits || random_chance(&chance, 500) ? unreserve : reserve)(w, n, id);
+        }
     }
 }
 
