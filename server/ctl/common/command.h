@@ -49,7 +49,7 @@ enum ctl_exit {
     X(RELAY_ID, "relay-id", 0, "ID", "DUID of the relay (DHCPv6 option 53)")                    \
     X(NETWORK, "network", 0, "NAME", "network of a reservation for IPv6 alone")                           \
     X(HOSTNAME, "hostname", 0, "NAME", "host name for the client")                                        \
-    X(OPTION, "option", 0, "NAME=VALUE", "a DHCP option; [A, B] is a list; repeatable")                   \
+    X(OPTION, "option", 0, "NAME=VALUE", "a DHCP option, as in the settings; repeatable")                 \
     X(NEXT_SERVER, "next-server", 0, "ADDRESS", "boot server of the client (siaddr)")                     \
     X(BOOT_FILE, "boot-file", 0, "NAME", "its boot file")                                                 \
     X(SERVER_NAME, "server-name", 0, "NAME", "name of the boot server")                                   \
