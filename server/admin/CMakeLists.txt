@@ -166,6 +166,7 @@ add_library(admin STATIC
   reservations/blocks.c
   reservations/change_calls.c
   reservations/change_set.c
+  reservations/class_unblock.c
   reservations/make_static.c
   reservations/reservation_export.c
   reservations/reservation_import.c

@@ -255,7 +255,7 @@ const struct ctl_command ctl_commands[] = {
         .name = "block remove",
         .request = REQUEST(delete_block),
         .done = "unblocked",
-        .options = OPTIONS(BLOCK_OPTIONS),
+        .options = OPTIONS(BLOCK_OPTIONS, OPT(EDIT_SETTINGS)),
         .run = ctl_block_change,
     },
     {

@@ -11,6 +11,7 @@ from openapi import DOCUMENT, LATER_WORD, check, lone_node, mistakes, resolve
 ELSEWHERE = {("getSettings", "404"),  # a node that was never given any
              ("addInvitation", "409"),  # a node without HTTPS: test_json
              ("getTrust", "409"),  # a damaged certificate: test_trust
+             ("deleteBlock", "409"), ("deleteBlock", "412"),  # a block of the settings: test_unblock; a race with their change
              ("finishUpgrade", "409"),  # a node that is behind: test_upgrade
              *(("enterSetup", status) for status in ("200", "401", "403")),  # a first start: test_setup
              ("runSetupStep", "200"), ("runSetupStep", "422"),

@@ -5,7 +5,10 @@
 #include "server/admin/leases/no_lease.h"
 #include "server/admin/leases/one_lease.h"
 #include "server/admin/reservations/block_value.h"
+#include "server/admin/reservations/change_set.h"
+#include "server/admin/reservations/class_unblock.h"
 #include "server/config/values.h"
+#include "server/json/member.h"
 
 /* The handlers for blocks (deny list entries) of clients and addresses, and for labels (operators'
  * names for clients), which identify a client in the same way. */
@@ -199,14 +202,44 @@ void api_put_label(const struct http_request *request, struct http_answer *answe
     put_label(request, answer, call, subject);
 }
 
+/* Returns how many blocks of @subject are `rows` and `classes`, or NULL with @answer filled in. */
+static json_t *count_blocks(
+    const struct http_request *request, struct http_answer *answer, struct block_subject subject)
+{
+    char hex[2 * UINT8_MAX + 1], sql[sizeof hex + 256];
+
+    (void)snprintf(
+        sql,
+        sizeof sql,
+        "SELECT (SELECT count(*) FROM block WHERE kind = k AND value = v) AS rows, "
+        "(SELECT count(DISTINCT class) FROM class_block WHERE kind = k AND value = v) AS classes "
+        "FROM (SELECT '%s' AS k, x'%s' AS v)",
+        block_kind_name(subject.kind),
+        bytes_format_hex(subject.value, '\0', hex, sizeof hex));
+    return handler_find_row(request, answer, sql, "");
+}
+
+/* Lifts one block. That of a command goes first, because the role operate may lift it. */
 void api_delete_block(const struct http_request *request, struct http_answer *answer)
 {
+    static const char remains[] = "the settings still block this client; repeat this to lift that";
     struct unblock_command unblock;
     struct call *call = new_call(request, answer, &unblock.subject);
+    json_t *counts = call == NULL ? NULL : count_blocks(request, answer, unblock.subject);
+    const long long n_classes = member_number(counts, "classes");
 
-    if (call != NULL) {
-        call->note = NULL;
+    if (counts != NULL && (n_classes == 0 || member_number(counts, "rows") > 0)) {
+        call->note = n_classes > 0 ? remains : NULL;
         call->command = (struct command){ .kind = COMMAND_UNBLOCK, .unblock = unblock };
         handler_answer_change(request, answer, call);
+    } else {
+        json_t *result = counts == NULL ? NULL : class_unblock(request, answer, unblock.subject);
+
+        if (result != NULL && n_classes > 1) {
+            (void)json_object_set_new(result, "note", json_string(remains));
+        }
+        change_set_answer(answer, result);
+        (void)call_free(call);
     }
+    json_decref(counts);
 }
