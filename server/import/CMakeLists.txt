@@ -6,6 +6,7 @@ add_library(import STATIC
   compare/answer.c
   compare/client.c
   compare/compare.c
+  compare/global.c
   compare/ipv6.c
   compare/rows.c
   dhcpd/access.c
@@ -81,6 +82,7 @@ add_library(import STATIC
   kea/class.c
   kea/dns.c
   kea/flags.c
+  kea/global.c
   kea/host.c
   kea/host_json.c
   kea/files.c
@@ -99,6 +101,8 @@ add_library(import STATIC
   plan/dns.c
   plan/dns_finalize.c
   plan/dns_yaml.c
+  plan/global_hosts.c
+  plan/global_hosts6.c
   plan/identifier.c
   plan/ipv6.c
   plan/join.c

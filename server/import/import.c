@@ -7,6 +7,7 @@
 #include "proto/settings.h"
 #include "server/config/charset_choice.h"
 #include "server/import/plan/dns.h"
+#include "server/import/plan/global_hosts.h"
 #include "server/import/plan/ipv6.h"
 #include "server/import/plan/named.h"
 #include "server/import/plan/options.h"
@@ -171,10 +172,23 @@ static void note_server_identifiers(struct plan *p)
     }
 }
 
+static void note_level(struct plan *p, const struct import_options *options)
+{
+    if (options->without_global_hosts && p->global_hosts != NULL) {
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            0,
+            "hosts that hold in every network are global reservations: the cluster's feature level "
+            "is too low for them; apply the settings after leasehold upgrade finish");
+    }
+}
+
 static void finalize_ipv4(struct plan *p, const struct import_options *options)
 {
     plan_finalize_reservations(p);
     plan_finalize_identifiers(p);
+    plan_finalize_global_hosts(p);
     plan_finalize_octets(p);
     plan_finalize_probes(p);
     plan_finalize_precedence(p);
@@ -189,6 +203,8 @@ static void forget_ipv4(struct plan *p)
 {
     p->global = (struct plan_scope){ .options = NULL };
     p->classes = NULL;
+    p->global_hosts = NULL;
+    p->global_hosts_by_client = (struct name_index){ .n = 0 };
     p->definitions = NULL;
     plan_reindex(p);
 }
@@ -213,14 +229,19 @@ int import_configuration(
         plan_add_name(p, &p->server_duids, plan_text(p, "%s", duid->name));
     }
     plan_finalize_names(p);
+    if (p->networks == NULL && p->ipv6 != NULL) {
+        forget_ipv4(p);
+    }
+    if (p->ipv6 != NULL) {
+        plan_pair_global_hosts(p);
+    }
     if (p->networks != NULL) {
         finalize_ipv4(p, options);
-    } else if (p->ipv6 != NULL) {
-        forget_ipv4(p);
     }
     if (p->ipv6 != NULL) {
         plan_finalize_ipv6(p->ipv6);
         plan_finalize_named(p);
+        plan_join_global_hosts(p);
         plan_join_ipv6(p);
     }
     if (p->networks == NULL) {
@@ -231,6 +252,7 @@ int import_configuration(
     p->pair_serves_alone = options->pair_serves_alone;
     note_many(p);
     r = plan_is_exhausted(p) ? ERR_NOMEM : plan_validate(p);
+    note_level(p, options);
     note_server_identifiers(p);
     plan_note_dns_steps(p, options->keys_file);
     return r;

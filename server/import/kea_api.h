@@ -22,6 +22,9 @@ json_t *kea_api_host4(const struct reservation *r);
 /* @reserved has the @n full addresses and the prefixes of @r. */
 json_t *kea_api_host6(const struct reservation *r, const struct prefix6 *reserved, unsigned n);
 
+/* Returns true if the global reservation @r is a host of the family. */
+bool kea_api_is_of_family(const struct reservation *r, bool is_ipv6);
+
 /* Returns the identifier that Kea's "flex-id" stands for: a relay's id that Kea has no member for,
  * if @r has no other identifier. Otherwise it is empty. */
 struct bytes kea_api_flex_id(const struct reservation *r, bool is_ipv6);

@@ -1225,3 +1225,43 @@ networks:
       - {range: "::-::ffff:ffff:ffff:ffff"}
     delegation:
     - {prefix: "wide::/48", length: 48}
+=== a lease without an address is for the subnets of its server, or without one for all
+/ip address
+add address=10.7.0.1/24 interface=e1
+add address=10.8.0.1/24 interface=e2
+/ip dhcp-server
+add interface=e1 name=one
+add interface=e2 name=two
+/ip dhcp-server network
+add address=10.7.0.0/24 dns-server=10.7.0.1
+add address=10.8.0.0/24 dns-server=10.7.0.1
+/ip dhcp-server lease
+add mac-address=02:00:00:00:00:01 lease-time=1h
+add mac-address=02:00:00:00:00:02 lease-time=1h server=two
+--- told
+0 changed: the nodes ping an address before they offer it, as RouterOS does: let the firewall pass their pings to relayed subnets, or remove conflict-detection there
+--- made
+networks:
+- name: one
+  authoritative: yes
+  lease-time: 30m
+  subnets:
+  - subnet: 10.7.0.0/24
+    conflict-detection: yes
+    options:
+      domain-name-servers: 10.7.0.1
+- name: two
+  authoritative: yes
+  lease-time: 30m
+  subnets:
+  - subnet: 10.8.0.0/24
+    conflict-detection: yes
+    options:
+      domain-name-servers: 10.7.0.1
+    reservations:
+    - {hw-address: "02:00:00:00:00:02", classes: [lease-1h]}
+classes:
+- name: lease-1h
+  lease-time: 1h
+reservations:
+- {hw-address: "02:00:00:00:00:01", classes: [lease-1h]}

@@ -16,11 +16,8 @@ networks:
     - {range: 192.0.2.10-192.0.2.100}
     - {range: 192.0.2.150-192.0.2.160, classes: [unknown-clients]}
     reservations:
-    - {client-id: 0x01020a}
     - {hw-address: "02:00:00:00:00:07", address: 192.0.2.7, hostname: printer, next-server: 192.0.2.6, boot-file: printer.img,
       server-name: boothost}
-    - {hw-address: "02:00:00:00:00:08", comment: roams}
-    - {hw-address: "02:00:00:00:00:09", hostname: roamer, comment: anywhere}
 - name: campus
   authoritative: yes
   subnets:
@@ -28,13 +25,14 @@ networks:
     conflict-detection: yes
     pools:
     - {range: 198.51.100.9}
-    reservations:
-    - {hw-address: "02:00:00:00:00:09", hostname: roamer, comment: anywhere}
   - subnet: 198.51.100.128/25
     conflict-detection: yes
     reservations:
     - {client-id: 0x01020a, address: 198.51.100.200, comment: id}
-    - {hw-address: "02:00:00:00:00:09", hostname: roamer, comment: anywhere}
 classes:
 - name: unknown-clients
   match: {not: {known: yes}}
+reservations:
+- {client-id: 0x01020a}
+- {hw-address: "02:00:00:00:00:08", comment: roams}
+- {hw-address: "02:00:00:00:00:09", hostname: roamer, comment: anywhere}

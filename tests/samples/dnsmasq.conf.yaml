@@ -20,7 +20,6 @@ networks:
     - {range: 192.168.5.50-192.168.5.150}
     reservations:
     - {hw-address: "02:00:00:00:00:21", address: 192.168.5.21, hostname: lathe, classes: [lease-infinite]}
-    - {hw-address: "02:00:00:00:00:24", hostname: saw}
     - {hw-address: "02:00:00:00:00:25", address: 192.168.5.25, classes: [red]}
     - {hw-address: "02:00:00:00:00:23", address: 192.168.5.23, hostname: mill}
 - name: 192.168.6.0
@@ -30,7 +29,6 @@ networks:
     conflict-detection: yes
     lease-time: 1h
     reservations:
-    - {hw-address: "02:00:00:00:00:24", hostname: saw}
     - {client-id: "01:02:03", address: 192.168.6.22}
 classes:
 - name: lease-infinite
@@ -44,3 +42,5 @@ classes:
   boot-file: red.efi
   options:
     ntp-servers: 192.168.5.9
+reservations:
+- {hw-address: "02:00:00:00:00:24", hostname: saw}

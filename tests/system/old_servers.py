@@ -92,9 +92,9 @@ class OldServer:
 class Asker:
     """A client that asks a server of its LAN, itself or through a relay, and keeps what it was told."""
 
-    def __init__(self, name, mac, options=(), client_id=None, relay=False, wanted=WANTED):
+    def __init__(self, name, mac, options=(), client_id=None, relay=False, wanted=WANTED, giaddr=FAR):
         self.name, self.mac, self.client_id = name, bytes.fromhex(mac.replace(":", "")), client_id
-        self.options, self.relay, self.wanted = list(options), relay, wanted
+        self.options, self.relay, self.wanted, self.giaddr = list(options), relay, wanted, giaddr
 
     def ask(self, lab, client_namespace, server_namespace, seconds=ANSWER_S):
         """The ACK, or None when nobody answers."""
@@ -105,7 +105,7 @@ class Asker:
         if self.relay:
             shown = lab.ip(server_namespace, "link", "show", "lan0")
             mac = re.search(r"link/ether (\S+)", shown)[1]
-            how = {"giaddr": FAR, "source": RELAY, "ports": (67, 67), "to": ADDRESS,
+            how = {"giaddr": self.giaddr, "source": RELAY, "ports": (67, 67), "to": ADDRESS,
                    "to_mac": bytes.fromhex(mac.replace(":", ""))}
         client.new_transaction()
         client.send(DISCOVER, **how)

@@ -7,6 +7,7 @@ import subprocess
 
 import https
 import pytest
+from commands import ctl
 from conftest import LEASEHOLD, ROOT, apply_settings, ask_for_text, no_crash, offline_ca_lab
 from dhcp6 import ia_na, ia_pd
 from https import JSON
@@ -134,6 +135,37 @@ def test_a_reservation_is_added_read_changed_and_deleted(node):
     ask(node, "reservation-add", host)  # without "reservation", as one version of Foreman's provider sends it
     ask(node, "reservation-del", {"subnet-id": 7, "ip-address": "192.168.77.21"})
     assert stored(node, "192.168.77.21") is None
+
+
+def test_subnet_0_has_the_global_reservations(node):
+    host = {"subnet-id": 0, "hw-address": "02:00:00:00:02:01", "hostname": "roamer", "client-classes": ["lab"]}
+    key = {"subnet-id": 0, "identifier-type": "hw-address", "identifier": host["hw-address"]}
+    ask(node, "reservation-get-all", {"subnet-id": 0}, 3)
+    ask(node, "reservation-get", key | {"identifier": "02:00:00:00:00:99"}, 3)
+    ask(node, "reservation-add", {"reservation": host})
+    ask(node, "reservation-add", {"reservation": {**host, "subnet-id": 7, "ip-address": "192.168.77.23"}})
+    assert node.sql("select count(*) from reservations where hostname = 'roamer' and network is null") == [(1,)]
+    got = ask(node, "reservation-get", key)
+    assert got.items() > host.items() and ask(node, "reservation-get-all", {"subnet-id": 0})["hosts"] == [got]
+    assert {h["subnet-id"] for h in ask(node, "reservation-get-by-hostname", {"hostname": "roamer"})["hosts"]} == {0, 7}
+    assert got not in ask(node, "reservation-get-all", {"subnet-id": 7})["hosts"]
+    assert [h | {"subnet-id": 0} for h in ask(node, "config-get")["Dhcp4"]["reservations"]] == [got]
+
+    # The exports have it, though a command made it.
+    assert json.loads(node.ctl("settings", "export", "kea"))["Dhcp4"]["reservations"][0]["hostname"] == "roamer"
+    rows = csv.DictReader(node.ctl("reservation", "export", "--format", "csv").splitlines())
+    assert sorted(r["network"] for r in rows if r["hostname"] == "roamer") == ["", "lan"]
+    assert "02:00:00:00:02:01 in every network: it has no address" in ctl(node, "reservation", "export", "--format", "rsc")[2]
+
+    # One reservation serves both families.
+    ask(node, "reservation-update", {"reservation": {**host, "option-data": [{"name": "dns-servers", "data": "2001:db8::53"}]}},
+        family=6)
+    assert ask(node, "reservation-get", key, family=6)["option-data"][0]["data"] == "2001:db8::53"
+    assert ask(node, "reservation-get", key) == got
+    assert "both IPv4 and IPv6" in ask(node, "reservation-del", key, 1)
+    ask(node, "reservation-del", key, family=6)
+    ask(node, "reservation-get", key, 3)
+    ask(node, "reservation-del", key | {"subnet-id": 7})
 
 
 def test_a_client_of_ipv6_gets_its_reservation(node):

@@ -180,15 +180,41 @@ static bool follow_prefix(struct arena *arena, struct reservation *r, const stru
     return true;
 }
 
+/* Says in @fields where the host belongs: in @s, or in the subnet 0 of the global ones. */
+static bool place(struct kea_call *c, json_t *fields, const struct kea_subnet *s)
+{
+    static const char *const addresses[] = { "address", "address6", "prefixes" };
+    char prefix[PREFIX6_TEXT_MAX];
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(addresses) && s->id == 0; i++) {
+        if (json_object_get(fields, addresses[i]) != NULL) {
+            return kea_say(
+                c,
+                KEA_ERROR,
+                "'subnet-id': a global reservation has no address or prefix; give the id of "
+                "their subnet");
+        }
+    }
+    if (s->id == 0 && kea_is_ipv6(c) && json_object_get(fields, "options") != NULL) {
+        (void)json_object_set(fields, "options6", json_object_get(fields, "options"));
+        (void)json_object_del(fields, "options");
+    } else if (s->id != 0 && kea_is_ipv6(c)) {
+        (void)json_object_set_new(fields, "network", json_string(s->network));
+    } else if (s->id != 0 && json_object_get(fields, "address") == NULL) {
+        (void)json_object_set_new(fields, "subnet", json_string(kea_subnet_format(s, prefix)));
+    }
+    return true;
+}
+
 /* Returns a call that puts the host of the arguments, and its subnet; or NULL. */
 static struct call *read_put(struct kea_call *c, struct kea_subnet *ret_subnet)
 {
     const json_t *host = find_host(c);
+    const uint32_t id = (uint32_t)member_number(host, "subnet-id");
     char error[KEA_API_ERROR_MAX];
-    char prefix[PREFIX6_TEXT_MAX];
 
-    if (host == NULL ||
-        !kea_subnets_find(c, (uint32_t)member_number(host, "subnet-id"), ret_subnet)) {
+    *ret_subnet = (struct kea_subnet){ .id = 0 };
+    if (host == NULL || (id != 0 && !kea_subnets_find(c, id, ret_subnet))) {
         return NULL;
     }
 
@@ -198,17 +224,12 @@ static struct call *read_put(struct kea_call *c, struct kea_subnet *ret_subnet)
         (void)kea_say(c, KEA_ERROR, "the reservation cannot be kept as it is: %s", error);
         return NULL;
     }
-    if (kea_is_ipv6(c)) {
-        (void)json_object_set_new(fields, "network", json_string(ret_subnet->network));
-    } else if (json_object_get(fields, "address") == NULL) {
-        (void)json_object_set_new(
-            fields, "subnet", json_string(kea_subnet_format(ret_subnet, prefix)));
-    }
 
     struct call *call = reservation_call_new(c->request, &reservation_put_task);
     struct reservation_input *input = call == NULL ? NULL : call->input;
     bool is_good =
-        call != NULL && parse(c, fields, call) && check_subnet(c, &input->value, ret_subnet) &&
+        call != NULL && place(c, fields, ret_subnet) && parse(c, fields, call) &&
+        check_subnet(c, &input->value, ret_subnet) &&
         (!ret_subnet->is_named || follow_prefix(&call->arena, &input->value, ret_subnet));
 
     json_decref(fields);
@@ -293,7 +314,9 @@ static struct kea_host_query query_of(const struct reservation *r, uint32_t subn
         { KEA_HOST_DUID,       r->duid       },
         { KEA_HOST_CIRCUIT_ID, r->circuit_id },
     };
-    struct kea_host_query q = { .subnet_id = subnet_id, .key = KEA_HOST_HW_ADDRESS };
+    struct kea_host_query q = { .subnet_id = subnet_id,
+                                .is_global = subnet_id == 0,
+                                .key = KEA_HOST_HW_ADDRESS };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
         if (keys[i].value.n > 0 && keys[i].value.n <= sizeof q.identifier.octets) {
@@ -323,7 +346,7 @@ static void merge(struct reservation_input *input, const struct kea_host *old, b
         r.options6 = fresh->options6;
         input->subnet_id = old->row_subnet;
         /* Without an IPv6 part, the DHCPv4 client would have to send the DUID as well. */
-        if (r.hw_address.n > 0 && !reservation_has_ipv6(&r)) {
+        if (r.hw_address.n > 0 && !reservation_has_ipv6(&r) && !r.is_global) {
             r.duid = bytes_of(NULL, 0);
         }
     } else {
@@ -362,7 +385,12 @@ void kea_reservation_update(struct kea_call *c)
 /* Kea has a host for each family, so its clients do not expect the other one to go too. */
 static bool check_one_family(struct kea_call *c, const struct kea_host *h)
 {
-    return h->value.network.n > 0 || !reservation_has_ipv6(&h->value) ||
+    const struct reservation *r = &h->value;
+    const bool has_ipv4 = !r->is_global ||
+                          r->options.n + r->boot.file.n + r->boot.server_name.n > 0 ||
+                          !ip4_is_any(r->boot.next_server);
+
+    return r->network.n > 0 || (kea_is_ipv6(c) ? !has_ipv4 : !reservation_has_ipv6(r)) ||
            kea_say(
                c,
                KEA_ERROR,

@@ -109,8 +109,27 @@ static bool locate6(
     return kept != NULL;
 }
 
+/* Returns true if the query selects @r by its place. Fills in the IPv6 part of @h. */
+static bool locate(
+    struct call *call,
+    const struct network *n,
+    const struct subnet *subnet,
+    const struct reservation *r,
+    struct kea_host *h)
+{
+    const struct scan *s = call->input;
+
+    if (r->is_global || s->query.is_global) {
+        return r->is_global && s->query.subnet_id == 0 && s->query.key != KEA_HOST_ADDRESS &&
+               kea_api_is_of_family(r, s->is_ipv6);
+    }
+    return s->is_ipv6
+               ? n != NULL && (subnet == NULL || reservation_has_ipv6(r)) && locate6(call, n, r, h)
+               : subnet != NULL && (s->query.subnet_id == 0 || s->query.subnet_id == h->subnet_id);
+}
+
 /* Adds @r, which has the query's key, if it is in the query's subnet. @subnet is NULL for an
- * IPv6-only reservation. Returns the host, or NULL. */
+ * IPv6-only or global reservation. Returns the host, or NULL. */
 static struct kea_host *take(
     struct call *call,
     const struct network *n,
@@ -119,12 +138,8 @@ static struct kea_host *take(
 {
     struct scan *s = call->input;
     struct kea_host h = { .subnet_id = subnet == NULL ? 0 : kea_id_of_subnet(subnet) };
-    bool is_selected =
-        s->is_ipv6
-            ? n != NULL && (subnet == NULL || reservation_has_ipv6(r)) && locate6(call, n, r, &h)
-            : subnet != NULL && (s->query.subnet_id == 0 || s->query.subnet_id == h.subnet_id);
 
-    if (!is_selected) {
+    if (!locate(call, n, subnet, r, &h)) {
         return NULL;
     }
     if (reservation_encode(r, &call->arena, &h.encoded) != 0) {
@@ -227,13 +242,16 @@ bool kea_host_query_read(struct kea_call *c, struct kea_host_query *ret)
         { "circuit-id", KEA_HOST_CIRCUIT_ID, IDENTIFIER_CLIENT_ID },
         { "flex-id",    KEA_HOST_FLEX_ID,    IDENTIFIER_CLIENT_ID },
     };
-    struct kea_subnet subnet = { .id = 0 };
 
-    if (kea_has(c, "subnet-id") &&
-        !kea_subnets_find(c, (uint32_t)member_number(c->arguments, "subnet-id"), &subnet)) {
+    const uint32_t id = (uint32_t)member_number(c->arguments, "subnet-id");
+    struct kea_subnet subnet;
+
+    if (id != 0 && !kea_subnets_find(c, id, &subnet)) {
         return false;
     }
-    *ret = (struct kea_host_query){ .subnet_id = subnet.id, .key = KEA_HOST_ADDRESS };
+    *ret = (struct kea_host_query){ .subnet_id = id,
+                                    .is_global = id == 0 && kea_has(c, "subnet-id"),
+                                    .key = KEA_HOST_ADDRESS };
     if (kea_has(c, "ip-address") && !kea_has(c, "identifier") && !kea_has(c, "identifier-type")) {
         return kea_read_address(c, "ip-address", &ret->address);
     }

@@ -9,7 +9,8 @@
  * that were added by command. Kea calls them hosts.
  *
  * An IPv6 reservation belongs to a network. It is listed under the first subnet in which it has an
- * address, or else under the network's first, and is found through any subnet of the network.
+ * address, or else under the network's first, and is found through any subnet of the network. A
+ * global one is listed for each family whose clients it can match.
  */
 enum kea_host_key {
     KEA_HOST_ANY,
@@ -24,6 +25,7 @@ enum kea_host_key {
 
 struct kea_host_query {
     uint32_t subnet_id; /* 0: all */
+    bool is_global;     /* only the global ones, which Kea lists under the subnet 0 */
     enum kea_host_key key;
     char hostname[256];
     struct lease_address address;

@@ -80,7 +80,6 @@ static void answer_list(struct kea_call *c, struct kea_host_query *q, size_t lim
     }
 }
 
-/* Subnet 0 stands for Kea's global reservations, of which there are none. */
 static void list_hosts(struct kea_call *c, struct kea_host_query q, size_t limit, bool is_page)
 {
     struct kea_subnet subnet;
@@ -88,9 +87,7 @@ static void list_hosts(struct kea_call *c, struct kea_host_query q, size_t limit
     q.subnet_id = (uint32_t)member_number(c->arguments, "subnet-id");
     q.cursor.source = (uint32_t)member_number(c->arguments, "source-index");
     q.cursor.from = (uint32_t)member_number(c->arguments, "from");
-    if (kea_has(c, "subnet-id") && q.subnet_id == 0) {
-        q.cursor.source = RESERVATIONS_END;
-    }
+    q.is_global = kea_has(c, "subnet-id") && q.subnet_id == 0;
     limit = limit > KEA_LIST_MAX ? KEA_LIST_MAX + 1 : limit;
     if ((q.subnet_id == 0 || kea_subnets_find(c, q.subnet_id, &subnet)) && kea_enter(c, limit)) {
         answer_list(c, &q, limit, is_page);

@@ -177,11 +177,10 @@ bool kea_subnets_find(struct kea_call *c, uint32_t id, struct kea_subnet *ret)
         (void)kea_say(
             c,
             KEA_ERROR,
-            "'subnet-id': no IPv%u subnet has the id %" PRIu32 "; subnet%u-list has the ids%s",
+            "'subnet-id': no IPv%u subnet has the id %" PRIu32 "; subnet%u-list has the ids",
             kea_version(c),
             id,
-            kea_version(c),
-            id == 0 ? ", and there are no global reservations" : "");
+            kea_version(c));
         is_good = false;
     } else if (is_good) {
         *ret = found.at[0];
@@ -338,8 +337,28 @@ static bool write_all(
     return true;
 }
 
-/* Answers with @opening, the subnets, the members of @more_take, and @closing. Too many
- * reservations are left out rather than refused, so that a client can still list the subnets. */
+/* Sets the members of the configuration @top for the global reservations among @by_subnet. */
+static bool set_global_hosts(json_t *top, const json_t *by_subnet)
+{
+    const json_t *texts = json_object_get(by_subnet, "0");
+    json_t *hosts = json_array();
+    bool is_whole = true;
+
+    for (size_t i = 0; i < json_array_size(texts) && is_whole; i++) {
+        json_t *host = json_loads(json_string_value(json_array_get(texts, i)), 0, NULL);
+
+        is_whole = json_array_append_new(hosts, host) == 0;
+    }
+    is_whole = is_whole && (texts == NULL ||
+                            (json_object_set(top, "reservations", hosts) == 0 &&
+                             json_object_set_new(top, "reservations-global", json_true()) == 0));
+    json_decref(hosts);
+    return is_whole;
+}
+
+/* Answers with @opening, the subnets, the members of the configuration @more_take if that is not
+ * NULL, and @closing. Too many reservations are left out rather than refused, so that a client can
+ * still list the subnets. */
 static void answer_subnets(
     struct kea_call *c,
     const struct kea_subnets *all,
@@ -348,11 +367,13 @@ static void answer_subnets(
     const char *closing)
 {
     struct host_texts hosts = { .by_subnet = json_object(), .is_ipv6 = kea_is_ipv6(c) };
-    struct kea_host_query q = { .subnet_id = all->n == 1 ? all->at[0].id : 0 };
+    struct kea_host_query q = { .subnet_id = all->n == 1 && more_take == NULL ? all->at[0].id : 0 };
     struct kea_list out;
 
     kea_list_open(&out, opening);
     if (!kea_hosts_scan(c, &q, KEA_LIST_MAX + 1, keep_host, &hosts) || hosts.has_failed ||
+        (more_take != NULL && hosts.n <= KEA_LIST_MAX &&
+         !set_global_hosts(more_take, hosts.by_subnet)) ||
         !write_all(c, all, hosts.n > KEA_LIST_MAX ? NULL : hosts.by_subnet, &out)) {
         kea_list_drop(&out);
         json_decref(more_take);

@@ -19,13 +19,17 @@ static int compare_addresses(const struct reservation *a, const struct reservati
 
 /* --- merging the added ones into the settings --- */
 
-/* Orders reservations so that those of one subnet, or of one network's IPv6, are adjacent. */
+/* Orders reservations so that those of one subnet, or of one network's IPv6, are adjacent. The
+ * global ones come last. */
 static int by_scope(const void *left, const void *right)
 {
     const struct added *a = left;
     const struct added *b = right;
     int order = bytes_compare(a->value.network, b->value.network);
 
+    if (a->value.is_global != b->value.is_global) {
+        return a->value.is_global ? 1 : -1;
+    }
     if (order == 0 && a->address.value != b->address.value) {
         return a->address.value < b->address.value ? -1 : 1;
     }
@@ -102,9 +106,21 @@ static void join(struct stored_reservations *s, struct added_list *list)
         return;
     }
     qsort(list->at, list->n, sizeof *list->at, by_scope);
+
+    struct added_list local = *list;
+
+    while (local.n > 0 && local.at[local.n - 1].value.is_global) {
+        local.n--;
+    }
+    append(
+        &s->arena,
+        &s->settings.reservations,
+        &s->settings.n_reservations,
+        list->at + local.n,
+        list->n - local.n);
     for (unsigned i = 0; i < s->settings.n_networks; i++) {
         networks[i] = s->settings.networks[i];
-        join_network(&s->arena, list, &networks[i]);
+        join_network(&s->arena, &local, &networks[i]);
     }
     s->settings.networks = networks;
 }
@@ -114,8 +130,11 @@ static void join(struct stored_reservations *s, struct added_list *list)
 /* Writes all reservations of @settings to @at, unless that is NULL. Returns their number. */
 static size_t list_all(const struct settings *settings, struct stored_reservation *at)
 {
-    size_t count = 0;
+    size_t count = settings->n_reservations;
 
+    for (size_t r = 0; at != NULL && r < count; r++) {
+        at[r] = (struct stored_reservation){ .value = &settings->reservations[r] };
+    }
     for (unsigned i = 0; i < settings->n_networks; i++) {
         const struct network *n = &settings->networks[i];
 
@@ -139,6 +158,10 @@ static int by_address(const void *left, const void *right)
     const struct stored_reservation *b = right;
     int order = compare_addresses(a->value, b->value);
 
+    if (order == 0 && (a->network == NULL || b->network == NULL)) {
+        order = (a->network != NULL) - (b->network != NULL);
+        return order != 0 ? order : bytes_compare(a->value->hw_address, b->value->hw_address);
+    }
     return order != 0 ? order : bytes_compare(a->network->name, b->network->name);
 }
 

@@ -196,6 +196,7 @@ int import_choose_features(
     const unsigned level = target.level;
 
     options->without_kea_ids = level < LEVEL_OF_KEA_ID;
+    options->without_global_hosts = level < LEVEL_OF_GLOBAL_RESERVATIONS;
     options->serves_alone = level >= LEVEL_OF_WITHOUT_QUORUM;
     options->may_be_pair = target.n_voters == 2;
     options->pair_serves_alone = target.pair_serves_alone;

@@ -17,10 +17,12 @@ static bool write_csv(FILE *to, const struct stored_reservations *all)
     reservation_csv_write_header(to);
     for (size_t i = 0; i < all->n && is_written; i++) {
         const struct stored_reservation *s = &all->at[i];
-        struct single_reservation r = { .value = *s->value, .is_ipv6_alone = s->subnet == NULL };
+        struct single_reservation r = { .value = *s->value,
+                                        .is_ipv6_alone =
+                                            s->subnet == NULL && !s->value->is_global };
 
         r.subnet = s->subnet != NULL ? s->subnet->prefix : r.subnet;
-        r.value.network = s->network->name;
+        r.value.network = s->network != NULL ? s->network->name : r.value.network;
         is_written = reservation_csv_write(to, &r);
     }
     return is_written;

@@ -139,6 +139,7 @@ static const char *addresses_of(
 
 /* --- the reply --- */
 
+/* Returns the reservation that applies to @client in @subnet, or for NULL its global one. */
 static const struct reservation *reservation_in(
     const struct network_map *map, const struct subnet *subnet, const struct compare_client *client)
 {
@@ -150,9 +151,11 @@ static const struct reservation *reservation_in(
         client->request.agent_info,
         true);
 
-    return network_map_has_reservation(map, &identity)
-               ? network_map_reservation_of_client(map, subnet, &identity)
-               : NULL;
+    if (!network_map_has_reservation(map, &identity)) {
+        return NULL;
+    }
+    return subnet == NULL ? network_map_global_reservation(map, &identity)
+                          : network_map_reservation_of_client(map, subnet, &identity);
 }
 
 static struct class_set classes_of(
@@ -167,8 +170,9 @@ static struct class_set classes_of(
                                     .relay = client->relay,
                                     .is_known = client->is_known };
 
-    for (unsigned i = 0; i < network->n_subnets; i++) {
-        const struct reservation *r = reservation_in(map, &network->subnets[i], client);
+    for (unsigned i = 0; i <= network->n_subnets; i++) {
+        const struct reservation *r =
+            reservation_in(map, i < network->n_subnets ? &network->subnets[i] : NULL, client);
 
         if (r != NULL) {
             facts.is_known = true;

@@ -25,6 +25,8 @@ struct compare {
     int64_t work_left;              /* without any, only one client is tried in each subnet */
     unsigned n_terms;               /* of all classes */
     struct compare_client *clients; /* the clients tried in every subnet */
+    struct compare_global *globals;
+    bool has_tried_globals; /* each changed one is tried in one subnet */
     struct compare_rows rows;
     bool is_lost[OPTION_END + 1];  /* options that could not be imported */
     bool is_found[OPTION_END + 1]; /* those of them that the settings have */
@@ -233,6 +235,18 @@ static void compare_reservations(struct compare *c, const struct pair *pair, con
     }
 }
 
+static void compare_globals(struct compare *c, const struct pair *pair)
+{
+    for (const struct compare_global *g = c->globals; g != NULL; g = g->next) {
+        const struct subnet one = { .reservations = g->of[g->of[0] == NULL], .n_reservations = 1 };
+
+        if (g->is_changed) {
+            compare_reservations(c, pair, &one);
+        }
+    }
+    c->has_tried_globals = true;
+}
+
 /* --- network-wide parameters --- */
 
 static const char *identifier_text(struct plan *p, const struct network *n)
@@ -327,6 +341,9 @@ static void compare_subnet(struct compare *c, const struct network *network, con
     c->rows.is_general = false;
     compare_reservations(c, &pair, pair.old);
     compare_reservations(c, &pair, pair.new);
+    if (!c->has_tried_globals) {
+        compare_globals(c, &pair);
+    }
 }
 
 /* Returns whether @a and @b have one encoding; false if that is not known. */
@@ -477,6 +494,9 @@ static int begin(struct compare *c, const char *suffix, unsigned max, struct com
     }
     result->is_partial |= !compare_add_classes(c->plan, c->old, "", max, &c->clients);
     result->is_partial |= !compare_add_classes(c->plan, c->new, suffix, max, &c->clients);
+    c->globals =
+        compare_pair_globals(c->plan, network_map_settings(c->old), network_map_settings(c->new));
+    result->is_partial |= !compare_add_globals(c->plan, c->globals, max, &c->clients);
     c->n_terms = count_terms(c->old) + count_terms(c->new);
     mark_lost(c);
     return 0;

@@ -10,7 +10,8 @@
  * from a network.yaml.
  *
  * The same synthetic clients query both sides. In each subnet these are an unknown client, a member
- * of each class (built from its condition), and every client with a reservation. The old server's
+ * of each class (built from its condition), and every client with a reservation there. Of the
+ * clients with a global reservation, one of each kind is tried in every subnet. The old server's
  * reply is computed from its imported configuration, and both sides run through the code that
  * answers real clients. So every change of the settings shows up in the replies that it affects.
  */

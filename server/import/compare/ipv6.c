@@ -359,6 +359,14 @@ void compare_ipv6(
         }
     }
     compare_rows_in(rows, bytes_of_text(""), "IPv6");
+    compare_reservations(
+        &c,
+        &(struct network){
+            .ipv6 = { .reservations = c.old->reservations,
+                     .n_reservations = c.old->n_reservations }
+    },
+        &(struct network){ .ipv6 = { .reservations = c.new->reservations,
+                                     .n_reservations = c.new->n_reservations } });
     for (unsigned i = 0; i < c.old->n_classes; i++) {
         const struct client_class *had = &c.old->classes[i];
 

@@ -41,6 +41,25 @@ struct compare_client *compare_reserved(struct plan *p, const struct reservation
 /* Returns the identifier by which the rows name the client of @r. */
 const char *compare_name_of(struct plan *p, const struct reservation *r);
 
+/* The global reservations of both sides. Trying each in every subnet would take too long. */
+struct compare_global {
+    struct compare_global *next;
+    const struct reservation *of[2]; /* old and new; NULL: that side has none */
+    bool is_changed;
+};
+
+/* Pairs the global reservations of @old and @new by their identifiers. */
+struct compare_global *compare_pair_globals(
+    struct plan *p, const struct settings *old, const struct settings *new);
+
+/* Appends to *@list one client for each combination of classes, before and after, in @globals.
+ * Returns false if it has stopped after @max clients. */
+bool compare_add_globals(
+    struct plan *p,
+    const struct compare_global *globals,
+    unsigned max,
+    struct compare_client **list);
+
 /* --- replies --- */
 
 struct compare_answer {

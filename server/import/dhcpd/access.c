@@ -35,8 +35,8 @@ static struct plan_node *known(
 {
     if (scope->network != NULL) {
         scope->network->tests_known = true;
-        scope->network->knows_other_networks =
-            scope->network->knows_other_networks || is_any_network;
+        scope->network->knows_other_networks |= is_any_network;
+        scope->network->is_closed |= !is_any_network;
     }
     return match_is(in->plan, "known");
 }
@@ -70,7 +70,21 @@ static void read_permit(
     s->is_read = true;
 }
 
-/* Names the class "known clients" or "unknown clients", or else after the line of the range. */
+/* Returns a text that is equal for equal permit lists, whose conditions are shallow. */
+static const char *key_of(struct plan *p, const struct plan_node *node)
+{
+    return node == NULL ? ""
+                        : plan_text(
+                              p,
+                              "%s=%s(%s)%s",
+                              node->key == NULL ? "" : node->key,
+                              node->text == NULL ? "" : node->text,
+                              key_of(p, node->nodes),
+                              key_of(p, node->next));
+}
+
+/* Names the class "known clients" or "unknown clients", or else after the line of the first range
+ * with this condition: the networks of a large site can outnumber the classes. */
 static const char *name_of(
     struct dhcpd_import *in, const struct plan_node *condition, unsigned line)
 {
@@ -80,7 +94,15 @@ static const char *name_of(
     if (inner != NULL && strcmp(inner->key, "known") == 0) {
         return plan_class_name(in->plan, is_not ? "unknown clients" : "known clients");
     }
-    return plan_line_class_name(in->plan, "range", line);
+
+    const char *key = key_of(in->plan, condition);
+    const char *name = name_index_find(&in->range_classes, key);
+
+    if (name == NULL) {
+        name = plan_line_class_name(in->plan, "range", line);
+        name_index_put(&in->range_classes, &in->plan->arena, key, (void *)(uintptr_t)name);
+    }
+    return name;
 }
 
 /* Converts the permit lists to the classes of a pool. Unless they only allow classes, this creates

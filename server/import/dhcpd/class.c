@@ -1,6 +1,7 @@
 #include <string.h>
 
 #include "server/import/dhcpd/parts.h"
+#include "server/import/plan/global_hosts.h"
 #include "server/import/text/expression.h"
 
 /* Imports dhcpd's classes, subclasses and `if` statements. All of them become client classes. */
@@ -138,8 +139,113 @@ struct class_search {
     const char *by;           /* the "match" expression that selects a subclass; or NULL */
     struct plan_node *always; /* "match if", which subclasses must satisfy too; or NULL */
     struct members members;
-    const char *why; /* why the membership cannot be expressed */
+    const char *listed; /* the class that reservations name, if the MAC addresses are many */
+    const char *why;    /* why the membership cannot be expressed */
 };
+
+/* --- long lists of MAC addresses --- */
+
+static bool is_subclass(struct dhcpd_statement *s, const struct class_search *search)
+{
+    return dhcpd_is(s, 0, "subclass") && dhcpd_is(s, 1, dhcpd_word(search->definition, 1));
+}
+
+static bool is_spelled(const char *expression, const char *without_spaces)
+{
+    for (; *expression != '\0'; expression++) {
+        if (*expression != ' ' && *expression != *without_spaces++) {
+            return false;
+        }
+    }
+    return *without_spaces == '\0';
+}
+
+/* The example of dhcpd's manual. Most clients send their MAC address as the identifier. */
+static bool is_by_identifier(const struct class_search *search)
+{
+    return is_spelled(search->by, "pick-first-value(optiondhcp-client-identifier,hardware)");
+}
+
+/* Returns the Ethernet address that the subclass @s stands for, or NULL. */
+static const char *mac_of(
+    struct dhcpd_import *in, struct dhcpd_statement *s, const struct class_search *search)
+{
+    enum { HW_OCTETS = 6 };
+
+    if (search->by == NULL || dhcpd_is_quoted(s, 2)) {
+        return NULL;
+    }
+    if (is_spelled(search->by, "substring(hardware,1,6)")) {
+        return plan_octets(in->plan, dhcpd_word(s, 2), HW_OCTETS);
+    }
+
+    const char *typed = is_spelled(search->by, "hardware") || is_by_identifier(search)
+                            ? plan_octets(in->plan, dhcpd_word(s, 2), 1 + HW_OCTETS)
+                            : NULL;
+
+    return typed != NULL && strncmp(typed, "01:", 3) == 0 ? typed + 3 : NULL;
+}
+
+static unsigned count_macs(
+    struct dhcpd_import *in, struct dhcpd_statement *s, const struct class_search *search)
+{
+    unsigned n = 0;
+
+    for (; s != NULL; s = s->next) {
+        n += is_subclass(s, search) ? mac_of(in, s, search) != NULL
+                                    : count_macs(in, s->inside, search);
+    }
+    return n;
+}
+
+/* A condition is tested for every message, and has a limited size; reservations are indexed. */
+static void begin_list(struct dhcpd_import *in, struct class_search *search)
+{
+    struct plan *p = in->plan;
+
+    search->listed = plan_class_name(p, plan_text(p, "%s members", search->members.name));
+    plan_add_name(p, &p->member_classes, search->listed);
+    add_member(in, &search->members, match_value(p, "class", search->listed));
+    if (is_by_identifier(search)) {
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            search->definition->line,
+            "class %s: its subclasses that are MAC addresses match by the MAC address alone here, "
+            "whatever client identifier a client sends",
+            search->members.name);
+    }
+}
+
+/* Returns false if the subclass needs a condition. */
+static bool add_to_list(
+    struct dhcpd_import *in, struct dhcpd_statement *s, const struct class_search *search)
+{
+    const char *mac = search->listed == NULL ? NULL : mac_of(in, s, search);
+    struct plan_reservation *r =
+        mac == NULL ? NULL : plan_add_reservation(in->plan, &in->listed, s->line);
+
+    if (r != NULL) {
+        r->hw_address = mac;
+        plan_add_name(in->plan, &r->classes, search->listed);
+    }
+    return r != NULL;
+}
+
+void dhcpd_add_listed(struct dhcpd_import *in)
+{
+    for (const struct plan_reservation *l = plan_reversed(in->listed); l != NULL; l = l->next) {
+        /* A subclass does not make its client known. */
+        struct plan_reservation *r = plan_global_host_of(in->plan, l, PLAN_REACH_NOWHERE);
+
+        if (r != NULL && l->classes != NULL) {
+            plan_add_name(in->plan, &r->classes, l->classes->name);
+            (void)plan_class_in_front(in->plan, l->classes->name, l->line);
+        }
+    }
+}
+
+/* --- classes --- */
 
 /* Searches the whole file for subclasses of the class. */
 static void take_subclasses(
@@ -148,7 +254,7 @@ static void take_subclasses(
     for (; s != NULL; s = s->next) {
         struct plan_node *condition = NULL;
 
-        if (!dhcpd_is(s, 0, "subclass") || !dhcpd_is(s, 1, dhcpd_word(search->definition, 1))) {
+        if (!is_subclass(s, search)) {
             take_subclasses(in, s->inside, search);
             continue;
         }
@@ -172,7 +278,9 @@ static void take_subclasses(
                 match_join(in->plan, "all", both, search->always == NULL ? 1 : 2),
                 search->top);
         }
-        add_member(in, &search->members, condition);
+        if (!add_to_list(in, s, search)) {
+            add_member(in, &search->members, condition);
+        }
     }
 }
 
@@ -191,6 +299,9 @@ static struct plan_node *members_of(
             return NULL;
         }
         both[n++] = search->always;
+    }
+    if (!plan_is_ipv6(in->plan) && count_macs(in, top, search) > PARTS_MAX) {
+        begin_list(in, search);
     }
     take_subclasses(in, top, search);
     if (match != NULL) {

@@ -473,8 +473,9 @@ static void note_wide_ifs(struct dhcpd_import *in)
 static void resolve_ipv4(struct dhcpd_import *in, struct dhcpd_statement *file)
 {
     in->plan->pings_first = true;
-    dhcpd_make_known(in);
+    dhcpd_resolve_known(in);
     plan_distribute_hosts(in->plan, in->hosts, in->is_known_used);
+    dhcpd_add_listed(in);
     plan_exclude_all_reserved(in->plan); /* in dhcpd a fixed address belongs to no pool */
     plan_force(in->plan, in->is_forced);
     dhcpd_note_bootp(in);

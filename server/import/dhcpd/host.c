@@ -1,7 +1,6 @@
 #include <string.h>
 
 #include "proto/option/hex.h"
-#include "proto/settings.h"
 #include "server/import/dhcpd/parts.h"
 
 /* Imports the host declarations of dhcpd.conf as reservations. */
@@ -184,13 +183,9 @@ static void add_reservations(
     unsigned n = addresses->n == 0 ? 1 : addresses->n;
 
     for (unsigned i = 0; i < n; i++) {
-        struct plan_reservation *r = plan_add_reservation(in->plan, &in->hosts, made->line);
+        struct plan_reservation *r = plan_add_copy(in->plan, &in->hosts, made);
 
         if (r != NULL) {
-            struct plan_reservation *next = r->next;
-
-            *r = *made;
-            r->next = next;
             r->address = addresses->n == 0 ? IP4_ANY : addresses->at[i];
         }
     }
@@ -300,44 +295,24 @@ void dhcpd_take_host(
 
 /* --- known clients --- */
 
-/* limit of address-less copies; leaves capacity for real hosts */
-enum { KNOWN_MAX = RESERVATIONS_MAX / 2 };
-
-void dhcpd_make_known(struct dhcpd_import *in)
+void dhcpd_resolve_known(struct dhcpd_import *in)
 {
-    const struct plan_network *first_missed = NULL;
-    unsigned n_made = 0;
+    const struct plan_reservation *fixed = in->hosts;
 
-    for (struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
-        for (const struct plan_reservation *h = in->hosts; h != NULL; h = h->next) {
-            struct plan_reservation *r = NULL;
-
-            if (n->subnets == NULL || ip4_is_any(h->address) || plan_has_address(n, h->address) ||
-                !(n->knows_other_networks || in->is_known_used)) {
-                continue;
-            }
-            if (n_made == KNOWN_MAX) {
-                first_missed = first_missed == NULL ? n : first_missed;
-                break;
-            }
-            r = plan_add_reservation(in->plan, &n->subnets->reservations, h->line);
-            if (r != NULL) {
-                r->hw_address = h->hw_address;
-                r->client_id = h->client_id;
-                r->circuit_id = h->circuit_id;
-                r->remote_id = h->remote_id;
-                n_made++;
-            }
-        }
+    while (fixed != NULL && ip4_is_any(fixed->address)) {
+        fixed = fixed->next;
     }
-    if (first_missed != NULL) {
-        plan_note(
-            in->plan,
-            PLAN_LEFT_OUT,
-            first_missed->line,
-            "clients whose host entry is in another network do not count as known in this network "
-            "and the following ones, because that would take more than %d reservations: write a "
-            "class that has them, and the ranges with it",
-            KNOWN_MAX);
+    for (struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
+        n->knows_other_networks |= in->is_known_used;
+        if (n->is_closed && n->knows_other_networks && n->subnets != NULL &&
+            n->subnets->next != NULL && fixed != NULL) {
+            plan_note(
+                in->plan,
+                PLAN_CHANGED,
+                n->line,
+                "deny unknown-clients outside a pool: a client whose fixed address is in another "
+                "network counts as unknown in all subnets of this shared network");
+        }
+        n->knows_other_networks &= !n->is_closed;
     }
 }

@@ -171,13 +171,13 @@ bool dhcpd_take_of_host6(
 
 void dhcpd_distribute_hosts6(struct dhcpd_import *in)
 {
-    bool is_known_everywhere = in->is_known_used;
+    struct plan_hosts6_use use = { .is_everywhere = in->is_known_used,
+                                   .is_known_used = in->is_known_used };
 
-    for (struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
-        n->tests_known = n->tests_known || in->is_known_used;
-        is_known_everywhere = is_known_everywhere || n->knows_other_networks;
+    for (const struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
+        use.is_everywhere |= n->knows_other_networks;
     }
-    plan_distribute_hosts6(in->plan, in->hosts, plan_members(in->plan), is_known_everywhere);
+    plan_distribute_hosts6(in->plan, in->hosts, use);
 }
 
 /* --- the server --- */

@@ -108,8 +108,10 @@ struct dhcpd_encapsulation {
 struct dhcpd_import {
     struct plan *plan;
     const struct import_options *options;
-    struct plan_reservation *hosts; /* not yet assigned to subnets */
+    struct plan_reservation *hosts;  /* not yet assigned to subnets */
+    struct plan_reservation *listed; /* a MAC address and a class for each of many subclasses */
     struct dhcpd_class *classes;
+    struct name_index range_classes; /* the names of those for permit lists, by their condition */
     struct dhcpd_if *ifs;
     struct dhcpd_encapsulation *encapsulations;
     const char *site_space;         /* site-option-space: sent as plain DHCP options */
@@ -164,6 +166,10 @@ const struct option_spec *dhcpd_option(struct plan *p, const char *name);
 void dhcpd_take_classes(
     struct dhcpd_import *in, struct dhcpd_statement *list, const struct dhcpd_scope *top);
 
+/* Gives each client of a long list of subclasses its class, by a global reservation. Call it after
+ * the hosts have theirs. */
+void dhcpd_add_listed(struct dhcpd_import *in);
+
 const struct dhcpd_class *dhcpd_class(const struct dhcpd_import *in, const char *name);
 
 /* Imports an `if` with its elsif and else branches. Returns the last branch. */
@@ -200,12 +206,8 @@ void dhcpd_take_dns(struct dhcpd_import *in, struct dhcpd_statement *file);
 void dhcpd_take_host(
     struct dhcpd_import *in, struct dhcpd_statement *s, const struct dhcpd_scope *outer);
 
-/*
- * In dhcpd a client with a host declaration is known everywhere; in Leasehold only where it has a
- * reservation. So each host gets a reservation without an address in every network that tests for
- * known clients.
- */
-void dhcpd_make_known(struct dhcpd_import *in);
+/* Decides in which networks a client counts as known if its fixed address is in another one. */
+void dhcpd_resolve_known(struct dhcpd_import *in);
 
 /* --- IPv6 --- */
 

@@ -38,13 +38,9 @@ static void ignore(struct dnsmasq_import *in, const struct dnsmasq_host *h, unsi
 
 static void add(struct dnsmasq_import *in, const struct dnsmasq_host *h, const char *mac)
 {
-    struct plan_reservation *r = plan_add_reservation(in->plan, &in->hosts, h->made.line);
+    struct plan_reservation *r = plan_add_copy(in->plan, &in->hosts, &h->made);
 
     if (r != NULL) {
-        struct plan_reservation *next = r->next;
-
-        *r = h->made;
-        r->next = next;
         r->hw_address = mac;
     }
 }

@@ -86,7 +86,7 @@ static void take_host(
     if (h->time != NULL) {
         plan_add_name(p, &made.classes, plan_time_class(p, h->time, made.line));
     }
-    (void)plan_add_host6(p, hosts, &made);
+    (void)plan_add_copy(p, hosts, &made);
     plan_note(p, PLAN_TAKEN, made.line, "a host");
 }
 
@@ -149,5 +149,6 @@ void dnsmasq_take_hosts6(struct dnsmasq_import *in)
     for (const struct dnsmasq_line *l = dnsmasq_lines(in, "dhcp-ignore"); l != NULL; l = l->same) {
         take_ignore(in, l);
     }
-    plan_distribute_hosts6(in->plan->ipv6, hosts, plan_members(in->plan->ipv6), false);
+    plan_distribute_hosts6(
+        in->plan->ipv6, hosts, (struct plan_hosts6_use){ .is_everywhere = false });
 }

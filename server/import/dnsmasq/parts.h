@@ -222,8 +222,7 @@ void dnsmasq_take_known(struct dnsmasq_import *in);
 /* Returns the condition for the tag "known". */
 struct plan_node *dnsmasq_known(struct dnsmasq_import *in);
 
-/* If the file tests "known-othernet", adds reservations for hosts in the networks that they have no
- * address in. */
+/* If the file tests "known-othernet", makes each network learn of the hosts of the others. */
 void dnsmasq_make_known(struct dnsmasq_import *in);
 
 /* --- tags --- */

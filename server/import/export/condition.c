@@ -97,6 +97,21 @@ static const char *write_term(struct writer_of_terms *w, const struct class_term
     return text == NULL ? NULL : plan_text(w->plan, "(%s)", text);
 }
 
+/* A class can be written once for each network, so the reservations are searched only once. */
+static const char *given_of(
+    struct plan *p, const struct export_syntax *syntax, const struct settings *s, unsigned number)
+{
+    const char *key = plan_text(p, "%u", number);
+    const char *given = name_index_find(&p->exported_members, key);
+
+    if (given == NULL) {
+        given = syntax->given == NULL ? NULL : syntax->given(p, s, number);
+        given = given == NULL ? export_never : given;
+        name_index_put(&p->exported_members, &p->arena, key, (void *)(uintptr_t)given);
+    }
+    return given == export_never ? NULL : given;
+}
+
 const char *export_condition(
     struct plan *p,
     const struct export_syntax *syntax,
@@ -105,7 +120,7 @@ const char *export_condition(
     const struct network *network)
 {
     const struct client_class *c = &settings->classes[number];
-    const char *given = syntax->given == NULL ? NULL : syntax->given(p, settings, number);
+    const char *given = given_of(p, syntax, settings, number);
     struct writer_of_terms w = {
         .plan = p, .syntax = syntax, .settings = settings, .network = network
     };
@@ -146,43 +161,66 @@ bool export_names_class(const struct reservation *r, struct bytes class)
     return false;
 }
 
-/* Returns the expression @hosts, extended by the clients of @subnet whose reservation names
- * @class. */
-static const char *add_hosts(
-    struct plan *p,
-    const struct subnet *subnet,
-    struct bytes class,
-    export_host *host,
-    const char *hosts)
+void export_prepend(struct plan *p, struct plan_name **list, const char *text)
 {
-    for (unsigned i = 0; i < subnet->n_reservations; i++) {
-        const struct reservation *r = &subnet->reservations[i];
-        const char *one = export_names_class(r, class) ? host(p, r) : NULL;
+    struct plan_name *first = text == NULL ? NULL : arena_array(&p->arena, 1, sizeof *first);
 
-        if (one != NULL) {
-            hosts = hosts == NULL ? one : plan_text(p, "%s or %s", hosts, one);
+    if (first != NULL) {
+        *first = (struct plan_name){ .next = *list, .name = text };
+        *list = first;
+    }
+}
+
+const char *export_any_of(struct plan *p, const struct plan_name *newest_first)
+{
+    static const char between[] = " or ";
+    size_t size = 0;
+
+    for (const struct plan_name *i = newest_first; i != NULL; i = i->next) {
+        size += strlen(i->name) + (i->next == NULL ? 1 : strlen(between));
+    }
+
+    char *text = size == 0 ? NULL : arena_array(&p->arena, size, 1);
+
+    if (text == NULL) {
+        return NULL;
+    }
+    size--;
+    for (const struct plan_name *i = newest_first; i != NULL; i = i->next) {
+        size -= strlen(i->name);
+        memcpy(text + size, i->name, strlen(i->name));
+        if (i->next != NULL) {
+            size -= strlen(between);
+            memcpy(text + size, between, strlen(between));
         }
     }
-    return hosts;
+    return plan_text(p, "(%s)", text);
 }
 
 const char *export_given(
     struct plan *p, const struct settings *s, unsigned number, export_host *host)
 {
-    const char *hosts = NULL;
+    struct export_cursor at = { .global = 0 };
+    struct plan_name *hosts = NULL;
 
-    for (unsigned i = 0; i < s->n_networks; i++) {
-        for (unsigned k = 0; k < s->networks[i].n_subnets; k++) {
-            hosts = add_hosts(p, &s->networks[i].subnets[k], s->classes[number].name, host, hosts);
+    for (const struct reservation *r = NULL; (r = export_next_host(s, &at)) != NULL;) {
+        if (export_names_class(r, s->classes[number].name)) {
+            export_prepend(p, &hosts, host(p, r));
         }
     }
-    return hosts == NULL ? NULL : plan_text(p, "(%s)", hosts);
+    return export_any_of(p, hosts);
 }
 
 void export_note_reserved_class(
     struct plan *p, const struct settings *s, const struct client_class *c)
 {
-    if (s->n_networks > 1) {
+    struct export_cursor at = { .global = s->n_reservations };
+    const struct reservation *r = NULL;
+
+    do {
+        r = export_next_host(s, &at);
+    } while (r != NULL && !export_names_class(r, c->name));
+    if (r != NULL && s->n_networks > 1) {
         plan_note(
             p,
             PLAN_CHANGED,

@@ -86,27 +86,38 @@ static const char *write_member(struct plan *p, const struct reservation *r)
     return r->duid.n == 0 ? NULL : export_hex(p, r->duid, "option dhcp6.client-id = ", ':');
 }
 
+static void add_members(
+    struct plan *p, const struct network *n, struct bytes class, struct plan_name **members)
+{
+    const struct reservation *r = NULL;
+    bool is_whole = true;
+
+    for (uint64_t at = 0; (r = export_next_host6(NULL, n, &at)) != NULL;) {
+        if (export_names_class(r, class)) {
+            is_whole &= r->duid.n > 0;
+            export_prepend(p, members, write_member(p, r));
+        }
+    }
+    if (!is_whole) {
+        export_note_unsupported(p, n, "the classes of hosts without a DUID");
+    }
+}
+
 /* Returns a test for the clients whose reservation names the class, because a dhcpd host cannot
  * name one. NULL if there are none. */
 static const char *write_given(struct plan *p, const struct settings *s, unsigned number)
 {
-    const char *all = NULL;
+    const struct network global = {
+        .name = bytes_of_text(""),
+        .ipv6 = { .reservations = s->reservations, .n_reservations = s->n_reservations }
+    };
+    struct plan_name *members = NULL;
 
+    add_members(p, &global, s->classes[number].name, &members);
     for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
-        const struct reservation *r = NULL;
-
-        for (uint64_t at = 0; (r = export_next_host6(NULL, n, &at)) != NULL;) {
-            const char *one =
-                export_names_class(r, s->classes[number].name) ? write_member(p, r) : "";
-
-            if (one == NULL) {
-                export_note_unsupported(p, n, "the classes of hosts without a DUID");
-            } else if (one[0] != '\0') {
-                all = all == NULL ? one : plan_text(p, "%s or %s", all, one);
-            }
-        }
+        add_members(p, n, s->classes[number].name, &members);
     }
-    return all == NULL ? NULL : plan_text(p, "(%s)", all);
+    return export_any_of(p, members);
 }
 
 static const struct export_syntax syntax = { .term = write_term,
@@ -133,9 +144,11 @@ static void write_classes(struct dhcpd_export *e)
     for (unsigned i = 0; i < e->settings->n_classes; i++) {
         const struct client_class *c = &e->settings->classes[i];
         const char *name = plan_printable(e->plan, c->name);
+        const bool is_of_pools = to_dhcpd_known(c) != NULL && c->options6.n == 0 &&
+                                 !c->is_blocked && c->times.default_.value == TIMES_UNSET_S;
         const char *test = NULL;
 
-        if (!export_is_of_use6(e->settings, i)) {
+        if (!export_is_of_use6(e->settings, i) || is_of_pools) {
             continue;
         }
         test = export_condition6(e->plan, &syntax, e->settings, i, NULL);
@@ -166,8 +179,13 @@ static void open_pool(struct dhcpd_export *e, const struct class_set *classes)
     to_dhcpd_open(e, "pool6");
     for (unsigned i = class_set_next(classes, 0); i < CLASSES_MAX;
          i = class_set_next(classes, i + 1)) {
-        to_dhcpd_write(
-            e, "allow members of \"%s\";", plan_printable(e->plan, e->settings->classes[i].name));
+        const struct client_class *c = &e->settings->classes[i];
+
+        if (to_dhcpd_known(c) != NULL) {
+            to_dhcpd_allow_known(e, to_dhcpd_known(c));
+        } else {
+            to_dhcpd_write(e, "allow members of \"%s\";", plan_printable(e->plan, c->name));
+        }
     }
 }
 
@@ -228,7 +246,10 @@ static void write_host(
     to_dhcpd_open(
         e,
         plan_text(
-            e->plan, "host %s-%llu", plan_printable(e->plan, n->name), (unsigned long long)number));
+            e->plan,
+            r->is_global ? "host %sglobal%llu" : "host %s-%llu",
+            plan_printable(e->plan, n->name),
+            (unsigned long long)number));
     if (r->duid.n > 0) {
         to_dhcpd_write(
             e, "host-identifier option dhcp6.client-id %s;", export_hex(e->plan, r->duid, "", ':'));
@@ -252,10 +273,22 @@ static void write_host(
     to_dhcpd_close(e);
 }
 
+static void write_hosts(struct dhcpd_export *e, const struct network *n)
+{
+    const struct reservation *r = NULL;
+
+    for (uint64_t at = 0; (r = export_next_host6(e->plan, n, &at)) != NULL;) {
+        if (r->duid.n > 0 || export_dhcpd_hardware(r->hw_type) != NULL) {
+            write_host(e, n, r, at);
+        } else {
+            export_note_unsupported(e->plan, n, "a reservation with such a hardware type");
+        }
+    }
+}
+
 static void write_network(struct dhcpd_export *e, const struct network *n)
 {
     struct subnet6 made = { .times = n->ipv6.times };
-    const struct reservation *r = NULL;
 
     if (!export_subnet6(n, 0, &made.prefix)) {
         export_note_unsupported(e->plan, n, "IPv6 without a subnet");
@@ -282,13 +315,7 @@ static void write_network(struct dhcpd_export *e, const struct network *n)
     if (n->ipv6.n_interface_ids > 0) {
         export_note_unsupported(e->plan, n, "the interface-ids");
     }
-    for (uint64_t at = 0; (r = export_next_host6(e->plan, n, &at)) != NULL;) {
-        if (r->duid.n > 0 || export_dhcpd_hardware(r->hw_type) != NULL) {
-            write_host(e, n, r, at);
-        } else {
-            export_note_unsupported(e->plan, n, "a reservation with such a hardware type");
-        }
-    }
+    write_hosts(e, n);
 }
 
 static void write_body(struct dhcpd_export *e)
@@ -308,6 +335,10 @@ static void write_body(struct dhcpd_export *e)
             write_network(e, &settings->networks[i]);
         }
     }
+
+    const struct network global = export_global_hosts6(e->plan, settings);
+
+    write_hosts(e, &global);
 }
 
 char *export_dhcpd6(struct plan *notes, const struct settings *settings)

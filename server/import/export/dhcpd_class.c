@@ -147,6 +147,60 @@ static const char *write_given(struct plan *p, const struct settings *s, unsigne
 
 static const struct export_syntax syntax = { .term = write_term, .given = write_given };
 
+/* --- long lists of clients --- */
+
+enum { LISTED_MAX = 60 }; /* in a condition; more become subclasses, which dhcpd finds by a hash */
+
+/* Returns true if reservations alone put clients into the class. */
+static bool is_of_hosts(const struct settings *s, const struct client_class *c)
+{
+    return c->n_terms == 0 || (c->n_terms == 1 && c->terms[0].kind == TERM_CLASS &&
+                               is_of_hosts(s, &s->classes[c->terms[0].number]));
+}
+
+static bool is_member(
+    const struct settings *s, const struct client_class *c, const struct reservation *r)
+{
+    return export_names_class(r, c->name) ||
+           (c->n_terms > 0 && is_member(s, &s->classes[c->terms[0].number], r));
+}
+
+static bool has_subclasses(const struct settings *s, const struct client_class *c)
+{
+    struct export_cursor at = { .global = 0 };
+    const struct reservation *r = NULL;
+    unsigned n = 0;
+
+    while (is_of_hosts(s, c) && (r = export_next_host(s, &at)) != NULL) {
+        if (is_member(s, c, r) && r->client_id.n > 0) {
+            return false;
+        }
+        n += is_member(s, c, r);
+    }
+    return n > LISTED_MAX;
+}
+
+static void write_subclasses(struct dhcpd_export *e, const struct client_class *c)
+{
+    struct export_cursor at = { .global = 0 };
+    struct name_index written = { .n = 0 };
+
+    for (const struct reservation *r = NULL; (r = export_next_host(e->settings, &at)) != NULL;) {
+        if (r->hw_address.n == 0 || !is_member(e->settings, c, r)) {
+            continue;
+        }
+
+        const char *hardware =
+            export_hex(e->plan, r->hw_address, plan_text(e->plan, "%x:", r->hw_type), ':');
+
+        if (name_index_find(&written, hardware) == NULL) {
+            name_index_put(&written, &e->plan->arena, hardware, e);
+            to_dhcpd_write(
+                e, "subclass \"%.*s\" %s;", (int)c->name.n, (const char *)c->name.at, hardware);
+        }
+    }
+}
+
 /* --- classes --- */
 
 /* Returns true if the condition tests whether the client is known. */
@@ -288,9 +342,10 @@ void to_dhcpd_write_classes(struct dhcpd_export *e)
 
         define_options(e, c);
 
-        const char *test = is_late(e->settings, i)
-                               ? NULL
-                               : export_condition(e->plan, &syntax, e->settings, i, NULL);
+        const bool is_listed = has_subclasses(e->settings, c);
+        const char *test = is_late(e->settings, i) ? NULL
+                           : is_listed             ? export_never
+                                       : export_condition(e->plan, &syntax, e->settings, i, NULL);
 
         if (is_late(e->settings, i)) {
             note_order(e, i);
@@ -304,7 +359,9 @@ void to_dhcpd_write_classes(struct dhcpd_export *e)
         }
         to_dhcpd_open(
             e, plan_text(e->plan, "class \"%.*s\"", (int)c->name.n, (const char *)c->name.at));
-        if (test != NULL && test != export_never) {
+        if (is_listed) {
+            to_dhcpd_write(e, "match hardware;");
+        } else if (test != NULL && test != export_never) {
             to_dhcpd_write(
                 e, "match if %s;", test == export_always ? "not (known and not known)" : test);
         }
@@ -313,6 +370,9 @@ void to_dhcpd_write_classes(struct dhcpd_export *e)
             write_values(e, c);
         }
         to_dhcpd_close(e);
+        if (is_listed) {
+            write_subclasses(e, c);
+        }
         if (write_given(e->plan, e->settings, i) != NULL) {
             export_note_reserved_class(e->plan, e->settings, c);
         }
@@ -367,9 +427,7 @@ void to_dhcpd_write_ifs(
 
 /* --- pools --- */
 
-/* Returns "known-clients" or "unknown-clients" if the class is just that, else NULL: a pool of
- * dhcpd cannot test for it. */
-static const char *late_access(const struct client_class *c)
+const char *to_dhcpd_known(const struct client_class *c)
 {
     bool is_known = c->n_terms > 0 && c->terms[0].kind == TERM_KNOWN;
 
@@ -378,7 +436,7 @@ static const char *late_access(const struct client_class *c)
                                                                          : NULL;
 }
 
-static void write_late_access(struct dhcpd_export *e, const char *clients)
+void to_dhcpd_allow_known(struct dhcpd_export *e, const char *clients)
 {
     to_dhcpd_write(e, "allow %s;", clients);
     if (e->settings->n_networks > 1 && !e->has_reported_known) {
@@ -404,8 +462,8 @@ void to_dhcpd_write_access(
                 e, "allow members of \"%.*s\";", (int)c->name.n, (const char *)c->name.at);
         } else if (!tests_known(e->settings, i)) {
             to_dhcpd_write(e, "allow members of \"%s\";", name_in(e->plan, c, network));
-        } else if (late_access(c) != NULL) {
-            write_late_access(e, late_access(c));
+        } else if (to_dhcpd_known(c) != NULL) {
+            to_dhcpd_allow_known(e, to_dhcpd_known(c));
         } else {
             to_dhcpd_write(e, "deny all clients;");
             plan_note(

@@ -54,6 +54,11 @@ void to_dhcpd_write_class_values(struct dhcpd_export *e, const struct client_cla
 void to_dhcpd_write_ifs(
     struct dhcpd_export *e, const struct network *network, enum class_precedence precedence);
 
+/* Returns "known-clients" or "unknown-clients" if the class is just that, else NULL: a pool of
+ * dhcpd cannot test for it. */
+const char *to_dhcpd_known(const struct client_class *c);
+void to_dhcpd_allow_known(struct dhcpd_export *e, const char *clients);
+
 /* Writes the allow and deny statements of a pool that is restricted to @classes. */
 void to_dhcpd_write_access(
     struct dhcpd_export *e, const struct network *network, const struct class_set *classes);

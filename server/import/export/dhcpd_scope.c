@@ -238,7 +238,8 @@ static const char *client_of(struct dhcpd_export *e, const struct reservation *r
     return key;
 }
 
-/* The number of hosts per client, and the clients that have a host without an address. */
+/* The number of hosts per client, and the clients that have a host without an address: whether
+ * it gives something, or null for a global reservation. */
 struct hosts {
     json_t *clients, *bare;
     unsigned n;
@@ -255,20 +256,30 @@ static bool is_needed(struct dhcpd_export *e, struct hosts *h, const struct rese
     if (!ip4_is_any(r->address)) {
         return true;
     }
+    if (json_is_null(json_object_get(h->bare, client)) && gives_something(r)) {
+        plan_note(
+            e->plan,
+            PLAN_LEFT_OUT,
+            0,
+            "the reservation of %s in a subnet: it has no address, so dhcpd cannot tell it from "
+            "the client's global one",
+            export_host_name(e->plan, r));
+    }
     if (json_object_get(h->bare, client) != NULL || (n_before > 0 && !gives_something(r))) {
         return false;
     }
-    (void)json_object_set_new(h->bare, client, json_boolean(gives_something(r)));
+    (void)json_object_set_new(
+        h->bare, client, r->is_global ? json_null() : json_boolean(gives_something(r)));
     return true;
 }
 
-/* Hosts with an address are written first, so that dhcpd does not match a less specific one. */
+/* Hosts with an address are written first, so that dhcpd does not match a less specific one. The
+ * subnet of the global ones has only its reservations. */
 static void write_hosts_of(
     struct dhcpd_export *e, const struct subnet *s, bool has_address, struct hosts *h)
 {
     for (unsigned i = 0; i < s->n_reservations; i++) {
         const struct reservation *r = &s->reservations[i];
-        char address[IP4_TEXT_MAX];
 
         if (ip4_is_any(r->address) == has_address) {
             continue;
@@ -279,7 +290,7 @@ static void write_hosts_of(
                 PLAN_LEFT_OUT,
                 0,
                 "the reservation of %s: dhcpd knows no client by its DUID, or by such hardware",
-                ip4_format(r->address, address));
+                export_host_name(e->plan, r));
         } else if (is_needed(e, h, r)) {
             write_host(e, s, r, ++h->n);
         }
@@ -312,10 +323,13 @@ static void note_wide(struct dhcpd_export *e, const struct hosts *h, unsigned n_
 void to_dhcpd_write_hosts(struct dhcpd_export *e)
 {
     struct hosts h = { .clients = json_object(), .bare = json_object() };
+    const struct subnet global = { .reservations = e->settings->reservations,
+                                   .n_reservations = e->settings->n_reservations };
     unsigned n_subnets = 0;
 
     for (unsigned pass = 0; pass < 2; pass++) {
         n_subnets = 0;
+        write_hosts_of(e, &global, pass == 0, &h);
         for (unsigned i = 0; i < e->settings->n_networks; i++) {
             for (unsigned k = 0; k < e->settings->networks[i].n_subnets; k++) {
                 write_hosts_of(e, &e->settings->networks[i].subnets[k], pass == 0, &h);

@@ -261,10 +261,12 @@ static void write_network(struct dnsmasq_export *e, const struct network *n)
     }
 }
 
-static void write_hosts(struct dnsmasq_export *e, const struct network *n, const struct subnet *s)
+/* Writes the @n reservations of @list, whose clients otherwise get the boot fields @boot. */
+static void write_hosts(
+    struct dnsmasq_export *e, const struct reservation *list, unsigned n, struct boot_settings boot)
 {
-    for (unsigned i = 0; i < s->n_reservations; i++) {
-        const struct reservation *r = &s->reservations[i];
+    for (unsigned i = 0; i < n; i++) {
+        const struct reservation *r = &list[i];
         char address[IP4_TEXT_MAX + 1] = ",";
 
         (void)ip4_format(r->address, address + 1);
@@ -275,7 +277,7 @@ static void write_hosts(struct dnsmasq_export *e, const struct network *n, const
                 PLAN_LEFT_OUT,
                 0,
                 "the reservation of %s: a host of dnsmasq has a MAC address or a client id",
-                address + 1);
+                export_host_name(e->plan, r));
             continue;
         }
         if ((r->hw_address.n > 0) + (r->client_id.n > 0) +
@@ -286,15 +288,43 @@ static void write_hosts(struct dnsmasq_export *e, const struct network *n, const
                 PLAN_CHANGED,
                 0,
                 "the reservation of %s: for dnsmasq its MAC address or its client id is enough",
-                address + 1);
+                export_host_name(e->plan, r));
         }
 
         const char *tag = write_host(e, r, r->client_id, ip4_is_any(r->address) ? "" : address);
 
         to_dnsmasq_write_options(e, tag, &r->options, 1);
         if (has_boot(r->boot)) {
-            write_boot(e, tag, boot_inside(r->boot, boot_of(e, n, s)));
+            write_boot(e, tag, boot_inside(r->boot, boot));
         }
+    }
+}
+
+/* Reports what a global reservation cannot take from, or add to, the scopes of its client. */
+static void note_global_hosts(struct dnsmasq_export *e)
+{
+    const struct settings *s = e->settings;
+    struct export_cursor of_subnets = { .global = s->n_reservations };
+    unsigned n_booting = 0;
+
+    for (unsigned i = 0; i < s->n_reservations; i++) {
+        n_booting += has_boot(s->reservations[i].boot);
+    }
+    if (n_booting > 0) {
+        plan_note(
+            e->plan,
+            PLAN_CHANGED,
+            0,
+            "%u global reservations with boot fields: in dnsmasq they inherit none from a subnet",
+            n_booting);
+    }
+    if (export_has_global_classes(s) && export_next_host(s, &of_subnets) != NULL) {
+        plan_note(
+            e->plan,
+            PLAN_CHANGED,
+            0,
+            "the classes of a global reservation: dnsmasq does not set them where its client has "
+            "another reservation");
     }
 }
 
@@ -313,9 +343,11 @@ static void write_ipv4(struct dnsmasq_export *e)
         write_network(e, &s->networks[i]);
     }
     write_classes(e);
+    note_global_hosts(e);
+    write_hosts(e, s->reservations, s->n_reservations, s->boot); /* a later host wins */
     for (const struct network *n = s->networks; n < s->networks + s->n_networks; n++) {
-        for (unsigned i = 0; i < n->n_subnets; i++) {
-            write_hosts(e, n, &n->subnets[i]);
+        for (const struct subnet *t = n->subnets; t < n->subnets + n->n_subnets; t++) {
+            write_hosts(e, t->reservations, t->n_reservations, boot_of(e, n, t));
         }
     }
 }
@@ -399,6 +431,9 @@ static void write_hosts6(struct dnsmasq_export *e, const struct network *n)
         struct prefix6 reserved[RESERVATION6_LIST_MAX];
         const char *addresses = "";
 
+        if (r->is_global && r->duid.n + r->options6.n == 0) {
+            continue; /* the file for IPv4 has it, and dnsmasq reads both */
+        }
         for (unsigned i = 0, count = reservation6_list(n, r, reserved); i < count; i++) {
             if (reserved[i].length == IP6_BITS) {
                 addresses = plan_text(
@@ -432,6 +467,10 @@ static void write_ipv6(struct dnsmasq_export *e)
         }
     }
     write_classes(e);
+
+    const struct network global = export_global_hosts6(e->plan, s);
+
+    write_hosts6(e, &global);
     for (unsigned i = 0; i < s->n_networks; i++) {
         if (s->networks[i].ipv6.is_on) {
             write_hosts6(e, &s->networks[i]);

@@ -26,31 +26,79 @@ const struct export_format *export_format_by_name(const char *name)
     return NULL;
 }
 
-/* --- reservations with several MAC addresses --- */
+/* --- reservations --- */
 
-static unsigned count_macs(const struct subnet *s)
+const struct reservation *export_next_host(const struct settings *s, struct export_cursor *cursor)
 {
-    unsigned n = s->n_reservations;
-
-    for (unsigned i = 0; i < s->n_reservations; i++) {
-        n += s->reservations[i].n_other_macs;
+    if (cursor->global < s->n_reservations) {
+        return &s->reservations[cursor->global++];
     }
-    return n;
+    for (; cursor->network < s->n_networks; cursor->network++, cursor->subnet = 0) {
+        const struct network *n = &s->networks[cursor->network];
+
+        for (; cursor->subnet < n->n_subnets; cursor->subnet++, cursor->index = 0) {
+            if (cursor->index < n->subnets[cursor->subnet].n_reservations) {
+                return &n->subnets[cursor->subnet].reservations[cursor->index++];
+            }
+        }
+    }
+    return NULL;
 }
 
-/* Splits the reservations of @s that are exported by MAC address into one per MAC address. */
-static void split_reservations(struct plan *p, struct subnet *s, export_is_by_mac *is_by_mac)
+const char *export_host_name(struct plan *p, const struct reservation *r)
 {
-    unsigned n = count_macs(s);
-    struct reservation *each =
-        n == s->n_reservations ? NULL : arena_array(&p->arena, n, sizeof *each);
+    const struct bytes ids[] = {
+        r->hw_address, r->client_id, r->duid, r->circuit_id, r->remote_id
+    };
+    char address[IP4_TEXT_MAX];
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(ids) && ip4_is_any(r->address); i++) {
+        if (ids[i].n > 0) {
+            return export_hex(p, ids[i], "", ':');
+        }
+    }
+    return plan_text(p, "%s", ip4_format(r->address, address));
+}
+
+bool export_matches_ipv4(const struct reservation *r)
+{
+    return r->interface_id.n + r->subscriber_id.n + r->relay_id.n == 0;
+}
+
+bool export_matches_ipv6(const struct reservation *r)
+{
+    return r->client_id.n + r->circuit_id.n == 0;
+}
+
+bool export_has_global_classes(const struct settings *s)
+{
+    unsigned i = 0;
+
+    while (i < s->n_reservations && s->reservations[i].classes.n == 0) {
+        i++;
+    }
+    return i < s->n_reservations;
+}
+
+/* Splits the *@count reservations of *@list that are exported by MAC address into one per MAC
+ * address. */
+static void split_reservations(
+    struct plan *p, const struct reservation **list, unsigned *count, export_is_by_mac *is_by_mac)
+{
+    unsigned n = *count;
     unsigned at = 0;
+
+    for (unsigned i = 0; i < *count && is_by_mac != NULL; i++) {
+        n += (*list)[i].n_other_macs;
+    }
+
+    struct reservation *each = n == *count ? NULL : arena_array(&p->arena, n, sizeof *each);
 
     if (each == NULL) {
         return;
     }
-    for (unsigned i = 0; i < s->n_reservations; i++) {
-        const struct reservation *r = &s->reservations[i];
+    for (unsigned i = 0; i < *count; i++) {
+        const struct reservation *r = &(*list)[i];
         unsigned n_others = is_by_mac(r) ? r->n_other_macs : 0;
 
         for (unsigned mac = 0; mac <= n_others; mac++) {
@@ -63,8 +111,26 @@ static void split_reservations(struct plan *p, struct subnet *s, export_is_by_ma
             at++;
         }
     }
-    s->reservations = each;
-    s->n_reservations = at;
+    *list = each;
+    *count = at;
+}
+
+/* Keeps the global reservations that match DHCPv4 clients, with the identifiers that these need. */
+static void keep_global_ipv4(struct plan *p, struct settings *s)
+{
+    struct reservation *kept = arena_array(&p->arena, s->n_reservations + 1u, sizeof *kept);
+    unsigned n = 0;
+
+    for (unsigned i = 0; i < s->n_reservations && kept != NULL; i++) {
+        const struct reservation *r = &s->reservations[i];
+
+        if (export_matches_ipv4(r)) {
+            kept[n] = *r;
+            kept[n++].duid = r->hw_address.n > 0 ? bytes_of(NULL, 0) : r->duid;
+        }
+    }
+    s->reservations = kept;
+    s->n_reservations = n;
 }
 
 /* --- DNS names --- */
@@ -148,6 +214,8 @@ const struct settings *export_prepare(
     }
     *copy = *settings;
     copy->n_networks = 0;
+    keep_global_ipv4(p, copy);
+    split_reservations(p, &copy->reservations, &copy->n_reservations, is_by_mac);
     note_names(p, settings);
     if (export_has_ipv6(settings)) {
         plan_note(
@@ -169,9 +237,7 @@ const struct settings *export_prepare(
         give_domain(p, settings, made);
         for (unsigned k = 0; k < n->n_subnets && subnets != NULL; k++) {
             subnets[k] = n->subnets[k];
-            if (is_by_mac != NULL) {
-                split_reservations(p, &subnets[k], is_by_mac);
-            }
+            split_reservations(p, &subnets[k].reservations, &subnets[k].n_reservations, is_by_mac);
         }
         made->subnets = subnets == NULL ? n->subnets : subnets;
     }
@@ -214,8 +280,9 @@ void export_note_unsupported(struct plan *p, const struct network *n, const char
         p,
         PLAN_LEFT_OUT,
         0,
-        "%s of the network %.*s: the other server cannot express it",
+        "%s %s%.*s: the other server cannot express it",
         what,
+        n->name.n == 0 ? "among the global reservations" : "of the network ",
         (int)n->name.n,
         (const char *)n->name.at);
 }

@@ -32,8 +32,8 @@ char *export_dnsmasq6(struct plan *notes, const struct settings *settings);
 /* A reservation, and where it belongs. */
 struct stored_reservation {
     const struct reservation *value;
-    const struct network *network;
-    const struct subnet *subnet; /* NULL: for IPv6 only */
+    const struct network *network; /* NULL: global */
+    const struct subnet *subnet;   /* NULL: global, or for IPv6 only */
 };
 
 /* Writes @value as a string of dhcpd's files: in quotes, with octal escapes. */

@@ -123,6 +123,19 @@ const struct reservation *export_next_host6(
     return NULL;
 }
 
+struct network export_global_hosts6(struct plan *p, const struct settings *s)
+{
+    struct reservation *kept = arena_array(&p->arena, s->n_reservations + 1u, sizeof *kept);
+    struct network all = { .name = bytes_of_text(""), .ipv6.reservations = kept };
+
+    for (unsigned i = 0; i < s->n_reservations && kept != NULL; i++) {
+        if (export_matches_ipv6(&s->reservations[i])) {
+            kept[all.ipv6.n_reservations++] = s->reservations[i];
+        }
+    }
+    return all;
+}
+
 /* --- options --- */
 
 static const char *name_of(uint16_t code, enum option_names_of server)

@@ -27,6 +27,10 @@ const char *export_prefix6(struct plan *p, struct prefix6 prefix);
 const struct reservation *export_next_host6(
     struct plan *notes, const struct network *n, uint64_t *cursor);
 
+/* Returns a network without a name or subnets, whose reservations are the global ones that match
+ * DHCPv6 clients. */
+struct network export_global_hosts6(struct plan *p, const struct settings *s);
+
 /* A DHCPv6 option in the syntax of another server. */
 struct export_option6 {
     const char *name;  /* its name there; NULL: use the code and @octets */

@@ -136,24 +136,31 @@ void to_kea_add_option(struct plan *p, json_t *list, const struct option_value *
 
 /* --- the file --- */
 
+void to_kea_set_global_hosts(json_t *top, const struct settings *s, json_t *hosts_take)
+{
+    if (json_array_size(hosts_take) > 0) {
+        (void)json_object_set_new(top, "reservations-global", json_true());
+        (void)json_object_set_new(top, "reservations-in-subnet", json_true());
+    }
+    if (json_array_size(hosts_take) > 0 && export_has_global_classes(s)) {
+        /* Their classes then count in the tests of others, and beside a subnet's reservation. */
+        (void)json_object_set_new(top, "early-global-reservations-lookup", json_true());
+    }
+    to_kea_set_list(top, "reservations", hosts_take);
+}
+
 /* Collects the classes that reservations name. Returns true if two reservations share an
  * address. */
 static bool read_reservations(struct kea_export *e)
 {
+    struct export_cursor at = { .global = 0 };
+    struct ip4 before = IP4_ANY;
     bool is_shared = false;
 
-    for (unsigned i = 0; i < e->settings->n_networks; i++) {
-        for (unsigned k = 0; k < e->settings->networks[i].n_subnets; k++) {
-            const struct subnet *s = &e->settings->networks[i].subnets[k];
-
-            for (unsigned j = 0; j < s->n_reservations; j++) {
-                const struct reservation *r = &s->reservations[j];
-
-                classify_add_given(e->settings, r, &e->given);
-                is_shared = is_shared || (j > 0 && !ip4_is_any(r->address) &&
-                                          ip4_equal(r->address, s->reservations[j - 1].address));
-            }
-        }
+    for (const struct reservation *r = NULL; (r = export_next_host(e->settings, &at)) != NULL;) {
+        classify_add_given(e->settings, r, &e->given);
+        is_shared = is_shared || (!ip4_is_any(before) && ip4_equal(r->address, before));
+        before = r->address;
     }
     return is_shared;
 }
@@ -205,6 +212,7 @@ static json_t *write_all(struct kea_export *e)
     to_kea_write_classes(e, networks);
     to_kea_set_list(dhcp4, "client-classes", e->classes);
     (void)json_object_set_new(dhcp4, "shared-networks", networks);
+    to_kea_set_global_hosts(dhcp4, s, to_kea_write_reservations(e, NULL));
     return json_pack("{s:o}", "Dhcp4", dhcp4);
 }
 

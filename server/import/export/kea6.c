@@ -282,7 +282,8 @@ static json_t *write_delegations(
     return list;
 }
 
-/* Returns NULL if @r has nothing in @s. Reserved prefixes go into the network's first subnet. */
+/* Returns NULL if @r has nothing in @s. Reserved prefixes go into the network's first subnet. @s
+ * is NULL for a global one. */
 static json_t *write_host(
     struct plan *p, const struct reservation *r, const struct subnet6 *s, bool is_first)
 {
@@ -296,7 +297,7 @@ static json_t *write_host(
         o,
         r->duid.n > 0 ? "duid" : "hw-address",
         export_hex(p, r->duid.n > 0 ? r->duid : r->hw_address, "", ':'));
-    if (reservation_address6(r, s, &address)) {
+    if (s != NULL && reservation_address6(r, s, &address)) {
         (void)json_object_set_new(o, "ip-addresses", json_pack("[s]", export_address6(p, address)));
     } else if (!is_first) {
         json_decref(o);
@@ -317,13 +318,27 @@ static json_t *write_host(
     return o;
 }
 
+static json_t *write_hosts(
+    struct plan *p, const struct network *n, const struct subnet6 *s, bool is_first)
+{
+    json_t *hosts = json_array();
+    const struct reservation *r = NULL;
+
+    for (uint64_t at = 0; (r = export_next_host6(is_first ? p : NULL, n, &at)) != NULL;) {
+        json_t *host = write_host(p, r, s, is_first);
+
+        if (host != NULL) {
+            (void)json_array_append_new(hosts, host);
+        }
+    }
+    return hosts;
+}
+
 static json_t *write_subnet(
     struct kea6_export *e, const struct network *n, const struct subnet6 *s, unsigned index)
 {
     json_int_t id = kea_id_of_subnet6(n, index);
     json_t *o = json_pack("{s:I, s:s}", "id", id, "subnet", export_prefix6(e->plan, s->prefix));
-    json_t *hosts = json_array();
-    const struct reservation *r = NULL;
     bool is_first = index == 0;
 
     to_kea_set_times6(o, &s->times);
@@ -332,14 +347,7 @@ static json_t *write_subnet(
     if (is_first) {
         to_kea_set_list(o, "pd-pools", write_delegations(e, n, &s->times));
     }
-    for (uint64_t at = 0; (r = export_next_host6(is_first ? e->plan : NULL, n, &at)) != NULL;) {
-        json_t *host = write_host(e->plan, r, s, is_first);
-
-        if (host != NULL) {
-            (void)json_array_append_new(hosts, host);
-        }
-    }
-    to_kea_set_list(o, "reservations", hosts);
+    to_kea_set_list(o, "reservations", write_hosts(e->plan, n, s, is_first));
     return o;
 }
 
@@ -454,6 +462,7 @@ char *export_kea6(struct plan *notes, const struct settings *settings)
         "type",
         "memfile");
     json_t *networks = json_array();
+    const struct network global = export_global_hosts6(notes, settings);
     json_t *all = NULL;
     char *text = NULL;
 
@@ -476,6 +485,7 @@ char *export_kea6(struct plan *notes, const struct settings *settings)
     }
     to_kea_set_list(dhcp6, "client-classes", e.classes);
     (void)json_object_set_new(dhcp6, "shared-networks", networks);
+    to_kea_set_global_hosts(dhcp6, settings, write_hosts(notes, &global, NULL, true));
     all = json_pack("{s:o}", "Dhcp6", dhcp6);
     text = all == NULL ? NULL : json_dumps(all, JSON_INDENT(2));
     json_decref(all);

@@ -152,6 +152,11 @@ static void set_boot(struct plan *p, json_t *o, const struct boot_settings *boot
 
 /* --- reservations --- */
 
+bool kea_api_is_of_family(const struct reservation *r, bool is_ipv6)
+{
+    return is_ipv6 ? export_matches_ipv6(r) : export_matches_ipv4(r);
+}
+
 struct bytes kea_api_flex_id(const struct reservation *r, bool is_ipv6)
 {
     const struct bytes ids[] = {

@@ -96,6 +96,11 @@ static const char *write_host(struct plan *p, const struct reservation *r)
                                  : NULL;
 }
 
+static const char *write_subnet_host(struct plan *p, const struct reservation *r)
+{
+    return r->is_global ? NULL : write_host(p, r);
+}
+
 /* Returns true if the condition of another class refers to the class. */
 static bool is_named(const struct settings *s, unsigned number)
 {
@@ -114,16 +119,20 @@ static bool is_named(const struct settings *s, unsigned number)
 /*
  * In a shared network, Kea assigns the classes of a reservation only when it allocates the lease.
  * That is too late for a class with a lease time, or one that other classes refer to, so such a
- * class tests for those clients itself.
+ * class tests for those clients itself. Global reservations are looked up early enough. A class
+ * that depends on the network has another name in each, so it tests for all its clients.
  */
 static const char *write_given(struct plan *p, const struct settings *s, unsigned number)
 {
     const struct lease_times *times = &s->classes[number].times;
 
+    if (export_depends_on_network(s, number)) {
+        return export_given(p, s, number, write_host);
+    }
     return times->default_.value == TIMES_UNSET_S && times->min.value == TIMES_UNSET_S &&
                    times->max.value == TIMES_UNSET_S && !is_named(s, number)
                ? NULL
-               : export_given(p, s, number, write_host);
+               : export_given(p, s, number, write_subnet_host);
 }
 
 static const struct export_syntax syntax = { .term = write_term,

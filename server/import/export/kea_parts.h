@@ -58,6 +58,12 @@ void to_kea_give_last(struct kea_export *e, json_t *scope, const char *name, jso
 
 export_is_by_mac to_kea_is_by_mac;
 
+/* Returns the reservations of @s, or for NULL the global ones. */
+json_t *to_kea_write_reservations(struct kea_export *e, const struct subnet *s);
+
+/* Sets the global reservations of either family, and makes Kea consult them. */
+void to_kea_set_global_hosts(json_t *top, const struct settings *s, json_t *hosts_take);
+
 json_t *to_kea_write_network(struct kea_export *e, const struct network *n);
 
 #endif

@@ -86,8 +86,11 @@ static json_t *write_reservation(
     for (unsigned i = 0; i < r->options.n; i++) {
         to_kea_add_option(e->plan, options, &r->options.at[i]);
     }
-    if (r->hostname.n + r->options.n == 0 && ip4_is_any(r->address)) {
-        /* Kea rejects an empty reservation, so add an option that the client gets anyway. */
+    if (r->hostname.n + r->options.n + r->classes.n == 0 && s == NULL) {
+        /* Kea rejects an empty reservation, so name a class that gives nothing. */
+        (void)json_array_append_new(classes, json_string("global-reservation"));
+    } else if (r->hostname.n + r->options.n == 0 && ip4_is_any(r->address) && s != NULL) {
+        /* For the same reason, add an option that the client gets anyway. */
         (void)json_array_append_new(
             options,
             json_pack(
@@ -136,13 +139,15 @@ static bool is_first(struct kea_export *e, json_t *clients, json_t *host)
     return true;
 }
 
-static json_t *write_reservations(struct kea_export *e, const struct subnet *s)
+json_t *to_kea_write_reservations(struct kea_export *e, const struct subnet *s)
 {
+    const struct reservation *all = s == NULL ? e->settings->reservations : s->reservations;
+    const unsigned n = s == NULL ? e->settings->n_reservations : s->n_reservations;
     json_t *list = json_array();
     json_t *clients = json_object();
 
-    for (unsigned i = 0; i < s->n_reservations; i++) {
-        const struct reservation *r = &s->reservations[i];
+    for (unsigned i = 0; i < n; i++) {
+        const struct reservation *r = &all[i];
 
         if (r->hw_address.n + r->client_id.n + r->duid.n + r->circuit_id.n == 0) {
             plan_note(
@@ -253,7 +258,7 @@ static json_t *write_subnet(struct kea_export *e, const struct network *n, const
         write_pool(e, pools, n, &s->pools[i]);
     }
     to_kea_set_list(o, "pools", pools);
-    to_kea_set_list(o, "reservations", write_reservations(e, s));
+    to_kea_set_list(o, "reservations", to_kea_write_reservations(e, s));
     return o;
 }
 

@@ -35,6 +35,14 @@ const char *export_condition(
 /* Returns true if the condition of class @number depends on the client's network. */
 bool export_depends_on_network(const struct settings *settings, unsigned number);
 
+/* A position among the IPv4 reservations of the settings: the global ones, then each subnet's. */
+struct export_cursor {
+    unsigned global, network, subnet, index;
+};
+
+/* Returns the next reservation, or NULL at the end. @cursor starts zeroed. */
+const struct reservation *export_next_host(const struct settings *s, struct export_cursor *cursor);
+
 bool export_names_class(const struct reservation *r, struct bytes class);
 
 /* export_given() returns a test for the clients whose reservation names class @number, each
@@ -43,7 +51,11 @@ typedef const char *export_host(struct plan *p, const struct reservation *r);
 const char *export_given(
     struct plan *p, const struct settings *s, unsigned number, export_host *host);
 
-/* Reports that a reservation in one network will put its client into @c in all networks. */
+/* Returns the texts of @newest_first joined by "or", or NULL if there are none. */
+const char *export_any_of(struct plan *p, const struct plan_name *newest_first);
+void export_prepend(struct plan *p, struct plan_name **list, const char *text);
+
+/* If a reservation in one network names @c, reports that it will do so in all networks. */
 void export_note_reserved_class(
     struct plan *p, const struct settings *s, const struct client_class *c);
 
@@ -57,13 +69,23 @@ const char *export_quoted(struct plan *p, struct bytes text, char quote);
 
 const char *export_hex(struct plan *p, struct bytes value, const char *before, char separator);
 
+/* Returns the address of @r for a note, or without one an identifier. */
+const char *export_host_name(struct plan *p, const struct reservation *r);
+
+/* Return true if the identifiers of a global reservation are of a kind that the family has. */
+bool export_matches_ipv4(const struct reservation *r);
+bool export_matches_ipv6(const struct reservation *r);
+
+/* Returns true if a global reservation names a class. */
+bool export_has_global_classes(const struct settings *s);
+
 /* Returns true if the other server identifies the reservation's client by its MAC address. */
 typedef bool export_is_by_mac(const struct reservation *r);
 
 /*
  * Returns a copy of the settings for export, or @settings itself when out of memory. A reservation
  * with several MAC addresses is split, because other servers take one per host (unless @is_by_mac
- * is NULL). The domain name implied by `names` becomes an option. Reports that DNS names are not
+ * is NULL). Global ones for IPv6 clients are left out. The domain name implied by `names` becomes an option. Reports that DNS names are not
  * exported.
  */
 const struct settings *export_prepare(

@@ -331,6 +331,14 @@ static void add_settings_notes(struct script *s)
                 plan_printable(s->notes, s->settings->classes[i].name));
         }
     }
+    if (s->settings->n_reservations > 0) {
+        plan_note(
+            s->notes,
+            PLAN_LEFT_OUT,
+            0,
+            "the %u global reservations: a binding of RouterOS needs an address or a prefix",
+            s->settings->n_reservations);
+    }
     if (s->settings->n_requestors > 0) {
         plan_note(s->notes, PLAN_LEFT_OUT, 0, "leasequery");
     }

@@ -69,7 +69,7 @@ static const char *why_not(const struct stored_reservation *s)
 {
     const struct reservation *r = s->value;
 
-    return s->subnet == NULL                                    ? "it is for IPv6"
+    return s->subnet == NULL && !r->is_global                   ? "it is for IPv6"
            : ip4_is_any(r->address)                             ? "it has no address"
            : r->duid.n > 0                                      ? "it matches by DUID"
            : r->hw_type != 0 && r->hw_type != HARDWARE_ETHERNET ? "its hardware is no Ethernet"
@@ -90,11 +90,12 @@ static void print_left_out(FILE *notes, const struct stored_reservation *s)
     }
     (void)fprintf(
         notes,
-        "left out: reservation %s%sin network %.*s: %s\n",
+        "left out: reservation %s%sin %s%.*s: %s\n",
         name,
         name[0] == '\0' ? "" : " ",
-        (int)s->network->name.n,
-        (const char *)s->network->name.at,
+        r->is_global ? "every network" : "network ",
+        r->is_global ? 0 : (int)s->network->name.n,
+        r->is_global ? "" : (const char *)s->network->name.at,
         why_not(s));
 }
 

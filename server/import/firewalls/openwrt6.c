@@ -503,7 +503,7 @@ static void take_host(struct openwrt_import *in, struct tree *s)
             plan_add_name(p, &host.addresses6, plan_address6_text(p, whole));
         }
         if (n->subnets != NULL && is_in_network(in, n, address)) {
-            (void)plan_add_host6(p, &n->subnets->reservations, &host);
+            (void)plan_add_copy(p, &n->subnets->reservations, &host);
         }
     }
 }

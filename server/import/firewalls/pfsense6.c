@@ -297,7 +297,7 @@ static void take_host(
     }
     host.addresses6 = complete_all(p, subnet, host.addresses6, relative_leases(in));
     plan_give6(p, &host.options, OPTION6_DOMAIN_SEARCH, list_of(p, m, names->search), m->line);
-    (void)plan_add_host6(p, &subnet->reservations, &host);
+    (void)plan_add_copy(p, &subnet->reservations, &host);
     plan_note(p, PLAN_TAKEN, m->line, "a host");
 }
 

@@ -25,6 +25,53 @@ static void spread_in_subnet(const struct plan_subnet *s, const struct plan_scop
     }
 }
 
+/* Adds to @flagged the options of @s that have a flag; "never-send" wins. */
+static void collect_flags(struct plan *p, struct plan_scope *flagged, const struct plan_scope *s)
+{
+    for (const struct plan_option *o = s->options; o != NULL; o = o->next) {
+        const struct plan_option *before = plan_option_of(flagged, o->code);
+        const bool is_new = before == NULL ? o->is_forced || o->is_withheld
+                                           : o->is_withheld && !before->is_withheld;
+        struct plan_option *copy = is_new ? arena_array(&p->arena, 1, sizeof *copy) : NULL;
+
+        if (copy != NULL) {
+            *copy = *o;
+            copy->next = flagged->options;
+            flagged->options = copy;
+        }
+    }
+}
+
+/* A global reservation has one set of flags for all subnets. */
+static void spread_to_global_hosts(struct plan *p)
+{
+    struct plan_scope flagged = { .options = NULL };
+
+    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        collect_flags(p, &flagged, &n->scope);
+        for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
+            collect_flags(p, &flagged, &s->scope);
+        }
+    }
+    for (struct plan_reservation *r = p->global_hosts; r != NULL; r = r->next) {
+        spread(r->options, &p->global);
+        for (struct plan_option *o = r->options; o != NULL; o = o->next) {
+            const struct plan_option *outer = plan_option_of(&flagged, o->code);
+
+            if (outer != NULL && !o->is_withheld && (outer->is_withheld || !o->is_forced)) {
+                plan_note(
+                    p,
+                    PLAN_CHANGED,
+                    r->line,
+                    "%s of a global reservation: \"%s\" of %s does not apply to it here",
+                    o->name,
+                    outer->is_withheld ? "never-send" : "always-send",
+                    plan_line_name(p, outer->line));
+            }
+        }
+    }
+}
+
 /* Moves the withheld options out of @from, @with_file also option 67, and returns them. */
 static struct plan_option *take_overriding(struct plan_option **from, bool with_file)
 {
@@ -108,6 +155,7 @@ void kea_spread_flags(struct plan *p)
     const bool has_fields = any_scope(p, has_boot);
     const bool has_option = !plan_is_ipv6(p) && any_scope(p, has_file_option);
 
+    spread_to_global_hosts(p);
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
         spread(n->scope.options, &p->global);
         for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {

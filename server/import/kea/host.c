@@ -7,7 +7,7 @@
 #include "server/import/kea/parts.h"
 #include "server/import/rsc/value.h"
 
-/* Imports Kea's host reservations, both global and per subnet. */
+/* Imports Kea's host reservations, both global and per subnet; global.c places the former. */
 
 /* Returns "comment", directly or from "user-context", where Kea puts it when it writes the file. */
 static const char *comment_of(struct tree *o)
@@ -168,93 +168,6 @@ static bool is_passed_over(const struct kea_import *in, struct tree *o)
         i = i->next;
     }
     return in->identifiers != NULL && i == NULL;
-}
-
-enum { COPIES_MAX = 50000 }; /* limit of copies in subnets that do not contain the address */
-
-/* Returns true if a global reservation has any effect in a network that its address is not in. */
-static bool matters_elsewhere(
-    const struct kea_import *in,
-    const struct kea_global_subnet *target,
-    const struct plan_reservation *r)
-{
-    return (!plan_gives_nothing(r) || in->is_known_used || target->network->tests_known) &&
-           !plan_has_address(target->network, r->address);
-}
-
-static void copy_to_subnet(
-    struct kea_import *in,
-    const struct kea_global_subnet *target,
-    const struct plan_reservation *r,
-    unsigned *n_copies)
-{
-    bool is_here = ip4_prefix_contains(target->subnet->prefix, r->address);
-    struct plan_reservation *copy = NULL;
-
-    if (!is_here && (!matters_elsewhere(in, target, r) || (*n_copies)++ >= COPIES_MAX)) {
-        return;
-    }
-    copy = plan_add_reservation(in->plan, &target->subnet->reservations, r->line);
-    if (copy != NULL) {
-        struct plan_reservation *next = copy->next;
-
-        *copy = *r;
-        copy->next = next;
-        copy->address = is_here ? r->address : IP4_ANY;
-    }
-}
-
-static void note_outside_subnets(struct kea_import *in, const struct plan_reservation *r)
-{
-    char address[IP4_TEXT_MAX];
-
-    if (!ip4_is_any(r->address) && plan_subnet_of(in->plan, r->address) == NULL) {
-        plan_note(
-            in->plan,
-            PLAN_LEFT_OUT,
-            r->line,
-            "a host with the address %s, which is in no subnet of the file: it gets another one",
-            ip4_format(r->address, address));
-    }
-}
-
-void kea_distribute_global(struct kea_import *in, struct plan_reservation *list)
-{
-    unsigned n_copies = 0;
-
-    if (plan_is_ipv6(in->plan) && in->global_subnets != NULL) {
-        kea_distribute_global6(in, list);
-        return;
-    }
-    list = plan_reversed(list);
-    if (list != NULL && in->global_subnets == NULL) {
-        plan_note(
-            in->plan,
-            PLAN_CHANGED,
-            list->line,
-            "the reservations at the top of the file: Kea gives them to nobody where "
-            "\"reservations-global\" is not true, so nobody gets them here; write them into their "
-            "subnets if you want them");
-    }
-    for (const struct kea_global_subnet *target = in->global_subnets; target != NULL;
-         target = target->next) {
-        for (const struct plan_reservation *r = list; r != NULL; r = r->next) {
-            copy_to_subnet(in, target, r, &n_copies);
-        }
-    }
-    for (const struct plan_reservation *r = list; r != NULL && in->global_subnets != NULL;
-         r = r->next) {
-        note_outside_subnets(in, r);
-    }
-    if (n_copies > COPIES_MAX) {
-        plan_note(
-            in->plan,
-            PLAN_LEFT_OUT,
-            list->line,
-            "what the reservations at the top of the file give beside an address, in %u other "
-            "scopes than the subnets of their addresses: write it there as a class",
-            n_copies - COPIES_MAX);
-    }
 }
 
 /* --- a single reservation --- */

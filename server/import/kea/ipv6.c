@@ -187,26 +187,6 @@ void kea_take_reserved6(struct kea_import *in, struct tree *o, struct plan_reser
     }
 }
 
-void kea_distribute_global6(struct kea_import *in, struct plan_reservation *list)
-{
-    struct plan_member *networks = NULL;
-
-    for (const struct kea_global_subnet *target = in->global_subnets; target != NULL;
-         target = target->next) {
-        struct plan_member *m = networks != NULL && networks->network == target->network
-                                    ? NULL
-                                    : arena_array(&in->plan->arena, 1, sizeof *m);
-
-        if (m != NULL) {
-            *m = (struct plan_member){ .next = networks, .network = target->network };
-            networks = m;
-        }
-    }
-    if (networks != NULL) {
-        plan_distribute_hosts6(in->plan, list, networks, true);
-    }
-}
-
 /* --- the server --- */
 
 void kea_take_server_id(struct plan *p, struct tree *dhcp6)

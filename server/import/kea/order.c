@@ -174,6 +174,9 @@ static void move_late_last(struct kea_import *in)
 
 static void for_each(struct plan *p, void (*act)(struct plan *p, const struct plan_reservation *r))
 {
+    for (const struct plan_reservation *r = p->global_hosts; r != NULL; r = r->next) {
+        act(p, r);
+    }
     for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
         for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
             for (const struct plan_reservation *r = s->reservations; r != NULL; r = r->next) {

@@ -16,6 +16,7 @@
  * vendor.c   vendor options, in option 125
  * class.c    client classes, and the pools restricted to them
  * host.c     reservations; host_json.c reads a single one, for the control API
+ * global.c   where the global reservations apply
  * dns.c      DDNS
  * ipv6.c     what only kea-dhcp6 has
  * order.c    the priority of classes
@@ -100,7 +101,7 @@ struct kea_lookup {
 /* A subnet in which the global reservations apply. */
 struct kea_global_subnet {
     struct kea_global_subnet *next;
-    const struct plan_network *network;
+    struct plan_network *network;
     struct plan_subnet *subnet;
 };
 
@@ -160,7 +161,7 @@ void kea_resolve_times(struct plan *p, struct tree *dhcp4);
 /* Returns the reservation flags of @o, with @outer for those that it does not set. */
 struct kea_lookup kea_lookup(struct tree *o, struct kea_lookup outer);
 
-/* Copies the global reservations into the subnets in which they apply. */
+/* Makes global reservations of @list, and puts those with an address into their subnets too. */
 void kea_distribute_global(struct kea_import *in, struct plan_reservation *list);
 
 /* Sorts the classes by their priority in Kea. */
@@ -208,7 +209,6 @@ void kea_take_stateless(struct kea_import *in, struct tree *dhcp6);
 
 /* Imports the addresses and prefixes of a reservation. */
 void kea_take_reserved6(struct kea_import *in, struct tree *o, struct plan_reservation *r);
-void kea_distribute_global6(struct kea_import *in, struct plan_reservation *list);
 
 /* Records the server's DUID in the main plan, if "server-id" specifies it completely. */
 void kea_take_server_id(struct plan *p, struct tree *dhcp6);

@@ -94,4 +94,11 @@ void plan_note_boot_files(struct plan *p)
     for (const struct plan_class *c = p->classes; c != NULL; c = c->next) {
         check_class(p, c);
     }
+    for (const struct plan_reservation *r = p->global_hosts; r != NULL; r = r->next) {
+        const struct plan_class like = {
+            .line = r->line, .scope = { .boot = r->boot, .options = r->options }
+        };
+
+        check_class(p, &like);
+    }
 }

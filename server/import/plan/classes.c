@@ -107,6 +107,16 @@ void plan_add_name(struct plan *p, struct plan_name **list, const char *name)
     }
 }
 
+struct plan_name *plan_copy_names(struct plan *p, const struct plan_name *list)
+{
+    struct plan_name *copy = NULL;
+
+    for (; list != NULL; list = list->next) {
+        plan_add_name(p, &copy, list->name);
+    }
+    return copy;
+}
+
 bool plan_has_name(const struct plan_name *list, const char *name)
 {
     while (list != NULL && strcmp(list->name, name) != 0) {
@@ -196,6 +206,9 @@ static void mark_condition(const struct plan *p, const struct plan_node *node, b
 
 static void mark_all(const struct plan *p)
 {
+    for (const struct plan_reservation *r = p->global_hosts; r != NULL; r = r->next) {
+        mark(p, r->classes, false);
+    }
     for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
         for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
             for (const struct plan_reservation *r = s->reservations; r != NULL; r = r->next) {
@@ -274,6 +287,7 @@ void plan_prune_classes(struct plan *p)
         prune_pools(p, &n->delegations);
         prune_reservations(p, n->reservations);
     }
+    prune_reservations(p, p->global_hosts);
     if (p->ipv6 != NULL) {
         plan_prune_classes(p->ipv6);
     }

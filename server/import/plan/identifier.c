@@ -92,7 +92,7 @@ void plan_reserve_for_class(
 }
 
 /* Replaces the reservation with a class. Returns false, after a note in the import report that it
- * matches no client, if it has to stay. */
+ * matches no client, if it has to stay. @s is NULL for a global one. */
 static bool replace_with_class(
     struct plan *p, struct plan_subnet *s, const struct plan_reservation *r, unsigned n)
 {
@@ -175,9 +175,23 @@ static void finalize_subnet(struct plan *p, struct plan_subnet *s, unsigned *n_k
     }
 }
 
+/* The reservations stay, for the networks that do match client identifiers. */
+static void finalize_global(struct plan *p, unsigned *n_known)
+{
+    for (const struct plan_reservation *r = p->global_hosts; r != NULL; r = r->next) {
+        const bool stands_in =
+            r->reach == PLAN_REACH_ELSEWHERE || (r->ipv6 != NULL && plan_gives_nothing(r));
+
+        if (needs_client_id(r) && !stands_in) {
+            (void)replace_with_class(p, NULL, r, ++*n_known);
+        }
+    }
+}
+
 void plan_finalize_identifiers(struct plan *p)
 {
     unsigned n_known = 0;
+    bool is_ignored = false;
 
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
         bool are_none = n->match_client_id != NULL && strcmp(n->match_client_id, "no") == 0;
@@ -185,5 +199,9 @@ void plan_finalize_identifiers(struct plan *p)
         for (struct plan_subnet *s = n->subnets; s != NULL && are_none; s = s->next) {
             finalize_subnet(p, s, &n_known);
         }
+        is_ignored |= are_none;
+    }
+    if (is_ignored) {
+        finalize_global(p, &n_known);
     }
 }

@@ -5,6 +5,7 @@
 
 #include "proto/settings.h"
 #include "server/config/values.h"
+#include "server/import/plan/global_hosts.h"
 #include "server/import/plan/named.h"
 #include "server/import/plan/options.h"
 
@@ -551,6 +552,7 @@ static void finalize_network(struct plan *p, struct plan_network *n)
 void plan_finalize_ipv6(struct plan *p)
 {
     plan_finalize_names(p);
+    plan_finalize_global_hosts(p);
     plan_finalize_octets(p);
     plan_finalize_precedence(p);
     plan_finalize_withheld(p);

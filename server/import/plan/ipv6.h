@@ -102,26 +102,27 @@ void plan_give6(
 /* Sets the default, minimum and maximum lease time, so that clients cannot request another. */
 void plan_fix_lease_time(struct plan_scope *scope, const char *duration);
 
-/* Prepends a copy of @host to @list. Returns it, or NULL when out of memory. */
-struct plan_reservation *plan_add_host6(
-    struct plan *p, struct plan_reservation **list, const struct plan_reservation *host);
-
 /* Adds a class that blocks the client with the DUID or one of the MAC addresses of @host. */
 void plan_block6(struct plan *p, const struct plan_reservation *host);
-
-/* Returns a list of all networks of @p, for plan_distribute_hosts6(). */
-struct plan_member *plan_members(struct plan *p);
 
 /* Adds an address or prefix to a list of a reservation. Returns false if @text is neither. */
 bool plan_reserve6(struct plan *p, struct plan_name **list, const char *text);
 
-/* Copies each host of @list into those of @networks that contain its addresses or prefixes. If it
- * has neither, or with @is_everywhere, the other networks get a copy without them. */
+/* How the old server used its hosts outside the networks of their addresses. */
+struct plan_hosts6_use {
+    bool is_everywhere; /* it did; otherwise only those without an address or prefix are global */
+    bool is_known_used; /* it treated known clients differently */
+    enum plan_reach reach; /* PLAN_REACH_OPEN: the closed networks get none of the hosts */
+};
+
+/* Puts each host of @list into the networks that contain its addresses or prefixes, and among the
+ * global reservations as @use says. */
 void plan_distribute_hosts6(
-    struct plan *p,
-    struct plan_reservation *list,
-    const struct plan_member *networks,
-    bool is_everywhere);
+    struct plan *p, struct plan_reservation *list, struct plan_hosts6_use use);
+
+/* Merges @r into @first, a host of the same client in the same networks. */
+void plan_join_hosts6(
+    struct plan *p, struct plan_reservation *first, const struct plan_reservation *r);
 
 /* Merges the reservations of each network into one list, with one entry per client. */
 void plan_finalize_reservations6(struct plan *p);

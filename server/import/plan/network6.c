@@ -132,19 +132,6 @@ void plan_fix_lease_time(struct plan_scope *scope, const char *duration)
 
 /* --- hosts --- */
 
-struct plan_reservation *plan_add_host6(
-    struct plan *p, struct plan_reservation **list, const struct plan_reservation *host)
-{
-    struct plan_reservation *copy = arena_array(&p->arena, 1, sizeof *copy);
-
-    if (copy != NULL) {
-        *copy = *host;
-        copy->next = *list;
-        *list = copy;
-    }
-    return copy;
-}
-
 void plan_block6(struct plan *p, const struct plan_reservation *host)
 {
     struct plan_class *c =
@@ -166,19 +153,4 @@ void plan_block6(struct plan *p, const struct plan_reservation *host)
         c->match = match_join(p, "any", conditions, n);
         c->is_blocked = c->match != NULL;
     }
-}
-
-struct plan_member *plan_members(struct plan *p)
-{
-    struct plan_member *networks = NULL;
-
-    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
-        struct plan_member *m = arena_array(&p->arena, 1, sizeof *m);
-
-        if (m != NULL) {
-            *m = (struct plan_member){ .next = networks, .network = n };
-            networks = m;
-        }
-    }
-    return networks;
 }

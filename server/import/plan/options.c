@@ -520,6 +520,9 @@ void plan_finalize_withheld(struct plan *p)
 void plan_each_options(struct plan *p, plan_options_act *act, const void *data)
 {
     act(p, &p->global.options, data);
+    for (struct plan_reservation *r = p->global_hosts; r != NULL; r = r->next) {
+        act(p, &r->options, data);
+    }
     for (struct plan_class *c = p->classes; c != NULL; c = c->next) {
         act(p, &c->scope.options, data);
     }

@@ -93,6 +93,14 @@ struct plan_name {
     const char *name;
 };
 
+/* The networks in which the old server knew the client of a global reservation. */
+enum plan_reach {
+    PLAN_REACH_ALL,
+    PLAN_REACH_OPEN,      /* those that are not closed; its classes too apply only there */
+    PLAN_REACH_ELSEWHERE, /* the same networks; it stands for a host with an address */
+    PLAN_REACH_NOWHERE,   /* it only puts the client into classes */
+};
+
 struct plan_reservation {
     struct plan_reservation *next;
     unsigned line;
@@ -107,7 +115,9 @@ struct plan_reservation {
     const char *network; /* --map name of its old server; NULL: not mapped */
     struct plan_boot boot;
     struct plan_option *options;
-    struct plan_name *classes; /* the classes that it assigns */
+    struct plan_name *classes;     /* the classes that it assigns */
+    enum plan_reach reach;         /* of a global one */
+    struct plan_reservation *ipv6; /* of a global one: the same client's in the IPv6 plan */
     bool is_refused;
 };
 
@@ -214,6 +224,7 @@ struct plan_network {
     bool tests_known; /* a pool depends on whether the client is known (has a reservation) */
     bool is_reported; /* a note already explains why it serves no client */
     bool knows_other_networks; /* a host with an address in another network counts as known here */
+    bool is_closed;            /* see enum plan_reach */
     /* Network-wide parameters, in the syntax of network.yaml; NULL: not set. */
     const char *authoritative, *server_identifier, *always_broadcast, *bootp, *bootp_lease_time;
     const char *match_client_id, *echo_client_id, *rapid_commit;
@@ -283,8 +294,12 @@ struct plan {
     struct name_index class_names, taken_class_names; /* old name to new name; new names in use */
     struct plan_definition *definitions;
     struct plan_dns_found dns;
-    struct plan_reservation *loose; /* outside the file's subnets: for existing networks */
-    bool pings_first;               /* the old server pings an address before it offers it */
+    struct plan_reservation *global_hosts; /* see global_hosts.h */
+    struct name_index global_hosts_by_client;
+    struct plan_name *member_classes; /* those that global hosts name in place of a list of MACs */
+    bool tests_elsewhere;             /* a condition has plan_match_elsewhere() */
+    struct plan_reservation *loose;   /* outside the file's subnets: for existing networks */
+    bool pings_first;                 /* the old server pings an address before it offers it */
     /* has_silent: a server in the file is disabled or only relays. has_serving: a server assigns
      * addresses. */
     bool has_silent, has_serving;
@@ -302,6 +317,7 @@ struct plan {
     struct name_index static_leases;    /* all that the exports have, by rsc_lease_key() */
     struct bytes recoded;               /* the text that best shows an encoding other than UTF-8 */
     int64_t charset_votes;              /* of all such texts; see charset_choice_votes() */
+    struct name_index exported_members; /* of an export: see export_condition() */
     struct plan_piece *pieces;
     const char *name;              /* of the first file; may be NULL */
     struct plan_note *latest_note; /* of the last plan_note(); NULL: it was only counted */
@@ -453,6 +469,10 @@ void plan_exclude_all_reserved(struct plan *p);
 struct plan_reservation *plan_add_reservation(
     struct plan *p, struct plan_reservation **list, unsigned line);
 
+/* The same for a copy of @host. */
+struct plan_reservation *plan_add_copy(
+    struct plan *p, struct plan_reservation **list, const struct plan_reservation *host);
+
 /* Reverses a list in place and returns its new head. Reservation lists are newest first. */
 struct plan_reservation *plan_reversed(struct plan_reservation *list);
 
@@ -484,10 +504,10 @@ bool plan_has_both_families(const struct plan *p);
 void plan_drop_ipv6(struct plan *p);
 
 /*
- * Moves each host of @list into the subnet of its address, and copies one without an address into
- * every subnet. Hosts that fit nowhere are reported. A host that sets nothing is kept only if known
- * clients are treated differently: everywhere with @is_known_used, else in the networks that test
- * for them.
+ * Moves each host of @list into the subnet of its address, and makes one without an address global.
+ * Hosts that fit nowhere are reported. A host that sets nothing is kept only if known clients are
+ * treated differently: with @is_known_used, or in a network that tests for them. If another network
+ * knows the hosts of other networks, a host with an address also gets a global reservation.
  */
 void plan_distribute_hosts(struct plan *p, struct plan_reservation *list, bool is_known_used);
 
@@ -539,6 +559,8 @@ const char *plan_time_class(struct plan *p, const char *duration, unsigned line)
 
 /* Appends @name to @list unless it is already there. */
 void plan_add_name(struct plan *p, struct plan_name **list, const char *name);
+
+struct plan_name *plan_copy_names(struct plan *p, const struct plan_name *list);
 
 bool plan_has_name(const struct plan_name *list, const char *name);
 

@@ -47,7 +47,7 @@ static json_t *option_json(const struct plan_option *o)
                                          : items;
 }
 
-static void set_options(struct builder *w, const struct plan_option *list)
+static void set_options(struct builder *w, const char *key, const struct plan_option *list)
 {
     struct builder options = { .object = list == NULL ? NULL : json_object() };
 
@@ -56,7 +56,7 @@ static void set_options(struct builder *w, const struct plan_option *list)
     }
     w->is_cut = w->is_cut || options.is_cut;
     if (list != NULL) {
-        set_json(w, "options", options.object);
+        set_json(w, key, options.object);
     }
 }
 
@@ -73,6 +73,16 @@ static void set_names(
         w->is_cut = json_array_append_new(names, json_string(n->name)) != 0 || w->is_cut;
     }
     set_json(w, key, names);
+}
+
+static void add_classes(struct builder *w, const struct plan_name *list)
+{
+    if (list != NULL && json_object_get(w->object, "classes") == NULL) {
+        set_json(w, "classes", json_array());
+    }
+    for (json_t *names = json_object_get(w->object, "classes"); list != NULL; list = list->next) {
+        w->is_cut = json_array_append_new(names, json_string(list->name)) != 0 || w->is_cut;
+    }
 }
 
 json_t *plan_reservation_json(const struct plan_reservation *r)
@@ -105,10 +115,10 @@ json_t *plan_reservation_json(const struct plan_reservation *r)
     set(&w, "next-server", r->boot.next_server);
     set(&w, "boot-file", r->boot.boot_file);
     set(&w, "server-name", r->boot.server_name);
-    set_options(&w, r->options);
-    if (r->classes != NULL) {
-        set_names(&w, "classes", NULL, r->classes);
-    }
+    set_options(&w, "options", r->options);
+    set_options(&w, "options6", r->ipv6 == NULL ? NULL : r->ipv6->options);
+    add_classes(&w, r->classes);
+    add_classes(&w, r->ipv6 == NULL ? NULL : r->ipv6->classes);
     if (w.is_cut) {
         json_decref(w.object);
         return NULL;

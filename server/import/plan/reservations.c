@@ -3,8 +3,7 @@
 #include <strings.h>
 
 #include "proto/settings.h"
-#include "server/config/yaml_text.h"
-#include "server/import/plan/plan.h"
+#include "server/import/plan/global_hosts.h"
 
 /* The IPv4 reservations of a plan: assigns each to the subnet of its address, and removes
  * duplicates. */
@@ -22,78 +21,35 @@ struct plan_reservation *plan_add_reservation(
     return r;
 }
 
+struct plan_reservation *plan_add_copy(
+    struct plan *p, struct plan_reservation **list, const struct plan_reservation *host)
+{
+    struct plan_reservation *next = *list;
+    struct plan_reservation *copy = plan_add_reservation(p, list, host->line);
+
+    if (copy != NULL) {
+        *copy = *host;
+        copy->next = next;
+    }
+    return copy;
+}
+
 bool plan_gives_nothing(const struct plan_reservation *r)
 {
     return r->hostname == NULL && r->options == NULL && r->classes == NULL &&
            r->boot.next_server == NULL && r->boot.boot_file == NULL && r->boot.server_name == NULL;
 }
 
-static void copy_to_all_subnets(
-    struct plan *p, const struct plan_reservation *r, bool is_known_used)
-{
-    bool is_of_use = !plan_gives_nothing(r);
-    unsigned n = 0;
-
-    for (struct plan_network *network = p->networks; network != NULL; network = network->next) {
-        bool is_wanted = is_of_use || is_known_used || network->tests_known;
-
-        for (struct plan_subnet *s = network->subnets; s != NULL && is_wanted; s = s->next) {
-            struct plan_reservation *copy = plan_add_reservation(p, &s->reservations, r->line);
-
-            if (copy != NULL) {
-                struct plan_reservation *next = copy->next;
-
-                *copy = *r;
-                copy->next = next;
-            }
-            n++;
-        }
-    }
-    if (!is_of_use) {
-        plan_note(p, PLAN_UNRELATED, r->line, "a host that is given nothing, not even an address");
-    } else if (n != 1) {
-        plan_note(
-            p,
-            n == 0 ? PLAN_LEFT_OUT : PLAN_CHANGED,
-            r->line,
-            "a host without an address: it is in each of the %u subnets",
-            n);
-        plan_set_minor(p);
-    }
-}
-
-/* Each copy takes at least five YAML nodes, and hosts with an address need their share too. */
-enum { EVERYWHERE_MAX = YAML_NODES_MAX / 10 };
-
-/* Returns true if there are too many hosts without an address (only a name or options) to copy them
- * into every subnet. Then none is copied, so that the user need not work out which were. */
-static bool has_too_many_copies(const struct plan *p, const struct plan_reservation *list)
-{
-    uint64_t n_hosts = 0;
-    uint64_t n_subnets = 0;
-
-    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
-        for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
-            n_subnets++;
-        }
-        if (n->tests_known) {
-            return false;
-        }
-    }
-    for (; list != NULL; list = list->next) {
-        n_hosts += ip4_is_any(list->address) && !plan_gives_nothing(list);
-    }
-    return n_hosts * n_subnets > EVERYWHERE_MAX;
-}
-
-static void move_to_subnet(struct plan *p, struct plan_reservation *r, bool is_known_used)
+/* @n_knowing networks know the hosts of other networks. */
+static void move_to_subnet(struct plan *p, struct plan_reservation *r, unsigned n_knowing)
 {
     struct plan_subnet *subnet = plan_subnet_of(p, r->address);
     char address[IP4_TEXT_MAX];
 
-    if (ip4_is_any(r->address)) {
-        copy_to_all_subnets(p, r, is_known_used);
-    } else if (subnet == NULL) {
+    if (n_knowing > (subnet != NULL && subnet->network->knows_other_networks)) {
+        (void)plan_global_host_of(p, r, PLAN_REACH_ELSEWHERE);
+    }
+    if (subnet == NULL) {
         plan_note(
             p,
             PLAN_LEFT_OUT,
@@ -132,42 +88,36 @@ static void note_no_subnet(struct plan *p, const struct plan_reservation *list)
         p,
         PLAN_LEFT_OUT,
         list->line,
-        "the %u hosts of the file: there is no subnet that they could be in",
+        n == 1 ? "%u host: the file has no subnet that it could be in"
+               : "the %u hosts of the file: there is no subnet that they could be in",
         n);
 }
 
 void plan_distribute_hosts(struct plan *p, struct plan_reservation *list, bool is_known_used)
 {
-    const struct plan_network *network = p->networks;
+    bool has_subnet = false;
+    unsigned n_knowing = 0;
 
-    while (network != NULL && network->subnets == NULL) {
-        network = network->next;
+    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        has_subnet |= n->subnets != NULL;
+        is_known_used |= n->tests_known;
+        n_knowing += n->subnets != NULL && n->knows_other_networks;
     }
     list = plan_reversed(list);
-    if (network == NULL && list != NULL && list->next != NULL) {
+    if (!has_subnet && list != NULL && (list->next != NULL || ip4_is_any(list->address))) {
         note_no_subnet(p, list);
         return;
     }
-
-    bool has_too_many = !is_known_used && has_too_many_copies(p, list);
-
-    while (list != NULL) {
-        struct plan_reservation *next = list->next;
-
-        if (has_too_many && ip4_is_any(list->address) && !plan_gives_nothing(list)) {
-            plan_note(
-                p,
-                PLAN_LEFT_OUT,
-                list->line,
-                "a host without an address: all of these in all subnets would be too many, above "
-                "%d; add "
-                "those that matter where they are",
-                EVERYWHERE_MAX);
-            plan_advise(p, "leasehold reservation add --subnet does that");
+    for (struct plan_reservation *r = list, *next = NULL; r != NULL; r = next) {
+        next = r->next;
+        if (!ip4_is_any(r->address)) {
+            move_to_subnet(p, r, n_knowing);
+        } else if (is_known_used || !plan_gives_nothing(r)) {
+            plan_add_global_host(p, r);
         } else {
-            move_to_subnet(p, list, is_known_used);
+            plan_note(
+                p, PLAN_UNRELATED, r->line, "a host that is given nothing, not even an address");
         }
-        list = next;
     }
 }
 
@@ -181,11 +131,6 @@ struct host_entry {
     unsigned rank; /* among the hosts of one client, the lowest wins */
     bool is_dropped;
 };
-
-static const char *or_empty(const char *text)
-{
-    return text == NULL ? "" : text;
-}
 
 static int by_address(const void *a, const void *b)
 {
@@ -308,14 +253,7 @@ static void fill(struct plan *p, struct plan_reservation *list, struct host_entr
         all[n].position = n;
         /* If the first host wins, one with an address still beats one without. */
         all[n].rank = p->last_host_wins ? n_all - n : n + (ip4_is_any(list->address) ? n_all : 0);
-        all[n].client = plan_text(
-            p,
-            "%s|%s|%s|%s|%s",
-            or_empty(list->hw_address),
-            or_empty(list->client_id),
-            or_empty(list->duid),
-            or_empty(list->circuit_id),
-            or_empty(list->remote_id));
+        all[n].client = plan_client_key(p, list);
     }
 }
 

@@ -1,12 +1,10 @@
 #include <string.h>
 
-#include "proto/settings.h"
+#include "server/import/plan/global_hosts.h"
 #include "server/import/plan/ipv6.h"
 #include "server/import/plan/options.h"
 
 /* The IPv6 reservations of a plan: assigns each to a network, with one per client there. */
-
-enum { COPIES_MAX = RESERVATIONS_MAX / 4 }; /* copies in networks where the host has no address */
 
 bool plan_reserve6(struct plan *p, struct plan_name **list, const char *text)
 {
@@ -50,21 +48,18 @@ static bool delegates(const struct plan_network *n, const char *text)
 /* Returns the one network for a reserved prefix of @r, or NULL. In two networks it could be
  * delegated twice. */
 static const struct plan_network *network_of_prefix(
-    struct plan *p,
-    const struct plan_reservation *r,
-    const char *prefix,
-    const struct plan_member *networks)
+    struct plan *p, const struct plan_reservation *r, const char *prefix)
 {
     const struct plan_network *found = NULL;
 
-    for (const struct plan_member *m = networks; m != NULL && found == NULL; m = m->next) {
-        found = delegates(m->network, prefix) ? m->network : NULL;
+    for (const struct plan_network *n = p->networks; n != NULL && found == NULL; n = n->next) {
+        found = delegates(n, prefix) ? n : NULL;
     }
     for (const struct plan_name *a = r->addresses6; a != NULL && found == NULL; a = a->next) {
         found = network_of(p, a->name);
     }
     found = found != NULL ? found : r->written_in != NULL ? r->written_in : network_of(p, prefix);
-    return found == NULL && networks != NULL && networks->next == NULL ? networks->network : found;
+    return found == NULL && p->networks != NULL && p->networks->next == NULL ? p->networks : found;
 }
 
 /* An address or prefix of a host, with the network that it belongs to. */
@@ -75,10 +70,7 @@ struct reserved_item {
 };
 
 static unsigned locate_items(
-    struct plan *p,
-    const struct plan_reservation *r,
-    const struct plan_member *networks,
-    struct reserved_item items[PLAN_ITEMS_MAX])
+    struct plan *p, const struct plan_reservation *r, struct reserved_item items[PLAN_ITEMS_MAX])
 {
     unsigned n = 0;
 
@@ -90,8 +82,7 @@ static unsigned locate_items(
     for (const struct plan_name *a = r->prefixes;
          a != NULL && plan_has_room(p, n, r->line, a->name);
          a = a->next) {
-        items[n++] =
-            (struct reserved_item){ a->name, network_of_prefix(p, r, a->name, networks), true };
+        items[n++] = (struct reserved_item){ a->name, network_of_prefix(p, r, a->name), true };
     }
     for (unsigned i = 0; i < n; i++) {
         if (items[i].network == NULL) {
@@ -110,74 +101,62 @@ static unsigned locate_items(
     return n;
 }
 
-/* Copies @r into its networks. Returns how many of them got it without an address or prefix. */
+/* Puts @r into each network in which it has an address or prefix. Returns their number. */
 static unsigned add_to_networks(
-    struct plan *p,
-    const struct plan_reservation *r,
-    const struct plan_member *networks,
-    bool is_copied)
+    struct plan *p, const struct plan_reservation *r, enum plan_reach reach)
 {
     struct reserved_item items[PLAN_ITEMS_MAX];
-    unsigned n_items = locate_items(p, r, networks, items);
-    unsigned n_copies = 0;
+    const unsigned n_items = locate_items(p, r, items);
+    unsigned n_networks = 0;
 
-    for (const struct plan_member *m = networks; m != NULL; m = m->next) {
+    for (unsigned first = 0; first < n_items; first++) {
+        const struct plan_network *n = items[first].network;
         struct plan_reservation here = *r;
-        bool has_items = false;
 
+        if (n == NULL || n->subnets == NULL || (reach == PLAN_REACH_OPEN && n->is_closed)) {
+            continue;
+        }
         here.addresses6 = here.prefixes = NULL;
-        for (unsigned i = 0; i < n_items; i++) {
-            if (items[i].network == m->network) {
+        for (unsigned i = first; i < n_items; i++) {
+            if (items[i].network == n) {
                 plan_add_name(
                     p, items[i].is_prefix ? &here.prefixes : &here.addresses6, items[i].text);
-                has_items = true;
+                items[i].network = NULL;
             }
         }
-        if (m->network != NULL && m->network->subnets != NULL &&
-            (has_items || (is_copied && (!plan_gives_nothing(r) || m->network->tests_known)))) {
-            (void)plan_add_host6(p, &m->network->subnets->reservations, &here);
-            n_copies += !has_items;
-        }
+        (void)plan_add_copy(p, &n->subnets->reservations, &here);
+        n_networks++;
     }
-    return n_copies;
+    return n_networks;
 }
 
 void plan_distribute_hosts6(
-    struct plan *p,
-    struct plan_reservation *list,
-    const struct plan_member *networks,
-    bool is_everywhere)
+    struct plan *p, struct plan_reservation *list, struct plan_hosts6_use use)
 {
-    unsigned n_copies = 0;
+    unsigned n_networks = 0;
 
-    for (const struct plan_reservation *r = plan_reversed(list); r != NULL; r = r->next) {
-        bool is_copied = is_everywhere || (r->addresses6 == NULL && r->prefixes == NULL);
+    for (const struct plan_network *n = p->networks; n != NULL; n = n->next) {
+        n_networks += n->subnets != NULL && !(use.reach == PLAN_REACH_OPEN && n->is_closed);
+        use.is_known_used |= n->tests_known;
+    }
+    for (struct plan_reservation *r = plan_reversed(list); r != NULL; r = r->next) {
+        const bool is_global = use.is_everywhere || (r->addresses6 == NULL && r->prefixes == NULL);
 
-        if (is_copied && n_copies > COPIES_MAX) {
-            plan_note(
-                p,
-                PLAN_LEFT_OUT,
-                r->line,
-                "what a host has in networks where it has no address: all of these would be too "
-                "many; write it as a class");
+        r->reach = use.reach;
+        if (add_to_networks(p, r, use.reach) < n_networks && is_global &&
+            (use.is_known_used || !plan_gives_nothing(r))) {
+            plan_add_global_host(p, r);
         }
-        n_copies += add_to_networks(p, r, networks, is_copied && n_copies <= COPIES_MAX);
     }
 }
 
 /* --- duplicate clients --- */
 
-static const char *or_empty(const char *text)
-{
-    return text == NULL ? "" : text;
-}
-
-/* Merges @r into @first, a host of the same client, for example from another subnet of the
- * network. */
-static void join(struct plan *p, struct plan_reservation *first, const struct plan_reservation *r)
+void plan_join_hosts6(
+    struct plan *p, struct plan_reservation *first, const struct plan_reservation *r)
 {
     struct plan_option *options = NULL;
-    struct plan_name *classes = NULL;
+    struct plan_name *classes = plan_copy_names(p, first->classes);
 
     for (const struct plan_name *a = r->addresses6; a != NULL; a = a->next) {
         plan_add_name(p, &first->addresses6, a->name);
@@ -185,12 +164,9 @@ static void join(struct plan *p, struct plan_reservation *first, const struct pl
     for (const struct plan_name *a = r->prefixes; a != NULL; a = a->next) {
         plan_add_name(p, &first->prefixes, a->name);
     }
-    /* Copies of a host share these lists, so build new ones. */
+    /* The parts of a host share these lists, so build new ones. */
     plan_inherit_options(p, &options, first->options);
     plan_inherit_options(p, &options, r->options);
-    for (const struct plan_name *c = first->classes; c != NULL; c = c->next) {
-        plan_add_name(p, &classes, c->name);
-    }
     for (const struct plan_name *c = r->classes; c != NULL; c = c->next) {
         plan_add_name(p, &classes, c->name);
     }
@@ -237,21 +213,14 @@ static void deduplicate(struct plan *p, struct plan_network *n, struct name_inde
     for (struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
         for (struct plan_reservation *r = plan_reversed(s->reservations), *next = NULL; r != NULL;
              r = next) {
-            const char *client = plan_text(
-                p,
-                "%s|%s|%s|%s|%s",
-                or_empty(r->hw_address),
-                or_empty(r->duid),
-                or_empty(r->interface_id),
-                or_empty(r->remote_id),
-                or_empty(r->subscriber_id));
+            const char *client = plan_client_key(p, r);
             struct plan_reservation *first = name_index_find(&clients, client);
 
             next = r->next;
             drop_taken(p, r, &r->addresses6, taken);
             drop_taken(p, r, &r->prefixes, taken);
             if (first != NULL) {
-                join(p, first, r);
+                plan_join_hosts6(p, first, r);
                 continue;
             }
             name_index_put(&clients, &p->arena, client, r);

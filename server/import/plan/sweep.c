@@ -27,6 +27,7 @@ static void sweep_leased(struct plan_pool **pools, struct plan_reservation **res
 
 void plan_sweep(struct plan *p)
 {
+    struct plan_reservation **global_hosts = &p->global_hosts;
     struct plan_class **classes = &p->classes;
     struct plan_definition **definitions = &p->definitions;
     struct plan_network **networks = &p->networks;
@@ -34,6 +35,7 @@ void plan_sweep(struct plan *p)
     if (p->ipv6 != NULL) {
         plan_sweep(p->ipv6);
     }
+    SWEEP(global_hosts)
     SWEEP(classes)
     SWEEP(definitions)
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {

@@ -253,6 +253,22 @@ static bool refuse_reservation(
     return true;
 }
 
+static void refuse_global_host(
+    struct validation *validation, const char *path, const struct config_problem *problem)
+{
+    struct plan_reservation *r =
+        reservation_at(validation, validation->plan->global_hosts, next_number(&path));
+    const char *rest = path;
+
+    if (r != NULL && r->ipv6 != NULL && enter_key(&rest, "options6")) {
+        validation->of = validation->plan->ipv6;
+        if (refuse_option(validation, r->ipv6->options, path, problem)) {
+            return;
+        }
+    }
+    (void)refuse_reservation(validation, r, path, problem);
+}
+
 static bool refuse_pool(
     struct validation *validation,
     struct plan_pool *pool,
@@ -507,6 +523,8 @@ static void refuse_at(void *data, const char *path, const struct config_problem 
         (void)refuse_option(validation, validation->of->global.options, path, problem);
     } else if (enter_key(&path, "networks")) {
         (void)refuse_network(validation, path, problem);
+    } else if (enter_key(&path, "reservations")) {
+        refuse_global_host(validation, path, problem);
     } else if (enter_key(&path, "classes")) {
         (void)refuse_class(validation, path, problem);
     } else if (enter_key(&path, "names")) {

@@ -220,22 +220,23 @@ static void write_json(struct yaml_out *y, const json_t *value)
     }
 }
 
-static void write_reservations(struct yaml_out *y, struct plan_reservation **list)
+/* Writes @list in the order of the file, and leaves it as it was. */
+static void write_reservations(struct yaml_out *y, struct plan_reservation *list)
 {
-    if (*list == NULL) {
+    if (list == NULL) {
         return;
     }
-    *list = plan_reversed(*list);
+    list = plan_reversed(list);
     yaml_out_text(y, "reservations");
     yaml_out_list(y, YAML_OUT_BLOCK);
-    for (const struct plan_reservation *r = *list; r != NULL; r = r->next) {
+    for (const struct plan_reservation *r = list; r != NULL; r = r->next) {
         json_t *json = plan_reservation_json(r);
 
         write_json(y, json);
         json_decref(json);
     }
     yaml_out_list_end(y);
-    *list = plan_reversed(*list);
+    (void)plan_reversed(list);
 }
 
 static void write_subnet(struct yaml_out *y, struct plan_subnet *s, const char *conflict_detection)
@@ -253,7 +254,7 @@ static void write_subnet(struct yaml_out *y, struct plan_subnet *s, const char *
     write_boot(y, &s->scope.boot);
     write_options(y, s->scope.options, YAML_OUT_BLOCK);
     write_pools(y, s->pools);
-    write_reservations(y, &s->reservations);
+    write_reservations(y, s->reservations);
     yaml_out_map_end(y);
 }
 
@@ -326,7 +327,7 @@ static void write_ipv6(struct yaml_out *y, struct plan_network *n)
     if (n->delegations != NULL) {
         write_pools6(y, "delegation", n->delegations);
     }
-    write_reservations(y, &n->reservations);
+    write_reservations(y, n->reservations);
     yaml_out_map_end(y);
 }
 
@@ -474,6 +475,7 @@ static void write_plan(struct yaml_out *y, const struct plan *p)
     }
     yaml_out_list_end(y);
     write_classes(y, p);
+    write_reservations(y, p->global_hosts);
     write_definitions(y, p);
     yaml_out_map_end(y);
 }

@@ -101,7 +101,7 @@ static void add_loose(
         return;
     }
     host->network = server == NULL ? NULL : import_mapped(p, in->options, server);
-    r = plan_add_host6(p, &p->loose, host);
+    r = plan_add_copy(p, &p->loose, host);
     if (r != NULL) {
         name_index_put(clients, &p->arena, key, r);
     }
@@ -152,7 +152,7 @@ static bool add_reservation(
         subnet = leased.length == IP6_BITS ? plan_subnet6_at(p, n, leased.address)
                                            : plan_any_subnet6(p, n);
     }
-    (void)plan_add_host6(p, subnet == NULL ? anywhere : &subnet->reservations, host);
+    (void)plan_add_copy(p, subnet == NULL ? anywhere : &subnet->reservations, host);
     return true;
 }
 
@@ -178,6 +178,7 @@ void rsc_take_bindings(struct rsc_import *in)
         }
     }
     if (anywhere != NULL) {
-        plan_distribute_hosts6(in->plan->ipv6, anywhere, plan_members(in->plan->ipv6), false);
+        plan_distribute_hosts6(
+            in->plan->ipv6, anywhere, (struct plan_hosts6_use){ .is_everywhere = false });
     }
 }

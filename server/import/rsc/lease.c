@@ -2,6 +2,7 @@
 
 #include "proto/option/hex.h"
 #include "server/config/values.h"
+#include "server/import/plan/global_hosts.h"
 #include "server/import/rsc/parts.h"
 #include "server/import/rsc/value.h"
 
@@ -218,23 +219,18 @@ static const char *server_of(struct rsc_import *in, const struct rsc_command *c)
     return server == NULL ? NULL : import_mapped(in->plan, in->options, server);
 }
 
-/* A static lease without an address applies in all subnets of its server. */
+/* A static lease without an address applies in all subnets of its server, or of all servers. */
 static void copy_to_server_subnets(
     struct rsc_import *in, const struct rsc_command *c, struct plan_reservation *made)
 {
     const char *server = rsc_text(in, c, "server");
     const struct plan_network *only = server == NULL ? NULL : rsc_network_of(in, server);
 
-    for (const struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
-        for (struct plan_subnet *s = n->subnets; s != NULL && (only == NULL || only == n);
-             s = s->next) {
-            struct plan_reservation *r = plan_add_reservation(in->plan, &s->reservations, c->line);
-
-            if (r != NULL) {
-                made->next = r->next;
-                *r = *made;
-            }
-        }
+    if (only == NULL && in->plan->networks != NULL) {
+        plan_add_global_host(in->plan, made);
+    }
+    for (struct plan_subnet *s = only == NULL ? NULL : only->subnets; s != NULL; s = s->next) {
+        (void)plan_add_copy(in->plan, &s->reservations, made);
     }
 }
 

@@ -156,7 +156,7 @@ static void take_reservation(struct windows_import *in, struct tree *n, struct p
         return;
     }
     take_options(in, n, &host.options);
-    (void)plan_add_host6(p, &subnet->reservations, &host);
+    (void)plan_add_copy(p, &subnet->reservations, &host);
     plan_note(p, PLAN_TAKEN, n->line, "a reservation");
 }
 

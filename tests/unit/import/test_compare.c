@@ -146,12 +146,46 @@ TEST(what_was_left_out_counts_until_the_settings_have_it)
         "");
 }
 
+TEST(a_changed_global_reservation_shows)
+{
+    static const char dhcpd[] =
+        "subnet 10.0.1.0 netmask 255.255.255.0 { }\n"
+        "subnet 10.0.2.0 netmask 255.255.255.0 { pool { allow known-clients; range 10.0.2.9; } }\n"
+        "host a { hardware ethernet 02:00:00:00:00:01; }\n"
+        "host b { hardware ethernet 02:00:00:00:00:02; filename \"b\"; }\n"
+        "host c { hardware ethernet 02:00:00:00:00:03; }\n";
+
+    assert_told("dhcpd", dhcpd, "networks", "networks", "");
+    assert_told(
+        "dhcpd",
+        dhcpd,
+        "boot-file: b",
+        "boot-file: other",
+        "10.0.1.0/24 (2) | 02:00:00:00:00:02 | boot-file: b -> other\n");
+    assert_told(
+        "dhcpd",
+        dhcpd,
+        "00:03",
+        "00:04",
+        "10.0.2.0/24 (1) | 02:00:00:00:00:03 | addresses: 10.0.2.9 -> nothing\n"
+        "10.0.2.0/24 (1) | 02:00:00:00:00:04 | addresses: nothing -> 10.0.2.9\n");
+    assert_told(
+        "dhcpd",
+        dhcpd,
+        "known: yes",
+        "vendor-class: x",
+        "10.0.2.0/24 (1) | class known-clients | addresses: 10.0.2.9 -> nothing\n"
+        "10.0.2.0/24 (1) | class known-clients as it is here | addresses: nothing -> 10.0.2.9\n"
+        "10.0.2.0/24 (1) | 02:00:00:00:00:01 (one of 3 alike) | addresses: 10.0.2.9 -> nothing\n");
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_the_import_has_made_differs_in_nothing),
         cmocka_unit_test(an_edit_shows_in_the_answers_that_it_changes),
         cmocka_unit_test(what_was_left_out_counts_until_the_settings_have_it),
+        cmocka_unit_test(a_changed_global_reservation_shows),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

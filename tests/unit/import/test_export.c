@@ -151,6 +151,30 @@ TEST(a_machine_has_its_address_by_each_mac_and_what_its_class_gives)
     assert_true(count_word("dhcpd", yaml, "dynamic-bootp-lease-length 7200;") > 0);
 }
 
+TEST(global_reservations_are_written_once_for_each_server)
+{
+    static const char yaml[] =
+        "networks:\n"
+        "- {name: a, subnets: [{subnet: 10.7.0.0/24}]}\n"
+        "- name: b\n"
+        "  subnets:\n"
+        "  - subnet: 10.8.0.0/24\n"
+        "    reservations: [{hw-address: \"02:00:00:00:00:01\", address: 10.8.0.9}]\n"
+        "reservations:\n"
+        "- {hw-address: \"02:00:00:00:00:01\", hostname: roamer}\n"
+        "- {hw-address: [\"02:00:00:00:00:02\", \"02:00:00:00:00:03\"], hostname: laptop,\n"
+        "   duid: \"00:03:00:01:02:00:00:00:00:09\"}\n"
+        "- {interface-id: olt1, hostname: line}\n";
+    static const char *const formats[] = { "kea", "dhcpd", "dnsmasq" };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(formats); i++) {
+        assert_int_equal(count_word(formats[i], yaml, "roamer"), 1);
+        assert_int_equal(count_word(formats[i], yaml, "02:00:00:00:00:03"), 1);
+        assert_int_equal(count_word(formats[i], yaml, "line"), 0);
+    }
+    assert_int_equal(count_word("kea", yaml, "\"reservations-global\": true"), 1);
+}
+
 /* Kea refuses a file with two reservations for one identifier. */
 TEST(a_machine_known_by_another_mark_is_written_once)
 {
@@ -274,6 +298,7 @@ int main(void)
         cmocka_unit_test(clients_have_on_the_way_back_what_they_had),
         cmocka_unit_test(classes_keep_their_precedence_in_an_export),
         cmocka_unit_test(a_machine_has_its_address_by_each_mac_and_what_its_class_gives),
+        cmocka_unit_test(global_reservations_are_written_once_for_each_server),
         cmocka_unit_test(a_machine_known_by_another_mark_is_written_once),
         cmocka_unit_test(every_class_that_kea_takes_first_is_told),
         cmocka_unit_test(what_the_other_server_has_no_words_for_is_told),

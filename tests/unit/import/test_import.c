@@ -197,18 +197,29 @@ TEST(a_dhcpd_conf_becomes_settings)
     assert_made("dhcpd", "dhcpd6.conf", "dhcpd6.conf.yaml");
 }
 
-TEST(a_host_without_an_address_is_in_every_subnet_unless_it_is_given_nothing)
+TEST(a_host_without_an_address_is_global_unless_it_is_given_nothing)
 {
-    struct plan *plan = import_sample("dhcpd", "dhcpd.conf");
+    static const char text[] = "subnet 10.1.0.0 netmask 255.255.255.0 { }\n"
+                               "subnet 10.2.0.0 netmask 255.255.255.0 { }\n"
+                               "host a { hardware ethernet 02:00:00:00:00:01; }\n"
+                               "host b { hardware ethernet 02:00:00:00:00:02; filename \"x\"; }\n";
+    const struct import_options older = { .without_global_hosts = true };
+    struct plan *plan = plan_case_import("dhcpd", bytes_of_text(text));
 
-    assert_true(plan_case_has(plan, PLAN_UNRELATED, 21, "given nothing"));
-    assert_true(plan_case_has(plan, PLAN_CHANGED, 22, "each of the 3 subnets"));
+    assert_true(plan_case_has(plan, PLAN_UNRELATED, 3, "given nothing"));
+    assert_int_equal(plan->global_hosts->line, 4);
+    assert_null(plan->global_hosts->next);
+    assert_int_equal(plan->n_notes[PLAN_CHANGED], 0);
+    plan = plan_free(plan);
+    assert_int_equal(
+        import_plan(import_format_by_name("dhcpd"), bytes_of_text(text), &older, &plan), 0);
+    assert_true(plan_case_has(plan, PLAN_CHANGED, 0, "after leasehold upgrade finish"));
     plan = plan_free(plan);
     plan = plan_case_import(
         "dhcpd",
         bytes_of_text("host a { hardware ethernet 02:00:00:00:00:01;\n"
                       "filename \"x\"; }\n"));
-    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 1, "each of the 0 subnets"));
+    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, 1, "no subnet that it could be in"));
     plan = plan_free(plan);
 }
 
@@ -406,7 +417,7 @@ int main(void)
         cmocka_unit_test(damaged_json_is_a_problem_with_its_line),
         cmocka_unit_test(json_in_a_code_page_is_read_by_its_charset),
         cmocka_unit_test(a_dhcpd_conf_becomes_settings),
-        cmocka_unit_test(a_host_without_an_address_is_in_every_subnet_unless_it_is_given_nothing),
+        cmocka_unit_test(a_host_without_an_address_is_global_unless_it_is_given_nothing),
         cmocka_unit_test(an_open_block_or_quote_is_a_problem),
         cmocka_unit_test(a_dnsmasq_configuration_becomes_settings),
         cmocka_unit_test(a_comment_that_is_not_utf_8_is_told_with_the_encoding_that_it_was_read_in),

@@ -8,7 +8,7 @@
 
 /* Files with more hosts, networks or classes than one would write by hand. */
 
-TEST(a_crowd_of_hosts_without_an_address_leaves_the_rest_usable)
+TEST(a_crowd_of_hosts_without_an_address_is_written_once)
 {
     enum { HOSTS = 850, SUBNETS = 100, SIZE = 128 * 1024 };
 
@@ -28,8 +28,8 @@ TEST(a_crowd_of_hosts_without_an_address_leaves_the_rest_usable)
             text + n, SIZE - n, "dhcp-host=02:00:00:00:%02x:%02x,pc%u\n", i / 256, i % 256, i);
     }
     plan = plan_case_import("dnsmasq", bytes_of(text, n));
-    assert_true(plan_case_has(plan, PLAN_LEFT_OUT, SUBNETS + 2, "too many"));
     settings = plan_case_read(plan);
+    assert_int_equal(settings->value.n_reservations, HOSTS);
     assert_int_equal(settings->value.networks[0].subnets[0].n_reservations, 1);
     settings = settings_file_free(settings);
     plan = plan_free(plan);
@@ -73,55 +73,82 @@ TEST(a_range_with_a_crowd_of_fixed_addresses_stays_whole)
     free(text);
 }
 
-/* That needs more reservations than fit: the last networks are reported. */
-TEST(clients_are_known_in_many_networks_and_told_where_they_are_not)
+TEST(clients_with_a_fixed_address_are_known_in_many_networks)
 {
-    enum { HOSTS = 200, SIZE = 256 * 1024 };
+    enum { HOSTS = 200, NETWORKS = 600, SIZE = 256 * 1024 };
+
+    static char text[SIZE];
+    struct strbuf out = strbuf_of(text, sizeof text);
+
+    strbuf_printf(&out, "class \"toys\" { match if exists user-class; }\n");
+    for (unsigned k = 0; k < NETWORKS; k++) {
+        strbuf_printf(&out, "subnet 10.%u.%u.0 netmask 255.255.255.0 { ", k / 256, k % 256);
+        strbuf_printf(
+            &out,
+            "pool { allow known-clients; deny members of \"toys\"; range 10.%u.%u.250; } }\n",
+            k / 256,
+            k % 256);
+    }
+    for (unsigned k = 0; k < HOSTS; k++) {
+        strbuf_printf(
+            &out,
+            "host h%u { hardware ethernet 02:00:00:00:00:%02x; fixed-address 10.0.0.%u; }\n",
+            k,
+            k,
+            k + 1);
+    }
+
+    CLEANUP(plan_freep) struct plan *plan = plan_case_import("dhcpd", bytes_of_text(text));
+    CLEANUP(settings_file_freep) struct settings_file *settings = plan_case_read(plan);
+
+    assert_int_equal(plan->n_notes[PLAN_LEFT_OUT], 0);
+    assert_int_equal(settings->value.n_reservations, HOSTS);
+    assert_int_equal(settings->value.networks[0].subnets[0].n_reservations, HOSTS);
+    assert_int_equal(settings->value.networks[1].subnets[0].n_reservations, 0);
+}
+
+/* More than a condition can hold. */
+TEST(a_long_list_of_subclasses_becomes_reservations_with_a_class)
+{
+    enum { MEMBERS = 5000, SIZE = 256 * 1024 };
 
     static const struct {
-        unsigned n_networks;
-        bool is_told;
+        const char *match, *type;
+        unsigned n_told;
     } rows[] = {
-        { 300, false },
-        { 600, true  },
+        { "hardware",                                                   "1:", 1 },
+        { "substring (hardware, 1, 6)",                                 "",   1 },
+        { "pick-first-value (option dhcp-client-identifier, hardware)", "1:", 2 },
     };
 
-    char *text = calloc(1, SIZE);
+    static char text[SIZE];
 
-    assert_non_null(text);
     for (unsigned i = 0; i < ARRAY_LENGTH(rows); i++) {
-        size_t n = 0;
-        struct plan *plan = NULL;
+        struct strbuf out = strbuf_of(text, sizeof text);
 
-        for (unsigned k = 0; k < rows[i].n_networks; k++) {
-            n += (size_t)snprintf(
-                text + n,
-                SIZE - n,
-                "subnet 10.%u.%u.0 netmask 255.255.255.0 { pool { allow known-clients; "
-                "range 10.%u.%u.10 10.%u.%u.99; } }\n",
-                k / 256,
-                k % 256,
-                k / 256,
-                k % 256,
-                k / 256,
-                k % 256);
+        strbuf_printf(
+            &out,
+            "class \"staff\" { match %s; filename \"x\"; }\n"
+            "subnet 10.0.0.0 netmask 255.255.255.0 { } subnet 10.1.0.0 netmask 255.255.255.0 { }\n"
+            "host a { hardware ethernet 02:00:00:00:00:00; option host-name \"a\"; }\n"
+            "host b { option dhcp-client-identifier \"desk\"; option host-name \"b\"; }\n",
+            rows[i].match);
+        for (unsigned k = 0; k < MEMBERS; k++) {
+            strbuf_printf(
+                &out, "subclass \"staff\" %s2:0:0:0:%x:%x;\n", rows[i].type, k / 256, k % 256);
         }
-        for (unsigned k = 0; k < HOSTS; k++) {
-            n += (size_t)snprintf(
-                text + n,
-                SIZE - n,
-                "host h%u { hardware ethernet 02:00:00:00:00:%02x; fixed-address 10.0.0.%u; }\n",
-                k,
-                k,
-                k + 1);
-        }
-        plan = plan_case_import("dhcpd", bytes_of(text, n));
-        assert_int_equal(
-            plan_case_has(plan, PLAN_LEFT_OUT, 502, "do not count as known in this network"),
-            rows[i].is_told);
-        plan = plan_free(plan);
+
+        CLEANUP(plan_freep) struct plan *plan = plan_case_import("dhcpd", bytes_of_text(text));
+        CLEANUP(settings_file_freep) struct settings_file *settings = plan_case_read(plan);
+        const struct reservation *first = settings->value.reservations;
+
+        assert_int_equal(plan->n_notes[PLAN_CHANGED], rows[i].n_told);
+        assert_true(plan_case_has(plan, PLAN_CHANGED, 4, "only one of its two"));
+        assert_int_equal(settings->value.n_reservations, MEMBERS + 1);
+        assert_true(bytes_equal(first->hostname, bytes_of_text("a")));
+        assert_true(bytes_equal(first->classes, bytes_of_text("staff-members")));
+        assert_int_equal(settings->value.n_classes, 2);
     }
-    free(text);
 }
 
 /* Every other network has the option itself. */
@@ -163,7 +190,7 @@ TEST(classes_stand_behind_many_networks)
     free(text);
 }
 
-TEST(clients_with_a_host_elsewhere_are_known_until_they_are_too_many)
+TEST(clients_with_a_host_elsewhere_are_known_in_many_networks)
 {
     enum { NETWORKS = 240 }; /* with a host each, that all the others have to know */
 
@@ -183,9 +210,10 @@ TEST(clients_with_a_host_elsewhere_are_known_until_they_are_too_many)
             i);
     }
     plan = plan_case_import("dnsmasq", bytes_of_text(text));
-    assert_false(plan_case_has(plan, PLAN_LEFT_OUT, 2, "known-othernet"));
-    assert_true(plan_case_has(
-        plan, PLAN_LEFT_OUT, 2 * NETWORKS, "known-othernet for clients of 10.0.239.0/24"));
+
+    CLEANUP(settings_file_freep) struct settings_file *settings = plan_case_read(plan);
+
+    assert_int_equal(settings->value.n_reservations, NETWORKS);
     plan = plan_free(plan);
 }
 
@@ -357,11 +385,12 @@ TEST(a_long_ring_of_pools_is_taken_once)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_crowd_of_hosts_without_an_address_leaves_the_rest_usable),
+        cmocka_unit_test(a_crowd_of_hosts_without_an_address_is_written_once),
         cmocka_unit_test(a_range_with_a_crowd_of_fixed_addresses_stays_whole),
-        cmocka_unit_test(clients_are_known_in_many_networks_and_told_where_they_are_not),
+        cmocka_unit_test(clients_with_a_fixed_address_are_known_in_many_networks),
+        cmocka_unit_test(a_long_list_of_subclasses_becomes_reservations_with_a_class),
         cmocka_unit_test(classes_stand_behind_many_networks),
-        cmocka_unit_test(clients_with_a_host_elsewhere_are_known_until_they_are_too_many),
+        cmocka_unit_test(clients_with_a_host_elsewhere_are_known_in_many_networks),
         cmocka_unit_test(many_errors_leave_the_rest_usable),
         cmocka_unit_test(a_list_that_is_too_long_is_reported),
         cmocka_unit_test(every_limit_of_dnsmasq_is_reported),

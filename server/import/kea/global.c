@@ -1,0 +1,147 @@
+#include "server/import/kea/parts.h"
+#include "server/import/plan/global_hosts.h"
+#include "server/import/plan/ipv6.h"
+
+/*
+ * Places Kea's global reservations. Kea consults them only in subnets with "reservations-global",
+ * whereas ours hold everywhere. So a network without such a subnet is closed (plan.h): there they
+ * neither make a client known nor put it into a class.
+ */
+
+/* The subnets in which Kea consults the global reservations. */
+struct reach {
+    struct prefix_index subnets; /* IPv4 only */
+    unsigned n_subnets, n_others, n_networks;
+    bool is_uneven; /* a shared network has subnets of both kinds */
+};
+
+static struct reach close_networks(struct kea_import *in)
+{
+    struct reach reach = { .n_subnets = 0 };
+    unsigned n_in_open = 0;
+
+    for (struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
+        n->is_closed = true;
+    }
+    for (const struct kea_global_subnet *g = in->global_subnets; g != NULL; g = g->next) {
+        reach.n_networks += g->network->is_closed;
+        reach.n_subnets++;
+        g->network->is_closed = false;
+        if (!plan_is_ipv6(in->plan)) {
+            prefix_index_put(&reach.subnets, &in->plan->arena, g->subnet->prefix, g->subnet);
+        }
+    }
+    for (const struct plan_network *n = in->plan->networks; n != NULL; n = n->next) {
+        for (const struct plan_subnet *s = n->subnets; s != NULL; s = s->next) {
+            n_in_open += !n->is_closed;
+            reach.n_others += n->is_closed;
+        }
+    }
+    reach.is_uneven = n_in_open > reach.n_subnets;
+    reach.n_others += reach.is_uneven ? n_in_open - reach.n_subnets : 0;
+    return reach;
+}
+
+/* Returns the subnet in which @r gives its address, or NULL. */
+static struct plan_subnet *subnet_of(
+    struct plan *p, const struct reach *reach, const struct plan_reservation *r)
+{
+    const struct plan_subnet *s = plan_subnet_of(p, r->address);
+    char address[IP4_TEXT_MAX];
+
+    if (s == NULL) {
+        plan_note(
+            p,
+            PLAN_LEFT_OUT,
+            r->line,
+            "a host with the address %s, which is in no subnet of the file: it gets another one",
+            ip4_format(r->address, address));
+    }
+    return s == NULL ? NULL : prefix_index_find(&reach->subnets, r->address, s->prefix.length);
+}
+
+static void distribute4(
+    struct kea_import *in, const struct reach *reach, struct plan_reservation *list)
+{
+    for (struct plan_reservation *r = plan_reversed(list); r != NULL; r = r->next) {
+        struct plan_subnet *s = ip4_is_any(r->address) ? NULL : subnet_of(in->plan, reach, r);
+
+        if (s != NULL) {
+            (void)plan_add_copy(in->plan, &s->reservations, r);
+        }
+        if ((s != NULL && reach->n_networks == 1) ||
+            (plan_gives_nothing(r) && !in->is_known_used)) {
+            continue;
+        }
+        r->address = IP4_ANY;
+        r->reach = PLAN_REACH_OPEN;
+        if (reach->n_subnets == 1) {
+            (void)plan_add_copy(in->plan, &in->global_subnets->subnet->reservations, r);
+        } else {
+            plan_add_global_host(in->plan, r);
+        }
+    }
+}
+
+static bool gives_values(const struct plan_reservation *r)
+{
+    const struct plan_reservation values = { .hostname = r->hostname,
+                                             .options = r->options,
+                                             .boot = r->boot };
+
+    return !plan_gives_nothing(&values);
+}
+
+static void note_wider(struct plan *p, const struct reach *reach)
+{
+    const struct plan_reservation *first = NULL;
+
+    for (const struct plan_reservation *r = p->global_hosts; r != NULL; r = r->next) {
+        first = reach->is_uneven || gives_values(r) ? r : first;
+    }
+    if (first != NULL && reach->n_others > 0) {
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            first->line,
+            "the reservations at the top of the file: \"reservations-global\" is not true in %u of "
+            "%u subnets; here their clients get their host names, options and boot fields there "
+            "too%s",
+            reach->n_others,
+            reach->n_others + reach->n_subnets,
+            reach->is_uneven ? ", and are known and in their classes in all subnets of a shared "
+                               "network if one of them has it"
+                             : "");
+    }
+}
+
+void kea_distribute_global(struct kea_import *in, struct plan_reservation *list)
+{
+    if (list == NULL) {
+        return;
+    }
+    if (in->global_subnets == NULL) {
+        plan_note(
+            in->plan,
+            PLAN_CHANGED,
+            plan_reversed(list)->line,
+            "the reservations at the top of the file: Kea gives them to nobody where "
+            "\"reservations-global\" is not true, so nobody gets them here; write them into their "
+            "subnets if you want them");
+        return;
+    }
+
+    const struct reach reach = close_networks(in);
+
+    if (plan_is_ipv6(in->plan)) {
+        plan_distribute_hosts6(
+            in->plan,
+            list,
+            (struct plan_hosts6_use){ .is_everywhere = true,
+                                      .is_known_used = in->is_known_used,
+                                      .reach = PLAN_REACH_OPEN });
+    } else {
+        distribute4(in, &reach, list);
+    }
+    note_wider(in->plan, &reach);
+}
