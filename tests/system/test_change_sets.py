@@ -137,6 +137,15 @@ def test_each_has_an_id_of_its_own_and_moves_to_its_list(node):
     assert rows(node, "select * from reservations where origin = 'file'") == [] and "# Печать" in source(node)
 
 
+def test_a_key_that_would_change_its_meaning_is_written_anew(node):
+    """By its name, the search list would also be sent in DHCPv6 once the reservation has an IPv6 address."""
+    named = SETTINGS.replace("domain-name: print.example", "domain-search: print.example")
+    assert ask(node, "PUT", "/v1/settings", named)[0] == 200
+    before = ask(node, "GET", "/v1/reservations/192.168.77.9")[1]["reservation"]
+    edit(node, "set", "192.168.77.9", "--address6", "::9")
+    assert ask(node, "GET", "/v1/reservations/192.168.77.9")[1]["reservation"] == {**before, "address6": ["::9"]}
+
+
 def test_a_refusal_names_its_cause_and_changes_nothing(lab, node):
     do(node, "reservation", "add", "192.168.77.20", "--hw-address", "02:00:00:00:00:20")
     leased = obtain(lab, 21).yiaddr
