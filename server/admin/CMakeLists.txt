@@ -74,6 +74,7 @@ add_library(admin STATIC
   common/loop_read.c
   common/phrase.c
   common/secret_call.c
+  common/settings_body.c
   drift/edited.c
   drift/outdated.c
   drift/yaml_lines.c
@@ -154,7 +155,6 @@ add_library(admin STATIC
   networks/prefix_value.c
   networks/router_list.c
   networks/settings.c
-  networks/settings_level.c
   networks/settings_warnings.c
   networks/subnet_options.c
   notifier/delivery.c

@@ -8,10 +8,10 @@
 #include "base/hash.h"
 #include "base/log.h"
 #include "server/admin/common/change.h"
+#include "server/admin/common/settings_body.h"
 #include "server/admin/drift/outdated.h"
 #include "server/admin/networks/link_forecast.h"
 #include "server/admin/networks/schema.h"
-#include "server/admin/networks/settings_level.h"
 #include "server/admin/networks/settings_warnings.h"
 #include "server/config/settings_notes.h"
 #include "server/config/values.h"
@@ -175,23 +175,6 @@ static struct call *settings_call(
     c->undone_since = origin->outdated.since;
     call->json = json_pack("{s:O*}", "undoes", origin->outdated.undoes);
     return call->arena.is_exhausted ? call_free(call) : call;
-}
-
-struct settings_file *settings_read(const struct http_request *request, struct http_answer *answer)
-{
-    struct config_problems *problems = calloc(1, sizeof *problems);
-    struct settings_file *settings = NULL;
-
-    if (problems != NULL &&
-        settings_file_parse(request->body, problems, &settings) == SETTINGS_FILE_INVALID) {
-        http_problem(
-            answer,
-            MHD_HTTP_UNPROCESSABLE_CONTENT,
-            "the settings have errors; nothing is changed",
-            handler_problems_json(problems));
-    }
-    free(problems);
-    return settings;
 }
 
 /* --- notes and warnings --- */

@@ -1,17 +1,13 @@
 #ifndef SERVER_ADMIN_NETWORKS_SETTINGS_H
 #define SERVER_ADMIN_NETWORKS_SETTINGS_H
 
-#include "server/admin/common/handler.h"
+#include "server/admin/common/settings_body.h"
 
 /* Applies the text of the current settings again if it means other lease times today than it did to
  * the version that stored it. Logs a failure. */
 void settings_reapply(const struct http_request *request);
 
 /* The steps of PUT /v1/settings, for a @request whose body is the text of the settings. */
-struct settings_file;
-
-/* Returns NULL with 422 in @answer if the text has errors, or when out of memory. */
-struct settings_file *settings_read(const struct http_request *request, struct http_answer *answer);
 
 /* Answers like a dry run, as if the operators' reservations and blocks were those of @rows. */
 void settings_review(

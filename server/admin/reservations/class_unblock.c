@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "server/admin/common/bulk.h"
-#include "server/admin/networks/settings.h"
+#include "server/admin/common/settings_body.h"
 #include "server/admin/reservations/change_set.h"
 #include "server/config/settings_file.h"
 #include "server/config/yaml_splice.h"

@@ -1,11 +1,29 @@
-#include "server/admin/networks/settings_level.h"
+#include "server/admin/common/settings_body.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/strbuf.h"
 #include "proto/level.h"
 #include "proto/settings_table.h"
 #include "server/admin/common/feature_level.h"
+
+struct settings_file *settings_read(const struct http_request *request, struct http_answer *answer)
+{
+    struct config_problems *problems = calloc(1, sizeof *problems);
+    struct settings_file *settings = NULL;
+
+    if (problems != NULL &&
+        settings_file_parse(request->body, problems, &settings) == SETTINGS_FILE_INVALID) {
+        http_problem(
+            answer,
+            MHD_HTTP_UNPROCESSABLE_CONTENT,
+            "the settings have errors; nothing is changed",
+            handler_problems_json(problems));
+    }
+    free(problems);
+    return settings;
+}
 
 /* Appends the key of network.yaml that sets @field of proto/settings.proto. */
 static void add_key(struct strbuf *out, const char *field)
