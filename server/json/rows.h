@@ -12,7 +12,8 @@
  * thread. */
 
 enum {
-    ROWS_MAX = 10000, /* per result */
+    ROWS_MAX = 10000,            /* per result */
+    ROWS_OF_EXPORT_MAX = 500000, /* per result of an operator's SQL with `all` */
     /* per result, as JSON; a settings file can have a megabyte */
     ROWS_BYTES_MAX = 16 * 1024 * 1024,
     ROWS_SQL_MS = 5000,     /* timeout of an ordinary query, or an operator's SQL */

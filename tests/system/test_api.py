@@ -114,7 +114,8 @@ def test_sql_reads_and_never_writes(cluster):
     for bad in ("delete from lease", "drop table lease", "attach 'x' as y", "pragma journal_mode=off",
                 "select load_extension('x')", "select 1; select 2", "nonsense", ""):
         assert sql(node, bad)[0] == 400, bad
-    for body in ("", "{", "[]", '{"sql": 1}', '{"sql": "select 1", "limit": 0}', "[" * 5000):
+    for body in ("", "{", "[]", '{"sql": 1}', '{"sql": "select 1", "limit": 0}', "[" * 5000,
+                 '{"sql": "select 1", "all": 1}', '{"sql": "select 1", "all": true, "limit": 5}'):
         assert ask(node, "POST", "/v1/sql", body)[0] == 400
     assert ask(node, "POST", "/v1/sql", "x" * 70000)[0] == 413
 
@@ -176,6 +177,12 @@ def test_what_an_answer_holds_and_a_question_sorts_has_a_limit(cluster):
     told = in_time(lambda: leasehold("sql", many.format(1000000), "--limit", "100", socket_path=node.socket),
                    lambda done: "took too long" in done.stderr)
     assert told.returncode == 0 and "only 16 rows fit into an answer" in told.stderr
+    cut, whole = (in_time(lambda n=n: leasehold("sql", many.format(n), "--format", "csv", socket_path=node.socket),
+                          lambda done: "took too long" in done.stderr) for n in (1000000, 1))
+    assert cut.returncode == 1 and "the result is incomplete: only 16 rows" in cut.stderr
+    assert (whole.returncode, whole.stderr, whole.stdout.splitlines()[50000:]) == (0, "", ["50000,x"])
+    status, _, body = in_time(lambda: sql(node, many.format(1)))
+    assert status == 200 and body["truncated"] and len(body["rows"]) == 10000
     status, _, body = in_time(lambda: sql(node, many.format(20000) + " order by text, i"))
     assert status == 413 and "more than 64 MB of memory" in body["detail"]
     assert sql(node, many.format(1) + " order by text, i limit 3")[2]["rows"] == [[1, "x"], [2, "x"], [3, "x"]]

@@ -23,29 +23,33 @@ static int run_in_process(
     return r;
 }
 
-/* The body is {"sql": "...", "limit": n}. */
+/* The body is {"sql": "...", "limit": n} or {"sql": "...", "all": true}. */
 void api_sql(const struct http_request *request, struct http_answer *answer)
 {
     json_t *body = http_json_body(request, answer);
     const char *sql = json_string_value(json_object_get(body, "sql"));
     json_t *limit = json_object_get(body, "limit");
+    json_t *all = json_object_get(body, "all");
     json_int_t n = limit == NULL ? ROWS_MAX : json_integer_value(limit); /* 0 if not a number */
     struct rows rows;
 
     if (body == NULL) {
         return;
     }
-    if (sql == NULL || n < 1 || n > ROWS_MAX) {
+    if (sql == NULL || n < 1 || n > ROWS_MAX ||
+        (all != NULL && (!json_is_boolean(all) || limit != NULL))) {
         http_problem(
             answer,
             MHD_HTTP_BAD_REQUEST,
-            "expected a JSON object with \"sql\", a text, and perhaps \"limit\", 1 to 10000",
+            "expected a JSON object with \"sql\", a text, and perhaps \"limit\", 1 to 10000, "
+            "or \"all\", true or false",
             NULL);
         json_decref(body);
         return;
     }
 
-    int r = run_in_process(request, sql, (uint32_t)n, &rows);
+    int r =
+        run_in_process(request, sql, json_is_true(all) ? ROWS_OF_EXPORT_MAX : (uint32_t)n, &rows);
 
     json_decref(body);
     if (r != 0) {

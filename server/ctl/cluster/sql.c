@@ -11,9 +11,12 @@
 
 enum { ROWS_MAX = 10000 };
 
-static char *body_of(const char *statement, uint64_t limit)
+/* A node before 0.7 ignores `all`, and reports its result as truncated. */
+static char *body_of(const char *statement, uint64_t limit, bool is_export)
 {
-    json_t *body = json_pack("{s:s, s:I}", "sql", statement, "limit", (json_int_t)limit);
+    json_t *body = is_export
+                       ? json_pack("{s:s, s:b}", "sql", statement, "all", true)
+                       : json_pack("{s:s, s:I}", "sql", statement, "limit", (json_int_t)limit);
     char *text = body == NULL ? NULL : json_dumps(body, JSON_COMPACT);
 
     json_decref(body);
@@ -61,8 +64,9 @@ static bool fill(struct table *t, const json_t *rows, size_t n_columns)
     return is_complete;
 }
 
-/* Escapes the headings too, because a statement can give a column any name. */
-static void print_table(const json_t *columns, const json_t *rows, enum table_format format)
+/* Escapes the headings too, because a statement can give a column any name. Returns the exit
+ * code. */
+static int print_table(const json_t *columns, const json_t *rows, enum table_format format)
 {
     size_t n = json_array_size(columns);
     char **names = calloc(n + 1, sizeof(char *));
@@ -75,9 +79,8 @@ static void print_table(const json_t *columns, const json_t *rows, enum table_fo
 
     struct table *t = is_complete ? table_new((const char *const *)names, (unsigned)n) : NULL;
 
-    if (t == NULL || !fill(t, rows, n)) {
-        (void)ctl_fail(0, "out of memory");
-    } else {
+    is_complete = t != NULL && fill(t, rows, n);
+    if (is_complete) {
         table_show(t, format);
     }
     t = table_free(t);
@@ -85,16 +88,25 @@ static void print_table(const json_t *columns, const json_t *rows, enum table_fo
         free(names[i]);
     }
     free(names);
+    return is_complete ? CTL_DONE : ctl_fail(CTL_REFUSED, "out of memory");
 }
 
-/* Reports why the result is truncated: by the row limit, or by the size of a response. */
-static void warn_truncated(size_t n_rows, uint64_t limit)
+/* Reports why the result is truncated: by the row limit, or by the size of a response. Returns the
+ * exit code: an export fails, because nobody may be reading standard error. */
+static int report_truncated(size_t n_rows, uint64_t limit, bool is_export)
 {
-    if (n_rows < limit) {
-        (void)ctl_fail(0, "only %zu rows fit into an answer: ask for fewer columns", n_rows);
-    } else {
-        (void)ctl_fail(0, "there are more than %llu rows", (unsigned long long)limit);
+    if (is_export) {
+        return ctl_fail(
+            CTL_REFUSED,
+            "the result is incomplete: only %zu rows fit into an answer. Ask for fewer columns or "
+            "rows, or read the database with sqlite3 -readonly",
+            n_rows);
     }
+    if (n_rows < limit) {
+        return ctl_fail(
+            CTL_DONE, "only %zu rows fit into an answer: ask for fewer columns", n_rows);
+    }
+    return ctl_fail(CTL_DONE, "there are more than %llu rows", (unsigned long long)limit);
 }
 
 int ctl_sql(const struct ctl_line *line)
@@ -102,6 +114,7 @@ int ctl_sql(const struct ctl_line *line)
     enum table_format format = TABLE_HUMAN;
     uint64_t limit = ROWS_MAX;
     const char *given = line->values[CTL_OPTION_LIMIT];
+    const bool is_export = given == NULL && table_terminal_width(stdout) == 0;
     struct node_response answer;
 
     if (!table_format_of(line, &format)) {
@@ -111,7 +124,7 @@ int ctl_sql(const struct ctl_line *line)
         return ctl_fail(CTL_USAGE, "--limit: expected a number from 1 to %d", ROWS_MAX);
     }
 
-    char *body = body_of(line->arguments[0], limit);
+    char *body = body_of(line->arguments[0], limit, is_export);
 
     if (body == NULL) {
         return ctl_fail(CTL_REFUSED, "the statement is not UTF-8 text");
@@ -130,11 +143,11 @@ int ctl_sql(const struct ctl_line *line)
     if (format == TABLE_JSON) {
         print_objects(columns, rows);
     } else {
-        print_table(columns, rows, format);
+        exit = print_table(columns, rows, format);
     }
-    if (json_is_true(json_object_get(answer.body, "truncated"))) {
-        warn_truncated(json_array_size(rows), limit);
+    if (exit == CTL_DONE && json_is_true(json_object_get(answer.body, "truncated"))) {
+        exit = report_truncated(json_array_size(rows), limit, is_export);
     }
     node_response_deinit(&answer);
-    return CTL_DONE;
+    return exit;
 }
