@@ -242,11 +242,12 @@ static json_t *merge(struct history_rows *t)
     while (i + k < t->limit && i + k < json_array_size(v4) + json_array_size(v6)) {
         json_t *one = json_array_get(v4, i), *other = json_array_get(v6, k);
         bool is_v4 = other == NULL || (one != NULL && start_of(one) >= start_of(other));
+        json_t *row = is_v4 ? one : other;
 
-        if (!is_v4 && json_is_string(json_object_get(other, "ended_at"))) {
-            (void)json_object_set_new(other, DNS_NAME_COLUMN, json_null());
+        if (json_is_string(json_object_get(row, "ended_at"))) {
+            (void)json_object_set_new(row, DNS_NAME_COLUMN, json_null());
         }
-        (void)json_array_append(all, is_v4 ? one : other);
+        (void)json_array_append(all, row);
         i += is_v4;
         k += !is_v4;
     }
@@ -272,10 +273,11 @@ static void answer_history(
     uint32_t limit)
 {
     struct history_rows t = { .limit = limit, .has_v6 = is_v6_there(request) };
-    json_t *refused =
-        query_views(request, answer, w, &t) && dns_names_add(request, answer, t.rows[LEASE_IPV6])
-            ? find_refused(request, answer, w)
-            : NULL;
+    json_t *refused = query_views(request, answer, w, &t) &&
+                              dns_names_add(request, answer, t.rows[LEASE_IPV4]) &&
+                              dns_names_add(request, answer, t.rows[LEASE_IPV6])
+                          ? find_refused(request, answer, w)
+                          : NULL;
 
     if (refused != NULL) {
         json_t *rows = merge(&t);

@@ -35,34 +35,46 @@ static void write_around(FILE *sql, struct prefix6 p)
     (void)fputc(')', sql);
 }
 
-/* Opens a subquery on the tables of the IPv6 view. It excludes most rows before the view formats
- * their MAC addresses and names, which is ten times slower. The caller closes two parentheses. */
-static void begin_narrowing(FILE *sql)
+/*
+ * Opens a condition on the tables of the view. It excludes most rows before the view formats their
+ * MAC addresses and names, which is ten times slower. The caller writes that condition, NARROWED,
+ * the exact condition on the view, and ")". With AND for iif(), SQLite would test the latter first.
+ */
+static void begin_narrowing(FILE *sql, enum lease_family family)
 {
     (void)fputs(
-        "address IN (SELECT address FROM (SELECT address, hw_address, duid AS client_key, hostname "
-        "FROM lease6 "
-        "UNION ALL SELECT address, hw_address, duid, hostname FROM registration "
-        "UNION ALL SELECT address6, hw_address, client_key, hostname FROM lease_history "
-        "WHERE address6 IS NOT NULL) WHERE (",
+        family == LEASE_IPV4
+            ? "iif(address_n NOT IN (SELECT address FROM ("
+              "SELECT address, hw_address, client_key, hostname FROM lease "
+              "UNION ALL SELECT address, hw_address, client_key, hostname FROM lease_history) "
+              "WHERE "
+            : "iif(address NOT IN (SELECT address FROM ("
+              "SELECT address, hw_address, duid AS client_key, hostname FROM lease6 "
+              "UNION ALL SELECT address, hw_address, duid, hostname FROM registration "
+              "UNION ALL SELECT address6, hw_address, client_key, hostname FROM lease_history "
+              "WHERE address6 IS NOT NULL) WHERE ",
         sql);
 }
 
-static void narrow_to_selector(FILE *sql, const struct history_wanted *w)
+#define NARROWED "), 0, "
+
+static void narrow_to_selector(FILE *sql, const struct history_wanted *w, enum lease_family family)
 {
+    static const char *const columns[] = { "hw_address", "client_key", "substr(client_key, 6)" };
+    const unsigned n = family == LEASE_IPV4 && json_object_size(w->related) > 0 ? 3 : 2;
     const char *identifier = NULL;
     json_t *value = NULL;
 
-    begin_narrowing(sql);
-    for (unsigned i = 0; i < 2; i++) {
-        (void)fputs(i == 0 ? "hw_address IN (NULL" : ") OR client_key IN (NULL", sql);
+    begin_narrowing(sql, family);
+    for (unsigned i = 0; i < n; i++) {
+        (void)fprintf(sql, "%s%s IN (NULL", i == 0 ? "" : " OR ", columns[i]);
         machines_write_value(sql, w->selector.client_id, true);
         json_object_foreach(w->related, identifier, value)
         {
             machines_write_value(sql, identifier, true);
         }
+        (void)fputc(')', sql);
     }
-    (void)fputc(')', sql);
     if (w->selector.name[0] != '\0') {
         (void)fprintf(
             sql,
@@ -70,7 +82,7 @@ static void narrow_to_selector(FILE *sql, const struct history_wanted *w)
             (int)strcspn(w->selector.name, "."),
             w->selector.name);
     }
-    (void)fputs(")) AND ", sql);
+    (void)fputs(NARROWED, sql);
 }
 
 static void write_conditions(FILE *sql, const struct lease_filter *f, enum lease_family family)
@@ -79,14 +91,12 @@ static void write_conditions(FILE *sql, const struct lease_filter *f, enum lease
         bool is_duid = family == LEASE_IPV6 && c->column == LEASE_COLUMN_CLIENT_ID;
 
         (void)fputs(" AND ", sql);
-        if (family == LEASE_IPV6 && c->column == LEASE_COLUMN_HW_ADDRESS &&
-            strlen(c->value) % 3 == 2) {
-            begin_narrowing(sql);
+        if (c->column == LEASE_COLUMN_HW_ADDRESS && strlen(c->value) % 3 == 2) {
+            begin_narrowing(sql, family);
             (void)fputs("hw_address IN (NULL", sql);
             machines_write_value(sql, c->value, true);
-            (void)fputs("))) AND ", sql);
-        }
-        if (c->column != LEASE_COLUMN_ADDRESS) {
+            (void)fprintf(sql, ")" NARROWED "hw_address = '%s')", c->value);
+        } else if (c->column != LEASE_COLUMN_ADDRESS) {
             (void)fprintf(
                 sql, "%s = '%s'", is_duid ? "duid" : lease_column_name(c->column), c->value);
         } else if (family == LEASE_IPV4) {
@@ -123,14 +133,12 @@ static void write_selector(FILE *sql, const struct history_wanted *w, enum lease
     const char *address = family == LEASE_IPV4 ? "address_n" : "address";
     char selector[SELECTOR_SQL_MAX];
 
-    if (family == LEASE_IPV6 && w->selector.client_id[0] == '\0' && w->selector.name[0] == '\0') {
-        (void)fputc('0', sql);
+    (void)selector_sql(&w->selector, family == LEASE_IPV4 ? "client_id" : "duid", selector);
+    if (w->selector.client_id[0] == '\0' && w->selector.name[0] == '\0') {
+        (void)fputs(family == LEASE_IPV4 ? selector : "0", sql);
     } else {
-        if (family == LEASE_IPV6) {
-            narrow_to_selector(sql, w);
-        }
-        (void)selector_sql(&w->selector, family == LEASE_IPV4 ? "client_id" : "duid", selector);
-        (void)fprintf(sql, "(%s", selector);
+        narrow_to_selector(sql, w, family);
+        (void)fputs(selector, sql);
         write_related(sql, w->related, family);
         (void)fputc(')', sql);
     }
@@ -141,8 +149,8 @@ static void write_selector(FILE *sql, const struct history_wanted *w, enum lease
     if (w->selector.name[0] != '\0') {
         (void)fprintf(
             sql,
-            " OR ended_at_ms IS NULL AND %s IN (SELECT %s FROM names WHERE "
-            "lower('%s') IN (name, name || '.' || zone))",
+            " OR %s IN (SELECT %s FROM names WHERE "
+            "lower('%s') IN (name, name || '.' || zone)) AND ended_at_ms IS NULL",
             address,
             address,
             w->selector.name);
@@ -161,26 +169,23 @@ char *history_sql(const struct history_wanted *w, enum lease_family family)
     (void)fputs(
         family == LEASE_IPV6
             ? "SELECT *, 6 AS family, NULL AS dns_name FROM address_history6 WHERE ("
-            : "SELECT *, (SELECT dns_name FROM leases l WHERE history.ended_at_ms IS NULL AND "
-              "l.address_n = history.address_n) AS dns_name FROM history WHERE (",
+            : "SELECT *, NULL AS dns_name FROM history WHERE (",
         sql);
     if (w->has_selector) {
         write_selector(sql, w, family);
     }
     (void)fputs(w->has_selector ? ")" : "1)", sql);
     write_conditions(sql, &w->filter, family);
-    if (w->found != NULL && family == LEASE_IPV6) {
-        (void)fputs(" AND ", sql);
-        begin_narrowing(sql);
-        machines_write_condition(sql, json_object_get(w->found, "machines"), MACHINES_IN_TABLE);
-        (void)fputs("))", sql);
-    }
     if (w->found != NULL) {
         (void)fputs(" AND ", sql);
+        begin_narrowing(sql, family);
+        machines_write_condition(sql, json_object_get(w->found, "machines"), MACHINES_IN_TABLE);
+        (void)fputs(NARROWED, sql);
         machines_write_condition(
             sql,
             json_object_get(w->found, "machines"),
             family == LEASE_IPV4 ? MACHINES_IN_VIEW : MACHINES_IN_VIEW6);
+        (void)fputc(')', sql);
     }
     if (w->is_past) {
         (void)fprintf(
