@@ -39,9 +39,18 @@ static void end_with_period(FILE *out, const struct lease_period *t)
 
 #define NAME(member, ...) ", " #member
 
-static const char tables_sql[] =
-    "CREATE TEMP TABLE loan AS SELECT * FROM lease LIMIT 0;"
-    "CREATE TEMP TABLE loan6 AS SELECT * FROM lease6 LIMIT 0;"
+/* The tables of loans are declared like those of leases, to have their virtual columns. */
+static const char make_tables_sql[] =
+    "SELECT group_concat('CREATE TEMP TABLE ' || replace(name, 'lease', 'loan') || "
+    "replace(replace(substr(sql, instr(sql, '(')), 'NOT NULL', ''), 'PRIMARY KEY', ''), ';') "
+    "FROM main.sqlite_schema WHERE name IN ('lease', 'lease6')";
+
+/* A view of the file reads only the file's tables, so each gets a temporary twin. */
+static const char make_views_sql[] =
+    "SELECT group_concat('CREATE TEMP' || substr(sql, length('CREATE ')), char(10) || ';') "
+    "FROM main.sqlite_schema WHERE type = 'view'";
+
+static const char unions_sql[] =
     "CREATE TEMP VIEW lease AS SELECT * FROM main.lease "
     "WHERE address NOT IN (SELECT address FROM loan) UNION ALL SELECT * FROM loan;"
     "CREATE TEMP VIEW lease6 AS SELECT * FROM main.lease6 "
@@ -94,12 +103,9 @@ void overlay_add_lease6(FILE *out, const struct lease6 *l)
     end_with_period(out, &l->period);
 }
 
-/* A view of the file reads only the file's tables, so each gets a temporary twin. */
-static int copy_views(sqlite3 *sqlite)
+/* Runs the statements that the query @sql returns as its only value. */
+static int run_result(sqlite3 *sqlite, const char *sql)
 {
-    static const char sql[] =
-        "SELECT group_concat('CREATE TEMP' || substr(sql, length('CREATE ')), char(10) || ';') "
-        "FROM main.sqlite_schema WHERE type = 'view'";
     char **cells = NULL; /* the column's name, and its value */
     int code = sqlite3_get_table(sqlite, sql, &cells, NULL, NULL, NULL);
 
@@ -114,9 +120,10 @@ int overlay_apply(sqlite3 *sqlite, const char *overlay)
     static const char never_sql[] =
         "UPDATE loan SET expires_at_ms = nullif(expires_at_ms, 0x7fffffffffffffff), "
         "held_until_ms = nullif(held_until_ms, 0x7fffffffffffffff)";
-    int code = sqlite3_exec(sqlite, tables_sql, NULL, NULL, NULL);
+    int code = run_result(sqlite, make_tables_sql);
 
+    code = code == SQLITE_OK ? sqlite3_exec(sqlite, unions_sql, NULL, NULL, NULL) : code;
     code = code == SQLITE_OK ? sqlite3_exec(sqlite, overlay, NULL, NULL, NULL) : code;
     code = code == SQLITE_OK ? sqlite3_exec(sqlite, never_sql, NULL, NULL, NULL) : code;
-    return code == SQLITE_OK ? copy_views(sqlite) : code;
+    return code == SQLITE_OK ? run_result(sqlite, make_views_sql) : code;
 }

@@ -49,9 +49,9 @@ static const char statement[] =
     "  ORDER BY sequence DESC LIMIT (SELECT n FROM wanted))"
     " UNION ALL SELECT put_at, 'blocked', NULL, NULL, author, comment, NULL,"
     " iif(kind = 'address', value, NULL), NULL, iif(kind = 'hw-address', value, NULL), NULL, value,"
-    " NULL FROM blocks" NEWEST("block", "1") " AND origin = 'command'"
+    " NULL FROM block_rows" NEWEST("block", "1") " AND origin = 'command'"
     " UNION ALL SELECT put_at, 'labelled', NULL, NULL, author, NULL, label, NULL, NULL,"
-    " iif(kind = 'hw-address', value, NULL), NULL, value, NULL FROM labels" NEWEST("label", "1")
+    " iif(kind = 'hw-address', value, NULL), NULL, value, NULL FROM label_rows" NEWEST("label", "1")
     " UNION ALL SELECT put_at, 'reserved', NULL, NULL, author, comment, NULL, address, network,"
     " hw_address, hostname, client_id, NULL FROM reservations"
     NEWEST("reservation", "origin = 'command'") " AND origin = 'command'"
@@ -137,7 +137,7 @@ static char *names_sql(const json_t *entries)
     (void)fputs(
         "), named AS (SELECT hw_address, hostname FROM leases WHERE address_n IN macs"
         " LIMIT (SELECT count(*) FROM macs))" /* stops the scan at the last match */
-        " SELECT hw_address, coalesce((SELECT label FROM labels WHERE kind = 'hw-address'"
+        " SELECT hw_address, coalesce((SELECT label FROM label_rows WHERE kind = 'hw-address'"
         " AND value = hw_address), hostname) AS name FROM named",
         out);
     if (fclose(out) != 0) {

@@ -8,12 +8,18 @@
 --
 -- For speed, printf() stands for many ||, hardware addresses are made of their octets and not of their hex, and
 -- networks and subnets are looked up only if the query selects them.
+--
+-- A join is fast only if SQLite can make an index of one side (tests/lint/check_joins). Large tables have virtual columns
+-- for that (*_text_columns.sql). Small views are DISTINCT, so that their rows are computed once and can be indexed. The
+-- remaining views join `meta` to no effect: a view with a join is computed once when it is the right side of a LEFT JOIN.
 DROP VIEW IF EXISTS leases;
 DROP VIEW IF EXISTS active_leases;
 DROP VIEW IF EXISTS history;
 DROP VIEW IF EXISTS reservations;
 DROP VIEW IF EXISTS blocks;
+DROP VIEW IF EXISTS block_rows;
 DROP VIEW IF EXISTS labels;
+DROP VIEW IF EXISTS label_rows;
 DROP VIEW IF EXISTS tokens;
 DROP VIEW IF EXISTS names;
 DROP VIEW IF EXISTS pools;
@@ -29,21 +35,14 @@ DROP VIEW IF EXISTS cluster;
 -- Every row, also those that only remember their last client.
 CREATE VIEW leases AS
 SELECT
-    printf('%d.%d.%d.%d', l.address >> 24, l.address >> 16 & 255, l.address >> 8 & 255, l.address & 255) AS address,
+    l.address_text AS address,
     (SELECT n.name FROM subnet AS s JOIN network AS n ON n.id = s.network_id WHERE s.id = l.subnet_now) AS network,
     (SELECT printf('%d.%d.%d.%d/%d', s.id >> 24, s.id >> 16 & 255, s.id >> 8 & 255, s.id & 255, s.prefix_length)
         FROM subnet AS s WHERE s.id = l.subnet_now) AS subnet, -- NULL when it has left the settings
     +l.state AS state, -- no bare column: for a join SQLite would first make an index of it
-    iif(length(l.hw_address) = 6, -- Ethernet: a third of the work
-        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(l.hw_address), hex(substr(l.hw_address, 2)),
-            hex(substr(l.hw_address, 3)), hex(substr(l.hw_address, 4)), hex(substr(l.hw_address, 5)), hex(substr(l.hw_address, 6)))),
-        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            hex(l.hw_address), hex(substr(l.hw_address, 2)), hex(substr(l.hw_address, 3)), hex(substr(l.hw_address, 4)), hex(substr(l.hw_address, 5)),
-            hex(substr(l.hw_address, 6)), hex(substr(l.hw_address, 7)), hex(substr(l.hw_address, 8)), hex(substr(l.hw_address, 9)),
-            hex(substr(l.hw_address, 10)), hex(substr(l.hw_address, 11)), hex(substr(l.hw_address, 12)), hex(substr(l.hw_address, 13)),
-            hex(substr(l.hw_address, 14)), hex(substr(l.hw_address, 15)), hex(substr(l.hw_address, 16)))), ':'), '')) AS hw_address,
+    l.hw_text AS hw_address,
     l.hw_type,
-    lower(hex(l.client_key)) AS client_id,
+    l.client_text AS client_id,
     iif(instr(l.hostname, x'00') OR CAST(l.hostname AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(l.hostname)), CAST(l.hostname AS TEXT)) AS hostname,
     strftime('%Y-%m-%dT%H:%M:%fZ', l.started_at_wall / 1000.0, 'unixepoch') AS started_at,
@@ -136,20 +135,18 @@ FROM (
         renewed_at_ms, NULL, NULL, hw_address
     FROM lease
     WHERE state = 'bound' OR state = 'revoked'
-)) AS h;
+)) AS h
+LEFT JOIN meta ON meta.rowid = 0;
 
 -- A reservation matches a client that has every identifier it specifies.
 CREATE VIEW reservations AS
 SELECT
-    (r.address >> 24) || '.' || (r.address >> 16 & 255) || '.' || (r.address >> 8 & 255) || '.' || (r.address & 255) AS address, -- NULL: none
-    coalesce(r.network6, n.name) AS network, -- NULL: global
-    (r.subnet_id >> 24) || '.' || (r.subnet_id >> 16 & 255) || '.' || (r.subnet_id >> 8 & 255) || '.' || (r.subnet_id & 255) || '/' || s.prefix_length AS subnet, -- NULL: global, or only for IPv6
-    nullif(rtrim(
-        substr(r.hw_hex, 1, 2) || ':' || substr(r.hw_hex, 3, 2) || ':' || substr(r.hw_hex, 5, 2) || ':' || substr(r.hw_hex, 7, 2)
-        || ':' || substr(r.hw_hex, 9, 2) || ':' || substr(r.hw_hex, 11, 2) || ':' || substr(r.hw_hex, 13, 2) || ':' || substr(r.hw_hex, 15, 2)
-        || ':' || substr(r.hw_hex, 17, 2) || ':' || substr(r.hw_hex, 19, 2) || ':' || substr(r.hw_hex, 21, 2) || ':' || substr(r.hw_hex, 23, 2)
-        || ':' || substr(r.hw_hex, 25, 2) || ':' || substr(r.hw_hex, 27, 2) || ':' || substr(r.hw_hex, 29, 2) || ':' || substr(r.hw_hex, 31, 2), ':'), '') AS hw_address,
-    nullif(lower(hex(r.client_id)), '') AS client_id,
+    r.address_text AS address, -- NULL: none
+    coalesce(r.network6, (SELECT n.name FROM subnet AS s JOIN network AS n ON n.id = s.network_id WHERE s.id = r.subnet_id)) AS network, -- NULL: global
+    (r.subnet_id >> 24) || '.' || (r.subnet_id >> 16 & 255) || '.' || (r.subnet_id >> 8 & 255) || '.' || (r.subnet_id & 255) || '/'
+        || (SELECT s.prefix_length FROM subnet AS s WHERE s.id = r.subnet_id) AS subnet, -- NULL: global, or only for IPv6
+    r.hw_text AS hw_address,
+    r.client_text AS client_id,
     nullif(lower(hex(r.duid)), '') AS duid,
     iif(instr(r.circuit_id, x'00') OR CAST(r.circuit_id AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(r.circuit_id)), CAST(r.circuit_id AS TEXT)) AS circuit_id,
@@ -185,16 +182,14 @@ SELECT
     iif(instr(r.relay_id, x'00') OR CAST(r.relay_id AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(r.relay_id)), CAST(r.relay_id AS TEXT)) AS relay_id,
     r.options6
-FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
-    put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall FROM reservation) AS r
-LEFT JOIN subnet AS s ON s.id = r.subnet_id
-LEFT JOIN network AS n ON n.id = s.network_id;
+FROM (SELECT *,
+    put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall FROM reservation) AS r;
 
 -- Blocked clients and addresses.
-CREATE VIEW blocks AS
+CREATE VIEW block_rows AS
 SELECT
     rtrim(b.kind, '6') AS kind, -- client-id, hw-address, hw-prefix, duid or address
-    iif(b.kind = 'address6',
+    CAST(iif(b.kind = 'address6', -- TEXT like an IPv6 address, or a join with one could make no index
         -- The first of the longest runs of zeroes becomes ::.
         coalesce((SELECT ltrim(substr(b.words, 1, instr(b.words, z.column1) - 1), ':') || '::'
                 || rtrim(substr(b.words, instr(b.words, z.column1) + length(z.column1)), ':')
@@ -206,7 +201,7 @@ SELECT
             substr(b.hex, 1, 2) || ':' || substr(b.hex, 3, 2) || ':' || substr(b.hex, 5, 2) || ':' || substr(b.hex, 7, 2)
             || ':' || substr(b.hex, 9, 2) || ':' || substr(b.hex, 11, 2) || ':' || substr(b.hex, 13, 2) || ':' || substr(b.hex, 15, 2)
             || ':' || substr(b.hex, 17, 2) || ':' || substr(b.hex, 19, 2) || ':' || substr(b.hex, 21, 2) || ':' || substr(b.hex, 23, 2)
-            || ':' || substr(b.hex, 25, 2) || ':' || substr(b.hex, 27, 2) || ':' || substr(b.hex, 29, 2) || ':' || substr(b.hex, 31, 2), ':')))) AS value,
+            || ':' || substr(b.hex, 25, 2) || ':' || substr(b.hex, 27, 2) || ':' || substr(b.hex, 29, 2) || ':' || substr(b.hex, 31, 2), ':')))) AS TEXT) AS value,
     CAST(b.comment AS TEXT) AS comment,
     CAST(b.author AS TEXT) AS author,
     strftime('%Y-%m-%dT%H:%M:%fZ', b.put_at_wall / 1000.0, 'unixepoch') AS put_at,
@@ -234,8 +229,11 @@ FROM (
         SELECT c.kind, c.value, s.applied_index, s.applied_at_ms, c.comment, NULL, c.class, c.network FROM class_block AS c, setting AS s)
 ) AS b;
 
+CREATE VIEW blocks AS
+SELECT DISTINCT * FROM block_rows;
+
 -- Operators' labels of clients, by client identifier or hardware address.
-CREATE VIEW labels AS
+CREATE VIEW label_rows AS
 SELECT
     l.kind,
     iif(l.kind = 'client-id', l.hex, rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
@@ -252,6 +250,9 @@ FROM (
         put_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= put_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS put_at_wall
     FROM label
 ) AS l;
+
+CREATE VIEW labels AS
+SELECT DISTINCT * FROM label_rows;
 
 -- A row for each address of a name in DNS, and for each alias.
 CREATE VIEW names AS
@@ -297,7 +298,7 @@ SELECT name, zone, address, NULL, NULL, 1, 'record', target, NULL, NULL, NULL
 FROM (SELECT DISTINCT * FROM name_record);
 
 CREATE VIEW pools AS
-SELECT network, subnet, first_address, last_address, size, used, reserved,
+SELECT DISTINCT network, subnet, first_address, last_address, size, used, reserved,
     size - used - reserved - closed AS free,
     round(100.0 * (used + reserved + closed) / max(size, 1), 1) AS used_percent,
     spare, closed, headroom_only
@@ -329,7 +330,7 @@ FROM (
 -- The IPv4 addresses that are held for a node to lend without quorum.
 CREATE VIEW spare_addresses AS
 SELECT
-    (address >> 24) || '.' || (address >> 16 & 255) || '.' || (address >> 8 & 255) || '.' || (address & 255) AS address,
+    address_text AS address,
     nullif(node, 0) AS node,
     iif(hold & 1, 'open', 'closed') AS hold,
     address AS address_n
@@ -398,16 +399,9 @@ SELECT
     strftime('%Y-%m-%dT%H:%M:%fZ', e.at_wall / 1000.0, 'unixepoch') AS at,
     e.kind,
     e.node,
-    coalesce(e.address6, (e.address >> 24) || '.' || (e.address >> 16 & 255) || '.' || (e.address >> 8 & 255) || '.' || (e.address & 255)) AS address,
+    e.address_text AS address,
     coalesce(e.network, n.name) AS network,
-    iif(length(e.hw_hex) = 12, -- Ethernet: a third of the work
-        substr(e.hw_hex, 1, 2) || ':' || substr(e.hw_hex, 3, 2) || ':' || substr(e.hw_hex, 5, 2) || ':' || substr(e.hw_hex, 7, 2)
-        || ':' || substr(e.hw_hex, 9, 2) || ':' || substr(e.hw_hex, 11, 2),
-        nullif(rtrim(
-            substr(e.hw_hex, 1, 2) || ':' || substr(e.hw_hex, 3, 2) || ':' || substr(e.hw_hex, 5, 2) || ':' || substr(e.hw_hex, 7, 2)
-            || ':' || substr(e.hw_hex, 9, 2) || ':' || substr(e.hw_hex, 11, 2) || ':' || substr(e.hw_hex, 13, 2) || ':' || substr(e.hw_hex, 15, 2)
-            || ':' || substr(e.hw_hex, 17, 2) || ':' || substr(e.hw_hex, 19, 2) || ':' || substr(e.hw_hex, 21, 2) || ':' || substr(e.hw_hex, 23, 2)
-            || ':' || substr(e.hw_hex, 25, 2) || ':' || substr(e.hw_hex, 27, 2) || ':' || substr(e.hw_hex, 29, 2) || ':' || substr(e.hw_hex, 31, 2), ':'), '')) AS hw_address,
+    e.hw_text AS hw_address,
     e.hw_type,
     nullif(lower(hex(e.client_key)), '') AS client_id,
     iif(instr(e.hostname, x'00') OR CAST(e.hostname AS TEXT) GLOB '*[^ -~]*',
@@ -430,7 +424,7 @@ SELECT
     iif(e.address6 IS NULL, NULL, lower(hex(e.client_key))) AS duid,
     e.iaid,
     CAST(e.author AS TEXT) AS author -- of a change by a person or a token
-FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
+FROM (SELECT *,
     at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS at_wall,
     started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
     expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS expires_at_wall FROM event) AS e

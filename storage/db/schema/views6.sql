@@ -24,14 +24,9 @@ SELECT
     (SELECT iif(l.address_n <= s.last_n, s.prefix, NULL) FROM subnet6 AS s
         WHERE s.is_delegation = (l.length < 128) AND s.first_n <= l.address_n ORDER BY s.first_n DESC LIMIT 1) AS subnet,
     CASE l.state WHEN 1 THEN 'bound' WHEN 2 THEN 'released' WHEN 3 THEN 'expired' WHEN 4 THEN 'declined' ELSE 'revoked' END AS state,
-    lower(hex(l.duid)) AS duid,
+    l.duid_text AS duid,
     l.iaid,
-    iif(length(l.hw_hex) = 12, -- Ethernet: a third of the work
-        printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', l.hw_hex, substr(l.hw_hex, 3), substr(l.hw_hex, 5), substr(l.hw_hex, 7), substr(l.hw_hex, 9), substr(l.hw_hex, 11)),
-        nullif(rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            l.hw_hex, substr(l.hw_hex, 3), substr(l.hw_hex, 5), substr(l.hw_hex, 7), substr(l.hw_hex, 9), substr(l.hw_hex, 11),
-            substr(l.hw_hex, 13), substr(l.hw_hex, 15), substr(l.hw_hex, 17), substr(l.hw_hex, 19), substr(l.hw_hex, 21),
-            substr(l.hw_hex, 23), substr(l.hw_hex, 25), substr(l.hw_hex, 27), substr(l.hw_hex, 29), substr(l.hw_hex, 31)), ':'), '')) AS hw_address,
+    l.hw_text AS hw_address,
     l.hw_type,
     CASE l.hw_source WHEN 1 THEN 'duid' WHEN 2 THEN 'relay' WHEN 3 THEN 'link' END AS hw_source,
     iif(instr(l.hostname, x'00') OR CAST(l.hostname AS TEXT) GLOB '*[^ -~]*',
@@ -64,7 +59,7 @@ SELECT
         '0x' || lower(hex(l.client_hostname)), CAST(l.client_hostname AS TEXT)) AS client_hostname,
     (SELECT printf('%s.%s', d.label, d.zone) FROM dns_record AS d
         WHERE d.address = l.address_n AND length(d.address) = 16 AND d.lease_slot <> 0 AND d.state = 1) AS dns_name
-FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
+FROM (SELECT *,
     nullif(substr(remote_id, 5), x'') AS remote, -- behind its enterprise number
     started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
     renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS renewed_at_wall,
@@ -129,7 +124,8 @@ FROM (
     SELECT address, 128, CAST(network AS TEXT), duid, NULL, hw_address, hostname, interface_id,
         nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms, NULL, NULL
     FROM registration
-)) AS h;
+)) AS h
+LEFT JOIN meta ON meta.rowid = 0;
 
 CREATE VIEW history6 AS
 SELECT *
@@ -137,17 +133,34 @@ FROM address_history6
 WHERE iaid IS NOT NULL;
 
 CREATE VIEW registrations AS
-SELECT h.address, h.network, h.duid, h.hw_address, h.hostname,
+SELECT
+    r.address,
+    CAST(r.network AS TEXT) AS network,
+    lower(hex(r.duid)) AS duid,
+    r.hw_text AS hw_address,
+    iif(instr(r.hostname, x'00') OR CAST(r.hostname AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(r.hostname)), CAST(r.hostname AS TEXT)) AS hostname,
     (SELECT printf('%s.%s', d.label, d.zone) FROM dns_record AS d
         WHERE d.address = r.address_n AND length(d.address) = 16 AND d.lease_slot <> 0 AND d.state = 1) AS dns_name,
-    r.link_address AS relay, h.interface_id, h.remote_id, h.node, h.started_at, h.renewed_at,
+    r.link_address AS relay,
+    iif(instr(r.interface_id, x'00') OR CAST(r.interface_id AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(r.interface_id)), CAST(r.interface_id AS TEXT)) AS interface_id,
+    iif(instr(r.remote, x'00') OR CAST(r.remote AS TEXT) GLOB '*[^ -~]*',
+        '0x' || lower(hex(r.remote)), CAST(r.remote AS TEXT)) AS remote_id,
+    r.node,
+    strftime('%Y-%m-%dT%H:%M:%fZ', r.started_at_wall / 1000.0, 'unixepoch') AS started_at,
+    strftime('%Y-%m-%dT%H:%M:%fZ', r.renewed_at_wall / 1000.0, 'unixepoch') AS renewed_at,
     strftime('%Y-%m-%dT%H:%M:%fZ', r.expires_at_wall / 1000.0, 'unixepoch') AS expires_at,
-    h.started_at_ms, h.renewed_at_ms, r.expires_at_wall AS expires_at_ms
-FROM address_history6 AS h
-JOIN (SELECT *,
+    r.started_at_wall AS started_at_ms,
+    r.renewed_at_wall AS renewed_at_ms,
+    r.expires_at_wall AS expires_at_ms
+FROM (SELECT *,
+    nullif(substr(remote_id, 5), x'') AS remote, -- behind its enterprise number
+    started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
+    renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS renewed_at_wall,
     expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS expires_at_wall
-    FROM registration) AS r ON r.address = h.address
-WHERE h.iaid IS NULL AND h.reason IS NULL;
+    FROM registration) AS r
+LEFT JOIN meta ON meta.rowid = 0;
 
 CREATE VIEW pools6 AS
 SELECT network, subnet, kind, first_address, last_address, prefix_length, size, used, reserved,
@@ -259,4 +272,6 @@ SELECT
 FROM addresses
 WHERE hw_address IS NOT NULL AND state = 'bound'
     AND (expires_at_ms IS NULL OR expires_at_ms > (SELECT cluster_time_ms FROM cluster))
-GROUP BY hw_address;
+GROUP BY hw_address
+UNION ALL -- No rows. SQLite expects too few groups to make an index for a join with them.
+SELECT NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL FROM lease WHERE 0;

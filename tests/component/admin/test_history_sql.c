@@ -1,0 +1,147 @@
+#include <ctype.h>
+#include <sqlite3.h>
+#include <stdlib.h>
+
+#include "server/admin/events/history_sql.h"
+#include "storage/db/db.h"
+#include "storage/db/migrate.h"
+#include "support/dir.h"
+#include "support/files.h"
+#include "support/sql.h"
+#include "support/test.h"
+
+/* The work that the queries of `who` take in a large database: SQLite's steps, and the rows that it formats. */
+
+enum {
+    ROWS = 4000,
+    STEPS_PER_ROW_MAX = 100, /* it takes about half of that */
+    SWITCH_PORTS = 48,
+};
+
+/* Client n has the MAC address "00000n" in ASCII, one lease, and one row in the history. */
+static const char fill_sql[] =
+    "WITH RECURSIVE number (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM number WHERE n < 2000) "
+    "INSERT INTO lease (address, state, subnet_id, client_key, hw_type, hw_address, hostname, "
+    "started_at_ms, renewed_at_ms, node, server_id, relay) "
+    "SELECT n, 'bound', 0, CAST(n AS BLOB), 1, CAST(printf('%06d', n) AS BLOB), "
+    "CAST(printf('host-%04d', n) AS BLOB), 9, 9, 1, 0, 0 FROM number;"
+    "INSERT INTO lease_history (address, client_key, hw_type, hw_address, hostname, node, "
+    "started_at_ms, renewed_at_ms, ended_at_ms, reason) "
+    "SELECT address + 1, client_key, 1, hw_address, hostname, 1, 1, 1, 2, 'expired' FROM lease";
+
+static char dir[DIR_PATH_MAX];
+static struct db *writer;
+
+static int set_up(void **state)
+{
+    (void)state;
+    dir_make(dir);
+    assert_int_equal(db_open(&writer, file_in(dir, "leases.db"), DB_VOLATILE_WRITER), 0);
+    assert_int_equal(migrate(writer), 0);
+    return db_exec(writer, fill_sql);
+}
+
+static int tear_down(void **state)
+{
+    (void)state;
+    writer = db_free(writer);
+    dir_remove(dir);
+    return 0;
+}
+
+/* lower(), by which the views format each MAC address and identifier. Counts its calls. */
+static void counted_lower(sqlite3_context *context, int n, sqlite3_value **values)
+{
+    char *text = sqlite3_mprintf("%s", sqlite3_value_text(values[0]));
+
+    (void)n;
+    ++*(int *)sqlite3_user_data(context);
+    for (char *at = text; *at != '\0'; at++) {
+        *at = (char)tolower((unsigned char)*at);
+    }
+    sqlite3_result_text(context, text, -1, sqlite3_free);
+}
+
+static void assert_finds_quickly(const struct history_wanted *w, int n_expected)
+{
+    char *sql = history_sql(w, LEASE_IPV4);
+    sqlite3 *reader = NULL;
+    sqlite3_stmt *s = NULL;
+    int n = 0, n_formatted = 0;
+
+    assert_int_equal(sqlite3_open(file_in(dir, "leases.db"), &reader), SQLITE_OK);
+    (void)sqlite3_create_function(
+        reader,
+        "lower",
+        1,
+        SQLITE_UTF8 | SQLITE_DETERMINISTIC,
+        &n_formatted,
+        counted_lower,
+        NULL,
+        NULL);
+    assert_int_equal(sqlite3_prepare_v2(reader, sql, -1, &s, NULL), SQLITE_OK);
+    while (sqlite3_step(s) == SQLITE_ROW) {
+        n++;
+    }
+    assert_int_equal(n, n_expected);
+    assert_in_range(n_formatted, n, ROWS / 4);
+    assert_in_range(
+        sqlite3_stmt_status(s, SQLITE_STMTSTATUS_VM_STEP, 0), ROWS, ROWS * STEPS_PER_ROW_MAX);
+    (void)sqlite3_finalize(s);
+    (void)sqlite3_close(reader);
+    free(sql);
+}
+
+static void one_client_is_found_without_formatting_every_row(void **state)
+{
+    static const char mac[] = "30:30:30:30:37:37";
+    struct history_wanted w = { .has_selector = true };
+    char error[LEASE_FILTER_ERROR_MAX];
+
+    (void)state;
+    assert_true(selector_parse(mac, &w.selector));
+    assert_finds_quickly(&w, 2);
+    assert_true(selector_parse("HOST-0077.example", &w.selector));
+    assert_finds_quickly(&w, 2);
+    w = (struct history_wanted){ .has_selector = false };
+    assert_true(lease_filter_set(&w.filter, "hw-address", mac, error));
+    assert_finds_quickly(&w, 2);
+}
+
+static void the_clients_of_a_switch_cost_no_scan_each(void **state)
+{
+    json_t *machines = json_array();
+    const struct history_wanted w = { .found = json_pack("{s:o}", "machines", machines) };
+
+    (void)state;
+    for (int i = 1; i <= SWITCH_PORTS; i++) {
+        json_t *mac = json_sprintf("30:30:30:31:3%d:3%d", i / 10, i % 10);
+
+        (void)json_array_append_new(machines, json_pack("{s:o}", "hw_address", mac));
+    }
+    assert_finds_quickly(&w, 2 * SWITCH_PORTS);
+    json_decref(w.found);
+}
+
+static void only_readers_compute_the_virtual_columns(void **state)
+{
+    static const char sql[] =
+        "SELECT count(address_text) + count(hw_text) + count(client_text) FROM lease";
+    int64_t n = -1;
+
+    (void)state;
+    assert_int_equal(db_query_integer(writer, sql, &n), 0);
+    assert_int_equal(n, 0);
+    assert_string_equal(sql_text(file_in(dir, "leases.db"), sql), "6000");
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+        cmocka_unit_test(one_client_is_found_without_formatting_every_row),
+        cmocka_unit_test(the_clients_of_a_switch_cost_no_scan_each),
+        cmocka_unit_test(only_readers_compute_the_virtual_columns),
+    };
+
+    return cmocka_run_group_tests_name("history_sql", tests, set_up, tear_down);
+}

@@ -1,0 +1,79 @@
+"""The database of a campus, made by SQL, and an operator's joins over it. For tests/bench/sql and tests/lint/check_joins."""
+import pathlib
+import re
+import sqlite3
+
+SOURCE = pathlib.Path(__file__).resolve().parents[2]
+NOW_MS = 1772452800000  # of tests/samples/leases.sql
+SPREAD_PRIME = 7368787
+VENDORS = (b"MSFT 5.0", b"android-dhcp-14", None, b"dhcpcd-9.4.1:Linux-6.1.0:x86_64", b"Hewlett-Packard JetDirect")
+
+# For each statement, n counts from 0 up to the number before it. Network k is 10.0.0.0/24 plus k, and has 100 leases.
+ROWS = (
+    (":leases / 100", "INSERT INTO network SELECT n + 10, 'net' || n"),
+    (":leases / 100", "INSERT INTO subnet SELECT 167772160 + n * 256, n + 10, 24"),
+    (":leases / 100", "INSERT INTO pool SELECT n + 10, 167772160 + n * 256, 167772170 + n * 256, 167772409 + n * 256"),
+    ("1", "INSERT INTO subnet6 (is_delegation, first_n, last_n, network_id, prefix) SELECT 0, x'00', x'ff', 10, '2001:db8::/32'"),
+    (":leases", """INSERT INTO lease (address, state, subnet_id, client_key, hw_type, hw_address, started_at_ms, renewed_at_ms,
+        expires_at_ms, held_until_ms, node, server_id, relay, hostname, vendor_class, circuit_id, remote_id)
+    SELECT address(n), iif(n % 20 = 19, 'expired', iif(n % 1000 = 1, 'declined', 'bound')), address(n) & -256,
+        key(iif(n % 100 = 50, n - 1, n)), 1, mac(iif(n % 100 = 50, n - 1, n)), :now - n % 86400 * 1000, :now - n % 600 * 1000,
+        :now + iif(n % 20 = 19, -86400000 * (n % 30), 1800000 + n % 1800 * 1000),
+        :now + iif(n % 20 = 19, -86400000 * (n % 30), 1800000 + n % 1800 * 1000), 1 + n % 3, 167772161, (address(n) & -256) + 1,
+        CAST('host-' || n AS BLOB), vendor(n), CAST('Gi1/0/' || (n % 48) AS BLOB), CAST('switch-' || (n / 48) AS BLOB)"""),
+    (":ended", """INSERT INTO lease_history (address, client_key, hw_type, hw_address, hostname, circuit_id, remote_id, node,
+        started_at_ms, renewed_at_ms, ended_at_ms, reason)
+    SELECT address(n + n / :leases + 1), key(n % :leases), 1, mac(n % :leases), CAST('host-' || (n % :leases) AS BLOB),
+        CAST('Gi1/0/' || (n % :leases % 48) AS BLOB), CAST('switch-' || (n % :leases / 48) AS BLOB), 1 + n % 3,
+        :now - (31 - n * 30 / :ended) * 86400000, :now - (30 - n * 30 / :ended) * 86400000, :now - (28 - n * 27 / :ended) * 86400000,
+        iif(n % 1000 = 7, 'declined', iif(n % 3, 'expired', 'released'))"""),
+    (":leases / 4", """INSERT INTO lease6 (id, address, length, state, iaid, started_at_ms, renewed_at_ms, expires_at_ms, held_until_ms,
+        node, hw_type, hw_source, duid, hw_address, network, address_n)
+    SELECT n + 1, printf('2001:db8:%x:%x::', 1 + n / 65535, 1 + n % 65535), iif(n % 10, 128, 64), 1, 1, :now - 3600000, :now,
+        :now + 3600000, :now + 3600000, 1, 1, 2, key(n * 4), mac(n * 4), CAST('net0' AS BLOB), CAST(printf('%016d', n) AS BLOB)"""),
+    (":leases / 10", """INSERT INTO registration (address, address_n, started_at_ms, renewed_at_ms, expires_at_ms, node, hw_type,
+        hw_source, duid, hw_address, network)
+    SELECT printf('2001:db8::%x:%x', 1 + n / 65535, n % 65535), CAST(printf('r%015d', n) AS BLOB), :now, :now, :now + 3600000, 1, 1, 2,
+        key(n * 10), mac(n * 10), CAST('net0' AS BLOB)"""),
+    (":leases / 5", """INSERT INTO reservation (id, origin, version, put_at_ms, address, subnet_id, hw_type, hw_address, hostname)
+    SELECT n + 10, 'file', 1, :now, address(n * 5) + iif(n % 10, 0, 100), address(n * 5) & -256, 1, mac(n * 5 + (n % 50 = 1)),
+        CAST('fixed-' || n AS BLOB)"""),
+    (":leases / 100", "INSERT INTO label SELECT 'hw-address', mac(n * 100), 1, :now, CAST('label ' || n AS BLOB), NULL"),
+    (":leases / 100", "INSERT INTO block SELECT 'hw-address', mac(n * 100 + 2), 1, :now, NULL, NULL"),
+    (":leases", """INSERT INTO event (sequence, at_ms, kind, node, address, client_key, hw_type, hw_address)
+    SELECT n + 1000000, :now, 'bound', 1, address(n), key(n), 1, mac(n)"""),
+)
+
+
+def joins() -> list[tuple[str, str]]:
+    """The title and the statement of each query in tests/samples/joins.sql."""
+    return re.findall(r"^-- (.+)\n(select[^;]+);", (SOURCE / "tests/samples/joins.sql").read_text(), re.M)
+
+
+def mac(n: int) -> bytes:
+    return bytes([0, 0x11, 0x22 + n % 40]) + (n * SPREAD_PRIME % (1 << 24)).to_bytes(3, "big")
+
+
+def create(database: sqlite3.Connection) -> None:
+    """Makes the tables and views, with the sample office but without its leases."""
+    for step in sorted((SOURCE / "storage/db/schema").glob("*.sql")):
+        database.executescript(step.read_text())
+    database.executescript((SOURCE / "tests/samples/leases.sql").read_text())
+    database.executescript("DELETE FROM lease; DELETE FROM lease_history")
+
+
+def fill(database: sqlite3.Connection, leases: int, ended: int) -> None:
+    """Makes a campus with @leases leases and @ended rows of history. Clients come in no order of addresses."""
+    def address(n: int) -> int:
+        network, host = divmod(n * SPREAD_PRIME % leases, 100)
+        return 0x0a000000 + network * 256 + 10 + host
+
+    create(database)
+    database.create_function("address", 1, address)
+    database.create_function("vendor", 1, lambda n: VENDORS[n * 7 % 23 % len(VENDORS)])
+    database.create_function("mac", 1, mac)
+    database.create_function("key", 1, lambda n: b"\x01" + mac(n))
+    for count, insert in ROWS:
+        database.execute(f"WITH RECURSIVE number (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM number WHERE n + 1 < {count}) "
+                         f"{insert} FROM number", {"leases": leases, "ended": ended, "now": NOW_MS})
+    database.commit()
