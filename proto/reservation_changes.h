@@ -5,7 +5,7 @@
 
 /* The member `changes` of PutReservations and PutSettings; command.proto has its format. */
 enum {
-    CHANGED_RESERVATIONS_MAX = ADD_RESERVATIONS_MAX,
+    CHANGED_RESERVATIONS_MAX = 25000,  /* the registered hosts of a campus, in one import */
     CHANGED_RESERVATION_OVERHEAD = 23, /* at most, beside the encoded values */
 };
 
