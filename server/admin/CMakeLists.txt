@@ -7,11 +7,14 @@ find_package(Threads REQUIRED)
 # Formats that the command line shares with the API: reservations as CSV and as JSON, and the
 # child process that runs an operator's SQL statement.
 add_library(api_formats STATIC
+  reservations/csv_damage.c
   reservations/csv_read.c
   reservations/csv_write.c
   reservations/reservation_csv.c
   reservations/reservation_csv_write.c
   reservations/reservation_json.c
+  reservations/reservation_match.c
+  reservations/reservation_merge.c
   sql/sql_process_child.c)
 target_link_libraries(api_formats PUBLIC json PRIVATE flags codec config dhcp6 identifier PkgConfig::JANSSON)
 
@@ -168,8 +171,12 @@ add_library(admin STATIC
   reservations/change_set.c
   reservations/class_unblock.c
   reservations/make_static.c
+  reservations/reservation_compare.c
   reservations/reservation_export.c
   reservations/reservation_import.c
+  reservations/reservation_import_change.c
+  reservations/reservation_import_csv.c
+  reservations/reservation_import_rows.c
   reservations/reservation_import_task.c
   reservations/reservation_moves.c
   reservations/reservation_seen.c

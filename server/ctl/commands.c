@@ -180,13 +180,14 @@ const struct ctl_command ctl_commands[] = {
     {
         .name = "reservation import",
         .arguments = "FILE",
-        .text = "add the reservations of a CSV file: all of them, or none",
+        .text = "add or change the reservations of a CSV file: all of them, or none",
         .more = "The file is from reservation export, or from a spreadsheet whose header names "
                 "columns like IP address, MAC address, Host name and Comment. If a row is "
                 "refused, the command names its line and imports nothing, unless you add "
-                "--partial. Reservations that exist already stay as they are. IMPORT.md in "
+                "--partial. It shows how rows differ from their reservations, and applies that "
+                "only with --update. It removes no reservation. IMPORT.md in "
                 "/usr/share/doc/leasehold has the details.",
-        .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(DRY_RUN), OPT(PARTIAL)),
+        .options = OPTIONS(API, OPT(JSON), OPT(CHARSET), OPT(DRY_RUN), OPT(PARTIAL), OPT(UPDATE), OPT(EDIT_SETTINGS)),
         .run = ctl_reservation_import_csv,
     },
     {

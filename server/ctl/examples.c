@@ -34,6 +34,7 @@ const char *const ctl_examples[] = {
     "reservation add 192.168.1.20 --hw-address 02:00:00:00:00:01 --hostname nas",
     "reservation set 192.168.1.20 --comment 'in the cellar'",
     "reservation import printers.csv --dry-run",
+    "reservation import edited.csv --update",
     "reservation export --format csv --output reservations.csv",
     "reservation remove 192.168.1.20",
     "block add --hw-address 02:00:00:00:00:01 --comment lost",

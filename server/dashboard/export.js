@@ -3,6 +3,7 @@
 import { ask } from "./ask.js";
 import { download, save } from "./csv.js";
 import { at, button, h } from "./dom.js";
+import { forSpreadsheet } from "./spreadsheet.js";
 import { state } from "./state.js";
 import { act, explain } from "./tell.js";
 import { count } from "./words.js";
@@ -18,7 +19,7 @@ async function saveAll() {
     pages.push(csv);
     query.set("after", next ?? "");
   } while (query.get("after"));
-  return download("reservations.csv", pages);
+  return download("reservations.csv", forSpreadsheet(pages));
 }
 
 /**
@@ -44,7 +45,7 @@ export function askToExport(filter, total) {
   explain("Export a CSV file",
     total > CLIENTS_MAX ? h("p", {}, `To export this list, narrow it to ${count(CLIENTS_MAX)}.`)
       : choice("This list", "A row for each of its clients.", () => save("machines", filter)),
-    choice("All reservations", "With all their fields, for a later import.", saveAll),
+    choice("All reservations", "With all their fields, to edit and import again.", saveAll),
     choice("Leases", `A row for each lease${search && " that the search finds"}, with its times.`,
       () => save("leases", leases)));
 }

@@ -4,6 +4,7 @@
 import { toNumber, toSubnet } from "./address.js";
 import { ask, ifMatch } from "./ask.js";
 import { at, h } from "./dom.js";
+import { changesOf } from "./import_changes.js";
 import { askMap, cellsOf, picture } from "./map.js";
 import { effectOf, namesOf } from "./review.js";
 import { ASKS, explain, field, propose, tell } from "./tell.js";
@@ -12,53 +13,95 @@ import { count, listed, plural, prose, sentence } from "./words.js";
 /**
  * A member of `results` in POST /v1/reservations:import.
  * @typedef {object} Row
- * @property {string} outcome "done" if it is new, "stale" if it exists; all others are refusals
+ * @property {string} outcome "done" if it is applied, "stale" if it exists; others are refusals
  * @property {number} line
  * @property {?Record<string, string | string[]>} reservation null if the row is unreadable
  * @property {?string} network
  * @property {string} [detail] why it is refused
- * @property {string} [id] once it is added
+ * @property {{field: string, old: string, new: string}[]} [changes] if it differs from `former`
+ * @property {Record<string, string | string[]>} [former] the stored reservation
+ * @property {string} [id] once it is applied
  */
 
 /**
  * @typedef {{address: string, to: string, hostname: ?string}} Hit
- * @typedef {{results: Row[], notes: string[], hits?: ?Hit[], index: number}} Outcome
+ * @typedef {{results: Row[], notes: string[], hits?: ?Hit[], index: number, etag?: number}} Outcome
  * @typedef {{name: string, body: Blob, charset: string}} Upload
+ */
+
+/**
+ * What a file would do.
+ * @typedef {object} Trial
+ * @property {Outcome} outcome
+ * @property {string} query with which it does that
+ * @property {string} [file] in which the settings are kept, if it changes them
+ * @property {string} [obstacle] why the rows that differ cannot be applied
  */
 
 const MAPS_MAX = 4;
 const LINES_MAX = 500; // of each kind
 const REMOVALS_AT_ONCE = 4;
+const PATIENCE_MS = 120000; // for the largest file on a router
 const SHOWN_KEYS = ["address", "address6", "prefixes", "hw-address", "client-id", "duid",
   "circuit-id", "remote-id", "interface-id", "hostname", "comment"];
 
 /**
  * @param {Upload} upload
  * @param {string} query
+ * @param {object} [more] headers
  * @returns {Promise<Outcome>}
  */
-function send({ name, body, charset }, query) {
+function send({ name, body, charset }, query, more = {}) {
   const type = charset ? `text/csv; charset=${charset}` : "text/csv";
   // For the audit log. A header takes one character for each byte, and no line break.
   const file = String.fromCharCode(...new TextEncoder().encode(name.replace(/\p{Cc}/gu, " ")));
-  const how = { method: "POST", body, headers: { "Content-Type": type, "Leasehold-File": file } };
+  const headers = { "Content-Type": type, "Leasehold-File": file, ...more };
+  const how = { method: "POST", body, headers, patienceMs: PATIENCE_MS };
   return ask(`/v1/reservations:import?${query}`, how).catch((error) => {
     throw error.status === 413 ? new Error("the file is too large; split it") : error;
   });
 }
 
-/** @param {Row} row */
-const isNew = (row) => row.outcome === "done";
+/**
+ * A person who may not change some of the reservations can still add the new ones.
+ * @param {Upload} upload
+ * @param {string} [file]
+ * @returns {Promise<Trial>}
+ */
+async function tryOut(upload, file) {
+  const query = file ? "update=yes&edit-settings=yes" : "update=yes";
+  try {
+    return { outcome: await send(upload, `${query}&dry-run=yes`), query, file };
+  } catch (error) {
+    if (error.problem?.settings_file && !file) {
+      return tryOut(upload, error.problem.settings_file);
+    }
+    if (error.status !== 403 && error.status !== 409) {
+      throw error;
+    }
+    const outcome = await send(upload, "dry-run=yes");
+    return { outcome, query: "update=no", obstacle: error.message };
+  }
+}
 
 /** @param {Row} row */
-const isRefused = (row) => !isNew(row) && row.outcome !== "stale";
+const isNew = (row) => row.outcome === "done" && !row.changes;
+
+/** @param {Row} row */
+const isChanged = (row) => row.outcome === "done" && Boolean(row.changes);
+
+/** @param {Row} row */
+const isSame = (row) => row.outcome === "stale" && !row.detail;
+
+/** @param {Row} row */
+const isRefused = (row) => row.outcome !== "done" && !isSame(row);
 
 /* --- the review --- */
 
 /**
  * Draws the subnet of the first row as it will be: its new reservations are static, and the
  * addresses that clients must leave are red.
- * @param {Row[]} rows new ones with an IPv4 address
+ * @param {Row[]} rows those with a new IPv4 address
  * @param {Hit[]} hits
  */
 async function mapOf(rows, hits) {
@@ -72,12 +115,13 @@ async function mapOf(rows, hits) {
     const isReserved = numbers.some((n) => n >= start && n < start + (cell.size ?? 1));
     return isReserved ? { ...cell, state: "fixed" } : cell;
   });
-  const more = plural(numbers.length, "reservation");
+  const kind = rows.every(isNew) ? "more" : "new or moved";
+  const more = `${plural(numbers.length, "reservation")} ${kind}`;
   const marked = new Set(hits.map((hit) => hit.address));
   const element = h("div", {},
     h("p", { class: "pair" }, h("b", {}, map.network, " ", h("small", {}, map.subnet)),
-      h("small", {}, `${more} more`)),
-    picture(cells, { marked, label: `${map.network} afterwards, with ${more} more` }));
+      h("small", {}, more)),
+    picture(cells, { marked, label: `${map.network} afterwards, with ${more}` }));
   return { element, others: rows.filter((row) => numberOf(row) < first || numberOf(row) > last) };
 }
 
@@ -117,20 +161,25 @@ const addedLine = (row) => `+ ${SHOWN_KEYS.flatMap((k) => row.reservation[k] ?? 
 const refusedLine = (row) => `Line ${row.line}: ${row.detail}`;
 
 /**
- * @param {Outcome} outcome
+ * @param {Trial} trial
  * @param {string} name of the file
  */
-function summaryOf({ results, notes, hits }, name) {
+function summaryOf({ outcome: { results, notes, hits }, file, obstacle }, name) {
   /** @type {[number, string, string][]} */
   const kinds = [
     [results.filter(isNew).length, "is new", "are new"],
-    [results.filter((row) => row.outcome === "stale").length, "exists already", "exist already"],
+    [results.filter(isChanged).length, "differs", "differ"],
+    [results.filter(isSame).length, "is unchanged", "are unchanged"],
     [results.filter(isRefused).length, "is refused", "are refused"],
   ];
   const counts = kinds.filter(([n]) => n).map(([n, one, many]) => plural(n, one, many));
   const rows = plural(results.length, "row");
   return [
     h("p", {}, h("b", {}, name), ` has ${rows}${counts.length > 0 ? `: ${listed(counts)}` : ""}.`),
+    obstacle && h("p", { class: "alarm" }, "The rows that differ cannot be applied. ",
+      prose(sentence(obstacle))),
+    file && h("p", { class: "alarm" }, "This changes the settings, which are kept in ",
+      h("code", {}, file), ". Applying that file again undoes the change."),
     hits === null && h("p", { class: "alarm" }, "The node cannot tell now which clients move."),
     hits?.length > 0 && h("p", {}, namesOf(hits, hits.length), ". On the map they are red."),
     notes.length > 0 && h("div", { class: "found" },
@@ -172,17 +221,36 @@ async function undo({ results, index }) {
 
 /**
  * @param {Upload} upload
- * @param {boolean} isPartial the review has shown refused rows
+ * @param {Trial} trial
  */
-async function apply(upload, isPartial) {
-  const outcome = await send(upload, isPartial ? "partial=yes" : "");
-  const added = outcome.results.filter((row) => row.id).length;
+async function apply(upload, { outcome: shown, query }) {
+  const partial = shown.results.some(isRefused) ? "&partial=yes" : "";
+  const outcome = await send(upload, query + partial, ifMatch(shown.etag));
+  const applied = outcome.results.filter((row) => row.id);
+  const changed = applied.filter(isChanged).length;
+  const added = applied.length - changed;
   const refused = outcome.results.filter(isRefused).length;
-  const rest = refused > 0 ? ` ${plural(refused, "row is", "rows are")} left out.` : "";
+  const sentences = [
+    (added > 0 || changed === 0) &&
+      `${plural(added, "reservation is", "reservations are")} imported.`,
+    changed > 0 && `${plural(changed, "reservation is", "reservations are")} changed.`,
+    refused > 0 && `${plural(refused, "row is", "rows are")} left out.`,
+  ];
   return {
-    told: `${plural(added, "reservation is", "reservations are")} imported.${rest}`,
-    undo: added > 0 && (() => undo(outcome)),
+    told: sentences.filter(Boolean).join(" "),
+    undo: added > 0 && changed === 0 && (() => undo(outcome)),
   };
+}
+
+/**
+ * @param {number} added
+ * @param {number} changed
+ */
+function titleOf(added, changed) {
+  if (changed === 0) {
+    return `Import ${plural(added, "reservation")}`;
+  }
+  return `Change ${plural(changed, "reservation")}${added > 0 ? ` and add ${count(added)}` : ""}`;
 }
 
 /**
@@ -191,33 +259,40 @@ async function apply(upload, isPartial) {
  * @param {Element} input the file field, which is gone if the person has cancelled
  */
 async function review(upload, input) {
-  const outcome = await send(upload, "dry-run=yes");
-  const added = outcome.results.filter(isNew);
-  const refused = outcome.results.filter(isRefused);
-  const hits = outcome.hits ?? [];
+  const trial = await tryOut(upload);
+  const { results } = trial.outcome;
+  const added = results.filter(isNew);
+  const changed = results.filter(isChanged);
+  const refused = results.filter(isRefused);
+  const hits = trial.outcome.hits ?? [];
+  const unexplained = refused.filter((row) => !(trial.obstacle && row.changes));
+  const moved = changed.filter((row) => row.reservation.address !== row.former.address);
   const body = h("div", { class: "review stack" },
-    linesOf(refused, "out wraps", "Refused rows", refusedLine),
-    await mapsOf(added, hits),
+    linesOf(unexplained, "out wraps", "Refused rows", refusedLine),
+    changesOf(trial.obstacle ? results.filter((row) => row.changes) : changed),
+    await mapsOf([...added, ...moved], hits),
     linesOf(added, "in", "New reservations", addedLine));
-  const says = summaryOf(outcome, upload.name);
+  const says = summaryOf(trial, upload.name);
   if (!input.closest("dialog[open]")) {
     return ASKS;
   }
   /** @type {HTMLDialogElement} */ (at("ask")).close();
-  if (added.length === 0) {
+  if (added.length + changed.length === 0) {
     explain("Nothing to import", ...says, body);
     return ASKS;
   }
-  const others = `Import the other ${plural(added.length, "row")}, without the refused ones`;
-  const title = `Import ${plural(added.length, "reservation")}`;
+  const rows = plural(added.length + changed.length, "row");
+  const others = `Import the other ${rows}, without the refused ones`;
+  const title = titleOf(added.length, changed.length);
   propose({
     title: hits.length > 0 ? `${title}: ${effectOf({ moves: hits.length })}` : title,
     says,
     fields: [body,
+      changed.length > 0 && h("p", { class: "quiet" }, "To go back, import an earlier export."),
       refused.length > 0 && field(others, { name: "partial", type: "checkbox", required: true })],
     verb: "Import",
     isGrave: hits.length > 0,
-    act: () => apply(upload, refused.length > 0),
+    act: () => apply(upload, trial),
   });
   return ASKS;
 }
@@ -229,7 +304,7 @@ export function askToImport() {
     title: "Import reservations",
     says: [["Choose a CSV file whose header names its columns, such as ",
       h("code", {}, "IP address, MAC address, Name, Comment"),
-      ". You see what it does before anything changes."]],
+      ", or an export that you have edited. You see what it does before anything changes."]],
     fields: [field("CSV file", { name: "file", required: true }, input),
       field("Character set, if it is not Unicode", charset)],
     verb: "Review",

@@ -47,7 +47,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         ensure(row.line > line);
         line = row.line;
         if (row.fault == NULL) {
-            try_words(row.fields);
+            json_t *keys = reservation_csv_keys(row.fields);
+
+            try_words(keys);
+            json_decref(keys);
         }
         json_decref(row.fields);
         json_decref(row.fault);

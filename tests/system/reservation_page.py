@@ -1,4 +1,6 @@
 """For the tests of the dashboard's reservations: clients with leases, and a file to import."""
+import csv
+import io
 import json
 import os
 
@@ -37,6 +39,26 @@ def ask(lab, path, method="GET", body=None):
 def added(lab):
     """The reservations that are not in the settings."""
     return [r for r in ask(lab, "reservations")["reservations"] if r["origin"] == "command"]
+
+
+def edited(text, edit, encoding="utf-8"):
+    """An export after edit(rows) has changed its rows, dicts by column, as a spreadsheet with semicolons saves it."""
+    text = text.removeprefix("\ufeff")
+    reader = csv.DictReader(io.StringIO(text, newline=""), delimiter=text[len("address")])
+    rows, saved = list(reader), io.StringIO()
+    edit(rows)
+    writer = csv.DictWriter(saved, reader.fieldnames, delimiter=";")
+    writer.writeheader()
+    writer.writerows(rows)
+    return saved.getvalue().encode(encoding)
+
+
+def edit_by_csv(lab, page, edit):
+    """Exports all reservations, and imports the edited file up to its review, whose button is Import."""
+    page.go("machines")
+    page.click("Export")
+    page.click("All reservations")
+    choose(lab, page, edited(page.saved("reservations.csv"), edit, "windows-1251"))
 
 
 def choose(lab, page, data, charset=""):

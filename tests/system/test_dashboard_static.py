@@ -257,7 +257,7 @@ twin;192.168.77.20;02:00:00:00:60:06;;5
 bad;192.168.77.21;{MARKUP};;6
 """.replace("\n", "\r\n").encode("cp1252"))
     page.sees("Import 3 reservations: 1 client gets another address", f"server {own} \u2192 192.168.77.20",
-              "list\u2116.csv has 6 rows: 3 are new, 1 exists already and 2 are refused.", "Room", "windows-1252",
+              "list\u2116.csv has 6 rows: 3 are new, 1 is unchanged and 2 are refused.", "Room", "windows-1252",
               "Line 7: line 3 reserves the same address already", "Line 8: ", "B\u00fcro", MARKUP)
     assert (squares(page, "fixed", "dialog"), squares(page, "marked", "dialog")) == (4, 1)
     page.looks_right("import")
@@ -284,7 +284,7 @@ def test_a_file_without_anything_new_or_readable_says_so(lab, page):
         page.looks_right("import-file")
         page.keys(Keys.ESCAPE)
     choose(lab, page, lab.node.ctl("reservation", "export", "--format", "csv").encode("utf-16"))
-    page.sees("Nothing to import", "2 exist already")
+    page.sees("Nothing to import", "2 are unchanged")
     page.keys(Keys.ESCAPE)
 
 

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/pasted.h"
+#include "server/admin/reservations/csv_damage.h"
 
 static int peek(const struct csv_reader *r)
 {
@@ -120,7 +121,7 @@ char *csv_cell_text(const struct csv_cell *cell, char *out)
         i += cell->is_quoted && cell->text.at[i] == '"';
     }
     out[n] = '\0';
-    if (out[0] == '\'' && csv_needs_guard(out + 1)) {
+    if (out[0] == '\'' && csv_is_fragile(out + 1)) {
         memmove(out, out + 1, n);
     }
     return out;
@@ -131,4 +132,12 @@ bool csv_needs_guard(const char *text)
     char first = text[strspn(text, "'")];
 
     return first != '\0' && strchr("=+-@\t\r", first) != NULL;
+}
+
+bool csv_is_fragile(const char *text)
+{
+    const char *bare = text + strspn(text, "'");
+
+    return csv_needs_guard(text) || csv_may_be_converted(bare) ||
+           csv_is_error_value(bytes_of_text(bare));
 }

@@ -40,4 +40,7 @@ char *csv_cell_text(const struct csv_cell *cell, char *out);
  * leading apostrophe on export, which the import removes. */
 bool csv_needs_guard(const char *text);
 
+/* Returns true if @text needs that apostrophe to come back from a spreadsheet as it is. */
+bool csv_is_fragile(const char *text);
+
 #endif

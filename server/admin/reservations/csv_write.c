@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/pasted.h"
 #include "server/admin/reservations/csv_read.h"
 
 static void put(FILE *to, const char *before, const char *text, bool is_quoted)
@@ -30,4 +31,13 @@ void csv_put(FILE *to, const char *text, bool is_quoted)
 void csv_put_text(FILE *to, const char *text, bool is_quoted)
 {
     put(to, csv_needs_guard(text) ? "'" : "", text, is_quoted);
+}
+
+void csv_put_exact(FILE *to, const char *text)
+{
+    /* Spreadsheets also split at ; and tab, and drop padding. */
+    const bool is_quoted =
+        strpbrk(text, ";\t") != NULL || pasted_trim(bytes_of_text(text)).n != strlen(text);
+
+    put(to, csv_is_fragile(text) ? "'" : "", text, is_quoted);
 }

@@ -11,4 +11,7 @@ void csv_put(FILE *to, const char *text, bool is_quoted);
  * as a formula (CSV injection). */
 void csv_put_text(FILE *to, const char *text, bool is_quoted);
 
+/* Like csv_put_text(), for a file that is to be edited in a spreadsheet and read again. */
+void csv_put_exact(FILE *to, const char *text);
+
 #endif

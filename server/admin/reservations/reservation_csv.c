@@ -10,13 +10,16 @@
 #include "base/printable.h"
 #include "proto/identifier.h"
 #include "proto/option/text.h"
+#include "server/admin/reservations/csv_damage.h"
 #include "server/json/bounded.h"
+#include "server/json/member.h"
 
 enum { HEADING_MAX = 64, QUOTED_MAX = 64 };
 
 /* How a cell is parsed. */
 enum cell_kind {
     CELL_VALUE,     /* one value, trimmed */
+    CELL_NUMBER,    /* a whole number, which a spreadsheet may write as 1.00 */
     CELL_TEXT,      /* verbatim */
     CELL_COMMENT,   /* verbatim, but line breaks become spaces */
     CELL_LIST,      /* values separated by whitespace, commas or semicolons */
@@ -44,7 +47,7 @@ static const struct reservation_column columns[] = {
     { "subnet", CELL_VALUE, false, "", "" },
     { "hw-address", CELL_MACS, true,
       " mac macaddress macaddr hwaddr hardwareaddress physicaladdress ethernetaddress ", "" },
-    { "hw-type", CELL_VALUE, false, "", "" },
+    { "hw-type", CELL_NUMBER, false, "", "" },
     { "client-id", CELL_VALUE, true, " clientidentifier ", "" },
     { "duid", CELL_VALUE, true, " clientduid ", "" },
     { "circuit-id", CELL_AGENT_ID, true, " agentcircuitid ", "" },
@@ -250,6 +253,35 @@ json_t *reservation_csv_begin(struct reservation_csv *csv, struct bytes text, js
     return fault;
 }
 
+/* Returns the index of the header cell for @key, or -1. */
+static int place_of(const struct reservation_csv *csv, const char *key)
+{
+    for (unsigned i = 0; i < csv->header.n; i++) {
+        if (csv->columns[i] != NULL && strcmp(csv->columns[i]->key, key) == 0) {
+            return (int)i;
+        }
+    }
+    return -1;
+}
+
+/* A column such as "Name" also has names for people, like "Printer upstairs". */
+static bool has_vague_names(const struct reservation_csv *csv)
+{
+    const int i = place_of(csv, "hostname");
+
+    return i >= 0 && is_vague(csv->columns[i], &csv->header.cells[i]);
+}
+
+bool reservation_csv_has_column(const struct reservation_csv *csv, const char *key)
+{
+    return place_of(csv, key) >= 0 && (strcmp(key, "hostname") != 0 || !has_vague_names(csv));
+}
+
+bool reservation_csv_is_export(const struct reservation_csv *csv)
+{
+    return place_of(csv, "network") >= 0 && place_of(csv, "subnet") >= 0;
+}
+
 /* --- cells --- */
 
 static void append(json_t *fields, const char *key, const char *item)
@@ -332,9 +364,25 @@ static json_t *take_json(json_t *fields, const char *key, const char *text)
     return NULL;
 }
 
+static void drop_zero_fraction(char *number)
+{
+    char *point = strpbrk(number, ".,");
+
+    if (point != NULL && point[1 + strspn(point + 1, "0")] == '\0') {
+        *point = '\0';
+    }
+}
+
 /* Parses the cell @text into @fields. Returns NULL, or an error message. */
 static json_t *take_text(json_t *fields, const struct reservation_column *c, char *text)
 {
+    char shown[QUOTED_MAX];
+
+    if (c->names_client && csv_is_rounded(text)) {
+        return json_sprintf(
+            "a spreadsheet has rounded it to the number %s; type it again, in a column of text",
+            quoted(bytes_of_text(text), shown));
+    }
     switch (c->kind) {
     case CELL_ADDRESSES:
         return take_addresses(fields, text);
@@ -351,6 +399,9 @@ static json_t *take_text(json_t *fields, const struct reservation_column *c, cha
         for (char *at = strpbrk(text, "\r\n\t"); at != NULL; at = strpbrk(at, "\r\n\t")) {
             *at = ' ';
         }
+        break;
+    case CELL_NUMBER:
+        drop_zero_fraction(text);
         break;
     case CELL_VALUE:
     case CELL_TEXT:
@@ -369,6 +420,13 @@ static json_t *take_cell(json_t *fields, const struct reservation_column *c, str
         return NULL;
     }
 
+    if (csv_is_error_value(cell.text)) {
+        return json_sprintf(
+            "%.*s is a spreadsheet's error in a formula; write the value itself",
+            (int)cell.text.n,
+            (const char *)cell.text.at);
+    }
+
     char *text = malloc(cell.text.n + 1);
     json_t *fault = text == NULL ? json_string("out of memory")
                                  : take_text(fields, c, csv_cell_text(&cell, text));
@@ -379,31 +437,31 @@ static json_t *take_cell(json_t *fields, const struct reservation_column *c, str
 
 /* --- rows --- */
 
-/* A CSV file has the same columns for all kinds of reservations. Removes or renames the keys that
- * do not apply to this one. */
-static void drop_what_follows(json_t *fields)
+json_t *reservation_csv_keys(json_t *fields)
 {
-    const char *subnet = json_string_value(json_object_get(fields, "subnet"));
-    bool is_ipv6 = subnet != NULL && strcasecmp(subnet, RESERVATION_CSV_IPV6) == 0;
-    bool has_address = json_object_get(fields, "address") != NULL;
-    bool has_subnet = subnet != NULL && !is_ipv6;
+    const char *subnet = member_text(fields, "subnet");
+    const bool has_address = json_object_get(fields, "address") != NULL;
+    const bool says_ipv6 = strcasecmp(subnet, RESERVATION_CSV_IPV6) == 0;
+    const bool has_ipv6 =
+        json_object_get(fields, "address6") != NULL || json_object_get(fields, "prefixes") != NULL;
     json_t *options6 = json_object_get(fields, "options6");
+    json_t *keys = json_copy(fields);
 
-    if (has_address || is_ipv6) {
-        (void)json_object_del(fields, "subnet");
+    if (has_address || says_ipv6 || strcasecmp(subnet, RESERVATION_CSV_EVERYWHERE) == 0) {
+        (void)json_object_del(keys, "subnet");
     }
-    if (is_ipv6 && json_object_get(fields, "address6") == NULL) {
-        (void)json_object_set_new(fields, "address6", json_array());
+    if (says_ipv6 && json_object_get(fields, "address6") == NULL) {
+        (void)json_object_set_new(keys, "address6", json_array());
     }
-    if (!has_address && !has_subnet && options6 != NULL &&
+    if (!has_address && (says_ipv6 || (has_ipv6 && subnet[0] == '\0')) && options6 != NULL &&
         json_object_get(fields, "options") == NULL) {
-        (void)json_object_set(fields, "options", options6);
-        (void)json_object_del(fields, "options6");
+        (void)json_object_set(keys, "options", options6);
+        (void)json_object_del(keys, "options6");
     }
+    return keys;
 }
 
-/* A column such as "Name" also has names for people, like "Printer upstairs". One that is no host
- * name goes before the comment. */
+/* A vague name that is no host name goes before the comment. */
 static void move_name_to_comment(json_t *fields)
 {
     const char *name = json_string_value(json_object_get(fields, "hostname"));
@@ -416,16 +474,6 @@ static void move_name_to_comment(json_t *fields)
             comment == NULL ? json_string(name) : json_sprintf("%s: %s", name, comment));
         (void)json_object_del(fields, "hostname");
     }
-}
-
-static bool has_vague_names(const struct reservation_csv *csv)
-{
-    for (unsigned i = 0; i < csv->header.n; i++) {
-        if (csv->columns[i] != NULL && strcmp(csv->columns[i]->key, "hostname") == 0) {
-            return is_vague(csv->columns[i], &csv->header.cells[i]);
-        }
-    }
-    return false;
 }
 
 static json_t *take_cells(
@@ -457,8 +505,33 @@ static json_t *take_cells(
     if (has_vague_names(csv)) {
         move_name_to_comment(fields);
     }
-    drop_what_follows(fields);
     return NULL;
+}
+
+/* A spreadsheet that expects another separator has each row of an export in one cell, and saves that
+ * in quotes if it has any. */
+static json_t *take_row(
+    const struct reservation_csv *csv, struct csv_record *record, json_t *fields)
+{
+    if (record->fault != NULL || record->n != 1 || !record->cells[0].is_quoted ||
+        !reservation_csv_is_export(csv)) {
+        return take_cells(csv, record, fields);
+    }
+
+    struct csv_reader inner = csv->reader;
+    char *text = malloc(record->cells[0].text.n + 1);
+
+    if (text == NULL) {
+        return json_string("out of memory");
+    }
+    inner.rest = bytes_of_text(csv_cell_text(&record->cells[0], text));
+    (void)csv_next(&inner, record);
+
+    json_t *fault = inner.rest.n > 0 ? json_string("the whole row is in one cell")
+                                     : take_cells(csv, record, fields);
+
+    free(text);
+    return fault;
 }
 
 /* Returns true for a repeated header, as in concatenated files. */
@@ -479,6 +552,7 @@ static bool is_remark(const struct reservation_csv *csv, const struct csv_record
     const struct csv_cell *first = &record->cells[0];
 
     return record->n > 0 && first->text.n > 0 && first->text.at[0] == '#' &&
+           !csv_is_error_value(first->text) &&
            (record->n == 1 ||
             (csv->columns[0] != NULL &&
              (csv->columns[0]->kind == CELL_ADDRESSES || csv->columns[0]->kind == CELL_MACS)));
@@ -494,7 +568,7 @@ bool reservation_csv_next(struct reservation_csv *csv, struct reservation_csv_ro
             continue;
         }
         *ret_row = (struct reservation_csv_row){ .line = record.line, .fields = json_object() };
-        ret_row->fault = take_cells(csv, &record, ret_row->fields);
+        ret_row->fault = take_row(csv, &record, ret_row->fields);
         if (ret_row->fields == NULL || ret_row->fault != NULL ||
             json_object_size(ret_row->fields) > 0) {
             return true;

@@ -1,9 +1,7 @@
 #include "server/admin/reservations/reservation_csv_write.h"
 
 #include <stdlib.h>
-#include <string.h>
 
-#include "base/pasted.h"
 #include "proto/identifier.h"
 #include "server/admin/reservations/csv_write.h"
 #include "server/admin/reservations/reservation_csv.h"
@@ -20,8 +18,7 @@ static void set_identifier(
     }
 }
 
-/* Returns the cells of @s as an object keyed by column heading, or NULL when out of memory. */
-static json_t *cells_of(const struct single_reservation *s)
+json_t *reservation_csv_cells(const struct single_reservation *s)
 {
     const struct bytes network = s->value.network;
     json_t *words = reservation_to_json(s);
@@ -32,6 +29,9 @@ static json_t *cells_of(const struct single_reservation *s)
     if (s->is_ipv6_alone && s->value.n_addresses6 + s->value.n_prefixes == 0) {
         (void)json_object_set_new(words, "subnet", json_string(RESERVATION_CSV_IPV6));
     }
+    if (s->value.is_global) {
+        (void)json_object_set_new(words, "subnet", json_string(RESERVATION_CSV_EVERYWHERE));
+    }
     if (s->is_ipv6_alone && json_object_get(words, "options") != NULL) {
         (void)json_object_set(words, "options6", json_object_get(words, "options"));
         (void)json_object_del(words, "options");
@@ -39,8 +39,7 @@ static json_t *cells_of(const struct single_reservation *s)
     return words;
 }
 
-/* Returns the malloc()ed text of a cell: lists are joined by commas, and options stay JSON. */
-static char *text_of(const json_t *value)
+char *reservation_csv_text(const json_t *value)
 {
     char *text = NULL;
     size_t n = 0;
@@ -54,7 +53,7 @@ static char *text_of(const json_t *value)
     }
     if (json_is_string(value)) {
         (void)fputs(json_string_value(value), to);
-    } else if (!json_is_array(value)) {
+    } else if (value != NULL && !json_is_array(value)) {
         (void)json_dumpf(value, to, JSON_COMPACT | JSON_ENCODE_ANY);
     }
     if (fclose(to) != 0) {
@@ -68,17 +67,14 @@ static bool write_row(FILE *to, const json_t *cells)
 {
     for (unsigned i = 0; reservation_csv_heading(i) != NULL; i++) {
         const json_t *value = json_object_get(cells, reservation_csv_heading(i));
-        char *text = value == NULL ? NULL : text_of(value);
+        char *text = value == NULL ? NULL : reservation_csv_text(value);
 
         (void)fputs(i == 0 ? "" : ",", to);
         if (value != NULL && text == NULL) {
             return false;
         }
-        if (text != NULL) { /* spreadsheets also split at ; and tab, and drop padding */
-            bool is_quoted =
-                strpbrk(text, ";\t") != NULL || pasted_trim(bytes_of_text(text)).n != strlen(text);
-
-            csv_put_text(to, text, is_quoted);
+        if (text != NULL) {
+            csv_put_exact(to, text);
         }
         free(text);
     }
@@ -96,7 +92,7 @@ void reservation_csv_write_header(FILE *to)
 
 bool reservation_csv_write(FILE *to, const struct single_reservation *r)
 {
-    json_t *cells = cells_of(r);
+    json_t *cells = reservation_csv_cells(r);
     const bool is_written = cells != NULL && write_row(to, cells);
 
     json_decref(cells);

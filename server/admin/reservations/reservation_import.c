@@ -1,102 +1,36 @@
 #include "server/admin/reservations/reservation_import.h"
 
-#include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/err.h"
+#include "base/hash.h"
 #include "base/pasted.h"
-#include "base/printable.h"
-#include "base/utf8.h"
-#include "proto/settings_codec.h"
 #include "server/admin/http/browser.h"
-#include "server/admin/reservations/reservation_csv.h"
 #include "server/admin/reservations/reservation_json.h"
-#include "server/config/charset_choice.h"
-#include "server/config/read_file.h"
+#include "server/admin/reservations/reservation_merge.h"
+#include "server/json/member.h"
 
-/* POST /v1/reservations:import: adds many reservations from JSON or CSV, by default all or none. */
-
-enum { CHARSET_MAX = 64 };
-
-struct reading {
-    const struct http_request *request;
-    struct http_answer *answer;
-    struct call *call;
-    struct reservation_import *import;
-    struct config_problems *problems;
-    struct arena scratch;
-    json_t *notes; /* warnings about a CSV file */
-};
-
-static bool allocate_rows(struct reading *in, size_t n)
-{
-    in->call->items = arena_array(&in->call->arena, n, sizeof *in->call->items);
-    in->import->rows = arena_array(&in->call->arena, n, sizeof *in->import->rows);
-    return !in->call->arena.is_exhausted;
-}
-
-/* Deep-copies @r out of the scratch arena, which holds much parser garbage. Returns false when out
- * of memory. */
-static bool keep(struct arena *arena, const struct reservation *r, struct reservation *ret_copy)
-{
-    struct bytes encoded;
-
-    return reservation_encode(r, arena, &encoded) == 0 &&
-           reservation_decode(encoded, arena, ret_copy) == 0;
-}
-
-/* Parses the next reservation. Its keys are those of network.yaml, plus `network`. Returns like
- * reservation_from_json(). */
-static int read_fields(struct reading *in, json_t *fields)
-{
-    struct call *call = in->call;
-    struct reservation_import_row *w = &in->import->rows[call->n_items];
-    struct call_item *item = &call->items[call->n_items++];
-    struct single_reservation r = { .subnet = { .length = 0 } };
-    const char *network = json_string_value(json_object_get(fields, "network"));
-
-    if (network != NULL) {
-        w->network = bulk_sentence(&call->arena, "%s", network);
-        (void)json_object_del(fields, "network");
-    }
-    arena_reset(&in->scratch);
-
-    int rv = reservation_from_json(fields, &in->scratch, in->problems, &r);
-
-    if (rv != 0) {
-        return rv;
-    }
-    if (r.note != NULL) {
-        (void)json_array_append_new(in->notes, json_sprintf("line %u: %s", w->line, r.note));
-    }
-    w->row.subnet_id = r.subnet.network.value;
-    w->subnet = r.subnet;
-    w->is_ipv6_alone = r.is_ipv6_alone;
-    item->address = r.value.address;
-    return keep(&call->arena, &r.value, &w->row.value) ? 0 : ERR_NOMEM;
-}
-
-/* Prefers the error in a value to a follow-up error about the whole reservation, which is reported
- * at column 1. */
-static const char *first_error(const struct config_problems *problems)
-{
-    for (unsigned i = 0; i < problems_kept(problems); i++) {
-        if (problems->list[i].at.column > 1) {
-            return problems->list[i].text;
-        }
-    }
-    return problems->list[0].text;
-}
+/* POST /v1/reservations:import: adds many reservations from JSON or CSV, and on request changes
+ * those that differ from a CSV file. By default it does all or none. */
 
 /* --- JSON --- */
 
-static bool read_list(struct reading *in, json_t *list)
+static int read_item(struct reservation_reading *in, json_t *keys)
 {
-    int r = allocate_rows(in, json_array_size(list)) ? 0 : ERR_NOMEM;
+    const unsigned i = in->call->n_items++;
+    struct single_reservation value;
+    const int r = reservation_import_parse(in, i, keys, &value);
+
+    return r != 0 || reservation_import_set(in, i, &value) ? r : ERR_NOMEM;
+}
+
+static bool read_list(struct reservation_reading *in, json_t *list)
+{
+    int r = reservation_import_allocate(in, json_array_size(list)) ? 0 : ERR_NOMEM;
 
     while (r == 0 && in->call->n_items < json_array_size(list)) {
-        r = read_fields(in, json_array_get(list, in->call->n_items));
+        r = read_item(in, json_array_get(list, in->call->n_items));
     }
 
     const char *detail = r <= 0 ? NULL
@@ -104,7 +38,7 @@ static bool read_list(struct reading *in, json_t *list)
                                       &in->call->arena,
                                       "reservations[%u]: %s; nothing is imported",
                                       in->call->n_items - 1,
-                                      first_error(in->problems));
+                                      reservation_import_error(in));
 
     if (detail != NULL) {
         http_problem(
@@ -116,7 +50,7 @@ static bool read_list(struct reading *in, json_t *list)
     return r == 0;
 }
 
-static bool read_json(struct reading *in)
+static bool read_json(struct reservation_reading *in)
 {
     struct bytes text = pasted_trim(in->request->body);
     bool is_json = text.n > 0 && (text.at[0] == '{' || text.at[0] == '['); /* else perhaps CSV */
@@ -138,168 +72,90 @@ static bool read_json(struct reading *in)
     return is_read;
 }
 
-/* --- CSV --- */
-
-static bool refuse_file(struct reading *in, json_t *why_take)
-{
-    const char *detail =
-        why_take == NULL
-            ? NULL
-            : bulk_sentence(
-                  &in->call->arena, "%s; nothing is imported", json_string_value(why_take));
-
-    if (detail != NULL) {
-        http_problem(in->answer, MHD_HTTP_UNPROCESSABLE_CONTENT, detail, NULL);
-    }
-    json_decref(why_take);
-    return false;
-}
-
-/* An invalid row is kept, so that one response reports all errors. Returns false when out of
- * memory. */
-static bool read_row(struct reading *in, const struct reservation_csv_row *row)
-{
-    struct reservation_import_row *w = &in->import->rows[in->call->n_items];
-    struct call_item *item = &in->call->items[in->call->n_items];
-    const char *fault = json_string_value(row->fault);
-    int r = 0;
-
-    w->line = row->line;
-    if (fault != NULL) {
-        in->call->n_items++;
-    } else {
-        r = row->fields == NULL ? ERR_NOMEM : read_fields(in, row->fields);
-        fault = r > 0 ? first_error(in->problems) : NULL;
-    }
-    w->is_unreadable = fault != NULL;
-    item->detail = fault == NULL ? NULL : bulk_sentence(&in->call->arena, "%s", fault);
-    return r >= 0;
-}
-
-static size_t count_rows(struct reservation_csv csv)
-{
-    struct reservation_csv_row row;
-    size_t n = 0;
-
-    while (n <= ADD_RESERVATIONS_MAX && reservation_csv_next(&csv, &row)) {
-        json_decref(row.fields);
-        json_decref(row.fault);
-        n++;
-    }
-    return n;
-}
-
-static bool read_table(struct reading *in, struct bytes text)
-{
-    struct reservation_csv csv;
-    struct reservation_csv_row row;
-    json_t *fault = reservation_csv_begin(&csv, text, in->notes);
-    size_t n = fault != NULL ? 0 : count_rows(csv);
-
-    if (fault != NULL || n > ADD_RESERVATIONS_MAX) {
-        return refuse_file(
-            in,
-            fault != NULL
-                ? fault
-                : json_sprintf(
-                      "the file has more than %d reservations; split it", ADD_RESERVATIONS_MAX));
-    }
-
-    bool is_read = allocate_rows(in, n + 1);
-
-    while (is_read && in->call->n_items < n && reservation_csv_next(&csv, &row)) {
-        is_read = read_row(in, &row);
-        json_decref(row.fields);
-        json_decref(row.fault);
-    }
-    return is_read;
-}
-
-/* Returns the `charset` parameter of a Content-Type, or NULL. */
-static const char *charset_of(const char *type, char out[CHARSET_MAX])
-{
-    const char *at = strcasestr(type, "charset=");
-
-    if (at == NULL) {
-        return NULL;
-    }
-    at += strlen("charset=");
-    at += *at == '"';
-    (void)printable(bytes_of(at, strcspn(at, "\"; /")), out, CHARSET_MAX);
-    return out;
-}
-
-static bool read_csv(struct reading *in, const char *type)
-{
-    char buffer[CHARSET_MAX];
-    const char *charset = charset_of(type, buffer);
-    size_t n = in->request->body.n;
-    uint8_t *text = malloc(n + 1);
-    int r = text == NULL ? ERR_NOMEM : 0;
-
-    if (r == 0 && n > 0) {
-        memcpy(text, in->request->body.at, n);
-        r = config_decode_text(&text, &n);
-    }
-    if (r == 0 && !utf8_is_valid(bytes_of(text, n))) {
-        const struct bytes sample = charset_choice_sample(bytes_of(text, n));
-        const int64_t votes = charset_choice_votes(bytes_of(text, n));
-        struct charset_choice choice;
-        char others[CHARSET_OTHERS_MAX];
-
-        charset = charset == NULL ? charset_choice_guess(votes) : charset;
-        charset_choice_list(sample, charset, &choice);
-        (void)json_array_append_new(
-            in->notes,
-            json_sprintf(
-                "the file is not in UTF-8, and is read as %s; name its charset if that is wrong%s",
-                charset,
-                charset_choice_others(&choice, others)));
-        r = config_recode(charset, &text, &n);
-    }
-
-    bool is_read = r == 0 && read_table(in, bytes_of(text, n));
-
-    if (r > 0) {
-        (void)refuse_file(
-            in,
-            r == EINVAL ? json_sprintf("there is no charset %s", charset)
-                        : json_sprintf(
-                              "the file is not text in UTF-8, UTF-16 or %s; in a spreadsheet, save "
-                              "it as CSV, or name its charset",
-                              charset == NULL ? CHARSET_USUAL : charset));
-    }
-    free(text);
-    return is_read;
-}
-
 /* --- the response --- */
 
-/* For CSV, adds each row's line number and parsed reservation to the results, for a preview. */
-static json_t *results_of(const struct reading *in)
+/* Returns a number that changes with what the file would overwrite. JavaScript can hold it. */
+static uint64_t tag_of(const struct reservation_reading *in)
+{
+    uint64_t tag = 0;
+
+    for (unsigned i = 0; i < in->call->n_items; i++) {
+        const struct reservation_import_change *c = in->import->rows[i].change;
+
+        tag = c == NULL ? tag : hash64(c->stored, tag + i);
+    }
+    return 1 + (tag >> 16);
+}
+
+static json_t *why_left(const struct single_reservation *stored, const json_t *changes)
+{
+    char address[IP4_TEXT_MAX];
+
+    return json_sprintf(
+        "%s is reserved already, but the row differs in %s%s; to apply it, import with --update, "
+        "or update=yes in the API",
+        ip4_is_any(stored->value.address) ? "this client"
+                                          : ip4_format(stored->value.address, address),
+        member_text(json_array_get(changes, 0), "field"),
+        json_array_size(changes) > 1 ? " and more" : "");
+}
+
+/* Without update=yes, a row that fits beside the reservation that it differs from is a new one. */
+static void add_changes(const struct reservation_reading *in, unsigned i, json_t *result)
+{
+    const struct reservation_import_change *c = in->import->rows[i].change;
+    const enum outcome outcome = in->call->items[i].result.outcome;
+    const bool is_left = outcome == OUTCOME_STALE || outcome == OUTCOME_CONFLICT;
+
+    if (c == NULL || !(in->import->may_update || is_left)) {
+        return;
+    }
+
+    json_t *changes = reservation_differences(&c->before, &c->after);
+
+    if (!in->import->may_update) {
+        (void)json_object_set_new(result, "detail", why_left(&c->before, changes));
+    }
+    (void)json_object_set_new(result, "changes", changes);
+    (void)json_object_set_new(result, "former", reservation_to_json(&c->before));
+}
+
+/* Adds the line number and the parsed reservation of a row in a CSV file, for a preview. */
+static void add_row(const struct reservation_reading *in, unsigned i, json_t *result)
+{
+    const struct reservation_import_row *w = &in->import->rows[i];
+    const struct call_item *item = &in->call->items[i];
+    const struct single_reservation r = reservation_import_value(w);
+
+    (void)json_object_set_new(result, "line", json_integer(w->line));
+    (void)json_object_set_new(
+        result, "reservation", w->is_unreadable ? json_null() : reservation_to_json(&r));
+    if (item->is_wanted && item->result.index > 0) {
+        (void)json_object_set_new(result, "id", json_sprintf("%016" PRIx64, w->row.id));
+    }
+    add_changes(in, i, result);
+}
+
+static json_t *results_of(const struct reservation_reading *in)
 {
     json_t *all = bulk_results(in->call);
     const struct bulk_input *input = in->call->input;
-    uint64_t id = in->call->command.add_reservations.first_id; /* the others follow in order */
 
-    for (unsigned i = 0; in->import->is_csv && i < in->call->n_items; i++) {
-        const struct reservation_import_row *w = &in->import->rows[i];
-        const struct single_reservation r = { .value = w->row.value,
-                                              .subnet = w->subnet,
-                                              .is_ipv6_alone = w->is_ipv6_alone };
+    for (unsigned i = 0; i < in->call->n_items; i++) {
+        const struct call_item *item = &in->call->items[i];
         json_t *result = json_array_get(json_object_get(all, "results"), i);
 
-        (void)json_object_set_new(result, "line", json_integer(w->line));
-        (void)json_object_set_new(
-            result, "reservation", w->is_unreadable ? json_null() : reservation_to_json(&r));
-        if (in->call->items[i].is_wanted && in->call->items[i].result.index > 0) {
-            (void)json_object_set_new(
-                result, "id", json_sprintf("%016llx", (unsigned long long)id++));
+        if (item->result.outcome == OUTCOME_STALE && item->detail != NULL) {
+            (void)json_object_set_new(result, "detail", json_string(item->detail));
+        }
+        if (in->import->is_csv) {
+            add_row(in, i, result);
         }
     }
     if (in->import->is_csv && input->is_dry_run && in->call->has_majority) {
         (void)json_object_set_new(
             all, "hits", reservation_import_moves(in->request->leases, in->call, in->import));
+        (void)json_object_set_new(all, "etag", json_integer((json_int_t)tag_of(in)));
     }
     if (in->import->is_csv) {
         (void)json_object_set(all, "notes", in->notes);
@@ -308,7 +164,7 @@ static json_t *results_of(const struct reading *in)
 }
 
 /* Sets the error for an atomic import whose command failed. */
-static void refuse_all(const struct reading *in)
+static void refuse_all(const struct reservation_reading *in)
 {
     const struct call *call = in->call;
     enum outcome outcome = call->result.outcome;
@@ -333,7 +189,7 @@ static void refuse_all(const struct reading *in)
     }
 }
 
-static void conclude(struct reading *in)
+static void conclude(struct reservation_reading *in)
 {
     struct call *call = in->call;
     bool is_one_command = call->kind == CALL_PROPOSE;
@@ -343,16 +199,44 @@ static void conclude(struct reading *in)
         refuse_all(in);
         return;
     }
+    if (call->has_majority && in->import->is_change_set && !reservation_import_change_all(in)) {
+        return;
+    }
+
+    uint64_t id = call->command.add_reservations.first_id; /* the others follow in order */
+
     for (unsigned i = 0; is_one_command && i < call->n_items; i++) {
         if (call->items[i].is_wanted) {
             call->items[i].result = call->result;
+            in->import->rows[i].row.id = id++;
         }
     }
     bulk_answer_results(in->answer, call, results_of(in));
 }
 
+/* With If-Match, a CSV file overwrites only what its dry run has shown. */
+static bool read_csv(struct reservation_reading *in, const char *type)
+{
+    uint64_t expected = UINT64_MAX;
+
+    if (!handler_read_if_match(in->request, in->answer, &expected) ||
+        !reservation_import_read_csv(in, type)) {
+        return false;
+    }
+    if (expected != UINT64_MAX && expected != tag_of(in)) {
+        http_problem(
+            in->answer,
+            MHD_HTTP_PRECONDITION_FAILED,
+            "somebody has changed these reservations since the review; nothing is imported: review "
+            "the file again",
+            NULL);
+        return false;
+    }
+    return true;
+}
+
 /* Parses the request. Returns false with the answer filled in, or when out of memory. */
-static bool read_request(struct reading *in)
+static bool read_request(struct reservation_reading *in)
 {
     const char *type = http_header(in->request, MHD_HTTP_HEADER_CONTENT_TYPE);
     struct arena *arena = &in->call->arena;
@@ -365,16 +249,28 @@ static bool read_request(struct reading *in)
     ((struct bulk_input *)in->call->input)->more = in->import;
     in->import->author = arena_copy(arena, bytes_of_text(http_author(in->request, author)));
     in->import->is_csv = browser_is_type(type, "text/csv");
+    if (!handler_read_flag(in->request, in->answer, "update", &in->import->may_update) ||
+        !handler_read_flag(in->request, in->answer, "edit-settings", &in->import->may_edit_file)) {
+        return false;
+    }
+    if (in->import->may_update && !in->import->is_csv) {
+        http_problem(
+            in->answer,
+            MHD_HTTP_BAD_REQUEST,
+            "update: expected a CSV file; PUT /v1/reservations/ID takes a change as JSON",
+            NULL);
+        return false;
+    }
     return (in->import->is_csv ? read_csv(in, type) : read_json(in)) && !arena->is_exhausted;
 }
 
 void api_import_reservations(const struct http_request *request, struct http_answer *answer)
 {
-    struct reading in = { .request = request,
-                          .answer = answer,
-                          .call = bulk_call(request, answer, &reservation_import_task),
-                          .problems = calloc(1, sizeof *in.problems),
-                          .notes = json_array() };
+    struct reservation_reading in = { .request = request,
+                                      .answer = answer,
+                                      .call = bulk_call(request, answer, &reservation_import_task),
+                                      .problems = calloc(1, sizeof *in.problems),
+                                      .notes = json_array() };
 
     arena_init(&in.scratch);
     if (in.call != NULL && read_request(&in)) {

@@ -16,8 +16,7 @@ static struct reservation_import *import_of(const struct call *call)
 
 /* --- each row alone --- */
 
-/* Returns the existing reservation of the same client in the same subnet or IPv6 network, or
- * NULL. */
+/* Returns the existing reservation of the same client in the same scope, or NULL. */
 static const struct reservation *find_like(
     const struct network_map *map, const struct operator_reservation *row)
 {
@@ -27,15 +26,32 @@ static const struct reservation *find_like(
                                                            : client_identity_of_reservation(r);
 
     if (r->network.n > 0) {
-        return network6_reservation_like(
-            map, operator_reservation_network(map, row), &client, NULL);
+        const struct network *network = operator_reservation_network(map, row);
+
+        return network == NULL ? NULL : network6_reservation_like(map, network, &client, NULL);
     }
-    return subnet == NULL ? NULL : network_map_reservation_like(map, subnet, &client);
+    return subnet == NULL && !r->is_global ? NULL
+                                           : network_map_reservation_like(map, subnet, &client);
 }
 
-/* Returns true if @row already exists: identically from the API, or with the same addresses in the
- * settings. */
-static bool is_there(const struct network_map *map, const struct operator_reservation *row)
+/* Returns true if the reservation @like of the settings has all that @row has, and no more. */
+static bool is_equal(
+    const struct reservation *like, const struct operator_reservation *row, struct arena *arena)
+{
+    struct reservation named = *like;
+    struct bytes encoded;
+
+    named.network = row->value.network;
+    return reservation_encode(&named, arena, &encoded) == 0 && bytes_equal(encoded, row->encoded);
+}
+
+/* Returns true if @row is no reason to refuse an import, although its client has a reservation: an
+ * identical one, or one of the settings with the same addresses. @item tells if that differs. */
+static bool is_there(
+    const struct network_map *map,
+    const struct operator_reservation *row,
+    struct call_item *item,
+    struct arena *arena)
 {
     const struct reservation *r = &row->value;
     const struct reservation *like = find_like(map, row);
@@ -50,15 +66,22 @@ static bool is_there(const struct network_map *map, const struct operator_reserv
         r->network.n > 0 ? reservation_table_row6(added, like)
                          : reservation_table_of_client(
                                added,
-                               operator_reservation_subnet(map, row)->prefix,
+                               reservation_scope(operator_reservation_subnet(map, row)),
                                &client,
                                client_identity_set(&client));
 
     if (kept != NULL) {
         return bytes_equal(kept->encoded, row->encoded);
     }
-    return ip4_equal(like->address, r->address) &&
-           (!reservation_has_ipv6(r) || reservation6_gives_the_same(like, r));
+    if (!ip4_equal(like->address, r->address) ||
+        (reservation_has_ipv6(r) && !reservation6_gives_the_same(like, r))) {
+        return false;
+    }
+    if (!is_equal(like, row, arena)) {
+        item->detail = "it differs from this client's reservation, which stays as it is; to change "
+                       "that, use leasehold reservation set";
+    }
+    return true;
 }
 
 /* Determines the row's network, and encodes it. Returns NULL, or an error message. */
@@ -70,8 +93,12 @@ static const char *complete(
 {
     const char *why = NULL;
 
+    if (w->network != NULL &&
+        (w->change == NULL ? &w->row.value : &w->change->after.value)->is_global) {
+        return "a reservation without an address needs its \"subnet\", or no network to hold "
+               "everywhere";
+    }
     if (w->is_ipv6_alone) {
-        w->row.value.network = bytes_of_text(w->network == NULL ? "" : w->network);
         why = reservation_find_network(&w->row.value, map, arena);
     }
     if (why != NULL) {
@@ -93,6 +120,24 @@ static const char *complete(
             arena, "the address is of network %.64s, not of %.64s", item->network, w->network);
     }
     return NULL;
+}
+
+/* Returns the outcome of a completed row, or OUTCOME_DONE if that depends on the other rows. */
+static enum outcome judge_alone(const struct network_map *map, struct call *call, unsigned i)
+{
+    const struct reservation_import *import = import_of(call);
+    const struct reservation_import_row *w = &import->rows[i];
+
+    if (w->is_same || import->may_update) {
+        return w->is_same ? OUTCOME_STALE : OUTCOME_DONE;
+    }
+    if (w->change != NULL && w->row.value.is_global) {
+        return OUTCOME_CONFLICT; /* it may be a row that only leaves its subnet unsaid */
+    }
+    if (is_there(map, &w->row, &call->items[i], &call->arena)) {
+        return OUTCOME_STALE;
+    }
+    return w->change != NULL && import->is_change_set ? OUTCOME_CONFLICT : OUTCOME_DONE;
 }
 
 /* --- all rows together --- */
@@ -170,10 +215,9 @@ static bool validate(struct call *call, const struct admin_sources *sources)
         struct call_item *item = &call->items[i];
 
         item->detail = w->is_unreadable ? item->detail : complete(map, &call->arena, w, item);
-        item->result.outcome = w->is_unreadable || item->detail != NULL ? OUTCOME_INVALID
-                               : is_there(map, &w->row)                 ? OUTCOME_STALE
-                                                                        : OUTCOME_DONE;
-        if (item->result.outcome == OUTCOME_DONE) {
+        item->result.outcome =
+            w->is_unreadable || item->detail != NULL ? OUTCOME_INVALID : judge_alone(map, call, i);
+        if (item->result.outcome == OUTCOME_DONE && !import_of(call)->is_change_set) {
             w->row.id = first_id + t.n;
             t.items[t.n] = i;
             t.rows[t.n++] = w->row;
@@ -240,6 +284,9 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
 
     if (!validate(call, sources)) {
         call->result.outcome = OUTCOME_OVERLOADED;
+        return false;
+    }
+    if (import_of(call)->is_change_set) {
         return false;
     }
 

@@ -231,7 +231,7 @@ bool reservations_scan(
         }
         is_good = !is_outdated && visit_copies(scan, c);
         scan->cursor = c->cursor;
-        scan->version = c->version;
+        scan->version = scan->version == 0 ? c->version : scan->version;
         limit -= c->n;
         (void)call_free(call);
     }

@@ -60,6 +60,7 @@ enum ctl_exit {
     X(EDIT_SETTINGS, "edit-settings", 0, NULL, "edit the settings although they are kept in a file")      \
     X(DRY_RUN, "dry-run", 0, NULL, "change nothing; show what would happen to the clients")               \
     X(PARTIAL, "partial", 0, NULL, "continue if some parts are refused")                                  \
+    X(UPDATE, "update", 0, NULL, "also change the reservations that differ from their rows")              \
     X(STRICT, "strict", 0, NULL, "fail if the file contains a line that cannot be read")                  \
     X(ALL_NODES, "all-nodes", 'a', NULL, "also compare the digests of all nodes")                         \
     X(SOCKET, "socket", 's', "PATH", "socket of the node to ask")                                         \

@@ -5,9 +5,9 @@
 #include "server/config/read_file.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/import/import_file.h"
-#include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 #include "server/ctl/reservation/reservation_import.h"
+#include "server/json/member.h"
 
 /* CSV import of reservations. The command uploads the file, and the node parses it. */
 
@@ -16,20 +16,34 @@ struct csv_import {
     const char *path;
     struct bytes file;
     json_t *answer; /* the latest response */
-    unsigned n_new, n_same, n_refused;
+    struct import_counts counts;
 };
 
-static bool has_outcome(const json_t *result, const char *outcome)
+static bool has(const struct csv_import *in, unsigned option)
 {
-    const char *text = json_string_value(json_object_get(result, "outcome"));
-
-    return text != NULL && strcmp(text, outcome) == 0;
+    return in->line->values[option] != NULL;
 }
 
-static int send_file(struct csv_import *in, const char *query)
+static void count_row(struct csv_import *in, const json_t *result)
+{
+    const char *outcome = member_text(result, "outcome");
+    const bool has_changes = json_object_get(result, "changes") != NULL;
+    struct import_counts *c = &in->counts;
+
+    if (strcmp(outcome, "done") == 0) {
+        ++*(has_changes ? &c->n_changed : &c->n_new);
+    } else if (strcmp(outcome, "stale") == 0) {
+        ++*(json_object_get(result, "detail") != NULL ? &c->n_differing : &c->n_same);
+    } else {
+        c->n_refused++;
+    }
+}
+
+static int send_file(struct csv_import *in, bool is_dry_run)
 {
     const char *charset = in->line->values[CTL_OPTION_CHARSET];
     char type[128];
+    char query[64];
     struct node_response answer;
     const struct node_request request = { .socket = ctl_socket(in->line),
                                           .route = REQUEST(import_reservations),
@@ -40,6 +54,14 @@ static int send_file(struct csv_import *in, const char *query)
 
     (void)snprintf(
         type, sizeof type, "text/csv%s%s", charset ? "; charset=" : "", charset ? charset : "");
+    (void)snprintf(
+        query,
+        sizeof query,
+        "dry-run=%s%s%s%s",
+        is_dry_run ? "yes" : "no",
+        has(in, CTL_OPTION_PARTIAL) ? "&partial=yes" : "",
+        has(in, CTL_OPTION_UPDATE) ? "&update=yes" : "",
+        has(in, CTL_OPTION_EDIT_SETTINGS) ? "&edit-settings=yes" : "");
 
     int exit = node_call(&request, NULL, &answer);
 
@@ -52,12 +74,10 @@ static int send_file(struct csv_import *in, const char *query)
 
     const json_t *results = json_object_get(in->answer, "results");
 
-    in->n_new = in->n_same = 0;
+    in->counts = (struct import_counts){ 0 };
     for (size_t i = 0; i < json_array_size(results); i++) {
-        in->n_new += has_outcome(json_array_get(results, i), "done");
-        in->n_same += has_outcome(json_array_get(results, i), "stale");
+        count_row(in, json_array_get(results, i));
     }
-    in->n_refused = (unsigned)json_array_size(results) - in->n_new - in->n_same;
     return CTL_DONE;
 }
 
@@ -74,61 +94,82 @@ static void print_row_errors(const struct csv_import *in)
     for (size_t i = 0; i < json_array_size(results); i++) {
         const json_t *result = json_array_get(results, i);
         const char *detail = json_string_value(json_object_get(result, "detail"));
-        long long line = json_integer_value(json_object_get(result, "line"));
 
         if (detail != NULL) {
-            (void)snprintf(prefix, sizeof prefix, "%.500s:%lld: refused: ", in->path, line);
+            (void)snprintf(
+                prefix,
+                sizeof prefix,
+                "%.500s:%lld: %s: ",
+                in->path,
+                member_number(result, "line"),
+                strcmp(member_text(result, "outcome"), "stale") == 0 ? "left out" : "refused");
             table_print_error(prefix, detail);
         }
     }
 }
 
+/* Prints a line for each field that differs, with the old and the new value. */
+static void print_changes(FILE *to, const json_t *result)
+{
+    const json_t *changes = json_object_get(result, "changes");
+
+    for (size_t i = 0; i < json_array_size(changes); i++) {
+        const json_t *change = json_array_get(changes, i);
+        char *old = table_text(member_text(change, "old"));
+        char *new = table_text(member_text(change, "new"));
+
+        (void)fprintf(
+            to,
+            "line %lld: %s: \"%s\" -> \"%s\"\n",
+            member_number(result, "line"),
+            member_text(change, "field"),
+            old == NULL ? "?" : old,
+            new == NULL ? "?" : new);
+        free(old);
+        free(new);
+    }
+}
+
 static int finish(const struct csv_import *in, bool is_done)
 {
+    const json_t *results = json_object_get(in->answer, "results");
+
     print_row_errors(in);
-    if (ctl_wants_json(in->line)) {
-        (void)ctl_print_json(json_pack(
-            "{s:b, s:I, s:I, s:I, s:O?, s:O?}",
-            "dry_run",
-            !is_done,
-            "imported",
-            (json_int_t)in->n_new,
-            "unchanged",
-            (json_int_t)in->n_same,
-            "refused",
-            (json_int_t)in->n_refused,
-            "notes",
-            json_object_get(in->answer, "notes"),
-            "results",
-            json_object_get(in->answer, "results")));
-    } else {
-        (void)printf(
-            "%s: %u reservations, %u there already, %u refused\n",
-            is_done ? "imported" : "would import",
-            in->n_new,
-            in->n_same,
-            in->n_refused);
+    for (size_t i = 0; !ctl_wants_json(in->line) && i < json_array_size(results); i++) {
+        print_changes(has(in, CTL_OPTION_UPDATE) ? stdout : stderr, json_array_get(results, i));
     }
-    return in->n_refused == 0 ? CTL_DONE : CTL_REFUSED;
+    return reservation_import_report(in->line, &in->counts, is_done, in->answer);
+}
+
+static bool would_update_help(const struct csv_import *in)
+{
+    const json_t *results = json_object_get(in->answer, "results");
+    size_t i = 0;
+
+    while (i < json_array_size(results) &&
+           json_object_get(json_array_get(results, i), "changes") == NULL) {
+        i++;
+    }
+    return i < json_array_size(results) && !has(in, CTL_OPTION_UPDATE);
 }
 
 /* Does a dry run first, because only a successful response has the results of all rows. */
 static int import_file(struct csv_import *in)
 {
-    bool is_partial = in->line->values[CTL_OPTION_PARTIAL] != NULL;
-    int exit = send_file(in, "dry-run=yes");
+    int exit = send_file(in, true);
 
-    if (exit != CTL_DONE || in->line->values[CTL_OPTION_DRY_RUN] != NULL) {
+    if (exit != CTL_DONE || has(in, CTL_OPTION_DRY_RUN)) {
         return exit != CTL_DONE ? exit : finish(in, false);
     }
-    if (in->n_refused > 0 && !is_partial) {
+    if (in->counts.n_refused > 0 && !has(in, CTL_OPTION_PARTIAL)) {
         (void)finish(in, false);
         return ctl_fail(
             CTL_REFUSED,
-            "nothing is imported; next step: correct or remove these rows, or import the others "
-            "with --partial");
+            "nothing is imported; next step: %scorrect or remove these rows, or import the others "
+            "with --partial",
+            would_update_help(in) ? "apply the differences with --update, " : "");
     }
-    exit = in->n_new == 0 ? CTL_DONE : send_file(in, is_partial ? "partial=yes" : "");
+    exit = in->counts.n_new + in->counts.n_changed == 0 ? CTL_DONE : send_file(in, false);
     return exit != CTL_DONE ? exit : finish(in, true);
 }
 

@@ -7,6 +7,7 @@
 #include "proto/settings.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/import/import_file.h"
+#include "server/ctl/output/json_out.h"
 #include "server/ctl/output/table.h"
 #include "server/import/plan/reservation_json.h"
 
@@ -25,7 +26,7 @@ struct import_run {
     unsigned n_contradictions;
     const struct plan_reservation *chunk[CHUNK_MAX];
     unsigned n_chunk;
-    unsigned n_new, n_same, n_refused;
+    struct import_counts counts;
 };
 
 /* --- requests to the node --- */
@@ -39,20 +40,24 @@ static void take_result(
     char *text = NULL;
 
     if (outcome != NULL && strcmp(outcome, "done") == 0) {
-        run->n_new++;
+        run->counts.n_new++;
         return;
     }
-    if (outcome != NULL && strcmp(outcome, "stale") == 0) {
-        run->n_same++;
+
+    const bool is_there = outcome != NULL && strcmp(outcome, "stale") == 0;
+
+    if (is_there && detail == NULL) {
+        run->counts.n_same++;
         return;
     }
-    run->n_refused++;
+    ++*(is_there ? &run->counts.n_differing : &run->counts.n_refused);
     text = table_text(detail == NULL ? "refused" : detail);
     (void)fprintf(
         stderr,
-        "%s:%u: refused: %s: %s\n",
+        "%s:%u: %s: %s: %s\n",
         run->path,
         r->line,
+        is_there ? "left out" : "refused",
         r->addresses6 != NULL ? r->addresses6->name
         : r->prefixes != NULL ? r->prefixes->name
                               : ip4_format(r->address, address),
@@ -160,9 +165,7 @@ static int each(struct import_run *run, const char *query)
 {
     int exit = CTL_DONE;
 
-    run->n_new = 0;
-    run->n_same = 0;
-    run->n_refused = run->n_contradictions;
+    run->counts = (struct import_counts){ .n_refused = run->n_contradictions };
     for (size_t i = 0; i < run->n_all && exit == CTL_DONE; i++) {
         if (is_chunk(run, &run->all[i])) {
             exit = post_chunk(run, query);
@@ -249,24 +252,49 @@ static void refuse_contradictions(struct import_run *run)
     }
 }
 
-static int finish(const struct import_run *run, bool is_done)
+int reservation_import_report(
+    const struct ctl_line *line, const struct import_counts *c, bool is_done, const json_t *answer)
 {
-    if (ctl_wants_json(run->line)) {
-        (void)printf(
-            "{\"dry_run\":%s,\"imported\":%u,\"unchanged\":%u,\"refused\":%u}\n",
-            is_done ? "false" : "true",
-            run->n_new,
-            run->n_same,
-            run->n_refused);
+    if (ctl_wants_json(line)) {
+        (void)ctl_print_json(json_pack(
+            "{s:b, s:I, s:I, s:I, s:I, s:I, s:O*, s:O*}",
+            "dry_run",
+            !is_done,
+            "imported",
+            (json_int_t)c->n_new,
+            "changed",
+            (json_int_t)c->n_changed,
+            "unchanged",
+            (json_int_t)c->n_same,
+            "differing",
+            (json_int_t)c->n_differing,
+            "refused",
+            (json_int_t)c->n_refused,
+            "notes",
+            json_object_get(answer, "notes"),
+            "results",
+            json_object_get(answer, "results")));
     } else {
         (void)printf(
-            "%s: %u reservations, %u there already, %u refused\n",
+            "%s: %u reservations, %u there already, %u refused",
             is_done ? "imported" : "would import",
-            run->n_new,
-            run->n_same,
-            run->n_refused);
+            c->n_new,
+            c->n_same,
+            c->n_refused);
+        if (c->n_changed > 0) {
+            (void)printf("; %s: %u", is_done ? "changed" : "would change", c->n_changed);
+        }
+        if (c->n_differing > 0) {
+            (void)printf("; different, and left out: %u", c->n_differing);
+        }
+        (void)putchar('\n');
     }
-    return run->n_refused == 0 ? CTL_DONE : CTL_REFUSED;
+    return c->n_refused == 0 ? CTL_DONE : CTL_REFUSED;
+}
+
+static int finish(const struct import_run *run, bool is_done)
+{
+    return reservation_import_report(run->line, &run->counts, is_done, NULL);
 }
 
 /* Checks the total against RESERVATIONS_MAX. The node checks each request on its own, and so would
@@ -286,14 +314,14 @@ static int check_capacity(const struct import_run *run)
         json_array_get(json_array_get(json_object_get(answer.body, "rows"), 0), 0));
 
     node_response_deinit(&answer);
-    return n + run->n_new <= RESERVATIONS_MAX
+    return n + run->counts.n_new <= RESERVATIONS_MAX
                ? CTL_DONE
                : ctl_fail(
                      CTL_REFUSED,
                      "%s: %u new reservations, and %lld that commands have made: expected at most "
                      "%d; nothing is imported",
                      run->path,
-                     run->n_new,
+                     run->counts.n_new,
                      (long long)n,
                      RESERVATIONS_MAX);
 }
@@ -308,14 +336,14 @@ static int import_all(struct import_run *run)
     if (exit != CTL_DONE || run->line->values[CTL_OPTION_DRY_RUN] != NULL) {
         return exit != CTL_DONE ? exit : finish(run, false);
     }
-    if (run->n_refused > 0 && !is_partial) {
+    if (run->counts.n_refused > 0 && !is_partial) {
         (void)finish(run, false);
         return ctl_fail(
             CTL_REFUSED,
             "nothing is imported; next step: correct or remove these, or import the others with "
             "--partial");
     }
-    if (run->n_new == 0) {
+    if (run->counts.n_new == 0) {
         return finish(run, true);
     }
     exit = each(run, is_partial ? "partial=yes" : "");

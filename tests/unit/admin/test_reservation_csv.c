@@ -33,7 +33,10 @@ static const char *read_all(const char *text, bool wants_notes)
         if (row.fault != NULL) {
             (void)fprintf(to, "line %u: %s\n", row.line, json_string_value(row.fault));
         } else {
-            (void)json_dumpf(row.fields, to, JSON_COMPACT | JSON_SORT_KEYS);
+            json_t *keys = reservation_csv_keys(row.fields);
+
+            (void)json_dumpf(keys, to, JSON_COMPACT | JSON_SORT_KEYS);
+            json_decref(keys);
         }
         json_decref(row.fields);
         json_decref(row.fault);
@@ -62,6 +65,8 @@ TEST(a_table_as_people_save_it_is_read_like_a_clean_one)
         HEADER "# old\n#10.0.0.4," MAC "\n" HEADER "10.0.0.5," MAC ",printer,\"floor 2, left\"\n",
         "address,subnet,mac,hostname,comment\n10.0.0.5,10.0.0.0/24," MAC
         ",printer,\"floor 2, left\"",
+        "address,network,subnet,mac,hostname,comment\n\"10.0.0.5,,," MAC
+        ",printer,\"\"floor 2, left\"\"\"\r\n",
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(files); i++) {
@@ -131,6 +136,9 @@ TEST(what_is_wrong_or_ambiguous_is_named)
         { "ip,client\n10.0.0.5,020000000001\n",            "line 2: client: \"020000000001\" may be any"              },
         { "ip,circuit id\n10.0.0.5,00:04:00:01\n",         "line 2: circuit id: \"00:04:00:01\" "                     },
         { "mac,ip\n" MAC ",10.0.0.5 10.0.0.6 ::7\n",       "line 2: ip: expected one IPv4 address"                    },
+        { "ip;mac\n10.0.0.5;1,12233E+11\n",                "line 2: mac: a spreadsheet has rounded it"                },
+        { "ip,mac\n#REF!," MAC "\n",                       "line 2: ip: #REF! is a spreadsheet's error"               },
+        { HEADER "10.0.0.5," MAC ",a,#ИМЯ?\n",             "line 2: comment: #ИМЯ? is a spreadsheet's error"          },
         { "mac,options\n" MAC ",routers=1\n",              "line 2: options: expected a JSON object"                  },
     };
 
