@@ -14,6 +14,7 @@ const UNSCROLLED_MAX = 6;
  * @property {string[]} pools
  * @property {string[]} [excluded]
  * @property {number} [reservations]
+ * @property {number} [global_reservations]
  * @property {string} [gateway]
  * @property {string} [dns]
  * @property {string} [lease_time]
@@ -48,7 +49,9 @@ function subnetCard(s) {
       h("dd", {},
         pools.length > 0 ? pools : h("div", { class: !s.reservations && "none" }, "No pool"),
         s.excluded?.length > 0 && h("div", {}, `except ${s.excluded.join(", ")}`),
-        s.reservations > 0 && h("div", {}, `and ${plural(s.reservations, "reservation")}`)),
+        s.reservations > 0 && h("div", {}, `and ${plural(s.reservations, "reservation")}`),
+        s.global_reservations > 0 &&
+          h("div", {}, `${plural(s.global_reservations, "client")} registered in all networks`)),
       fact("Gateway", s.gateway), fact("DNS", s.dns), fact("Lease time", s.lease_time)));
 }
 

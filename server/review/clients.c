@@ -156,6 +156,17 @@ static bool is_ready(const struct clients *c)
            subnet_notes_reach_gateway(c->settings, c->network, c->subnet);
 }
 
+/* Global reservations matter for the addresses of a subnet only if a pool is for some classes. */
+static json_t *count_global(const struct clients *c)
+{
+    for (unsigned i = 0; i < c->subnet->n_pools && c->settings->n_reservations > 0; i++) {
+        if (class_set_next(&c->subnet->pools[i].classes, 0) < CLASSES_MAX) {
+            return json_integer(c->settings->n_reservations);
+        }
+    }
+    return NULL;
+}
+
 static json_t *describe_subnet(const struct clients *c)
 {
     const struct subnet *subnet = c->subnet;
@@ -171,7 +182,7 @@ static json_t *describe_subnet(const struct clients *c)
         }
     }
     return json_pack(
-        "{s:s%, s:s, s:b, s:o, s:o, s:i, s:o*, s:o*, s:o*}",
+        "{s:s%, s:s, s:b, s:o, s:o, s:i, s:o*, s:o*, s:o*, s:o*}",
         "network",
         (const char *)c->network->name.at,
         c->network->name.n,
@@ -185,6 +196,8 @@ static json_t *describe_subnet(const struct clients *c)
         excluded,
         "reservations",
         (int)subnet->n_reservations,
+        "global_reservations",
+        count_global(c),
         "gateway",
         describe_option(c, OPTION_ROUTERS),
         "dns",

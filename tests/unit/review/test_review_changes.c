@@ -6,6 +6,7 @@
 #include "server/import/compare/compare.h"
 #include "server/json/member.h"
 #include "server/review/changes.h"
+#include "server/review/clients.h"
 #include "support/test.h"
 
 /* What the review says of an edit of the settings. */
@@ -137,11 +138,33 @@ TEST(large_settings_are_compared_in_part_only_if_all_networks_change)
     assert_string_equal(review(text, "1h", "2h"), "10.0.0.0/24*1000 [] Lease time: 1h > 2h\n...");
 }
 
+TEST(registered_clients_are_counted_where_a_pool_is_for_classes)
+{
+    static const char text[] =
+        "classes: [{name: known, match: {known: yes}}]\n"
+        "reservations: [{hw-address: '02:00:00:00:00:01'}, {hw-address: '02:00:00:00:00:02'}]\n"
+        "networks:\n"
+        "- {name: a, subnets: [{subnet: 10.0.0.0/24, pools: [{range: 10.0.0.9}]}]}\n"
+        "- {name: b, subnets: [{subnet: 10.0.1.0/24, pools: [{range: 10.0.1.9, classes: "
+        "[known]}]}]}\n";
+    struct network_map *map = map_of(text);
+    json_t *subnets = clients_describe(network_map_settings(map), NULL);
+
+    assert_null(json_object_get(json_array_get(subnets, 0), "global_reservations"));
+    assert_int_equal(member_number(json_array_get(subnets, 1), "global_reservations"), 2);
+    json_decref(subnets);
+    (void)network_map_free(map);
+    assert_string_equal(
+        review(text, ", {hw-address: '02:00:00:00:00:02'}", ""),
+        "10.0.1.0/24*1 [02:00:00:00:00:02] Addresses: 10.0.1.9 > none\n");
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_edit_shows_what_it_changes_for_clients),
         cmocka_unit_test(large_settings_are_compared_in_part_only_if_all_networks_change),
+        cmocka_unit_test(registered_clients_are_counted_where_a_pool_is_for_classes),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
