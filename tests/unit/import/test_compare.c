@@ -165,6 +165,14 @@ TEST(a_changed_global_reservation_shows)
     assert_told(
         "dhcpd",
         dhcpd,
+        "b}\n- {hw-address: \"02:00:00:00:00:03\"",
+        "x}\n- {hw-address: \"02:00:00:00:00:03\", boot-file: y",
+        "10.0.1.0/24 (2) | 02:00:00:00:00:02 (one of 2 alike) | boot-file: b -> x\n"
+        "10.0.1.0/24 (1) | 02:00:00:00:00:02 | boot-file: b -> x\n"
+        "10.0.1.0/24 (1) | 02:00:00:00:00:03 | boot-file: nothing -> y\n");
+    assert_told(
+        "dhcpd",
+        dhcpd,
         "00:03",
         "00:04",
         "10.0.2.0/24 (1) | 02:00:00:00:00:03 | addresses: 10.0.2.9 -> nothing\n"
