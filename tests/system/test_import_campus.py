@@ -98,14 +98,13 @@ def kea_file(is_uneven):
 def sample():
     """Registered clients, at home and away, and unknown ones, in networks of each kind."""
     chance = random.Random(1)
-    numbers = chance.sample(range(HOSTS), SAMPLED * 2 // 3)
+    numbers = chance.sample(range(50, HOSTS), SAMPLED * 2 // 3)
     numbers += range(HOSTS, HOSTS + SAMPLED - len(numbers))
     for turn, i in enumerate(numbers):
         n = home(i)[0] if home(i)[1] and turn % 3 == 0 else chance.randrange(NETWORKS // 4) * 4 + turn % 4
         yield Asker(f"host {i} in network {n}", mac(i), relay=True, giaddr=f"{net(n)}.1")
-    for i in (0, 5, 10, 25):  # whatever the size, one with an address asks in each kind of network but its own
-        if i not in numbers:
-            yield Asker(f"host {i} away", mac(i), relay=True, giaddr=f"{net(NETWORKS - 1 - i // 5 % 4)}.1")
+    for i, n in ((0, 3), (5, 3), (10, 1), (25, 2), (40, home(40)[0])):  # with addresses; the last three are staff
+        yield Asker(f"host {i} in network {n}", mac(i), relay=True, giaddr=f"{net(n)}.1")
 
 
 def compare(lab, kind, config, asked):
