@@ -223,6 +223,7 @@ REQUESTS = [
     ("POST", "/v1/reservations:import", {"reservations": [{"address": "x"}]}, {}, 422),
     ("POST", "/v1/reservations:import?dry-run=yes", "ip,mac,room\n192.168.77.31,02:00:00:00:00:31\nx\n",
      {"Content-Type": "text/csv"}, 200),
+    ("POST", "/v1/reservations:import", "ip,mac\n", {"Content-Type": "text/csv", "If-Match": '"7"'}, 412),
     ("POST", "/v1/reservations:import", {"reservations": []}, {}, 400),
     ("POST", "/v1/reservations:import", {"reservations": [{}] * 130000}, {}, 413),
     ("GET", "/v1/reservations", None, {}, 200),

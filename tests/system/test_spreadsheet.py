@@ -137,6 +137,11 @@ def test_a_bad_row_is_named_and_nothing_changes(lab, before):
     assert code == 1 and out.endswith("1 refused; changed: 30\n")
 
 
+def test_half_of_a_swap_is_not_applied_as_a_part(lab, before):
+    data = f"ip,mac,classes\n{LAN}.12,02:00:00:00:70:11,nobody\n{LAN}.11,02:00:00:00:70:12\n{LAN}.60,{NEW}\n".encode()
+    assert post(lab, "update=yes&edit-settings=yes&partial=yes", data)[0] == 409 and export(lab) == before
+
+
 def test_what_the_file_lacks_is_kept(lab, before):
     assert take(lab, "MAC;Comment\n02-00-00-00-70-50;Canon\n".encode(), "--update")[0] == 0
     assert export(lab) == before.replace('"Принтер "', "Canon")

@@ -3,6 +3,7 @@
 
 #include "server/admin/common/change.h"
 #include "server/admin/reservations/reservation_import.h"
+#include "server/admin/reservations/reservation_json.h"
 #include "server/admin/reservations/reservation_task.h"
 #include "storage/settings/reservation6_check.h"
 #include "storage/settings/reservation_batch.h"
@@ -34,24 +35,27 @@ static const struct reservation *find_like(
                                            : network_map_reservation_like(map, subnet, &client);
 }
 
-/* Returns true if the reservation @like of the settings has all that @row has, and no more. */
-static bool is_equal(
-    const struct reservation *like, const struct operator_reservation *row, struct arena *arena)
+/* Returns true if @r has a value that @like lacks. The files of other servers cannot say all of a
+ * reservation, so what @r leaves out is no difference. */
+static bool differs(const struct reservation *like, const struct reservation *r)
 {
-    struct reservation named = *like;
-    struct bytes encoded;
+    struct single_reservation stored = { .value = *like };
 
-    named.network = row->value.network;
-    return reservation_encode(&named, arena, &encoded) == 0 && bytes_equal(encoded, row->encoded);
+    stored.value.n_other_macs = r->n_other_macs == 0 ? 0 : like->n_other_macs;
+
+    json_t *was = reservation_to_json(&stored);
+    json_t *is = reservation_to_json(&(struct single_reservation){ .value = *r });
+    const bool is_same = json_object_update_missing(is, was) == 0 && json_equal(was, is);
+
+    json_decref(was);
+    json_decref(is);
+    return !is_same;
 }
 
 /* Returns true if @row is no reason to refuse an import, although its client has a reservation: an
  * identical one, or one of the settings with the same addresses. @item tells if that differs. */
 static bool is_there(
-    const struct network_map *map,
-    const struct operator_reservation *row,
-    struct call_item *item,
-    struct arena *arena)
+    const struct network_map *map, const struct operator_reservation *row, struct call_item *item)
 {
     const struct reservation *r = &row->value;
     const struct reservation *like = find_like(map, row);
@@ -77,7 +81,7 @@ static bool is_there(
         (reservation_has_ipv6(r) && !reservation6_gives_the_same(like, r))) {
         return false;
     }
-    if (!is_equal(like, row, arena)) {
+    if (differs(like, r)) {
         item->detail = "it differs from this client's reservation, which stays as it is; to change "
                        "that, use leasehold reservation set";
     }
@@ -134,7 +138,7 @@ static enum outcome judge_alone(const struct network_map *map, struct call *call
     if (w->change != NULL && w->row.value.is_global) {
         return OUTCOME_CONFLICT; /* it may be a row that only leaves its subnet unsaid */
     }
-    if (is_there(map, &w->row, &call->items[i], &call->arena)) {
+    if (is_there(map, &w->row, &call->items[i])) {
         return OUTCOME_STALE;
     }
     return w->change != NULL && import->is_change_set ? OUTCOME_CONFLICT : OUTCOME_DONE;
