@@ -408,7 +408,7 @@ static int make_command(const struct run *r, bool has_edits, struct command *c)
 
     c->n_imported = r->set->is_import ? c->n_imported : 0;
     c->import_file = r->set->import_file;
-    if (!r->set->edits_settings) {
+    if (r->file == NULL) {
         c->kind = COMMAND_PUT_RESERVATIONS;
         c->put_reservations = (struct put_reservations_command){ .changes = changes };
         return changes.n > PUT_SETTINGS_MAX ? PACKED_TOO_LARGE : 0;
