@@ -128,6 +128,34 @@ static int undo(const struct trial *t)
     return r;
 }
 
+/* A host may hold an address by the reservation that it has now, so this looks at the present
+ * state. An IPv4 address that stays with its client is no new conflict, whoever holds it. */
+static void check_leases(
+    const struct reservation_batch *batch,
+    unsigned i,
+    const struct lease6_context *context,
+    const struct lease_table *leases,
+    unsigned level)
+{
+    struct operator_reservation row = batch->rows[i];
+    const struct client_identity client = client_identity_of_reservation(&row.value);
+    const struct subnet *subnet = network_map_subnet_of(context->map, row.value.address, NULL);
+    const struct reservation *own =
+        subnet == NULL ? NULL : network_map_reservation_like(context->map, subnet, &client);
+
+    if (own != NULL && ip4_equal(own->address, row.value.address)) {
+        row.subnet_id = subnet->prefix.network.value;
+        row.value.address = IP4_ANY;
+    }
+
+    const struct reservation_verdict verdict =
+        reservation_check_leases(context, leases, &row, level);
+
+    if (verdict.fault != RESERVATION_FITS) {
+        batch->on_verdict(batch->data, i, &verdict);
+    }
+}
+
 int reservation_batch_try(
     const struct reservation_batch *batch,
     struct network_map *map,
@@ -148,15 +176,9 @@ int reservation_batch_try(
 
     r = t.steps != NULL && undo(&t) != 0 ? RESERVATION_BATCH_LOST : r;
 
-    /* A host may hold an address by the reservation that it has now, so leases are checked
-     * against the present state. */
     for (unsigned i = 0; r == 0 && i < batch->n; i++) {
-        const struct reservation_verdict verdict =
-            t.steps[i].is_put ? reservation_check_leases(context, leases, &batch->rows[i], level)
-                              : (struct reservation_verdict){ .fault = RESERVATION_FITS };
-
-        if (verdict.fault != RESERVATION_FITS) {
-            batch->on_verdict(batch->data, i, &verdict);
+        if (t.steps[i].is_put) {
+            check_leases(batch, i, context, leases, level);
         }
     }
     arena_deinit(&t.arena);

@@ -160,6 +160,9 @@ def test_a_refusal_names_its_cause_and_changes_nothing(lab, node):
     assert source(node) == SETTINGS
     do(node, "reservation", "remove", "192.168.77.20")
 
+    assert ask(node, "PUT", "/v1/settings", SETTINGS.replace("192.168.77.9", leased))[0] == 200
+    edit(node, "set", leased, "--comment", "a stranger that held it before is no cause")
+
 
 def test_a_removed_one_can_be_put_back_with_all_its_mac_addresses(node):
     laptop = ask(node, "GET", "/v1/reservations/192.168.77.10")[1]["reservation"]
