@@ -5,6 +5,7 @@ pkg_check_modules(CRYPTO REQUIRED IMPORTED_TARGET libcrypto)
 add_library(lease STATIC
   lease/address_bits.c
   lease/allocate.c
+  lease/circuit.c
   lease/hand_over.c
   lease/import_rules.c
   lease/lease.c

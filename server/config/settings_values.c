@@ -5,6 +5,7 @@
 #include "proto/command.h"
 #include "proto/dhcp/client_id.h"
 #include "proto/option/text.h"
+#include "server/config/settings_values6.h"
 #include "server/config/values.h"
 
 enum {
@@ -275,6 +276,9 @@ static const struct field limits_fields[] = {
       .read = read_limit,
       .offset = offsetof(struct network_limits, leases_per_circuit),
       .detail = &any_limit },
+    { .name = "remote-id-is-switch",
+      .read = settings_read_not,
+      .offset = offsetof(struct network_limits, ignores_remote_id) },
     { .name = "declines",
       .read = read_limit,
       .offset = offsetof(struct network_limits, declines),

@@ -37,6 +37,8 @@ struct exchange_ops {
     void (*cancel_probe)(void *data, struct probe *p);
     /* Returns this node's address in @subnet on the link of @arrival, or IP4_ANY. */
     struct ip4 (*local_in)(void *data, const struct arrival *arrival, struct ip4_prefix subnet);
+    /* Handles a DHCPLEASEQUERY. If NULL, it is dropped. */
+    void (*query4)(void *data, const struct arrival *arrival, struct bytes datagram);
 
     /* Sends the DHCPv6 message @reply to UDP @port at the source address of @arrival, through the
      * interface on which that arrived. Best effort. */

@@ -6,6 +6,7 @@
 #include "base/err.h"
 #include "base/hash.h"
 #include "base/own.h"
+#include "storage/lease/circuit.h"
 
 enum {
     WAYS = 4, /* slots in which one origin may be stored */
@@ -69,7 +70,9 @@ static uint64_t tag_of(
 /* Returns 0 if the client has no circuit ID. */
 static uint64_t circuit_tag(const struct admission *a, const struct unknown_client *s)
 {
-    return s->circuit.at == NULL ? 0 : tag_of(a, s, s->circuit, ORIGIN_CIRCUIT);
+    const uint64_t circuit = s->circuit.at == NULL ? 0 : tag_of(a, s, s->circuit, ORIGIN_CIRCUIT);
+
+    return s->switch_id.n == 0 ? circuit : circuit_tag_at(circuit, s->switch_id);
 }
 
 /* A hardware address shorter than an OUI is used whole. */

@@ -43,9 +43,10 @@ struct admission_rates admission_rates_of(const struct network_limits *limits, b
 bool admission_is_limited(const struct admission_rates *rates);
 
 struct unknown_client {
-    unsigned network;     /* index in the settings */
-    uint32_t relay;       /* identifies the relay; 0: none */
-    struct bytes circuit; /* circuit ID from the relay; `at` is NULL if there is none */
+    unsigned network;       /* index in the settings */
+    uint32_t relay;         /* identifies the relay; 0: none */
+    struct bytes circuit;   /* circuit ID from the relay; `at` is NULL if there is none */
+    struct bytes switch_id; /* where that circuit is (storage/lease/circuit.h); may be empty */
     const struct hardware *hardware;
     bool is_retrying; /* unanswered for at least ADMISSION_RETRY_MS */
 };

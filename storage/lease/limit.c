@@ -1,5 +1,7 @@
 #include "storage/lease/limit.h"
 
+#include "storage/lease/circuit.h"
+
 /* Counts the bound leases that the new lease would replace, by MAC address and by circuit. */
 struct counting {
     uint64_t hardware, circuit;
@@ -10,7 +12,8 @@ static void count_ending(struct counting *c, const struct lease *l)
 {
     if (l->state == LEASE_BOUND) {
         c->n_hardware += tally_tag_of_hardware(l->hw_type, l->hw_address) == c->hardware;
-        c->n_circuit += tally_tag_of_circuit(l->relay, l->agent_info) == c->circuit;
+        c->n_circuit += tally_tag_of_circuit(l->relay, l->agent_info) == c->circuit ||
+                        tally_tag_of_port(l) == c->circuit;
     }
 }
 
@@ -27,6 +30,15 @@ static bool is_full(const struct tally *t, uint64_t tag, uint32_t n_ending, uint
     return limit > 0 && tag != 0 && tally_count(t, tag) - n_ending >= limit;
 }
 
+uint64_t limit_tag_of_circuit(const struct network *network, const struct lease *l, unsigned level)
+{
+    const struct network_limits *limits = &network->limits;
+    const bool by_switch = limits->leases_per_circuit > 0 && circuit_is_by_switch(limits, level);
+    const uint64_t port = by_switch ? tally_tag_of_port(l) : 0;
+
+    return port != 0 ? port : tally_tag_of_circuit(l->relay, l->agent_info);
+}
+
 bool limit_is_reached(
     const struct network_map *map,
     const struct lease_table *leases,
@@ -38,7 +50,6 @@ bool limit_is_reached(
     const struct tally *tally = lease_table_tally(leases);
     struct counting c = {
         .hardware = tally_tag_of_hardware(wanted->hw_type, wanted->hw_address),
-        .circuit = tally_tag_of_circuit(wanted->relay, wanted->agent_info),
     };
     const struct lease_client client =
         lease_client_of(wanted->client_key, wanted->hw_type, wanted->hw_address, level);
@@ -48,6 +59,7 @@ bool limit_is_reached(
     if (limits->leases_per_hardware == 0 && limits->leases_per_circuit == 0) {
         return false;
     }
+    c.circuit = limit_tag_of_circuit(network, wanted, level);
     if (lease_table_find(leases, wanted->address, &l)) {
         count_ending(&c, &l);
     }

@@ -12,6 +12,10 @@
  * again when a Bind is applied.
  */
 
+/* Returns the tag under which @network counts the circuit of @l against its limit, or 0. Only the
+ * MAC address, the relay and option 82 of @l are used. */
+uint64_t limit_tag_of_circuit(const struct network *network, const struct lease *l, unsigned level);
+
 /*
  * Returns true if the lease @wanted would exceed a limit of @network. Only its address, client key,
  * MAC address, relay and option 82 are used.

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/err.h"
 #include "proto/dhcp/agent_info.h"
+#include "storage/lease/circuit.h"
 
 enum {
     PART_BITS_FIRST = 3,
@@ -83,14 +84,14 @@ int tally_reserve_tag(struct tally *t, uint64_t tag)
 
 void tally_add_row(struct tally *t, uint64_t tag, uint32_t row)
 {
-    uint64_t hash = hash_of(t, tag);
-    struct tally_part *p = &t->parts[hash % TALLY_PARTS];
-    struct tally_slot *s = NULL;
-
     if (tag == 0) {
         return;
     }
-    s = slot_of(p, tag, hash);
+
+    uint64_t hash = hash_of(t, tag);
+    struct tally_part *p = &t->parts[hash % TALLY_PARTS];
+    struct tally_slot *s = slot_of(p, tag, hash);
+
     p->n += s->tag == 0;
     s->tag = tag;
     s->n++;
@@ -120,14 +121,14 @@ static void fill_hole(const struct tally *t, struct tally_part *p, uint32_t hole
 
 void tally_remove_tag(struct tally *t, uint64_t tag)
 {
-    uint64_t hash = hash_of(t, tag);
-    struct tally_part *p = &t->parts[hash % TALLY_PARTS];
-    struct tally_slot *s = NULL;
-
     if (tag == 0) {
         return;
     }
-    s = slot_of(p, tag, hash);
+
+    uint64_t hash = hash_of(t, tag);
+    struct tally_part *p = &t->parts[hash % TALLY_PARTS];
+    struct tally_slot *s = slot_of(p, tag, hash);
+
     require(s->tag == tag && s->n > 0);
     s->n--;
     if (s->n == 0) {
@@ -138,7 +139,9 @@ void tally_remove_tag(struct tally *t, uint64_t tag)
 int tally_reserve(struct tally *t, const struct lease *l)
 {
     int r = tally_reserve_tag(t, tally_tag_of_hardware(l->hw_type, l->hw_address));
+    const uint64_t port = tally_tag_of_port(l);
 
+    r = r == 0 && port != 0 ? tally_reserve_tag(t, port) : r;
     return r == 0 ? tally_reserve_tag(t, tally_tag_of_circuit(l->relay, l->agent_info)) : r;
 }
 
@@ -147,6 +150,7 @@ void tally_add(struct tally *t, const struct lease *l)
     if (l->state == LEASE_BOUND) {
         tally_add_row(t, tally_tag_of_hardware(l->hw_type, l->hw_address), l->address.value);
         tally_add_row(t, tally_tag_of_circuit(l->relay, l->agent_info), l->address.value);
+        tally_add_row(t, tally_tag_of_port(l), l->address.value);
     }
 }
 
@@ -155,6 +159,7 @@ void tally_remove(struct tally *t, const struct lease *l)
     if (l->state == LEASE_BOUND) {
         tally_remove_tag(t, tally_tag_of_hardware(l->hw_type, l->hw_address));
         tally_remove_tag(t, tally_tag_of_circuit(l->relay, l->agent_info));
+        tally_remove_tag(t, tally_tag_of_port(l));
     }
 }
 
@@ -178,6 +183,15 @@ uint64_t tally_tag_of_circuit(struct ip4 relay, struct bytes agent_info)
         return 0;
     }
     return tag_of(circuit, SEED_CIRCUIT + ((uint64_t)relay.value << 32));
+}
+
+uint64_t tally_tag_of_port(const struct lease *l)
+{
+    const struct bytes switch_id = circuit_switch_of4(l->agent_info, l->hw_address);
+
+    return switch_id.n == 0
+               ? 0
+               : circuit_tag_at(tally_tag_of_circuit(l->relay, l->agent_info), switch_id);
 }
 
 /* Returns the slot of @tag, or where it would be; NULL when there is no tag or no slot. */

@@ -54,6 +54,10 @@ void tally_add_row(struct tally *t, uint64_t tag, uint32_t row);
 uint64_t tally_tag_of_hardware(uint8_t hw_type, struct bytes hw_address);
 uint64_t tally_tag_of_circuit(struct ip4 relay, struct bytes agent_info);
 
+/* Returns the tag of the circuit of @l at its switch (storage/lease/circuit.h), or 0. A lease is
+ * counted under this tag too. */
+uint64_t tally_tag_of_port(const struct lease *l);
+
 /* Returns the counter of @tag; 0 if @tag is 0 or unknown. */
 uint32_t tally_count(const struct tally *t, uint64_t tag);
 

@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "base/reader.h"
 #include "base/writer.h"
+#include "storage/lease/circuit.h"
 #include "storage/lease/hold.h"
 
 /* The state of one allocation. */
@@ -384,6 +385,7 @@ static bool take_at_limit(const struct search *s)
     const struct prefix6 like = ia->subnet != NULL
                                     ? prefix6_of(ia->subnet->prefix.address, IP6_BITS)
                                     : (struct prefix6){ .length = 0 };
+    const bool by_switch = circuit_is_by_switch(limits, s->g->level);
     struct search aside = *s; /* a copy, to keep s->refusal unchanged */
     struct lease6 l;
 
@@ -391,7 +393,7 @@ static bool take_at_limit(const struct search *s)
             lease6_table_last_of_mac(s->g->leases, ia->client, like, &l) &&
             take(&aside, l.prefix, CHOICE6_AT_LIMIT)) ||
            (limits->leases_per_circuit > 0 &&
-            lease6_table_last_of_circuit(s->g->leases, ia->client, like, &l) &&
+            lease6_table_last_of_circuit(s->g->leases, ia->client, like, by_switch, &l) &&
             take(&aside, l.prefix, CHOICE6_AT_LIMIT));
 }
 

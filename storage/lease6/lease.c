@@ -1,5 +1,8 @@
 #include "storage/lease6/lease.h"
 
+#include "base/hash.h"
+#include "storage/lease/circuit.h"
+
 const char *lease6_kind_name(enum lease6_kind kind)
 {
     return kind == LEASE6_ADDRESS ? "address" : "prefix";
@@ -46,10 +49,29 @@ bool client6_shares_mac(const struct client6 *a, const struct client6 *b)
     return a->hw_address.n > 0 && names_same_mac(a, b);
 }
 
-bool client6_shares_circuit(const struct client6 *a, const struct client6 *b)
+struct bytes client6_switch(const struct client6 *c)
+{
+    return circuit_switch_of(circuit_switch_of(c->remote_id, c->hw_address), c->duid);
+}
+
+bool client6_shares_circuit(const struct client6 *a, const struct client6 *b, bool by_switch)
 {
     return a->interface_id.n > 0 && bytes_equal(a->interface_id, b->interface_id) &&
-           ip6_equal(a->link_address, b->link_address);
+           ip6_equal(a->link_address, b->link_address) &&
+           (!by_switch || client6_switch(b).n == 0 ||
+            bytes_equal(client6_switch(a), client6_switch(b)));
+}
+
+uint64_t client6_circuit(const struct client6 *c, bool by_switch)
+{
+    if (c->interface_id.n == 0) {
+        return 0;
+    }
+
+    const uint64_t circuit = hash64(c->interface_id, hash64(ip6_bytes(&c->link_address), 0));
+    const uint64_t port = by_switch ? circuit_tag_at(circuit, client6_switch(c)) : 0;
+
+    return port != 0 ? port : circuit;
 }
 
 bool lease6_is_sound(const struct lease6 *l)

@@ -79,10 +79,17 @@ bool client6_has_same_mac(const struct client6 *a, const struct client6 *b);
 bool client6_has_other_mac(const struct client6 *a, const struct client6 *b);
 
 /*
- * True when `leases-per-hw-address`, or `leases-per-circuit`, counts the leases of both together.
+ * True when `leases-per-hw-address`, or `leases-per-circuit`, counts the leases of @a against @b.
+ * @by_switch is circuit_is_by_switch() of the network (storage/lease/circuit.h).
  */
 bool client6_shares_mac(const struct client6 *a, const struct client6 *b);
-bool client6_shares_circuit(const struct client6 *a, const struct client6 *b);
+bool client6_shares_circuit(const struct client6 *a, const struct client6 *b, bool by_switch);
+
+/* Returns the Remote-Id of @c, or nothing if it names the client itself. */
+struct bytes client6_switch(const struct client6 *c);
+
+/* Returns a hash of the circuit of @c, which with @by_switch includes its switch; 0: it has none. */
+uint64_t client6_circuit(const struct client6 *c, bool by_switch);
 
 /* Returns true if @l is self-consistent and all lengths are within limits. */
 bool lease6_is_sound(const struct lease6 *l);

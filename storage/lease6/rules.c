@@ -1,6 +1,7 @@
 #include "storage/lease6/rules.h"
 
 #include "proto/level.h"
+#include "storage/lease/circuit.h"
 #include "storage/lease/hold.h"
 #include "storage/settings/client_identity.h"
 
@@ -256,12 +257,24 @@ static bool is_mac_full(const struct claim *c, unsigned n_ending)
            lease6_table_count_of_mac(c->g->leases, c->ia.client, c->prefix) - n_ending >= limit;
 }
 
+static bool is_by_switch(const struct claim *c)
+{
+    return circuit_is_by_switch(&c->ia.network->ipv6.limits, c->g->level);
+}
+
+static bool shares_circuit(const struct claim *c, const struct client6 *holder)
+{
+    return client6_shares_circuit(holder, c->ia.client, is_by_switch(c));
+}
+
 static bool is_circuit_full(const struct claim *c, unsigned n_ending)
 {
     const uint32_t limit = c->ia.network->ipv6.limits.leases_per_circuit;
 
     return limit > 0 &&
-           lease6_table_count_of_circuit(c->g->leases, c->ia.client, c->prefix) - n_ending >= limit;
+           lease6_table_count_of_circuit(c->g->leases, c->ia.client, c->prefix, is_by_switch(c)) -
+                   n_ending >=
+               limit;
 }
 
 /* A lease that replaces another does not count against the MAC address and circuit limits. */
@@ -274,7 +287,7 @@ static enum limit6 limit_of(const struct claim *c, const struct verdict6 *v)
         return LIMIT6_MAC;
     }
     if (!v->has_other &&
-        is_circuit_full(c, v->is_handed_over && client6_shares_circuit(&v->old.client, client))) {
+        is_circuit_full(c, v->is_handed_over && shares_circuit(c, &v->old.client))) {
         return LIMIT6_CIRCUIT;
     }
     return !v->is_handed_over && !v->is_regained && is_network_full(c->g, &c->ia.network->ipv6)
@@ -309,9 +322,8 @@ static bool may_hand_over(const struct claim *c, const struct verdict6 *v)
         return is_reserved_for_both_by_mac(c, v) || hold_is_replaced(&v->old.period, c->g->now) ||
                rules6_reservation_of(c->g->map, c->ia.network, holder) == c->reservation;
     }
-    return !v->has_other &&
-           ((client6_shares_mac(holder, c->ia.client) && is_mac_full(c, 0)) ||
-            (client6_shares_circuit(holder, c->ia.client) && is_circuit_full(c, 0)));
+    return !v->has_other && ((client6_shares_mac(holder, c->ia.client) && is_mac_full(c, 0)) ||
+                             (shares_circuit(c, holder) && is_circuit_full(c, 0)));
 }
 
 /*

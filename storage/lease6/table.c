@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/err.h"
+#include "storage/lease/circuit.h"
 #include "storage/lease/row_index.h"
 #include "storage/lease/tally.h"
 
@@ -325,6 +326,12 @@ static uint64_t tag_of_circuit(const struct client6 *c, struct prefix6 p)
     return tag_like(p, c->interface_id, hash64(ip6_bytes(&c->link_address), 0));
 }
 
+/* A lease is counted under its circuit, and also under its circuit at its switch. */
+static uint64_t tag_of_port(const struct client6 *c, struct prefix6 p)
+{
+    return c->remote_id.n == 0 ? 0 : circuit_tag_at(tag_of_circuit(c, p), client6_switch(c));
+}
+
 /* Adds row @number to the counters, or removes it if @is_there is false. */
 static void count(struct lease6_table *t, uint32_t number, bool is_there)
 {
@@ -347,9 +354,11 @@ static void count(struct lease6_table *t, uint32_t number, bool is_there)
     if (l.state == LEASE_BOUND && is_there) {
         tally_add_row(&t->bound, tag_of_mac(&l.client, l.prefix), number);
         tally_add_row(&t->bound, tag_of_circuit(&l.client, l.prefix), number);
+        tally_add_row(&t->bound, tag_of_port(&l.client, l.prefix), number);
     } else if (l.state == LEASE_BOUND) {
         tally_remove_tag(&t->bound, tag_of_mac(&l.client, l.prefix));
         tally_remove_tag(&t->bound, tag_of_circuit(&l.client, l.prefix));
+        tally_remove_tag(&t->bound, tag_of_port(&l.client, l.prefix));
     }
 }
 
@@ -402,9 +411,11 @@ uint32_t lease6_table_count_of_mac(
 }
 
 uint32_t lease6_table_count_of_circuit(
-    const struct lease6_table *t, const struct client6 *c, struct prefix6 p)
+    const struct lease6_table *t, const struct client6 *c, struct prefix6 p, bool by_switch)
 {
-    return tally_count(&t->bound, tag_of_circuit(c, p));
+    const uint64_t port = by_switch ? tag_of_port(c, p) : 0;
+
+    return tally_count(&t->bound, port != 0 ? port : tag_of_circuit(c, p));
 }
 
 /* The row that was counted last may have been deleted and its slot reused, so verify it. */
@@ -433,9 +444,13 @@ bool lease6_table_last_of_circuit(
     const struct lease6_table *t,
     const struct client6 *c,
     struct prefix6 p,
+    bool by_switch,
     struct lease6 *ret_lease)
 {
-    return lend_last(t, tag_of_circuit, tag_of_circuit(c, p), ret_lease);
+    const uint64_t port = by_switch ? tag_of_port(c, p) : 0;
+
+    return port != 0 ? lend_last(t, tag_of_port, port, ret_lease)
+                     : lend_last(t, tag_of_circuit, tag_of_circuit(c, p), ret_lease);
 }
 
 /* ---- changing */
@@ -449,7 +464,8 @@ static bool reserve_indexes(struct lease6_table *t, const struct lease6 *l)
            (!lease_period_is_idle(&l->period) ||
             tree_reserve(&t->idle[lease_use_of(&l->period)]) == 0) &&
            tally_reserve_tag(&t->bound, tag_of_mac(&l->client, l->prefix)) == 0 &&
-           tally_reserve_tag(&t->bound, tag_of_circuit(&l->client, l->prefix)) == 0;
+           tally_reserve_tag(&t->bound, tag_of_circuit(&l->client, l->prefix)) == 0 &&
+           tally_reserve_tag(&t->bound, tag_of_port(&l->client, l->prefix)) == 0;
 }
 
 /* Removes row @number from everything except `by_prefix`, and frees its byte strings. */

@@ -94,12 +94,12 @@ uint32_t lease6_table_count_use(
 /*
  * Count the bound leases of the MAC address of @c, or of its relay's Interface-Id, that are of the
  * same kind as @p: addresses in the same /64, or any prefixes. Return 0 if @c has no such
- * identifier.
+ * identifier. For @by_switch, see client6_shares_circuit().
  */
 uint32_t lease6_table_count_of_mac(
     const struct lease6_table *t, const struct client6 *c, struct prefix6 p);
 uint32_t lease6_table_count_of_circuit(
-    const struct lease6_table *t, const struct client6 *c, struct prefix6 p);
+    const struct lease6_table *t, const struct client6 *c, struct prefix6 p, bool by_switch);
 
 /* Find the one of these leases that was bound or renewed last; after a restart, an arbitrary one.
  * Return false if none is known. */
@@ -112,6 +112,7 @@ bool lease6_table_last_of_circuit(
     const struct lease6_table *t,
     const struct client6 *c,
     struct prefix6 p,
+    bool by_switch,
     struct lease6 *ret_lease);
 
 /* ---- scanning and change tracking */

@@ -1,5 +1,7 @@
 #include "storage/state/hold_row.h"
 
+#include "storage/lease/circuit.h"
+#include "storage/lease/limit.h"
 #include "storage/settings/client_identity.h"
 
 static struct prefix6 as6(struct ip_prefix at)
@@ -220,11 +222,13 @@ static bool is_at_limit(const struct store *s, const struct hold_row *row, const
 
     if (row->is_ipv6) {
         const struct lease6 *l = &row->v6;
+        const bool by_switch = circuit_is_by_switch(limits, store_level(s));
 
         return (of_mac > 1 &&
                 lease6_table_count_of_mac(s->v6.leases, &l->client, l->prefix) >= of_mac) ||
                (of_circuit > 0 &&
-                lease6_table_count_of_circuit(s->v6.leases, &l->client, l->prefix) >= of_circuit);
+                lease6_table_count_of_circuit(s->v6.leases, &l->client, l->prefix, by_switch) >=
+                    of_circuit);
     }
 
     const struct tally *t = lease_table_tally(s->leases);
@@ -233,7 +237,7 @@ static bool is_at_limit(const struct store *s, const struct hold_row *row, const
     return (of_mac > 1 &&
             tally_count(t, tally_tag_of_hardware(l->hw_type, l->hw_address)) >= of_mac) ||
            (of_circuit > 0 &&
-            tally_count(t, tally_tag_of_circuit(l->relay, l->agent_info)) >= of_circuit);
+            tally_count(t, limit_tag_of_circuit(n, l, store_level(s))) >= of_circuit);
 }
 
 struct hold_facts hold_row_facts(

@@ -1,6 +1,7 @@
 unit_test(lease LINK lease)
 unit_test(lease_table LINK lease)
 unit_test(tally LINK lease)
+unit_test(circuit LINK lease)
 with_failing_heap(test_lease_table)
 unit_test(revoke LINK lease)
 unit_test(lease_import LINK lease)

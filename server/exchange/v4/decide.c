@@ -7,6 +7,7 @@
 #include "server/exchange/v4/parts.h"
 #include "server/policy/v4/client_classes.h"
 #include "server/policy/v4/no_address.h"
+#include "storage/lease/limit.h"
 #include "storage/state/lineage.h"
 
 /* Collects the input of the DHCPv4 policy, including this node's soft state, and calls it. */
@@ -91,12 +92,22 @@ static struct headroom_facts headroom_of(const struct exchanges *x, const struct
     return facts;
 }
 
+uint64_t exchange4_circuit(
+    const struct exchanges *x, const struct exchange4 *e, struct ip4 relay, struct bytes agent_info)
+{
+    struct lease l = { .relay = relay };
+
+    l.hw_address = hardware_address(&e->message.header.hardware);
+    l.agent_info = agent_info;
+    return limit_tag_of_circuit(e->head.network, &l, store_level(x->store));
+}
+
 struct lender exchange4_lender(const struct exchanges *x, const struct exchange4 *e)
 {
     const struct hardware *hardware = &e->message.header.hardware;
     const struct loan_tags tags = {
         .mac = tally_tag_of_hardware(hardware->type, hardware_address(hardware)),
-        .circuit = tally_tag_of_circuit(e->request.relay, e->request.agent_info),
+        .circuit = exchange4_circuit(x, e, e->request.relay, e->request.agent_info),
     };
 
     return exchange_lender(x, &e->head, tags);

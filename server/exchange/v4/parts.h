@@ -154,6 +154,13 @@ void exchange4_classify(const struct exchanges *x, struct exchange4 *e);
 /* Returns this node as a lender to the client. */
 struct lender exchange4_lender(const struct exchanges *x, const struct exchange4 *e);
 
+/* Returns the tag of the circuit that the client of @e has with this @relay and option 82. */
+uint64_t exchange4_circuit(
+    const struct exchanges *x,
+    const struct exchange4 *e,
+    struct ip4 relay,
+    struct bytes agent_info);
+
 /* Calls the policy, and sets the decision, the grant and the server identifier of @e. */
 void exchange4_decide(struct exchanges *x, struct exchange4 *e, struct instant cluster_time);
 

@@ -6,6 +6,7 @@
 #include "server/exchange/holds.h"
 #include "server/exchange/v4/parts.h"
 #include "server/policy/v4/client_classes.h"
+#include "storage/lease/circuit.h"
 
 /*
  * Pool utilisation of each subnet, and the rate limits for unknown DHCPv4 clients that depend on
@@ -338,6 +339,11 @@ static bool admit(
                                      .hardware = &e->message.header.hardware };
 
     (void)agent_info_find(e->request.agent_info, AGENT_INFO_CIRCUIT_ID, &client.circuit);
+    if (admission_is_limited(&rates) &&
+        circuit_is_by_switch(&e->head.network->limits, store_level(x->store))) {
+        client.switch_id =
+            circuit_switch_of4(e->request.agent_info, hardware_address(client.hardware));
+    }
     if (admission_is_limited(&rates) &&
         !exchange_admit(x, &e->head, &client, &rates, cluster_time)) {
         return false;

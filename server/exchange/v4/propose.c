@@ -172,7 +172,7 @@ void exchange4_lend(struct exchanges *x, struct exchange4 *e)
         first.hold = c.bind.hold;
         first.server_id = c.bind.server_id;
         c.bind = first;
-        lender.tags.circuit = tally_tag_of_circuit(first.relay, first.agent_info);
+        lender.tags.circuit = exchange4_circuit(x, e, first.relay, first.agent_info);
     }
 
     const enum reason failure = exchange_lend(x, &e->head, &lender, &c);

@@ -1,6 +1,7 @@
 #include "server/policy/v6/handover6.h"
 
 #include "server/policy/v6/decide6.h"
+#include "storage/lease/circuit.h"
 
 const char *handover6_refusal(enum handover6 h)
 {
@@ -132,16 +133,19 @@ static bool is_contested(const struct decide6_facts *f, const struct verdict6 *v
 }
 
 /* Returns whether the settings allow only one client on the subscriber line that both use. */
-static bool is_single_client_line(const struct requester6 *a, const struct verdict6 *v)
+static bool is_single_client_line(const struct decide6_facts *f, const struct verdict6 *v)
 {
+    const struct requester6 *a = f->requester;
+    const struct network_limits *limits = &a->network->ipv6.limits;
     const struct reservation *r = a->reservation;
 
     if (v->is_reserved) {
         return r->interface_id.n > 0 || r->circuit_id.n > 0 || r->remote_id.n > 0 ||
                r->subscriber_id.n > 0;
     }
-    return a->network->ipv6.limits.leases_per_circuit == 1 &&
-           client6_shares_circuit(&v->old.client, &a->client);
+    return limits->leases_per_circuit == 1 &&
+           client6_shares_circuit(
+               &v->old.client, &a->client, circuit_is_by_switch(limits, f->context.level));
 }
 
 /* Decides for a holder that cannot be probed. By the time the client renews an interim lease from
@@ -155,7 +159,7 @@ static enum handover6 decide_unprobed(
     if (is_same_interface(f->requester, &v->old)) {
         return HANDOVER6_ALLOWED;
     }
-    if (!is_single_client_line(f->requester, v)) {
+    if (!is_single_client_line(f, v)) {
         return HANDOVER6_UNREACHABLE;
     }
     if (!has_waited && !is_last_resort) {

@@ -4,6 +4,7 @@
 #include "server/policy/failover/order.h"
 #include "server/policy/v6/doubt6.h"
 #include "server/policy/v6/renumber6.h"
+#include "storage/lease/circuit.h"
 #include "storage/lease/hold.h"
 
 static const struct request6_ia *ia_of(const struct assignment6 *g)
@@ -243,10 +244,12 @@ static void lend(struct assignment6 *g, const struct subnet6 *subnet)
 {
     const struct requester6 *a = g->f->requester;
     const struct prefix6 like = prefix6_of(subnet->prefix.address, IP6_BITS);
+    const bool by_switch = circuit_is_by_switch(&a->network->ipv6.limits, g->f->context.level);
     struct search q = {
         .lender = in_hold6_lender(g->f->lender, ia_of(g)->iaid),
         .counts = { lease6_table_count_of_mac(g->f->context.leases, &a->client, like),
-                   lease6_table_count_of_circuit(g->f->context.leases, &a->client, like) },
+                   lease6_table_count_of_circuit(
+                        g->f->context.leases, &a->client, like, by_switch) },
     };
 
     for (unsigned i = 0; i < subnet->n_pools; i++) {

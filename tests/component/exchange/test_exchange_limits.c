@@ -379,6 +379,52 @@ TEST(one_circuit_of_a_relay_gets_only_so_many_leases)
     assert_int_equal(ask(4, other), 1);
 }
 
+static void raise_level(void)
+{
+    const struct command c = {
+        .kind = COMMAND_PUT_NODE,
+        .put_node = { .node = 1, .incarnation = 1, .cluster_id = 7, .level = LEVEL_HIGHEST },
+    };
+
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+}
+
+TEST(equal_ports_of_two_switches_have_a_limit_each)
+{
+    const struct bytes east = bytes_of("\1\2p5\2\4east", 10), west = bytes_of("\1\2p5\2\4west", 10);
+
+    widen_pool(119);
+    set_limits((struct network_limits){ .leases_per_circuit = 1 });
+    take(1, east);
+    assert_int_equal(ask(2, west), 0); /* an older node would refuse it */
+    raise_level();
+    take(2, west);
+    take(2, west); /* its own lease does not count */
+    assert_int_equal(ask(3, east), 0);
+    assert_int_equal(ask(4, bytes_of("\1\2p5", 4)), 0);
+    set_limits((struct network_limits){ .leases_per_circuit = 1, .ignores_remote_id = true });
+    assert_int_equal(ask(5, bytes_of("\1\2p5\2\5modem", 11)), 0);
+}
+
+TEST(a_remote_id_that_names_the_client_does_not_evade_the_limit)
+{
+    raise_level();
+    widen_pool(119);
+    set_limits((struct network_limits){ .leases_per_circuit = 1 });
+    take(1, bytes_of("\1\2p5\2\6\2\0\0\0\0\1", 12));
+    assert_int_equal(ask(2, bytes_of("\1\2p5\2\6\2\0\0\0\0\2", 12)), 0);
+}
+
+TEST(equal_ports_of_two_switches_have_a_rate_of_new_clients_each)
+{
+    raise_level();
+    widen_pool(119);
+    set_limits((struct network_limits){ .new_clients_per_circuit = 1 });
+    assert_int_equal(ask(1, bytes_of("\1\2p5\2\4east", 10)), 1);
+    assert_int_equal(ask(2, bytes_of("\1\2p5\2\4east", 10)), 0);
+    assert_int_equal(ask(3, bytes_of("\1\2p5\2\4west", 10)), 1);
+}
+
 TEST(the_log_holds_the_limit_of_a_hardware_address_whoever_proposes)
 {
     struct command c = {
@@ -439,6 +485,9 @@ int main(void)
         CASE(rule_57_the_log_counts_too_whoever_proposes),
         CASE(one_hardware_address_gets_only_so_many_leases_whatever_it_calls_itself),
         CASE(one_circuit_of_a_relay_gets_only_so_many_leases),
+        CASE(equal_ports_of_two_switches_have_a_limit_each),
+        CASE(a_remote_id_that_names_the_client_does_not_evade_the_limit),
+        CASE(equal_ports_of_two_switches_have_a_rate_of_new_clients_each),
         CASE(the_log_holds_the_limit_of_a_hardware_address_whoever_proposes),
     };
 

@@ -419,6 +419,26 @@ TEST(rule_152_a_mac_and_a_line_have_as_many_leases_as_the_limits_allow)
     ASSERT_OUTCOME(v6_bind(IA(2, .mac = 1), B), "done");
 }
 
+static enum outcome bind_behind(const char *remote_id, unsigned duid, const char *prefix)
+{
+    struct command c = v6_bind_of(IA(duid, .line = "port5"), prefix, OTHERS_NONE);
+
+    c.bind6.client.remote_id = bytes_of_text(remote_id);
+    return v6_apply(c).outcome;
+}
+
+TEST(rule_152_equal_lines_of_two_switches_have_a_limit_each)
+{
+    v6_network(LAN ", " POOL(56) ", limits: {leases-per-circuit: 1}");
+    ASSERT_OUTCOME(bind_behind("east", 1, A), "done");
+    ASSERT_OUTCOME(bind_behind("west", 2, B), "done");
+    v6_open_again();
+    ASSERT_OUTCOME(bind_behind("east", 3, C), "limited");
+    ASSERT_OUTCOME(bind_behind("02:00:00:00:00:03", 3, C), "limited");
+    v6_network(LAN ", " POOL(56) ", limits: {leases-per-circuit: 1, remote-id-is-switch: no}");
+    ASSERT_OUTCOME(bind_behind("modem", 3, C), "limited");
+}
+
 TEST(an_operator_ends_leases_and_quarantines)
 {
     v6_network(SMALL);
@@ -484,6 +504,7 @@ int main(void)
         CASE(a_duid_has_at_most_64_leases_of_a_kind_and_as_many_memories),
         CASE(a_network_has_at_most_max_leases_but_for_reservations),
         CASE(rule_152_a_mac_and_a_line_have_as_many_leases_as_the_limits_allow),
+        CASE(rule_152_equal_lines_of_two_switches_have_a_limit_each),
         CASE(an_operator_ends_leases_and_quarantines),
         CASE(leases_of_another_server_are_taken_over),
     };
