@@ -50,6 +50,7 @@ int app_exchanges_open(struct app *a)
         .probe6 = app_probe6,
         .cancel_probe = withdraw,
         .local_in = local_in,
+        .query4 = app_routers_query4,
         .send6 = reply6,
         .is_own6 = is_own6,
         .query6 = app_routers_query,

@@ -5,12 +5,13 @@
 #include "server/io/nd.h"
 #include "server/leasequery/isolation.h"
 #include "server/leasequery/leasequery.h"
+#include "server/leasequery/scan4.h"
 #include "server/routes/advertisements.h"
 #include "server/routes/named_prefixes.h"
 #include "server/routes/routes.h"
 #include "storage/settings/network6.h"
 
-/* Sets up the services for IPv6 routers and relays: kernel routes for prefix delegation,
+/* Sets up the services for routers and relays: kernel routes for prefix delegation,
  * leasequery, the monitoring of Router Advertisements, and named prefixes. */
 
 struct app_routers {
@@ -18,7 +19,7 @@ struct app_routers {
     int nd_error;
     bool has_had_ipv6;
     struct isolation isolation;
-    uv_timer_t round, wake;
+    uv_timer_t round, wake, scan;
 };
 
 static struct replica *replica_of(void *data)
@@ -32,14 +33,17 @@ static struct query_view view(void *data)
 {
     struct app *a = data;
     struct bytes server = store6_server_duid(a->store);
+    const bool has_quorum =
+        replica_has_majority(replica_of(a)) && replica_is_caught_up(replica_of(a));
 
     return (struct query_view){
         .leases = store6_leases(a->store),
+        .leases4 = store_leases(a->store),
         .map = store_map(a->store),
         .wall = store_wall(a->store),
         .server = server,
-        .is_current = server.n > 0 && replica_has_majority(replica_of(a)) &&
-                      replica_is_caught_up(replica_of(a)),
+        .has_quorum = has_quorum,
+        .is_current = server.n > 0 && has_quorum,
         .is_stopping = a->is_stopping,
         .now = app_cluster_time(a),
         .applied_at = store_cluster_time(a->store),
@@ -69,6 +73,40 @@ void app_routers_query(void *data, const struct arrival *arrival, struct bytes d
     leasequery_receive(((struct app *)data)->leasequery, arrival, datagram);
 }
 
+static void send_answer4(
+    void *data, const struct arrival *arrival, struct ip4 to, struct bytes answer)
+{
+    const struct route route = {
+        .kind = ROUTE_RELAY,
+        .address = to,
+        .port = MESSAGE_PORT_SERVER,
+        .server_id = scan4_server_id(arrival),
+    };
+
+    udp_send(((const struct app *)data)->udp, arrival, &route, answer);
+}
+
+static void on_scan(uv_timer_t *timer)
+{
+    if (!leasequery_step(((struct app *)timer->data)->leasequery)) {
+        (void)uv_timer_stop(timer);
+    }
+}
+
+static void go_on(void *data)
+{
+    uv_timer_t *timer = &((struct app *)data)->routers->scan;
+
+    if (uv_is_active((uv_handle_t *)timer) == 0) {
+        (void)uv_timer_start(timer, on_scan, 0, 1);
+    }
+}
+
+void app_routers_query4(void *data, const struct arrival *arrival, struct bytes datagram)
+{
+    leasequery_receive4(((struct app *)data)->leasequery, arrival, datagram);
+}
+
 static void follow_isolation(struct app *a)
 {
     struct replica_peer peers[MEMBERS_MAX];
@@ -77,7 +115,7 @@ static void follow_isolation(struct app *a)
 
     for (const struct replica_peer *p = peers; p < peers + n; p++) {
         if (p->is_self) {
-            facts.has_quorum = p->role == MEMBER_VOTER ? p->has_majority : view(a).is_current;
+            facts.has_quorum = p->role == MEMBER_VOTER ? p->has_majority : view(a).has_quorum;
         } else if (p->role == MEMBER_VOTER && !p->is_witness) {
             facts.n_others++;
             facts.n_well += p->is_fresh && p->has_majority;
@@ -187,13 +225,13 @@ void app_routers_tick(struct app *a)
     bool has_ipv6 = collect_links(a, &links);
 
     named_prefixes_tick(a->named_prefixes, &links);
+    follow_isolation(a);
     r->has_had_ipv6 = r->has_had_ipv6 || network_map_has_ipv6(map);
     if (!r->has_had_ipv6 || app_is_witness(a)) {
         return;
     }
     follow_nd(a, has_ipv6);
     advertisements_tick(a->advertisements, &links, network_map_settings(map), app_monotonic(a));
-    follow_isolation(a);
     leasequery_tick(a->leasequery);
     routes_tick(a->routes, &links);
     if (routes_step(a->routes)) {
@@ -212,12 +250,13 @@ int app_routers_open(struct app *a)
     const struct routes_ops routes = { a, app_cluster_time, is_caught_up };
     const struct advertisements_ops advertisements = { a, solicit };
     const struct named_prefixes_ops prefixes = { a, replica_of, app_monotonic, solicit };
-    const struct leasequery_ops leasequery = { a, view, confirm, send_answer };
+    const struct leasequery_ops leasequery = { a, view, confirm, send_answer, send_answer4, go_on };
     uint32_t node = a->file->value.node;
 
     a->routers = &r;
-    r.round.data = r.wake.data = a;
+    r.round.data = r.wake.data = r.scan.data = a;
     if (uv_timer_init(&a->loop, &r.round) != 0 || uv_timer_init(&a->loop, &r.wake) != 0 ||
+        uv_timer_init(&a->loop, &r.scan) != 0 ||
         routes_new(&a->routes, a->store, node, &routes) != 0 ||
         advertisements_new(&a->advertisements, node, &advertisements) != 0 ||
         named_prefixes_new(&a->named_prefixes, a->store, node, &prefixes) != 0 ||

@@ -307,6 +307,7 @@ void app_evidence_tick(struct app *a);
 int app_routers_open(struct app *a); /* 0 or an app_exit */
 void app_routers_tick(struct app *a);
 void app_routers_stop(struct app *a); /* notifies the leasequery requestors */
+void app_routers_query4(void *data, const struct arrival *arrival, struct bytes datagram);
 void app_routers_query(void *data, const struct arrival *arrival, struct bytes datagram);
 void app_routers_announce(const struct app *a, unsigned link, struct ip6 address);
 

@@ -81,6 +81,8 @@ static struct settings settings_of(
         .former_duids = record->former_duids,
         .n_requestors = record->leasequery.n_from,
         .requestors = record->leasequery.from,
+        .n_requestors4 = record->leasequery.n_from4,
+        .requestors4 = record->leasequery.from4,
         .refuses_active_leasequery = record->leasequery.refuses_active,
     };
 

@@ -6,6 +6,7 @@
 #include "server/config/settings_condition.h"
 #include "server/config/settings_fields.h"
 #include "server/config/settings_options.h"
+#include "server/config/settings_prefixes.h"
 #include "server/config/settings_reservation.h"
 #include "server/config/settings_values6.h"
 #include "storage/settings/network6.h"
@@ -436,14 +437,66 @@ int settings_inherit_times6(struct network6 *n, const struct times6 *outer, stru
     return arena->is_exhausted ? ERR_NOMEM : 0;
 }
 
+struct requestor {
+    bool is_ipv4;
+    struct ip4_prefix v4;
+    struct prefix6 v6;
+};
+
+struct requestors {
+    unsigned n;
+    const struct requestor *at;
+};
+
+static WALK_READER(read_requestor)
+{
+    static const char expected[] =
+        "an address, or a prefix like \"10.0.0.0/24\" or \"2001:db8::/48\"";
+    const char *text = settings_text6(w, value, expected);
+    struct requestor *r = walk_member(record, f->offset);
+
+    if (text == NULL) {
+        return;
+    }
+    r->v4.length = 32;
+    r->is_ipv4 = ip4_parse(text, &r->v4.network) || ip4_prefix_parse(text, &r->v4);
+    if (!r->is_ipv4 && !prefix6_parse_short(text, &r->v6)) {
+        walk_not_address(w, value, "an address or prefix", expected);
+    }
+}
+
+WALK_READER(settings_read_requestors)
+{
+    static const struct list_type type = { read_requestor,
+                                           sizeof(struct requestor),
+                                           PREFIX_LIST_MAX };
+    const struct field list = { .name = f->name,
+                                .offset = offsetof(struct requestors, at),
+                                .count = offsetof(struct requestors, n),
+                                .detail = &type };
+    struct leasequery_record *to = record;
+    struct requestors all = { .n = 0 };
+
+    settings_read_one_or_many(w, value, &list, &all);
+
+    struct prefix6 *from = arena_array(w->arena, all.n, sizeof *from);
+    struct ip4_prefix *from4 = arena_array(w->arena, all.n, sizeof *from4);
+
+    to->from = from;
+    to->from4 = from4;
+    to->n_from = to->n_from4 = 0;
+    for (unsigned i = 0; from != NULL && from4 != NULL && i < all.n; i++) {
+        if (all.at[i].is_ipv4) {
+            from4[to->n_from4++] = all.at[i].v4;
+        } else {
+            from[to->n_from++] = all.at[i].v6;
+        }
+    }
+}
+
 /* clang-format off */
 static const struct field leasequery_fields[] = {
-    { .name = "from",
-      .read = settings_read_one_or_many,
-      .offset = offsetof(struct leasequery_record, from),
-      .count = offsetof(struct leasequery_record, n_from),
-      .detail = &settings_prefix_list,
-      .is_required = true },
+    { .name = "from", .read = settings_read_requestors, .is_required = true },
     { .name = "active",
       .read = settings_read_not,
       .offset = offsetof(struct leasequery_record, refuses_active) },

@@ -12,8 +12,13 @@ extern const struct schema settings_leasequery_schema; /* of a struct leasequery
 struct leasequery_record {
     unsigned n_from;
     const struct prefix6 *from;
+    unsigned n_from4;
+    const struct ip4_prefix *from4;
     bool refuses_active;
 };
+
+/* Reads `from` of a struct leasequery_record, which has addresses and prefixes of both families. */
+WALK_READER(settings_read_requestors);
 
 /* A no-op reader for `ipv6`, which is read last because it inherits from keys that may follow
  * it. */

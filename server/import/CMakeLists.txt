@@ -117,6 +117,7 @@ add_library(import STATIC
   plan/option_names.c
   plan/options.c
   plan/plan.c
+  plan/requestors.c
   plan/reservation_json.c
   plan/reservations.c
   plan/reservations6.c

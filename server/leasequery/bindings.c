@@ -109,34 +109,44 @@ static bool share_link(const struct query_view *v, const struct lease6 *a, const
 
 /* ---- Lifetimes */
 
-/* Moves a time of @l back by the cluster's outages since its renewal, during which the client's
- * clock kept running. */
-static struct instant lived(const struct query_view *v, const struct lease6 *l, struct instant t)
+/* Moves the time @at of a lease back by the cluster's outages since its renewal, during which the
+ * client's clock kept running. */
+static struct instant lived(
+    const struct query_view *v, const struct lease_period *t, struct instant at)
 {
-    return instant_add_ms(t, -wall_passed(v->wall, l->renewed_at));
+    return instant_add_ms(at, -wall_passed(v->wall, t->renewed_at));
 }
 
 /* Returns the latest expiry that a node without quorum may have given the client: one lease time
  * after the isolation ended, but no later than the address is withheld from other clients. */
-static struct instant end_in_hold(const struct query_view *v, const struct lease6 *l)
+static struct instant end_in_hold(
+    const struct query_view *v, const struct lease_period *t, const struct lease_times *times)
 {
-    const struct times6 *times = network6_locate(v->map, l->prefix).times;
-    const struct instant hold = lived(v, l, l->held_until);
-    struct instant end = instant_add_ms(v->isolated_until, l->expires_at.ms - l->renewed_at.ms);
+    const struct instant hold = lived(v, t, t->held_until);
+    struct instant end = instant_add_ms(v->isolated_until, t->expires_at.ms - t->renewed_at.ms);
 
     if (times != NULL) {
-        end = instant_max(end, instant_add_seconds(v->isolated_until, times->valid.default_));
+        end = instant_max(end, instant_add_seconds(v->isolated_until, times->default_));
     }
     return instant_before(end, hold) ? end : hold;
+}
+
+struct instant bindings_period_end(
+    const struct query_view *v, const struct lease_period *t, const struct lease_times *times)
+{
+    const struct instant promise = lived(v, t, t->expires_at);
+
+    return instant_before(v->isolated_until, t->renewed_at)
+               ? promise
+               : instant_max(promise, end_in_hold(v, t, times));
 }
 
 struct instant bindings_end(const struct query_view *v, const struct lease6 *l)
 {
     const struct prefix_value *value = prefix_table_around(network_map_prefixes(v->map), l->prefix);
-    const struct instant promise = lived(v, l, l->expires_at);
-    const struct instant end = instant_before(v->isolated_until, l->renewed_at)
-                                   ? promise
-                                   : instant_max(promise, end_in_hold(v, l));
+    const struct times6 *times = network6_locate(v->map, l->prefix).times;
+    const struct instant end =
+        bindings_period_end(v, &l->period, times == NULL ? NULL : &times->valid);
 
     return value != NULL && instant_before(value->valid_until, end) ? value->valid_until : end;
 }
@@ -227,7 +237,8 @@ static struct instant preferred_until(const struct query_view *v, const struct l
         network6_former_value(v->map, l->prefix) != NULL) {
         return (struct instant){ 0 };
     }
-    return lived(v, l, instant_add_seconds(l->renewed_at, times6_of(times, whole).preferred));
+    return lived(
+        v, &l->period, instant_add_seconds(l->renewed_at, times6_of(times, whole).preferred));
 }
 
 static void put_lease(

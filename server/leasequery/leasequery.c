@@ -7,13 +7,21 @@
 #include "base/err.h"
 #include "base/log.h"
 #include "server/leasequery/bindings.h"
+#include "server/leasequery/scan4.h"
 #include "server/leasequery/session.h"
+
+typedef void waiting_answer(
+    struct leasequery *q,
+    const struct query_view *v,
+    const struct arrival *arrival,
+    struct bytes datagram);
 
 /* A UDP query that waits for a quorum read. */
 struct waiting_query {
     TAILQ_ENTRY(waiting_query) link;
     uint64_t round; /* the first quorum read that began after it arrived */
     struct arrival arrival;
+    waiting_answer *answer;
     size_t n;
     uint8_t octets[];
 };
@@ -41,6 +49,8 @@ struct leasequery {
     struct confirmed_rows confirmed;
     TAILQ_HEAD(, waiting_query) waiting;
     unsigned n_waiting;
+    struct scan4 scan;
+    struct scan4_sender sender;
 
     struct leasequery_state state;
 };
@@ -66,6 +76,7 @@ int leasequery_new(
     q->loop = loop;
     q->ops = *ops;
     q->confirmation = (struct confirmation){ .done = on_confirmed, .data = q };
+    q->sender = (struct scan4_sender){ ops->data, ops->send4, &q->state.counters };
     LIST_INIT(&q->requestors);
     TAILQ_INIT(&q->waiting);
 
@@ -86,6 +97,7 @@ struct leasequery *leasequery_free(struct leasequery *q)
 {
     if (q != NULL) {
         require(!q->is_confirming);
+        scan4_deinit(&q->scan);
         (void)streams_free(q->streams);
         free(q->changes);
     }
@@ -123,12 +135,65 @@ static void answer(
     }
 }
 
+static void answer_confirmed(
+    struct leasequery *q,
+    const struct query_view *v,
+    const struct arrival *arrival,
+    struct bytes datagram)
+{
+    struct message6 m;
+
+    if (message6_parse(&m, datagram) == 0) {
+        answer(q, v, arrival, &m);
+    }
+}
+
+/* Returns whether @datagram is a DHCPv4 query that may be answered now. Otherwise counts why not. */
+static bool admit4(
+    struct leasequery *q,
+    const struct query_view *v,
+    struct bytes datagram,
+    struct query4 *ret_query)
+{
+    struct message m;
+
+    if (message_parse(&m, datagram) != 0 || !query4_read(&m, ret_query)) {
+        q->state.counters.of[QUERY_DROPPED]++;
+    } else if (!answer4_is_allowed(v, ret_query)) {
+        q->state.counters.of[QUERY_NOT_ALLOWED]++;
+    } else if (!v->has_quorum) {
+        q->state.counters.of[QUERY_NOT_SURE]++;
+    } else {
+        return true;
+    }
+    return false;
+}
+
+static void answer_confirmed4(
+    struct leasequery *q,
+    const struct query_view *v,
+    const struct arrival *arrival,
+    struct bytes datagram)
+{
+    struct query4 query;
+
+    if (admit4(q, v, datagram, &query)) {
+        scan4_take(&q->scan, v, &query, arrival, &q->sender);
+    }
+}
+
+bool leasequery_step(struct leasequery *q)
+{
+    const struct query_view v = view_of(q);
+
+    return scan4_step(&q->scan, &v, &q->sender);
+}
+
 static void on_confirmed(struct confirmation *c, bool is_current)
 {
     struct leasequery *q = c->data;
     struct query_view v = view_of(q);
     struct waiting_query *w = TAILQ_FIRST(&q->waiting);
-    struct message6 m;
 
     q->is_confirming = false;
     if (is_current) {
@@ -137,16 +202,18 @@ static void on_confirmed(struct confirmation *c, bool is_current)
         q->confirmed.done_at = v.monotonic;
     }
     v.is_current = v.is_current && is_current;
+    v.has_quorum = v.has_quorum && is_current;
     while (w != NULL && w->round <= q->confirmed.begun) {
         struct waiting_query *next = TAILQ_NEXT(w, link);
 
-        if (message6_parse(&m, bytes_of(w->octets, w->n)) == 0) {
-            answer(q, &v, &w->arrival, &m);
-        }
+        w->answer(q, &v, &w->arrival, bytes_of(w->octets, w->n));
         TAILQ_REMOVE(&q->waiting, w, link);
         q->n_waiting--;
         free(w);
         w = next;
+    }
+    if (q->scan.n > 0) {
+        q->ops.go_on(q->ops.data);
     }
     if (q->n_waiting > 0) {
         confirm(q, &v);
@@ -154,10 +221,32 @@ static void on_confirmed(struct confirmation *c, bool is_current)
     leasequery_wake(q);
 }
 
+static void await_confirmation(
+    struct leasequery *q,
+    const struct query_view *v,
+    const struct arrival *arrival,
+    struct bytes datagram,
+    waiting_answer *then)
+{
+    struct waiting_query *w = q->n_waiting < DATAGRAMS_MAX ? malloc(sizeof *w + datagram.n) : NULL;
+
+    if (w == NULL) {
+        q->state.counters.of[QUERY_NOT_SURE]++;
+        return;
+    }
+    w->round = q->confirmed.begun + 1;
+    w->arrival = *arrival;
+    w->answer = then;
+    w->n = datagram.n;
+    memcpy(w->octets, datagram.at, datagram.n);
+    TAILQ_INSERT_TAIL(&q->waiting, w, link);
+    q->n_waiting++;
+    confirm(q, v);
+}
+
 void leasequery_receive(struct leasequery *q, const struct arrival *arrival, struct bytes datagram)
 {
     struct query_view v = view_of(q);
-    struct waiting_query *w = NULL;
     struct message6 m;
 
     if (message6_parse(&m, datagram) != 0) {
@@ -165,20 +254,19 @@ void leasequery_receive(struct leasequery *q, const struct arrival *arrival, str
     }
     if (!v.is_current || !datagram_needs_rows(&v, &m, arrival->source6)) {
         answer(q, &v, arrival, &m);
-        return;
+    } else {
+        await_confirmation(q, &v, arrival, datagram, answer_confirmed);
     }
-    w = q->n_waiting < DATAGRAMS_MAX ? malloc(sizeof *w + datagram.n) : NULL;
-    if (w == NULL) {
-        q->state.counters.of[QUERY_NOT_SURE]++;
-        return;
+}
+
+void leasequery_receive4(struct leasequery *q, const struct arrival *arrival, struct bytes datagram)
+{
+    const struct query_view v = view_of(q);
+    struct query4 query;
+
+    if (admit4(q, &v, datagram, &query)) {
+        await_confirmation(q, &v, arrival, datagram, answer_confirmed4);
     }
-    w->round = q->confirmed.begun + 1;
-    w->arrival = *arrival;
-    w->n = datagram.n;
-    memcpy(w->octets, datagram.at, datagram.n);
-    TAILQ_INSERT_TAIL(&q->waiting, w, link);
-    q->n_waiting++;
-    confirm(q, &v);
 }
 
 /* ---- Lease changes */

@@ -7,10 +7,10 @@
 #include "server/policy/arrival.h"
 
 /*
- * DHCPv6 leasequery server (RFC 5007, bulk: RFC 5460, active: RFC 7653): answers the queries of
- * relays and routers from memory. For the loop thread only.
+ * Leasequery server for DHCPv6 (RFC 5007, bulk: RFC 5460, active: RFC 7653) and DHCPv4 (RFC 4388,
+ * RFC 6148): answers the queries of relays and routers from memory. For the loop thread only.
  *
- * It listens on TCP port 547 while the settings list requestors.
+ * It listens on TCP port 547 while the settings list IPv6 requestors.
  */
 struct leasequery;
 
@@ -26,6 +26,8 @@ struct leasequery_ops {
     struct query_view (*view)(void *data);               /* fills in all but `confirmed` */
     void (*confirm)(void *data, struct confirmation *c); /* as replica_confirm() */
     void (*send)(void *data, const struct arrival *arrival, uint16_t port, struct bytes answer);
+    void (*send4)(void *data, const struct arrival *arrival, struct ip4 to, struct bytes answer);
+    void (*go_on)(void *data); /* asks for calls of leasequery_step() */
 };
 
 struct leasequery_state {
@@ -51,8 +53,13 @@ bool leasequery_lease_changed(
     struct leasequery *q, const struct lease6 *old, const struct lease6 *new, struct instant at);
 void leasequery_wake(struct leasequery *q);
 
-/* Answers a LEASEQUERY received over UDP, after a quorum read if needed. Copies @datagram. */
+/* Answers a leasequery received over UDP, after a quorum read if needed. Copies @datagram. */
 void leasequery_receive(struct leasequery *q, const struct arrival *arrival, struct bytes datagram);
+void leasequery_receive4(
+    struct leasequery *q, const struct arrival *arrival, struct bytes datagram);
+
+/* Continues the search for DHCPv4 queries. Returns whether it must be called again. */
+bool leasequery_step(struct leasequery *q);
 
 const struct leasequery_state *leasequery_state(const struct leasequery *q);
 

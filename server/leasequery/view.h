@@ -3,11 +3,12 @@
 
 #include "proto/dhcp6/duid.h"
 #include "proto/peer.h"
+#include "storage/lease/table.h"
 #include "storage/lease6/table.h"
 #include "storage/settings/network6.h"
 #include "storage/state/wall.h"
 
-/* The view of this node's state from which DHCPv6 leasequery answers, and how current it is. */
+/* The view of this node's state from which leasequery answers, and how current it is. */
 
 /* The quorum reads (replica_confirm()) of leasequery, numbered from 1. */
 struct confirmed_rows {
@@ -19,10 +20,12 @@ struct confirmed_rows {
 /* The state from which leasequery answers. Valid only within the current loop callback. */
 struct query_view {
     const struct lease6_table *leases;
+    const struct lease_table *leases4;
     const struct network_map *map;
     const struct wall *wall;
     struct bytes server; /* the server DUID */
-    bool is_current;     /* this node has quorum, and has caught up */
+    bool has_quorum;     /* and has caught up */
+    bool is_current;     /* the same, and there is a server DUID, which DHCPv6 needs */
     bool is_stopping;
     struct confirmed_rows confirmed;
     struct instant now;            /* cluster time */

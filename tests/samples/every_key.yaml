@@ -15,7 +15,7 @@ preferred: 80%
 options6: {dns-servers: ["2001:db8:77::53"], acme-six: 6}
 server-duid: "00:02:00:00:7e:d9:01"
 former-duids: ["00:02:00:00:7e:d9:00"]
-leasequery: {from: ["2001:db8:77::/64"], active: no}
+leasequery: {from: ["2001:db8:77::/64", 10.77.0.0/24], active: no}
 prefixes: [{name: isp, length: 56, renew-time: 10m}, {name: heard, from: floor, router: "fe80::1"}]
 option-definitions:
   - {name: acme-six, code: 65001, type: u8, family: ipv6}
@@ -105,7 +105,8 @@ networks:
     server-name: floor
     options: {domain-name-servers: {value: [10.1.0.53], force: yes}}
     limits: {declines: 3, new-clients: 50, low-percent: 20, new-clients-when-low: 2, leases-per-hw-address: 4,
-             leases-per-circuit: 5, new-clients-per-circuit: 6, new-clients-per-hw-prefix: 7}
+             leases-per-circuit: 5, new-clients-per-circuit: 6, new-clients-per-hw-prefix: 7,
+             remote-id-is-switch: no}
     ipv6:
       links: ["2001:db8:ffff:1::/64"]
       interface-ids: [olt3]

@@ -410,6 +410,7 @@ static const struct {
     { settings_read_range6,             of_any_scalar     },
     { settings_read_server_duid,        of_any_scalar     },
     { settings_read_one_or_many,        of_one_or_several },
+    { settings_read_requestors,         of_one_or_several },
     { settings_read_octet,              of_number         },
     { settings_read_excluded,           of_number         },
     { settings_read_not,                of_bool           },

@@ -1,6 +1,7 @@
 #include "base/hash.h"
 #include "proto/dhcp/client_id.h"
 #include "proto/dhcp/option.h"
+#include "proto/dhcp/query.h"
 #include "server/exchange/v4/parts.h"
 
 /* Parses a DHCPv4 datagram into a request, and finds the client's network. */
@@ -73,6 +74,10 @@ static enum reason parse(struct exchanges *x, struct exchange4 *e)
     }
     e->has_message = true;
     r = request_of(&e->message, origin, &e->request);
+    if (r != 0 && message_type(&e->message) == QUERY4_LEASEQUERY && x->ops.query4 != NULL) {
+        x->ops.query4(x->ops.data, arrival, e->head.datagram);
+        return REASON_LEASEQUERY;
+    }
     if (r != 0) {
         return reason_of_request(r);
     }

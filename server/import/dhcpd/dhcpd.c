@@ -316,6 +316,11 @@ static void take_subnet(
     resolve_scope(in, &scope, &scope.subnet->scope);
     resolve_authoritative(&scope);
     apply_params(in, &scope);
+    if (scope.allows_leasequery) {
+        plan_add_requestor(in->plan, scope.subnet->prefix);
+    } else {
+        in->refuses_leasequery = true;
+    }
     plan_note(in->plan, PLAN_TAKEN, s->line, "a subnet");
     take_blocks(in, s->inside, &scope);
 }
@@ -492,6 +497,27 @@ static void resolve_ipv6(struct dhcpd_import *in, struct dhcpd_statement *file)
     }
 }
 
+/* The subnets that allow leasequery are listed already. A list cannot say "all but these". */
+static void resolve_leasequery(struct dhcpd_import *in, const struct dhcpd_scope *top)
+{
+    struct plan *p = in->plan;
+
+    if (top->allows_leasequery && !in->refuses_leasequery) {
+        p->requestors = NULL;
+        p->n_requestors = 0;
+        plan_add_requestor(p, (struct ip4_prefix){ .length = 0 });
+    } else if (top->allows_leasequery) {
+        plan_note(
+            p,
+            PLAN_CHANGED,
+            0,
+            "allow leasequery: some subnets deny it, so only relays in the other subnets may query "
+            "here; "
+            "add any others to leasequery");
+    }
+    plan_note_requestors(p, 0);
+}
+
 int import_dhcpd_statements(
     struct plan *p, struct dhcpd_statement *file, const struct import_options *options)
 {
@@ -510,6 +536,7 @@ int import_dhcpd_statements(
         resolve_ipv6(&in, file);
     } else {
         resolve_ipv4(&in, file);
+        resolve_leasequery(&in, &top);
     }
     dhcpd_note_rest(&in, file);
     return plan_is_exhausted(p) ? ERR_NOMEM : 0;

@@ -85,6 +85,7 @@ struct dhcpd_scope {
     bool names_hosts;    /* use-host-decl-names */
     bool serves_bootp;   /* a pool that also serves BOOTP */
     bool denies_unknown; /* deny unknown-clients */
+    bool allows_leasequery;
     bool is_blocked;
 };
 
@@ -115,6 +116,7 @@ struct dhcpd_import {
     struct dhcpd_if *ifs;
     struct dhcpd_encapsulation *encapsulations;
     const char *site_space;         /* site-option-space: sent as plain DHCP options */
+    bool refuses_leasequery;        /* some subnet does not allow it */
     bool is_known_used;             /* a class tests for known clients */
     bool is_forced[OPTION_END + 1]; /* added to every parameter request list */
 };

@@ -29,6 +29,7 @@ struct dhcpd_scope dhcpd_scope_in(
         scope.part = outer->part;
         scope.names_hosts = outer->names_hosts;
         scope.denies_unknown = outer->denies_unknown;
+        scope.allows_leasequery = outer->allows_leasequery;
         scope.params = outer->params;
         scope.vendor_space = outer->vendor_space;
     }
@@ -284,9 +285,7 @@ static bool take_param(
 /* Returns true for a parameter that only repeats the network's value, or has no effect. */
 static bool is_usual(struct dhcpd_statement *s, const struct dhcpd_scope *scope)
 {
-    static const char *const none[] = {
-        "booting", "client-updates", "declines", "duplicates", "leasequery"
-    };
+    static const char *const none[] = { "booting", "client-updates", "declines", "duplicates" };
     const struct dhcpd_params *h = &scope->params;
 
     for (unsigned i = 0; is_permit(s) && i < ARRAY_LENGTH(none); i++) {
@@ -304,17 +303,27 @@ static bool is_usual(struct dhcpd_statement *s, const struct dhcpd_scope *scope)
 
 static const char of_network[] = "here it is the same for a whole network; write it there";
 
+/* dhcpd judges a DHCPv4 leasequery in the scope of the subnet of its giaddr, else at the top. */
+static void take_leasequery(
+    struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
+{
+    const bool allows = dhcpd_is(s, 0, "allow");
+
+    if (!plan_is_ipv6(in->plan) && scope->kind <= DHCPD_SUBNET) {
+        scope->allows_leasequery = allows;
+    } else if (allows && !scope->allows_leasequery) {
+        plan_note(in->plan, PLAN_LEFT_OUT, s->line, "allow leasequery: %s", plan_lost_leasequery);
+    } else if (!allows && scope->allows_leasequery) {
+        s->subject = scope->subject;
+    }
+}
+
 static void take(struct dhcpd_import *in, struct dhcpd_statement *s, struct dhcpd_scope *scope)
 {
     if (dhcpd_is(s, 0, "option") || dhcpd_is(s, 0, "supersede")) {
         dhcpd_take_option(in, s, scope);
-    } else if (dhcpd_is(s, 0, "allow") && dhcpd_is(s, 1, "leasequery")) {
-        plan_note(
-            in->plan,
-            PLAN_LEFT_OUT,
-            s->line,
-            "allow leasequery: %s",
-            plan_is_ipv6(in->plan) ? plan_lost_leasequery6 : plan_lost_leasequery4);
+    } else if (is_permit(s) && dhcpd_is(s, 1, "leasequery")) {
+        take_leasequery(in, s, scope);
     } else if (dhcpd_is(s, 1, "=") && strncmp(s->words[0], "ddns-", 5) != 0) {
         plan_note(
             in->plan,

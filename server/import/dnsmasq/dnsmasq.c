@@ -309,7 +309,7 @@ static const struct plan_unread unread_keys[] = {
     { "shared-network",      "write both subnets into one network"                             },
     { "dhcp-script",         plan_lost_script                                                  },
     { "dhcp-luascript",      plan_lost_script                                                  },
-    { "leasequery",          plan_lost_leasequery4                                             },
+    { "leasequery",          plan_lost_leasequery                                              },
     { "dhcp-generate-names", "clients that send no name have none in DNS here"                 },
     /* these affect no client, or match our behavior */
     { "dhcp-client-update",  NULL                                                              },

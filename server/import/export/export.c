@@ -217,6 +217,9 @@ const struct settings *export_prepare(
     keep_global_ipv4(p, copy);
     split_reservations(p, &copy->reservations, &copy->n_reservations, is_by_mac);
     note_names(p, settings);
+    if (settings->n_requestors4 > 0) {
+        plan_note(p, PLAN_LEFT_OUT, 0, "leasequery: set it up in the other server");
+    }
     if (export_has_ipv6(settings)) {
         plan_note(
             p,

@@ -28,10 +28,44 @@ bool kea_has_hook(struct tree *dhcp4, const char *part)
     return hook != NULL;
 }
 
+/* Imports the hook for leasequery, if it has IPv4 requesters. */
+static bool take_requesters(struct kea_import *in, struct tree *hook)
+{
+    struct tree *parameters = tree_child(hook, "parameters");
+    struct tree *first = plan_is_ipv6(in->plan) ? NULL : tree_list(parameters, "requesters");
+
+    for (const struct tree *i = first; i != NULL; i = i->next) {
+        struct ip4_prefix prefix = { .length = 32 };
+
+        if (ip4_parse(i->text, &prefix.network) || ip4_prefix_parse(i->text, &prefix)) {
+            plan_add_requestor(in->plan, prefix);
+        } else {
+            plan_note(
+                in->plan,
+                PLAN_LEFT_OUT,
+                i->line,
+                "the requester %s of leasequery: expected an IPv4 address or prefix",
+                i->text);
+        }
+    }
+    if (first == NULL) {
+        return false;
+    }
+    plan_note_requestors(in->plan, hook->line);
+    if (tree_text_is(tree_child(parameters, "advanced"), "bulk-query-enabled", "true")) {
+        plan_note(
+            in->plan,
+            PLAN_LEFT_OUT,
+            hook->line,
+            "bulk leasequery: in IPv4 the nodes answer only single queries");
+    }
+    hook->is_reported = true;
+    return true;
+}
+
 /* Reports a hook library. Those without a text do what the nodes do by themselves. */
 static void note_hook(struct kea_import *in, struct tree *hook)
 {
-    const char *leasequery = plan_is_ipv6(in->plan) ? plan_lost_leasequery6 : plan_lost_leasequery4;
     const struct plan_unread known[] = {
         { "run_script",  plan_lost_script                                                       },
         { "_ha.",        NULL                                                                   },
@@ -39,7 +73,7 @@ static void note_hook(struct kea_import *in, struct tree *hook)
         { "legal_log",   "the lease history (SQL.md) tells who had an address instead"          },
         { "perfmon",     NULL                                                                   },
         { "_rbac.",      "give each user a token with a role instead (API.md)"                  },
-        { "lease_query", leasequery                                                             },
+        { "lease_query", plan_lost_leasequery                                                   },
         { "ddns_tuning", "a client has the name of its reservation here, else its own"          },
         { "gss_tsig",    "the nodes sign DNS updates only with TSIG keys (NAMES.md)"            },
         { "mysql",       NULL                                                                   },
@@ -54,6 +88,9 @@ static void note_hook(struct kea_import *in, struct tree *hook)
     if (strstr(library_of(hook), "ping_check") != NULL) {
         in->plan->pings_first =
             !tree_text_is(tree_child(hook, "parameters"), "enable-ping-check", "false");
+    }
+    if (strstr(library_of(hook), "lease_query") != NULL && take_requesters(in, hook)) {
+        return;
     }
     while (strstr(library_of(hook), k->word) == NULL) {
         k++;

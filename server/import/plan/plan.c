@@ -192,9 +192,7 @@ const char plan_lost_names[] =
     "(NAMES.md)";
 const char plan_lost_script[] = "the old server ran this script for each lease, and Leasehold does "
                                 "not: let a hook do its work (HOOKS.md)";
-const char plan_lost_leasequery4[] = "the nodes answer no leasequery in IPv4, so a relay that "
-                                     "restarts learns of a client only when that renews";
-const char plan_lost_leasequery6[] = "no relay may query here until leasequery names the relays";
+const char plan_lost_leasequery[] = "no relay may query here until leasequery names the relays";
 
 enum { QUOTED_MAX = 80 }; /* characters of the file quoted in a note */
 

@@ -312,6 +312,8 @@ struct plan {
     struct plan_name *server_duids; /* colon-separated hex: the old server's, then its partners' */
     struct plan_name *mappable;     /* the names in the file that --map can rename */
     const struct plan_name *found_duids; /* of lease files; they come after @server_duids */
+    struct plan_name *requestors;        /* of DHCPv4 leasequery */
+    unsigned n_requestors;               /* including those that did not fit */
     struct plan_own_address *own_addresses;
     bool gave_own_router, gave_own_dns; /* the old server named itself as these by default */
     struct name_index static_leases;    /* all that the exports have, by rsc_lease_key() */
@@ -386,7 +388,11 @@ struct plan_unread {
 
 /* Note texts for common features that are not imported: DDNS, lease scripts and leasequery. */
 extern const char plan_lost_names[], plan_lost_script[];
-extern const char plan_lost_leasequery4[], plan_lost_leasequery6[];
+extern const char plan_lost_leasequery[];
+
+/* Allows DHCPv4 leasequery from @prefix. plan_note_requestors() reports if there were too many. */
+void plan_add_requestor(struct plan *p, struct ip4_prefix prefix);
+void plan_note_requestors(struct plan *p, unsigned line);
 
 /* Returns true for a value that means off or default, like "", "0", "no" or "none". */
 bool plan_is_off_value(const char *value);

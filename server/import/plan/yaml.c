@@ -331,6 +331,16 @@ static void write_ipv6(struct yaml_out *y, struct plan_network *n)
     yaml_out_map_end(y);
 }
 
+static void write_leasequery(struct yaml_out *y, const struct plan *p)
+{
+    if (p->requestors != NULL) {
+        yaml_out_text(y, "leasequery");
+        yaml_out_map(y, YAML_OUT_FLOW);
+        plan_write_names(y, "from", p->requestors);
+        yaml_out_map_end(y);
+    }
+}
+
 static void write_duids(struct yaml_out *y, const struct plan *p)
 {
     if (p->ipv6 != NULL && p->server_duids != NULL) {
@@ -461,6 +471,7 @@ static void write_plan(struct yaml_out *y, const struct plan *p)
         settings_write_quorum_keys(y, p->may_be_pair, p->pair_serves_alone);
     }
     write_duids(y, p);
+    write_leasequery(y, p);
     plan_write_named(y, p);
     write_times(y, &p->global);
     write_boot(y, &p->global.boot);

@@ -62,7 +62,7 @@ static void send_answer(
 
 static struct leasequery *new_node(void)
 {
-    const struct leasequery_ops ops = { NULL, view, confirm, send_answer };
+    const struct leasequery_ops ops = { .view = view, .confirm = confirm, .send = send_answer };
     struct leasequery *q = NULL;
 
     assert_int_equal(leasequery_new(&q, NULL, &ops), 0);

@@ -133,7 +133,7 @@ TEST(rule_08_a_type_of_zero_is_not_bootp)
         request_of(&message, (struct request_origin){ 0 }, &request), REQUEST_UNKNOWN_TYPE);
 }
 
-TEST(rule_60_a_lease_query_is_dropped)
+TEST(rule_60_a_forcerenew_or_leasequery_is_no_request)
 {
     static const uint8_t types[] = { 9, 10, 11, 12, 13 }; /* FORCERENEW, LEASEQUERY, its answers */
 
@@ -391,7 +391,7 @@ int main(void)
         cmocka_unit_test(rule_56_a_release_names_its_address),
         cmocka_unit_test(rule_57_a_decline_names_its_address),
         cmocka_unit_test(rule_58_an_inform_without_ciaddr_is_about_its_source),
-        cmocka_unit_test(rule_60_a_lease_query_is_dropped),
+        cmocka_unit_test(rule_60_a_forcerenew_or_leasequery_is_no_request),
         cmocka_unit_test(what_policy_looks_at_is_lent_from_the_message),
         cmocka_unit_test(kinds_and_outcomes_have_names),
     };
