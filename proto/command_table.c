@@ -223,6 +223,14 @@ static bool put_prefix_is_valid(const void *record)
     return prefix6_is_valid(c->prefix) && c->preferred.value <= c->valid.value;
 }
 
+static bool put_stay_is_valid(const void *record)
+{
+    const struct put_stay_command *c = record;
+
+    return (c->address.n == IP6_SIZE || (c->address.n == sizeof(uint32_t) && c->length == 32)) &&
+           instant_before(c->from, c->until);
+}
+
 static bool tend_holds_is_valid(const void *record)
 {
     const struct tend_holds_command *c = record;

@@ -490,6 +490,11 @@ int replica_propose(
     return proposer_add(r, p, c, timeout_ms);
 }
 
+struct instant replica_wall_clock(const struct replica *r)
+{
+    return r->ops.wall(r->ops.data);
+}
+
 void replica_cancel(struct replica *r, struct proposal *p)
 {
     if (proposal_is_pending(p)) {

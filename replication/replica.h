@@ -325,6 +325,9 @@ unsigned replica_unvouched(const struct replica *r, struct replica_unvouched nod
 /* Returns the estimated cluster time (clock.h). */
 struct instant replica_cluster_time(const struct replica *r);
 
+/* Returns the time by the wall clock of this node. */
+struct instant replica_wall_clock(const struct replica *r);
+
 /* Returns by how many ms the nodes' wall clocks are ahead of the times that the cluster displays.
  * Always 0 from FEATURE_STEADY_TIME on, which corrects the difference. */
 int64_t replica_time_behind(const struct replica *r);

@@ -28,6 +28,7 @@ add_library(exchange STATIC
   exchange/exchange.c
   exchange/openings.c
   exchange/lending.c
+  exchange/stays.c
   exchange/loan_saver.c
   exchange/reachability.c
   exchange/names.c

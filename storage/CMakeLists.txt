@@ -150,6 +150,7 @@ add_library(store STATIC
   state/origins.c
   state/pin.c
   state/prefix_state.c
+  state/history.c
   state/prune.c
   state/ready.c
   state/recall.c

@@ -85,6 +85,7 @@ add_library(admin STATIC
   events/event_query.c
   events/event_stream.c
   events/history.c
+  events/history_gaps.c
   events/history_sql.c
   events/routes.c
   http/browser.c

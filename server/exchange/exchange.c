@@ -75,6 +75,11 @@ static struct bytes saved_loans(void *data)
     return replica_saved_loans(data);
 }
 
+static struct instant wall_clock(void *data)
+{
+    return replica_wall_clock(data);
+}
+
 struct proposer_ops proposer_ops_of(struct replica *r)
 {
     return (struct proposer_ops){
@@ -92,6 +97,7 @@ struct proposer_ops proposer_ops_of(struct replica *r)
         .misses_voucher = misses_voucher,
         .save_loans = save_loans,
         .saved_loans = saved_loans,
+        .wall_clock = wall_clock,
     };
 }
 

@@ -74,6 +74,8 @@ struct proposer_ops {
     /* See replica_save_loans() and replica_saved_loans(). May be NULL if no run is lasting. */
     void (*save_loans)(void *data, struct loans_saving *s, uint8_t *loans, size_t n);
     struct bytes (*saved_loans)(void *data);
+    /* See replica_wall_clock(). If NULL, the lease history gets no loans. */
+    struct instant (*wall_clock)(void *data);
 };
 
 /* Returns callbacks that forward to the replica @r, which must outlive them. */

@@ -32,6 +32,7 @@
  *   openings.c      the classes of a DISCOVER or SOLICIT, for later messages that say less
  *   failover.c      reports when this node answers as a backup for a preferred one
  *   lending.c       leases that are given without quorum, and recorded afterwards
+ *   stays.c         what the lease history must learn of those
  *   loan_saver.c    the replies that wait until a lasting run has saved such a lease
  *   recall.c        messages that wait a moment for a hold to be freed
  *   client_trace.c  the last messages of each client, for troubleshooting

@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "proto/command_codec.h"
 #include "server/exchange/head.h"
+#include "server/exchange/stays.h"
 #include "server/policy/v6/renumber6.h"
 #include "storage/lease/hold.h"
 #include "storage/store6.h"
@@ -31,7 +32,8 @@ enum {
 struct record {
     struct proposal proposal;
     struct exchanges *all;
-    struct loan *loan; /* NULL: the slot is free */
+    struct loan *loan; /* both NULL: the slot is free */
+    struct stay *stay;
 };
 
 /* The loans of the last process that its partial file may lack. They count as one marked loan. */
@@ -53,6 +55,7 @@ struct lending {
     struct instant alone_since;  /* monotonic */
     uint64_t partial_in; /* the first version of the file that says it may be partial; 0: none */
     struct unlisted unlisted;
+    struct stays stays;
     struct record records[RECORDS_MAX];
 };
 
@@ -64,6 +67,7 @@ int lending_new(struct lending **ret_lending, uint64_t seed)
         (void)lending_free(l);
         return ERR_NOMEM;
     }
+    stays_init(&l->stays);
     l->seed = seed;
     *ret_lending = l;
     return 0;
@@ -72,6 +76,10 @@ int lending_new(struct lending **ret_lending, uint64_t seed)
 struct lending *lending_free(struct lending *l)
 {
     if (l != NULL) {
+        for (unsigned i = 0; i < RECORDS_MAX; i++) {
+            free(l->records[i].stay);
+        }
+        stays_deinit(&l->stays);
         l->loans = loans_free(l->loans);
         l->decoder = command_decoder_free(l->decoder);
         free(l);
@@ -84,10 +92,15 @@ bool lending_is_recording(const struct lending *l)
     return l->is_recording;
 }
 
+static bool is_taken(const struct record *record)
+{
+    return record->loan != NULL || record->stay != NULL;
+}
+
 void exchange_lending_withdraw(struct exchanges *x)
 {
     for (unsigned i = 0; x->lending != NULL && i < RECORDS_MAX; i++) {
-        if (x->lending->records[i].loan != NULL) {
+        if (is_taken(&x->lending->records[i])) {
             x->proposer.cancel(x->proposer.data, &x->lending->records[i].proposal);
         }
     }
@@ -268,6 +281,29 @@ static void note_marked(struct exchanges *x, bool *is_marked, struct instant end
     x->proposer.set_lent_until(x->proposer.data, l->marked_until, l->has_spare);
 }
 
+static bool keeps_history(const struct exchanges *x)
+{
+    return x->proposer.wall_clock != NULL && store_has(x->store, FEATURE_TRUE_HISTORY);
+}
+
+/* The stays of the last process are lost. It had none if it signed off, or left an empty file. */
+static void note_lost_stays(struct exchanges *x, bool has_saved_loans)
+{
+    struct serving_view view;
+
+    if (!keeps_history(x)) {
+        return;
+    }
+    exchange_network_serving(x, false, bytes_of_text(""), &view);
+    if (has_saved_loans ||
+        (view.n > 1 && view.lasting_run == 0 && store_run(x->store, view.self).id != 0)) {
+        stays_add_gap(
+            &x->lending->stays,
+            wall_of(store_wall(x->store), store_cluster_time(x->store)),
+            exchanges_now(x));
+    }
+}
+
 int exchange_inherit_loans(struct exchanges *x)
 {
     struct lending *l = x->lending;
@@ -276,6 +312,7 @@ int exchange_inherit_loans(struct exchanges *x)
                                    : x->proposer.saved_loans(x->proposer.data);
 
     l->alone_since = exchanges_now(x);
+    note_lost_stays(x, saved.n > 0);
     if (saved.n == 0) {
         return 0;
     }
@@ -387,6 +424,9 @@ enum reason exchange_lend(
     }
     show_served(x, h, loan, lender->client);
     loan->until = loan->bind == NULL ? until : instant_max(loan->until, until);
+    if (keeps_history(x)) {
+        stays_lend(&x->lending->stays, &loan->stay, x->store, bind, exchanges_now(x), until);
+    }
     free(loan->bind);
     loan->bind = encoded;
     loan->n_bind = n;
@@ -421,6 +461,11 @@ void exchange_end_loan(
     if (loan != NULL && loan->client == lender->client && loan->state == LOAN_UNRECORDED) {
         loan->state = LOAN_ABANDONED;
         loan->is_declined = is_declined;
+        stays_end(
+            &x->lending->stays,
+            &loan->stay,
+            is_declined ? STAY_DECLINED : STAY_RELEASED,
+            exchanges_now(x));
         touch_row(x, at);
     }
 }
@@ -442,6 +487,10 @@ static void on_result(struct proposal *p, const struct result *result)
         loan->state = result->outcome == OUTCOME_DONE ? LOAN_RECORDED : LOAN_ABANDONED;
         touch_row(record->all, loan->at);
     }
+    if (loan->state == LOAN_RECORDED) {
+        free(loan->stay);
+        loan->stay = NULL;
+    }
     if (!loan->is_uncertain) {
         visit(record->all, VISITS_NEXT);
     }
@@ -455,6 +504,52 @@ static void on_awaited(struct proposal *p, const struct result *result)
     record->loan = NULL;
     loan->is_proposed = false;
     loan->is_awaited = result->outcome == OUTCOME_DONE && !loan->is_outdated;
+}
+
+static void on_told(struct proposal *p, const struct result *result)
+{
+    struct record *record = p->data;
+    struct stay *stay = record->stay;
+
+    record->stay = NULL;
+    if (result->index == 0) {
+        stays_put_back(&record->all->lending->stays, stay);
+    } else {
+        free(stay);
+        visit(record->all, VISITS_NEXT);
+    }
+}
+
+/* Returns a free slot from *@slot on, or NULL. */
+static struct record *next_slot(struct lending *l, unsigned *slot)
+{
+    while (*slot < RECORDS_MAX && is_taken(&l->records[*slot])) {
+        ++*slot;
+    }
+    return *slot < RECORDS_MAX ? &l->records[*slot] : NULL;
+}
+
+/* Proposes the stays that wait, as far as there are slots. Returns whether that was all. */
+static bool tell_history(struct exchanges *x)
+{
+    struct lending *l = x->lending;
+    struct record *record = NULL;
+
+    for (unsigned slot = 0; l->stays.n > 0 && (record = next_slot(l, &slot)) != NULL;) {
+        struct stay *stay = stays_take(&l->stays);
+        const struct command c =
+            stay_command(stay, x->proposer.wall_clock(x->proposer.data).ms - exchanges_now(x).ms);
+
+        record->all = x;
+        record->proposal = (struct proposal){ .done = on_told, .data = record };
+        if (x->proposer.propose(x->proposer.data, &record->proposal, &c, EXCHANGE_TIMEOUT_MS) !=
+            0) {
+            stays_put_back(&l->stays, stay);
+            break;
+        }
+        record->stay = stay;
+    }
+    return l->stays.n == 0;
 }
 
 static void submit(
@@ -571,6 +666,7 @@ static void forget(struct exchanges *x, struct loan *loan, struct instant now)
         loan_saver_want_later(x->saver, now);
     }
     unmark(x, &loan->is_marked, now);
+    stays_end(&x->lending->stays, &loan->stay, STAY_EXPIRED, now);
     touch_row(x, loan->at);
     loans_remove(x->lending->loans, loan);
 }
@@ -612,15 +708,24 @@ static void visit(struct exchanges *x, unsigned max)
     struct serving_view view = { .has_majority = false };
     unsigned slot = 0;
 
-    if (n > 0) {
+    if (n > 0 || l->stays.n > 0) {
         exchange_network_serving(x, false, bytes_of_text(""), &view);
         follow_run(l, &view);
     }
+    l->is_recording |= view.has_majority && !tell_history(x);
     for (unsigned i = 0; i < n && i < max; i++) {
-        while (slot < RECORDS_MAX && l->records[slot].loan != NULL) {
-            slot++;
+        const struct loan *next = loans_next(l->loans, NULL);
+
+        /* Its past goes into the log before its Bind, which then has nothing to correct. */
+        if (view.has_majority && needs_record(next, now)) {
+            stays_tell(&l->stays, next->stay, x->store, now, view.latest);
+        } else if (!view.has_majority && next->stay != NULL) {
+            next->stay->is_told = false;
         }
-        if (slot == RECORDS_MAX) {
+
+        const bool may_record = view.has_majority && tell_history(x);
+
+        if (next_slot(l, &slot) == NULL) {
             l->is_recording = true;
             return;
         }
@@ -629,7 +734,7 @@ static void visit(struct exchanges *x, unsigned max)
 
         l->is_recording |= needs_record(loan, now);
         if (!loan->is_proposed) {
-            advance(x, &view, view.has_majority ? &l->records[slot] : NULL, loan);
+            advance(x, &view, may_record ? &l->records[slot] : NULL, loan);
         }
     }
 }

@@ -39,6 +39,7 @@ int loans_new(struct loans **ret_loans)
 static void free_loan(void *loan)
 {
     free(((struct loan *)loan)->bind);
+    free(((struct loan *)loan)->stay);
     free(loan);
 }
 

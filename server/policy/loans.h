@@ -43,6 +43,7 @@ struct loan {
     uint64_t saved_in; /* the first version of the file that has it as it is; 0: none */
     uint8_t *bind;     /* the encoded command that records it; freed with the loan */
     size_t n_bind;
+    struct stay *stay;        /* for the lease history, or NULL; freed likewise */
     struct loan *prev, *next; /* private: a ring of all loans */
 };
 

@@ -1,6 +1,9 @@
 #include "storage/db/lease_store.h"
 
+#include <stdio.h>
+
 #include "base/check.h"
+#include "base/ip.h"
 #include "proto/dhcp/agent_info.h"
 
 /* Returns sub-option @code of option 82; empty if absent. */
@@ -196,5 +199,81 @@ int lease_store_put_history(struct db *db, const struct history_row *t)
     db_bind_integer(db, s, 11, client.period->renewed_at.ms);
     db_bind_integer(db, s, 12, t->at.ms);
     db_bind_text(db, s, 13, bytes_of_text(binding_end_name(t->end)));
+    db_bind_count(db, s, 18, t->from.ms);
+    db_bind_count(db, s, 19, t->until.ms);
+    if (t->cause == NULL) {
+        db_bind_null(db, s, 20);
+    } else {
+        db_bind_text(db, s, 20, bytes_of_text(t->cause));
+    }
     return run_with(db, s, 14, t->lease6, !t->is_registration);
+}
+
+struct history_row lease_store_row_of_stay(
+    const struct put_stay_command *c, struct lease *l, struct lease6 *l6)
+{
+    const struct ip address = ip_of_bytes(c->address);
+
+    if (!ip_is6(address)) {
+        *l = (struct lease){ .address = ip_as4(address), .hw_type = c->hw_type };
+        l->client_key = c->client_key;
+        l->hw_address = c->hw_address;
+        l->hostname = c->hostname;
+        l->agent_info = c->port;
+        return (struct history_row){ .lease = l, .from = c->from, .until = c->until };
+    }
+    *l6 = (struct lease6){
+        .prefix = prefix6_of(ip_as6(address), c->length),
+        .iaid = c->iaid,
+        .client = { .duid = c->client_key,
+                   .hw_type = c->hw_type,
+                   .hw_address = c->hw_address,
+                   .interface_id = c->port,
+                   .remote_id = c->remote_id },
+        .network = c->network,
+        .hostname = c->hostname,
+    };
+    return (struct history_row){ .lease6 = l6, .from = c->from, .until = c->until };
+}
+
+bool lease_store_is_same_port(const struct history_row *a, const struct history_row *b)
+{
+    return a->lease != NULL ? lease_is_same_port(a->lease->agent_info, b->lease->agent_info)
+                            : client6_is_same_port(&a->lease6->client, &b->lease6->client);
+}
+
+static void bind_address(
+    struct db *db, enum db_statement s, const struct history_row *t, char text[IP6_TEXT_MAX])
+{
+    if (t->lease != NULL) {
+        (void)snprintf(text, IP6_TEXT_MAX, "%u", t->lease->address.value);
+    } else {
+        (void)ip6_format(t->lease6->prefix.address, text);
+    }
+    db_bind_text(db, s, 1, bytes_of_text(text));
+}
+
+int lease_store_find_since(struct db *db, const struct history_row *t, struct instant *ret_since)
+{
+    char text[IP6_TEXT_MAX];
+
+    bind_address(db, STATEMENT_SINCE_FIND, t, text);
+
+    const int r = db_step(db, STATEMENT_SINCE_FIND);
+
+    ret_since->ms = r == DB_ROW ? db_column_integer(db, STATEMENT_SINCE_FIND, 0) : 0;
+    db_reset(db, STATEMENT_SINCE_FIND);
+    return r == DB_ROW ? 0 : r;
+}
+
+int lease_store_put_since(struct db *db, const struct history_row *t, struct instant since)
+{
+    const enum db_statement s = since.ms == 0 ? STATEMENT_SINCE_DELETE : STATEMENT_SINCE_PUT;
+    char text[IP6_TEXT_MAX];
+
+    bind_address(db, s, t, text);
+    if (since.ms != 0) {
+        db_bind_integer(db, s, 2, since.ms);
+    }
+    return db_run(db, s);
 }

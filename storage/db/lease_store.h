@@ -57,9 +57,23 @@ struct history_row {
     const struct lease6 *lease6;
     bool is_registration; /* `lease6` is one, and has no IAID */
     enum binding_end end;
-    struct instant at;
+    struct instant at;          /* cluster time; no later than the end of the hold */
+    struct instant from, until; /* wall time; 0: the lease's `started_at`, and `at` */
+    const char *cause;          /* shown in the place of `end`; may be NULL */
 };
 
 int lease_store_put_history(struct db *db, const struct history_row *t);
+
+/* Returns the row that @c describes. It borrows from @c, and from @l or @l6, which are filled. */
+struct history_row lease_store_row_of_stay(
+    const struct put_stay_command *c, struct lease *l, struct lease6 *l6);
+
+/* Returns whether two leases of one family have the same circuit ID and remote ID. */
+bool lease_store_is_same_port(const struct history_row *a, const struct history_row *b);
+
+/* Read and write the wall time at which the history of the lease of @t goes on; 0: at its start.
+ * Return 0 or ERR_*. */
+int lease_store_find_since(struct db *db, const struct history_row *t, struct instant *ret_since);
+int lease_store_put_since(struct db *db, const struct history_row *t, struct instant since);
 
 #endif

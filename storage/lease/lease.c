@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/writer.h"
 #include "proto/command.h"
+#include "proto/dhcp/agent_info.h"
 
 _Static_assert(
     sizeof(struct lease) == offsetof(struct lease, texts) + LEASE_TEXTS * sizeof(struct bytes),
@@ -104,6 +105,22 @@ size_t lease_digest_form(const struct lease *l, uint8_t *out)
     LEASE_STORED_MAP(LEASE_ATTRIBUTE_NONE, WRITE_LATER_TEXT, WRITE_LATER_NUMBER, WRITE_LATER_NUMBER)
     ensure(!w.overrun);
     return n;
+}
+
+static bool has_same_item(struct bytes agent_info, struct bytes other, uint8_t code)
+{
+    struct bytes a = { .n = 0 }, b = { .n = 0 };
+
+    (void)agent_info_find(agent_info, code, &a);
+    (void)agent_info_find(other, code, &b);
+    return bytes_equal(a, b);
+}
+
+bool lease_is_same_port(struct bytes agent_info, struct bytes other)
+{
+    return bytes_equal(agent_info, other) ||
+           (has_same_item(agent_info, other, AGENT_INFO_CIRCUIT_ID) &&
+            has_same_item(agent_info, other, AGENT_INFO_REMOTE_ID));
 }
 
 size_t lease_text_bytes(const struct lease *l)

@@ -122,6 +122,9 @@ struct bytes lease_agent_info(
     struct ip4 relay,
     struct bytes agent_info);
 
+/* Returns whether two values of option 82 have the same Circuit ID and Remote ID. */
+bool lease_is_same_port(struct bytes agent_info, struct bytes other);
+
 /* Serializes all fields of @l canonically into @out, for the state digest. Returns the length. */
 enum { LEASE_DIGEST_MAX = sizeof(struct lease_numbers) + LEASE_TEXTS * (2 + UINT8_MAX) };
 

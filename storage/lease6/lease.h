@@ -91,6 +91,12 @@ struct bytes client6_switch(const struct client6 *c);
 /* Returns a hash of the circuit of @c, which with @by_switch includes its switch; 0: it has none. */
 uint64_t client6_circuit(const struct client6 *c, bool by_switch);
 
+/* Returns whether both have the same Interface-ID and Remote-ID. */
+static inline bool client6_is_same_port(const struct client6 *a, const struct client6 *b)
+{
+    return bytes_equal(a->interface_id, b->interface_id) && bytes_equal(a->remote_id, b->remote_id);
+}
+
 /* Returns true if @l is self-consistent and all lengths are within limits. */
 bool lease6_is_sound(const struct lease6 *l);
 

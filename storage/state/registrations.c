@@ -1,24 +1,29 @@
 #include "storage/state/registrations.h"
 
-#include "storage/db/lease_store.h"
 #include "storage/lease6/registration.h"
+#include "storage/state/history.h"
 #include "storage/state/naming.h"
 
 /* ---- changes */
 
-/* Moves @row into the history, and ends its DNS name. */
-static int end(const struct apply_context *a, const struct lease6 *row, enum binding_end how)
+static struct history_row ended_row(
+    const struct apply_context *a, const struct lease6 *row, enum binding_end how)
 {
-    struct store *s = a->s;
     const bool has_expired = !instant_before(a->now, row->expires_at);
-    const struct history_row ended = {
-        .number = state_next_history_id(s),
+
+    return (struct history_row){
         .lease6 = row,
         .is_registration = true,
         .end = has_expired ? BINDING_EXPIRED : how,
         .at = has_expired ? row->expires_at : a->now,
     };
-    int r = lease_store_put_history(s->db, &ended);
+}
+
+/* Moves @row into the history, and ends its DNS name. */
+static int end(const struct apply_context *a, const struct lease6 *row, enum binding_end how)
+{
+    struct store *s = a->s;
+    int r = history_put(s, ended_row(a, row, how));
 
     r = r == 0 ? rows_delete(s->db, ROWS_REGISTRATION, row) : r;
     deferral_note_lease(&s->deferral, NULL, a->now);
@@ -30,11 +35,21 @@ static int end(const struct apply_context *a, const struct lease6 *row, enum bin
 static int put(const struct apply_context *a, const struct registration_verdict *v)
 {
     struct store *s = a->s;
-    const struct lease6 row =
+    struct lease6 row =
         registration_row(v, &a->c->register6, (struct change6){ a->now, a->c->origin });
-    const int r = rows_put(s->db, ROWS_REGISTRATION, &row);
+    const bool is_relocated = v->is_own && a->level >= LEVEL_OF_TRUE_HISTORY &&
+                              !client6_is_same_port(&v->old.client, &row.client);
+    int r = 0;
 
-    deferral_note_lease(&s->deferral, v->is_own ? &v->old.period : NULL, a->now);
+    if (is_relocated) {
+        struct history_row before = ended_row(a, &v->old, BINDING_MOVED);
+
+        before.cause = before.end == BINDING_MOVED ? "relocated" : NULL;
+        row.started_at = a->now;
+        r = history_put(s, before);
+    }
+    r = r == 0 ? rows_put(s->db, ROWS_REGISTRATION, &row) : r;
+    deferral_note_lease(&s->deferral, v->is_own && !is_relocated ? &v->old.period : NULL, a->now);
     if (v->is_own) {
         rows_digest(&s->meta.digest, DIGEST_SUBTRACT, ROWS_REGISTRATION, &v->old);
     }

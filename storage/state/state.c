@@ -7,6 +7,7 @@
 #include "base/writer.h"
 #include "storage/db/lease_store.h"
 #include "storage/db/operator_store.h"
+#include "storage/state/history.h"
 #include "storage/store_space.h"
 
 int state_begin(struct store *s)
@@ -55,29 +56,6 @@ void state_count_hold(
     s->n_closed -= old != NULL && lease_period_is_closed(old);
 }
 
-uint64_t state_next_history_id(struct store *s)
-{
-    s->history.first = s->history.first == 0 ? 1 : s->history.first;
-    return ++s->history.last;
-}
-
-static int put_history(
-    struct store *s, const struct lease *old, enum binding_end end, struct instant now)
-{
-    if (end == BINDING_CONTINUES) {
-        return 0;
-    }
-    struct history_row ended = {
-        .number = state_next_history_id(s),
-        .lease = old,
-        .end = end,
-        /* If the client did not end the binding early, it ended at `held_until`. */
-        .at = lease_is_held(old, now) ? now : old->held_until,
-    };
-
-    return lease_store_put_history(s->db, &ended);
-}
-
 int state_put_lease(
     struct store *s,
     const struct lease *old,
@@ -95,7 +73,11 @@ int state_put_lease(
     deferral_note_lease(&s->deferral, is_renewal ? &old->period : NULL, now);
     if (old != NULL) {
         digest_lease(&s->meta.digest, DIGEST_SUBTRACT, old);
-        r = put_history(s, old, end, now);
+        r = history_follow(
+            s,
+            (struct history_row){ .lease = old, .end = end },
+            is_renewal ? &(struct history_row){ .lease = new } : NULL,
+            now);
     }
     digest_lease(&s->meta.digest, DIGEST_ADD, new);
     if (r == 0) {

@@ -153,9 +153,6 @@ int state_put_lease(
     enum binding_end end,
     struct instant now);
 
-/* Allocates and returns the number of the next lease history row. */
-uint64_t state_next_history_id(struct store *s);
-
 /* Assigns the next number to an event, and stores it. Returns 0 or ERR_*. */
 int state_put_event(struct store *s, const struct event_row *row);
 

@@ -1,7 +1,6 @@
 #include "base/check.h"
 #include "base/priority.h"
-#include "storage/db/lease_store.h"
-#include "storage/state/state.h"
+#include "storage/state/history.h"
 
 /* No log entry creates more rows than this, so ids can be derived from the log index. */
 enum { IDS_OF_ENTRY = BATCH_COMMANDS_MAX * ITEMS6_MAX };
@@ -43,18 +42,6 @@ static void require_sound_step(const struct step6 *step, struct instant now)
     require(implies(goes_on, !instant_before(new->held_until, old->held_until)));
 }
 
-static int put_history(struct store *s, const struct step6 *step, struct instant now)
-{
-    const struct history_row ended = {
-        .number = state_next_history_id(s),
-        .lease6 = step->old,
-        .end = step->end,
-        .at = lease6_is_held(step->old, now) ? now : step->old->held_until,
-    };
-
-    return lease_store_put_history(s->db, &ended);
-}
-
 static uint64_t next_id(struct state6 *v6, uint64_t index)
 {
     v6->last_id = v6->last_id < index * IDS_OF_ENTRY ? index * IDS_OF_ENTRY : v6->last_id + 1;
@@ -67,7 +54,13 @@ int state_put_lease6(struct store *s, const struct step6 *step, uint64_t index, 
     const bool is_renewal = step->end == BINDING_CONTINUES && step->old != NULL &&
                             step->old->state == LEASE_BOUND && step->new != NULL &&
                             step->new->state == LEASE_BOUND;
-    int r = step->end == BINDING_CONTINUES ? 0 : put_history(s, step, now);
+    int r = step->old == NULL
+                ? 0
+                : history_follow(
+                      s,
+                      (struct history_row){ .lease6 = step->old, .end = step->end },
+                      is_renewal ? &(struct history_row){ .lease6 = step->new } : NULL,
+                      now);
 
     require(s->in_transaction);
     require_sound_step(step, now);

@@ -172,6 +172,13 @@ static struct bytes saved_loans(void *data)
     return n->log.saved_loans(n->log.data);
 }
 
+static struct instant wall_clock(void *data)
+{
+    struct node *n = data;
+
+    return n->log.wall_clock(n->log.data);
+}
+
 struct proposer_ops node_log_ops(struct node *n)
 {
     n->log = proposer_ops_of(n->replica);
@@ -188,6 +195,7 @@ struct proposer_ops node_log_ops(struct node *n)
         .set_lent_until = set_lent_until,
         .save_loans = save_loans,
         .saved_loans = saved_loans,
+        .wall_clock = wall_clock,
         .claim = claim,
         .cancel_claim = cancel_claim,
     };

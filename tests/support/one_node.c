@@ -313,6 +313,7 @@ int one_node_restart(struct one_node *o)
         .set_lent_until = set_lent_until,
         .save_loans = save_loans,
         .saved_loans = saved_loans,
+        .wall_clock = o->has_wall_clock ? cluster_time : NULL,
     };
 
     o->saving = NULL;

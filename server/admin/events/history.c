@@ -4,6 +4,7 @@
 
 #include "base/err.h"
 #include "server/admin/common/handler.h"
+#include "server/admin/events/history_gaps.h"
 #include "server/admin/events/history_sql.h"
 #include "server/admin/leases/dns_names.h"
 #include "server/admin/leases/lent_overlay.h"
@@ -278,8 +279,12 @@ static void answer_history(
                               dns_names_add(request, answer, t.rows[LEASE_IPV6])
                           ? find_refused(request, answer, w)
                           : NULL;
+    json_t *gaps =
+        refused == NULL ? NULL : history_gaps(request, answer, w->is_past ? &w->at : NULL);
 
-    if (refused != NULL) {
+    if (gaps == NULL) {
+        json_decref(refused);
+    } else {
         json_t *rows = merge(&t);
         bool is_cut =
             t.is_truncated || json_integer_value(json_object_get(w->found, "total")) > MACHINES_MAX;
@@ -288,7 +293,7 @@ static void answer_history(
             answer,
             MHD_HTTP_OK,
             json_pack(
-                "{s:o, s:b, s:n, s:o, s:o, s:o*}",
+                "{s:o, s:b, s:n, s:o, s:o, s:o, s:o*}",
                 "columns",
                 t.columns != NULL ? json_incref(t.columns) : json_array(),
                 "truncated",
@@ -298,6 +303,8 @@ static void answer_history(
                 rows,
                 "refused",
                 refused,
+                "gaps",
+                gaps,
                 "ipv6",
                 t.has_v6 ? json_true() : NULL));
     }

@@ -190,7 +190,7 @@ char *history_sql(const struct history_wanted *w, enum lease_family family)
     if (w->is_past) {
         (void)fprintf(
             sql,
-            " AND started_at_ms <= %lld AND (ended_at_ms IS NULL OR ended_at_ms > %lld)",
+            " AND started_at_ms <= %lld AND coalesce(ended_at_ms, expires_at_ms, 9e15) > %lld",
             (long long)w->at.ms,
             (long long)w->at.ms);
     }

@@ -22,8 +22,9 @@ enum {
 #define WALL(column)                                                               \
     column " + coalesce((SELECT offset_ms FROM wall WHERE since_ms <= " column " " \
            "ORDER BY since_ms DESC LIMIT 1), 0) AS " column
-#define HISTORY_TIMES WALL("started_at_ms") ", " WALL("renewed_at_ms") ", " WALL("ended_at_ms")
-#define EVENT_TIME    WALL("at_ms")
+#define HISTORY_TIMES \
+    WALL("started_at_ms") ", " WALL("renewed_at_ms") ", " WALL("ended_at_ms") ", until_ms"
+#define EVENT_TIME WALL("at_ms")
 
 struct story {
     json_t *entries;
@@ -140,7 +141,9 @@ static void add_past(struct story *s, const json_t *row)
     if (member_number(row, "is_registration") != 0) {
         add_registration(s, row);
     } else {
-        add_lease_period(s, row, member_number(row, "ended_at_ms"));
+        const int64_t until_ms = member_number(row, "until_ms");
+
+        add_lease_period(s, row, until_ms != 0 ? until_ms : member_number(row, "ended_at_ms"));
     }
 }
 
@@ -231,7 +234,10 @@ static void write_past(FILE *sql, const json_t *ids)
     (void)fputs(
         "SELECT * FROM (SELECT id, address AS address_n, address6 AS address, prefix_length, node, "
         "address6 IS NOT NULL AND iaid IS NULL AS is_registration, "
-        "reason, " HISTORY_TIMES " FROM lease_history WHERE id IN (0",
+        "reason, " HISTORY_TIMES " FROM lease_history "
+        /* not the earlier parts of a lease that another row has from its start */
+        "WHERE (cause IS NULL OR reason <> 'moved' AND cause NOT IN ('relocated', 'continued')) "
+        "AND id IN (0",
         sql);
     for (size_t i = 0; i < json_array_size(ids); i++) {
         (void)fprintf(sql, ",%lld", (long long)json_integer_value(json_array_get(ids, i)));

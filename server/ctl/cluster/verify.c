@@ -75,6 +75,7 @@ static bool check_members(const json_t *answer, bool prints)
     }
     if (t != NULL) {
         table_print(t, stdout, table_terminal_width(stdout));
+        (void)puts("the lease history is not compared: the digest does not cover it");
     }
     (void)table_free(t);
     return are_good;

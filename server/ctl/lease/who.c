@@ -70,6 +70,71 @@ static bool make_query(
     return true;
 }
 
+/* The views judge by the last log entry, which is old on an idle node or without quorum. */
+static void end_expired(json_t *rows)
+{
+    const json_int_t now_ms = (json_int_t)time(NULL) * 1000;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        json_t *row = json_array_get(rows, i);
+        json_t *expiry = json_object_get(row, "expires_at_ms");
+
+        if (json_is_integer(expiry) && json_integer_value(expiry) <= now_ms) {
+            (void)json_object_set(row, "ended_at", json_object_get(row, "expires_at"));
+            (void)json_object_set(row, "ended_at_ms", expiry);
+            (void)json_object_set_new(row, "reason", json_string("expired"));
+        }
+    }
+}
+
+static void print_gap(const json_t *gap)
+{
+    const char *reason = member_text(gap, "reason");
+    json_t *from = row_time(gap, "started_at"), *until = row_time(gap, "ended_at");
+    const char *first = from == NULL ? "" : json_string_value(from);
+    const char *last = until == NULL ? "" : json_string_value(until);
+    json_t *text = NULL;
+
+    if (last[0] == '\0') {
+        text = json_sprintf(
+            "this node has no quorum: since %s UTC, its history lacks what other nodes have given, "
+            "and "
+            "the ended leases and port changes that it stores when quorum is back",
+            first);
+    } else if (first[0] == '\0') {
+        text = json_sprintf("leases that ended before %s UTC may have been deleted", last);
+    } else if (strcmp(reason, "unrecorded") == 0) {
+        text = json_sprintf(
+            "the history has a gap from %s to %s UTC: it lacks any lease that node %lld gave "
+            "without "
+            "quorum",
+            first,
+            last,
+            (long long)member_number(gap, "node"));
+    } else {
+        text = json_sprintf(
+            "the history has a gap from %s to %s UTC: the cluster was recovered or restored",
+            first,
+            last);
+    }
+    (void)fflush(stdout);
+    table_print_error("note: ", text == NULL ? reason : json_string_value(text));
+    json_decref(text);
+    json_decref(from);
+    json_decref(until);
+}
+
+/* Prints the gaps around the moment in question, or else the latest one. */
+static void print_gaps(const json_t *gaps, bool is_past)
+{
+    for (size_t i = 0; i < json_array_size(gaps) && (is_past || i == 0); i++) {
+        print_gap(json_array_get(gaps, i));
+    }
+    if (!is_past && json_array_size(gaps) > 1) {
+        table_print_error("note: ", "the SQL view history_gaps has the earlier gaps");
+    }
+}
+
 static void print_rows(const json_t *rows, enum table_format format)
 {
     struct table *t = table_new(headings, ARRAY_LENGTH(headings));
@@ -317,9 +382,10 @@ static void print_found(const struct ctl_line *line, const char *text, bool is_a
 static void print_answer(
     const struct ctl_line *line, const struct node_response *answer, enum table_format format)
 {
-    const json_t *rows = json_object_get(answer->body, "history");
+    json_t *rows = json_object_get(answer->body, "history");
     bool is_past = line->values[CTL_OPTION_AT] != NULL;
 
+    end_expired(rows);
     if (format == TABLE_JSON) {
         (void)json_dumpf(rows, stdout, JSON_INDENT(1) | JSON_ENSURE_ASCII);
         (void)putchar('\n');
@@ -331,6 +397,7 @@ static void print_answer(
         print_client(line, only_holder(rows));
     }
     print_refused(answer, format, is_past);
+    print_gaps(json_object_get(answer->body, "gaps"), is_past);
     if (json_is_true(json_object_get(answer->body, "truncated"))) {
         (void)fflush(stdout);
         table_print_error(

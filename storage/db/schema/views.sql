@@ -15,6 +15,7 @@
 DROP VIEW IF EXISTS leases;
 DROP VIEW IF EXISTS active_leases;
 DROP VIEW IF EXISTS history;
+DROP VIEW IF EXISTS history_gaps;
 DROP VIEW IF EXISTS reservations;
 DROP VIEW IF EXISTS blocks;
 DROP VIEW IF EXISTS block_rows;
@@ -90,7 +91,8 @@ FROM leases
 WHERE state = 'bound'
     AND (expires_at_ms IS NULL OR expires_at_ms > (SELECT cluster_time_ms FROM cluster));
 
--- Who had an address from when to when. Current bindings have no end and no reason.
+-- Who had an address from when to when (storage/state/history.h). Running leases have no end and no reason. The row of a
+-- lease stays bound until its hold ends.
 CREATE VIEW history AS
 SELECT
     printf('%d.%d.%d.%d', h.address >> 24, h.address >> 16 & 255, h.address >> 8 & 255, h.address & 255) AS address,
@@ -120,23 +122,52 @@ SELECT
     h.address AS address_n,
     (SELECT CAST(b.comment AS TEXT) FROM label AS b -- by MAC address, else by client identifier
         WHERE (b.kind = 'hw-address' AND b.value = h.hw_address) OR (b.kind = 'client-id' AND b.value = h.client_key)
-        ORDER BY b.kind DESC LIMIT 1) AS label
+        ORDER BY b.kind DESC LIMIT 1) AS label,
+    strftime('%Y-%m-%dT%H:%M:%fZ', h.expires_at_wall / 1000.0, 'unixepoch') AS expires_at,
+    h.expires_at_wall AS expires_at_ms
 FROM (SELECT *,
-    started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
-    renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS renewed_at_wall,
-    ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS ended_at_wall
+    coalesce(from_ms, started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS started_at_wall,
+    min(max(renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
+        coalesce(from_ms, 0)), coalesce(until_ms, 0x7fffffffffffffff)) AS renewed_at_wall,
+    coalesce(until_ms, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS ended_at_wall,
+    expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS expires_at_wall
 FROM (
     SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
-        renewed_at_ms, ended_at_ms, reason, hw_address
+        renewed_at_ms, hw_address, ended_at_ms, coalesce(cause, reason) AS reason, from_ms, until_ms, NULL AS expires_at_ms
     FROM lease_history
     WHERE address6 IS NULL
     UNION ALL
     SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
-        renewed_at_ms, NULL, NULL, hw_address
+        renewed_at_ms, hw_address, iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL),
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), iif(state = 'bound', 'expired', 'revoked'), NULL),
+        (SELECT s.since_ms FROM history_since AS s WHERE s.address = CAST(lease.address AS TEXT)), NULL,
+        iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL)
     FROM lease
-    WHERE state = 'bound' OR state = 'revoked'
+    WHERE (state = 'bound' OR state = 'revoked')
+        AND NOT EXISTS (SELECT 1 FROM history_since AS s WHERE s.address = CAST(lease.address AS TEXT) -- nothing is left of it
+            AND s.since_ms >= expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0))
 )) AS h
 LEFT JOIN meta ON meta.rowid = 0;
+
+-- The times of which the history may lack leases. Rows are deleted only among the oldest 4096 (THIN_MAX), in the order of
+-- ended_at_ms, so all is there after the row that follows the last hole.
+CREATE VIEW history_gaps AS
+SELECT
+    reason,
+    node,
+    strftime('%Y-%m-%dT%H:%M:%fZ', from_ms / 1000.0, 'unixepoch') AS started_at,
+    strftime('%Y-%m-%dT%H:%M:%fZ', until_ms / 1000.0, 'unixepoch') AS ended_at,
+    from_ms AS started_at_ms,
+    until_ms AS ended_at_ms
+FROM (
+    SELECT 'unrecorded' AS reason, node, from_ms, until_ms FROM history_gap
+    UNION ALL
+    SELECT 'recovered', NULL, window_from_ms, window_until_ms FROM recovery
+    UNION ALL
+    SELECT 'deleted', NULL, NULL, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)
+    FROM (SELECT ended_at_ms FROM (SELECT id, ended_at_ms FROM lease_history ORDER BY id LIMIT 4097) AS h
+        WHERE id > 1 AND NOT EXISTS (SELECT 1 FROM lease_history WHERE id = h.id - 1) ORDER BY id DESC LIMIT 1)
+);
 
 -- A reservation matches a client that has every identifier it specifies.
 CREATE VIEW reservations AS

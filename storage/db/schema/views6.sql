@@ -105,24 +105,36 @@ SELECT
     h.ended_at_wall AS ended_at_ms,
     (SELECT CAST(b.comment AS TEXT) FROM label AS b
         WHERE (b.kind = 'hw-address' AND b.value = h.hw_address) OR (b.kind = 'client-id' AND b.value = h.duid)
-        ORDER BY b.kind DESC LIMIT 1) AS label
+        ORDER BY b.kind DESC LIMIT 1) AS label,
+    strftime('%Y-%m-%dT%H:%M:%fZ', h.expires_at_wall / 1000.0, 'unixepoch') AS expires_at,
+    h.expires_at_wall AS expires_at_ms
 FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
-    started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS started_at_wall,
-    renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS renewed_at_wall,
-    ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS ended_at_wall
+    coalesce(from_ms, started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS started_at_wall,
+    min(max(renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
+        coalesce(from_ms, 0)), coalesce(until_ms, 0x7fffffffffffffff)) AS renewed_at_wall,
+    coalesce(until_ms, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS ended_at_wall,
+    expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS expires_at_wall
 FROM (
     SELECT address6 AS address, prefix_length, network, client_key AS duid, iaid, hw_address, hostname, circuit_id AS interface_id,
-        remote_id, node, started_at_ms, renewed_at_ms, ended_at_ms, reason
+        remote_id, node, started_at_ms, renewed_at_ms, ended_at_ms, coalesce(cause, reason) AS reason, from_ms, until_ms,
+        NULL AS expires_at_ms
     FROM lease_history
     WHERE address6 IS NOT NULL
     UNION ALL
     SELECT address, length, CAST(network AS TEXT), duid, iaid, hw_address, hostname, interface_id,
-        nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms, NULL, NULL
+        nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms,
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL),
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), iif(state = 1, 'expired', 'revoked'), NULL),
+        (SELECT s.since_ms FROM history_since AS s WHERE s.address = lease6.address), NULL,
+        iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), nullif(expires_at_ms, 0x7fffffffffffffff), NULL)
     FROM lease6
-    WHERE state = 1 OR state = 5
+    WHERE (state = 1 OR state = 5)
+        AND NOT EXISTS (SELECT 1 FROM history_since AS s WHERE s.address = lease6.address -- nothing is left of it
+            AND s.since_ms >= expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0))
     UNION ALL
     SELECT address, 128, CAST(network AS TEXT), duid, NULL, hw_address, hostname, interface_id,
-        nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms, NULL, NULL
+        nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms, NULL, NULL, NULL, NULL,
+        nullif(expires_at_ms, 0x7fffffffffffffff)
     FROM registration
 )) AS h
 LEFT JOIN meta ON meta.rowid = 0;

@@ -1,0 +1,184 @@
+#include "storage/state/history.h"
+
+#include "base/check.h"
+#include "storage/state/apply.h"
+
+enum { GAPS_KEPT = 1000 };
+
+/* The `cause` of a row, by enum stay_end. */
+static const char *const causes[] = {
+    [STAY_EXPIRED] = "expired",     [STAY_RELEASED] = "released",   [STAY_DECLINED] = "declined",
+    [STAY_RELOCATED] = "relocated", [STAY_CONTINUED] = "continued",
+};
+
+static struct instant earlier(struct instant a, struct instant b)
+{
+    return instant_before(a, b) ? a : b;
+}
+
+static const struct lease_period *period_of(const struct history_row *row)
+{
+    return row->lease != NULL ? &row->lease->period : &row->lease6->period;
+}
+
+int history_put(struct store *s, struct history_row row)
+{
+    s->history.first = s->history.first == 0 ? 1 : s->history.first;
+    row.number = ++s->history.last;
+    return lease_store_put_history(s->db, &row);
+}
+
+/* Returns the wall time from which @row is not in the history yet. `from` has been read. */
+static struct instant start_of(const struct store *s, const struct history_row *row)
+{
+    return row->from.ms != 0 ? row->from : wall_of(&s->wall, period_of(row)->started_at);
+}
+
+/* Stores the part of the lease @row before the wall time @until. Its history goes on at @since. */
+static int cut(struct store *s, struct history_row row, struct instant until, struct instant since)
+{
+    const struct instant expiry = wall_of(&s->wall, period_of(&row)->expires_at);
+    int r = 0;
+
+    row.end = BINDING_MOVED;
+    row.cause = instant_before(until, expiry) ? row.cause : causes[STAY_EXPIRED];
+    row.until = earlier(until, expiry);
+    store_end_deferral(s);
+    if (instant_before(start_of(s, &row), row.until)) {
+        r = history_put(s, row);
+    }
+    return r == 0 ? lease_store_put_since(s->db, &row, since) : r;
+}
+
+static int follow_renewal(
+    struct store *s, struct history_row old, const struct history_row *next, struct instant now)
+{
+    const struct lease_period *t = period_of(&old);
+    const bool has_lapsed =
+        instant_before(t->expires_at, now) && instant_before(now, period_of(next)->expires_at);
+
+    if (!has_lapsed && lease_store_is_same_port(&old, next)) {
+        return 0;
+    }
+
+    const struct instant wall = wall_of(&s->wall, now);
+    const int r = lease_store_find_since(s->db, &old, &old.from);
+
+    old.at = now;
+    old.cause = causes[STAY_RELOCATED];
+    return r == 0 ? cut(s, old, wall, wall) : r;
+}
+
+static int follow_end(struct store *s, struct history_row old, struct instant now)
+{
+    const struct instant expiry = period_of(&old)->expires_at;
+    int r = lease_store_find_since(s->db, &old, &old.from);
+
+    if (instant_before(expiry, old.at)) {
+        old.until = earlier(wall_of(&s->wall, expiry), wall_of(&s->wall, now));
+        old.end =
+            old.end == BINDING_TAKEN || old.end == BINDING_REVOKED ? old.end : BINDING_EXPIRED;
+    }
+    if (r != 0 || old.from.ms == 0) {
+        return r == 0 ? history_put(s, old) : r;
+    }
+    r = lease_store_put_since(s->db, &old, (struct instant){ 0 });
+    return r == 0 && instant_before(old.from, wall_of(&s->wall, expiry)) ? history_put(s, old) : r;
+}
+
+int history_follow(
+    struct store *s, struct history_row old, const struct history_row *next, struct instant now)
+{
+    const struct lease_period *t = period_of(&old);
+
+    if (old.end == BINDING_CONTINUES && next == NULL) {
+        return 0;
+    }
+    old.at = lease_period_is_held(t, now) ? now : t->held_until;
+    if (!levels_has(&s->levels, FEATURE_TRUE_HISTORY, s->meta.applied_index + 1)) {
+        return next == NULL ? history_put(s, old) : 0;
+    }
+    return next == NULL ? follow_end(s, old, now) : follow_renewal(s, old, next, now);
+}
+
+/* ---- What a node has given without quorum */
+
+/* Finds the stored lease that has the address and the client of @stay. */
+static bool find_stored(
+    const struct store *s, const struct history_row *stay, struct lease *l, struct lease6 *l6)
+{
+    if (stay->lease != NULL) {
+        return lease_table_find(s->leases, stay->lease->address, l) && l->state == LEASE_BOUND &&
+               bytes_equal(l->client_key, stay->lease->client_key);
+    }
+    return lease6_table_find(s->v6.leases, stay->lease6->prefix, l6) && l6->state == LEASE_BOUND &&
+           lease6_is_of(l6, &stay->lease6->client, stay->lease6->iaid, false);
+}
+
+/* Stores @stay, and keeps it from overlapping the stored lease that it has renewed. */
+static int put_stay(struct store *s, struct history_row stay)
+{
+    struct lease l;
+    struct lease6 l6;
+    struct history_row stored = { .lease = stay.lease == NULL ? NULL : &l,
+                                  .lease6 = stay.lease == NULL ? &l6 : NULL,
+                                  .at = stay.at };
+
+    if (!find_stored(s, &stay, &l, &l6)) {
+        return history_put(s, stay);
+    }
+
+    const bool is_same_port = lease_store_is_same_port(&stored, &stay);
+    int r = lease_store_find_since(s->db, &stored, &stored.from);
+    const struct instant since = start_of(s, &stored);
+
+    if (!instant_before(stay.from, wall_of(&s->wall, period_of(&stored)->renewed_at))) {
+        const struct instant expiry = wall_of(&s->wall, period_of(&stored)->expires_at);
+        /* The rest of the stored lease would name a port that the client has left. */
+        const bool is_left = !is_same_port && !instant_is_never(expiry);
+
+        stored.cause = causes[is_same_port ? STAY_CONTINUED : STAY_RELOCATED];
+        r = r == 0
+                ? cut(s, stored, stay.from, is_left ? instant_max(expiry, stay.until) : stay.until)
+                : r;
+    } else if (is_same_port && instant_before(since, stay.until)) {
+        stay.until = since; /* the majority has answered the client since */
+        stay.cause = causes[STAY_CONTINUED];
+    }
+    return r == 0 && instant_before(stay.from, stay.until) ? history_put(s, stay) : r;
+}
+
+int apply_put_stay(const struct apply_context *a, struct result *result)
+{
+    const struct put_stay_command *c = &a->c->put_stay;
+    const struct lease_period t = {
+        .started_at = earlier(wall_to_cluster(&a->s->wall, c->from), a->now),
+        .renewed_at = earlier(wall_to_cluster(&a->s->wall, c->renewed_at), a->now),
+        .node = a->c->origin,
+    };
+    struct lease l;
+    struct lease6 l6;
+    struct history_row stay = lease_store_row_of_stay(c, &l, &l6);
+
+    result->outcome = OUTCOME_DONE;
+    l.period = l6.period = t;
+    stay.end = BINDING_EXPIRED;
+    stay.at = a->now;
+    stay.cause = causes[c->end];
+    return put_stay(a->s, stay);
+}
+
+int apply_put_gap(const struct apply_context *a, struct result *result)
+{
+    struct db *db = a->s->db;
+    int r = 0;
+
+    result->outcome = OUTCOME_DONE;
+    db_bind_null(db, STATEMENT_GAP_PUT, 1);
+    db_bind_integer(db, STATEMENT_GAP_PUT, 2, a->c->origin);
+    db_bind_integer(db, STATEMENT_GAP_PUT, 3, a->c->put_gap.from.ms);
+    db_bind_integer(db, STATEMENT_GAP_PUT, 4, a->c->put_gap.until.ms);
+    r = db_run(db, STATEMENT_GAP_PUT);
+    db_bind_integer(db, STATEMENT_GAP_TRIM, 1, GAPS_KEPT);
+    return r == 0 ? db_run(db, STATEMENT_GAP_TRIM) : r;
+}

@@ -1,0 +1,24 @@
+#ifndef STORAGE_STATE_HISTORY_H
+#define STORAGE_STATE_HISTORY_H
+
+#include "storage/db/lease_store.h"
+#include "storage/state/state.h"
+
+/*
+ * Writes the lease history of both families. Private to storage/.
+ *
+ * From FEATURE_TRUE_HISTORY on, a row is a time in which one client had a running lease on one
+ * port. The row of a lease outlives that: its client may appear on another port, or return within
+ * the hold after the lease has run out. The history then gets the part that is over, and the table
+ * `history_since` the start of the next. No lease, hold or outcome depends on either.
+ */
+
+/* Follows the change of a lease from @old to @next at @now. @next is NULL unless it is a renewal.
+ * Returns 0 or ERR_*. */
+int history_follow(
+    struct store *s, struct history_row old, const struct history_row *next, struct instant now);
+
+/* Stores @row as it is, under the next number. Returns 0 or ERR_*. */
+int history_put(struct store *s, struct history_row row);
+
+#endif

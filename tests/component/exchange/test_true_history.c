@@ -1,0 +1,306 @@
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "server/exchange/stays.h"
+#include "storage/db/query.h"
+#include "support/lasting_case.h"
+
+/* The lease history names each port, ends with the lease, and has what a lone node has given. */
+
+#define POOLS                                                                        \
+    "lease-time: 2h\nheadroom: 16h\n" SERVE "\nnetworks:\n- name: lan\n  subnets:\n" \
+    "  - {subnet: 192.168.1.0/24, conflict-detection: no,\n"                         \
+    "     pools: [{range: 192.168.1.100-192.168.1.119}]}\n"                          \
+    "  ipv6: {registration: yes,\n"                                                  \
+    "    subnets: [{subnet: 'fd00:1::/64', pools: [{range: '::100-::113'}]}]}\n"
+
+enum { MINUTE_MS = 60000, ANSWER_MAX = 500 };
+
+static struct instant began;
+
+static int setup_history(void **state)
+{
+    (void)state;
+    begin_lasting_runs(POOLS);
+    node.has_wall_clock = true;
+    assert_int_equal(one_node_restart(&node), 0);
+    began = node.cluster_time;
+    return 0;
+}
+
+static void skip_columns(void *data, unsigned n, const char *const *names)
+{
+    (void)data, (void)n, (void)names;
+}
+
+static bool keep_cell(void *data, unsigned n, const struct query_cell *cells)
+{
+    (void)snprintf(data, ANSWER_MAX, "%s", n > 0 && cells[0].text != NULL ? cells[0].text : "");
+    return true;
+}
+
+/* Returns the @label and the minutes of each row of @view. */
+static const char *rows_of(const char *view, const char *label)
+{
+    static const struct query_limits limits = { .rows = 1, .ms = 60000 };
+    static char answer[ANSWER_MAX];
+    const struct query_sink sink = { answer, skip_columns, keep_cell };
+    char path[64], sql[500], error[QUERY_ERROR_MAX];
+
+    (void)snprintf(path, sizeof path, "%s/leases.db", node.dir);
+    (void)snprintf(
+        sql,
+        sizeof sql,
+        "SELECT group_concat(printf('%%s %%d-%%s %%s', %s, (started_at_ms - %lld) / 60000, "
+        "(ended_at_ms - %lld) / 60000, reason), ', ') "
+        "FROM (SELECT * FROM %s ORDER BY started_at_ms)",
+        label,
+        (long long)began.ms,
+        (long long)began.ms,
+        view);
+    assert_int_equal(store_commit(node.store), 0);
+    assert_int_equal(query_run(path, sql, &limits, &sink, error), 0);
+    return answer;
+}
+
+static void pass(unsigned minutes)
+{
+    one_node_wait(&node, (int64_t)minutes * MINUTE_MS);
+    exchanges_tick(node.exchanges);
+}
+
+static void settle(void)
+{
+    one_node_saved(&node, true); /* the write that is under way, and the next */
+    one_node_saved(&node, true);
+    one_node_commit(&node);
+}
+
+/* Client 1 requests @address, or an offered one, on the port with a one-letter name. */
+static struct ip4 ask4(char port, struct ip4 address)
+{
+    const char option[] = { 1, 1, port };
+    struct client_message m = { .type = MESSAGE_REQUEST, .client = 1, .wanted = address };
+
+    if (ip4_is_any(address)) {
+        m = client_selecting(1, client_get_offer(&node, 1), id1);
+    }
+    m.agent_info = bytes_of(option, sizeof option);
+
+    const unsigned n_sent = node.n_sent;
+
+    (void)client_send(&node, m);
+    (void)site6_wait(&node, 500);
+    settle();
+    assert_int_equal(node.n_sent, n_sent + 1);
+    return m.wanted;
+}
+
+static void send6(struct client_message6 m, const char *port)
+{
+    const unsigned n_sent = node.n_sent;
+
+    m.link = "fd00:1::1";
+    m.line = port;
+    (void)site6_exchange(&node, m);
+    for (unsigned i = 0; i < 20 && node.n_sent == n_sent; i++) {
+        (void)site6_wait(&node, 250);
+        settle();
+    }
+    assert_int_equal(node.n_sent, n_sent + 1);
+}
+
+static struct last_reply6 get6(const char *port)
+{
+    send6(MSG6(SOLICIT, 1, .na = ""), port);
+
+    const struct last_reply6 offer = site6_last_reply(&node);
+
+    send6(MSG6(REQUEST, 1, .na = offer.address), port);
+    return offer;
+}
+
+static void reunite(void)
+{
+    for (unsigned i = 0; i < 3; i++) {
+        regain_quorum();
+        settle();
+    }
+}
+
+static void expect_both(const char *rows)
+{
+    assert_string_equal(rows_of("history", "circuit_id"), rows);
+    assert_string_equal(rows_of("history6", "interface_id"), rows);
+}
+
+/* The client of each family gets a lease on port a, or asks for it again on @port. */
+static struct ip4 address4;
+static struct last_reply6 lease6;
+
+static void arrive(void)
+{
+    address4 = ask4('a', IP4_ANY);
+    lease6 = get6("a");
+}
+
+static void appear(const char *port)
+{
+    (void)ask4(port[0], address4);
+    send6(MSG6(RENEW, 1, .na = lease6.address), port);
+}
+
+TEST(each_port_has_a_row_and_a_renewal_has_none)
+{
+    arrive();
+    pass(10);
+    appear("a");
+    assert_int_equal(client_send(&node, client_renewing(1, address4)), 0);
+    settle();
+    expect_both("a 0- ");
+    pass(10);
+    appear("b");
+    pass(10);
+    appear("a");
+    expect_both("a 0-20 relocated, b 20-30 relocated, a 30- ");
+    assert_true(machine_row(address4)->started_at.ms < began.ms + MINUTE_MS);
+}
+
+TEST(a_row_ends_with_the_lease_while_the_hold_lasts_and_afterwards)
+{
+    arrive();
+    pass(180);
+    (void)tend(ALL_VOUCH);
+    assert_int_equal(machine_row(address4)->state, LEASE_BOUND);
+    expect_both("a 0-120 expired");
+    pass(17 * 60);
+    tend_all();
+    assert_int_equal(machine_row(address4)->state, LEASE_EXPIRED);
+    expect_both("a 0-120 expired");
+}
+
+TEST(a_client_that_returns_within_its_hold_has_had_no_lease_meanwhile)
+{
+    arrive();
+    pass(180);
+    arrive();
+    expect_both("a 0-120 expired, a 180- ");
+    pass(5);
+    give_back(MESSAGE_RELEASE, 1, address4);
+    pass(5);
+    (void)ask4('c', IP4_ANY);
+    assert_string_equal(
+        rows_of("history", "circuit_id"), "a 0-120 expired, a 180-185 released, c 190- ");
+}
+
+TEST(a_registration_has_a_row_for_each_port)
+{
+    send6(MSG6(ADDR_REG_INFORM, 1, .registers = "fd00:1::abc", .valid = 7200), "a");
+    pass(10);
+    send6(MSG6(ADDR_REG_INFORM, 1, .registers = "fd00:1::abc", .valid = 7200), "b");
+    assert_string_equal(rows_of("address_history6", "interface_id"), "a 0-10 relocated, b 10- ");
+}
+
+TEST(a_guest_of_a_lone_node_is_kept_after_its_lease_has_ended)
+{
+    lose_quorum();
+    arrive();
+    pass(10);
+    appear("b");
+    pass(600);
+    reunite();
+    expect_both("a 0-10 relocated, b 10-70 expired");
+}
+
+TEST(a_stored_lease_ends_where_a_lone_node_saw_its_client_move)
+{
+    arrive();
+    lose_quorum();
+    pass(10);
+    appear("b");
+    pass(10);
+    reunite();
+    expect_both("a 0-10 relocated, b 10-20 continued, b 20- ");
+}
+
+TEST(a_renewal_within_the_stored_lease_adds_no_row_after_an_outage)
+{
+    arrive();
+    lose_quorum();
+    pass(10);
+    appear("a");
+    pass(10);
+    reunite();
+    expect_both("a 0- ");
+}
+
+TEST(a_restart_of_a_lone_node_leaves_a_gap)
+{
+    arrive();
+    assert_int_equal(one_node_restart(&node), 0);
+    reunite();
+    assert_string_equal(rows_of("history_gaps", "node"), "");
+    stay_alone();
+    pass(30);
+    assert_int_equal(one_node_restart(&node), 0);
+    pass(30);
+    reunite();
+    assert_string_equal(rows_of("history_gaps", "node"), "1 0-30 unrecorded");
+}
+
+TEST(the_oldest_of_too_many_stays_become_a_gap)
+{
+    const struct command bind = {
+        .kind = COMMAND_BIND, .bind = { .address = reserved, .client_key = bytes_of_text("x") }
+    };
+    struct stay *open = NULL;
+    struct stays t;
+
+    stays_init(&t);
+    for (int64_t ms = 10; ms <= 10 * (STAYS_MAX + 3); ms += 10) {
+        stays_lend(
+            &t, &open, node.store, &bind, (struct instant){ ms }, (struct instant){ ms + 5 });
+    }
+    assert_int_equal(t.n, STAYS_MAX);
+
+    const struct command c = stay_command(STAILQ_FIRST(&t.queue), 1000);
+
+    assert_int_equal(c.kind, COMMAND_PUT_GAP);
+    assert_int_equal(c.put_gap.from.ms, 1010);
+    assert_int_equal(c.put_gap.until.ms, 1035);
+    free(open);
+    stays_deinit(&t);
+}
+
+TEST(deleted_rows_are_a_gap)
+{
+    const struct command prune = { .kind = COMMAND_PRUNE, .prune.history_through = 1 };
+    const struct ip4 address = ask4('a', IP4_ANY);
+
+    pass(10);
+    (void)ask4('b', address);
+    pass(10);
+    (void)ask4('c', address);
+    assert_string_equal(rows_of("history_gaps", "node"), "");
+    assert_int_equal(one_node_apply(&node, prune), OUTCOME_DONE);
+    assert_string_equal(rows_of("history_gaps", "node"), " 0-20 deleted");
+}
+
+int main(void)
+{
+    static const struct CMUnitTest tests[] = {
+#define CASE(name) cmocka_unit_test_setup_teardown(name, setup_history, exchange_case_teardown)
+        CASE(each_port_has_a_row_and_a_renewal_has_none),
+        CASE(a_row_ends_with_the_lease_while_the_hold_lasts_and_afterwards),
+        CASE(a_client_that_returns_within_its_hold_has_had_no_lease_meanwhile),
+        CASE(a_registration_has_a_row_for_each_port),
+        CASE(a_guest_of_a_lone_node_is_kept_after_its_lease_has_ended),
+        CASE(a_stored_lease_ends_where_a_lone_node_saw_its_client_move),
+        CASE(a_renewal_within_the_stored_lease_adds_no_row_after_an_outage),
+        CASE(a_restart_of_a_lone_node_leaves_a_gap),
+        CASE(the_oldest_of_too_many_stays_become_a_gap),
+        CASE(deleted_rows_are_a_gap),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
