@@ -13,7 +13,7 @@ ROWS = (
     (":leases / 100", "INSERT INTO network SELECT n + 10, 'net' || n"),
     (":leases / 100", "INSERT INTO subnet SELECT 167772160 + n * 256, n + 10, 24"),
     (":leases / 100", "INSERT INTO pool SELECT n + 10, 167772160 + n * 256, 167772170 + n * 256, 167772409 + n * 256"),
-    ("1", "INSERT INTO subnet6 (is_delegation, first_n, last_n, network_id, prefix) SELECT 0, x'00', x'ff', 10, '2001:db8::/32'"),
+    ("1", "INSERT INTO subnet6 SELECT 0, x'00', x'ff', '2001:db8::/32', 10"),
     (":leases", """INSERT INTO lease (address, state, subnet_id, client_key, hw_type, hw_address, started_at_ms, renewed_at_ms,
         expires_at_ms, held_until_ms, node, server_id, relay, hostname, vendor_class, circuit_id, remote_id)
     SELECT address(n), iif(n % 20 = 19, 'expired', iif(n % 1000 = 1, 'declined', 'bound')), address(n) & -256,
@@ -25,16 +25,18 @@ ROWS = (
         started_at_ms, renewed_at_ms, ended_at_ms, reason)
     SELECT address(n + n / :leases + 1), key(n % :leases), 1, mac(n % :leases), CAST('host-' || (n % :leases) AS BLOB),
         CAST('Gi1/0/' || (n % :leases % 48) AS BLOB), CAST('switch-' || (n % :leases / 48) AS BLOB), 1 + n % 3,
-        :now - (31 - n * 30 / :ended) * 86400000, :now - (30 - n * 30 / :ended) * 86400000, :now - (28 - n * 27 / :ended) * 86400000,
+        :now - (31 - n * 30 / :ended) * 86400000, :now - (30 - n * 30 / :ended) * 86400000,
+        :now - (28 - n * 27 / :ended) * 86400000,
         iif(n % 1000 = 7, 'declined', iif(n % 3, 'expired', 'released'))"""),
-    (":leases / 4", """INSERT INTO lease6 (id, address, length, state, iaid, started_at_ms, renewed_at_ms, expires_at_ms, held_until_ms,
-        node, hw_type, hw_source, duid, hw_address, network, address_n)
+    (":leases / 4", """INSERT INTO lease6 (id, address, length, state, iaid, started_at_ms, renewed_at_ms, expires_at_ms,
+        held_until_ms, node, hw_type, hw_source, duid, hw_address, network, address_n)
     SELECT n + 1, printf('2001:db8:%x:%x::', 1 + n / 65535, 1 + n % 65535), iif(n % 10, 128, 64), 1, 1, :now - 3600000, :now,
-        :now + 3600000, :now + 3600000, 1, 1, 2, key(n * 4), mac(n * 4), CAST('net0' AS BLOB), CAST(printf('%016d', n) AS BLOB)"""),
+        :now + 3600000, :now + 3600000, 1, 1, 2, key(n * 4), mac(n * 4), CAST('net0' AS BLOB),
+        CAST(printf('%016d', n) AS BLOB)"""),
     (":leases / 10", """INSERT INTO registration (address, address_n, started_at_ms, renewed_at_ms, expires_at_ms, node, hw_type,
         hw_source, duid, hw_address, network)
-    SELECT printf('2001:db8::%x:%x', 1 + n / 65535, n % 65535), CAST(printf('r%015d', n) AS BLOB), :now, :now, :now + 3600000, 1, 1, 2,
-        key(n * 10), mac(n * 10), CAST('net0' AS BLOB)"""),
+    SELECT printf('2001:db8::%x:%x', 1 + n / 65535, n % 65535), CAST(printf('r%015d', n) AS BLOB), :now, :now,
+        :now + 3600000, 1, 1, 2, key(n * 10), mac(n * 10), CAST('net0' AS BLOB)"""),
     (":leases / 5", """INSERT INTO reservation (id, origin, version, put_at_ms, address, subnet_id, hw_type, hw_address, hostname)
     SELECT n + 10, 'file', 1, :now, address(n * 5) + iif(n % 10, 0, 100), address(n * 5) & -256, 1, mac(n * 5 + (n % 50 = 1)),
         CAST('fixed-' || n AS BLOB)"""),

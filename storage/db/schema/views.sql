@@ -220,7 +220,7 @@ FROM (SELECT *,
 CREATE VIEW block_rows AS
 SELECT
     rtrim(b.kind, '6') AS kind, -- client-id, hw-address, hw-prefix, duid or address
-    CAST(iif(b.kind = 'address6', -- TEXT like an IPv6 address, or a join with one could make no index
+    iif(b.kind = 'address6',
         -- The first of the longest runs of zeroes becomes ::.
         coalesce((SELECT ltrim(substr(b.words, 1, instr(b.words, z.column1) - 1), ':') || '::'
                 || rtrim(substr(b.words, instr(b.words, z.column1) + length(z.column1)), ':')
@@ -232,7 +232,7 @@ SELECT
             substr(b.hex, 1, 2) || ':' || substr(b.hex, 3, 2) || ':' || substr(b.hex, 5, 2) || ':' || substr(b.hex, 7, 2)
             || ':' || substr(b.hex, 9, 2) || ':' || substr(b.hex, 11, 2) || ':' || substr(b.hex, 13, 2) || ':' || substr(b.hex, 15, 2)
             || ':' || substr(b.hex, 17, 2) || ':' || substr(b.hex, 19, 2) || ':' || substr(b.hex, 21, 2) || ':' || substr(b.hex, 23, 2)
-            || ':' || substr(b.hex, 25, 2) || ':' || substr(b.hex, 27, 2) || ':' || substr(b.hex, 29, 2) || ':' || substr(b.hex, 31, 2), ':')))) AS TEXT) AS value,
+            || ':' || substr(b.hex, 25, 2) || ':' || substr(b.hex, 27, 2) || ':' || substr(b.hex, 29, 2) || ':' || substr(b.hex, 31, 2), ':')))) AS value,
     CAST(b.comment AS TEXT) AS comment,
     CAST(b.author AS TEXT) AS author,
     strftime('%Y-%m-%dT%H:%M:%fZ', b.put_at_wall / 1000.0, 'unixepoch') AS put_at,
