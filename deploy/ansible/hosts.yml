@@ -1,4 +1,4 @@
-# Enter your hosts here. Never reuse the number of a node: a replacement gets a new one.
+# Enter your hosts here. leasehold_node counts only with an offline CA; a replacement then needs a number that no node ever had.
 # Two hosts are enough if network.yaml has "without-quorum: serve". A third can be added later.
 leasehold:
   hosts:
@@ -7,5 +7,5 @@ leasehold:
     dhcp3: {ansible_host: 10.0.0.3, leasehold_node: 3} # for a witness, add leasehold_witness: true
   vars:
     leasehold_package: leasehold_0.7.0_amd64.deb
-    leasehold_links: [{interface: eth0, network: lan}]
+    leasehold_interface: eth0
     leasehold_settings: network.yaml

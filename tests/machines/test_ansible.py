@@ -60,7 +60,8 @@ def desk(machines, lab):
 
 def run(desk, *more):
     """Runs the playbook; returns its exit code and what it says."""
-    done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "site.yml", "-e", f"leasehold_program={LEASEHOLD}", *more],
+    done = subprocess.run(["ansible-playbook", "-i", "hosts.yml", "site.yml", "-e", f"leasehold_program={LEASEHOLD}",
+                           "-e", "leasehold_offline_ca=true", *more],
                           cwd=desk,
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=900,
                           env={**os.environ, "ANSIBLE_HOME": f"{desk}/.ansible", "ANSIBLE_PIPELINING": "1", "LC_ALL": "C.UTF-8"})
@@ -119,6 +120,16 @@ def test_three_machines_are_made_by_the_role_and_a_fourth_joins(desk, machines):
     assert play(desk)[:3] == [0, 0, 0] and started_at(machines) == before, "who was there is left alone"
     assert wait_for(lambda: serving(fourth) == [*NODES, NEWCOMER], 30), fourth.log()
     assert play(desk) == [0, 0, 0, 0]
+
+
+def test_a_new_cluster_is_made_by_setup_and_join(desk, machines):
+    usual = ("-e", "leasehold_offline_ca=false")
+    assert all(play(desk, *usual))
+    for machine in machines.values():
+        assert wait_for(lambda m=machine: serving(m) == [*NODES, NEWCOMER], 30), machine.log()
+        assert "192.168.1.100-192.168.1.200" in machine.sh("leasehold settings show")
+        assert ":8443" in machine.sh("leasehold dashboard")
+    assert play(desk, *usual) == [0, 0, 0, 0]
 
 
 def test_one_of_three_is_a_witness(desk, machines):

@@ -208,6 +208,7 @@ def test_a_dead_node_is_replaced(office, install, operations):
     assert wait_for(lambda: serving(first, 1, 3, 4), 20)
     operations.all_used()
     install.all_used("leasehold.openwrt",  # test_missing_disk.py does this
+                     "ansible-playbook",  # tests/install
                      "leasehold.sysusers", "cmake --install", "systemd-sysusers")  # and tests/install these
 
 

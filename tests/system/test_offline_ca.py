@@ -147,4 +147,4 @@ def test_a_lost_cluster_is_made_anew(office, page):
     page.all_used("leasehold init\n", "leasehold init --join", "leasehold init --nodes",  # test_init.py does these
                   "leasehold init --nodes 192.168.1.2,192.168.1.3",  # test_two_nodes.py
                   "192.168.1.3 --witness", "--join 192.168.1.3 --witness", "leasehold init --witness",  # test_witness.py
-                  "apt-get install ./leasehold_*.deb", "ansible-playbook")  # and tests/install these
+                  "apt-get install ./leasehold_*.deb")  # and tests/install this

@@ -6,6 +6,7 @@
 
 #include "proto/level.h"
 #include "server/ctl/api/node_client.h"
+#include "server/ctl/api/settings_text.h"
 #include "server/ctl/cluster/dashboard.h"
 #include "server/ctl/import/import_file.h"
 #include "server/ctl/init/home.h"
@@ -22,9 +23,19 @@
 
 #define RECEIVER_EXPECTED "the URL of an ntfy topic or a webhook, a mail address, or no"
 
+/* Returns whether the only argument is a network.yaml. No old server's file has this ending. */
+static bool has_own_settings(const struct ctl_line *line)
+{
+    const char *ending = line->n_arguments == 1 ? strrchr(line->arguments[0], '.') : NULL;
+
+    return ending != NULL && (strcmp(ending, ".yaml") == 0 || strcmp(ending, ".yml") == 0);
+}
+
 static int read_files(const struct ctl_line *line, const char *charset, struct old_files *files)
 {
-    *files = (struct old_files){ .charset = charset, .set.n = (unsigned)line->n_arguments };
+    *files =
+        (struct old_files){ .charset = charset,
+                            .set.n = has_own_settings(line) ? 0 : (unsigned)line->n_arguments };
     for (unsigned i = 0; i < files->set.n; i++) {
         files->set.at[i].name = line->arguments[i];
     }
@@ -81,6 +92,40 @@ static int plan(
     }
     exit = review_terminal_run(line, files, made == NULL ? "" : made, ret_settings);
     free(made);
+    return exit;
+}
+
+/* Like plan(), for a network.yaml. */
+static int plan_own(
+    const struct ctl_line *line,
+    const struct old_files *files,
+    struct ip4 *ret_own,
+    char **ret_settings)
+{
+    struct settings_file *parsed = NULL;
+    struct init_answers a;
+    uint8_t *text = NULL;
+    size_t n = 0;
+
+    if (line->values[CTL_OPTION_PAIR_SERVES_ALONE] != NULL) {
+        return ctl_fail(
+            CTL_USAGE, "--pair-serves-alone: write that key into %s", line->arguments[0]);
+    }
+    if (!ctl_read_text(line->arguments[0], &text, &n)) {
+        return CTL_REFUSED;
+    }
+
+    char *copy = strndup((const char *)text, n);
+    int exit = ctl_parse_settings(bytes_of(text, n), line->arguments[0], &parsed);
+
+    exit = exit == CTL_DONE ? init_answers_get_link(line, &a) : exit;
+    if (exit == CTL_DONE) {
+        *ret_own = a.network.own;
+        exit = review_terminal_run(line, files, copy == NULL ? "" : copy, ret_settings);
+    }
+    (void)settings_file_free(parsed);
+    free(copy);
+    free(text);
     return exit;
 }
 
@@ -184,7 +229,9 @@ int ctl_setup(const struct ctl_line *line)
 
     int exit = open_files(line, charset, &files);
 
-    exit = exit == CTL_DONE ? plan(line, &files, &own, &settings) : exit;
+    if (exit == CTL_DONE) {
+        exit = (has_own_settings(line) ? plan_own : plan)(line, &files, &own, &settings);
+    }
 
     struct switch_over order = {
         .settings = settings,

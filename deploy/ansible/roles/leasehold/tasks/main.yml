@@ -1,35 +1,15 @@
-- name: Certificates
-  ansible.builtin.import_tasks: certificates.yml
-
 - name: Copy the package
   ansible.builtin.copy:
     src: "{{ leasehold_package }}"
     dest: /var/cache/leasehold.deb
     mode: "0644"
+  tags: package
 
 - name: Install it
   ansible.builtin.apt:
     deb: /var/cache/leasehold.deb
   notify: Restart
-
-- name: Look for a cluster and for what this host is
-  ansible.builtin.import_tasks: cluster.yml
-
-- name: Copy the certificate of this node
-  ansible.builtin.copy:
-    src: "{{ leasehold_pki }}/{{ item.from }}"
-    dest: "/etc/leasehold/{{ item.to }}"
-    owner: root
-    group: leasehold
-    mode: "0640"
-  loop:
-    - {from: ca.pem, to: ca.pem}
-    - {from: crl.pem, to: crl.pem}
-    - {from: "node-{{ leasehold_node }}.pem", to: node.pem}
-    - {from: "node-{{ leasehold_node }}.key", to: node.key}
-  loop_control: {label: "{{ item.to }}"}
-  diff: false # --diff would print the key
-  # The server looks for new ones every minute.
+  tags: package
 
 - name: Write the secret files of notifications
   ansible.builtin.copy:
@@ -41,49 +21,33 @@
   loop: "{{ leasehold_notify_secrets | list }}"
   diff: false # --diff would print the secret
 
-- name: Copy the first settings
-  ansible.builtin.copy:
-    src: "{{ leasehold_settings }}"
-    dest: /etc/leasehold/network.yaml
-    owner: root
-    group: leasehold
-    mode: "0640"
-    force: false
-    validate: leasehold settings check %s
-  when: not leasehold_joins
-
-# Last: a server that waits for its set-up starts as soon as this file appears.
-- name: Write node.yaml
-  ansible.builtin.template:
-    src: node.yaml.j2
-    dest: /etc/leasehold/node.yaml
-    owner: root
-    group: leasehold
-    mode: "0640"
-    validate: leasehold settings check %s
-  notify: Restart
-
-- name: Start the server
-  ansible.builtin.systemd:
-    name: leasehold
-    enabled: true
-    state: started
-    daemon_reload: true
-  register: start
-
-# One after the other: each addition changes who votes. Without the command the node waits, and serves nobody.
-- name: Add the node to the cluster
+# Asks all hosts of the inventory, also when the play is limited to one.
+- name: Look for the nodes' files
   ansible.builtin.shell: |
-    leasehold node list | grep -q '^{{ leasehold_node }} ' ||
-        leasehold node add {{ leasehold_node }} {{ leasehold_address }}:{{ leasehold_port }} || exit 1
-    for second in $(seq 300); do
-        ! leasehold node list | grep -qE '^{{ leasehold_node }} .* (voter +serving|witness +voting) ' || exit 0
-        sleep 1
-    done
-    leasehold node list
-    exit 1
-  delegate_to: "{{ leasehold_member }}"
-  throttle: 1
-  register: addition
-  changed_when: "'added' in addition.stdout"
-  when: leasehold_joins
+    if [ -e /etc/leasehold/node.yaml ]; then echo offline-ca
+    elif [ -e /var/lib/leasehold/config/node.yaml ]; then echo node
+    else echo nothing
+    fi
+  loop: "{{ groups[leasehold_group] }}"
+  delegate_to: "{{ item }}"
+  register: leasehold_files
+  run_once: true
+  changed_when: false
+  check_mode: false
+  ignore_unreachable: true
+
+# A cluster that exists keeps its kind, whatever the variables say.
+- name: Tell the kind of cluster
+  ansible.builtin.set_fact:
+    leasehold_has_ca: "{{ 'offline-ca' in found or ('node' not in found and wants_ca | bool) }}"
+  vars:
+    found: "{{ leasehold_files.results | selectattr('stdout', 'defined') | map(attribute='stdout') | list }}"
+    wants_ca: "{{ leasehold_offline_ca | bool or [playbook_dir, leasehold_pki, 'ca.pem'] | path_join is exists }}"
+
+- name: Make or keep a cluster with an offline CA
+  ansible.builtin.include_tasks: offline_ca.yml
+  when: leasehold_has_ca | bool
+
+- name: Make or keep a cluster that nodes join by token
+  ansible.builtin.include_tasks: setup.yml
+  when: not leasehold_has_ca | bool
