@@ -87,6 +87,7 @@ add_library(admin STATIC
   events/history.c
   events/history_gaps.c
   events/history_sql.c
+  events/removed_reservation.c
   events/routes.c
   http/browser.c
   http/certificate.c

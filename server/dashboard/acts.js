@@ -2,11 +2,13 @@
 
 import { button, h, link, to } from "./dom.js";
 import { ask, ifMatch, mayChange } from "./ask.js";
-import { state } from "./state.js";
+import { mayEdit, mindingFile, onlyAdmin, sendEdit, undoOf } from "./in_settings.js";
+import { completed, fieldsOf, wordsOf } from "./reservation_form.js";
+import { keep, where } from "./state.js";
 import { dynamicLeases, leasedOf, makeStatic } from "./static.js";
 import { act, field, propose } from "./tell.js";
 import { naming, verbatim } from "./verbatim.js";
-import { exact } from "./words.js";
+import { exact, sentence } from "./words.js";
 
 export const nameOf = (m) => m.name ?? m.id;
 export const commentOf = (m) => m.reservations.find((r) => r.comment && r.comment !== nameOf(m))?.comment;
@@ -18,8 +20,6 @@ export const lamp = (m) => h("i", { class: `lamp ${m.waiting ? "silent" : m.onli
 
 const send = (method, path, body, headers) => ask(`/v1/${path}`, { method, body, headers });
 const end = (address, how, body = {}) => send("POST", `leases/${address.replace("/", "_")}:${how}`, body);
-const filled = (words) => Object.fromEntries(Object.entries(words).filter(([, value]) => value)
-  .map(([key, value]) => [key, /^(address6|prefixes)$/.test(key) ? `${value}`.replace(/\s*\/\s*/g, "/").split(/[\s,]+/) : value]));
 
 // Takes one step for each item, and returns how to undo them all. A failure undoes those before it.
 async function each(items, step) {
@@ -50,17 +50,20 @@ export function rename(m) {
 
 /* --- blocks --- */
 
-const putBlock = (b) => send("PUT", pathOf("blocks", b), filled({ comment: b.comment }));
-const dropBlock = (b) => send("DELETE", pathOf("blocks", b));
+const putBlock = (b) => send("PUT", pathOf("blocks", b), b.comment ? { comment: b.comment } : {});
+const dropBlock = (b) => sendEdit("DELETE", pathOf("blocks", b));
 const block = async (name, blocks, more = "") => ({ told: [naming`${name} is blocked.`, more],
   undo: await each(blocks, async (b) => (await putBlock(b), () => dropBlock(b))) });
 
-export function unblock(name, blocks) {
+function unblock(name, blocks) {
   const wide = blocks.find((b) => b.kind === "hw-prefix");
-  const work = async () => ({ told: naming`${name} is unblocked.`, undo: await each(blocks, async (b) => (await dropBlock(b), () => putBlock(b))) });
+  const inTurn = ["command", "file"].flatMap((origin) => blocks.filter((b) => (b.origin ?? "command") === origin)); // as the node lifts them
+  const work = mindingFile(async () => ({ told: naming`${name} is unblocked.`, undo: await each(inTurn, async (b) => undoOf(await dropBlock(b), () => putBlock(b))) }));
   if (!wide) act(work);
   else propose({ title: naming`Unblock ${name}`, verb: "Unblock", says: [`This unblocks every client whose MAC begins with ${wide.value}.`], act: work });
 }
+
+export const unblockAct = (name, blocks) => (blocks.every(mayEdit) ? button("Unblock", () => unblock(name, blocks)) : onlyAdmin("unblock it"));
 
 export const KINDS = { "hw-address": "MAC", "hw-prefix": "MACs that begin with", "client-id": "Client id, in hex", address: "Address" };
 
@@ -73,59 +76,74 @@ export const askToBlock = (m) => propose({ title: m ? naming`Block ${nameOf(m)}`
 /* --- reservations --- */
 
 async function add(words) {
-  const { id } = await send("POST", "reservations", filled(words));
-  return () => send("DELETE", `reservations/${id}`);
+  const done = await sendEdit("POST", "reservations", words);
+  return undoOf(done, () => send("DELETE", `reservations/${done.id}`));
+}
+
+const fetched = (r) => send("GET", `reservations/${r.id}`);
+
+// Replaces a reservation, as it was fetched, or removes it. Returns its new id, and how to undo that.
+async function replace({ id, version, reservation: before }, words) {
+  const path = `reservations/${id}`, done = await sendEdit(words ? "PUT" : "DELETE", path, words, ifMatch(version));
+  return { id: done.id, note: done.note, undo: undoOf(done, () => send("PUT", path, before, words ? ifMatch(done.version) : { "If-None-Match": "*" })) };
 }
 
 // Changes some words of a reservation, or removes it. Its other words stay.
 async function change(r, words) {
-  const path = `reservations/${r.id}`, { reservation: before, version } = await send("GET", path), seen = ifMatch(r.version ?? version);
-  const whole = (all) => filled({ ...all, subnet: !all.address && r.subnet });
-  const done = await (words ? send("PUT", path, whole({ ...before, ...words }), seen) : send("DELETE", path, undefined, seen));
-  return () => send("PUT", path, whole(before), words ? ifMatch(done.version) : { "If-None-Match": "*" });
+  const now = await fetched(r), version = r.origin === "file" ? now.version : r.version ?? now.version; // that of the settings is shared
+  return (await replace({ ...now, version }, words ? completed({ ...now.reservation, ...words }, r.subnet) : undefined)).undo;
 }
 
-const FIELDS = { address: "Address", "hw-address": "MAC", "client-id": "Client id, in hex", hostname: "Host name", comment: "Comment" };
-const OF_IPV6 = { address6: "IPv6 addresses", prefixes: "Prefixes", duid: "DUID, in hex" };
-const valueOf = (r, name) => r[name.replace("-", "_")] ?? "";
-const fieldsOf = (r) => Object.entries({ ...FIELDS, ...state.status.ipv6 && OF_IPV6 }).map(([name, label]) => field(label, { name, value: valueOf(r, name), spellcheck: "false" }));
-const edited = (r, words) => Object.fromEntries(Object.entries(words).filter(([name, value]) => value !== valueOf(r, name))); // keeps a list of cards
-
-export function reserve(address = "", hw_address = "") {
-  propose({ title: `Reserve ${address || "an address"}`, verb: "Reserve", says: ["Only the client with this MAC or client id gets the address."],
-    fields: fieldsOf({ address, hw_address }), act: async (words) => ({ told: `${words.address || words.address6 || words.prefixes} is reserved.`, undo: await add(words) }) });
-  if (address) document.querySelector("[name=hw-address]").focus();
+// Asks for a new reservation. With the `subnet` of its client, it needs no address.
+export function reserve(address = "", mac = "", { subnet, title = `Reserve ${address || "an address"}`, showsOwn } = {}) {
+  propose({ title, verb: "Reserve", says: [showsOwn ? "The client gets the new values when it renews. It needs no fixed address for that." : "Only the client with this MAC or client id gets the address."],
+    fields: fieldsOf({ address, "hw-address": mac }, { isNew: true, showsOwn }), act: mindingFile(async (values) => {
+      const words = wordsOf({}, values, subnet), reserved = words.address ?? words.address6 ?? words.prefixes;
+      return { told: reserved ? `${reserved} is reserved.` : "The reservation is made.", undo: await add(words) };
+    }) });
+  if (address || showsOwn) document.querySelector(showsOwn ? "[name=routers]" : "[name=hw-address]").focus();
 }
 
-export const reservationActs = (r) => (r.origin === "file" ? link("In the settings", to("settings", r.network ?? "")) : mayChange("operate") && [
-  button("Change", () => propose({ title: "Change the reservation", verb: "Change", says: ["The client gets the new values when it renews."],
-    fields: fieldsOf(r), act: async (words) => ({ told: "The reservation is changed.", undo: await change(r, edited(r, words)) }) })),
-  button("Remove", () => act(async () => ({ told: "The reservation is removed.", undo: await change(r) })))]);
+// A reservation that goes to another client takes the page along.
+async function askToChange(r, m) {
+  const now = await fetched(r), before = now.reservation, page = to("machine", ...where().rest);
+  propose({ title: "Change the reservation", verb: "Change", says: ["The client gets the new values when it renews."], fields: fieldsOf(before),
+    act: mindingFile(async (values) => {
+      const words = wordsOf(before, values, r.subnet ?? subnetOf(m)), { id, note, undo } = await replace(now, words);
+      const hasLeft = !m.seen_at || ["hw-address", "client-id", "duid"].some((key) => `${words[key]}` !== `${before[key]}`);
+      if (hasLeft) keep(to("machine", id));
+      return { told: ["The reservation is changed.", note && ` ${sentence(note)}`],
+        undo: async () => { await undo(); if (hasLeft && where().rest[0] === id) keep(page); } };
+    }) });
+}
+
+export const reservationActs = (r, m) => (!mayEdit(r) ? onlyAdmin("change this reservation") : [
+  button("Change", () => act(() => askToChange(r, m))),
+  button("Remove", () => act(mindingFile(async () => ({ told: "The reservation is removed.", undo: await change(r) }))))]);
 
 const unique = (rows, key) => [...new Map(rows.map((row) => [row[key], row])).values()];
 export const reservationsOf = (m) => unique(m.reservations, "id");
 export const reservedOf = (r) => [r.address, r.reserved6].filter(Boolean).join(" ");
-const byHand = (m) => reservationsOf(m).filter((r) => r.origin === "command");
+const subnetOf = (m) => m.leases.find((l) => l.subnet)?.subnet;
+const fixedOf = (m) => reservationsOf(m).filter(reservedOf).filter(mayEdit);
 
-const fixedByHand = (m) => byHand(m).filter(reservedOf);
-
-// Keeps a reservation for its host name, unless it is for IPv6 alone and one for IPv4 gives the
-// same name. Without an IPv6 part, a DUID beside the MAC address would be required in IPv4 too.
+// Keeps a reservation for its options and classes. Likewise for its host name, unless it is for IPv6 alone and one for
+// IPv4 gives the same name. Without an IPv6 part, a DUID beside the MAC address would be required in IPv4 too.
 function unfixOne(m, r) {
   const isCopy = r.families === "ipv6" && m.reservations.some((other) => other.families !== "ipv6" && other.hostname === r.hostname);
   const noDuid = r.families !== "ipv6" && r.hw_address && r.reserved6 && { duid: "" };
-  return change(r, r.hostname && m.seen_at && !isCopy && { address: "", address6: "", prefixes: "", ...noDuid });
+  return change(r, (r.options || r.classes || r.boot_file || (r.hostname && m.seen_at && !isCopy)) && { address: "", address6: "", prefixes: "", ...noDuid });
 }
 
-const unfix = async (m) => ({ told: naming`${nameOf(m)} may get another address from now on.`, undo: await each(fixedByHand(m), (r) => unfixOne(m, r)) });
+const unfix = async (m) => ({ told: naming`${nameOf(m)} may get another address from now on.`, undo: await each(fixedOf(m), (r) => unfixOne(m, r)) });
 
 // Gives the name by a reservation for each card, so that the leases have it too.
 function giveHostName(m, cards) {
   propose({ title: naming`Give ${nameOf(m)} a host name`, verb: "Give the name",
     says: ["Its leases have this name from their next renewal on. Two clients with one host name are shown as one."],
-    fields: [field("Host name", { name: "hostname", required: true, value: byHand(m)[0]?.hostname ?? m.names[0] ?? "" })],
-    act: async (words) => ({ told: naming`Its host name is ${words.hostname} now.`, undo: await each([...byHand(m), ...cards],
-      (one) => (one.id ? change(one, words) : add({ subnet: one.subnet, "hw-address": one.hw_address, ...words }))) }) });
+    fields: [field("Host name", { name: "hostname", required: true, value: m.reservations[0]?.hostname ?? m.names[0] ?? "" })],
+    act: mindingFile(async (words) => ({ told: naming`Its host name is ${words.hostname} now.`, undo: await each([...reservationsOf(m), ...cards],
+      (one) => (one.id ? change(one, words) : add({ subnet: one.subnet, "hw-address": one.hw_address, ...words }))) })) });
 }
 
 /* --- what cannot be undone --- */
@@ -140,7 +158,7 @@ export function leaseActs(lease, m) {
   return mayChange("operate") && [
     state === "declined" && release(address, "End the quarantine", "Another host used this address. Do this when it no longer does."),
     /bound|revoked/.test(state) && release(address, "Free the address", "Do this when the client is gone. If it is not, two clients may use one address."),
-    m && dynamicLeases(m).length > 1 && dynamicLeases(m).includes(lease) && button("Reserve only this", () => act(() => makeStatic(m.id, address))),
+    m && dynamicLeases(m).length > 1 && dynamicLeases(m).includes(lease) && button("Reserve only this", () => act(mindingFile(() => makeStatic(m.id, address)))),
     state === "bound" && button(verb, () => propose({ title: `${verb} ${address}`, verb, isGrave: true,
       says: ["The client may use the address until its lease ends, and then needs another one.", "This cannot be undone."],
       fields: [field("Free it at once, although the client may still use it", { name: "force", type: "checkbox" })],
@@ -152,31 +170,32 @@ export function leaseActs(lease, m) {
 
 /* --- the buttons --- */
 
-export const blockAct = (m) => mayChange("operate") && marksOf(m).length > 0 && (m.blocked ? button("Unblock", () => unblock(nameOf(m), m.blocks))
-  : button("Block", () => act(() => block(nameOf(m), marksOf(m), m.online ? " It can no longer renew its address." : ""))));
+export const blockAct = (m) => mayChange("operate") && (m.blocked ? unblockAct(nameOf(m), m.blocks)
+  : marksOf(m).length > 0 && button("Block", () => act(() => block(nameOf(m), marksOf(m), m.online ? " It can no longer renew its address." : ""))));
 
 export const machineActs = (m) => mayChange("operate") && [marksOf(m).length > 0 && button("Rename", () => rename(m)),
-  dynamicLeases(m).length > 0 && button("Make static", () => act(() => makeStatic(m.id))),
-  fixedByHand(m).length > 0 && button("No longer static", () => act(() => unfix(m))), blockAct(m)];
+  dynamicLeases(m).length > 0 && button("Make static", () => act(mindingFile(() => makeStatic(m.id)))),
+  fixedOf(m).length > 0 && button("No longer static", () => act(mindingFile(() => unfix(m)))), blockAct(m)];
 
 export function moreActs(m) {
   const cards = unique(m.leases.filter((l) => l.hw_address && l.subnet && !m.reservations.some((r) => r.hw_address === l.hw_address)), "hw_address");
-  return mayChange("operate") && [cards.length + byHand(m).length > 0 && button("Give a host name", () => giveHostName(m, cards)),
-    !m.static && button("Reserve an address", () => reserve("", m.hw_address)),
+  return mayChange("operate") && [cards.length + m.reservations.length > 0 && m.reservations.every(mayEdit) && button("Give a host name", () => giveHostName(m, cards)),
+    !m.static && button("Reserve an address", () => reserve("", m.hw_address, { subnet: subnetOf(m) })),
+    cards.length > 0 && button("Set its gateway or DNS", () => reserve("", cards[0].hw_address, { subnet: cards[0].subnet, title: naming`Gateway and DNS of ${nameOf(m)}`, showsOwn: true })),
     !m.blocked && marksOf(m).length > 0 && button("Block with a reason", () => askToBlock(m))];
 }
 
 // Asks for the machine only at the click, so that a map can offer this for each square.
 export function addressActs(address, state) {
   const own = [{ kind: "address", value: address }], machine = () => ask(`/v1/machines/${address}`);
-  const of = (words, work) => button(words, () => act(work));
+  const of = (words, work) => button(words, () => act(mindingFile(work)));
   const unblockIt = async () => {
     const m = await machine().catch(() => null);
     unblock(m?.blocked ? nameOf(m) : address, m?.blocked ? m.blocks : own);
   };
   const unfixIt = async () => {
     const m = await machine();
-    return byHand(m).some((r) => r.address) ? unfix(m) : { told: ["The settings reserve it. ", link("Open them", to("settings", m.network ?? ""))] };
+    return fixedOf(m).some((r) => r.address) ? unfix(m) : { told: "Only an administrator can change this reservation." };
   };
   return mayChange("operate") && (/free|out|spare|closed/.test(state) ? [button("Reserve", () => reserve(address)), of("Block the address", () => block(address, own))]
     : /used|quiet/.test(state) ? of("Make static", () => makeStatic(address))

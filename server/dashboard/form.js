@@ -188,7 +188,7 @@ function namesOf(part, path, value, usual) {
 }
 
 const nameOf = (item) => ["name", "hostname", "subnet", "prefix", "range", "address", "hw-address", "client-id", "duid", "circuit-id", "node"]
-  .map((key) => shown(item?.[key])).filter(Boolean).slice(0, 2).join(", ");
+  .map((key) => shown(item?.[key])).filter(Boolean).slice(0, 2).concat(item?.comment || []).join(", ");
 
 export function itemsOf(schema, path, usual) {
   const items = listOf(read(path)), place = h("div", { class: "items" }), id = `find-${idOf(path)}`;
@@ -213,7 +213,7 @@ function partsOf(schema, path, usual) {
   const within = { ...usual, ...values, options: { ...usual.options, ...values.options } };
   for (const [key, part] of keysOf(schema)) {
     const here = [...path, key], value = values[key], isOften = part["x-often"];
-    if (!path.length && isOften && part.items) continue; // networks and classes have tabs
+    if (!path.length && ["networks", "classes"].includes(key)) continue; // they have tabs
     if (key === "options") {
       often.push(optionsOf(part, here, value, usual.options, ["networks", "pools"].includes(path.at(-2)) ? whose : ""));
       (isInline ? more : adds).push(optionAdder(part, here, isInline ? whose.replace("of", "for") : ""));
@@ -239,7 +239,7 @@ function partsOf(schema, path, usual) {
       });
       if (value?.length > SHOWN) often.push(h("small", {}, `The text has ${count(value.length - SHOWN)} more ${key}.`));
       (key === "pools" ? adds : folds).push(adder(part.items, here));
-    } else if (part.items?.properties && isOften) {
+    } else if (part.items?.properties && (isOften || (!path.length && key === "reservations" && value))) {
       lists.push(value?.length > 0 && h("div", {}, h("h2", {}, part.title), itemsOf(part.items, here, within)));
       adds.push(adder(part.items, here));
     } else if (part.items?.properties) {

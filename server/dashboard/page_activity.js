@@ -3,6 +3,7 @@
 import { button, h, link, to } from "./dom.js";
 import { ask } from "./ask.js";
 import { withLocalTimes } from "./local_times.js";
+import { canPutBack, isRemoved, putBackButton } from "./put_back.js";
 import { changed, isSingle, redraw } from "./state.js";
 import { withNames } from "./verbatim.js";
 import { clock, day, exact } from "./words.js";
@@ -11,12 +12,12 @@ const STEP = 100, MOST = 1000;
 let limit = STEP, newest = null; // the time of the first row; later ones wait behind a button
 addEventListener("hashchange", () => { limit = STEP; newest = null; });
 
-function placeOf(e) {
+function placeOf(e, all) {
   if (e.kind.startsWith("settings-")) return "settings";
   if (e.kind.startsWith("token-")) return "tokens";
   if (/^(account|password)-/.test(e.kind)) return "accounts";
   if (/^(new-client|offers-ignored|client-id-shared|(un)?blocked|reserv.*|label.*|lease.*|quarantine-ended|name-assigned)$/.test(e.kind)) {
-    return e.hw_address ? to("machine", e.hw_address) : e.address?.includes(".") ? to("address", e.address) : "machines";
+    return e.hw_address && !isRemoved(e, all) ? to("machine", e.hw_address) : e.address?.includes(".") ? to("address", e.address) : "machines";
   }
   return e.network ? to("networks", e.network) : "cluster";
 }
@@ -25,10 +26,11 @@ function placeOf(e) {
 export const withoutElections = (events) => events.filter((e) => !isSingle() || !/^(leader-changed|quorum-)/.test(e.kind));
 const textOf = (e) => (/recover|restored/.test(e.kind) ? withLocalTimes(e.text) : e.text); // others may quote people
 
-export const eventsList = (events, time) => (events.length === 0 ? h("p", { class: "quiet" }, "Nothing has happened yet.")
+export const eventsList = (events, time, all = events) => (events.length === 0 ? h("p", { class: "quiet" }, "Nothing has happened yet.")
   : h("ol", { class: "events" }, events.map((e) => h("li", {},
     h("i", { class: `who ${e.author ? "" : "dot"} ${e.warning ? "bad" : ""}`, "aria-hidden": "true", translate: "no" }, e.author?.split(" ").find((word) => !["token", "user"].includes(word))?.charAt(0).toUpperCase()),
-    h("a", { href: `#${placeOf(e)}`, title: e.kind }, withNames(textOf(e), ...e.names)), h("small", {}, time(e.at))))));
+    h("span", {}, h("a", { href: `#${placeOf(e, all)}`, title: e.kind }, withNames(textOf(e), ...e.names)),
+      canPutBack(e, all) && [" ", putBackButton(e)]), h("small", {}, time(e.at))))));
 
 export const every = 5000;
 export const load = ({ query }) => ask(`/v1/activity?limit=${limit}${query.by === "people" ? "&by=people" : ""}`);
@@ -45,7 +47,7 @@ export function render({ activity: all, truncated }, { query }) {
       fresh > 0 && button(`${fresh} new`, () => { newest = null; redraw(); }, "main")),
     shown.length === 0 && eventsList([]),
     [...new Set(shown.map((e) => day(e.at)))].map((name) => h("section", {}, h("h2", { class: "label" }, name), h("div", { class: "card flat" },
-      eventsList(shown.filter((e) => day(e.at) === name), (at) => h("time", { title: exact(at) }, clock(at)))))),
+      eventsList(shown.filter((e) => day(e.at) === name), (at) => h("time", { title: exact(at) }, clock(at)), activity)))),
     truncated && h("p", {}, limit < MOST ? button("Show more", () => { limit += STEP; changed(); }) : ["For more, run ", h("code", {}, "leasehold events")]),
   ] };
 }

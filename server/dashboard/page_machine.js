@@ -6,6 +6,7 @@ import { state } from "./state.js";
 import { lamp, leaseActs, machineActs, makerOf, moreActs, nameOf, reservationActs, reservationsOf, reservedOf } from "./acts.js";
 import { picture } from "./map.js";
 import { chips } from "./page_machines.js";
+import { ownOptionsOf } from "./reservation_form.js";
 import { leasedOf } from "./static.js";
 import { blockedBy, code, reasonOf } from "./waiting.js";
 import { verbatim } from "./verbatim.js";
@@ -22,7 +23,8 @@ function truth(m) {
   const other = state.status.rogue_servers.find((s) => (isTaken ? s.server === r.server : !s.accepted_by && s.hw_address in m.cards));
   if (isTaken || other) return verdict(other && !other.accepted_by ? "grave" : "", isTaken ? "It chose a rogue DHCP server." : "This is a rogue DHCP server.",
     other && h("p", { class: "row" }, link("Show the server", to("stranger", other.network, other.server), "button white")));
-  if (m.blocked) return verdict("", "It gets no address.", m.blocks.map((b) => h("p", {}, blockedBy(b), ", ", ago(b.put_at), b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")));
+  if (m.blocked) return verdict("", m.blocks.every((b) => b.network) ? "It gets no address where it is blocked." : "It gets no address.",
+    m.blocks.map((b) => h("p", {}, blockedBy(b), b.origin !== "file" && [", ", ago(b.put_at)], b.kind === "hw-prefix" && `, with all MACs that begin with ${b.value}`, ".")));
   if (!r) return null;
   if (r.reason === "BLOCKED" && !r.address) return verdict("", "It was blocked when it last asked.",
     h("p", {}, "Unless you have unblocked it since, a class in ", link("the settings", to("settings", { part: "classes" })), " blocks it, and it still gets no address."));
@@ -96,8 +98,9 @@ export function render(data) {
           "DNS name": mono([...leases, ...m.registrations].find((l) => l.dns_name)?.dns_name), Port: verbatim(m.port), MAC: mono(cards.join(" ") || m.hw_address), DUID: lines(m.duids.map(mono)), Vendor: verbatim(m.maker) ?? makerOf(m),
           "Host name": given !== m.name && verbatim(given),
           "Sends host name": verbatim(m.names.filter((name) => name !== m.name).join(", ")), "First seen": m.first_seen_at && ago(m.first_seen_at) })),
-        reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, reservedOf(r) ? `Reserved: ${reservedOf(r)}` : "Reserved without an address"),
-          h("small", { translate: "no" }, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.interface_id, r.remote_id, r.comment].filter(Boolean).join(", "))), h("p", { class: "row" }, reservationActs(r)))),
+        reservationsOf(m).map((r) => h("section", { class: "card with-acts" }, h("div", {}, h("h2", {}, reservedOf(r) ? `Reserved: ${reservedOf(r)}` : r.network ? "Reserved without an address" : "Reserved in every network"),
+          h("small", { translate: "no" }, [r.hostname, r.hw_address, r.client_id, r.duid, r.circuit_id, r.interface_id, r.remote_id, r.comment].filter(Boolean).join(", ")),
+          ownOptionsOf(r) && h("p", {}, ownOptionsOf(r)), r.classes && h("p", {}, "Classes: ", verbatim(r.classes))), h("p", { class: "row" }, reservationActs(r, m)))),
         leases.length > 0 && week(data),
         h("section", { class: "card" }, h("details", {}, h("summary", {}, "Leases and more"), h("ul", { class: "plain-list" }, leases.map((l) => leaseRow(l, m)),
           options.length > 0 && h("li", {}, facts({ "Requested options": options.map((o) => `${o.name} (${o.code})`).join(", ") }))), h("p", { class: "row more" }, moreActs(m))))),

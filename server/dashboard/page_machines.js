@@ -4,7 +4,7 @@ import { button, h, link, to } from "./dom.js";
 import { ask, mayChange, sql } from "./ask.js";
 import { later } from "./busy.js";
 import { changed, keep, where } from "./state.js";
-import { addressOf, askToBlock, blockAct, commentOf, KINDS, lamp, machineLink, makerOf, rename, reserve, unblock } from "./acts.js";
+import { addressOf, askToBlock, blockAct, commentOf, KINDS, lamp, machineLink, makerOf, rename, reserve, unblockAct } from "./acts.js";
 import { askToExport } from "./export.js";
 import { askToImport } from "./import.js";
 import { leasedOf, staticChip } from "./static.js";
@@ -82,7 +82,7 @@ function table({ machines, total, query }) {
 
 const otherBlocks = (blocks) => blocks.length > 0 && h("section", { class: "card" }, h("h2", {}, "Other blocks"), h("ul", { class: "plain-list" },
   blocks.map((b) => h("li", { class: "pair" }, h("span", {}, `${KINDS[b.kind]} ${b.value} `, h("small", {}, blockedBy(b))),
-    mayChange("operate") && button("Unblock", () => unblock(b.value, [b]))))),
+    unblockAct(b.value, [b])))),
 blocks[0].total > blocks.length && h("p", { class: "quiet" }, `These are ${count(blocks.length)} of ${count(blocks[0].total)}. `, h("code", {}, "leasehold block list"), " shows all."));
 
 export function render(data) {

@@ -2,6 +2,7 @@
 
 import { ask, ifMatch } from "./ask.js";
 import { h } from "./dom.js";
+import { sendEdit } from "./in_settings.js";
 import { state } from "./state.js";
 import { verbatim } from "./verbatim.js";
 import { listed } from "./words.js";
@@ -103,7 +104,7 @@ export function staticChip(m) {
  * @param {Written} written
  */
 async function reserve(addresses, written) {
-  const done = await ask("/v1/leases:make-static", { method: "POST", body: { addresses } });
+  const done = await sendEdit("POST", "leases:make-static", { addresses });
   for (const { id, before } of done.reservations) {
     written.set(id, { before, ...written.get(id), version: done.version });
   }
@@ -112,8 +113,8 @@ async function reserve(addresses, written) {
 /** @param {Written} written */
 async function restore(written) {
   for (const [id, { before, version }] of [...written].reverse()) {
-    const change = before ? { method: "PUT", body: before } : { method: "DELETE" };
-    await ask(`/v1/reservations/${id}`, { ...change, headers: ifMatch(version) });
+    await sendEdit(before ? "PUT" : "DELETE", `reservations/${id}`, before ?? undefined,
+      ifMatch(version));
   }
 }
 

@@ -29,7 +29,7 @@ export function reasonOf(r) {
 }
 
 export const code = (reason) => h("abbr", { class: "code", title: "Its name in the log and in REASONS.md" }, reason);
-export const blockedBy = (b) => [b.author ? naming`Blocked by ${b.author}` : "Blocked by somebody", b.comment && naming`: \u201c${b.comment}\u201d`];
+export const blockedBy = (b) => ["Blocked", b.network && naming` in ${b.network}`, b.author && naming` by ${b.author}`, b.comment && naming`: \u201c${b.comment}\u201d`];
 
 function row(m) {
   const { reason, count, first_at: since, at } = m.refused, isBlock = reason === "BLOCKED";

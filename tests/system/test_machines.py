@@ -359,7 +359,7 @@ def test_a_free_address_is_reserved_from_the_search_and_a_refusal_stays_in_the_d
     browser.sees("Undone.", "Reserved: 192.168.77.60")
     assert lab.nodes[1].sql(stored) == [("press",)]
     browser.go(f"machine/{RESERVED}")
-    browser.sees("Never seen", "In the settings")
+    browser.sees("Never seen", "Only an administrator can change this reservation.")
     assert not browser.named("No longer static")
 
 

@@ -6,6 +6,7 @@
 #include "base/ip6.h"
 #include "base/own.h"
 #include "base/strbuf.h"
+#include "proto/dhcp/option.h"
 #include "server/admin/common/phrase.h"
 #include "server/json/member.h"
 #include "server/json/rows.h"
@@ -107,6 +108,44 @@ static json_t *author_of(const json_t *values)
     return first_of(values, (const char *const[]){ "author", NULL });
 }
 
+/* Writes an item like "6:0a000001:force" of the field `options`: in words if the option is withheld
+ * or has addresses. */
+static void write_option(struct strbuf *out, const char *item, size_t n)
+{
+    char *value = NULL;
+    const struct option_spec *spec = option_spec((uint16_t)strtoul(item, &value, 10));
+    char text[IP4_TEXT_MAX], word[9] = "";
+
+    if (spec != NULL && strncmp(value, ":withheld", strlen(":withheld")) == 0) {
+        strbuf_printf(out, "no %s", spec->name);
+    } else if (spec != NULL && spec->type == OPTION_TYPE_IP4_LIST && *value == ':') {
+        strbuf_printf(out, "%s", spec->name);
+        for (value++; strspn(value, "0123456789abcdef") >= 8; value += 8) {
+            memcpy(word, value, 8);
+            strbuf_printf(out, " %s", ip4_format(ip4_of((uint32_t)strtoul(word, NULL, 16)), text));
+        }
+        strbuf_printf(out, "%s", *value == ':' ? " (forced)" : "");
+    } else {
+        strbuf_printf(out, "%.*s", (int)n, item);
+    }
+}
+
+static void write_value(struct strbuf *out, const char *key, const char *value)
+{
+    if (value[0] == '\0' || strcmp(key, "options") != 0) {
+        strbuf_printf(out, value[0] == '\0' ? "nothing%s" : "\"%s\"", value);
+        return;
+    }
+    for (const char *at = value; *at != '\0'; at += strspn(at, ",")) {
+        const size_t n = strcspn(at, ",");
+
+        strbuf_printf(out, "%s", at == value ? "\"" : ", ");
+        write_option(out, at, n);
+        at += n;
+    }
+    strbuf_printf(out, "\"");
+}
+
 /* Returns a list like `hostname from "a" to "b", tags from nothing to "c"`. */
 static json_t *list_changes(json_t *values)
 {
@@ -127,7 +166,7 @@ static json_t *list_changes(json_t *values)
         strbuf_printf(&list, "%s", name);
         for (unsigned k = 0; k < ARRAY_LENGTH(texts); k++) {
             strbuf_printf(&list, " %s ", k == 0 ? "from" : "to");
-            strbuf_printf(&list, texts[k][0] == '\0' ? "nothing%s" : "\"%s\"", texts[k]);
+            write_value(&list, name, texts[k]);
         }
     }
     return rows_text(text);

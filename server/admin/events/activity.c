@@ -9,8 +9,10 @@
 #include "server/admin/common/event_text.h"
 #include "server/admin/common/handler.h"
 #include "server/admin/common/recent_events.h"
+#include "server/admin/events/removed_reservation.h"
 #include "server/admin/leases/oui.h"
 #include "server/config/values.h"
+#include "server/json/member.h"
 
 /*
  * GET /v1/activity: cluster events and operator actions, newest first.
@@ -184,7 +186,7 @@ static json_t *names_in(const json_t *values)
 }
 
 /* Returns the API entry for @values, after adding the client's name and vendor to them. */
-static json_t *entry_of(json_t *values, const json_t *names)
+static json_t *entry_of(const struct http_request *request, json_t *values, const json_t *names)
 {
     static const char *const keys[] = {
         "at", "kind", "author", "network", "address", "hw_address"
@@ -208,6 +210,9 @@ static json_t *entry_of(json_t *values, const json_t *names)
     (void)json_object_set_new(entry, "names", names_in(values));
     (void)json_object_set_new(
         entry, "warning", json_boolean(is_warning(json_object_get(values, "kind"))));
+    if (strcmp(member_text(values, "kind"), "reservation-removed") == 0) {
+        (void)json_object_set_new(entry, "reservation", removed_reservation_json(request, values));
+    }
     return entry;
 }
 
@@ -274,7 +279,7 @@ static void answer_activity(
     }
     oui_refresh();
     for (size_t i = 0; i < json_array_size(list); i++) {
-        (void)json_array_set_new(list, i, entry_of(json_array_get(list, i), names));
+        (void)json_array_set_new(list, i, entry_of(request, json_array_get(list, i), names));
     }
     json_decref(names);
     http_answer_json(

@@ -1,0 +1,71 @@
+// Changes reservations and blocks wherever they are stored. For those in the settings, the node
+// edits the text, which takes an administrator, and outdates a file that they are kept in.
+
+import { ask, may, mayChange } from "./ask.js";
+import { h } from "./dom.js";
+import { put } from "./draft.js";
+import { ASKS, propose } from "./tell.js";
+import { verbatim } from "./verbatim.js";
+
+let mayOutdateFile = false; // the answer for the present action, and for its Undo
+
+/** @param {{origin?: string}} one a reservation or block */
+export const mayEdit = (one) => mayChange(one.origin === "file" ? "admin" : "operate");
+
+/**
+ * Stands in the place of the buttons that an operator lacks.
+ * @param {string} verb
+ */
+export const onlyAdmin = (verb) => may("operate") && !may("admin")
+  && h("small", {}, `Only an administrator can ${verb}.`);
+
+/** @type {(method: string, path: string, body?: object, headers?: object) => Promise<any>} */
+export const sendEdit = (method, path, body, headers) =>
+  ask(`/v1/${path}${mayOutdateFile ? "?edit-settings=yes" : ""}`, { method, body, headers });
+
+/**
+ * Wraps an action that calls sendEdit(), so that it asks before it outdates a file.
+ * @param {(values?: any) => Promise<any>} work
+ * @returns {(values?: any) => Promise<any>}
+ */
+export const mindingFile = (work) => async (values) => {
+  mayOutdateFile = false;
+  try {
+    return await work(values);
+  } catch (error) {
+    if (!error.problem?.settings_file) {
+      throw error;
+    }
+    propose({
+      title: "The settings are kept in a file",
+      says: [
+        ["This change makes ", verbatim(error.problem.settings_file), " outdated."],
+        "Make it in that file too, or applying the file will undo it.",
+      ],
+      verb: "Change them here",
+      act() {
+        mayOutdateFile = true;
+        return work(values);
+      },
+    });
+    return ASKS;
+  }
+};
+
+/** @param {number} version is undone, unless the text has changed since */
+async function undoVersion(version) {
+  const [live, made, before] = await Promise.all(
+    ["", `/versions/${version}`, `/versions/${version - 1}`].map((v) => ask(`/v1/settings${v}`)));
+  if (live.source !== made.source) {
+    throw new Error("the settings have changed since");
+  }
+  await put(before.source, { comment: `back to version ${before.version}` }, live.version);
+}
+
+/**
+ * Returns how to undo a change. One in the settings gets its lines back as they were written.
+ * @param {{settings_version?: number}} done the node's answer
+ * @param {() => Promise<unknown>} otherwise
+ */
+export const undoOf = (done, otherwise) =>
+  (done.settings_version ? () => undoVersion(done.settings_version) : otherwise);

@@ -1,0 +1,187 @@
+"""In a real browser: reservations of either owner are changed, removed, and put back."""
+import contextlib
+import json
+import pathlib
+
+import pytest
+from browser import Browser, Keys
+from conftest import ask_for_text, no_crash, offline_ca_lab
+from https import offer
+from rawclient import RawClient
+from reservation_page import DESK, NAS, PRINTER, added, ask, obtain4, octets
+
+SETTINGS = f"""\
+classes: [{{name: staff}}]
+networks:
+  - name: lan
+    service-address: 192.168.77.250
+    subnets:
+      - subnet: 192.168.77.0/24
+        conflict-detection: no
+        options: {{routers: [192.168.77.254], domain-name-servers: [192.168.77.53, 9.9.9.9]}}
+        pools: [{{range: 192.168.77.100-192.168.77.200, exclude: [192.168.77.110-192.168.77.119]}}]
+        reservations:
+          # by the door
+          - {{hw-address: "{PRINTER}", address: 192.168.77.9, comment: "was 192.168.77.8"}}
+    ipv6:
+      subnets: [{{subnet: "2001:db8:77::/64"}}]
+  - name: far
+    subnets:
+      - subnet: 10.9.0.0/24
+        options: {{domain-name-servers: [192.168.77.53], classless-static-routes: ["192.168.77.0/24 10.9.0.1"]}}
+"""
+
+
+@pytest.fixture(scope="module")
+def lab():
+    with offline_ca_lab(nodes=1, families="46") as made:
+        made.node = made.nodes[1]
+        offer(made.node)
+        made.start(SETTINGS + "# the first draft\n")
+        kept = pathlib.Path(made.folder, "kept.yaml")
+        kept.write_text(SETTINGS)
+        made.node.ctl("settings", "apply", str(kept))
+        made.desk = made.add_client("desk", "02:00:00:00:ee:01")
+        yield made
+        no_crash(made)
+
+
+@pytest.fixture(scope="module")
+def browser(lab):
+    with Browser(lab.node.namespace, lab.folder) as made:
+        yield made
+
+
+@pytest.fixture
+def page(lab, browser):
+    browser.enter(lab.node, "admin")
+    yield browser
+    assert not browser.complaints()
+    for r in added(lab):
+        ask(lab, f"reservations/{r['id']}", "DELETE")
+    assert ask_for_text(lab.node, "PUT", "/v1/settings", SETTINGS, {"If-Match": "*"})[0] == 200
+
+
+def source(lab):
+    return ask(lab, "settings")["source"]
+
+
+def stored(lab):
+    """All reservations without loss, in a fixed order."""
+    return sorted(json.dumps(r["reservation"], sort_keys=True) for r in ask(lab, "reservations:export")["reservations"])
+
+
+def told(lab, mac):
+    """The gateways and DNS servers that a client gets."""
+    with contextlib.closing(RawClient(lab, lab.desk, mac=octets(mac))) as client:
+        client.extra = [(55, bytes([3, 6]))]
+        options = client.obtain().options
+    return [list(options.get(code, b"")) for code in (3, 6)]
+
+
+def tick(page, label):
+    page.field(label).click()
+    page.settle()
+
+
+def test_a_client_gets_its_own_gateway_or_none(lab, page):
+    usual = told(lab, PRINTER)
+    page.go(f"machine/{PRINTER}")
+    page.click("Change")
+    page.click("Its own gateway and DNS servers")
+    page.type("DNS servers", "1.1.1.1, eight" + Keys.ENTER)
+    page.sees("expected an IPv4 address")
+    page.type("DNS servers", "1.1.1.1 8.8.8.8")
+    tick(page, "No gateway")
+    page.looks_right("reservation-dialog")
+    page.click("Change")
+    page.click("Change them here")
+    page.sees("No gateway. DNS servers: 1.1.1.1, 8.8.8.8")
+    page.looks_right("reservation-own-options")
+    assert told(lab, PRINTER) == [[], [1, 1, 1, 1, 8, 8, 8, 8]] and "# by the door" in source(lab)
+    assert "8.8.8.8" in source(lab)  # not in hex, which would not move with its subnet
+    page.click("Change")
+    tick(page, "No gateway")
+    page.type("DNS servers", Keys.ENTER)
+    page.click("Change them here")
+    page.misses("No gateway")
+    assert told(lab, PRINTER) == usual
+    page.go("activity")
+    page.sees('options from nothing to "no routers, domain-name-servers 1.1.1.1 8.8.8.8"')
+
+    address = obtain4(lab, DESK, "desk")
+    page.go(f"machine/{DESK}")
+    page.click("Leases and more")
+    page.click("Set its gateway or DNS")
+    page.keys("192.168.77.2", Keys.ENTER)
+    page.sees("Reserved without an address", "Gateway: 192.168.77.2")
+    assert told(lab, DESK) == [[192, 168, 77, 2], usual[1]]
+    for words, addresses in (("Make static", [address]), ("No longer static", [None])):
+        page.click(words)
+        assert [r["address"] for r in added(lab)] == addresses and told(lab, DESK)[0] == [192, 168, 77, 2]
+
+
+def test_a_reservation_holds_everywhere(lab, page):
+    page.go("machines")
+    page.click("Reserve an address")
+    page.type("MAC", NAS)
+    page.type("Host name", "nas" + Keys.ENTER)
+    page.sees("Enter an address, or let the reservation hold in every network.")
+    tick(page, "It holds in every network, without a fixed address")
+    page.click("Reserve")
+    page.click("nas")
+    page.sees("Reserved in every network")
+    page.click("Change")
+    page.type("Comment", "Склад" + Keys.ENTER)
+    assert [(r["network"], r["comment"]) for r in added(lab)] == [(None, "Склад")]
+    page.click("Change")
+    tick(page, "It holds in every network, without a fixed address")
+    page.type("Address", "192.168.77.30" + Keys.ENTER)
+    page.sees("Reserved: 192.168.77.30")
+
+    listed = SETTINGS + f'reservations: [{{hw-address: "{DESK}", comment: Лаборатория}}]\n'
+    assert ask_for_text(lab.node, "PUT", "/v1/settings", listed.encode(), {"If-Match": "*"})[0] == 200
+    page.go("settings?part=all")
+    page.sees(f"{DESK}, Лаборатория")
+
+
+def test_an_operator_is_told_and_a_file_gets_a_word(lab, page):
+    page.go(f"machine/{PRINTER}")
+    page.click("Remove")
+    page.sees("The settings are kept in a file", "kept.yaml outdated")
+    page.looks_right("kept-in-a-file")
+    assert source(lab) == SETTINGS
+    page.click("Change them here")
+    page.sees("The reservation is removed.")
+    assert PRINTER not in source(lab)
+    page.click("Undo")
+    page.sees("Undone.")
+    assert source(lab) == SETTINGS
+    page.enter(lab.node, "operate", f"machine/{PRINTER}")
+    page.sees("Only an administrator can change this reservation.")
+    assert not page.named("Remove") and not page.named("No longer static")
+
+
+def test_removed_reservations_are_put_back_from_activity(lab, page):
+    for words in (
+            {"address": "192.168.77.20", "hw-address": NAS, "hostname": "nas", "comment": 'Склад "А" \\x41 = `1`',
+             "address6": ["::20", "::21"], "tags": ["a", "b"], "classes": ["staff"], "next-server": "192.168.77.3",
+             "boot-file": "efi\\boot x64.efi", "server-name": "tftp", "options6": {"ntp-servers": ["2001:db8::1", "2001:db8::2"]},
+             "options": {"routers": {"send": "no"}, "domain-name": {"value": "a.example", "force": "yes"}}},
+            {"subnet": "10.9.0.0/24", "circuit-id": "0x00ff", "remote-id": "sw 1", "client-id": "0102"},
+            {"network": "lan", "duid": "00030001020000000077", "options": {"dns-servers": ["2001:db8::53"]}},
+            {"hw-address": DESK, "hostname": "anywhere"}):
+        ask(lab, "reservations", "POST", words)
+    before = stored(lab)
+    for r in ask(lab, "reservations")["reservations"]:
+        ask(lab, f"reservations/{r['id']}?edit-settings=yes", "DELETE")
+    assert stored(lab) == []
+    ask(lab, "activity")
+    page.go("activity")
+    page.looks_right("put-back")
+    assert not page.driver.find_elements("css selector", f"a[href='#machine/{NAS}']")
+    for _ in before:
+        page.click("Put back")
+        page.sees("The reservation is back.")
+        page.go("activity")
+    assert stored(lab) == before
