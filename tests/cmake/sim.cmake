@@ -9,7 +9,7 @@ add_executable(leasehold-sim
   sim/paths.c
   sim/available.c sim/crowd.c
   sim/healthy.c sim/plain.c sim/tap.c
-  sim/breaks_away.c sim/breaks_pair.c sim/month.c sim/node_loans.c sim/traps.c
+  sim/breaks_away.c sim/breaks_pair.c sim/month.c sim/node_loans.c sim/traps.c sim/week.c
   sim/breaks_serve.c sim/cuts.c sim/kept.c sim/partner.c sim/serve.c sim/served.c sim/sides.c
   sim/breaks6.c sim/check6.c sim/client6.c sim/ipv6.c sim/lan6.c sim/register6.c sim/renumber.c)
 target_include_directories(leasehold-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
@@ -86,6 +86,8 @@ sim_test(pair_faults 2 --pair)
 sim_test(pair_successor 1 --pair --successor --nodes 2)
 sim_test(pair_renumber 1 --pair --cuts --renumber)
 sim_test(month 1 --month)
+sim_test(week 1 --week --nodes 3)
+sim_test(week_pair 1 --week --pair)
 foreach(trap lost-file restart hung-disk failed-disk proposed recorded old-database old-image key-removed replaced third-node)
   string(REPLACE - _ name ${trap})
   sim_test(trap_${name} 1 --trap ${trap})

@@ -1,9 +1,11 @@
 #include "sim/client.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "proto/dhcp/agent_info.h"
 #include "proto/dhcp/message.h"
 #include "proto/dhcp/option.h"
 #include "sim/check.h"
@@ -15,6 +17,7 @@
 #include "sim/office.h"
 #include "sim/plain.h"
 #include "sim/serve.h"
+#include "sim/week.h"
 
 enum { TRIES_MAX = 4, REST_MS = 1000 };
 
@@ -90,7 +93,12 @@ static struct outgoing complete(const struct client *c, const struct outgoing *o
 static void send_message(const struct client *c, const struct outgoing *o)
 {
     struct outgoing all = complete(c, o);
+    char option[32] = { AGENT_INFO_CIRCUIT_ID };
 
+    if (c->port != 0 && ip4_equal(o->to, IP4_BROADCAST)) {
+        option[1] = (char)snprintf(option + 2, sizeof option - 2, "port-%u", c->port);
+        all.agent_info = bytes_of(option, 2 + (size_t)option[1]);
+    }
     lan_send(c->world, &all);
 }
 
@@ -370,6 +378,7 @@ static void on_ack(struct client *c, const struct message *m)
     }
     c->kept_until = 0;
     believe(c, m->header.yiaddr, c->began + client_ms(c, lease));
+    week_note_ack(c, lease);
     c->t1 = c->began + client_ms(c, seconds_option(m, 58, lease / 2));
     c->t2 = c->began + client_ms(c, seconds_option(m, 59, lease / 8 * 7));
     c->state = BOUND;

@@ -26,6 +26,7 @@ struct client {
     unsigned mac;               /* numbers its MAC addresses, which change in sim/office.h */
     bool hides_mac;             /* sends only its client identifier, no chaddr */
     bool has_twin;              /* another client has the same client identifier */
+    unsigned port;              /* its switch adds this to broadcasts, in option 82; 0: none */
     bool is_upstairs;           /* behind a relay */
     bool reboots_after_release; /* INIT-REBOOT with the released address, as RFC 2131 allows */
     int64_t drift_ppm;          /* of its clock */

@@ -109,6 +109,7 @@ struct world {
     bool
         is_replaced[SIM_NODES_MAX + 1]; /* its log is of such a cluster: unchecked; [0]: backup.c */
     bool detects_no_conflicts;          /* `conflict-detection: no` */
+    bool keeps_history;                 /* all of it, instead of a few rows */
     bool shares_load;                   /* no `delay-threshold` */
     struct lan *lan;
     struct check *check;
