@@ -34,10 +34,24 @@ static struct instant start_of(const struct store *s, const struct history_row *
     return row->from.ms != 0 ? row->from : wall_of(&s->wall, period_of(row)->started_at);
 }
 
+/* Returns the wall time at which the lease of @row runs out. Cluster time may have stood still
+ * since its renewal, which did not make it longer. */
+static struct instant expiry_of(const struct store *s, const struct history_row *row)
+{
+    const struct lease_period *t = period_of(row);
+
+    if (instant_is_never(t->expires_at)) {
+        return INSTANT_NEVER;
+    }
+    return earlier(
+        wall_of(&s->wall, t->expires_at),
+        instant_add_ms(wall_of(&s->wall, t->renewed_at), t->expires_at.ms - t->renewed_at.ms));
+}
+
 /* Stores the part of the lease @row before the wall time @until. Its history goes on at @since. */
 static int cut(struct store *s, struct history_row row, struct instant until, struct instant since)
 {
-    const struct instant expiry = wall_of(&s->wall, period_of(&row)->expires_at);
+    const struct instant expiry = expiry_of(s, &row);
     int r = 0;
 
     row.end = BINDING_MOVED;
@@ -53,15 +67,15 @@ static int cut(struct store *s, struct history_row row, struct instant until, st
 static int follow_renewal(
     struct store *s, struct history_row old, const struct history_row *next, struct instant now)
 {
-    const struct lease_period *t = period_of(&old);
+    const struct instant wall = wall_of(&s->wall, now);
     const bool has_lapsed =
-        instant_before(t->expires_at, now) && instant_before(now, period_of(next)->expires_at);
+        instant_before(period_of(&old)->expires_at, period_of(next)->expires_at) &&
+        instant_before(expiry_of(s, &old), wall);
 
     if (!has_lapsed && lease_store_is_same_port(&old, next)) {
         return 0;
     }
 
-    const struct instant wall = wall_of(&s->wall, now);
     const int r = lease_store_find_since(s->db, &old, &old.from);
 
     old.at = now;
@@ -71,11 +85,11 @@ static int follow_renewal(
 
 static int follow_end(struct store *s, struct history_row old, struct instant now)
 {
-    const struct instant expiry = period_of(&old)->expires_at;
+    const struct instant expiry = expiry_of(s, &old);
     int r = lease_store_find_since(s->db, &old, &old.from);
 
-    if (instant_before(expiry, old.at)) {
-        old.until = earlier(wall_of(&s->wall, expiry), wall_of(&s->wall, now));
+    if (instant_before(expiry, wall_of(&s->wall, old.at))) {
+        old.until = earlier(expiry, wall_of(&s->wall, now));
         old.end =
             old.end == BINDING_TAKEN || old.end == BINDING_REVOKED ? old.end : BINDING_EXPIRED;
     }
@@ -83,7 +97,7 @@ static int follow_end(struct store *s, struct history_row old, struct instant no
         return r == 0 ? history_put(s, old) : r;
     }
     r = lease_store_put_since(s->db, &old, (struct instant){ 0 });
-    return r == 0 && instant_before(old.from, wall_of(&s->wall, expiry)) ? history_put(s, old) : r;
+    return r == 0 && instant_before(old.from, expiry) ? history_put(s, old) : r;
 }
 
 int history_follow(

@@ -140,7 +140,10 @@ FROM (
     SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
         renewed_at_ms, hw_address, iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL),
         iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), iif(state = 'bound', 'expired', 'revoked'), NULL),
-        (SELECT s.since_ms FROM history_since AS s WHERE s.address = CAST(lease.address AS TEXT)), NULL,
+        (SELECT s.since_ms FROM history_since AS s WHERE s.address = CAST(lease.address AS TEXT)),
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), expires_at_ms + min( -- no outage has made it longer
+            coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
+            coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)), NULL),
         iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL)
     FROM lease
     WHERE (state = 'bound' OR state = 'revoked')

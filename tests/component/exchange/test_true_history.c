@@ -193,6 +193,27 @@ TEST(a_client_that_returns_within_its_hold_has_had_no_lease_meanwhile)
         rows_of("history", "circuit_id"), "a 0-120 expired, a 180-185 released, c 190- ");
 }
 
+static void lose_cluster_time(int64_t ms)
+{
+    const struct command c = {
+        .kind = COMMAND_SET_WALL, .set_wall = { .source = WALL_UNSYNCED, .offset_ms = ms }
+    };
+
+    assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+}
+
+TEST(time_that_the_cluster_has_lost_makes_no_lease_longer)
+{
+    arrive();
+    pass(10);
+    lose_cluster_time(60 * (int64_t)MINUTE_MS);
+    pass(120);
+    (void)tend(ALL_VOUCH);
+    expect_both("a 0-120 expired");
+    arrive();
+    expect_both("a 0-120 expired, a 190- ");
+}
+
 TEST(a_registration_has_a_row_for_each_port)
 {
     send6(MSG6(ADDR_REG_INFORM, 1, .registers = "fd00:1::abc", .valid = 7200), "a");
@@ -293,6 +314,7 @@ int main(void)
         CASE(each_port_has_a_row_and_a_renewal_has_none),
         CASE(a_row_ends_with_the_lease_while_the_hold_lasts_and_afterwards),
         CASE(a_client_that_returns_within_its_hold_has_had_no_lease_meanwhile),
+        CASE(time_that_the_cluster_has_lost_makes_no_lease_longer),
         CASE(a_registration_has_a_row_for_each_port),
         CASE(a_guest_of_a_lone_node_is_kept_after_its_lease_has_ended),
         CASE(a_stored_lease_ends_where_a_lone_node_saw_its_client_move),
