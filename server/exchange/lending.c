@@ -425,7 +425,7 @@ enum reason exchange_lend(
     show_served(x, h, loan, lender->client);
     loan->until = loan->bind == NULL ? until : instant_max(loan->until, until);
     if (keeps_history(x)) {
-        stays_lend(&x->lending->stays, &loan->stay, x->store, bind, exchanges_now(x), until);
+        stays_lend(&x->lending->stays, &loan->stay, x->store, bind, exchanges_now(x));
     }
     free(loan->bind);
     loan->bind = encoded;

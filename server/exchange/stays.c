@@ -176,10 +176,10 @@ void stays_lend(
     struct stay **open,
     const struct store *store,
     const struct command *bind,
-    struct instant now,
-    struct instant until)
+    struct instant now)
 {
     const bool is_ipv4 = bind->kind == COMMAND_BIND;
+    const struct seconds lease = is_ipv4 ? bind->bind.lease : bind->bind6.items->lease;
     const struct ip at =
         is_ipv4 ? ip_of4(bind->bind.address) : ip_of6(bind->bind6.items->prefix.address);
     struct put_stay_command what =
@@ -205,7 +205,7 @@ void stays_lend(
     }
     if (s != NULL) {
         s->renewed_at = now;
-        s->until = instant_max(s->until, until);
+        s->until = instant_max(s->until, instant_add_seconds(now, lease));
     }
 }
 

@@ -32,15 +32,14 @@ struct stays {
 void stays_init(struct stays *t);
 void stays_deinit(struct stays *t);
 
-/* Notes that @bind is lent from @now @until then. *@open is the stay of its loan or NULL, and is
+/* Notes that @bind is lent from @now on. *@open is the stay of its loan or NULL, and is
  * replaced unless it goes on. The caller frees it with free(). */
 void stays_lend(
     struct stays *t,
     struct stay **open,
     const struct store *store,
     const struct command *bind,
-    struct instant now,
-    struct instant until);
+    struct instant now);
 
 /* Ends *@open, if there is one, at @now or when its loan has run out. */
 void stays_end(struct stays *t, struct stay **open, enum stay_end end, struct instant now);

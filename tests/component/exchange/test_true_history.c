@@ -272,23 +272,23 @@ TEST(a_restart_of_a_lone_node_leaves_a_gap)
 TEST(the_oldest_of_too_many_stays_become_a_gap)
 {
     const struct command bind = {
-        .kind = COMMAND_BIND, .bind = { .address = reserved, .client_key = bytes_of_text("x") }
+        .kind = COMMAND_BIND,
+        .bind = { .address = reserved, .lease = { 1 }, .client_key = bytes_of_text("x") }
     };
     struct stay *open = NULL;
     struct stays t;
 
     stays_init(&t);
-    for (int64_t ms = 10; ms <= 10 * (STAYS_MAX + 3); ms += 10) {
-        stays_lend(
-            &t, &open, node.store, &bind, (struct instant){ ms }, (struct instant){ ms + 5 });
+    for (int64_t ms = 2000; ms <= 2000 * (int64_t)(STAYS_MAX + 3); ms += 2000) {
+        stays_lend(&t, &open, node.store, &bind, (struct instant){ ms });
     }
     assert_int_equal(t.n, STAYS_MAX);
 
     const struct command c = stay_command(STAILQ_FIRST(&t.queue), 1000);
 
     assert_int_equal(c.kind, COMMAND_PUT_GAP);
-    assert_int_equal(c.put_gap.from.ms, 1010);
-    assert_int_equal(c.put_gap.until.ms, 1035);
+    assert_int_equal(c.put_gap.from.ms, 3000);
+    assert_int_equal(c.put_gap.until.ms, 8000);
     free(open);
     stays_deinit(&t);
 }
