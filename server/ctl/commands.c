@@ -174,7 +174,8 @@ const struct ctl_command ctl_commands[] = {
         .name = "reservation export",
         .text = "write the reservations as a table, or as static leases of RouterOS",
         .more = "--format is csv, which has all of each reservation and which reservation import "
-                "reads, or rsc. Standard error reports what RouterOS cannot express.",
+                "reads; spreadsheet, which is csv with an apostrophe before what a spreadsheet would "
+                "convert; or rsc. Standard error reports what RouterOS cannot express.",
         .options = OPTIONS(API, OPT(FORMAT), OPT(OUTPUT), OPT(MAP)),
         .run = ctl_reservation_export,
     },

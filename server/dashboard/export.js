@@ -13,7 +13,7 @@ const CLIENTS_MAX = 20000; // each page of that file walks all leases
 /** @returns {Promise<{told: string}>} */
 async function saveAll() {
   const pages = [];
-  const query = new URLSearchParams({ csv: "yes" });
+  const query = new URLSearchParams({ spreadsheet: "yes" });
   do {
     const { csv, next } = await ask(`/v1/reservations:export?${query}`);
     pages.push(csv);

@@ -56,7 +56,7 @@ def before(lab):
 
 
 def export(lab):
-    return do(lab.node, "reservation", "export", "--format", "csv")
+    return do(lab.node, "reservation", "export", "--format", "spreadsheet")
 
 
 def take(lab, data, *options):
@@ -99,6 +99,7 @@ def test_an_unedited_export_changes_nothing(lab, before):
     for data in before.encode(), edited(before, list, "windows-1251"), edited(before.encode().decode("cp1251"), list):
         assert take(lab, data, "--update")[:2] == (0, "imported: 0 reservations, 35 there already, 0 refused\n")
     assert versions(lab) == was and "'1/0/12" in before
+    assert ",1/0/12" in do(lab.node, "reservation", "export", "--format", "csv"), "scripts read the cell as it is"
 
 
 def test_differences_are_named_and_applied_only_on_request(lab, before):

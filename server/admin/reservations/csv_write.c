@@ -33,11 +33,12 @@ void csv_put_text(FILE *to, const char *text, bool is_quoted)
     put(to, csv_needs_guard(text) ? "'" : "", text, is_quoted);
 }
 
-void csv_put_exact(FILE *to, const char *text)
+void csv_put_exact(FILE *to, const char *text, bool is_for_spreadsheet)
 {
     /* Spreadsheets also split at ; and tab, and drop padding. */
     const bool is_quoted =
         strpbrk(text, ";\t") != NULL || pasted_trim(bytes_of_text(text)).n != strlen(text);
+    const bool is_guarded = is_for_spreadsheet ? csv_is_fragile(text) : csv_needs_guard(text);
 
-    put(to, csv_is_fragile(text) ? "'" : "", text, is_quoted);
+    put(to, is_guarded ? "'" : "", text, is_quoted);
 }

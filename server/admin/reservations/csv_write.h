@@ -11,7 +11,8 @@ void csv_put(FILE *to, const char *text, bool is_quoted);
  * as a formula (CSV injection). */
 void csv_put_text(FILE *to, const char *text, bool is_quoted);
 
-/* Like csv_put_text(), for a file that is to be edited in a spreadsheet and read again. */
-void csv_put_exact(FILE *to, const char *text);
+/* Like csv_put_text(), for a file that is to be read again. If it @is_for_spreadsheet, what that
+ * would take for a number or a date gets the apostrophe too. */
+void csv_put_exact(FILE *to, const char *text, bool is_for_spreadsheet);
 
 #endif

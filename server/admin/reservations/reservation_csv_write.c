@@ -63,7 +63,7 @@ char *reservation_csv_text(const json_t *value)
     return text;
 }
 
-static bool write_row(FILE *to, const json_t *cells)
+static bool write_row(FILE *to, const json_t *cells, bool is_for_spreadsheet)
 {
     for (unsigned i = 0; reservation_csv_heading(i) != NULL; i++) {
         const json_t *value = json_object_get(cells, reservation_csv_heading(i));
@@ -74,7 +74,7 @@ static bool write_row(FILE *to, const json_t *cells)
             return false;
         }
         if (text != NULL) {
-            csv_put_exact(to, text);
+            csv_put_exact(to, text, is_for_spreadsheet);
         }
         free(text);
     }
@@ -90,10 +90,10 @@ void reservation_csv_write_header(FILE *to)
     (void)fputc('\n', to);
 }
 
-bool reservation_csv_write(FILE *to, const struct single_reservation *r)
+bool reservation_csv_write(FILE *to, const struct single_reservation *r, bool is_for_spreadsheet)
 {
     json_t *cells = reservation_csv_cells(r);
-    const bool is_written = cells != NULL && write_row(to, cells);
+    const bool is_written = cells != NULL && write_row(to, cells, is_for_spreadsheet);
 
     json_decref(cells);
     return is_written;

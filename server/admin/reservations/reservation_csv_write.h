@@ -17,7 +17,7 @@ char *reservation_csv_text(const json_t *value);
 
 void reservation_csv_write_header(FILE *to);
 
-/* Writes the row of @r. Returns false when out of memory. */
-bool reservation_csv_write(FILE *to, const struct single_reservation *r);
+/* Writes the row of @r, with its cells as by csv_put_exact(). Returns false when out of memory. */
+bool reservation_csv_write(FILE *to, const struct single_reservation *r, bool is_for_spreadsheet);
 
 #endif

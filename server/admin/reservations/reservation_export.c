@@ -48,6 +48,7 @@ static json_t *hex_json(struct bytes octets)
 struct page {
     json_t *rows; /* becomes NULL when out of memory */
     FILE *csv;    /* the same rows, or NULL if they are not wanted as CSV */
+    bool is_for_spreadsheet;
 };
 
 static void add_row(void *data, const struct reservation_copy *r)
@@ -63,7 +64,8 @@ static void add_row(void *data, const struct reservation_copy *r)
         hex_json(r->encoded));
 
     if (json_array_append_new(page->rows, row) != 0 ||
-        (page->csv != NULL && !reservation_csv_write(page->csv, &r->single))) {
+        (page->csv != NULL &&
+         !reservation_csv_write(page->csv, &r->single, page->is_for_spreadsheet))) {
         json_decref(page->rows);
         page->rows = NULL;
     }
@@ -73,11 +75,14 @@ static void answer_page(
     const struct http_request *request,
     struct http_answer *answer,
     struct reservation_scan scan,
-    bool wants_csv)
+    bool wants_csv,
+    bool is_for_spreadsheet)
 {
     char *csv = NULL;
     size_t n = 0;
-    struct page page = { json_array(), wants_csv ? open_memstream(&csv, &n) : NULL };
+    struct page page = { json_array(),
+                         wants_csv ? open_memstream(&csv, &n) : NULL,
+                         is_for_spreadsheet };
 
     if (page.csv != NULL && http_argument(request, "after") == NULL) {
         reservation_csv_write_header(page.csv);
@@ -110,10 +115,11 @@ void api_export_reservations(const struct http_request *request, struct http_ans
     const char *after = http_argument(request, "after");
     struct reservation_scan scan = { .version = 0 };
     bool only_added = false;
-    bool wants_csv = false;
+    bool wants_csv = false, is_for_spreadsheet = false;
 
     if (!handler_read_flag(request, answer, "added", &only_added) ||
-        !handler_read_flag(request, answer, "csv", &wants_csv)) {
+        !handler_read_flag(request, answer, "csv", &wants_csv) ||
+        !handler_read_flag(request, answer, "spreadsheet", &is_for_spreadsheet)) {
         return;
     }
     scan.cursor.source = only_added ? RESERVATIONS_OF_COMMANDS : RESERVATIONS_OF_SETTINGS;
@@ -125,6 +131,6 @@ void api_export_reservations(const struct http_request *request, struct http_ans
         handler_query_error(answer, ROWS_BUSY, NULL);
         return;
     }
-    answer_page(request, answer, scan, wants_csv);
+    answer_page(request, answer, scan, wants_csv || is_for_spreadsheet, is_for_spreadsheet);
     query_gate_leave(request->gate);
 }

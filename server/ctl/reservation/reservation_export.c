@@ -10,7 +10,7 @@
 /* `leasehold reservation export`: as CSV, or as static leases of RouterOS. */
 
 /* Returns false when out of memory. */
-static bool write_csv(FILE *to, const struct stored_reservations *all)
+static bool write_csv(FILE *to, const struct stored_reservations *all, bool is_for_spreadsheet)
 {
     bool is_written = true;
 
@@ -23,7 +23,7 @@ static bool write_csv(FILE *to, const struct stored_reservations *all)
 
         r.subnet = s->subnet != NULL ? s->subnet->prefix : r.subnet;
         r.value.network = s->network != NULL ? s->network->name : r.value.network;
-        is_written = reservation_csv_write(to, &r);
+        is_written = reservation_csv_write(to, &r, is_for_spreadsheet);
     }
     return is_written;
 }
@@ -32,11 +32,12 @@ int ctl_reservation_export(const struct ctl_line *line)
 {
     const char *format = line->values[CTL_OPTION_FORMAT];
     struct stored_reservations all;
-    bool is_csv = format != NULL && strcmp(format, "csv") == 0;
+    bool is_for_spreadsheet = format != NULL && strcmp(format, "spreadsheet") == 0;
+    bool is_csv = is_for_spreadsheet || (format != NULL && strcmp(format, "csv") == 0);
     FILE *to = NULL;
 
     if (!is_csv && (format == NULL || strcmp(format, "rsc") != 0)) {
-        return ctl_fail(CTL_USAGE, "reservation export needs --format rsc or csv");
+        return ctl_fail(CTL_USAGE, "reservation export needs --format rsc, csv or spreadsheet");
     }
 
     int exit = stored_reservations_read(line, &all);
@@ -54,7 +55,7 @@ int ctl_reservation_export(const struct ctl_line *line)
         if (line->n_map == 0) {
             (void)ctl_fail(0, EXPORT_RSC_ADVICE);
         }
-    } else if (to != NULL && !write_csv(to, &all)) {
+    } else if (to != NULL && !write_csv(to, &all, is_for_spreadsheet)) {
         exit = ctl_fail(CTL_REFUSED, "out of memory");
     }
     exit = to == NULL ? exit : export_close(line, to, exit);

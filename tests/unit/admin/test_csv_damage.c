@@ -17,7 +17,7 @@ static bool is_guarded(const char *text)
     FILE *to = fmemopen(file, sizeof file, "w");
     static struct csv_record record;
 
-    csv_put_exact(to, text);
+    csv_put_exact(to, text, true);
     assert_int_equal(fclose(to), 0);
     assert_true(csv_next(&(struct csv_reader){ bytes_of_text(file), ',', 1 }, &record));
     assert_string_equal(csv_cell_text(&record.cells[0], back), text);

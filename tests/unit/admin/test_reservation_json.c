@@ -173,7 +173,7 @@ static char *export_of(const struct single_reservation *r)
 
     placed.value.network = bytes_of_text("lan");
     reservation_csv_write_header(to);
-    assert_true(reservation_csv_write(to, &placed));
+    assert_true(reservation_csv_write(to, &placed, true));
     assert_int_equal(fclose(to), 0);
     return text;
 }
