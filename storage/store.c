@@ -158,7 +158,7 @@ int state_claim(struct store *s, const char *cluster, uint32_t node)
 static int update_derived(struct store *s)
 {
     bool is_outdated = false;
-    int r = derivation_is_outdated(s->db, network_map_settings(s->map), &is_outdated);
+    int r = derivation_is_outdated(s->db, s->map, &is_outdated);
 
     if (r != 0 || !is_outdated) {
         return r;

@@ -158,12 +158,13 @@ static int derive(
 
 int operator_store_derive_file(
     struct db *db,
+    const struct network_map *map,
     struct reservation_location at,
     const struct reservation *r,
     const struct operator_reservation *settings)
 {
     struct operator_reservation about = *settings;
-    int rv = reservation_settings_id(at.network, at.subnet, r, &about.id);
+    int rv = reservation_settings_id(map, at.network, at.subnet, r, NULL, &about.id);
 
     for (unsigned mac = 0; rv == 0 && mac <= r->n_other_macs; mac++) {
         struct client_identity of_mac = client_identity_of_mac(r, mac);

@@ -21,6 +21,7 @@ struct reservation_location {
 
 int operator_store_derive_file(
     struct db *db,
+    const struct network_map *map,
     struct reservation_location at,
     const struct reservation *r,
     const struct operator_reservation *settings);

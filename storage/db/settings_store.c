@@ -412,7 +412,7 @@ static int put_some(
     int rv = 0;
 
     while (rv == 0 && budget > 0 && (r = next_of_file(d, network_map_settings(map), &at)) != NULL) {
-        rv = operator_store_derive_file(db, at, r, &d->about);
+        rv = operator_store_derive_file(db, map, at, r, &d->about);
         budget--;
     }
     while (rv == 0 && budget > 0 && d->has_moved &&
@@ -432,29 +432,30 @@ int derivation_step(struct derivation *d, struct db *db, const struct network_ma
     return r == 0 && budget > 0 ? put_some(d, db, map, budget) : r;
 }
 
-/* Sets *@ret_id to that of the first reservation in a subnet that has no address, or to 0. */
-static int find_addressless(const struct settings *all, uint64_t *ret_id)
+/* Sets *@ret_id to that of the first reservation that has a copy in another subnet, or to 0. */
+static int find_copy(const struct network_map *map, uint64_t *ret_id)
 {
     struct derivation d = { .network = 0 };
     struct reservation_location at;
     const struct reservation *r = NULL;
 
     *ret_id = 0;
-    while ((r = next_of_file(&d, all, &at)) != NULL) {
-        if (at.subnet != NULL && ip4_is_any(r->address)) {
-            return reservation_settings_id(at.network, at.subnet, r, ret_id);
+    while ((r = next_of_file(&d, network_map_settings(map), &at)) != NULL) {
+        if (reservation_has_copy(map, at.subnet, r, NULL)) {
+            return reservation_settings_id(map, at.network, at.subnet, r, NULL, ret_id);
         }
     }
     return 0;
 }
 
-int derivation_is_outdated(struct db *db, const struct settings *all, bool *ret_is_outdated)
+int derivation_is_outdated(struct db *db, const struct network_map *map, bool *ret_is_outdated)
 {
-    const bool has_blocks = class_blocks_next(all, &(struct class_block){ 0 });
+    const bool has_blocks =
+        class_blocks_next(network_map_settings(map), &(struct class_block){ 0 });
     int64_t is_outdated = 0;
     uint64_t id = 0;
     char sql[192];
-    int r = find_addressless(all, &id);
+    int r = find_copy(map, &id);
 
     (void)snprintf(
         sql,

@@ -77,8 +77,8 @@ int derivation_begin(
 /* Processes about DERIVATION_STEP more rows. @map must be the same. Returns 0 or ERR_*. */
 int derivation_step(struct derivation *d, struct db *db, const struct network_map *map);
 
-/* Finds out whether a version before 0.7 has derived the tables from @all. They then lack its
+/* Finds out whether a version before 0.7 has derived the tables from @map. They then lack its
  * blocks, and a reservation without an address has one id in all subnets. Returns 0 or ERR_*. */
-int derivation_is_outdated(struct db *db, const struct settings *all, bool *ret_is_outdated);
+int derivation_is_outdated(struct db *db, const struct network_map *map, bool *ret_is_outdated);
 
 #endif

@@ -2,15 +2,27 @@
 
 #include "base/hash.h"
 #include "proto/settings_codec.h"
+#include "storage/settings/network_state.h"
+
+bool reservation_has_copy(
+    const struct network_map *map,
+    const struct subnet *subnet,
+    const struct reservation *r,
+    const struct reservation *but)
+{
+    return subnet != NULL && ip4_is_any(r->address) &&
+           reservation_index_has_copy(&map->reservations, subnet->prefix.network.value, r, but);
+}
 
 int reservation_settings_id(
+    const struct network_map *map,
     const struct network *network,
     const struct subnet *subnet,
     const struct reservation *r,
+    const struct reservation *replaced,
     uint64_t *ret_id)
 {
-    /* Without an address, a client can have the same reservation in several subnets. */
-    const bool needs_subnet = subnet != NULL && ip4_is_any(r->address);
+    const bool needs_subnet = subnet != NULL && reservation_has_copy(map, subnet, r, replaced);
     struct reservation essence = *r;
     struct bytes encoded;
     struct arena arena;

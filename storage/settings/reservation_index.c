@@ -85,6 +85,29 @@ const struct reservation *reservation_index_of_client(
     return NULL;
 }
 
+bool reservation_index_has_copy(
+    const struct reservation_index *index,
+    uint32_t subnet_id,
+    const struct reservation *r,
+    const struct reservation *but)
+{
+    const struct client_identity client = client_identity_of_mac(r, 0);
+    const unsigned set = client_identity_set(&client);
+    const uint64_t key = client_identity_hash(&client, set, 0);
+
+    for (unsigned i = lower_bound(index->by_client, index->n_clients, key, 0);
+         i < index->n_clients && index->by_client[i].key == key;
+         i++) {
+        const struct reservation_entry *e = &index->by_client[i];
+
+        if (e->subnet_id != subnet_id && e->reservation != but && !e->reservation->is_global &&
+            ip4_is_any(e->reservation->address) && is_of(e, &client, set)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int sort_entries(const void *a, const void *b)
 {
     const struct reservation_entry *x = a;

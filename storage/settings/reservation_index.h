@@ -40,6 +40,14 @@ const struct reservation *reservation_index_of_client(
     const struct client_identity *client,
     unsigned set);
 
+/* Returns true if a subnet other than @subnet_id has a reservation without an address for the
+ * client of @r, other than @but. */
+bool reservation_index_has_copy(
+    const struct reservation_index *index,
+    uint32_t subnet_id,
+    const struct reservation *r,
+    const struct reservation *but);
+
 /* Returns the reservation of @a, or NULL. */
 const struct reservation *reservation_index_of_address(
     const struct reservation_index *index, struct ip4 a);

@@ -38,10 +38,12 @@ uint64_t reservation_view_id(const struct placed_reservation *p)
     if (p->row != NULL) {
         return p->row->id;
     }
-    return reservation_settings_id(p->network, p->subnet, p->value, &id) == 0 ? id : 0;
+    return reservation_settings_id(p->map, p->network, p->subnet, p->value, NULL, &id) == 0 ? id
+                                                                                            : 0;
 }
 
 struct walker {
+    const struct network_map *map;
     struct reservation_cursor *cursor;
     bool (*visit)(void *data, const struct placed_reservation *p);
     void *data;
@@ -61,7 +63,9 @@ static void walk_list(
 
     w->n_passed += count;
     while (w->goes_on && w->cursor->from < w->n_passed) {
-        const struct placed_reservation p = { &list[w->cursor->from++ - first], n, subnet, NULL };
+        const struct placed_reservation p = {
+            &list[w->cursor->from++ - first], n, subnet, NULL, w->map
+        };
 
         w->goes_on = w->visit(w->data, &p);
     }
@@ -99,7 +103,7 @@ void reservations_walk(
     bool (*visit)(void *data, const struct placed_reservation *p),
     void *data)
 {
-    struct walker w = { cursor, visit, data, .goes_on = true };
+    struct walker w = { map, cursor, visit, data, .goes_on = true };
 
     while (w.goes_on && cursor->source < RESERVATIONS_END) {
         if (cursor->source == RESERVATIONS_OF_SETTINGS) {

@@ -27,6 +27,7 @@ struct placed_reservation {
     const struct network *network;          /* NULL: global */
     const struct subnet *subnet;            /* NULL: global, or for IPv6 only */
     const struct operator_reservation *row; /* NULL: it is in the settings */
+    const struct network_map *map;
 };
 
 struct placed_reservation reservation_place(

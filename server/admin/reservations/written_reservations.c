@@ -151,7 +151,7 @@ static int index_places(struct written_reservations *w)
             struct place *p = &w->places[w->n_places++];
 
             *p = (struct place){ .list = i, .index = k };
-            r = reservation_settings_id(l->network, l->subnet, &l->at[k], &p->id);
+            r = reservation_settings_id(w->map, l->network, l->subnet, &l->at[k], NULL, &p->id);
         }
     }
     qsort(w->places, w->n_places, sizeof *w->places, compare_ids);
@@ -283,11 +283,12 @@ int written_reservations_change(
     if (r == 0 && value != NULL && e.to != NO_LIST) {
         const struct list *to = &w->resolved.at[e.to];
         struct reservation plain = without_network(value->value);
+        const struct reservation *shown =
+            from == NULL ? NULL : &w->resolved.at[from->list].at[from->index];
 
-        r = reservation_settings_id(to->network, to->subnet, &plain, ret_id);
-        if (from != NULL) {
-            keep_stand_ins(
-                &value->value, &w->resolved.at[from->list].at[from->index], &e.former.value);
+        r = reservation_settings_id(w->map, to->network, to->subnet, &plain, shown, ret_id);
+        if (shown != NULL) {
+            keep_stand_ins(&value->value, shown, &e.former.value);
         }
         e.value = *value;
         plain = without_network(value->value);

@@ -1,11 +1,9 @@
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/own.h"
 #include "proto/reservation_changes.h"
 #include "proto/settings_codec.h"
 #include "support/named_store.h"
-#include "support/sql.h"
 #include "support/test.h"
 
 /* One command changes, adds and removes reservations, also with new settings, by the final state. */
@@ -240,22 +238,6 @@ TEST(rows_move_with_their_subnet_or_nothing_does)
     assert_int_equal(apply(named_bind(1, RENUMBERED + 11, NULL)), OUTCOME_DONE);
 }
 
-TEST(a_migrated_database_gets_an_id_for_each_reservation_of_the_settings)
-{
-    static const char sql[] = "SELECT id FROM reservations WHERE origin = 'file'";
-    const struct reservation addressless = { .client_id = bytes_of_text("tv") };
-    char id[32];
-
-    named.n_reservations = 1;
-    named.reservations = &addressless;
-    begin();
-    (void)snprintf(id, sizeof id, "%s", named_query(sql));
-    sql_write(named_path(), "UPDATE reservation SET id = 7 WHERE origin = 'file'");
-    named_open_again();
-    assert_string_equal(named_query(sql), id);
-    assert_string_equal(named_query("SELECT count(*) FROM reservations"), "4");
-}
-
 static int set_up_at_7(void **state)
 {
     (void)state;
@@ -301,7 +283,6 @@ int main(void)
         CASE(one_that_is_refused_leaves_nothing_of_the_others),
         CASE(an_import_has_one_event_for_what_it_adds),
         CASE(rows_move_with_their_subnet_or_nothing_does),
-        CASE(a_migrated_database_gets_an_id_for_each_reservation_of_the_settings),
         cmocka_unit_test_setup_teardown(
             a_cluster_with_older_nodes_refuses_it, set_up_at_7, named_tear_down),
         cmocka_unit_test(a_malformed_list_is_outside_the_limits),

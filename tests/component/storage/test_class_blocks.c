@@ -1,9 +1,11 @@
+#include <stdio.h>
+
 #include "server/config/settings_file.h"
 #include "support/named_store.h"
 #include "support/sql.h"
 #include "support/test.h"
 
-/* Which classes of the settings the view `blocks` shows. */
+/* Which classes of the settings the view `blocks` shows, and what a migration derives anew. */
 
 #define NETWORKS "networks: [{name: lan, subnets: [{subnet: 10.1.0.0/16}]}]\n"
 
@@ -72,9 +74,34 @@ TEST(a_migrated_database_gets_its_blocks_once)
     assert_string_equal(blocks(), "hw-prefix|02:01|NULL|file|a|NULL");
 }
 
+#define TV(n) \
+    "- {name: n" n ", subnets: [{subnet: 10." n ".0.0/16, reservations: [{client-id: '0102'"
+
+TEST(only_copies_of_a_reservation_get_other_ids_than_they_had)
+{
+    static const char ids[] = "SELECT id FROM reservations WHERE address IS NULL ORDER BY subnet";
+    char alone[64], copies[64];
+
+    put("networks:\n" TV("1") "}]}]}\n", 1);
+    (void)snprintf(alone, sizeof alone, "%s", named_query(ids));
+    put("networks:\n" TV("2") "}]}]}\n" TV("3") ", address: 10.3.0.5}]}]}\n", 2);
+    assert_string_equal(named_query(ids), alone);
+    put("networks:\n" TV("1") "}]}]}\n" TV("2") "}]}]}\n", 3);
+    assert_string_equal(named_query("SELECT count(DISTINCT id) FROM reservations"), "2");
+    (void)snprintf(copies, sizeof copies, "%s", named_query(ids));
+    named_open_again();
+    sql_write(named_path(), "UPDATE reservation SET id = 7");
+    named_open_again();
+    assert_string_equal(named_query(ids), copies);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(
+            only_copies_of_a_reservation_get_other_ids_than_they_had,
+            named_set_up,
+            named_tear_down),
         cmocka_unit_test_setup_teardown(
             a_blocking_class_that_only_lists_clients_is_their_block, named_set_up, named_tear_down),
         cmocka_unit_test_setup_teardown(other_classes_are_no_blocks, named_set_up, named_tear_down),
