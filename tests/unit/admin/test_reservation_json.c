@@ -198,7 +198,11 @@ TEST(the_import_of_an_export_as_csv_is_the_same_reservation)
         if (!r.is_ipv6_alone) {
             (void)json_object_del(row.fields, "network");
         }
-        assert_read_as(row.fields, &r);
+
+        json_t *keys = reservation_csv_keys(row.fields);
+
+        assert_read_as(keys, &r);
+        json_decref(keys);
         json_decref(row.fields);
         assert_false(reservation_csv_next(&csv, &row));
         json_decref(notes);
