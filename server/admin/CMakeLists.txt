@@ -158,6 +158,7 @@ add_library(admin STATIC
   networks/network_list.c
   networks/prefix_list.c
   networks/prefix_value.c
+  networks/renumber.c
   networks/router_list.c
   networks/settings.c
   networks/settings_warnings.c

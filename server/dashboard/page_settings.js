@@ -9,7 +9,8 @@ import { editorOf } from "./editor.js";
 import { adder, fieldsOf, form, idOf, itemsOf, listOf, remover } from "./form.js";
 import { addNetwork, grown } from "./prepare.js";
 import { servingAlone, servingWithoutQuorum } from "./quorum.js";
-import { effectOf, review, warningsOf } from "./review.js";
+import { offerToMove } from "./renumber.js";
+import { effectOf, review, subnetsOf, warningsOf } from "./review.js";
 import { changed, go, keep, redraw, state, where } from "./state.js";
 import { act, explain, tell, whyNot } from "./tell.js";
 import { naming } from "./verbatim.js";
@@ -130,7 +131,7 @@ export function render({ live, versions }, { rest: [name], query }) {
   function submit(event) { // Enter in a field, or Ctrl-Enter anywhere
     if (event.key !== "Enter" || !(event.ctrlKey || event.target.matches(".field input"))) return;
     event.preventDefault();
-    at("look")?.click();
+    (at("move") ?? at("look"))?.click();
   }
   function discard() {
     const { text, base } = draft;
@@ -143,20 +144,27 @@ export function render({ live, versions }, { rest: [name], query }) {
     });
   }
 
+  function moveAlong(text, isComplete) {
+    form.change(text);
+    showForm();
+    if (isComplete && mayChange("admin") && !draft.collisions.length) look();
+  }
+
   function showBar() {
     if (!isDraft()) {
       return draw(bar, h("p", { class: "quiet" }, live.version ? [`Version ${live.version}, `, byWhom(live), ". ", h("i", { translate: "no" }, live.comment)]
         : "There are no settings yet: no client gets an address."));
     }
     const n = changesIn(draft.base, draft.text).reduce((sum, c) => sum + Math.max(c.to - c.from, c.lines.length), 0);
-    const { forecast, error } = verdict ?? {}, problems = error?.problem?.problems;
+    const offer = verdict && !form.isLocked && offerToMove(draft.text, [draft.base, draft.text].map(subnetsOf), moveAlong);
+    const { forecast, error } = offer?.canMove && verdict.error ? {} : verdict ?? {}, problems = error?.problem?.problems; // the move may mend them
     if (verdict) for (const input of fields.querySelectorAll("[aria-invalid=true]:not(.unwritten)")) input.say();
     draw(words, h("b", {}, `Draft: ${plural(n, "line")} changed. `), forecast ? `${effectOf(forecast)}.`
       : problems ? `It has ${plural(error.problem.count, "error")}.` : error && whyNot(error),
     !draft.isKept && " This browser cannot keep the draft: leave the page open.");
-    draw(found, warningsOf(forecast ?? error?.problem), forecast && problemsOf(forecast.notes), problems && problemsOf(problems, true));
+    draw(found, offer?.content, warningsOf(forecast ?? error?.problem), forecast && problemsOf(forecast.notes), problems && problemsOf(problems, true));
     draw(bar, h("div", { class: `draft-bar ${error ? "bad" : ""}` }, words, button("Discard", discard),
-      !problems && !draft.collisions.length && mayChange("admin") && h("button", { id: "look", class: "button main", title: "Enter in a field, or Ctrl-Enter", onclick: look }, "Review and apply"), found));
+      !verdict?.error?.problem?.problems && !draft.collisions.length && mayChange("admin") && h("button", { id: "look", class: "button main", title: "Enter in a field, or Ctrl-Enter", onclick: look }, "Review and apply"), found));
   }
 
   // Asks the node about the draft when the typing pauses.

@@ -7,6 +7,7 @@ import { draft, put, tryOut } from "./draft.js";
 import { listOf } from "./form.js";
 import { caveatOf, getsOf, isRisky } from "./gets.js";
 import { askMap, blankCells, cellsOf, picture, withPools } from "./map.js";
+import { asMoved, renumberedIn, stepsOf } from "./renumber.js";
 import { ASKS, field, propose } from "./tell.js";
 import { count, listed, plural, prose, sentence } from "./words.js";
 import { parse, same } from "./yaml.js";
@@ -17,8 +18,14 @@ const FATES = [["dropped", "loses its network", "lose their network"], ["refused
   ["until_boot", "keeps its address only until it starts again", "keep their address only until they start again"],
   ["by_class", "may lose its address, depending on its classes", "may lose their address, depending on their classes"]];
 
-export const effectOf = (forecast) => listed(FATES.filter(([fate]) => forecast[fate] > 0)
-  .map(([fate, one, many]) => plural(forecast[fate], `client ${one}`, `clients ${many}`))) || `No client loses its address${caveatOf(forecast)}`;
+// Those who leave a subnet that is renumbered share one fate.
+export function effectOf(forecast) {
+  const moves = renumberedIn(forecast), isInside = (hit) => moves.some(({ from }) => toNumber(hit.address) >= from.first && toNumber(hit.address) <= from.last);
+  const along = forecast.hits_are_all ? forecast.hits.filter(isInside) : [];
+  return listed([[along.length, "needs an address in the new subnet", "need an address in the new subnet"],
+    ...FATES.map(([fate, ...words]) => [forecast[fate] - along.filter((hit) => hit.fate === fate).length, ...words])]
+    .filter(([n]) => n > 0).map(([n, one, many]) => plural(n, `client ${one}`, `clients ${many}`))) || `No client loses its address${caveatOf(forecast)}`;
+}
 
 export const namesOf = (hits, total) => [hits.slice(0, NAMES_MAX).map((hit, i) => [i > 0 && ", ",
   h("b", { translate: "no" }, hit.hostname ?? ""), ` ${hit.address}`, hit.to && ` \u2192 ${hit.to}`]), total > NAMES_MAX && ` and ${count(total - NAMES_MAX)} more`];
@@ -58,6 +65,7 @@ async function mapOf({ subnet, old, hits }) {
 
 // Draws the subnets that have other pools or lose machines. One that is resized stays the same.
 async function mapsOf(before, after, forecast) {
+  const moved = renumberedIn(forecast).flatMap(({ from, to }) => [from.first, to.first]); // their maps would show nothing new
   const [olds, news] = [before, after].map(subnetsOf), numbers = forecast.hits.map((hit) => toNumber(hit.address));
   if (!news.length || (before && !olds.length)) return null; // yaml.js cannot read them
   const left = new Map(olds.map((old) => [old.subnet, old]));
@@ -66,9 +74,9 @@ async function mapsOf(before, after, forecast) {
     left.delete(old?.subnet);
     return { subnet, old };
   }).concat([...left.values()].map((old) => ({ old })));
-  const touched = all.map((t) => ({ ...t, hits: numbers.filter((n) => n >= t.old?.first && n <= t.old.last) }))
+  const touched = all.filter((t) => !moved.includes((t.subnet ?? t.old).first)).map((t) => ({ ...t, hits: numbers.filter((n) => n >= t.old?.first && n <= t.old.last) }))
     .filter(({ subnet, old, hits }) => hits.length || old?.subnet !== subnet?.subnet || !same(old.pools, subnet.pools)).sort((a, b) => b.hits.length - a.hits.length);
-  return [await Promise.all(touched.slice(0, MAPS_MAX).map(mapOf)),
+  return (!moved.length || touched.length > 0) && [await Promise.all(touched.slice(0, MAPS_MAX).map(mapOf)),
     touched.length > MAPS_MAX && h("small", {}, `The change touches ${plural(touched.length - MAPS_MAX, "more subnet")}.`)];
 }
 
@@ -81,7 +89,7 @@ async function mapsOf(before, after, forecast) {
 export async function undo(earlier, live) {
   const forecast = await tryOut(earlier.source);
   const comment = `back to version ${earlier.version}`;
-  const hitsClients = FATES.some(([fate]) => forecast[fate] > 0) || forecast.rebinds > 0;
+  const hitsClients = FATES.some(([fate]) => forecast[fate] > 0) || forecast.rebinds > 0 || renumberedIn(forecast).length > 0;
   if (!hitsClients && forecast.warnings.length === 0) {
     return put(earlier.source, { comment }, live.version);
   }
@@ -93,7 +101,7 @@ export async function undo(earlier, live) {
 export async function review(body, { title, done, live = draft.live, comment = "", forecast, warnings = [], show = propose }) {
   forecast ??= await tryOut(body);
   const { source, version } = live, { hits } = forecast;
-  const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast);
+  const [before, after] = [source, body].map(withLf), maps = await mapsOf(before, after, forecast), steps = await stepsOf(forecast);
   const total = FATES.reduce((n, [fate]) => n + forecast[fate], 0);
   show({
     title: (title ? `${title}: ` : "") + effectOf(forecast),
@@ -101,7 +109,7 @@ export async function review(body, { title, done, live = draft.live, comment = "
       `The server DUID changes: ${plural(forecast.rebinds, "IPv6 lease")} cannot be renewed until the clients rebind.`),
     total > 0 && h("p", {}, namesOf(hits, total),
     !maps ? "." : forecast.hits_are_all ? ". On the map they are red." : `. The map shows only ${count(hits.length)} of them, in red.`)],
-    fields: [h("div", { class: "review stack" }, getsOf(forecast), maps, diffOf(before, after)),
+    fields: [h("div", { class: "review stack" }, steps, getsOf(asMoved(forecast)), maps, diffOf(before, after)),
       field("Why?", { name: "comment", value: comment, maxlength: 255, autofocus: true, placeholder: "so that others understand it later" })],
     verb: "Apply",
     isGrave: isRisky(forecast) || forecast.misplaced.length + forecast.dropped + forecast.refused + forecast.moves > 0,

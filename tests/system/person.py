@@ -1,4 +1,5 @@
 """The owner of the machines of office.py, who has only a browser."""
+import contextlib
 import pathlib
 
 from browser import Browser, Keys
@@ -73,3 +74,25 @@ class Person(Browser):
         self.driver.switch_to.window(first_tab)
         self.sees(f"Node {number} has joined.")
         self.click("Close")
+
+
+class Owner(Person):
+    @contextlib.contextmanager
+    def job(self, name, most):
+        self.actions = []
+        yield
+        print(f"\n{name}: {len(self.actions)} clicks and fields: {', '.join(self.actions)}")
+        assert len(self.actions) <= most
+
+    def visit(self, address, password=PASSWORD):
+        """Signs in anew: a restart has ended the session."""
+        self.actions.append("the bookmark")
+        self.forget_session()
+        self.until(lambda: self.driver.get(f"https://{address}:8443/") or True)
+        self.log_in(password)
+        self.sees("Sign out")
+
+    def turn_to(self, page):
+        self.actions.append({"machines": "Clients"}.get(page, page.capitalize()))
+        self.on(f"#nav a[href='#{page}']", lambda tab: tab.click())
+        self.settle()

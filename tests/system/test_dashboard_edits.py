@@ -1,4 +1,4 @@
-"""In a real browser: reservations of either owner are changed, removed, and put back."""
+"""In a real browser: reservations of either owner are changed, removed, put back, and moved with their subnet."""
 import contextlib
 import json
 import pathlib
@@ -7,6 +7,7 @@ import pytest
 from browser import Browser, Keys
 from conftest import ask_for_text, no_crash, offline_ca_lab
 from https import offer
+from lab import wait_for
 from rawclient import RawClient
 from reservation_page import DESK, NAS, PRINTER, added, ask, obtain4, octets
 
@@ -185,3 +186,60 @@ def test_removed_reservations_are_put_back_from_activity(lab, page):
         page.sees("The reservation is back.")
         page.go("activity")
     assert stored(lab) == before
+
+
+def type_subnet(page, subnet):
+    page.type("Subnet", subnet)
+    page.sees(f"192.168.77.0/24 becomes {subnet}")
+
+
+def test_a_network_is_renumbered_and_that_is_undone(lab, page):
+    for words in ({"address": "192.168.77.20", "hw-address": NAS, "next-server": "192.168.77.3"},
+                  {"subnet": "192.168.77.0/24", "hw-address": DESK, "options": {"routers": ["192.168.77.2"]}},
+                  {"address": "10.9.0.7", "hw-address": DESK, "options": {
+                      "domain-name-servers": ["9.9.9.9", "192.168.77.53"],
+                      "classless-static-routes": ["10.0.0.0/8 192.168.77.2"]}}):
+        ask(lab, "reservations", "POST", words)
+    before = stored(lab)
+    page.go("settings/lan")
+    type_subnet(page, "10.7.0.0/25")
+    page.sees("ranges are cut to 10.7.0.100-10.7.0.126", "no place for 192.168.77.250 and 192.168.77.254")
+    page.looks_right("renumber-smaller")
+    type_subnet(page, "10.6.0.0/24")
+    page.click("Move them along")
+    page.click("Cancel")  # a slip
+    type_subnet(page, "10.7.0.0/24")
+    page.click("Move them along")
+    page.sees("Give node 1 (192.168.77.1) an address in 10.7.0.0/24", "and 3 reservations")
+    assert "removed" not in page.text_of("#ask")
+    page.looks_right("renumber-own-network")
+    assert stored(lab) == before
+    page.click("Apply")
+    page.sees("is active.")
+    assert source(lab) == SETTINGS.replace("192.168.77.", "10.7.0.").replace("was 10.7.0.8", "was 192.168.77.8")
+    assert stored(lab) == sorted(
+        r.replace("192.168.77.", "10.7.0.").replace("was 10.7.0.8", "was 192.168.77.8").replace("c0a84d", "0a0700")
+        for r in before)
+    page.click("Undo")
+    page.sees("10.7.0.0/24 becomes 192.168.77.0/24")
+    page.click("Apply")
+    assert wait_for(lambda: source(lab) == SETTINGS) and stored(lab) == before
+
+
+def test_nothing_changes_if_a_reservation_cannot_move(lab, page):
+    def put(text, query="?renumber=yes", headers={"If-Match": "*"}):
+        code, _, answer = ask_for_text(lab.node, "PUT", f"/v1/settings{query}", text, headers)
+        return code, json.loads(answer).get("detail", "")
+
+    for last, mac in ((20, NAS), (200, DESK)):
+        ask(lab, "reservations", "POST", {"address": f"10.9.0.{last}", "hw-address": mac})
+    before, moved = stored(lab), SETTINGS.replace("10.9.0.", "10.8.0.")
+    page.go("settings/far")
+    page.type("Subnet", "10.8.0.0/25")
+    page.click("Move them along")
+    page.sees("The new subnet has no place for the reservation of 10.9.0.200; choose a larger subnet", "Show the reservation")
+    page.click("Discard")
+    assert put(moved, "")[0] == 409 and put(moved, headers={})[0] == 400 and put(moved, headers={"If-Match": '"999"'})[0] == 412
+    assert "10.8.0.20 is reserved" in put(moved + f'        reservations: [{{hw-address: "{PRINTER}", address: 10.8.0.20}}]\n')[1]
+    assert (source(lab), stored(lab)) == (SETTINGS, before)
+    assert put(SETTINGS.replace("10.9.0.0/24", "10.8.0.0/15"))[0] == 200 and stored(lab) == before  # it only grows

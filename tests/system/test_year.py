@@ -8,48 +8,20 @@ import os
 import pathlib
 import re
 
-from conftest import LEASEHOLD
-from first_start import PASSPHRASE, PASSWORD, Visitor, reset_link
-from joining import KILL, START, WIPE, assert_cluster, status
+from first_start import PASSPHRASE, Visitor, reset_link
+from joining import KILL, WIPE, assert_cluster, status
 from lab import PATIENCE_S, wait_for
 from load import all_go_on, asking
 from newer_clients import NewerClients
 from office import Office
-from person import Person
+from person import Owner
 from rawclient import ACK, RawClient
 from receiver_servers import TOKEN, TOPIC, WEB, WebServer
-from versions import HIGHEST, OLDER
+from versions import HIGHEST, OLDER, start
 from witness_site import site
 
 STOP = "systemctl stop leasehold"
 NEW_PASSWORD = "nine grey cranes"
-
-
-class Owner(Person):
-    @contextlib.contextmanager
-    def job(self, name, most):
-        self.actions = []
-        yield
-        print(f"\n{name}: {len(self.actions)} clicks and fields: {', '.join(self.actions)}")
-        assert len(self.actions) <= most
-
-    def visit(self, address, password=PASSWORD):
-        """Signs in anew: a restart has ended the session."""
-        self.actions.append("the bookmark")
-        self.forget_session()
-        self.until(lambda: self.driver.get(f"https://{address}:8443/") or True)
-        self.log_in(password)
-        self.sees("Sign out")
-
-    def turn_to(self, page):
-        self.actions.append(page.capitalize())
-        self.on(f"#nav a[href='#{page}']", lambda tab: tab.click())
-        self.settle()
-
-
-def start(machine, program=LEASEHOLD, environment=""):
-    """As a container starts from another image, or with another environment."""
-    machine.sh(f"install {program} /usr/local/bin/leasehold; {environment} {START}")
 
 
 def assert_either_could_serve(nodes):

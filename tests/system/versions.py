@@ -3,6 +3,7 @@ import os
 import re
 
 from conftest import LEASEHOLD
+from joining import START
 from lab import wait_for
 
 OLDER = os.environ.get("LEASEHOLD_OLDER",
@@ -16,3 +17,8 @@ def restart(lab, node, program):
     node.program = program
     node.start()
     assert wait_for(lambda: node.is_ready() and node.counts_all()), node.log_text()[-3000:]
+
+
+def start(machine, program=LEASEHOLD, environment=""):
+    """As a container starts from another image, or with another environment."""
+    machine.sh(f"install {program} /usr/local/bin/leasehold; {environment} {START}")

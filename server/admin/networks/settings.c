@@ -11,6 +11,7 @@
 #include "server/admin/common/settings_body.h"
 #include "server/admin/drift/outdated.h"
 #include "server/admin/networks/link_forecast.h"
+#include "server/admin/networks/renumber.h"
 #include "server/admin/networks/schema.h"
 #include "server/admin/networks/settings_warnings.h"
 #include "server/config/settings_notes.h"
@@ -92,7 +93,8 @@ void api_get_settings_version(const struct http_request *request, struct http_an
 struct origin {
     char file[OUTDATED_NAME_MAX]; /* empty: an edit of the current version */
     struct outdated outdated;
-    const struct network_map *rows; /* that come with them from a backup, or NULL */
+    const struct network_map *rows; /* that come with them, from a backup or moved; or NULL */
+    const struct renumbering *renumbering; /* NULL unless it is asked for */
 };
 
 struct settings_input {
@@ -196,13 +198,14 @@ static json_t *notes_of(const struct settings_file *settings, struct bytes text)
 }
 
 /* Returns an object with the `notes` and `warnings` on @settings, or NULL with @answer filled
- * in. */
+ * in. @rows is as for settings_warnings(). */
 static json_t *judge(
     const struct http_request *request,
     struct http_answer *answer,
-    const struct settings_file *settings)
+    const struct settings_file *settings,
+    const struct network_map *rows)
 {
-    json_t *warnings = settings_warnings(request, answer, settings);
+    json_t *warnings = settings_warnings(request, answer, settings, rows);
 
     return warnings == NULL ? NULL
                             : json_pack(
@@ -240,7 +243,7 @@ void api_check_settings(const struct http_request *request, struct http_answer *
     }
 
     struct settings_file *settings = settings_read(request, answer);
-    json_t *judgement = settings == NULL ? NULL : judge(request, answer, settings);
+    json_t *judgement = settings == NULL ? NULL : judge(request, answer, settings, NULL);
 
     if (judgement != NULL) {
         http_answer_json(answer, MHD_HTTP_OK, judgement);
@@ -352,6 +355,9 @@ static void answer_forecast(
         if (origin->outdated.undoes != NULL) {
             (void)json_object_set(json, "undoes", origin->outdated.undoes);
         }
+        if (origin->renumbering != NULL) {
+            (void)json_object_set_new(json, "renumbered", renumbering_json(origin->renumbering));
+        }
         http_answer_json(answer, MHD_HTTP_OK, json);
     } else if (r == FORECAST_CONFLICT) {
         const uint64_t id = change_explain_conflict(f.map, operator_reservations(f.kept), detail);
@@ -382,7 +388,8 @@ void settings_review(
     const struct network_map *rows)
 {
     const struct origin origin = { .rows = rows };
-    json_t *judgement = comment_is_good(request, answer) ? judge(request, answer, settings) : NULL;
+    json_t *judgement =
+        comment_is_good(request, answer) ? judge(request, answer, settings, rows) : NULL;
 
     if (judgement != NULL && settings_level_allows(request, answer, settings)) {
         answer_forecast(request, answer, settings, &origin);
@@ -589,38 +596,82 @@ static void refuse_outdated(struct http_answer *answer, const struct outdated *o
     http_problem(answer, MHD_HTTP_CONFLICT, detail, json_pack("{s:O}", "undoes", outdated->undoes));
 }
 
-void api_put_settings(const struct http_request *request, struct http_answer *answer)
+struct put_arguments {
+    bool is_dry_run, is_strict, renumbers;
+    uint64_t version; /* from If-Match; UINT64_MAX: any */
+};
+
+static bool read_arguments(
+    const struct http_request *request, struct http_answer *answer, struct put_arguments *ret)
 {
-    bool is_dry_run = false;
-    bool is_strict = false;
-    uint64_t version = UINT64_MAX;
-    struct settings_file *settings = NULL;
-    struct origin origin = { .file = "" };
-
-    if (handler_read_flag(request, answer, "dry-run", &is_dry_run) &&
-        handler_read_flag(request, answer, "strict", &is_strict) &&
-        handler_read_if_match(request, answer, &version) && comment_is_good(request, answer)) {
-        settings = settings_read(request, answer);
+    if (!handler_read_flag(request, answer, "dry-run", &ret->is_dry_run) ||
+        !handler_read_flag(request, answer, "strict", &ret->is_strict) ||
+        !handler_read_flag(request, answer, "renumber", &ret->renumbers) ||
+        !handler_read_if_match(request, answer, &ret->version)) {
+        return false;
     }
+    if (ret->renumbers && (http_header(request, MHD_HTTP_HEADER_IF_MATCH) == NULL ||
+                           http_header(request, API_FILE_HEADER) != NULL)) {
+        http_problem(
+            answer,
+            MHD_HTTP_BAD_REQUEST,
+            "renumber=yes is for an edit of the current settings: send If-Match, and "
+            "no " API_FILE_HEADER,
+            NULL);
+        return false;
+    }
+    return comment_is_good(request, answer);
+}
 
-    json_t *judgement = settings == NULL ? NULL : judge(request, answer, settings);
+static void put_settings(
+    const struct http_request *request,
+    struct http_answer *answer,
+    const struct settings_file *settings,
+    struct put_arguments a,
+    const struct renumbering *plan)
+{
+    struct origin origin = { .rows = plan == NULL ? NULL : plan->target, .renumbering = plan };
+    json_t *judgement = judge(request, answer, settings, origin.rows);
 
     if (judgement == NULL || !settings_level_allows(request, answer, settings) ||
         !find_origin(request, answer, &origin)) {
         /* the error is in @answer */
-    } else if (is_strict && origin.outdated.since > 0) {
+    } else if (a.is_strict && origin.outdated.since > 0) {
         refuse_outdated(answer, &origin.outdated);
-    } else if (is_dry_run) {
-        answer_forecast(request, answer, settings, &origin);
-    } else if (!answer_unchanged(request, answer, &settings->value, version)) {
-        if (is_strict && origin.file[0] != '\0' && version == UINT64_MAX) {
-            version = origin.outdated.in_force; /* do not overwrite a change made since the check */
+    } else if (a.is_dry_run) {
+        if (origin.rows == NULL || renumbering_try(request, answer, plan)) {
+            answer_forecast(request, answer, settings, &origin);
         }
-        handler_answer_change(request, answer, settings_call(request, settings, version, &origin));
+    } else if (origin.rows != NULL) {
+        renumbering_apply(request, answer, plan, a.version);
+    } else if (!answer_unchanged(request, answer, &settings->value, a.version)) {
+        if (a.is_strict && origin.file[0] != '\0' && a.version == UINT64_MAX) {
+            a.version =
+                origin.outdated.in_force; /* do not overwrite a change made since the check */
+        }
+        handler_answer_change(
+            request, answer, settings_call(request, settings, a.version, &origin));
     }
     add_judgement(answer, judgement);
     json_decref(judgement);
     json_decref(origin.outdated.undoes);
+}
+
+void api_put_settings(const struct http_request *request, struct http_answer *answer)
+{
+    struct put_arguments a = { .version = UINT64_MAX };
+    struct settings_file *settings =
+        read_arguments(request, answer, &a) ? settings_read(request, answer) : NULL;
+    struct renumbering plan;
+
+    if (settings != NULL && a.renumbers) {
+        if (renumbering_plan(request, answer, settings->encoded, &plan)) {
+            put_settings(request, answer, settings, a, &plan);
+        }
+        renumbering_deinit(&plan);
+    } else if (settings != NULL) {
+        put_settings(request, answer, settings, a, NULL);
+    }
     settings = settings_file_free(settings);
 }
 

@@ -15,8 +15,9 @@
 struct review {
     const struct http_request *request;
     struct http_answer *answer;
-    const struct network_map *map; /* of the new settings */
-    json_t *warnings;              /* NULL when out of memory */
+    const struct network_map *map;  /* of the new settings */
+    const struct network_map *rows; /* see settings_warnings() */
+    json_t *warnings;               /* NULL when out of memory */
 };
 
 static void add(struct review *r, const char *kind, json_t *text_take)
@@ -273,6 +274,19 @@ static void check_reservation(void *data, const struct reservation_copy *copy)
     }
 }
 
+static void check_rows(struct affected *a, const struct network_map *rows)
+{
+    const struct operator_reservation *row = NULL;
+
+    for (unsigned at = 0;
+         (row = reservation_table_next(operator_reservations(rows), &at)) != NULL;) {
+        const struct placed_reservation p = reservation_place(rows, row);
+        const struct reservation_copy copy = { .id = row->id, .single = reservation_single(&p) };
+
+        check_reservation(a, &copy);
+    }
+}
+
 static bool check_reservations(struct review *r)
 {
     char orphaned[NAMES_SIZE], unmatched[NAMES_SIZE];
@@ -287,7 +301,9 @@ static bool check_reservations(struct review *r)
         .data = &a,
     };
 
-    if (!reservations_scan(r->request, r->answer, &scan, SIZE_MAX)) {
+    if (r->rows != NULL) {
+        check_rows(&a, r->rows);
+    } else if (!reservations_scan(r->request, r->answer, &scan, SIZE_MAX)) {
         return false;
     }
     if (a.unmatched.n > 0) {
@@ -316,7 +332,8 @@ static bool check_reservations(struct review *r)
 json_t *settings_warnings(
     const struct http_request *request,
     struct http_answer *answer,
-    const struct settings_file *settings)
+    const struct settings_file *settings,
+    const struct network_map *rows)
 {
     struct settings_document *document = NULL;
     struct network_map *map = NULL;
@@ -326,7 +343,7 @@ json_t *settings_warnings(
         return NULL;
     }
 
-    struct review r = { request, answer, map, json_array() };
+    struct review r = { request, answer, map, rows, json_array() };
 
     if (!check_own_links(&r) || !check_nodes(&r) || !check_reservations(&r)) {
         json_decref(r.warnings);
