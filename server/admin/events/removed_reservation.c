@@ -35,7 +35,7 @@ static struct bytes text_of(struct arena *arena, const char *escaped)
     for (const char *at = escaped; text != NULL && *at != '\0'; n++) {
         const bool is_escape = *at == '\\' && strnlen(at, 4) == 4;
 
-        text[n] = is_escape ? (char)strtol((char[]){ at[2], at[3], '\0' }, NULL, 16) : *at;
+        text[n] = (char)(is_escape ? strtol((char[]){ at[2], at[3], '\0' }, NULL, 16) : *at);
         at += is_escape ? 4 : 1;
     }
     return bytes_of(text, n);

@@ -62,7 +62,7 @@ TEST(each_error_names_its_line_and_cause)
         { "{circuit-id: a, address6: '::5'}",                      "move it to its subnet or network"          },
         { "{circuit-id: a, prefixes: 'fd00::/56'}",                "move it to its subnet or network"          },
         { "{hostname: b}",                                         "needs at least one of the keys"            },
-        { "{circuit-id: a, classes: [missing]}",                     "there is no class missing"                 },
+        { "{circuit-id: a, classes: [missing]}",                   "there is no class missing"                 },
         { "{client-id: '0102', options6: {option-200: '0x01'}}",   "names no IPv6 client"                      },
     };
 
