@@ -23,8 +23,8 @@ const KEPT = new Set(["subnet", "name", "comment", "hostname", "tags", "client-i
   "relay-agent-information"]);
 const QUAD = String.raw`\d+\.\d+\.\d+\.\d+`;
 /** An address, a prefix or a range. */
-const ADDRESSES =
-  new RegExp(String.raw`(?<![\w.])(${QUAD})(?:/(\d+)|(\s*[-\u2013]\s*)(${QUAD}))?(?![\w.])`, "g");
+const ADDRESSES = new RegExp(
+  String.raw`(?<![\w.])(${QUAD})(?:/(\d{1,2})(?!/)|(\s*[-\u2013]\s*)(${QUAD}))?(?![\w.])`, "g");
 
 /** @type {Map<string, Subnet>} where each subnet was moved last, in case that was a slip */
 const tried = new Map();

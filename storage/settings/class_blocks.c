@@ -21,24 +21,36 @@ static struct block_subject subject_of(const struct class_term *t)
     return (struct block_subject){ .kind = BLOCK_HW_ADDRESS };
 }
 
-/* Returns true if @c blocks just a list of clients. The terms are in postfix order. */
-static bool is_list(const struct client_class *c, struct bytes *ret_network)
+static bool is_ipv6(const struct class_term *t)
 {
-    const struct class_term *first = c->terms;
-    unsigned n = c->is_blocked ? c->n_terms : 0;
+    return t->kind == TERM_OPTION6 && t->number == 0;
+}
 
-    *ret_network = bytes_of(NULL, 0);
-    if (n > 2 && first[n - 1].kind == TERM_ALL && first[n - 1].number == 2 &&
-        first[n - 2].kind == TERM_NETWORK) {
-        *ret_network = first[n - 2].value;
-        n -= 2;
-    }
-    for (unsigned i = 0; i < n; i++) {
-        if (first[i].kind != TERM_ANY && subject_of(&first[i]).value.n == 0) {
+/* Returns true if @c blocks just one list of clients, and notes in @b what else they must have. The
+ * terms are in postfix order, so this meets each operator before its operands. */
+static bool is_list(const struct client_class *c, struct class_block *b)
+{
+    unsigned n_lists = 0, n_open = 0; /* the operands that the list still needs */
+
+    b->network = bytes_of(NULL, 0);
+    b->family = 0;
+    for (unsigned i = c->is_blocked ? c->n_terms : 0; i-- > 0;) {
+        const struct class_term *t = &c->terms[i];
+        const bool is_ipv4 = t->kind == TERM_NOT && i > 0 && is_ipv6(t - 1);
+
+        if (t->kind == TERM_ANY || subject_of(t).value.n > 0) {
+            n_lists += n_open == 0;
+            n_open += (t->kind == TERM_ANY ? t->number : 0) - (n_open > 0);
+        } else if (n_open == 0 && t->kind == TERM_NETWORK && b->network.n == 0) {
+            b->network = t->value;
+        } else if (n_open == 0 && (is_ipv4 || is_ipv6(t)) && b->family == 0) {
+            b->family = is_ipv4 ? 4 : 6;
+            i -= is_ipv4;
+        } else if (n_open > 0 || t->kind != TERM_ALL) {
             return false;
         }
     }
-    return n > 0;
+    return n_lists == 1;
 }
 
 bool class_blocks_next(const struct settings *s, struct class_block *b)
@@ -46,7 +58,7 @@ bool class_blocks_next(const struct settings *s, struct class_block *b)
     for (b->term += b->subject.value.n > 0; b->class < s->n_classes; b->class ++, b->term = 0) {
         const struct client_class *c = &s->classes[b->class];
 
-        if (b->term == 0 && !is_list(c, &b->network)) {
+        if (b->term == 0 && !is_list(c, b)) {
             continue;
         }
         for (; b->term < c->n_terms; b->term++) {

@@ -7,13 +7,14 @@
 /*
  * The blocks that the settings contain, as imports write them. Pure.
  *
- * A blocking class counts as such if its condition only lists clients, perhaps of one network.
- * Operators see these together with the blocks that were added by command.
+ * A blocking class counts as such if its condition only lists clients, perhaps of one network or
+ * family. Operators see these together with the blocks that were added by command.
  */
 struct class_block {
     unsigned class, term; /* indexes */
     struct block_subject subject;
     struct bytes network; /* empty: all */
+    unsigned family;      /* 4 or 6; 0: both */
 };
 
 /* Advances *@b, which starts as zero, to the next block of @s. Returns false after the last. */

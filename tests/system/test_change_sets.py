@@ -94,6 +94,11 @@ def test_a_file_of_settings_is_not_outdated_unasked(node, tmp_path):
     assert status == 409 and "would undo" in refusal["detail"]
 
 
+def test_a_reservation_does_not_become_global_by_losing_its_address(node):
+    code, _, err = ctl(node, "reservation", "set", "192.168.77.9", "--address", "", "--edit-settings")
+    assert code == 1 and "needs --subnet" in err and source(node) == SETTINGS
+
+
 def test_only_an_admin_edits_the_settings(node):
     https.add_tokens(node)
     for role, status in (("operate", 403), ("admin", 200)):

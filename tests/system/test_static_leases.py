@@ -76,13 +76,13 @@ def assert_gets(host, pattern):
     return host.address()
 
 
-def set_up(owner, place, program):
+def set_up(owner, place, program, export=EXPORT):
     for machine in place.nodes.values():
         machine.write("/run/older-level", "7")
         start(machine, program)
     owner.follow_link(place.nodes[1])
     owner.create_cluster("192.168.1.128 to ")
-    owner.upload("a.rsc", files={"a.rsc": EXPORT})
+    owner.upload("a.rsc", files={"a.rsc": export})
     owner.sees("and 37 reservations")
     owner.add("server", place.nodes[2], 2, "192.168.1.3")
     owner.click("Start serving")
@@ -209,7 +209,7 @@ def test_after_an_upgrade_from_0_6_0():
     with Office() as office:
         place = Site(office)
         with Owner(office) as owner:
-            set_up(owner, place, OLDER)
+            set_up(owner, place, OLDER, EXPORT.replace(' comment="Уволен"', ""))
             assert status(place.nodes[1])["feature_level"] == 7
             for machine in place.nodes.values():
                 assert_cluster(place.nodes)

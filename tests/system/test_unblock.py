@@ -21,6 +21,13 @@ classes:
       all:
         - any: [{{hw-address-prefix: ["{LISTED}", "{OTHER}"]}}, {{duid: 0x00030001aa}}, {{option: {{option-61: 0x0102}}}}]
         - network: lan
+        - family: ipv4
+    block: yes
+  - name: stolen
+    match:
+      hw-address-prefix:
+        - "02:66"  # a laptop
+        - "02:67"  # a phone
     block: yes
 """
 lab = serving(nodes=1)
@@ -46,7 +53,10 @@ def test_each_block_is_lifted_and_the_rest_stays(lab):
     first = unblock("--hw-address", ALONE)
     assert first.returncode == 0 and "still block" in first.stdout + first.stderr and ALONE in blocked()
     assert unblock("--hw-address", ALONE).returncode == 0 and unblock("--hw-address", ALONE).returncode == 1
-    assert unblock("--hw-address", LISTED).returncode == 0
+    assert unblock("--hw-address", LISTED).returncode == 0 and unblock("--hw-prefix", "02:67").returncode == 0
+    shown = node.ctl("settings", "show")
+    assert "family: ipv4" in shown and '"02:66"  # a laptop' in shown and "a phone" not in shown
+    assert unblock("--hw-prefix", "02:66").returncode == 0
     assert node.sql("select value, network from blocks order by 1") == [("00030001aa", "lan"), ("0102", "lan"), (OTHER, "lan")]
     assert is_served(ALONE) and is_served(LISTED) and not is_served(OTHER)
     for words in (("--duid", "00030001aa"), ("--client-id", "0102"), ("--hw-address", OTHER)):

@@ -55,7 +55,22 @@ static unsigned write_match(FILE *out, const struct settings *all, const struct 
     if (lifted->network.n > 0) {
         (void)fprintf(out, ", network: \"%.*s\"", (int)lifted->network.n, lifted->network.at);
     }
+    if (lifted->family != 0) {
+        (void)fprintf(out, ", family: ipv%u", lifted->family);
+    }
     (void)fputc('}', out);
+    return n;
+}
+
+/* Returns the place of @lifted among the blocks of its class. */
+static unsigned rank_of(const struct settings *all, const struct class_block *lifted)
+{
+    unsigned n = 0;
+
+    for (struct class_block b = { .class = lifted->class };
+         class_blocks_next(all, &b) && b.term < lifted->term;) {
+        n++;
+    }
     return n;
 }
 
@@ -71,9 +86,15 @@ static char *edit(struct bytes source, const struct settings *all, const struct 
 
     if (s != NULL) {
         const int classes = yaml_splice_find(s, YAML_SPLICE_ROOT, "classes");
+        const int class = yaml_splice_item(s, classes, b->class);
+        const int macs =
+            yaml_splice_find(s, yaml_splice_find(s, class, "match"), "hw-address-prefix");
 
-        if (n_left > 0) {
-            yaml_splice_set(s, yaml_splice_item(s, classes, b->class), "match", match);
+        if (n_left > 0 && yaml_splice_length(s, macs) == n_left + 1) {
+            yaml_splice_replace(
+                s, macs, rank_of(all, b), NULL); /* the others keep their comments */
+        } else if (n_left > 0) {
+            yaml_splice_set(s, class, "match", match);
         } else {
             yaml_splice_replace(s, classes, b->class, NULL);
         }

@@ -392,6 +392,18 @@ int ctl_reservation_add(const struct ctl_line *line)
 }
 
 /* Reads the reservation, changes it, and writes it back with If-Match on the version read. */
+/* Returns false for the JSON of a global reservation. */
+static bool has_place(const json_t *body)
+{
+    static const char *const keys[] = { "address", "address6", "prefixes", "subnet", "network" };
+    bool has = false;
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(keys); i++) {
+        has = has || json_object_get(body, keys[i]) != NULL;
+    }
+    return has;
+}
+
 int ctl_reservation_set(const struct ctl_line *line)
 {
     char name[CTL_VALUE_MAX];
@@ -417,9 +429,17 @@ int ctl_reservation_set(const struct ctl_line *line)
         (long long)json_integer_value(json_object_get(answer.body, "version")));
 
     json_t *body = json_object_get(answer.body, "reservation");
+    const bool had_place = has_place(body);
 
-    exit = take_options(line, body) ? ctl_change(line, &request, body, "changed reservation")
-                                    : CTL_USAGE;
+    if (!take_options(line, body)) {
+        exit = CTL_USAGE;
+    } else if (had_place && !has_place(body) && line->values[CTL_OPTION_SUBNET] == NULL) {
+        exit = ctl_fail(
+            CTL_REFUSED,
+            "without an address it needs --subnet, or --subnet '' to hold in every network");
+    } else {
+        exit = ctl_change(line, &request, body, "changed reservation");
+    }
     node_response_deinit(&answer);
     return exit;
 }

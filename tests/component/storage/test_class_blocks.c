@@ -32,7 +32,7 @@ TEST(a_blocking_class_that_only_lists_clients_is_their_block)
     put(NETWORKS
         "classes:\n"
         "- {name: a, block: yes, comment: Планшет,"
-        "   match: {hw-address-prefix: '02:00:00:00:00:01'}}\n"
+        "   match: {family: ipv4, hw-address-prefix: '02:00:00:00:00:01'}}\n"
         "- {name: b, block: yes,"
         "   match: {all: [{hw-address-prefix: ['02:01', '02:00:00:00:00:02']},"
         "                 {network: lan}]}}\n"
@@ -59,6 +59,8 @@ TEST(other_classes_are_no_blocks)
         "- {name: e, block: yes, match: {option: {dhcp-client-identifier: {contains: 0x01}}}}\n"
         "- {name: f, block: yes, match: {hw-address-prefix: '02:10/12'}}\n"
         "- {name: g, block: yes, match: {any: [{duid: 0x000301}, {network: lan}]}}\n"
+        "- {name: i, block: yes, match: {hw-address-prefix: '02:01', duid: 0x000301}}\n"
+        "- {name: j, block: yes, match: {any: [{family: ipv6}, {duid: 0x000301}]}}\n"
         "- {name: h, block: yes}\n",
         1);
     assert_string_equal(blocks(), "");
