@@ -22,4 +22,4 @@
     leasehold node list
     exit 1
   throttle: 1
-  when: not leasehold_is_fresh | bool or leasehold_receivers.changed | default(false)
+  when: not (leasehold_is_fresh | default(false) | bool) or leasehold_receivers.changed | default(false)
