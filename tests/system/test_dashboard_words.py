@@ -26,7 +26,8 @@ return texts.filter((t) => t.data.trim() && t.parentNode.translate && !t.parentN
 });
 """
 
-lab = serving(network() + 'classes: [{name: barred, block: yes, match: {hw-address-prefix: "02:bb"}}]\n', nodes=2)
+# With two conditions the class is no plain block, which would have a button.
+lab = serving(network() + 'classes: [{name: barred, block: yes, match: {hw-address-prefix: "02:bb", known: no}}]\n', nodes=2)
 
 
 @pytest.fixture(scope="module")

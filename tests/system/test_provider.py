@@ -1,5 +1,6 @@
 """People sign in at a real provider of OpenID Connect, in a real browser, with the keyboard alone."""
 import textwrap
+import time
 
 import pytest
 from browser import Browser
@@ -41,9 +42,17 @@ def browser(lab):
         yield browser
 
 
-def go_on(browser):
-    """Glewlwyd asks at the first sign-in whether the client may know the person, and at each one whether to continue."""
+def go_on(browser, name=None):
+    """Glewlwyd asks at the first sign-in whether the client may know the person, and at each one whether to continue. Its
+    form can lose what is typed while it loads, so a form that stays is filled in anew."""
+    due = 0
+
     def is_back():
+        nonlocal due
+        if name and time.monotonic() > due and browser.driver.find_elements(By.ID, "password"):
+            for field, keys in (("username", name), ("password", Glewlwyd.PASSWORD + Keys.ENTER)):
+                browser.driver.find_element(By.ID, field).send_keys(Keys.CONTROL + "a" + Keys.NULL + keys)
+            due = time.monotonic() + 5
         for words in ("Grant access", "Continue"):
             for button in browser.driver.find_elements(By.XPATH, f"//button[contains(., '{words}')]"):
                 button.click()
@@ -55,9 +64,8 @@ def sign_in(browser, node, name, page="home"):
     browser.forget_session()
     browser.open(node, page)
     browser.press(BUTTON)
-    browser.on("#username", lambda field: field.send_keys(name))
-    browser.on("#password", lambda field: field.send_keys(Glewlwyd.PASSWORD, Keys.ENTER))
-    go_on(browser)
+    browser.until(lambda: ADDRESS in browser.driver.current_url.partition("?")[0])
+    go_on(browser, name)
 
 
 def test_the_guide_has_a_right_section_and_the_check_passes(lab, tmp_path):
