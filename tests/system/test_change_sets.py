@@ -137,8 +137,8 @@ def test_each_has_an_id_of_its_own_and_moves_to_its_list(node):
     assert "# laptop" not in source(node) and "  # empty\n        reservations:\n          - {address: 10.8.0.10," in source(node)
     edit(node, "set", "2001:db8:77::12", "--address6", "::13")
     assert rows(node, "select reserved6 from reservations where duid like '%12'") == [["2001:db8:77::13"]]
-    for [id] in rows(node, "select distinct id from reservations where origin = 'file'"):
-        edit(node, "remove", id)
+    for _ in ids:  # the last copy of a reservation gets another id
+        edit(node, "remove", rows(node, "select id from reservations where origin = 'file'")[0][0])
     assert rows(node, "select * from reservations where origin = 'file'") == [] and "# Печать" in source(node)
 
 

@@ -154,7 +154,8 @@ def test_the_survivor_serves_everybody_and_each_keeps_its_address(victim):
         for node in lab.nodes.values():
             for host, address in alone.items():
                 assert wait_for(lambda: rows_in(node, host.leases, host, address)), host.title
-                assert rows_in(node, host.history, host, address) == 1 + (host.role == "reserved"), host.title
+                whole = f"(select * from {host.history} where reason is not 'continued')"  # the time alone may have a row
+                assert rows_in(node, whole, host, address) == 1 + (host.role == "reserved"), host.title
         for host in hosts:
             host.power_off()
         assert boot(hosts)[0] == alone
