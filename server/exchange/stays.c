@@ -120,7 +120,8 @@ static struct instant find_stored(
         (void)lease_table_find(store_leases(store), ip_as4(at), &l);
         *ret_row = (struct put_stay_command){ .client_key = l.client_key,
                                               .hostname = l.hostname,
-                                              .port = l.agent_info };
+                                              .port = l.agent_info,
+                                              .renewed_at = l.renewed_at };
         return l.state == LEASE_BOUND ? l.expires_at : (struct instant){ 0 };
     }
     (void)lease6_table_find(store6_leases(store), prefix6_of(ip_as6(at), of->length), &l6);
@@ -128,7 +129,8 @@ static struct instant find_stored(
                                           .iaid = l6.iaid,
                                           .hostname = l6.hostname,
                                           .port = l6.client.interface_id,
-                                          .remote_id = l6.client.remote_id };
+                                          .remote_id = l6.client.remote_id,
+                                          .renewed_at = l6.renewed_at };
     return l6.state == LEASE_BOUND ? l6.expires_at : (struct instant){ 0 };
 }
 
@@ -226,6 +228,17 @@ void stays_end(struct stays *t, struct stay **open, enum stay_end end, struct in
     }
 }
 
+/* A lease that another node has renewed since @open began may have had a gap before that. */
+static bool is_covered(
+    const struct stay *open, const struct store *store, int64_t age_ms, struct instant cluster_time)
+{
+    struct put_stay_command stored;
+
+    return instant_before(cluster_time, find_stored(store, &open->what, &stored)) &&
+           stored.renewed_at.ms <= cluster_time.ms - age_ms &&
+           is_same_client(&stored, &open->what) && is_same_port(&open->what, &stored);
+}
+
 void stays_tell(
     struct stays *t,
     struct stay *open,
@@ -233,16 +246,15 @@ void stays_tell(
     struct instant now,
     struct instant cluster_time)
 {
-    struct put_stay_command stored;
-
     if (open == NULL || open->is_told) {
         return;
     }
     open->is_told = true;
+
+    const int64_t age_ms = now.ms - open->from.ms;
+
     if (!open->follows_another &&
-        (now.ms - open->from.ms < SHORT_MS ||
-         (instant_before(cluster_time, find_stored(store, &open->what, &stored)) &&
-          is_same_client(&stored, &open->what) && is_same_port(&open->what, &stored)))) {
+        (age_ms < SHORT_MS || is_covered(open, store, age_ms, cluster_time))) {
         return;
     }
 

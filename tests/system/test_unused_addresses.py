@@ -148,5 +148,9 @@ def test_leases_that_were_renewed_without_quorum_keep_running_and_keep_their_nam
                 assert client.rebind().lease > 600
             time.sleep(max(0, over_at - time.monotonic()))  # the stored leases have to end
         assert wait_for(lambda: second.sql("select count(*) from active_leases where renewed_at > started_at") == [(n,)])
-        assert second.sql("select count(*) from history where reason = 'expired'") == [(0,)]
+        assert second.sql("select count(*) from events where kind = 'expired'") == [(0,)]
+        # The node that wakes answers the old requests too, and may record them first. The other then fills in the history.
+        covered = """select count(distinct h.address) from history h join history next using (address)
+                     where h.reason = 'continued' and next.ended_at is null and h.ended_at_ms >= next.started_at_ms"""
+        assert wait_for(lambda: second.sql(covered) == [(n,)])
         assert second.sql("select count(dns_name) from active_leases") == [(n,)]

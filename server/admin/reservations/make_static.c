@@ -345,7 +345,8 @@ static bool prepare(struct call *call, const struct admin_sources *sources)
             (struct command){ .kind = COMMAND_PUT_RESERVATION, .put_reservation = p->items[0] };
     } else {
         call->command = (struct command){
-            .kind = COMMAND_PUT_RESERVATIONS, .put_reservations = { p->n_drafts, p->items }
+            .kind = COMMAND_PUT_RESERVATIONS,
+            .put_reservations = { .n_items = p->n_drafts, .items = p->items }
         };
     }
     return true;
