@@ -23,7 +23,7 @@ struct lists {
     unsigned *first; /* the first list of each network */
 };
 
-enum { NO_LIST = UINT32_MAX };
+enum { NO_LIST = INT32_MAX };
 
 struct place {
     uint64_t id;
