@@ -136,6 +136,16 @@ int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i)
 
 /* --- places in the text --- */
 
+/* Skips the characters that are in @set, or that are not. With strspn(), AddressSanitizer would
+ * check the rest of the text at each call. */
+static size_t skip(const struct yaml_splice *s, size_t at, const char *set, bool is_in_set)
+{
+    while (at < s->n && (strchr(set, s->text[at]) != NULL) == is_in_set) {
+        at++;
+    }
+    return at;
+}
+
 static size_t next_character(const struct yaml_splice *s, size_t at)
 {
     do {
@@ -156,12 +166,12 @@ static size_t offset_of(const struct yaml_splice *s, yaml_mark_t mark)
 
 static size_t next_line(const struct yaml_splice *s, size_t at)
 {
-    return at + strcspn(s->text + at, "\n") + (at < s->n);
+    return skip(s, at, "\n", false) + (at < s->n);
 }
 
 static size_t after_blanks(const struct yaml_splice *s, size_t at)
 {
-    return at + strspn(s->text + at, " \t");
+    return skip(s, at, " \t", true);
 }
 
 static size_t before_blanks(const struct yaml_splice *s, size_t at)
@@ -327,7 +337,7 @@ void yaml_splice_append(
         const size_t colon =
             end_of(s, parent->data.mapping.pairs.start[index_of(s, mapping, key)].key);
         const size_t end = end_of(s, list);
-        const size_t at = end + strcspn(s->text + end, "\r\n"); /* after a comment */
+        const size_t at = skip(s, end, "\r\n", false); /* after a comment */
 
         cut(s, list, colon, end, ":");
         cut(s, list, at, at, lines);
