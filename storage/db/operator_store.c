@@ -164,7 +164,10 @@ int operator_store_derive_file(
     const struct operator_reservation *settings)
 {
     struct operator_reservation about = *settings;
-    int rv = reservation_settings_id(map, at.network, at.subnet, r, NULL, &about.id);
+
+    about.id = reservation_settings_id(map, at.network, at.subnet, r, NULL);
+
+    int rv = about.id == 0 ? ERR_NOMEM : 0;
 
     for (unsigned mac = 0; rv == 0 && mac <= r->n_other_macs; mac++) {
         struct client_identity of_mac = client_identity_of_mac(r, mac);

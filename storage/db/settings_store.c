@@ -442,7 +442,8 @@ static int find_copy(const struct network_map *map, uint64_t *ret_id)
     *ret_id = 0;
     while ((r = next_of_file(&d, network_map_settings(map), &at)) != NULL) {
         if (reservation_has_copy(map, at.subnet, r, NULL)) {
-            return reservation_settings_id(map, at.network, at.subnet, r, NULL, ret_id);
+            *ret_id = reservation_settings_id(map, at.network, at.subnet, r, NULL);
+            return *ret_id == 0 ? ERR_NOMEM : 0;
         }
     }
     return 0;

@@ -14,13 +14,12 @@ bool reservation_has_copy(
            reservation_index_has_copy(&map->reservations, subnet->prefix.network.value, r, but);
 }
 
-int reservation_settings_id(
+uint64_t reservation_settings_id(
     const struct network_map *map,
     const struct network *network,
     const struct subnet *subnet,
     const struct reservation *r,
-    const struct reservation *replaced,
-    uint64_t *ret_id)
+    const struct reservation *replaced)
 {
     const bool needs_subnet = subnet != NULL && reservation_has_copy(map, subnet, r, replaced);
     struct reservation essence = *r;
@@ -34,12 +33,10 @@ int reservation_settings_id(
     essence.network = subnet == NULL && network != NULL ? network->name : r->network;
     arena_init_small(&arena, 2048);
 
-    const int rv = reservation_encode(&essence, &arena, &encoded);
+    const uint64_t seed = needs_subnet ? subnet->prefix.network.value : 0;
+    const bool is_encoded = reservation_encode(&essence, &arena, &encoded) == 0;
+    const uint64_t id = is_encoded ? (hash64(encoded, seed) & INT64_MAX) | 1 : 0;
 
-    if (rv == 0) {
-        *ret_id =
-            (hash64(encoded, needs_subnet ? subnet->prefix.network.value : 0) & INT64_MAX) | 1;
-    }
     arena_deinit(&arena);
-    return rv;
+    return id;
 }

@@ -8,15 +8,14 @@
  * name, options and comment can change without changing the id. Pure.
  *
  * @subnet is NULL for one that is for IPv6 only, and @network too for a global one. @replaced is
- * the reservation of @map whose place @r is to take, or NULL. Returns 0 or ERR_NOMEM.
+ * the reservation of @map whose place @r is to take, or NULL. Returns 0 when out of memory.
  */
-int reservation_settings_id(
+uint64_t reservation_settings_id(
     const struct network_map *map,
     const struct network *network,
     const struct subnet *subnet,
     const struct reservation *r,
-    const struct reservation *replaced,
-    uint64_t *ret_id);
+    const struct reservation *replaced);
 
 /* Returns true if @r has no address, and the settings have such a reservation of its client in
  * another subnet too, other than @but. Only then does the id depend on the subnet. */

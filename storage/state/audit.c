@@ -394,7 +394,7 @@ int audit_record_reservation(
     const struct operator_reservation *row,
     const struct operator_reservation *former)
 {
-    if (a->c->author.n == 0 || (former == NULL && a->c->n_imported > 0)) {
+    if (a->c->author.n == 0 || (former == NULL && (row == NULL || a->c->n_imported > 0))) {
         return 0;
     }
 

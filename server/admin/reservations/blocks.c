@@ -223,7 +223,7 @@ static json_t *count_blocks(
 void api_delete_block(const struct http_request *request, struct http_answer *answer)
 {
     static const char remains[] = "the settings still block this client; repeat this to lift that";
-    struct unblock_command unblock;
+    struct unblock_command unblock = { .subject.kind = BLOCK_HW_ADDRESS };
     struct call *call = new_call(request, answer, &unblock.subject);
     json_t *counts = call == NULL ? NULL : count_blocks(request, answer, unblock.subject);
     const long long n_classes = member_number(counts, "classes");

@@ -33,13 +33,8 @@ struct single_reservation reservation_single(const struct placed_reservation *p)
 
 uint64_t reservation_view_id(const struct placed_reservation *p)
 {
-    uint64_t id = 0;
-
-    if (p->row != NULL) {
-        return p->row->id;
-    }
-    return reservation_settings_id(p->map, p->network, p->subnet, p->value, NULL, &id) == 0 ? id
-                                                                                            : 0;
+    return p->row != NULL ? p->row->id
+                          : reservation_settings_id(p->map, p->network, p->subnet, p->value, NULL);
 }
 
 struct walker {

@@ -151,7 +151,8 @@ static int index_places(struct written_reservations *w)
             struct place *p = &w->places[w->n_places++];
 
             *p = (struct place){ .list = i, .index = k };
-            r = reservation_settings_id(w->map, l->network, l->subnet, &l->at[k], NULL, &p->id);
+            p->id = reservation_settings_id(w->map, l->network, l->subnet, &l->at[k], NULL);
+            r = p->id == 0 ? ERR_NOMEM : 0;
         }
     }
     qsort(w->places, w->n_places, sizeof *w->places, compare_ids);
@@ -286,7 +287,8 @@ int written_reservations_change(
         const struct reservation *shown =
             from == NULL ? NULL : &w->resolved.at[from->list].at[from->index];
 
-        r = reservation_settings_id(w->map, to->network, to->subnet, &plain, shown, ret_id);
+        *ret_id = reservation_settings_id(w->map, to->network, to->subnet, &plain, shown);
+        r = *ret_id == 0 ? ERR_NOMEM : 0;
         if (shown != NULL) {
             keep_stand_ins(&value->value, shown, &e.former.value);
         }

@@ -47,13 +47,14 @@ struct compare_global *compare_pair_globals(
         for (unsigned i = 0; i < sides[side]->n_reservations; i++) {
             const struct reservation *r = &sides[side]->reservations[i];
             const char *key = key_of(p, r);
-            struct compare_global *g = name_index_find(&by_client, key);
+            struct compare_global *known = name_index_find(&by_client, key);
+            struct compare_global *g = known != NULL ? known : arena_array(&p->arena, 1, sizeof *g);
 
             if (g == NULL) {
-                g = *end = arena_array(&p->arena, 1, sizeof *g);
-                if (g == NULL) {
-                    return first;
-                }
+                return first;
+            }
+            if (known == NULL) {
+                *end = g;
                 end = &g->next;
                 name_index_put(&by_client, &p->arena, key, g);
             }

@@ -335,46 +335,48 @@ static void note_order(struct dhcpd_export *e, unsigned number)
     }
 }
 
+static void write_declared(struct dhcpd_export *e, unsigned i)
+{
+    const struct client_class *c = &e->settings->classes[i];
+    const bool is_listed = has_subclasses(e->settings, c);
+    const char *test =
+        is_listed ? export_never : export_condition(e->plan, &syntax, e->settings, i, NULL);
+
+    if (test == NULL) {
+        note_inexpressible(e, c);
+    }
+    to_dhcpd_open(
+        e, plan_text(e->plan, "class \"%.*s\"", (int)c->name.n, (const char *)c->name.at));
+    if (is_listed) {
+        to_dhcpd_write(e, "match hardware;");
+    } else if (test != NULL && test != export_never) {
+        to_dhcpd_write(
+            e, "match if %s;", test == export_always ? "not (known and not known)" : test);
+    }
+    write_times(e, c);
+    if (c->precedence == CLASS_FIRST) {
+        write_values(e, c);
+    }
+    to_dhcpd_close(e);
+    if (is_listed) {
+        write_subclasses(e, c);
+    }
+    if (write_given(e->plan, e->settings, i) != NULL) {
+        export_note_reserved_class(e->plan, e->settings, c);
+    }
+}
+
 void to_dhcpd_write_classes(struct dhcpd_export *e)
 {
     for (unsigned i = 0; i < e->settings->n_classes; i++) {
-        const struct client_class *c = &e->settings->classes[i];
-
-        define_options(e, c);
-
-        const bool is_listed = has_subclasses(e->settings, c);
-        const char *test = is_late(e->settings, i) ? NULL
-                           : is_listed             ? export_never
-                                       : export_condition(e->plan, &syntax, e->settings, i, NULL);
-
-        if (is_late(e->settings, i)) {
-            note_order(e, i);
-            if (!tests_known(e->settings, i)) {
-                write_for_pools(e, i);
-            }
+        define_options(e, &e->settings->classes[i]);
+        if (!is_late(e->settings, i)) {
+            write_declared(e, i);
             continue;
         }
-        if (test == NULL) {
-            note_inexpressible(e, c);
-        }
-        to_dhcpd_open(
-            e, plan_text(e->plan, "class \"%.*s\"", (int)c->name.n, (const char *)c->name.at));
-        if (is_listed) {
-            to_dhcpd_write(e, "match hardware;");
-        } else if (test != NULL && test != export_never) {
-            to_dhcpd_write(
-                e, "match if %s;", test == export_always ? "not (known and not known)" : test);
-        }
-        write_times(e, c);
-        if (c->precedence == CLASS_FIRST) {
-            write_values(e, c);
-        }
-        to_dhcpd_close(e);
-        if (is_listed) {
-            write_subclasses(e, c);
-        }
-        if (write_given(e->plan, e->settings, i) != NULL) {
-            export_note_reserved_class(e->plan, e->settings, c);
+        note_order(e, i);
+        if (!tests_known(e->settings, i)) {
+            write_for_pools(e, i);
         }
     }
 }

@@ -25,9 +25,13 @@ static void sweep_leased(struct plan_pool **pools, struct plan_reservation **res
     SWEEP(reservations)
 }
 
+static void sweep_hosts(struct plan_reservation **hosts)
+{
+    SWEEP(hosts)
+}
+
 void plan_sweep(struct plan *p)
 {
-    struct plan_reservation **global_hosts = &p->global_hosts;
     struct plan_class **classes = &p->classes;
     struct plan_definition **definitions = &p->definitions;
     struct plan_network **networks = &p->networks;
@@ -35,7 +39,7 @@ void plan_sweep(struct plan *p)
     if (p->ipv6 != NULL) {
         plan_sweep(p->ipv6);
     }
-    SWEEP(global_hosts)
+    sweep_hosts(&p->global_hosts);
     SWEEP(classes)
     SWEEP(definitions)
     for (struct plan_network *n = p->networks; n != NULL; n = n->next) {
