@@ -93,6 +93,7 @@ WHERE state = 'bound'
 
 -- Who had an address from when to when (storage/state/history.h). Running leases have no end and no reason. The row of a
 -- lease stays bound until its hold ends.
+-- Below feature level 8 a lease that has run out stays open until its hold ends, as its stored row will.
 CREATE VIEW history AS
 SELECT
     printf('%d.%d.%d.%d', h.address >> 24, h.address >> 16 & 255, h.address >> 8 & 255, h.address & 255) AS address,
@@ -138,10 +139,10 @@ FROM (
     WHERE address6 IS NULL
     UNION ALL
     SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
-        renewed_at_ms, hw_address, iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL),
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), iif(state = 'bound', 'expired', 'revoked'), NULL),
+        renewed_at_ms, hw_address, iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), expires_at_ms, NULL),
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), iif(state = 'bound', 'expired', 'revoked'), NULL),
         (SELECT s.since_ms FROM history_since AS s WHERE s.address = CAST(lease.address AS TEXT)),
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), expires_at_ms + min( -- no outage has made it longer
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), expires_at_ms + min( -- no outage has made it longer
             coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
             coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)), NULL),
         iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL)

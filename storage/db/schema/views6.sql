@@ -123,10 +123,10 @@ FROM (
     UNION ALL
     SELECT address, length, CAST(network AS TEXT), duid, iaid, hw_address, hostname, interface_id,
         nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms,
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL),
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), iif(state = 1, 'expired', 'revoked'), NULL),
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), expires_at_ms, NULL),
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), iif(state = 1, 'expired', 'revoked'), NULL),
         (SELECT s.since_ms FROM history_since AS s WHERE s.address = lease6.address),
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta), expires_at_ms + min( -- no outage has made it longer
+        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), expires_at_ms + min( -- no outage has made it longer
             coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
             coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)), NULL),
         iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), nullif(expires_at_ms, 0x7fffffffffffffff), NULL)
