@@ -132,6 +132,13 @@ def test_an_endless_question_is_ended_and_others_are_answered_meanwhile(cluster)
     assert asking.returncode == 1 and "too long" in told
 
 
+def in_time(query, is_late=lambda answer: answer[0] == 408):
+    """A query gives way to all other work, so on a busy machine its five seconds may pass before it meets another limit."""
+    answer = wait_for(lambda: not is_late(last := query()) and last, 3 * PATIENCE_S)
+    assert answer, "the query always runs out of time"
+    return answer
+
+
 def test_long_questions_are_asked_in_turn_and_too_many_are_sent_away(cluster):
     node = cluster.nodes[3]
     long = "with recursive n(i) as (select 1 union all select i + 1 from n limit 300000) select max(i) from n"
@@ -165,12 +172,6 @@ def test_what_an_answer_holds_and_a_question_sorts_has_a_limit(cluster):
     node = cluster.nodes[3]
     many = ("with recursive n(i) as (select 1 union all select i + 1 from n limit 50000)"
             " select i, printf('%.*c', {}, 'x') as text from n")
-
-    def in_time(query, is_late=lambda answer: answer[0] == 408):
-        """A query gives way to all other work, so on a busy machine its five seconds may pass before it meets another limit."""
-        answer = wait_for(lambda: not is_late(last := query()) and last, 3 * PATIENCE_S)
-        assert answer, "the query always runs out of time"
-        return answer
 
     status, _, body = in_time(lambda: sql(node, many.format(1000000)))
     assert status == 200 and body["truncated"] and len(body["rows"]) == 16
