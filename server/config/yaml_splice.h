@@ -28,7 +28,7 @@ int yaml_splice_find(const struct yaml_splice *s, int mapping, const char *key);
 int yaml_splice_item(const struct yaml_splice *s, int list, unsigned i);
 unsigned yaml_splice_length(const struct yaml_splice *s, int list);
 
-/* Gives @key the value @yaml, and adds the key if it is missing. NULL removes it, if it is there. */
+/* Gives @key the value @yaml, and adds the key if it is missing. NULL removes the key. */
 void yaml_splice_set(struct yaml_splice *s, int mapping, const char *key, const char *yaml);
 
 /* Replaces item @i by @yaml. NULL removes it, with the comments on its lines. */

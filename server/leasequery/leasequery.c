@@ -148,7 +148,7 @@ static void answer_confirmed(
     }
 }
 
-/* Returns whether @datagram is a DHCPv4 query that may be answered now. Otherwise counts why not. */
+/* Returns whether @datagram is a DHCPv4 query that may be answered now, or counts why not. */
 static bool admit4(
     struct leasequery *q,
     const struct query_view *v,

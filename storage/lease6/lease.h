@@ -88,7 +88,7 @@ bool client6_shares_circuit(const struct client6 *a, const struct client6 *b, bo
 /* Returns the Remote-Id of @c, or nothing if it names the client itself. */
 struct bytes client6_switch(const struct client6 *c);
 
-/* Returns a hash of the circuit of @c, which with @by_switch includes its switch; 0: it has none. */
+/* Returns a hash of the circuit of @c, which with @by_switch includes its switch; 0: none. */
 uint64_t client6_circuit(const struct client6 *c, bool by_switch);
 
 /* Returns whether both have the same Interface-ID and Remote-ID. */

@@ -23,7 +23,7 @@ struct reserved6 {
 
 uint32_t reservation6_scope(struct bytes network_name);
 
-/* An iterator over the reservations with one key. Set `network` or `is_global`, and zero the rest. */
+/* Iterates over the reservations with one key. Set `network` or `is_global`, and zero the rest. */
 struct reserved6_walk {
     const struct network *network; /* skips most entries of other networks; NULL: skips none */
     bool is_global;                /* skips most entries that are not global */

@@ -67,8 +67,8 @@ const struct operator_reservation *reservation_first_conflict(
 const struct network *reservation6_network(
     const struct network_map *map, const struct reservation *r);
 
-/* Checks @r in isolation; @s is NULL for a global one. If it is invalid, returns false and writes the reason to @text, which has
- * RESERVATION_TEXT_MAX bytes. */
+/* Checks @r in isolation; @s is NULL for a global one. If it is invalid, returns false and writes
+ * the reason to @text, which has RESERVATION_TEXT_MAX bytes. */
 bool reservation_check(
     const struct settings *settings,
     const struct subnet *s,

@@ -19,8 +19,8 @@ struct audit_event *audit_event_free(struct audit_event *e);
 int audit_event_record(
     const struct audit_event *e, const struct apply_context *a, enum outcome outcome);
 
-/* Stores the event of one of several changes: @former becomes @row. One of them may be NULL. What an
- * import adds has no event of its own. Returns 0 or ERR_*. */
+/* Stores the event of one of several changes: @former becomes @row. One of them may be NULL. What
+ * an import adds has no event of its own. Returns 0 or ERR_*. */
 int audit_record_reservation(
     const struct apply_context *a,
     const struct operator_reservation *row,

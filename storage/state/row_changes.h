@@ -33,7 +33,7 @@ void row_changes_deinit(struct row_changes *c);
 int row_changes_try(
     const struct apply_context *a, struct reservation_batch batch, struct result *result);
 
-/* The two steps, for changes that the trial has accepted. The second leaves DNS names as they are. */
+/* The two steps, for changes that passed the trial. The second leaves DNS names as they are. */
 int row_changes_take_out(struct row_changes *c, const struct apply_context *a);
 int row_changes_put_in(const struct row_changes *c, const struct apply_context *a);
 

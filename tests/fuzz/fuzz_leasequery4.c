@@ -1,8 +1,8 @@
 #include "fuzz.h"
 #include "support/query4_case.h"
 
-/* Fuzzes DHCPv4 leasequery. A query gets one reply, which parses and is no longer than the requestor
- * accepts. The last lease has the longest texts that a lease can have. */
+/* Fuzzes DHCPv4 leasequery. A query gets one reply, which parses and is no longer than the
+ * requestor accepts. The last lease has the longest texts that a lease can have. */
 enum { CLIENTS = 100 };
 
 static struct query_case c;

@@ -183,8 +183,8 @@ static void note_absent(const struct comparer *c)
     }
 }
 
-/* AddReservations also works in a cluster with older nodes. But it only adds, and no reservation with
- * several MAC addresses. */
+/* AddReservations also works in a cluster with older nodes. But it only adds, and no reservation
+ * with several MAC addresses. */
 static bool needs_change_set(const struct reservation_reading *in)
 {
     unsigned n_new = 0;

@@ -508,8 +508,8 @@ static json_t *take_cells(
     return NULL;
 }
 
-/* A spreadsheet that expects another separator has each row of an export in one cell, and saves that
- * in quotes if it has any. */
+/* A spreadsheet that expects another separator has each row of an export in one cell, and saves
+ * that in quotes if it has any. */
 static json_t *take_row(
     const struct reservation_csv *csv, struct csv_record *record, json_t *fields)
 {

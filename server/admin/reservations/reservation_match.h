@@ -8,9 +8,9 @@
  * Finds the stored reservation that each row of a CSV file stands for. Pure.
  *
  * A row has no ID, and any of its cells may be edited. So rows and reservations are paired in
- * rounds, from the surest sign to the weakest, and each at most once: by client, then by address. In
- * an export, whose rows all were reservations, a host name or one identifier is enough, and a client
- * may have moved to another subnet.
+ * rounds, from the surest sign to the weakest, and each at most once: by client, then by address.
+ * In an export, whose rows all were reservations, a host name or one identifier is enough, and a
+ * client may have moved to another subnet.
  */
 enum match_key {
     MATCH_CLIENT_AT_ADDRESS,

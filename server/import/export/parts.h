@@ -85,8 +85,8 @@ typedef bool export_is_by_mac(const struct reservation *r);
 /*
  * Returns a copy of the settings for export, or @settings itself when out of memory. A reservation
  * with several MAC addresses is split, because other servers take one per host (unless @is_by_mac
- * is NULL). Global ones for IPv6 clients are left out. The domain name implied by `names` becomes an option. Reports that DNS names are not
- * exported.
+ * is NULL). Global ones for IPv6 clients are left out. The domain name implied by `names` becomes
+ * an option. Reports that DNS names are not exported.
  */
 const struct settings *export_prepare(
     struct plan *p, const struct settings *settings, export_is_by_mac *is_by_mac);

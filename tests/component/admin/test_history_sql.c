@@ -10,7 +10,8 @@
 #include "support/sql.h"
 #include "support/test.h"
 
-/* The work that the queries of `who` take in a large database: SQLite's steps, and the rows that it formats. */
+/* The work that the queries of `who` take in a large database: SQLite's steps, and the rows
+ * that it formats. */
 
 enum {
     ROWS = 4000,

@@ -6,7 +6,7 @@
 #include "support/named_store.h"
 #include "support/test.h"
 
-/* One command changes, adds and removes reservations, also with new settings, by the final state. */
+/* One command changes, adds and removes reservations and settings. Only the final state counts. */
 
 static struct arena arena;
 static uint8_t buffer[4096];

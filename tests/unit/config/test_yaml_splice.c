@@ -8,8 +8,8 @@
 /* Edits leave the rest of a text as it is. */
 
 /* @edits has one character for each: a digit removes that item of the list `l`, '+' appends two
- * items, and '=' replaces the first. In the first item, 'a' and 'b' remove these keys, 'A' gives `a`
- * another value, and 'c' adds a key. */
+ * items, and '=' replaces the first. In the first item, 'a' and 'b' remove these keys, 'A' gives
+ * `a` another value, and 'c' adds a key. */
 static char *edit(const char *text, const char *edits)
 {
     static const char *const items[] = { "{n: 1}", "{n: 2}" };
