@@ -143,7 +143,8 @@ static int update_database(struct store *s)
     if (r == MIGRATE_UNKNOWN) {
         r = check_unknown_schema(s);
     } else if (r == 0) {
-        r = db_prepare(s->db);
+        r = db_hide_virtual_columns(s->db);
+        r = r == 0 ? db_prepare(s->db) : r;
     }
     return r < 0 && db_is_damaged(s->db) ? OPEN_DAMAGED : r;
 }

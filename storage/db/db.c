@@ -83,6 +83,22 @@ int db_failed(struct db *db, int code, const char *what)
     }
 }
 
+/* A connection keeps the schema that it has parsed until the file's schema version changes. So it
+ * parses a text in which the columns are comments, and the edit is rolled back. */
+int db_hide_virtual_columns(struct db *db)
+{
+    static const char sql[] = "BEGIN IMMEDIATE;"
+                              "PRAGMA writable_schema = ON;"
+                              "DELETE FROM sqlite_schema WHERE type = 'view';"
+                              "UPDATE sqlite_schema SET sql = replace(sql, ', virtual_', ' /* ');"
+                              "PRAGMA writable_schema = RESET;"
+                              "SELECT 1 FROM meta;";
+    const int r = db_exec(db, sql);
+    const int undone = db_rollback(db);
+
+    return r != 0 ? r : undone;
+}
+
 int db_prepare(struct db *db)
 {
     for (unsigned i = 0; i < N_STATEMENTS; i++) {

@@ -48,6 +48,13 @@ enum db_open_outcome {
 int db_open(struct db **ret_db, const char *path, enum db_mode mode);
 struct db *db_free(struct db *db);
 
+/*
+ * Makes this connection forget the virtual columns and the views, which only readers need. SQLite
+ * would compute those columns for each row that it writes, and discard them. The file stays as it
+ * is. No table may be altered afterwards. Returns 0 or ERR_*.
+ */
+int db_hide_virtual_columns(struct db *db);
+
 /* Prepares every statement. Returns 0 or ERR_*. */
 int db_prepare(struct db *db);
 

@@ -83,21 +83,6 @@ static int after_commit(void *data, sqlite3 *sqlite, const char *name, int wal_p
     return code == SQLITE_OK ? db_fit_cache(data) : code;
 }
 
-/* Replaces sign() on a connection that writes, which thus does not compute the virtual columns
- * (the schema file text_columns). They are NULL there, so it must not read the views. */
-static void no_sign(sqlite3_context *context, int n, sqlite3_value **values)
-{
-    (void)n, (void)values;
-    sqlite3_result_int(context, 0);
-}
-
-static int skip_virtual_columns(sqlite3 *sqlite)
-{
-    const int flags = SQLITE_UTF8 | SQLITE_DETERMINISTIC | SQLITE_INNOCUOUS;
-
-    return sqlite3_create_function(sqlite, "sign", 1, flags, NULL, no_sign, NULL, NULL);
-}
-
 static int begin_writing(struct db *db, const char *path, enum db_mode mode)
 {
     int64_t is_wal = 0;
@@ -206,9 +191,6 @@ int db_open(struct db **ret_db, const char *path, enum db_mode mode)
         mode == DB_MEMORY ? ":memory:" : path, &db->sqlite, flags | SQLITE_OPEN_NOMUTEX, NULL);
 
     code = code == SQLITE_OK ? seal_register(db->sqlite) : code;
-    if (code == SQLITE_OK && (mode == DB_WRITER || mode == DB_VOLATILE_WRITER)) {
-        code = skip_virtual_columns(db->sqlite);
-    }
     r = code == SQLITE_OK ? begin(db, path, mode) : db_failed(db, code, "open");
     if (r != 0) {
         r = open_outcome(db, r);

@@ -2,70 +2,62 @@
 -- a temporary index of a column, but of an expression in a view it cannot, and formats each row once for each row of
 -- the other side. The type ANY has no affinity, which would rule out such an index on the other side.
 --
--- SQLite also computes virtual columns for each row that it writes, and discards them. So they depend on sign(1), which
--- is 0 on the connection that writes (db_open.c).
+-- The connection that writes does not see them (db_hide_virtual_columns()). For that, each begins with `virtual_` and
+-- ends with an empty comment.
 
-ALTER TABLE lease ADD COLUMN address_text ANY AS (iif(sign(1),
-    printf('%d.%d.%d.%d', address >> 24, address >> 16 & 255, address >> 8 & 255, address & 255), NULL));
-ALTER TABLE lease ADD COLUMN hw_text ANY AS (iif(sign(1),
-    iif(length(hw_address) = 6,
-        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
-            hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
-        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
-            hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
-            hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
-            hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), '')), NULL));
-ALTER TABLE lease ADD COLUMN client_text ANY AS (iif(sign(1),
-    lower(hex(client_key)), NULL));
+ALTER TABLE lease ADD COLUMN virtual_address ANY AS (
+    printf('%d.%d.%d.%d', address >> 24, address >> 16 & 255, address >> 8 & 255, address & 255)) /**/;
+ALTER TABLE lease ADD COLUMN virtual_client_id ANY AS (lower(hex(client_key))) /**/;
+ALTER TABLE lease ADD COLUMN virtual_hw_address ANY AS (iif(length(hw_address) = 6,
+    lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
+        hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
+    nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+        hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
+        hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
+        hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
+        hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), ''))) /**/;
 
-ALTER TABLE lease6 ADD COLUMN hw_text ANY AS (iif(sign(1),
-    iif(length(hw_address) = 6,
-        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
-            hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
-        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
-            hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
-            hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
-            hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), '')), NULL));
-ALTER TABLE lease6 ADD COLUMN duid_text ANY AS (iif(sign(1),
-    lower(hex(duid)), NULL));
+ALTER TABLE lease6 ADD COLUMN virtual_duid ANY AS (lower(hex(duid))) /**/;
+ALTER TABLE lease6 ADD COLUMN virtual_hw_address ANY AS (iif(length(hw_address) = 6,
+    lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
+        hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
+    nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+        hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
+        hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
+        hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
+        hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), ''))) /**/;
 
-ALTER TABLE registration ADD COLUMN hw_text ANY AS (iif(sign(1),
-    iif(length(hw_address) = 6,
-        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
-            hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
-        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
-            hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
-            hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
-            hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), '')), NULL));
+ALTER TABLE registration ADD COLUMN virtual_hw_address ANY AS (iif(length(hw_address) = 6,
+    lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
+        hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
+    nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+        hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
+        hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
+        hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
+        hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), ''))) /**/;
 
-ALTER TABLE reservation ADD COLUMN address_text ANY AS (iif(sign(1),
-    (address >> 24) || '.' || (address >> 16 & 255) || '.' || (address >> 8 & 255) || '.' || (address & 255), NULL));
-ALTER TABLE reservation ADD COLUMN hw_text ANY AS (iif(sign(1),
-    iif(length(hw_address) = 6,
-        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
-            hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
-        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
-            hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
-            hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
-            hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), '')), NULL));
-ALTER TABLE reservation ADD COLUMN client_text ANY AS (iif(sign(1),
-    nullif(lower(hex(client_id)), ''), NULL));
+ALTER TABLE reservation ADD COLUMN virtual_address ANY AS (iif(address IS NULL, NULL,
+    printf('%d.%d.%d.%d', address >> 24, address >> 16 & 255, address >> 8 & 255, address & 255))) /**/;
+ALTER TABLE reservation ADD COLUMN virtual_client_id ANY AS (nullif(lower(hex(client_id)), '')) /**/;
+ALTER TABLE reservation ADD COLUMN virtual_hw_address ANY AS (iif(length(hw_address) = 6,
+    lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
+        hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
+    nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+        hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
+        hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
+        hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
+        hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), ''))) /**/;
 
-ALTER TABLE event ADD COLUMN address_text ANY AS (iif(sign(1),
-    coalesce(address6, (address >> 24) || '.' || (address >> 16 & 255) || '.' || (address >> 8 & 255) || '.' || (address & 255)), NULL));
-ALTER TABLE event ADD COLUMN hw_text ANY AS (iif(sign(1),
-    iif(length(hw_address) = 6,
-        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
-            hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
-        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
-            hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
-            hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
-            hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), '')), NULL));
+ALTER TABLE event ADD COLUMN virtual_address ANY AS (coalesce(address6, iif(address IS NULL, NULL,
+    printf('%d.%d.%d.%d', address >> 24, address >> 16 & 255, address >> 8 & 255, address & 255)))) /**/;
+ALTER TABLE event ADD COLUMN virtual_hw_address ANY AS (iif(length(hw_address) = 6,
+    lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
+        hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
+    nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+        hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
+        hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
+        hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
+        hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), ''))) /**/;
 
 -- Fixed estimates of the numbers of rows, for SQLite's planner. By default it assumes a million in each table, and then
 -- makes no index for a correlated subquery, such as NOT EXISTS; below about 2000 it does. A join makes its index of the

@@ -36,14 +36,14 @@ DROP VIEW IF EXISTS cluster;
 -- Every row, also those that only remember their last client.
 CREATE VIEW leases AS
 SELECT
-    l.address_text AS address,
+    l.virtual_address AS address,
     (SELECT n.name FROM subnet AS s JOIN network AS n ON n.id = s.network_id WHERE s.id = l.subnet_now) AS network,
     (SELECT printf('%d.%d.%d.%d/%d', s.id >> 24, s.id >> 16 & 255, s.id >> 8 & 255, s.id & 255, s.prefix_length)
         FROM subnet AS s WHERE s.id = l.subnet_now) AS subnet, -- NULL when it has left the settings
     +l.state AS state, -- no bare column: for a join SQLite would first make an index of it
-    l.hw_text AS hw_address,
+    l.virtual_hw_address AS hw_address,
     l.hw_type,
-    l.client_text AS client_id,
+    l.virtual_client_id AS client_id,
     iif(instr(l.hostname, x'00') OR CAST(l.hostname AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(l.hostname)), CAST(l.hostname AS TEXT)) AS hostname,
     strftime('%Y-%m-%dT%H:%M:%fZ', l.started_at_wall / 1000.0, 'unixepoch') AS started_at,
@@ -176,12 +176,12 @@ FROM (
 -- A reservation matches a client that has every identifier it specifies.
 CREATE VIEW reservations AS
 SELECT
-    r.address_text AS address, -- NULL: none
+    r.virtual_address AS address, -- NULL: none
     coalesce(r.network6, (SELECT n.name FROM subnet AS s JOIN network AS n ON n.id = s.network_id WHERE s.id = r.subnet_id)) AS network, -- NULL: global
     (r.subnet_id >> 24) || '.' || (r.subnet_id >> 16 & 255) || '.' || (r.subnet_id >> 8 & 255) || '.' || (r.subnet_id & 255) || '/'
         || (SELECT s.prefix_length FROM subnet AS s WHERE s.id = r.subnet_id) AS subnet, -- NULL: global, or only for IPv6
-    r.hw_text AS hw_address,
-    r.client_text AS client_id,
+    r.virtual_hw_address AS hw_address,
+    r.virtual_client_id AS client_id,
     nullif(lower(hex(r.duid)), '') AS duid,
     iif(instr(r.circuit_id, x'00') OR CAST(r.circuit_id AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(r.circuit_id)), CAST(r.circuit_id AS TEXT)) AS circuit_id,
@@ -365,7 +365,7 @@ FROM (
 -- The IPv4 addresses that are held for a node to lend without quorum.
 CREATE VIEW spare_addresses AS
 SELECT
-    address_text AS address,
+    virtual_address AS address,
     nullif(node, 0) AS node,
     iif(hold & 1, 'open', 'closed') AS hold,
     address AS address_n
@@ -434,9 +434,9 @@ SELECT
     strftime('%Y-%m-%dT%H:%M:%fZ', e.at_wall / 1000.0, 'unixepoch') AS at,
     e.kind,
     e.node,
-    e.address_text AS address,
+    e.virtual_address AS address,
     coalesce(e.network, n.name) AS network,
-    e.hw_text AS hw_address,
+    e.virtual_hw_address AS hw_address,
     e.hw_type,
     nullif(lower(hex(e.client_key)), '') AS client_id,
     iif(instr(e.hostname, x'00') OR CAST(e.hostname AS TEXT) GLOB '*[^ -~]*',

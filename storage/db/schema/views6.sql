@@ -24,9 +24,9 @@ SELECT
     (SELECT iif(l.address_n <= s.last_n, s.prefix, NULL) FROM subnet6 AS s
         WHERE s.is_delegation = (l.length < 128) AND s.first_n <= l.address_n ORDER BY s.first_n DESC LIMIT 1) AS subnet,
     CASE l.state WHEN 1 THEN 'bound' WHEN 2 THEN 'released' WHEN 3 THEN 'expired' WHEN 4 THEN 'declined' ELSE 'revoked' END AS state,
-    l.duid_text AS duid,
+    l.virtual_duid AS duid,
     l.iaid,
-    l.hw_text AS hw_address,
+    l.virtual_hw_address AS hw_address,
     l.hw_type,
     CASE l.hw_source WHEN 1 THEN 'duid' WHEN 2 THEN 'relay' WHEN 3 THEN 'link' END AS hw_source,
     iif(instr(l.hostname, x'00') OR CAST(l.hostname AS TEXT) GLOB '*[^ -~]*',
@@ -152,7 +152,7 @@ SELECT
     r.address,
     CAST(r.network AS TEXT) AS network,
     lower(hex(r.duid)) AS duid,
-    r.hw_text AS hw_address,
+    r.virtual_hw_address AS hw_address,
     iif(instr(r.hostname, x'00') OR CAST(r.hostname AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(r.hostname)), CAST(r.hostname AS TEXT)) AS hostname,
     (SELECT printf('%s.%s', d.label, d.zone) FROM dns_record AS d

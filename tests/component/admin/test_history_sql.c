@@ -124,24 +124,11 @@ static void the_clients_of_a_switch_cost_no_scan_each(void **state)
     json_decref(w.found);
 }
 
-static void only_readers_compute_the_virtual_columns(void **state)
-{
-    static const char sql[] =
-        "SELECT count(address_text) + count(hw_text) + count(client_text) FROM lease";
-    int64_t n = -1;
-
-    (void)state;
-    assert_int_equal(db_query_integer(writer, sql, &n), 0);
-    assert_int_equal(n, 0);
-    assert_string_equal(sql_text(file_in(dir, "leases.db"), sql), "6000");
-}
-
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(one_client_is_found_without_formatting_every_row),
         cmocka_unit_test(the_clients_of_a_switch_cost_no_scan_each),
-        cmocka_unit_test(only_readers_compute_the_virtual_columns),
     };
 
     return cmocka_run_group_tests_name("history_sql", tests, set_up, tear_down);

@@ -239,8 +239,8 @@ TEST(verify_finds_a_change_of_any_column)
 
     sql_write(
         v6_path(),
-        "CREATE TABLE l AS SELECT * FROM lease6; ALTER TABLE l DROP hw_text; "
-        "ALTER TABLE l DROP duid_text; CREATE TABLE i AS SELECT * FROM identity");
+        "CREATE TABLE l AS SELECT * FROM lease6; ALTER TABLE l DROP virtual_hw_address; "
+        "ALTER TABLE l DROP virtual_duid; CREATE TABLE i AS SELECT * FROM identity");
     for (unsigned i = 0; i < sizeof changes / sizeof changes[0]; i++) {
         assert_true(is_sound());
         sql_write(v6_path(), changes[i]);

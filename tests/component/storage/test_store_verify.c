@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/err.h"
+#include "storage/state/state.h"
 #include "support/dir.h"
 #include "support/files.h"
 #include "support/script.h"
@@ -74,6 +75,24 @@ TEST(a_sound_database_has_the_digest_that_its_store_goes_by)
     assert_true(digest_equal(running, f.stored));
     store = store_free(store);
     store = open_store(false);
+}
+
+/* Each would make every write of its table dearer. */
+TEST(only_readers_know_the_virtual_columns)
+{
+    static const char sql[] =
+        "SELECT count(*) FROM sqlite_schema AS s, pragma_table_xinfo(s.name) AS c "
+        "WHERE s.type = 'table' AND c.hidden";
+
+    for (int start = 0; start < 2; start++) {
+        int64_t n = -1;
+
+        assert_int_equal(db_query_integer(store->db, sql, &n), 0);
+        assert_int_equal(n, 0);
+        assert_string_equal(sql_text(file_in(dir, "leases.db"), sql), "11");
+        store = store_free(store);
+        store = open_store(false);
+    }
 }
 
 TEST(the_digest_of_an_index_that_is_to_come_is_not_known)
@@ -240,6 +259,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         CASE(a_sound_database_has_the_digest_that_its_store_goes_by),
+        CASE(only_readers_know_the_virtual_columns),
         CASE(the_digest_of_an_index_that_is_to_come_is_not_known),
         CASE(what_something_else_has_written_is_found_and_set_aside_at_the_next_start),
         CASE(a_damaged_page_is_found_though_nobody_has_read_it),
