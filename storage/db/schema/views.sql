@@ -130,26 +130,27 @@ FROM (SELECT *,
     coalesce(from_ms, started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS started_at_wall,
     min(max(renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
         coalesce(from_ms, 0)), coalesce(until_ms, 0x7fffffffffffffff)) AS renewed_at_wall,
-    coalesce(until_ms, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS ended_at_wall,
-    expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS expires_at_wall
+    coalesce(until_ms, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS ended_at_wall
 FROM (
     SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
-        renewed_at_ms, hw_address, ended_at_ms, coalesce(cause, reason) AS reason, from_ms, until_ms, NULL AS expires_at_ms
+        renewed_at_ms, hw_address, ended_at_ms, coalesce(cause, reason) AS reason, from_ms, until_ms, NULL AS expires_at_wall
     FROM lease_history
     WHERE address6 IS NULL
     UNION ALL
     SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
-        renewed_at_ms, hw_address, iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), expires_at_ms, NULL),
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), iif(state = 'bound', 'expired', 'revoked'), NULL),
-        (SELECT s.since_ms FROM history_since AS s WHERE s.address = CAST(lease.address AS TEXT)),
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), expires_at_ms + min( -- no outage has made it longer
-            coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
-            coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)), NULL),
-        iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), expires_at_ms, NULL)
-    FROM lease
+        renewed_at_ms, hw_address, NULL,
+        iif(expiry <= (SELECT cluster_time_ms FROM cluster WHERE feature_level >= 8), iif(state = 'bound', 'expired', 'revoked'), NULL),
+        (SELECT s.since_ms FROM history_since AS s WHERE s.address = CAST(l.address AS TEXT)),
+        iif(expiry <= (SELECT cluster_time_ms FROM cluster WHERE feature_level >= 8), expiry, NULL),
+        iif(expiry > (SELECT cluster_time_ms FROM cluster), expiry, NULL)
+    FROM (SELECT *, -- `expiry` is wall time, and no outage has made it later (expiry_of() in history.c)
+        expires_at_ms + coalesce(iif(renewed_at_ms < (SELECT max(since_ms) FROM wall),
+            min(coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
+                coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)),
+            (SELECT offset_ms FROM wall ORDER BY since_ms DESC LIMIT 1)), 0) AS expiry FROM lease) AS l
     WHERE (state = 'bound' OR state = 'revoked')
-        AND NOT EXISTS (SELECT 1 FROM history_since AS s WHERE s.address = CAST(lease.address AS TEXT) -- nothing is left of it
-            AND s.since_ms >= expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0))
+        AND NOT EXISTS (SELECT 1 FROM history_since AS s -- nothing is left of it
+            WHERE s.address = CAST(l.address AS TEXT) AND s.since_ms >= expiry)
 )) AS h
 LEFT JOIN meta ON meta.rowid = 0;
 

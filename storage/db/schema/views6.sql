@@ -112,32 +112,31 @@ FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
     coalesce(from_ms, started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS started_at_wall,
     min(max(renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
         coalesce(from_ms, 0)), coalesce(until_ms, 0x7fffffffffffffff)) AS renewed_at_wall,
-    coalesce(until_ms, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS ended_at_wall,
-    expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0) AS expires_at_wall
+    coalesce(until_ms, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS ended_at_wall
 FROM (
     SELECT address6 AS address, prefix_length, network, client_key AS duid, iaid, hw_address, hostname, circuit_id AS interface_id,
         remote_id, node, started_at_ms, renewed_at_ms, ended_at_ms, coalesce(cause, reason) AS reason, from_ms, until_ms,
-        NULL AS expires_at_ms
+        NULL AS expires_at_wall
     FROM lease_history
     WHERE address6 IS NOT NULL
     UNION ALL
     SELECT address, length, CAST(network AS TEXT), duid, iaid, hw_address, hostname, interface_id,
-        nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms,
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), expires_at_ms, NULL),
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), iif(state = 1, 'expired', 'revoked'), NULL),
-        (SELECT s.since_ms FROM history_since AS s WHERE s.address = lease6.address),
-        iif(expires_at_ms <= (SELECT cluster_time_ms FROM meta, feature_level WHERE level >= 8), expires_at_ms + min( -- no outage has made it longer
-            coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
-            coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)), NULL),
-        iif(expires_at_ms > (SELECT cluster_time_ms FROM meta), nullif(expires_at_ms, 0x7fffffffffffffff), NULL)
-    FROM lease6
+        nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms, NULL,
+        iif(expiry <= (SELECT cluster_time_ms FROM cluster WHERE feature_level >= 8), iif(state = 1, 'expired', 'revoked'), NULL),
+        (SELECT s.since_ms FROM history_since AS s WHERE s.address = l.address),
+        iif(expiry <= (SELECT cluster_time_ms FROM cluster WHERE feature_level >= 8), expiry, NULL),
+        iif(expiry > (SELECT cluster_time_ms FROM cluster), expiry, NULL)
+    FROM (SELECT *, -- as in `history`
+        nullif(expires_at_ms, 0x7fffffffffffffff) + coalesce(iif(renewed_at_ms < (SELECT max(since_ms) FROM wall),
+            min(coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
+                coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)),
+            (SELECT offset_ms FROM wall ORDER BY since_ms DESC LIMIT 1)), 0) AS expiry FROM lease6) AS l
     WHERE (state = 1 OR state = 5)
-        AND NOT EXISTS (SELECT 1 FROM history_since AS s WHERE s.address = lease6.address -- nothing is left of it
-            AND s.since_ms >= expires_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0))
+        AND NOT EXISTS (SELECT 1 FROM history_since AS s WHERE s.address = l.address AND s.since_ms >= expiry)
     UNION ALL
     SELECT address, 128, CAST(network AS TEXT), duid, NULL, hw_address, hostname, interface_id,
         nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms, NULL, NULL, NULL, NULL,
-        nullif(expires_at_ms, 0x7fffffffffffffff)
+        nullif(expires_at_ms, 0x7fffffffffffffff) + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)
     FROM registration
 )) AS h
 LEFT JOIN meta ON meta.rowid = 0;

@@ -207,11 +207,11 @@ TEST(time_that_the_cluster_has_lost_makes_no_lease_longer)
     arrive();
     pass(10);
     lose_cluster_time(60 * (int64_t)MINUTE_MS);
-    pass(120);
+    pass(60);
     (void)tend(ALL_VOUCH);
     expect_both("a 0-120 expired");
     arrive();
-    expect_both("a 0-120 expired, a 190- ");
+    expect_both("a 0-120 expired, a 130- ");
 }
 
 TEST(a_registration_has_a_row_for_each_port)
