@@ -61,9 +61,11 @@ ALTER TABLE event ADD COLUMN virtual_hw_address ANY AS (iif(length(hw_address) =
 
 -- Fixed estimates of the numbers of rows, for SQLite's planner. By default it assumes a million in each table, and then
 -- makes no index for a correlated subquery, such as NOT EXISTS; below about 2000 it does. A join makes its index of the
--- side with the lower estimate. Without the rows for labels and blocks, it would assume ten of each kind, and make none.
+-- side with the lower estimate, which should not be `lease`: that index has all columns, and takes longest. The views of
+-- labels and blocks count as far smaller than their tables, and get no index at all if those are below about 2000.
 ANALYZE sqlite_schema;
 INSERT INTO sqlite_stat1 (tbl, idx, stat) VALUES
     ('lease', NULL, '1500'), ('event', NULL, '1500'), ('lease6', NULL, '800'), ('reservation', NULL, '800'),
-    ('registration', 'registration', '800 1'), ('label', 'label', '100000 50000 1'), ('block', 'block', '100000 50000 1');
+    ('registration', 'registration', '800 1'), ('label', 'label', '10000 10000 1'), ('block', 'block', '10000 10000 1'),
+    ('class_block', NULL, '800'), ('setting', NULL, '1');
 ANALYZE sqlite_schema;

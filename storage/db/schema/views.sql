@@ -89,7 +89,7 @@ CREATE VIEW active_leases AS
 SELECT * -- from a single view, so that unselected columns are not computed
 FROM leases
 WHERE state = 'bound'
-    AND (expires_at_ms IS NULL OR expires_at_ms > (SELECT cluster_time_ms FROM cluster));
+    AND coalesce(expires_at_ms > (SELECT cluster_time_ms FROM cluster), 1);
 
 -- Who had an address from when to when (storage/state/history.h). Running leases have no end and no reason. The row of a
 -- lease stays bound until its hold ends.
@@ -399,6 +399,7 @@ FROM (
         h.is_used, h.is_spare, h.is_kept, h.is_expired
     FROM held_address AS h
     WHERE h.address > coalesce((SELECT e.last FROM pool_exclude AS e WHERE e.first <= h.address ORDER BY e.first DESC LIMIT 1), -1)
+    LIMIT -1 -- so that each column is computed once, and not for each use
 )
 GROUP BY pool_id;
 

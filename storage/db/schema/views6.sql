@@ -72,7 +72,7 @@ CREATE VIEW active_leases6 AS
 SELECT *
 FROM leases6
 WHERE state = 'bound'
-    AND (expires_at_ms IS NULL OR expires_at_ms > (SELECT cluster_time_ms FROM cluster));
+    AND coalesce(expires_at_ms > (SELECT cluster_time_ms FROM cluster), 1);
 
 -- Leases and registrations, ended and current.
 CREATE VIEW address_history6 AS
@@ -281,11 +281,17 @@ SELECT
     group_concat(iif(kind = 'prefix', printf('%s/%d', address, prefix_length), NULL), ' ') AS prefixes,
     replace(group_concat(DISTINCT iif(family = 6, client_id, NULL)), ',', ' ') AS duids,
     replace(group_concat(DISTINCT network), ',', ' ') AS networks,
-    max(renewed_at) AS renewed_at,
+    strftime('%Y-%m-%dT%H:%M:%fZ', max(renewed_at_ms) / 1000.0, 'unixepoch') AS renewed_at,
     max(renewed_at_ms) AS renewed_at_ms
-FROM addresses
-WHERE hw_address IS NOT NULL AND state = 'bound'
-    AND (expires_at_ms IS NULL OR expires_at_ms > (SELECT cluster_time_ms FROM cluster))
+FROM ( -- not `addresses`, of which SQLite would compute every column
+    SELECT 4 AS family, address, 32 AS prefix_length, 'address' AS kind, network, hw_address, NULL AS client_id, hostname, dns_name, renewed_at_ms
+    FROM active_leases
+    UNION ALL
+    SELECT 6, address, prefix_length, kind, network, hw_address, duid, hostname, dns_name, renewed_at_ms
+    FROM active_leases6
+    LIMIT -1 -- keeps the condition out, which would format each hardware address twice
+)
+WHERE hw_address IS NOT NULL
 GROUP BY hw_address
 UNION ALL -- No rows. SQLite expects too few groups to make an index for a join with them.
 SELECT NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL FROM lease WHERE 0;
