@@ -4,16 +4,22 @@
 
 #include "base/err.h"
 
-/* Returns the first of the @n sorted @entries that is not below @key and @subnet_id, or @n. */
-static unsigned lower_bound(
-    const struct reservation_entry *entries, unsigned n, uint64_t key, uint32_t subnet_id)
+static size_t bucket_of(const struct reservation_entries *all, uint64_t key)
 {
-    unsigned low = 0;
-    unsigned high = n;
+    return (size_t)(key >> (64 - all->bits));
+}
+
+/* Returns the first entry with @key in the subnet @subnet_id or a later one, or NULL. */
+static const struct reservation_entry *first_of(
+    const struct reservation_entries *all, uint64_t key, uint32_t subnet_id)
+{
+    const unsigned end = all->starts[bucket_of(all, key) + 1];
+    unsigned low = all->starts[bucket_of(all, key)];
+    unsigned high = end;
 
     while (low < high) {
         unsigned middle = low + (high - low) / 2;
-        const struct reservation_entry *e = &entries[middle];
+        const struct reservation_entry *e = &all->at[middle];
 
         if (e->key < key || (e->key == key && e->subnet_id < subnet_id)) {
             low = middle + 1;
@@ -21,18 +27,28 @@ static unsigned lower_bound(
             high = middle;
         }
     }
-    return low;
+    return low < end && all->at[low].key == key ? &all->at[low] : NULL;
+}
+
+/* Returns the next entry with the key of @e, or NULL. */
+static const struct reservation_entry *next_of(
+    const struct reservation_entries *all, const struct reservation_entry *e)
+{
+    return e + 1 < all->at + all->n && e[1].key == e->key ? e + 1 : NULL;
+}
+
+/* Fibonacci hashing. The factor is odd, so different addresses have different keys. */
+static uint64_t key_of_address(struct ip4 a)
+{
+    return a.value * UINT64_C(0x9e3779b97f4a7c15);
 }
 
 const struct reservation *reservation_index_of_address(
     const struct reservation_index *index, struct ip4 a)
 {
-    unsigned i = lower_bound(index->by_address, index->n_addresses, a.value, 0);
+    const struct reservation_entry *e = first_of(&index->by_address, key_of_address(a), 0);
 
-    if (i == index->n_addresses || index->by_address[i].key != a.value) {
-        return NULL;
-    }
-    return index->by_address[i].reservation;
+    return e == NULL ? NULL : e->reservation;
 }
 
 static bool is_of(
@@ -52,10 +68,9 @@ bool reservation_index_has_client(
         return false;
     }
     key = client_identity_hash(client, set, 0);
-    for (unsigned i = lower_bound(index->by_client, index->n_clients, key, 0);
-         i < index->n_clients && index->by_client[i].key == key;
-         i++) {
-        if (is_of(&index->by_client[i], client, set)) {
+    for (const struct reservation_entry *e = first_of(&index->by_client, key, 0); e != NULL;
+         e = next_of(&index->by_client, e)) {
+        if (is_of(e, client, set)) {
             return true;
         }
     }
@@ -74,12 +89,11 @@ const struct reservation *reservation_index_of_client(
         return NULL;
     }
     key = client_identity_hash(client, set, 0);
-    for (unsigned i = lower_bound(index->by_client, index->n_clients, key, subnet_id);
-         i < index->n_clients && index->by_client[i].key == key &&
-         index->by_client[i].subnet_id == subnet_id;
-         i++) {
-        if (is_of(&index->by_client[i], client, set)) {
-            return index->by_client[i].reservation;
+    for (const struct reservation_entry *e = first_of(&index->by_client, key, subnet_id);
+         e != NULL && e->subnet_id == subnet_id;
+         e = next_of(&index->by_client, e)) {
+        if (is_of(e, client, set)) {
+            return e->reservation;
         }
     }
     return NULL;
@@ -95,11 +109,8 @@ bool reservation_index_has_copy(
     const unsigned set = client_identity_set(&client);
     const uint64_t key = client_identity_hash(&client, set, 0);
 
-    for (unsigned i = lower_bound(index->by_client, index->n_clients, key, 0);
-         i < index->n_clients && index->by_client[i].key == key;
-         i++) {
-        const struct reservation_entry *e = &index->by_client[i];
-
+    for (const struct reservation_entry *e = first_of(&index->by_client, key, 0); e != NULL;
+         e = next_of(&index->by_client, e)) {
         if (e->subnet_id != subnet_id && e->reservation != but && !e->reservation->is_global &&
             ip4_is_any(e->reservation->address) && is_of(e, &client, set)) {
             return true;
@@ -119,6 +130,27 @@ static int sort_entries(const void *a, const void *b)
     return x->subnet_id < y->subnet_id ? -1 : x->subnet_id > y->subnet_id ? 1 : 0;
 }
 
+/* Sorts @all into at least as many buckets as it has entries. Returns 0 or ERR_NOMEM. */
+static int sort(struct reservation_entries *all, struct arena *arena)
+{
+    all->bits = 1;
+    while (1u << all->bits < all->n) {
+        all->bits++;
+    }
+    all->starts = arena_array(arena, (1u << all->bits) + 1, sizeof *all->starts);
+    if (arena->is_exhausted) {
+        return ERR_NOMEM;
+    }
+    qsort(all->at, all->n, sizeof *all->at, sort_entries);
+    for (unsigned bucket = 0, i = 0; bucket <= 1u << all->bits; bucket++) {
+        while (i < all->n && bucket_of(all, all->at[i].key) < bucket) {
+            i++;
+        }
+        all->starts[bucket] = i;
+    }
+    return 0;
+}
+
 static void add(struct reservation_index *index, uint32_t subnet_id, const struct reservation *r)
 {
     for (unsigned mac = 0; mac <= r->n_other_macs; mac++) {
@@ -126,12 +158,12 @@ static void add(struct reservation_index *index, uint32_t subnet_id, const struc
         unsigned set = client_identity_set(&client);
 
         index->has_set[set] = true;
-        index->by_client[index->n_clients++] =
+        index->by_client.at[index->by_client.n++] =
             (struct reservation_entry){ client_identity_hash(&client, set, 0), subnet_id, mac, r };
     }
     if (!ip4_is_any(r->address)) {
-        index->by_address[index->n_addresses++] =
-            (struct reservation_entry){ r->address.value, subnet_id, 0, r };
+        index->by_address.at[index->by_address.n++] =
+            (struct reservation_entry){ key_of_address(r->address), subnet_id, 0, r };
     }
 }
 
@@ -159,10 +191,10 @@ int reservation_index_init(
     struct reservation_index *ret_index, struct arena *arena, const struct settings *s)
 {
     size_t n = count(s);
-    struct reservation_index index = { .n_clients = 0 };
+    struct reservation_index index = { .by_client.n = 0 };
 
-    index.by_client = arena_array(arena, n, sizeof *index.by_client);
-    index.by_address = arena_array(arena, n, sizeof *index.by_address);
+    index.by_client.at = arena_array(arena, n, sizeof *index.by_client.at);
+    index.by_address.at = arena_array(arena, n, sizeof *index.by_address.at);
     if (arena->is_exhausted) {
         return ERR_NOMEM;
     }
@@ -178,8 +210,9 @@ int reservation_index_init(
             }
         }
     }
-    qsort(index.by_client, index.n_clients, sizeof *index.by_client, sort_entries);
-    qsort(index.by_address, index.n_addresses, sizeof *index.by_address, sort_entries);
+    if (sort(&index.by_client, arena) != 0 || sort(&index.by_address, arena) != 0) {
+        return ERR_NOMEM;
+    }
     *ret_index = index;
     return 0;
 }

@@ -7,22 +7,27 @@
 /*
  * Index of the IPv4 reservations in the settings, by client and by address.
  *
- * Private to the network map, whose arena holds the sorted arrays. A binary search among 200 000
- * reservations takes 18 steps for each combination of identifiers in use.
+ * Private to the network map, whose arena holds the arrays. Each message looks up its client and
+ * its address several times, mostly in vain, so a lookup must not grow with the reservations.
  */
 struct reservation_entry {
-    uint64_t key;       /* the address in the index by address; a hash in the index by client */
+    uint64_t key;       /* a hash of the client, or of the address */
     uint32_t subnet_id; /* 0: global */
     unsigned mac;       /* index among the reservation's MAC addresses */
     const struct reservation *reservation;
 };
 
+/* Entries sorted by key and subnet, in buckets by the first bits of the key. */
+struct reservation_entries {
+    unsigned n, bits;
+    struct reservation_entry *at;
+    unsigned *starts; /* of each bucket, and the end of the last */
+};
+
 struct reservation_index {
-    unsigned n_clients;   /* one entry per MAC address of each reservation */
-    unsigned n_addresses; /* those with an address */
-    struct reservation_entry *by_client;
-    struct reservation_entry *by_address;
-    bool has_set[1u << ID_KIND_COUNT]; /* by set of identifiers: some reservation uses it */
+    struct reservation_entries by_client;  /* one entry per MAC address of each reservation */
+    struct reservation_entries by_address; /* those with an address */
+    bool has_set[1u << ID_KIND_COUNT];     /* by set of identifiers: some reservation uses it */
 };
 
 /* Fills @ret_index from @s, which it borrows; the tables live in @arena. Returns 0 or ERR_NOMEM. */
