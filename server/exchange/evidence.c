@@ -52,6 +52,7 @@ void exchange_note_heard(struct exchanges *x, const struct exchange_head *h, uin
         p->destination = a->is_ipv6 ? ip_of6(a->destination6) : ip_of4(a->destination);
     }
     p->source = h->ingress.source;
+    p->link = a->network;
     p->received_at = h->now;
 
     const unsigned n_paths = evidence_heard(
@@ -63,15 +64,35 @@ void exchange_note_heard(struct exchanges *x, const struct exchange_head *h, uin
     }
 }
 
+static unsigned count_skipped(const struct serving_view *view)
+{
+    unsigned n_skipped = 0;
+
+    for (const struct serving_node *n = view->nodes; n < view->nodes + view->n; n++) {
+        n_skipped += !n->is_self && serving_is_server(n) && !n->is_serving;
+    }
+    return n_skipped;
+}
+
+/* Returns whether a request for an offer of a peer would look like one for this node's. */
+static bool shares_server_id(const struct exchange_head *h)
+{
+    return !h->ingress.is_to_one_node &&
+           (h->arrival.is_ipv6 || !ip4_is_any(h->network->service_address));
+}
+
 void exchange_note_answered(struct exchanges *x, const struct exchange_head *h)
 {
     const bool is_offer = h->decision.verdict == VERDICT_OFFER;
     /* Clients retransmit while their messages are queued, although no reply is lost. */
     struct path *p = is_offer && backlog_was_behind(x->backlog, h->now) ? NULL : path_of(x, h);
 
-    if (p != NULL) {
-        (is_offer ? evidence_offered : evidence_granted)(
-            x->evidence, p, x->self, hash64(h->key.client, 0));
+    if (p != NULL && is_offer) {
+        const unsigned n_skipped = shares_server_id(h) ? count_skipped(&h->view) : 0;
+
+        evidence_offered(x->evidence, p, x->self, hash64(h->key.client, 0), n_skipped);
+    } else if (p != NULL) {
+        evidence_granted(x->evidence, p, x->self, hash64(h->key.client, 0));
     }
 }
 
@@ -116,6 +137,22 @@ static void note_peers(struct exchanges *x, struct path *p, const struct serving
     }
 }
 
+/* Asks whom this node would skip for another request on @p. */
+static void note_skipped(struct exchanges *x, struct path *p)
+{
+    const bool is_relayed = p->key.relay.n > 0;
+    const struct arrival arrival = { .network = p->link,
+                                     .was_broadcast = true,
+                                     .is_ipv6 = p->key.is_ipv6 };
+    const struct exchange_ingress ingress = { .source = p->source,
+                                              .is_relayed = is_relayed,
+                                              .names_link = is_relayed };
+    struct serving_view view;
+
+    exchange_serving(x, &arrival, &ingress, &view);
+    evidence_still_skipped(x->evidence, p, x->self, count_skipped(&view));
+}
+
 void exchange_evidence_tick(
     struct exchanges *x, const struct serving_view *members, struct instant now)
 {
@@ -131,6 +168,7 @@ void exchange_evidence_tick(
         }
         if (is_recent) {
             note_peers(x, p, members);
+            note_skipped(x, p);
         }
         i++;
     }

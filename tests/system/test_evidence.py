@@ -226,6 +226,27 @@ def test_faults_of_a_network(family, scope):
         no_crash(lab, killed=(1,))
 
 
+def test_a_standby_is_not_proven_by_a_client_that_took_the_offer_of_its_peer():
+    """After one lost request, both nodes answer for a moment, and a DHCPv6 client does not say whose offer it takes."""
+    with offline_ca_lab(2, families="46") as lab, contextlib.closing(Segment(lab, 1, 6, "net", True)) as s:
+        s.keys, standby, servers = STANDBY, lab.nodes[2], s.relays[f"{s.far}1"]
+        start(lab, [s])
+        snoop(s, standby)
+
+        def both_have_answered():
+            servers.remove(f"{s.near}1")
+            assert not s.serves(0.9)
+            servers.append(f"{s.near}1")
+            assert s.serves(PATIENCE_S)
+            return "kind=request answer=reply" in standby.log_text()
+
+        assert wait_for(both_have_answered, 2 * PATIENCE_S)
+        assert not wait_for(lambda: any(takeover(status, s.name) == YES for status in statuses(lab)), 4)
+        lab.run_in(lab.switch, "nft", "flush ruleset")
+        servers.remove(f"{s.near}1")
+        ask_until(lab, [s], lambda status, name: takeover(status, name) == YES)
+
+
 def fill_disk(node):
     space = os.statvfs(data := os.path.join(node.folder, "data"))
     with open(os.path.join(data, "filler"), "wb") as f:

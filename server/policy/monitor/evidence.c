@@ -20,6 +20,7 @@ enum {
 struct offered {
     uint32_t client;
     unsigned n; /* 0: unused */
+    unsigned n_skipped;
     struct instant at;
 };
 
@@ -34,7 +35,8 @@ struct entry {
     unsigned n_nodes;
     struct path_node nodes[MEMBERS_MAX];
     struct offered offered[EVIDENCE_CLIENTS];
-    unsigned n_late; /* clients in a row that needed more than one offer */
+    struct offered accepted; /* waits for evidence_still_skipped(), if it has `n_skipped` */
+    unsigned n_late;         /* clients in a row that needed more than one offer */
 };
 
 struct evidence {
@@ -373,7 +375,8 @@ static void note_late(const struct evidence *e, struct entry *t, uint32_t node)
     }
 }
 
-void evidence_offered(const struct evidence *e, struct path *p, uint32_t node, uint64_t client)
+void evidence_offered(
+    const struct evidence *e, struct path *p, uint32_t node, uint64_t client, unsigned n_skipped)
 {
     struct entry *t = (struct entry *)p;
     struct offered *own = NULL, *unused = NULL;
@@ -390,7 +393,9 @@ void evidence_offered(const struct evidence *e, struct path *p, uint32_t node, u
         }
     }
     if (own == NULL && unused != NULL) {
-        *unused = (struct offered){ .client = (uint32_t)client, .n = 1, .at = e->now };
+        *unused = (struct offered){
+            .client = (uint32_t)client, .n = 1, .n_skipped = n_skipped, .at = e->now
+        };
     }
     if (own == NULL || e->now.ms - own->at.ms < COPY_MS) {
         return;
@@ -418,32 +423,57 @@ void evidence_passed_over(struct path *p, uint64_t client)
     }
 }
 
+static void note_accepted(const struct evidence *e, struct entry *t, uint32_t node)
+{
+    struct path_node *n = records_of(t, node);
+
+    if (grade_of(n->replies) != GRADE_GOOD || lacks_route(n)) {
+        rewrite(t, &n->replies, GRADE_GOOD, e->now);
+    }
+}
+
 /* The nodes may share their server identifier. So a client that had to ask twice may have taken the
  * offer of another node, and proves nothing. */
 void evidence_granted(const struct evidence *e, struct path *p, uint32_t node, uint64_t client)
 {
     struct entry *t = (struct entry *)p;
-    unsigned n_offers = 0;
+    struct offered own = { .n = 0 };
 
     for (struct offered *o = t->offered; o < t->offered + EVIDENCE_CLIENTS; o++) {
         if (o->n > 0 && o->client == (uint32_t)client) {
-            n_offers = o->n;
+            own = *o;
             o->n = 0;
         }
     }
-    if (n_offers == 0) {
+    if (own.n == 0) {
         return;
     }
     for (struct offered *o = t->offered; o < t->offered + EVIDENCE_CLIENTS; o++) {
         o->n = is_ignoring(o) ? 0 : o->n;
     }
-
-    struct path_node *n = records_of(t, node);
-
-    if (n_offers == 1 && (grade_of(n->replies) != GRADE_GOOD || lacks_route(n))) {
-        rewrite(t, &n->replies, GRADE_GOOD, e->now);
+    if (own.n > 1) {
+        return;
     }
-    t->n_late = n_offers == 1 ? 0 : t->n_late;
+    t->n_late = 0;
+    if (own.n_skipped == 0) {
+        note_accepted(e, t, node);
+    } else if (t->accepted.n_skipped == 0) {
+        t->accepted = (struct offered){ .n_skipped = own.n_skipped, .at = e->now };
+    }
+}
+
+void evidence_still_skipped(
+    const struct evidence *e, struct path *p, uint32_t node, unsigned n_skipped)
+{
+    struct entry *t = (struct entry *)p;
+
+    if (n_skipped < t->accepted.n_skipped) {
+        t->accepted.n_skipped = 0;
+    }
+    if (t->accepted.n_skipped > 0 && e->now.ms - t->accepted.at.ms >= EVIDENCE_LATE_MS) {
+        t->accepted.n_skipped = 0;
+        note_accepted(e, t, node);
+    }
 }
 
 /* ---- Gossip */

@@ -26,6 +26,7 @@ enum {
     EVIDENCE_IGNORED_OFFERS = 3,    /* after this many, a client counts as not getting them */
     EVIDENCE_IGNORING_CLIENTS = 3,  /* this many such clients in a row suggest lost replies */
     EVIDENCE_CLIENTS = 8,           /* whose offers are followed at a time, on each path */
+    EVIDENCE_LATE_MS = 1500,        /* a peer that was only late is back within this time */
 };
 
 enum evidence_aspect { ASPECT_REQUESTS, ASPECT_REPLIES, ASPECT_FIREWALL, ASPECT_ROUTE };
@@ -61,6 +62,7 @@ struct path {
 
     /* For the owner, and not gossiped. */
     uint64_t source;            /* of reachability.h; 0: this process has received nothing */
+    struct bytes link;          /* the network of the link on which its last request arrived */
     bool has_own_marks;         /* see server/exchange/evidence.c */
     struct instant received_at; /* monotonic */
 };
@@ -91,9 +93,15 @@ unsigned evidence_heard(
     const struct evidence *e, struct path *p, uint32_t node, uint64_t client, bool is_shared);
 
 /* Record that @node has sent an offer to @client, and that it has granted the request which
- * followed. */
-void evidence_offered(const struct evidence *e, struct path *p, uint32_t node, uint64_t client);
+ * followed. @n_skipped peers with the same server identifier did not count as serving. */
+void evidence_offered(
+    const struct evidence *e, struct path *p, uint32_t node, uint64_t client, unsigned n_skipped);
 void evidence_granted(const struct evidence *e, struct path *p, uint32_t node, uint64_t client);
+
+/* A skipped peer may just have been late, and the client may have taken its offer. So such a grant
+ * counts only if as many are still skipped EVIDENCE_LATE_MS later. Call this regularly. */
+void evidence_still_skipped(
+    const struct evidence *e, struct path *p, uint32_t node, unsigned n_skipped);
 
 /* Records that @client has selected another server, whose request this node may yet take over. */
 void evidence_passed_over(struct path *p, uint64_t client);

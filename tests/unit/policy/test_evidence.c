@@ -61,7 +61,7 @@ static void offer(uint64_t client, unsigned n, int64_t gap_ms)
 {
     for (unsigned i = 0; i < n; i++) {
         pass(gap_ms);
-        evidence_offered(first, path, 1, client);
+        evidence_offered(first, path, 1, client, 0);
     }
 }
 
@@ -76,6 +76,20 @@ static unsigned count_paths(void)
     const struct path *paths[EVIDENCE_PATHS_OF_NETWORK];
 
     return evidence_paths_of(first, bytes_of_text("lan"), false, paths);
+}
+
+TEST(an_offer_in_the_place_of_a_peer_counts_only_if_that_stays_away)
+{
+    for (unsigned n_later = 0; n_later < 2; n_later++) {
+        evidence_offered(first, path, 1, 7, 1);
+        evidence_granted(first, path, 1, 7);
+        evidence_still_skipped(first, path, 1, 1);
+        assert_int_equal(agreed(1), SEEN_HEARD);
+        evidence_still_skipped(first, path, 1, n_later);
+        pass(EVIDENCE_LATE_MS);
+        evidence_still_skipped(first, path, 1, 1);
+        assert_int_equal(agreed(1), n_later == 1 ? SEEN_ANSWERED : SEEN_HEARD);
+    }
 }
 
 TEST(a_quiet_week_and_a_restart_change_nothing)
@@ -195,6 +209,8 @@ TEST(relays_are_limited_and_give_way_when_they_are_retired)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(
+            an_offer_in_the_place_of_a_peer_counts_only_if_that_stays_away, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             a_quiet_week_and_a_restart_change_nothing, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
