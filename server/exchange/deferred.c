@@ -31,7 +31,6 @@ struct servers {
 };
 
 struct deferred {
-    struct instant until;   /* expiry; 0: the slot is empty */
     struct instant due;     /* retry time, even if the serving nodes stay the same; 0: none */
     struct instant since;   /* cluster time */
     struct servers servers; /* when it was deferred */
@@ -41,10 +40,16 @@ struct deferred {
     uint8_t datagram[EXCHANGE_DATAGRAM_MAX];
 };
 
+/* Kept apart from the slots, since every message reads several. */
+struct tenant {
+    uint64_t client;      /* the hash of its key */
+    struct instant until; /* expiry; 0: the slot is empty */
+};
+
 struct deferred_table {
     uint64_t seed;
-    struct instant until;             /* when the last message expires */
-    uint64_t clients[DEFERRED_SLOTS]; /* key hashes, kept apart since every message reads some */
+    struct instant until; /* when the last message expires */
+    struct tenant tenants[DEFERRED_SLOTS];
     struct deferred slots[DEFERRED_SLOTS]; /* pages are touched only as they are used */
 };
 
@@ -57,7 +62,7 @@ static uint64_t hash_of_client(const struct deferred_table *t, struct client_key
 
 static bool is_free(const struct deferred_table *t, unsigned slot, struct instant now)
 {
-    return t->clients[slot] == 0 || !instant_before(now, t->slots[slot].until);
+    return !instant_before(now, t->tenants[slot].until);
 }
 
 /* Returns the slot that @client has, else a free one, else one of another client. */
@@ -68,7 +73,7 @@ static unsigned find_slot(const struct deferred_table *t, uint64_t client, struc
     for (unsigned i = 0; i < DEFERRED_WAYS; i++) {
         const unsigned slot = (first + i) % DEFERRED_SLOTS;
 
-        if (t->clients[slot] == client) {
+        if (t->tenants[slot].client == client) {
             return slot;
         }
     }
@@ -131,22 +136,22 @@ void deferred_note(
 
     uint64_t client = hash_of_client(t, exchange_path_key(h));
     unsigned slot = find_slot(t, client, h->now);
+    struct tenant *tenant = &t->tenants[slot];
     struct deferred *d = &t->slots[slot];
 
     if (!is_kept) {
-        if (t->clients[slot] == client) {
-            t->clients[slot] = 0;
-            d->until.ms = 0;
+        if (tenant->client == client) {
+            *tenant = (struct tenant){ .client = 0 };
         }
         return;
     }
-    d->until = h->arrival.is_ipv6 ? instant_add_ms(h->arrival.received, DEFERRED6_MS)
-                                  : instant_add_ms(h->now, DEFERRED_MS);
-    t->until = instant_max(t->until, d->until);
+    tenant->client = client;
+    tenant->until = h->arrival.is_ipv6 ? instant_add_ms(h->arrival.received, DEFERRED6_MS)
+                                       : instant_add_ms(h->now, DEFERRED_MS);
+    t->until = instant_max(t->until, tenant->until);
     d->due = instant_add_ms(h->arrival.received, h->again_ms);
     d->due.ms = h->again_ms > 0 && instant_before(h->now, d->due) ? d->due.ms : 0;
     d->since = cluster_time;
-    t->clients[slot] = client;
     d->servers = servers_of(&h->view);
     d->ingress = h->ingress;
     d->arrival = h->arrival;
@@ -155,10 +160,7 @@ void deferred_note(
 }
 
 bool deferred_next(
-    const struct exchanges *x,
-    struct instant now,
-    unsigned *cursor,
-    struct deferred_message *ret_message)
+    struct exchanges *x, struct instant now, unsigned *cursor, struct deferred_message *ret_message)
 {
     struct deferred_table *t = x->deferred;
 
@@ -170,11 +172,11 @@ bool deferred_next(
         if (is_free(t, slot, now)) {
             continue;
         }
-        exchange_serving(x, &d->arrival, &d->ingress, &view);
+        exchange_serving_cached(x, &d->arrival, &d->ingress, now, &view);
         if (!may_be_mine(&d->servers, &view) && (d->due.ms == 0 || instant_before(now, d->due))) {
             continue;
         }
-        d->until.ms = 0;
+        t->tenants[slot].until.ms = 0;
         ret_message->arrival = d->arrival;
         ret_message->since = d->since;
         ret_message->n = d->n;

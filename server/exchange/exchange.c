@@ -266,6 +266,7 @@ static void retry_deferred(struct exchanges *x, struct instant now)
     struct deferred_message message;
     unsigned cursor = 0;
 
+    x->cached_view.at = INSTANT_NEVER; /* a change must not wait for the next tick */
     while (deferred_next(x, now, &cursor, &message)) {
         (message.arrival.is_ipv6 ? exchange6_handle : exchange4_handle)(
             x, &message.arrival, bytes_of(message.datagram, message.n), message.since);

@@ -149,10 +149,11 @@ struct quarantine {
     enum probe_kind kind;
 };
 
-/* A cache of the nodes that serve the IPv4 network of one link, valid for one millisecond. */
+/* A cache of the nodes that serve the network of one link, valid for one millisecond. */
 struct cached_view {
     struct instant at;
-    unsigned link;
+    struct bytes network; /* of the arrival */
+    bool is_ipv6;
     struct serving_view view;
 };
 
@@ -291,7 +292,7 @@ void deferred_note(
 /* Takes the next message whose retry time has come, or that a change of the serving nodes may have
  * left to this node. Start with *@cursor = 0. Returns false at the end. */
 bool deferred_next(
-    const struct exchanges *x,
+    struct exchanges *x,
     struct instant now,
     unsigned *cursor,
     struct deferred_message *ret_message);
@@ -312,11 +313,14 @@ void exchange_serving(
     const struct exchange_ingress *ingress,
     struct serving_view *ret_view);
 
-/*
- * Fills in the view of the DHCPv4 exchange @h from a cache that is up to a millisecond old and
- * lacks the nodes' secondary addresses. Good enough to leave a message to a peer, never to answer.
- */
-void exchange_serving_cached(struct exchanges *x, struct exchange_head *h);
+/* The same from a cache that is up to a millisecond old and lacks the nodes' secondary addresses.
+ * Good enough to leave a message to a peer, never to answer. */
+void exchange_serving_cached(
+    struct exchanges *x,
+    const struct arrival *arrival,
+    const struct exchange_ingress *ingress,
+    struct instant now,
+    struct serving_view *ret_view);
 
 /* Works out which nodes miss client traffic, and raises event=clients-unheard and clients-heard. */
 void exchange_reachability_tick(struct exchanges *x, struct instant now);

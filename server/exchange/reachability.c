@@ -54,20 +54,27 @@ void exchange_serving(
     narrow(x, arrival, ingress, ret_view);
 }
 
-void exchange_serving_cached(struct exchanges *x, struct exchange_head *h)
+void exchange_serving_cached(
+    struct exchanges *x,
+    const struct arrival *arrival,
+    const struct exchange_ingress *ingress,
+    struct instant now,
+    struct serving_view *ret_view)
 {
     struct cached_view *l = &x->cached_view;
 
-    if (l->at.ms != h->now.ms || l->link != h->arrival.link) {
-        exchange_network_serving(x, false, h->arrival.network, &l->view);
+    if (l->at.ms != now.ms || l->is_ipv6 != arrival->is_ipv6 ||
+        !bytes_equal(l->network, arrival->network)) {
+        exchange_network_serving(x, arrival->is_ipv6, arrival->network, &l->view);
         for (unsigned i = 0; i < l->view.n; i++) {
             l->view.nodes[i].n_other_ids = 0; /* the array is borrowed and may not last */
         }
-        l->at = h->now;
-        l->link = h->arrival.link;
+        l->at = now;
+        l->network = arrival->network;
+        l->is_ipv6 = arrival->is_ipv6;
     }
-    h->view = l->view;
-    narrow(x, &h->arrival, &h->ingress, &h->view);
+    *ret_view = l->view;
+    narrow(x, arrival, ingress, ret_view);
 }
 
 void exchanges_gossip_fill(const struct exchanges *x, struct gossip *ret_gossip)

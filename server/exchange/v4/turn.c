@@ -310,7 +310,7 @@ static bool is_for_other_node(struct exchanges *x, struct exchange4 *e)
     if (!request_is_starting(&e->request) || e->head.deferred_since.ms >= 0) {
         return false;
     }
-    exchange_serving_cached(x, &e->head);
+    exchange_serving_cached(x, &e->head.arrival, &e->head.ingress, e->head.now, &e->head.view);
     responder_decide(&facts, &verdict);
     if (verdict.turn.is_alone ||
         verdict.turn.reason != (is_choice ? REASON_PEER_CHOSEN : REASON_NOT_MY_TURN)) {
