@@ -1,6 +1,9 @@
 #include "storage/settings/class_blocks.h"
 
-enum { MAC_OCTETS = 6, CLIENT_ID_OPTION = 61, CLIENT_ID_OPTION6 = 1 };
+#include "proto/dhcp/option.h"
+#include "proto/dhcp6/option.h"
+
+enum { MAC_OCTETS = 6 };
 
 /* Returns the client that @t names. Its value is empty if it names none. */
 static struct block_subject subject_of(const struct class_term *t)
@@ -12,10 +15,10 @@ static struct block_subject subject_of(const struct class_term *t)
                                                                 : BLOCK_HW_PREFIX,
                                        t->value };
     }
-    if (t->kind == TERM_OPTION && t->number == CLIENT_ID_OPTION && is_whole) {
+    if (t->kind == TERM_OPTION && t->number == OPTION_CLIENT_IDENTIFIER && is_whole) {
         return (struct block_subject){ BLOCK_CLIENT_ID, t->value };
     }
-    if (t->kind == TERM_OPTION6 && t->number == CLIENT_ID_OPTION6 && is_whole) {
+    if (t->kind == TERM_OPTION6 && t->number == OPTION6_CLIENT_ID && is_whole) {
         return (struct block_subject){ BLOCK_DUID, t->value };
     }
     return (struct block_subject){ .kind = BLOCK_HW_ADDRESS };
