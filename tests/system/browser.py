@@ -18,13 +18,14 @@ from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
-OPTIONS = ("--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--no-first-run",
-           "--disable-extensions", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+PROGRAM = "/usr/lib/chromium/chromium-headless-shell"  # the engine alone, which takes a quarter less CPU
+OPTIONS = ("--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--disable-background-networking",
            "--ignore-certificate-errors", "--window-size=1400,900", "--disable-smooth-scrolling",
-           "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess")  # each takes a renderer
+           "--disable-features=SpareRendererForSitePerProcess")
 PICTURES = os.environ.get("LEASEHOLD_PICTURES")  # a folder for pictures of the pages
 LATENCY_MS = int(os.environ.get("LEASEHOLD_LATENCY_MS", 0))  # delays each request by a random time up to this
 PAGE_PATIENCE_S = 2 * PATIENCE_S  # a page may ask only every ten seconds
+LONGEST_PAUSE_S = 0.5  # between two looks at the page; a wait looks less often the longer it lasts
 WIDTHS = (360, 800, 1400)
 MARKUP = "<img src=x onerror=alert(1)>"
 
@@ -62,11 +63,59 @@ TOO_WIDE = """
 return [document.documentElement, ...document.querySelectorAll("dialog[open]")].filter((e) => e.scrollWidth > e.clientWidth)
   .map((e) => `${e.localName} is ${e.scrollWidth} px wide in ${e.clientWidth}`);
 """
-FOCUS = """
-const e = document.activeElement, tidy = (text) => (text ?? "").replace(/\\s+/g, " ").trim();
-const names = e.tabIndex < 0 ? []
-  : [e.getAttribute("aria-label"), e.labels?.[0]?.textContent, e.innerText, e.innerText.split("\\n")[0]];
-return [names.map(tidy).filter(Boolean), tidy(e.closest("li, tr, section, dialog")?.innerText), e];
+# The text that a person can see or scroll to in the element of a selector: a line for each block, and a blank after each cell.
+# The driver's own takes several times as long, and innerText has what is transparent or cut off.
+TEXT = """
+const lines = [""], root = document.querySelector(arguments[0]);
+const page = { left: -scrollX, top: -scrollY, right: Infinity, bottom: Infinity };
+const endLine = () => lines.at(-1).trim() && lines.push("");
+function append(text, { whiteSpace, textTransform }) {
+  if (/^pre(-wrap)?$/.test(whiteSpace)) text = text.replace(/[ \\t]/g, "\\xa0");
+  else text = text.replace(whiteSpace === "pre-line" ? /[ \\t]+/g : /[ \\t\\n]+/g, " ");
+  if (textTransform === "uppercase") text = text.toUpperCase();
+  lines[lines.length - 1] += lines.at(-1).endsWith(" ") ? text.replace(/^ /, "") : text;
+}
+function read(e, frames) {
+  const style = getComputedStyle(e), box = (e.closest("select") ?? e).getBoundingClientRect();
+  if (style.display === "none" || style.opacity === "0" || e.localName === "noscript") return;
+  if (e.localName === "br") return void lines.push("");
+  if (style.position === "fixed") frames = [page];
+  const isCut = frames.some((f) => box.left >= f.right || box.top >= f.bottom || box.right < f.left || box.bottom < f.top);
+  const isCell = e.localName === "td" || style.display === "table-cell";
+  const isBlock = !isCell && !/^inline(-block|-table)?$/.test(style.display);
+  const inner = style.overflow === "hidden" ? [...frames, box] : /auto|scroll/.test(style.overflow) ? [] : frames;
+  if (isBlock) endLine();
+  for (const child of e.matches("details:not([open])") ? e.querySelectorAll(":scope > summary") : e.childNodes) {
+    if (child instanceof Element) read(child, inner);
+    else if (child instanceof Text && style.visibility === "visible" && !isCut) append(child.data, style);
+  }
+  if (isCell && lines.at(-1)) append(" ", {});
+  if (isBlock) endLine();
+}
+if (root.checkVisibility({ opacityProperty: true })) read(root, [page]);
+const trim = (text) => text.replace(/^[ \\n]+|[ \\n]+$/g, "");
+return trim(lines.map(trim).join("\\n")).replaceAll("\\xa0", " ");
+"""
+NAMES = """
+const tidy = (text) => (text ?? "").replace(/\\s+/g, " ").trim();
+const namesOf = (e) => e.tabIndex < 0 ? []
+  : [e.getAttribute("aria-label"), e.labels?.[0]?.textContent, e.innerText, e.innerText.split("\\n")[0]]
+    .map(tidy).filter(Boolean);
+"""
+FOCUS = NAMES + "return namesOf(document.activeElement)[0] ?? '';"
+# Returns the element with the focus if it has the words. Else the next Tabs move the focus only until it is on such an element.
+SEEK = NAMES + """
+const [words, beside] = arguments;
+const isSought = (e) => namesOf(e).includes(words) && tidy(e.closest("li, tr, section, dialog")?.innerText).includes(beside);
+window.seek?.abort();
+if (isSought(document.activeElement)) return document.activeElement;
+window.seek = new AbortController();
+addEventListener("keydown", (event) => {
+  if (!isSought(document.activeElement)) return;
+  event.preventDefault();
+  event.stopImmediatePropagation();
+}, { capture: true, signal: seek.signal });
+return null;
 """
 # The page hears of a new fragment a moment after the browser has it.
 IS_BUSY = """
@@ -111,13 +160,15 @@ class Browser:
         self.inside, self.folder = Inside(namespace), folder
         self.inside.__enter__()  # also for what the driver is asked later
         options = webdriver.ChromeOptions()
+        options.binary_location = PROGRAM
         for option in OPTIONS:
             options.add_argument(option)
         options.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-        options.add_experimental_option("prefs", {"download.default_directory": folder})
+        options.add_experimental_option("prefs", {"download.default_directory": folder})  # applied when the tab changes
         noon = {**os.environ, "TZ": f"Etc/GMT{time.gmtime().tm_hour - 12:+}"}  # so "Today" does not end during a test
         try:
             self.driver = webdriver.Chrome(service=Service("/usr/bin/chromedriver", env=noon), options=options)
+            self.driver.execute_cdp_cmd("Browser.setDownloadBehavior", {"behavior": "allow", "downloadPath": folder})
             if LATENCY_MS:
                 self.driver.execute_cdp_cmd("Page.addScriptToEvaluateOnNewDocument", {"source": DELAY % LATENCY_MS})
         except BaseException:  # who stays inside ends with the lab, and says nothing
@@ -214,16 +265,15 @@ class Browser:
 
     def focus(self):
         """The words of what has the focus."""
-        return next(iter(self.driver.execute_script(FOCUS)[0]), "")
+        return self.driver.execute_script(FOCUS)
 
     def tab_to(self, words, beside=""):
         """Presses Tab until the focus is on these words, in a row or part of the page that says `beside`; returns the element."""
         def walk():
-            for _ in range(20):
-                names, around, element = self.driver.execute_script(FOCUS)
-                if words in names and beside in around:
+            for n_tabs in (1, 3, 6, 10, 10):
+                if element := self.driver.execute_script(SEEK, words, beside):
                     return element
-                ActionChains(self.driver).send_keys(Keys.TAB).perform()
+                ActionChains(self.driver).send_keys(Keys.TAB * n_tabs).perform()
             return None
         return self.until(walk)
 
@@ -255,7 +305,7 @@ class Browser:
         return self.text_of("body")
 
     def text_of(self, selector):
-        return self.on(selector, lambda element: element.text)
+        return self.value_of(lambda: self.driver.execute_script(TEXT, selector))
 
     def on(self, selector, action):
         """The value of action(element), once there is such an element."""
@@ -263,7 +313,7 @@ class Browser:
 
     def until(self, what):
         """The value of what(), when the page is not busy and it is something; elements may be drawn anew meanwhile."""
-        end = time.monotonic() + PAGE_PATIENCE_S
+        began = time.monotonic()
         while True:
             try:
                 is_busy = self.driver.execute_script(IS_BUSY)
@@ -272,8 +322,9 @@ class Browser:
                 why = "the page is busy" if is_busy else "it has not happened"
             except WebDriverException as error:
                 why = error.msg
-            assert time.monotonic() < end, f"{why}:\n{self.driver.execute_script('return document.body.innerText')}"
-            time.sleep(0.05)
+            passed = time.monotonic() - began
+            assert passed < PAGE_PATIENCE_S, f"{why}:\n{self.driver.execute_script('return document.body.innerText')}"
+            time.sleep(min(0.05 + passed / 4, LONGEST_PAUSE_S))
 
     def value_of(self, what):
         """Like until(), but any value will do."""
@@ -283,7 +334,7 @@ class Browser:
         self.until(lambda: True)
 
     def shows(self, texts):
-        shown = self.driver.find_element(By.TAG_NAME, "body").text
+        shown = self.driver.execute_script(TEXT, "body")
         return [text in shown for text in texts]
 
     def click_in_vain(self, words):
