@@ -15,9 +15,11 @@ from rawclient import RawClient
 DIRECTORY_MAX = 32 * MB
 
 
-def size_of(node):
-    """By the lengths of the files, which an archive keeps, and not by their blocks."""
-    return int(run("du", "--summarize", "--bytes", data_of(node), check=False).split()[0])
+def size_of(*nodes):
+    """Of the largest directory: by the lengths of the files, which an archive keeps, and not by their blocks."""
+    lines = run("du", "--summarize", "--bytes", *map(data_of, nodes), check=False).splitlines()
+    assert len(lines) == len(nodes)
+    return max(int(line.split()[0]) for line in lines)
 
 
 @pytest.fixture
@@ -34,9 +36,10 @@ def test_nodes_on_64_mb_serve_while_they_write_40_mb_to_their_logs(lab):
     away = lab.nodes[3]
     away.kill()
     for number in range(450):  # entries of 90 kB
-        status, _, said = ask_for_text(lab.nodes[1], "PUT", "/v1/settings", network() + f"# settings number {number:06}\n" * 3600)
+        line = f"# settings number {number:06} " * 120  # few lines, because each is compared with every stored version
+        status, _, said = ask_for_text(lab.nodes[1], "PUT", "/v1/settings", network() + f"{line[:-1]}\n" * 30)
         assert status == 200, said
-        assert max(map(size_of, lab.nodes.values())) <= DIRECTORY_MAX
+        assert size_of(*lab.nodes.values()) <= DIRECTORY_MAX
     assert glob.glob(f"{data_of(lab.nodes[1])}/raft/snapshot-*"), "so few entries cause a snapshot only by their size"
     away.start()
     assert wait_for(away.is_ready), away.log_text()[-3000:]
