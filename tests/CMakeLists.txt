@@ -26,6 +26,9 @@ add_library(test_support STATIC ${support})
 target_include_directories(test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE ${PROJECT_SOURCE_DIR})
 target_include_directories(test_support SYSTEM PRIVATE ${RAFT_INCLUDE}) # it may lie below build/
 target_link_libraries(test_support PRIVATE flags PkgConfig::CMOCKA)
+add_library(fixed_random OBJECT support/fixed_random.c)
+target_link_libraries(fixed_random PRIVATE flags base)
+target_link_options(fixed_random INTERFACE LINKER:--wrap=getrandom)
 add_library(test_replay STATIC fuzz/replay.c) # the main() of a fuzz test that replays its corpus
 target_include_directories(test_replay PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(test_replay PRIVATE flags)
@@ -35,12 +38,15 @@ foreach(room base proto storage guard replication policy server sim system bench
   include(cmake/${room}.cmake)
 endforeach()
 
-# These take half of the time of all component tests.
-set(slowest cluster_damage dir_switch histories histories6 machine_scan mesh_tls store_crash store_faults store_space)
+# These take more than half of the time of all unit and component tests.
+set(slowest cluster_damage cluster_images damaged_rows dir_switch forecast histories histories6 machine_scan mesh_tls no_memory
+  store_crash store_faults store_open store_settings store_snapshot store_space)
 list(TRANSFORM slowest PREPEND component.)
 set_property(TEST ${slowest} PROPERTY LABELS component long sanitized)
+set_property(TEST unit.import_crowds unit.notify_schedule PROPERTY LABELS unit long sanitized)
 include(cmake/threads.cmake)
 
 # A new build directory has no record of durations. These take longest, so they must not start last.
-set_property(TEST lint.lint lint.format lint.python lint.manual ${slowest} component.many_prefixes
-  component.cluster_images system.api system.docs system.dns system.kill system.upgrade PROPERTY COST 100)
+set_property(TEST lint.lint lint.format lint.python lint.javascript lint.joins lint.manual ${slowest}
+  component.many_prefixes component.histories.more unit.notify_schedule system.messages system.rules6_messages
+  system.api system.docs system.dns system.kill system.upgrade PROPERTY COST 100)
