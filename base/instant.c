@@ -24,6 +24,11 @@ bool instant_equal(struct instant a, struct instant b)
     return a.ms == b.ms;
 }
 
+struct instant instant_min(struct instant a, struct instant b)
+{
+    return a.ms < b.ms ? a : b;
+}
+
 struct instant instant_max(struct instant a, struct instant b)
 {
     return a.ms > b.ms ? a : b;

@@ -28,6 +28,7 @@ bool seconds_is_infinite(struct seconds s);
 bool instant_is_never(struct instant t);
 bool instant_before(struct instant a, struct instant b);
 bool instant_equal(struct instant a, struct instant b);
+struct instant instant_min(struct instant a, struct instant b);
 struct instant instant_max(struct instant a, struct instant b);
 
 /* Both saturate at INSTANT_NEVER, and INSTANT_NEVER plus or minus anything stays INSTANT_NEVER. */

@@ -37,11 +37,6 @@ void stays_put_back(struct stays *t, struct stay *s)
     t->n++;
 }
 
-static struct instant earlier(struct instant a, struct instant b)
-{
-    return instant_before(a, b) ? a : b;
-}
-
 static void push(struct stays *t, struct stay *s)
 {
     STAILQ_INSERT_TAIL(&t->queue, s, link);
@@ -52,7 +47,7 @@ static void push(struct stays *t, struct stay *s)
 
         gap->is_gap = true;
         gap->wall_from = instant_max(gap->wall_from, next->wall_from);
-        gap->from = earlier(gap->from, next->from);
+        gap->from = instant_min(gap->from, next->from);
         gap->until = instant_max(gap->until, next->until);
         free(next);
         stays_put_back(t, gap);
@@ -220,7 +215,7 @@ void stays_end(struct stays *t, struct stay **open, enum stay_end end, struct in
     }
     *open = NULL;
     s->what.end = instant_before(now, s->until) ? end : STAY_EXPIRED;
-    s->until = earlier(s->until, now);
+    s->until = instant_min(s->until, now);
     if (instant_before(s->from, s->until)) {
         push(t, s);
     } else {
@@ -284,7 +279,7 @@ struct command stay_command(const struct stay *s, int64_t wall_ms)
     if (s->is_gap) {
         return (struct command){
             .kind = COMMAND_PUT_GAP,
-            .put_gap = { s->wall_from.ms > 0 ? earlier(s->wall_from, from) : from, until },
+            .put_gap = { s->wall_from.ms > 0 ? instant_min(s->wall_from, from) : from, until },
         };
     }
     c.put_stay.from = from;

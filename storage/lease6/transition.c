@@ -70,18 +70,13 @@ struct lease6 transition6_bind(
     return row;
 }
 
-static struct instant earlier(struct instant a, struct instant b)
-{
-    return instant_before(a, b) ? a : b;
-}
-
 struct lease6 transition6_import(
     const struct verdict6 *v, const struct import_lease6_command *c, struct change6 by)
 {
     const bool is_over = import6_is_over(c, by.now);
-    const struct instant end = is_over ? earlier(by.now, c->expires_at) : c->expires_at;
+    const struct instant end = is_over ? instant_min(by.now, c->expires_at) : c->expires_at;
     const struct instant start =
-        earlier(earlier(by.now, end), c->started_at.ms == 0 ? by.now : c->started_at);
+        instant_min(instant_min(by.now, end), c->started_at.ms == 0 ? by.now : c->started_at);
     struct lease6 row = {
         .prefix = c->prefix,
         .iaid = c->iaid,

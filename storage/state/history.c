@@ -11,11 +11,6 @@ static const char *const causes[] = {
     [STAY_RELOCATED] = "relocated", [STAY_CONTINUED] = "continued",
 };
 
-static struct instant earlier(struct instant a, struct instant b)
-{
-    return instant_before(a, b) ? a : b;
-}
-
 static const struct lease_period *period_of(const struct history_row *row)
 {
     return row->lease != NULL ? &row->lease->period : &row->lease6->period;
@@ -43,7 +38,7 @@ static struct instant expiry_of(const struct store *s, const struct history_row 
     if (instant_is_never(t->expires_at)) {
         return INSTANT_NEVER;
     }
-    return earlier(
+    return instant_min(
         wall_of(&s->wall, t->expires_at),
         instant_add_ms(wall_of(&s->wall, t->renewed_at), t->expires_at.ms - t->renewed_at.ms));
 }
@@ -56,7 +51,7 @@ static int cut(struct store *s, struct history_row row, struct instant until, st
 
     row.end = BINDING_MOVED;
     row.cause = instant_before(until, expiry) ? row.cause : causes[STAY_EXPIRED];
-    row.until = earlier(until, expiry);
+    row.until = instant_min(until, expiry);
     store_end_deferral(s);
     if (instant_before(start_of(s, &row), row.until)) {
         r = history_put(s, row);
@@ -89,7 +84,7 @@ static int follow_end(struct store *s, struct history_row old, struct instant no
     int r = lease_store_find_since(s->db, &old, &old.from);
 
     if (instant_before(expiry, wall_of(&s->wall, old.at))) {
-        old.until = earlier(expiry, wall_of(&s->wall, now));
+        old.until = instant_min(expiry, wall_of(&s->wall, now));
         old.end =
             old.end == BINDING_TAKEN || old.end == BINDING_REVOKED ? old.end : BINDING_EXPIRED;
     }
@@ -166,8 +161,8 @@ int apply_put_stay(const struct apply_context *a, struct result *result)
 {
     const struct put_stay_command *c = &a->c->put_stay;
     const struct lease_period t = {
-        .started_at = earlier(wall_to_cluster(&a->s->wall, c->from), a->now),
-        .renewed_at = earlier(wall_to_cluster(&a->s->wall, c->renewed_at), a->now),
+        .started_at = instant_min(wall_to_cluster(&a->s->wall, c->from), a->now),
+        .renewed_at = instant_min(wall_to_cluster(&a->s->wall, c->renewed_at), a->now),
         .node = a->c->origin,
     };
     struct lease l;

@@ -25,14 +25,9 @@ enum {
 
 /* ---- The forecast */
 
-static struct instant earlier(struct instant a, struct instant b)
-{
-    return instant_before(a, b) ? a : b;
-}
-
 static void add_loss(struct instant *first, struct instant *last, struct instant at)
 {
-    *first = first->ms == 0 ? at : earlier(*first, at);
+    *first = first->ms == 0 ? at : instant_min(*first, at);
     *last = instant_max(*last, at);
 }
 
@@ -94,7 +89,7 @@ static void count_lease(
     add_loss(
         &f->if_renewed.first,
         named == NULL ? &f->if_renewed.last : &named->last,
-        wall_of(wall, earlier(renewed, end)));
+        wall_of(wall, instant_min(renewed, end)));
     add_loss(&f->if_not_renewed.first, &f->if_not_renewed.last, wall_of(wall, not_renewed));
     f->n_leases++;
 }
@@ -153,13 +148,13 @@ const char *outage_forecast_limit(
         const struct outage_prefix *p = prefix_of(f, s, v);
         const struct instant end = wall_of(store_wall(s), v->valid_until);
 
-        if (p != NULL && p->last.ms != 0 && !instant_is_never(earlier(p->last, end))) {
+        if (p != NULL && p->last.ms != 0 && !instant_is_never(instant_min(p->last, end))) {
             name = instant_before(end, f->if_renewed.first) ? v->name : name;
-            add_loss(&f->if_renewed.first, &f->if_renewed.last, earlier(p->last, end));
+            add_loss(&f->if_renewed.first, &f->if_renewed.last, instant_min(p->last, end));
         }
         if (p != NULL && p->has_reserved) {
             f->reserved_until =
-                earlier(f->reserved_until, wall_of(store_wall(s), v->preferred_until));
+                instant_min(f->reserved_until, wall_of(store_wall(s), v->preferred_until));
         }
     }
     return name;

@@ -51,6 +51,8 @@ TEST(order_and_equality_are_by_milliseconds)
     assert_true(instant_before(at(1), at(2)));
     assert_false(instant_before(at(2), at(2)));
     assert_true(instant_equal(at(2), at(2)));
+    assert_int_equal(instant_min(at(1), at(2)).ms, 1);
+    assert_int_equal(instant_min(at(2), at(1)).ms, 1);
     assert_int_equal(instant_max(at(1), at(2)).ms, 2);
     assert_int_equal(instant_max(at(2), at(1)).ms, 2);
 }
