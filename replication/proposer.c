@@ -80,10 +80,8 @@ static void collect(struct collecting *c, const struct ticket *t, struct bytes c
     c->n_bytes += command.n + COMMAND_OVERHEAD;
 }
 
-static bool collect_own(struct replica *r, struct collecting *c)
+static bool collect_own(struct replica *r, struct collecting *c, struct replica_pending *p)
 {
-    struct replica_pending *p = pending_first(&r->pending);
-
     if (p == NULL || !fits(c, p->encoded.n)) {
         return false;
     }
@@ -114,7 +112,8 @@ static void collect_fairly(struct replica *r, struct collecting *c)
     unsigned n_without = 0;
 
     while (n_without < r->status.n) {
-        bool has = member == r->status.self ? collect_own(r, c) : collect_forwarded(r, c, member);
+        bool has = member == r->status.self ? collect_own(r, c, pending_first(&r->pending))
+                                            : collect_forwarded(r, c, member);
 
         n_without = has ? 0 : n_without + 1;
         member = (member + 1) % r->status.n;
@@ -248,6 +247,7 @@ static bool submit(struct replica *r, struct flight *f)
     f->is_busy = true;
     f->replica = r;
     f->request = (struct raft_apply){ .data = f };
+    (void)collect_own(r, &c, wall_open_entry(r));
     collect_fairly(r, &c);
     rv = apply_batch(r, &c, stamp);
     free_taken(&c);

@@ -86,6 +86,7 @@ struct wall_watch {
     struct proposal proposal;
     struct instant differs_since; /* INSTANT_NEVER: they agree */
     int64_t offset_ms;            /* at the last tick */
+    uint64_t measured_term;       /* the last in which this leader has looked for lost time */
 };
 
 /* This node's run, and the leader's work on marked holds (vouching.c). */
@@ -374,6 +375,9 @@ bool rivals_is_dismissed(const struct replica *r, uint32_t node);
 /* wall.c: the offset between cluster time and displayed time */
 void wall_init(struct replica *r);
 void wall_tick(struct replica *r, struct instant now);
+
+/* On the leader, before each entry. Returns the SetWall with which it must begin, or NULL. */
+struct replica_pending *wall_open_entry(struct replica *r);
 
 /* vouching.c: signing on and off, vouching, and tending the holds */
 void vouching_init(struct replica *r);

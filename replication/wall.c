@@ -10,10 +10,14 @@
  * It proposes one when the nodes' clocks have differed from the displayed time for some seconds,
  * and to record that NTP confirms the time, so that the length of a later outage can be measured
  * from that point. That happens at most once a minute, and not at all in a cluster at rest.
+ *
+ * Cluster time is lost only between two leaders. A new one does not wait before it makes up for
+ * that, because the lease history would keep the wrong times of all entries in between.
  */
 enum {
     DIFFERS_MS = 1000, /* larger differences are corrected, */
     SETTLED_MS = 5000, /* once they have lasted this long */
+    LOST_MS = 2000,    /* a new leader corrects a larger lag at once */
     CONFIRM_MS = 60000,
     UNREPORTED_WAIT_MS = 60000, /* wait for a node that does not report its `since` */
     LOGGED_STEP_MS = 60000,     /* a step of this size is logged */
@@ -162,14 +166,35 @@ void wall_init(struct replica *r)
     r->wall.differs_since = INSTANT_NEVER;
 }
 
+static bool may_propose(const struct replica *r)
+{
+    return !proposal_is_pending(&r->wall.proposal) && r->ops.has_space(r->ops.data);
+}
+
 void wall_tick(struct replica *r, struct instant now)
 {
     notice_step(r);
     if (!replica_is_ready_leader(r) || !store_has(r->store, FEATURE_STEADY_TIME)) {
         r->wall.differs_since = INSTANT_NEVER;
-    } else if (!proposal_is_pending(&r->wall.proposal) && r->ops.has_space(r->ops.data)) {
+    } else if (may_propose(r)) {
         follow(r, now);
     }
+}
+
+/* The step is unconfirmed, so it ends no lease. follow() finds out whether it was an outage. */
+struct replica_pending *wall_open_entry(struct replica *r)
+{
+    int64_t ahead_ms = 0;
+
+    if (r->wall.measured_term == replica_term(r) || measure_offset(r, &ahead_ms) == 0) {
+        return NULL;
+    }
+    r->wall.measured_term = replica_term(r);
+    if (ahead_ms <= LOST_MS || !store_has(r->store, FEATURE_STEADY_TIME) || !may_propose(r)) {
+        return NULL;
+    }
+    propose(r, WALL_UNSYNCED, ahead_ms);
+    return r->wall.proposal.pending;
 }
 
 bool wall_is_step_due(const struct replica *r)

@@ -182,6 +182,39 @@ TEST(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more)
     assert_in_range(age_ms, real_age_ms - 10000, real_age_ms);
 }
 
+/* Stops the first @n nodes for an hour, and proposes a Bind on node @i before any of them leads. */
+static void assert_first_lease_is_dated_right(unsigned n, unsigned i)
+{
+    const struct command c = cluster_bind(2);
+    struct instant bound_at = begin(n);
+
+    for (unsigned k = 0; k < n; k++) {
+        cluster_stop(&cluster, k);
+    }
+    skipped_ms += HOUR_MS;
+    for (unsigned k = 0; k < n; k++) {
+        cluster_start(&cluster, k);
+    }
+
+    const struct instant asked_at = turn_clock_wall(&cluster.clock);
+    const struct result r = cluster_propose(&cluster, i, &c);
+
+    assert_int_equal(r.outcome, OUTCOME_DONE);
+    assert_true(cluster_run_until(&cluster, PATIENCE_MS, has_outage, &bound_at));
+    assert_in_range(
+        wall_of(store_wall(store()), r.at).ms, asked_at.ms - 1000, asked_at.ms + PATIENCE_MS);
+}
+
+TEST(the_first_lease_of_a_single_node_after_an_outage_is_dated_right)
+{
+    assert_first_lease_is_dated_right(1, 0);
+}
+
+TEST(the_first_lease_of_three_nodes_after_an_outage_is_dated_right)
+{
+    assert_first_lease_is_dated_right(CLUSTER_N, 1);
+}
+
 static bool has_stepped(struct cluster *c, void *data)
 {
     (void)c;
@@ -232,6 +265,8 @@ int main(void)
         CASE(one_entry_follows_the_expiry_of_a_lease_that_is_still_held),
         CASE(a_lease_after_a_rest_is_confirmed_within_a_minute),
         CASE(an_outage_includes_the_rest_that_the_log_has_not_seen_and_no_more),
+        CASE(the_first_lease_of_a_single_node_after_an_outage_is_dated_right),
+        CASE(the_first_lease_of_three_nodes_after_an_outage_is_dated_right),
         CASE(a_step_of_the_clocks_is_no_outage_if_a_voter_has_run_through_it),
         CASE(the_restart_of_a_follower_at_rest_is_confirmed_within_a_minute),
     };
