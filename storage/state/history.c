@@ -23,6 +23,21 @@ int history_put(struct store *s, struct history_row row)
     return lease_store_put_history(s->db, &row);
 }
 
+int history_load(struct store *s)
+{
+    return db_query_integer(
+        s->db,
+        "SELECT count(*) FROM history_since WHERE since_ms = 0x7fffffffffffffff",
+        &s->n_left);
+}
+
+/* Lets the history of the lease @row go on at @since, instead of its `from`. */
+static int put_since(struct store *s, const struct history_row *row, struct instant since)
+{
+    s->n_left += instant_is_never(since) - instant_is_never(row->from);
+    return lease_store_put_since(s->db, row, since);
+}
+
 /* Returns the wall time from which @row is not in the history yet. `from` has been read. */
 static struct instant start_of(const struct store *s, const struct history_row *row)
 {
@@ -56,7 +71,7 @@ static int cut(struct store *s, struct history_row row, struct instant until, st
     if (instant_before(start_of(s, &row), row.until)) {
         r = history_put(s, row);
     }
-    return r == 0 ? lease_store_put_since(s->db, &row, since) : r;
+    return r == 0 ? put_since(s, &row, since) : r;
 }
 
 static int follow_renewal(
@@ -66,16 +81,21 @@ static int follow_renewal(
     const bool has_lapsed =
         instant_before(period_of(&old)->expires_at, period_of(next)->expires_at) &&
         instant_before(expiry_of(s, &old), wall);
+    const bool goes_on = !has_lapsed && lease_store_is_same_port(&old, next);
 
-    if (!has_lapsed && lease_store_is_same_port(&old, next)) {
+    if (goes_on && (s->n_left == 0 ||
+                    !instant_before(period_of(&old)->renewed_at, period_of(next)->renewed_at))) {
         return 0;
     }
 
     const int r = lease_store_find_since(s->db, &old, &old.from);
 
+    if (r != 0 || (goes_on && !instant_is_never(old.from))) {
+        return r;
+    }
     old.at = now;
     old.cause = causes[STAY_RELOCATED];
-    return r == 0 ? cut(s, old, wall, wall) : r;
+    return cut(s, old, wall, wall);
 }
 
 static int follow_end(struct store *s, struct history_row old, struct instant now)
@@ -91,7 +111,7 @@ static int follow_end(struct store *s, struct history_row old, struct instant no
     if (r != 0 || old.from.ms == 0) {
         return r == 0 ? history_put(s, old) : r;
     }
-    r = lease_store_put_since(s->db, &old, (struct instant){ 0 });
+    r = put_since(s, &old, (struct instant){ 0 });
     return r == 0 && instant_before(old.from, expiry) ? history_put(s, old) : r;
 }
 
@@ -142,14 +162,11 @@ static int put_stay(struct store *s, struct history_row stay)
     const struct instant since = start_of(s, &stored);
 
     if (!instant_before(stay.from, wall_of(&s->wall, period_of(&stored)->renewed_at))) {
-        const struct instant expiry = wall_of(&s->wall, period_of(&stored)->expires_at);
         /* The rest of the stored lease would name a port that the client has left. */
-        const bool is_left = !is_same_port && !instant_is_never(expiry);
+        const bool is_left = !is_same_port && !instant_is_never(period_of(&stored)->expires_at);
 
         stored.cause = causes[is_same_port ? STAY_CONTINUED : STAY_RELOCATED];
-        r = r == 0
-                ? cut(s, stored, stay.from, is_left ? instant_max(expiry, stay.until) : stay.until)
-                : r;
+        r = r == 0 ? cut(s, stored, stay.from, is_left ? INSTANT_NEVER : stay.until) : r;
     } else if (is_same_port && instant_before(since, stay.until)) {
         stay.until = since; /* the majority has answered the client since */
         stay.cause = causes[STAY_CONTINUED];

@@ -7,6 +7,7 @@
 #include "base/priority.h"
 #include "base/reader.h"
 #include "storage/db/lease_store.h"
+#include "storage/state/history.h"
 #include "storage/state/prefix_state.h"
 #include "storage/state/registrations.h"
 #include "storage/state/state.h"
@@ -47,6 +48,7 @@ int state_clear(struct store *s)
     s->events = (struct digest_events){ .first = 0 };
     s->events_counted = s->events;
     s->history = (struct record_span){ 0, 0 };
+    s->n_left = 0;
     oldest_deinit(&s->oldest[RECORD_EVENT]);
     oldest_deinit(&s->oldest[RECORD_HISTORY]);
     s->derivation = (struct derivation){ .is_pending = false };
@@ -341,6 +343,9 @@ int state_load(struct store *s)
     }
     if (r == 0) {
         r = load_table(s, &leases);
+    }
+    if (r == 0) {
+        r = history_load(s);
     }
     if (r == 0) {
         r = state_follow_limits(s);

@@ -119,6 +119,7 @@ struct store {
     struct digest_events events; /* current value; enters the digest at the end of the entry */
     struct digest_events events_counted; /* the value that is in the digest */
     struct record_span history;
+    int64_t n_left; /* leases whose client has left their port; see history.h */
     struct oldest oldest[RECORD_KINDS];
     /* buffers for the result of store_prunable() */
     struct distance pruned_events[PRUNE_SINGLE_MAX];

@@ -244,6 +244,36 @@ TEST(a_stored_lease_ends_where_a_lone_node_saw_its_client_move)
     expect_both("a 0-10 relocated, b 10-20 continued, b 20- ");
 }
 
+static void leave_port_b_without_quorum(void)
+{
+    arrive();
+    lose_quorum();
+    pass(10);
+    appear("b");
+    pass(70);
+    reunite();
+    expect_both("a 0-10 relocated, b 10-70 expired");
+    pass(10);
+}
+
+TEST(a_client_that_is_back_on_the_port_of_its_stored_lease_has_a_row_again)
+{
+    leave_port_b_without_quorum();
+    appear("a");
+    pass(10);
+    appear("a");
+    expect_both("a 0-10 relocated, b 10-70 expired, a 90- ");
+}
+
+TEST(a_restart_does_not_forget_that_a_client_has_left_its_port)
+{
+    leave_port_b_without_quorum();
+    assert_int_equal(one_node_restart(&node), 0);
+    reunite();
+    appear("a");
+    expect_both("a 0-10 relocated, b 10-70 expired, a 90- ");
+}
+
 TEST(a_renewal_within_the_stored_lease_adds_no_row_after_an_outage)
 {
     arrive();
@@ -318,6 +348,8 @@ int main(void)
         CASE(a_registration_has_a_row_for_each_port),
         CASE(a_guest_of_a_lone_node_is_kept_after_its_lease_has_ended),
         CASE(a_stored_lease_ends_where_a_lone_node_saw_its_client_move),
+        CASE(a_client_that_is_back_on_the_port_of_its_stored_lease_has_a_row_again),
+        CASE(a_restart_does_not_forget_that_a_client_has_left_its_port),
         CASE(a_renewal_within_the_stored_lease_adds_no_row_after_an_outage),
         CASE(a_restart_of_a_lone_node_leaves_a_gap),
         CASE(the_oldest_of_too_many_stays_become_a_gap),
