@@ -22,6 +22,10 @@ target_link_libraries(api_formats PUBLIC json PRIVATE flags codec config dhcp6 i
 add_library(path_values STATIC reservations/block_value.c leases/address.c)
 target_link_libraries(path_values PUBLIC base identifier PRIVATE flags codec config)
 
+# The queries of the lease history; for the API and the simulator.
+add_library(history_query STATIC events/history_sql.c leases/columns.c leases/selector.c machines/condition.c)
+target_link_libraries(history_query PUBLIC path_values PRIVATE flags codec config dhcp6 json store PkgConfig::MICROHTTPD PkgConfig::JANSSON)
+
 # The JSON Schemas of the configuration files; for the API and the command line.
 add_library(schema STATIC networks/schema.c)
 target_include_directories(schema PUBLIC ${PROJECT_SOURCE_DIR})
@@ -86,7 +90,6 @@ add_library(admin STATIC
   events/event_stream.c
   events/history.c
   events/history_gaps.c
-  events/history_sql.c
   events/removed_reservation.c
   events/routes.c
   http/browser.c
@@ -117,7 +120,6 @@ add_library(admin STATIC
   leases/changes.c
   leases/client_index.c
   leases/clients.c
-  leases/columns.c
   leases/dns_names.c
   leases/groups.c
   leases/import_read.c
@@ -137,7 +139,6 @@ add_library(admin STATIC
   leases/search.c
   leases/search_term.c
   leases/search_words.c
-  leases/selector.c
   machines/annotations.c
   machines/choose.c
   machines/find.c
@@ -238,5 +239,5 @@ add_library(admin STATIC
   status/verdict_nodes.c)
 target_compile_definitions(admin PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
 target_link_libraries(admin
-  PUBLIC base io path_values
+  PUBLIC base history_query io path_values
   PRIVATE flags api_formats backup config exchange hooks codec dhcp6 forwarding import join leasequery names notify oidc outbound pki receiver review routes json schema updates PkgConfig::MICROHTTPD PkgConfig::GNUTLS PkgConfig::JANSSON Threads::Threads)
