@@ -13,7 +13,7 @@ add_executable(leasehold-sim
   sim/breaks_serve.c sim/cuts.c sim/kept.c sim/partner.c sim/serve.c sim/served.c sim/sides.c
   sim/breaks6.c sim/check6.c sim/client6.c sim/ipv6.c sim/lan6.c sim/register6.c sim/renumber.c)
 target_include_directories(leasehold-sim PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(leasehold-sim PRIVATE flags test_support exchange dhcp6 replication store raft PkgConfig::SQLITE)
+target_link_libraries(leasehold-sim PRIVATE flags test_support history_query exchange dhcp6 replication store raft PkgConfig::SQLITE PkgConfig::JANSSON)
 # tests/sim/breaks.c and breaks6.c stand in for these, and tests/sim/entropy.c for getrandom(). Link-time optimisation puts the
 # functions of the server in their places before the linker can: the simulator is of no use with it.
 as_older_program(leasehold-sim)
@@ -87,6 +87,7 @@ sim_test(pair_successor 1 --pair --successor --nodes 2)
 sim_test(pair_renumber 1 --pair --cuts --renumber)
 sim_test(month 1 --month)
 sim_test(week 1 --week --pair)
+sim_test(week_3 1 --week --nodes 3)
 foreach(trap lost-file restart hung-disk failed-disk proposed recorded old-database old-image key-removed replaced third-node)
   string(REPLACE - _ name ${trap})
   sim_test(trap_${name} 1 --trap ${trap})

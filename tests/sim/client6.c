@@ -8,6 +8,7 @@
 #include "sim/lan.h"
 #include "sim/lan6.h"
 #include "sim/serve.h"
+#include "sim/week.h"
 
 enum {
     RETRY_MIN_MS = 1000,
@@ -353,6 +354,7 @@ static void take_ia(
             lan6_counts()->leases[ia->kind]++;
             keep(ia, (struct belief6){ l->prefix, end_of(c, r, l->valid), r->alone_at != 0 });
             check6_belief(c, ia, &ia->leases[ia->n - 1]);
+            week_note_reply(c, l->prefix, l->valid.value);
         }
     }
     if (reply_ia->status == STATUS6_NOT_ON_LINK) {

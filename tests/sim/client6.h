@@ -35,6 +35,7 @@ struct sim_client6 {
     struct world *world;
     unsigned number;
     unsigned stage; /* boot stage; each has its own DUID */
+    unsigned port;  /* of a far client, which its switch reports; 0: it has a fixed one or none */
     bool is_off;
     bool is_far;   /* on the link behind the relays */
     bool is_guest; /* has moved behind the repeater (IPV6_GUEST) */

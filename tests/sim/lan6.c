@@ -1,5 +1,6 @@
 #include "sim/lan6.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -62,6 +63,11 @@ static void carry(const struct sim_client6 *c, struct arrival *arrival, const st
     }
 }
 
+static bool has_switch(const struct sim_client6 *c)
+{
+    return c->number % 3 == 0 || c->port != 0;
+}
+
 static void relay(
     const struct sim_client6 *c, unsigned number, struct ip6 source, const struct packet6 *message)
 {
@@ -74,9 +80,15 @@ static void relay(
     };
     struct packet6 p = *message;
 
-    if (c->number % 3 == 0) {
+    if (has_switch(c)) {
+        char port[32];
+
+        (void)snprintf(port, sizeof port, "port-%u", c->port);
         packet6_relay(&p, IP6_ANY, source);
-        packet6_add(&p, OPTION6_INTERFACE_ID, bytes_of(line, sizeof line));
+        packet6_add(
+            &p,
+            OPTION6_INTERFACE_ID,
+            c->port != 0 ? bytes_of_text(port) : bytes_of(line, sizeof line));
     }
     memcpy(hardware + 2, mac.address, mac.n);
     packet6_relay(&p, ipv6_far_link(number), source);
@@ -171,7 +183,7 @@ static bool finds_its_way(const struct message6 *m, struct ip6 to, uint16_t port
     if (e->n == 0) {
         return port == MESSAGE6_PORT_CLIENT && ip6_equal(to, ip6_of(link_local, client));
     }
-    return port == MESSAGE6_PORT_SERVER && e->n == (client % 3 == 0 ? 2 : 1) &&
+    return port == MESSAGE6_PORT_SERVER && e->n == (has_switch(lan6_client(client)) ? 2 : 1) &&
            ip6_low(to) == SIM_NODES_MAX + ip6_low(e->at[0].link) &&
            ip6_equal(e->at[e->n - 1].peer, ip6_of(link_local, client));
 }
