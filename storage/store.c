@@ -259,6 +259,11 @@ bool store_digest_at(const struct store *s, uint64_t index, struct digest *ret_d
     return index > 0 && digest_ring_find(&s->ring, index, ret_digest);
 }
 
+uint64_t store_next_history_row(const struct store *s)
+{
+    return s->history.last + 1;
+}
+
 struct instant store_active_at(const struct store *s)
 {
     return s->active_at;

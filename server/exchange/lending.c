@@ -537,8 +537,8 @@ static bool tell_history(struct exchanges *x)
 
     for (unsigned slot = 0; l->stays.n > 0 && (record = next_slot(l, &slot)) != NULL;) {
         struct stay *stay = stays_take(&l->stays);
-        const struct command c =
-            stay_command(stay, x->proposer.wall_clock(x->proposer.data).ms - exchanges_now(x).ms);
+        const struct command c = stay_command(
+            stay, x->store, x->proposer.wall_clock(x->proposer.data).ms - exchanges_now(x).ms);
 
         record->all = x;
         record->proposal = (struct proposal){ .done = on_told, .data = record };

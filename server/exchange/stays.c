@@ -270,11 +270,18 @@ static struct instant wall_time(struct instant monotonic, int64_t wall_ms, int64
     return instant_max(instant_add_ms(monotonic, wall_ms), (struct instant){ least_ms });
 }
 
-struct command stay_command(const struct stay *s, int64_t wall_ms)
+struct command stay_command(struct stay *s, const struct store *store, int64_t wall_ms)
 {
-    const struct instant from = wall_time(s->from, wall_ms, 1);
-    const struct instant until = wall_time(s->until, wall_ms, 2);
     struct command c = { .kind = COMMAND_PUT_STAY, .put_stay = s->what };
+
+    c.put_stay.first_row = s->first_row;
+    if (s->first_row == 0) {
+        s->first_row = store_next_history_row(store);
+        s->wall_ms = wall_ms;
+    }
+
+    const struct instant from = wall_time(s->from, s->wall_ms, 1);
+    const struct instant until = wall_time(s->until, s->wall_ms, 2);
 
     if (s->is_gap) {
         return (struct command){
@@ -283,7 +290,7 @@ struct command stay_command(const struct stay *s, int64_t wall_ms)
         };
     }
     c.put_stay.from = from;
-    c.put_stay.renewed_at = wall_time(s->renewed_at, wall_ms, 1);
+    c.put_stay.renewed_at = wall_time(s->renewed_at, s->wall_ms, 1);
     c.put_stay.until = until;
     return c;
 }

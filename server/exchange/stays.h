@@ -20,6 +20,8 @@ struct stay {
     struct instant wall_from; /* of a gap that began before this process; else 0 */
     bool follows_another;     /* of the same loan */
     bool is_told;             /* the part before `from` has been queued since quorum is back */
+    uint64_t first_row;       /* the next of the history when it was first proposed; 0: not yet */
+    int64_t wall_ms;          /* wall minus monotonic time at that moment */
     struct put_stay_command what;
     uint8_t bytes[]; /* of `what` */
 };
@@ -60,7 +62,8 @@ void stays_add_gap(struct stays *t, struct instant wall_from, struct instant now
 struct stay *stays_take(struct stays *t);
 void stays_put_back(struct stays *t, struct stay *s);
 
-/* Returns the command for @s, which it borrows from. @wall_ms is wall minus monotonic time. */
-struct command stay_command(const struct stay *s, int64_t wall_ms);
+/* Returns the command for @s, which it borrows from. @wall_ms is wall minus monotonic time. Later
+ * calls give the same times, by which the store recognises an attempt that has timed out. */
+struct command stay_command(struct stay *s, const struct store *store, int64_t wall_ms);
 
 #endif

@@ -253,6 +253,25 @@ static void bind_address(
     db_bind_text(db, s, 1, bytes_of_text(text));
 }
 
+int lease_store_has_stay(struct db *db, const struct history_row *t, uint64_t first, bool *ret_has)
+{
+    enum { ROWS_MAX = 10000 }; /* the history has no index */
+    const enum db_statement s = STATEMENT_HISTORY_FIND_STAY;
+    char text[IP6_TEXT_MAX];
+
+    bind_address(db, s, t, text);
+    db_bind_integer(db, s, 2, (int64_t)first);
+    db_bind_integer(db, s, 3, (int64_t)first + ROWS_MAX);
+    db_bind_integer(db, s, 4, t->from.ms);
+    db_bind_integer(db, s, 5, t->lease != NULL ? t->lease->period.node : t->lease6->period.node);
+
+    const int r = db_step(db, s);
+
+    db_reset(db, s);
+    *ret_has = r == DB_ROW;
+    return r == DB_ROW ? 0 : r;
+}
+
 int lease_store_find_since(struct db *db, const struct history_row *t, struct instant *ret_since)
 {
     char text[IP6_TEXT_MAX];

@@ -68,6 +68,9 @@ int lease_store_put_history(struct db *db, const struct history_row *t);
 struct history_row lease_store_row_of_stay(
     const struct put_stay_command *c, struct lease *l, struct lease6 *l6);
 
+/* Finds out whether the stay @t is stored in row @first or soon after it. Returns 0 or ERR_*. */
+int lease_store_has_stay(struct db *db, const struct history_row *t, uint64_t first, bool *ret_has);
+
 /* Returns whether two leases of one family have the same circuit ID and remote ID. */
 bool lease_store_is_same_port(const struct history_row *a, const struct history_row *b);
 

@@ -185,13 +185,18 @@ int apply_put_stay(const struct apply_context *a, struct result *result)
     struct lease l;
     struct lease6 l6;
     struct history_row stay = lease_store_row_of_stay(c, &l, &l6);
+    bool is_stored = false;
 
     result->outcome = OUTCOME_DONE;
     l.period = l6.period = t;
     stay.end = BINDING_EXPIRED;
     stay.at = a->now;
     stay.cause = causes[c->end];
-    return put_stay(a->s, stay);
+
+    const int r =
+        c->first_row == 0 ? 0 : lease_store_has_stay(a->s->db, &stay, c->first_row, &is_stored);
+
+    return r == 0 && !is_stored ? put_stay(a->s, stay) : r;
 }
 
 int apply_put_gap(const struct apply_context *a, struct result *result)
@@ -200,6 +205,13 @@ int apply_put_gap(const struct apply_context *a, struct result *result)
     int r = 0;
 
     result->outcome = OUTCOME_DONE;
+    db_bind_integer(db, STATEMENT_GAP_DELETE, 1, a->c->origin); /* of an earlier attempt */
+    db_bind_integer(db, STATEMENT_GAP_DELETE, 2, a->c->put_gap.from.ms);
+    db_bind_integer(db, STATEMENT_GAP_DELETE, 3, a->c->put_gap.until.ms);
+    r = db_run(db, STATEMENT_GAP_DELETE);
+    if (r != 0) {
+        return r;
+    }
     db_bind_null(db, STATEMENT_GAP_PUT, 1);
     db_bind_integer(db, STATEMENT_GAP_PUT, 2, a->c->origin);
     db_bind_integer(db, STATEMENT_GAP_PUT, 3, a->c->put_gap.from.ms);

@@ -1,6 +1,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "proto/command_codec.h"
 #include "server/exchange/stays.h"
 #include "storage/db/query.h"
 #include "support/lasting_case.h"
@@ -299,6 +300,51 @@ TEST(a_restart_of_a_lone_node_leaves_a_gap)
     assert_string_equal(rows_of("history_gaps", "node"), "1 0-30 unrecorded");
 }
 
+/* Lets all proposals time out, after they were applied if @are_applied. */
+static void time_out(bool are_applied)
+{
+    struct command_decoder *decoder = NULL;
+    struct command c;
+
+    assert_int_equal(command_decoder_new(&decoder), 0);
+    assert_true(node.n_queued > 0);
+    for (unsigned i = 0; are_applied && i < node.n_queued; i++) {
+        const struct one_node_proposal *q = &node.queue[i];
+
+        assert_int_equal(command_decode(decoder, bytes_of(q->encoded, q->n), &c), 0);
+        (void)one_node_apply(&node, c);
+    }
+    (void)command_decoder_free(decoder);
+    one_node_answer(&node, (struct result){ .outcome = OUTCOME_TIMEOUT });
+}
+
+static void tell_twice(bool is_first_applied)
+{
+    stay_alone();
+    pass(30);
+    assert_int_equal(one_node_restart(&node), 0);
+    lose_quorum();
+    arrive();
+    pass(600);
+    node.view.has_majority = true;
+    exchanges_tick(node.exchanges);
+    time_out(is_first_applied);
+    node.cluster_time.ms += 7; /* the wall clock is slewed */
+    reunite();
+    expect_both("a 30-90 expired");
+    assert_string_equal(rows_of("history_gaps", "node"), "1 0-30 unrecorded");
+}
+
+TEST(what_was_stored_despite_a_timeout_is_not_stored_again)
+{
+    tell_twice(true);
+}
+
+TEST(what_was_lost_in_a_timeout_is_stored_later)
+{
+    tell_twice(false);
+}
+
 TEST(the_oldest_of_too_many_stays_become_a_gap)
 {
     const struct command bind = {
@@ -314,7 +360,7 @@ TEST(the_oldest_of_too_many_stays_become_a_gap)
     }
     assert_int_equal(t.n, STAYS_MAX);
 
-    const struct command c = stay_command(STAILQ_FIRST(&t.queue), 1000);
+    const struct command c = stay_command(STAILQ_FIRST(&t.queue), node.store, 1000);
 
     assert_int_equal(c.kind, COMMAND_PUT_GAP);
     assert_int_equal(c.put_gap.from.ms, 3000);
@@ -352,6 +398,8 @@ int main(void)
         CASE(a_restart_does_not_forget_that_a_client_has_left_its_port),
         CASE(a_renewal_within_the_stored_lease_adds_no_row_after_an_outage),
         CASE(a_restart_of_a_lone_node_leaves_a_gap),
+        CASE(what_was_stored_despite_a_timeout_is_not_stored_again),
+        CASE(what_was_lost_in_a_timeout_is_stored_later),
         CASE(the_oldest_of_too_many_stays_become_a_gap),
         CASE(deleted_rows_are_a_gap),
     };
