@@ -17,7 +17,6 @@
 enum {
     DIFFERS_MS = 1000, /* larger differences are corrected, */
     SETTLED_MS = 5000, /* once they have lasted this long */
-    LOST_MS = 2000,    /* a new leader corrects a larger lag at once */
     CONFIRM_MS = 60000,
     UNREPORTED_WAIT_MS = 60000, /* wait for a node that does not report its `since` */
     LOGGED_STEP_MS = 60000,     /* a step of this size is logged */
@@ -190,7 +189,7 @@ struct replica_pending *wall_open_entry(struct replica *r)
         return NULL;
     }
     r->wall.measured_term = replica_term(r);
-    if (ahead_ms <= LOST_MS || !store_has(r->store, FEATURE_STEADY_TIME) || !may_propose(r)) {
+    if (ahead_ms <= WALL_LOST_MS || !store_has(r->store, FEATURE_STEADY_TIME) || !may_propose(r)) {
         return NULL;
     }
     propose(r, WALL_UNSYNCED, ahead_ms);

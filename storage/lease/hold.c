@@ -78,13 +78,6 @@ struct instant hold_awaited_until(const struct lease_period *t)
     return instant_add_ms(t->expires_at, STAYS * (t->renewed_at.ms - t->started_at.ms));
 }
 
-bool hold_record_is_late(
-    const struct lease_period *t, enum bind_source source, struct instant received_at)
-{
-    return source == BIND_GIVEN && t->state == LEASE_BOUND &&
-           !instant_before(t->renewed_at, received_at);
-}
-
 bool hold_is_lent_by(const struct lease_period *t, uint32_t node, struct instant since)
 {
     return lease_period_is_open_spare(t) && t->node == node && instant_before(since, t->started_at);

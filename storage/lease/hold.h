@@ -90,11 +90,6 @@ bool hold_promise_is_over(const struct lease_period *t, struct instant now);
  * renewing, the later that is; a guest that took one lease is not awaited at all. */
 struct instant hold_awaited_until(const struct lease_period *t);
 
-/* Returns whether a Bind records a loan that may be older than the last renewal of the lease @t. It
- * then only extends the lease: what the client has said since, such as its name, stays. */
-bool hold_record_is_late(
-    const struct lease_period *t, enum bind_source source, struct instant received_at);
-
 /* Returns whether @t is an open spare address of the run of @node that signed on at @since. */
 bool hold_is_lent_by(const struct lease_period *t, uint32_t node, struct instant since);
 

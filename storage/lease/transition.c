@@ -194,7 +194,7 @@ enum outcome transition_bind(
 
     if (is_bound_by(old, &client)) {
         carry_over(old, &row);
-        if (hold_record_is_late(&old->period, c->source, c->received_at)) {
+        if (facts->is_late) {
             const struct lease_period period = row.period;
 
             row = *old;

@@ -28,6 +28,7 @@ struct transition_facts {
     bool is_blocked;          /* the client or the address */
     bool has_other;           /* Import: the client holds another address in the network */
     bool is_over_limit;       /* Bind: its MAC address or circuit has reached its lease limit */
+    bool is_late;             /* Bind: it records a loan that may be older than the last renewal */
     bool may_stay;            /* a client may keep an address outside the pools (on-move: keep) */
     struct seconds probation; /* quarantine time, for Decline and Quarantine */
     unsigned n_quarantined;   /* addresses in quarantine because of this client */

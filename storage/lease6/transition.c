@@ -57,7 +57,7 @@ struct lease6 transition6_bind(
 
     if (v->is_own) {
         carry_over(&v->old, &row);
-        if (hold_record_is_late(&v->old.period, c->source, c->received_at)) {
+        if (by.is_late) {
             const struct lease_period period = row.period;
 
             row = v->old;

@@ -14,6 +14,7 @@
 struct change6 {
     struct instant now;
     uint32_t node; /* that proposed the command */
+    bool is_late;  /* a Bind records a loan that may be older than the last renewal */
 };
 
 /* Return the new row, after rules6_check_bind() or rules6_check_import() gave DONE in @v. */

@@ -37,6 +37,14 @@ void apply_lasting(
 void apply_carry(
     const struct apply_context *a, const struct lease_period *old, struct lease_period *next);
 
+/* Returns whether a Bind records a loan that may be older than the last renewal of the lease @t. It
+ * then only extends the lease: what the client has said since, such as its name, stays. */
+bool apply_record_is_late(
+    const struct apply_context *a,
+    const struct lease_period *t,
+    enum bind_source source,
+    struct instant received_at);
+
 /* The Bind of a lease that was given without quorum is refused. If @at is a spare address of its
  * origin, closes that: it has a client, but never gets a lease. Returns 0 or ERR_*. */
 int apply_refused_loan(const struct apply_context *a, struct ip_prefix at);

@@ -244,8 +244,6 @@ int apply_bind(const struct apply_context *a, struct result *result)
     struct transition_facts facts = facts_of(a, b->address, &network);
     struct lease buf, moved, row;
     const struct lease *old = find(a, b->address, &buf);
-    const bool is_late =
-        old != NULL && hold_record_is_late(&old->period, b->source, b->received_at);
     bool is_moved = false;
     int r = 0;
 
@@ -254,6 +252,7 @@ int apply_bind(const struct apply_context *a, struct result *result)
                        network_map_is_address_blocked(a->s->map, b->address);
     facts.is_named = a->level >= LEVEL_OF_SAME_MAC && network_map_is_named(a->s->map, b->address);
     facts.is_over_limit = is_over_limit(a, b, network);
+    facts.is_late = old != NULL && apply_record_is_late(a, &old->period, b->source, b->received_at);
     is_moved = is_handed_over(a, b, old, &facts);
     if (is_moved) {
         ensure(transition_move(old, &facts, &moved) == OUTCOME_DONE);
@@ -285,7 +284,7 @@ int apply_bind(const struct apply_context *a, struct result *result)
         r = apply_lease(a, old, &row);
     }
     r = r == 0 ? move_others(a, b, network) : r;
-    return r == 0 ? follow_name(a, is_late, result) : r;
+    return r == 0 ? follow_name(a, facts.is_late, result) : r;
 }
 
 void apply_bind_again(const struct apply_context *a, struct result *result)

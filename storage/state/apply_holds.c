@@ -307,6 +307,19 @@ int apply_tend_holds(const struct apply_context *a, struct result *result)
     return r;
 }
 
+/* A renewal from before a standstill of cluster time is older than the loans that followed it,
+ * although their lender had not applied it: it was committed only when quorum was back. */
+bool apply_record_is_late(
+    const struct apply_context *a,
+    const struct lease_period *t,
+    enum bind_source source,
+    struct instant received_at)
+{
+    return source == BIND_GIVEN && t->state == LEASE_BOUND &&
+           !instant_before(t->renewed_at, received_at) &&
+           !(a->level >= LEVEL_OF_TRUE_HISTORY && wall_has_lost_since(&a->s->wall, t->renewed_at));
+}
+
 int apply_refused_loan(const struct apply_context *a, struct ip_prefix at)
 {
     struct hold_row row;

@@ -35,8 +35,8 @@ static int end(const struct apply_context *a, const struct lease6 *row, enum bin
 static int put(const struct apply_context *a, const struct registration_verdict *v)
 {
     struct store *s = a->s;
-    struct lease6 row =
-        registration_row(v, &a->c->register6, (struct change6){ a->now, a->c->origin });
+    struct lease6 row = registration_row(
+        v, &a->c->register6, (struct change6){ .now = a->now, .node = a->c->origin });
     const bool is_relocated = v->is_own && a->level >= LEVEL_OF_TRUE_HISTORY &&
                               !client6_is_same_port(&v->old.client, &row.client);
     int r = 0;

@@ -46,6 +46,16 @@ struct instant wall_deadline(const struct wall *w, struct instant since, struct 
     return instant_max(instant_add_ms(end, wall_offset(w) - furthest_ms), (struct instant){ 0 });
 }
 
+bool wall_has_lost_since(const struct wall *w, struct instant t)
+{
+    for (unsigned i = w->n; i > 0 && instant_before(t, w->at[i - 1].since); i--) {
+        if (w->at[i - 1].offset_ms - (i > 1 ? w->at[i - 2].offset_ms : 0) > WALL_LOST_MS) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int64_t wall_passed(const struct wall *w, struct instant renewed_at)
 {
     int64_t passed = 0;

@@ -12,7 +12,10 @@
  * period, it also has the length of the preceding outage, during which older leases kept running
  * for their clients. Pure, and the same on all nodes.
  */
-enum { WALL_PERIODS_MAX = 1024 };
+enum {
+    WALL_PERIODS_MAX = 1024,
+    WALL_LOST_MS = 2000, /* a larger step forward is no drift: cluster time has stood still */
+};
 
 struct wall_period {
     struct instant since;        /* start in cluster time; lasts until the next period */
@@ -38,6 +41,9 @@ struct instant wall_to_cluster(const struct wall *w, struct instant wall);
  * been set back from their furthest since then. So no step revives or prolongs what ends at @end.
  */
 struct instant wall_deadline(const struct wall *w, struct instant since, struct instant end);
+
+/* Returns whether cluster time has stood still at some moment after @t. */
+bool wall_has_lost_since(const struct wall *w, struct instant t);
 
 /* Returns the total outage time in ms since @renewed_at. A lease ends that much earlier. */
 int64_t wall_passed(const struct wall *w, struct instant renewed_at);

@@ -245,6 +245,56 @@ TEST(a_stored_lease_ends_where_a_lone_node_saw_its_client_move)
     expect_both("a 0-10 relocated, b 10-20 continued, b 20- ");
 }
 
+/* The proposals that time_out() has given up. The log may still have them. */
+static struct one_node_proposal unanswered[8];
+static unsigned n_unanswered;
+
+static void time_out(void)
+{
+    n_unanswered = node.n_queued;
+    assert_in_range(n_unanswered, 2, ARRAY_LENGTH(unanswered));
+    memcpy(unanswered, node.queue, n_unanswered * sizeof *unanswered);
+    one_node_answer(&node, (struct result){ .outcome = OUTCOME_TIMEOUT });
+}
+
+static void apply_unanswered(void)
+{
+    struct command_decoder *decoder = NULL;
+    struct command c;
+
+    assert_int_equal(command_decoder_new(&decoder), 0);
+    for (const struct one_node_proposal *q = unanswered; q < unanswered + n_unanswered; q++) {
+        assert_int_equal(command_decode(decoder, bytes_of(q->encoded, q->n), &c), 0);
+        assert_int_equal(one_node_apply(&node, c), OUTCOME_DONE);
+    }
+    (void)command_decoder_free(decoder);
+}
+
+TEST(a_renewal_that_is_committed_after_a_loss_of_quorum_does_not_undo_a_later_move)
+{
+    arrive();
+    pass(5);
+
+    const struct instant renewed_at = node.cluster_time;
+
+    (void)client_send(&node, client_renewing(1, address4));
+    (void)site6_send(&node, MSG6(RENEW, 1, .na = lease6.address, .link = "fd00:1::1", .line = "a"));
+    time_out();
+    lose_quorum();
+    pass(5);
+    appear("b");
+    pass(10);
+
+    const struct instant now = node.cluster_time;
+
+    node.cluster_time = renewed_at;
+    apply_unanswered();
+    node.cluster_time = now;
+    lose_cluster_time(5000);
+    reunite();
+    expect_both("a 0-10 relocated, b 10-20 continued, b 20- ");
+}
+
 static void leave_port_b_without_quorum(void)
 {
     arrive();
@@ -300,24 +350,6 @@ TEST(a_restart_of_a_lone_node_leaves_a_gap)
     assert_string_equal(rows_of("history_gaps", "node"), "1 0-30 unrecorded");
 }
 
-/* Lets all proposals time out, after they were applied if @are_applied. */
-static void time_out(bool are_applied)
-{
-    struct command_decoder *decoder = NULL;
-    struct command c;
-
-    assert_int_equal(command_decoder_new(&decoder), 0);
-    assert_true(node.n_queued > 0);
-    for (unsigned i = 0; are_applied && i < node.n_queued; i++) {
-        const struct one_node_proposal *q = &node.queue[i];
-
-        assert_int_equal(command_decode(decoder, bytes_of(q->encoded, q->n), &c), 0);
-        (void)one_node_apply(&node, c);
-    }
-    (void)command_decoder_free(decoder);
-    one_node_answer(&node, (struct result){ .outcome = OUTCOME_TIMEOUT });
-}
-
 static void tell_twice(bool is_first_applied)
 {
     stay_alone();
@@ -328,7 +360,10 @@ static void tell_twice(bool is_first_applied)
     pass(600);
     node.view.has_majority = true;
     exchanges_tick(node.exchanges);
-    time_out(is_first_applied);
+    time_out();
+    if (is_first_applied) {
+        apply_unanswered();
+    }
     node.cluster_time.ms += 7; /* the wall clock is slewed */
     reunite();
     expect_both("a 30-90 expired");
@@ -394,6 +429,7 @@ int main(void)
         CASE(a_registration_has_a_row_for_each_port),
         CASE(a_guest_of_a_lone_node_is_kept_after_its_lease_has_ended),
         CASE(a_stored_lease_ends_where_a_lone_node_saw_its_client_move),
+        CASE(a_renewal_that_is_committed_after_a_loss_of_quorum_does_not_undo_a_later_move),
         CASE(a_client_that_is_back_on_the_port_of_its_stored_lease_has_a_row_again),
         CASE(a_restart_does_not_forget_that_a_client_has_left_its_port),
         CASE(a_renewal_within_the_stored_lease_adds_no_row_after_an_outage),
