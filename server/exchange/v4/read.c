@@ -113,18 +113,21 @@ struct bytes exchange4_agent_info(const struct exchanges *x, const struct reques
 }
 
 /* A unicast renewal bypasses the relay, so the lease's option 82 still applies (RFC.md rule 15). */
-static void recall_agent_info(const struct exchanges *x, struct request *request)
+static void recall_agent_info(const struct exchanges *x, struct exchange4 *e)
 {
+    struct request *request = &e->request;
     const struct lease_client client = exchange4_client(x, request);
     struct bind_command lent;
     struct lease row;
 
+    e->has_lent_port = false;
     if (request->kind != REQUEST_RENEWING) {
         return;
     }
     if (exchange_find_loan4(x, request->address, request->client, &lent) && lent.agent_info.n > 0 &&
         ip4_is_any(request->relay)) {
         request->agent_info = lent.agent_info;
+        e->has_lent_port = true;
     } else if (lease_table_find(store_leases(x->store), request->address, &row)) {
         request->agent_info =
             lease_agent_info(&row, &client, request->relay, exchange4_agent_info(x, request));
@@ -228,7 +231,7 @@ static enum reason resolve(const struct exchanges *x, struct exchange4 *e)
     e->head.network = e->scope.network;
     scope_know_client(&e->scope, store_level(x->store), q);
     q->is_off_link = !bytes_equal(e->head.network->name, e->head.arrival.network);
-    recall_agent_info(x, q);
+    recall_agent_info(x, e);
     e->head.key =
         exchange4_key_of(x, q->client, &e->message.header.hardware, e->head.network->name);
     e->head.ingress = ingress_of(x, e);

@@ -295,6 +295,23 @@ TEST(a_renewal_that_is_committed_after_a_loss_of_quorum_does_not_undo_a_later_mo
     expect_both("a 0-10 relocated, b 10-20 continued, b 20- ");
 }
 
+TEST(a_renewal_that_overtakes_the_record_of_its_loan_has_the_port_of_that)
+{
+    const struct ip4 address = ask4('a', IP4_ANY);
+
+    lose_quorum();
+    pass(10);
+    (void)ask4('b', address);
+    pass(10);
+    node.view.has_majority = true;
+    (void)client_send(&node, client_renewing(1, address));
+    assert_int_equal(node.n_queued, 1);
+    settle();
+    reunite();
+    assert_string_equal(
+        rows_of("(SELECT * FROM history WHERE ended_at IS NULL)", "circuit_id"), "b 20- ");
+}
+
 static void leave_port_b_without_quorum(void)
 {
     arrive();
@@ -430,6 +447,7 @@ int main(void)
         CASE(a_guest_of_a_lone_node_is_kept_after_its_lease_has_ended),
         CASE(a_stored_lease_ends_where_a_lone_node_saw_its_client_move),
         CASE(a_renewal_that_is_committed_after_a_loss_of_quorum_does_not_undo_a_later_move),
+        CASE(a_renewal_that_overtakes_the_record_of_its_loan_has_the_port_of_that),
         CASE(a_client_that_is_back_on_the_port_of_its_stored_lease_has_a_row_again),
         CASE(a_restart_does_not_forget_that_a_client_has_left_its_port),
         CASE(a_renewal_within_the_stored_lease_adds_no_row_after_an_outage),
