@@ -185,7 +185,7 @@ static void begin_ipv6(struct world *w, unsigned a, unsigned b)
 
 static void move_nodes(struct world *w, unsigned step)
 {
-    const unsigned back = ALONE_FROM + (w->n_nodes == 2 ? 2 * DAY : 10 * HOUR);
+    const unsigned back = ALONE_FROM + (w->n_nodes == 2 ? 2 * DAY : 11 * HOUR);
     const bool is_alone = step >= ALONE_FROM && step < back;
 
     for (unsigned i = 1; i <= w->n_nodes; i++) {

@@ -8,7 +8,7 @@
  * The scenario --week: is the lease history what the wire showed? Implies --serve.
  *
  * For seven days, clients and guests come, go and move to other switch ports. A node fails twice a
- * day, and one is left alone: for two days in a pair, and else for ten hours. Then the history is
+ * day, and one is left alone: for two days in a pair, and else for 11 hours. Then the history is
  * asked for random addresses and moments, by plain SQL and by the query of `leasehold who`. With
  * --ipv6, that is done for both families.
  */
