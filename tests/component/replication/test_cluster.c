@@ -97,18 +97,40 @@ static unsigned begin_to_form(void)
     return follower;
 }
 
+static bool are_others_known(struct cluster *c, void *data)
+{
+    const unsigned lost = *(const unsigned *)data;
+    bool are_known = true;
+
+    for (unsigned i = 0; i < CLUSTER_N; i++) {
+        for (unsigned k = 0; k < CLUSTER_N && i != lost; k++) {
+            are_known &= k == lost || store_incarnation(c->nodes[i].store, k + 1) != 0;
+        }
+    }
+    return are_known;
+}
+
+/* Returns whether the log has recorded the data directory of the stopped node @lost after all. */
+static bool was_log_quicker(unsigned lost)
+{
+    assert_true(cluster_run_until(&cluster, 20000, are_others_known, &lost));
+    cluster_run(&cluster, 100); /* for what it had sent before it stopped */
+    return replica_known_dir(cluster.nodes[cluster_leader(&cluster)].replica, lost + 1) != 0;
+}
+
 /* Its leader takes it for the former directory, whose log was longer. */
 TEST(a_member_that_loses_its_disk_while_the_cluster_is_formed_begins_anew)
 {
     unsigned lost = begin_to_form();
 
-    while (store_incarnation(cluster.nodes[lost].store, lost + 1) != 0) { /* the log was quicker */
-        for (unsigned i = 0; i < CLUSTER_N; i++) {
-            lose_disk(i);
+    lose_disk(lost);
+    while (was_log_quicker(lost)) {
+        for (unsigned i = 1; i < CLUSTER_N; i++) {
+            lose_disk((lost + i) % CLUSTER_N);
         }
         lost = begin_to_form();
+        lose_disk(lost);
     }
-    lose_disk(lost);
     cluster_start(&cluster, lost);
     cluster_assert_serving(&cluster);
     assert_int_equal(cluster_put_settings(&cluster, lost, 1).outcome, OUTCOME_DONE);
