@@ -1,5 +1,6 @@
 """An interface is in the network that node.yaml says, or its node answers relays there and nobody on the link itself."""
 import os
+import re
 import subprocess
 
 import pytest
@@ -51,6 +52,10 @@ def serving(lab, about):
 
 def alerts(node):
     return [a["text"] for a in node.status()["alerts"]]
+
+
+def last_placement(node):
+    return "".join(re.findall(r"event=link-((?:misplaced|in-place) .*)", node.log_text())[-1:])
 
 
 def rewrite_links(node, link):
@@ -142,13 +147,13 @@ def test_settings_with_another_subnet_are_judged_at_once(lab):
     third = lab.nodes[3]
     lab.ip(third.namespace, "address", "flush", "dev", "lan0")
     lab.ip(third.namespace, "address", "add", "172.30.0.3/24", "dev", "lan0")
-    assert wait_for(lambda: link_of(third)["misplaced"])
+    assert wait_for(lambda: link_of(third)["misplaced"] and last_placement(third).startswith("misplaced"))  # takes a second
     path = os.path.join(lab.folder, "wider.yaml")
     with open(path, "w") as f:
         f.write(NETWORK.replace("    subnets:\n", "    subnets:\n      - subnet: 172.30.0.0/24\n", 1))
     third.ctl("settings", "apply", path)
     assert wait_for(lambda: not link_of(third)["relays_only"])
-    assert wait_for(lambda: "event=link-in-place network=lan interface=lan0 node=3" in third.log_text())
+    assert wait_for(lambda: last_placement(third).startswith("in-place network=lan interface=lan0 node=3"))
 
 
 def test_a_dry_run_tells_that_a_subnet_is_moved_before_the_nodes_have_addresses_there(lab):
