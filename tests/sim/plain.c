@@ -315,7 +315,16 @@ void plain_is_refused(struct plain_client c)
         differ(c, "is refused", owed_to(c));
     }
     counts.refusals++;
+
+    /* If an address comes free just now, another node may still give it to this client. */
+    const bool is_borderline =
+        count_free(c, now() + TRANSIT_MS, false) > count_free(c, w->since, false);
+    const int64_t asking_until = w->asking_until;
+
     plain_falls_silent(c);
+    if (is_borderline) {
+        wish_of(c)->asking_until = asking_until;
+    }
 }
 
 /* ---- the operator */
