@@ -3,11 +3,14 @@ import contextlib
 import json
 import logging
 import os
+import pathlib
+import re
 import shutil
 import signal
 import socketserver
 import sys
 import tempfile
+from datetime import datetime, timezone
 
 import pytest
 
@@ -48,11 +51,15 @@ def stop_cleanly(lab):
 
 
 class NodeLogs:
-    """A pytest plugin that collects the logs of every lab. If a test has failed, they stay in LEASEHOLD_LOGS or build/logs."""
+    """A pytest plugin that collects the logs of every lab. If a test has failed, they stay in LEASEHOLD_LOGS or build/logs.
+
+    CI keeps no files, so the output also has the last lines before the first failure."""
+    LINES_SHOWN = 40
 
     def __init__(self):
         self.collected = tempfile.TemporaryDirectory(prefix="leasehold-logs.")
         self.test = ""
+        self.failed_at = None
 
     def before_close(self, lab):
         if os.environ.get("LEASEHOLD_COVERAGE"):
@@ -64,9 +71,23 @@ class NodeLogs:
     def pytest_runtest_setup(self, item):
         self.test = item.originalname[:100]
 
+    def pytest_runtest_logreport(self, report):
+        if report.failed and self.failed_at is None:
+            self.failed_at = datetime.now(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%f")
+
+    def last_lines(self):
+        """Of all nodes, by the times that they have logged."""
+        lines = []
+        for log in pathlib.Path(self.collected.name).iterdir():
+            node = re.search(r"node\d+", log.name)[0]
+            found = re.findall(r"^(\d{4}-\S+) (.*)", log.read_text(errors="replace"), re.M)
+            lines += [f"{time} {node} {text[:160]}" for time, text in found if time < self.failed_at]
+        return sorted(lines)[-self.LINES_SHOWN:]
+
     def pytest_sessionfinish(self, session):
         with self.collected as collected:
             if session.testsfailed and os.listdir(collected):
+                print(f"\n-- the nodes' logs until the first failure, at {self.failed_at}:", *self.last_lines(), sep="\n")
                 kept = os.environ.get("LEASEHOLD_LOGS", os.path.join(ROOT, "build/logs"))
                 scenario = session.items[0].path.stem.replace("test_", "system.", 1)
                 shutil.copytree(collected, os.path.join(kept, scenario), dirs_exist_ok=True)
