@@ -47,6 +47,7 @@ def test_the_address_has_one_holder_and_fails_over_while_the_witness_leads():
         first, second, witness = lab.nodes.values()
         make_witness(witness)
         lab.start(SETTINGS)
+        let_lead(lab, first)  # a witness that has won the first election would hand over during the cut
         with link_cut(lab, first, second):
             assert wait_for(lambda: leader_of(lab) == witness and first.is_ready() and second.is_ready(), 60, 0.2)
             settles_on(lab, 1)
