@@ -75,6 +75,28 @@ TEST(what_a_peer_has_not_stored_within_two_seconds_is_answered)
     assert_int_equal(node.n_proposed, 1);
 }
 
+/* The peer has then refused the client, unless that asks again. */
+TEST(a_request_to_a_full_pool_is_not_taken_over_when_an_address_comes_free)
+{
+    site6_apply(
+        &node,
+        "networks:\n- name: lan\n  delay-threshold: [{node: 1, value: 5s}]\n"
+        "  ipv6: {subnets: [{subnet: 'fd00:1::/64', pools: [{range: 'fd00:1::7-fd00:1::7'}]}]}\n");
+    assert_int_equal(site6_exchange(&node, MSG6(REQUEST, 1, .na = "")), 1);
+    node.view.nodes[1].is_serving = true;
+    (void)site6_send(&node, MSG6(REQUEST, 2, .xid = 5, .na = ""));
+    (void)site6_wait(&node, 500);
+    assert_int_equal(
+        site6_exchange(&node, MSG6(RELEASE, 1, .na = "fd00:1::7", .waited_ms = 5000)), 1);
+    (void)site6_wait(&node, 2000);
+    assert_int_equal(node.n_proposed, 2);
+
+    (void)site6_send(&node, MSG6(REQUEST, 2, .xid = 5, .na = ""));
+    (void)site6_wait(&node, 2000);
+    one_node_commit(&node);
+    assert_true(site6_is_bound(&node, "fd00:1::7"));
+}
+
 /* The peer may have answered both, with a lease that the copy could end if it were dated later. */
 TEST(a_repetition_that_was_left_to_a_peer_is_as_old_as_the_first_message)
 {
@@ -178,6 +200,7 @@ int main(void)
         CASE(who_has_advertised_answers_the_request_at_once_for_a_minute),
         CASE(what_was_left_to_a_peer_is_answered_when_it_is_gone_within_twelve_seconds),
         CASE(what_a_peer_has_not_stored_within_two_seconds_is_answered),
+        CASE(a_request_to_a_full_pool_is_not_taken_over_when_an_address_comes_free),
         CASE(a_repetition_that_was_left_to_a_peer_is_as_old_as_the_first_message),
         CASE(what_a_peer_has_answered_is_not_answered_again),
         CASE(what_a_relay_sends_to_the_service_address_is_answered_at_once),
