@@ -37,8 +37,8 @@ struct exchange4 {
     struct message message;
     bool has_request; /* `request` is valid */
     struct request request;
-    bool has_lent_port;              /* the option 82 of `request` is that of a loan */
-    struct scope scope;              /* valid if head.network is set */
+    struct bind_command lent; /* the unrecorded loan that a unicast renews; else no option 82 */
+    struct scope scope;       /* valid if head.network is set */
     const struct serving_view *home; /* nodes in the client's network; set by exchange4_decide() */
     struct serving_view far;         /* storage for `home` if that is not the link's network */
     struct class_set classes;        /* set by exchange4_classify() */

@@ -1,6 +1,5 @@
 #include "proto/dhcp/option.h"
 #include "proto/option/text.h"
-#include "server/exchange/lending.h"
 #include "server/exchange/v4/parts.h"
 
 /* Proposes Bind, Release and Decline commands to the Raft log, and handles their results. */
@@ -60,19 +59,6 @@ static struct bind_command bind_of(
     };
 }
 
-/* A renewal that overtakes the record of its loan would keep the port of the stored lease. */
-static void add_lent_port(const struct exchanges *x, struct bind_command *bind)
-{
-    const struct loan *loan = loans_find(exchanges_loans(x), ip_prefix_of_host4(bind->address));
-    struct bind_command lent;
-
-    if (bind->agent_info.n == 0 && loan != NULL && loan->state == LOAN_UNRECORDED &&
-        exchange_find_loan4(x, bind->address, bind->client_key, &lent)) {
-        bind->relay = lent.relay;
-        bind->agent_info = lent.agent_info;
-    }
-}
-
 /* What a Bind points into. */
 struct bind_texts {
     char hostname[TEXT_HOST_NAME_MAX];
@@ -93,8 +79,10 @@ static void make_bind(
         received,
         exchange4_vouched_until(x, e),
         request_client_name(&e->request, texts->hostname));
-    if (e->has_lent_port) {
-        add_lent_port(x, &c->bind);
+    /* A renewal that overtakes the record of its loan would keep the port of the stored lease. */
+    if (c->bind.agent_info.n == 0 && e->lent.agent_info.n > 0) {
+        c->bind.relay = e->lent.relay;
+        c->bind.agent_info = e->lent.agent_info;
     }
     add_given_name(x, e, &c->bind);
     exchange4_name_to_bind(x, e, texts->label, &c->bind);

@@ -2,6 +2,7 @@
 #include "proto/dhcp/client_id.h"
 #include "proto/dhcp/option.h"
 #include "proto/dhcp/query.h"
+#include "server/exchange/lending.h"
 #include "server/exchange/v4/parts.h"
 
 /* Parses a DHCPv4 datagram into a request, and finds the client's network. */
@@ -120,14 +121,17 @@ static void recall_agent_info(const struct exchanges *x, struct exchange4 *e)
     struct bind_command lent;
     struct lease row;
 
-    e->has_lent_port = false;
+    e->lent.agent_info = bytes_of(NULL, 0);
     if (request->kind != REQUEST_RENEWING) {
         return;
     }
     if (exchange_find_loan4(x, request->address, request->client, &lent) && lent.agent_info.n > 0 &&
         ip4_is_any(request->relay)) {
+        const struct loan *loan =
+            loans_find(exchanges_loans(x), ip_prefix_of_host4(request->address));
+
         request->agent_info = lent.agent_info;
-        e->has_lent_port = true;
+        e->lent = loan->state == LOAN_UNRECORDED ? lent : e->lent;
     } else if (lease_table_find(store_leases(x->store), request->address, &row)) {
         request->agent_info =
             lease_agent_info(&row, &client, request->relay, exchange4_agent_info(x, request));
