@@ -89,7 +89,8 @@ int event_store_span(
     return 0;
 }
 
-int event_store_time(struct db *db, enum record_kind kind, uint64_t number, struct instant *ret_at)
+/* For a pruned row, uses the nearest earlier one. */
+static int read_time(struct db *db, enum record_kind kind, uint64_t number, struct instant *ret_at)
 {
     enum db_statement s = kind == RECORD_EVENT ? STATEMENT_EVENT_TIME : STATEMENT_HISTORY_TIME;
     int r = 0;
@@ -101,6 +102,26 @@ int event_store_time(struct db *db, enum record_kind kind, uint64_t number, stru
     }
     ret_at->ms = db_column_integer(db, s, 0);
     db_reset(db, s);
+    return 0;
+}
+
+int event_store_find_before(
+    struct db *db, enum record_kind kind, struct instant limit, struct record_span *span)
+{
+    while (span->first < span->last) {
+        uint64_t middle = span->last - (span->last - span->first) / 2;
+        struct instant at = { 0 };
+        int r = read_time(db, kind, middle, &at);
+
+        if (r != 0) {
+            return r;
+        }
+        if (instant_before(at, limit)) {
+            span->first = middle;
+        } else {
+            span->last = middle - 1;
+        }
+    }
     return 0;
 }
 

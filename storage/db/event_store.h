@@ -57,9 +57,10 @@ struct record_span {
 int event_store_span(
     struct db *db, uint64_t from, struct record_span *ret_events, struct record_span *ret_history);
 
-/* Reads the time of an event, or the end time of a history row. For a pruned row, uses the nearest
- * earlier one. Returns 0 or ERR_*. */
-int event_store_time(struct db *db, enum record_kind kind, uint64_t number, struct instant *ret_at);
+/* Binary search: advances span->first to the last row up to span->last that is older than @limit,
+ * if there is one. A history row has the time of its end. Returns 0 or ERR_*. */
+int event_store_find_before(
+    struct db *db, enum record_kind kind, struct instant limit, struct record_span *span);
 
 /* Counts the event numbers after @after up to @last, without those between two series. Returns 0 or
  * ERR_*. */

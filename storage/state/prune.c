@@ -46,28 +46,6 @@ static struct keeping keeping_of_history(const struct record_settings *r)
     };
 }
 
-/* Binary search: advances span->first to the last row up to span->last that is older than @limit,
- * if there is one. */
-static int find_old(
-    struct db *db, const struct keeping *k, struct instant limit, struct record_span *span)
-{
-    while (span->first < span->last) {
-        uint64_t middle = span->last - (span->last - span->first) / 2;
-        struct instant at = { 0 };
-        int r = event_store_time(db, k->kind, middle, &at);
-
-        if (r != 0) {
-            return r;
-        }
-        if (instant_before(at, limit)) {
-            span->first = middle;
-        } else {
-            span->last = middle - 1;
-        }
-    }
-    return 0;
-}
-
 /* Returns the time before which a row is too old. It advances in steps, or each row would cost a
  * log entry and a commit of its own. */
 static struct instant age_limit(struct seconds age, struct instant now)
@@ -93,7 +71,7 @@ static int find_aged(
 
     *ret_through = 0;
     if (n > 1 && !seconds_is_infinite(k->age)) {
-        r = find_old(db, k, age_limit(k->age, now), &old);
+        r = event_store_find_before(db, k->kind, age_limit(k->age, now), &old);
         *ret_through = old.first == span.first - 1 ? 0 : old.first;
     }
     return r;
