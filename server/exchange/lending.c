@@ -633,17 +633,21 @@ static bool needs_record(const struct loan *loan, struct instant now)
            (loan->is_spare && loan->is_uncertain);
 }
 
-/* Returns whether a start would know that a Bind for @loan may be applied; if not, sees to it. */
+/* Returns whether a start would know that a Bind for @loan may be applied. */
+static bool is_ready(const struct exchanges *x, const struct loan *loan)
+{
+    return x->lending->lasting_run == 0 || !loan->is_spare ||
+           (loan->is_noted && loan->saved_in != 0 && loan_saver_has(x->saver, loan->saved_in));
+}
+
+/* Likewise; if not, sees to it. */
 static bool may_propose(struct exchanges *x, struct loan *loan)
 {
-    if (x->lending->lasting_run == 0 || !loan->is_spare) {
-        return true;
-    }
-    if (!loan->is_noted || loan->saved_in == 0) {
+    if (!is_ready(x, loan) && (!loan->is_noted || loan->saved_in == 0)) {
         loan->is_noted = true;
         loan->saved_in = loan_saver_want(x->saver);
     }
-    return loan_saver_has(x->saver, loan->saved_in);
+    return is_ready(x, loan);
 }
 
 static bool is_over(const struct exchanges *x, const struct loan *loan, struct instant now)
@@ -716,10 +720,12 @@ static void visit(struct exchanges *x, unsigned max)
     for (unsigned i = 0; i < n && i < max; i++) {
         const struct loan *next = loans_next(l->loans, NULL);
 
-        /* Its past goes into the log before its Bind, which then has nothing to correct. */
-        if (view.has_majority && needs_record(next, now)) {
-            stays_tell(&l->stays, next->stay, x->store, now, view.latest);
-        } else if (!view.has_majority && next->stay != NULL) {
+        /* Its past goes into the log just before its Bind, with which the next row begins. */
+        if (next->stay != NULL && view.has_majority && needs_record(next, now) &&
+            is_ready(x, next)) {
+            stays_tell(
+                &l->stays, next->stay, x->store, now, x->proposer.wall_clock(x->proposer.data));
+        } else if (next->stay != NULL && !view.has_majority) {
             next->stay->is_told = false;
         }
 

@@ -223,14 +223,16 @@ void stays_end(struct stays *t, struct stay **open, enum stay_end end, struct in
     }
 }
 
-/* A lease that another node has renewed since @open began may have had a gap before that. */
+/* A lease that another node has renewed since @open began may have had a gap before that. And one
+ * that still runs in cluster time may have ended while that stood still. */
 static bool is_covered(
-    const struct stay *open, const struct store *store, int64_t age_ms, struct instant cluster_time)
+    const struct stay *open, const struct store *store, int64_t age_ms, struct instant wall)
 {
     struct put_stay_command stored;
+    const struct instant expires_at = find_stored(store, &open->what, &stored);
+    const int64_t renewed_ms_ago = wall.ms - wall_of(store_wall(store), stored.renewed_at).ms;
 
-    return instant_before(cluster_time, find_stored(store, &open->what, &stored)) &&
-           stored.renewed_at.ms <= cluster_time.ms - age_ms &&
+    return age_ms <= renewed_ms_ago && renewed_ms_ago < expires_at.ms - stored.renewed_at.ms &&
            is_same_client(&stored, &open->what) && is_same_port(&open->what, &stored);
 }
 
@@ -239,17 +241,16 @@ void stays_tell(
     struct stay *open,
     const struct store *store,
     struct instant now,
-    struct instant cluster_time)
+    struct instant wall)
 {
-    if (open == NULL || open->is_told) {
+    if (open->is_told) {
         return;
     }
     open->is_told = true;
 
     const int64_t age_ms = now.ms - open->from.ms;
 
-    if (!open->follows_another &&
-        (age_ms < SHORT_MS || is_covered(open, store, age_ms, cluster_time))) {
+    if (!open->follows_another && (age_ms < SHORT_MS || is_covered(open, store, age_ms, wall))) {
         return;
     }
 

@@ -46,14 +46,13 @@ void stays_lend(
 /* Ends *@open, if there is one, at @now or when its loan has run out. */
 void stays_end(struct stays *t, struct stay **open, enum stay_end end, struct instant now);
 
-/* Queues the past of @open, whose loan is about to be recorded, unless the stored lease covers it.
- * @open may be NULL. */
+/* Queues the past of @open before its loan is recorded, unless the stored lease covers it. */
 void stays_tell(
     struct stays *t,
     struct stay *open,
     const struct store *store,
     struct instant now,
-    struct instant cluster_time);
+    struct instant wall);
 
 /* Notes that the loans of the last process, from @wall_from until @now, are unknown. */
 void stays_add_gap(struct stays *t, struct instant wall_from, struct instant now);

@@ -272,6 +272,22 @@ int lease_store_has_stay(struct db *db, const struct history_row *t, uint64_t fi
     return r == DB_ROW ? 0 : r;
 }
 
+int lease_store_end_at_stay(struct db *db, const struct history_row *t, uint64_t near)
+{
+    enum { ROWS_MAX = 500 }; /* on each side; the history has no index */
+    const enum db_statement s = STATEMENT_HISTORY_SHORTEN;
+    const struct client_columns client = lease_store_client(t->lease, t->lease6);
+    char text[IP6_TEXT_MAX];
+
+    bind_address(db, s, t, text);
+    lease_store_bind_client(db, s, 2, &client);
+    db_bind_integer(db, s, 8, t->from.ms);
+    db_bind_integer(db, s, 9, client.period->started_at.ms);
+    db_bind_integer(db, s, 10, (int64_t)near - ROWS_MAX);
+    db_bind_integer(db, s, 11, (int64_t)near + ROWS_MAX);
+    return db_run(db, s);
+}
+
 int lease_store_find_since(struct db *db, const struct history_row *t, struct instant *ret_since)
 {
     char text[IP6_TEXT_MAX];

@@ -71,6 +71,10 @@ struct history_row lease_store_row_of_stay(
 /* Finds out whether the stay @t is stored in row @first or soon after it. Returns 0 or ERR_*. */
 int lease_store_has_stay(struct db *db, const struct history_row *t, uint64_t first, bool *ret_has);
 
+/* Where the stay @t begins, ends the row of its client and address that was last renewed before,
+ * if that is near row @near. Returns 0 or ERR_*. */
+int lease_store_end_at_stay(struct db *db, const struct history_row *t, uint64_t near);
+
 /* Returns whether two leases of one family have the same circuit ID and remote ID. */
 bool lease_store_is_same_port(const struct history_row *a, const struct history_row *b);
 

@@ -1,6 +1,7 @@
 #include "storage/state/history.h"
 
 #include "base/check.h"
+#include "storage/db/event_store.h"
 #include "storage/state/apply.h"
 
 enum { GAPS_KEPT = 1000 };
@@ -132,19 +133,94 @@ int history_follow(
 
 /* ---- What a node has given without quorum */
 
-/* Finds the stored lease that has the address and the client of @stay. */
+/* A wall time within a standstill of cluster time becomes its end. wall_to_cluster() misses the
+ * first standstill, and cannot change, because the rule for imports uses it. */
+static struct instant cluster_time_of(const struct store *s, struct instant wall)
+{
+    const struct wall *w = &s->wall;
+
+    return w->n > 0 && instant_before(wall, wall_of(w, w->at[0].since))
+               ? instant_min(wall, w->at[0].since)
+               : wall_to_cluster(w, wall);
+}
+
 static bool find_stored(
     const struct store *s, const struct history_row *stay, struct lease *l, struct lease6 *l6)
 {
-    if (stay->lease != NULL) {
-        return lease_table_find(s->leases, stay->lease->address, l) && l->state == LEASE_BOUND &&
-               bytes_equal(l->client_key, stay->lease->client_key);
-    }
-    return lease6_table_find(s->v6.leases, stay->lease6->prefix, l6) && l6->state == LEASE_BOUND &&
-           lease6_is_of(l6, &stay->lease6->client, stay->lease6->iaid, false);
+    return stay->lease != NULL ? lease_table_find(s->leases, stay->lease->address, l)
+                               : lease6_table_find(s->v6.leases, stay->lease6->prefix, l6);
 }
 
-/* Stores @stay, and keeps it from overlapping the stored lease that it has renewed. */
+static bool is_of_client(const struct history_row *stored, const struct history_row *stay)
+{
+    return stay->lease != NULL
+               ? bytes_equal(stored->lease->client_key, stay->lease->client_key)
+               : lease6_is_of(stored->lease6, &stay->lease6->client, stay->lease6->iaid, false);
+}
+
+/* Something later has overtaken @stay, and has ended a row at the cluster time @at. That row should
+ * have ended where the stay begins. */
+static int end_earlier_row(struct store *s, const struct history_row *stay, struct instant at)
+{
+    struct record_span span = s->history;
+    const int r = event_store_find_before(s->db, RECORD_HISTORY, at, &span);
+
+    return r == 0 ? lease_store_end_at_stay(s->db, stay, span.first) : r;
+}
+
+/* Ends the row of @stored where @stay begins, which is after its last renewal. */
+static int fit_after(struct store *s, struct history_row stored, const struct history_row *stay)
+{
+    const struct instant since = start_of(s, &stored);
+    /* The rest of the stored lease would name a port that the client has left. */
+    const bool is_left = !lease_store_is_same_port(&stored, stay) &&
+                         !instant_is_never(period_of(&stored)->expires_at);
+    const struct instant goes_on = is_left ? INSTANT_NEVER : instant_max(since, stay->until);
+    const int r = instant_before(stay->from, since) ? end_earlier_row(s, stay, stay->at) : 0;
+
+    return r == 0 ? cut(s, stored, stay->from, goes_on) : r;
+}
+
+/* Keeps @stay from overlapping @stored, which the majority has renewed since the stay began. */
+static int fit_before(struct store *s, struct history_row stored, struct history_row *stay)
+{
+    const struct lease_period *lent = period_of(stay);
+    const bool is_same_port = lease_store_is_same_port(&stored, stay);
+    const struct instant since = start_of(s, &stored);
+    const bool is_earlier = instant_before(stay->from, since);
+    const struct instant next =
+        is_same_port || is_earlier ? since : wall_of(&s->wall, period_of(&stored)->renewed_at);
+
+    if (instant_before(next, stay->until) &&
+        (is_same_port || !instant_before(cluster_time_of(s, next), lent->renewed_at))) {
+        stay->until = next;
+        stay->cause = stored.cause;
+    }
+    if (is_earlier) {
+        return end_earlier_row(s, stay, cluster_time_of(s, since));
+    }
+
+    /* With quorum elsewhere, the client may have gone to and fro, so both ports keep a row. */
+    const bool had_no_quorum = instant_before(stay->from, wall_of(&s->wall, lent->started_at));
+
+    return had_no_quorum && !is_same_port ? cut(s, stored, stay->from, stay->until) : 0;
+}
+
+static int fit(struct store *s, struct history_row stored, struct history_row *stay)
+{
+    const int r = lease_store_find_since(s->db, &stored, &stored.from);
+
+    if (r != 0) {
+        return r;
+    }
+    stored.cause =
+        causes[lease_store_is_same_port(&stored, stay) ? STAY_CONTINUED : STAY_RELOCATED];
+    return instant_before(stay->from, wall_of(&s->wall, period_of(&stored)->renewed_at))
+               ? fit_before(s, stored, stay)
+               : fit_after(s, stored, stay);
+}
+
+/* Stores @stay. Later stays and messages of its client may have reached the log before it. */
 static int put_stay(struct store *s, struct history_row stay)
 {
     struct lease l;
@@ -152,24 +228,15 @@ static int put_stay(struct store *s, struct history_row stay)
     struct history_row stored = { .lease = stay.lease == NULL ? NULL : &l,
                                   .lease6 = stay.lease == NULL ? &l6 : NULL,
                                   .at = stay.at };
+    int r = 0;
 
     if (!find_stored(s, &stay, &l, &l6)) {
-        return history_put(s, stay);
-    }
+        r = end_earlier_row(s, &stay, stay.at); /* an IPv6 lease may leave no row */
+    } else if (is_of_client(&stored, &stay)) {
+        const struct lease_period *t = period_of(&stored);
 
-    const bool is_same_port = lease_store_is_same_port(&stored, &stay);
-    int r = lease_store_find_since(s->db, &stored, &stored.from);
-    const struct instant since = start_of(s, &stored);
-
-    if (!instant_before(stay.from, wall_of(&s->wall, period_of(&stored)->renewed_at))) {
-        /* The rest of the stored lease would name a port that the client has left. */
-        const bool is_left = !is_same_port && !instant_is_never(period_of(&stored)->expires_at);
-
-        stored.cause = causes[is_same_port ? STAY_CONTINUED : STAY_RELOCATED];
-        r = r == 0 ? cut(s, stored, stay.from, is_left ? INSTANT_NEVER : stay.until) : r;
-    } else if (is_same_port && instant_before(since, stay.until)) {
-        stay.until = since; /* the majority has answered the client since */
-        stay.cause = causes[STAY_CONTINUED];
+        r = t->state == LEASE_BOUND ? fit(s, stored, &stay)
+                                    : end_earlier_row(s, &stay, t->expires_at);
     }
     return r == 0 && instant_before(stay.from, stay.until) ? history_put(s, stay) : r;
 }
@@ -178,8 +245,8 @@ int apply_put_stay(const struct apply_context *a, struct result *result)
 {
     const struct put_stay_command *c = &a->c->put_stay;
     const struct lease_period t = {
-        .started_at = instant_min(wall_to_cluster(&a->s->wall, c->from), a->now),
-        .renewed_at = instant_min(wall_to_cluster(&a->s->wall, c->renewed_at), a->now),
+        .started_at = instant_min(cluster_time_of(a->s, c->from), a->now),
+        .renewed_at = instant_min(cluster_time_of(a->s, c->renewed_at), a->now),
         .node = a->c->origin,
     };
     struct lease l;

@@ -98,6 +98,13 @@ static struct instant cluster_time(void *data)
     return ((struct one_node *)data)->cluster_time;
 }
 
+static struct instant wall_clock(void *data)
+{
+    const struct one_node *o = data;
+
+    return instant_add_ms(o->cluster_time, o->wall_ahead_ms);
+}
+
 static void serving(void *data, struct bytes network, struct serving_view *ret_view)
 {
     (void)network;
@@ -313,7 +320,7 @@ int one_node_restart(struct one_node *o)
         .set_lent_until = set_lent_until,
         .save_loans = save_loans,
         .saved_loans = saved_loans,
-        .wall_clock = o->has_wall_clock ? cluster_time : NULL,
+        .wall_clock = o->has_wall_clock ? wall_clock : NULL,
     };
 
     o->saving = NULL;

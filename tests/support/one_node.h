@@ -62,7 +62,8 @@ struct one_node {
     struct loans_saving *saving; /* waiting for one_node_saved() */
     struct one_node_loans written, writing;
 
-    bool has_wall_clock; /* from the next restart on, so that the history gets its loans */
+    bool has_wall_clock;   /* from the next restart on, so that the history gets its loans */
+    int64_t wall_ahead_ms; /* of cluster time */
 
     bool is_overloaded; /* proposals are refused */
     unsigned n_proposed, n_cancelled;

@@ -312,6 +312,122 @@ TEST(a_renewal_that_overtakes_the_record_of_its_loan_has_the_port_of_that)
         rows_of("(SELECT * FROM history WHERE ended_at IS NULL)", "circuit_id"), "b 20- ");
 }
 
+/* Quorum is back, and the node has not noticed yet that it has loans to record. */
+static void overtake(const char *port)
+{
+    const unsigned n_sent = node.n_sent;
+    const char option[] = { 1, 1, port[0] };
+    const struct client_message m = { .type = MESSAGE_REQUEST,
+                                      .client = 1,
+                                      .wanted = address4,
+                                      .agent_info = bytes_of(option, sizeof option) };
+
+    (void)client_send(&node, m);
+    (void)site6_send(
+        &node, MSG6(RENEW, 1, .na = lease6.address, .link = "fd00:1::1", .line = port));
+    assert_int_equal(node.n_queued, 2);
+    one_node_commit(&node);
+    assert_int_equal(node.n_sent, n_sent + 2);
+}
+
+/* The client is lent its lease on @port @minutes after the loss of quorum. That is back half as
+ * long after, and cluster time has stood still until then. */
+static void lend_on(const char *port, unsigned minutes)
+{
+    lose_quorum();
+
+    const struct instant stopped_at = node.cluster_time;
+
+    pass(minutes);
+    appear(port);
+    pass(minutes / 2);
+    node.wall_ahead_ms = node.cluster_time.ms - stopped_at.ms;
+    node.cluster_time = stopped_at;
+    lose_cluster_time(node.wall_ahead_ms);
+    node.view.has_majority = true;
+    one_node_wait(&node, 100);
+}
+
+TEST(a_loan_has_a_row_if_its_stored_lease_still_runs_only_in_cluster_time)
+{
+    arrive();
+    pass(100);
+    lend_on("a", 16);
+    reunite();
+    expect_both("a 0-116 continued, a 116-124 continued, a 124- ");
+}
+
+TEST(a_renewal_that_overtakes_a_stay_does_not_prolong_the_row_before_it)
+{
+    arrive();
+    lend_on("b", 10);
+    overtake("b");
+    reunite();
+    expect_both("a 0-10 relocated, b 10-15 continued, b 15- ");
+}
+
+TEST(a_move_that_overtakes_a_stay_ends_it)
+{
+    arrive();
+    lend_on("a", 10);
+    overtake("c");
+    one_node_wait(&node, MINUTE_MS);
+    reunite();
+    expect_both("a 0-10 continued, a 10-15 relocated, c 15- ");
+}
+
+TEST(a_return_to_the_stored_port_that_overtakes_a_stay_leaves_room_for_it)
+{
+    arrive();
+    lend_on("b", 10);
+    overtake("a");
+    one_node_wait(&node, MINUTE_MS);
+    reunite();
+    expect_both("a 0-10 relocated, b 10-15 relocated, a 15- ");
+}
+
+TEST(a_release_that_overtakes_a_stay_does_not_prolong_the_row_before_it)
+{
+    arrive();
+    lend_on("b", 10);
+    give_back(MESSAGE_RELEASE, 1, address4);
+    (void)site6_send(
+        &node, MSG6(RELEASE, 1, .na = lease6.address, .link = "fd00:1::1", .line = "b"));
+    one_node_commit(&node);
+    reunite();
+    expect_both("a 0-10 relocated, b 10-15 released");
+}
+
+TEST(stays_that_are_proposed_again_may_come_in_any_order)
+{
+    arrive();
+    lose_quorum();
+    pass(10);
+    appear("a");
+    pass(10);
+    appear("b");
+    pass(70);
+    node.view.has_majority = true;
+    exchanges_tick(node.exchanges);
+    time_out(); /* they go back to the head of the queue, one by one */
+    reunite();
+    expect_both("a 0-10 continued, a 10-20 relocated, b 20-80 expired");
+}
+
+TEST(a_guest_has_a_row_while_its_record_waits_for_the_disk)
+{
+    lose_quorum();
+    arrive();
+    pass(10);
+    node.view.has_majority = true;
+    exchanges_tick(node.exchanges);
+    one_node_commit(&node);
+    pass(1);
+    settle();
+    reunite();
+    expect_both("a 0-11 continued, a 11- ");
+}
+
 static void leave_port_b_without_quorum(void)
 {
     arrive();
@@ -448,6 +564,13 @@ int main(void)
         CASE(a_stored_lease_ends_where_a_lone_node_saw_its_client_move),
         CASE(a_renewal_that_is_committed_after_a_loss_of_quorum_does_not_undo_a_later_move),
         CASE(a_renewal_that_overtakes_the_record_of_its_loan_has_the_port_of_that),
+        CASE(a_renewal_that_overtakes_a_stay_does_not_prolong_the_row_before_it),
+        CASE(a_loan_has_a_row_if_its_stored_lease_still_runs_only_in_cluster_time),
+        CASE(a_move_that_overtakes_a_stay_ends_it),
+        CASE(a_return_to_the_stored_port_that_overtakes_a_stay_leaves_room_for_it),
+        CASE(a_release_that_overtakes_a_stay_does_not_prolong_the_row_before_it),
+        CASE(stays_that_are_proposed_again_may_come_in_any_order),
+        CASE(a_guest_has_a_row_while_its_record_waits_for_the_disk),
         CASE(a_client_that_is_back_on_the_port_of_its_stored_lease_has_a_row_again),
         CASE(a_restart_does_not_forget_that_a_client_has_left_its_port),
         CASE(a_renewal_within_the_stored_lease_adds_no_row_after_an_outage),
