@@ -99,6 +99,7 @@ static void send_message(const struct client *c, const struct outgoing *o)
         option[1] = (char)snprintf(option + 2, sizeof option - 2, "port-%u", c->port);
         all.agent_info = bytes_of(option, 2 + (size_t)option[1]);
     }
+    week_note_message(c, o);
     lan_send(c->world, &all);
 }
 

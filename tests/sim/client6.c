@@ -175,6 +175,7 @@ static void transmit(struct sim_client6 *c)
         add_ia(c, &c->ias[i], &p);
     }
     c->tries++;
+    week_note_message6(c);
     lan6_send(c, &p);
     set_timer(c, lan_retry_delay(c->world, c->began), ACT_AGAIN);
 }
@@ -354,7 +355,7 @@ static void take_ia(
             lan6_counts()->leases[ia->kind]++;
             keep(ia, (struct belief6){ l->prefix, end_of(c, r, l->valid), r->alone_at != 0 });
             check6_belief(c, ia, &ia->leases[ia->n - 1]);
-            week_note_reply(c, l->prefix, l->valid.value);
+            week_note_reply(c, &ia->leases[ia->n - 1], l->valid.value);
         }
     }
     if (reply_ia->status == STATUS6_NOT_ON_LINK) {

@@ -47,6 +47,7 @@ static struct {
     uint32_t lease_s;
     enum on_move on_move;
     unsigned n_subnets, n_delegations; /* of the LAN */
+    unsigned n_far;                    /* addresses; 0: the whole subnet */
 } wanted;
 
 void ipv6_switch_on(void)
@@ -100,16 +101,14 @@ static struct times6 times_now(void)
     };
 }
 
-/* Returns a /64 subnet and fills in its @pool: the whole subnet, or a few addresses of the scarce
- * one. */
-static struct subnet6 subnet_at(uint64_t high, struct pool6 *pool)
+/* Returns a /64 subnet and fills in its @pool: @n addresses, or the whole subnet if that is 0. */
+static struct subnet6 subnet_at(uint64_t high, unsigned n, struct pool6 *pool)
 {
     const struct ip6_range few = { ip6_of(renumber_written(high), FIRST_ADDRESS),
-                                   ip6_of(
-                                       renumber_written(high), FIRST_ADDRESS + FEW_ADDRESSES - 1) };
+                                   ip6_of(renumber_written(high), FIRST_ADDRESS + n - 1) };
 
     *pool = (struct pool6){
-        .range = high == scarce_subnet ? few : prefix6_range(prefix_at(high, 64)),
+        .range = n > 0 ? few : prefix6_range(prefix_at(high, 64)),
         .times = times_now(),
     };
     return (struct subnet6){
@@ -163,9 +162,9 @@ void ipv6_add_to(struct settings *settings, struct network *networks, const stru
     }
     delegations[2] = delegation_of(prefix_at(far_pool, 54), 56);
     renumber_add_to(settings, &delegations[2], node_store(n));
-    subnets[0] = subnet_at(scarce_subnet, &pools[0]);
-    subnets[1] = subnet_at(whole_subnet, &pools[1]);
-    subnets[2] = subnet_at(far_subnet, &pools[2]);
+    subnets[0] = subnet_at(scarce_subnet, FEW_ADDRESSES, &pools[0]);
+    subnets[1] = subnet_at(whole_subnet, 0, &pools[1]);
+    subnets[2] = subnet_at(far_subnet, wanted.n_far, &pools[2]);
     delegations[0] = delegation_of(written_at(changing_pool, 53), wanted.length);
     delegations[1] = delegation_of(written_at(small_pool, 59), 60);
     lan->ipv6 = (struct network6){
@@ -317,6 +316,7 @@ void ipv6_begin(struct world *w)
     reserved_hosts = 0;
     chance = random_of(w->seed ^ UINT64_C(0x69707636));
     wanted.length = 56;
+    wanted.n_far = 0;
     wanted.n_subnets = wanted.n_delegations = 2;
     wanted.lease_s = 2 * w->lease_s;
     wanted.on_move = moves[random_below(&chance, ARRAY_LENGTH(moves))];
@@ -341,6 +341,11 @@ void ipv6_keep_plain(bool has_whole_subnet)
     plain_set_pool(PLAIN_FEW6, FEW_ADDRESSES);
     plain_set_pool(PLAIN_MANY6, has_whole_subnet ? UINT32_MAX : 0);
     plain_set_pool(PLAIN_PREFIXES, FEW_PREFIXES);
+}
+
+void ipv6_limit_far_pool(unsigned n)
+{
+    wanted.n_far = n;
 }
 
 enum plain_pool ipv6_pool_of(struct prefix6 p)

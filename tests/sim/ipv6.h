@@ -29,6 +29,9 @@ void ipv6_end(void); /* the operator makes no further changes */
 void ipv6_keep_plain(bool has_whole_subnet);
 enum plain_pool ipv6_pool_of(struct prefix6 p);
 
+/* Gives the far network @n addresses instead of a whole /64. */
+void ipv6_limit_far_pool(unsigned n);
+
 /* Prints the IPv6 statistics of the finished run. */
 void ipv6_report(void);
 

@@ -28,35 +28,43 @@ enum {
     CLIENTS6 = 10,
     PORTS = 3, /* of each client, so that it often returns to one */
     POOL_SIZE = 80,
+    POOL_SIZE6 = 24,
     HEADROOM_S = 16 * 3600,
     SPARE = 6,
-    PACE = 600, /* world.pace: a failure is detected in minutes */
+    ELECTION_MS = 3 * STEP_MS, /* at most, until a node that returns brings quorum */
+    PACE = 600,                /* world.pace: a failure is detected in minutes */
     ACKS_MAX = 1 << 16,
+    ROWS_MAX = 1 << 13,
     QUESTIONS = 1000, /* of each family */
     MARGIN_MS = 5000, /* around a message or an expiry, either answer is right */
     ANSWER_MAX = 200,
 };
 
-/* An ACK, or a lease in a REPLY. */
+/* An ACK, or a lease in a REPLY; or a request for one. */
 struct ack {
     struct ip_prefix address;
     unsigned client, port;
     struct hardware mac;
     int64_t at, until;
     int64_t left_at; /* when its client stopped using the lease, if that is before `until` */
+    bool is_loan;
 };
 
 /* What has happened in one address family. */
 struct wire {
-    unsigned n_acks, n_moves;
+    int64_t lease_ms; /* with quorum */
+    unsigned n_acks, n_requests, n_moves;
     bool is_here[WEEK_CLIENTS + 1];
-    struct ack acks[ACKS_MAX];
+    struct ack *asking[WEEK_CLIENTS + 1]; /* each client's request, until it is answered */
+    struct ack acks[ACKS_MAX], requests[ACKS_MAX];
 };
 
 static struct random chance;
 static bool is_on;
 static unsigned survivor;
 static int64_t alone_from, alone_until;
+static int64_t returns[2 * END / FAILURE_EACH]; /* of nodes */
+static unsigned n_returns;
 static struct wire wire4, wire6;
 
 /* ---- the wire */
@@ -80,35 +88,99 @@ static void note(struct wire *wire, const struct world *w, struct ack a, uint32_
     require(wire->n_acks < ACKS_MAX);
     note_leaving(wire, a.client, a.at);
     wire->acks[wire->n_acks++] = a;
+    if (wire->asking[a.client] != NULL && a.at - wire->asking[a.client]->at < MARGIN_MS) {
+        wire->asking[a.client]->until = 0; /* this ACK says all */
+    }
+    wire->asking[a.client] = NULL;
+}
+
+static void note_request(struct wire *wire, const struct world *w, struct ack a)
+{
+    struct ack *r = wire->asking[a.client];
+
+    if (r == NULL || !ip_equal(r->address.network, a.address.network)) {
+        require(wire->n_requests < ACKS_MAX);
+        r = wire->asking[a.client] = &wire->requests[wire->n_requests++];
+        *r = a;
+        r->at = w->queue.now;
+    }
+    r->until = w->queue.now + wire->lease_ms;
+}
+
+static struct ack ack_of(const struct client *c, struct ip4_prefix p)
+{
+    return (struct ack){ .address = ip_prefix_of4(p),
+                         .client = c->number,
+                         .port = c->port,
+                         .mac = outgoing_hardware(c->number, c->mac),
+                         .is_loan = c->is_exposed };
+}
+
+static struct ack ack_of6(const struct sim_client6 *c, struct prefix6 p)
+{
+    return (struct ack){ .address = ip_prefix_of6(p),
+                         .client = c->number,
+                         .port = c->port,
+                         .mac = client6_mac(c->number) };
 }
 
 void week_note_ack(const struct client *c, uint32_t lease_s)
 {
-    const struct ack a = { .address = ip_prefix_of_host4(c->address),
-                           .client = c->number,
-                           .port = c->port,
-                           .mac = outgoing_hardware(c->number, c->mac) };
-
     if (is_on) {
-        note(&wire4, c->world, a, lease_s);
+        note(&wire4, c->world, ack_of(c, (struct ip4_prefix){ c->address, 32 }), lease_s);
     }
 }
 
-void week_note_reply(const struct sim_client6 *c, struct prefix6 p, uint32_t valid_s)
+void week_note_reply(const struct sim_client6 *c, const struct belief6 *b, uint32_t valid_s)
 {
-    const struct ack a = { .address = ip_prefix_of6(p),
-                           .client = c->number,
-                           .port = c->port,
-                           .mac = client6_mac(c->number) };
+    struct ack a = ack_of6(c, b->prefix);
 
+    a.is_loan = b->is_exposed;
     if (c->port != 0) {
         note(&wire6, c->world, a, valid_s);
+    }
+}
+
+/* With Rapid Commit, a client asks for any address. */
+void week_note_message(const struct client *c, const struct outgoing *o)
+{
+    const struct ip4_prefix own = { c->address, 32 }, any = { IP4_ANY, 0 };
+
+    if (is_on && (o->type == MESSAGE_REQUEST || o->wants_rapid_commit)) {
+        note_request(&wire4, c->world, ack_of(c, o->wants_rapid_commit ? any : own));
+    }
+}
+
+void week_note_message6(const struct sim_client6 *c)
+{
+    const bool is_rapid = c->type == MESSAGE6_SOLICIT && c->wants_rapid_commit;
+    const bool asks =
+        c->type == MESSAGE6_REQUEST || c->type == MESSAGE6_RENEW || c->type == MESSAGE6_REBIND;
+
+    if (c->port != 0 && (is_rapid || asks)) {
+        const struct prefix6 p = asks ? c->ias[0].leases[0].prefix : prefix6_of(IP6_ANY, 0);
+
+        note_request(&wire6, c->world, ack_of6(c, p));
     }
 }
 
 /* ---- the week */
 
 enum move { MOVE_NONE, MOVE_VANISH, MOVE_RELEASE, MOVE_ARRIVE, MOVE_REPLUG };
+
+/* Returns whether two nodes run, and one has loans to record. If the other lent to a client on a
+ * new port, the history could keep the old one (SQL.md). PACE draws that moment out to minutes. */
+static bool has_two_sides(const struct world *w)
+{
+    unsigned n_alive = 0, n_lending = 0;
+
+    for (unsigned i = 1; i <= w->n_nodes; i++) {
+        n_alive += node_is_alive(w->nodes[i]);
+        n_lending +=
+            node_is_alive(w->nodes[i]) && exchanges_n_unrecorded(w->nodes[i]->exchanges) > 0;
+    }
+    return n_alive > 1 && n_lending > 0;
+}
 
 /* Draws what client @number does next, and which *@port it is on then. */
 static enum move draw_move(struct wire *wire, struct world *w, unsigned number, unsigned *port)
@@ -120,14 +192,15 @@ static enum move draw_move(struct wire *wire, struct world *w, unsigned number, 
         return MOVE_NONE;
     }
     note_leaving(wire, number, w->queue.now);
+    wire->asking[number] = NULL;
     wire->is_here[number] = !leaves;
     if (leaves) {
         return random_chance(&chance, 700) ? MOVE_VANISH : MOVE_RELEASE;
     }
-    if (was_here || random_chance(&chance, 300)) {
+    if ((was_here || random_chance(&chance, 300)) && !has_two_sides(w)) {
         *port = 1 + (*port + (unsigned)random_below(&chance, PORTS - 1)) % PORTS;
+        wire->n_moves += was_here;
     }
-    wire->n_moves += was_here;
     return was_here ? MOVE_REPLUG : MOVE_ARRIVE;
 }
 
@@ -171,6 +244,7 @@ static void begin_ipv6(struct world *w, unsigned a, unsigned b)
         return;
     }
     ipv6_keep_plain(false);
+    ipv6_limit_far_pool(POOL_SIZE6);
     for (unsigned i = 1; i <= LAN6_CLIENTS; i++) {
         struct sim_client6 *c = lan6_client(i);
 
@@ -197,6 +271,8 @@ static void move_nodes(struct world *w, unsigned step)
             node_kill(w->nodes[i]);
         } else if (!is_down && !node_is_alive(w->nodes[i])) {
             node_start(w->nodes[i]);
+            require(n_returns < ARRAY_LENGTH(returns));
+            returns[n_returns++] = w->queue.now;
         }
     }
     alone_from = step == ALONE_FROM ? w->queue.now : alone_from;
@@ -227,6 +303,7 @@ void week_begin(struct world *w)
 {
     chance = random_of(w->seed ^ UINT64_C(0x7765656b));
     is_on = true;
+    n_returns = 0;
     survivor = 1 + (unsigned)random_below(&chance, w->n_nodes);
     memset(&wire4, 0, sizeof wire4);
     memset(&wire6, 0, sizeof wire6);
@@ -234,6 +311,8 @@ void week_begin(struct world *w)
     w->pool_size = POOL_SIZE;
     w->lease_s *= w->scale;
     w->lease_max_s = w->lease_s;
+    wire4.lease_ms = (int64_t)w->lease_s * 1000;
+    wire6.lease_ms = 2 * wire4.lease_ms;
     w->headroom_s = HEADROOM_S;
     w->spare = SPARE;
     w->pace = PACE;
@@ -260,10 +339,37 @@ void week_begin(struct world *w)
 
 /* What the wire showed of an address at a moment. */
 struct truth {
-    char name[ANSWER_MAX]; /* of the last client and its port, while a promise to it runs */
-    bool is_used;          /* so the history must name it */
-    bool is_near;          /* to a change */
+    const struct ack *last; /* or NULL */
+    char name[ANSWER_MAX];  /* of its client and port, while a promise runs */
+    bool is_used;           /* so the history must name it */
+    bool is_near;           /* to a change */
 };
+
+struct moment_asked {
+    const struct wire *wire;
+    const struct node *node;
+    struct ip_prefix address;
+    int64_t at;
+    struct truth truth;
+};
+
+static const char *name_of(const struct ack *a, char name[ANSWER_MAX])
+{
+    const uint8_t *m = a->mac.address;
+
+    (void)snprintf(
+        name,
+        ANSWER_MAX,
+        "%02x:%02x:%02x:%02x:%02x:%02x port-%u",
+        m[0],
+        m[1],
+        m[2],
+        m[3],
+        m[4],
+        m[5],
+        a->port);
+    return name;
+}
 
 static bool is_near(int64_t a, int64_t b)
 {
@@ -273,33 +379,72 @@ static bool is_near(int64_t a, int64_t b)
 static struct truth truth_of(const struct wire *wire, struct ip_prefix address, int64_t at)
 {
     struct truth t = { .is_used = false };
-    const struct ack *last = NULL;
     int64_t promised = 0;
 
     for (const struct ack *a = wire->acks; a < wire->acks + wire->n_acks; a++) {
-        if (ip_prefix_overlaps(a->address, address)) {
+        if (ip_equal(a->address.network, address.network)) {
             t.is_near |= is_near(a->at, at) || is_near(a->until, at) || is_near(a->left_at, at);
-            last = a->at <= at ? a : last;
+            t.last = a->at <= at ? a : t.last;
             promised = a->at <= at && a->until > promised ? a->until : promised;
         }
     }
-    if (last != NULL && at < promised) {
-        const uint8_t *m = last->mac.address;
-
-        (void)snprintf(
-            t.name,
-            sizeof t.name,
-            "%02x:%02x:%02x:%02x:%02x:%02x port-%u",
-            m[0],
-            m[1],
-            m[2],
-            m[3],
-            m[4],
-            m[5],
-            last->port);
-        t.is_used = at < last->left_at;
+    if (t.last != NULL && at < promised) {
+        (void)name_of(t.last, t.name);
+        t.is_used = at < t.last->left_at;
     }
     return t;
+}
+
+/* A lease counts from the request that the log has stored, even if the reply is late or lost. So
+ * @answer may name one that no ACK to another client or port has followed. */
+static bool names_request(const struct moment_asked *m, const char *answer)
+{
+    const struct ack *last = m->truth.last;
+    char name[ANSWER_MAX];
+    const bool names_last = last == NULL || strcmp(answer, name_of(last, name)) == 0;
+
+    for (const struct ack *r = m->wire->requests; r < m->wire->requests + m->wire->n_requests;
+         r++) {
+        if (r->at <= m->at && m->at < r->until + MARGIN_MS && (names_last || last->at < r->at) &&
+            ip_prefix_overlaps(r->address, m->address) && strcmp(answer, name_of(r, name)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The record of a loan keeps the rest of the lease that ran when cluster time stopped (SQL.md). */
+static bool names_recorded_loan(const struct moment_asked *m, const char *answer)
+{
+    const struct ack *last = m->truth.last;
+    char name[ANSWER_MAX];
+
+    for (const int64_t *at = returns; last != NULL && at < returns + n_returns; at++) {
+        if (last->is_loan && last->at < *at + ELECTION_MS && *at < last->until &&
+            m->at < *at + ELECTION_MS + m->wire->lease_ms) {
+            return strcmp(answer, name_of(last, name)) == 0;
+        }
+    }
+    return false;
+}
+
+static void expect_right(
+    struct world *w, const struct moment_asked *m, const char *source, const char *answer)
+{
+    char address[IP_TEXT_MAX];
+
+    if (strcmp(answer, m->truth.name) != 0 &&
+        (m->truth.is_used ||
+         (answer[0] != '\0' && !names_request(m, answer) && !names_recorded_loan(m, answer)))) {
+        world_fail(
+            w,
+            "for %s at %lld %s names '%s', and the wire '%s'",
+            ip_format(m->address.network, address),
+            (long long)m->at,
+            source,
+            answer,
+            m->truth.name);
+    }
 }
 
 static void skip_columns(void *data, unsigned n, const char *const *names)
@@ -313,16 +458,21 @@ static bool keep_cell(void *data, unsigned n, const struct query_cell *cells)
     return true;
 }
 
-static void ask(struct world *w, const struct node *n, const char *sql, char answer[ANSWER_MAX])
+static void run(struct world *w, const struct node *n, const char *sql, struct query_sink sink)
 {
-    static const struct query_limits limits = { .rows = 1, .ms = UINT32_MAX };
-    const struct query_sink sink = { answer, skip_columns, keep_cell };
+    static const struct query_limits limits = { .rows = ROWS_MAX, .ms = UINT32_MAX };
     char error[QUERY_ERROR_MAX] = "";
 
-    answer[0] = '\0';
+    sink.columns = skip_columns;
     if (query_run(n->path, sql, &limits, &sink, error) != 0) {
         world_fail(w, "a query fails: %s", error);
     }
+}
+
+static void ask(struct world *w, const struct node *n, const char *sql, char answer[ANSWER_MAX])
+{
+    answer[0] = '\0';
+    run(w, n, sql, (struct query_sink){ .data = answer, .row = keep_cell });
 }
 
 /* Returns the malloc()ed query for the rows of @address at the wall time @at. */
@@ -353,20 +503,18 @@ static char *by_who(const char *address, bool is_ipv6, int64_t at)
     return history_sql(&wanted, family);
 }
 
-struct moment_asked {
-    const struct node *node;
-    struct ip_prefix address;
-    int64_t at;
-    struct truth truth;
-};
+/* Only the survivor has lent while it was alone, so its clock counts. */
+static int64_t wall_ms(struct world *w)
+{
+    return machine_wall(w, survivor).ms - w->queue.now;
+}
 
-/* Returns whether the answer names a client. Only the survivor has lent while it was alone. */
+/* Returns whether the answer names a client. */
 static bool check_answer(struct world *w, const struct moment_asked *m, question *by)
 {
     const bool is_ipv6 = ip_is6(m->address.network);
-    const int64_t wall = machine_wall(w, survivor).ms - w->queue.now + m->at;
     char address[IP_TEXT_MAX], answer[ANSWER_MAX];
-    char *rows = by(ip_format(m->address.network, address), is_ipv6, wall);
+    char *rows = by(ip_format(m->address.network, address), is_ipv6, wall_ms(w) + m->at);
     char *sql = NULL;
 
     require(
@@ -379,17 +527,7 @@ static bool check_answer(struct world *w, const struct moment_asked *m, question
     ask(w, m->node, sql, answer);
     free(rows);
     free(sql);
-    if (strcmp(answer, m->truth.name) != 0 && (m->truth.is_used || answer[0] != '\0')) {
-        world_fail(
-            w,
-            "for %s at %lld (wall time %lld) %s names '%s', and the wire '%s'",
-            address,
-            (long long)m->at,
-            (long long)wall,
-            by == by_who ? "who" : "SQL",
-            answer,
-            m->truth.name);
-    }
+    expect_right(w, m, by == by_who ? "who" : "SQL", answer);
     return answer[0] != '\0';
 }
 
@@ -397,7 +535,7 @@ static bool check_answer(struct world *w, const struct moment_asked *m, question
 static void check_wire(struct world *w, const struct wire *wire, const char *family)
 {
     unsigned n_named = 0, n_alone = 0;
-    struct moment_asked m = { .node = NULL };
+    struct moment_asked m = { .wire = wire };
 
     require(wire->n_acks > 0);
     for (unsigned n = 0; n < QUESTIONS;) {
@@ -434,6 +572,82 @@ static void check_wire(struct world *w, const struct wire *wire, const char *fam
         n_alone);
 }
 
+/* ---- every change, since random moments seldom meet a fault that lasts for minutes */
+
+/* The rows of one family, in true time. Asking SQL for each moment would take too long. */
+struct rows {
+    int64_t wall_ms;
+    unsigned n;
+
+    struct row {
+        struct ip address;
+        char name[ANSWER_MAX];
+        int64_t from, until;
+    } at[ROWS_MAX];
+};
+
+static bool keep_row(void *data, unsigned n, const struct query_cell *cells)
+{
+    struct rows *rows = data;
+    struct row *r = &rows->at[rows->n++];
+
+    require(n == 4 && rows->n < ROWS_MAX && ip_parse(cells[0].text, &r->address));
+    (void)snprintf(r->name, sizeof r->name, "%s", cells[1].text);
+    r->from = strtoll(cells[2].text, NULL, 10) - rows->wall_ms;
+    r->until = strtoll(cells[3].text, NULL, 10) - rows->wall_ms;
+    return true;
+}
+
+static void check_after(
+    struct world *w,
+    const struct wire *wire,
+    const struct rows *rows,
+    struct ip address,
+    int64_t at)
+{
+    struct moment_asked m = { .wire = wire,
+                              .address = ip_prefix_of(address, ip_is6(address) ? IP6_BITS : 32),
+                              .at = at + MARGIN_MS };
+    const char *answer = "";
+
+    m.truth = truth_of(wire, m.address, m.at);
+    if (m.truth.is_near || m.at > w->run_ms) {
+        return;
+    }
+    for (const struct row *r = rows->at; r < rows->at + rows->n; r++) {
+        if (r->from <= m.at && m.at < r->until && ip_equal(r->address, address)) {
+            answer = answer[0] == '\0' || strcmp(answer, r->name) == 0 ? r->name : "two";
+        }
+    }
+    expect_right(w, &m, "the history", answer);
+}
+
+/* A wrong answer begins where the wire or the history changes. */
+static void check_changes(struct world *w, const struct wire *wire, bool is_ipv6)
+{
+    static struct rows rows;
+    char sql[2 * ANSWER_MAX];
+
+    (void)snprintf(
+        sql,
+        sizeof sql,
+        "SELECT address, hw_address || ' ' || coalesce(%s, ''), started_at_ms, "
+        "coalesce(ended_at_ms, expires_at_ms) FROM %s",
+        is_ipv6 ? "interface_id" : "circuit_id",
+        is_ipv6 ? "history6" : "history");
+    rows.n = 0;
+    rows.wall_ms = wall_ms(w);
+    run(w, w->nodes[survivor], sql, (struct query_sink){ .data = &rows, .row = keep_row });
+    for (const struct row *r = rows.at; r < rows.at + rows.n; r++) {
+        check_after(w, wire, &rows, r->address, r->from);
+        check_after(w, wire, &rows, r->address, r->until);
+    }
+    for (const struct ack *a = wire->acks; a < wire->acks + wire->n_acks; a++) {
+        check_after(w, wire, &rows, a->address.network, a->at);
+        check_after(w, wire, &rows, a->address.network, a->until);
+    }
+}
+
 void week_check(struct world *w)
 {
     char n_gaps[ANSWER_MAX];
@@ -445,8 +659,10 @@ void week_check(struct world *w)
         require(store_commit(node_own_store(w->nodes[i])) == 0);
     }
     check_wire(w, &wire4, "IPv4");
+    check_changes(w, &wire4, false);
     if (check6_is_on()) {
         check_wire(w, &wire6, "IPv6");
+        check_changes(w, &wire6, true);
     }
     ask(w, w->nodes[1], "SELECT count(*) FROM history_gaps WHERE reason = 'unrecorded'", n_gaps);
     (void)printf("week: %s gaps\n", n_gaps);
