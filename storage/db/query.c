@@ -525,7 +525,9 @@ int query_run(
                        .overlay = limits->overlay,
                        .deadline_ms = monotonic_ms() + limits->ms,
                        .error = error };
-    const unsigned memory_max = memory_limit(QUERY_MEMORY_MAX, MEMORY_FOR_QUERY);
+    const unsigned memory_max = memory_limit(
+        limits->has_own_process ? QUERY_OWN_PROCESS_MEMORY_MAX : QUERY_MEMORY_MAX,
+        MEMORY_FOR_QUERY);
     int r = 0;
 
     error[0] = '\0';

@@ -13,10 +13,14 @@
  */
 enum { QUERY_MEMORY_MAX = 64 * 1024 * 1024 }; /* counting a million leases by node takes 45 MB */
 
+/* A join with a million history rows takes up to 250 MB. */
+enum { QUERY_OWN_PROCESS_MEMORY_MAX = 512 * 1024 * 1024 };
+
 struct query_limits {
     uint32_t rows;
     uint32_t ms;
-    const char *overlay; /* rows that it sees instead of stored ones (overlay.h), or NULL */
+    const char *overlay;  /* rows that it sees instead of stored ones (overlay.h), or NULL */
+    bool has_own_process; /* so that a lack of memory cannot end the server */
 };
 
 /* One cell of a result row. `text` is NULL for SQL NULL. `is_number` marks an INTEGER or REAL. */

@@ -65,6 +65,7 @@ int sql_process_main(void)
     char *overlay = read_text(request.n_overlay);
 
     request.limits.overlay = overlay;
+    request.limits.has_own_process = true;
     if (sql != NULL && (overlay != NULL || request.n_overlay == 0)) {
         response.outcome =
             rows_run(request.database, sql, &request.limits, ROWS_AS_ARRAYS, &response.rows);

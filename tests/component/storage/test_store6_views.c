@@ -195,20 +195,29 @@ TEST(the_address_key_is_not_for_who_may_only_ask_sql)
         query_run(
             v6_path(),
             "SELECT * FROM identity",
-            &(struct query_limits){ 10, 60000, NULL },
+            &(struct query_limits){ .rows = 10, .ms = 60000 },
             &sink,
             error),
         0);
     assert_int_equal(n, 3); /* of four */
     for (unsigned i = 0; i < sizeof joins / sizeof *joins; i++) {
         assert_int_equal(
-            query_run(v6_path(), joins[i], &(struct query_limits){ 10, 60000, NULL }, &sink, error),
+            query_run(
+                v6_path(),
+                joins[i],
+                &(struct query_limits){ .rows = 10, .ms = 60000 },
+                &sink,
+                error),
             QUERY_REFUSED);
     }
     for (unsigned i = 0; i < sizeof innocent / sizeof *innocent; i++) {
         assert_int_equal(
             query_run(
-                v6_path(), innocent[i], &(struct query_limits){ 10, 60000, NULL }, &sink, error),
+                v6_path(),
+                innocent[i],
+                &(struct query_limits){ .rows = 10, .ms = 60000 },
+                &sink,
+                error),
             0);
     }
 }
