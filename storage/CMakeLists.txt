@@ -106,6 +106,7 @@ add_library(store STATIC
   db/seal.c
   db/settings_store.c
   db/space.c
+  db/text_columns.c
   db/wal_length.c
   db/write_lock.c
   state/account_state.c

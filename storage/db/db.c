@@ -10,6 +10,7 @@
 #include "storage/db/db_private.h"
 #include "storage/db/schema.h"
 #include "storage/db/seal.h"
+#include "storage/db/text_columns.h"
 #include "storage/lease/lease.h"
 
 static const char *const sql_of[] = {
@@ -36,7 +37,8 @@ static bool takes(sqlite3 *sqlite, const char *sql)
 static bool takes_our_sql(void)
 {
     sqlite3 *empty = NULL;
-    bool ret = sqlite3_open(":memory:", &empty) == SQLITE_OK && seal_register(empty) == SQLITE_OK;
+    bool ret = sqlite3_open(":memory:", &empty) == SQLITE_OK && seal_register(empty) == SQLITE_OK &&
+               text_columns_register(empty) == SQLITE_OK;
 
     for (unsigned i = 0; ret && i < schema_n_files; i++) {
         ret = sqlite3_exec(empty, schema_files[i], NULL, NULL, NULL) == SQLITE_OK;

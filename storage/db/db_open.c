@@ -11,6 +11,7 @@
 #include "storage/db/query_heap.h"
 #include "storage/db/same_owner.h"
 #include "storage/db/seal.h"
+#include "storage/db/text_columns.h"
 #include "storage/disk_budget.h"
 
 /* Opens and closes an SQLite connection, and sets the pragmas of each mode. */
@@ -191,6 +192,7 @@ int db_open(struct db **ret_db, const char *path, enum db_mode mode)
         mode == DB_MEMORY ? ":memory:" : path, &db->sqlite, flags | SQLITE_OPEN_NOMUTEX, NULL);
 
     code = code == SQLITE_OK ? seal_register(db->sqlite) : code;
+    code = code == SQLITE_OK ? text_columns_register(db->sqlite) : code;
     r = code == SQLITE_OK ? begin(db, path, mode) : db_failed(db, code, "open");
     if (r != 0) {
         r = open_outcome(db, r);

@@ -58,9 +58,12 @@ static const char unions_sql[] =
 
 void overlay_add_lease(FILE *out, const struct lease *l, uint32_t slot)
 {
+    char address[IP4_TEXT_MAX];
+    char mac[3 * HW_ADDRESS_MAX];
+
     (void)fputs(
         "INSERT INTO loan (state, slot, address, subnet_id, server_id, relay, hw_type, hw_address, "
-        "client_key, circuit_id, remote_id",
+        "client_key, circuit_id, remote_id, address_text, hw_address_text",
         out);
     (void)fputs(LEASE_ATTRIBUTE_MAP(NAME, NAME, NAME), out);
     (void)fprintf(out, PERIOD_COLUMNS ") VALUES ('%s'", lease_state_name(l->state));
@@ -74,6 +77,11 @@ void overlay_add_lease(FILE *out, const struct lease *l, uint32_t slot)
     put_bytes(out, l->client_key);
     put_bytes(out, lease_store_circuit_id(l));
     put_bytes(out, lease_store_remote_id(l));
+    (void)fprintf(
+        out,
+        ",'%s',nullif('%s','')",
+        ip4_format(l->address, address),
+        bytes_format_hex(l->hw_address, ':', mac, sizeof mac));
 #define PUT_BYTES(member, ...)  put_bytes(out, l->member);
 #define PUT_NUMBER(member, ...) put_number(out, l->member);
     LEASE_ATTRIBUTE_MAP(PUT_BYTES, PUT_BYTES, PUT_NUMBER)

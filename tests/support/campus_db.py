@@ -3,6 +3,8 @@ import pathlib
 import re
 import sqlite3
 
+import empty_db
+
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 NOW_MS = 1772452800000  # of tests/samples/leases.sql
 SPREAD_PRIME = 7368787
@@ -15,19 +17,22 @@ ROWS = (
     (":leases / 100", "INSERT INTO pool SELECT n + 10, 167772160 + n * 256, 167772170 + n * 256, 167772409 + n * 256"),
     ("1", "INSERT INTO subnet6 SELECT 0, x'00', x'ff', '2001:db8::/32', 10"),
     (":leases", """INSERT INTO lease (address, state, subnet_id, client_key, hw_type, hw_address, started_at_ms, renewed_at_ms,
-        expires_at_ms, held_until_ms, node, server_id, relay, hostname, vendor_class, circuit_id, remote_id)
+        expires_at_ms, held_until_ms, node, server_id, relay, hostname, vendor_class, circuit_id, remote_id,
+        address_text, hw_address_text)
     SELECT address(n), iif(n % 20 = 19, 'expired', iif(n % 1000 = 1, 'declined', 'bound')), address(n) & -256,
         key(iif(n % 100 = 50, n - 1, n)), 1, mac(iif(n % 100 = 50, n - 1, n)), :now - n % 86400 * 1000, :now - n % 600 * 1000,
         :now + iif(n % 20 = 19, -86400000 * (n % 30), 1800000 + n % 1800 * 1000),
         :now + iif(n % 20 = 19, -86400000 * (n % 30), 1800000 + n % 1800 * 1000), 1 + n % 3, 167772161, (address(n) & -256) + 1,
-        CAST('host-' || n AS BLOB), vendor(n), CAST('Gi1/0/' || (n % 48) AS BLOB), CAST('switch-' || (n / 48) AS BLOB)"""),
+        CAST('host-' || n AS BLOB), vendor(n), CAST('Gi1/0/' || (n % 48) AS BLOB), CAST('switch-' || (n / 48) AS BLOB),
+        ip_text(address(n)), mac_text(mac(iif(n % 100 = 50, n - 1, n)))"""),
     (":ended", """INSERT INTO lease_history (address, client_key, hw_type, hw_address, hostname, circuit_id, remote_id, node,
-        started_at_ms, renewed_at_ms, ended_at_ms, reason)
+        started_at_ms, renewed_at_ms, ended_at_ms, reason, address_text, hw_address_text)
     SELECT address(n + n / :leases + 1), key(n % :leases), 1, mac(n % :leases), CAST('host-' || (n % :leases) AS BLOB),
         CAST('Gi1/0/' || (n % :leases % 48) AS BLOB), CAST('switch-' || (n % :leases / 48) AS BLOB), 1 + n % 3,
         :now - (31 - n * 30 / :ended) * 86400000, :now - (30 - n * 30 / :ended) * 86400000,
         :now - (28 - n * 27 / :ended) * 86400000,
-        iif(n % 1000 = 7, 'declined', iif(n % 3, 'expired', 'released'))"""),
+        iif(n % 1000 = 7, 'declined', iif(n % 3, 'expired', 'released')),
+        ip_text(address(n + n / :leases + 1)), mac_text(mac(n % :leases))"""),
     (":leases / 4", """INSERT INTO lease6 (id, address, length, state, iaid, started_at_ms, renewed_at_ms, expires_at_ms,
         held_until_ms, node, hw_type, hw_source, duid, hw_address, network, address_n)
     SELECT n + 1, printf('2001:db8:%x:%x::', 1 + n / 65535, 1 + n % 65535), iif(n % 10, 128, 64), 1, 1, :now - 3600000, :now,
@@ -56,21 +61,21 @@ def mac(n: int) -> bytes:
     return bytes([0, 0x11, 0x22 + n % 40]) + (n * SPREAD_PRIME % (1 << 24)).to_bytes(3, "big")
 
 
-def create(database: sqlite3.Connection) -> None:
+def create(path: str | pathlib.Path) -> sqlite3.Connection:
     """Makes the tables and views, with the sample office but without its leases."""
-    for step in sorted((SOURCE / "storage/db/schema").glob("*.sql")):
-        database.executescript(step.read_text())
+    database = empty_db.create(SOURCE, path)
     database.executescript((SOURCE / "tests/samples/leases.sql").read_text())
     database.executescript("DELETE FROM lease; DELETE FROM lease_history")
+    return database
 
 
-def fill(database: sqlite3.Connection, leases: int, ended: int) -> None:
+def fill(path: str | pathlib.Path, leases: int, ended: int) -> sqlite3.Connection:
     """Makes a campus with @leases leases and @ended rows of history. Clients come in no order of addresses."""
     def address(n: int) -> int:
         network, host = divmod(n * SPREAD_PRIME % leases, 100)
         return 0x0a000000 + network * 256 + 10 + host
 
-    create(database)
+    database = create(path)
     database.create_function("address", 1, address)
     database.create_function("vendor", 1, lambda n: VENDORS[n * 7 % 23 % len(VENDORS)])
     database.create_function("mac", 1, mac)
@@ -79,3 +84,4 @@ def fill(database: sqlite3.Connection, leases: int, ended: int) -> None:
         database.execute(f"WITH RECURSIVE number (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM number WHERE n + 1 < {count}) "
                          f"{insert} FROM number", {"leases": leases, "ended": ended, "now": NOW_MS})
     database.commit()
+    return database

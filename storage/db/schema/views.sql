@@ -1,17 +1,17 @@
 -- The views, the interface for people and programs. A program that finds a database of an older version makes them anew.
 --
--- Addresses are dotted text, hardware addresses colon hex, client ids hex. Times are ISO 8601 in
+-- Addresses are dotted text, MAC addresses colon hex, client ids hex. Times are ISO 8601 in
 -- UTC, with the same in milliseconds since 1970 in a column that ends in _ms; "never" there is NULL.
 -- The tables have cluster time, which never jumps, and `wall` has its offset to wall time. Text that
 -- came from a client is shown as it is when it is printable ASCII, as 0x and hex otherwise. Only SQLite's own functions are used, so that any client of
 -- the database can read them.
 --
--- For speed, printf() stands for many ||, hardware addresses are made of their octets and not of their hex, and
+-- For speed, printf() stands for many ||, MAC addresses are made of their octets and not of their hex, and
 -- networks and subnets are looked up only if the query selects them.
 --
--- A join is fast only if SQLite can make an index of one side (tests/lint/check_joins). Large tables have virtual columns
+-- A join is fast only if SQLite can make an index of one side (tests/lint/check_joins). Large tables have columns of text
 -- for that (*_text_columns.sql). Small views are DISTINCT, so that their rows are computed once and can be indexed. The
--- remaining views join `meta` to no effect: a view with a join is computed once when it is the right side of a LEFT JOIN.
+-- remaining views join `meta` to no effect: a query with a join is computed once when it is the right side of a LEFT JOIN.
 DROP VIEW IF EXISTS leases;
 DROP VIEW IF EXISTS active_leases;
 DROP VIEW IF EXISTS history;
@@ -36,12 +36,15 @@ DROP VIEW IF EXISTS cluster;
 -- Every row, also those that only remember their last client.
 CREATE VIEW leases AS
 SELECT
-    l.virtual_address AS address,
-    (SELECT n.name FROM subnet AS s JOIN network AS n ON n.id = s.network_id WHERE s.id = l.subnet_now) AS network,
-    (SELECT printf('%d.%d.%d.%d/%d', s.id >> 24, s.id >> 16 & 255, s.id >> 8 & 255, s.id & 255, s.prefix_length)
-        FROM subnet AS s WHERE s.id = l.subnet_now) AS subnet, -- NULL when it has left the settings
+    l.address_text AS address,
+    (SELECT (SELECT n.name FROM network AS n WHERE n.id = s.network_id
+            AND l.address >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length))
+        FROM subnet AS s WHERE s.id <= l.address ORDER BY s.id DESC LIMIT 1) AS network,
+    (SELECT iif(l.address >> (32 - s.prefix_length) = s.id >> (32 - s.prefix_length),
+            printf('%d.%d.%d.%d/%d', s.id >> 24, s.id >> 16 & 255, s.id >> 8 & 255, s.id & 255, s.prefix_length), NULL)
+        FROM subnet AS s WHERE s.id <= l.address ORDER BY s.id DESC LIMIT 1) AS subnet, -- NULL when it has left the settings
     +l.state AS state, -- no bare column: for a join SQLite would first make an index of it
-    l.virtual_hw_address AS hw_address,
+    l.hw_address_text AS hw_address,
     l.hw_type,
     l.virtual_client_id AS client_id,
     iif(instr(l.hostname, x'00') OR CAST(l.hostname AS TEXT) GLOB '*[^ -~]*',
@@ -94,18 +97,15 @@ WHERE state = 'bound'
 -- Who had an address from when to when (storage/state/history.h). Running leases have no end and no reason. The row of a
 -- lease stays bound until its hold ends.
 -- Below feature level 8 a lease that has run out stays open until its hold ends, as its stored row will.
+--
+-- For a LEFT JOIN, SQLite copies all rows of the subquery that joins `meta`, which therefore formats only the texts by which
+-- people join. Older rows have no stored text. A + removes a column's affinity: if the parts of the union differ in one, SQLite
+-- copies all rows for a plain JOIN too.
 CREATE VIEW history AS
 SELECT
-    printf('%d.%d.%d.%d', h.address >> 24, h.address >> 16 & 255, h.address >> 8 & 255, h.address & 255) AS address,
-    iif(length(h.hw_address) = 6, -- Ethernet: a third of the work
-        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(h.hw_address), hex(substr(h.hw_address, 2)),
-            hex(substr(h.hw_address, 3)), hex(substr(h.hw_address, 4)), hex(substr(h.hw_address, 5)), hex(substr(h.hw_address, 6)))),
-        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            hex(h.hw_address), hex(substr(h.hw_address, 2)), hex(substr(h.hw_address, 3)), hex(substr(h.hw_address, 4)), hex(substr(h.hw_address, 5)),
-            hex(substr(h.hw_address, 6)), hex(substr(h.hw_address, 7)), hex(substr(h.hw_address, 8)), hex(substr(h.hw_address, 9)),
-            hex(substr(h.hw_address, 10)), hex(substr(h.hw_address, 11)), hex(substr(h.hw_address, 12)), hex(substr(h.hw_address, 13)),
-            hex(substr(h.hw_address, 14)), hex(substr(h.hw_address, 15)), hex(substr(h.hw_address, 16)))), ':'), '')) AS hw_address,
-    lower(hex(h.client_key)) AS client_id,
+    h.shown_address AS address,
+    h.shown_hw_address AS hw_address,
+    h.client_id,
     iif(instr(h.hostname, x'00') OR CAST(h.hostname AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(h.hostname)), CAST(h.hostname AS TEXT)) AS hostname,
     iif(instr(h.circuit_id, x'00') OR CAST(h.circuit_id AS TEXT) GLOB '*[^ -~]*',
@@ -131,13 +131,26 @@ FROM (SELECT *,
     min(max(renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
         coalesce(from_ms, 0)), coalesce(until_ms, 0x7fffffffffffffff)) AS renewed_at_wall,
     coalesce(until_ms, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS ended_at_wall
+FROM (SELECT address, client_key, hw_address, hostname, circuit_id, remote_id, u.node, started_at_ms, renewed_at_ms, ended_at_ms,
+    reason, from_ms, until_ms, expires_at_wall,
+    coalesce(address_text, printf('%d.%d.%d.%d', address >> 24, address >> 16 & 255, address >> 8 & 255, address & 255)) AS shown_address,
+    coalesce(hw_address_text, iif(length(hw_address) = 6,
+        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
+            hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
+        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+            hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
+            hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
+            hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
+            hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), ''))) AS shown_hw_address,
+    lower(hex(client_key)) AS client_id
 FROM (
-    SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
-        renewed_at_ms, hw_address, ended_at_ms, coalesce(cause, reason) AS reason, from_ms, until_ms, NULL AS expires_at_wall
+    SELECT address, address_text, hw_address_text, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
+        renewed_at_ms, hw_address, +ended_at_ms AS ended_at_ms, coalesce(cause, reason) AS reason, from_ms, +until_ms AS until_ms,
+        NULL AS expires_at_wall
     FROM lease_history
     WHERE address6 IS NULL
     UNION ALL
-    SELECT address, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
+    SELECT address, address_text, hw_address_text, client_key, hostname, circuit_id, remote_id, node, started_at_ms,
         renewed_at_ms, hw_address, NULL,
         iif(expiry <= (SELECT cluster_time_ms FROM cluster WHERE feature_level >= 8), iif(state = 'bound', 'expired', 'revoked'), NULL),
         (SELECT s.since_ms FROM history_since AS s WHERE s.address = CAST(l.address AS TEXT)),
@@ -151,8 +164,7 @@ FROM (
     WHERE (state = 'bound' OR state = 'revoked')
         AND NOT EXISTS (SELECT 1 FROM history_since AS s -- nothing is left of it
             WHERE s.address = CAST(l.address AS TEXT) AND s.since_ms >= expiry)
-)) AS h
-LEFT JOIN meta ON meta.rowid = 0;
+) AS u LEFT JOIN meta ON meta.rowid = 0)) AS h;
 
 -- The times of which the history may lack leases. Rows are deleted only among the oldest 4096 (THIN_MAX), in the order of
 -- ended_at_ms, so all is there after the row that follows the last hole.
@@ -268,7 +280,7 @@ FROM (
 CREATE VIEW blocks AS
 SELECT DISTINCT * FROM block_rows;
 
--- Operators' labels of clients, by client identifier or hardware address.
+-- Operators' labels of clients, by client identifier or MAC address.
 CREATE VIEW label_rows AS
 SELECT
     l.kind,
@@ -296,7 +308,7 @@ SELECT
     CAST(d.label AS TEXT) AS name,
     CAST(d.zone AS TEXT) AS zone,
     coalesce(d.address6, printf('%d.%d.%d.%d', d.n >> 24, d.n >> 16 & 255, d.n >> 8 & 255, d.n & 255)) AS address,
-    CASE substr(d.machine, 1, 1) -- a hardware address, or a client identifier or DUID
+    CASE substr(d.machine, 1, 1) -- a MAC address, or a client identifier or DUID
         WHEN x'00' THEN rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
             d.hex, substr(d.hex, 3), substr(d.hex, 5), substr(d.hex, 7), substr(d.hex, 9), substr(d.hex, 11), substr(d.hex, 13), substr(d.hex, 15),
             substr(d.hex, 17), substr(d.hex, 19), substr(d.hex, 21), substr(d.hex, 23), substr(d.hex, 25), substr(d.hex, 27), substr(d.hex, 29),
@@ -366,7 +378,7 @@ FROM (
 -- The IPv4 addresses that are held for a node to lend without quorum.
 CREATE VIEW spare_addresses AS
 SELECT
-    virtual_address AS address,
+    address_text AS address,
     nullif(node, 0) AS node,
     iif(hold & 1, 'open', 'closed') AS hold,
     address AS address_n

@@ -74,21 +74,16 @@ FROM leases6
 WHERE state = 'bound'
     AND coalesce(expires_at_ms > (SELECT cluster_time_ms FROM cluster), 1);
 
--- Leases and registrations, ended and current.
+-- Leases and registrations, ended and current. It has the layers of `history`.
 CREATE VIEW address_history6 AS
 SELECT
     h.address,
     h.prefix_length,
     CASE WHEN h.iaid IS NULL THEN 'registered' WHEN h.prefix_length = 128 THEN 'address' ELSE 'prefix' END AS kind,
     h.network,
-    lower(hex(h.duid)) AS duid,
+    h.shown_duid AS duid,
     h.iaid,
-    iif(length(h.hw_hex) = 12, -- Ethernet: a third of the work
-        printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', h.hw_hex, substr(h.hw_hex, 3), substr(h.hw_hex, 5), substr(h.hw_hex, 7), substr(h.hw_hex, 9), substr(h.hw_hex, 11)),
-        nullif(rtrim(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
-            h.hw_hex, substr(h.hw_hex, 3), substr(h.hw_hex, 5), substr(h.hw_hex, 7), substr(h.hw_hex, 9), substr(h.hw_hex, 11),
-            substr(h.hw_hex, 13), substr(h.hw_hex, 15), substr(h.hw_hex, 17), substr(h.hw_hex, 19), substr(h.hw_hex, 21),
-            substr(h.hw_hex, 23), substr(h.hw_hex, 25), substr(h.hw_hex, 27), substr(h.hw_hex, 29), substr(h.hw_hex, 31)), ':'), '')) AS hw_address,
+    h.shown_hw_address AS hw_address,
     iif(instr(h.hostname, x'00') OR CAST(h.hostname AS TEXT) GLOB '*[^ -~]*',
         '0x' || lower(hex(h.hostname)), CAST(h.hostname AS TEXT)) AS hostname,
     iif(instr(h.interface_id, x'00') OR CAST(h.interface_id AS TEXT) GLOB '*[^ -~]*',
@@ -108,15 +103,25 @@ SELECT
         ORDER BY b.kind DESC LIMIT 1) AS label,
     strftime('%Y-%m-%dT%H:%M:%fZ', h.expires_at_wall / 1000.0, 'unixepoch') AS expires_at,
     h.expires_at_wall AS expires_at_ms
-FROM (SELECT *, lower(hex(hw_address)) AS hw_hex,
+FROM (SELECT *,
     coalesce(from_ms, started_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= started_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS started_at_wall,
     min(max(renewed_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
         coalesce(from_ms, 0)), coalesce(until_ms, 0x7fffffffffffffff)) AS renewed_at_wall,
     coalesce(until_ms, ended_at_ms + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= ended_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)) AS ended_at_wall
+FROM (SELECT u.*,
+    coalesce(hw_address_text, iif(length(hw_address) = 6,
+        lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%s', hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)),
+            hex(substr(hw_address, 4)), hex(substr(hw_address, 5)), hex(substr(hw_address, 6)))),
+        nullif(rtrim(lower(printf('%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s:%.2s',
+            hex(hw_address), hex(substr(hw_address, 2)), hex(substr(hw_address, 3)), hex(substr(hw_address, 4)),
+            hex(substr(hw_address, 5)), hex(substr(hw_address, 6)), hex(substr(hw_address, 7)), hex(substr(hw_address, 8)),
+            hex(substr(hw_address, 9)), hex(substr(hw_address, 10)), hex(substr(hw_address, 11)), hex(substr(hw_address, 12)),
+            hex(substr(hw_address, 13)), hex(substr(hw_address, 14)), hex(substr(hw_address, 15)), hex(substr(hw_address, 16)))), ':'), ''))) AS shown_hw_address,
+    lower(hex(duid)) AS shown_duid
 FROM (
     SELECT address6 AS address, prefix_length, network, client_key AS duid, iaid, hw_address, hostname, circuit_id AS interface_id,
         remote_id, node, started_at_ms, renewed_at_ms, ended_at_ms, coalesce(cause, reason) AS reason, from_ms, until_ms,
-        NULL AS expires_at_wall
+        NULL AS expires_at_wall, hw_address_text
     FROM lease_history
     WHERE address6 IS NOT NULL
     UNION ALL
@@ -125,7 +130,7 @@ FROM (
         iif(expiry <= (SELECT cluster_time_ms FROM cluster WHERE feature_level >= 8), iif(state = 1, 'expired', 'revoked'), NULL),
         (SELECT s.since_ms FROM history_since AS s WHERE s.address = l.address),
         iif(expiry <= (SELECT cluster_time_ms FROM cluster WHERE feature_level >= 8), expiry, NULL),
-        iif(expiry > (SELECT cluster_time_ms FROM cluster), expiry, NULL)
+        iif(expiry > (SELECT cluster_time_ms FROM cluster), expiry, NULL), NULL
     FROM (SELECT *, -- as in `history`
         nullif(expires_at_ms, 0x7fffffffffffffff) + coalesce(iif(renewed_at_ms < (SELECT max(since_ms) FROM wall),
             min(coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= renewed_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
@@ -136,10 +141,10 @@ FROM (
     UNION ALL
     SELECT address, 128, CAST(network AS TEXT), duid, NULL, hw_address, hostname, interface_id,
         nullif(substr(remote_id, 5), x''), node, started_at_ms, renewed_at_ms, NULL, NULL, NULL, NULL,
-        nullif(expires_at_ms, 0x7fffffffffffffff) + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0)
+        nullif(expires_at_ms, 0x7fffffffffffffff) + coalesce((SELECT w.offset_ms FROM wall AS w WHERE w.since_ms <= expires_at_ms ORDER BY w.since_ms DESC LIMIT 1), 0),
+        NULL
     FROM registration
-)) AS h
-LEFT JOIN meta ON meta.rowid = 0;
+) AS u LEFT JOIN meta ON meta.rowid = 0)) AS h;
 
 CREATE VIEW history6 AS
 SELECT *
@@ -270,7 +275,7 @@ SELECT 6, address, prefix_length, kind, network, hw_address, duid, hostname, dns
     started_at, renewed_at, expires_at, held_until, node, started_at_ms, renewed_at_ms, expires_at_ms, held_until_ms
 FROM leases6;
 
--- A row for each hardware address that has an active lease. Lists have a space between their items.
+-- A row for each MAC address that has an active lease. Lists have a space between their items.
 CREATE VIEW machines AS
 SELECT
     hw_address,
@@ -289,7 +294,7 @@ FROM ( -- not `addresses`, of which SQLite would compute every column
     UNION ALL
     SELECT 6, address, prefix_length, kind, network, hw_address, duid, hostname, dns_name, renewed_at_ms
     FROM active_leases6
-    LIMIT -1 -- keeps the condition out, which would format each hardware address twice
+    LIMIT -1 -- keeps the condition out, which would format each MAC address twice
 )
 WHERE hw_address IS NOT NULL
 GROUP BY hw_address

@@ -26,6 +26,7 @@ static const char fill_sql[] =
     "started_at_ms, renewed_at_ms, node, server_id, relay) "
     "SELECT n, 'bound', 0, CAST(n AS BLOB), 1, CAST(printf('%06d', n) AS BLOB), "
     "CAST(printf('host-%04d', n) AS BLOB), 9, 9, 1, 0, 0 FROM number;"
+    "UPDATE lease SET address_text = ip_text(address), hw_address_text = mac_text(hw_address);"
     "INSERT INTO lease_history (address, client_key, hw_type, hw_address, hostname, node, "
     "started_at_ms, renewed_at_ms, ended_at_ms, reason) "
     "SELECT address + 1, client_key, 1, hw_address, hostname, 1, 1, 1, 2, 'expired' FROM lease";

@@ -225,6 +225,9 @@ TEST(any_edit_of_what_is_replicated_is_found_at_the_next_start)
     assert_found("UPDATE lease SET client_key = x'00'");
     assert_found("UPDATE lease SET slot = 100000 WHERE slot = 1");
     assert_found("UPDATE lease SET hw_type = 300");
+    assert_found("UPDATE lease SET address_text = '10.9.9.9' WHERE slot = 1");
+    assert_found(
+        "UPDATE lease SET hw_address_text = '00' WHERE slot = (SELECT max(slot) FROM lease)");
     assert_found("UPDATE lease SET held_until_ms = expires_at_ms - 1");
     assert_found("UPDATE setting SET version = version + 1");
     assert_found("UPDATE setting SET document = x'ffff'");

@@ -89,7 +89,7 @@ TEST(only_readers_know_the_virtual_columns)
 
         assert_int_equal(db_query_integer(store->db, sql, &n), 0);
         assert_int_equal(n, 0);
-        assert_string_equal(sql_text(file_in(dir, "leases.db"), sql), "11");
+        assert_string_equal(sql_text(file_in(dir, "leases.db"), sql), "9");
         store = store_free(store);
         store = open_store(false);
     }

@@ -1,0 +1,39 @@
+#include "storage/db/text_columns.h"
+
+#include "base/bytes.h"
+#include "base/ip4.h"
+#include "storage/lease/lease.h"
+
+static void ip_text(sqlite3_context *context, int n_arguments, sqlite3_value **arguments)
+{
+    const struct ip4 address = ip4_of((uint32_t)sqlite3_value_int64(arguments[0]));
+    char text[IP4_TEXT_MAX];
+
+    (void)n_arguments;
+    sqlite3_result_text(context, ip4_format(address, text), -1, SQLITE_TRANSIENT);
+}
+
+static void mac_text(sqlite3_context *context, int n_arguments, sqlite3_value **arguments)
+{
+    const void *at = sqlite3_value_blob(arguments[0]); /* NULL if it is empty */
+    char text[3 * HW_ADDRESS_MAX];
+
+    (void)n_arguments;
+    if (at != NULL) {
+        const struct bytes mac = bytes_of(at, (size_t)sqlite3_value_bytes(arguments[0]));
+
+        sqlite3_result_text(
+            context, bytes_format_hex(mac, ':', text, sizeof text), -1, SQLITE_TRANSIENT);
+    }
+}
+
+int text_columns_register(sqlite3 *sqlite)
+{
+    const int flags = SQLITE_UTF8 | SQLITE_DIRECTONLY;
+    const int code =
+        sqlite3_create_function(sqlite, "ip_text", 1, flags, NULL, ip_text, NULL, NULL);
+
+    return code == SQLITE_OK
+               ? sqlite3_create_function(sqlite, "mac_text", 1, flags, NULL, mac_text, NULL, NULL)
+               : code;
+}
