@@ -108,7 +108,7 @@ set(other_log "address [0-9.]+ twice|which no majority has stored|has other rows
 caught(disk-lies "which no majority has stored|cannot start from its own log")
 caught(ack-early "which no majority has stored")
 caught(refusal-ignored "which no majority has stored" --stale)
-caught(nak-early "refuses client")
+caught(nak-early "refuses client" --stale)
 caught(fastest-clock "${lost}" --stale)
 caught(local-clock "has other rows than another node|event [0-9]+ is|differs from the leader.s|address [0-9.]+ twice")
 caught(promise-alone "address [0-9.]+ twice|which no majority has stored" --split)

@@ -12,6 +12,7 @@
 enum {
     CONTEST_S = 17,
     TRANSFER_S = 18,
+    SELECT_S = 19,
     DELAY_S = 20,
     CROSS_S = 21,
     SHORTEN_S = 28,
@@ -26,6 +27,9 @@ enum {
     LAGGING = 1, /* the node that answers first; as a follower, it forwards its commands */
     LEADER = 2,
     N_CLIENTS = 12,
+    LEAVER = N_CLIENTS + 4, /* after those of the contest */
+    HEIR = LEAVER + 1,
+    HEIR_STEP_MS = 500,
     HEADROOM_S = 60, /* the holds that the lagging node knows end during the delay */
     CLOCK_ERROR_MS = 3600000,
 };
@@ -98,6 +102,30 @@ static void delay_messages(struct world *w)
     }
 }
 
+static void reboot_heir(struct world *w, unsigned a, unsigned b)
+{
+    (void)a;
+    (void)b;
+    sides_place(w, HEIR, SIDE_BRANCH);
+    client_restart(lan_client(w->lan, HEIR), true);
+}
+
+static void select_as_heir(struct world *w, unsigned address, unsigned unused)
+{
+    sides_place(w, HEIR, SIDE_MAIN);
+    client_select(lan_client(w->lan, HEIR), ip4_of(address), lan_node_address(LEADER));
+    world_after(w, HEIR_STEP_MS, reboot_heir, 0, unused);
+}
+
+/* An address changes hands at the majority. Its new client reboots at the lagging node, before that
+ * misses its peers. */
+static void pass_address_on(struct world *w)
+{
+    world_after(w, HEIR_STEP_MS, select_as_heir, lan_client(w->lan, LEAVER)->address.value, 0);
+    sides_place(w, LEAVER, SIDE_MAIN);
+    sides_leave(w, LEAVER);
+}
+
 static void check_held(const struct world *w)
 {
     unsigned cursor = 0;
@@ -119,8 +147,11 @@ static void step(struct world *w, unsigned second, unsigned unused)
         contest(w);
     } else if (second == TRANSFER_S) {
         node_transfer(w->nodes[LEADER], LEADER);
+    } else if (second == SELECT_S) {
+        client_select(lan_client(w->lan, LEAVER), unused_address(w, 0), lan_node_address(LEADER));
     } else if (second == DELAY_S) {
         delay_messages(w);
+        pass_address_on(w);
     } else if (second == SHORTEN_S) {
         w->headroom_s = 0;
         sim_settings_want_floors(w, w->nodes[LEADER], SIM_FLOORS_ONE);
