@@ -32,6 +32,9 @@ int address_bits_reserve(struct address_bits *b, struct ip4 a)
             sizeof b->chunks[i]->has[LEASE_BLOCK_UNUSED]);
         b->made[i / 64] |= UINT64_C(1) << (i % 64);
     }
+    if (a.value >= b->end) {
+        b->end = (uint64_t)a.value + 1;
+    }
     return 0;
 }
 
@@ -121,6 +124,7 @@ void address_bits_deinit(struct address_bits *b)
         b->chunks[at >> 16] = NULL;
     }
     memset(b->made, 0, sizeof b->made);
+    b->end = 0;
 }
 
 bool address_bits_next_used(const struct address_bits *b, uint64_t *from, struct ip4 *ret_address)
@@ -135,7 +139,11 @@ bool address_bits_next_used(const struct address_bits *b, uint64_t *from, struct
             *from = (uint64_t)ret_address->value + 1;
             return true;
         }
-        *from = c == NULL ? next_chunk(b, *from) : (*from | 63) + 1;
+        if (*from >= b->end) {
+            *from = (uint64_t)UINT32_MAX + 1;
+        } else {
+            *from = c == NULL ? next_chunk(b, *from) : (*from | 63) + 1;
+        }
     }
     return false;
 }

@@ -25,6 +25,7 @@ struct address_chunk {
 struct address_bits {
     struct address_chunk *chunks[ADDRESS_CHUNKS];
     uint64_t made[ADDRESS_CHUNKS / 64]; /* a bit for each allocated chunk */
+    uint64_t end;                       /* no address from this one on was ever reserved */
 };
 
 void address_bits_deinit(struct address_bits *b);
