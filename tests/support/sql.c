@@ -1,6 +1,5 @@
 #include "support/sql.h"
 
-#include <sqlite3.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -25,27 +24,44 @@ static int add_row(void *data, int n, char **values, char **names)
     return 0;
 }
 
-static void run(const char *path, const char *sql, int flags, const char *what)
+static sqlite3 *open_with(const char *path, int flags)
 {
     sqlite3 *db = NULL;
-    char *error = NULL;
 
     require(sqlite3_open_v2(path, &db, flags, NULL) == SQLITE_OK);
+    return db;
+}
+
+sqlite3 *sql_connect(const char *path)
+{
+    return open_with(path, SQLITE_OPEN_READONLY);
+}
+
+const char *sql_text_on(sqlite3 *db, const char *sql)
+{
+    char *error = NULL;
+
     text[0] = '\0';
     if (sqlite3_exec(db, sql, add_row, NULL, &error) != SQLITE_OK) {
-        (void)fprintf(stderr, "%s: %s: %s\n", what, sql, error);
+        (void)fprintf(stderr, "%s: %s\n", sql, error);
         check_failed("require", "the statement runs", __FILE__, __LINE__, __func__);
     }
-    (void)sqlite3_close(db);
+    return text;
 }
 
 const char *sql_text(const char *path, const char *sql)
 {
-    run(path, sql, SQLITE_OPEN_READONLY, "sql_text");
+    sqlite3 *db = sql_connect(path);
+
+    (void)sql_text_on(db, sql);
+    (void)sqlite3_close(db);
     return text;
 }
 
 void sql_write(const char *path, const char *sql)
 {
-    run(path, sql, SQLITE_OPEN_READWRITE, "sql_write");
+    sqlite3 *db = open_with(path, SQLITE_OPEN_READWRITE);
+
+    (void)sql_text_on(db, sql);
+    (void)sqlite3_close(db);
 }

@@ -134,7 +134,7 @@ static bool has(const json_t *machine, const char *list)
 
 /* Checks the machine's number of leases and first appearance against SQL, unless notes may join it
  * with leases that have no MAC address. */
-static void check_machine(const json_t *machine)
+static void check_machine(sqlite3 *db, const json_t *machine)
 {
     json_t *machines = json_pack("[O]", machine);
     size_t n_leases = json_array_size(json_object_get(machine, "leases"));
@@ -158,7 +158,7 @@ static void check_machine(const json_t *machine)
         condition,
         condition);
     (void)snprintf(shown, sizeof shown, "%zu|%s", n_leases, member_text(machine, "first_seen_at"));
-    assert_string_equal(shown, sql_text(database, sql));
+    assert_string_equal(shown, sql_text_on(db, sql));
     n_lone += n_leases == 1;
     n_joined += json_object_size(json_object_get(machine, "cards")) > 1;
     n_older +=
@@ -193,6 +193,7 @@ static void check(struct lease_cache *kept, unsigned turn)
         { .id = "02:00:00:00:00:03" },
     };
     struct lease_cache *fresh = NULL;
+    sqlite3 *db = sql_connect(database);
 
     /* Stays in the one while the other is made: the table tells each change only once. */
     assert_int_equal(lease_cache_enter(kept), 0);
@@ -210,11 +211,12 @@ static void check(struct lease_cache *kept, unsigned turn)
             assert_counted(of_kept);
         }
         for (size_t k = 0; i == 0 && k < json_array_size(machines_of(of_kept)); k++) {
-            check_machine(json_array_get(machines_of(of_kept), k));
+            check_machine(db, json_array_get(machines_of(of_kept), k));
         }
         json_decref(of_kept);
         json_decref(of_fresh);
     }
+    (void)sqlite3_close(db);
     check_order(kept, (enum machine_order)(turn % MACHINES_BY_FIT), turn % 2 != 0);
     check_pools(kept);
     lease_cache_leave(fresh);

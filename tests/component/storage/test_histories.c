@@ -77,17 +77,15 @@ static void make_anew(struct run *r)
 /* What no digest covers. */
 static bool has_same_records(struct run *r)
 {
-    static const char *const tables[] = { "SELECT * FROM event", "SELECT * FROM lease_history" };
-    bool ret = true;
+    static const char tables[] = "SELECT * FROM event; SELECT * FROM lease_history";
 
     assert_int_equal(store_commit(r->goes_on), 0);
     assert_int_equal(store_commit(r->anew), 0);
-    for (unsigned i = 0; ret && i < sizeof tables / sizeof tables[0]; i++) {
-        char *one = strdup(sql_text(file_in(r->dir, "goes-on.db"), tables[i]));
 
-        ret = strcmp(one, sql_text(file_in(r->dir, "anew.db"), tables[i])) == 0;
-        free(one);
-    }
+    char *one = strdup(sql_text(file_in(r->dir, "goes-on.db"), tables));
+    const bool ret = strcmp(one, sql_text(file_in(r->dir, "anew.db"), tables)) == 0;
+
+    free(one);
     return ret || tell(r, "records differ");
 }
 

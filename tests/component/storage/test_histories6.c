@@ -239,19 +239,16 @@ static void make_of_snapshot(void)
 
 static void begin_anew(void)
 {
-    static const char *const questions[] = { "SELECT * FROM events",
-                                             "SELECT * FROM history6",
-                                             "SELECT * FROM leases6",
-                                             "SELECT * FROM pools6",
-                                             "SELECT * FROM names ORDER BY address" };
+    static const char questions[] = "SELECT * FROM events;"
+                                    "SELECT * FROM history6;"
+                                    "SELECT * FROM leases6;"
+                                    "SELECT * FROM pools6;"
+                                    "SELECT * FROM names ORDER BY address";
+    char *one = strdup(v6_query(questions));
 
     assert_int_equal(store_commit(run.anew), 0);
-    for (unsigned i = 0; i < ARRAY_LENGTH(questions); i++) {
-        char *one = strdup(v6_query(questions[i]));
-
-        assert_string_equal(one, sql_text(file_in(v6.dir, "anew.db"), questions[i]));
-        free(one);
-    }
+    assert_string_equal(one, sql_text(file_in(v6.dir, "anew.db"), questions));
+    free(one);
     if (below(2) == 0) {
         make_of_snapshot();
         return;
