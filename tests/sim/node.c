@@ -16,7 +16,6 @@
 #include "sim/heap.h"
 #include "sim/machine.h"
 #include "sim/node_parts.h"
-#include "sim/serve.h"
 #include "sim/upgrade.h"
 #include "sim/witness.h"
 #include "support/blank_database.h"
@@ -121,7 +120,7 @@ static void open_store(struct node *n)
     };
     bool rebuilt = false;
 
-    if (serve_is_on()) {
+    if (!failing_vfs_is_due()) { /* else the fault may hit the creation */
         blank_database_provide(n->path);
     }
 

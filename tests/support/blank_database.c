@@ -2,10 +2,11 @@
 
 #include <limits.h>
 #include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "base/check.h"
-#include "storage/db/db.h"
+#include "storage/db/db_private.h"
 #include "storage/db/migrate.h"
 #include "support/dir.h"
 
@@ -47,4 +48,24 @@ void blank_database_provide(const char *path)
     FILE *f = fopen(path, "w");
 
     require(f != NULL && fwrite(blank, 1, n_blank, f) == n_blank && fclose(f) == 0);
+}
+
+void blank_database_load(struct db *db)
+{
+    enum { VERSIONS_AT = 18, WITHOUT_WAL = 1 }; /* in SQLite's file header */
+
+    const unsigned flags = SQLITE_DESERIALIZE_FREEONCLOSE | SQLITE_DESERIALIZE_RESIZEABLE;
+
+    if (sqlite3_db_filename(db->sqlite, "main")[0] != '\0') {
+        return;
+    }
+    blank_database_prepare();
+
+    const sqlite3_int64 n = (sqlite3_int64)n_blank;
+    unsigned char *copy = sqlite3_malloc64(n_blank);
+
+    require(copy != NULL);
+    memcpy(copy, blank, n_blank);
+    memset(copy + VERSIONS_AT, WITHOUT_WAL, 2);
+    require(sqlite3_deserialize(db->sqlite, "main", copy, n, n, flags) == SQLITE_OK);
 }

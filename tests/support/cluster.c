@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "base/err.h"
+#include "support/blank_database.h"
 #include "support/loop_run.h"
 #include "support/port.h"
 
@@ -112,6 +113,7 @@ int cluster_try_start(struct cluster *c, unsigned i, const char *name)
     options.path = path;
     config.replica.node = i + 1;
     (void)snprintf(config.replica.cluster, CLUSTER_NAME_MAX, "%s", name);
+    blank_database_provide(path);
     require(store_open(&n->store, &options, &is_rebuilt) == 0);
     r = host_open(&n->host, &config, &ops, n->store);
     if (r != 0) {

@@ -41,13 +41,18 @@ bool failing_vfs_has_failed(void)
     return has_failed;
 }
 
+bool failing_vfs_is_due(void)
+{
+    return left >= 0 && !(fails_once && has_failed);
+}
+
 static bool must_fail(void)
 {
     if (left > 0) {
         left--;
         return false;
     }
-    if (left < 0 || (fails_once && has_failed)) {
+    if (!failing_vfs_is_due()) {
         return false;
     }
     has_failed = true;

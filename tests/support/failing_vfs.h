@@ -18,6 +18,9 @@ void failing_vfs_after(long n, int code, bool once);
 void failing_vfs_never(void);
 void failing_vfs_reset(void); /* the same, and resets failing_vfs_has_failed() */
 
+/* Returns true if a later call is to fail. */
+bool failing_vfs_is_due(void);
+
 /* Returns true if a call has failed since the last failing_vfs_after(). */
 bool failing_vfs_has_failed(void);
 

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "replication/dir_switch.h"
 #include "replication/offline.h"
+#include "storage/db/migrate.h"
 #include "support/blank_database.h"
 #include "support/dir.h"
 #include "support/files.h"
@@ -68,6 +69,15 @@ int __wrap_store_open(struct store **ret_store, const struct store_options *o, b
 {
     blank_database_provide(o->path);
     return __real_store_open(ret_store, o, ret_rebuilt);
+}
+
+__typeof__(migrate) __real_migrate, __wrap_migrate;
+
+/* And each backup is checked in one. */
+int __wrap_migrate(struct db *db)
+{
+    blank_database_load(db);
+    return __real_migrate(db);
 }
 
 static struct offline_node node_in(const char *path)

@@ -5,6 +5,7 @@
 #include "base/err.h"
 #include "storage/db/query_heap.h"
 #include "storage/store_space.h"
+#include "support/blank_database.h"
 #include "support/dir.h"
 #include "support/failing_vfs.h"
 #include "support/files.h"
@@ -105,6 +106,7 @@ static void assert_sound(const char *name)
 {
     struct store *s = NULL;
 
+    blank_database_provide(file_in(dir, name)); /* if the fault came before the file */
     assert_int_equal(open_store(&s, name), 0);
     if (store_applied_index(s) > 0) {
         unsigned i = script_find(&script, store_applied_index(s));
@@ -236,5 +238,6 @@ int main(void)
 
     query_heap_install();
     failing_vfs_install(NULL);
+    blank_database_prepare();
     return cmocka_run_group_tests_name("store_faults", tests, NULL, NULL);
 }
