@@ -80,8 +80,9 @@ def test_a_start_waits_for_who_has_locked_the_database_and_names_it(lab):
 def write_much(lab, number):
     """A megabyte into the database, and its write-ahead log."""
     path = os.path.join(lab.folder, "much.yaml")
+    line = "# nothing of interest " * 100  # few lines, because each is compared with every stored version
     with open(path, "w") as f:
-        f.write(network() + f"# {number}\n" + "# nothing of interest\n" * 45000)
+        f.write(network() + f"# {number}\n" + f"{line[:-1]}\n" * 450)
     lab.nodes[1].ctl("settings", "apply", path, check=False)
 
 
