@@ -1,10 +1,11 @@
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka)
 
-# Some 250 test programs are linked here, which gold does faster, where binutils has it. The server
-# keeps the default linker, and the sanitizers take lld.
-find_program(GOLD ld.gold)
-if(GOLD AND CMAKE_C_COMPILER_ID STREQUAL GNU AND NOT CMAKE_CROSSCOMPILING)
-  add_link_options(-fuse-ld=gold)
+# For the 350 programs of unit, component and fuzz tests, which lld links fastest. The sanitizers
+# always take it; otherwise the server and the simulator keep the default linker.
+add_library(fast_linker INTERFACE)
+find_path(LLD_DIR ld.lld PATHS /usr/lib/llvm-19/bin NO_DEFAULT_PATH)
+if(LLD_DIR AND CMAKE_C_COMPILER_ID STREQUAL GNU AND NOT CMAKE_CROSSCOMPILING)
+  target_link_options(fast_linker INTERFACE -B${LLD_DIR} -fuse-ld=lld)
 endif()
 
 if(STATIC) # the tests' own code need not be fast
@@ -13,7 +14,8 @@ if(STATIC) # the tests' own code need not be fast
   link_libraries(static_host)
 endif()
 
-unoptimized_with_sanitizers(admin ctl import leasehold)
+unoptimized_with_sanitizers(admin api_formats backup config ctl forwarding history_query hooks import io join leasehold
+  leasequery oidc outbound pki receiver review routes)
 
 if(COVERAGE)
   target_sources(leasehold PRIVATE system/coverage.c)
