@@ -49,6 +49,12 @@ static bool needs_long_window(void)
     return is_broken(BREAK_WINDOW_OUTAGE);
 }
 
+/* These show when the old nodes have a quorum of their own before they reach the survivor. */
+static bool needs_old_quorum(void)
+{
+    return is_broken(BREAK_MEMBERS_UNASKED) || is_broken(BREAK_FENCE_FORGOTTEN);
+}
+
 static void start(struct world *w, unsigned number)
 {
     if (!node_is_alive(w->nodes[number])) {
@@ -141,7 +147,12 @@ static void come_back(struct world *w, unsigned number, unsigned unused)
             reconnect(w, number, i);
         }
     }
-    world_after(w, between(1, UNREACHED_MAX_MS), reconnect, number, survivor);
+    world_after(
+        w,
+        is_broken(BREAK_MEMBERS_UNASKED) ? UNREACHED_MAX_MS : between(1, UNREACHED_MAX_MS),
+        reconnect,
+        number,
+        survivor);
     w->lan_cut[number] = false;
     if (!node_is_alive(w->nodes[number]) && random_chance(&chance, 200)) {
         node_damage_database(w->nodes[number], NODE_DATABASE_LOST);
@@ -166,11 +177,12 @@ static void reboot_apart(struct world *w, unsigned a, unsigned b)
 
 static void plan_returns(struct world *w, bool is_last)
 {
-    const int64_t together_ms = random_chance(&chance, 600) ? between(1, RETURN_MAX_MS) : 0;
+    const bool is_together = random_chance(&chance, 600) || needs_old_quorum();
+    const int64_t together_ms = is_together ? between(1, RETURN_MAX_MS) : 0;
     const unsigned per_mille = is_broken(BREAK_LATER_CLOCK_WINS) ? 0 : 750;
 
     for (unsigned i = 1; i <= w->n_nodes; i++) {
-        if (i != survivor && (is_last || random_chance(&chance, per_mille))) {
+        if (i != survivor && (is_last || needs_old_quorum() || random_chance(&chance, per_mille))) {
             world_after(
                 w, together_ms > 0 ? together_ms : between(1, RETURN_MAX_MS), come_back, i, 0);
             world_after(w, between(1, ROUND_MS - 5000), want, i, 0);
