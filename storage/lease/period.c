@@ -33,6 +33,11 @@ bool lease_period_is_held(const struct lease_period *t, struct instant now)
            ((holds || lease_period_is_marked(t)) && instant_before(now, t->held_until));
 }
 
+bool lease_period_came_free(const struct lease_period *t, struct instant since, struct instant now)
+{
+    return !lease_period_is_held(t, now) && instant_before(since, t->held_until);
+}
+
 bool lease_period_is_for_client(const struct lease_period *t, struct instant now)
 {
     return (t->state == LEASE_BOUND || (lease_period_is_idle(t) && !lease_period_is_spare(t))) &&

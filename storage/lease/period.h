@@ -125,6 +125,9 @@ bool lease_period_is_sound(const struct lease_period *t);
 /* Returns true if the address is unavailable to other clients at @now. */
 bool lease_period_is_held(const struct lease_period *t, struct instant now);
 
+/* Returns true if the address is free at @now, and came free after @since. */
+bool lease_period_came_free(const struct lease_period *t, struct instant since, struct instant now);
+
 /* Returns true if the address is held at @now, and the row's client may bind it. */
 bool lease_period_is_for_client(const struct lease_period *t, struct instant now);
 

@@ -119,6 +119,22 @@ static bool names_all_nodes(const struct exchange4 *e)
     return e->head.turn.reason != REASON_STRANGER_CHOSEN;
 }
 
+/* Returns whether the client has waited for other nodes, and not for its address to come free. */
+static bool has_waited_in_vain(
+    const struct exchanges *x, const struct exchange4 *e, int64_t waited_ms)
+{
+    struct lease row;
+
+    if (waited_ms < REACHABILITY_LEFT_MS) {
+        return false;
+    }
+
+    const struct instant now = x->proposer.cluster_time(x->proposer.data);
+
+    return !lease_table_find(store_leases(x->store), e->request.address, &row) ||
+           !lease_period_came_free(&row.period, instant_add_ms(now, -waited_ms), now);
+}
+
 /* Learns reachability from a REQUEST. The node whose OFFER it selects has reached the client. If
  * the client waited for a while and selects this node's, the nodes ranked before it have not. */
 static void note_choice(
@@ -135,7 +151,7 @@ static void note_choice(
             if (is_for_any_node || responder_is_id_of(node, e->request.server_id)) {
                 reachability_chosen(x->reachability, source, node->node);
             }
-        } else if (facts->observed_ms >= REACHABILITY_LEFT_MS && order_waits_for(&order, node)) {
+        } else if (has_waited_in_vain(x, e, facts->observed_ms) && order_waits_for(&order, node)) {
             reachability_left(x->reachability, source, node->node, e->head.now);
         }
     }

@@ -270,6 +270,60 @@ TEST(rule_44_a_client_that_sends_no_secs_is_served_when_it_has_waited)
     assert_int_equal(client_send(&node, discover), 1);
 }
 
+static void release(uint8_t client, struct ip4 address)
+{
+    const struct client_message msg = { .type = MESSAGE_RELEASE,
+                                        .client = client,
+                                        .ciaddr = address,
+                                        .server_id = id1,
+                                        .is_unicast = true };
+
+    (void)client_send(&node, msg);
+    one_node_commit(&node);
+}
+
+/* Three new clients wait for node 2, and then get their leases from this node. */
+static bool is_peer_blamed(bool is_pool_full)
+{
+    struct network_status status = { .network = bytes_of_text("lan") };
+    struct ip4 had[11];
+
+    for (uint8_t i = 1; i <= 10; i++) {
+        had[i] = client_get_lease(&node, i);
+    }
+    node.lan.thresholds[0].ms = 3000;
+    node.view.nodes[1].is_serving = true;
+    assert_int_equal(one_node_apply_settings(&node), 0);
+    exchanges_gossip_received(node.exchanges, 2, &(struct gossip){ .sampling = 0 });
+    for (uint8_t i = 1; i <= 3; i++) {
+        const struct client_message discover = { .type = MESSAGE_DISCOVER,
+                                                 .client = (uint8_t)(10 + i) };
+
+        one_node_wait(&node, 1000);
+        if (is_pool_full) {
+            assert_int_equal(client_send(&node, discover), 0);
+        }
+        one_node_wait(&node, 1000);
+        release(i, had[i]);
+        one_node_wait(&node, 1000);
+        assert_int_equal(client_send(&node, discover), 0);
+        one_node_wait(&node, 3000);
+        assert_int_equal(client_get_lease(&node, discover.client).value, had[i].value);
+    }
+    exchanges_describe(node.exchanges, &status);
+    return status.n_unreachable > 0;
+}
+
+TEST(a_peer_whose_offers_clients_pass_over_is_unreachable)
+{
+    assert_true(is_peer_blamed(false));
+}
+
+TEST(clients_that_have_waited_at_a_full_pool_show_no_fault_of_a_peer)
+{
+    assert_false(is_peer_blamed(true));
+}
+
 TEST(a_server_is_not_the_backup_of_a_witness_or_a_former_member)
 {
     uint64_t answering = event_counts()[EVENT_BACKUP_ANSWERING];
@@ -454,6 +508,8 @@ int main(void)
         CASE(a_request_that_a_node_takes_over_does_not_show_that_its_own_offers_arrive),
         CASE(rule_33_a_lease_that_a_peer_commits_ends_the_watch),
         CASE(rule_44_a_client_that_sends_no_secs_is_served_when_it_has_waited),
+        CASE(a_peer_whose_offers_clients_pass_over_is_unreachable),
+        CASE(clients_that_have_waited_at_a_full_pool_show_no_fault_of_a_peer),
         CASE(a_server_is_not_the_backup_of_a_witness_or_a_former_member),
         CASE(a_backup_that_answers_says_so_once_and_says_when_it_is_quiet),
         CASE(networks_that_come_and_go_leave_space_to_record_the_backup_node),
