@@ -419,6 +419,7 @@ void last_resort_update(struct replica *r, struct network_status *networks, unsi
 /* succession.c: leadership transfer */
 void succession_init(struct replica *r);
 void succession_tick(struct replica *r, struct instant now);
+bool succession_is_transferring(const struct replica *r);    /* from this node, or to it */
 void succession_requested(struct replica *r, uint32_t node); /* a peer requests a transfer */
 
 /* membership.c: membership changes */

@@ -13,10 +13,12 @@ static bool all_are_steady(const struct replica *r)
            store_lowest_level(r->store, &node) >= feature_level(FEATURE_STEADY_TIME);
 }
 
-/* A partner that is back within seconds restores the majority before a leader is elected. */
+/* A partner that is back within seconds restores the majority before a leader is elected. A
+ * leadership transfer takes only milliseconds, for which clients can wait. */
 static bool is_pair_without_leader(const struct replica *r)
 {
-    return status_count_voters(&r->status) == 2 && replica_leader(r) == 0 && replica_may_serve(r);
+    return status_count_voters(&r->status) == 2 && replica_leader(r) == 0 && replica_may_serve(r) &&
+           !succession_is_transferring(r);
 }
 
 static bool is_losing_quorum(const struct replica *r)

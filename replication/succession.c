@@ -141,6 +141,12 @@ int replica_transfer(struct replica *r, uint32_t node)
     return 0;
 }
 
+bool succession_is_transferring(const struct replica *r)
+{
+    return r->succession.is_under_way ||
+           (r->raft.state == RAFT_CANDIDATE && r->raft.candidate_state.disrupt_leader);
+}
+
 void succession_requested(struct replica *r, uint32_t node)
 {
     if (replica_is_leader(r)) {

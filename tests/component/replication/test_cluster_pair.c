@@ -256,6 +256,23 @@ TEST(a_run_that_was_rolled_back_neither_lends_nor_vouches_and_counts_as_crashed)
     assert_true(run().quiet_at.ms - run().since.ms >= HOUR_MS / 2);
 }
 
+/* Or the nodes would give out only what they can lend, and refuse a new client its prefix. */
+TEST(a_leadership_transfer_is_no_loss_of_quorum)
+{
+    (void)begin_lasting();
+    tested = cluster_leader(&cluster);
+    assert_true(replica_step_down(replica()));
+    assert_int_equal(replica_leader(replica()), 0);
+    assert_false(view().is_losing_quorum);
+
+    tested = 1 - tested;
+    while (replica()->raft.state == RAFT_FOLLOWER) {
+        (void)uv_run(&cluster.loop, UV_RUN_ONCE);
+    }
+    assert_int_equal(replica_leader(replica()), 0);
+    assert_false(view().is_losing_quorum);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -268,6 +285,7 @@ int main(void)
         CASE(a_run_that_cannot_remove_its_file_stops_lending_and_stays_signed_on),
         CASE(holds_wait_for_the_loans_of_the_run_before),
         CASE(a_run_that_was_rolled_back_neither_lends_nor_vouches_and_counts_as_crashed),
+        CASE(a_leadership_transfer_is_no_loss_of_quorum),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
