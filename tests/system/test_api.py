@@ -3,6 +3,7 @@ import concurrent.futures
 import json
 import os
 import re
+import resource
 import socket
 import stat
 import subprocess
@@ -184,7 +185,11 @@ def test_what_an_answer_holds_and_a_question_sorts_has_a_limit(cluster):
     assert (whole.returncode, whole.stderr, whole.stdout.splitlines()[50000:]) == (0, "", ["50000,x"])
     status, _, body = in_time(lambda: sql(node, many.format(1)))
     assert status == 200 and body["truncated"] and len(body["rows"]) == 10000
+    # As on a host with 512 MB. On a busy machine, the time would be over before a larger share is full.
+    limits = resource.prlimit(node.process.pid, resource.RLIMIT_DATA)
+    resource.prlimit(node.process.pid, resource.RLIMIT_DATA, (512 << 20, limits[1]))
     status, _, body = in_time(lambda: sql(node, many.format(20000) + " order by text, i"))
+    resource.prlimit(node.process.pid, resource.RLIMIT_DATA, limits)
     assert status == 413 and "more than 64 MB of memory" in body["detail"]
     assert sql(node, many.format(1) + " order by text, i limit 3")[2]["rows"] == [[1, "x"], [2, "x"], [3, "x"]]
 

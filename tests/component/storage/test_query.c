@@ -416,6 +416,13 @@ TEST(a_question_that_sorts_more_than_it_may_is_refused_and_the_next_one_is_answe
     assert_string_equal(error, "the statement needs more than 64 MB of memory: sort or group less");
     (void)snprintf(sql, sizeof sql, many, 1000);
     assert_int_equal(ask(sql, 1000, 60000), 0);
+
+    const struct query_limits apart = { .rows = 10, .ms = 60000, .has_own_process = true };
+
+    (void)snprintf(sql, sizeof sql, many, 4000); /* 80 MB */
+    assert_int_equal(ask(sql, 10, 60000), QUERY_TOO_LARGE);
+    assert_int_equal(
+        query_run(file_in(dir, "leases.db"), sql, &apart, &sink, error), QUERY_TRUNCATED);
 }
 
 TEST(a_row_that_does_not_fit_ends_the_answer)
