@@ -38,8 +38,9 @@ static struct instant first_stamp(const struct replica *r)
 
 struct instant upkeep_stamp(const struct replica *r)
 {
-    return store_cluster_time(r->store).ms == 0 ? instant_max(r->clock.stamped, first_stamp(r))
-                                                : clock_next_stamp(&r->clock, replica_now(r));
+    const bool is_first = store_cluster_time(r->store).ms == 0 && r->clock.stamped.ms == 0;
+
+    return is_first ? first_stamp(r) : clock_next_stamp(&r->clock, replica_now(r));
 }
 
 static bool has_caught_up(const struct replica *r)

@@ -99,6 +99,16 @@ TEST(a_node_votes_only_for_a_log_with_all_that_its_peers_have_committed)
     assert_int_equal(owed_index(), FAR_INDEX);
 }
 
+TEST(a_step_of_the_wall_clock_before_the_first_commit_does_not_move_cluster_time)
+{
+    start_empty();
+
+    const struct instant before_step = instant_add_ms(upkeep_stamp(r), -HOUR_MS);
+
+    clock_stamped(&r->clock, before_step, replica_now(r));
+    assert_in_range(upkeep_stamp(r).ms, before_step.ms, before_step.ms + PATIENCE_MS);
+}
+
 /* ---- Joining */
 
 TEST(a_refused_directory_is_forgotten_when_the_log_records_another)
@@ -179,6 +189,7 @@ int main(void)
         CASE(a_log_is_whole_only_when_it_is_on_the_disk),
         CASE(no_snapshot_is_taken_while_the_database_is_ahead_of_the_replay),
         CASE(a_node_votes_only_for_a_log_with_all_that_its_peers_have_committed),
+        CASE(a_step_of_the_wall_clock_before_the_first_commit_does_not_move_cluster_time),
         CASE(a_refused_directory_is_forgotten_when_the_log_records_another),
         CASE(a_node_without_a_cluster_keeps_no_digest_and_no_vouching_of_its_peers),
         CASE(a_node_that_gets_a_lineage_owes_no_entries_of_the_replaced_cluster),
