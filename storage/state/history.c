@@ -133,17 +133,6 @@ int history_follow(
 
 /* ---- What a node has given without quorum */
 
-/* A wall time within a standstill of cluster time becomes its end. wall_to_cluster() misses the
- * first standstill, and cannot change, because the rule for imports uses it. */
-static struct instant cluster_time_of(const struct store *s, struct instant wall)
-{
-    const struct wall *w = &s->wall;
-
-    return w->n > 0 && instant_before(wall, wall_of(w, w->at[0].since))
-               ? instant_min(wall, w->at[0].since)
-               : wall_to_cluster(w, wall);
-}
-
 static bool find_stored(
     const struct store *s, const struct history_row *stay, struct lease *l, struct lease6 *l6)
 {
@@ -192,12 +181,12 @@ static int fit_before(struct store *s, struct history_row stored, struct history
         is_same_port || is_earlier ? since : wall_of(&s->wall, period_of(&stored)->renewed_at);
 
     if (instant_before(next, stay->until) &&
-        (is_same_port || !instant_before(cluster_time_of(s, next), lent->renewed_at))) {
+        (is_same_port || !instant_before(wall_to_cluster(&s->wall, next), lent->renewed_at))) {
         stay->until = next;
         stay->cause = stored.cause;
     }
     if (is_earlier) {
-        return end_earlier_row(s, stay, cluster_time_of(s, since));
+        return end_earlier_row(s, stay, wall_to_cluster(&s->wall, since));
     }
 
     /* With quorum elsewhere, the client may have gone to and fro, so both ports keep a row. */
@@ -245,8 +234,8 @@ int apply_put_stay(const struct apply_context *a, struct result *result)
 {
     const struct put_stay_command *c = &a->c->put_stay;
     const struct lease_period t = {
-        .started_at = instant_min(cluster_time_of(a->s, c->from), a->now),
-        .renewed_at = instant_min(cluster_time_of(a->s, c->renewed_at), a->now),
+        .started_at = instant_min(wall_to_cluster(&a->s->wall, c->from), a->now),
+        .renewed_at = instant_min(wall_to_cluster(&a->s->wall, c->renewed_at), a->now),
         .node = a->c->origin,
     };
     struct lease l;

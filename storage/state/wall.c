@@ -25,15 +25,17 @@ struct instant wall_of(const struct wall *w, struct instant t)
 
 struct instant wall_to_cluster(const struct wall *w, struct instant wall)
 {
+    struct instant end = INSTANT_NEVER; /* of the period; a time at which no node ran becomes it */
+
     for (unsigned i = w->n; i > 0; i--) {
         struct instant t = instant_add_ms(wall, -w->at[i - 1].offset_ms);
 
         if (!instant_before(t, w->at[i - 1].since)) {
-            /* Clamp a time at which no node ran, or over which the clocks were set back. */
-            return i < w->n && instant_before(w->at[i].since, t) ? w->at[i].since : t;
+            return instant_min(t, end);
         }
+        end = w->at[i - 1].since;
     }
-    return wall;
+    return instant_min(wall, end);
 }
 
 struct instant wall_deadline(const struct wall *w, struct instant since, struct instant end)

@@ -48,6 +48,15 @@ TEST(what_is_shown_leads_back)
     assert_true(instant_is_never(wall_to_cluster(&wall, INSTANT_NEVER)));
 }
 
+TEST(a_time_in_the_first_outage_becomes_its_end)
+{
+    static const struct wall once = { .n = 1, .at = { { .since = { 6000 }, .offset_ms = 9000 } } };
+
+    assert_int_equal(wall_to_cluster(&once, (struct instant){ 5999 }).ms, 5999);
+    assert_int_equal(wall_to_cluster(&once, (struct instant){ 14000 }).ms, 6000);
+    assert_int_equal(wall_to_cluster(&once, (struct instant){ 15001 }).ms, 6001);
+}
+
 TEST(an_outage_counts_for_leases_of_before_it)
 {
     assert_int_equal(wall_passed(&wall, (struct instant){ 4999 }), 3595000);
@@ -81,6 +90,7 @@ int main(void)
         cmocka_unit_test(clocks_that_go_back_take_a_deadline_with_them),
         cmocka_unit_test(a_time_is_shown_as_people_read_it_then),
         cmocka_unit_test(what_is_shown_leads_back),
+        cmocka_unit_test(a_time_in_the_first_outage_becomes_its_end),
         cmocka_unit_test(an_outage_counts_for_leases_of_before_it),
     };
 
