@@ -143,6 +143,7 @@ static void note_choice(
     const struct order order = responder_order(facts);
     uint64_t source = e->head.ingress.source;
     bool is_for_any_node = names_all_nodes(e);
+    const bool has_waited = facts->offered && has_waited_in_vain(x, e, facts->observed_ms);
 
     for (unsigned i = 0; i < e->head.view.n; i++) {
         const struct serving_node *node = &e->head.view.nodes[i];
@@ -151,7 +152,7 @@ static void note_choice(
             if (is_for_any_node || responder_is_id_of(node, e->request.server_id)) {
                 reachability_chosen(x->reachability, source, node->node);
             }
-        } else if (has_waited_in_vain(x, e, facts->observed_ms) && order_waits_for(&order, node)) {
+        } else if (has_waited && order_waits_for(&order, node)) {
             reachability_left(x->reachability, source, node->node, e->head.now);
         }
     }
