@@ -33,8 +33,7 @@ static bool is_counted(struct cluster *c, void *data)
 TEST(rule_74_a_node_without_disk_space_refuses_serves_nobody_and_leaves_the_lead_to_another)
 {
     struct command c = cluster_bind(1);
-    unsigned leader = cluster_leader(&cluster), full = cluster_follower(&cluster);
-    unsigned other = CLUSTER_N - leader - full;
+    unsigned full = cluster_follower(&cluster);
     struct proposal p = { .data = NULL };
     uint64_t term;
 
@@ -46,6 +45,12 @@ TEST(rule_74_a_node_without_disk_space_refuses_serves_nobody_and_leaves_the_lead
     assert_int_equal(
         replica_propose(cluster.nodes[full].replica, &p, &c, 1000), REPLICA_OVERLOADED);
     cluster_run(&cluster, 300);
+    cluster_assert_serving(&cluster);
+
+    /* A start blocks the event loop that the nodes share, so there may have been an election. */
+    unsigned leader = cluster_leader(&cluster), other = CLUSTER_N - leader - full;
+
+    assert_int_not_equal(leader, full);
     assert_false(sees_serving(other, full));
     assert_true(cluster_run_until(&cluster, 20000, is_counted, &other)); /* it has for a while */
     term = replica_term(cluster.nodes[other].replica);
