@@ -13,4 +13,7 @@ if(STATIC)
   foreach(function dlopen iconv iconv_close iconv_open towlower wcwidth X509_get_default_cert_file)
     target_link_options(static_host INTERFACE LINKER:--wrap=${function} LINKER:--undefined=__wrap_${function})
   endforeach()
+  if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64) # OpenSSL's general code does the curve SM2 too, without a table of 512 KiB
+    target_link_options(static_host INTERFACE LINKER:--defsym=EC_GFp_sm2p256_method=EC_GFp_mont_method)
+  endif()
 endif()
