@@ -78,7 +78,8 @@ def test_a_release_has_the_files_of_its_notes_and_their_checksums(release):
     notes, libraries = ((release / name).read_text() for name in ("NOTES.txt", "LIBRARIES.txt"))
     named = re.findall(r"`(\S+)`", " ".join(re.findall(r"^\|(.*?)\|", notes, re.M)))
     files = {name.replace("ARCH", target) for name in named for target in TARGETS} - {f"leasehold_{VERSION}_armel.deb"}
-    assert files | {"NOTES.txt"} == set(os.listdir(release)) and "\n## Changes\n- " in notes
+    assert files | {"NOTES.txt"} == set(os.listdir(release))
+    assert re.search(r"\n## Changes\n### .+\n- ", notes)
     for folder, n_files in ((release, len(files)), (BUILD, len(list(BUILD.glob(f"leasehold[-_]{VERSION}*"))))):
         assert run("env", "-C", folder, "sha256sum", "-c", "SHA256SUMS").count(": OK") == n_files
     assert libraries.count("  libraft-dev 0.15.0") == libraries.count("  busybox ") == len(TARGETS)
