@@ -150,8 +150,12 @@ static bool is_subclass(struct dhcpd_statement *s, const struct class_search *se
     return dhcpd_is(s, 0, "subclass") && dhcpd_is(s, 1, dhcpd_word(search->definition, 1));
 }
 
+/* @expression is NULL for a class without `match`. */
 static bool is_spelled(const char *expression, const char *without_spaces)
 {
+    if (expression == NULL) {
+        return false;
+    }
     for (; *expression != '\0'; expression++) {
         if (*expression != ' ' && *expression != *without_spaces++) {
             return false;
@@ -172,7 +176,7 @@ static const char *mac_of(
 {
     enum { HW_OCTETS = 6 };
 
-    if (search->by == NULL || dhcpd_is_quoted(s, 2)) {
+    if (dhcpd_is_quoted(s, 2)) {
         return NULL;
     }
     if (is_spelled(search->by, "substring(hardware,1,6)")) {
