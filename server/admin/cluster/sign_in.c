@@ -402,7 +402,6 @@ void api_add_invitation(const struct http_request *request, struct http_answer *
     struct call *call = status_fetch(request, CALL_WAIT_MS, answer);
 
     if (call != NULL && find_site(call->status, site)) {
-        lease_cache_expect(request->leases); /* warm the cache before the link is opened */
         invite(request, answer, role, site);
     } else if (call != NULL) {
         http_problem(answer, MHD_HTTP_CONFLICT, "node.yaml of this node has no api: https", NULL);
