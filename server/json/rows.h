@@ -16,7 +16,7 @@ enum {
     ROWS_OF_EXPORT_MAX = 500000, /* per result of an operator's SQL with `all` */
     /* per result, as JSON; a settings file can have a megabyte */
     ROWS_BYTES_MAX = 16 * 1024 * 1024,
-    ROWS_SQL_MS = 5000,     /* timeout of an ordinary query, or an operator's SQL */
+    ROWS_SQL_MS = 5000,     /* timeout of an ordinary query */
     ROWS_LEASES_MS = 20000, /* timeout of a query that scans a million rows of a view */
     ROWS_LAST_MAX = 64,
 };

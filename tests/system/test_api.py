@@ -130,11 +130,11 @@ def test_an_endless_question_is_ended_and_others_are_answered_meanwhile(cluster)
     assert ask(node, "GET", "/healthz")[0] == 200
     assert asking.poll() is None
     _, told = asking.communicate(timeout=60)
-    assert asking.returncode == 1 and "too long" in told
+    assert asking.returncode == 1 and "too long: at most 8 seconds; sqlite3" in told
 
 
 def in_time(query, is_late=lambda answer: answer[0] == 408):
-    """A query gives way to all other work, so on a busy machine its five seconds may pass before it meets another limit."""
+    """A query gives way to all other work, so on a busy machine its eight seconds may pass before it meets another limit."""
     answer = wait_for(lambda: not is_late(last := query()) and last, 3 * PATIENCE_S)
     assert answer, "the query always runs out of time"
     return answer

@@ -138,7 +138,7 @@ def test_a_question_ends_in_time_whatever_function_it_calls(cluster, sql):
     watch = Stopwatch(cluster)
     status, answer = ask(node, sql)
     assert status == 408 or answer["rows"] == [[None]], answer  # a newer SQLite knows at once that a text is too long
-    assert watch.seconds() < 6.5
+    assert watch.seconds() < 9.5
     assert ask(node, "select 1")[1]["rows"] == [[1]]
 
 

@@ -5,6 +5,10 @@
 
 /* POST /v1/sql: runs a read-only SQL statement of an operator. */
 
+/* A join with a million history rows needs most of this. A request that waits behind an endless
+ * query must still get its turn. */
+enum { TIME_LIMIT_MS = QUERY_GATE_WAIT_MS - 2000 };
+
 static int run_in_process(
     const struct http_request *request, const char *sql, uint32_t n_rows, struct rows *ret_rows)
 {
@@ -15,7 +19,7 @@ static int run_in_process(
     }
 
     char *overlay = lent_overlay(request);
-    const struct query_limits limits = { .rows = n_rows, .ms = ROWS_SQL_MS, .overlay = overlay };
+    const struct query_limits limits = { .rows = n_rows, .ms = TIME_LIMIT_MS, .overlay = overlay };
     int r = sql_process_run(request->sql_process, request->database, sql, &limits, ret_rows);
 
     free(overlay);
@@ -52,6 +56,15 @@ void api_sql(const struct http_request *request, struct http_answer *answer)
         run_in_process(request, sql, json_is_true(all) ? ROWS_OF_EXPORT_MAX : (uint32_t)n, &rows);
 
     json_decref(body);
+    if (r == QUERY_TOO_LONG) {
+        http_problemf(
+            answer,
+            MHD_HTTP_REQUEST_TIMEOUT,
+            "the statement took too long: at most %d seconds; sqlite3 -readonly on the node's "
+            "leases.db has no such limit",
+            TIME_LIMIT_MS / 1000);
+        return;
+    }
     if (r != 0) {
         handler_query_error(answer, r, rows.error);
         return;
