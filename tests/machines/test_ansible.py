@@ -172,7 +172,8 @@ def test_behind_a_node_that_does_not_come_back_none_is_stopped(desk, machines):
     play(desk)
     assert wait_for(lambda: serving(machines[1]) == list(NODES), 30)
     before = started_at(machines)
-    subprocess.run(["sed", "-i", "s|^data: .*|data: /nowhere/data|", f"{desk}/roles/leasehold/templates/node.yaml.j2"], check=True)
+    subprocess.run(["sed", "-i", "s|^data: .*|data: /nowhere/data|", f"{desk}/roles/leasehold/templates/node.yaml.j2"],
+                   check=True)
     code, said = run(desk)
     assert code != 0 and "another node does not serve" in said, said[-5000:]
     assert sum(now != old for now, old in zip(started_at(machines), before)) == 1
