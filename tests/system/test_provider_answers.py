@@ -45,6 +45,15 @@ def provider(lab):
     return lab.provider
 
 
+@pytest.fixture
+def restart_afterwards(lab, node):
+    """For a flood of refusals: a node logs 100 and then one a second, and other tests look for their line."""
+    yield
+    assert node.stop() == 0
+    node.start()
+    lab.wait_until_serving()
+
+
 def checked(node, status):
     done = subprocess.run([LEASEHOLD, "sign-in", "check", "--socket", node.socket], capture_output=True, text=True)
     assert done.returncode == status, done
@@ -210,14 +219,14 @@ def test_the_browser_must_bring_back_its_own_attempt_once(node, provider):
     second.finish({**own, "code": stolen}).is_refused(401, "HTTP status 400: invalid_grant: not {")
 
 
-def test_wrong_states_lock_their_address_out(node, provider):
+def test_wrong_states_lock_their_address_out(node, provider, restart_afterwards):
     visitor = Visitor(node)
     assert [visitor.finish({"state": "guess"}).status for _ in range(11)] == [401] * 10 + [429]
     assert visitor.start().status == 429 and Visitor(node).sign_in(provider).status == 200
 
 
 @pytest.mark.parametrize("answer", [(404, "<html>"), (403, "<html>"), (429, {"error": "too_many_requests"})])
-def test_a_fault_of_the_token_endpoint_locks_nobody_out(node, provider, answer):
+def test_a_fault_of_the_token_endpoint_locks_nobody_out(node, provider, answer, restart_afterwards):
     """A proxy in front of the provider, or its rate limit, says nothing about the browser's code."""
     visitor, provider.twist = Visitor(node), {"/token": answer}
     assert [visitor.sign_in(provider).status for _ in range(11)] == [502] * 11
@@ -262,8 +271,9 @@ def test_the_secret_and_the_ca_are_read_for_each_sign_in(node, provider):
     os.rename(provider.folder / "away", provider.secret_file)
     trusted = provider.pem.read_text()
     make_certificate(ADDRESS, provider.pem, provider.folder / "other-tls.key")
-    Visitor(node).start().is_refused(502, "from an unknown CA")
+    visitor = Visitor(node).start()
     provider.pem.write_text(trusted)
+    visitor.is_refused(502, "from an unknown CA")
 
 
 def test_no_route_and_no_log_has_a_secret_of_the_provider(node, provider):
