@@ -348,7 +348,7 @@ int connection_accept(
     if (r != 0) {
         return r;
     }
-    if (uv_accept(listener, (uv_stream_t *)&c->transport.tcp) != 0) {
+    if (transport_accept(&c->transport, listener) != 0) {
         r = ERR_IO;
     } else if (!c->owner->admits(c->owner->data, c)) {
         r = CONNECTION_REFUSED;
@@ -389,7 +389,7 @@ int connection_dial(
         return r;
     }
     c->request.data = c;
-    r = transport_open(&c->transport, address->sa_family);
+    r = transport_open(&c->transport, address);
     transport_limit_segments(&c->transport.tcp, config->segment_size);
     if (r != 0 || uv_tcp_connect(&c->request, &c->transport.tcp, address, on_connected) != 0) {
         transport_close(&c->transport, free_unopened);

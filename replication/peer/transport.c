@@ -5,6 +5,7 @@
 #include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -32,9 +33,10 @@ int transport_init(
     return 0;
 }
 
-int transport_open(struct transport *t, sa_family_t family)
+int transport_open(struct transport *t, const struct sockaddr *peer)
 {
-    int fd = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    const bool is_v6 = peer->sa_family == AF_INET6;
+    int fd = socket(peer->sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
     if (fd < 0) {
         return ERR_IO;
@@ -43,6 +45,18 @@ int transport_open(struct transport *t, sa_family_t family)
         (void)close(fd);
         return ERR_IO;
     }
+    memcpy(&t->peer, peer, is_v6 ? sizeof(struct sockaddr_in6) : sizeof(struct sockaddr_in));
+    return 0;
+}
+
+int transport_accept(struct transport *t, uv_stream_t *listener)
+{
+    int n = sizeof t->peer;
+
+    if (uv_accept(listener, (uv_stream_t *)&t->tcp) != 0) {
+        return ERR_IO;
+    }
+    (void)uv_tcp_getpeername(&t->tcp, (struct sockaddr *)&t->peer, &n);
     return 0;
 }
 
@@ -310,9 +324,8 @@ bool transport_health(const struct transport *t, struct transport_health *ret_he
 
 bool transport_peer(const struct transport *t, struct sockaddr_storage *ret_peer)
 {
-    int n = sizeof *ret_peer;
-
-    return uv_tcp_getpeername(&t->tcp, (struct sockaddr *)ret_peer, &n) == 0;
+    *ret_peer = t->peer;
+    return t->peer.ss_family != AF_UNSPEC;
 }
 
 char *transport_peer_address(const struct transport *t, char *out, size_t size)

@@ -29,6 +29,8 @@ struct transport_owner {
 
 struct transport {
     uv_tcp_t tcp;
+    /* Kept here, because getpeername() fails after a reset. AF_UNSPEC: reset before the accept. */
+    struct sockaddr_storage peer;
     struct transport_owner owner;
     struct tls *tls;             /* NULL: plain TCP, without a session */
     uint32_t node;               /* the node that we dialled; 0: accepted */
@@ -58,8 +60,11 @@ int transport_init(
  * or of the connections that a listener accepts from now on. */
 void transport_limit_segments(uv_tcp_t *tcp, unsigned size);
 
-/* Creates the socket of @family for an outgoing connection. Returns 0 or ERR_IO. */
-int transport_open(struct transport *t, sa_family_t family);
+/* Creates the socket for an outgoing connection to @peer. Returns 0 or ERR_IO. */
+int transport_open(struct transport *t, const struct sockaddr *peer);
+
+/* Takes the socket of an incoming connection from @listener. Returns 0 or ERR_IO. */
+int transport_accept(struct transport *t, uv_stream_t *listener);
 
 /* Starts reading, and the TLS handshake, on a connected socket. Returns 0, ERR_NOMEM or ERR_IO. */
 int transport_begin(struct transport *t, bool is_dialler);
@@ -93,7 +98,7 @@ struct transport_health {
 /* Returns false if TCP_INFO is not available. */
 bool transport_health(const struct transport *t, struct transport_health *ret_health);
 
-/* Gets the peer's address. Returns false if the connection is gone. */
+/* Gets the peer's address, also after the peer has hung up. Returns false if it is unknown. */
 bool transport_peer(const struct transport *t, struct sockaddr_storage *ret_peer);
 
 /* Formats the peer's address and port into @out. Returns @out. */

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/log.h"
 #include "proto/peer_codec.h"
 #include "replication/peer/frame.h"
 #include "support/certificates.h"
@@ -185,6 +186,31 @@ TEST(garbage_is_hung_up_on_and_counted)
     pair_assert_hung_up(fd);
     assert_int_equal(counters()->refused_garbage, 1);
     pair_assert_serving();
+}
+
+static bool has_logged_address;
+
+static bool find_address(enum log_level level, const char *event, const char *text)
+{
+    (void)level;
+    has_logged_address |=
+        strcmp(event, "peer-refused") == 0 && strstr(text, "address=127.") != NULL;
+    return true;
+}
+
+/* Its host answers the TLS alert with a reset, after which the socket has no peer. */
+TEST(the_log_names_a_refused_peer_that_has_hung_up)
+{
+    static const uint8_t oversized_record[] = { 22, 3, 3, 255, 255 };
+    int fd = pair_call(pair_ports[1]);
+
+    pair_send(fd, oversized_record, sizeof oversized_record);
+    assert_int_equal(close(fd), 0);
+    log_set_sink(find_address);
+    pair_run(50);
+    log_set_sink(NULL);
+    assert_int_equal(counters()->refused_garbage, 1);
+    assert_true(has_logged_address);
 }
 
 static bool has_refused_silent(void)
@@ -455,6 +481,7 @@ int main(void)
         CASE(a_peer_under_another_ca_is_refused_at_both_ends),
         CASE(plain_tcp_and_tls_do_not_meet),
         CASE(garbage_is_hung_up_on_and_counted),
+        CASE(the_log_names_a_refused_peer_that_has_hung_up),
         CASE(a_handshake_that_stops_halfway_ends_after_two_seconds),
         CASE(a_node_that_says_it_is_another_is_refused_with_a_sentence),
         CASE(two_thousand_refused_connections_leave_no_memory_and_no_descriptor_behind),
