@@ -10,6 +10,7 @@ from witness import make_witness
 
 POOL, SPARE = 20, 2
 LEASE_S, MARGIN_S = 30, 11
+TO_LEADER_MS = 1000  # the lone node dates the end of its row, and the leader the start of the next
 
 
 def start(lab, detection="no", pool=f"{LAN}.100-{LAN}.{100 + POOL - 1}"):
@@ -147,10 +148,12 @@ def test_leases_that_were_renewed_without_quorum_keep_running_and_keep_their_nam
                 client.hardware = client.mac
                 assert client.rebind().lease > 600
             time.sleep(max(0, over_at - time.monotonic()))  # the stored leases have to end
+            alone_at_ms = int(time.time() * 1000) - 1000
         assert wait_for(lambda: second.sql("select count(*) from active_leases where renewed_at > started_at") == [(n,)])
         assert second.sql("select count(*) from events where kind = 'expired'") == [(0,)]
         # The node that wakes answers the old requests too, and may record them first. The other then fills in the history.
-        covered = """select count(distinct h.address) from history h join history next using (address)
-                     where h.reason = 'continued' and next.ended_at is null and h.ended_at_ms >= next.started_at_ms"""
+        covered = f"""select count(distinct h.address) from history h join history next using (address)
+                      where h.reason = 'continued' and {alone_at_ms} between h.started_at_ms and h.ended_at_ms
+                      and next.ended_at is null and abs(next.started_at_ms - h.ended_at_ms) < {TO_LEADER_MS}"""
         assert wait_for(lambda: second.sql(covered) == [(n,)])
         assert second.sql("select count(dns_name) from active_leases") == [(n,)]
