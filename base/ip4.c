@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/own.h"
 #include "base/pasted.h"
 
 struct ip4 ip4_of(uint32_t value)
@@ -168,6 +169,23 @@ bool ip4_prefix_contains(struct ip4_prefix p, struct ip4 a)
 bool ip4_prefix_overlaps(struct ip4_prefix a, struct ip4_prefix b)
 {
     return ip4_prefix_contains(a, b.network) || ip4_prefix_contains(b, a.network);
+}
+
+bool ip4_is_local_resolver(struct ip4 address)
+{
+    static const struct ip4_prefix local[] = {
+        { { 0x00000000 }, 8  }, /* this host */
+        { { 0x7f000000 }, 8  }, /* loopback */
+        { { 0xa9fe0000 }, 16 }, /* link-local, as Podman's pasta and node-local caches use it */
+        { { 0x64646464 }, 32 }, /* 100.100.100.100, Tailscale's stub */
+    };
+
+    for (unsigned i = 0; i < ARRAY_LENGTH(local); i++) {
+        if (ip4_prefix_contains(local[i], address)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool ip4_range_contains(struct ip4_range r, struct ip4 a)

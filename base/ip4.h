@@ -53,6 +53,9 @@ struct ip4 ip4_prefix_last(struct ip4_prefix p); /* the directed broadcast addre
 bool ip4_prefix_contains(struct ip4_prefix p, struct ip4 a);
 bool ip4_prefix_overlaps(struct ip4_prefix a, struct ip4_prefix b);
 
+/* Returns whether a resolver at @address is another one on each host, as on a loopback address. */
+bool ip4_is_local_resolver(struct ip4 address);
+
 bool ip4_range_contains(struct ip4_range r, struct ip4 a);
 uint64_t ip4_range_size(struct ip4_range r);
 

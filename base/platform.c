@@ -67,3 +67,10 @@ void platform_replace_unknown_time_zone(void)
         tzset();
     }
 }
+
+const char *platform_getenv(const char *name)
+{
+    const char *value = getenv(name);
+
+    return value != NULL && value[0] != '\0' ? value : NULL;
+}

@@ -21,6 +21,9 @@ bool platform_is_unmapped(uid_t owner);
  * process is the init of our image. */
 bool platform_is_container(void);
 
+/* Returns the environment variable @name, or NULL if it is unset or empty. */
+const char *platform_getenv(const char *name);
+
 /* Sets TZ to UTC if it names a zone whose file is missing, as in our image. The C library would
  * print UTC under the first word of that name, such as "Europe". Call it before any thread. */
 void platform_replace_unknown_time_zone(void);

@@ -10,7 +10,7 @@
 #include "server/app/state.h"
 #include "server/config/node_https.h"
 #include "server/config/values.h"
-#include "server/ctl/init/host.h"
+#include "server/io/host.h"
 #include "server/join/trust_record.h"
 #include "server/pki/own_files.h"
 #include "server/pki/trust.h"

@@ -11,6 +11,7 @@
 
 #include "base/log.h"
 #include "base/monotonic.h"
+#include "base/platform.h"
 #include "server/admin/setup/stage.h"
 #include "server/admin/setup/waiting.h"
 #include "server/app/app.h"
@@ -20,9 +21,8 @@
 #include "server/app/process.h"
 #include "server/config/node_home.h"
 #include "server/config/node_https.h"
-#include "server/ctl/init/host.h"
-#include "server/ctl/init/init_web.h"
-#include "server/ctl/setup/former_files.h"
+#include "server/home/former_files.h"
+#include "server/io/host.h"
 #include "server/pki/own_files.h"
 
 enum {
@@ -105,7 +105,8 @@ static bool join(const char *token, const sigset_t *signals)
     (void)sigdelset(&stopping, SIGHUP);
 
     const int stop_fd = signalfd(-1, &stopping, SFD_CLOEXEC);
-    const bool has_joined = setup_waiting_join(token, ctl_getenv("LEASEHOLD_ADDRESS"), stop_fd);
+    const bool has_joined =
+        setup_waiting_join(token, platform_getenv("LEASEHOLD_ADDRESS"), stop_fd);
 
     if (stop_fd >= 0) {
         (void)close(stop_fd);
@@ -131,7 +132,7 @@ static struct ip4 follow_host(struct ip4 address)
  * Returns NULL if the server is to stop. */
 static const char *wait_for_config(struct ip4 address, const sigset_t *signals)
 {
-    const char *token = ctl_getenv("LEASEHOLD_JOIN");
+    const char *token = platform_getenv("LEASEHOLD_JOIN");
     const char *path = NULL;
     int64_t pause_ms = JOIN_AGAIN_MIN_MS;
     int64_t join_at_ms = 0;
@@ -204,7 +205,7 @@ const char *first_start_find_config(const char *given)
         }
     }
     page.address = ip4_is_any(page.listen) ? host_main_address() : page.listen;
-    page.port = page.port == 0 ? init_web_free_port() : page.port;
+    page.port = page.port == 0 ? host_free_port(NODE_HOME_WEB_PORT) : page.port;
 
     struct setup_waiting *waiting = setup_waiting_new(&page);
 

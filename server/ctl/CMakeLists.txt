@@ -88,7 +88,6 @@ add_library(ctl STATIC
   cluster/verify.c
   init/first_files.c
   init/home.c
-  init/host.c
   init/init.c
   init/init_answers.c
   init/init_backup.c
@@ -103,7 +102,6 @@ add_library(ctl STATIC
   init/join.c
   init/join_request.c
   setup/drain.c
-  setup/former_files.c
   setup/founding.c
   setup/known_peers.c
   setup/old_files.c
@@ -129,4 +127,4 @@ add_library(ctl STATIC
   help.c
   serve.c)
 target_compile_definitions(ctl PRIVATE LEASEHOLD_VERSION="${PROJECT_VERSION}")
-target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats backup config dhcp dhcp6 dns forwarding import io outbound path_values pki policy replication review json schema store update PkgConfig::CURL PkgConfig::JANSSON)
+target_link_libraries(ctl PUBLIC base PRIVATE flags api_formats backup config dhcp dhcp6 dns forwarding home import io outbound path_values pki policy replication review json schema store update PkgConfig::CURL PkgConfig::JANSSON)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/own.h"
+#include "base/platform.h"
 #include "base/strbuf.h"
 #include "base/utf8.h"
 #include "server/admin/setup/step.h"
@@ -28,8 +29,8 @@ static void set_credentials(const struct ctl_line *line)
     const char *ca = line->values[CTL_OPTION_CA];
 
     node_set_credentials(
-        token_file != NULL ? token_file : ctl_getenv("LEASEHOLD_TOKEN_FILE"),
-        ca != NULL ? ca : ctl_getenv("LEASEHOLD_CA"));
+        token_file != NULL ? token_file : platform_getenv("LEASEHOLD_TOKEN_FILE"),
+        ca != NULL ? ca : platform_getenv("LEASEHOLD_CA"));
 }
 
 /* --- finding the command --- */

@@ -55,29 +55,12 @@ struct clients_addresses clients_get(const struct clients *c, uint16_t code)
     return found;
 }
 
-bool clients_is_local_resolver(struct ip4 address)
-{
-    static const struct ip4_prefix local[] = {
-        { { 0x00000000 }, 8  }, /* this host */
-        { { 0x7f000000 }, 8  }, /* loopback */
-        { { 0xa9fe0000 }, 16 }, /* link-local, as Podman's pasta and node-local caches use it */
-        { { 0x64646464 }, 32 }, /* 100.100.100.100, Tailscale's stub */
-    };
-
-    for (unsigned i = 0; i < ARRAY_LENGTH(local); i++) {
-        if (ip4_prefix_contains(local[i], address)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool clients_lack(const struct clients *c, uint16_t code)
 {
     const struct clients_addresses a = clients_get(c, code);
 
     for (unsigned i = 0; i < a.n; i++) {
-        if (code != OPTION_DOMAIN_NAME_SERVERS || !clients_is_local_resolver(a.at[i])) {
+        if (code != OPTION_DOMAIN_NAME_SERVERS || !ip4_is_local_resolver(a.at[i])) {
             return false;
         }
     }

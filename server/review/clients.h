@@ -32,9 +32,6 @@ struct clients_addresses clients_get(const struct clients *c, uint16_t code);
 /* Returns whether some clients get no usable value of @code, although nobody has withheld it. */
 bool clients_lack(const struct clients *c, uint16_t code);
 
-/* Returns whether @address means something else on each host, as a loopback address does. */
-bool clients_is_local_resolver(struct ip4 address);
-
 /*
  * Returns an object for each subnet and delegation pool of @s, except those of @known, which may be
  * NULL. One is `ready` if it has addresses to give, in IPv4 with a usable gateway and DNS server.

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/own.h"
+#include "base/platform.h"
 #include "server/config/node_file.h"
 
 const struct ctl_option_text ctl_options[] = {
@@ -46,18 +47,11 @@ int ctl_fail(int exit, const char *format, ...)
     return exit;
 }
 
-const char *ctl_getenv(const char *name)
-{
-    const char *value = getenv(name);
-
-    return value != NULL && value[0] != '\0' ? value : NULL;
-}
-
 /* Returns $LEASEHOLD_NODE, or NULL if it is a plain number: hooks get the number of the event's
  * node in the same variable. */
 static const char *node_of_environment(void)
 {
-    const char *node = ctl_getenv("LEASEHOLD_NODE");
+    const char *node = platform_getenv("LEASEHOLD_NODE");
 
     return node != NULL && node[strspn(node, "0123456789")] != '\0' ? node : NULL;
 }
@@ -68,7 +62,7 @@ const char *ctl_socket(const struct ctl_line *line)
         line->values[CTL_OPTION_NODE],
         line->values[CTL_OPTION_SOCKET],
         node_of_environment(),
-        ctl_getenv("LEASEHOLD_SOCKET"),
+        platform_getenv("LEASEHOLD_SOCKET"),
     };
 
     for (unsigned i = 0; i < ARRAY_LENGTH(candidates); i++) {

@@ -191,9 +191,6 @@ bool ctl_has_option(const struct ctl_command *c, unsigned option);
  * $LEASEHOLD_NODE and $LEASEHOLD_SOCKET that is set, else the default socket. */
 const char *ctl_socket(const struct ctl_line *line);
 
-/* Returns the environment variable @name, or NULL if it is unset or empty. */
-const char *ctl_getenv(const char *name);
-
 /* Returns true if --json was given. */
 bool ctl_wants_json(const struct ctl_line *line);
 

@@ -3,7 +3,7 @@
 
 #include "base/ip4.h"
 #include "server/config/node_file.h"
-#include "server/ctl/init/host.h"
+#include "server/io/host.h"
 
 /* Generates the initial node.yaml and network.yaml for `leasehold init`. Pure. */
 

@@ -6,13 +6,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/file.h"
 #include "server/ctl/api/node_client.h"
 #include "server/ctl/common/pause.h"
 #include "server/ctl/common/spawn.h"
-#include "server/ctl/init/init_web.h"
+#include "server/home/remains.h"
+#include "server/io/host.h"
 #include "server/json/member.h"
-#include "server/pki/first_account.h"
 
 enum { DIR_MODE = 0750, POLL_MS = 100, START_WAIT_MS = 30000 };
 
@@ -68,28 +67,16 @@ int home_check_unused(void)
 
 int home_clear(void)
 {
-    static const char *const remains[] = {
-        NODE_HOME_DATA "/raft",
-        NODE_HOME_DATA "/identity",
-        NODE_HOME_DATA "/identity.new",
-        NODE_HOME_DATA "/first-account.new",
-        NODE_HOME_DATA "/lock",
-        NODE_HOME_DRAFT, /* last: it marks the others as incomplete */
-    };
+    const char *path = NULL;
     const int exit = home_check_unused();
 
     if (exit != CTL_DONE) {
         return exit;
     }
-    first_account_remove(NODE_HOME_DATA);
-    for (unsigned i = 0; i < ARRAY_LENGTH(remains); i++) {
-        const int error = file_remove_tree(remains[i]);
 
-        if (error != 0) {
-            return refuse(remains[i], error);
-        }
-    }
-    return CTL_DONE;
+    const int error = remains_remove(&path);
+
+    return error == 0 ? CTL_DONE : refuse(path, error);
 }
 
 /* Returns 0 if no server waits. */
@@ -117,7 +104,7 @@ uint16_t home_web_port(void)
 {
     const uint16_t port = page_port();
 
-    return port != 0 ? port : init_web_free_port();
+    return port != 0 ? port : host_free_port(NODE_HOME_WEB_PORT);
 }
 
 static int ask_node(void)

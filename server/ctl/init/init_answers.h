@@ -5,7 +5,7 @@
 
 #include "server/ctl/common/command.h"
 #include "server/ctl/init/first_files.h"
-#include "server/ctl/init/host.h"
+#include "server/io/host.h"
 
 /* Collects the parameters of `leasehold init` from options, prompts and this host's setup. */
 

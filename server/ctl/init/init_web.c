@@ -1,10 +1,7 @@
 #include "server/ctl/init/init_web.h"
 
-#include <errno.h>
-#include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "server/config/values.h"
@@ -16,36 +13,9 @@
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/init/init_backup.h"
 
-enum { PORTS_TRIED = 16, POLL_MS = 100, SERVING_WAIT_MS = 20000 };
+enum { POLL_MS = 100, SERVING_WAIT_MS = 20000 };
 
 #define EXPECTED "yes, no, or a port for HTTPS"
-
-static bool is_taken(uint16_t port)
-{
-    const struct sockaddr_in at = { .sin_family = AF_INET, .sin_port = htons(port) };
-    const int yes = 1;
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-
-    if (fd < 0) {
-        return false;
-    }
-    (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
-
-    bool taken = bind(fd, (const struct sockaddr *)&at, sizeof at) != 0 && errno == EADDRINUSE;
-
-    (void)close(fd);
-    return taken;
-}
-
-uint16_t init_web_free_port(void)
-{
-    uint16_t port = NODE_HOME_WEB_PORT;
-
-    while (port < NODE_HOME_WEB_PORT + PORTS_TRIED && is_taken(port)) {
-        port++;
-    }
-    return port;
-}
 
 /* Skips ports in use, which would keep the node from starting. With --force the port may be held by
  * the node that is being replaced. */

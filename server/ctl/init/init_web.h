@@ -13,9 +13,6 @@
  */
 int init_web_choose_port(struct init *i, uint16_t port);
 
-/* Returns the first port from 8443 on that nothing on this host listens on. */
-uint16_t init_web_free_port(void);
-
 /* Returns the port on which @c serves HTTPS with its node certificate, or 0. */
 uint16_t init_web_port_of(const struct node_config *c);
 

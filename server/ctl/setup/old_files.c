@@ -9,10 +9,10 @@
 #include "server/ctl/import/import_keys.h"
 #include "server/ctl/import/import_notes.h"
 #include "server/ctl/import/import_set.h"
-#include "server/ctl/init/host.h"
 #include "server/ctl/lease/lease_import.h"
 #include "server/ctl/output/table.h"
 #include "server/ctl/reservation/reservation_import.h"
+#include "server/io/host.h"
 
 /* Each import takes what it can. */
 static const struct ctl_line partial = { .values[CTL_OPTION_PARTIAL] = "" };

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "server/config/values.h"
-#include "server/ctl/init/host.h"
+#include "server/io/host.h"
 
 enum { SHORT_LEASE_S = 30 * 60, LEASE_MIN_S = 60 };
 

@@ -182,7 +182,7 @@ void question_gateway(struct asking *a)
 static bool is_resolver(const struct asking *a, struct ip4 address)
 {
     (void)a;
-    return !clients_is_local_resolver(address);
+    return !ip4_is_local_resolver(address);
 }
 
 /* If the old server was the DNS server, another one would bypass its filters and local names. */

@@ -3,8 +3,8 @@
 
 #include "base/strbuf.h"
 #include "server/config/values.h"
-#include "server/ctl/init/host.h"
 #include "server/ctl/setup/question.h"
+#include "server/io/host.h"
 
 /* Asks whether to add the addresses that only a second router gave out. */
 

@@ -3,9 +3,9 @@
 
 #include "server/ctl/cluster/snapshot_secrets.h"
 #include "server/ctl/init/home.h"
-#include "server/ctl/init/host.h"
 #include "server/ctl/setup/founding.h"
 #include "server/ctl/setup/switch_over.h"
+#include "server/io/host.h"
 
 /* `leasehold snapshot restore`: for the node of a node.yaml, or on an empty host. */
 

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "base/memory.h"
+#include "base/platform.h"
 #include "proto/level.h"
 #include "server/admin/setup/step.h"
 #include "server/backup/daily.h"
@@ -18,12 +19,12 @@
 #include "server/ctl/init/init_answers.h"
 #include "server/ctl/init/init_parts.h"
 #include "server/ctl/init/join.h"
-#include "server/ctl/setup/former_files.h"
 #include "server/ctl/setup/founding.h"
 #include "server/ctl/setup/review.h"
 #include "server/ctl/setup/switch_over.h"
 #include "server/ctl/setup/uploads.h"
 #include "server/ctl/setup/way_out.h"
+#include "server/home/former_files.h"
 #include "server/json/bounded.h"
 #include "server/json/member.h"
 
@@ -170,7 +171,7 @@ static int resume(struct step *s)
 {
     const struct way_out way = {
         .trouble = s->trouble,
-        .author = ctl_getenv(SETUP_STEP_AUTHOR),
+        .author = platform_getenv(SETUP_STEP_AUTHOR),
         .is_forced = is_forced(s),
         .place = { .address = text_of(s, "address", ""), .web_port = home_web_port() },
         .is_witness = member_is_true(s->order, "witness"),
@@ -308,7 +309,7 @@ static int probe(struct step *s)
 static int start(struct step *s)
 {
     char comment[COMMENT_TEXT_MAX];
-    const char *author = ctl_getenv(SETUP_STEP_AUTHOR);
+    const char *author = platform_getenv(SETUP_STEP_AUTHOR);
     struct switch_over order = {
         .settings = text_of(s, "settings", ""),
         .files = &s->files,
@@ -405,9 +406,9 @@ int setup_steps_main(void)
     struct step s = {
         .order = order,
         .result = json_object(),
-        .trouble = trouble_of(ctl_getenv(SETUP_STEP_TROUBLE)),
+        .trouble = trouble_of(platform_getenv(SETUP_STEP_TROUBLE)),
     };
-    const int exit = json_is_object(order) ? run_named(ctl_getenv(SETUP_STEP_NAME), &s)
+    const int exit = json_is_object(order) ? run_named(platform_getenv(SETUP_STEP_NAME), &s)
                                            : ctl_fail(CTL_USAGE, "expected a JSON object");
 
     (void)json_dumpfd(s.result, output, 0);

@@ -12,9 +12,9 @@
 #include "server/ctl/api/settings_text.h"
 #include "server/ctl/common/discover_probe.h"
 #include "server/ctl/common/pause.h"
-#include "server/ctl/init/host.h"
 #include "server/ctl/setup/drain.h"
 #include "server/ctl/setup/solicit_probe.h"
+#include "server/io/host.h"
 #include "server/json/member.h"
 
 enum { POLL_MS = 100, READY_WAIT_MS = 30000, QUERY_MAX = 512, NETWORKS_NAMED = 8 };

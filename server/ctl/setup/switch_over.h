@@ -4,8 +4,8 @@
 #include <jansson.h>
 
 #include "proto/settings.h"
-#include "server/ctl/init/host.h"
 #include "server/ctl/setup/old_files.h"
+#include "server/io/host.h"
 
 /* The last step of a set-up: the cluster gets its first settings and the old leases, and serves. */
 

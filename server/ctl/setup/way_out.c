@@ -15,9 +15,9 @@
 #include "server/config/node_home.h"
 #include "server/config/values.h"
 #include "server/ctl/cluster/snapshot.h"
-#include "server/ctl/setup/former_files.h"
 #include "server/ctl/setup/known_peers.h"
 #include "server/ctl/setup/switch_over.h"
+#include "server/home/former_files.h"
 #include "server/pki/own_files.h"
 
 #define NEXT_NAME "next.yaml"

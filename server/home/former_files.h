@@ -1,5 +1,5 @@
-#ifndef SERVER_CTL_SETUP_FORMER_FILES_H
-#define SERVER_CTL_SETUP_FORMER_FILES_H
+#ifndef SERVER_HOME_FORMER_FILES_H
+#define SERVER_HOME_FORMER_FILES_H
 
 #include "server/config/node_home.h"
 

@@ -1,4 +1,4 @@
-#include "server/ctl/setup/former_files.h"
+#include "server/home/former_files.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -12,7 +12,7 @@
 #include "base/log.h"
 #include "replication/dir_file.h"
 #include "replication/dir_switch.h"
-#include "server/ctl/init/home.h"
+#include "server/home/remains.h"
 #include "server/pki/own_files.h"
 
 #define FORMER_CONFIG FORMER_FILES_DIR "/config"
@@ -90,7 +90,8 @@ static int withdraw_new_keys(void)
 
 static int put_back(void)
 {
-    int error = access(NODE_HOME_DRAFT, F_OK) != 0 || home_clear() == 0 ? 0 : ENOTEMPTY;
+    const char *path = NULL;
+    int error = access(NODE_HOME_DRAFT, F_OK) == 0 ? remains_remove(&path) : 0;
 
     error = error == 0 && access(ALL_ASIDE, F_OK) == 0 ? withdraw_new_keys() : error;
     error = error == 0 ? move_all(FORMER_FILES_DIR, NODE_HOME_DATA) : error;

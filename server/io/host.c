@@ -1,4 +1,4 @@
-#include "server/ctl/init/host.h"
+#include "server/io/host.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -14,7 +14,6 @@
 #include "base/platform.h"
 #include "proto/option/text.h"
 #include "server/io/address.h"
-#include "server/review/clients.h"
 
 #define PROC_NET        "/proc/self/net" /* the systemd unit hides /proc/net */
 #define RESOLV_CONF     "/etc/resolv.conf"
@@ -23,6 +22,8 @@
 
 /* The longest prefix with space for a router, this server and a client. */
 enum { LENGTH_MAX = 29 };
+
+enum { PORTS_TRIED = 16 };
 
 static struct ip4 ip4_of_socket(const struct sockaddr *address)
 {
@@ -190,6 +191,16 @@ int host_try_listening(struct ip4 address, uint16_t port)
     return error;
 }
 
+uint16_t host_free_port(uint16_t first)
+{
+    uint16_t port = first;
+
+    while (port < first + PORTS_TRIED && host_try_listening(IP4_ANY, port) == EADDRINUSE) {
+        port++;
+    }
+    return port;
+}
+
 /* Reads the next `nameserver` of @file, which may be NULL. At EOF, closes it and returns false. */
 static bool next_resolver(FILE *file, char ret_address[IP6_TEXT_MAX])
 {
@@ -238,7 +249,7 @@ unsigned host_resolvers(struct ip4 out[HOST_RESOLVERS_MAX])
 
     while (next_resolver(file, address)) {
         n += n < HOST_RESOLVERS_MAX && ip4_parse(address, &out[n]) &&
-             !clients_is_local_resolver(out[n]) && !is_on_private_link(out[n]);
+             !ip4_is_local_resolver(out[n]) && !is_on_private_link(out[n]);
     }
     return n;
 }

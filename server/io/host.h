@@ -1,5 +1,5 @@
-#ifndef SERVER_CTL_INIT_HOST_H
-#define SERVER_CTL_INIT_HOST_H
+#ifndef SERVER_IO_HOST_H
+#define SERVER_IO_HOST_H
 
 #include <net/if.h>
 #include <stdbool.h>
@@ -7,7 +7,7 @@
 #include "base/ip4.h"
 #include "base/ip6.h"
 
-/* Reads this host's interfaces, default route and resolvers, as defaults for `leasehold init`. */
+/* Reads this host's interfaces, default route, resolvers and free ports. */
 
 enum { HOST_LINKS_MAX = 64, HOST_RESOLVERS_MAX = 3, HOST_SUBNETS6_MAX = 4 };
 
@@ -36,6 +36,9 @@ struct ip4 host_main_address(void);
 
 /* Returns 0 if this host can listen there, or an errno: EADDRNOTAVAIL if it lacks the address. */
 int host_try_listening(struct ip4 address, uint16_t port);
+
+/* Returns the first TCP port from @first on that nothing on this host listens on. */
+uint16_t host_free_port(uint16_t first);
 
 /* List this host's resolvers that clients could use too. For the stub of systemd-resolved, they
  * are the servers that it asks. Return their number. */
